@@ -1,21 +1,12 @@
-import { existsSync, readFileSync, statSync, createReadStream, realpathSync } from "node:fs";
+import { readFileSync, statSync, createReadStream, realpathSync } from "node:fs";
 import path from "node:path";
 import { open, mkdir, stat, realpath, rename, rm, writeFile } from "node:fs/promises";
 import { randomUUID, createHash } from "node:crypto";
 import { pipeline } from "node:stream/promises";
 import os from "node:os";
+import { packageRoot } from "../traces/packageRoot.ts";
 
-/** Returns the root directory of this package, whether it runs from the sources or from the build. */
-export const packageRoot = (): string => {
-  let directory = import.meta.dirname;
-  while (!existsSync(path.join(directory, "package.json"))) {
-    const parent = path.dirname(directory);
-    if (parent === directory)
-      throw new Error("cannot find the root directory of the tla-conformance package");
-    directory = parent;
-  }
-  return directory;
-};
+export { packageRoot };
 
 /** Returns the absolute path of a file that ships with the package. */
 export const packageFile = (...segments: readonly string[]): string => path.join(packageRoot(), ...segments);

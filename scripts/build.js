@@ -137,6 +137,11 @@ const main = async () => {
       ...common,
       entryPoints: SYSTEMS,
       outdir: "dist/systems",
+      // These files are not published, and their stack traces must lead to impl/.
+      sourcemap: true,
+      sourcesContent: false,
+      minifyWhitespace: false,
+      minifySyntax: false,
       external: [...(common.external ?? []), "tla-conformance"],
     }),
     build({

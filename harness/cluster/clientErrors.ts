@@ -1,6 +1,5 @@
-import path from "node:path";
 import { isObject } from "../../traces/format/jsonValue.ts";
-import { packageFile } from "../files.ts";
+import { findUserLine, stackOf } from "../../traces/stacks/userFrames.ts";
 
 /**
  * What an exception of a client says about its cause:
@@ -52,11 +51,6 @@ const kindOf = (error: unknown): ErrorKind => {
 
 /** Returns the innermost place in the user's code at which an error was thrown, as ` at FILE:LINE`, or else nothing. */
 export const describePlace = (error: unknown): string => {
-  const stack = isError(error) && typeof error.stack === "string" ? error.stack : "";
-  const place = [
-    ...stack.matchAll(/^\s+at (?:.*\(|async )?(?:file:\/\/)?(\/[^?\n]+?)(?:\?.*?)?:(\d+):\d+\)?$/gmu),
-  ]
-    .map(([, file = "", line = ""]) => `${file}:${line}`)
-    .find((frame) => !frame.includes("/node_modules/") && !frame.startsWith(packageFile("dist/")));
-  return place === undefined ? "" : ` at ${path.relative(".", place)}`;
+  const at = findUserLine(stackOf(error));
+  return at === undefined ? "" : ` at ${at.file}:${at.line}`;
 };

@@ -2,6 +2,7 @@ import { appendFileSync, closeSync, existsSync, mkdtempSync, openSync, realpathS
 import os from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { withUserFrames } from "../../traces/stacks/userFrames.ts";
 import { errorCode, tryOrNull, type Environment } from "../files.ts";
 import { readLines, runAtExit, spawnGuarded } from "../replay/driverFile/spawnGuarded.ts";
 import { quoteCommand, truncateText } from "../text.ts";
@@ -62,6 +63,8 @@ export interface ProgramOptions {
 }
 
 const LAST_LINES = 10;
+/** Leaves room for the stack frames that are not shown. */
+const BUFFERED_LINES = 40;
 const MAX_LOG_BYTES = 1024 * 1024 * 1024;
 /** The time for which the output of a program that has exited is awaited. A child may keep it open. */
 const OUTPUT_MS = 200;
@@ -113,7 +116,9 @@ export class Programs {
     const { name } = this.#options;
     return this.#lastLines.length === 0
       ? `\n    ${name} has logged nothing`
-      : [`\n    the last lines of ${name}:`, ...this.#lastLines].join("\n      ");
+      : [`\n    the last lines of ${name}:`, ...withUserFrames(this.#lastLines).slice(-LAST_LINES)].join(
+          "\n      ",
+        );
   }
 
   /** Starts a program. Unless it is stopped, `onExit` receives its exit code and a description. */
@@ -212,7 +217,7 @@ export class Programs {
 
   #addLine(file: string, line: string): void {
     const { name, onLine, onError } = this.#options;
-    if (this.#lastLines.push(toPrintable(truncateText(line, 400))) > LAST_LINES) this.#lastLines.shift();
+    if (this.#lastLines.push(toPrintable(truncateText(line, 400))) > BUFFERED_LINES) this.#lastLines.shift();
     try {
       if ((this.#logBytes += line.length + 1) > MAX_LOG_BYTES)
         throw new ClusterError(

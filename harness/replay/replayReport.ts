@@ -30,7 +30,12 @@ export type DifferenceReason =
       readonly failed?: true;
     }
   /** The implementation threw, exited or timed out. The first line says which, and the rest is its output. */
-  | { readonly kind: "failed"; readonly reason: string }
+  | {
+      readonly kind: "failed";
+      readonly reason: string;
+      /** The innermost line of user code in the stack trace, relative to the current directory. */
+      readonly at?: { readonly file: string; readonly line: number };
+    }
   /** The implementation has a possible outcome that the spec does not allow. */
   | { readonly kind: "outcome"; readonly reason: string }
   /** The implementation violated a property that the spec cannot express, such as one about its timers. */

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { mkdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import { glob } from "tinyglobby";
+import { formatUserFrames, stackOf } from "../../../traces/stacks/userFrames.ts";
 import { findPython } from "../../../languages/python/interpreter.ts";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { isObject } from "../../../traces/format/jsonValue.ts";
@@ -11,6 +12,7 @@ import { problemLines, errorToString, quoteCommand } from "../../text.ts";
 import { findEarlierIncarnations } from "../../check/input/mergedRuns.ts";
 import { idleFaultWarnings } from "../../cluster/evidence.ts";
 import { mutantVariable } from "../../mutantVariable.ts";
+import { selectCrash } from "../../replay/driverFile/driverOutput.ts";
 import { exitCode } from "../../verdict.ts";
 import { applyAcknowledgements, warningLines } from "../../warnings.ts";
 import { defineCommand, failOn, usageError, orFail } from "../session/command.ts";
@@ -202,6 +204,8 @@ const recorderFailed = (
   repair = "Fix the recorder. See docs/reference/config.md for the inputs that it receives.",
 ): Problem => ({ code: "CFG070", message: `the recorder failed: ${reason}`, repair });
 
+const FRAME_INDENT = "      ";
+
 const callFunction = async (
   record: RecordFunction | null,
   request: RecordRequest,
@@ -224,7 +228,9 @@ const callFunction = async (
       error instanceof Error && "repair" in error && typeof error.repair === "string"
         ? error.repair
         : undefined;
-    return failure(recorderFailed(errorToString(error), repair));
+    // An error that suggests its own fix is a message to the user, not a crash.
+    const frames = repair === undefined ? formatUserFrames(stackOf(error), FRAME_INDENT) : "";
+    return failure(recorderFailed(errorToString(error) + frames, repair));
   }
 };
 
@@ -278,6 +284,8 @@ const runCommand = async (
   const run = await runShellCommand(expandPython(commandLine, cwd), { cwd, env, signal });
   if (run.status === 0) return success({});
   const lastLine = `${run.stdout}\n${run.stderr}`.trim().split("\n").at(-1) ?? "";
-  const exitMessage = `\`${commandLine}\` exited with ${run.status ?? run.signal ?? "no status"}: ${lastLine}`;
+  const [cause = "", ...stack] = selectCrash(run.stderr.split(/\r?\n/));
+  const frames = formatUserFrames(stack.join("\n"), FRAME_INDENT);
+  const exitMessage = `\`${commandLine}\` exited with ${run.status ?? run.signal ?? "no status"}: ${frames === "" ? lastLine : cause + frames}`;
   return failure(recorderFailed(run.failure ?? exitMessage));
 };

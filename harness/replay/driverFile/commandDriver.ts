@@ -1,3 +1,4 @@
+import { findUserLine, withUserFrames } from "../../../traces/stacks/userFrames.ts";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import type { TlaValue } from "../../spec/values/value.ts";
 import type { SpecState, SpecStep } from "../driver.ts";
@@ -14,7 +15,7 @@ import { loadDriver, type LoadedDriver, type DriverOptions } from "./loadDriver.
 import { needsBigInt } from "./plainValue.ts";
 import { withoutFurtherChoices } from "../furtherChoices.ts";
 import { choicesField, encodingFor, type DriverEncoding } from "./typedValues.ts";
-import { selectOutputLines } from "./driverOutput.ts";
+import { selectCrash, selectOutputLines } from "./driverOutput.ts";
 import { RequestPipeline } from "./requestPipeline.ts";
 import { resolveCommand } from "./resolveCommand.ts";
 import { DEFAULT_TIMEOUT } from "./thread.ts";
@@ -171,7 +172,7 @@ const refuseBigInt = (values: Iterable<readonly [string, TlaValue]>, { fail }: D
 const shutdownProblem = (file: string, failure: CommandFailure): Problem => ({
   code: "DRV010",
   file,
-  message: `during shutdown, ${failure.reason}${formatOutput(failure, "    ", failure.output)}`,
+  message: `during shutdown, ${failure.reason}${formatOutput(failure, "    ", withUserFrames(failure.output))}`,
   repair: "Check the driver's `stop`: the steps may have left threads or other resources behind.",
 });
 
@@ -252,7 +253,8 @@ const throwFailure = (context: DriverContext, failure: CommandFailure, step: Spe
   if (step === null || !isStep || failure.kind === "protocolError" || failure.kind === "startFailed")
     return context.fail(code, formatFailure(failure, step), FIXES[failure.kind]);
   const reason = `${failure.predicate ?? failure.reason}${formatUncertainty(failure, step, encodingFor(context.spec.signature))}${formatOutput(failure, "")}`;
-  return context.failAt(step, { code, reason, cost: failure.kind === "timeout" ? TIMEOUT_COST : 1 });
+  const at = failure.kind === "exited" ? findUserLine(selectCrash(failure.output).join("\n")) : undefined;
+  return context.failAt(step, { code, reason, at, cost: failure.kind === "timeout" ? TIMEOUT_COST : 1 });
 };
 
 /**
@@ -315,7 +317,7 @@ const formatLocation = ({ request }: CommandFailure, requested: SpecStep | null)
 const formatOutput = (
   { output }: CommandFailure,
   indent = "    ",
-  selected = selectOutputLines(output),
+  selected = selectOutputLines(withUserFrames(output)),
 ): string => {
   const lines = selected.map((line) => `\n${indent}${line}`);
   return lines.length === 0 ? "" : `; output:${lines.join("")}`;

@@ -1,6 +1,8 @@
 import path from "node:path";
 import { setImmediate, setTimeout as pause } from "node:timers/promises";
 import { workerData } from "node:worker_threads";
+import type { CodeLine } from "../../../traces/stacks/sourceMaps.ts";
+import { findUserLine, formatUserFrames, stackOf } from "../../../traces/stacks/userFrames.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { errorCode } from "../../files.ts";
 import { loadModule } from "../../spec/load/loadModule.ts";
@@ -33,7 +35,7 @@ export type DriverReply =
   /**
    * Describes an error that would have terminated a process. It can be sent at any time, between responses.
    */
-  | { readonly crash: string };
+  | { readonly crash: string; readonly at: CodeLine | undefined };
 
 const { file, spec, posted, port } = workerData as DriverSource & Channel;
 
@@ -79,17 +81,14 @@ let hasCrashed = false;
  * Reports a crash but keeps the thread running: a crash is attributed to a step, and the engine's next call
  * may not be a step.
  */
-const reportCrash = (reason: string): void => {
+const reportCrash = (reason: string, stack = ""): void => {
   if (hasCrashed || threadProblem !== undefined) return;
   hasCrashed = true;
-  port.postMessage({ crash: reason } satisfies DriverReply);
+  port.postMessage({
+    crash: reason + formatUserFrames(stack),
+    at: findUserLine(stack),
+  } satisfies DriverReply);
   wakeEngine();
-};
-
-/** Returns the first stack frame outside Node's own modules, on a new line. */
-const formatTopFrame = (error: unknown): string => {
-  const frame = error instanceof Error ? /^\s+(at (?!.*\bnode:).*)$/m.exec(error.stack ?? "") : null;
-  return frame === null ? "" : `\n${frame[1] ?? ""}`;
 };
 
 let startCount = 0;
@@ -105,9 +104,7 @@ process.on("uncaughtException", (error, origin) => {
   }
   const description =
     origin === "unhandledRejection" ? "had an unhandled rejection" : "threw an uncaught exception";
-  reportCrash(
-    `${description} at this step or shortly before it: ${errorToString(error)}${formatTopFrame(error)}`,
-  );
+  reportCrash(`${description} at this step or shortly before it: ${errorToString(error)}`, stackOf(error));
 });
 
 // oxlint-disable-next-line no-restricted-properties -- overridden, not called: the driver's process.exit would end this thread without a report

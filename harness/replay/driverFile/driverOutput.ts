@@ -41,6 +41,10 @@ export const selectOutputLines = (output: readonly string[]): readonly string[] 
   return [...lines.slice(0, HEAD_LINES), ELLIPSIS, ...lines.slice(-TAIL_LINES)];
 };
 
+/** Returns the output from the latest cause on, or nothing if no line states a cause. */
+export const selectCrash = (output: readonly string[]): readonly string[] =>
+  output.some(isCause) ? output.slice(output.findLastIndex(isCause)) : [];
+
 /** Returns a one-line summary of the output, to append to the description of how the process ended. */
 export const summarizeOutput = (output: readonly string[]): string => {
   const causeIndex = output.findLastIndex(isCause);

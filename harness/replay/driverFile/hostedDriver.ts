@@ -107,7 +107,7 @@ const openThread = (source: DriverSource, stopTimeout: number | null, interrupts
   Atomics.wait(posted, 0, 0, LOAD_TIMEOUT_MS);
   let hasEnded = false;
   let lastId = 0;
-  let crash: string | null = null;
+  let crash: CrashError | null = null;
   const end = async (): Promise<void> => {
     hasEnded = true;
     await worker.terminate();
@@ -130,13 +130,13 @@ const openThread = (source: DriverSource, stopTimeout: number | null, interrupts
     for (;;) {
       if (crash !== null && STEP_CALLS.has(request.name)) {
         shutDown();
-        throw new CrashError(crash);
+        throw crash;
       }
       const reply = receive(timeoutMs, interrupts.throwIfAborted) as DriverReply | undefined;
       if (reply === undefined) {
         // The driver is blocked, so it would not respond to `stop` either.
         void end();
-        throw crash === null ? new DriverTimeoutError(`within ${timeoutMs / 1000} s`) : new CrashError(crash);
+        throw crash ?? new DriverTimeoutError(`within ${timeoutMs / 1000} s`);
       }
       if ("threadProblem" in reply) {
         shutDown();
@@ -144,7 +144,7 @@ const openThread = (source: DriverSource, stopTimeout: number | null, interrupts
       }
       if ("error" in reply) throw reply.error;
       if ("value" in reply) return reply.value;
-      ({ crash } = reply);
+      crash = new CrashError(reply.crash, reply.at);
     }
   };
   return { invoke, end, shutDown, hasEnded: () => hasEnded };

@@ -345,7 +345,8 @@ describe("an invalid driver", () => {
 
   it("is reported with the line that threw the exception", async () => {
     const report = await replaySource(IMMUTABLE('\n\nthrow new Error("broken");'));
-    expect(report).toMatchObject(reportWithException(/threw: broken\ndriver\d+\.mjs:10$/));
+    expect(report).toMatchObject(reportWithException(/threw: broken\nat .*driver\d+\.mjs:10\)/));
+    expect(JSON.stringify(report)).toMatch(/"at":\{"file":"[^"]*driver\d+\.mjs","line":10\}/);
     const factoryResult = await load("\nexport default () => {\n  throw new Error('no database');\n};");
     expect(factoryResult).toMatchObject({ problems: [{ code: "DRV002", line: 3 }] });
   });

@@ -370,7 +370,11 @@ const isFunction = (value: unknown): value is (spec: unknown) => unknown => type
 const FIX_EXPORT =
   "The default export must be an object with initial, perform and project, or a function that returns one; docs/reference/drivers.md has an example.";
 
-const invalidDriver = (file: string, message: string, location: Pick<Problem, "line"> = {}): Result<never> =>
+const invalidDriver = (
+  file: string,
+  message: string,
+  location: Pick<Problem, "file" | "line"> = {},
+): Result<never> =>
   failure({
     code: "DRV002",
     file,

@@ -1,7 +1,6 @@
 import { Session, type Runtime } from "node:inspector";
-import path from "node:path";
-import { fileURLToPath } from "node:url";
 import { inspect } from "node:util";
+import { findUserLine } from "../../stacks/userFrames.ts";
 import { DeferredResult } from "./deferredResults.ts";
 
 /** The return value of a function from the config file, or the reason why it failed. */
@@ -65,22 +64,16 @@ const stackOfThrow = (userFunction: () => unknown): string => {
     session.disconnect();
   }
   return frames
-    .map(({ functionName, url, lineNumber }) => `  at ${functionName} (${url}:${lineNumber + 1}:1)`)
+    .map(
+      ({ functionName, url, lineNumber, columnNumber }) =>
+        `  at ${functionName} (${url}:${lineNumber + 1}:${columnNumber + 1})`,
+    )
     .join("\n");
 };
 
-const FRAME = /^\s+at (?:.*\()?(?:async )?((?:file:\/\/)?(?:\/|[A-Za-z]:[\\/]).*?):(\d+)(?::\d+)?\)?$/;
-
-/**
- * Formats the innermost stack frame that is in user code, rather than in Node, a package or tla-conformance.
- */
+/** Formats the innermost line of the user's function. The code that called the tool is not part of it. */
 const formatUserFrame = (stack = ""): string => {
-  for (const frame of stack.split("\n")) {
-    if (new RegExp(String.raw`\b${callUserFunction.name}\d*\b`).test(frame)) return "";
-    const [, file = "", line = ""] = FRAME.exec(frame) ?? [];
-    if (file === "" || /[\\/]node_modules[\\/]/.test(file)) continue;
-    const local = file.startsWith("file:") ? fileURLToPath(file) : file;
-    return ` (${path.relative("", local).replaceAll(path.sep, "/")}:${line})`;
-  }
-  return "";
+  const [inner = ""] = stack.split(new RegExp(String.raw`\b${callUserFunction.name}\d*\b`));
+  const at = findUserLine(inner);
+  return at === undefined ? "" : ` (${at.file}:${at.line})`;
 };

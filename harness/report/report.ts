@@ -96,6 +96,8 @@ export interface RunReport extends ReportWithVerdict {
   readonly doctor: readonly DoctorCheck[];
   /** The results for each system in the config file. */
   readonly targets: readonly ProjectReport[];
+  /** The names of the slow systems that did not run. */
+  readonly slowProjects?: readonly string[];
   readonly tlc: { readonly version: string };
   readonly runDir: string;
   /** Absent if no source file is linked to an action. */

@@ -48,15 +48,11 @@ const canRun = (example: string): boolean => hasNamespaces || example === "etcd-
 
 describe.skipIf(process.platform !== "linux")("the cluster examples", { timeout: TIMEOUT_MS }, () => {
   test.for<readonly [string, string, RegExp]>([
-    ["etcd-cluster", "linearizable", /trace validation +conforms +2 traces/u],
-    ["etcd-cluster", "fenced", /trace validation +conforms +2 traces/u],
-    [
-      "etcd-cluster",
-      "election",
-      /trace validation +conforms +2 traces[^]*negative traces +rejected +1 of 1/u,
-    ],
-    ["valkey", "wait", /trace validation +conforms +2 traces/u],
-    ["zookeeper", "barrier", /trace validation +conforms +2 traces/u],
+    ["etcd-cluster", "linearizable", / conforms .* 2 traces/u],
+    ["etcd-cluster", "fenced", / conforms .* 2 traces/u],
+    ["etcd-cluster", "election", / conforms .* 2 traces[^]* 1 deliberately wrong trace rejected/u],
+    ["valkey", "wait", / conforms .* 2 traces/u],
+    ["zookeeper", "barrier", / conforms .* 2 traces/u],
   ])("%s: %s conforms under aimed and random faults", async ([example, project, summary], { skip }) => {
     skip(!canRun(example));
     const { exitCode, all } = await runCommand(example, directoryForTest(), ["run", "--project", project]);

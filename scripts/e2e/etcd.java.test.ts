@@ -30,7 +30,7 @@ const hasGo = spawnSync("go", ["version"]).status === 0;
 test.skipIf(!hasGo)(
   "etcd's Raft library conforms to its own spec, apart from the known deviations",
   () => {
-    const { status, text } = runCli([]);
+    const { status, text } = runCli(["run", "--verbose"]);
     expect(status, text).toBe(0);
     expect(text).toMatch(/conforms +model TwoServers: .* 3 known deviations/u);
     expect(text).toMatch(/conforms +model ThreeServers: .* 2 known deviations/u);

@@ -41,7 +41,7 @@ for (const { name, probe, ...example } of EXAMPLES)
       () => {
         const nativeTests = shell(example.test, directory);
         expect(nativeTests.status, nativeTests.text).toBe(0);
-        const fullRun = shell(`${CLI} run --out-dir ${path.join(root, "runs", name)}`, directory);
+        const fullRun = shell(`${CLI} run --verbose --out-dir ${path.join(root, "runs", name)}`, directory);
         expect(fullRun.status, fullRun.text).toBe(0);
         expect(fullRun.text).toMatch(/trace validation +conforms +1 trace, [1-9]\d+ of/);
         expect(fullRun.text).toContain("84 of 84 transitions, 51 tests of disabled actions");

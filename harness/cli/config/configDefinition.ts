@@ -174,7 +174,7 @@ const SPEC_KEYS = {
   name: optional(ProjectName, "The name that `--project` selects. Default: the name of the spec's module."),
   description: optional(
     Name,
-    "What the system is, in a few words. The summary of `run` shows it next to the name.",
+    "What the system is, in a few words. `run --verbose` and the HTML report show it next to the name.",
   ),
   libraries: optional(Names, "Directories and jar files that contain additional TLA+ modules."),
   models: optional(

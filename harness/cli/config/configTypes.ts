@@ -102,7 +102,7 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
   readonly quint?: QuintConfig;
   /** The name that `--project` selects. Default: the name of the spec's module. */
   readonly name?: string;
-  /** What the system is, in a few words. The summary of `run` shows it next to the name. */
+  /** What the system is, in a few words. `run --verbose` and the HTML report show it next to the name. */
   readonly description?: string;
   /** Directories and jar files that contain additional TLA+ modules. */
   readonly libraries?: readonly string[];

@@ -19,6 +19,8 @@ export interface Case {
   readonly sides?: FailureSides | undefined;
   /** The name of a shorter case with the same cause, if there is one. */
   readonly duplicateOf?: string;
+  /** The suite of that case, if it is not the suite of this one. */
+  readonly duplicateSuite?: string | undefined;
   /** For the case that stands for its cause, a line about the others. */
   readonly duplicates?: string | undefined;
   /** The report that the case comes from. Absent for a case without its own events. */

@@ -1,52 +1,126 @@
 import { expect, test } from "vitest";
-import type { Tally } from "../../check/mutate/mutate.ts";
 import type { RunReport } from "../report.ts";
 import { formatRunReport } from "./runText.ts";
+import { buildSummary } from "../summary/buildSummary.ts";
+import { formatSummaryRows } from "./summaryText.ts";
 
-const formatRun = (
-  counts: Partial<Tally>,
-  models: readonly object[] = [],
-  { warnings = [] as readonly object[], verbose = false } = {},
-): string => {
-  const mistakes = { mutants: 10, killed: 0, survived: 0, inconclusive: 0, equivalent: 0, ...counts };
-  const system = {
-    name: "shop",
-    model: { models, warnings: [] },
-    check: null,
-    replays: [],
-    failures: [],
-    notDeclared: [],
-    leftOut: 0,
-    selfTest: { badTraces: null, mistakes, mutants: null, untried: 0 },
-  };
-  const report = { targets: [system], errors: [], warnings, doctor: [], durationMs: 1 };
-  return formatRunReport(report as unknown as RunReport, verbose);
+const TRACE = { verdict: "conforms", matched: 5, events: 5 };
+const REPLAY = { verdict: "conforms", edges: 9, edgesCovered: 9, deviations: [] };
+const SELF_TEST = { badTraces: null, mistakes: null, mutants: null, untried: 0 };
+const SURVIVOR = { ...SELF_TEST, mutants: [{ caughtBy: null }] };
+const MODEL = { name: "small", verdict: "conforms", violated: null, distinct: 3 };
+const NO_CODE = { check: null, notDeclared: ["traces", "record", "driver"] };
+
+const SHOP = {
+  name: "shop",
+  model: { models: [MODEL] },
+  check: { verdict: "conforms", traces: [TRACE] },
+  replays: [],
+  failures: [],
+  notDeclared: [],
+  leftOut: 0,
+  selfTest: SELF_TEST,
 };
 
-test("says that a model has no invariant or property, unless it has one", () => {
-  const formatWith = (checks: object): string => {
-    const checked = { invariants: [], properties: [], deadlock: false, ...checks };
-    return formatRun({}, [{ name: "small", verdict: "conforms", violated: null, distinct: 3, checked }]);
-  };
-  expect(formatWith({})).toMatch(/3 states; no invariant or property was checked$/m);
-  expect(formatWith({ deadlock: true })).toMatch(/was checked, only deadlock$/m);
-  expect(formatWith({ invariants: ["Safe"] })).toMatch(/3 states$/m);
-  expect(formatWith({ properties: ["Ends"] })).toMatch(/3 states$/m);
+const runOf = (project: object, run: object = {}): RunReport => {
+  const rest = { errors: [], warnings: [], doctor: [], durationMs: 1000, seed: 1, runDir: "runs/1" };
+  return { verdict: "conforms", targets: [{ ...SHOP, ...project }], ...rest, ...run } as unknown as RunReport;
+};
+
+const coverageWithout = (names: readonly string[], unattributed = 0) => ({
+  actions: names.map((action) => ({ action, takenBy: [], branches: [] })),
+  actionsTaken: 2,
+  actionsTotal: 2 + names.length,
+  unattributed,
 });
 
-test("says why undetected trace mutations do not fail the run", () => {
-  const text = formatRun({ killed: 7, survived: 2, inconclusive: 1 });
-  expect(text).toMatch(
-    /3 undetected +7 of 10 inserted errors detected; 2 allowed by the spec; 1 that TLC could not decide/,
+const withTrace = (fields: object) => ({ check: { ...SHOP.check, traces: [{ ...TRACE, ...fields }] } });
+
+const rowsOf = (report: RunReport): string =>
+  formatSummaryRows(buildSummary(report)).slice(1).join(" ").replaceAll(/ +/g, " ");
+
+test("a pass says what was compared and what was not", () => {
+  const mistakes = { mutants: 9, killed: 7, survived: 2, inconclusive: 0, equivalent: 0 };
+  const selfTest = { ...SELF_TEST, mistakes, mutants: [{ caughtBy: "trace" }], untried: 4 };
+  const project = { replays: [REPLAY], coverage: coverageWithout(["Refund"]), leftOut: 2, selfTest };
+  expect(formatRunReport(runOf(project, { slowProjects: ["bank"] }), false).split("\n")).toEqual([
+    "project  result    actions  compared with the code",
+    "shop     conforms  2 of 3   1 trace (5 events), 9 transitions",
+    "                            not compared: Refund",
+    "",
+    "model checking: 1 model passed",
+    "self-test: 1 of 1 seeded bug detected",
+    "not run without --all: bank, 2 slow models, 4 more seeded bugs",
+    "conforms in 1.0 s (seed 1, runs/1); --verbose adds details",
+  ]);
+});
+
+test.for<readonly [string, object]>([
+  ["nothing: the config file sets no traces, record or driver", NO_CODE],
+  ["from 5 of 8 log records", withTrace({ records: { read: 8, mapped: 5, skipped: 3, skippedKinds: [] } })],
+  ["1 trace with pending obligations", withTrace({ pending: { obligations: [{}] } })],
+  ["7 of 9 transitions", { replays: [{ ...REPLAY, edgesCovered: 7 }] }],
+  ["not tested: 2 transitions outside the model", { replays: [{ ...REPLAY, outside: 2 }] }],
+  ["with 1 known deviation", { replays: [{ ...REPLAY, deviations: [{ id: "a" }] }] }],
+  ["not known to be compared: Refund", { coverage: coverageWithout(["Refund"], 1) }],
+  ["small only up to step 4", { model: { models: [{ ...MODEL, maxSteps: 4 }] } }],
+  [
+    ": 1 model only explored (no",
+    { model: { models: [{ ...MODEL, checked: { invariants: [], properties: [] } }] } },
+  ],
+  ["0 of 1 seeded bug detected (the others need --all)", { selfTest: SURVIVOR, leftOut: 1 }],
+])("a pass admits its limit: %s", ([text, project]) => {
+  expect(formatRunReport(runOf(project), false)).toContain(text);
+});
+
+test.for<readonly [string, object]>([
+  [
+    "diverges - failed: 1 of 2 traces",
+    { check: { verdict: "diverges", traces: [TRACE, { verdict: "diverges" }] } },
+  ],
+  ["diverges - failed: model small", { model: { models: [{ ...MODEL, verdict: "diverges" }] } }],
+  ["diverges - failed: recording inconclusive: trace validation", { failures: ["crashed"], check: null }],
+  [
+    "diverges - failed: model-based testing",
+    { replays: [{ verdict: "diverges" }], check: null, stopped: true },
+  ],
+  ["diverges - failed: regression tests", { regressions: [{ verdict: "diverges" }] }],
+  ["diverges - failed: mutants (1 not", { selfTest: SURVIVOR }],
+  [
+    "diverges - failed: negative traces (1",
+    { selfTest: { ...SELF_TEST, badTraces: { total: 2, refused: 1 } } },
+  ],
+  ["inconclusive - inconclusive: simulation", { simulations: [{ verdict: "inconclusive" }] }],
+  ["inconclusive - inconclusive: trace mutations", { selfTest: { ...SELF_TEST, mistakes: { killed: 0 } } }],
+  ["inconclusive - failed: mustReach (Sold)", { mustReach: [{ name: "Sold", reachedBy: null }] }],
+  ["inconclusive - failed: independent recheck", { selfTest: { ...SELF_TEST, witnesses: { rejected: 1 } } }],
+  ["stopped - 1 trace", { stopped: true }],
+])("a row says %s", ([text, project]) => {
+  expect(rowsOf(runOf(project))).toContain(`shop ${text}`);
+});
+
+test("no system conforms in a run with errors", () => {
+  const errors = [{ code: "DRV001", message: "no driver" }];
+  expect(rowsOf(runOf({}, { errors }))).toContain("shop inconclusive");
+  expect(rowsOf(runOf({}, { errors, targets: [SHOP, SHOP] }))).not.toContain("conforms");
+});
+
+test("a shard speaks only for its own work", () => {
+  const shard = { shard: "1/2" };
+  const partial = { coverage: coverageWithout(["Refund"]), mustReach: [{ name: "Sold", reachedBy: null }] };
+  expect(rowsOf(runOf(partial, shard))).toBe(
+    "shop conforms - 1 trace (5 events) not reached in this shard: Sold",
   );
-  expect(text).toContain("is not a failure");
-  expect(formatRun({ killed: 9, inconclusive: 1 })).toContain("could not decide is not a failure");
+  expect(rowsOf(runOf({ check: null, model: { models: [] } }, shard))).toBe(
+    "shop not run - nothing in this shard",
+  );
 });
 
-test("does not excuse trace mutations if all or none were detected", () => {
-  expect(formatRun({ killed: 10 })).not.toContain("is not a failure");
-  expect(formatRun({ survived: 10 })).toContain("10 MISSED");
-  expect(formatRun({ survived: 10 })).not.toContain("is not a failure");
+test("counts the actions that do not fit, and wraps other lists", () => {
+  const names = Array.from({ length: 30 }, (_, index) => `Name${index}`);
+  const text = formatRunReport(runOf({ coverage: coverageWithout(names) }, { slowProjects: names }), false);
+  expect(text).toMatch(/Name7 and 22 more\n[^]*Name29\n/);
+  expect(text).not.toMatch(/.{111}/);
 });
 
 test("counts acknowledged warnings without their codes, and shows them with --verbose", () => {
@@ -54,8 +128,10 @@ test("counts acknowledged warnings without their codes, and shows them with --ve
     { code: "VAC002", message: "never logged: a", acknowledged: "It is a counter." },
     { code: "VAC003", message: "never matched: B" },
   ];
-  const text = formatRun({ killed: 10 }, [], { warnings });
-  expect(text).toContain("warning VAC003: never matched: B\n1 warning acknowledged in the config file (use");
-  expect(text).not.toContain("VAC002");
-  expect(formatRun({ killed: 10 }, [], { warnings, verbose: true })).toContain("Reason: It is a counter.");
+  const report = runOf({}, { warnings });
+  expect(formatRunReport(report, false)).toMatch(
+    /^warning VAC003: never matched: B\n[^]*1 acknowledged warning$/,
+  );
+  expect(formatRunReport(report, false)).not.toContain("VAC002");
+  expect(formatRunReport(report, true)).toMatch(/trace validation +conforms[^]*Reason: It is a counter\./);
 });

@@ -28,7 +28,7 @@ test.runIf(hasTlc)("published passes with a spec whose handlers have no paramete
   mkdirSync(directory, { recursive: true });
   writeFileSync(path.join(directory, "BlazingMQElection.tla"), text);
   vi.stubEnv("BLAZINGMQ_DIR", checkout);
-  const { code, out } = runConformance("run", "--project", "published", "--out-dir", checkout);
+  const { code, out } = runConformance("run", "--verbose", "--project", "published", "--out-dir", checkout);
   expect(out).toMatch(
     /against Bloomberg's spec.*570 of 570 transitions.*4 known deviations.*accepted 1 of 1/su,
   );

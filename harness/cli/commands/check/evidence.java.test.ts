@@ -34,7 +34,7 @@ describe.skipIf(!toolchain.ok)("mustReach and mustReject", () => {
       for (const command of ["check", "run"]) {
         for (const shard of ["1/2", "2/2"])
           expect(execute(keys, `${command} --shard ${shard} --out-dir ${command}`)).toMatch(/^exit 0/);
-        const merged = execute(keys, `merge ${command}/shards`);
+        const merged = execute(keys, `merge ${command}/shards --verbose`);
         expect(merged).toMatch(/^exit 2.*INC062: no conforming run.* reaches Down.*inconclusive/s);
         expect(merged).toContain("Two (b.log), Down (not reached)");
         expect(merged).toContain(
@@ -58,7 +58,7 @@ describe.skipIf(!toolchain.ok)("mustReach and mustReject", () => {
       const merged = { file: "bad/b.log", line: 2 };
       const named = { file: "runs.d/all.log", run: "y", line: 7 };
       const keys = { traces: ["good"], merge: true, mustReject: [merged, named] };
-      expect(execute(keys, "run")).toMatch(/^exit 0.*2 of 2 deliberately wrong traces rejected/s);
+      expect(execute(keys, "run")).toMatch(/^exit 0.* 2 deliberately wrong traces rejected/s);
       const mustReject = [{ ...merged, line: 1 }, named, { file: "good/a.log", line: 1 }];
       const failed = execute({ ...keys, mustReject, mustReach: ["Two"] }, "run");
       expect(failed).toMatch(

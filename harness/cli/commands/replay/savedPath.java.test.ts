@@ -20,7 +20,7 @@ describe.skipIf(!toolchain.ok)("a saved failure", () => {
     };
     await expectRun(1, /the spec expects 9, the implementation has 0/);
     vault.setTraits([]);
-    await expectRun(0, /regression tests +conforms +1 of 1 saved path passed/);
+    await expectRun(0, / conforms .* 1 regression test$/m);
     vault.edit("Vault.tla", "balance + m.amount", "balance + 2 * m.amount");
     await expectRun(1, /the spec expects 6, the implementation has 3/);
     vault.edit("Vault.tla", "{1, 3}", "{1}");

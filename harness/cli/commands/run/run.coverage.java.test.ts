@@ -87,8 +87,7 @@ describe.skipIf(!toolchain.ok)("what run compares with the code", () => {
     const config = { ...TANK, models: { ...SMALL, ...LARGE }, traces: ["short.ndjson"], acknowledge };
     const { cwd, run } = project({ ...config, mutants: { harmless: "would survive" } });
     const { status, stdout, target, taken } = await run("run", "--no-mutation", "--reporter=html=run.html");
-    expect(stdout).toMatch(/actions compared +2 of 3 +never compared with the code: Burst$/m);
-    expect(stdout).toMatch(/simulation +conforms +model Large: 8 behaviours, 96 of 96 steps/);
+    expect(stdout).toMatch(/conforms +2 of 3 +1 trace .*, 8 simulated behaviours\n +not compared: Burst$/m);
     expect(stdout).toContain("mutation testing was skipped");
     expect(taken).toEqual([
       "Fill [traces,replay,simulation] true,true",
@@ -118,7 +117,7 @@ describe.skipIf(!toolchain.ok)("what run compares with the code", () => {
     ]);
     expect(report).toMatchObject({ errors: [], targets: [{ stopped: true }, { stopped: true }] });
     expect(stdout).toMatch(/^diverges .*--bail skipped/m);
-    expect(stdout).not.toContain("actions compared");
+    expect(stdout).toMatch(/^buggy +diverges +- +failed: simulation\nlater +stopped +- +nothing/m);
     expect(existsSync(path.join(cwd, "regressions"))).toBe(false);
     expect(status).toBe(1);
   });
@@ -148,11 +147,11 @@ describe.skipIf(!toolchain.ok)("what run compares with the code, in detail", { t
 
   it("does not count silent steps or model checking", async () => {
     const config = { ...TANK, driver: undefined, models: { "Small.cfg": "holds" } };
-    expect((await project(config).run("run")).stdout).toMatch(/0 of 3 +never .*: Fill, Drain, Burst/);
+    expect((await project(config).run("run")).stdout).toMatch(/0 of 3 +nothing/);
     const files = { "short.ndjson": trace(...FILLS, ["Fill", 6]) };
     const { run } = project({ ...config, traces: ["short.ndjson"], silent: ["Drain"] }, files);
     expect((await run("run", "--no-mutation")).stdout).toMatch(
-      /1 of 3 +never .*: Drain \(only silent\), Burst/,
+      /1 of 3 .*\n +not compared: Drain \(only silent\), Burst/,
     );
   });
 
@@ -171,7 +170,7 @@ describe.skipIf(!toolchain.ok)("what run compares with the code, in detail", { t
       "short.ndjson": trace(["Fill | Burst", 1]),
     };
     const { run } = project({ ...TANK, driver: undefined, models: {}, traces: ["short.ndjson"] }, files);
-    expect((await run("run", "--no-mutation")).stdout).toMatch(/1 of 3 .*: Drain, Burst \(uncertain\)/);
+    expect((await run("run", "--no-mutation")).stdout).toMatch(/1 of 3 .*\n.*: Drain, Burst \(uncertain\)/);
   });
 
   it("counts a regression test", async () => {

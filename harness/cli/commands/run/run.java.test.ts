@@ -97,11 +97,9 @@ describe.skipIf(!toolchain.ok)("run in a user's project", () => {
     const directory = project("sound");
     const run = await conformance(path.join(directory, "deep", "down"));
     expect(run.stdout).toMatch(/^conforms in /m);
-    expect(run.stdout).toMatch(/^Lamp\n {2}model checking +as expected +2 models/m);
-    expect(run.stdout).toMatch(/^ {2}trace validation +conforms +1 trace, 3 of 3 events/m);
-    expect(run.stdout).toMatch(/^ {2}model-based testing +conforms +model Lamp: /m);
-    expect(run.stdout).toMatch(/^ {2}trace mutations +(detected|\d+ undetected)/m);
-    expect(run.stdout).toMatch(/^ {2}mutants +detected +1 of 1/m);
+    expect(run.stdout).toMatch(/^Lamp +conforms +\d of \d +1 trace \(3 events\), \d+ transitions$/m);
+    expect(run.stdout).toContain("model checking: 1 model passed, 1 intended counterexample found");
+    expect(run.stdout).toContain("self-test: 1 of 1 seeded bug detected");
     expect(run.stdout).not.toContain("skipped");
     expect(run.stdout).not.toContain("VAC023");
     expect(run.status).toBe(0);
@@ -155,19 +153,16 @@ describe.skipIf(!toolchain.ok)("run in a user's project", () => {
       systems: [{ name: "reviewed", description: "The same lamp" }],
     });
     const { stdout, stderr: steps } = await conformance(directory);
-    expect(steps.match(/(?<=\] )\w+: .*(?= \(step \d of 4\)$)/gm)?.toSorted()).toEqual([
+    expect(stderr.match(/(?<=\] )\w+: .*(?= \(step \d of 4\)$)/gm)?.toSorted()).toEqual([
       "plain: model checking",
       "plain: trace validation",
       "reviewed: model checking",
       "reviewed: trace validation",
     ]);
-    expect(steps).not.toContain("mutated traces");
-    const [plain, reviewed] = stdout.split("\n\n");
-    expect(plain).toMatch(/^plain\n[^]*\n {2}warning VAC002: .*presses/);
-    expect(plain).toMatch(/model-based testing +skipped/);
-    expect(reviewed).toMatch(
-      /^reviewed: The same lamp\n[^]*\n {2}warning VAC003: [^]*\n {2}1 warning acknowledged .*reasons\)$/,
-    );
+    expect(steps).toMatch(/plain: started\n[^]*reviewed: started\n/);
+    const [plain, reviewed] = stdout.split(/^reviewed:$/m);
+    expect(plain).toMatch(/^plain:[^]*\n {2}warning VAC002: .*presses/);
+    expect(reviewed).toMatch(/\n {2}warning VAC003: [^]*1 acknowledged warning$/m);
     expect(
       stderr
         .trim()

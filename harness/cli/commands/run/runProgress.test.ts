@@ -19,10 +19,11 @@ const runTwoSteps = (progress: RunProgress): void => {
   progress.detail("bank", "recording traces", 3);
 };
 
-test("prints one line for each step, and the details only if it is verbose", () => {
+test("prints one line for each system, and the steps and details only if it is verbose", () => {
   const quiet = createProgress();
   runTwoSteps(quiet.progress);
-  expect(quiet.lines).toEqual(["shop: model checking (step 1 of 2)", "bank: trace validation (step 2 of 2)"]);
+  quiet.progress.beginStep("shop", "trace validation", 4);
+  expect(quiet.lines).toEqual(["shop: started", "bank: started"]);
   const verbose = createProgress({ verbose: true });
   runTwoSteps(verbose.progress);
   expect(verbose.lines).toHaveLength(4);
@@ -41,10 +42,16 @@ test("shows everything next to the bar on a terminal, except for a message that 
   ]);
 });
 
-test("prints a detail after a long silence, and always prints a message", () => {
+test("prints a detail or a step after a long silence, and always prints a message", () => {
   const { lines, progress } = createProgress();
   progress.beginStep("shop", "trace validation", 0);
   for (const seconds of [10, 31, 40, 62]) progress.detail("shop", `after ${seconds} s`, seconds * 1000);
   progress.message("shop", "from the recorder", 62_001);
-  expect(lines.slice(1)).toEqual(["shop: after 31 s", "shop: after 62 s", "shop: from the recorder"]);
+  progress.beginStep("shop", "mutation testing", 93_000);
+  expect(lines.slice(1)).toEqual([
+    "shop: after 31 s",
+    "shop: after 62 s",
+    "shop: from the recorder",
+    "shop: mutation testing (step 2 of 2)",
+  ]);
 });

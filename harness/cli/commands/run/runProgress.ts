@@ -2,17 +2,18 @@ import type { TlcSession } from "../../../tlc/job.ts";
 
 type Display = Pick<TlcSession, "progress" | "progressBar">;
 
-/** Some CI services cancel a job that prints nothing, so a long step shows a detail after this much silence. */
+/** Some CI services cancel a job that prints nothing, so a step or a detail is shown after this much silence. */
 const MAX_SILENCE_MS = 30_000;
 
 /**
  * Shows the progress of `run`, whose systems are checked concurrently. A terminal has one line with a bar and
- * the latest detail. Any other output receives one line for each step, and the details only with `--verbose`.
+ * the latest detail. Any other output receives one line for each system, and the steps and details only with `--verbose`.
  */
 export class RunProgress {
   readonly #display: Display;
   readonly #stepCount: number;
   readonly #verbose: boolean;
+  readonly #startedSystems = new Set<string>();
   #startedSteps = 0;
   #shownTime = 0;
 
@@ -24,19 +25,28 @@ export class RunProgress {
 
   beginStep(system: string, step: string, time = performance.now()): void {
     this.#startedSteps++;
-    this.#show(`${system}: ${step}`, `step ${this.#startedSteps} of ${this.#stepCount}`, time);
+    const position = `step ${this.#startedSteps} of ${this.#stepCount}`;
+    if (!this.#showsEverything && !this.#startedSystems.has(system)) this.message(system, "started", time);
+    else if (this.#isDue(time)) this.#show(`${system}: ${step}`, position, time);
+    this.#startedSystems.add(system);
   }
 
   /** Shows what a step is doing. A message that ends with a newline is meant to stay, and is always shown. */
   detail(system: string, text: string, time = performance.now()): void {
-    const isTerminal = this.#display.progressBar !== undefined;
-    if (isTerminal || this.#verbose || text.endsWith("\n") || time - this.#shownTime >= MAX_SILENCE_MS)
-      this.message(system, text, time);
+    if (text.endsWith("\n") || this.#isDue(time)) this.message(system, text, time);
   }
 
   /** Shows a message on any output. */
   message(system: string, text: string, time = performance.now()): void {
     this.#show(`${system}: ${text}`, undefined, time);
+  }
+
+  get #showsEverything(): boolean {
+    return this.#verbose || this.#display.progressBar !== undefined;
+  }
+
+  #isDue(time: number): boolean {
+    return this.#showsEverything || time - this.#shownTime >= MAX_SILENCE_MS;
   }
 
   #show(text: string, position: string | undefined, time: number): void {

@@ -1,0 +1,159 @@
+import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
+import { pluralize } from "../../text.ts";
+import { overallVerdict } from "../../verdict.ts";
+import { displaying } from "../display.ts";
+import { flattenLines, type Lines } from "../lines.ts";
+import { untakenActionNames } from "../projectCoverage.ts";
+import { declaresNoTraces, type ProjectReport, type RunReport } from "../report.ts";
+import { describeMissingChecks } from "../text/modelText.ts";
+import { describeUnusedPatterns } from "../text/recordsText.ts";
+import { listCheckOutcomes, listUnreached, type CheckOutcome } from "./checkOutcomes.ts";
+import type { SummaryLine, SummaryRow, SummaryTable } from "./summaryTable.ts";
+
+/** Summarizes a run, with a row for each system that says what was compared with its code, or which checks failed. */
+export const buildSummary = displaying((report: RunReport): SummaryTable => ({
+  rows: report.targets.map((project) => buildRow(project, report)),
+  notes: [
+    // The evidence for a pass would only distract from a failure.
+    ...(report.verdict === "conforms" ? [...modelNote(report), ...selfTestNote(report)] : []),
+    ...slowChecksNote(report),
+  ],
+}));
+
+const buildRow = (project: ProjectReport, report: RunReport): SummaryRow => {
+  const { name, stopped } = project;
+  const isShard = report.shard !== undefined;
+  const outcomes = listCheckOutcomes(project, isShard);
+  const result = decideResult(outcomes, project, report);
+  const checksWith = (wanted: CheckOutcome["verdict"]): readonly string[] => [
+    ...new Set(outcomes.flatMap(({ check, verdict }) => (verdict === wanted ? check : []))),
+  ];
+  const failures = [
+    ...line("failed", checksWith("diverges"), checksWith(null)),
+    ...line("inconclusive", checksWith("inconclusive")),
+  ];
+  if (failures.length > 0) return { name, result, actions: "-", lines: failures };
+  // Other shards compare other actions, so only `merge` shows the coverage.
+  const coverage = isShard || stopped ? undefined : project.coverage;
+  const actions = coverage === undefined ? "-" : `${coverage.actionsTaken} of ${coverage.actionsTotal}`;
+  const compared = listCompared(project);
+  if (compared.length === 0)
+    return { name, result, actions, lines: line(undefined, explainNothing(project, isShard)) };
+  const untaken = line(
+    coverage?.unattributed === 0 ? "not compared" : "not known to be compared",
+    coverage && untakenActionNames(coverage),
+  );
+  return {
+    name,
+    result,
+    actions,
+    lines: [
+      { items: compared },
+      ...untaken.map((names) => ({ ...names, mayAbridge: true })),
+      ...line("not reached in this shard", listUnreached(project)),
+      ...listLimits(project).map((text) => ({ items: [text] })),
+    ],
+  };
+};
+
+const decideResult = (
+  outcomes: readonly CheckOutcome[],
+  { stopped, selfTest }: ProjectReport,
+  { errors, targets }: RunReport,
+): SummaryRow["result"] => {
+  const verdict = overallVerdict(outcomes.map((outcome) => outcome.verdict ?? "inconclusive"));
+  if (verdict !== null && verdict !== "conforms") return verdict;
+  if (stopped) return "stopped";
+  if (errors.length > 0) return targets.length === 1 || verdict === null ? "inconclusive" : "no failure";
+  // A shard may test only the mutants.
+  return verdict ?? (selfTest.mutants === null ? "not run" : "no failure");
+};
+
+const explainNothing = (project: ProjectReport, isShard: boolean): string => {
+  if (declaresNoTraces(project) && project.notDeclared.includes("driver"))
+    return "nothing: the config file sets no traces, record or driver";
+  if (project.stopped) return "nothing before --bail stopped the run";
+  return isShard ? "nothing in this shard" : "nothing";
+};
+
+const listCompared = ({ check, replays, simulations = [], regressions = [] }: ProjectReport) => {
+  const traces = check?.traces ?? [];
+  const events = formatShare(sum(traces, "matched"), sum(traces, "events"), "event");
+  const records = sumRecordCounts(traces.map((trace) => trace.records));
+  const source = records ? ` from ${formatShare(records.mapped, records.read, "log record")}` : "";
+  const deviations = [...replays, ...simulations].flatMap((report) => report.deviations);
+  return flattenLines(
+    traces.length > 0 && `${pluralize(traces.length, "trace")} (${events}${source})`,
+    replays.length > 0 && formatShare(sum(replays, "edgesCovered"), sum(replays, "edges"), "transition"),
+    count(sum(simulations, "tests"), "simulated behaviour"),
+    count(regressions.length, "regression test"),
+    count(new Set(deviations.map(({ id }) => id)).size, "known deviation").map((text) => `with ${text}`),
+  );
+};
+
+/** Lists what else a pass of the system does not show. */
+const listLimits = ({ check, replays }: ProjectReport): readonly string[] => {
+  const traces = check?.traces ?? [];
+  const pendingCount = traces.filter(({ pending }) => pending?.obligations.length).length;
+  return flattenLines(
+    count(sum(replays, "outside"), "transition").map((text) => `not tested: ${text} outside the model`),
+    count(pendingCount, "trace").map((text) => `${text} with pending obligations`),
+    describeUnusedPatterns(sumRecordCounts(traces.map(({ records }) => records)), 3),
+  );
+};
+
+const modelNote = ({ targets }: RunReport): readonly SummaryLine[] => {
+  const models = targets.flatMap(({ model }) => model.models);
+  const unviolated = models.filter(({ violated }) => violated === null);
+  const explored = unviolated.filter(({ checked }) => checked && describeMissingChecks(checked));
+  const bounded = unviolated.filter(({ maxSteps }) => maxSteps !== undefined);
+  const passedCount = unviolated.length - explored.length;
+  const reason = passedCount === 0 ? " (no invariant or property is set)" : "";
+  return line(
+    "model checking",
+    count(passedCount, "model").map((text) => `${text} passed`),
+    count(models.length - unviolated.length, "intended counterexample").map((text) => `${text} found`),
+    count(explored.length, "model").map((text) => `${text} only explored${reason}`),
+    bounded.map(({ name, maxSteps = 0 }) => `${name} only up to step ${maxSteps}`),
+  );
+};
+
+const selfTestNote = ({ targets }: RunReport): readonly SummaryLine[] => {
+  const mutants = targets.flatMap(({ selfTest }) => selfTest.mutants ?? []);
+  const detected = mutants.filter(({ caughtBy }) => caughtBy !== null).length;
+  const hint = detected < mutants.length ? " (the others need --all)" : "";
+  const negativeTraces = targets.flatMap(({ selfTest }) => selfTest.badTraces ?? []);
+  return line(
+    "self-test",
+    count(mutants.length, "seeded bug").map((text) => `${detected} of ${text} detected${hint}`),
+    count(sum(negativeTraces, "refused"), "deliberately wrong trace").map((text) => `${text} rejected`),
+  );
+};
+
+const slowChecksNote = ({ targets, slowProjects = [] }: RunReport): readonly SummaryLine[] => {
+  const selfTests = targets.map(({ selfTest }) => selfTest);
+  return line(
+    "not run without --all",
+    slowProjects,
+    count(sum(targets, "leftOut"), "slow model"),
+    count(sum(selfTests, "untried"), "more seeded bug"),
+  );
+};
+
+/** Returns one line, or none if it would have no items. */
+const line = (label: string | undefined, ...parts: readonly Lines[]): readonly SummaryLine[] => {
+  const items = flattenLines(...parts);
+  return items.length === 0 ? [] : [{ label, items }];
+};
+
+/** Formats a count with its noun, unless it is zero. */
+const count = (number: number, noun: string): readonly string[] =>
+  number === 0 ? [] : [pluralize(number, noun)];
+
+const formatShare = (part: number, total: number, noun: string): string =>
+  `${part === total ? "" : `${part} of `}${pluralize(total, noun)}`;
+
+const sum = <Key extends string>(
+  items: readonly Readonly<Partial<Record<Key, number | undefined>>>[],
+  key: Key,
+): number => items.reduce((total, item) => total + (item[key] ?? 0), 0);

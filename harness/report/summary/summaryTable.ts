@@ -1,0 +1,29 @@
+import type { Verdict } from "../../verdict.ts";
+
+/** The summary of `run`, which the terminal and the first page of the HTML report both show. */
+export interface SummaryTable {
+  readonly rows: readonly SummaryRow[];
+  /** What applies to all systems together. */
+  readonly notes: readonly SummaryLine[];
+}
+
+export const SUMMARY_HEADINGS = ["project", "result", "actions", "compared with the code"] as const;
+
+export interface SummaryRow {
+  readonly name: string;
+  /** `no failure` replaces `conforms` in a run with errors, which may have prevented a check of this system. */
+  readonly result: Verdict | "no failure" | "stopped" | "not run";
+  /** How many actions were compared, such as `3 of 4`. */
+  readonly actions: string;
+  readonly lines: readonly SummaryLine[];
+}
+
+export interface SummaryLine {
+  readonly label?: string | undefined;
+  readonly items: readonly string[];
+  /** Whether the terminal may replace the last items with their number. */
+  readonly mayAbridge?: boolean;
+}
+
+export const formatSummaryLine = ({ label, items }: SummaryLine): string =>
+  `${label === undefined ? "" : `${label}: `}${items.join(", ")}`;

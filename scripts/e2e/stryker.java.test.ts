@@ -7,14 +7,12 @@ import { packageFile } from "../../harness/files.ts";
 import { installedToolchain as toolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 
-// Runs the Stryker recipe of docs/passes.md on the desk example, in a project outside this repository.
+// Runs the Stryker recipe of docs/reference/stryker.md on the desk example, in a project outside this repository.
 
 const TIMEOUT_MS = 600_000;
 
 const project = directoryForSuite();
-const [, recipe = ""] = readFileSync(packageFile("docs", "passes.md"), "utf8").split(
-  "## Mutate your code with Stryker",
-);
+const recipe = readFileSync(packageFile("docs", "reference", "stryker.md"), "utf8");
 
 const codeBlock = (language: string): string =>
   new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, "msu").exec(recipe)?.[1] ?? "";

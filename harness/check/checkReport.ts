@@ -1,6 +1,6 @@
 import type { ItfValue, LoggedValue } from "../../traces/format/itf.ts";
 import type { RecordCounts, SkippedKind, TimelineEntry } from "../../traces/logs/logEvent.ts";
-import type { SplitReason } from "../../traces/logs/runs/splitReason.ts";
+import type { SplitReason } from "../../traces/logs/grouping/splitReason.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { Deadline } from "../spec/properties/deadline.ts";
 import type { FailureSides } from "../failureSides.ts";

@@ -1,9 +1,9 @@
 import { groupBy } from "../groupBy.ts";
 import { isInitialEvent } from "../ordering/processes.ts";
 import { isPartOfStep, sortKeyOf, type SortKey } from "./converters/fromLog.ts";
-import { stepNameOf } from "./runs/joinSteps.ts";
+import { stepNameOf } from "./grouping/joinSteps.ts";
 import type { ConflictReporter, LogEntry } from "./logEntry.ts";
-import { compareKeys } from "./runs/sortEntries.ts";
+import { compareKeys } from "./grouping/sortEntries.ts";
 
 // A new file of a rotated log may follow a restart, after which the names of steps and the counters in `order` start
 // again. But a log is also rotated while its program runs, between the records of one step or between unsorted lines.

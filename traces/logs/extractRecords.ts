@@ -23,7 +23,7 @@ import type {
 import { RECORD_SEPARATOR, type LogRecord } from "./logRecords.ts";
 import { RecordLedger } from "./recordLedger.ts";
 import { readLogRecords } from "./recordStream.ts";
-import type { RecordListener } from "./runs/runRecords.ts";
+import type { RecordListener } from "./grouping/runRecords.ts";
 import { snapshotRecords } from "./converters/snapshot.ts";
 import { createEarlier, keepsEarlier } from "./converters/earlierRecords.ts";
 

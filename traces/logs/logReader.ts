@@ -23,8 +23,8 @@ import type { Continuation, LogRecord } from "./logRecords.ts";
 import type { RecordCounter } from "./recordCounts.ts";
 import { RecordLedger } from "./recordLedger.ts";
 import { overflowProblem, RecordStream } from "./recordStream.ts";
-import { RunNameCheck } from "./runs/runNames.ts";
-import type { RecordListener } from "./runs/runRecords.ts";
+import { RunNameCheck } from "./grouping/runNames.ts";
+import type { RecordListener } from "./grouping/runRecords.ts";
 import { createEarlier, keepsEarlier } from "./converters/earlierRecords.ts";
 import { UNDECLARED_LATE, UNSEEN_PARTS } from "./readerWarnings.ts";
 

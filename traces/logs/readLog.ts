@@ -1,13 +1,13 @@
 import { readRegularFile, requireUnchanged } from "../files/regularFile.ts";
 import type { Trace } from "../format/trace.ts";
 import { allOf, failure, success, type Result } from "../problem.ts";
-import { buildRunTraces } from "./runs/buildRunTraces.ts";
+import { buildRunTraces } from "./grouping/buildRunTraces.ts";
 import { runExclusively } from "./converters/deferredResults.ts";
 import type { LogBatch, LogEntry } from "./logEntry.ts";
 import { checkHeldEntries, LogReader, type ReaderOptions } from "./logReader.ts";
 import { countNewlines, parseLogRecords } from "./logRecords.ts";
 import { MAX_RECORD_LENGTH } from "./recordStream.ts";
-import { assignRuns } from "./runs/runAssigner.ts";
+import { assignRuns } from "./grouping/runAssigner.ts";
 import { isTraceStart } from "../files/fileStart.ts";
 import type { Reread } from "./logEvent.ts";
 

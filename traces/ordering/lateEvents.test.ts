@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { LogEvent } from "../logs/logEvent.ts";
-import { buildTraces } from "../logs/runs/logRuns.ts";
+import { buildTraces } from "../logs/grouping/logRuns.ts";
 import { mergeTraces } from "./merge.ts";
 
 const merge = (events: readonly LogEvent[]) => {

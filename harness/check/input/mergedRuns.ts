@@ -25,7 +25,7 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { allWithListsAsSets, withListsAsSets } from "./listsAsSets.ts";
 import { toTraceList, readAsLog, withHeader } from "./traceSource.ts";
 import { composedArguments } from "./composition.ts";
-import type { RecordListener } from "../../../traces/logs/runs/runRecords.ts";
+import type { RecordListener } from "../../../traces/logs/grouping/runRecords.ts";
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
 import { readHeader } from "../../../traces/files/fileStart.ts";
 import { setsInitialState } from "./loggedStart.ts";

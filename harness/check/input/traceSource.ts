@@ -26,7 +26,7 @@ import { readLog } from "../../../traces/logs/readLog.ts";
 import { hasFraction } from "./values/loggedAtoms.ts";
 import { checkFractions } from "./values/mappingProblems.ts";
 import { mapValues, type MappedTrace } from "./values/mapValues.ts";
-import type { RecordListener } from "../../../traces/logs/runs/runRecords.ts";
+import type { RecordListener } from "../../../traces/logs/grouping/runRecords.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import { heldRunProblem } from "./heldRuns.ts";
 import { FileInspector } from "./fileInspector.ts";

@@ -1,13 +1,13 @@
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
-import { decodeEntry, encodeEntry } from "../../../traces/logs/runs/entryBytes.ts";
+import { decodeEntry, encodeEntry } from "../../../traces/logs/grouping/entryBytes.ts";
 import type { LineMap } from "../../../traces/logs/lineMap.ts";
 import type { LogBatch, LogEntry } from "../../../traces/logs/logEntry.ts";
 import type { LogConverter, RecordCounts } from "../../../traces/logs/logEvent.ts";
 import { LogReader } from "../../../traces/logs/logReader.ts";
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
-import type { LogFacts } from "../../../traces/logs/runs/runAssigner.ts";
-import type { RecordListener } from "../../../traces/logs/runs/runRecords.ts";
-import { RunSplitter, type SplitListener } from "../../../traces/logs/runs/runSplitter.ts";
+import type { LogFacts } from "../../../traces/logs/grouping/runAssigner.ts";
+import type { RecordListener } from "../../../traces/logs/grouping/runRecords.ts";
+import { RunSplitter, type SplitListener } from "../../../traces/logs/grouping/runSplitter.ts";
 import { success, type Problem, type Result } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";

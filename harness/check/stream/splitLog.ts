@@ -1,7 +1,7 @@
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import type { RecordCounts } from "../../../traces/logs/logEvent.ts";
 import type { LineMap } from "../../../traces/logs/lineMap.ts";
-import type { SplitRun } from "../../../traces/logs/runs/runSplitter.ts";
+import type { SplitRun } from "../../../traces/logs/grouping/runSplitter.ts";
 import type { Problem, Result } from "../../../traces/problem.ts";
 import type { HoldReason } from "../checkReport.ts";
 import type { Payload } from "./journal.ts";

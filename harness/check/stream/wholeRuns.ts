@@ -1,7 +1,7 @@
 import path from "node:path";
 import { MAX_EVENTS } from "../../../traces/format/decode.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
-import type { RunRecords } from "../../../traces/logs/runs/runRecords.ts";
+import type { RunRecords } from "../../../traces/logs/grouping/runRecords.ts";
 import { allOf, success, type Result } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";

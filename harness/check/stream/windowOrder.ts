@@ -3,7 +3,7 @@ import type { Trace } from "../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { sortKeyOf, type SortKey } from "../../../traces/logs/converters/fromLog.ts";
 import type { LogEvent } from "../../../traces/logs/logEvent.ts";
-import { compareKeys } from "../../../traces/logs/runs/sortEntries.ts";
+import { compareKeys } from "../../../traces/logs/grouping/sortEntries.ts";
 import { LineOrder } from "../../../traces/ordering/lineOrder.ts";
 import { isInitialEvent } from "../../../traces/ordering/processes.ts";
 import { isIndeterminate, isOperation, rangeOf } from "../../../traces/ordering/times.ts";

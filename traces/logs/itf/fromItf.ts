@@ -14,7 +14,7 @@ import { convertItfValue, type ItfConventions } from "./itfValues.ts";
 import type { LogEvent } from "../logEvent.ts";
 import { failure, success, type Problem, type Result } from "../../problem.ts";
 import type { LogEntry } from "../logEntry.ts";
-import { buildTraces } from "../runs/logRuns.ts";
+import { buildTraces } from "../grouping/logRuns.ts";
 import { readDocument } from "../recordStream.ts";
 import type { Trace } from "../../format/trace.ts";
 import { parseExactJson, toItfNumber } from "../../format/exactJson.ts";

@@ -13,6 +13,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import path from "node:path";
+import { gzipSync } from "node:zlib";
 
 const ROOT = path.resolve(import.meta.dirname, "..");
 
@@ -123,13 +124,13 @@ const main = async () => {
     banner: { js: REQUIRE_BANNER },
   };
   const recorder = { ...common, entryPoints: { record: RECORDER }, outdir: "dist", banner: {}, minify: true };
-  const [{ metafile }] = await Promise.all([
+  const [{ metafile }, , { metafile: known }] = await Promise.all([
     build({
       ...common,
       entryPoints: PACKAGE,
       outdir: "dist",
       splitting: true,
-      plugins: [OMIT_UNUSED_EXPORTS, OMIT_SCHEMA_DESCRIPTIONS],
+      plugins: [OMIT_UNUSED_EXPORTS, OMIT_SCHEMA_DESCRIPTIONS, COMPRESS_WASM],
       // The chunks import each other thousands of times, so their names count toward the size of the package.
       chunkNames: isPackage ? "chunks/[hash]" : "chunks/[name]-[hash]",
     }),
@@ -175,8 +176,11 @@ const main = async () => {
     writeFileSync(STAMP, JSON.stringify({ sources, isPackage }));
     return;
   }
-  removeUnusedBanners(metafile);
-  await shortenNames(metafile, transform);
+  for (const bundle of [metafile, known]) {
+    removeUnusedBanners(bundle);
+    removeRepeatedImports(bundle);
+    await shortenNames(bundle, transform);
+  }
   const tlc = await copyTlc();
   writeFileSync(
     "dist/licences.txt",
@@ -251,6 +255,23 @@ const OMIT_SCHEMA_DESCRIPTIONS = {
       contents: JSON.stringify(JSON.parse(readFileSync(file, "utf8")), (key, value) =>
         key === "description" && typeof value === "string" ? undefined : value,
       ),
+    })),
+};
+
+/**
+ * The Zstandard decoder embeds its WebAssembly as Base64, and gzip makes that less than half as large.
+ *
+ * @type {import("esbuild").Plugin}
+ */
+const COMPRESS_WASM = {
+  name: "compress-wasm",
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /zstddec-stream\.mjs$/ }, ({ path: file }) => ({
+      contents: readFileSync(file, "utf8").replace(/^const wasm = "(.*)";/m, (_, wasm) => {
+        const packed = gzipSync(Buffer.from(wasm, "base64")).toString("base64");
+        return `import { gunzipSync } from "node:zlib";
+          const wasm = gunzipSync(Buffer.from("${packed}", "base64")).toString("base64");`;
+      }),
     })),
 };
 
@@ -382,6 +403,30 @@ const removeUnusedBanners = (/** @type {import("esbuild").Metafile} */ { outputs
     if (!/\brequire\b/.test(code)) writeFileSync(file, code);
   }
 };
+
+/**
+ * esbuild makes each entry point import every chunk that it depends on. An import without names has no effect if an
+ * earlier import has loaded that chunk.
+ */
+const removeRepeatedImports = (/** @type {import("esbuild").Metafile} */ { outputs }) => {
+  for (const file of Object.keys(outputs)) {
+    const loaded = new Set();
+    const load = (/** @type {string} */ chunk) => {
+      if (loaded.has(chunk)) return;
+      loaded.add(chunk);
+      for (const next of outputs[chunk]?.imports ?? []) if (next.kind === "import-statement") load(next.path);
+    };
+    const code = readFileSync(file, "utf8").replaceAll(CHUNK_IMPORT, (statement, names, specifier) => {
+      const chunk = path.posix.join(path.posix.dirname(file), specifier);
+      if (names === undefined && loaded.has(chunk)) return "";
+      load(chunk);
+      return statement;
+    });
+    writeFileSync(file, code);
+  }
+};
+
+const CHUNK_IMPORT = /import(\{[^}]*\}from)?"(\.[^"]*[A-Z\d]{8}\.js)";/g;
 
 /** The share of a chunk that must come from dependencies for its names to be minified. */
 const MIN_DEPENDENCY_SHARE = 0.75;

@@ -1,8 +1,11 @@
 // @module-tag nightly
 import { spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { readdirSync, readFileSync } from "node:fs";
+import { execa } from "execa";
 import { expect, test } from "vitest";
 import { toolchain } from "../harness/check/fixtures/validate.ts";
-import { packageFile, packageRoot } from "../harness/files.ts";
+import { packageFile, packageRoot, tryOrNull } from "../harness/files.ts";
 
 test.skipIf(!toolchain.ok)(
   "an interactive session of npm run cluster conforms to both specs",
@@ -34,3 +37,28 @@ test.skipIf(!toolchain.ok)(
   },
   120_000,
 );
+
+const processesWith = (variable: string): readonly string[] =>
+  readdirSync("/proc").filter((id) =>
+    tryOrNull(() => readFileSync(`/proc/${id}/environ`, "utf8"))?.includes(variable),
+  );
+
+test.runIf(process.platform === "linux").each([
+  ["quit", "quit\nfly\n"],
+  ["exit", " exit \nfly\n"],
+  ["the end of input", ""],
+])("%s ends the session, and leaves no process", async (_, ending) => {
+  const marker = randomUUID();
+  const { stdout } = await execa(
+    process.execPath,
+    ["--import", "tsx", packageFile("scripts", "cluster.ts")],
+    {
+      cwd: packageRoot(),
+      env: { CLUSTER_TEST: marker },
+      input: `assign orders billing\n${ending}`,
+    },
+  );
+  expect(stdout).toMatch(/quit, exit.*orders \(billing\).*ledger: all \d+ events conform/su);
+  expect(stdout).not.toContain("unknown command");
+  await expect.poll(() => processesWith(marker), { timeout: 30_000 }).toEqual([]);
+});

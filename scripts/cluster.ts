@@ -21,6 +21,8 @@ const SETTLE_MS = 700;
 
 const READY_WITHIN_MS = 30_000;
 
+const HELP = `${helpText()}\n  quit, exit and the end of input (Ctrl-D) do the same as leave`;
+
 const printLine = (text: string): void => void process.stdout.write(`${text}\n`);
 
 /** Returns whether there is a leader that serves clients. */
@@ -42,24 +44,30 @@ const operate = async (cluster: LiveCluster<Broker>): Promise<void> => {
   await cluster.wait(READY_WITHIN_MS, () => isReady(cluster.states()));
   if (!isReady(cluster.states()))
     printLine(`no leader is serving clients after ${READY_WITHIN_MS / 1000} seconds`);
-  printLine(`${statusText(cluster.states())}\n\n${helpText()}`);
+  printLine(`${statusText(cluster.states())}\n\n${HELP}`);
   const lines = createInterface({
     input: process.stdin,
     output: process.stdout,
     prompt: "> ",
     signal: interruptSignal,
   });
-  lines.prompt();
+  // The input may end while a command runs. A prompt would then resume reading, or throw in Node 24.
+  let isOpen = true;
+  lines.once("close", () => (isOpen = false));
+  const prompt = (): void => {
+    if (isOpen) lines.prompt();
+  };
+  prompt();
   for await (const line of lines) {
-    const command = parseCommand(line, cluster.states());
+    const command = parseCommand(line.replace(/^\s*(?:quit|exit)(?!\S)/u, "leave"), cluster.states());
     if (command.kind === "leave") break;
-    if (command.kind === "help") printLine(helpText());
+    if (command.kind === "help") printLine(HELP);
     else if (command.kind === "error") printLine(command.message);
     else {
       if (command.kind === "steps") await execute(cluster, command.steps);
       printLine(statusText(cluster.states()));
     }
-    lines.prompt();
+    prompt();
   }
   lines.close();
 };

@@ -26,8 +26,8 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
-      # This also builds the package.
-      - run: npm ci
+      # `npm ci` builds the package, and `prepare` adds the forwarding pages.
+      - run: npm ci && npm run prepare
       - name: Check the tag against package.json and the changelog
         run: |
           mkdir "$RUNNER_TEMP/release"
@@ -61,6 +61,7 @@ jobs:
           name: release
           path: ${{ runner.temp }}/release
 
+  # Runs the parts of .ci/release in parallel jobs.
   everything:
     needs: package
     uses: ./.github/workflows/nightly.yml

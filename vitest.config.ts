@@ -58,6 +58,7 @@ const resolve = { tsconfigPaths: true };
 // There are two projects: `unit` needs only Node, and `java` runs real TLC.
 export default defineConfig({
   test: {
+    globalSetup: ["scripts/testSetup/skippedTests.ts"],
     sequence: { sequencer: LongestFirst },
     // Each further worker loads the modules and warms up a JVM again. Setting it here lets --maxWorkers override it.
     maxWorkers: Math.max(2, Math.min(availableParallelism(), 4)),

@@ -34,6 +34,11 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
+      # These enable the tests of the pytest plugin and the Python example.
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.13"
+      - run: pip install pytest
       # Restore the TLC jar and the results of earlier runs. Caches are immutable, so each run saves a new one.
       - uses: actions/cache/restore@v6
         with:

@@ -9,6 +9,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { readTrace } from "../../traces/format/decode.ts";
 import { withTempDir } from "../check/fixtures/validate.ts";
 import { packageFile } from "../files.ts";
+import { hasPython } from "../tlc/fixtures/installedPrograms.ts";
 import { listeningAddresses } from "../tlc/fixtures/sockets.ts";
 import { REGISTER, registerCluster, request } from "./fixtures/registerCluster.ts";
 import type { ClusterOptions, Command, OperationContext, ScheduleSource } from "./options.ts";
@@ -371,7 +372,7 @@ describe.skipIf(!existsSync("/proc/net/tcp"))("runCluster", { timeout: 120_000 }
       expect(doubts).toEqual([expect.stringMatching(/node a stopped by itself: sh exited with 2[^]*panic/u)]);
     });
 
-    test("the traces of client programs become one history", async () => {
+    test.runIf(hasPython)("the traces of client programs become one history", async () => {
       const program = `
         import os, sys, time
         sys.path.insert(0, sys.argv[1])

@@ -1,7 +1,15 @@
 import { findToolchain } from "../../harness/tlc/toolchain.ts";
 
-/** Installs TLC and builds the class archive once, so that the workers do not all do it. */
+/**
+ * Installs TLC and builds the class archive once, so that the workers do not all do it. Throws without Java or TLC,
+ * because a run that skipped all their tests would pass. Vitest calls this only if such a test is selected.
+ */
 export const setup = async (): Promise<void> => {
   const toolchain = await findToolchain({ env: process.env });
-  if (toolchain.ok) await toolchain.value.classArchive?.ensureBuilt();
+  if (!toolchain.ok) {
+    const reasons = toolchain.problems.flatMap(({ message, repair }) => [message, repair ?? []].flat());
+    const summary = "These tests need Java and TLC. `npm test -- --project unit` runs those that do not.";
+    throw new Error([summary, ...reasons].join("\n"));
+  }
+  await toolchain.value.classArchive?.ensureBuilt();
 };

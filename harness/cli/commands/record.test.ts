@@ -3,6 +3,7 @@ import path from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { RecordFunction } from "../config/defineConfig.ts";
+import { hasPython } from "../../tlc/fixtures/installedPrograms.ts";
 import { record, recordTraces } from "./record.ts";
 
 const tempDir = directoryForSuite();
@@ -99,7 +100,7 @@ it.each([{ traces: 3 }, { traces: ["other.ndjson"] }, { inconclusive: 0 }])(
   },
 );
 
-it("replaces {python} in a command, but not a variable of the shell", async () => {
+it.runIf(hasPython)("replaces {python} in a command, but not a variable of the shell", async () => {
   const command = `python=a; {python} -c "open('$CONFORMANCE_FOLDER/\${python}.ndjson', 'w')"`;
   expect(await recordOutcome(command, new AbortController().signal)).toBe("recorded");
 });

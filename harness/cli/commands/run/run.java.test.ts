@@ -6,6 +6,7 @@ import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../../../check/fixtures/validate.ts";
 import { packageFile } from "../../../files.ts";
+import { hasPython } from "../../../tlc/fixtures/installedPrograms.ts";
 import { runProgram } from "../../../tlc/program.ts";
 import type { RunReport } from "../../../report/report.ts";
 
@@ -250,7 +251,10 @@ describe.skipIf(!toolchain.ok)("run in a user's project", () => {
     },
   );
 
-  it("kills mutants that crash during a step, reports those that never start, and continues", async () => {
+  it("kills mutants that crash in a step, reports those that never start, and continues", async ({
+    skip,
+  }) => {
+    skip(!hasPython);
     const program = `
 import os, tla
 BUG = os.environ.get("CONFORMANCE_MUTANT")

@@ -1,0 +1,29 @@
+import { writeFileSync } from "node:fs";
+import path from "node:path";
+import { afterEach, expect, test, vi } from "vitest";
+import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
+import { teardown } from "./skippedTests.ts";
+import { setup } from "./toolchain.ts";
+
+afterEach(() => {
+  vi.unstubAllEnvs();
+  vi.restoreAllMocks();
+});
+
+test.skipIf(process.platform === "win32")("a run names only the tools that are not on the PATH", () => {
+  const directory = directoryForTest();
+  for (const name of ["go", "google-chrome"]) writeFileSync(path.join(directory, name), "");
+  vi.stubEnv("PATH", directory).stubEnv("CHROMIUM", "").stubEnv("CONFORMANCE_FULL", "0");
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  teardown();
+  const output = write.mock.calls.map(([text]) => String(text)).join("");
+  expect(output).toMatch(/need python3.*need cargo.*need pytest.*nightly tests/su);
+  expect(output).not.toMatch(/need (?:go|Chromium)/u);
+});
+
+test("the tests that need Java and TLC fail without them", async () => {
+  const directory = directoryForTest();
+  for (const name of ["PATH", "JAVA_HOME", "XDG_CACHE_HOME"]) vi.stubEnv(name, directory);
+  vi.stubEnv("TLA2TOOLS_JAR", path.join(directory, "missing.jar"));
+  await expect(setup()).rejects.toThrow(/--project unit.*missing\.jar/su);
+});

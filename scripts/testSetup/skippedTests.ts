@@ -1,0 +1,47 @@
+import { execaSync } from "execa";
+import { hasNamespaces } from "../../harness/cluster/fixtures/namespaces.ts";
+import { findChromium, findProgram } from "../../harness/tlc/fixtures/installedPrograms.ts";
+import { LANGUAGE_SETUPS } from "../e2e/fixtures/languageSetups.ts";
+
+// Vitest only counts skipped tests, so a missing tool would look like a nightly test.
+
+const succeeds = (command: string): boolean => !execaSync(command, { shell: true, reject: false }).failed;
+
+const unless = (condition: boolean, reason: string): readonly string[] => (condition ? [] : [reason]);
+
+const missingPrograms = (...names: readonly string[]): readonly string[] =>
+  names.flatMap((name) =>
+    unless(findProgram(name) !== undefined, `tests that need ${name}, which is not on the PATH`),
+  );
+
+const quickReasons = (): readonly string[] => [
+  ...missingPrograms("javac", "mvn", "python3", "go", "cargo", "c++"),
+  ...unless(succeeds('python3 -c "import pytest"'), "tests that need pytest, which python3 cannot import"),
+  ...unless(findChromium() !== undefined, "tests that need Chromium; put it on the PATH, or set CHROMIUM"),
+  ...unless(
+    hasNamespaces,
+    "tests of private networks, which need Linux with user namespaces, nsenter and ip",
+  ),
+];
+
+const nightlyReasons = (): readonly string[] => [
+  ...missingPrograms("gradle"),
+  ...LANGUAGE_SETUPS.flatMap(({ name, example }) =>
+    example === undefined
+      ? []
+      : unless(succeeds(example.probe), `the ${name} example, because this fails: ${example.probe}`),
+  ),
+  ...unless(Number.parseInt(process.versions.node) >= 24, "tests of npm 12 and pnpm 12, which need Node 24"),
+  ...unless(
+    Boolean(process.env["COMMUNITY_JAR"]),
+    "tests of the CommunityModules' jar, which need COMMUNITY_JAR",
+  ),
+  ...unless(Boolean(process.env["BROKER_LOGS"]), "tests of real BlazingMQ logs, which need BROKER_LOGS"),
+];
+
+/** Prints a line below vitest's summary for each kind of test that cannot run in this environment. */
+export const teardown = (): void => {
+  const isFull = (process.env["CONFORMANCE_FULL"] ?? "0") !== "0";
+  const nightly = isFull ? nightlyReasons() : ["nightly tests, which need CONFORMANCE_FULL=1"];
+  for (const reason of [...quickReasons(), ...nightly]) process.stderr.write(`not run: ${reason}\n`);
+};

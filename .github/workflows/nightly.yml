@@ -1,6 +1,7 @@
 name: nightly
 
-# Runs all tests with an empty cache, every night and before a release (release.yml).
+# Runs all tests with an empty cache, every night and before a release (release.yml). Only a scheduled run draws
+# new seeds. They derive from the run's number, so a job that is run again keeps its seeds.
 on:
   schedule:
     - cron: "17 2 * * *"
@@ -8,7 +9,7 @@ on:
   workflow_call:
     inputs:
       release:
-        description: Whether a release depends on this run. Untested platforms and the rolling TLC may then fail.
+        description: Whether a release depends on this run. Untested platforms may then fail.
         type: boolean
         default: false
 
@@ -18,8 +19,11 @@ permissions:
 jobs:
   everything:
     runs-on: ubuntu-latest
-    # The metamorphic tests run in one worker, and can take four hours on a slow machine.
-    timeout-minutes: 360
+    timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        parts: [checks conformance compatibility, tests, e2e, oracles, metamorphic, thresholds simulation]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -36,21 +40,55 @@ jobs:
           python-version: "3.13"
       - run: pip install pytest mypy ruff
       # The examples of docs/postgresql.md and docs/clusters.md start their own servers.
-      - run: sudo apt-get update && sudo apt-get install -y postgresql etcd-server valkey-server zookeeper
+      - if: matrix.parts == 'e2e'
+        run: sudo apt-get update && sudo apt-get install -y postgresql etcd-server valkey-server zookeeper
       # Ubuntu has no Consul, so .ci/run installs it from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
-      - run: .ci/run
+      # The job `metamorphic` draws the new seeds of that part.
+      - id: gate
+        if: github.event_name != 'schedule' || matrix.parts == 'metamorphic'
+        run: .ci/release ${{ matrix.parts }}
+      - if: steps.gate.outcome == 'skipped'
+        run: .ci/run ${{ matrix.parts }}
         env:
+          TEST_SEED: ${{ github.run_number }}000
           CONFORMANCE_FULL: 1
           # The test of the Kafka recipe downloads a broker with Maven. Fail if it cannot, instead of skipping it.
           CONFORMANCE_REQUIRE_KAFKA: 1
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: runs
+          name: runs-${{ matrix.parts }}
           path: runs
 
+  # Each job has 30 seeds, because the test that every pair of features occurs needs at least 25.
+  metamorphic:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-latest
+    timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix: { first: ["000", "030"] }
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: 24, cache: npm }
+      - uses: actions/setup-java@v6
+        with: { distribution: temurin, java-version: 17 }
+      - run: .ci/run metamorphic
+        env:
+          CONFORMANCE_FULL: 1
+          METAMORPHIC_SEED: ${{ github.run_number }}${{ matrix.first }}
+          METAMORPHIC_RUNS: 15000
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: runs-metamorphic-${{ matrix.first }}
+          path: runs
+
+  # Measures how soon seeded bugs are found. The gate's part `simulation` tests the unchanged implementations.
   bugs:
+    if: ${{ !inputs.release }}
     runs-on: ubuntu-latest
     timeout-minutes: 300
     strategy:
@@ -74,7 +112,6 @@ jobs:
     uses: ./.github/workflows/tlc.yml
     with:
       full: true
-      release: ${{ inputs.release == true }}
 
   platforms:
     uses: ./.github/workflows/platforms.yml

@@ -1,15 +1,12 @@
 name: tlc
 
-# Runs the tests that need Java with each supported build of TLC. ci.yml and nightly.yml call it.
+# Runs the tests that need Java with the supported builds of TLC other than 1.7.4, which .ci/run tests. ci.yml and
+# nightly.yml call it.
 on:
   workflow_call:
     inputs:
       full:
         description: Whether to include the nightly tests.
-        type: boolean
-        default: false
-      release:
-        description: Whether a release depends on this run. The rolling build may then fail.
         type: boolean
         default: false
 
@@ -19,13 +16,12 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    # The metamorphic tests run in one worker, and can take four hours on a slow machine.
     timeout-minutes: 360
-    continue-on-error: ${{ inputs.release && matrix.tlc == 'v1.8.0' }}
+    # v1.8.0 is a rolling release, so it can start to fail without a change in this repository.
+    continue-on-error: ${{ matrix.tlc == 'v1.8.0' && github.event_name != 'schedule' }}
     strategy:
       fail-fast: false
-      # v1.8.0 is a rolling release, so its job can start to fail without a change in this repository.
-      matrix: { tlc: ["2.18", v1.7.4, v1.8.0] }
+      matrix: { tlc: ["2.18", v1.8.0] }
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -43,8 +39,13 @@ jobs:
         run: |
           curl -fsSL --retry 3 -o "$RUNNER_TEMP/community.jar" https://github.com/tlaplus/CommunityModules/releases/latest/download/CommunityModules-deps.jar
           echo "COMMUNITY_JAR=$RUNNER_TEMP/community.jar" >> "$GITHUB_ENV"
-      # `doctor` fails if the jar does not start, whereas the tests would only be skipped.
-      - run: node dist/cli.js doctor && npx vitest run --project java --exclude scripts/e2e/install.java.test.ts --exclude scripts/e2e/postgres.java.test.ts --exclude scripts/e2e/clusterExamples.java.test.ts
+      # Git selects the files, because vitest does not apply --exclude to projects.
+      - run: |
+          mapfile -t files < <(git ls-files '*.java.test.ts' ':!scripts/e2e/'{install,postgres,clusterExamples}.java.test.ts)
+          node dist/cli.js doctor
+          npx vitest run "${files[@]}"
         env:
           TLA2TOOLS_JAR: ${{ runner.temp }}/tla2tools.jar
           CONFORMANCE_FULL: ${{ inputs.full && '1' || '0' }}
+          # One seed is enough here, because nightly.yml runs the others with 1.7.4.
+          METAMORPHIC_RUNS: 500

@@ -13,9 +13,9 @@ import {
   type ClockSettings,
 } from "./fixtures/clockSpec.ts";
 import { createRandom, itemAt } from "./fixtures/random.ts";
-import { readIntegerEnv, todaysSeed } from "./fixtures/seeds.ts";
+import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
 
-const SEED = readIntegerEnv("DIFFERENTIAL_SEED") ?? todaysSeed();
+const SEED = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
 
 const VARIANTS: Readonly<Record<string, Options>> = {
   default: {},

@@ -7,7 +7,7 @@ import {
   type ComparisonOptions,
 } from "./fixtures/compare.ts";
 import { reproductionCommand, reportFailures } from "./fixtures/failures.ts";
-import { readIntegerEnv, todaysSeed } from "./fixtures/seeds.ts";
+import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
 import { RUN_FEATURES } from "./fixtures/generateRuns.ts";
 
 const REDUCTIONS = ["read-only", "symmetry", "subsumption", "partial-order", "partitioning", "relaxation"];
@@ -132,7 +132,7 @@ describe.skipIf(!toolchain.ok)("the searches agree with a brute-force oracle", (
     } = createSuite();
     const RUNS_PER_SPEC = 400;
     const total = readIntegerEnv("DIFFERENTIAL_RUNS") ?? 100_000;
-    const firstSeed = readIntegerEnv("DIFFERENTIAL_SEED") ?? todaysSeed();
+    const firstSeed = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
     const specs = Array.from({ length: Math.ceil(total / RUNS_PER_SPEC) }, (_, index) => ({
       seed: firstSeed + index,
       runs: Math.min(RUNS_PER_SPEC, total - index * RUNS_PER_SPEC),

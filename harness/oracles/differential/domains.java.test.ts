@@ -8,7 +8,7 @@ import { runTlc } from "../../tlc/run.ts";
 import { checkRuns, wrongVerdicts, type Line, type Log } from "../../check/fixtures/runs.ts";
 import { createTestSession, NIGHTLY_WITH_TLC, withTempDir } from "../../check/fixtures/validate.ts";
 import { createRandom, type Random } from "./fixtures/random.ts";
-import { readIntegerEnv, todaysSeed } from "./fixtures/seeds.ts";
+import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
 
 // Compares Domain.java, which never lists a set, with the elements that plain TLC lists.
 
@@ -68,7 +68,7 @@ const listWithTlc = (sets: readonly string[]): Promise<readonly (readonly ItfVal
     return lists;
   });
 
-const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? todaysSeed();
+const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
 
 test(`reduced domains agree with plain TLC (seed ${seed})`, NIGHTLY_WITH_TLC, async () => {
   const random = createRandom(seed);

@@ -12,9 +12,9 @@ import {
   type Obstacle,
 } from "./fixtures/obstacles.ts";
 import { createRandom, itemAt } from "./fixtures/random.ts";
-import { readIntegerEnv, todaysSeed } from "./fixtures/seeds.ts";
+import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
 
-const SEED = readIntegerEnv("DIFFERENTIAL_SEED") ?? todaysSeed();
+const SEED = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
 
 interface Comparison {
   readonly label: string;

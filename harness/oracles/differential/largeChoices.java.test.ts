@@ -15,7 +15,7 @@ import {
   withPrimes,
 } from "./fixtures/choiceSpec.ts";
 import { createRandom, type Random } from "./fixtures/random.ts";
-import { readIntegerEnv, todaysSeed } from "./fixtures/seeds.ts";
+import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
 
 /** The values of n and s, and the entries of f. */
 type State = readonly ItfValue[];
@@ -104,7 +104,7 @@ const compare = async (module: string, runs: readonly ReturnType<typeof generate
     expect(runs.filter(({ verdict }) => verdict === expected).length).toBeGreaterThan(runs.length / 10);
 };
 
-const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? todaysSeed();
+const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
 
 test(`steps with large choices agree with plain TLC (seed ${seed})`, NIGHTLY_WITH_TLC, async () => {
   const random = createRandom(seed);

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { checkRuns, wrongVerdicts, type Line, type Log } from "../../check/fixtures/runs.ts";
 import { toolchain } from "../../check/fixtures/validate.ts";
 import { createRandom, type Random } from "./fixtures/random.ts";
-import { readIntegerEnv, todaysSeed } from "./fixtures/seeds.ts";
+import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
 
 /** The chosen values and the next state of a step, by name. */
 type Values = Readonly<Record<string, number>>;
@@ -61,7 +61,7 @@ const generateFormula = (
   };
 };
 
-const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? todaysSeed();
+const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
 
 test.runIf(toolchain.ok)(`logged choices match exactly the steps that make them (seed ${seed})`, async () => {
   const random = createRandom(seed);

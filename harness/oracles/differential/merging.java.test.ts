@@ -5,9 +5,9 @@ import { checkRuns, type Log } from "../../check/fixtures/runs.ts";
 import { toolchain } from "../../check/fixtures/validate.ts";
 import { BASIC_PROBES, MERGING_SPEC, PROBES, randomValue } from "./fixtures/mergingSpec.ts";
 import { createRandom, type Random } from "./fixtures/random.ts";
-import { readIntegerEnv, todaysSeed } from "./fixtures/seeds.ts";
+import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
 
-const SEED = readIntegerEnv("DIFFERENTIAL_SEED") ?? todaysSeed();
+const SEED = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
 const HISTORIES_PER_PROBE = 12;
 
 /** Returns a short history with one or two operations of the given action among basic ones. */

@@ -31,7 +31,7 @@ import { loadGeneratedSpec, withSettings, writeFiles } from "./fixtures/compare.
 import { generateRuns } from "./fixtures/generateRuns.ts";
 import { ID_CFG, ID_EVENTS, ID_SPEC } from "./fixtures/idRuns.ts";
 import { createRandom, itemAt } from "./fixtures/random.ts";
-import { readIntegerEnv, todaysSeed } from "./fixtures/seeds.ts";
+import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
 
 /** The ways in which the monitor is run, with the number of events that it gets from a run at once. */
 const VARIANTS = {
@@ -208,7 +208,7 @@ describe.skipIf(!toolchain.ok)("the monitor agrees with the exhaustive search", 
     expect(countStops(runs, "unsure")).toBeLessThan(runs.length / 10);
   });
 
-  const firstSeed = readIntegerEnv("DIFFERENTIAL_SEED") ?? todaysSeed();
+  const firstSeed = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
   const seeds = Array.from(
     { length: readIntegerEnv("DIFFERENTIAL_SPECS") ?? 30 },
     (_, index) => firstSeed + index,

@@ -10,7 +10,7 @@ import { loadGeneratedSpec, withSettings } from "./fixtures/compare.ts";
 import { generateSpec, MODULE_NAME } from "./fixtures/generateSpec.ts";
 import { initialNodes, takeEdge, type Model, type Settings } from "./fixtures/oracle.ts";
 import { createRandom, itemAt, type Random } from "./fixtures/random.ts";
-import { readIntegerEnv, todaysSeed } from "./fixtures/seeds.ts";
+import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
 
 // After a prefix of a trace, a step is offered if and only if the prefix with that step as its next event conforms.
 
@@ -186,7 +186,7 @@ describe.skipIf(!toolchain.ok)("explain and debug offer exactly the steps that t
   });
 
   describe("on many specs", { tags: "nightly" }, () => {
-    const firstSeed = readIntegerEnv("DIFFERENTIAL_SEED") ?? todaysSeed();
+    const firstSeed = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
     const seeds = Array.from(
       { length: readIntegerEnv("DIFFERENTIAL_SPECS") ?? 200 },
       (_, index) => firstSeed + index,

@@ -12,7 +12,7 @@ import {
   withTempDir,
 } from "../../check/fixtures/validate.ts";
 import { createRandom, type Random } from "./fixtures/random.ts";
-import { readIntegerEnv, todaysSeed } from "./fixtures/seeds.ts";
+import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
 
 const MODULE = String.raw`EXTENDS Naturals, Sequences
 VARIABLES msgs, box, past
@@ -60,7 +60,7 @@ const generateCase = (random: Random) => {
   return { events, verdict: describes(items, set) ? "conforms" : "diverges" };
 };
 
-const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? todaysSeed();
+const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
 
 test.runIf(toolchain.ok)(`an array of partial elements matches a set (seed ${seed})`, () =>
   withTempDir(async (directory) => {

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { checkRuns, operation, wrongVerdicts, type Options } from "../../check/fixtures/runs.ts";
 import { toolchain } from "../../check/fixtures/validate.ts";
 import { createRandom, itemAt, type Random } from "./fixtures/random.ts";
-import { readIntegerEnv, todaysSeed } from "./fixtures/seeds.ts";
+import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
 
 // The relaxation must never refute a linearizable history. About half of the operations in these histories are
 // indeterminate and most of those take effect, so a witness often spends its whole budget.
@@ -154,6 +154,6 @@ describe.skipIf(!toolchain.ok)("the relaxation agrees with a brute-force oracle"
     ["with an invariant", WITH_INVARIANT],
     ["with silent steps", WITH_SILENT_STEPS],
   ] as const)("%s", { tags: "nightly" }, ([, variant]) =>
-    compareWithOracle(variant, readIntegerEnv("DIFFERENTIAL_SEED") ?? todaysSeed(), 1000),
+    compareWithOracle(variant, readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED, 1000),
   );
 });

@@ -7,7 +7,7 @@ import { createTestSession, toolchain, withTempDir } from "../../check/fixtures/
 import { buildCheckReport } from "../../check/result/validationResult.ts";
 import { validateRuns } from "../../check/validate/validateRuns.ts";
 import { createRandom, type Random } from "./fixtures/random.ts";
-import { readIntegerEnv, todaysSeed } from "./fixtures/seeds.ts";
+import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
 
 interface Operation {
   readonly node: string;
@@ -38,7 +38,7 @@ const isLinearizable = (pending: readonly Operation[], keepsThreads: boolean, va
     return isLinearizable(pending.toSpliced(index, 1), keepsThreads, next.value);
   });
 
-const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? todaysSeed();
+const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
 
 test.runIf(toolchain.ok)(`a pass is flagged if and only if it reorders a thread (seed ${seed})`, () =>
   withTempDir(async (directory) => {

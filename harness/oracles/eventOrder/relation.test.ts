@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { lineOrderOf } from "../../../traces/ordering/lineOrder.ts";
 import { mergeTraces } from "../../../traces/ordering/merge.ts";
-import { readIntegerEnv, todaysSeed } from "../differential/fixtures/seeds.ts";
+import { readIntegerEnv, TEST_SEED } from "../differential/fixtures/seeds.ts";
 import { COMBINATIONS, generateRun, mayLackNodeSeq } from "./fixtures/generateLogs.ts";
 import { allowedOrders, permutationsOf, type Line } from "./fixtures/orderRules.ts";
 
@@ -54,5 +54,5 @@ const compare = (firstSeed: number, count: number): void => {
 test("the merge and LineOrder allow the same orders as the rules of the manual", () => compare(1, 5));
 
 test("they do so with new seeds", { tags: ["nightly"], timeout: 600_000 }, () =>
-  compare(readIntegerEnv("DIFFERENTIAL_SEED") ?? todaysSeed(), 150),
+  compare(readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED, 150),
 );

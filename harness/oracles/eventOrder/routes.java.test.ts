@@ -3,7 +3,7 @@ import { withThresholds } from "../../../traces/fixtures/thresholds.ts";
 import { isNightly, toolchain, withTempDir } from "../../check/fixtures/validate.ts";
 import { MODULE_NAME } from "../differential/fixtures/generateSpec.ts";
 import { createRandom } from "../differential/fixtures/random.ts";
-import { readIntegerEnv, todaysSeed } from "../differential/fixtures/seeds.ts";
+import { readIntegerEnv, TEST_SEED } from "../differential/fixtures/seeds.ts";
 import { openChecker, type Checker, type Outcome } from "../metamorphic/fixtures/checker.ts";
 import { COMBINATIONS, generateRun, mayLackNodeSeq, SKEW } from "./fixtures/generateLogs.ts";
 import { allowedOrders, byCausality, type OrderedRun } from "./fixtures/orderRules.ts";
@@ -21,7 +21,7 @@ Next == \\E position \\in 0..5 : Step(position)
   [`${MODULE_NAME}.cfg`]: "INIT Init\nNEXT Next\n",
 };
 
-const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? (isNightly ? todaysSeed() : 1);
+const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? (isNightly ? TEST_SEED : 1);
 
 interface Case {
   readonly logs: readonly (readonly string[])[];

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { readIntegerEnv, todaysSeed } from "../differential/fixtures/seeds.ts";
+import { readIntegerEnv, TEST_SEED } from "../differential/fixtures/seeds.ts";
 import { toolchain } from "../../check/fixtures/validate.ts";
 import { FEATURES } from "./fixtures/features.ts";
 import { RELATIONS } from "./fixtures/relations.ts";
@@ -14,6 +14,20 @@ const QUICK_RELATIONS = [
   "streamed",
   "followed",
   "large numbers and the lowest thresholds",
+];
+
+/** The seeds that a release must pass. Add each seed that fails in the scheduled workflow. */
+const FIXED_SEEDS = [
+  20_817_004, // exhaustive searches of over a million moves
+  20_817_006, // a gap in a log whose first event has no node
+  20_817_034, // an event without a node after a gap
+  20_817_045, // late lines together with references between logs
+  20_817_000,
+  20_817_001,
+  20_817_002,
+  20_817_003,
+  20_817_005,
+  20_817_007,
 ];
 
 describe.skipIf(!toolchain.ok)("the verdict on a run does not depend on how it is checked", () => {
@@ -31,10 +45,12 @@ describe.skipIf(!toolchain.ok)("the verdict on a run does not depend on how it i
   describe("on many specs", { tags: "nightly" }, () => {
     const RUNS_PER_SPEC = 500;
     const { checkSpec, counts, exceptions } = createSuite();
-    const firstSeed = readIntegerEnv("METAMORPHIC_SEED") ?? todaysSeed();
-    const length = Math.ceil((readIntegerEnv("METAMORPHIC_RUNS") ?? 30_000) / RUNS_PER_SPEC);
+    const firstSeed = readIntegerEnv("METAMORPHIC_SEED") ?? readIntegerEnv("TEST_SEED");
+    const runs = readIntegerEnv("METAMORPHIC_RUNS");
+    const length = runs === undefined ? FIXED_SEEDS.length : Math.ceil(runs / RUNS_PER_SPEC);
+    const chosenSeeds = Array.from({ length }, (_, index) => (firstSeed ?? TEST_SEED) + index);
 
-    test.each(Array.from({ length }, (_, index) => firstSeed + index))(
+    test.each(firstSeed === undefined && runs === undefined ? FIXED_SEEDS : chosenSeeds)(
       "seed %i",
       async (seed) => {
         expect((await checkSpec({ seed, runs: RUNS_PER_SPEC, sampleSize: 4 })).join("\n\n")).toBe("");
@@ -69,7 +85,7 @@ describe.skipIf(!toolchain.ok)("the verdict on a run does not depend on how it i
 
 describe.skipIf(!toolchain.ok)("logs are read back as they were written", { tags: "nightly" }, () => {
   const LOGS_PER_SPEC = 2000;
-  const firstSeed = readIntegerEnv("METAMORPHIC_SEED") ?? todaysSeed();
+  const firstSeed = readIntegerEnv("METAMORPHIC_SEED") ?? TEST_SEED;
   const length = Math.ceil((readIntegerEnv("METAMORPHIC_LOGS") ?? 10_000) / LOGS_PER_SPEC);
 
   test.each(Array.from({ length }, (_, index) => firstSeed + index))(

@@ -268,7 +268,7 @@ from hypothesis import assume, given, settings, strategies as st
 from tla_conformance.testing import TraceValidator
 
 def for_each_count(test):
-    return settings(deadline=None)(given(st.integers(0, 3))(test))
+    return settings(deadline=None, derandomize=True)(given(st.integers(0, 3))(test))
 
 class Tests(unittest.TestCase):
     @for_each_count

@@ -180,12 +180,23 @@ const ledgerModels = modelsIn("spec/ledger", {
 
 const describe = (mutants) => Object.fromEntries(mutants.map(({ name, description }) => [name, description]));
 
-const election = { spec: "spec/election/BlazingMQLeaderElection.tla", cfg: "spec/election/trace.cfg" };
+/** The simulated network implements the faults. */
+const NETWORK = "impl/cluster/world.ts";
+
+const election = {
+  spec: "spec/election/BlazingMQLeaderElection.tla",
+  cfg: "spec/election/trace.cfg",
+  code: ["impl/elector", NETWORK],
+};
 
 /** Acknowledges that neither the traces (VAC002) nor the driver (VAC023) report these variables. */
 const notObservable = (about, reason) => ["VAC002", "VAC023"].map((code) => ({ code, about, reason }));
 
-const ledger = { spec: "spec/ledger/BlazingMQLedger.tla", cfg: "spec/ledger/trace.cfg" };
+const ledger = {
+  spec: "spec/ledger/BlazingMQLedger.tla",
+  cfg: "spec/ledger/trace.cfg",
+  code: ["impl/ledger", NETWORK],
+};
 
 const ledgerAuxiliaries = notObservable(
   ["committed", "left", "older", "vote"],
@@ -275,6 +286,7 @@ export default defineConfig({
         "our ledger with statuses and failed acknowledgements, which complete nodes do not produce",
       spec: "spec/ledger/PrimaryStatuses.tla",
       cfg: "spec/ledger/simulate-statuses.cfg",
+      code: ledger.code,
       slow: true,
       models: { "spec/ledger/simulate-statuses.cfg": { simulate: 100, depth: 300 } },
       driver: `${SYSTEMS}/ledger/replayDriver.js`,
@@ -313,6 +325,7 @@ export default defineConfig({
       description: `our implementation of the election, against ${publishedSpec.title}`,
       spec: publishedSpec.file,
       cfg: "spec/published/trace.cfg",
+      code: election.code,
       models: publishedModels,
       record: async (request) => (await import("./dist/systems/published/recorder.js")).recordRuns(request),
       witnesses: 1,
@@ -336,6 +349,8 @@ export default defineConfig({
       slow: true,
       description: `logs that our own implementation wrote in BlazingMQ's format, against ${project.spec}`,
       traces: ["docs/example/brokers/*.log"],
+      // The code of a broker is not in this repository.
+      code: [],
       acknowledge: [
         ...project.acknowledge,
         {

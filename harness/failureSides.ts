@@ -15,3 +15,15 @@ export interface FailureSides {
   /** Empty if no code is linked to the action, and absent if the code was not searched. */
   readonly code?: readonly SourceLine[] | undefined;
 }
+
+type Position = { readonly module: string; readonly line: number; readonly column: number };
+
+/** The formula that gives a variable its value in a step. Positions are in the author's files. */
+export interface Assignment {
+  readonly variable: string;
+  readonly at: Position;
+  /** Whether the formula is `UNCHANGED x` or `x' = x`. */
+  readonly unchanged: boolean;
+  /** The calls that lead from the action to the formula, outermost first. */
+  readonly calls: readonly { readonly operator: string; readonly at: Position }[];
+}

@@ -3,7 +3,7 @@ import type { RecordCounts, SkippedKind, TimelineEntry } from "../../traces/logs
 import type { SplitReason } from "../../traces/logs/grouping/splitReason.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { Deadline } from "../spec/properties/deadline.ts";
-import type { FailureSides } from "../failureSides.ts";
+import type { Assignment, FailureSides } from "../failureSides.ts";
 import type { Verdict } from "../verdict.ts";
 import type { EvaluationError } from "../spec/generate/evaluationError.ts";
 import type { CoverageReport } from "./result/coverageReport.ts";
@@ -352,7 +352,10 @@ export interface SilentReport {
 
 /** Where and why a trace is not a behaviour of the spec. Values in text fields are in TLA+ syntax. */
 export interface Divergence extends EventLocation {
+  /** Absent for a negative trace. */
   readonly sides?: FailureSides | undefined;
+  /** Where the closest step assigns the variables that differ. A variable is omitted if that is unknown. */
+  readonly assignments?: readonly Assignment[];
   /** Other lines of the file that contribute to the event. */
   readonly also?: readonly number[];
   /** The line of the invocation, if the event is the response of an operation. */

@@ -12,6 +12,7 @@ import { failure, success, type Result } from "../../traces/problem.ts";
 import { pathOfTrail, stepsAlong, type FailedPath, type TestPath, type Trail } from "./testPath.ts";
 import type { CounterexampleStep } from "../spec/model/modelReport.ts";
 import { canonicalText, type TlaValue } from "../spec/values/value.ts";
+import { blamedAction } from "./performedStep.ts";
 import type { DifferenceReason, ReplayFailure, ReplayResult } from "./replayReport.ts";
 
 /** Builds the report entry for a failure. `shortest` is null if no path was confirmed to reproduce it. */
@@ -24,7 +25,7 @@ export const describeFailure = (
   const labels = labelsAlong(graph, path);
   const initialIndex = graph.initial.indexOf(path.start);
   const counterexample = statesAlong(graph, path);
-  const location = graph.locate?.(counterexample.slice(1).at(-1)?.action ?? null);
+  const location = graph.locate?.(blamedAction({ why: reasons, shortest: null, path: labels }));
   return {
     path: originalLabels,
     ...(initialIndex > 0 && { initial: initialIndex + 1 }),

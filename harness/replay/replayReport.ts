@@ -5,6 +5,9 @@ import type { SpecFiles } from "../check/checkReport.ts";
 import type { CounterexampleStep } from "../spec/model/modelReport.ts";
 import type { LeafDifference } from "../spec/values/value.ts";
 
+/** The innermost line of user code in a stack trace, relative to the current directory. */
+type CrashSite = { readonly file: string; readonly line: number };
+
 /** One reason why a step counts as a difference. */
 export type DifferenceReason =
   /** A leaf of the state differs after the step. Values are in TLA+ syntax. */
@@ -28,13 +31,13 @@ export type DifferenceReason =
       readonly paths: readonly string[];
       readonly done?: string;
       readonly failed?: true;
+      readonly at?: CrashSite;
     }
   /** The implementation threw, exited or timed out. The first line says which, and the rest is its output. */
   | {
       readonly kind: "failed";
       readonly reason: string;
-      /** The innermost line of user code in the stack trace, relative to the current directory. */
-      readonly at?: { readonly file: string; readonly line: number };
+      readonly at?: CrashSite;
     }
   /** The implementation has a possible outcome that the spec does not allow. */
   | { readonly kind: "outcome"; readonly reason: string }
@@ -61,7 +64,8 @@ export interface ReplayFailure {
   readonly why: readonly DifferenceReason[];
   /**
    * The definition of the last action of `shortest`, or else of `path`, or of the initial predicate if there is no
-   * step. Absent for an unused deviation, and for a graph that was read without its spec.
+   * step. If that action is disabled and the implementation performed another one, it is the definition of the latter.
+   * Absent for an unused deviation, and for a graph that was read without its spec.
    */
   readonly location?: DefinitionLocation | undefined;
   readonly sides?: FailureSides | undefined;

@@ -282,6 +282,7 @@ const handleCessionAsLeader = (state: ElectorState, { from, message }: ReceivedM
     : withoutOutput(state);
 
 /** Handles the loss of the connection to `node`. */
+// tla: ApplyNodeUnavailable, ApplyAvailability
 const ApplyNodeUnavailable: NodeAction = (state, node) => {
   switch (state.role) {
     case "Follower":
@@ -334,10 +335,12 @@ const withoutResponseFrom = (state: ElectorState, node: NodeId): ElectorState =>
 };
 
 /** Starts the elector. It keeps its initial term and any scouting round. */
+// tla: Start, Restart
 export const Start: LocalAction = (state) =>
   effect(toLeaderlessFollower(state, "STARTED"), { stateChanged: true, timer: "INITIAL_WAIT" });
 
 /** Stops the elector and resets its state, including the term. Only the scouting round is kept. */
+// tla: Stop, MakeUnavailable
 export const Stop: LocalAction = (state) =>
   withNotification(
     { ...toLeaderlessFollower(state, "NONE"), role: "Dormant", term: 0 },

@@ -31,6 +31,7 @@ export const issueAdvisory = (context: LedgerContext, advisory: Advisory): Ledge
 };
 
 /** Counts a node's acknowledgement that it has written a record. */
+// tla: ApplyAck
 export const handleAck = (context: LedgerContext, from: NodeId, lsn: Lsn): LedgerContext => {
   const { state, rules } = context;
   const pendingEntry = state.uncommitted.find((entry) => isSameLsn(entry.lsn, lsn));
@@ -44,6 +45,7 @@ export const handleAck = (context: LedgerContext, from: NodeId, lsn: Lsn): Ledge
 };
 
 /** Sets the quorum and commits, in order, the advisories that now have enough acknowledgements. */
+// tla: SetQuorum
 export const setQuorum = (context: LedgerContext, quorum: number): LedgerContext => {
   const updated = updateState(context, { quorum });
   const { leader, self, uncommitted } = updated.state;
@@ -91,6 +93,7 @@ const writeRecord = (context: LedgerContext, record: LedgerRecord): LedgerContex
   updateState(context, { lsn: record.lsn, log: appendRecord(context.state.log, record) });
 
 /** Starts a new log file. */
+// tla: Rollover
 export const rollOver = (context: LedgerContext): LedgerContext => {
   const empty = emptyLog(context.state.log.state.partitions.length);
   return updateState(context, {
@@ -119,6 +122,7 @@ type RecordOf<Kind extends LedgerMessage["kind"]> = Extract<LedgerMessage, { kin
  * Writes and acknowledges a snapshot, unless it is stale, comes from another leader, or contains older
  * leases.
  */
+// tla: ApplySnapshot
 export const handleSnapshot = (
   context: LedgerContext,
   from: NodeId,
@@ -133,6 +137,7 @@ export const handleSnapshot = (
 };
 
 /** Handles an update. Updates are gated until the first snapshot of their term has arrived. */
+// tla: ApplyUpdate
 export const handleUpdate = (
   context: LedgerContext,
   from: NodeId,
@@ -150,6 +155,7 @@ export const handleUpdate = (
  * Writes the commit of an uncommitted record. The commit of a gated record is skipped, and the commit of an
  * unknown record is a harmless error.
  */
+// tla: ApplyCommit
 export const handleCommit = (
   context: LedgerContext,
   from: NodeId,

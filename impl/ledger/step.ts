@@ -74,10 +74,12 @@ const handleEvent = (state: LedgerState, event: LedgerEvent, rules: Rules): Acti
   const context: LedgerContext = { rules, state, outbox: [], pendingEvents: [] };
   const isStopped = state.fsm === "STOPPED";
   switch (event.kind) {
+    // tla: Start
     case "start":
       return state.fsm === "CRASHED"
         ? { name: "Start", context: { ...context, state: initialLedgerState(state, state.log) } }
         : undefined;
+    // tla: Stop
     case "stop":
       return isStopped
         ? undefined
@@ -96,6 +98,7 @@ const handleEvent = (state: LedgerState, event: LedgerEvent, rules: Rules): Acti
       return handleStatus(context, event);
     case "timer":
       return handleTimer(context, event.timer);
+    // tla: ApplyNodeAvailable
     case "nodeAvailable": {
       const peers = state.nodes.filter((node) => node === event.node || state.peers.includes(node));
       return {
@@ -104,6 +107,7 @@ const handleEvent = (state: LedgerState, event: LedgerEvent, rules: Rules): Acti
         context: updateState(context, { peers }),
       };
     }
+    // tla: ApplyNodeUnavailable
     case "nodeUnavailable": {
       const peers = state.peers.filter((node) => node !== event.node);
       const statuses = state.statuses && withNodeStatus(state.statuses, event.node, false);
@@ -123,6 +127,7 @@ const handleEvent = (state: LedgerState, event: LedgerEvent, rules: Rules): Acti
 };
 
 /** Handles the elector's callback, which resets the LSN and the status. */
+// tla: Lead, Follow, NoLeader
 const handleLeaderChange = (
   context: LedgerContext,
   { leader, term }: Extract<LedgerEvent, { kind: "leader" }>,
@@ -149,25 +154,30 @@ const handleLeaderChange = (
 const handleMessage = (context: LedgerContext, from: NodeId, message: LedgerMessage): LedgerContext => {
   const { state, rules } = context;
   switch (message.kind) {
+    // tla: ApplyLsnRequest
     case "LsnRequest": {
       const ok = rules.servesRequestFrom(state, from);
       const { session } = message;
       return send(context, from, { kind: "LsnResponse", session, ok, lsn: ok ? state.log.lsn : [0, 0] });
     }
+    // tla: ApplyLsnResponse
     case "LsnResponse":
       return rules.isCurrentSession(state, message.session) && message.ok
         ? handleFollowerLsn(context, from, message.lsn)
         : context;
+    // tla: ApplyRegistrationRequest
     case "RegistrationRequest": {
       // A rejected registration has the same effect as an accepted one.
       const afterReply = send(context, from, { kind: "RegistrationResponse", session: message.session });
       if (isLeading(state.fsm)) return handleFollowerLsn(afterReply, from, message.lsn);
       return state.fsm === "UNKNOWN" || state.fsm === "FOL_WAITING" ? afterReply : context;
     }
+    // tla: ApplyRegistrationResponse
     case "RegistrationResponse":
       return rules.isCurrentSession(state, message.session) && state.fsm === "FOL_WAITING"
         ? updateState(context, { fsm: "FOL_HEALING" })
         : context;
+    // tla: ApplyStateRequest
     case "StateRequest": {
       const ok = rules.servesRequestFrom(state, from);
       const { lsn, state: clusterState } = ok ? state.log : emptyLsnAndState(state);
@@ -179,6 +189,7 @@ const handleMessage = (context: LedgerContext, from: NodeId, message: LedgerMess
         state: clusterState,
       });
     }
+    // tla: ApplyStateResponse
     case "StateResponse":
       return rules.isCurrentSession(state, message.session) && state.source === from
         ? handleStateResponse(context, message)
@@ -195,6 +206,7 @@ const handleMessage = (context: LedgerContext, from: NodeId, message: LedgerMess
 };
 
 /** F7: an accepted advisory stays written, but a snapshot does not count as the first snapshot of its term. */
+// tla: FailsToAcknowledge
 const handleAdvisoryAfterClose = (
   context: LedgerContext,
   { from, message }: Extract<LedgerEvent, { kind: "advisoryAfterClose" }>,
@@ -211,6 +223,7 @@ const handleAdvisoryAfterClose = (
   };
 };
 
+// tla: LearnsNodeStatus, ChangesPrimaryStatus
 const handleStatus = (
   context: LedgerContext,
   event: Extract<LedgerEvent, { kind: "nodeStatus" | "primaryStatus" }>,
@@ -236,6 +249,7 @@ const emptyLsnAndState = ({ log }: LedgerState) => ({
   state: emptyState(log.state.partitions.length),
 });
 
+// tla: RequestTimeout, WatchdogTimeout
 const handleTimer = (context: LedgerContext, timer: "REQUEST" | "WATCHDOG"): ActionResult | undefined => {
   const { fsm } = context.state;
   if (timer === "WATCHDOG")
@@ -246,6 +260,7 @@ const handleTimer = (context: LedgerContext, timer: "REQUEST" | "WATCHDOG"): Act
 };
 
 /** Handles a client request. A leader rejects requests until it has healed. */
+// tla: AssignQueue, UpdateQueue, UnassignQueue
 const handleClientRequest = (
   context: LedgerContext,
   request: Extract<LedgerEvent, { kind: "assign" | "unassign" }>,

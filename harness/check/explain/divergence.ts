@@ -1,6 +1,7 @@
 import { groupItems } from "../../collections.ts";
 import { inNumericOrder, sortLeaves, sortNumerically, sortValueText } from "../../numericOrder.ts";
 import { splitActionNames, occurrencesOf } from "../../spec/actions/actionContext.ts";
+import { findAssignments } from "../../spec/actions/assignments.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { canonicalText } from "../../spec/values/value.ts";
 import type {
@@ -12,7 +13,7 @@ import type {
 } from "../checkReport.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import { modelValuesIn } from "../search/waitingEvent.ts";
-import { argumentsMatch, stateDifferences } from "../module/requiredValue.ts";
+import { argumentsMatch, stateDifferences, variablesOfPaths } from "../module/requiredValue.ts";
 import { namedArguments } from "../search/stepLabels.ts";
 import { countDifferences, toDifference, type ValueDifference } from "../module/valueDifference.ts";
 import { formatDifferences } from "./differenceText.ts";
@@ -91,7 +92,7 @@ const MAX_FRONTIER = 8;
  * reason, because a successor seems to match the event.
  */
 export const explainDivergence = (
-  { trace, matched, blockingProperties }: SegmentResult,
+  { trace, matched, blockingProperties }: Pick<SegmentResult, "trace" | "matched" | "blockingProperties">,
   spec: LoadedSpec,
   findings: Findings,
 ): Divergence | null => {
@@ -102,12 +103,14 @@ export const explainDivergence = (
   const evidence: DivergenceEvidence = { ...findings, traceEvent, blockingProperties, shape, spec };
   const hasNoAction = traceEvent.event.action === undefined;
   const isInitial = logsInitialState(evidence);
-  const reasons = hasNoAction && repeatsState(evidence) ? null : findReasons(evidence);
+  const candidates = listCandidates(evidence);
+  const reasons = hasNoAction && repeatsState(evidence) ? null : findReasons(candidates, evidence);
   if (reasons === null) return null;
   const isFirst = matched === 0 && trace.start === undefined;
   const initialStateReasons =
     isInitial || (hasNoAction && isFirst) ? explainInitialState(evidence, reasons) : null;
-  if (initialStateReasons === null) return buildDivergence(evidence, reasons);
+  if (initialStateReasons === null)
+    return { ...buildDivergence(evidence, reasons), ...describeAssignments(findNearest(candidates), spec) };
   const result = buildDivergence(evidence, initialStateReasons);
   return traceEvent.checkedEvent === undefined
     ? { ...result, initial: true, summary: summarizeInitialState(initialStateReasons, "the initial state") }
@@ -154,22 +157,44 @@ const buildDivergence = (evidence: DivergenceEvidence, reasons: readonly Diverge
 /**
  * A candidate step for the event, with the properties it violates and its differences from the logged state.
  */
-interface Candidate extends Pick<Successor, "violations" | "falsePredicate"> {
+interface Candidate extends Pick<Successor, "violations" | "falsePredicate" | "branches"> {
+  readonly occurrence?: Successor["occurrence"];
   readonly differences: readonly ValueDifference[];
 }
+
+const listCandidates = ({ traceEvent, shape, successors }: DivergenceEvidence): readonly Candidate[] => {
+  // In a long trace, each access to `event` parses the line again.
+  const { event } = traceEvent;
+  return successors.map((step) => ({ ...step, differences: stateDifferences(event, step, shape) }));
+};
+
+/** Prefers candidates that violate no property, because only those show what the spec expects. */
+const findNearest = (candidates: readonly Candidate[]): Candidate | undefined =>
+  candidates.toSorted(
+    (left, right) =>
+      Number(violatesProperty(left)) - Number(violatesProperty(right)) ||
+      compareByDistance(left.differences, right.differences),
+  )[0];
+
+const describeAssignments = (
+  step: Candidate | undefined,
+  spec: LoadedSpec,
+): Pick<Divergence, "assignments"> => {
+  if (step?.occurrence === undefined || step.branches === undefined) return {};
+  const names = variablesOfPaths(sortLeaves(step.differences).map(({ path }) => path));
+  const assignments = findAssignments(names, { action: step.occurrence.name, branches: step.branches }, spec);
+  return assignments.length === 0 ? {} : { assignments };
+};
 
 /**
  * Returns the reasons why the event is not allowed, closest candidate first, or null if nothing rules the
  * event out.
  */
-const findReasons = (evidence: DivergenceEvidence): readonly DivergenceReason[] | null => {
-  const { traceEvent, shape } = evidence;
-  // In a long trace, each access to `event` parses the line again.
-  const { event } = traceEvent;
-  const candidates = evidence.successors.map((step): Candidate => ({
-    ...step,
-    differences: stateDifferences(event, step, shape),
-  }));
+const findReasons = (
+  candidates: readonly Candidate[],
+  evidence: DivergenceEvidence,
+): readonly DivergenceReason[] | null => {
+  const { traceEvent } = evidence;
   const stateMatches = candidates.filter(({ differences }) => differences.length === 0);
   const exactMatches = stateMatches.filter(({ falsePredicate }) => falsePredicate === undefined);
   if (exactMatches.length > 0)
@@ -190,12 +215,7 @@ const findReasons = (evidence: DivergenceEvidence): readonly DivergenceReason[] 
     ...candidates,
     ...stutterDifferences.map((differences) => ({ violations: [], differences })),
   ];
-  // Prefer candidates that violate no property, because only those show what the spec expects.
-  const [nearest] = allCandidates.toSorted(
-    (left, right) =>
-      Number(violatesProperty(left)) - Number(violatesProperty(right)) ||
-      compareByDistance(left.differences, right.differences),
-  );
+  const nearest = findNearest(allCandidates);
   const disabledReasons = candidates.length === 0 ? explainNoSuccessor(evidence) : [];
   if (nearest === undefined) return disabledReasons;
   const stateReasons = sortLeaves(nearest.differences).map((leaf): DivergenceReason => ({

@@ -38,6 +38,8 @@ export interface FalseFormula {
 export interface Successor extends Omit<SpecStep, "state"> {
   readonly before: StateValues;
   readonly after: StateValues;
+  /** The numbers of the branches that the step takes (coveragePlan.ts), if they are known. */
+  readonly branches?: readonly number[] | undefined;
   readonly violations: readonly FalseFormula[];
   /** The first predicate in the event's `where` that is false. */
   readonly falsePredicate?: FalseFormula | undefined;

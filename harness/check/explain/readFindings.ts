@@ -51,6 +51,7 @@ interface EncodedStep {
   readonly label: number;
   readonly state: EncodedState;
   readonly violated: readonly number[];
+  readonly branches?: readonly number[];
   readonly violationParts?: readonly (readonly EncodedPart[])[];
   readonly predicate?: number;
   readonly predicateParts?: readonly EncodedPart[];
@@ -95,6 +96,7 @@ export const readFindings = (answer: EncodedFindings, query: Query, spec: Loaded
     ...reader.step(step.label, violated),
     before: itemAt(states, step.from),
     after: readState(step.state),
+    branches: step.branches,
     violations: violated.map((property, index) => ({
       name: itemAt(checkedProperties(spec), property).name,
       parts: readParts(step.violationParts?.[index]),

@@ -1,10 +1,12 @@
 import type { PickedEvent } from "../../../traces/logs/itf/itfPicks.ts";
 import { createNumbering } from "../../collections.ts";
 import type { Stop } from "../../evaluator/answer.ts";
+import { encodePlan } from "../../evaluator/branches.ts";
 import { encodeFields } from "../../evaluator/fields.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
 import { itemAt } from "../../evaluator/values.ts";
 import { leafOccurrences, occurrencesOf } from "../../spec/actions/actionContext.ts";
+import { planCoverage } from "../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { operatorParameters } from "../../spec/syntax/loggableOperators.ts";
 import { childValues, quote, type TlaValue } from "../../spec/values/value.ts";
@@ -19,10 +21,12 @@ import { actionTargets } from "./actionTargets.ts";
 import { noFindings, type Findings } from "./evidence.ts";
 import { readFindings, type EncodedFindings, type LoggedDefinition, type Query } from "./readFindings.ts";
 
+/** A segment, and what the search knows about its first unmatched event. */
+export type Unmatched = Pick<SegmentResult, "input" | "trace" | "matched" | "frontier" | "hitSilentBound">;
+
 export interface WhyNotRequest {
-  /** Each has an unmatched event. */
-  readonly results: readonly SegmentResult[];
-  /** Whether to find the false parts of guards, properties and predicates. */
+  readonly results: readonly Unmatched[];
+  /** Whether to find the false parts of guards, properties and predicates, and the branches of steps. */
   readonly wantsParts: boolean;
   /** The number of successors that are examined for each event. */
   readonly limit: number;
@@ -55,6 +59,7 @@ export const whyNot = (
       ...batchFields,
       limit,
       actionCount: leafOccurrences(spec).length,
+      coverage: encodePlan(wantsParts ? planCoverage(spec) : undefined),
       modules: [...spec.modules.byName.keys()].filter((name) => /^\w+$/.test(name)),
       root: quote(spec.cfg.specification ?? spec.cfg.next ?? ""),
       propertyNames: `<<${checkedProperties(spec)
@@ -75,14 +80,14 @@ export const whyNot = (
   });
 };
 
-const unmatchedStep = ({ trace, matched }: SegmentResult): ExpandedStep => {
+const unmatchedStep = ({ trace, matched }: Unmatched): ExpandedStep => {
   const step = trace.events[matched];
   if (step === undefined) throw new Error("a fully matched trace cannot diverge");
   return step;
 };
 
 /** The successors are compared with the logged state afterward, so the event has only its action and arguments. */
-const eventSegment = (result: SegmentResult): Segment => {
+const eventSegment = (result: Unmatched): Segment => {
   const { line, event, silentRules, picks }: ExpandedStep & PickedEvent = unmatchedStep(result);
   const { seq, action, args } = event;
   const { file, header } = result.trace;
@@ -90,11 +95,10 @@ const eventSegment = (result: SegmentResult): Segment => {
   return { file, header, events: [step] };
 };
 
-const startsInInit = ({ trace, matched }: SegmentResult): boolean =>
-  matched === 0 && trace.start === undefined;
+const startsInInit = ({ trace, matched }: Unmatched): boolean => matched === 0 && trace.start === undefined;
 
 /** Returns the events that determine the initial states, if the unmatched event is tried in these. */
-const initialSegment = (result: SegmentResult, spec: LoadedSpec): Segment => {
+const initialSegment = (result: Unmatched, spec: LoadedSpec): Segment => {
   const { file, header, events, order } = result.input;
   const isRelevant = (step: ExpandedStep, index: number): boolean => index === 0 || isInitialStep(step, spec);
   return { file, header, order, events: startsInInit(result) ? events.filter(isRelevant) : [] };
@@ -106,7 +110,7 @@ const NO_STEP = -3;
 
 /** `index` is that of the result's event segment in the tables. Returns null if the states are unknown. */
 const createQuery = (
-  result: SegmentResult,
+  result: Unmatched,
   { tables, index, wantsParts }: TraceEvaluator & { readonly index: number; readonly wantsParts: boolean },
   spec: LoadedSpec,
 ): (Query & { readonly encoded: string }) | null => {
@@ -146,13 +150,13 @@ const createQuery = (
 const MAX_STATE_CHARACTERS = 2_000_000;
 
 /** The search reports only a sample of very many states, so the start of a segment is added. */
-const givenStates = ({ trace, matched, frontier }: SegmentResult): readonly State[] => [
+const givenStates = ({ trace, matched, frontier }: Unmatched): readonly State[] => [
   ...takeStates(frontier?.states ?? [], MAX_STATE_CHARACTERS),
   ...((matched === 0 && trace.start) || []),
 ];
 
 /** Returns the number of silent steps that may follow the given states before the unmatched step, or -1 for none. */
-const silentBound = (result: SegmentResult, spec: LoadedSpec): number => {
+const silentBound = (result: Unmatched, spec: LoadedSpec): number => {
   const step = unmatchedStep(result);
   const plan = planSilentSteps(spec);
   if (plan === undefined || step.followsStateCheck === true || isInitialStep(step, spec)) return -1;

@@ -1,23 +1,20 @@
 import path from "node:path";
 import { isInitialEvent } from "../../../traces/ordering/processes.ts";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
-import { authorNameOf } from "../../check/input/authoredNames.ts";
 import { computeSpecVersion } from "../../check/result/coverageFiles.ts";
-import { catchProblems, defineCommand, commandError, orFail } from "../session/command.ts";
-import { isGeneratedTypes } from "./types.ts";
+import { catchProblems, defineCommand, orFail } from "../session/command.ts";
+import { groupItems } from "../../collections.ts";
 import { realPath } from "../../files.ts";
 import { formatDriftSummary, formatLocation } from "../../report/text/driftText.ts";
 import type { CodeLocation, DriftReport } from "../../report/report.ts";
-import { leafOccurrences } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { signatureOf } from "../../spec/actions/specSignature.ts";
 import { pluralize, joinNames, problemLines, suggestName } from "../../text.ts";
 import { exitCode, strictVerdicts } from "../../verdict.ts";
 import { applyAcknowledgements, isAcknowledged, warningLines } from "../../warnings.ts";
 import type { Project } from "../config/project.ts";
 import { changesSince, type Changes } from "../drift/git.ts";
-import { scanSources, type FileLink, type FileMention } from "../drift/scanSources.ts";
-import { CLIENT_FILE, listProjectFiles } from "../drift/sourceFiles.ts";
+import type { FileLink, SourceScan } from "../drift/scanSources.ts";
+import { directoryOf, listActionNames, listCodeFiles, scanCode } from "../drift/projectCode.ts";
 import { selectProjects, openSpec } from "../session/openProject.ts";
 import type { CommandContext, CommonOptions } from "../session/options.ts";
 import { openSession, type Session } from "../session/session.ts";
@@ -70,21 +67,11 @@ export const findDrift = async (
   session: Session,
   since?: string,
 ): Promise<DriftReport> => {
-  const specs: DriftSpec[] = [];
-  for (const project of projects) {
-    const spec = orFail(await openSpec(project, session));
-    specs.push({ project, spec, actions: listActionNames(spec) });
-  }
-  const directory = path.dirname(path.resolve(projects[0]?.file ?? "none"));
-  const changes = since === undefined ? null : orFail(await changesSince(directory, since));
-  const files = await findSourceFiles(directory);
+  const specs = await scanProjects(projects, session);
+  const changes = since === undefined ? null : orFail(await changesSince(directoryOf(projects[0]), since));
   const actionNames = [...new Set(specs.flatMap(({ actions }) => actions))];
-  const { links, mentions } = scanSources(directory, files, {
-    actionNames,
-    drivers: projects.map(driverPath),
-    isGenerated: isGeneratedTypes,
-    cache: session.cache?.sourceScan(directory),
-  });
+  const links = distinct(specs.flatMap((spec) => spec.links));
+  const mentions = distinct(specs.flatMap((spec) => spec.mentions));
   session.cache?.close();
   // A composed event represents several steps and has its own name.
   const composedEvents = projects.flatMap(({ declarations }) => [...declarations.compose.keys()]);
@@ -95,6 +82,7 @@ export const findDrift = async (
     const linkLocations = links.filter((link) => link.actions.includes(name)).map(toLocation);
     const declarationLocations = mentions
       .filter(({ action, usage }) => action === name && usage === "declared")
+      .toSorted((left, right) => Number(right.isFunction === true) - Number(left.isFunction === true))
       .map(toLocation);
     return {
       name,
@@ -102,16 +90,16 @@ export const findDrift = async (
       alike: linkLocations.length === 0 && declarationLocations.length > 0 ? declarationLocations : undefined,
     };
   });
-  const changeWarnings = changes && (await changedCodeWarnings(specs, links, changes, since ?? ""));
+  const changeWarnings = changes && (await changedCodeWarnings(specs, changes, since ?? ""));
   return {
     command: "drift",
-    files: files.length,
+    files: new Set(specs.flatMap(({ files }) => files)).size,
     since,
     actions,
     errors: [],
     warnings: applyAcknowledgements(
       [
-        ...distinctProblems(specs.flatMap((spec) => unlinkedActionWarnings(spec, links, mentions))),
+        ...distinctProblems(specs.flatMap(unlinkedActionWarnings)),
         ...links.flatMap((link) => unknownActionWarnings(link, known)),
         ...(changeWarnings ?? []),
       ],
@@ -138,61 +126,38 @@ const listOtherActionNames = async (
 
 const toLocation = ({ file, line }: CodeLocation): CodeLocation => ({ file, line });
 
-interface DriftSpec {
+const distinct = <Item>(items: readonly Item[]): readonly Item[] =>
+  groupItems(items, (item) => JSON.stringify(item)).map(([first]) => first);
+
+/** Projects with the same source files share a scan. */
+const scanProjects = async (
+  projects: readonly Project[],
+  session: Session,
+): Promise<readonly DriftSpec[]> => {
+  const specs: DriftSpec[] = [];
+  const withCode = projects.filter(({ code }) => code?.length !== 0);
+  for (const group of groupItems(withCode, ({ code }) => JSON.stringify(code ?? null))) {
+    const loaded = [];
+    for (const project of group) {
+      const spec = orFail(await openSpec(project, session));
+      loaded.push({ project, spec, actions: listActionNames(spec) });
+    }
+    const files = await listCodeFiles(group[0]);
+    const scan = scanCode(group, files, [...new Set(loaded.flatMap(({ actions }) => actions))], session);
+    specs.push(...loaded.map((entry) => ({ ...entry, ...scan, files })));
+  }
+  return specs;
+};
+
+interface DriftSpec extends SourceScan {
+  readonly files: readonly string[];
   readonly project: Project;
   readonly spec: LoadedSpec;
   readonly actions: readonly string[];
 }
 
-/**
- * Returns the action names of a spec. Anonymous disjuncts of Next are excluded, because code cannot refer to
- * them.
- */
-const listActionNames = (spec: LoadedSpec): readonly string[] => {
-  const members = signatureOf(spec)?.actions ?? [];
-  const names = leafOccurrences(spec).flatMap(({ name, isAnonymous }) => {
-    const authorName = authorNameOf(members, name);
-    // A link cannot contain a qualified name.
-    return isAnonymous ? [] : [authorName.includes("::") ? name : authorName];
-  });
-  return [...new Set(names)];
-};
-
-/** Matches the files that are not implementation code: tests, data, documentation and specs. */
-const NON_SOURCE_FILES =
-  /(?:^|\/)(?:tests?|__tests__|fixtures)\/|[._-]test\.|_spec\.|Tests?\.\w+$|(?:^|\/)test_|\.(?:tla|qnt|cfg|md|mdx|rst|adoc|txt|html?|css|svg|png|jpe?g|gif|pdf|json|ndjson|jsonl|lock|toml|ya?ml|xml|csv|log|gz|zip|jar|class|map|out)$/i;
-const MAX_FILES = 50_000;
-
-const findSourceFiles = async (directory: string): Promise<readonly string[]> => {
-  const allFiles = await listProjectFiles(directory);
-  // A subdirectory with its own config file is a separate project.
-  const nestedProjects = allFiles.flatMap((file) => /^(.+\/)conformance\.config\.\w+$/.exec(file)?.[1] ?? []);
-  const files = allFiles
-    .filter(
-      (file) =>
-        !NON_SOURCE_FILES.test(file) &&
-        !CLIENT_FILE.test(file) &&
-        !nestedProjects.some((prefix) => file.startsWith(prefix)),
-    )
-    .sort();
-  if (files.length <= MAX_FILES) return files;
-  throw commandError({
-    code: "USE071",
-    file: directory,
-    message: `the directory has ${files.length} source files; drift reads at most ${MAX_FILES}`,
-    repair: "Move the config file into the directory of the code that the spec describes.",
-  });
-};
-
-const driverPath = ({ driver }: Project): string | null =>
-  typeof driver === "string" ? realPath(driver) : null;
-
 /** Warns about actions that have neither a link nor a declaration with the same name. */
-const unlinkedActionWarnings = (
-  { project, actions }: DriftSpec,
-  links: readonly FileLink[],
-  mentions: readonly FileMention[],
-): readonly Problem[] => {
+const unlinkedActionWarnings = ({ project, actions, links, mentions }: DriftSpec): readonly Problem[] => {
   const unlinked = actions.filter(
     (name) =>
       !links.some((link) => link.actions.includes(name)) &&
@@ -239,12 +204,11 @@ const unknownActionWarnings = (
 /** Warns about linked code that has changed while the spec, the cfg and the recorded traces have not. */
 const changedCodeWarnings = async (
   specs: readonly DriftSpec[],
-  links: readonly FileLink[],
   changes: Changes,
   since: string,
 ): Promise<readonly Problem[]> => {
   const problems: Problem[] = [];
-  for (const { project, spec, actions } of specs) {
+  for (const { project, spec, actions, links } of specs) {
     const { modules } = await computeSpecVersion(spec);
     const paths = [...modules.map(({ file }) => file), spec.cfgFile, ...project.traces.map(globPrefix)];
     const specPaths = paths.map(realPath);

@@ -316,6 +316,10 @@ const ASSESSMENT_KEYS = {
     Schema.Array(NegativeRun),
     "Logs that `run` validates as negative tests, in addition to `traces` (docs/reference/config.md#negative-tests).",
   ),
+  code: optional(
+    Schema.Array(Schema.String),
+    "The source files of the implementation: files, directories or glob patterns. Failures and `drift` search them for the code of each action (default: the config file's directory). An empty list says that the code is not available.",
+  ),
   mutants: optional(
     Schema.Record(Schema.String, Schema.String),
     "The implementation's mutants (seeded bugs) that the checks must catch, as a map from name to description (docs/reference/config.md#mutants).",

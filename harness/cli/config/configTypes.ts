@@ -252,6 +252,12 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
    */
   readonly mustReject?: readonly NegativeRunConfig[];
   /**
+   * The source files of the implementation: files, directories or glob patterns. Failures and `drift` search them
+   * for the code of each action (default: the config file's directory). An empty list says that the code is not
+   * available.
+   */
+  readonly code?: readonly string[];
+  /**
    * The implementation's mutants (seeded bugs) that the checks must catch, as a map from name to description
    * (docs/reference/config.md#mutants).
    */

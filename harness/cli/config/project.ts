@@ -23,6 +23,8 @@ export interface Project {
   readonly traces: readonly string[];
   /** The logs that are negative tests. */
   readonly mustReject?: readonly NegativeRun[] | undefined;
+  /** The source files of the implementation, in the same forms. If absent, all files of the project. */
+  readonly code?: readonly string[] | undefined;
   readonly record: RecordFunction | string | null;
   readonly driver: DriverReference | null;
   /** The naming of the steps that the driver receives. If absent, it is detected. */

@@ -174,6 +174,7 @@ const toProject = (file: string, system: SystemConfig, isMultiProject: boolean):
     }),
     traces: (system.traces ?? []).map(resolve),
     mustReject: system.mustReject?.map((entry) => ({ ...entry, file: resolve(entry.file) })),
+    code: system.code?.map(resolve),
     record: system.record ?? null,
     driver:
       typeof driver === "object" ? { ...driver, directory: resolve("") } : driver ? resolve(driver) : null,

@@ -8,6 +8,8 @@ export interface Link {
   readonly actions: readonly string[];
   /** The first and last line of the linked function. */
   readonly functionRange: readonly [first: number, last: number];
+  /** Present only for a comment: the line of code that it describes. */
+  readonly target?: number;
   /**
    * Set if the call may not be a recorder call. For example, `response.end("OK")` finishes an HTTP response.
    */
@@ -45,7 +47,8 @@ export const findLinks = (text: string): readonly Link[] => {
     const functionRange = COMMENT_START.test(line)
       ? findBlock(lines, index + 1)
       : findEnclosingFunction(lines, index);
-    return [{ line: index + 1, actions: names.split(",").map((name) => name.trim()), functionRange }];
+    const target = COMMENT_START.test(line) ? functionRange[0] : index + 1;
+    return [{ line: index + 1, actions: names.split(",").map((name) => name.trim()), functionRange, target }];
   });
   const beginCalls = lines.filter((line) => /\bbegin\s*\(/i.test(line));
   const calls = [...text.matchAll(RECORDER_CALL)].flatMap(

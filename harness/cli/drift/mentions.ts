@@ -3,7 +3,7 @@ import { findEnclosingFunction, RECORDER_METHODS, type Link } from "./links.ts";
 /**
  * An occurrence of an action's name in code that is not a `tla:` comment or a direct call to the recorder.
  */
-export interface Mention extends Omit<Link, "actions"> {
+export interface Mention extends Pick<Link, "line" | "functionRange"> {
   readonly action: string;
   /**
    * How the name is used:
@@ -12,6 +12,8 @@ export interface Mention extends Omit<Link, "actions"> {
    * - `text`: it is any other string literal.
    */
   readonly usage: "recorded" | "declared" | "text";
+  /** Set if the declaration looks like that of a function. */
+  readonly isFunction?: true;
 }
 
 /** Finds the recorder wrappers in a file: the functions that forward an action name to the recorder. */
@@ -102,7 +104,7 @@ export const findMentions = (
   const { code, strings } = maskCommentsAndStrings(file, text);
   const lines = code.split("\n");
   const mentions: Mention[] = [];
-  const add = (index: number, action: string, usage: Mention["usage"]): void => {
+  const add = (index: number, action: string, usage: Mention["usage"], isFunction = false): void => {
     const lineIndex = code.slice(0, index).split("\n").length - 1;
     if (
       !mentions.some(
@@ -113,6 +115,7 @@ export const findMentions = (
         line: lineIndex + 1,
         action,
         usage,
+        ...(isFunction && { isFunction }),
         functionRange: findEnclosingFunction(lines, lineIndex),
       });
   };
@@ -132,8 +135,10 @@ export const findMentions = (
     const callee = (looksLikeConstant && findEnclosingCallee(code, index)) || "";
     if (recorderWrappers.includes(callee) || (/tla/i.test(text) && RECORDER_METHOD.test(callee)))
       add(index, action, "recorded");
-    else if (isDeclared(code, { index, word, isExact: word === action, isScript, constantRanges }))
-      add(index, action, "declared");
+    else {
+      const context = { index, word, isExact: word === action, isScript, constantRanges };
+      if (isDeclared(code, context)) add(index, action, "declared", declaresFunction(code, context));
+    }
   }
   return mentions;
 };
@@ -228,7 +233,7 @@ const isDeclared = (
 ): boolean => {
   const precedingText = textBefore(code, index);
   const before = precedingText.slice(precedingText.lastIndexOf("\n") + 1);
-  const after = code.slice(index + word.length, index + word.length + CONTEXT_LENGTH);
+  const after = textAfter(code, index + word.length);
   return (
     DECLARATION_KEYWORD.test(before) ||
     (RETURN_TYPE.test(before) && /^\s*\(/.test(after)) ||
@@ -244,11 +249,23 @@ const isDeclared = (
   );
 };
 
+/** A class, a record and a variant of an enum may also be followed by parentheses. */
+const declaresFunction = (code: string, { index, word, constantRanges }: IdentifierContext): boolean =>
+  AFTER_FUNCTION_NAME.test(textAfter(code, index + word.length)) &&
+  !/\b(?:class|record|struct)\s+$/.test(textBefore(code, index)) &&
+  !constantRanges.some(([from, to]) => from < index && index < to);
+
 const CONTEXT_LENGTH = 400;
 
 /** A pattern that ends with `$` is tried at every position, so it must not get the whole file. */
 const textBefore = (code: string, index: number): string =>
   code.slice(Math.max(0, index - CONTEXT_LENGTH), index);
+
+const textAfter = (code: string, index: number): string => code.slice(index, index + CONTEXT_LENGTH);
+
+/** Matches a parameter list, or a function as the value of a variable or field, which may have a type. */
+const AFTER_FUNCTION_NAME =
+  /^(?:\s*(?:<[^<>]*>)?\(|\s*(?::[^=;{}\n]*=|[:=])\s*(?:async\s+)?(?:function\b|lambda\b|\(|\w+\s*=>))/;
 
 /** Matches a declaration keyword, such as `def `, `func (l *Lock) `, `class ` or `#define `. */
 const DECLARATION_KEYWORD =

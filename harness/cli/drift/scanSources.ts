@@ -7,7 +7,12 @@ import { findMentions, findRecorderWrappers, type Mention } from "./mentions.ts"
 import { readSource } from "./sourceFiles.ts";
 
 export type FileLink = Link & { readonly file: string };
-export type FileMention = Mention & { readonly file: string };
+type FileMention = Mention & { readonly file: string };
+
+export interface SourceScan {
+  readonly links: readonly FileLink[];
+  readonly mentions: readonly FileMention[];
+}
 
 /** What one source file contains. */
 interface FileScan {
@@ -36,7 +41,7 @@ export const scanSources = (
   directory: string,
   files: readonly string[],
   { actionNames: actions, drivers, isGenerated, cache }: ScanOptions,
-): { readonly links: readonly FileLink[]; readonly mentions: readonly FileMention[] } => {
+): SourceScan => {
   const previous = new Map(cache?.previous);
   const scanOf = (file: string, text: string, known: FileScan | undefined): FileScan => {
     const digest = sha256(text);

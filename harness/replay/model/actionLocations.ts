@@ -5,7 +5,7 @@ import { unwrapSubstitutions, type Definition, type SpecModel } from "../../spec
 import type { SourceRange } from "../../tlc/messages.ts";
 import type { ActionLocator } from "../graph/stateGraph.ts";
 
-/** Creates a function that finds the definition of an action, or of the initial predicate, in the author's files. */
+/** Creates a function that finds the definition of an action or operator, or of the initial predicate, in the author's files. */
 export const createActionLocator =
   (spec: LoadedSpec): ActionLocator =>
   (action) => {
@@ -15,7 +15,8 @@ export const createActionLocator =
 
 const findAction = (action: string, spec: LoadedSpec): SourceRange | undefined => {
   const occurrence = leafOccurrences(spec).find(({ name }) => name === action);
-  if (occurrence === undefined) return undefined;
+  const operator = spec.model.exported.get(action);
+  if (occurrence === undefined) return operator && definitionRange(operator, spec.model);
   const { definition, isAnonymous } = occurrence;
   return isAnonymous ? definition.at : definitionRange(definition, spec.model);
 };

@@ -4,6 +4,7 @@ import type { ModelResult, ModelReport } from "../../spec/model/modelReport.ts";
 import type { ParallelReport } from "../../replay/parallel/parallelReport.ts";
 import type { ReplayReport, ReplayResult } from "../../replay/replayReport.ts";
 import type { ViolationReport } from "../../replay/simulation/replayPathFile.ts";
+import { markDuplicates } from "./actionGroups.ts";
 import { toDisplayPath } from "./displayPath.ts";
 import { type Case, type Cases, makeNamesUnique } from "./case.ts";
 import {
@@ -42,7 +43,7 @@ export const toCases = (report: Report): Cases => {
   };
   const needsOverallCase = verdict !== null && (cases.length === 0 || !isExplained);
   return {
-    cases: withUniqueNames((needsOverallCase ? [...cases, overallCase] : cases).map(withRelativePaths)),
+    cases: needsOverallCase ? [...cases, overallCase] : cases,
     errors,
     durationMs,
     caveat: "targets" in displayed ? describeUncheckedCode(displayed) : undefined,
@@ -51,14 +52,21 @@ export const toCases = (report: Report): Cases => {
 
 const extractCases = (report: Report): readonly Case[] => {
   if (!hasResults(report)) return [];
-  if (report.command === "run") return report.targets.flatMap(toProjectCases);
-  if (report.command === "model") return report.models.map((model) => toModelCase("models", model));
-  if (report.command === "replay") return toReplayCases("replay", report);
+  if (report.command === "run")
+    return report.targets.flatMap((project) => markDuplicates(toProjectCases(project)));
+  if (report.command === "model")
+    return withDisplayNames(report.models.map((model) => toModelCase("models", model)));
+  if (report.command === "replay") return markDuplicates(withDisplayNames(toReplayCases("replay", report)));
   if (report.command !== "check") return [];
-  return "checks" in report
-    ? report.checks.flatMap((check) => toTraceCases(`${check.name}: traces`, check))
-    : toTraceCases("traces", report);
+  return withDisplayNames(
+    "checks" in report
+      ? report.checks.flatMap((check) => toTraceCases(`${check.name}: traces`, check))
+      : toTraceCases("traces", report),
+  );
 };
+
+const withDisplayNames = (cases: readonly Case[]): readonly Case[] =>
+  withUniqueNames(cases.map(withRelativePaths));
 
 /** Makes names unique within each suite, because several kinds of failure may occur at the same step. */
 const withUniqueNames = (cases: readonly Case[]): readonly Case[] => {
@@ -77,21 +85,30 @@ const withRelativePaths = ({ location, name, duplicateOf, ...testCase }: Case): 
   location: location && { ...location, file: toDisplayPath(location.file) },
 });
 
-const toProjectCases = (project: ProjectReport): readonly Case[] => {
-  const { name, model, check, replays, failures } = project;
-  return [
-    ...model.models.map((modelResult) => toModelCase(`${name}: models`, modelResult)),
-    ...(check === null ? [] : toTraceCases(`${name}: traces`, check)),
+/** The results in which a system's implementation was compared with its spec. */
+export type Comparisons = Pick<ProjectReport, "name"> &
+  Partial<Pick<ProjectReport, "check" | "replays" | "simulations" | "regressions">>;
+
+export const toComparisonCases = (project: Comparisons): readonly Case[] => {
+  const { name, check, replays = [], simulations = [], regressions = [] } = project;
+  return withDisplayNames([
+    ...(check ? toTraceCases(`${name}: traces`, check) : []),
     ...replays.flatMap((replay) => toReplayCases(`${name}: replay ${replay.name}`, replay)),
-    ...(project.simulations ?? []).flatMap((report) =>
-      toReplayCases(`${name}: simulation ${report.name}`, report),
-    ),
-    ...(project.regressions ?? []).flatMap((replay) => toReplayCases(`${name}: regression tests`, replay)),
+    ...simulations.flatMap((report) => toReplayCases(`${name}: simulation ${report.name}`, report)),
+    ...regressions.flatMap((replay) => toReplayCases(`${name}: regression tests`, replay)),
+  ]);
+};
+
+const toProjectCases = (project: ProjectReport): readonly Case[] => {
+  const { name, model, failures } = project;
+  return withDisplayNames([
+    ...model.models.map((modelResult) => toModelCase(`${name}: models`, modelResult)),
+    ...toComparisonCases(project),
     ...failures.map((message) => createSystemFailure(`${name}: recording`, message, model)),
     ...listSelfTestFailures(project).map((message) =>
       createSystemFailure(`${name}: self-test`, message, model),
     ),
-  ];
+  ]);
 };
 
 /**

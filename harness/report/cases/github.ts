@@ -1,6 +1,7 @@
 import { toRepositoryPath } from "./displayPath.ts";
 import { groupItems } from "../../collections.ts";
 import { joinLines } from "../lines.ts";
+import { formatFirstLines } from "../text/sidesText.ts";
 import type { ReportInput } from "../reportInput.ts";
 import { selectDistinctFailures, type Case, type Cases, type FileLocation } from "./case.ts";
 
@@ -9,9 +10,10 @@ export const write = ({ cases }: ReportInput): string => `${formatGithubAnnotati
 /** GitHub shows at most ten annotations per step. */
 const MAX_ANNOTATIONS = 10;
 
-/** Formats GitHub Actions annotations, one line per cause. */
+/** Formats GitHub Actions annotations: one for each cause, and while there is room, one for each of its sides. */
 export const formatGithubAnnotations = ({ cases, errors, caveat }: Cases): string => {
-  const failures = selectDistinctFailures(cases).map(({ suite, verdict, message, details, location = {} }) =>
+  const distinct = selectDistinctFailures(cases);
+  const failures = distinct.map(({ suite, verdict, message, details, location = {} }) =>
     formatAnnotation(
       verdict === "diverges" ? "error" : "warning",
       suite,
@@ -23,8 +25,18 @@ export const formatGithubAnnotations = ({ cases, errors, caveat }: Cases): strin
     formatAnnotation("error", code, joinLines(message, suggestedFix).trimEnd(), { file, line }),
   );
   const notices = caveat === undefined ? [] : [formatAnnotation("notice", "tla-conformance", caveat, {})];
-  return joinLines([...problems, ...failures, ...notices].slice(0, MAX_ANNOTATIONS));
+  return joinLines(
+    [...problems, ...failures, ...notices, ...distinct.flatMap(annotateSides)].slice(0, MAX_ANNOTATIONS),
+  );
 };
+
+/** These are notices, so that one bug counts as one error. */
+const annotateSides = ({ suite, message, location, sides }: Case): readonly string[] =>
+  [sides?.code?.[0], sides?.spec[0]].flatMap((side) =>
+    side === undefined || (side.file === location?.file && side.line === location.line)
+      ? []
+      : formatAnnotation("notice", suite, joinLines(message, formatFirstLines(sides)), side),
+  );
 
 const formatAnnotation = (
   kind: string,

@@ -1,5 +1,6 @@
 import type { Problem } from "../../../traces/problem.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
+import type { SourceLine } from "../../failureSides.ts";
 import { packageVersion } from "../../files.ts";
 import { truncateText } from "../../text.ts";
 import { formatEvent } from "../behaviour/behaviour.ts";
@@ -20,6 +21,8 @@ interface Finding {
   readonly level: "error" | "warning";
   readonly text: string;
   readonly location: FileLocation;
+  /** The lines of the code and of the spec. */
+  readonly related?: readonly SourceLine[];
   /** The values that identify the finding across runs, so that it remains the same alert. */
   readonly identity: readonly string[];
   /** The events that lead to the failure. */
@@ -39,13 +42,17 @@ export const write = async ({ cases, sources }: ReportInput): Promise<string> =>
   const fingerprints = makeNamesUnique(
     findings.map(({ identity }) => sha256(identity.join("\0")).slice(0, 16)),
   );
-  const results = findings.map(({ ruleId, level, text, location, flow = [] }, index) => {
+  const results = findings.map(({ ruleId, level, text, location, related = [], flow = [] }, index) => {
     const steps = flow.map((step) => ({ location: { ...locationOf(step), message: { text: step.text } } }));
     return {
       ruleId,
       level,
       message: { text },
       locations: [locationOf(location)],
+      relatedLocations:
+        related.length === 0
+          ? undefined
+          : related.map((line, id) => ({ id: id + 1, ...locationOf(line), message: { text: line.note } })),
       codeFlows: flow.length === 0 ? undefined : [{ threadFlows: [{ locations: steps }] }],
       partialFingerprints: { primaryLocationLineHash: fingerprints[index] },
     };
@@ -88,6 +95,7 @@ const toCaseFinding = async (testCase: Case, sources: ReportSources): Promise<Fi
   text: [`${testCase.suite}: ${testCase.message}`, ...testCase.details].join("\n"),
   // GitHub rejects a file that has a result without a location.
   location: testCase.location ?? { file: "." },
+  related: [...(testCase.sides?.code ?? []), ...(testCase.sides?.spec ?? [])],
   identity: [testCase.verdict, testCase.suite, testCase.name],
   flow: await buildCodeFlow(testCase, sources),
 });

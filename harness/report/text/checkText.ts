@@ -15,6 +15,7 @@ import { groupItems } from "../../collections.ts";
 import { formatCoverage } from "./coverageText.ts";
 import {
   formatDivergence,
+  formatDivergenceSides,
   formatFalseCondition,
   formatReasons,
   formatEventStep,
@@ -219,6 +220,7 @@ export const formatTrace = (
       (verbose || !isExplainedByAnomaly(divergence)) &&
       formatBlockedEvents(file, blockedEvents),
     formatViolations(trace),
+    divergence && hasOnlyPropertyViolations(trace) && formatDivergenceSides(divergence),
     trace.findings?.map(
       ({ property, mayIndicate }) => `  ${property} may indicate: ${mayIndicate.join(", ")}`,
     ),

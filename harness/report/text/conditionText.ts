@@ -79,8 +79,14 @@ interface Detail {
   readonly text: string;
 }
 
-const formatCondition = ({ conjunct, at }: FalseCondition, details: readonly Detail[]): string =>
-  `this condition is false: ${truncateConjunct(conjunct)}${formatDetails(details)} (${formatSpecLocation(at)})`;
+const formatCondition = (condition: FalseCondition, details: readonly Detail[]): string =>
+  `${describeFalseCondition(condition, details)} (${formatSpecLocation(condition.at)})`;
+
+/** Like `formatFalseCondition`, without the location. */
+export const describeFalseCondition = (
+  condition: FalseCondition,
+  details: readonly Detail[] = detailsOf(condition, ""),
+): string => `this condition is false: ${truncateConjunct(condition.conjunct)}${formatDetails(details)}`;
 
 const formatDetails = (details: readonly Detail[]): string =>
   groupItems(details, ({ clause }) => clause)

@@ -15,6 +15,7 @@ import { flattenLines, joinWithAnd, type Lines, formatBindings, formatSpecLocati
 import { formatElements } from "../../check/explain/differenceText.ts";
 import { groupReasons } from "../../check/explain/reasonGroups.ts";
 import { formatFalseCondition, formatFalseConditions } from "./conditionText.ts";
+import { formatSides } from "./sidesText.ts";
 import { formatEncodingHints } from "../encodingHints.ts";
 
 export { formatFalseCondition, type FalseCondition } from "./conditionText.ts";
@@ -41,6 +42,7 @@ export const formatDivergence = (
       `  ${file}:${line}: at event ${event}, ${formatEventStep(divergence)}, ${divergence.summary}`,
       ...formatSilentBound(divergence),
       ...formatObligations(traceFile, divergence.unmet.obligations, detail.verbose),
+      ...formatDivergenceSides(divergence),
     ];
   const anomaly = flattenLines(
     divergence.anomaly &&
@@ -51,6 +53,7 @@ export const formatDivergence = (
     return flattenLines(
       anomaly,
       !divergence.anomaly && `  ${file}:${line}: ${formatEventStep(divergence)} cannot be linearized`,
+      formatDivergenceSides(divergence),
     );
   const heading = flattenLines(
     anomaly,
@@ -63,7 +66,9 @@ export const formatDivergence = (
   if (!detail.verbose && isExplainedByAnomaly(divergence))
     return flattenLines(
       heading,
-      addsToAnomaly(divergence) && formatReasons({ ...divergence, looksLike: [] }, detail),
+      addsToAnomaly(divergence)
+        ? formatReasons({ ...divergence, looksLike: [] }, detail)
+        : formatDivergenceSides(divergence),
       typeof detail.command === "string" && `  some details are omitted; to see all, run: ${detail.command}`,
     );
   const listsActions = hasEnabledActions(divergence);
@@ -150,8 +155,15 @@ export const formatReasons = (
     ? formatEncodingHints(divergence.why, "traceHint")
     : [`    try: ${divergence.typeHint}`]),
   ...formatConstantsHint(divergence),
+  ...formatDivergenceSides(divergence),
   ...formatLikelyCauses(divergence.looksLike ?? [], detail, traceFile),
 ];
+
+export const formatDivergenceSides = ({ sides, why }: Divergence): readonly string[] =>
+  formatSides(
+    sides,
+    why.map((reason) => (reason.kind === "law" ? reason.broken?.at : "at" in reason ? reason.at : undefined)),
+  );
 
 const formatConstantsHint = ({ limitingConstants: names }: Divergence): readonly string[] =>
   names === undefined

@@ -35,7 +35,7 @@ it("counts the failures, and the negative tests among them", () => {
   expect(text).toContain("negative tests: 7 of 7 run, 2 failed");
 });
 
-it("shows two failures with the same action and variables, and every failure that differs in them", () => {
+it("shows one failure for each performed action, and counts the others", () => {
   const failure = (step: string, path: string) =>
     ({
       path: [step],
@@ -48,19 +48,22 @@ it("shows two failures with the same action and variables, and every failure tha
       command: null,
       why: [{ kind: "state", path, expected: "0", logged: "1" }],
     }) as const;
+  const forbidden = {
+    kind: "forbidden",
+    reason: "Clear must be rejected, but it threw: full",
+    paths: [],
+  } as const;
   const failures = [
+    { ...failure("Get", ""), why: [{ ...forbidden, done: "Put(key = 6)" }] },
+    { ...failure("Clear", ""), why: [{ ...forbidden, failed: true } as const] },
     ...[1, 2, 3, 4].map((key) => failure(`Put(key = ${key})`, `store[${key}]`)),
     failure("Put(key = 5)", "size"),
+    { ...failure("Put(key = 7)", ""), why: [{ kind: "failed", reason: "it threw: full" } as const] },
     failure("Delete(key = 1)", "store[1]"),
   ];
-  const text = formatReplayReport({ ...REPORT, verdict: "diverges", failures, failuresTotal: 30 });
-  expect(text.match(/(?<=1\. ).*/g)).toEqual([
-    "Put(key = 1)",
-    "Put(key = 2)",
-    "Put(key = 5)",
-    "Delete(key = 1)",
-  ]);
-  expect(text).toMatch(/\nand 10 more failures like these.*$/);
+  const text = formatReplayReport({ ...REPORT, verdict: "diverges", failures, failuresTotal: 45 });
+  expect(text.match(/(?<=1\. ).*/g)).toEqual(["Put(key = 1)", "Delete(key = 1)"]);
+  expect(text).toMatch(/\nand 35 more failures in Put /);
 });
 
 it("reports a failure with its shortest path, the number of similar failures and a command to reproduce it", () => {

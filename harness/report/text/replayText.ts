@@ -9,6 +9,9 @@ import type { RandomReport } from "../../replay/random/randomReport.ts";
 import type { ParallelReport } from "../../replay/parallel/parallelReport.ts";
 import { displaying } from "../display.ts";
 import { toDisplayPath } from "../cases/displayPath.ts";
+import { groupItems } from "../../collections.ts";
+import { groupNameOf, rankOf, sortByRank } from "../failureOrder.ts";
+import { formatSides } from "./sidesText.ts";
 import { formatStepNumber, shownPathOf } from "../failedStep.ts";
 
 /** Formats the text report of `tla-conformance replay`. */
@@ -37,34 +40,21 @@ export const formatReplayReport = displaying((report: ReplayReport): string => {
   );
 });
 
-/** One bug usually fails for many arguments, so only this many failures with the same symptom are shown. */
-const MAX_PER_SYMPTOM = 2;
-
-/** Describes a failure without its values: the action, the variables that differ, and any other reasons. */
-const symptomOf = (failure: ReplayFailure): string => {
-  const { why: reasons, passesAlone } = failure;
-  const leadingName = (text: string): string => text.replace(/[.[(].*/s, "");
-  const differences = reasons.map((reason) =>
-    reason.kind === "state" ? leadingName(reason.path) : reason.reason,
+/** Formats the shortest failure of each action, and counts the others. */
+export const formatFailures = (
+  failures: readonly ReplayFailure[],
+  format: (failure: ReplayFailure, index: number) => readonly string[] = formatReplayFailure,
+): readonly string[] =>
+  groupItems(sortByRank(failures, rankOf), (failure) => groupNameOf(failure, failures)).flatMap(
+    ([example, ...others], index) => {
+      const count = others.reduce((sum, failure) => sum + failure.count, 0);
+      return flattenLines(
+        format(example, index),
+        count > 0 &&
+          `and ${pluralize(count, "more failure")} in ${groupNameOf(example, failures)} (see --json)`,
+      );
+    },
   );
-  const action = leadingName(shownPathOf(failure).at(-1) ?? "");
-  return JSON.stringify([action, passesAlone, ...new Set(differences.toSorted())]);
-};
-
-/** Formats the first failures of each symptom, which have the shortest paths, and counts the rest. */
-const formatFailures = (failures: readonly ReplayFailure[]): readonly string[] => {
-  const symptoms = failures.map(symptomOf);
-  const repeated = failures.filter(
-    (_, index) =>
-      symptoms.slice(0, index).filter((symptom) => symptom === symptoms[index]).length >= MAX_PER_SYMPTOM,
-  );
-  const repeatedCount = repeated.reduce((sum, { count }) => sum + count, 0);
-  return flattenLines(
-    failures.filter((failure) => !repeated.includes(failure)).flatMap(formatReplayFailure),
-    repeatedCount > 0 &&
-      `and ${pluralize(repeatedCount, "more failure")} like these, with other arguments or values (see --json)`,
-  );
-};
 
 const formatHeadline = (report: ReplayReport): string => {
   const { verdict, states, edges, edgesCovered, tests, steps, failuresTotal } = report;
@@ -152,7 +142,7 @@ export const formatReasons = (
       (reason, index) =>
         `  ${(index === 0 ? formatLocationPrefix(failure) : undefined) ?? "  "}${formatReplayReason(reason)}`,
     )
-    .concat(formatEncodingHints(reasons, "driverHint"));
+    .concat(formatEncodingHints(reasons, "driverHint"), formatSides(failure?.sides, [failure?.location]));
 
 /** Formats `FILE:LINE:COLUMN: step N: `. The problem matchers of editors depend on this form. */
 const formatLocationPrefix = (failure: ReplayFailure | undefined): string | undefined => {

@@ -1,40 +1,73 @@
+import type { ReplayResult } from "../../replay/replayReport.ts";
+import { pluralize } from "../../text.ts";
+import { selectDistinctFailures } from "../cases/case.ts";
+import { toComparisonCases } from "../cases/cases.ts";
+import { flattenLines } from "../lines.ts";
 import { survivingMutants, type MutantReport, type ProjectReport } from "../report.ts";
+import { formatActionGroups } from "./actionGroupText.ts";
 import { formatCheckReport } from "./checkText.ts";
 import { formatModelReport } from "./modelText.ts";
 import { formatPathReport } from "./pathText.ts";
 import { formatReplayFailure, formatReplayReport } from "./replayText.ts";
 import { formatSimulatedReplayReport } from "./simulationText.ts";
 
-/** Formats the full reports of a system's failed checks. Their warnings appear in the summary instead. */
-export const failureLines = (project: ProjectReport, verbose: boolean): readonly string[] => {
-  const { name, model, check, replays, selfTest, failures, recording } = project;
-  return [
-    ...(model.models.every(({ verdict }) => verdict === "conforms") ? [] : [formatModelReport(model, false)]),
-    ...[...(verbose ? (recording?.notes ?? []) : []), ...failures].map(
-      (text) => `${name}: recording: ${text}`,
+/** Formats the failures of `run`. With `verbose`, each failed check has its own report, and nothing is grouped. */
+export const formatRunFailures = (
+  projects: readonly ProjectReport[],
+  verbose: boolean,
+): readonly string[] => [
+  ...(verbose ? [] : formatActionGroups(projects)),
+  ...projects.flatMap((project) => formatProjectFailures(project, verbose)),
+];
+
+/** One bug may make every recorded run fail. */
+const MAX_RECORDING_FAILURES = 3;
+
+const formatProjectFailures = (project: ProjectReport, verbose: boolean): readonly string[] => {
+  const { name, model, selfTest, failures, recording } = project;
+  const omittedCount = verbose ? 0 : failures.length - MAX_RECORDING_FAILURES;
+  return flattenLines(
+    model.models.some(({ verdict }) => verdict !== "conforms") && formatModelReport(model, false),
+    flattenLines(
+      verbose ? [...(recording?.notes ?? []), ...failures] : failures.slice(0, MAX_RECORDING_FAILURES),
+      omittedCount > 0 && `and ${pluralize(omittedCount, "more failure")} (use --verbose to list them)`,
+    ).map((text) => `${name}: recording: ${text}`),
+    formatTraces(project, verbose),
+    recording?.shrink.map((command) => `Shrink the schedule: ${command}`),
+    formatTests(project, verbose),
+    selfTest.badTraces?.missed?.map((text) => `${name}: ${text}`),
+    (verbose ? (selfTest.mutants ?? []) : survivingMutants(project)).map(
+      (mutant) => `${name}: mutant ${mutant.name} (${mutant.description}) ${formatMutantResult(mutant)}`,
     ),
-    ...(check === null || check.verdict === "conforms"
-      ? []
-      : [formatCheckReport({ ...check, warnings: [] }, false)]),
-    ...(recording?.shrink ?? []).map((command) => `Shrink the schedule: ${command}`),
-    ...replays
-      .filter(({ verdict }) => verdict !== "conforms")
-      .map((replay) => formatReplayReport({ ...replay, warnings: [] })),
-    ...(project.simulations ?? [])
-      .filter(({ verdict }) => verdict !== "conforms")
+  );
+};
+
+/** The warnings of a check appear in the summary instead. */
+const formatTraces = ({ name, check }: ProjectReport, verbose: boolean): readonly string[] => {
+  if (check === null || check.verdict === "conforms") return [];
+  if (verbose || check.verdict !== "diverges") return [formatCheckReport({ ...check, warnings: [] }, false)];
+  return selectDistinctFailures(toComparisonCases({ name, check })).flatMap(({ verdict, details }) =>
+    verdict === "inconclusive" ? details : [],
+  );
+};
+
+const formatTests = (project: ProjectReport, verbose: boolean): readonly string[] => {
+  const { replays, simulations = [], regressions = [] } = project;
+  const isShown = ({ verdict, failures }: ReplayResult): boolean =>
+    verdict !== "conforms" && (verbose || failures.length === 0);
+  return [
+    ...replays.filter(isShown).map((replay) => formatReplayReport({ ...replay, warnings: [] })),
+    ...simulations
+      .filter(isShown)
       .map((report) => formatSimulatedReplayReport({ ...report, warnings: [], errors: [] })),
-    ...(project.regressions ?? [])
-      .filter(({ verdict }) => verdict !== "conforms")
+    ...regressions
+      .filter(isShown)
       .flatMap((report) => [
         `${report.file}:`,
         ...(report.failures.length > 0
           ? report.failures.flatMap(formatReplayFailure)
           : [formatPathReport(report)]),
       ]),
-    ...(selfTest.badTraces?.missed ?? []).map((text) => `${name}: ${text}`),
-    ...(verbose ? (selfTest.mutants ?? []) : survivingMutants(project)).map(
-      (mutant) => `${name}: mutant ${mutant.name} (${mutant.description}) ${formatMutantResult(mutant)}`,
-    ),
   ];
 };
 

@@ -5,7 +5,14 @@ import { buildSummary } from "../summary/buildSummary.ts";
 import { formatSummaryRows } from "./summaryText.ts";
 
 const TRACE = { verdict: "conforms", matched: 5, events: 5 };
-const REPLAY = { verdict: "conforms", edges: 9, edgesCovered: 9, deviations: [] };
+const REPLAY = {
+  verdict: "conforms",
+  edges: 9,
+  edgesCovered: 9,
+  deviations: [],
+  failures: [],
+  failuresTotal: 0,
+};
 const SELF_TEST = { badTraces: null, mistakes: null, mutants: null, untried: 0 };
 const SURVIVOR = { ...SELF_TEST, mutants: [{ caughtBy: null }] };
 const MODEL = { name: "small", verdict: "conforms", violated: null, distinct: 3 };

@@ -8,7 +8,7 @@ import { formatPassedTimelines } from "../runTimelines.ts";
 import { buildSummary } from "../summary/buildSummary.ts";
 import { describeUncheckedCode } from "../uncheckedCode.ts";
 import { formatRunDetails } from "./runDetailsText.ts";
-import { failureLines } from "./runFailureText.ts";
+import { formatRunFailures } from "./runFailureText.ts";
 import { formatSummaryNotes, formatSummaryRows } from "./summaryText.ts";
 
 /** Formats the text report of `run`: first the failures and warnings, then a row for each system, and last the verdict. */
@@ -17,7 +17,7 @@ export const formatRunReport = displaying((report: RunReport, verbose: boolean):
   const summary = buildSummary(report);
   const paragraphs = [
     formatPassedTimelines(projects, verbose),
-    [...projects.flatMap((project) => failureLines(project, verbose)), ...formatErrors(errors)],
+    [...formatRunFailures(projects, verbose), ...formatErrors(errors)],
     ...(verbose ? formatRunDetails(report).map((paragraph) => [paragraph]) : []),
     formatWarnings(report, verbose),
     formatSummaryRows(summary),

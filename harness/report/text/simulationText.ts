@@ -11,7 +11,13 @@ import { MAX_EXACT_STATES } from "../../replay/simulation/statistics.ts";
 import { formatSeconds, formatTable, pluralize } from "../../text.ts";
 import { warningLines } from "../../warnings.ts";
 import { flattenLines, formatErrors, formatListLine, joinLines, type Lines } from "../lines.ts";
-import { formatDeviations, formatExcused, formatExemptions, formatReplayFailure } from "./replayText.ts";
+import {
+  formatDeviations,
+  formatExcused,
+  formatExemptions,
+  formatFailures,
+  formatReplayFailure,
+} from "./replayText.ts";
 import { moduleFileName } from "../../notation.ts";
 import { displaying } from "../display.ts";
 import { shownPathOf } from "../failedStep.ts";
@@ -134,7 +140,7 @@ export const formatSimulatedReplayReport = displaying((report: SimulationReplayR
     formatDeviations(report, "step"),
     formatSampledChoices(simulation, ", and no negative tests where they are made"),
     failures.length === 0 && formatSimulationFindings(simulation),
-    failures.flatMap(formatAbbreviatedFailure),
+    formatFailures(failures, formatAbbreviatedFailure),
     omittedCount > 0 && `and ${pluralize(omittedCount, "more failure")} of other kinds`,
     warningLines(warnings),
     formatErrors(errors),

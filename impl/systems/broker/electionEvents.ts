@@ -332,7 +332,6 @@ const STEP_BY_ENTRY_KIND: {
       causesChange: ({ leader }) => leader === id,
     };
   },
-  // tla: HearsOldLeader
   staleHeartbeat: (i, { leader, term, ownTerm }) => {
     const j = serverName(leader);
     return {
@@ -354,7 +353,6 @@ const STEP_BY_ENTRY_KIND: {
     ),
     causesChange: ({ code }) => code === "LEADER_PREEMPTED",
   }),
-  // tla: HearsCession
   cessionReceived: (i, { by, term }) => createStep(i, "HearsCession", { args: { j: serverName(by), term } }),
   // No connection was lost, so the peer's elector has announced that it is stopping.
   nodeUnavailable: (i, { node, isLeader }) => ({

@@ -313,7 +313,6 @@ const STEP_BY_ENTRY_KIND: {
     const sends = [`advisory ${lsnKey(lsn)}`];
     // After ApplyNodeUnavailable, the leader is instead assigning new primaries because it has lost the old
     // one.
-    // tla: HearsOfStop
     if (type === "partitionPrimaryAdvisory" && last?.event.action !== "ApplyNodeUnavailable")
       return { ...createStep(i, "HearsOfStop", {}, logAfter(advisory, nobody)), sends };
     const action = ACTION_BY_ADVISORY[type];

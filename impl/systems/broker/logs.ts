@@ -45,7 +45,6 @@ const electionConfig = {
       { action: "HeartbeatArrives", args: { i: "i", j: "j", term: "term" }, times: [0, 1] as const },
       "HearsLeader",
     ],
-    // tla: Writes
     MayAnswer: [{ action: "Answers", args: { i: "i", j: "j" }, times: [0, 1] as const }],
   },
 };

@@ -49,8 +49,9 @@ import {
   type CommonOptions,
 } from "../../session/options.ts";
 import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
-import { addAdvice } from "./advice.ts";
-import { addEvidence, addKnownWeaknesses, markNegativeRuns, withProjectWarnings } from "./evidence.ts";
+import { addTraceSides } from "../../sides/addSides.ts";
+import { annotate } from "./annotate.ts";
+import { markNegativeRuns, withProjectWarnings } from "./evidence.ts";
 import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
 import { parseQuintOptions, quintFlags } from "../../session/quintOptions.ts";
 
@@ -162,10 +163,7 @@ export const checkOpened = async (
         runSession,
       ));
   const marked = await markNegativeRuns(runResults, plan.withOwnNegativeRuns(project), runs);
-  // `--every-order` allows no silent actions.
-  const advised = everyOrder === true || skipsTrials ? marked : await addAdvice(marked, runs, spec, session);
-  const explained = options.isExplaining === true ? advised : await addEvidence(advised, runs, spec, session);
-  const annotated = await addKnownWeaknesses(explained, runs, { project, spec }, { ...session, everyOrder });
+  const annotated = await annotate(marked, runs, { project, spec, session }, options);
   const unreadWarnings = await warnUnreadFiles(paths, files, project);
   const validation = withProjectWarnings(annotated, project, [...input.warnings, ...unreadWarnings]);
   // Import coverage lazily, because loading its dependencies takes longer than a fully cached check.
@@ -252,7 +250,7 @@ const checkGrowingLogs: CheckCommand = async (paths, options, context) => {
   const { shard = SINGLE_SHARD } = options;
   if (system === undefined && opened.spec.declarations?.fromRun === undefined) {
     const { followLogs } = await import("./follow.ts");
-    const result = await followLogs(opened, { ...options, pipes });
+    const result = await addTraceSides(await followLogs(opened, { ...options, pipes }), opened);
     const report = buildCheckReport(result, { isShard: shard.of > 1 });
     return toCheckResult(shard.of === 1 ? report : toShardReport(report, shard), options);
   }

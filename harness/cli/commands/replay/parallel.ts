@@ -10,6 +10,7 @@ import { formatParallelReport } from "../../../report/text/replayText.ts";
 import { exitCode } from "../../../verdict.ts";
 import { commandError, orFail } from "../../session/command.ts";
 import { pickFlags, parsePositiveInteger, type CommandResult } from "../../session/options.ts";
+import { addReplaySides } from "../../sides/addSides.ts";
 import { formatReplayCommand, type ReplayCommandOptions, type ReplayJob } from "./random.ts";
 
 /** Parses the time to spend searching for races, in seconds. Fails with USE001 if it is invalid. */
@@ -22,7 +23,7 @@ export const parseRaceSeconds = ({ timeout }: Pick<ReplayCommandOptions, "timeou
  */
 export const replayParallel = async (
   { graph, problems }: OpenGraph,
-  { spec, session, driver, options }: ReplayJob,
+  { project, spec, session, driver, options }: ReplayJob,
 ): Promise<CommandResult> => {
   const startTime = performance.now();
   const { seed, signal, progress } = session;
@@ -46,7 +47,7 @@ export const replayParallel = async (
   const uncompared = uncomparedWarnings(races.compared, variables);
   const limits = pickFlags(options, "maxStates", "maxDepth");
   const parallelFlags = { ...limits, "--timeout": options.timeout, "--parallel": true } as const;
-  const report = parallelReport(graph, races, {
+  const result = parallelReport(graph, races, {
     seed,
     spec: { file: spec.specFile, cfg: spec.cfgFile },
     commands: {
@@ -65,6 +66,7 @@ export const replayParallel = async (
     warnings: [...problems, ...uncompared, ...(session.cache?.close() ?? [])],
     durationMs: Math.round(performance.now() - startTime),
   });
+  const report = await addReplaySides(result, { project, spec, session });
   return {
     json: report,
     text: formatParallelReport(report),

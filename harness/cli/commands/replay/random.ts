@@ -2,7 +2,7 @@ import type { Problem } from "../../../../traces/problem.ts";
 import { createDriveRequest } from "../../../replay/driveRequest.ts";
 import type { LoadedDriver } from "../../../replay/driverFile/loadDriver.ts";
 import type { StateGraph } from "../../../replay/graph/stateGraph.ts";
-import { randomReport } from "../../../replay/random/randomReport.ts";
+import { randomReport, type RandomReport } from "../../../replay/random/randomReport.ts";
 import { runRandomWalks } from "../../../replay/random/randomWalks.ts";
 import type { PathFile } from "../../../replay/simulation/pathFile.ts";
 import { formatRandomReport } from "../../../report/text/replayText.ts";
@@ -81,6 +81,7 @@ export const replayRandomWalks = async (
   }: Pick<ReplayJob, "options"> &
     Partial<Pick<ReplayJob, "spec">> & { readonly driver: Pick<LoadedDriver, "use"> },
   { seed, timeoutSeconds, signal }: Pick<Session, "seed" | "timeoutSeconds" | "signal">,
+  addSides?: (report: RandomReport) => Promise<RandomReport>,
 ): Promise<CommandResult> => {
   const startTime = performance.now();
   const { random = 1, depth, mutant } = options;
@@ -97,6 +98,6 @@ export const replayRandomWalks = async (
     },
     durationMs: Math.round(performance.now() - startTime),
   });
-  const report = { ...result, ...(spec && translatedSpecKey(spec)) };
+  const report = { ...((await addSides?.(result)) ?? result), ...(spec && translatedSpecKey(spec)) };
   return { json: report, text: formatRandomReport(report), exitCode: exitCode([report.verdict], []) };
 };

@@ -31,6 +31,7 @@ import {
   type CommandResult,
 } from "../../session/options.ts";
 import { parseDriverOption } from "../../session/driverOption.ts";
+import { addReplaySides, addShardSides } from "../../sides/addSides.ts";
 import { emitSuite, validateEmitOptions } from "./emit.ts";
 import { parseRaceSeconds, replayParallel } from "./parallel.ts";
 import {
@@ -161,12 +162,13 @@ const runReplay = async (job: ReplayJob): Promise<CommandResult> => {
   const openedGraph = orFail(await openGraph(spec, session, createGraphRequest(spec, session, options)));
   const { graph } = openedGraph;
   if (parallel === true) return replayParallel(openedGraph, job);
-  if (path === undefined) return replayRandomWalks(graph, job, session);
+  if (path === undefined)
+    return replayRandomWalks(graph, job, session, (report) => addReplaySides(report, job));
   const steps = orFail(parsePath(graph, path));
   const result = driver.use(createDriveRequest(graph, mutant), (activeDriver) =>
     replayPath({ graph, driver: activeDriver }, steps),
   );
-  const report = { ...result, ...translatedSpecKey(spec) };
+  const report = { ...(await addReplaySides(result, job)), ...translatedSpecKey(spec) };
   return { json: report, text: formatPathReport(report), exitCode: exitCode([report.verdict], []) };
 };
 
@@ -214,7 +216,7 @@ const replayFullGraph = async (job: ReplayJob): Promise<CommandResult> => {
     job.project.acknowledge,
   );
   const report: ReplayReport = {
-    ...graphReport,
+    ...(await addReplaySides(graphReport, job)),
     suite,
     further: simulateCommand,
     warnings: allWarnings,
@@ -234,7 +236,7 @@ const replayFullGraph = async (job: ReplayJob): Promise<CommandResult> => {
       input,
       found: {
         kind: "replay",
-        part: shardResult,
+        part: await addShardSides(shardResult, job),
         remarks: extraFields,
         acknowledge: job.project.acknowledge,
       },

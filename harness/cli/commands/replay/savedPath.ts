@@ -17,6 +17,7 @@ import { findConfig } from "../../config/project.ts";
 import { selectProjects } from "../../session/openProject.ts";
 import { orFail, usageError } from "../../session/command.ts";
 import type { CommandResult } from "../../session/options.ts";
+import { addReplaySides } from "../../sides/addSides.ts";
 import { formatReplayCommand, type ReplayCommandOptions, type ReplayJob } from "./random.ts";
 import { isQuintFile } from "../../../quint/origin.ts";
 
@@ -71,7 +72,7 @@ export const openSavedPath = async (
 /** Runs `tla-conformance replay --path FILE`. */
 export const replaySavedPath = async (
   saved: PathFile,
-  { spec, session, driver, options }: ReplayJob,
+  { project, spec, session, driver, options }: ReplayJob,
 ): Promise<CommandResult> => {
   const resolved = orFail(
     orFail(await withGenerator(spec, session, (generator) => resolvePathFile(generator, saved))),
@@ -80,6 +81,6 @@ export const replaySavedPath = async (
   const finish = driver.use(createModelDriveRequest(spec, options.mutant), (activeDriver) =>
     replayPathFile(resolved, activeDriver, command),
   );
-  const report = orFail(await finish(session));
+  const report = await addReplaySides(orFail(await finish(session)), { project, spec, session });
   return { json: report, text: formatPathReport(report), exitCode: exitCode([report.verdict], []) };
 };

@@ -16,6 +16,7 @@ import { orFail } from "../../session/command.ts";
 import { parseDuration, type CommandResult } from "../../session/options.ts";
 import type { Session } from "../../session/session.ts";
 import type { Attempt } from "../../session/testDriver.ts";
+import { addReplaySides } from "../../sides/addSides.ts";
 import {
   DEFAULT_RANDOM_DEPTH,
   formatReplayCommand,
@@ -84,13 +85,14 @@ export const simulateDriver = async (
 export const replaySimulated = async (job: ReplayJob): Promise<CommandResult> => {
   const { spec, session, options, blobRequest, project } = job;
   const request = { ...createSimulationRequest(options, session), shard: blobRequest?.shard };
-  const part = await simulateDriver(job, request, {
+  const simulation = await simulateDriver(job, request, {
     mutant: options.mutant,
     negative: options.negative,
     acknowledge: project.acknowledge,
     save: (path) => savePath(path, job),
     commandFor: (flags) => formatReplayCommand(options, flags),
   });
+  const part = await addReplaySides(simulation, job);
   const input = {
     model: digestOf(
       [...spec.modules.byName.values()].map(({ bytes }) => String(bytes)),

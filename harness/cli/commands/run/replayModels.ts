@@ -10,6 +10,7 @@ import { openSpec } from "../../session/openProject.ts";
 import { createGraphRequest, type Session } from "../../session/session.ts";
 import { specForDriver, type DriverNaming } from "../../session/specForDriver.ts";
 import type { Attempt } from "../../session/testDriver.ts";
+import { addReplaySides } from "../../sides/addSides.ts";
 import { walkStepsFromEnvironment } from "../../../replay/random/walkSteps.ts";
 import { replayBuiltGraph } from "../replay/replay.ts";
 import type { ReplayedGraph } from "./coverageParts.ts";
@@ -89,7 +90,7 @@ export const replayModel = async (
     const builtGraph =
       spec === given.spec ? given.builtGraph : await buildCompleteGraph(spec, attempt.session);
     attempt.whenDecided(({ isReported }) => isReported && (graph = { name, spec, builtGraph }));
-    return replayBuiltGraph(builtGraph, attempt, options);
+    return addReplaySides(await replayBuiltGraph(builtGraph, attempt, options), { ...attempt, project });
   };
   const { result, errors, warnings, wasOpened } = await testDriverExclusively(
     reference,

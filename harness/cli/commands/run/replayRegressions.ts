@@ -16,6 +16,7 @@ import { openSpec } from "../../session/openProject.ts";
 import type { Session } from "../../session/session.ts";
 import { specForDriver } from "../../session/specForDriver.ts";
 import type { Attempt } from "../../session/testDriver.ts";
+import { addReplaySides } from "../../sides/addSides.ts";
 import { coverageOfBehaviours } from "./coverageParts.ts";
 import { commandForProject, inSubdirectory, isAborted, testDriverExclusively } from "./projectSession.ts";
 
@@ -88,7 +89,12 @@ const replayPaths = async (
         replayPathFile(testPath.value, activeDriver, command),
       );
       const report = await finish(specSession);
-      reports.push(report.ok ? success(withCoverage(report.value, testPath.value)) : report);
+      const context = { project, spec, session: specSession };
+      reports.push(
+        report.ok
+          ? success(withCoverage(await addReplaySides(report.value, context), testPath.value))
+          : report,
+      );
     }
     return reports;
   };

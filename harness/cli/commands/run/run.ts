@@ -126,7 +126,13 @@ const withDriftAndChanges = async (
   const commit = base?.isAvailable === true ? base.commit : undefined;
   const driftResult = await catchProblems(() => findDrift(projects, session, commit));
   if (!driftResult.ok)
-    return since === undefined ? report : { ...report, errors: [...report.errors, ...driftResult.problems] };
+    return {
+      ...report,
+      errors: [
+        ...report.errors,
+        ...driftResult.problems.filter(({ code }) => since !== undefined || code === "USE074"),
+      ],
+    };
   const drift = driftResult.value;
   const fullReport = hasLinks(drift)
     ? { ...report, drift, warnings: [...report.warnings, ...drift.warnings] }

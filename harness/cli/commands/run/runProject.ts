@@ -10,6 +10,7 @@ import { isModelChecked, type Project, type ProjectModel } from "../../config/pr
 import { openSpec } from "../../session/openProject.ts";
 import type { Session } from "../../session/session.ts";
 import { hasCurrentTypes } from "../types.ts";
+import { createAnnouncer } from "./announce.ts";
 import type { Bail } from "./bail.ts";
 import { coverageOfReplay, emptyCoverage } from "./coverageParts.ts";
 import { inSubdirectory, isAborted, type RunSettings } from "./projectSession.ts";
@@ -48,18 +49,20 @@ export const runProject = async (
 ): Promise<ProjectResult> => {
   const { isInShard, progress, bail, ...settings } = options;
   const { name } = project;
-  const { begin, sessionFor } = trackProgress(project, options, runSession);
+  const { begin, sessionFor, announce } = trackProgress(project, options, runSession);
   const runTask = async <T>(task: ProjectTask, run: () => Promise<T>, hasFailed: (result: T) => boolean) =>
     isInShard(unitName.task(name, task)) ? bail.check(name, run, hasFailed) : null;
   const models = selectModels(project, settings.all);
   begin("model checking");
   const model = await checkShardModels(project, models, options, sessionFor("model"));
+  announce({ model, problems: model.errors });
   begin("model-based testing");
-  const tests = await testModels(project, models, { isInShard, bail, sessionFor });
+  const tests = await testModels(project, models, { isInShard, bail, sessionFor, announce });
   begin("trace validation");
   const callbacks = {
     recorderProgress: (text: string) => progress.message(name, text),
     onFailure: () => bail.reportFailure(name),
+    announce,
   };
   const validate = () => validateProject(project, { ...settings, ...callbacks }, sessionFor("check"));
   const validation = (await runTask("traces", validate, hasFailedValidation)) ?? NOT_VALIDATED;
@@ -172,10 +175,18 @@ const checkAndExplainModels = async (
 };
 
 /** Returns a function that announces a system's steps, and the sessions whose messages are their details. */
-const trackProgress = (project: Project, { all, isInShard, progress }: ProjectOptions, session: Session) => {
+const trackProgress = (
+  project: Project,
+  { all, isInShard, progress, bail }: ProjectOptions,
+  session: Session,
+) => {
   const steps = listSteps(project, all, isInShard);
   const detail = (text: string): void => progress.detail(project.name, text);
   return {
+    // With --bail, the report itself follows at once.
+    announce: createAnnouncer(project.name, (text) => {
+      if (!bail.isEnabled && !isAborted(session)) progress.message(project.name, `${text}\n`);
+    }),
     begin: (step: Step): void => {
       if (steps.includes(step) && !isAborted(session)) progress.beginStep(project.name, step);
     },

@@ -15,6 +15,7 @@ import { openSpec } from "../../session/openProject.ts";
 import type { Session } from "../../session/session.ts";
 import { specForDriver } from "../../session/specForDriver.ts";
 import type { Attempt } from "../../session/testDriver.ts";
+import { addReplaySides } from "../../sides/addSides.ts";
 import { createSimulationRequest, simulateDriver } from "../replay/simulate.ts";
 import { coverageOfBehaviours } from "./coverageParts.ts";
 import {
@@ -59,7 +60,7 @@ export const simulateModel = async (
       },
       commandFor: (flags) => replayCommand(project, spec, flags),
     });
-    const report = { ...simulationReplayReport(result), name };
+    const report = { ...simulationReplayReport(await addReplaySides(result, { ...attempt, project })), name };
     return { spec, request, report, coverage: coverageOfBehaviours(spec, result.tally, "simulation") };
   };
   const { result, errors, warnings } = await testDriverExclusively(project.driver, naming, session, {

@@ -2,6 +2,7 @@ import { distinctProblems, type Problem } from "../../../../traces/problem.ts";
 import type { Verdict } from "../../../verdict.ts";
 import type { Project, ProjectModel } from "../../config/project.ts";
 import type { Session } from "../../session/session.ts";
+import type { Announce } from "./announce.ts";
 import type { Bail } from "./bail.ts";
 import type { ReplayedGraph } from "./coverageParts.ts";
 import { inSubdirectory } from "./projectSession.ts";
@@ -14,6 +15,7 @@ interface TestOptions {
   readonly isInShard: (unit: string) => boolean;
   readonly bail: Bail;
   readonly sessionFor: (stage: string) => Session;
+  readonly announce: Announce;
 }
 
 interface Outcome {
@@ -31,6 +33,7 @@ export const testModels = async (project: Project, models: readonly ProjectModel
   const regressions = isInShard(unitName.task(project.name, "regressions"))
     ? await bail.check(project.name, () => replayRegressions(project, sessionFor("regressions")), hasFailed)
     : null;
+  options.announce({ regressions: regressions?.replayed.map(({ report }) => report) });
   const simulations = await simulateModels(project, models, options);
   const problems = [replays, regressions, simulations].flatMap((result) => result?.problems ?? []);
   return {
@@ -45,7 +48,7 @@ export const testModels = async (project: Project, models: readonly ProjectModel
 const replayModels = async (
   project: Project,
   models: readonly ProjectModel[],
-  { isInShard, bail, sessionFor }: TestOptions,
+  { isInShard, bail, sessionFor, announce }: TestOptions,
 ) => {
   const [{ name }, session] = [project, sessionFor("graph")];
   const isReported = (model: { readonly name: string }) => isInShard(unitName.replay(name, model.name));
@@ -66,6 +69,7 @@ const replayModels = async (
     };
     const result = await bail.check(name, replay, hasFailed);
     problems.push(...(result?.problems ?? []));
+    announce({ replays: result?.replayed?.map(({ report }) => report), problems: result?.problems });
     if (result?.graph === undefined) break;
     graphs[index] = result.graph;
     replayed.push(...(result.replayed ?? []));
@@ -77,7 +81,7 @@ const replayModels = async (
 const simulateModels = async (
   project: Project,
   models: readonly ProjectModel[],
-  { isInShard, bail, sessionFor }: TestOptions,
+  { isInShard, bail, sessionFor, announce }: TestOptions,
 ) => {
   const { name, driver } = project;
   const [reported, passed, problems]: [SimulatedModel[], SimulatedModel[], Problem[]] = [[], [], []];
@@ -94,6 +98,7 @@ const simulateModels = async (
     if (result?.simulated?.report.failuresTotal === 0) passed.push(result.simulated);
     if (result === null || !isReported) continue;
     if (result.simulated !== undefined) reported.push(result.simulated);
+    announce({ simulations: result.simulated && [result.simulated.report], problems: result.problems });
     problems.push(...result.problems);
   }
   const hasFailures = problems.length > 0 || reported.some((simulation) => !passed.includes(simulation));

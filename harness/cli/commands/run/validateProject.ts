@@ -27,10 +27,11 @@ import type { Project } from "../../config/project.ts";
 import { openSpecForTraces } from "../../session/openProject.ts";
 import type { Session } from "../../session/session.ts";
 import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
-import { addAdvice } from "../check/advice.ts";
-import { addEvidence, addKnownWeaknesses, markNegativeRuns, withProjectWarnings } from "../check/evidence.ts";
+import { annotate } from "../check/annotate.ts";
+import { markNegativeRuns, withProjectWarnings } from "../check/evidence.ts";
 import { checkWitnessSample } from "../check/witnesses.ts";
 import type { Recording } from "../record.ts";
+import type { Announce } from "./announce.ts";
 import { coverageOfTraces } from "./coverageParts.ts";
 import { mutateSample } from "./mutateSample.ts";
 import { commandForProject, inSubdirectory, isAborted, type RunSettings } from "./projectSession.ts";
@@ -62,6 +63,7 @@ interface ValidationSettings extends RunSettings {
   readonly recorderProgress: (text: string) => void;
   /** Called if the traces fail, before the self-tests, which it can prevent by aborting the session. */
   readonly onFailure: () => void;
+  readonly announce: Announce;
 }
 
 export const NOT_VALIDATED: ProjectValidation = {
@@ -102,6 +104,7 @@ export const validateProject = async (
   if (!loaded.ok) return { ...NOT_VALIDATED, problems: loaded.problems };
   const spec = loaded.value;
   const { files, problems, unread, ...remarks } = await collectTraceFiles(project, spec, settings, session);
+  settings.announce({ failures: remarks.failures, problems });
   if (files.length === 0) return { ...NOT_VALIDATED, ...remarks, spec, problems };
   const { runs, warnings } = await groupIntoRuns(files, spec.declarations);
   session.progress(`validating ${pluralize(files.length, "trace file")}`);
@@ -110,13 +113,13 @@ export const validateProject = async (
   const reasonsSession = inSubdirectory(session, "reasons");
   const { explained, reordered } = await explainDivergences(quickResult, runs, spec, reasonsSession);
   const marked = await markNegativeRuns(explained, project, runs);
-  const withEvidence = await addEvidence(await addAdvice(marked, runs, spec, session), runs, spec, session);
-  const annotated = await addKnownWeaknesses(withEvidence, runs, { project, spec }, session);
+  const annotated = await annotate(marked, runs, { project, spec, session }, {});
   const validation = withProjectWarnings(annotated, project, [...warnings, ...unread]);
   // `run` itself reports unmet requirements and accepted negative traces.
   const { mustReach, ...report } = { ...buildCheckReport(validation), errors: validation.report.errors };
   const traces = report.traces.filter(({ expected }) => expected === undefined);
   const verdict = overallVerdict(traces.map((trace) => trace.verdict));
+  settings.announce({ check: { ...report, traces, verdict } });
   if ((verdict ?? "conforms") !== "conforms" || remarks.failures.length > 0) settings.onFailure();
   const checked = { runs, traces: validation.traces };
   const positive = validation.traces.filter(({ outcome }) => outcome.report.expected === undefined);

@@ -56,9 +56,14 @@ public class BranchObserver extends Observer {
   int formulaCount;
 
   public BranchObserver(Spec spec, int[] plan) {
-    super(spec, Integer.MAX_VALUE, Long.MAX_VALUE);
+    this(spec, plan, Integer.MAX_VALUE, Long.MAX_VALUE);
+  }
+
+  /** With an empty plan, no successor has branches. */
+  BranchObserver(Spec spec, int[] plan, int maxSuccessors, long maxFormulas) {
+    super(spec, maxSuccessors, maxFormulas);
     IntBuffer in = IntBuffer.wrap(plan);
-    actions.add(new Formula(-1, ATOM, in.get(), new Formula[0]));
+    if (in.hasRemaining()) actions.add(new Formula(-1, ATOM, in.get(), new Formula[0]));
     while (in.hasRemaining()) actions.add(read(in));
   }
 
@@ -106,6 +111,7 @@ public class BranchObserver extends Observer {
   }
 
   private Formula actionAt(OpApplNode node) {
+    if (actions.isEmpty()) return null;
     return nameOf(node).equals("Conf_Action") ? actions.get(((NumeralNode) node.getArgs()[0]).val()) : null;
   }
 

@@ -8,13 +8,13 @@ import tlc2.value.impl.Value;
 import util.UniqueString;
 
 /** Notices if a list of steps skips a domain, which the trace module does by replacing it with Conf_Unlisted. */
-public final class DomainObserver extends Observer {
+public final class DomainObserver extends BranchObserver {
 
   private final UniqueString unlisted = UniqueString.uniqueStringOf("Conf_Unlisted");
   public boolean hasSkippedDomain;
 
-  public DomainObserver(Spec spec, int maxSuccessors, long maxFormulas) {
-    super(spec, maxSuccessors, maxFormulas);
+  public DomainObserver(Spec spec, int[] plan, int maxSuccessors, long maxFormulas) {
+    super(spec, plan, maxSuccessors, maxFormulas);
   }
 
   @Override

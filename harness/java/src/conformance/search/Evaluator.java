@@ -1,5 +1,6 @@
 package conformance.search;
 
+import conformance.internals.BranchObserver;
 import conformance.internals.Choice;
 import conformance.internals.Choices;
 import conformance.internals.Choices.Mode;
@@ -72,7 +73,7 @@ final class Evaluator extends Choices.Policy {
     final List<State> states = new ArrayList<>(1);
     /** For silent steps: the action and arguments that lead to each state. For given states: their input. */
     List<Value> labels;
-    /** With coverage: the branches that lead to each state. */
+    /** With a BranchObserver: the branches that lead to each state. */
     List<List<Integer>> branches;
     /** The properties that ruled out other states, by number. Null if there are none. */
     Set<Integer> violated;
@@ -312,13 +313,14 @@ final class Evaluator extends Choices.Policy {
       List<SpecState> found = from == null ? initialStates((IntValue) given) : successors(action, from.source, given);
       result.isTruncated = from != null && observer != null && observer.isTruncated();
       if (action >= SILENT) result.labels = new ArrayList<>();
-      if (batch.coverage != null && from != null) result.branches = new ArrayList<>();
+      BranchObserver coverage = observer instanceof BranchObserver ? (BranchObserver) observer : batch.coverage;
+      if (coverage != null && from != null) result.branches = new ArrayList<>();
       for (int i = 0; i < found.size(); i++) {
         SpecState state = found.get(i);
         if (from == null && state.label() != null) batch.initialStarts.add(((IntValue) given).val);
         if (!add(result, from, state, null, choices)) continue;
         if (result.labels != null) result.labels.add(state.label());
-        if (result.branches != null) result.branches.add(batch.coverage.branchesTo(i));
+        if (result.branches != null) result.branches.add(coverage.branchesTo(i));
       }
     } catch (Failure failure) {
       result.failure = failure;

@@ -39,6 +39,8 @@ public final class Steps {
     /** Null if the step violates properties. */
     final State state;
     final List<Integer> violated;
+    /** The branches of the coverage plan that the step takes, or null if they were not observed. */
+    List<Integer> branches;
 
     Step(Value label, SpecState successor, State state, List<Integer> violated) {
       this.label = label;
@@ -62,11 +64,11 @@ public final class Steps {
   private final Batch batch;
   private final int actionCount;
 
-  Steps(Batch batch, Mode mode, int limit, int actionCount) {
+  Steps(Batch batch, Mode mode, int limit, int actionCount, int[] plan) {
     this.batch = batch;
     this.actionCount = actionCount;
     evaluator = new Evaluator(batch, batch.model.properties, mode);
-    evaluator.observer = observer = new DomainObserver(batch.model.spec, limit, FORMULAS_PER_SUCCESSOR * limit);
+    evaluator.observer = observer = new DomainObserver(batch.model.spec, plan, limit, FORMULAS_PER_SUCCESSOR * limit);
   }
 
   public static Object answer(Batch batch, Input in) {
@@ -75,7 +77,7 @@ public final class Steps {
     ValueTable table = ValueTable.limited();
     List<Object> answers = new ArrayList<>();
     for (int count = in.number("queries"); count > 0; count--) {
-      Steps steps = new Steps(batch, readMode(in), limit, actionCount);
+      Steps steps = new Steps(batch, readMode(in), limit, actionCount, new int[0]);
       Set<Object> written = steps.list(
         statesOf(steps.readStates(in)),
         in.flag("hasStates"),
@@ -163,6 +165,7 @@ public final class Steps {
     for (int i = 0; i < successors.states.size(); i++) {
       State state = successors.states.get(i);
       steps.add(new Step(successors.labels == null ? null : successors.labels.get(i), state.source, state, List.of()));
+      if (successors.branches != null) steps.get(i).branches = successors.branches.get(i);
     }
     for (Rejected step : successors.rejected == null ? List.<Rejected>of() : successors.rejected) {
       steps.add(new Step(step.state.label(), step.state, null, step.violated));

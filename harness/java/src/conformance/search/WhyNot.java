@@ -41,6 +41,7 @@ public final class WhyNot {
   private final Input in;
   private final Batch batch;
   private final int limit, actionCount;
+  private final int[] plan;
   private final Definitions definitions;
   /** The cfg's SPECIFICATION or NEXT, and the name of each property. */
   private final String root;
@@ -58,6 +59,7 @@ public final class WhyNot {
     this.in = in;
     limit = in.number("limit");
     actionCount = in.number("actionCount");
+    plan = in.numbers("coverage");
     definitions = new Definitions(batch.model.spec, in.words("modules"));
     root = textOf(in.value("root"));
     propertyNames = itemsOf(in.value("propertyNames"));
@@ -70,7 +72,7 @@ public final class WhyNot {
   }
 
   private Object answerQuery() {
-    steps = new Steps(batch, Steps.readMode(in), limit, actionCount);
+    steps = new Steps(batch, Steps.readMode(in), limit, actionCount, plan);
     table = ValueTable.limited();
     List<Step> starts = steps.readStates(in);
     int first = in.number("first");
@@ -147,6 +149,7 @@ public final class WhyNot {
       step.violated
     );
     if (from == null) return written;
+    if (step.branches != null && !step.branches.isEmpty()) written.put("branches", step.branches);
     boolean wantsParts = explainedSteps < MAX_EXPLAINED_STEPS;
     beginChoices(choices);
     try {

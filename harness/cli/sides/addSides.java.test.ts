@@ -1,0 +1,189 @@
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, it } from "vitest";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
+import type { CheckReport } from "../../check/checkReport.ts";
+import { toolchain } from "../../check/fixtures/validate.ts";
+import type { SourceLine } from "../../failureSides.ts";
+import { packageFile } from "../../files.ts";
+import type { ReplayReport } from "../../replay/replayReport.ts";
+import { runProgram } from "../../tlc/program.ts";
+
+const root = directoryForSuite();
+
+const SPEC = String.raw`---- MODULE Inbox ----
+EXTENDS Naturals
+VARIABLES next, total
+C == INSTANCE Counter WITH count <- total
+Set(variable, value) == variable' = value
+Twice == 2 * total
+Init == /\ next = "none"
+        /\ total = 0
+Post(kind) == /\ next = "none"
+              /\ total < 2
+              /\ next' = kind
+              /\ UNCHANGED <<total>>
+OnClear == /\ next = "clear"
+           /\ next' = "none"
+           /\ Set(total, 0)
+OnPay(memo) == /\ next = "pay"
+               /\ next' = "none"
+               /\ IF total = 0
+                  THEN total' = 1
+                  ELSE C!Increment
+               /\ total' \in 1..2
+Next == (\E kind \in {"clear", "pay"} : Post(kind)) \/ OnClear \/ OnPay("a, b = c)")
+====
+`;
+
+const CODE = `export const post = ({ next, total }) => next === "none" && total < 2;
+export const onClear = () => 0;
+// tla: OnPay
+export const pay = (total) => total + 1;
+`;
+
+// Every handler action delivers the waiting message, and reports which handler ran.
+const DRIVER = `import { post, onClear, pay } from "./inbox.mjs";
+export default {
+  initial: () => ({ next: "none", total: 0 }),
+  perform: (world, { action, args }) => {
+    if (action === "Post") return post(world) ? { world: { ...world, next: args.kind } } : "busy";
+    if (world.next === "none") return "no message";
+    return world.next === "pay"
+      ? { world: { next: "none", total: pay(world.total) }, action: "OnPay", args: { memo: "a, b = c)" } }
+      : { world: { next: "none", total: onClear() }, action: "OnClear", args: {} };
+  },
+  project: (world) => world,
+};
+`;
+
+const trace = (...events: readonly object[]): string =>
+  [
+    { format: "tla-trace", version: 1, spec: "Inbox" },
+    ...events.map((event, index) => ({ seq: index + 1, ...event })),
+  ]
+    .map((line) => `${JSON.stringify(line)}\n`)
+    .join("");
+
+const post = (kind: string) => ({ action: "Post", args: { kind } });
+const paid = (total: number) => [post("pay"), { action: "OnPay", state: { total } }];
+
+let count = 0;
+
+const project = (changes: Readonly<Record<string, string>>, config: object = {}) => {
+  const cwd = path.join(root, String(++count));
+  mkdirSync(cwd);
+  const files = {
+    "Inbox.tla": SPEC,
+    "Counter.tla":
+      "---- MODULE Counter ----\nEXTENDS Naturals\nVARIABLE count\nIncrement == count' = count + 1\n====\n",
+    "Inbox.cfg": "INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n",
+    "inbox.mjs": CODE,
+    "driver.mjs": DRIVER,
+    "conformance.config.json": JSON.stringify({
+      spec: "Inbox.tla",
+      cfg: "Inbox.cfg",
+      driver: "driver.mjs",
+      ...config,
+    }),
+    ...changes,
+  };
+  for (const [file, text] of Object.entries(files)) writeFileSync(path.join(cwd, file), text);
+  return {
+    run: (...args: readonly string[]) =>
+      runProgram({ file: process.execPath, args: [packageFile("dist", "cli.js"), ...args], cwd }),
+    read: (file: string) => readFileSync(path.join(cwd, file), "utf8"),
+  };
+};
+
+const texts = (lines?: readonly SourceLine[]) =>
+  lines?.map(({ file, line, note }) => `${file}:${line} ${note}`);
+
+const SECOND_PAYMENT = ["Inbox.tla:20 assigns total through C!Increment", "Counter.tla:4 assigns total"];
+
+describe.skipIf(!toolchain.ok)("the sides of a failure", () => {
+  it("are the assignment in the branch that the spec takes, or the false condition", async () => {
+    const traces = {
+      firstArm: trace(...paid(7)),
+      secondArm: trace(...paid(1), ...paid(7)),
+      parameter: trace(post("clear"), { action: "OnClear", state: { total: 7 } }),
+      unchanged: trace({ ...post("pay"), state: { total: 7 } }),
+      guard: trace(post("pay"), post("pay")),
+      initial: trace({ action: "Init", state: { total: 7 } }),
+      operator: trace({ ...post("pay"), state: { Twice: 7 } }),
+    };
+    const files = Object.fromEntries(Object.entries(traces).map(([name, text]) => [`${name}.ndjson`, text]));
+    const { stdout } = await project(files).run("check", ...Object.keys(files), "--json");
+    const sides = (JSON.parse(stdout) as CheckReport).traces.map(({ file, divergence }) => [
+      path.parse(file).name,
+      texts([...(divergence?.sides?.spec ?? []), ...(divergence?.sides?.code ?? [])]),
+    ]);
+    const [pay, posting] = ["inbox.mjs:4 implements OnPay", "inbox.mjs:1 is named after Post"];
+    expect(Object.fromEntries(sides)).toEqual({
+      firstArm: ["Inbox.tla:19 assigns total", pay],
+      secondArm: [...SECOND_PAYMENT, pay],
+      parameter: [
+        "Inbox.tla:15 assigns total through Set",
+        "Inbox.tla:5 assigns total",
+        "inbox.mjs:2 is named after OnClear",
+      ],
+      unchanged: ["Inbox.tla:12 leaves total unchanged", posting],
+      guard: [expect.stringMatching(/^Inbox.tla:9 this condition is false: next = "none"/), posting],
+      initial: ["Inbox.tla:8 assigns total"],
+      operator: ["Inbox.tla:6 defines Twice", posting],
+    });
+  });
+
+  it("belong to the performed action in a replay, which also explains a disabled step", async () => {
+    const code = CODE.replace("total + 1", "2 * total + 1").replace('next === "none"', 'next !== "clear"');
+    const { stdout } = await project({ "inbox.mjs": code }).run("replay", "--json");
+    const { failures } = JSON.parse(stdout) as ReplayReport;
+    const substitute = failures.find(({ shortest }) => shortest?.at(-1) === "OnClear");
+    expect(substitute).toMatchObject({ location: { line: 16 }, sides: { action: "OnPay" } });
+    expect(texts(substitute?.sides?.spec)).toEqual(SECOND_PAYMENT);
+    expect(texts(failures[0]?.sides?.spec)).toEqual([
+      expect.stringMatching(/^Inbox.tla:9 this condition is false: next = "none", where next = "pay"/),
+    ]);
+  });
+
+  it("are reported once by run, as soon as they are found, and in every format", async () => {
+    const { run, read } = project(
+      { "inbox.mjs": CODE.replace("total + 1", "2 * total + 1"), "a.ndjson": trace(...paid(1), ...paid(3)) },
+      { traces: ["a.ndjson"], models: {} },
+    );
+    const { stdout, stderr } = await run(
+      "run",
+
+      "--reporter=sarif=a.sarif",
+      "--reporter=github=a.txt",
+    );
+    expect(stdout).toMatch(/2 failed tests and 1 diverging trace in OnPay, of which this is the shortest/);
+    expect(stdout.match(/(?<= )code: .*/g)).toEqual(["code: inbox.mjs:4  implements OnPay"]);
+    expect(stderr.match(/FAILED: .*/g)).toEqual([
+      expect.stringMatching(/spec: Inbox.tla:20; code: inbox.mjs:4$/),
+    ]);
+    const at = (uri: string, startLine: number) => ({
+      physicalLocation: { artifactLocation: { uri }, region: { startLine } },
+    });
+    expect(JSON.parse(read("a.sarif"))).toMatchObject({
+      runs: [
+        { results: [{ relatedLocations: [at("inbox.mjs", 4), at("Inbox.tla", 20), at("Counter.tla", 4)] }] },
+      ],
+    });
+    expect(read("a.txt").match(/^::\w+ file=[^,]*,line=\d+/gm)).toEqual([
+      "::error file=Inbox.tla,line=16",
+      "::notice file=inbox.mjs,line=4",
+      "::notice file=Inbox.tla,line=20",
+    ]);
+  });
+
+  it("search only the files in `code`, and refuse an entry without files", async () => {
+    const files = { "other.go": "func OnPay() {}", "a.ndjson": trace(...paid(7)) };
+    const config = { driver: undefined, models: {}, traces: ["a.ndjson"] };
+    const { stdout } = await project(files, { ...config, code: ["*.go"] }).run("run");
+    expect(stdout.match(/(?<= )code: .*/g)).toEqual(["code: other.go:1  is named after OnPay"]);
+    expect(stdout).toMatch(/debug: .* debug --project \S+ a.ndjson/);
+    const mistyped = await project(files, { code: ["scr"] }).run("drift");
+    expect(mistyped.stdout + mistyped.stderr).toContain("USE074");
+  });
+});

@@ -1,0 +1,94 @@
+import type { Divergence, DivergenceReason } from "../../check/checkReport.ts";
+import { variablesOfPaths } from "../../check/module/requiredValue.ts";
+import { groupItems } from "../../collections.ts";
+import type { Assignment, SourceLine } from "../../failureSides.ts";
+import { createActionLocator } from "../../replay/model/actionLocations.ts";
+import { toDisplayPath } from "../../report/cases/displayPath.ts";
+import { toDisplayed } from "../../report/display.ts";
+import { joinWithAnd } from "../../report/lines.ts";
+import { describeFalseCondition } from "../../report/text/conditionText.ts";
+import { splitActionNames } from "../../spec/actions/actionContext.ts";
+import { findAssignments } from "../../spec/actions/assignments.ts";
+import { authoredFile } from "../../spec/load/authoredSource.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+
+// Finds the lines of the spec that a failure points to. Their notes are in the author's notation.
+
+const toLine = ({ module, line, column }: Assignment["at"], note: string, spec: LoadedSpec): SourceLine => ({
+  file: toDisplayPath(authoredFile(spec.modules, module)),
+  line,
+  column,
+  note,
+});
+
+const displayName = (name: string, { modules }: LoadedSpec): string =>
+  modules.notation?.printer.names(name) ?? name;
+
+/** Returns the definition of an action or of another operator, or of the initial predicate for null. */
+export const definitionLines = (name: string | null, spec: LoadedSpec): readonly SourceLine[] => {
+  const location = createActionLocator(spec)(name);
+  const note = `defines ${name === null ? "the initial state" : displayName(name, spec)}`;
+  return location === undefined ? [] : [{ ...location, file: toDisplayPath(location.file), note }];
+};
+
+/** Starts in the action itself, because an operator that assigns a variable may be shared by all actions. */
+export const assignmentLines = (
+  assignments: readonly Assignment[],
+  spec: LoadedSpec,
+): readonly SourceLine[] => {
+  const places = assignments.flatMap(({ variable, unchanged, calls, at }) =>
+    [...calls, { operator: undefined, at }].map((place) => ({ ...place, variable, unchanged })),
+  );
+  return groupItems(places, ({ at, operator, unchanged }) =>
+    JSON.stringify([at.module, at.line, operator, unchanged]),
+  ).map((same) => {
+    const [{ at, operator, unchanged }] = same;
+    const names = joinWithAnd([...new Set(same.map(({ variable }) => displayName(variable, spec)))]);
+    const effect = unchanged ? `leaves ${names} unchanged` : `assigns ${names}`;
+    return toLine(
+      at,
+      operator === undefined ? effect : `${effect} through ${displayName(operator, spec)}`,
+      spec,
+    );
+  });
+};
+
+/** Returns the line of each false condition, in the order of the reasons. */
+export const conditionLines = (
+  reasons: readonly DivergenceReason[],
+  spec: LoadedSpec,
+): readonly SourceLine[] => {
+  const lines = reasons.flatMap((original) => {
+    if (original.kind === "state" || original.kind === "evaluation") return [];
+    if (original.kind === "law" && original.broken === undefined) return definitionLines(original.name, spec);
+    const reason = toDisplayed(original, { specFile: spec.specFile });
+    if (reason.kind === "disabled") return reason.at ? toLine(reason.at, reason.message, spec) : [];
+    const condition = reason.kind === "law" ? reason.broken : reason;
+    return condition ? toLine(condition.at, describeFalseCondition(condition), spec) : [];
+  });
+  return groupItems(lines, ({ file, line, column }) => `${file}:${line}:${column}`).map(([first]) => first);
+};
+
+/** Returns the lines that rule out an event, or else the definition of its action. */
+export const divergenceLines = (divergence: Divergence, spec: LoadedSpec): readonly SourceLine[] => {
+  const { why, action, assignments, before, unmet } = divergence;
+  if (unmet !== undefined)
+    return [...new Set(unmet.obligations.map(({ name }) => name))].flatMap((name) =>
+      definitionLines(name, spec),
+    );
+  const isInitial = divergence.initial === true || divergence.event === 0;
+  const names = variablesOfPaths(why.flatMap((reason) => (reason.kind === "state" ? reason.path : [])));
+  const isAssigned = isInitial || (action !== null && before !== true);
+  const differing =
+    assignments?.filter(({ variable }) => names.includes(variable)) ??
+    (isAssigned ? findAssignments(names, { action: isInitial ? null : action }, spec) : []);
+  const lines = [
+    ...assignmentLines(differing, spec),
+    ...conditionLines(why, spec),
+    // An event may log the value of an operator.
+    ...names.flatMap((name) => definitionLines(name, spec)),
+  ];
+  if (lines.length > 0) return lines;
+  const actions = isInitial ? [null] : action === null ? [] : splitActionNames(action);
+  return actions.flatMap((name) => definitionLines(name, spec));
+};

@@ -54,6 +54,9 @@ const headingAnchors = (page: string): readonly string[] =>
       .replaceAll(" ", "-"),
   );
 
+/** The README is also the repository's front page, so it links to these directories although the package lacks them. */
+const README_SOURCE_LINKS = ["spec/", "impl/"];
+
 test.each(pages)("%s has no broken links", (page) => {
   const broken = [...readProse(page).matchAll(/\]\(([^)\s]+)\)/gu)].flatMap(([, link = ""]) => {
     if (/^[a-z]+:/u.test(link)) return [];
@@ -62,6 +65,7 @@ test.each(pages)("%s has no broken links", (page) => {
     if (isForwarding(target)) return [`${link} has moved`];
     if (!existsSync(packageFile(target))) return [link];
     if (anchor !== undefined && !headingAnchors(target).includes(anchor)) return [link];
+    if (page === "README.md" && README_SOURCE_LINKS.includes(link)) return [];
     return isPublished(page) && !isPublished(target) ? [`${link} is not in the package`] : [];
   });
   expect(broken).toEqual([]);

@@ -14,7 +14,7 @@ import { splitBatch, type Unit, mayHideParts } from "./converters/batches.ts";
 import { callUserFunction } from "./converters/callUserFunction.ts";
 import { entriesOfRecord } from "./damagedRecords.ts";
 import { withDeferredResults } from "./converters/deferredResults.ts";
-import { checkEvent } from "./converters/eventFields.ts";
+import { checkEvent, hasOnlyUndefinedValues } from "./converters/eventFields.ts";
 import { convertRecord, isMapped, isStep, normalizeEvent, type Conversion } from "./converters/fromLog.ts";
 import { LineMap, type FileText } from "./lineMap.ts";
 import { isRelevant, type Condition, type EventForm, type LogBatch, type LogEntry } from "./logEntry.ts";
@@ -26,12 +26,14 @@ import { overflowProblem, RecordStream } from "./recordStream.ts";
 import { RunNameCheck } from "./grouping/runNames.ts";
 import type { RecordListener } from "./grouping/runRecords.ts";
 import { createEarlier, keepsEarlier } from "./converters/earlierRecords.ts";
-import { UNDECLARED_LATE, UNSEEN_PARTS } from "./readerWarnings.ts";
+import { SKIPPED_STEP, UNDECLARED_LATE, UNSEEN_PARTS } from "./readerWarnings.ts";
 
 export interface ReaderOptions {
   /** The name of the log, which is that of its newest file. */
   readonly file: string;
   readonly fromLog: LogConverter;
+  /** Returns whether the spec has an action. This helps to tell a step without values from a banner. */
+  readonly isAction?: ((name: string) => boolean) | undefined;
   readonly onRecord?: RecordListener | undefined;
   /** Whether the runs must have met their obligations at the end of the log. */
   readonly isComplete?: boolean | undefined;
@@ -223,6 +225,13 @@ export class LogReader {
     const { file, fromLog } = this.#options;
     const history = unsuccessfulHistory(this.#earlier, { file, spec });
     if (history !== undefined) return success([history]);
+    if (this.#stepConditions.has("nonEventText") || this.#stepConditions.has("actionFromText"))
+      return failure({
+        code: "CFG074",
+        file,
+        message: "every event of this log has only undefined values",
+        repair: SKIPPED_STEP.repair,
+      });
     return failure(
       this.#isBlank
         ? {
@@ -319,6 +328,7 @@ export class LogReader {
       this.#lineShift === 0 ? record : { ...record, line: this.#lastLine },
       checkedEvents,
       this.#forms,
+      this.#options.isAction,
     );
     const isDamaged = entries.some(isDoubtful) && conversions.every(({ notes }) => notes.length === 0);
     let hasRuns = true;
@@ -363,6 +373,9 @@ export class LogReader {
     this.#ledger.addDamaged({ record, events: eventsOf(entries) }, place, () => {
       const relevant = entries.filter((entry) => isRelevant(entry, this.#forms));
       if (!isNamed) this.#names.add(eventsOf(relevant), place);
+      const skipped = eventsOf(entries.filter((entry) => !isRelevant(entry, this.#forms)));
+      if (skipped.some((event) => isStep(event) && hasOnlyUndefinedValues(event)))
+        this.#ledger.warn(SKIPPED_STEP, place);
       return relevant.some(({ event }) => event === undefined || isMapped(event));
     });
   }

@@ -3,6 +3,8 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import type { LogConverter } from "./logEvent.ts";
+import { parseLogfmt } from "./logfmt.ts";
+import { SKIPPED_STEP } from "./readerWarnings.ts";
 import { readLog } from "./readLog.ts";
 
 const file = path.join(directoryForSuite(), "app.log");
@@ -19,7 +21,7 @@ const read = async (
     lines.map((line) => `${typeof line === "string" ? line : JSON.stringify(line)}\n`).join(""),
   );
   const fromLog = Object.assign((record: unknown) => convert(record as never), declared) as LogConverter;
-  return readLog(file, { spec: "S", fromLog });
+  return readLog(file, { spec: "S", fromLog, isAction: (name) => ["Grant", "Expire"].includes(name) });
 };
 
 /** Returns the codes of the errors, or else those of the warnings, each with its line. */
@@ -104,6 +106,42 @@ describe("the parts of a text", () => {
     expect(
       await problemsOf([{ ops: [{ action: "A" }, { action: "B" }] }], ({ ops }) => ops, { maySkip: [] }),
     ).toEqual([]));
+});
+
+describe("an action with only undefined values", () => {
+  const ACTIONS: Readonly<Record<string, string>> = { grant: "Grant", expire: "Expire", end: "Expire" };
+  const step = (action: unknown, now: unknown): unknown => ({ action, state: { now } });
+  const words = (line: string): unknown => step(line.split(" ")[0], /\d+/.exec(line)?.[0]);
+  const row = ([op, now]: readonly unknown[]): unknown => step(ACTIONS[String(op)], now);
+  const logfmt = (line: string): unknown => row(Object.values(parseLogfmt(line)));
+  const constant = (line: string): unknown => step("Grant", /\d+/.exec(line)?.[0]);
+  const withDefault = (line: string): unknown =>
+    step(line.startsWith("grant") ? "Grant" : "Expire", /\d+/.exec(line)?.[0]);
+
+  test.for<
+    readonly [string, readonly unknown[], (record: never) => unknown, steps: number[], skipped?: number]
+  >([
+    ["last line", ["Grant 0", "Expire"], words, [1, 2]],
+    ["first line", ["Expire", "Grant 0"], words, [1, 2]],
+    ["all lines", ["Grant", "Expire"], words, [1, 2]],
+    ["logfmt", ["op=grant now=0", "op=expire"], logfmt, [1, 2]],
+    ["rows", [["grant", 0], ["expire"]], row, [1, 2]],
+    ["another name", ["op=grant now=0", "op=end"], logfmt, [1], 2],
+    ["another name, and a rejected line", ["op=grant now=0", "op=end", "bye"], logfmt, [1, 2]],
+    ["the first word of a banner", ["Starting up", "Grant 0", "Expire"], words, [2, 3], 1],
+    ["a constant action", ["Grant service", "Grant 0"], constant, [2], 1],
+    ["a default action", ["grant 0", "at Lease.expire", "expire 9"], withDefault, [1, 3], 2],
+    ["a banner in JSON", ["Grant service", { now: 0 }], ({ now }) => step("Grant", now), [2], 1],
+  ])("is a step or gets a warning: %s", async ([, lines, convert, steps, skipped]) => {
+    const traces = await read(lines, convert);
+    expect(traces.ok && traces.value[0]?.events.map(({ line }) => line)).toEqual(steps);
+    expect(await problemsOf(lines, convert)).toEqual(skipped === undefined ? [] : [`CFG102:${skipped}`]);
+  });
+
+  test("is named as the cause if the log has no other step", async () =>
+    expect(await read(["Expire"], words)).toMatchObject({
+      problems: [{ code: "CFG074", repair: SKIPPED_STEP.repair }],
+    }));
 });
 
 describe("an empty list on a line", () => {

@@ -28,3 +28,12 @@ export const UNSEEN_PARTS: Problem = {
     'For a part that is no step, return { action: undefined }, or throw if it is unknown. Then add acknowledge: [{ code: "CFG101", reason: "..." }] to the config file.',
   advisory: true,
 };
+
+export const SKIPPED_STEP: Problem = {
+  code: "CFG102",
+  message:
+    "fromLog returned an action with only undefined values for this line, so such lines are taken for banners and are not validated",
+  repair:
+    "If a line is a step, leave out the undefined values, as in { action }. Otherwise return null for it.",
+  advisory: true,
+};

@@ -36,6 +36,7 @@ import type { MergedRun, ReadLogs } from "./run.ts";
 import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
 import { lineOrderOf } from "../../../traces/ordering/lineOrder.ts";
 import { withoutUnloggedPredecessors } from "../../../traces/ordering/unloggedPredecessors.ts";
+import { isActionOf } from "./checkNames.ts";
 
 export type { MergedRun };
 
@@ -255,7 +256,10 @@ const readLogFiles = async (
   const fromLog = files.length > 1 ? converterOf(kinds) : undefined;
   if (fromLog !== undefined)
     return [
-      allWithListsAsSets(await readLog(files, { spec: spec.model.rootModule, fromLog, onRecord }), spec),
+      allWithListsAsSets(
+        await readLog(files, { spec: spec.model.rootModule, fromLog, onRecord, isAction: isActionOf(spec) }),
+        spec,
+      ),
     ];
   const results: Result<readonly Trace[]>[] = [];
   for (const [file, kind] of kinds)

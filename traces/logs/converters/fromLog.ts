@@ -61,9 +61,10 @@ export const convertRecord = (
   }
   if (hasStep(conversions)) return conversions;
   if (hasStep(whole)) return whole;
+  if (parts.some(isObject)) return conversions;
   // An array of scalars is a single record, such as a row of a table.
-  return parts.some(isObject)
-    ? conversions
+  return typeof whole !== "string" && whole.some(({ events }) => events.some(isStep))
+    ? whole
     : [{ value, events: conversions.flatMap(({ events }) => events), notes: [] }];
 };
 

@@ -25,5 +25,10 @@ test("the tests that need Java and TLC fail without them", async () => {
   const directory = directoryForTest();
   for (const name of ["PATH", "JAVA_HOME", "XDG_CACHE_HOME"]) vi.stubEnv(name, directory);
   vi.stubEnv("TLA2TOOLS_JAR", path.join(directory, "missing.jar"));
-  await expect(setup()).rejects.toThrow(/--project unit.*missing\.jar/su);
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  vi.spyOn(process, "exit").mockImplementation((code) => {
+    throw new Error(`exit ${code}`);
+  });
+  await expect(setup()).rejects.toThrow("exit 1");
+  expect(write.mock.lastCall?.[0]).toMatch(/--project unit.*missing\.jar/su);
 });

@@ -1,11 +1,8 @@
-import { execaSync } from "execa";
 import { hasNamespaces } from "../../harness/cluster/fixtures/namespaces.ts";
-import { findChromium, findProgram } from "../../harness/tlc/fixtures/installedPrograms.ts";
+import { findChromium, findProgram, succeeds } from "../../harness/tlc/fixtures/installedPrograms.ts";
 import { LANGUAGE_SETUPS } from "../e2e/fixtures/languageSetups.ts";
 
 // Vitest only counts skipped tests, so a missing tool would look like a nightly test.
-
-const succeeds = (command: string): boolean => !execaSync(command, { shell: true, reject: false }).failed;
 
 const unless = (condition: boolean, reason: string): readonly string[] => (condition ? [] : [reason]);
 

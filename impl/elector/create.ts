@@ -56,6 +56,7 @@ interface ElectorOptions {
 }
 
 /** Creates a Dormant elector in its initial state, before start(). */
+// tla: Init
 export const createElector = ({
   self,
   nodes,

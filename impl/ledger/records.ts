@@ -230,6 +230,7 @@ export type NodeContext = Pick<LedgerState, "self" | "nodes" | "peers">;
  * Returns the state of a new process. Its term is the term of its last record, and its in-memory state is
  * empty until a snapshot is committed.
  */
+// tla: Init
 export const initialLedgerState = (
   nodeContext: NodeContext,
   log: Log,

@@ -40,6 +40,7 @@ const CODE = `export const post = ({ next, total }) => next === "none" && total 
 export const onClear = () => 0;
 // tla: OnPay
 export const pay = (total) => total + 1;
+export const empty = {}; // tla: Init
 `;
 
 // Every handler action delivers the waiting message, and reports which handler ran.
@@ -129,7 +130,7 @@ describe.skipIf(!toolchain.ok)("the sides of a failure", () => {
       ],
       unchanged: ["Inbox.tla:12 leaves total unchanged", posting],
       guard: [expect.stringMatching(/^Inbox.tla:9 this condition is false: next = "none"/), posting],
-      initial: ["Inbox.tla:8 assigns total"],
+      initial: ["Inbox.tla:8 assigns total", "inbox.mjs:5 implements Init"],
       operator: ["Inbox.tla:6 defines Twice", posting],
     });
   });

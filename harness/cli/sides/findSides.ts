@@ -21,6 +21,9 @@ export interface SidesContext {
   readonly project?: Project | undefined;
 }
 
+/** Links use this name for the initial state. Too many functions are called `init` for their names to count. */
+const INITIAL = "Init";
+
 /** The number of lines that each side lists. */
 const MAX_LINES = 5;
 
@@ -34,7 +37,7 @@ export const findDivergenceSides = async (
   const { spec } = context;
   const actionOf = ({ action, initial }: Divergence): string | null => (initial ? null : action);
   const namesOf = (divergence: Divergence): readonly string[] =>
-    [actionOf(divergence), divergence.part?.event].flatMap((name) =>
+    [divergence.initial ? INITIAL : divergence.action, divergence.part?.event].flatMap((name) =>
       name == null ? [] : splitActionNames(name),
     );
   const findCode = await createCodeFinder(divergences.flatMap(namesOf), context);
@@ -54,9 +57,10 @@ export const findReplaySides = async (
   const failures = allFailures.filter((failure) => unusedDeviationOf(failure) === undefined);
   const namesOf = (failure: ReplayFailure): readonly string[] =>
     concurrentActions(failure) ??
-    [performedAction(failure), failure.why[0]?.kind === "action" ? requestedAction(failure) : null].filter(
-      (name) => name !== null,
-    );
+    [
+      performedAction(failure) ?? INITIAL,
+      failure.why[0]?.kind === "action" ? requestedAction(failure) : null,
+    ].filter((name) => name !== null);
   const [specLines, findCode] = await Promise.all([
     findReplayLines(failures, spec, session),
     createCodeFinder(failures.flatMap(namesOf), context),
@@ -96,7 +100,12 @@ const createCodeFinder = async (actions: readonly string[], { project, spec, ses
   const files = await catchProblems(() => listCodeFiles(project));
   if (!files.ok || files.value.length > MAX_FILES) return undefined;
   // With all names, `tryLock` counts for TryLock and not for Lock, and the scan is the one that `drift` has cached.
-  const names = [...new Set([...listActionNames(spec), ...actions.map((name) => linkNameOf(name, spec))])];
+  const names = [
+    ...new Set([
+      ...listActionNames(spec),
+      ...actions.filter((name) => name !== INITIAL).map((name) => linkNameOf(name, spec)),
+    ]),
+  ];
   const scan = scanCode([project], files.value, names, session);
   const linesOf = memoize((name: string) => rankCodeLines(linkNameOf(name, spec), scan));
   return (selected: readonly string[]): readonly SourceLine[] =>

@@ -8,6 +8,7 @@ import { formatPassedTimelines } from "../runTimelines.ts";
 import { buildSummary } from "../summary/buildSummary.ts";
 import { describeUncheckedCode } from "../uncheckedCode.ts";
 import { formatRunDetails } from "./runDetailsText.ts";
+import { formatRunErrors } from "./runErrorText.ts";
 import { formatRunFailures } from "./runFailureText.ts";
 import { formatSummaryNotes, formatSummaryRows } from "./summaryText.ts";
 
@@ -17,7 +18,8 @@ export const formatRunReport = displaying((report: RunReport, verbose: boolean):
   const summary = buildSummary(report);
   const paragraphs = [
     formatPassedTimelines(projects, verbose),
-    [...formatRunFailures(projects, verbose), ...formatErrors(errors)],
+    formatRunFailures(projects, verbose),
+    verbose ? formatErrors(errors) : formatRunErrors(errors, projects.some(hasDivergence)),
     ...(verbose ? formatRunDetails(report).map((paragraph) => [paragraph]) : []),
     formatWarnings(report, verbose),
     formatSummaryRows(summary),
@@ -34,6 +36,9 @@ export const formatRunReport = displaying((report: RunReport, verbose: boolean):
     .join("\n\n");
 });
 
+const hasDivergence = ({ check, replays, simulations = [], regressions = [] }: ProjectReport): boolean =>
+  [check, ...replays, ...simulations, ...regressions].some((result) => result?.verdict === "diverges");
+
 /** Formats the warnings. If there are several systems, each warning is listed under the name of its system. */
 const formatWarnings = ({ targets, drift, warnings }: RunReport, verbose: boolean): readonly string[] => {
   const format = (problems: readonly Problem[]): readonly string[] =>
@@ -47,7 +52,15 @@ const formatWarnings = ({ targets, drift, warnings }: RunReport, verbose: boolea
   );
   return [
     ...targets.flatMap((project) => {
-      const lines = format(projectWarnings(project));
+      // A bug cuts runs short, so they seem vacuous until it is fixed.
+      const isDeferred = (warning: Problem): boolean =>
+        !verbose && hasDivergence(project) && /^VAC00[2-5]$/.test(warning.code) && !isOnlyCounted(warning);
+      const all = projectWarnings(project);
+      const { length } = all.filter(isDeferred);
+      const lines = flattenLines(
+        format(all.filter((warning) => !isDeferred(warning))),
+        length > 0 && `${pluralize(length, "warning")} about what the traces did not cover (see --verbose)`,
+      );
       return targets.length === 1 || lines.length === 0 ? lines : [`${project.name}:`, ...lines].join("\n  ");
     }),
     ...format([...driftWarnings, ...warnings.filter((warning) => !listed.has(JSON.stringify(warning)))]),

@@ -15,45 +15,25 @@ export const entriesOfRecord = (
   record: LogRecord,
   events: readonly LogEvent[],
   forms: Set<EventForm>,
-  isAction?: (name: string) => boolean,
 ): readonly LogEntry[] => {
-  const { line, value, text } = record;
-  // `fromLog` finds no values in a banner or stack trace, but may still return an action: a default, or the first word.
+  const { line, value } = record;
+  // A function written for objects finds no fields in a banner or stack trace, but may still return an
+  // action.
   const isEmpty = (event: LogEvent): boolean => !isObject(value) && hasOnlyUndefinedValues(event);
   const isTruncated = truncationReason(record) !== undefined;
   const isEvent = events.some((event) => isStep(event) && !isEmpty(event));
   if (isEvent && !isTruncated) addForms(record, forms);
-  if (typeof value === "string" && !events.some(isStep)) forms.add("nonEventText").add("actionFromText");
-  const isNamed = ({ action }: LogEvent): boolean =>
-    action !== undefined &&
-    !isTruncated &&
-    isAction?.(action) === true &&
-    hasWord(typeof value === "string" ? value : text, action);
-  if (!isObject(value) && !forms.has("actionFromText")) addNamedAction(events.find(isNamed), forms);
+  if (typeof value === "string" && !events.some(isStep)) forms.add("nonEventText");
   const mayBeLost = (!isEvent || isTruncated) && events.every(({ lost }) => lost !== false);
   const entries = mayBeLost ? [...gapCandidates(record, isEvent)] : [];
   for (const event of events) {
     const location = { line };
     if (event.lost === true) entries.push({ location, ...REPORTED_LOSS });
-    if (isEmpty(event))
-      entries.push({ location, event, relevantIf: isNamed(event) ? "actionFromText" : "nonEventText" });
+    if (isEmpty(event)) entries.push({ location, event, relevantIf: "nonEventText" });
     else if (isTruncated && isStep(event)) entries.push({ location, event, relevantIf: "plainText" });
     else entries.push({ location, event });
   }
   return entries;
-};
-
-/** Ignores case. A qualified name, such as `Lock.release` in a stack trace, is one word. */
-const hasWord = (text: string, word: string): boolean =>
-  text
-    .toLowerCase()
-    .match(/\w+(?:[./-]\w+)*/g)
-    ?.includes(word.toLowerCase()) === true;
-
-const addNamedAction = (event: LogEvent | undefined, forms: Set<EventForm>): void => {
-  if (event?.action === undefined || forms.has(`names:${event.action}`)) return;
-  if ([...forms].some((form) => form.startsWith("names:"))) forms.add("actionFromText");
-  forms.add(`names:${event.action}`);
 };
 
 /** Returns the possible gaps for a record that is not an event, or that is truncated but looks like one. */

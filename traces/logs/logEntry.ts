@@ -39,11 +39,7 @@ export type EventForm =
   | "embeddedInText"
   | `embeddedInField:${string}`
   /** Some line of text is not an event, which shows that `fromLog` does not accept arbitrary text. */
-  | "nonEventText"
-  /** Some line has the name of this action of the spec, and is converted to that action. */
-  | `names:${string}`
-  /** `fromLog` does not return one action for any text: it rejects some line, or lines name different actions. */
-  | "actionFromText";
+  | "nonEventText";
 
 /**
  * A form that the log must have. `plainText` holds if events occur only as plain text. Otherwise `fromLog` may have

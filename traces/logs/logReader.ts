@@ -32,8 +32,6 @@ export interface ReaderOptions {
   /** The name of the log, which is that of its newest file. */
   readonly file: string;
   readonly fromLog: LogConverter;
-  /** Returns whether the spec has an action. This helps to tell a step without values from a banner. */
-  readonly isAction?: ((name: string) => boolean) | undefined;
   readonly onRecord?: RecordListener | undefined;
   /** Whether the runs must have met their obligations at the end of the log. */
   readonly isComplete?: boolean | undefined;
@@ -225,7 +223,7 @@ export class LogReader {
     const { file, fromLog } = this.#options;
     const history = unsuccessfulHistory(this.#earlier, { file, spec });
     if (history !== undefined) return success([history]);
-    if (this.#stepConditions.has("nonEventText") || this.#stepConditions.has("actionFromText"))
+    if (this.#stepConditions.has("nonEventText"))
       return failure({
         code: "CFG074",
         file,
@@ -328,7 +326,6 @@ export class LogReader {
       this.#lineShift === 0 ? record : { ...record, line: this.#lastLine },
       checkedEvents,
       this.#forms,
-      this.#options.isAction,
     );
     const isDamaged = entries.some(isDoubtful) && conversions.every(({ notes }) => notes.length === 0);
     let hasRuns = true;

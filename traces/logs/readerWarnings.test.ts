@@ -21,7 +21,7 @@ const read = async (
     lines.map((line) => `${typeof line === "string" ? line : JSON.stringify(line)}\n`).join(""),
   );
   const fromLog = Object.assign((record: unknown) => convert(record as never), declared) as LogConverter;
-  return readLog(file, { spec: "S", fromLog, isAction: (name) => ["Grant", "Expire"].includes(name) });
+  return readLog(file, { spec: "S", fromLog });
 };
 
 /** Returns the codes of the errors, or else those of the warnings, each with its line. */
@@ -121,14 +121,13 @@ describe("an action with only undefined values", () => {
   test.for<
     readonly [string, readonly unknown[], (record: never) => unknown, steps: number[], skipped?: number]
   >([
-    ["last line", ["Grant 0", "Expire"], words, [1, 2]],
-    ["first line", ["Expire", "Grant 0"], words, [1, 2]],
-    ["all lines", ["Grant", "Expire"], words, [1, 2]],
-    ["logfmt", ["op=grant now=0", "op=expire"], logfmt, [1, 2]],
-    ["rows", [["grant", 0], ["expire"]], row, [1, 2]],
+    ["last line", ["Grant 0", "Expire"], words, [1], 2],
+    ["first line", ["Expire", "Grant 0"], words, [2], 1],
+    ["logfmt", ["op=grant now=0", "op=expire"], logfmt, [1], 2],
+    ["rows", [["grant", 0], ["expire"]], row, [1], 2],
     ["another name", ["op=grant now=0", "op=end"], logfmt, [1], 2],
     ["another name, and a rejected line", ["op=grant now=0", "op=end", "bye"], logfmt, [1, 2]],
-    ["the first word of a banner", ["Starting up", "Grant 0", "Expire"], words, [2, 3], 1],
+    ["the first word of a banner", ["Starting up", "Grant 0", "Expire 9"], words, [2, 3], 1],
     ["a constant action", ["Grant service", "Grant 0"], constant, [2], 1],
     ["a default action", ["grant 0", "at Lease.expire", "expire 9"], withDefault, [1, 3], 2],
     ["a banner in JSON", ["Grant service", { now: 0 }], ({ now }) => step("Grant", now), [2], 1],

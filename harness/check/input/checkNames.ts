@@ -16,7 +16,6 @@ import { composedArguments } from "./composition.ts";
 import { loggableOperators } from "../../spec/syntax/loggableOperators.ts";
 import { checkOperators, operatorProblem } from "./checkOperators.ts";
 import { checkAmbiguousValues } from "./authoredForms.ts";
-import { actionIdentifierOf } from "../../spec/actions/specSignature.ts";
 
 /**
  * Reports the names in a trace that the spec does not define: actions (TRC040), arguments (TRC041), variables
@@ -175,15 +174,6 @@ const checkAmbiguousChanges = (
 
 /** The line after the header. */
 const FIRST_EVENT_LINE = 2;
-
-/** Returns a test for the names that a log may give to a step of the spec. */
-export const isActionOf =
-  (spec: LoadedSpec) =>
-  (name: string): boolean => {
-    if (spec.declarations?.compose.has(name) === true) return true;
-    const identifier = actionIdentifierOf(name, spec);
-    return spec.shape.occurrences.some((occurrence) => occurrence.name === identifier);
-  };
 
 /** The names that events may use with a given spec. */
 interface KnownNames {

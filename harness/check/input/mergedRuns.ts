@@ -36,7 +36,6 @@ import type { MergedRun, ReadLogs } from "./run.ts";
 import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
 import { lineOrderOf } from "../../../traces/ordering/lineOrder.ts";
 import { withoutUnloggedPredecessors } from "../../../traces/ordering/unloggedPredecessors.ts";
-import { isActionOf } from "./checkNames.ts";
 
 export type { MergedRun };
 
@@ -256,10 +255,7 @@ const readLogFiles = async (
   const fromLog = files.length > 1 ? converterOf(kinds) : undefined;
   if (fromLog !== undefined)
     return [
-      allWithListsAsSets(
-        await readLog(files, { spec: spec.model.rootModule, fromLog, onRecord, isAction: isActionOf(spec) }),
-        spec,
-      ),
+      allWithListsAsSets(await readLog(files, { spec: spec.model.rootModule, fromLog, onRecord }), spec),
     ];
   const results: Result<readonly Trace[]>[] = [];
   for (const [file, kind] of kinds)

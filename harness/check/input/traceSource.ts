@@ -16,7 +16,7 @@ import { itfConventions } from "../../spec/values/itfConventions.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { startAtCompleteState, type MidRunStart } from "./midRunStart.ts";
 import type { Segment } from "./composition.ts";
-import { isActionOf, checkHeaderNames } from "./checkNames.ts";
+import { checkHeaderNames } from "./checkNames.ts";
 import { withoutChainLinks } from "./initChains.ts";
 import { allWithListsAsSets } from "./listsAsSets.ts";
 import { createStatsCollector, type TraceStats } from "./traceStats.ts";
@@ -325,12 +325,7 @@ export const readAsLog = async (
     return run.ok ? success([await withoutChainLinks(run.value, spec)]) : run;
   }
   return allWithListsAsSets(
-    await readLog(file, {
-      spec: spec.model.rootModule,
-      fromLog: kind.value,
-      onRecord,
-      isAction: isActionOf(spec),
-    }),
+    await readLog(file, { spec: spec.model.rootModule, fromLog: kind.value, onRecord }),
     spec,
   );
 };

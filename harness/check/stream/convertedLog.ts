@@ -17,7 +17,6 @@ import type { LogText } from "./logSource.ts";
 import { hasTrace, type Continuation, type LogRun, type RunListener, type SplitLog } from "./splitLog.ts";
 import type { RecordSummary } from "./windowOrder.ts";
 import { createLogHistory } from "./logHistory.ts";
-import { isActionOf } from "../input/checkNames.ts";
 
 export interface Conversion {
   readonly spec: LoadedSpec;
@@ -47,14 +46,7 @@ export class ConvertedLog implements SplitLog {
     this.#conversion = conversion;
     const { fromLog, onRecord, spec, onRecordErrors } = conversion;
     const [isComplete, keepsGoing] = [spec.declarations?.complete, onRecordErrors !== undefined];
-    this.#reader = new LogReader({
-      file,
-      fromLog,
-      onRecord,
-      isComplete,
-      keepsGoing,
-      isAction: isActionOf(spec),
-    });
+    this.#reader = new LogReader({ file, fromLog, onRecord, isComplete, keepsGoing });
     this.lines = this.#reader.lines;
     this.#history = createLogHistory(file, conversion.isLive);
     fromLog.addLog?.(file, this.#history.reread);

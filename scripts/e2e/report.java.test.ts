@@ -120,6 +120,62 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
     expect(problems).toEqual([]);
   });
 
+  test("opens a run on its table, and shows neither an incident nor an expected violation as a verdict", async () => {
+    const result = {
+      name: "a.log",
+      events: [{ action: "Go" }],
+      story: [{ text: "node1 died", isWrong: true, at: [] }],
+    };
+    const model = {
+      name: "split",
+      spec: "Made.tla",
+      cfg: "split.cfg",
+      verdict: "conforms",
+      violated: "Safe",
+    };
+    writeFileSync(
+      file("run.html"),
+      await syntheticReport([result], [], [{ ...model, distinct: 2, counterexample: [] }]),
+    );
+    const { page, problems } = await openReport(browser, file("run.html"));
+    expect(await page.getByRole("cell").allTextContents()).toEqual([
+      "made",
+      "conforms",
+      "-",
+      "1 trace (1 event)",
+    ]);
+    expect(await page.locator(".happened li:not(.wrong)").textContent()).toBe("node1 died");
+    expect(await page.locator(".entries .badge").allTextContents()).toEqual([
+      "expected violation",
+      "conforms",
+    ]);
+    expect(problems).toEqual([]);
+  });
+
+  test("shows the lines of the spec and of the code side by side", async () => {
+    const spec = [{ file: "Made.tla", line: 3, note: "is false" }];
+    const code = ["go.ts", "gone.ts"].map((name) => ({ file: name, line: 2, note: "implements Go" }));
+    const failure = { events: [{ action: "Go" }], failed: { event: 1, action: "Go", conjunct: "ready" } };
+    const results = [
+      { ...failure, name: "go.ts", log: ["// tla: Go", "go<b>()"], sides: { action: "Go", spec, code } },
+      { ...failure, name: "unlinked", sides: { action: "Go", spec, code: [] } },
+    ];
+    writeFileSync(file("sides.html"), await syntheticReport(results));
+    const { page, problems } = await openReport(browser, file("sides.html"), "#/run/0");
+    const [left, right] = [
+      await page.getByRole("region", { name: "Spec" }).boundingBox(),
+      await page.getByRole("region", { name: "Code" }).boundingBox(),
+    ];
+    expect(left?.y).toBe(right?.y);
+    expect(await page.locator(".sides .chosen").allTextContents()).toEqual(["3    /\\ ready", "2go<b>()"]);
+    expect(await page.locator(".sides details").last().textContent()).toMatch(
+      /^gone.ts:2 .*could not be read/,
+    );
+    await page.goto(`file://${file("sides.html")}#/run/1`);
+    await page.getByText("add the comment tla: Go").waitFor();
+    expect(problems).toEqual([]);
+  });
+
   test("shows what each fault of a cluster did, and what each link delivered", async () => {
     const counts = { connections: 0, bytes: 0, datagrams: 0 };
     const idle = { ...counts, step: "isolate c", kind: "cut", at: 0, programs: 0, hadEffect: false } as const;

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { inflateRawSync } from "node:zlib";
 import { beforeEach, describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { buildCheckReport, combineResults } from "../../check/result/validationResult.ts";
@@ -18,6 +19,7 @@ import { toInterruptedResult } from "../program/program.ts";
 import { merge } from "./merge.ts";
 import type { CommandResult } from "../session/options.ts";
 import { prepareBlob } from "../session/blob.ts";
+import { createReportFormatter } from "../session/reportFormats.ts";
 import { KEY_DIGEST } from "../session/shardPlan.ts";
 import { toReplayResult } from "./replay/replay.ts";
 
@@ -345,4 +347,31 @@ it("an interrupted shard writes no blob, and the blob from its previous run is d
   expect(existsSync(file)).toBe(false);
   await writeReports(toInterruptedResult(result), { reporter: [{ name: "blob", file }] });
   expect(existsSync(file)).toBe(false);
+});
+
+it("takes the excerpts of a merged report from the blob, and never from this machine", async () => {
+  const [embedded, local, blob] = [
+    path.join(root, "embedded.ts"),
+    path.join(root, "local.ts"),
+    path.join(root, "a.blob"),
+  ];
+  const sides = {
+    action: "Reset",
+    spec: [],
+    code: [embedded, local].map((file) => ({ file, line: 1, note: "" })),
+  };
+  const report = replayWith(request, mutant);
+  const result = toReplayResult(
+    { ...report, failures: report.failures.map((failure) => ({ ...failure, sides })) },
+    [],
+  );
+  writeFileSync(embedded, "on the shard");
+  writeFileSync(blob, await createReportFormatter(result).render("blob"));
+  for (const file of [embedded, local]) writeFileSync(file, "on this machine");
+  const html = await createReportFormatter(await merge([blob], {})).render("html");
+  const parts = [...String(html).matchAll(/id="part\d+">([^<]*)/g)]
+    .map(([, text = ""]) => inflateRawSync(Buffer.from(text, "base64")))
+    .join("");
+  expect(parts).toContain("on the shard");
+  expect(parts).not.toContain("on this machine");
 });

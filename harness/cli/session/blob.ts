@@ -10,6 +10,7 @@ import { MANY_RUNS } from "../../check/result/shownRuns.ts";
 import { tryOrNull, fileSize, packageVersion } from "../../files.ts";
 import { hasNotations, loadedNotations } from "../../notation.ts";
 import type { ReportSources } from "../../report/behaviour/caseBehaviour.ts";
+import type { Case } from "../../report/cases/case.ts";
 import { checkReportsIn } from "../../report/report.ts";
 import type { Reporter } from "../../report/reporter.ts";
 import { formatShard, SINGLE_SHARD } from "../../shard.ts";
@@ -164,6 +165,7 @@ export const encodeBlob = async (
   result: CommandResult,
   read: ReadFile,
   { traceOf }: Pick<ReportSources, "traceOf">,
+  cases: readonly Case[] = [],
 ): Promise<Buffer> => {
   const { json, text, exitCode } = result;
   const unshardedResult: ShardResult = {
@@ -173,7 +175,7 @@ export const encodeBlob = async (
     found: { kind: "result", json, text, exitCode },
   };
   const copyDirectory = result.shardResult?.copyDirectory;
-  const { traces, conforming, others, omittedRunCount } = await listReportFiles(result, read);
+  const { traces, conforming, others, omittedRunCount } = await listReportFiles(result, read, cases);
   const readContent = async (name: string): Promise<Buffer | null> => {
     const content = read(name);
     const isTrace = content !== null && isTraceStart(content.toString("utf8", 0, 1024));
@@ -246,8 +248,12 @@ const packFiles = async (
 /** The size limit for the log in which a run diverges. The events of the run itself are embedded in any case. */
 const MAX_EMBEDDED_LOG_BYTES = 8 * MIB;
 
-/** Returns the traces and modules that reports show. */
-const listReportFiles = async ({ json: report, shardResult }: CommandResult, read: ReadFile) => {
+/** Returns the traces, modules and source files that reports show. */
+const listReportFiles = async (
+  { json: report, shardResult }: CommandResult,
+  read: ReadFile,
+  cases: readonly Case[],
+) => {
   const { listModuleFiles } = await import("../../report/html/page.ts");
   const readText = (file: string): string | null => read(file)?.toString() ?? null;
   const checks = checkReportsIn(report);
@@ -262,6 +268,9 @@ const listReportFiles = async ({ json: report, shardResult }: CommandResult, rea
       spec.cfg,
       ...errors.flatMap(({ file }) => file ?? []),
     ]),
+    ...cases.flatMap(({ sides }) =>
+      [...(sides?.spec ?? []), ...(sides?.code ?? [])].map(({ file }) => path.resolve(file)),
+    ),
     ...nonconforming.flatMap(({ file, divergence }) => {
       const log = divergence?.file ?? file;
       return fileSize(log) > MAX_EMBEDDED_LOG_BYTES ? [file] : [file, log];

@@ -21,7 +21,8 @@ export const createReportFormatter = (result: CommandResult) => {
   return {
     /** Renders the result in any format except plain text, which the command result already contains. */
     render: async (format: ReporterName) =>
-      (await writeReport(format, { cases, json, sources, specStates })) ?? encodeBlob(result, read, sources),
+      (await writeReport(format, { cases, json, sources, specStates })) ??
+      encodeBlob(result, read, sources, cases.cases),
     /** Renders the GitHub Actions job summary. */
     summary: () => adaptToInstallation(formatGithubSummary(cases, since)),
   };

@@ -4,7 +4,7 @@ import type { PageCoverage } from "../../report/html/pageData.ts";
 export const ComparedActions = ({ systems }: { readonly systems: readonly PageCoverage[] }) =>
   systems.length === 0 ? null : (
     <section class="compared">
-      <h2>Compared with the code</h2>
+      <h2>Actions and branches</h2>
       {systems.map(({ name, summary, details }) => (
         <details key={name}>
           <summary>

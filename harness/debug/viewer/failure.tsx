@@ -1,12 +1,18 @@
 import { createContext, type ComponentChildren } from "preact";
 import { useContext } from "preact/hooks";
-import type { PageModules, PageRun } from "../../report/html/pageData.ts";
+import type { PageExcerpt, PageModules, PageRun } from "../../report/html/pageData.ts";
 import { CopyButton, LongList, Text } from "./value.tsx";
 import { usePart } from "./data.ts";
 import type { DifferenceReason, ReplayFailure } from "../../replay/replayReport.ts";
 import type { ModelResult } from "../../spec/model/modelReport.ts";
 import { definedName, findDefinition } from "./specView.tsx";
-import type { Divergence, TraceReport, DivergenceReason, EnabledAction } from "../../check/checkReport.ts";
+import type {
+  Divergence,
+  TraceReport,
+  DivergenceReason,
+  EnabledAction,
+  LikelyCause,
+} from "../../check/checkReport.ts";
 import { formatActionCall } from "../../check/explain/corrections/correctionText.ts";
 import {
   formatSilentBound,
@@ -32,6 +38,9 @@ import { moduleFileName } from "../../notation.ts";
 /** The source text of the spec's modules. */
 const ModulesContext = createContext<PageModules>({});
 
+/** The lines of the spec that the page already shows with their surroundings. */
+const ShownLinesContext = createContext<readonly PageExcerpt[]>([]);
+
 interface FailureProps {
   readonly run: PageRun;
   /** The number of the report part that holds the spec's modules. */
@@ -45,7 +54,9 @@ export const Failure = ({ run, modules }: FailureProps) => {
   return (
     <section class="failure" aria-label="Failure">
       <ModulesContext.Provider value={texts}>
-        <Reasons run={run} />
+        <ShownLinesContext.Provider value={run.sides?.spec ?? []}>
+          <Reasons run={run} />
+        </ShownLinesContext.Provider>
       </ModulesContext.Provider>
       {command === null ? null : (
         <>
@@ -155,16 +166,23 @@ const DivergenceDetails = ({
     {formatSilentBound(divergence).map((line) => (
       <p key={line}>Searched {line.trim()}.</p>
     ))}
-    <ComparisonTable
-      headings={["Trace", isAboutStep(divergence) ? "Closest step of the spec" : "Spec"]}
-      rows={compareWithClosestStep(divergence)}
-    />
+    <ComparisonTable headings={["Trace", "Spec"]} rows={extractDifferences(divergence.why)} />
     {groupReasons(divergence.why).map((reasons, index) => (
       <Reason key={index} reasons={reasons} />
     ))}
-    <LikelyCauses divergence={divergence} />
-    <EnabledActions divergence={divergence} />
+    <LikelyCauses heading="Likely causes" causes={divergence.looksLike?.filter(isConfirmed)} />
     <FrontierState divergence={divergence} />
+    <LikelyCauses
+      heading="Unconfirmed guesses"
+      causes={divergence.looksLike?.filter((cause) => !isConfirmed(cause))}
+    />
+    <div class="guess">
+      <ComparisonTable
+        headings={["Trace", "Closest step of the spec"]}
+        rows={compareWithClosestStep(divergence)}
+      />
+    </div>
+    <EnabledActions divergence={divergence} />
     {trace.expected === undefined ? null : <p class="note">Expected error: {trace.expected.mistake}</p>}
   </>
 );
@@ -266,16 +284,21 @@ export const ValueList = ({ values }: { readonly values: Readonly<Record<string,
   </dl>
 );
 
+/** Returns whether the correction makes the rest of the trace match, and there is a rest. */
+const isConfirmed = ({ rest, whole }: LikelyCause): boolean => whole && rest > 0;
+
 const LikelyCauses = ({
-  divergence: { looksLike: likelyCauses = [] },
+  heading,
+  causes = [],
 }: {
-  readonly divergence: Divergence;
+  readonly heading: string;
+  readonly causes: Divergence["looksLike"];
 }) =>
-  likelyCauses.length === 0 ? null : (
+  causes.length === 0 ? null : (
     <>
-      <h3>Possible causes</h3>
+      <h3>{heading}</h3>
       <ul>
-        {likelyCauses.map((cause) => (
+        {causes.map((cause) => (
           <li key={cause.text}>
             {formatCause(cause)}
             <small>{formatEvidence(cause)}</small>
@@ -345,7 +368,7 @@ const ActionInstances = ({ name, texts }: { readonly name: string; readonly text
 const FrontierState = ({ divergence: { frontier, frontierStates } }: { readonly divergence: Divergence }) => {
   const [state] = frontier;
   return state === undefined ? null : (
-    <details>
+    <details class="frontier" open>
       <summary>
         Spec state before the event{frontierStates > 1 ? ` (1 of ${frontierStates} matching states)` : ""}
       </summary>
@@ -366,7 +389,11 @@ const LINES_AFTER = 2;
 /** Shows a few lines of the spec with one expression highlighted. */
 const Excerpt = ({ at, text }: ExcerptProps) => {
   const source = useContext(ModulesContext)[at.module];
-  if (source === undefined)
+  const isShown = useContext(ShownLinesContext).some(
+    ({ file, line, lines }) =>
+      line === at.line && file.endsWith(moduleFileName(at.module)) && lines.length > 0,
+  );
+  if (source === undefined || isShown)
     return (
       <SpecText at={at}>
         <mark>{text}</mark>
@@ -462,16 +489,12 @@ const extractDifferences = (
     return [{ ...reason, expected: [reason.expected, ...alternatives].join(" or ") }];
   });
 
-/**
- * Compares the logged step with the closest step of the spec, which may be the same step with a different next
- * state. Returns no rows if no step was enabled.
- */
+/** Compares the logged step with the closest enabled step. Returns no rows if there is none, or only the state differs. */
 const compareWithClosestStep = (divergence: Divergence): readonly LeafDifference[] => {
+  if (!isAboutStep(divergence) || extractDifferences(divergence.why).length > 0) return [];
   const loggedStep = { action: divergence.action ?? "any step", args: divergence.args };
-  const stateDifferences = extractDifferences(divergence.why);
-  if (!isAboutStep(divergence)) return stateDifferences;
-  const step = stateDifferences.length > 0 ? loggedStep : findClosestStep(divergence);
-  return step === undefined ? [] : [...compareSteps(loggedStep, step, divergence), ...stateDifferences];
+  const step = findClosestStep(divergence);
+  return step === undefined ? [] : compareSteps(loggedStep, step, divergence);
 };
 
 /** Returns false if the event fails before any step is tried. */

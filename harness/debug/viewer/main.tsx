@@ -4,9 +4,10 @@ import type { PageData, PageRun, PageEntry } from "../../report/html/pageData.ts
 import { loadPart, usePart } from "./data.ts";
 import { Overview } from "./overview.tsx";
 import { linkTo, useRoute, replaceRoute } from "./route.ts";
+import { Sides } from "./sides.tsx";
 import { SpecView } from "./specView.tsx";
 import type { DebuggedTrace } from "../protocol.ts";
-import { Badge, ChangeTable, CopyButton, VariableValue, type ChangedLeaf } from "./value.tsx";
+import { Badge, ChangeTable, CopyButton, resultOf, VariableValue, type ChangedLeaf } from "./value.tsx";
 import { Explorer } from "./explorer.tsx";
 import { Failure } from "./failure.tsx";
 import { HistoryDiagram, TimelineList } from "./historyDiagram.tsx";
@@ -16,11 +17,13 @@ import { diffValues } from "../../spec/values/value.ts";
 import { formatPending } from "../../report/text/obligationText.ts";
 import { CompareView } from "./compare.tsx";
 import { displayWith } from "../../report/display.ts";
+import { truncateText } from "../../text.ts";
 
 const Page = ({ data }: { readonly data: PageData }) => (
   <>
     <header>
       <a href={linkTo()}>{data.debug === undefined ? "Overview" : "Trace"}</a>
+      {data.specs.length > 1 && <span class="note">Specs:</span>}
       {data.specs.map(({ title }, number) => (
         <a key={number} href={linkTo("spec", number)}>
           {title}
@@ -61,11 +64,16 @@ const start = async (): Promise<void> => {
   document.title = `${data.verdict ?? "no verdict"}: tla-conformance ${data.command}`;
   const root = document.getElementById("page");
   if (root === null) return;
-  // A report with a single cause of failure opens on that failure.
+  // A report with a single cause of failure opens on that failure, unless it has the summary of a run.
   const [failure, ...otherFailures] = data.entries.filter(
     ({ verdict, duplicateOf }) => verdict !== "conforms" && duplicateOf === null,
   );
-  if (location.hash === "" && failure?.part != null && otherFailures.length + data.errors.length === 0)
+  if (
+    location.hash === "" &&
+    data.summary === undefined &&
+    failure?.part != null &&
+    otherFailures.length + data.errors.length === 0
+  )
     replaceRoute(linkTo("run", data.entries.indexOf(failure)));
   root.textContent = "";
   render(<Page data={data} />, root);
@@ -154,6 +162,8 @@ const toEditedTrace = (trace: DebuggedTrace, { run, ...entry }: OpenTrace): Open
   };
 };
 
+const MAX_MESSAGE_LENGTH = 400;
+
 const RunView = (selection: RunSelection) => {
   const { data, number } = selection;
   const entry = data.entries[number];
@@ -164,12 +174,13 @@ const RunView = (selection: RunSelection) => {
     <>
       <div class="heading">
         <h1>
-          <Badge verdict={entry.verdict} /> {name}
+          <Badge verdict={resultOf(entry)} /> {name}
         </h1>
         <p class="note">
           {[entry.suite, summary].filter((text) => text !== "").join(", ")}
           {run?.header.purpose === undefined ? "" : `. ${run.header.purpose}`}
         </p>
+        {run?.sides && <p class="reason">{truncateText(message, MAX_MESSAGE_LENGTH)}</p>}
         <p class="tools">
           {run && (
             <CopyButton text={() => toClipboardText([name, message, ...run.details])} label="Copy as text" />
@@ -177,6 +188,9 @@ const RunView = (selection: RunSelection) => {
           <CopyButton text={() => location.href} label="Copy link" />
           <CompareSelect data={data} number={number} />
           {entry.spec === null ? null : <a href={linkTo("spec", entry.spec)}>Spec</a>}
+          {entry.duplicateOf === null ? null : (
+            <a href={linkTo("run", entry.duplicateOf)}>Shortest failure with this cause</a>
+          )}
         </p>
       </div>
       {run === null ? (
@@ -241,6 +255,8 @@ const RunDetails = ({ data, number, entry, run, event, explorer }: RunDetailsPro
   // A failure may not belong to any event, in which case it is always shown.
   const showsFailure = failedIndex === null ? entry.verdict !== "conforms" : selected === failedIndex;
   const { timeline = [] } = model.run.header;
+  // The panes of the debugger leave no room for excerpts.
+  const sides = explorer ? undefined : run.sides;
   return (
     <>
       <div class="history">
@@ -249,7 +265,8 @@ const RunDetails = ({ data, number, entry, run, event, explorer }: RunDetailsPro
         )}
         {timeline.length > 0 && <TimelineList timeline={timeline} />}
       </div>
-      <div class="split">
+      {sides && <Sides {...sides} />}
+      <div class={entry.isExpectedViolation ? "split expected" : "split"}>
         <EventDiagram
           label={`Events of ${entry.name}`}
           diagram={diagram}
@@ -263,7 +280,7 @@ const RunDetails = ({ data, number, entry, run, event, explorer }: RunDetailsPro
               <a href={linkOf(failedIndex)}>Go to the failing event</a>
             </p>
           )}
-          {showsFailure ? <Failure run={run} modules={spec?.part ?? null} /> : null}
+          {showsFailure ? <Failure run={{ ...run, sides }} modules={spec?.part ?? null} /> : null}
           {entry.verdict === "conforms" && model.trace?.pending && (
             <pre class="details">{formatPending(model.trace, false).join("\n")}</pre>
           )}
@@ -359,7 +376,7 @@ const StateView = ({ model, index }: Omit<EventProps, "linkTo">) => {
     <>
       {index > 0 && (
         <>
-          <h3>State changes</h3>
+          <h3>{isSpecState ? "State changes in the spec" : "State changes"}</h3>
           {changes.length === 0 ? (
             <p class="note">No logged variable changed.</p>
           ) : (

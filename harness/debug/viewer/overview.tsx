@@ -6,7 +6,9 @@ import { pluralize, formatSeconds } from "../../text.ts";
 import type { Verdict } from "../../verdict.ts";
 import { ClusterRuns } from "./clusterRuns.tsx";
 import { ComparedActions } from "./comparedActions.tsx";
-import { Badge, LongList } from "./value.tsx";
+import { Badge, LongList, resultOf } from "./value.tsx";
+import { Summary } from "./summary.tsx";
+import { isOnlyCounted } from "../../warnings.ts";
 import { linkTo } from "./route.ts";
 
 /** An entry with its index in the report, which links use to identify it. */
@@ -18,10 +20,14 @@ export const Overview = ({ data }: { readonly data: PageData }) => {
   const failures = entries.filter(({ verdict }) => verdict !== "conforms");
   const byCause = groupBy(failures, ({ duplicateOf }) => duplicateOf);
   const causes = byCause.get(null) ?? [];
-  // A run may have been validated against several specs, so show its timeline only once.
-  const timelineEntries = entries.filter(
-    (entry) => entry.timeline && entries.find(({ name }) => name === entry.name) === entry,
-  );
+  // A run may have been validated against several specs, so show its timeline only once, with a failure if it has one.
+  const timelineEntries = [
+    ...groupBy(
+      [...failures, ...entries].filter(({ timeline }) => timeline),
+      ({ name }) => name,
+    ).values(),
+  ].flatMap((group) => group.slice(0, 1));
+  const acknowledged = data.warnings.filter(isOnlyCounted);
   return (
     <>
       <h1>
@@ -33,40 +39,57 @@ export const Overview = ({ data }: { readonly data: PageData }) => {
         {new Date(data.created).toLocaleString()}, {formatSeconds(data.durationMs)}, tla-conformance{" "}
         {data.version}
       </p>
-      {data.systems?.map(({ name, description }) => (
-        <p key={name}>
-          <strong>{name}</strong>: {description}
-        </p>
-      ))}
-      {timelineEntries.map((entry) => (
-        <Timeline key={entry.number} {...entry} />
-      ))}
+      <Summary summary={data.summary} systems={data.systems} />
       <ul class="causes">
         {causes.map((entry) => (
           <Cause key={entry.number} entry={entry} duplicates={byCause.get(entry.number) ?? []} />
         ))}
       </ul>
       <Problems label="Errors" problems={data.errors} />
+      <Problems label="Warnings" problems={data.warnings.filter((warning) => !isOnlyCounted(warning))} />
+      {timelineEntries.length > 0 && <h2>What the logs show</h2>}
+      {timelineEntries.map((entry) => (
+        <Timeline
+          key={entry.number}
+          entry={entry}
+          isOpen={data.summary === undefined || entry.verdict !== "conforms"}
+        />
+      ))}
       <ComparedActions systems={data.coverage ?? []} />
       <Suites entries={entries} unlisted={data.unlisted} />
       <ClusterRuns runs={data.clusterRuns ?? []} />
-      <Problems label="Warnings" problems={data.warnings} />
+      {acknowledged.length > 0 && (
+        <details class="acknowledged">
+          <summary>{pluralize(acknowledged.length, "warning")} acknowledged in the config file</summary>
+          <Problems problems={acknowledged} />
+        </details>
+      )}
     </>
   );
 };
 
-const Timeline = ({ name, timeline = [], number }: NumberedEntry) => (
-  <section class="happened">
-    <h2>{name}</h2>
-    <ul>
-      {timeline.map(({ text, isWrong, event }, index) => (
-        <li key={index} class={isWrong ? "wrong" : undefined}>
-          {event === null ? text : <a href={linkTo("run", number, event)}>{text}</a>}
-        </li>
-      ))}
-    </ul>
-  </section>
-);
+/** An incident, such as a crash, is no failure in a run that conforms, so it is not red there. */
+const Timeline = ({ entry, isOpen }: { readonly entry: NumberedEntry; readonly isOpen: boolean }) => {
+  const { name, timeline = [], number, verdict } = entry;
+  const { length } = timeline.filter(({ isWrong }) => isWrong);
+  const conforms = verdict === "conforms";
+  return (
+    <details class="happened" open={isOpen}>
+      <summary>
+        {name}
+        {length > 0 &&
+          `: ${pluralize(length, "incident")}${conforms ? " in a run that conforms to the spec" : ""}`}
+      </summary>
+      <ul>
+        {timeline.map(({ text, isWrong, event }, index) => (
+          <li key={index} class={isWrong ? (conforms ? "incident" : "wrong") : undefined}>
+            {event === null ? text : <a href={linkTo("run", number, event)}>{text}</a>}
+          </li>
+        ))}
+      </ul>
+    </details>
+  );
+};
 
 const formatHeadline = (
   { entries, errors, verdict, unlisted = {} }: PageData,
@@ -96,27 +119,31 @@ const Cause = ({
   entry: { number, verdict, message, suite, name, location, unlistedDuplicates = 0 },
   duplicates,
 }: CauseProps) => (
-  <li>
+  <li class={verdict}>
     <a href={linkTo("run", number)}>
       <Badge verdict={verdict} /> <strong>{message}</strong>
     </a>
     <p class="note">
       {suite}: {location?.line === undefined ? name : `${location.file}:${location.line}`}
     </p>
-    {duplicates.length > 0 && (
+    {duplicates.length + unlistedDuplicates > 0 && (
       <details>
         <summary>{duplicates.length + unlistedDuplicates} more with the same cause</summary>
-        <EntryList entries={duplicates} />
+        <EntryList
+          entries={duplicates.map((other) =>
+            other.suite === suite ? other : { ...other, name: `${other.suite}: ${other.name}` },
+          )}
+        />
         {unlistedDuplicates > 0 && <p class="note">and {unlistedDuplicates} more</p>}
       </details>
     )}
   </li>
 );
 
-const Problems = ({ label, problems }: { readonly label: string; readonly problems: readonly Problem[] }) =>
+const Problems = ({ label, problems }: { readonly label?: string; readonly problems: readonly Problem[] }) =>
   problems.length === 0 ? null : (
     <>
-      <h2>{label}</h2>
+      {label !== undefined && <h2>{label}</h2>}
       <ul class="problems">
         {problems.map(({ code, file, line, message, repair: suggestedFix, acknowledged }, index) => (
           <li key={index}>
@@ -174,10 +201,15 @@ const formatVerdictCounts = (
   entries: readonly NumberedEntry[],
   unlisted: Partial<Record<string, number>> = {},
 ): string => {
-  const words = { diverges: "diverge", inconclusive: "inconclusive", conforms: "conform" };
+  const words = {
+    diverges: "diverge",
+    inconclusive: "inconclusive",
+    conforms: "conform",
+    "expected violation": "with an expected violation",
+  };
   return Object.entries(words)
     .map(([verdict, word]) => [
-      entries.filter((entry) => entry.verdict === verdict).length + (unlisted[verdict] ?? 0),
+      entries.filter((entry) => resultOf(entry) === verdict).length + (unlisted[verdict] ?? 0),
       word,
     ])
     .filter(([count]) => count !== 0)
@@ -190,10 +222,11 @@ const INITIAL_ENTRIES = 200;
 
 const EntryList = ({ entries }: { readonly entries: readonly NumberedEntry[] }) => (
   <LongList class="entries" items={entries} initialCount={INITIAL_ENTRIES}>
-    {({ number, verdict, name, part, missingReason, summary }) => (
-      <li key={number}>
-        <Badge verdict={verdict} /> {part === null ? name : <a href={linkTo("run", number)}>{name}</a>}{" "}
-        <small>{missingReason ?? summary}</small>
+    {(entry) => (
+      <li key={entry.number}>
+        <Badge verdict={resultOf(entry)} />{" "}
+        {entry.part === null ? entry.name : <a href={linkTo("run", entry.number)}>{entry.name}</a>}{" "}
+        <small>{entry.missingReason ?? entry.summary}</small>
       </li>
     )}
   </LongList>

@@ -7,6 +7,8 @@ import {
   type TlaValue,
 } from "../../spec/values/value.ts";
 import type { Verdict } from "../../verdict.ts";
+import type { PageEntry } from "../../report/html/pageData.ts";
+import type { SummaryRow } from "../../report/summary/summaryTable.ts";
 import type { Printer } from "../../notation.ts";
 import { sortLeaves, sortNumerically, sortValueText } from "../../numericOrder.ts";
 import { displayWith } from "../../report/display.ts";
@@ -162,9 +164,15 @@ const MarkedText = ({ as: Mark, text }: { readonly as: "del" | "ins"; readonly t
   </Mark>
 );
 
-export const Badge = ({ verdict }: { readonly verdict: Verdict | null }) => (
-  <span class={`badge ${verdict ?? "unknown"}`}>{verdict ?? "no verdict"}</span>
-);
+/** Only a verdict has a colour. */
+export const Badge = ({
+  verdict,
+}: {
+  readonly verdict: SummaryRow["result"] | ReturnType<typeof resultOf> | null;
+}) => <span class={`badge ${verdict?.replace(" ", "-") ?? "unknown"}`}>{verdict ?? "no verdict"}</span>;
+
+export const resultOf = ({ verdict, isExpectedViolation }: PageEntry): Verdict | "expected violation" =>
+  isExpectedViolation === true ? "expected violation" : verdict;
 
 /** A button that copies a text to the clipboard. */
 export const CopyButton = ({ text, label }: { readonly text: () => string; readonly label: string }) => {

@@ -7,11 +7,22 @@ import type { PageData } from "./pageData.ts";
 
 export interface CaseSelection extends Pick<PageData, "unlisted" | "unlistedCauses"> {
   readonly cases: readonly Case[];
-  /** The number of omitted cases with the same cause, by the key of its example. */
-  readonly unlistedDuplicates: ReadonlyMap<string, number>;
+  /** The number of omitted cases with the same cause, by its example. */
+  readonly unlistedDuplicates: ReadonlyMap<Case, number>;
+  /** Returns the case that represents the cause of another case. */
+  readonly exampleOf: (testCase: Case) => Case | undefined;
 }
 
-export const caseKey = ({ suite }: Case, name: string): string => `${suite}\n${name}`;
+/** The example of a suite may itself repeat the example of another suite. */
+const createExampleLookup = (cases: readonly Case[]): CaseSelection["exampleOf"] => {
+  const byName = new Map(cases.map((testCase) => [`${testCase.suite}\n${testCase.name}`, testCase]));
+  const originalOf = ({ suite, duplicateSuite = suite, duplicateOf }: Case): Case | undefined =>
+    duplicateOf === undefined ? undefined : byName.get(`${duplicateSuite}\n${duplicateOf}`);
+  return (testCase) => {
+    const example = originalOf(testCase);
+    return example && (originalOf(example) ?? example);
+  };
+};
 
 /** Selects the cases that a page lists, which is all of them unless a check has many runs, and counts the others. */
 export const selectCases = (allCases: readonly Case[], checks: readonly CheckReport[]): CaseSelection => {
@@ -22,19 +33,20 @@ export const selectCases = (allCases: readonly Case[], checks: readonly CheckRep
   }
   const cases: Case[] = [];
   const unlisted: Record<string, Partial<Record<Verdict, number>>> = {};
-  const unlistedDuplicates = new Map<string, number>();
+  const unlistedDuplicates = new Map<Case, number>();
+  const exampleOf = createExampleLookup(allCases);
   let unlistedCauses = 0;
   for (const testCase of allCases) {
-    const { subject, suite, verdict, duplicateOf } = testCase;
+    const { subject, suite, verdict } = testCase;
     if (subject?.kind !== "trace" || !hidden.has(subject.trace)) {
       cases.push(testCase);
       continue;
     }
     const counts = (unlisted[suite] ??= {});
     counts[verdict] = (counts[verdict] ?? 0) + 1;
-    const key = duplicateOf === undefined ? undefined : caseKey(testCase, duplicateOf);
-    if (key !== undefined) unlistedDuplicates.set(key, (unlistedDuplicates.get(key) ?? 0) + 1);
+    const example = exampleOf(testCase);
+    if (example !== undefined) unlistedDuplicates.set(example, (unlistedDuplicates.get(example) ?? 0) + 1);
     else if (verdict !== "conforms") unlistedCauses += 1;
   }
-  return { cases, unlistedDuplicates, ...(hidden.size > 0 && { unlisted, unlistedCauses }) };
+  return { cases, unlistedDuplicates, exampleOf, ...(hidden.size > 0 && { unlisted, unlistedCauses }) };
 };

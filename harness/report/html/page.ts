@@ -3,7 +3,7 @@ import { promisify } from "node:util";
 import { deflateRaw } from "node:zlib";
 import path from "node:path";
 import { ownModuleFile } from "../../spec/load/toolbox.ts";
-import { caseKey, selectCases, type CaseSelection } from "./caseSelection.ts";
+import { selectCases, type CaseSelection } from "./caseSelection.ts";
 import type { PageData, PageEntry, PageRun, PageSpec, PageTimelineEntry } from "./pageData.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
 import { memoize } from "../../collections.ts";
@@ -25,6 +25,9 @@ import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import { isTraceStart } from "../../../traces/files/fileStart.ts";
 import { notationOf } from "../../notation.ts";
 import { findImports } from "../../tlc/imports.ts";
+import { buildSummary } from "../summary/buildSummary.ts";
+import { excerptSides } from "./sourceExcerpts.ts";
+import { chooseSpecTitles, type SpecIdentity } from "./specTitles.ts";
 
 const VIEWER_TEMPLATE = packageFile("dist", "viewer.html");
 
@@ -47,6 +50,7 @@ export const write = async (input: ReportInput, debug?: true): Promise<string> =
     durationMs,
     verdict: computePageVerdict(json, errors.length > 0),
     caveat,
+    summary: "targets" in json ? buildSummary(json) : undefined,
     systems: listDescribedSystems(json),
     coverage: listCoverage(json),
     clusterRuns: listClusterRuns(json),
@@ -106,7 +110,7 @@ const computePageVerdict = (report: Report, hasErrors: boolean): Verdict | null 
 };
 
 const buildEntries = async (
-  { cases, unlistedDuplicates, sources }: CaseSelection & Pick<ReportInput, "sources">,
+  { cases, unlistedDuplicates, exampleOf, sources }: CaseSelection & Pick<ReportInput, "sources">,
   parts: PartStore,
   specs: ReturnType<typeof createSpecRegistry>,
   includeAllEvents: boolean,
@@ -122,14 +126,11 @@ const buildEntries = async (
       subject?.kind === "trace" && subject.trace.story ? [[name, subject.trace.story] as const] : [],
     ),
   );
-  const caseIndexes = new Map(cases.map((testCase, index) => [caseKey(testCase, testCase.name), index]));
+  const caseIndexes = new Map<Case | undefined, number>(cases.map((testCase, index) => [testCase, index]));
   const entries = new Map<Case, PageEntry>();
   // Process failures first, so that they are included if the size limit is reached.
   for (const testCase of cases.toSorted((left, right) => casePriority(left) - casePriority(right))) {
     const { subject, suite, name, verdict, message, location } = testCase;
-    const duplicateOf = testCase.duplicateOf
-      ? (caseIndexes.get(caseKey(testCase, testCase.duplicateOf)) ?? null)
-      : null;
     const behaviour = subject === undefined ? null : await loadCaseBehaviour(subject, sources);
     const spec = subject === undefined ? null : await specs.indexOf(subject);
     if (behaviour !== null && spec !== null && subject?.kind === "trace") specs.addTraceFlow(spec, behaviour);
@@ -138,7 +139,7 @@ const buildEntries = async (
     const add = includeAllEvents ? parts.add : parts.addIfRoom;
     const part = isEmpty
       ? null
-      : await add(withLogLines(buildPageRun(testCase, behaviour, includeAllEvents), linesOf));
+      : await add(withSourceText(buildPageRun(testCase, behaviour, includeAllEvents), testCase, linesOf));
     const missingFileNote = subject?.kind === "trace" ? MISSING_FILE_NOTE : undefined;
     const tooLargeNote = part === null ? TOO_LARGE_NOTE : undefined;
     entries.set(testCase, {
@@ -147,8 +148,9 @@ const buildEntries = async (
       verdict,
       message,
       location,
-      duplicateOf,
-      unlistedDuplicates: unlistedDuplicates.get(caseKey(testCase, name)),
+      isExpectedViolation: expectedViolationOf(testCase) !== null,
+      duplicateOf: caseIndexes.get(exampleOf(testCase)) ?? null,
+      unlistedDuplicates: unlistedDuplicates.get(testCase),
       part,
       spec,
       summary: formatCaseSummary(testCase),
@@ -184,6 +186,16 @@ const attachTimeline = (
 /** The maximum number of characters shown of a log line. */
 const MAX_LINE_LENGTH = 4_000;
 
+/** After `merge`, `linesOf` reads only the files inside the blobs, so a blob cannot expose a file of this machine. */
+const withSourceText = (
+  run: PageRun,
+  { sides }: Case,
+  linesOf: ReturnType<typeof createLineReader>,
+): PageRun => ({
+  ...withLogLines(run, linesOf),
+  sides: sides && excerptSides(sides, linesOf),
+});
+
 /** Adds the original log lines, if the events were converted from a log. */
 const withLogLines = (run: PageRun, linesOf: ReturnType<typeof createLineReader>): PageRun => {
   const { subject } = run;
@@ -194,12 +206,18 @@ const withLogLines = (run: PageRun, linesOf: ReturnType<typeof createLineReader>
   return logLines.every((line) => line === null) ? run : { ...run, logLines };
 };
 
-const formatCaseSummary = ({ subject }: Case): string => {
+const expectedViolationOf = ({ subject, verdict }: Case): string | null =>
+  verdict === "conforms" && subject?.kind === "model" ? subject.model.violated : null;
+
+const formatCaseSummary = (testCase: Case): string => {
+  const { subject } = testCase;
   switch (subject?.kind) {
     case "trace":
       return `${subject.trace.matched} of ${pluralize(subject.trace.events, "event")}`;
     case "model":
-      return pluralize(subject.model.distinct, "state");
+      return [expectedViolationOf(testCase) ?? [], pluralize(subject.model.distinct, "state")]
+        .flat()
+        .join(", ");
     case "replay": {
       const { failure } = subject;
       if (unusedDeviationOf(failure) !== undefined) return "";
@@ -253,7 +271,7 @@ const createSpecRegistry = (
   parts: PartStore,
   textOf: ReportSources["textOf"],
 ) => {
-  const specs: (Omit<PageSpec, "flow" | "title"> & { readonly file: string; readonly flow: Flow })[] = [];
+  const specs: (Omit<PageSpec, "flow" | "title"> & SpecIdentity & { readonly flow: Flow })[] = [];
   const add = async ([file, check]: [string, CheckReport?]): Promise<number | null> => {
     const modules = loadModuleSources(file, textOf);
     const [name] = Object.keys(modules);
@@ -265,7 +283,8 @@ const createSpecRegistry = (
     const part = await parts.add(modules);
     const { coverage } = check ?? {};
     const actions = Object.fromEntries(actionCounts);
-    return specs.push({ name, file: toDisplayPath(file), part, actions, coverage, flow: new Map() }) - 1;
+    const cfg = check && toDisplayPath(check.spec.cfg);
+    return specs.push({ name, file: toDisplayPath(file), cfg, part, actions, coverage, flow: new Map() }) - 1;
   };
   const addOnce = memoize(add, ([file, check]) => JSON.stringify([file, check?.spec.cfg]));
   return {
@@ -278,13 +297,17 @@ const createSpecRegistry = (
     /** Counts the pairs of consecutive actions on each node of a trace. */
     addTraceFlow: (spec: number, behaviour: DisplayedRun): void =>
       countActionPairs(specs[spec]?.flow, behaviour),
-    all: (): readonly PageSpec[] =>
-      specs.map(({ file, flow, ...spec }) => ({
-        ...spec,
-        // Several systems may have specs with the same name.
-        title: specs.filter(({ name }) => name === spec.name).length > 1 ? file : spec.name,
+    all: (): readonly PageSpec[] => {
+      const titles = chooseSpecTitles(specs);
+      return specs.map(({ name, part, actions, coverage, flow }, index) => ({
+        name,
+        title: titles[index] ?? name,
+        part,
+        actions,
+        coverage,
         flow: [...flow.values()],
-      })),
+      }));
+    },
   };
 };
 

@@ -6,6 +6,8 @@ import type { Problem } from "../../../traces/problem.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import type { RunEvidence } from "../../cluster/evidence.ts";
 import type { CoverageReport } from "../../check/result/coverageReport.ts";
+import type { FailureSides, SourceLine } from "../../failureSides.ts";
+import type { SummaryTable } from "../summary/summaryTable.ts";
 
 // The data embedded in the HTML report for the viewer (harness/debug/viewer). It is split into parts, and the
 // viewer unpacks a part only when the user opens it.
@@ -20,6 +22,8 @@ export interface PageData {
   readonly verdict: Verdict | null;
   /** What the verdict does not cover. */
   readonly caveat?: string | undefined;
+  /** Present for `run`. */
+  readonly summary?: SummaryTable | undefined;
   /** The systems that have a description in the config file. */
   readonly systems?: readonly { readonly name: string; readonly description: string }[];
   readonly coverage?: readonly PageCoverage[];
@@ -45,7 +49,9 @@ export interface PageCoverage {
 }
 
 /** A trace, a model or a model-based testing failure, as listed in the overview. */
-export interface PageEntry extends Omit<Case, "subject" | "details" | "duplicateOf" | "duplicates"> {
+export interface PageEntry extends Pick<Case, "suite" | "name" | "verdict" | "message" | "location"> {
+  /** Set for a model that passes because it violates the property that it is meant to violate. */
+  readonly isExpectedViolation?: boolean;
   /** The index of a shorter entry with the same cause, or null if this entry represents its cause. */
   readonly duplicateOf: number | null;
   /** The number of traces with the cause that this entry represents, which have no entry. */
@@ -86,6 +92,18 @@ export interface PageRun {
   readonly subject: CaseSubject | null;
   /** The command that reproduces the result, or null if there is none. */
   readonly command: string | null;
+  readonly sides?: PageSides | undefined;
+}
+
+export interface PageSides extends FailureSides {
+  readonly spec: readonly PageExcerpt[];
+  readonly code?: readonly PageExcerpt[] | undefined;
+}
+
+export interface PageExcerpt extends SourceLine {
+  /** The text around the line. Empty if the file is unreadable or has no such line. */
+  readonly lines: readonly string[];
+  readonly firstLine: number;
 }
 
 export interface PageSpec {

@@ -45,12 +45,12 @@ test("shows everything next to the bar on a terminal, except for a message that 
 test("prints a detail or a step after a long silence, and always prints a message", () => {
   const { lines, progress } = createProgress();
   progress.beginStep("shop", "trace validation", 0);
-  for (const seconds of [10, 31, 40, 62]) progress.detail("shop", `after ${seconds} s`, seconds * 1000);
-  progress.message("shop", "from the recorder", 62_001);
-  progress.beginStep("shop", "mutation testing", 93_000);
+  for (const seconds of [10, 61, 70, 122]) progress.detail("shop", `after ${seconds} s`, seconds * 1000);
+  progress.message("shop", "from the recorder", 122_001);
+  progress.beginStep("shop", "mutation testing", 183_000);
   expect(lines.slice(1)).toEqual([
-    "shop: after 31 s",
-    "shop: after 62 s",
+    "shop: after 61 s",
+    "shop: after 122 s",
     "shop: from the recorder",
     "shop: mutation testing (step 2 of 2)",
   ]);

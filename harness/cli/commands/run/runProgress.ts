@@ -3,7 +3,7 @@ import type { TlcSession } from "../../../tlc/job.ts";
 type Display = Pick<TlcSession, "progress" | "progressBar">;
 
 /** Some CI services cancel a job that prints nothing, so a step or a detail is shown after this much silence. */
-const MAX_SILENCE_MS = 30_000;
+const MAX_SILENCE_MS = 60_000;
 
 /**
  * Shows the progress of `run`, whose systems are checked concurrently. A terminal has one line with a bar and

@@ -211,7 +211,7 @@ const toClipboardText = (lines: readonly string[]): string =>
 const MAX_COMPARE_OPTIONS = 500;
 
 const CompareSelect = ({ data, number }: { readonly data: PageData; readonly number: number }) => {
-  const spec = data.entries[number]?.spec;
+  const { spec, suite } = data.entries[number] ?? {};
   const candidates = data.entries.flatMap((entry, otherNumber) =>
     entry.part !== null && entry.spec === spec && otherNumber !== number ? [{ entry, otherNumber }] : [],
   );
@@ -224,7 +224,7 @@ const CompareSelect = ({ data, number }: { readonly data: PageData; readonly num
       <option value="">Compare with…</option>
       {candidates.slice(0, MAX_COMPARE_OPTIONS).map(({ entry, otherNumber: other }) => (
         <option key={other} value={other}>
-          {entry.name}
+          {entry.suite === suite ? entry.name : `${entry.suite}: ${entry.name}`}
         </option>
       ))}
     </select>

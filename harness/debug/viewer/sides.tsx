@@ -1,4 +1,5 @@
 import type { PageExcerpt, PageSides } from "../../report/html/pageData.ts";
+import { truncateText } from "../../text.ts";
 
 /** Shows the lines of the spec and of the code that a failure points to, next to each other. */
 export const Sides = ({ action, spec, code }: PageSides) => (
@@ -30,7 +31,8 @@ const Side = ({
       {excerpts.map((excerpt, index) => (
         <details key={index} open={index === 0}>
           <summary>
-            <code>{`${excerpt.file}:${excerpt.line}`}</code> <span class="note">{excerpt.note}</span>
+            <code>{`${excerpt.file}:${excerpt.line}`}</code>{" "}
+            <span class="note">{truncateText(excerpt.note)}</span>
           </summary>
           <ExcerptLines {...excerpt} />
         </details>

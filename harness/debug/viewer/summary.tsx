@@ -1,5 +1,6 @@
 import type { PageData } from "../../report/html/pageData.ts";
 import { formatSummaryLine, SUMMARY_HEADINGS, type SummaryLine } from "../../report/summary/summaryTable.ts";
+import { joinNames } from "../../text.ts";
 import { Badge } from "./value.tsx";
 
 /** Shows the table that `run` prints, with the descriptions of the systems. */
@@ -36,4 +37,11 @@ export const Summary = ({ summary, systems = [] }: Pick<PageData, "summary" | "s
     </section>
   );
 
-const renderLine = (line: SummaryLine, index: number) => <p key={index}>{formatSummaryLine(line)}</p>;
+/** The section on actions and branches has all names. */
+const MAX_NAMES = 3;
+
+const renderLine = (line: SummaryLine, index: number) => (
+  <p key={index}>
+    {formatSummaryLine(line.mayAbridge ? { ...line, items: [joinNames(line.items, MAX_NAMES)] } : line)}
+  </p>
+);

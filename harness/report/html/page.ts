@@ -148,7 +148,7 @@ const buildEntries = async (
       verdict,
       message,
       location,
-      isExpectedViolation: expectedViolationOf(testCase) !== null,
+      isExpectedViolation: isExpectedViolation(testCase),
       duplicateOf: caseIndexes.get(exampleOf(testCase)) ?? null,
       unlistedDuplicates: unlistedDuplicates.get(testCase),
       part,
@@ -206,18 +206,15 @@ const withLogLines = (run: PageRun, linesOf: ReturnType<typeof createLineReader>
   return logLines.every((line) => line === null) ? run : { ...run, logLines };
 };
 
-const expectedViolationOf = ({ subject, verdict }: Case): string | null =>
-  verdict === "conforms" && subject?.kind === "model" ? subject.model.violated : null;
+const isExpectedViolation = ({ subject, verdict }: Case): boolean =>
+  verdict === "conforms" && subject?.kind === "model" && subject.model.violated !== null;
 
-const formatCaseSummary = (testCase: Case): string => {
-  const { subject } = testCase;
+const formatCaseSummary = ({ subject }: Case): string => {
   switch (subject?.kind) {
     case "trace":
       return `${subject.trace.matched} of ${pluralize(subject.trace.events, "event")}`;
     case "model":
-      return [expectedViolationOf(testCase) ?? [], pluralize(subject.model.distinct, "state")]
-        .flat()
-        .join(", ");
+      return pluralize(subject.model.distinct, "state");
     case "replay": {
       const { failure } = subject;
       if (unusedDeviationOf(failure) !== undefined) return "";

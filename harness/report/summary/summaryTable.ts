@@ -21,7 +21,7 @@ export interface SummaryRow {
 export interface SummaryLine {
   readonly label?: string | undefined;
   readonly items: readonly string[];
-  /** Whether the terminal may replace the last items with their number. */
+  /** Whether the last items may be replaced with their number. */
   readonly mayAbridge?: boolean;
 }
 

@@ -4,6 +4,7 @@ import {
   atEdge,
   type GraphLabel,
   type StateGraph,
+  isExplored,
   labelOf,
   stepOf,
 } from "./graph/stateGraph.ts";
@@ -100,6 +101,15 @@ const edgesWithText = (graph: StateGraph, state: number, text: string): readonly
  * the steps that are enabled instead.
  */
 export const parsePath = (graph: StateGraph, text: string): Result<TestPath> => {
+  const start = readStart(graph, text);
+  return start.ok ? parseSteps(graph, start.value.state, start.value.steps) : start;
+};
+
+/** Returns the initial state of a path, and the text of its steps. */
+export const readStart = (
+  graph: StateGraph,
+  text: string,
+): Result<{ readonly state: number; readonly steps: string }> => {
   const [initPrefix, number] = /^init(?:ial state)? (\d+)(?: > |$)/.exec(text.trim()) ?? [];
   const start = graph.initial[Number(number ?? "1") - 1];
   if (start === undefined)
@@ -107,21 +117,20 @@ export const parsePath = (graph: StateGraph, text: string): Result<TestPath> => 
       `there is no initial state ${number ?? "1"}`,
       `The number of initial states is ${graph.initial.length}.`,
     );
-  return parseSteps(graph, start, text.trim().slice(initPrefix?.length ?? 0));
+  return success({ state: start, steps: text.trim().slice(initPrefix?.length ?? 0) });
 };
 
 /** Maps each accepted spelling of a step to its canonical text. */
-export const stepSpellings = (graph: StateGraph): ReadonlyMap<string, string> => {
+export const stepSpellings = memoizeByIdentity((graph: StateGraph): ReadonlyMap<string, string> => {
   const exact = [
     ...[...authoredSteps(graph)].map(([text, spelling]) => [spelling, text] as const),
     ...allSteps(graph).map(({ text }) => [text, text] as const),
   ];
   return new Map([...exact.map(([spelling, text]) => [normalizeLabel(spelling), text] as const), ...exact]);
-};
+});
 
 const parseSteps = (graph: StateGraph, start: number, text: string): Result<TestPath> => {
   const texts = allSteps(graph).map((step) => step.text);
-  const byText = stepSpellings(graph);
   let trail: Trail = start;
   let position = 1;
   let state = start;
@@ -129,12 +138,15 @@ const parseSteps = (graph: StateGraph, start: number, text: string): Result<Test
   const invalidStep = (description: string, repair = formatEnabledSteps(graph, state)) =>
     invalidPath(`step ${position} ${description}`, repair);
   for (; rest !== ""; position += 1) {
-    const parsed = readLabel(byText, rest);
+    if (!isExplored(graph, state))
+      return invalidStep(
+        "starts in an unexplored state, because the graph is incomplete",
+        "Raise --max-states or --max-depth.",
+      );
+    const parsed = readStep(graph, state, rest);
     if (parsed === null) return invalidStep(`is not a step of the model: ${rest.slice(0, 80)}`);
-    const { step, ordinal, isMarked, remaining } = parsed;
-    const candidates = edgesWithText(graph, state, step);
+    const { step, ordinal, isMarked, remaining, candidates, edge } = parsed;
     const label = texts.indexOf(step);
-    const edge = candidates[ordinal - 1];
     if (isMarked && candidates.length > 0)
       return invalidStep(`is not disabled at that point: ${rest.slice(0, 80)}`);
     const mayBeDisabled = (isMarked || remaining === "") && ordinal === 1 && label >= 0;
@@ -142,17 +154,44 @@ const parseSteps = (graph: StateGraph, start: number, text: string): Result<Test
     // range.
     if (edge === undefined && (!mayBeDisabled || candidates.length > 0))
       return invalidStep(`is not enabled at that point: ${rest.slice(0, 80)}`);
-    if (edge === undefined && graph.isUnexplored?.(state) === true)
-      return invalidStep(
-        "starts in an unexplored state, because the graph is incomplete",
-        "Raise --max-states or --max-depth.",
-      );
     if (edge === undefined && remaining === "")
       return success({ ...pathOfTrail(trail), disabledStep: label });
     trail = edge === undefined ? { previous: trail, rejected: label } : { previous: trail, edge };
     [state, rest] = [edge === undefined ? state : atEdge(graph.to, edge), remaining];
   }
   return success({ ...pathOfTrail(trail), disabledStep: null });
+};
+
+/** Reads the first of some steps, and finds its edges in a state. Returns null if the graph has no such label. */
+export const readStep = (graph: StateGraph, state: number, text: string) => {
+  const label = readLabel(stepSpellings(graph), text);
+  if (label === null) return null;
+  const candidates = edgesWithText(graph, state, label.step);
+  return { ...label, candidates, edge: candidates[label.ordinal - 1] };
+};
+
+/**
+ * Returns whether the first of some steps may be a negative test that a part of the graph lacks. Such a part has all
+ * labels, but a step with state-dependent arguments only if it is enabled there.
+ */
+export const mayNameUnknownStep = (
+  graph: StateGraph,
+  text: string,
+  parsed: ReturnType<typeof readStep>,
+): boolean => {
+  if (parsed === null) {
+    const [first = "", ...others] = text.replaceAll(/"(?:[^"\\]|\\.)*"/g, "").split(STEP_SEPARATOR);
+    const isNamed = (label: string): boolean => first.startsWith(`${label.replace(/\(.*/s, "")}(`);
+    return (
+      (others.length === 0 || first.endsWith(DISABLED_MARK)) &&
+      graph.labels.some((label) => label.chosen && [label.text, spellStep(graph, label.text)].some(isNamed))
+    );
+  }
+  const { step, name, isMarked, remaining } = parsed;
+  if ((!isMarked && remaining !== "") || [step, spellStep(graph, step)].includes(name)) return false;
+  // `normalizeLabel` also sorts within arguments, so the text may be the exact spelling of another step.
+  const { args } = graph.chosenSteps?.steps.find((chosen) => chosen.text === step) ?? {};
+  return args !== undefined && name.split(", ").length > Object.keys(args).length;
 };
 
 /**
@@ -182,7 +221,7 @@ const readLabel = (byText: ReadonlyMap<string, string>, text: string) => {
     const [, name = "", ordinal] = /^(.*?)(?:#(\d+))?$/s.exec(unmarked) ?? [];
     const step = byText.get(name) ?? byText.get(normalizeLabel(name));
     const remaining = text.slice(end + STEP_SEPARATOR.length);
-    if (step !== undefined) return { step, ordinal: Number(ordinal ?? "1"), isMarked, remaining };
+    if (step !== undefined) return { step, name, ordinal: Number(ordinal ?? "1"), isMarked, remaining };
     from = end + 1;
   }
   return null;

@@ -8,7 +8,7 @@ import { mainResult } from "./hiddenChoices.ts";
 import { describeFailure, pathText, type PathLeaf, type PathReport, type PathStep } from "./pathText.ts";
 import { decideVerdict } from "./replayVerdict.ts";
 import { lateFailureReasons } from "./reproduce.ts";
-import { isInconclusive, runPath, type CheckedStep } from "./runPath.ts";
+import { isInconclusive, outcomesOf, runPath, type CheckedStep } from "./runPath.ts";
 import { alongPath, failedPathOf, lengthOf, type TestPath } from "./testPath.ts";
 
 /** Replays one path and reports the spec's and the implementation's values after every step. */
@@ -49,8 +49,7 @@ const toPathStep = <World>({ graph, driver }: ReplayEngine<World>, step: Checked
   const { from, edge, disabledStep, reasons } = step;
   const results = step.kind === "initial" ? [] : step.exchange.results;
   const result = mainResult(results);
-  const outcomes = step.kind === "initial" ? [] : step.kind === "edge" ? [step.outcome] : step.outcomes;
-  const [excuse = null] = outcomes.flatMap((outcome) => {
+  const [excuse = null] = outcomesOf(step).flatMap((outcome) => {
     if (outcome.kind === "excused") return [formatDeviation(outcome.deviation)];
     return outcome.kind === "exempt" ? [outcome.reason] : [];
   });

@@ -91,6 +91,11 @@ export function* runPath<World>(
   }
 }
 
+export const outcomesOf = <World>(
+  step: CheckedStep<World>,
+): readonly (EdgeOutcome<World> | NegativeOutcome)[] =>
+  step.kind === "initial" ? [] : step.kind === "edge" ? [step.outcome] : step.outcomes;
+
 /** Returns whether a step has not failed, but leaves it unknown in which state the implementation is. */
 export const isInconclusive = <World>(step: CheckedStep<World>): boolean =>
   step.kind === "edge"

@@ -15,6 +15,7 @@ import {
   type EdgeCover,
   type GraphLimits,
   type StateGraph,
+  type TableGraph,
 } from "./stateGraph.ts";
 import type { WorkDirectory } from "./workDirectory.ts";
 import { createActionLocator } from "../model/actionLocations.ts";
@@ -66,17 +67,19 @@ export const openGraph = async (
   if (!explored.ok) return explored;
   const { table, depth, problems, isRepeatable, runs } = explored.value;
   if (isRepeatable) await cacheEntry?.put({ table, depth, problems });
-  const graph = {
-    ...graphFromTable(table),
-    printer: spec.modules.notation?.printer,
-    locate: createActionLocator(spec),
-  };
+  const graph = graphOfSpec(table, spec);
   if (graph.states === 0 && problems.length === 0) return failure(noStatesProblem(spec));
   session.progress(
     `graph: ${graph.states} states, ${graph.edges} edges${cached === undefined ? "" : " (cached)"}`,
   );
   return success({ graph, depth, problems, runs });
 };
+
+export const graphOfSpec = (table: TableGraph, spec: LoadedSpec): StateGraph => ({
+  ...graphFromTable(table),
+  printer: spec.modules.notation?.printer,
+  locate: createActionLocator(spec),
+});
 
 /** Opens a graph, computes test paths that cover it, and builds the report. */
 export const buildGraph = async (

@@ -51,8 +51,8 @@ export class GraphBuilder {
     label: createIntList(),
     step: createIntList(),
   };
+  readonly #initial = createIntList();
   #found = 0;
-  #initial = 0;
 
   constructor(model: GraphModel) {
     this.#model = model;
@@ -71,8 +71,8 @@ export class GraphBuilder {
       this.#columns.forEach(([, column], variable) =>
         column.push(intern(valueAt(itemAt(row, variable + 1)))),
       );
+      if (row[0] === 0) this.#initial.push(this.#found);
       this.#found += 1;
-      if (row[0] === 0) this.#initial += 1;
       this.depth = row[0] + 1;
     }
     const argumentAt = createValueReader(part.arguments);
@@ -108,7 +108,9 @@ export class GraphBuilder {
       states: order.length,
       labels,
       beyond: found - order.length,
-      initial: range(order.length).filter((number) => intAt(order, number) < this.#initial),
+      initial: renumber(this.#initial)
+        .filter((number) => number >= 0)
+        .sort(),
       from: inside.from,
       to: inside.to,
       ...stepTables(steps, inside.step, { labels, label: inside.label }),

@@ -2,17 +2,14 @@ import { failure, success, type Problem, type Result } from "../../../../traces/
 import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
 import { driverSpecInfo, type LoadedDriver } from "../../../replay/driverFile/loadDriver.ts";
 import { createDriveRequest } from "../../../replay/driveRequest.ts";
-import { replayPath } from "../../../replay/replayPath.ts";
 import { buildGraph, openGraph, type BuiltGraph } from "../../../replay/graph/graph.ts";
 import { graphDigest } from "../../../replay/graph/stateDigest.ts";
 import { breadthFirstSearch, type StateGraph } from "../../../replay/graph/stateGraph.ts";
-import { parsePath } from "../../../replay/pathText.ts";
 import { walkStepsFromEnvironment } from "../../../replay/random/walkSteps.ts";
 import { replayUntilStopped, replayWith, type ReplayOptions } from "../../../replay/replay.ts";
 import { buildReplayReport, type ReplayShardResult } from "../../../replay/shardResult.ts";
 import type { ReplayReport } from "../../../replay/replayReport.ts";
 import { uncomparedWarnings } from "../../../replay/replayVerdict.ts";
-import { formatPathReport } from "../../../report/text/pathText.ts";
 import { formatReplayReport } from "../../../report/text/replayText.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { problemLines } from "../../../text.ts";
@@ -44,10 +41,10 @@ import {
 } from "./random.ts";
 import { openSavedPath, replaySavedPath } from "./savedPath.ts";
 import { formatSimulateCommand, replaySimulated } from "./simulate.ts";
+import { replayTypedPath } from "./typedPath.ts";
 import { createGraphRequest } from "../../session/session.ts";
 import { specForDriver } from "../../session/specForDriver.ts";
 import { testDriver, type TestedDriver } from "../../session/testDriver.ts";
-import { translatedSpecKey } from "../../../spec/load/authoredSource.ts";
 
 /**
  * Runs `tla-conformance replay`, which tests an implementation against a model's state graph, or against
@@ -154,22 +151,16 @@ const withError = (result: CommandResult, problem: Problem): CommandResult => ({
 
 /** Runs the requested kind of replay. */
 const runReplay = async (job: ReplayJob): Promise<CommandResult> => {
-  const { spec, session, driver, options } = job;
-  const { simulate, random, path, parallel, mutant } = options;
+  const { spec, session, options } = job;
+  const { simulate, random, path, parallel } = options;
   if (simulate !== undefined) return replaySimulated(job);
   if (job.saved !== undefined) return replaySavedPath(job.saved, job);
-  if (random === undefined && path === undefined && parallel !== true) return replayFullGraph(job);
+  if (path !== undefined && parallel !== true) return replayTypedPath(path, job);
+  if (random === undefined && parallel !== true) return replayFullGraph(job);
   const openedGraph = orFail(await openGraph(spec, session, createGraphRequest(spec, session, options)));
-  const { graph } = openedGraph;
-  if (parallel === true) return replayParallel(openedGraph, job);
-  if (path === undefined)
-    return replayRandomWalks(graph, job, session, (report) => addReplaySides(report, job));
-  const steps = orFail(parsePath(graph, path));
-  const result = driver.use(createDriveRequest(graph, mutant), (activeDriver) =>
-    replayPath({ graph, driver: activeDriver }, steps),
-  );
-  const report = { ...(await addReplaySides(result, job)), ...translatedSpecKey(spec) };
-  return { json: report, text: formatPathReport(report), exitCode: exitCode([report.verdict], []) };
+  return parallel === true
+    ? replayParallel(openedGraph, job)
+    : replayRandomWalks(openedGraph.graph, job, session, (report) => addReplaySides(report, job));
 };
 
 /**

@@ -11,8 +11,10 @@ import conformance.protocol.Model;
 import conformance.protocol.Request;
 import conformance.simulation.StateSpace;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.Value;
 
@@ -39,6 +41,8 @@ abstract class Exploration implements SearchCounters.Source {
   private int maxDepth = Integer.MAX_VALUE;
   private int deepest;
   private int generated;
+  /** Whether a step to a state outside the constraint is cut at once, because that state will not be explored. */
+  private boolean cutsEarly;
 
   /** `disjuncts` are the definitions whose steps are explored. `observer` may be null. */
   Exploration(Model model, List<String> disjuncts, Observer observer) {
@@ -87,17 +91,38 @@ abstract class Exploration implements SearchCounters.Source {
       onStart();
       boolean hasInitialStates = deepest > 0 || queue.size() < numberByFingerprint.size();
       if (!hasInitialStates) {
-        for (SpecState state : spec.initialStates(IntValue.gen(1))) numberOf(state, 0);
+        for (SpecState state : initialStates()) numberOf(state, 0);
       }
       while (queue.size() > 0 && !isAnswered()) if (!explore(queue.remove())) return false;
       return true;
     }
   }
 
+  /** Explores some states, but not their successors. Exactly the states in `initial` are found at depth 0. */
+  final void exploreOnly(List<SpecState> states, List<SpecState> initial) {
+    cutsEarly = true;
+    Set<Long> initialFingerprints = new HashSet<>();
+    for (SpecState state : initial) initialFingerprints.add(fingerprintOf(state));
+    try (queue) {
+      for (SpecState state : states) numberOf(state, initialFingerprints.contains(fingerprintOf(state)) ? 0 : 1);
+      int count = queue.size();
+      for (SpecState state : initial) if (isInside(state)) numberOf(state, 0);
+      for (; count > 0; count--) explore(queue.remove());
+    }
+  }
+
+  final List<SpecState> initialStates() {
+    return spec.initialStates(IntValue.gen(1));
+  }
+
+  private boolean isInside(SpecState state) {
+    return spec.holds("Conf_StateInGraph", state, null);
+  }
+
   /** A limit only counts if it excludes something, so a state without steps is explored at any depth. */
   private boolean explore(Node node) {
     boolean isAtLimit = node.depth >= maxDepth || numberByFingerprint.size() > maxStates;
-    boolean isInside = spec.holds("Conf_StateInGraph", node.state, null);
+    boolean isInside = isInside(node.state);
     if (isAtLimit && !isInside) return false;
     for (int disjunct = 0; isInside && disjunct < disjuncts.size(); disjunct++) {
       Request.checkCancelled();
@@ -120,7 +145,8 @@ abstract class Exploration implements SearchCounters.Source {
     } catch (Failure unassigned) {
       throw unassigned.inState(source.state);
     }
-    return spec.holds("Conf_EdgeInGraph", source.state, successor) ? numberOf(successor, source.depth + 1) : CUT;
+    boolean isCut = !spec.holds("Conf_EdgeInGraph", source.state, successor) || (cutsEarly && !isInside(successor));
+    return isCut ? CUT : numberOf(successor, source.depth + 1);
   }
 
   /** The limit does not apply to initial states. */

@@ -20,7 +20,7 @@ import java.util.Map;
 import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
 
-/** Answers `explore`, and sends the state graph in the parts that graphPart.ts describes. */
+/** Answers `explore` and `expand`, and sends the state graph in the parts that graphPart.ts describes. */
 public final class GraphWriter extends Exploration {
 
   /** A part is sent when it is large, or this old. */
@@ -65,6 +65,19 @@ public final class GraphWriter extends Exploration {
       send();
       throw error;
     }
+  }
+
+  /** Sends the part of the graph in which only the given states are explored. */
+  public Object expand(Input in) {
+    List<SpecState> states = new ArrayList<>();
+    for (int count = in.number("states"); count > 0; count--) {
+      Value[] values = new Value[spec.variableCount()];
+      for (int i = 0; i < values.length; i++) values[i] = in.value();
+      states.add(spec.stateOf(values, 0));
+    }
+    exploreOnly(states, in.flag("usesInit") ? initialStates() : states.subList(0, 1));
+    send();
+    return true;
   }
 
   @Override

@@ -102,6 +102,8 @@ public final class Server {
         return Instances.answer(model, request.in);
       case "explore":
         return new GraphWriter(model, request).answer(request.in);
+      case "expand":
+        return new GraphWriter(model, request).expand(request.in);
       case "branches":
         return new BranchCensus(model, request.in).answer(request.in);
       case "walk":

@@ -1,11 +1,10 @@
 import { detached } from "../../../traces/logs/logEntry.ts";
-import type { LogConverter, SkipListener } from "../../../traces/logs/logEvent.ts";
+import type { SkipListener } from "../../../traces/logs/logEvent.ts";
 import { success } from "../../../traces/problem.ts";
-import { once } from "../../collections.ts";
-import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { createNameFinder } from "../../words.ts";
 import type { SkippedStep } from "../checkReport.ts";
+import { mapConverters } from "../input/mapConverters.ts";
 import { readRuns, type MergedRun } from "../input/mergedRuns.ts";
 
 /** The number of kinds that are reported for each action. */
@@ -29,18 +28,11 @@ export const findSkippedSteps = async (
       steps.set(key, { ...step, count: step.count + 1 });
     }
   };
-  await readRuns([logs], withSkipListener(spec, onSkip));
+  // `bind` keeps the number of parameters, which the readers depend on.
+  const listening = mapConverters(spec, (converter) =>
+    success(converter && Object.assign(converter.bind(undefined), converter, { onSkip })),
+  );
+  if (listening.ok) await readRuns([logs], listening.value);
   const sorted = [...steps.values()].toSorted((left, right) => right.count - left.count);
   return actions.flatMap((name) => sorted.filter(({ action }) => action === name).slice(0, MAX_KINDS));
-};
-
-const withSkipListener = (spec: LoadedSpec, onSkip: SkipListener): LoadedSpec => {
-  const { declarations = NO_DECLARATIONS } = spec;
-  // `bind` keeps the number of parameters, which the readers depend on.
-  const listenTo = (converter: LogConverter | undefined): LogConverter | undefined =>
-    converter && Object.assign(converter.bind(undefined), converter, { onSkip });
-  const { findFromLog: find } = declarations;
-  const findFromLog =
-    find && once(() => find().then((result) => (result.ok ? success(listenTo(result.value)) : result)));
-  return { ...spec, declarations: { ...declarations, fromLog: listenTo(declarations.fromLog), findFromLog } };
 };

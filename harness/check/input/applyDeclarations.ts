@@ -1,4 +1,4 @@
-import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
+import { failure, type Problem, type Result } from "../../../traces/problem.ts";
 import {
   splitActionNames,
   type CompositionStep,
@@ -9,12 +9,12 @@ import { argumentsWith, declaredArgumentsOf } from "../../spec/actions/branchPic
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { obligationsOf } from "../../spec/properties/obligations.ts";
 import { actionIdentifierOf, identifierOf, stateMembersOf } from "../../spec/actions/specSignature.ts";
-import { once } from "../../collections.ts";
 import { suggestName } from "../../text.ts";
 import { initialAction } from "../../spec/actions/behaviour.ts";
 import { ifPrintable } from "../../spec/syntax/scope.ts";
 import { authorNameOf } from "./authoredNames.ts";
 import { checkIdConstants } from "./idConstants.ts";
+import { mapConverters } from "./mapConverters.ts";
 import { bindPatterns } from "./patterns/bindPatterns.ts";
 import { IN_CFG } from "../../../traces/specTerms.ts";
 
@@ -83,18 +83,9 @@ export const applyDeclarations = (
     })),
   );
   if (problems.length > 0) return failure(...problems);
-  const bound = withConverters(spec, { ...declarations, silent, compose });
+  const declared = { ...spec, declarations: { ...declarations, silent, compose } };
+  const bound = mapConverters(declared, (converter) => bindPatterns(converter, declared));
   return bound.ok ? bound : failure(...bound.problems.map((problem) => ({ ...problem, ...location })));
-};
-
-const withConverters = (spec: LoadedSpec, declarations: Declarations): Result<LoadedSpec> => {
-  const declared = { ...spec, declarations };
-  const fromLog = bindPatterns(declarations.fromLog, declared);
-  if (!fromLog.ok) return fromLog;
-  const { findFromLog: find } = declarations;
-  const findFromLog =
-    find && once(() => find().then((result) => (result.ok ? bindPatterns(result.value, declared) : result)));
-  return success({ ...spec, declarations: { ...declarations, fromLog: fromLog.value, findFromLog } });
 };
 
 const checkInit = ({ start }: Declarations, spec: LoadedSpec): readonly Problem[] => {

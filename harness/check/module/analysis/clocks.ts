@@ -6,11 +6,9 @@ import {
   AnalysisError,
   asSelection,
   boundValueOf,
-  conjunctsOf,
   constantKey,
   createSpecFacts,
   emptyScope,
-  enterBinder,
   operandsOf,
   operatorOf,
   resolveCalls,
@@ -22,12 +20,14 @@ import {
 } from "../../../spec/syntax/terms.ts";
 import { planSilentSteps } from "../silentSteps.ts";
 import { asFunctionConstructor, flattenTuple } from "./fixedDomain.ts";
+import { foldCases, type CaseRules } from "./foldCases.ts";
 import { canAnalyzeSteps } from "./footprint.ts";
 import {
   areAllAtLeast,
   casesOf,
   isAtLeast,
   withComparisons,
+  withCondition,
   withDomains,
   type Floor,
   type Premises,
@@ -142,7 +142,7 @@ class TrendAnalysis {
         orUnknown(() => {
           const { groups, conditions, boundArguments, bodyWith } = occurrenceTerms(occurrence, this.#facts);
           const body = bodyWith(boundArguments.map((value) => value ?? newBoundValue()));
-          return this.#ofFormulas([...conditions, body], withDomains(premises, groups));
+          return foldCases([...conditions, body], this.#rules(withDomains(premises, groups)));
         }),
       ),
     );
@@ -153,34 +153,32 @@ class TrendAnalysis {
     const { next, unsubscripted } = this.#facts.spec.behaviour;
     if (unsubscripted.includes(this.#place.variable)) return TREND.unknown;
     return orUnknown(() =>
-      this.#ofFormulas([{ expression: next, scope: emptyScope(this.#facts) }], premises),
+      foldCases([{ expression: next, scope: emptyScope(this.#facts) }], this.#rules(premises)),
     );
   }
 
-  /** Every conjunct holds, so the best of their trends applies. */
-  #ofFormulas(formulas: readonly Term[], outer: Premises): number {
-    const conjuncts = formulas.flatMap(conjunctsOf);
-    const premises = withComparisons(outer, conjuncts);
+  #rules(premises: Premises): CaseRules<number> {
+    return {
+      ofLeaf: (conjunct) => this.#ofConjunct(conjunct, premises),
+      best: (conjuncts, trendOf) => Math.min(this.#ofComparisons(premises), ...conjuncts.map(trendOf)),
+      worst: (branches, trendOf) => worstOf(branches.map(trendOf)),
+      inConjunction: (conjuncts) => this.#rules(withComparisons(premises, conjuncts)),
+      inQuantifier: (groups) => this.#rules(withDomains(premises, groups)),
+      inBranch: (branching, index) => this.#rules(withCondition(premises, branching, index)),
+    };
+  }
+
+  #ofComparisons(premises: Premises): number {
     const isCompared = premises.inequalities.some(
       ([greater, lesser]) => this.#isNextValue(greater) && isAtLeast(lesser, this.#floorAt([]), premises),
     );
-    return Math.min(
-      isCompared ? TREND.rising : TREND.unknown,
-      ...conjuncts.map((conjunct) => this.#ofConjunct(conjunct, premises)),
-    );
+    return isCompared ? TREND.rising : TREND.unknown;
   }
 
   #ofConjunct(conjunct: Term, premises: Premises): number {
     const { variable } = this.#place;
     const unchanged = operandsOf(conjunct, "UNCHANGED").flatMap(flattenTuple).map(variableOf);
     if (unchanged.includes(variable) || operatorOf(conjunct) === "FALSE") return TREND.unchanged;
-    if (operatorOf(conjunct) === "$BoundedExists") {
-      const { groups, body } = enterBinder(conjunct);
-      return this.#ofFormulas(body, withDomains(premises, groups));
-    }
-    const cases = casesOf(conjunct, premises);
-    if (cases !== undefined)
-      return worstOf(cases.map(([branch, known]) => this.#ofFormulas([branch], known)));
     const [element, set] = operandsOf(conjunct, "\\in");
     if (element && set && this.#isNextValue(element) && areAllAtLeast(set, this.#floorAt([]), premises))
       return TREND.rising;

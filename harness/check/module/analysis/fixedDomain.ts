@@ -1,6 +1,5 @@
 import {
   asBranching,
-  conjunctsOf,
   constantKey,
   emptyScope,
   enterBinder,
@@ -12,6 +11,7 @@ import {
   type SpecFacts,
   type Term,
 } from "../../../spec/syntax/terms.ts";
+import { foldCases } from "./foldCases.ts";
 
 /**
  * Returns whether, in every reachable state, a variable is a function whose domain is the constant set
@@ -62,14 +62,10 @@ export const hasFixedDomain = (variable: string, domain: string, facts: SpecFact
 
 /** Returns whether every case of a formula contains a conjunct that satisfies the predicate. */
 const holdsInEveryCase = (formula: Term, predicate: (conjunct: Term) => boolean): boolean =>
-  conjunctsOf(formula).some((conjunct) => {
-    const operator = operatorOf(conjunct);
-    const cases =
-      operator === "$BoundedExists" ? enterBinder(conjunct).body : asBranching(conjunct)?.branches;
-    return (
-      cases?.every((branch) => holdsInEveryCase(branch, predicate)) ??
-      (operator === "FALSE" || predicate(conjunct))
-    );
+  foldCases([formula], {
+    ofLeaf: (conjunct) => operatorOf(conjunct) === "FALSE" || predicate(conjunct),
+    best: (conjuncts, holds) => conjuncts.some(holds),
+    worst: (branches, holds) => branches.every(holds),
   });
 
 /** Flattens nested tuples, such as the operand of UNCHANGED, into their resolved components. */

@@ -51,16 +51,13 @@ export const withDomains = (premises: Premises, groups: readonly BinderGroup[]):
 });
 
 /** Returns the branches of a resolved IF or CASE, each with what is known in it. */
-export const casesOf = (
-  term: Term,
-  premises: Premises,
-): readonly (readonly [Term, Premises])[] | undefined => {
-  const { tests = [], branches } = asBranching(term) ?? {};
-  const isIf = operatorOf(term) === "$IfThenElse";
-  return branches?.map((branch, index) => [
-    branch,
-    isIf ? withComparisons(premises, tests.map(resolveTerm), index === 0) : premises,
-  ]);
+export const casesOf = (term: Term, premises: Premises): readonly (readonly [Term, Premises])[] | undefined =>
+  asBranching(term)?.branches.map((branch, index) => [branch, withCondition(premises, term, index)]);
+
+/** Adds what the condition of a resolved IF tells about one of its branches. */
+export const withCondition = (premises: Premises, branching: Term, index: number): Premises => {
+  const [test] = operandsOf(branching, "$IfThenElse");
+  return test === undefined ? premises : withComparisons(premises, [resolveTerm(test)], index === 0);
 };
 
 /** Tells whether a resolved term is evidently not less than the floor. */

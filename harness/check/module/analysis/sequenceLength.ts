@@ -4,15 +4,14 @@ import type { Expression } from "../../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { ExpandedStep } from "../../input/composition.ts";
 import { flattenTuple } from "./fixedDomain.ts";
+import { foldCases } from "./foldCases.ts";
 import { canAnalyzeSteps } from "./footprint.ts";
 import { asAssignment } from "./stepAccesses.ts";
 import {
   AnalysisError,
-  asBranching,
   conjunctsOf,
   createSpecFacts,
   emptyScope,
-  enterBinder,
   operandsOf,
   operatorOf,
   resolveTerm,
@@ -74,15 +73,15 @@ const leastGrowth = (variable: string, steps: readonly ExpandedStep[], facts: Sp
   }, 0);
 };
 
-/** Every conjunct holds, so the best of their bounds applies. */
 const growthOfFormula = (variable: string, formula: Term): number =>
-  Math.max(...conjunctsOf(formula).map((conjunct) => growthOfConjunct(variable, conjunct)));
+  foldCases([formula], {
+    ofLeaf: (conjunct) => growthOfConjunct(variable, conjunct),
+    best: (conjuncts, growthOf) => Math.max(...conjuncts.map(growthOf)),
+    worst: (branches, growthOf) => Math.min(...branches.map(growthOf)),
+  });
 
 const growthOfConjunct = (variable: string, conjunct: Term): number => {
   if (operandsOf(conjunct, "UNCHANGED").flatMap(flattenTuple).map(variableOf).includes(variable)) return 0;
-  const cases =
-    operatorOf(conjunct) === "$BoundedExists" ? enterBinder(conjunct).body : asBranching(conjunct)?.branches;
-  if (cases !== undefined) return Math.min(...cases.map((branch) => growthOfFormula(variable, branch)));
   const assignment = asAssignment(conjunct);
   return assignment?.variable === variable ? growthOfValue(variable, assignment.value) : -Infinity;
 };

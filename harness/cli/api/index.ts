@@ -83,6 +83,8 @@ export interface CheckOptions extends Options {
   readonly complete?: boolean;
   /** `exhaustive` disables all search reductions. It is slower, and more often inconclusive. */
   readonly search?: "default" | "exhaustive";
+  /** Whether to try, after a mismatch, if `silent` or `start` in the config file would help. Default: true. */
+  readonly advice?: boolean;
   /** Whether to merge the named files into one run. Each directory is a separate run. */
   readonly merge?: boolean;
   /** Whether to count how often each action and each branch of the spec is taken. */
@@ -104,7 +106,7 @@ export interface ReplayOptions extends Options {
   readonly maxStates?: number;
   /** Explores only the states within this many steps of an initial state. */
   readonly maxDepth?: number;
-  /** Runs only this test path, written as in reports: `Connective(c = Ann) > Serve`. */
+  /** Runs only this test path, written as in reports: `Join(c = Ann) > Serve`. */
   readonly path?: string;
   /** The fraction of disabled actions to try as negative tests, from 0 to 1. */
   readonly negative?: number;

@@ -110,6 +110,10 @@ export const OUT_DIR = output(
   "where to create the run directory, <time>-<command>, which holds the output files (default: runs)",
 );
 
+export const NO_ADVICE = execution(
+  "--no-advice",
+  "after a mismatch, do not try whether silent or start in the config file would help, which can take 30 seconds",
+);
 export const SEED = execution("--seed <n>", "the seed for all random choices (default: 1)");
 export const SHARD = execution(
   "--shard <n/of>",

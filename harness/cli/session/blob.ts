@@ -81,7 +81,7 @@ const RESULT_NEUTRAL_OPTIONS: ReadonlySet<string> = new Set([
     "verbose",
     "isExplaining",
   ],
-  ...["jobs", "timeout", "memory", "cache", "tla2tools", "copyDirectory"],
+  ...["jobs", "timeout", "memory", "cache", "advice", "tla2tools", "copyDirectory"],
 ]);
 
 const toCanonicalArguments = (options: object): readonly string[] =>

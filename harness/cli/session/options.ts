@@ -40,6 +40,8 @@ export interface CommonOptions {
   readonly complete?: boolean;
   /** `exhaustive` disables all search reductions. */
   readonly search?: "default" | "exhaustive";
+  /** `--no-advice` sets this to false. */
+  readonly advice?: boolean;
   readonly json?: boolean;
   /** Whether the JSON document lists only one example of each cause, instead of every trace. */
   readonly compact?: boolean;

@@ -58,8 +58,12 @@ const createProject = (logs: Logs, { keys, fromLog, spec = PRESS, options }: Set
   );
   const env = { ...process.env, ...(options?.cache && emptyCacheEnv(path.join(directory, "cache"))) };
   const context = { env, progress: () => undefined, signal: new AbortController().signal };
-  return async () => {
-    const result = await check(paths, { config, outDir: directory, cache: false, ...options }, context);
+  return async (overrides?: CheckOptions) => {
+    const result = await check(
+      paths,
+      { config, outDir: directory, cache: false, ...options, ...overrides },
+      context,
+    );
     expect(result.json.errors).toEqual([]);
     return { ...result, json: result.json as CheckReport };
   };
@@ -233,6 +237,8 @@ describe.skipIf(!toolchain.ok)("advice after a divergence", () => {
 
   it("is cached with the verdict", NIGHTLY, async () => {
     const checkAgain = createProject({ "a.ndjson": stamps(3) }, { options: { cache: true } });
+    const withoutAdvice = await checkAgain({ advice: false });
+    expect([withoutAdvice.exitCode, withoutAdvice.json.traces[0]?.advice]).toEqual([1, undefined]);
     const [first, second] = [await checkAgain(), await checkAgain()];
     expect(second.json).toMatchObject({ tlc: { runs: 0 }, traces: [{ advice: { verdict: "conforms" } }] });
     expect(second.json.traces[0]?.advice).toEqual(first.json.traces[0]?.advice);

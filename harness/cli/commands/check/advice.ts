@@ -18,6 +18,7 @@ export const addAdvice = async (
   spec: LoadedSpec,
   session: Session,
 ): Promise<ValidationResult> => {
+  if (session.advice === false) return result;
   if (result.traces.every(({ outcome }) => outcome.expected || outcome.report.verdict === "conforms"))
     return result;
   const { withAdvice } = await import("../../../check/advice/withAdvice.ts");

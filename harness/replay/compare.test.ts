@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { fn, int, model, record, seq, set, string, type TlaValue } from "../spec/values/value.ts";
-import { isSameAction, matchesState, projectionDifferences } from "./compare.ts";
+import { isSameAction, matchesState, projectionDifferences, withUnreportedKeys } from "./compare.ts";
 import { createDriverContext } from "./driverFile/driverContext.ts";
 
 const spec = { variables: ["f", "queue"], modelValues: new Set(["n1", "n2"]), actions: [] };
@@ -27,6 +27,14 @@ it("compares only the keys that the implementation reports", () => {
   expect(differences(partialState("f", "n2", 3))).toEqual(["f[n2] 2 3"]);
   expect(differences(partialState("f", "n3", 3))).toHaveLength(1);
   expect(differences(parseState({ f: { "#map": [["n2", 2]] } }))).toEqual(["f[n1] 1 absent"]);
+});
+
+it("completes a partial value with the spec's other keys, but not a whole value that lacks them", () => {
+  const complete = (f: object) => withUnreportedKeys(parseState({ f }), state);
+  expect(complete({ "#at": [["n2", 3]] })).toEqual(
+    parseState({ f: { "#map": Object.entries({ n1: 1, n2: 3 }) } }),
+  );
+  expect(complete({ "#map": [["n2", 3]] })).toEqual(parseState({ f: { "#map": [["n2", 3]] } }));
 });
 
 const [NAME, TEXT] = [model("n1"), string("n1")];

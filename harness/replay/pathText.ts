@@ -41,7 +41,7 @@ export const describeFailure = (
 };
 
 /** Marks a negative test that passed, and after which the path continues. */
-const DISABLED_MARK = " [disabled]";
+export const DISABLED_MARK = " [disabled]";
 
 /** Returns the label text of each step of a path. */
 export const labelsAlong = (graph: StateGraph, path: TestPath): readonly string[] =>
@@ -282,6 +282,8 @@ export interface PathReport extends ReplayResult {
   /** The path in the syntax that `--path` accepts. */
   readonly path: string;
   readonly steps: readonly PathStep[];
+  /** The implementation's step and state at the first difference, if it took a step with a single outcome. */
+  readonly performedStep?: CounterexampleStep | undefined;
   /** The number of steps that could not be run after a difference. */
   readonly left: number;
 }

@@ -2,10 +2,17 @@ import { withoutFurtherChoices } from "./furtherChoices.ts";
 import { actionText, labelOf, atEdge, requestedStep, type StateGraph } from "./graph/stateGraph.ts";
 import { leavesOfValue } from "../spec/values/value.ts";
 import type { ReplayEngine } from "./checkStep.ts";
-import { comparedPart } from "./compare.ts";
+import { comparedPart, withUnreportedKeys } from "./compare.ts";
 import type { Deviation, SpecState } from "./driver.ts";
 import { mainResult } from "./hiddenChoices.ts";
-import { describeFailure, pathText, type PathLeaf, type PathReport, type PathStep } from "./pathText.ts";
+import {
+  describeFailure,
+  formatValues,
+  pathText,
+  type PathLeaf,
+  type PathReport,
+  type PathStep,
+} from "./pathText.ts";
 import { decideVerdict } from "./replayVerdict.ts";
 import { lateFailureReasons } from "./reproduce.ts";
 import { isInconclusive, outcomesOf, runPath, type CheckedStep } from "./runPath.ts";
@@ -39,12 +46,30 @@ export const replayPath = <World>(
     warnings: [],
     path: pathText(graph, path),
     steps: checked.map((step) => toPathStep(engine, step)),
+    performedStep: failed && describePerformed(engine, failed),
     left,
     durationMs: Math.round(performance.now() - started),
   };
 };
 
+const describePerformed = <World>(
+  { graph, driver }: ReplayEngine<World>,
+  step: CheckedStep<World>,
+): PathReport["performedStep"] => {
+  const stateOf = (world: World) =>
+    formatValues(withUnreportedKeys(driver.project(world), expectedState(graph, step)));
+  if (step.kind === "initial") return { action: "initial state", state: stateOf(step.from.world) };
+  const { request, results } = step.exchange;
+  const [result, ...others] = results.filter(({ kind }) => kind !== "refused");
+  if (result?.kind !== "taken" || others.length > 0) return undefined;
+  const args = Object.entries(result.args).filter(([name]) => request.own?.includes(name) !== true);
+  return { action: result.action, args: formatValues(args), state: stateOf(result.world) };
+};
+
 /** For a disabled step, the spec's values are those of the state in which it is disabled. */
+const expectedState = <World>(graph: StateGraph, { from, edge }: CheckedStep<World>): SpecState =>
+  edge === null ? from.before : graph.stateOf(atEdge(graph.to, edge));
+
 const toPathStep = <World>({ graph, driver }: ReplayEngine<World>, step: CheckedStep<World>): PathStep => {
   const { from, edge, disabledStep, reasons } = step;
   const results = step.kind === "initial" ? [] : step.exchange.results;
@@ -53,7 +78,7 @@ const toPathStep = <World>({ graph, driver }: ReplayEngine<World>, step: Checked
     if (outcome.kind === "excused") return [formatDeviation(outcome.deviation)];
     return outcome.kind === "exempt" ? [outcome.reason] : [];
   });
-  const expected = edge === null ? from.before : graph.stateOf(atEdge(graph.to, edge));
+  const expected = expectedState(graph, step);
   const disabled = disabledStep === null ? null : labelOf(graph, disabledStep);
   const label = edge === null ? disabled : requestedStep(graph, edge);
   return {

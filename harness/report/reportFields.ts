@@ -47,5 +47,10 @@ export const isVerbatim = ({ owner, key }: Field): boolean =>
 /** Returns whether the values of a table are JSON as in a trace, instead of texts. */
 export const hasLoggedValues = ({ owner, ownerKey, key }: Field): boolean =>
   key === "args"
-    ? !("conjunct" in owner || "goal" in owner || ownerKey === "counterexample")
+    ? !(
+        "conjunct" in owner ||
+        "goal" in owner ||
+        ownerKey === "counterexample" ||
+        ownerKey === "performedStep"
+      )
     : key !== "values" && "conflicts" in owner;

@@ -122,8 +122,7 @@ export const withInitialEvent = (
 ): Trace => {
   if (Object.keys(state).length === 0) return trace;
   const { events, order } = trace;
-  const action =
-    ["Init", "Initial", "init"].find((name) => occurrencesOf(name, shape).length === 0) ?? "initial";
+  const action = initialEventName(shape);
   return {
     ...trace,
     events: [
@@ -146,3 +145,7 @@ const withFirstEvent = ({ processes: [first = [], ...others], predecessors }: Ru
     ],
   };
 };
+
+/** Returns a name for the event of the initial state that no action has. */
+export const initialEventName = (shape: LoadedSpec["shape"]): string =>
+  ["Init", "Initial", "init"].find((name) => occurrencesOf(name, shape).length === 0) ?? "initial";

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { cp, mkdtemp, readdir, readFile, rm } from "node:fs/promises";
+import { cp, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -57,6 +57,35 @@ describe.skipIf(!hasJava)("tla-conformance debug", () => {
     );
     // The write that explains this read is indeterminate.
     expect(result.stdout).toMatch(/event 8 of 9, .* line 16: Read\(v = 3\)/u);
+  });
+
+  test("opens the first failure of a test path", { tags: "nightly", timeout: 300_000 }, async () => {
+    const files = {
+      "Up.tla": `---- MODULE Up ----
+EXTENDS Naturals
+VARIABLE n
+Init == n = 0
+Up == n' = n + 1
+Down == n > 0 /\\ n' = n - 1
+Next == Up \\/ Down
+Zero == n = 0
+====`,
+      "Up.cfg": "INIT Init NEXT Next INVARIANT Zero",
+      "up.mjs": `export default {
+        initial: () => 0,
+        perform: (n, { action }) => (action === "Up" ? { world: 2 * n + 1 } : "stuck"),
+        project: (n) => ({ n }),
+      };`,
+      "up.json": JSON.stringify({ spec: "Up.tla", cfg: "Up.cfg", driver: "up.mjs", silent: ["Up"] }),
+    };
+    for (const [name, text] of Object.entries(files)) await writeFile(path.join(directory, name), text);
+    const debugPath = (steps: string) => debug(["--config", "up.json", "--path", steps], "");
+    expect(debugPath("Down [disabled] > Up > Up > Up").stdout).toMatch(
+      /event 3 of 3.*: Up is not allowed by the spec\n +n: the spec expects 2, the trace has 3/,
+    );
+    expect(debugPath("Up > Down").stderr).toMatch(/rejects the step: stuck.*its last event/s);
+    expect(debugPath("Up").stdout).toMatch(/^conforms: a path of 1 step/);
+    expect([debug([], "").status, debug(["broken.ndjson", "--path", "Up"], "").status]).toEqual([64, 64]);
   });
 
   test("exits before the prompt if the trace cannot be read", () => {

@@ -14,17 +14,19 @@ import { EvaluatorPool } from "../../evaluator/pool.ts";
 import { toCases } from "../../report/cases/cases.ts";
 import { write } from "../../report/html/page.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { catchProblems, defineCommand, commandError, orFail } from "../session/command.ts";
+import { catchProblems, defineCommand, commandError, orFail, usageError } from "../session/command.ts";
 import type { Project } from "../config/project.ts";
-import { openProject } from "../session/openProject.ts";
-import type { CommandContext, CommonOptions } from "../session/options.ts";
+import { openProject, type OpenedProject } from "../session/openProject.ts";
+import type { CommandContext, CommandResult, CommonOptions } from "../session/options.ts";
 import { createReportSources } from "../session/reportFormats.ts";
+import type { GraphOptions } from "../session/session.ts";
+import type { ReplayCommandOptions } from "./replay/random.ts";
 import { canOpenBrowser, openBrowser } from "./show.ts";
 import { readReportFile } from "../session/userFiles.ts";
 import { mapKeepingDigits } from "../../check/input/values/mapValues.ts";
 import { parseQuintOptions } from "../session/quintOptions.ts";
 
-interface DebugOptions extends CommonOptions {
+interface DebugOptions extends GraphOptions, Pick<ReplayCommandOptions, "path" | "driver" | "mutant"> {
   /**
    * Whether to use a terminal prompt. This is the default if no browser can be started or the commands are
    * piped in.
@@ -32,12 +34,31 @@ interface DebugOptions extends CommonOptions {
   readonly terminal?: boolean;
 }
 
-/** Runs `tla-conformance debug TRACE`. */
+/** Runs `tla-conformance debug TRACE` or `debug --path`. */
 export const debug = defineCommand(
   "debug",
-  async (file: string, debugOptions: DebugOptions, context: CommandContext) => {
+  async (
+    file: string | undefined,
+    debugOptions: DebugOptions,
+    context: CommandContext,
+  ): Promise<CommandResult> => {
     const { terminal, ...options } = debugOptions;
-    const debugSession = orFail(await openDebugger(file, options, context));
+    if ((file === undefined) === (options.path === undefined))
+      throw usageError("USE003", "debug needs either a trace or --path", "See `debug --help`.");
+    if (
+      file !== undefined &&
+      (options.driver ?? options.mutant ?? options.maxStates ?? options.maxDepth) !== undefined
+    )
+      throw usageError(
+        "USE003",
+        "--driver, --mutant, --max-states and --max-depth need --path",
+        "Omit them for a trace.",
+      );
+    const debugSession =
+      file === undefined
+        ? await openPath(options, context)
+        : orFail(await openDebugger(file, options, context));
+    if ("exitCode" in debugSession) return debugSession;
     const { traceDebugger } = debugSession;
     try {
       const isInteractive = process.stdin.isTTY && process.stdout.isTTY;
@@ -77,36 +98,64 @@ export const openDebugger = (
   options: CommonOptions,
   context: CommandContext,
 ): Promise<Result<DebugSession>> =>
-  catchProblems(async () => {
-    const { project, session, spec } = await openProject("debug", options, context, { purpose: "traces" });
-    const verdicts = session.cache?.verdicts(spec, { coverage: false });
-    // The debugger continues with the module that the validation has loaded.
-    const evaluators = new EvaluatorPool();
-    try {
-      const { reordered, ...validation } = await validateTraces([file], spec, {
-        ...session,
-        verdicts,
-        evaluators,
-      });
-      session.cache?.close();
-      // The operations of a history are shown in linearization order, or else in the order that matches the
-      // longest prefix.
-      const logged = reordered.get(file) ?? orFail(await readRun(file, spec));
-      const trace = orFail(mapKeepingDigits(logged, spec, "debug"));
-      const validationReport = buildCheckReport(validation);
-      const [report] = validationReport.traces;
-      if (report === undefined) throw commandError(...validationReport.errors);
-      const traceDebugger = new Debugger({ trace, report }, spec, {
-        // Suppress TLC's progress, which would be printed over the prompt.
-        session: { ...session, evaluators, progress: () => undefined },
-        system: describeSystem(project, options),
-      });
-      return { traceDebugger, validationReport, spec };
-    } catch (error) {
-      await evaluators.close();
-      throw error;
-    }
+  catchProblems(async () =>
+    openTrace(file, await openProject("debug", options, context, { purpose: "traces" }), options),
+  );
+
+/** Opens the failure of a test path. If it has none, returns the result of its replay. */
+const openPath = async (
+  options: DebugOptions,
+  context: CommandContext,
+): Promise<DebugSession | CommandResult> => {
+  const { traceFailingPath } = await import("./replay/failureTrace.ts");
+  const { result, trace } = await traceFailingPath(options, context);
+  if (trace === undefined) return result;
+  context.progress(`${result.text}\n`);
+  const opened = await openTrace(trace.file, trace, {
+    ...options,
+    config: undefined,
+    cfg: trace.project.cfgFile,
   });
+  if (opened.validationReport.verdict === "conforms")
+    context.progress(
+      "a trace cannot express this failure, so it conforms; the failing step is its last event\n",
+    );
+  return opened;
+};
+
+const openTrace = async (
+  file: string,
+  { project, session, spec }: Omit<OpenedProject<never>, "input">,
+  options: CommonOptions,
+): Promise<DebugSession> => {
+  const verdicts = session.cache?.verdicts(spec, { coverage: false });
+  // The debugger continues with the module that the validation has loaded.
+  const evaluators = new EvaluatorPool();
+  try {
+    const { reordered, ...validation } = await validateTraces([file], spec, {
+      ...session,
+      verdicts,
+      evaluators,
+    });
+    session.cache?.close();
+    // The operations of a history are shown in linearization order, or else in the order that matches the
+    // longest prefix.
+    const logged = reordered.get(file) ?? orFail(await readRun(file, spec));
+    const trace = orFail(mapKeepingDigits(logged, spec, "debug"));
+    const validationReport = buildCheckReport(validation);
+    const [report] = validationReport.traces;
+    if (report === undefined) throw commandError(...validationReport.errors);
+    const traceDebugger = new Debugger({ trace, report }, spec, {
+      // Suppress TLC's progress, which would be printed over the prompt.
+      session: { ...session, evaluators, progress: () => undefined },
+      system: describeSystem(project, options),
+    });
+    return { traceDebugger, validationReport, spec };
+  } catch (error) {
+    await evaluators.close();
+    throw error;
+  }
+};
 
 /** Returns the options that a generated test needs to select the same system. */
 const describeSystem = (

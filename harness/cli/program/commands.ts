@@ -149,10 +149,7 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
     description:
       "model-based testing: run every transition of the state graph against an implementation (see docs/model-based-testing.md)",
     options: [
-      common(
-        "--driver <file>",
-        "the driver for your implementation: a .mjs, .js or .ts module, or a command",
-      ),
+      shared.DRIVER,
       common(
         "--path <steps|file>",
         "run only this test path, as printed with a failure or saved in a .path.json file, and show every step",
@@ -226,8 +223,19 @@ const FAILURE_COMMANDS: readonly CommandDefinition[] = [
     summary: "step through a trace",
     description:
       "step through a trace: inspect states, list enabled steps, evaluate expressions and try out edits (see docs/debugging.md)",
-    argument: new Argument("<trace>", "a trace or log"),
-    options: [common("--terminal", "use a prompt in this terminal instead of the browser"), ...TRACE_OPTIONS],
+    argument: new Argument("[trace]", "a trace or log"),
+    options: [
+      common("--terminal", "use a prompt in this terminal instead of the browser"),
+      common(
+        "--path <steps|file>",
+        "instead of a trace, run this test path as replay does, and open its first failure",
+      ).conflicts(["silent", "maxSilent", "complete"]),
+      shared.DRIVER,
+      shared.MUTANT,
+      ...TRACE_OPTIONS,
+      ...shared.GRAPH_LIMITS,
+      shared.SEED,
+    ],
     load: async () => (await import("../commands/debug.ts")).debug,
   },
   {

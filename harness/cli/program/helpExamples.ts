@@ -95,6 +95,9 @@ Examples:
   # Explore why a trace diverges, and which steps the spec allows instead
   tla-conformance debug run.ndjson
 
+  # Open a failure of replay, with the options of the command that reproduces it
+  tla-conformance debug --path 'Join(c = Ann) > Serve'
+
   # Send commands to the debugger from a script
   echo "steps" | tla-conformance debug run.ndjson --spec Queue.tla --cfg Queue.cfg
 

@@ -34,6 +34,10 @@ export const MERGE = common(
 export const WATCH = common("--watch", "rerun whenever a spec, trace, log or program changes").conflicts(
   "json",
 );
+export const DRIVER = common(
+  "--driver <file>",
+  "the driver for your implementation: a .mjs, .js or .ts module, or a command",
+);
 export const MUTANT = common("--mutant <name>", "enable a mutant (seeded bug) that the config file declares");
 export const FORCE = common("--force", "overwrite existing files");
 

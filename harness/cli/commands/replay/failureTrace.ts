@@ -1,0 +1,48 @@
+import { writeFile } from "node:fs/promises";
+import path from "node:path";
+import { encodeTrace } from "../../../../traces/format/encode.ts";
+import { initialEventName } from "../../../check/input/runSetup.ts";
+import { DISABLED_MARK, type PathReport } from "../../../replay/pathText.ts";
+import { toBehaviour } from "../../../report/behaviour/behaviour.ts";
+import { NO_DECLARATIONS } from "../../../spec/actions/actionContext.ts";
+import { orFail } from "../../session/command.ts";
+import { openProject, openSpecForTraces } from "../../session/openProject.ts";
+import type { CommandContext } from "../../session/options.ts";
+import type { ReplayCommandOptions } from "./random.ts";
+import { replay } from "./replay.ts";
+import { openSavedPath } from "./savedPath.ts";
+
+/**
+ * Runs the path of `debug --path`. If a step differs, the path up to there is written as a trace of the same model.
+ * The events have the spec's states, except that the last one has what the implementation did, if it took a step.
+ */
+export const traceFailingPath = async (givenOptions: ReplayCommandOptions, context: CommandContext) => {
+  const result = await replay(givenOptions, context);
+  const { failures: [failure] = [], performedStep } = result.json as Partial<PathReport>;
+  if (failure === undefined) return { result };
+  const steps = failure.counterexample
+    .filter((_, index) => failure.path[index - 1]?.endsWith(DISABLED_MARK) !== true)
+    .map((step, index, { length }) => (index === length - 1 ? (performedStep ?? step) : step));
+  const { saved, options } = await openSavedPath(givenOptions);
+  const quietContext = { ...context, progress: () => undefined };
+  const { project, session } = await openProject("debug", options, quietContext, {
+    purpose: "graph",
+    model: saved,
+  });
+  // The other keys describe the project's logs and their cfg. A silent step could even hide the difference.
+  const declarations = { ...NO_DECLARATIONS, definitions: project.declarations.definitions };
+  const model = { ...project, declarations, acknowledge: [], findings: undefined, file: null, driver: null };
+  const loaded = orFail(await openSpecForTraces(model, session));
+  // A test path may pass through states that violate a property.
+  const spec = { ...loaded, cfg: { ...loaded.cfg, invariants: [], properties: [] } };
+  const file = path.join(session.runDir, "path.ndjson");
+  const { header, events } = toBehaviour(steps, spec.model.rootModule, "a failing test path");
+  // Without an action, the first event could also be a step.
+  const named = events.map(({ line, event }) => ({
+    line,
+    event: { action: initialEventName(spec.shape), ...event },
+  }));
+  await writeFile(file, encodeTrace({ header, events: named }));
+  // A verdict without the properties must not be cached for the cfg.
+  return { result, trace: { file, project: model, session: { ...session, cache: undefined }, spec } };
+};

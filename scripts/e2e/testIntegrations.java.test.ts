@@ -50,6 +50,13 @@ describe.skipIf(!toolchain.ok || process.platform === "win32")("the table of sce
       );
       for (const text of scenarios.flatMap(([, { says }]) => says ?? [])) expect(output).toContain(text);
 
+      const sites = [...output.matchAll(/(\S+):(\d+) +recorded the event/g)];
+      expect(sites, output).not.toEqual([]);
+      for (const [, file = "", line] of sites)
+        expect(readFileSync(path.resolve(directory, file), "utf8").split("\n")[Number(line) - 1]).toMatch(
+          /\.step\(/i,
+        );
+
       const warnings = (code: string) => output.split("\n").filter((line) => line.includes(code));
       expect(
         namesWhere((_, name) => warnings("TRC075").join().includes(name)),

@@ -121,13 +121,17 @@ const NOOP_RECORDER: TraceRecorder = {
   close: () => undefined,
 };
 
-const recordTo = (file: string, options: TraceOptions): TraceRecorder => {
+const recordTo = (file: string, options: TraceOptions, runner?: TestRunner): TraceRecorder => {
   try {
     const { maxBytes = 100 * 1024 * 1024, keep } = options;
     // Convert the constants before opening the file, because this throws for values that TLA+ cannot
     // represent.
     const constants = options.constants && fieldsToItf(options.constants);
-    return createRecorder(openOutput(file, { maxBytes, keep }), { ...options, constants });
+    return createRecorder(
+      openOutput(file, { maxBytes, keep }),
+      { ...options, constants },
+      runner?.eventListener?.(file),
+    );
   } catch (error) {
     warn(`no trace is recorded: ${errorReason(error)}`);
     return NOOP_RECORDER;
@@ -152,7 +156,12 @@ export interface TestRunner {
   readonly test: () => string | null;
   /** Allocates a file for a new trace, and returns its path. */
   readonly file: () => string;
+  /** Returns the listener for the events of a file that was just allocated. */
+  readonly eventListener?: (file: string) => EventListener;
 }
+
+/** Runs inside the call that records an event, so its stack has the call site. */
+type EventListener = (seq: number) => void;
 
 const testRunner = (): TestRunner | undefined => (globalThis as { readonly [RUNNER]?: TestRunner })[RUNNER];
 
@@ -205,7 +214,7 @@ const recordTests = (options: TraceOptions): TraceRecorder => {
     if (test.recorders.has(key)) return false;
     const system = systemKey(options);
     const shared = system === undefined ? undefined : test.recorderBySystem.get(system);
-    recorder = shared ?? recordTo(runner.file(), { ...options, purpose: test.testName });
+    recorder = shared ?? recordTo(runner.file(), { ...options, purpose: test.testName }, runner);
     if (system !== undefined) test.recorderBySystem.set(system, recorder);
     test.recorders.set(key, recorder);
     return shared !== undefined;
@@ -237,7 +246,7 @@ const systemKey = ({ node, spec, constants = {} }: TraceOptions): string | undef
 /** The base of the `seq` in a gap written by another process. No real step has a number this high. */
 const FOREIGN_SEQ_BASE = 1e9;
 
-const createRecorder = (output: Output, options: TraceOptions): TraceRecorder => {
+const createRecorder = (output: Output, options: TraceOptions, listener?: EventListener): TraceRecorder => {
   const { spec, constants, purpose } = options;
   const nodeSeqs = new Map<string, number>();
   // A node counts from 1 again after a restart, so a suffix keeps its ids unique.
@@ -249,7 +258,7 @@ const createRecorder = (output: Output, options: TraceOptions): TraceRecorder =>
   };
   if (output.incarnation > 0)
     output.write(JSON.stringify({ format: "tla-trace", version: 1, spec, producer, constants, purpose }));
-  const lines = createLineWriter(output);
+  const lines = createLineWriter(output, listener);
   const { next, write } = lines;
   /**
    * Steps get timestamps only once there are operations, so that identical runs otherwise produce identical
@@ -339,7 +348,7 @@ const beginOperation = (
   };
 };
 
-const createLineWriter = (output: Output) => {
+const createLineWriter = (output: Output, listener: EventListener | undefined) => {
   let seq = 0;
   return {
     /** Returns the `seq` of the next line, or null if recording has stopped. */
@@ -352,6 +361,7 @@ const createLineWriter = (output: Output) => {
       return null;
     },
     write: (action: string | undefined, line: () => string): void => {
+      if (listener !== undefined) tryOrUndefined(() => listener(seq));
       try {
         output.write(line());
       } catch (error) {

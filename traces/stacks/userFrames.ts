@@ -17,8 +17,11 @@ export const stackOf = (error: unknown): string => {
   }
 };
 
-/** Returns the innermost line of a stack that is not in Node, a package or tla-conformance. */
-export const findUserLine = (stack: string): CodeLine | undefined => listUserFrames(stack)[0]?.at;
+/** Returns the lines of a stack that are not in Node, a package or tla-conformance, innermost first. */
+export const listUserLines = (stack: string): readonly CodeLine[] =>
+  listUserFrames(stack).map(({ at }) => at);
+
+export const findUserLine = (stack: string): CodeLine | undefined => listUserLines(stack)[0];
 
 /** Formats the innermost frames in the user's code, each on a new line. */
 export const formatUserFrames = (stack: string, indent = ""): string =>

@@ -114,7 +114,8 @@ describe.skipIf(!toolchain.ok)("the vitest plugin", () => {
   });
 
   const expectOneTracePerTest = (options: string): void => {
-    const { status, stdout } = runVitest(...options.split(" "), "a.test", "b.test", "c.test");
+    const { status, stdout, stderr } = runVitest(...options.split(" "), "a.test", "b.test", "c.test");
+    expect(stderr).toMatch(/lock\.js:3 +recorded the event\n.*b\.test\.js:15 +called that function/);
     expect(stdout).toMatch(/Tests +1 failed \| 15 passed/);
     expect(stdout).toContain("diverges     b.test.js > steals it: 1 of 2 events matched");
     expect(stdout).toContain("25 traces: 24 conform, 1 diverge");

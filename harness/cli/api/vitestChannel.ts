@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
+import { parseExactJson } from "../../../traces/format/exactJson.ts";
 
 // Vitest may start a worker for each test file, so its main process validates the traces of all of them.
 
@@ -12,13 +13,13 @@ export const CHANNEL = "TLA_CONFORMANCE_CHANNEL";
 
 const PASSED = "passed";
 
-/** Asks for the verdict on the files of a test, by their base names. Returns the failure, if there is one. */
-export const requestVerdict = async (
-  address: string,
-  names: readonly string[],
-): Promise<string | undefined> => {
+/** The files of a test, by their base names. Each has the `seq` of the events that each call site recorded. */
+export type TestFiles = Record<string, Record<string, number[]>>;
+
+/** Asks for the verdict on the files of a test. Returns the failure, if there is one. */
+export const requestVerdict = async (address: string, files: TestFiles): Promise<string | undefined> => {
   const socket = connect(address);
-  socket.write(`${names.join(" ")}\n`);
+  socket.write(`${JSON.stringify(files)}\n`);
   const response = await text(socket);
   return response === PASSED ? undefined : response || "tla-conformance ended without a verdict";
 };
@@ -26,16 +27,17 @@ export const requestVerdict = async (
 /** Answers requests one at a time. */
 export const serveVerdicts = async (
   address: string,
-  findFailure: (names: readonly string[]) => Promise<string | undefined>,
+  findFailure: (files: TestFiles) => Promise<string | undefined>,
 ): Promise<{ readonly close: () => Promise<void> }> => {
   let queue: Promise<unknown> = Promise.resolve();
+  const validate = async (request: string) => findFailure(parseExactJson(request) as TestFiles);
   const respond = async (socket: Socket, request: string) =>
-    socket.end((await findFailure(request.trim().split(" ")).catch(String)) ?? PASSED);
+    socket.end((await validate(request).catch(String)) ?? PASSED);
   const server = createServer((socket) => {
     let request = "";
     // The worker may have been cancelled.
     socket.on("error", () => undefined);
-    socket.on("data", (chunk) => {
+    socket.setEncoding("utf8").on("data", (chunk) => {
       request += chunk.toString();
       if (request.endsWith("\n")) queue = queue.then(() => respond(socket, request));
     });

@@ -28,8 +28,12 @@ export const startHost = async (
   // The summary of the test run has the coverage, the warnings and the output files.
   const testOptions = { ...apiOptions, coverage: undefined, outDir: undefined };
   const options = withAbsolutePaths(toCommandOptions(testOptions), directory);
-  const server = await serveVerdicts(address, async (names) => {
-    const files = names.map((name) => ({ file: path.join(traces, name), options }));
+  const server = await serveVerdicts(address, async (recorded) => {
+    const files = Object.entries(recorded).map(([name, callSites]) => ({
+      file: path.join(traces, name),
+      options,
+      callSites,
+    }));
     const { passed, text } = await host.validate({ test: "", directory, traces: files });
     return passed ? undefined : escapeCiCommands(text);
   });

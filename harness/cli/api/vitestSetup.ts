@@ -1,9 +1,11 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { randomUUID } from "node:crypto";
+import path from "node:path";
 import * as vitest from "vitest";
 import { RUNNER, type TestRunner } from "../../../traces/recorder/record.ts";
 import { isDriverActive } from "../../replay/driverMode.ts";
-import { CHANNEL, requestVerdict, TRACES } from "./vitestChannel.ts";
+import { captureCallSite } from "./vitestCallSite.ts";
+import { CHANNEL, requestVerdict, TRACES, type TestFiles } from "./vitestChannel.ts";
 
 // This setup file runs in each vitest worker. It tells the recorder which test is running, and fails the test unless
 // its traces conform.
@@ -15,7 +17,7 @@ interface Execution {
   readonly name: string;
   /** The start of the names of its files. */
   readonly id: string;
-  readonly files: string[];
+  readonly files: TestFiles;
   hasLostSteps: boolean;
 }
 
@@ -30,7 +32,7 @@ let latest: Execution | undefined;
 const createExecution = (name: string): Execution => ({
   name,
   id: `${String((executionCount += 1)).padStart(4, "0")}-${randomUUID()}`,
-  files: [],
+  files: {},
   hasLostSteps: false,
 });
 
@@ -51,9 +53,13 @@ const runner: TestRunner = {
   },
   file: () => {
     const { id, files } = currentExecution() ?? createExecution("");
-    const name = `${id}_${files.length + 1}.ndjson`;
-    files.push(name);
+    const name = `${id}_${Object.keys(files).length + 1}.ndjson`;
+    files[name] = {};
     return `${directory ?? "."}/${name}`;
+  },
+  eventListener: (file) => {
+    const callSites = currentExecution()?.files[path.basename(file)] ?? {};
+    return (seq) => (callSites[captureCallSite()] ??= []).push(seq);
   },
 };
 
@@ -77,7 +83,7 @@ const findFailure = async (
   channel: string,
 ): Promise<string | undefined> => {
   if (hasLostSteps) return LOST_STEPS;
-  return files.length === 0 ? undefined : requestVerdict(channel, files);
+  return Object.keys(files).length === 0 ? undefined : requestVerdict(channel, files);
 };
 
 /** The option `timeout` limits the validation instead. */

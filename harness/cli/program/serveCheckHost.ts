@@ -26,7 +26,11 @@ interface Program {
 interface Request {
   readonly test?: string;
   readonly directory: string;
-  readonly traces: readonly { readonly file: string; readonly flags?: readonly string[] | null }[];
+  readonly traces: readonly {
+    readonly file: string;
+    readonly flags?: readonly string[] | null;
+    readonly callSites?: unknown;
+  }[];
   readonly mayBeEmpty?: unknown;
 }
 
@@ -76,8 +80,9 @@ const respond = async (line: string, host: CheckHost, { parseCheck }: Program): 
   if (!isRequest(request))
     return failedResponse("check-host received an invalid request (see docs/reference/tests.md)");
   const { test = "a test", directory } = request;
-  const traces = request.traces.map(({ file, flags }) => ({
+  const traces = request.traces.map(({ file, flags, callSites }) => ({
     file: path.resolve(directory, file),
+    callSites,
     options: flags?.length ? toOptions(parseCheck(flags), directory) : {},
   }));
   return host.validate({ test, directory, traces, mayBeEmpty: request.mayBeEmpty === true });

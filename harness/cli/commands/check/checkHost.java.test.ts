@@ -100,6 +100,36 @@ describe.skipIf(!installedToolchain.ok)("the host of the test integrations", () 
     expect(await validateRows("Claim", "Claim")).toMatchObject({ passed: true });
   });
 
+  /** Each event has the call site `app/INDEX-OF-TRACE.java:SEQ`. */
+  const findCode = async (lines: readonly string[]) => {
+    const traces = record(lines).map((trace, index) => ({
+      ...trace,
+      callSites: Object.fromEntries([1, 2, 3].map((seq) => [`app/${index}.java:${seq}\nmain.java:9`, [seq]])),
+    }));
+    const { text } = await validate([], { traces });
+    return text.match(/\S+\.java:.*/g)?.join("\n");
+  };
+
+  test.each(["-", "merged"])("names the call site in one of several nodes of project %s", async (project) => {
+    const nodes = [`trace ${project} n1`, `trace ${project} n2`, init(0, "none"), 'raw 1 {"action":"Init"}'];
+    expect(await findCode([...nodes, "step 0 Claim n1", "step 1 Leave n2"])).toMatch(
+      /^app.1\.java:2 +recorded the event\nmain\.java:9 +called that function$/,
+    );
+  });
+
+  test("names both call sites of an operation, and finds their file below a source root", async () => {
+    mkdirSync(path.join(directory, "src", "app"), { recursive: true });
+    writeFileSync(path.join(directory, "src", "app", "0.java"), "");
+    expect(await findCode(["trace - -", ...operation(0, "Leave", 1, 2)])).toMatch(
+      /src.app.0\.java:2 +recorded the event\n.*\n.*0\.java:1 +recorded the invocation$/,
+    );
+  });
+
+  test.each([7, { "a:1": 1 }, { a: [1] }])("ignores the invalid call sites %j", async (callSites) => {
+    const traces = record(["trace - -", "step 0 Leave n1"]).map((trace) => ({ ...trace, callSites }));
+    expect((await validate([], { traces })).text).toMatch(/^the trace diverges(?![^]*recorded the event)/);
+  });
+
   test("accepts an empty example only if it may be empty", async () => {
     expect(await validate([])).toMatchObject({ passed: false });
     expect(await validate(["trace - -"], { mayBeEmpty: true })).toMatchObject({ passed: true, events: 0 });

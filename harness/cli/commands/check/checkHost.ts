@@ -70,7 +70,7 @@ export class CheckHost {
   }: TestRequest): Promise<TestResponse> {
     if (files.length === 0 && !mayBeEmpty)
       return failedResponse("the test recorded no trace, so nothing was validated");
-    const traces = await readTestTraces(files);
+    const traces = await readTestTraces(files, directory);
     const failures: string[] = [];
     const warnings: [problems: readonly Problem[], specFile: string][] = [];
     const inputs: string[] = [];

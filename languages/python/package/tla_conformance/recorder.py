@@ -1,7 +1,8 @@
-"""The trace of a test, which has a time on every step and reports late steps."""
+"""The trace of a test, which has times and call sites, and reports late steps."""
 
 from __future__ import annotations
 
+import inspect
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -9,9 +10,33 @@ from typing import Any
 from .session import session
 from .tla import Call, Trace, _TraceFile, _write_lock
 
+# The packages that call a test, a thread or a callback.
+_RUNNERS = {"_pytest", "asyncio", "concurrent", "hypothesis", "threading"}
+
+
+def _call_site() -> str:
+    """Return the line that is recording an event, and the line of its caller."""
+    lines: list[str] = []
+    frame = inspect.currentframe()
+    while frame is not None and len(lines) < 2:
+        package = str(frame.f_globals.get("__name__")).partition(".")[0]
+        if package in _RUNNERS:
+            break
+        if package not in (__package__, "contextlib"):
+            lines.append(f"{frame.f_code.co_filename}:{frame.f_lineno}")
+        frame = frame.f_back
+    return "\n".join(lines)
+
 
 class _TimestampedFile(_TraceFile):
     """Uses the session's clock, so that the host knows the order across traces."""
+
+    call_sites: dict[str, list[int]]
+
+    def next_seq(self) -> int:
+        seq = super().next_seq()
+        self.call_sites.setdefault(_call_site(), []).append(seq)
+        return seq
 
     def needs_timestamps(self) -> bool:
         return True
@@ -26,6 +51,9 @@ class Recorder(Trace):
         self._on_late_step: Callable[[], None] | None = None
         super().__init__(spec, file, **options)
         self._counters = self._file._seq if self._file else [0]
+        self.call_sites: dict[str, list[int]] = {}
+        if isinstance(self._file, _TimestampedFile):
+            self._file.call_sites = self.call_sites
 
     def _file_type(self) -> type[_TraceFile]:
         return _TimestampedFile

@@ -56,7 +56,9 @@ class TraceFactory:
             recorder = Recorder(spec, file, **{"purpose": self._test, **options})
             self._recorders.append(recorder)
             flags = [] if project is None else ["--project", project]
-            self._entries.append({"file": str(file), "flags": flags})
+            self._entries.append(
+                {"file": str(file), "flags": flags, "callSites": recorder.call_sites}
+            )
         return recorder
 
     def _line_counts(self) -> list[int]:

@@ -41,7 +41,7 @@ const formatFailedTrace = async (report: TraceReport, run: RunResult, project: W
   const { name } = path.parse(spec.specFile);
   // `debug` takes one file, so it gets the interleaving that the report explains.
   const isMerged = trace?.events.some(({ file = report.file }) => file !== report.file) === true;
-  const file = isMerged ? await writeJointTrace(run.firstTrace, trace, spec) : report.file;
+  const file = isMerged ? (await writeJointTrace(run.firstTrace, trace, spec)).file : report.file;
   return flattenLines(
     divergence === undefined
       ? `the validation against ${name} is inconclusive`

@@ -36,27 +36,39 @@ export const inRecordedOrder = (traces: readonly TestTrace[], spec: LoadedSpec):
   };
 };
 
+export interface JointTrace {
+  readonly file: string;
+  /** The recorded event behind each line. */
+  readonly origins: ReadonlyMap<number, LocatedEvent>;
+}
+
 /** Writes a joint trace next to the run's first trace. Its extension hides it from a check of that directory. */
 export const writeJointTrace = async (
   first: Trace,
   { events, gap }: Lines,
   spec: LoadedSpec,
-): Promise<string> => {
+): Promise<JointTrace> => {
   const file = path.join(path.dirname(first.file), `nodes-${randomUUID().slice(0, 8)}.trace`);
   const { producer } = first.header;
   const header = { ...first.header, ...(producer && { producer: { name: producer.name } }) };
-  const numbered = toJointEvents(events, spec).map((event, index) => ({
+  const toJointEvents = createConverter(events, spec);
+  const joint = events.flatMap((origin, index) =>
+    toJointEvents(origin, index).map((event) => ({ origin, event })),
+  );
+  const numbered = joint.map(({ origin, event }, index) => ({
+    origin,
     line: index + 2,
     event: { ...event, seq: index + 1 },
   }));
   await writeFile(file, encodeTrace({ header, events: numbered, gap }));
-  return file;
+  return { file, origins: new Map(numbered.map(({ line, origin }) => [line, origin])) };
 };
 
-const toJointEvents = (events: readonly LocatedEvent[], spec: LoadedSpec): readonly TraceEvent[] => {
+/** Returns a function that must be called for each of the events, in order. */
+const createConverter = (events: readonly LocatedEvent[], spec: LoadedSpec) => {
   const files = [...new Set(events.map(({ file }) => file))];
   let isAtStart = true;
-  return events.flatMap((located, index) => {
+  return (located: LocatedEvent, index: number): readonly TraceEvent[] => {
     const event: { -readonly [Key in keyof TraceEvent]: TraceEvent[Key] } = { ...located.event };
     // The order of the lines replaces these fields, whose values a restarted node repeats.
     delete event.nodeSeq;
@@ -76,5 +88,5 @@ const toJointEvents = (events: readonly LocatedEvent[], spec: LoadedSpec): reado
     if (Object.keys(state).length === 0) return [];
     const assertion: unknown = { ...rest, before: state };
     return [isAtStart && isTraceEvent(assertion) ? assertion : event];
-  });
+  };
 };

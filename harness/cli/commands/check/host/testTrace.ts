@@ -17,23 +17,30 @@ export interface TestOptions extends CheckOptions {
 export interface RecordedFile {
   readonly file: string;
   readonly options: TestOptions;
+  /** As the client sent them (docs/reference/tests.md#the-protocol). Only a failure reads them. */
+  readonly callSites?: unknown;
 }
 
 export interface TestTrace extends Trace, RecordedFile {
+  /** The directory of the test. */
+  readonly directory: string;
   /** Empty unless every step has a node. */
   readonly nodes: readonly string[];
 }
 
-export const readTestTraces = async (files: readonly RecordedFile[]): Promise<readonly TestTrace[]> => {
+export const readTestTraces = async (
+  files: readonly RecordedFile[],
+  directory: string,
+): Promise<readonly TestTrace[]> => {
   const traces: TestTrace[] = [];
-  for (const [index, { file: name, options }] of files.entries()) {
+  for (const [index, { file: name, options, callSites }] of files.entries()) {
     const file = await findRenamed(
       name,
       files.slice(index + 1).filter((later) => later.file === name).length,
     );
     const read = await readRegularFile(file, (source) => decodeTrace(file, source, { allowNoEvents: true }));
     const trace = orFail(requireUnchanged(read));
-    traces.push({ ...trace, options, nodes: nodesOf(trace) });
+    traces.push({ ...trace, options, callSites, directory, nodes: nodesOf(trace) });
   }
   return traces;
 };

@@ -1,6 +1,7 @@
 import type { CheckReport } from "../../../../check/checkReport.ts";
 import { EXIT_CODES } from "../../../../verdict.ts";
 import type { CommandResult } from "../../../session/options.ts";
+import { withCallSites } from "./callSites.ts";
 import { inRecordedOrder, writeJointTrace } from "./jointTrace.ts";
 import type { TraceGroup } from "./readings.ts";
 import type { TestTrace } from "./testTrace.ts";
@@ -23,11 +24,15 @@ export const validateRun = async (
   const [firstTrace] = traces;
   if (firstTrace === undefined) throw new Error("expected a run to have a trace");
   const { spec } = project.opened;
-  const jointFile =
+  const joint =
     traces.length > 1 && order === "recorded"
       ? await writeJointTrace(firstTrace, inRecordedOrder(traces, spec), spec)
       : undefined;
+  const jointFile = joint?.file;
   const files = jointFile === undefined ? traces.map(({ file }) => file) : [jointFile];
-  const { json: report, exitCode, traceOf } = await project.check(files);
+  const result = await project.check(files);
+  const report = withCallSites(result.json, traces, joint);
+  await project.options.onResult?.({ ...result, json: report });
+  const { exitCode, traceOf } = result;
   return { passed: exitCode === EXIT_CODES.conforms, report, traceOf, firstTrace, jointFile };
 };

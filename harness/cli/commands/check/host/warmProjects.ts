@@ -137,13 +137,7 @@ export class WarmProject {
       ...input.warnings,
       ...(this.#checkCount === 1 ? await warnUncheckedGroup(project, options) : []),
     ];
-    const result = await checkOpened(
-      { ...this.opened, project, session, input: { ...input, warnings } },
-      paths,
-      options,
-    );
-    await options.onResult?.(result);
-    return result;
+    return checkOpened({ ...this.opened, project, session, input: { ...input, warnings } }, paths, options);
   }
 
   async unload(): Promise<void> {

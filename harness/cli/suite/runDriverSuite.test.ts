@@ -139,7 +139,7 @@ describe("runDriverSuite", () => {
     };
     const outcomes = await failures(await writeCounterSuite("broken"), brokenDriver);
     expect(outcomes).toEqual([
-      expect.stringContaining("error DRV003 the driver of counter.suite.txt: project threw"),
+      expect.stringMatching(/error DRV003 \S+runDriverSuite\.test\.ts:\d+: project threw/),
     ]);
     expect(calls).toBe(1);
   });

@@ -131,6 +131,7 @@ describe.skipIf(!toolchain.ok)("run in a user's project", () => {
     const config = {
       projects: [
         { name: "plain", ...system },
+        { name: "long", ...system, slow: true },
         { name: "reviewed", description: "The same lamp", ...system, acknowledge },
       ],
     };
@@ -161,6 +162,7 @@ describe.skipIf(!toolchain.ok)("run in a user's project", () => {
       "reviewed: trace validation",
     ]);
     expect(steps).toMatch(/plain: started\n[^]*reviewed: started\n/);
+    expect(stdout).toContain("not run without --all: long");
     const [plain, reviewed] = stdout.split(/^reviewed:$/m);
     expect(plain).toMatch(/^plain:[^]*\n {2}warning VAC002: .*presses/);
     expect(reviewed).toMatch(/\n {2}warning VAC003: [^]*1 acknowledged warning$/m);

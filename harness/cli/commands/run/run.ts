@@ -1,7 +1,8 @@
 import path from "node:path";
 import type { Problem } from "../../../../traces/problem.ts";
 import { unmetRequirementProblems } from "../../../check/result/requirements.ts";
-import { survivingMutants, type ProjectReport, type RunReport } from "../../../report/report.ts";
+import type { ProjectReport, RunReport } from "../../../report/report.ts";
+import { listCheckOutcomes } from "../../../report/summary/checkOutcomes.ts";
 import { formatRunReport, projectWarnings } from "../../../report/text/runText.ts";
 import { formatShard, selectShardItems, SINGLE_SHARD } from "../../../shard.ts";
 import { describeSetup } from "../../../tlc/doctor.ts";
@@ -35,7 +36,8 @@ export const run = defineCommand("run", async (options: RunOptions, context: Com
   const { all = false, mutation = true, verbose = false } = options;
   const startTime = performance.now();
   const blobRequest = await prepareBlob("run", [], asFlags(options));
-  const projects = withoutSlowProjects(await selectProjects(options), options);
+  const selected = await selectProjects(options);
+  const projects = withoutSlowProjects(selected, options);
   const bail = new Bail(options.bail === true, context.signal);
   const session = await openRunSession(options, { ...context, signal: bail.signal });
   const { seed, runDir, toolchain } = session;
@@ -68,6 +70,7 @@ export const run = defineCommand("run", async (options: RunOptions, context: Com
     mutation,
     seed,
     targets: projectReports,
+    slowProjects: selected.filter((project) => !projects.includes(project)).map(({ name }) => name),
     errors,
     runDir,
     durationMs: Math.round(performance.now() - startTime),
@@ -174,36 +177,7 @@ export const summarizeRun = (
   };
 };
 
-/**
- * Returns all verdicts for one system. An accepted negative trace or a surviving mutant counts as a divergence.
- * The system is inconclusive if its traces could not be validated, if `--bail` stopped it, or if no
- * trace mutation was detected.
- */
-const projectVerdicts = (report: ProjectReport, isShard: boolean): readonly Verdict[] => {
-  const {
-    model,
-    check,
-    replays,
-    simulations = [],
-    regressions = [],
-    selfTest,
-    failures,
-    notDeclared: unsetKeys,
-  } = report;
-  const { badTraces: negativeTraces, mistakes: traceMutations } = selfTest;
-  const hasTraces = !unsetKeys.includes("traces") || !unsetKeys.includes("record");
-  const diverges =
-    failures.length > 0 ||
-    (negativeTraces !== null && negativeTraces.refused < negativeTraces.total) ||
-    survivingMutants(report).length > 0;
-  // In a sharded run, another shard may validate the traces.
-  const isInconclusive =
-    report.stopped === true || (check === null && hasTraces && !isShard) || traceMutations?.killed === 0;
-  return [
-    ...model.models.flatMap(({ verdict }) => verdict ?? []),
-    ...[...replays, ...simulations, ...regressions].map(({ verdict }) => verdict),
-    ...(check === null ? [] : [check.verdict ?? "inconclusive"]),
-    ...(diverges ? (["diverges"] as const) : []),
-    ...(isInconclusive ? (["inconclusive"] as const) : []),
-  ];
-};
+const projectVerdicts = (report: ProjectReport, isShard: boolean): readonly Verdict[] => [
+  ...listCheckOutcomes(report, isShard).flatMap(({ verdict }) => verdict ?? []),
+  ...(report.stopped === true ? (["inconclusive"] as const) : []),
+];

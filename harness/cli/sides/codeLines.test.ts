@@ -45,7 +45,8 @@ describe("the code of an action", () => {
     ]);
   });
 
-  it("is never a message or a call", () => {
+  it("is never a message, a call or the config file", () => {
+    expect(linesOf({ "conformance.config.mjs": 'export default { silent: ["TakeJob"] };' })).toEqual([]);
     expect(linesOf({ "a.js": 'console.log("TakeJob");\nqueue.takeJob();' })).toEqual([]);
   });
 });

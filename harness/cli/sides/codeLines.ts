@@ -4,6 +4,9 @@ import type { SourceLine } from "../../failureSides.ts";
 import { toDisplayPath } from "../../report/cases/displayPath.ts";
 import type { SourceScan } from "../drift/scanSources.ts";
 
+/** A converter or a list of silent actions has the names of actions, but does not implement them. */
+const CONFIG_FILE = /conformance\.config\.\w+$/;
+
 /**
  * Returns the code of an action, most likely first:
  * 1. the code that a `tla:` comment links to the action
@@ -20,7 +23,7 @@ export const rankCodeLines = (action: string, { links, mentions }: SourceScan): 
   const linked = links.filter(({ actions }) => actions.includes(action));
   const calls = linked.filter(({ target }) => target === undefined);
   const declarations = mentions.filter(
-    (mention) => mention.action === action && mention.usage === "declared",
+    (mention) => mention.action === action && mention.usage === "declared" && !CONFIG_FILE.test(mention.file),
   );
   const functions = declarations.filter(({ isFunction }) => isFunction);
   const named =

@@ -114,7 +114,7 @@ describe.skipIf(!toolchain.ok)("the sides of a failure", () => {
       operator: trace({ ...post("pay"), state: { Twice: 7 } }),
     };
     const files = Object.fromEntries(Object.entries(traces).map(([name, text]) => [`${name}.ndjson`, text]));
-    const { stdout } = await project(files).run("check", ...Object.keys(files), "--json");
+    const { stdout } = await project(files).run("check", ...Object.keys(files), "--json", "--no-advice");
     const sides = (JSON.parse(stdout) as CheckReport).traces.map(({ file, divergence }) => [
       path.parse(file).name,
       texts([...(divergence?.sides?.spec ?? []), ...(divergence?.sides?.code ?? [])]),
@@ -160,6 +160,7 @@ describe.skipIf(!toolchain.ok)("the sides of a failure", () => {
     );
     expect(stdout).toMatch(/2 failed tests and 1 diverging trace in OnPay, of which this is the shortest/);
     expect(stdout.match(/(?<= )code: .*/g)).toEqual(["code: inbox.mjs:4  implements OnPay"]);
+    expect(stdout).toMatch(/debug: .* debug --project .* --path /);
     expect(stderr.match(/FAILED: .*/g)).toEqual([
       expect.stringMatching(/spec: Inbox.tla:20; code: inbox.mjs:4$/),
     ]);
@@ -181,7 +182,7 @@ describe.skipIf(!toolchain.ok)("the sides of a failure", () => {
   it("search only the files in `code`, and refuse an entry without files", async () => {
     const files = { "other.go": "func OnPay() {}", "a.ndjson": trace(...paid(7)) };
     const config = { driver: undefined, models: {}, traces: ["a.ndjson"] };
-    const { stdout } = await project(files, { ...config, code: ["*.go"] }).run("run");
+    const { stdout } = await project(files, { ...config, code: ["*.go"] }).run("run", "--no-advice");
     expect(stdout.match(/(?<= )code: .*/g)).toEqual(["code: other.go:1  is named after OnPay"]);
     expect(stdout).toMatch(/debug: .* debug --project \S+ a.ndjson/);
     const mistyped = await project(files, { code: ["scr"] }).run("drift");

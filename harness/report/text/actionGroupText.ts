@@ -67,15 +67,19 @@ const formatGroup = ({ project, name, cases }: ProjectGroup): readonly string[] 
   return flattenLines(
     `${project}: ${countFailures(cases)} in ${name}${isAlone ? "" : ", of which this is the shortest"}`,
     subject?.kind === "replay" ? formatReplayFailure({ ...subject.failure, count: 1 }) : details,
+    formatDebugCommand(cases[0]),
     sides?.code?.length === 0 &&
       /^\w+$/.test(sides.action ?? "") &&
       `  to see the line of code here, add the comment "tla: ${sides.action}" to the function that implements it`,
-    formatTraceCommand(cases[0]),
   );
 };
 
-/** `debug` takes only a run that is one whole file. */
-const formatTraceCommand = ({ subject }: Case): string | undefined => {
+/** `debug` takes the options of `replay --path`, or a run that is one whole file. */
+const formatDebugCommand = ({ subject }: Case): string | undefined => {
+  if (subject?.kind === "replay") {
+    const { command } = subject.failure;
+    return command?.includes(" --path ") ? `    debug: ${command.replace(" replay ", " debug ")}` : undefined;
+  }
   if (subject?.kind !== "trace" || subject.command === null) return undefined;
   const { file, files } = subject.trace;
   return files === undefined && tryOrNull(() => statSync(file).isFile()) === true

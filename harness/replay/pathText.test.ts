@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { counterGraph } from "./fixtures/counter.ts";
 import { graphFrom } from "./graph/fixtures/smallGraphs.ts";
 import { createLabel, edgesFrom, atEdge, type StateGraph } from "./graph/stateGraph.ts";
 import { createShopNotation } from "../quint/report/fixtures/shop.ts";
@@ -60,6 +61,17 @@ const pathOf = (graph: StateGraph, choices: readonly number[]): TestPath => {
 };
 
 describe("parsePath", () => {
+  it.each(["", " [disabled] > Reset"])(
+    "does not take a step beyond the constraint for a negative test%s",
+    (rest) => {
+      expect(parsePath(counterGraph(undefined, 1), `Inc(by = 1) > Inc(by = 1)${rest}`)).toMatchObject({
+        problems: [
+          { code: "USE042", message: expect.stringContaining("step 2 leaves the bounds") as string },
+        ],
+      });
+    },
+  );
+
   it("is the inverse of pathText", () => {
     fc.assert(
       fc.property(graphs, fc.array(fc.nat({ max: 1000 }), { maxLength: 12 }), (graph, choices) => {

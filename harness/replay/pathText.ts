@@ -7,6 +7,7 @@ import {
   isExplored,
   labelOf,
   stepOf,
+  withoutChosenArgs,
 } from "./graph/stateGraph.ts";
 import { groupItems, memoizeByIdentity } from "../collections.ts";
 import { failure, success, type Result } from "../../traces/problem.ts";
@@ -154,6 +155,11 @@ const parseSteps = (graph: StateGraph, start: number, text: string): Result<Test
     // range.
     if (edge === undefined && (!mayBeDisabled || candidates.length > 0))
       return invalidStep(`is not enabled at that point: ${rest.slice(0, 80)}`);
+    if (edge === undefined && mayLeaveConstraint(graph, state, label))
+      return invalidStep(
+        `leaves the bounds of the model, so it cannot be tested: ${rest.slice(0, 80)}`,
+        "Raise the bounds in the CONSTRAINT, or end the path before this step.",
+      );
     if (edge === undefined && remaining === "")
       return success({ ...pathOfTrail(trail), disabledStep: label });
     trail = edge === undefined ? { previous: trail, rejected: label } : { previous: trail, edge };
@@ -161,6 +167,16 @@ const parseSteps = (graph: StateGraph, start: number, text: string): Result<Test
   }
   return success({ ...pathOfTrail(trail), disabledStep: null });
 };
+
+/** Such a step has no edge, but is not disabled. The graph lacks its state-dependent arguments. */
+const mayLeaveConstraint = (graph: StateGraph, state: number, step: number): boolean =>
+  graph.cutLabels(state).some((cut) => {
+    const { text, chosen } = labelOf(graph, cut);
+    return (
+      cut === step ||
+      (chosen !== undefined && withoutChosenArgs({ ...labelOf(graph, step), chosen }).text === text)
+    );
+  });
 
 /** Reads the first of some steps, and finds its edges in a state. Returns null if the graph has no such label. */
 export const readStep = (graph: StateGraph, state: number, text: string) => {

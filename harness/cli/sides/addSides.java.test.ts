@@ -1,5 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
@@ -134,6 +135,57 @@ describe.skipIf(!toolchain.ok)("the sides of a failure", () => {
       operator: ["Inbox.tla:6 defines Twice", posting],
     });
   });
+
+  it(
+    "are the assignment whose value the spec expects, in generated actions",
+    { tags: "nightly" },
+    async () => {
+      // Each assignment has its own line number as its value.
+      const { action } = fc.letrec<{ action: string }>((tie) => ({
+        action: fc.oneof(
+          { maxDepth: 4, depthSize: "xlarge" },
+          fc.constantFrom("\nx' = LINE\n", "\nSet(x, LINE)\n", "\nx' \\in {LINE}\n"),
+          {
+            weight: 4,
+            arbitrary: fc
+              .tuple(fc.nat(3), tie("action"), tie("action"))
+              .chain(([bound, left, right]) =>
+                fc.constantFrom(
+                  `(IF k <= ${bound} THEN ${left} ELSE ${right})`,
+                  `(CASE k = ${bound} -> ${left} [] OTHER -> ${right})`,
+                  `((k > ${bound} /\\ ${left}) \\/ (${right} /\\ k <= ${bound}))`,
+                  `(${left} \\/ ${right})`,
+                  `(${left} /\\ x' \\in Nat)`,
+                ),
+              ),
+          },
+        ),
+      }));
+      const bodies = fc.sample(action, 12);
+      const spec = [
+        "---- MODULE Inbox ----\nEXTENDS Naturals\nVARIABLE x\nInit == x = 0\nSet(v, e) == v' = e",
+        ...bodies.map((body, index) => `A${index}(k) == ${body} /\\ x' > 0`),
+        `Next == \\E k \\in 0..3 : ${bodies.map((_, index) => `A${index}(k)`).join(" \\/ ")}\n====`,
+      ]
+        .flatMap((text) => text.split("\n"))
+        .map((line, index) => line.replace("LINE", String(index + 1)));
+      const files = bodies.flatMap((_, index) =>
+        [0, 1, 2, 3].map(
+          (k) =>
+            [`${index}-${k}.ndjson`, trace({ action: `A${index}`, args: { k }, state: { x: 0 } })] as const,
+        ),
+      );
+      const { run } = project({ "Inbox.tla": spec.join("\n"), ...Object.fromEntries(files) });
+      const { stdout } = await run("check", ...files.map(([name]) => name), "--json", "--no-advice");
+      const divergences = (JSON.parse(stdout) as CheckReport).traces.flatMap(
+        ({ divergence }) => divergence ?? [],
+      );
+      expect(divergences).toHaveLength(files.length);
+      expect(divergences.map(({ sides }) => String(sides?.spec[0]?.line))).toEqual(
+        divergences.map(({ why: [reason] }) => reason?.kind === "state" && reason.expected),
+      );
+    },
+  );
 
   it("belong to the performed action in a replay, which also explains a disabled step", async () => {
     const code = CODE.replace("total + 1", "2 * total + 1").replace('next === "none"', 'next !== "clear"');

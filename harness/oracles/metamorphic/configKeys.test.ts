@@ -9,7 +9,7 @@ import { generateConfig, generatePlan } from "./fixtures/project.ts";
 /** The config keys that the generator does not use, by the reason why they cannot change the verdict on a run. */
 const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   "selects the system, its modules or its traces": ["name", "slow", "libraries", "traces", "record", "quint"],
-  "is only displayed": ["description", "findings"],
+  "is only displayed": ["description", "findings", "code"],
   "belongs to model checking or model-based testing": ["models", "driver", "types", "actionNames", "mutants"],
   "decides about the command, once each run has its verdict": ["witnesses", "mustReach", "mustReject"],
   "hides warnings, or removes properties from the cfg (knownWeaknesses.java.test.ts)": ["acknowledge"],

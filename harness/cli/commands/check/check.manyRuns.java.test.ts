@@ -99,7 +99,7 @@ describe.skipIf(!installedToolchain.ok)("the reports for a large log with many r
   it("list a selection, and keep its events", async () => {
     const compact = toCompactReport(report) as CheckReport;
     expect([compact.traces.length, compact.counts]).toEqual([4, report.counts]);
-    expect(formatGithubAnnotations(toCases(report)).split("\n")).toHaveLength(4);
+    expect(formatGithubAnnotations(toCases(report)).match(/^::(?!notice)/gm)).toHaveLength(4);
     const { cases, unlisted = {} } = selectCases(toCases(report).cases, [report]);
     expect([cases.length, Object.values(unlisted)]).toEqual([48, [{ conforms: 6980, diverges: 68 }]]);
     expect((await result.traceOf?.(`${log} (order-1-3)`))?.events).toHaveLength(4);

@@ -10,9 +10,9 @@ import { installedToolchain } from "../../harness/tlc/fixtures/installedToolchai
 import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 import { installKafka, startKafka } from "./fixtures/kafkaBroker.ts";
 
-// Runs the Kafka recipe of docs/reference/kafka.md against a real broker.
+// Runs the Kafka recipe of docs/large-logs.md against a real broker.
 
-const PAGE = readFileSync(packageFile("docs", "reference", "kafka.md"), "utf8");
+const PAGE = readFileSync(packageFile("docs", "large-logs.md"), "utf8");
 const RECIPE = /```sh\n([^`]*kafka-console-consumer[^`]*)```/.exec(PAGE)?.[1] ?? "exit 9";
 const WAIT = { timeout: 200_000, interval: 200 };
 

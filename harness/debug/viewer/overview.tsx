@@ -19,7 +19,7 @@ export const Overview = ({ data }: { readonly data: PageData }) => {
   const entries = data.entries.map((entry, number) => ({ ...entry, number }));
   const failures = entries.filter(({ verdict }) => verdict !== "conforms");
   const byCause = groupBy(failures, ({ duplicateOf }) => duplicateOf);
-  const causes = byCause.get(null) ?? [];
+  const causes = (byCause.get(null) ?? []).toSorted((left, right) => (left.rank ?? 0) - (right.rank ?? 0));
   // A run may have been validated against several specs, so show its timeline only once, with a failure if it has one.
   const timelineEntries = [
     ...groupBy(

@@ -57,10 +57,10 @@ export const countFailures = (cases: readonly Case[]): string => {
 /** Makes each case of a group a duplicate of its example. The names must be unique within each suite. */
 export const markDuplicates = (cases: readonly Case[]): readonly Case[] => {
   const marked = new Map<Case, Case>();
-  for (const { name, cases: same } of groupByAction(cases)) {
+  for (const [rank, { name, cases: same }] of groupByAction(cases).entries()) {
     const [example, ...others] = same;
     const duplicates = others.length === 0 ? undefined : `  ${name} has ${countFailures(same)} in total`;
-    marked.set(example, { ...example, duplicateOf: undefined, duplicates });
+    marked.set(example, { ...example, duplicateOf: undefined, duplicates, rank });
     for (const other of others) {
       const duplicateSuite = other.suite === example.suite ? undefined : example.suite;
       marked.set(other, { ...other, duplicateOf: example.name, duplicateSuite, duplicates: undefined });

@@ -21,6 +21,8 @@ export interface Case {
   readonly duplicateOf?: string;
   /** The suite of that case, if it is not the suite of this one. */
   readonly duplicateSuite?: string | undefined;
+  /** For the example of an action, its position among those of its system, with the shortest first. */
+  readonly rank?: number | undefined;
   /** For the case that stands for its cause, a line about the others. */
   readonly duplicates?: string | undefined;
   /** The report that the case comes from. Absent for a case without its own events. */
@@ -59,6 +61,7 @@ export interface Cases {
 export const selectDistinctFailures = (cases: readonly Case[]): readonly Case[] =>
   cases
     .filter(({ verdict, duplicateOf }) => verdict !== "conforms" && duplicateOf === undefined)
+    .sort((left, right) => (left.rank ?? 0) - (right.rank ?? 0))
     .map((testCase) =>
       testCase.duplicates === undefined
         ? testCase

@@ -148,6 +148,7 @@ const buildEntries = async (
       verdict,
       message,
       location,
+      rank: testCase.rank,
       isExpectedViolation: isExpectedViolation(testCase),
       duplicateOf: caseIndexes.get(exampleOf(testCase)) ?? null,
       unlistedDuplicates: unlistedDuplicates.get(testCase),

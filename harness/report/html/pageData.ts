@@ -49,7 +49,10 @@ export interface PageCoverage {
 }
 
 /** A trace, a model or a model-based testing failure, as listed in the overview. */
-export interface PageEntry extends Pick<Case, "suite" | "name" | "verdict" | "message" | "location"> {
+export interface PageEntry extends Pick<
+  Case,
+  "suite" | "name" | "verdict" | "message" | "location" | "rank"
+> {
   /** Set for a model that passes because it violates the property that it is meant to violate. */
   readonly isExpectedViolation?: boolean;
   /** The index of a shorter entry with the same cause, or null if this entry represents its cause. */

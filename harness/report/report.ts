@@ -129,6 +129,8 @@ export interface ProjectReport {
   readonly coverage?: ProjectCoverage | undefined;
   /** Set if `--bail` stopped the run before this system was finished. */
   readonly stopped?: true | undefined;
+  /** Set if one of the run's `errors` prevented a check of this system. */
+  readonly hasErrors?: true | undefined;
   /** The results of the saved failures. Absent if there are none. */
   readonly regressions?: readonly PathFileReport[];
   readonly selfTest: SelfTestReport;

@@ -212,6 +212,7 @@ const combineProjectReports = (
     replay: replays[0] ?? null,
     simulations: collectInOrder("simulation", ({ simulations = [] }) => simulations),
     coverage: coverages.length < shardReports.length ? undefined : combineCoverage(coverages),
+    hasErrors: shardReports.find(({ hasErrors }) => hasErrors)?.hasErrors,
     stopped: shardReports.find(({ stopped }) => stopped)?.stopped,
     regressions: shardReports.find(({ regressions }) => regressions !== undefined)?.regressions,
     selfTest: {

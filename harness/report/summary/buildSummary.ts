@@ -33,6 +33,8 @@ const buildRow = (project: ProjectReport, report: RunReport): SummaryRow => {
     ...line("inconclusive", checksWith("inconclusive")),
   ];
   if (failures.length > 0) return { name, result, actions: "-", lines: failures };
+  if (project.hasErrors)
+    return { name, result, actions: "-", lines: line(undefined, "an error prevented a check") };
   // Other shards compare other actions, so only `merge` shows the coverage.
   const coverage = isShard || stopped ? undefined : project.coverage;
   const actions = coverage === undefined ? "-" : `${coverage.actionsTaken} of ${coverage.actionsTotal}`;
@@ -58,11 +60,12 @@ const buildRow = (project: ProjectReport, report: RunReport): SummaryRow => {
 
 const decideResult = (
   outcomes: readonly CheckOutcome[],
-  { stopped, selfTest }: ProjectReport,
+  { stopped, hasErrors, selfTest }: ProjectReport,
   { errors, targets }: RunReport,
 ): SummaryRow["result"] => {
   const verdict = overallVerdict(outcomes.map((outcome) => outcome.verdict ?? "inconclusive"));
   if (verdict !== null && verdict !== "conforms") return verdict;
+  if (hasErrors) return "inconclusive";
   if (stopped) return "stopped";
   if (errors.length > 0) return targets.length === 1 || verdict === null ? "inconclusive" : "no failure";
   // A shard may test only the mutants.

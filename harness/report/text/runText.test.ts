@@ -85,6 +85,7 @@ test.for<readonly [string, object]>([
     "diverges - failed: 1 of 2 traces",
     { check: { verdict: "diverges", traces: [TRACE, { verdict: "diverges" }] } },
   ],
+  ["inconclusive - an error prevented a check", { hasErrors: true }],
   ["diverges - failed: model small", { model: { models: [{ ...MODEL, verdict: "diverges" }] } }],
   ["diverges - failed: recording inconclusive: trace validation", { failures: ["crashed"], check: null }],
   [

@@ -54,7 +54,10 @@ const formatWarnings = ({ targets, drift, warnings }: RunReport, verbose: boolea
     ...targets.flatMap((project) => {
       // A bug cuts runs short, so they seem vacuous until it is fixed.
       const isDeferred = (warning: Problem): boolean =>
-        !verbose && hasDivergence(project) && /^VAC00[2-5]$/.test(warning.code) && !isOnlyCounted(warning);
+        !verbose &&
+        (hasDivergence(project) || project.hasErrors === true) &&
+        /^VAC00[2-5]$/.test(warning.code) &&
+        !isOnlyCounted(warning);
       const all = projectWarnings(project);
       const { length } = all.filter(isDeferred);
       const lines = flattenLines(

@@ -96,7 +96,8 @@ export const runProject = async (
   };
   if (survivingMutants(report).length > 0) bail.reportFailure(name);
   const problems = [model.errors, typeProblems, tests.problems, validation.problems, mutantProblems].flat();
-  return { report, traceOf: validation.traceOf, problems };
+  const hasErrors = problems.length > 0 || undefined;
+  return { report: { ...report, hasErrors }, traceOf: validation.traceOf, problems };
 };
 
 type ModelTests = Awaited<ReturnType<typeof testModels>>;

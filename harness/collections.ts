@@ -62,6 +62,12 @@ export const groupItems = <T>(items: readonly T[], keyOf: (item: T) => unknown):
   ...groupBy(items, keyOf).values(),
 ];
 
+/** Keeps the first item with each key. The default key is the item's JSON. */
+export const distinctItems = <T>(
+  items: readonly T[],
+  keyOf: (item: T) => unknown = (item) => JSON.stringify(item),
+): readonly T[] => groupItems(items, keyOf).map(([first]) => first);
+
 /** Returns the items of the first list that all lists have, and the other items of each list. */
 export const splitCommon = <T>(lists: readonly (readonly T[])[], keyOf: (item: T) => unknown) => {
   const keySets = lists.map((list) => new Set(list.map(keyOf)));

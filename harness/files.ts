@@ -188,3 +188,7 @@ export const tryOrNull = <T>(action: () => T): T | null => {
     return null;
   }
 };
+
+/** Follows symbolic links, and returns false if the path cannot be accessed. */
+export const isRegularFile = (file: string): boolean =>
+  tryOrNull(() => statSync(file, { throwIfNoEntry: false })?.isFile()) === true;

@@ -8,6 +8,8 @@ const MAX_VALUE_LENGTH = 200;
 export const needsTruncation = (text: string, maxLength = MAX_VALUE_LENGTH): boolean =>
   text.length > maxLength;
 
+export const firstLine = (text: string): string => text.split("\n", 1).join("");
+
 /** Truncates a long text, and appends its original length. */
 export const truncateText = (text: string, maxLength = MAX_VALUE_LENGTH): string =>
   !needsTruncation(text, maxLength) ? text : `${text.slice(0, maxLength)}... (${text.length} characters)`;

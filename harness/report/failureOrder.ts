@@ -1,5 +1,6 @@
+import { firstLine } from "../text.ts";
 import { performedAction, substituteOf } from "../replay/performedStep.ts";
-import type { ReplayFailure } from "../replay/replayReport.ts";
+import type { ReplayFailure, ReplayResult } from "../replay/replayReport.ts";
 import { shownPathOf, unusedDeviationOf } from "./failedStep.ts";
 
 // One bug fails for many arguments, in many states and in every technique, but usually in one action. Reports
@@ -19,7 +20,6 @@ const findSameCrash = (
   all: readonly ReplayFailure[],
 ): ReplayFailure | undefined => {
   if (reason?.kind !== "forbidden" || reason.failed !== true) return undefined;
-  const firstLine = (text: string): string => text.split("\n", 1).join("");
   return all.find(
     ({ why: [other] }) =>
       other?.kind === "failed" &&
@@ -43,3 +43,10 @@ export const sortByRank = <Item>(items: readonly Item[], rank: (item: Item) => R
     .map((item) => ({ item, key: rank(item) }))
     .sort(({ key: left }, { key: right }) => left[0] - right[0] || left[1] - right[1] || left[2] - right[2])
     .map(({ item }) => item);
+
+/** Counts the failed tests of the kinds for which a report has no example. */
+export const countUnlisted = ({
+  failures,
+  failuresTotal,
+}: Pick<ReplayResult, "failures" | "failuresTotal">): number =>
+  failures.reduce((rest, { count }) => rest - count, failuresTotal);

@@ -1,8 +1,8 @@
-import { realpathSync, statSync } from "node:fs";
+import { realpathSync } from "node:fs";
 import path from "node:path";
 import { excerpt } from "../../../traces/format/jsonValue.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import { tryOrNull } from "../../files.ts";
+import { isRegularFile, tryOrNull } from "../../files.ts";
 import { joinNames } from "../../text.ts";
 import type { TraceReport } from "../checkReport.ts";
 import { inputNameOf, nameInInput, runName, type MergedRun } from "../input/mergedRuns.ts";
@@ -62,11 +62,7 @@ export const withNegativeRuns = (
 };
 
 export const missingLogProblems = (entries: readonly NegativeRun[]): readonly Problem[] =>
-  entries.flatMap((entry) =>
-    tryOrNull(() => statSync(entry.file).isFile()) === true
-      ? []
-      : entryProblem(entry, "there is no such file"),
-  );
+  entries.flatMap((entry) => (isRegularFile(entry.file) ? [] : entryProblem(entry, "there is no such file")));
 
 const entryProblem = ({ file }: NegativeRun, reason: string): Problem => ({
   code: "CFG096",

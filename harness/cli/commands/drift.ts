@@ -3,7 +3,7 @@ import { isInitialEvent } from "../../../traces/ordering/processes.ts";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import { computeSpecVersion } from "../../check/result/coverageFiles.ts";
 import { catchProblems, defineCommand, orFail } from "../session/command.ts";
-import { groupItems } from "../../collections.ts";
+import { distinctItems, groupItems } from "../../collections.ts";
 import { realPath } from "../../files.ts";
 import { formatDriftSummary, formatLocation } from "../../report/text/driftText.ts";
 import type { CodeLocation, DriftReport } from "../../report/report.ts";
@@ -70,8 +70,8 @@ export const findDrift = async (
   const specs = await scanProjects(projects, session);
   const changes = since === undefined ? null : orFail(await changesSince(directoryOf(projects[0]), since));
   const actionNames = [...new Set(specs.flatMap(({ actions }) => actions))];
-  const links = distinct(specs.flatMap((spec) => spec.links));
-  const mentions = distinct(specs.flatMap((spec) => spec.mentions));
+  const links = distinctItems(specs.flatMap((spec) => spec.links));
+  const mentions = distinctItems(specs.flatMap((spec) => spec.mentions));
   session.cache?.close();
   // A composed event represents several steps and has its own name.
   const composedEvents = projects.flatMap(({ declarations }) => [...declarations.compose.keys()]);
@@ -125,9 +125,6 @@ const listOtherActionNames = async (
 };
 
 const toLocation = ({ file, line }: CodeLocation): CodeLocation => ({ file, line });
-
-const distinct = <Item>(items: readonly Item[]): readonly Item[] =>
-  groupItems(items, (item) => JSON.stringify(item)).map(([first]) => first);
 
 /** Projects with the same source files share a scan. */
 const scanProjects = async (

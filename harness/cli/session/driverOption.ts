@@ -1,7 +1,7 @@
-import { existsSync, statSync } from "node:fs";
+import { existsSync } from "node:fs";
 import path from "node:path";
 import { failure, success, type Result } from "../../../traces/problem.ts";
-import { tryOrNull } from "../../files.ts";
+import { isRegularFile } from "../../files.ts";
 import type { DriverReference } from "../config/project.ts";
 import { usageProblem } from "./options.ts";
 
@@ -30,8 +30,6 @@ export const parseDriverOption = (
 };
 
 const MODULE_NAME = /\.[cm]?[jt]s$/;
-
-const isRegularFile = (file: string): boolean => tryOrNull(() => statSync(file).isFile()) === true;
 
 /**
  * Returns the longest sequence of leading words that names a file. Such a path needs no second pair of quotes,

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { groupItems } from "../../collections.ts";
+import { distinctItems } from "../../collections.ts";
 import type { SourceLine } from "../../failureSides.ts";
 import { toDisplayPath } from "../../report/cases/displayPath.ts";
 import type { SourceScan } from "../drift/scanSources.ts";
@@ -37,5 +37,5 @@ export const rankCodeLines = (action: string, { links, mentions }: SourceScan): 
     ...named.map(({ file, line }) => toLine(file, line, "is named after")),
     ...calls.map(({ file, line }) => toLine(file, line, "records")),
   ];
-  return groupItems(lines, ({ file, line }) => `${file}:${line}`).map(([first]) => first);
+  return distinctItems(lines, ({ file, line }) => `${file}:${line}`);
 };

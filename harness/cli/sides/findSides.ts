@@ -94,7 +94,7 @@ const toSides = (
   code: codeLines?.slice(0, MAX_LINES),
 });
 
-/** Scans the code for some actions. Returns undefined if it cannot be searched; `drift` says why. */
+/** Scans the code for some actions. Returns undefined if its files are unknown or too many. */
 const createCodeFinder = async (actions: readonly string[], { project, spec, session }: SidesContext) => {
   if (project?.file == null || project.code?.length === 0 || actions.length === 0) return undefined;
   const files = await catchProblems(() => listCodeFiles(project));

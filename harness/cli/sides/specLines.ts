@@ -1,6 +1,6 @@
 import type { Divergence, DivergenceReason } from "../../check/checkReport.ts";
 import { variablesOfPaths } from "../../check/module/requiredValue.ts";
-import { groupItems } from "../../collections.ts";
+import { distinctItems, groupItems } from "../../collections.ts";
 import type { Assignment, SourceLine } from "../../failureSides.ts";
 import { createActionLocator } from "../../replay/model/actionLocations.ts";
 import { toDisplayPath } from "../../report/cases/displayPath.ts";
@@ -66,7 +66,7 @@ export const conditionLines = (
     const condition = reason.kind === "law" ? reason.broken : reason;
     return condition ? toLine(condition.at, describeFalseCondition(condition), spec) : [];
   });
-  return groupItems(lines, ({ file, line, column }) => `${file}:${line}:${column}`).map(([first]) => first);
+  return distinctItems(lines, ({ file, line, column }) => `${file}:${line}:${column}`);
 };
 
 /** Returns the lines that rule out an event, or else the definition of its action. */

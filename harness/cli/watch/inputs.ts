@@ -1,13 +1,13 @@
 import { existsSync, statSync } from "node:fs";
 import path from "node:path";
 import { LOG_EXTENSION } from "../../../traces/files/traceFile.ts";
-import { tryOrNull, isInside } from "../../files.ts";
+import { isRegularFile, tryOrNull, isInside } from "../../files.ts";
 import type { SpawnOptions } from "../../replay/driverFile/spawnGuarded.ts";
 import { findQuintImports } from "../../spec/load/quintImports.ts";
 import { moduleDirectories } from "../../spec/load/toolbox.ts";
 import { catchProblems } from "../session/command.ts";
 import { findConfig, type Project } from "../config/project.ts";
-import { isFile, findReferencedFiles, pythonModuleFiles, SCANNED_SOURCE } from "./referencedFiles.ts";
+import { findReferencedFiles, pythonModuleFiles, SCANNED_SOURCE } from "./referencedFiles.ts";
 import { type CommonOptions } from "../session/options.ts";
 import { parseDriverOption } from "../session/driverOption.ts";
 import { readReportText } from "../session/userFiles.ts";
@@ -50,7 +50,7 @@ export const findWatchInputs = async (
   const programs = selectedProjects
     .flatMap((project) => [project.driver, logProgramOf(project)])
     .filter((program) => typeof program === "object" && program !== null);
-  const directories = programs.flatMap(referencedPaths).filter((location) => !isFile(location));
+  const directories = programs.flatMap(referencedPaths).filter((location) => !isRegularFile(location));
   const inputs = [
     ...[...argumentPaths, ...traces].map(traceInput),
     ...[...selectedProjects.flatMap(projectSources), ...directories].map(sourceInput),
@@ -115,7 +115,7 @@ const projectSources = ({ specFile, cfgFile, libraries, models, driver }: Projec
     ...[specFile, ...models.map((model) => model.specFile)].flatMap((file) =>
       findQuintImports(file, readReportText),
     ),
-    ...programs.filter(isFile),
+    ...programs.filter(isRegularFile),
   ];
 };
 

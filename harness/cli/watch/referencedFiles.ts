@@ -1,7 +1,7 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
-import { tryOrNull } from "../../files.ts";
+import { isRegularFile, tryOrNull } from "../../files.ts";
 
 // Finds the files that user code imports or reads, by scanning its source text. They cannot be determined at
 // run time, because the code may run in another thread or process, or may fail to load.
@@ -14,15 +14,12 @@ export const SCANNED_SOURCE = /\.(?:[cm]?[jt]sx?|py|sh)$/;
 const MAX_FILES = 2000;
 const MAX_FILE_BYTES = 1024 * 1024;
 
-export const isFile = (file: string): boolean =>
-  tryOrNull(() => statSync(file, { throwIfNoEntry: false })?.isFile()) === true;
-
 /**
  * Returns the entry files and all files that they reference, transitively. `directory` is the working
  * directory of the code.
  */
 export const findReferencedFiles = (entryPaths: readonly string[], directory: string): readonly string[] => {
-  const entryFiles = entryPaths.map((file) => path.resolve(file)).filter(isFile);
+  const entryFiles = entryPaths.map((file) => path.resolve(file)).filter(isRegularFile);
   const files = new Set(entryFiles);
   const roots = [...new Set([directory, ...entryFiles.map((file) => path.dirname(file))])];
   for (const file of files) {
@@ -31,7 +28,8 @@ export const findReferencedFiles = (entryPaths: readonly string[], directory: st
     const text =
       tryOrNull(() => (statSync(file).size > MAX_FILE_BYTES ? "" : readFileSync(file, "utf8"))) ?? "";
     for (const candidate of candidatePaths(file, text, roots))
-      if (!candidate.split(path.sep).includes("node_modules") && isFile(candidate)) files.add(candidate);
+      if (!candidate.split(path.sep).includes("node_modules") && isRegularFile(candidate))
+        files.add(candidate);
   }
   return [...files];
 };

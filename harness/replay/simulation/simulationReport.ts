@@ -1,5 +1,5 @@
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
-import { groupItems } from "../../collections.ts";
+import { distinctItems, groupItems } from "../../collections.ts";
 import { formatShard } from "../../shard.ts";
 import { pluralize } from "../../text.ts";
 import type { Verdict } from "../../verdict.ts";
@@ -226,7 +226,7 @@ export const combineSimulations = (left: SimulationResult, right: SimulationResu
   problems: distinctProblems([...left.problems, ...right.problems]),
   warnings: distinctProblems([...left.warnings, ...right.warnings]),
   endReason: left.endReason ?? right.endReason,
-  deviations: groupItems([...left.deviations, ...right.deviations], ({ id }) => id).map(([first]) => first),
+  deviations: distinctItems([...left.deviations, ...right.deviations], ({ id }) => id),
   failures: groupItems([...left.failures, ...right.failures].sort(byLength), ({ kind }) => kind).map(
     (similar) => ({
       ...similar[0],

@@ -1,10 +1,9 @@
-import { statSync } from "node:fs";
-import { tryOrNull } from "../../files.ts";
+import { isRegularFile } from "../../files.ts";
 import { joinNames, pluralize, truncateText } from "../../text.ts";
 import { countFailures, groupByAction, rankOfCase, type ActionGroup } from "../cases/actionGroups.ts";
 import type { Case } from "../cases/case.ts";
 import { toComparisonCases } from "../cases/cases.ts";
-import { sortByRank } from "../failureOrder.ts";
+import { countUnlisted, sortByRank } from "../failureOrder.ts";
 import { flattenLines } from "../lines.ts";
 import type { ProjectReport } from "../report.ts";
 import { formatReplayFailure } from "./replayText.ts";
@@ -32,11 +31,7 @@ export const formatActionGroups = (projects: readonly ProjectReport[]): readonly
   const unlisted = others.slice(MAX_LISTED);
   const ungrouped = projects
     .flatMap(({ replays, simulations = [] }) => [...replays, ...simulations])
-    .reduce(
-      (sum, { failures, failuresTotal }) =>
-        failures.reduce((rest, { count }) => rest - count, sum + failuresTotal),
-      0,
-    );
+    .reduce((sum, report) => sum + countUnlisted(report), 0);
   return flattenLines(
     lines,
     others.length + ungrouped > 0 && ["", "Other failures, which may have the same cause (see --verbose):"],
@@ -82,7 +77,7 @@ const formatDebugCommand = ({ subject }: Case): string | undefined => {
   }
   if (subject?.kind !== "trace" || subject.command === null) return undefined;
   const { file, files } = subject.trace;
-  return files === undefined && tryOrNull(() => statSync(file).isFile()) === true
+  return files === undefined && isRegularFile(file)
     ? `  debug: ${subject.command.replace(" check --verbose", " debug")}`
     : `  show the states: ${subject.command}`;
 };

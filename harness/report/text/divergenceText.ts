@@ -10,7 +10,7 @@ import type {
 import { formatAnomaly, isExplainedByAnomaly } from "./anomalyText.ts";
 import { formatObligations } from "./obligationText.ts";
 import { groupItems } from "../../collections.ts";
-import { pluralize, truncateText, truncateAroundDifference, joinNames } from "../../text.ts";
+import { firstLine, pluralize, truncateText, truncateAroundDifference, joinNames } from "../../text.ts";
 import { flattenLines, joinWithAnd, type Lines, formatBindings, formatSpecLocation } from "../lines.ts";
 import { formatElements } from "../../check/explain/differenceText.ts";
 import { groupReasons } from "../../check/explain/reasonGroups.ts";
@@ -218,7 +218,7 @@ export const formatReason = (reason: DivergenceReason, step?: Step): string => {
     case "disabled":
       return reason.message + (reason.at === undefined ? "" : ` (${formatSpecLocation(reason.at)})`);
     case "evaluation":
-      return `TLC could not evaluate the step: ${reason.message.split("\n")[0] ?? ""}`;
+      return `TLC could not evaluate the step: ${firstLine(reason.message)}`;
   }
 };
 
@@ -338,7 +338,7 @@ const MAX_VIOLATING_STEPS = 6;
 const formatIncompleteParts = (incomplete: readonly IncompletePart[]): readonly string[] =>
   groupItems(incomplete, ({ reason }) => reason).map((parts) => {
     const unknown = joinWithAnd(parts.map(({ what: part }) => INCOMPLETE_LABELS[part]));
-    return `  could not determine ${unknown}: ${truncateText(parts[0].reason.split("\n")[0] ?? "")}`;
+    return `  could not determine ${unknown}: ${truncateText(firstLine(parts[0].reason))}`;
   });
 
 const INCOMPLETE_LABELS: Readonly<Record<IncompletePart["what"], string>> = {

@@ -1,5 +1,5 @@
 import type { MutateReport, SurvivorReport, Tally } from "../../check/mutate/mutate.ts";
-import { pluralize, formatSeconds, formatTable } from "../../text.ts";
+import { firstLine, pluralize, formatSeconds, formatTable } from "../../text.ts";
 import { warningLines } from "../../warnings.ts";
 import { flattenLines, joinLines, formatErrors, type Lines, formatListLine } from "../lines.ts";
 
@@ -29,7 +29,7 @@ const formatResults = (report: MutateReport, limit: number): Lines =>
     formatSurvivors(report.survivors, limit),
     report.inconclusive
       .slice(0, limit)
-      .map(({ name, change, reason }) => `inconclusive ${name}: ${change}: ${reason.split("\n")[0] ?? ""}`),
+      .map(({ name, change, reason }) => `inconclusive ${name}: ${change}: ${firstLine(reason)}`),
     formatTable([
       [
         "operator",

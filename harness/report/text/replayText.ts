@@ -10,14 +10,14 @@ import type { ParallelReport } from "../../replay/parallel/parallelReport.ts";
 import { displaying } from "../display.ts";
 import { toDisplayPath } from "../cases/displayPath.ts";
 import { groupItems } from "../../collections.ts";
-import { groupNameOf, rankOf, sortByRank } from "../failureOrder.ts";
+import { countUnlisted, groupNameOf, rankOf, sortByRank } from "../failureOrder.ts";
 import { formatSides } from "./sidesText.ts";
 import { formatStepNumber, shownPathOf } from "../failedStep.ts";
 
 /** Formats the text report of `tla-conformance replay`. */
 export const formatReplayReport = displaying((report: ReplayReport): string => {
   const { negative, walks, suite, outside: outOfBoundsCount, fromState: stateDependentActions } = report;
-  const omittedCount = report.failuresTotal - report.failures.reduce((sum, { count }) => sum + count, 0);
+  const omittedCount = countUnlisted(report);
   return joinLines(
     formatHeadline(report),
     `negative tests: ${formatNegativeTests(negative)}${formatFailedNegativeTests(report)}${formatExcused(negative)}`,

@@ -1,3 +1,4 @@
+import { countUnlisted } from "../failureOrder.ts";
 import { groupItems } from "../../collections.ts";
 import type { ReplayFailure } from "../../replay/replayReport.ts";
 import type { BehaviourEnd } from "../../replay/simulation/behaviour.ts";
@@ -130,7 +131,7 @@ const formatViolation = ({ name, broken: violationCount, first }: SimulationSumm
 /** Formats the text report of `tla-conformance replay --simulate`. */
 export const formatSimulatedReplayReport = displaying((report: SimulationReplayReport): string => {
   const { verdict, simulated: simulation, negative, failures, warnings, errors } = report;
-  const omittedCount = report.failuresTotal - failures.reduce((sum, { count }) => sum + count, 0);
+  const omittedCount = countUnlisted(report);
   const qualifier = verdict === "conforms" && wasCutShort(simulation) ? " in short behaviours only" : "";
   return joinLines(
     `${verdict}${qualifier}: ${report.edgesCovered} of ${pluralize(report.steps, "step")} matched; ${formatSimulationStats(simulation)}, ${formatSeconds(report.durationMs)}`,

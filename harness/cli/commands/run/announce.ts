@@ -1,3 +1,4 @@
+import { firstLine } from "../../../text.ts";
 import type { Problem } from "../../../../traces/problem.ts";
 import { groupByAction } from "../../../report/cases/actionGroups.ts";
 import { toComparisonCases } from "../../../report/cases/cases.ts";
@@ -17,7 +18,7 @@ export const createAnnouncer = (name: string, show: (text: string) => void): Ann
     const text = hasAnnounced ? undefined : describeFailure(name, results);
     if (text === undefined) return;
     hasAnnounced = true;
-    show(`FAILED: ${text.split("\n", 1).join("")}`);
+    show(`FAILED: ${firstLine(text)}`);
   };
 };
 

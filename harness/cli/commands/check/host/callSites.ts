@@ -1,9 +1,9 @@
 import path from "node:path";
 import { convertPathToPattern, globSync } from "tinyglobby";
+import { isRegularFile } from "../../../../files.ts";
 import { isObject } from "../../../../../traces/format/jsonValue.ts";
 import type { CheckReport, Divergence } from "../../../../check/checkReport.ts";
 import type { SourceLine } from "../../../../failureSides.ts";
-import { isFile } from "../../../watch/referencedFiles.ts";
 import type { JointTrace } from "./jointTrace.ts";
 import type { TestTrace } from "./testTrace.ts";
 
@@ -66,7 +66,7 @@ const GENERATED = ["**/node_modules", "target", "build"];
 const findSourceFile = (name: string, directory: string): string => {
   if (path.isAbsolute(name)) return name;
   for (let parent = directory; parent !== path.dirname(parent); parent = path.dirname(parent))
-    if (isFile(path.join(parent, name))) return path.join(parent, name);
+    if (isRegularFile(path.join(parent, name))) return path.join(parent, name);
   const options = { cwd: directory, ignore: GENERATED, followSymbolicLinks: false, absolute: true };
   const [file = name, ...others] = globSync(`**/${convertPathToPattern(name)}`, options);
   return others.length === 0 ? file : name;

@@ -4,7 +4,7 @@ import path from "node:path";
 import type { CheckReport } from "../../../../check/checkReport.ts";
 import { completeVocabulary } from "../../../../check/module/vocabulary.ts";
 import { EvaluatorPool } from "../../../../evaluator/pool.ts";
-import { isInside, tryOrNull } from "../../../../files.ts";
+import { isRegularFile, isInside, tryOrNull } from "../../../../files.ts";
 import { REMOVE_OPTIONS } from "../../../../tlc/shutdown.ts";
 import { findConfig } from "../../../config/project.ts";
 import {
@@ -14,7 +14,7 @@ import {
   type OpenedProject,
 } from "../../../session/openProject.ts";
 import type { CommandContext, CommandResult } from "../../../session/options.ts";
-import { findReferencedFiles, isFile, SCANNED_SOURCE } from "../../../watch/referencedFiles.ts";
+import { findReferencedFiles, SCANNED_SOURCE } from "../../../watch/referencedFiles.ts";
 import { checkOpened, findInput, warnUncheckedGroup } from "../check.ts";
 import type { MergeSettings } from "./readings.ts";
 import type { TestOptions } from "./testTrace.ts";
@@ -165,11 +165,11 @@ const findInputs = (
     project.specFile,
     project.cfgFile,
     ...Object.keys(spec.modules.quint?.files ?? {}),
-    ...project.libraries.filter(isFile),
+    ...project.libraries.filter(isRegularFile),
     ...[...spec.modules.byName.values()].map(({ file }) => file),
   ];
   return [...new Set(files.map((file) => path.resolve(file)))].filter(
-    (file) => isFile(file) && !isInside(session.runDir, file),
+    (file) => isRegularFile(file) && !isInside(session.runDir, file),
   );
 };
 

@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, beforeEach, describe, expect, it } from "vitest";
+import { hasPython } from "../../../tlc/fixtures/installedPrograms.ts";
 import { installedToolchain as toolchain, emptyCacheEnv } from "../../../tlc/fixtures/installedToolchain.ts";
 import { packageFile } from "../../../files.ts";
 import type { ParallelReport } from "../../../replay/parallel/parallelReport.ts";
@@ -36,6 +37,7 @@ const DRIVERS = [
 
 describe.skipIf(!toolchain.ok).each(DRIVERS)("replay --parallel, %s", (_, driver) => {
   const options = { ...FILES, driver, parallel: true };
+  beforeEach(({ skip }) => skip(driver.startsWith("python3") && !hasPython));
 
   it("finds a lost update, and prints a command that reproduces it", async () => {
     const result = await runReplay(false, { ...options, timeout: "5" });

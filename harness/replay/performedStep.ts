@@ -9,7 +9,7 @@ export const substituteOf = ({ why: [reason] }: Failure): string | undefined =>
   reason?.kind === "forbidden" ? reason.done : reason?.kind === "action" ? reason.performed : undefined;
 
 /** Returns null for a failure in the initial state. */
-export const requestedAction = ({ shortest, path }: Failure): string | null =>
+const requestedAction = ({ shortest, path }: Failure): string | null =>
   (shortest ?? path).slice(-1).map(actionOfStep)[0] ?? null;
 
 export const performedAction = (failure: Failure): string | null => {

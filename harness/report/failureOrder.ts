@@ -1,3 +1,4 @@
+import { groupItems } from "../collections.ts";
 import { firstLine } from "../text.ts";
 import { performedAction, substituteOf } from "../replay/performedStep.ts";
 import type { ReplayFailure, ReplayResult } from "../replay/replayReport.ts";
@@ -43,6 +44,24 @@ export const sortByRank = <Item>(items: readonly Item[], rank: (item: Item) => R
     .map((item) => ({ item, key: rank(item) }))
     .sort(({ key: left }, { key: right }) => left[0] - right[0] || left[1] - right[1] || left[2] - right[2])
     .map(({ item }) => item);
+
+interface Grouping<Item> {
+  readonly name: (item: Item) => unknown;
+  readonly rank: (item: Item) => Rank;
+  readonly count: (item: Item) => number;
+}
+
+/** Groups failures, best example first. If two examples are equally good, the action that fails more often leads. */
+export const groupByRank = <Item>(
+  items: readonly Item[],
+  { name, rank, count }: Grouping<Item>,
+): readonly (readonly [Item, ...Item[]])[] => {
+  const sizeOf = (group: readonly Item[]): number => group.reduce((sum, item) => sum + count(item), 0);
+  const groups = groupItems(sortByRank(items, rank), name).toSorted(
+    (left, right) => sizeOf(right) - sizeOf(left),
+  );
+  return sortByRank(groups, ([example]) => rank(example));
+};
 
 /** Counts the failed tests of the kinds for which a report has no example. */
 export const countUnlisted = ({

@@ -199,17 +199,32 @@ describe.skipIf(!toolchain.ok)("the sides of a failure", () => {
     ]);
   });
 
+  it("start with the handler if the code that it calls throws", { tags: "nightly" }, async () => {
+    const code = `${CODE.replace("total + 1", "add(total)")}const add = (left, right) => left + right.amount;\n`;
+    const { stdout } = await project({ "inbox.mjs": code }).run("replay", "--json", "--negative=none");
+    const [failure] = (JSON.parse(stdout) as ReplayReport).failures;
+    expect(texts(failure?.sides?.code)).toEqual([
+      "inbox.mjs:4 implements OnPay",
+      "inbox.mjs:6 threw the error",
+    ]);
+  });
+
+  it("start with the requested action if that was enabled", { tags: "nightly" }, async () => {
+    const driver = DRIVER.replace('world.next === "pay"', "false");
+    const { stdout } = await project({ "driver.mjs": driver }).run("replay", "--json", "--negative=none");
+    const [failure] = (JSON.parse(stdout) as ReplayReport).failures;
+    expect(texts(failure?.sides?.code)).toEqual([
+      "inbox.mjs:4 implements OnPay",
+      "inbox.mjs:2 is named after OnClear",
+    ]);
+  });
+
   it("are reported once by run, as soon as they are found, and in every format", async () => {
     const { run, read } = project(
       { "inbox.mjs": CODE.replace("total + 1", "2 * total + 1"), "a.ndjson": trace(...paid(1), ...paid(3)) },
       { traces: ["a.ndjson"], models: {} },
     );
-    const { stdout, stderr } = await run(
-      "run",
-
-      "--reporter=sarif=a.sarif",
-      "--reporter=github=a.txt",
-    );
+    const { stdout, stderr } = await run("run", "--reporter=sarif=a.sarif", "--reporter=github=a.txt");
     expect(stdout).toMatch(/2 failed tests and 1 diverging trace in OnPay, of which this is the shortest/);
     expect(stdout.match(/(?<= )code: .*/g)).toEqual(["code: inbox.mjs:4  implements OnPay"]);
     expect(stdout).toMatch(/debug: .* debug --project .* --path /);

@@ -1,7 +1,7 @@
 import type { Divergence } from "../../check/checkReport.ts";
 import { memoize } from "../../collections.ts";
 import type { FailureSides, SourceLine } from "../../failureSides.ts";
-import { concurrentActions, performedAction, requestedAction } from "../../replay/performedStep.ts";
+import { blamedAction, concurrentActions, performedAction } from "../../replay/performedStep.ts";
 import type { ReplayFailure } from "../../replay/replayReport.ts";
 import { unusedDeviationOf } from "../../report/failedStep.ts";
 import { splitActionNames } from "../../spec/actions/actionContext.ts";
@@ -57,10 +57,7 @@ export const findReplaySides = async (
   const failures = allFailures.filter((failure) => unusedDeviationOf(failure) === undefined);
   const namesOf = (failure: ReplayFailure): readonly string[] =>
     concurrentActions(failure) ??
-    [
-      performedAction(failure) ?? INITIAL,
-      failure.why[0]?.kind === "action" ? requestedAction(failure) : null,
-    ].filter((name) => name !== null);
+    [blamedAction(failure), performedAction(failure)].map((name) => name ?? INITIAL);
   const [specLines, findCode] = await Promise.all([
     findReplayLines(failures, spec, session),
     createCodeFinder(failures.flatMap(namesOf), context),
@@ -78,9 +75,10 @@ export const findReplaySides = async (
   );
 };
 
+/** The action's definition stays first, because the line that throws often only uses a wrong value. */
 const withCrashSite = ({ why }: ReplayFailure, lines: FailureSides["code"]): FailureSides["code"] => {
   const at = why.find((reason) => reason.kind === "failed" || reason.kind === "forbidden")?.at;
-  return at === undefined ? lines : [{ ...at, note: "threw the error" }, ...(lines ?? [])];
+  return at === undefined ? lines : (lines ?? []).toSpliced(1, 0, { ...at, note: "threw the error" });
 };
 
 const toSides = (

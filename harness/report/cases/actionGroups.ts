@@ -1,7 +1,6 @@
-import { groupItems } from "../../collections.ts";
 import type { ReplayFailure } from "../../replay/replayReport.ts";
 import { pluralize } from "../../text.ts";
-import { groupNameOf, rankOf, sortByRank, type Rank } from "../failureOrder.ts";
+import { groupNameOf, rankOf, groupByRank, type Rank } from "../failureOrder.ts";
 import type { Case } from "./case.ts";
 
 /** The failed tests and diverging traces of one system in which the implementation performed the same action. */
@@ -16,7 +15,8 @@ export const groupByAction = (cases: readonly Case[]): readonly ActionGroup[] =>
   const failures = cases.flatMap(({ subject }) => (subject?.kind === "replay" ? subject.failure : []));
   const named = (testCase: Case): string | undefined => nameOf(testCase, failures);
   const failed = cases.filter((testCase) => testCase.verdict === "diverges" && named(testCase) !== undefined);
-  return groupItems(sortByRank(failed, rankOfCase), named).map((same) => ({
+  const count = ({ subject }: Case): number => (subject?.kind === "replay" ? subject.failure.count : 1);
+  return groupByRank(failed, { name: named, rank: rankOfCase, count }).map((same) => ({
     name: named(same[0]) ?? "",
     cases: same,
   }));

@@ -12,7 +12,7 @@ import { formatFirstLines } from "./sidesText.ts";
 type ProjectGroup = ActionGroup & { readonly project: string };
 
 /** A bug in shared code fails in many actions, so further groups are explained only within this number of lines. */
-const MAX_EXPLAINED_LINES = 30;
+const MAX_EXPLAINED_LINES = 22;
 
 /** The number of other groups that have a line of their own. */
 const MAX_LISTED = 4;

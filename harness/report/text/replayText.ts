@@ -9,8 +9,7 @@ import type { RandomReport } from "../../replay/random/randomReport.ts";
 import type { ParallelReport } from "../../replay/parallel/parallelReport.ts";
 import { displaying } from "../display.ts";
 import { toDisplayPath } from "../cases/displayPath.ts";
-import { groupItems } from "../../collections.ts";
-import { countUnlisted, groupNameOf, rankOf, sortByRank } from "../failureOrder.ts";
+import { countUnlisted, groupNameOf, rankOf, groupByRank } from "../failureOrder.ts";
 import { formatSides } from "./sidesText.ts";
 import { formatStepNumber, shownPathOf } from "../failedStep.ts";
 
@@ -45,16 +44,18 @@ export const formatFailures = (
   failures: readonly ReplayFailure[],
   format: (failure: ReplayFailure, index: number) => readonly string[] = formatReplayFailure,
 ): readonly string[] =>
-  groupItems(sortByRank(failures, rankOf), (failure) => groupNameOf(failure, failures)).flatMap(
-    ([example, ...others], index) => {
-      const count = others.reduce((sum, failure) => sum + failure.count, 0);
-      return flattenLines(
-        format(example, index),
-        count > 0 &&
-          `and ${pluralize(count, "more failure")} in ${groupNameOf(example, failures)} (see --json)`,
-      );
-    },
-  );
+  groupByRank(failures, {
+    name: (failure) => groupNameOf(failure, failures),
+    rank: rankOf,
+    count: ({ count }) => count,
+  }).flatMap(([example, ...others], index) => {
+    const count = others.reduce((sum, failure) => sum + failure.count, 0);
+    return flattenLines(
+      format(example, index),
+      count > 0 &&
+        `and ${pluralize(count, "more failure")} in ${groupNameOf(example, failures)} (see --json)`,
+    );
+  });
 
 const formatHeadline = (report: ReplayReport): string => {
   const { verdict, states, edges, edgesCovered, tests, steps, failuresTotal } = report;

@@ -15,21 +15,26 @@ import { formatSimulatedReplayReport } from "./simulationText.ts";
 export const formatRunFailures = (
   projects: readonly ProjectReport[],
   verbose: boolean,
-): readonly string[] => [
-  ...(verbose ? [] : formatActionGroups(projects)),
-  ...projects.flatMap((project) => formatProjectFailures(project, verbose)),
-];
+): readonly string[] => {
+  const groups = verbose ? [] : formatActionGroups(projects);
+  const maxRecorded = groups.length > 0 ? 1 : MAX_RECORDING_FAILURES;
+  return [...groups, ...projects.flatMap((project) => formatProjectFailures(project, verbose, maxRecorded))];
+};
 
-/** One bug may make every recorded run fail. */
+/** One bug may make every recorded run fail. After an explained failure, one example is enough. */
 const MAX_RECORDING_FAILURES = 3;
 
-const formatProjectFailures = (project: ProjectReport, verbose: boolean): readonly string[] => {
+const formatProjectFailures = (
+  project: ProjectReport,
+  verbose: boolean,
+  maxRecorded: number,
+): readonly string[] => {
   const { name, model, selfTest, failures, recording } = project;
-  const omittedCount = verbose ? 0 : failures.length - MAX_RECORDING_FAILURES;
+  const omittedCount = verbose ? 0 : failures.length - maxRecorded;
   return flattenLines(
     model.models.some(({ verdict }) => verdict !== "conforms") && formatModelReport(model, false),
     flattenLines(
-      verbose ? [...(recording?.notes ?? []), ...failures] : failures.slice(0, MAX_RECORDING_FAILURES),
+      verbose ? [...(recording?.notes ?? []), ...failures] : failures.slice(0, maxRecorded),
       omittedCount > 0 && `and ${pluralize(omittedCount, "more failure")} (use --verbose to list them)`,
     ).map((text) => `${name}: recording: ${text}`),
     formatTraces(project, verbose),
@@ -45,7 +50,9 @@ const formatProjectFailures = (project: ProjectReport, verbose: boolean): readon
 /** The warnings of a check appear in the summary instead. */
 const formatTraces = ({ name, check }: ProjectReport, verbose: boolean): readonly string[] => {
   if (check === null || check.verdict === "conforms") return [];
-  if (verbose || check.verdict !== "diverges") return [formatCheckReport({ ...check, warnings: [] }, false)];
+  if (verbose) return [formatCheckReport({ ...check, warnings: [] }, false)];
+  if (check.verdict !== "diverges")
+    return [formatCheckReport({ ...check, warnings: [], coverage: undefined }, false)];
   return selectDistinctFailures(toComparisonCases({ name, check })).flatMap(({ verdict, details }) =>
     verdict === "inconclusive" ? details : [],
   );

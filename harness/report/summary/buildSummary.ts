@@ -126,10 +126,14 @@ const selfTestNote = ({ targets }: RunReport): readonly SummaryLine[] => {
   const detected = mutants.filter(({ caughtBy }) => caughtBy !== null).length;
   const hint = detected < mutants.length ? " (the others need --all)" : "";
   const negativeTraces = targets.flatMap(({ selfTest }) => selfTest.badTraces ?? []);
+  const witnesses = targets.flatMap(({ selfTest }) => selfTest.witnesses ?? []);
   return line(
     "self-test",
     count(mutants.length, "seeded bug").map((text) => `${detected} of ${text} detected${hint}`),
     count(sum(negativeTraces, "refused"), "deliberately wrong trace").map((text) => `${text} rejected`),
+    count(sum(witnesses, "unevaluated"), "sampled trace").map(
+      (text) => `plain TLC could not evaluate ${text}`,
+    ),
   );
 };
 

@@ -94,9 +94,19 @@ describe.skipIf(!toolchain.ok)("check --witness", () => {
 });
 
 describe.skipIf(!toolchain.ok)("the `run` command with a sample of witnesses", NIGHTLY, () => {
-  const runWithSample = ({ cache = false, files = LOCK, trace = example("good.ndjson") } = {}) =>
+  const runWithSample = ({
+    cache = false,
+    verbose = true,
+    files = LOCK,
+    trace = example("good.ndjson"),
+  } = {}) =>
     run(
-      { outDir, cache, config: writeConfig({ ...files, models: {}, traces: [trace], witnesses: 2 }) },
+      {
+        outDir,
+        cache,
+        verbose,
+        config: writeConfig({ ...files, models: {}, traces: [trace], witnesses: 2 }),
+      },
       context,
     );
 
@@ -131,12 +141,12 @@ describe.skipIf(!toolchain.ok)("the `run` command with a sample of witnesses", N
   });
 
   test.each([
-    ["rejected", 70, /BUG010[^]*1 REJECTED/],
+    ["rejected", 70, /BUG010[^]*failed: independent recheck/],
     ["unevaluated", 0, /could not evaluate 1/],
   ] as const)("a witness that is %s gives exit code %i", async (result, code, expectedText) => {
     vi.spyOn(recheck, "recheckWitness").mockResolvedValueOnce({ result, output: "", isFinished: true });
     if (result === "rejected") vi.spyOn(recheck, "isAcceptedWithPatches").mockResolvedValueOnce(false);
-    const { text, exitCode } = await runWithSample();
+    const { text, exitCode } = await runWithSample({ verbose: false });
     expect([exitCode, text]).toEqual([code, expect.stringMatching(expectedText)]);
   });
 });

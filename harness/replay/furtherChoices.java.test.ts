@@ -88,6 +88,8 @@ describe.runIf(toolchain.ok)("the choices inside an action", { timeout: 300_000 
   });
 
   test("are in a witness that plain TLC accepts, even if the spec's file has another name", () => {
-    expect(run("run", "--config", "witnessed.json", "--no-mutation")).toContain("plain TLC accepted 1 of 1");
+    expect(run("run", "--config", "witnessed.json", "--no-mutation", "--verbose")).toContain(
+      "plain TLC accepted 1 of 1",
+    );
   });
 });

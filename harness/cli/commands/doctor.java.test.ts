@@ -25,7 +25,8 @@ const communityModules = (sum: number) => {
 
 it.skipIf(!toolchain.ok)(
   "doctor --install-tlc provides the CommunityModules, and pins the bytes",
-  { tags: "nightly" },
+  // TLC is installed and prepared several times, each time in an empty cache.
+  { tags: "nightly", timeout: 600_000 },
   () =>
     withTempDir(async (cwd) => {
       const served = { tlc: await currentTlc(), modules: communityModules(3) };

@@ -270,6 +270,8 @@ describe("a driver that runs as a separate process", () => {
     async (_, injectedCode, reason) => {
       const { failures, parallel } = await runRaceSearch(
         commandDriver(`if (step.together && state.n === 0) { ${injectedCode} }`),
+        { seconds: 60 },
+        { stopAfter: 3 },
       );
       expect(failures[0]?.why).toEqual([
         { kind: "outcome", reason: expect.stringMatching(reason) as unknown },

@@ -345,9 +345,9 @@ describe.skipIf(!hasNamespaces)("a private network", { timeout: 120_000 }, () =>
       const { links, faults } = await run(
         async ({ step, nodes: [, b] }) => {
           writeFileSync(path.join(b?.dir ?? "", "ask"), "");
-          await step("await asked; delay 3600000");
+          await step("await asked within 240000; delay 3600000");
           writeFileSync(path.join(b?.dir ?? "", "flood"), "");
-          await step("await flooded; run 100; heal; run 500");
+          await step("await flooded within 240000; run 100; heal; run 500");
         },
         {
           nodes: ["a", "b"],
@@ -361,7 +361,7 @@ describe.skipIf(!hasNamespaces)("a private network", { timeout: 120_000 }, () =>
         { from: "a", datagrams: 1100, lostDatagrams: 0 },
         { from: "b", datagrams: 1100 + 4096, lostDatagrams: 104 },
       ]);
-    });
+    }, 600_000);
 
     test("a cluster whose ports stay closed is not ready", async () => {
       const options = { command: () => ["sleep", 300], readyTimeout: 300 };

@@ -137,8 +137,9 @@ const selfTestNote = ({ targets }: RunReport): readonly SummaryLine[] => {
   );
 };
 
-const slowChecksNote = ({ targets, slowProjects = [] }: RunReport): readonly SummaryLine[] => {
-  const selfTests = targets.map(({ selfTest }) => selfTest);
+const slowChecksNote = ({ verdict, targets, slowProjects = [] }: RunReport): readonly SummaryLine[] => {
+  // An interruption also leaves mutants untested, even with --all.
+  const selfTests = verdict === "conforms" ? targets.map(({ selfTest }) => selfTest) : [];
   return line(
     "not run without --all",
     slowProjects,

@@ -107,6 +107,11 @@ test.for<readonly [string, object]>([
   expect(rowsOf(runOf(project))).toContain(`shop ${text}`);
 });
 
+test("an unfinished run does not say that its untested mutants need --all", () => {
+  const report = runOf({ selfTest: { ...SELF_TEST, untried: 4 } }, { verdict: "inconclusive" });
+  expect(buildSummary(report).notes).toEqual([]);
+});
+
 test("no system conforms in a run with errors", () => {
   const errors = [{ code: "DRV001", message: "no driver" }];
   expect(rowsOf(runOf({}, { errors }))).toContain("shop inconclusive");

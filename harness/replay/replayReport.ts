@@ -6,7 +6,7 @@ import type { CounterexampleStep } from "../spec/model/modelReport.ts";
 import type { LeafDifference } from "../spec/values/value.ts";
 
 /** The innermost line of user code in a stack trace, relative to the current directory. */
-type CrashSite = { readonly file: string; readonly line: number };
+export type CrashSite = { readonly file: string; readonly line: number };
 
 /** One reason why a step counts as a difference. */
 export type DifferenceReason =

@@ -1,4 +1,4 @@
-import type { ReplayFailure } from "../replay/replayReport.ts";
+import type { CrashSite, ReplayFailure } from "../replay/replayReport.ts";
 
 // All reports number the steps of a test path from 1, so the initial state is step 0. The viewer uses this file too.
 
@@ -13,3 +13,6 @@ export const formatStepNumber = (step: number): string => (step === 0 ? "initial
 /** Returns the id of the known deviation if a failure consists in its absence, and so belongs to no step. */
 export const unusedDeviationOf = ({ why: [reason] }: ReplayFailure): string | undefined =>
   reason?.kind === "deviation" ? reason.id : undefined;
+
+export const crashSiteOf = ({ why }: ReplayFailure): CrashSite | undefined =>
+  why.find((reason) => reason.kind === "failed" || reason.kind === "forbidden")?.at;

@@ -3,7 +3,7 @@ import { memoize } from "../../collections.ts";
 import type { FailureSides, SourceLine } from "../../failureSides.ts";
 import { blamedAction, concurrentActions, performedAction } from "../../replay/performedStep.ts";
 import type { ReplayFailure } from "../../replay/replayReport.ts";
-import { unusedDeviationOf } from "../../report/failedStep.ts";
+import { crashSiteOf, unusedDeviationOf } from "../../report/failedStep.ts";
 import { splitActionNames } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { Project } from "../config/project.ts";
@@ -76,8 +76,8 @@ export const findReplaySides = async (
 };
 
 /** The action's definition stays first, because the line that throws often only uses a wrong value. */
-const withCrashSite = ({ why }: ReplayFailure, lines: FailureSides["code"]): FailureSides["code"] => {
-  const at = why.find((reason) => reason.kind === "failed" || reason.kind === "forbidden")?.at;
+const withCrashSite = (failure: ReplayFailure, lines: FailureSides["code"]): FailureSides["code"] => {
+  const at = crashSiteOf(failure);
   return at === undefined ? lines : (lines ?? []).toSpliced(1, 0, { ...at, note: "threw the error" });
 };
 

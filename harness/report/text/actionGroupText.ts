@@ -3,6 +3,7 @@ import { joinNames, pluralize, truncateText } from "../../text.ts";
 import { countFailures, groupByAction, rankOfCase, type ActionGroup } from "../cases/actionGroups.ts";
 import type { Case } from "../cases/case.ts";
 import { toComparisonCases } from "../cases/cases.ts";
+import { crashSiteOf } from "../failedStep.ts";
 import { countUnlisted, sortByRank } from "../failureOrder.ts";
 import { flattenLines } from "../lines.ts";
 import type { ProjectReport } from "../report.ts";
@@ -50,11 +51,14 @@ const groupsOf = (project: ProjectReport): readonly ProjectGroup[] => {
   }));
 };
 
-/** One function may implement several actions, also of several systems. */
-const haveSameCode = (left: ActionGroup, right: ActionGroup): boolean => {
-  const [first, second] = [left, right].map(({ cases }) => cases[0].sides?.code?.[0]);
-  return first !== undefined && first.file === second?.file && first.line === second.line;
-};
+/** One function may implement several actions, also of several systems, and one line may throw in several handlers. */
+const haveSameCode = (left: ActionGroup, right: ActionGroup): boolean =>
+  codeLocationsOf(left).some((location) => codeLocationsOf(right).includes(location));
+
+const codeLocationsOf = ({ cases: [{ sides, subject }] }: ActionGroup): readonly string[] =>
+  [sides?.code?.[0], subject?.kind === "replay" ? crashSiteOf(subject.failure) : undefined]
+    .filter((location) => location !== undefined)
+    .map(({ file, line }) => `${file}:${line}`);
 
 const formatGroup = ({ project, name, cases }: ProjectGroup): readonly string[] => {
   const [{ subject, details, sides }] = cases;

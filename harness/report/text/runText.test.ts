@@ -107,6 +107,11 @@ test.for<readonly [string, object]>([
   expect(rowsOf(runOf(project))).toContain(`shop ${text}`);
 });
 
+test("--verbose counts the traces that the independent recheck rejected", () => {
+  const selfTest = { ...SELF_TEST, witnesses: { accepted: 2, rejected: 1, unevaluated: 0 } };
+  expect(formatRunReport(runOf({ selfTest }), true)).toMatch(/1 REJECTED +plain TLC accepted 2 of 3/);
+});
+
 test("an unfinished run does not say that its untested mutants need --all", () => {
   const report = runOf({ selfTest: { ...SELF_TEST, untried: 4 } }, { verdict: "inconclusive" });
   expect(buildSummary(report).notes).toEqual([]);

@@ -1,6 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { firstLine } from "../text.ts";
 import { failure, success, type Result } from "../../traces/problem.ts";
 import { makeDirectory } from "../files.ts";
 import { compileExpression } from "../quint/compile.ts";
@@ -72,7 +73,7 @@ const translateAndEvaluate = async (
         "an action cannot be evaluated in a single state",
         "List the enabled steps instead.",
       );
-    return rejectExpression(message.replace(" (given with --invariant)", "").split("\n")[0] ?? "");
+    return rejectExpression(firstLine(message.replace(" (given with --invariant)", "")));
   }
   const { moduleName, module, cfg, files, expressionType } = compiled.value;
   if (!isDeepStrictEqual(files, origin.files))

@@ -1,3 +1,4 @@
+import { firstLine } from "../text.ts";
 import { intAt } from "./graph/intTables.ts";
 import { atEdge, labelOf, breadthFirstSearch, type GraphLabel, type StateGraph } from "./graph/stateGraph.ts";
 import type { Finding } from "./testPath.ts";
@@ -155,7 +156,7 @@ const reasonSignature = (reason: DifferenceReason, normalize: (text: string) => 
 
 /** Normalizes a crash message by dropping the program's output and any memory addresses. */
 const crashSignature = (reason: string, normalize: (text: string) => string): string =>
-  `failed ${normalize((reason.split("\n")[0] ?? "").replace(/\b0x[\da-f]+\b/gi, "0"))}`;
+  `failed ${normalize(firstLine(reason).replace(/\b0x[\da-f]+\b/gi, "0"))}`;
 
 /** Normalizes a value. Only scalars are kept; collections and absent values are reduced to their kind. */
 const normalizeValue = (text: string, normalize: (text: string) => string): string =>

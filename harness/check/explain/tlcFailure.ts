@@ -1,3 +1,4 @@
+import { firstLine } from "../../text.ts";
 import type { Stop } from "../../evaluator/answer.ts";
 import { formatEvaluationError } from "../../spec/generate/runModule.ts";
 
@@ -17,6 +18,5 @@ export const describeStop = (stop: Stop): TlcFailure => {
 };
 
 const toFailure = (message: string, isTransient: boolean): TlcFailure => {
-  const [firstLine = ""] = message.split("\n");
-  return { reason: firstLine === "" ? "TLC did not report a reason" : firstLine, isTransient };
+  return { reason: firstLine(message) || "TLC did not report a reason", isTransient };
 };

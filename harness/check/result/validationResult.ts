@@ -1,5 +1,5 @@
+import { distinctItems } from "../../collections.ts";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
-import { groupBy } from "../../../traces/groupBy.ts";
 import type { RecordCounts } from "../../../traces/logs/logEvent.ts";
 import { symbolsUsedBy } from "../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -222,7 +222,7 @@ const acceptedNegativeProblems = ({ outcome: { report } }: ValidatedTrace): read
 /** Many logs have the same converter, so only the first log with a warning is named. */
 const readerWarnings = (traces: readonly ValidatedTrace[]): readonly Problem[] => {
   const all = traces.flatMap(({ outcome }) => outcome.facts.records?.warnings ?? []);
-  return [...groupBy(all, ({ message }) => message).values()].map(([first]) => first);
+  return distinctItems(all, ({ message }) => message);
 };
 
 const withoutWarnings = (counts: RecordCounts): RecordCounts =>

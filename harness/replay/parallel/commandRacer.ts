@@ -1,3 +1,4 @@
+import { firstLine } from "../../text.ts";
 import type { DriverEncoding } from "../driverFile/typedValues.ts";
 import { summarizeOutput } from "../driverFile/driverOutput.ts";
 import type { SpecStep, SystemResponse } from "../driver.ts";
@@ -110,8 +111,9 @@ const toFailedOutcome = (
 const parseError = (text: string): string | null => {
   if (!text.includes('"error"')) return null;
   const error = tryParseJson(text)?.["error"];
-  const reason = typeof error === "string" ? error.split("\n")[0] : JSON.stringify(error);
-  return reason === undefined ? null : `the implementation failed: ${reason}`;
+  if (error === undefined) return null;
+  const reason = typeof error === "string" ? firstLine(error) : JSON.stringify(error);
+  return `the implementation failed: ${reason}`;
 };
 
 const raceRequests = (

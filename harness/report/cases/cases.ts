@@ -1,3 +1,4 @@
+import { firstLine } from "../../text.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
 import { causesOf } from "../../check/result/causes.ts";
 import type { ModelResult, ModelReport } from "../../spec/model/modelReport.ts";
@@ -216,7 +217,7 @@ const toReplayCases = (
       suite,
       name: deviation === undefined ? step : `known deviation ${deviation}`,
       verdict: "diverges",
-      message: deviation === undefined ? `${step}: ${reason.split("\n", 1).join("")}` : reason,
+      message: deviation === undefined ? `${step}: ${firstLine(reason)}` : reason,
       details: formatReplayFailure(failure),
       sides: failure.sides,
       subject: { kind: "replay", failure, spec },

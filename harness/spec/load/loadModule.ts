@@ -6,7 +6,7 @@ import { provideOwnPackage } from "./provideOwnPackage.ts";
 import { readInput } from "./readInput.ts";
 import { cacheDirectory, errorCode, tryOrNull } from "../../files.ts";
 import { trustedFiles } from "../../searchUpwards.ts";
-import { errorToString } from "../../text.ts";
+import { firstLine, errorToString } from "../../text.ts";
 import { prepareCopy } from "./moduleCopy.ts";
 
 /** Describes the role of a user's JavaScript module, for error messages. */
@@ -44,7 +44,7 @@ export const loadModule = async (
       ? success(namespace.default)
       : failure({ code, file, message: "the module has no default export", repair });
   } catch (error) {
-    const message = `the module cannot be loaded: ${errorToString(error).split("\n")[0] ?? ""}`;
+    const message = `the module cannot be loaded: ${firstLine(errorToString(error))}`;
     return failure({ code, file, message, repair: suggestFix(error, kind) });
   }
 };

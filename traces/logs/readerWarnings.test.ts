@@ -137,6 +137,12 @@ describe("an action with only undefined values", () => {
     expect(await problemsOf(lines, convert)).toEqual(skipped === undefined ? [] : [`CFG102:${skipped}`]);
   });
 
+  test("is an error if maySkip does not allow the skipped line", async () => {
+    const lines = ["Grant 0", "Expire"];
+    expect(await read(lines, words, { maySkip: [] })).toMatchObject({ ok: false, problems: [{ line: 2 }] });
+    expect(await read(lines, words, { maySkip: ["Expire"] })).toMatchObject({ ok: true });
+  });
+
   test("is named as the cause if the log has no other step", async () =>
     expect(await read(["Expire"], words)).toMatchObject({
       problems: [{ code: "CFG074", repair: SKIPPED_STEP.repair }],

@@ -70,6 +70,7 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   CFG120: ["a row of `patterns` has an unknown or ambiguous name", "Use one of the names that the message lists."],
   CFG121: ["a row of `patterns` is still open", "Replace its `\"?\"` with an action, or with `null` if the lines are no steps."],
   CFG122: ["a skipped line has all the words of a pattern (warning)", "Add a row for this kind of line, with its action or with `null`."],
+  CFG123: ["a step's row leaves words of the message unmatched (warning)", "Add a row for this kind of line, or write `*` where any text may be."],
   COV001: ["the coverage file cannot be read", "Check the path and its permissions."],
   COV002: ["the coverage file is larger than 64 MiB", "Pass a coverage.json that tla-conformance wrote."],
   COV003: ["the coverage file is malformed", "Write the file again."],

@@ -52,6 +52,8 @@ export class RecordCounter {
   /** The rows of `patterns` that these records have matched. */
   readonly #mappedRows: (number | undefined)[] = [];
   readonly #warned = new Set<string>();
+  /** The first warning for each code and row of `patterns`, which later runs share. */
+  readonly #rowWarnings = new Map<string, Problem & LogLine>();
   readonly #onSkip: LogConverter["onSkip"];
   #problems = createRepeatCounter();
 
@@ -65,12 +67,14 @@ export class RecordCounter {
     const tally = this.#tallyOf(place);
     tally.read += 1;
     if (record !== undefined) this.#countRow(tally, this.#patterns?.find(record)?.index);
+    if (record !== undefined) this.#warnOfDoubts(record, place);
   }
 
   /** Opens a record and settles it as mapped. */
-  addMapped({ run }: RecordPlace, record?: unknown): void {
+  addMapped(place: RecordPlace, record?: unknown): void {
+    this.#warnOfDoubts(record, place);
     if (this.#patterns !== undefined) this.#mappedRows.push(this.#patterns.find(record)?.index);
-    if (this.#mappedRuns.push(run) === thresholds.countedRecords) this.#countMapped();
+    if (this.#mappedRuns.push(place.run) === thresholds.countedRecords) this.#countMapped();
   }
 
   settle(outcome: Exclude<Outcome, "skipped">, place: RecordPlace): void {
@@ -155,6 +159,26 @@ export class RecordCounter {
       tally.read += 1;
       tally.mapped += 1;
       this.#countRow(tally, rows[index]);
+    }
+  }
+
+  #warnOfDoubts(record: unknown, { file, line, run }: RecordPlace): void {
+    const table = this.#patterns;
+    if (table === undefined) return;
+    for (const { code, describe } of table.findDoubts(record)) {
+      const index = table.find(record)?.index ?? -1;
+      const key = code + String(index);
+      const about = [table.rows[index]?.pattern ?? ""];
+      const warning = this.#rowWarnings.get(key) ?? {
+        code,
+        ...describe(),
+        about,
+        advisory: true,
+        file,
+        line,
+      };
+      this.#rowWarnings.set(key, warning);
+      this.warn(warning, { file: warning.file, line: warning.line, run });
     }
   }
 

@@ -5,8 +5,17 @@ import { LineError, matchesAt, ValueScanner, withoutPunctuation } from "./printe
 // Each segment of a pattern takes the first place where it matches after the segment before it, and never tries a
 // later one. A star is therefore as short as possible, and the number of stars does not multiply the work.
 
-/** Returns the text of each placeholder, or undefined. Throws a `LineError` if a value would be cut. */
-export type Matcher = (text: string) => readonly string[] | undefined;
+export interface TextMatch {
+  readonly text: string;
+  /** The part of the text that the pattern covers, apart from a star at its end. */
+  readonly start: number;
+  readonly end: number;
+  /** The text of each placeholder. */
+  readonly values: readonly string[];
+}
+
+/** Throws a `LineError` if a value would be cut. */
+export type Matcher = (text: string) => TextMatch | undefined;
 
 const DATE = String.raw`\d{4}[/-]\d\d[/-]\d\d|(?:[A-Z][a-z]{2}, )?\d\d?[ /-][A-Z][a-z]{2}[ /-]\d{4}|[A-Z][a-z]{2} {1,2}\d\d?|\d\d?[./-]\d\d?[./-]\d{2,4}`;
 const ZONE_NAME = "[ECMP][SD]T|[CEW]ES?T|[BHIJK]ST|A[CEKW][SD]T|NZ[SD]T|[CEW]AT|MSK|SAST|SGT|HKT|BRT";
@@ -34,6 +43,7 @@ const endSource = (text: string, following: Following): string =>
 interface Attempt {
   readonly scanner: ValueScanner;
   readonly values: string[];
+  start: number;
   /** A word of which a value is only the beginning. */
   cutWord?: string | undefined;
 }
@@ -54,14 +64,14 @@ export const compilePattern = (pattern: Pattern): Matcher => {
   const words = wordsOf(pattern);
   return (text) => {
     if (!hasInOrder(text, words)) return undefined;
-    const attempt: Attempt = { scanner: new ValueScanner(text), values: [], cutWord: undefined };
+    const attempt: Attempt = { scanner: new ValueScanner(text), values: [], start: 0, cutWord: undefined };
     let position = 0;
     for (const step of steps) if ((position = step(attempt, position)) < 0) return undefined;
     if (attempt.cutWord !== undefined)
       throw new LineError(
         `a value would be only a part of ${excerpt(attempt.cutWord)}; if that is intended, match the rest with {_}`,
       );
-    return attempt.values;
+    return { text, start: attempt.start, end: position, values: attempt.values };
   };
 };
 
@@ -109,7 +119,9 @@ const compileSegment = ({ prefix, captures }: Segment, isFirst: boolean, followi
       for (let start = from; start < text.length; start = scanner.nextWordStart(start)) {
         const hasHeader =
           text.charAt(start) >= "A" && text.charAt(start) <= "Z" && matchesAt(PYTHON_HEADER, text, start);
-        const end = matchCaptures(attempt, hasHeader ? PYTHON_HEADER.lastIndex : start);
+        const valueStart = hasHeader ? PYTHON_HEADER.lastIndex : start;
+        if (isFirst) attempt.start = valueStart;
+        const end = matchCaptures(attempt, valueStart);
         if (end >= 0) return end;
       }
       return -1;
@@ -118,6 +130,7 @@ const compileSegment = ({ prefix, captures }: Segment, isFirst: boolean, followi
     const { text } = attempt.scanner;
     search.lastIndex = from;
     for (let found = search.exec(text); found !== null; found = search.exec(text)) {
+      if (isFirst) attempt.start = found.index;
       const end = matchCaptures(attempt, search.lastIndex);
       if (end >= 0) return end;
       search.lastIndex = found.index + 1;

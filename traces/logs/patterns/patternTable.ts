@@ -1,9 +1,10 @@
 import { jsonText } from "../../format/jsonValue.ts";
 import { compilePattern, hasInOrder, wordsOf } from "./matchPattern.ts";
-import { parsePattern } from "./parsePattern.ts";
-import type { PatternRow, PatternTable, RowMatch } from "./patternTypes.ts";
+import { parsePattern, type Segment } from "./parsePattern.ts";
+import type { Doubt, PatternRow, PatternTable, RowMatch } from "./patternTypes.ts";
 import { LineError } from "./printedValues.ts";
 import { textsOf } from "./recordText.ts";
+import { findUnmatchedText } from "./unmatchedText.ts";
 
 /** The action of a row that the user has yet to complete. */
 export const OPEN_ACTION = "?";
@@ -27,6 +28,8 @@ export const parsePatternTable = (
       placeholders: parsed.placeholders,
       match: compilePattern(parsed),
       words: wordsOf(parsed),
+      beginsWithStar: isEmpty(parsed.segments[0]),
+      endsWithStar: isEmpty(parsed.segments.at(-1)),
     });
   }
   // A record is looked up to convert it, and then again to count it.
@@ -45,16 +48,25 @@ export const parsePatternTable = (
     const texts = textsOf(record);
     return steps.find(({ words }) => texts.some((text) => hasInOrder(text, words)));
   };
-  return { rows, find, findSimilar };
+  const findDoubts = (record: unknown): readonly Doubt[] => {
+    const { index = -1, match } = find(record) ?? {};
+    const row = rows[index];
+    const doubt = row && match && row.action !== null ? findUnmatchedText(row, match, record) : undefined;
+    return doubt === undefined ? [] : [doubt];
+  };
+  return { rows, find, findSimilar, findDoubts };
 };
+
+const isEmpty = (segment: Segment | undefined): boolean =>
+  segment?.prefix === "" && segment.captures.length === 0;
 
 const findRow = (rows: readonly PatternRow[], texts: readonly string[]): RowMatch | undefined => {
   let index = 0;
   try {
-    for (const { match } of rows) {
+    for (const row of rows) {
       for (const text of texts) {
-        const values = match(text);
-        if (values !== undefined) return { index, values };
+        const match = row.match(text);
+        if (match !== undefined) return { index, values: match.values, match };
       }
       index += 1;
     }

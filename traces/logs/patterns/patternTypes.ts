@@ -1,4 +1,5 @@
-import type { Matcher } from "./matchPattern.ts";
+import type { Problem } from "../../problem.ts";
+import type { Matcher, TextMatch } from "./matchPattern.ts";
 import type { Placeholder } from "./parsePattern.ts";
 import type { LineError } from "./printedValues.ts";
 
@@ -9,12 +10,22 @@ export interface PatternRow {
   readonly placeholders: readonly Placeholder[];
   readonly match: Matcher;
   readonly words: readonly string[];
+  readonly beginsWithStar: boolean;
+  readonly endsWithStar: boolean;
 }
 
 export interface RowMatch {
   readonly index: number;
   /** The text of each placeholder that matches text, or why these are unknown. */
   readonly values: readonly string[] | LineError;
+  /** Absent after an error. */
+  readonly match?: TextMatch;
+}
+
+/** A guess that a row has made about a record. Only the first of its code is described, because there may be millions. */
+export interface Doubt {
+  readonly code: string;
+  readonly describe: () => Pick<Problem, "message" | "repair">;
 }
 
 /** The `patterns` of a config file. The table finds the row of a record, and knows nothing of the spec. */
@@ -24,4 +35,6 @@ export interface PatternTable {
   readonly find: (record: unknown) => RowMatch | undefined;
   /** Returns the first row with an action whose words are all in a record. */
   readonly findSimilar: (record: unknown) => PatternRow | undefined;
+  /** Returns the doubts about the row that `find` returns. */
+  readonly findDoubts: (record: unknown) => readonly Doubt[];
 }

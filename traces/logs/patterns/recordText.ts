@@ -51,9 +51,12 @@ const logfmtMessage = (line: string): string | undefined => {
 };
 
 /** Returns the objects that have the fields of a record: itself, and the JSON or the pairs in its texts. */
-export const fieldSourcesOf = (record: unknown): readonly unknown[] => [
+export const fieldSourcesOf = (
+  record: unknown,
+  texts: readonly string[] = textsOf(record),
+): readonly unknown[] => [
   ...(isObject(record) ? [record] : []),
-  ...textsOf(record).map((text) => findEmbeddedJson(text)?.[1] ?? parseLogfmt(text, { printed: true })),
+  ...texts.map((text) => findEmbeddedJson(text)?.[1] ?? parseLogfmt(text, { printed: true })),
 ];
 
 /** Returns the value of a field such as `request.user`, whose points may also be part of a key. */

@@ -91,8 +91,8 @@ export const createEventBuilder = (
     return [[section, objectOf(values.map(([name, parts]) => [name, partsOf(parts, classOf(name))]))]];
   });
   const build = objectOf([["action", () => action], ...fields]);
-  const paths = placeholders.flatMap(({ field }) => field ?? []);
-  return paths.length === 0 ? build : (texts, record) => build([...texts, ...printFields(record, paths)]);
+  const named = placeholders.filter(({ field }) => field !== undefined);
+  return named.length === 0 ? build : (texts, record) => build([...texts, ...printFields(record, named)]);
 };
 
 type Entries = readonly (readonly [name: string, build: Builder])[];
@@ -106,9 +106,10 @@ const objectOf =
   };
 
 /** Returns the fields of a record as a line would show them. */
-const printFields = (record: unknown, paths: readonly string[]): readonly string[] => {
+const printFields = (record: unknown, placeholders: readonly Placeholder[]): readonly string[] => {
   const sources = fieldSourcesOf(record);
-  return paths.map((path) => {
+  return placeholders.map(({ field: path = "", targets }) => {
+    if (targets.every((target) => target === "_")) return "";
     const value = sources.map((source) => fieldOf(source, path)).find((found) => found !== undefined);
     if (value === undefined) throw new LineError(`the record has no field ${excerpt(path)}`);
     return stringifyExactJson(value);

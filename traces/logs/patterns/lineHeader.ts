@@ -1,0 +1,86 @@
+// Recognizes what a logger puts around a message. Text that may as well be a part of the message does not count:
+// `raft:` and `[raft]` have the same form as `rejected:` and `[rejected]`.
+
+import { TIMESTAMP } from "./matchPattern.ts";
+
+const either = (...sources: readonly string[]): string => `(?:${sources.join("|")})`;
+
+const LOGGER_KEYS =
+  "time|timestamp|ts|level|lvl|severity|logger|caller|pid|tid|thread|hostname|trace_id|span_id";
+
+/** A pair of logfmt that a logger adds. */
+export const LOGGER_PAIR: string = either(
+  String.raw`(?:${LOGGER_KEYS})=(?:"[^"]*"|[^\s,;|]*(?:,\d+)?)`,
+  String.raw`source=\S+:\d+|t=\d{4}-\S+`,
+);
+
+/** A sign that touches the next word, as in `-sdown`, is no separator. */
+const GAP = String.raw`(?:[\s|:,\]]|[-#*.>]{1,3}(?=\s)|(?<=\w)-)*`;
+
+const BRACKETS = String.raw`\[(?:[^[\]]|\[[^[\]]*\])*\]`;
+const NUMBER = String.raw`#?\d+(?![\w.])`;
+const QUALIFIED = String.raw`[A-Za-z_][\w$-]*(?:(?:\.|::|/)[\w$-]+)+(?<!Exception|Error)`;
+const SOURCE_LINE = String.raw`[\w./@-]+\.[a-z]{1,5}:\d+`;
+
+const TIME = either(
+  // syslog adds the host and the process, and a container runtime the stream.
+  String.raw`${TIMESTAMP.source}(?:(?: \S+)? [\w./()-]+\[\d+\]:| \S+ kernel:| std(?:out|err) F\b)?`,
+  String.raw`[IWEF]\d{4,8} [\d:.]{8,}|\d{4}-\d\d-\d\d|\d\d?:\d\d(?:[AP]M)?|\d{6} \d{6}|1\d{9,18}(?:\.\d+)?|\d+\.\d{3,}`,
+);
+
+/** What may be anywhere in a header: a time, a process, a thread or a line of code. */
+const CONTEXT = `(?:${either(
+  String.raw`(?:\[ *)?${TIME}(?!\w)`,
+  LOGGER_PAIR,
+  String.raw`\[(?:main|-|[\w.#-]*(?:[Tt]hread|(?:exec|[Ww]orker)-\d)[\d#-]*|pod/[\w./-]+)\]`,
+  String.raw`(?:\d+ +|\[)?${SOURCE_LINE}`,
+  // nginx, Redis, Docker Compose, Ruby and the priority of syslog.
+  String.raw`\d+#\d+:(?: \*\d+)?|^\d+:[MSCX] |^[\w.-]+[-_]\d+ +\||^[DIWEF], |^<\d+>`,
+)}${GAP})*`;
+
+const LEVEL = String.raw`(?:\[ *)?${either(
+  "TRACE|DEBUG|INFO|NOTICE|WARN(?:ING)?|ERROR|CRIT(?:ICAL)?|FATAL|SEVERE|FINE|LOG|TRC|DBG|INF|WRN|ERRO?|DEBU",
+  "[Tt]race|[Dd]ebug|[Ii]nfo|[Nn]otice|[Ww]arn(?:ing)?",
+  String.raw`(?<=[[\t])(?:[Ee]rror|[Ff]atal)(?= *[\]\t])`,
+)}\b(?:\[\d+\])?`;
+
+/** A plain word is the name of a logger only in a place where no message can be. */
+const LOGGER = either(
+  String.raw`(?<=[A-Z]:)[\w.]+:(?!\s)`,
+  String.raw`(?<=^\[[^\]]*)[\w:]+\]`,
+  String.raw`(?<=\t)[\w.-]+\t${SOURCE_LINE}`,
+  String.raw`(?<=\| )[\w.]+:[\w<>]+:\d+ - `,
+  String.raw`(?:${either(BRACKETS, NUMBER, String.raw`\w+\{[^{}]*\}`)}${GAP}){0,4}${either(
+    String.raw`${QUALIFIED}(?::\d+)?(?= *:(?:\s|$)| +[-|] |\t)`,
+    String.raw`\[${QUALIFIED}\]`,
+    String.raw`(?:[A-Z][a-z]+){2,}(?<!Exception|Error)(?::\d+)? +- `,
+    String.raw`\[\S+@\d+\] - `,
+  )}`,
+);
+
+const THREADS = `(?:${either(BRACKETS, NUMBER)}${GAP}){0,3}`;
+
+/** Matches every text, at least with no characters. */
+const HEADER = new RegExp(
+  [
+    `^${GAP}${CONTEXT}`,
+    String.raw`(?:(?:${THREADS}(?:(?<=\d\W+)[\w.-]+\s${GAP})??)??${LEVEL}${GAP}${CONTEXT})?`,
+    `(?:(?<!^)${LOGGER}${GAP}${CONTEXT})?`,
+    `(?:(?:msg|message|event)=["']?)?`,
+  ].join(""),
+  "y",
+);
+
+/** Bounds the work for one line. */
+const MAX_HEADER_LENGTH = 400;
+
+/** Removes the time, the level, the thread and the logger from the beginning of a line. */
+export const withoutHeader = (text: string): string => {
+  if (text === "") return text;
+  HEADER.lastIndex = 0;
+  HEADER.test(text.slice(0, MAX_HEADER_LENGTH));
+  return text.slice(HEADER.lastIndex);
+};
+
+/** Matches the logger that Kafka's layout puts after the message. */
+export const TRAILING_LOGGER: RegExp = / \((?:[a-z]\w*\.){2,}[\w$]+(?<!Exception|Error)\)\s*$/;

@@ -5,6 +5,8 @@ export interface SourceLine {
   readonly column?: number | undefined;
   /** What the line has to do with the failure, such as `assigns term` or `implements Vote`. */
   readonly note: string;
+  /** Set if the line may be a setting, like `TIMEOUT = 30`. Reports then copy nothing from its file. */
+  readonly locationOnly?: true;
 }
 
 /** Where to look for the cause of a failure. The most relevant line of each side comes first. */

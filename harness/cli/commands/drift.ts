@@ -139,9 +139,14 @@ const scanProjects = async (
       const spec = orFail(await openSpec(project, session));
       loaded.push({ project, spec, actions: listActionNames(spec) });
     }
-    const files = await listCodeFiles(group[0]);
+    const { all: files, code } = await listCodeFiles(group[0]);
     const scan = scanCode(group, files, [...new Set(loaded.flatMap(({ actions }) => actions))], session);
-    specs.push(...loaded.map((entry) => ({ ...entry, ...scan, files })));
+    const codeFiles = new Set(code.map((file) => path.resolve(directoryOf(group[0]), file)));
+    // `TIMEOUT=30` in a settings file does not implement Timeout.
+    const mentions = scan.mentions.filter(
+      ({ file, isFunction }) => isFunction || codeFiles.has(path.resolve(file)),
+    );
+    specs.push(...loaded.map((entry) => ({ ...entry, ...scan, mentions, files })));
   }
   return specs;
 };

@@ -10,6 +10,7 @@ import type { Project } from "../config/project.ts";
 import { commandError } from "../session/command.ts";
 import type { Session } from "../session/session.ts";
 import { expandGlobs } from "../session/userFiles.ts";
+import { isInProgrammingLanguage } from "./codeExtensions.ts";
 import { scanSources, type SourceScan } from "./scanSources.ts";
 import { CLIENT_FILE, listProjectFiles } from "./sourceFiles.ts";
 
@@ -43,13 +44,22 @@ export const scanCode = (
     cache: cache?.sourceScan([directoryOf(projects[0]), ...(projects[0]?.code ?? [])].join("\n")),
   });
 
-/** Lists the source files of a project relative to its directory, in the order of `code`. Throws USE071 and USE074. */
-export const listCodeFiles = async (project: Project): Promise<readonly string[]> => {
+/** Paths relative to the project's directory, in the order of `code`. */
+interface CodeFiles {
+  /** The files that are in a programming language, or that `code` names. Reports may quote only these. */
+  readonly code: readonly string[];
+  /** Also has the files of unknown kinds, in which `drift` accepts explicit links. */
+  readonly all: readonly string[];
+}
+
+/** Lists the source files of a project. Throws USE071 and USE074. */
+export const listCodeFiles = async (project: Project): Promise<CodeFiles> => {
   const directory = directoryOf(project);
-  if (project.code === undefined) return withinLimit(await findSourceFiles(directory), directory);
-  const files = new Set<string>();
-  for (const entry of project.code) {
-    const matches = (await Promise.all((await expandGlobs([entry])).map(listEntry))).flat();
+  const files = new Set(project.code === undefined ? await findSourceFiles(directory) : []);
+  const named = new Set<string>();
+  for (const entry of project.code ?? []) {
+    const paths = await expandGlobs([entry]);
+    const matches = (await Promise.all(paths.map(listEntry))).flat();
     if (matches.length === 0)
       throw commandError({
         code: "USE074",
@@ -58,9 +68,16 @@ export const listCodeFiles = async (project: Project): Promise<readonly string[]
         repair: "Correct the path, which is relative to the config file.",
       });
     for (const file of matches) files.add(path.relative(directory, file));
+    // Like a directory, `src/**` says nothing about the kinds of its files.
+    if (!OPEN_ENDED.test(entry)) for (const file of paths) named.add(path.relative(directory, file));
   }
-  return withinLimit([...files], directory);
+  const all = withinLimit([...files], directory);
+  const code = all.filter((file) => named.has(file) || isInProgrammingLanguage(path.join(directory, file)));
+  return { code, all };
 };
+
+/** Matches a glob pattern that ends with a star, or has an alternative that does. */
+const OPEN_ENDED = /\*(?:$|[,}/]$|,)/;
 
 const listEntry = async (entry: string): Promise<readonly string[]> => {
   const stats = statSync(entry, { throwIfNoEntry: false });

@@ -269,7 +269,9 @@ const listReportFiles = async (
       ...errors.flatMap(({ file }) => file ?? []),
     ]),
     ...cases.flatMap(({ sides }) =>
-      [...(sides?.spec ?? []), ...(sides?.code ?? [])].map(({ file }) => path.resolve(file)),
+      [...(sides?.spec ?? []), ...(sides?.code ?? [])].flatMap(({ file, locationOnly }) =>
+        locationOnly ? [] : path.resolve(file),
+      ),
     ),
     ...nonconforming.flatMap(({ file, divergence }) => {
       const log = divergence?.file ?? file;

@@ -1,5 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { gzipSync, inflateRawSync } from "node:zlib";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
@@ -94,7 +95,7 @@ const project = (changes: Readonly<Record<string, string>>, config: object = {})
   return {
     run: (...args: readonly string[]) =>
       runProgram({ file: process.execPath, args: [packageFile("dist", "cli.js"), ...args], cwd }),
-    read: (file: string) => readFileSync(path.join(cwd, file), "utf8"),
+    read: (file: string, encoding: BufferEncoding = "utf8") => readFileSync(path.join(cwd, file), encoding),
   };
 };
 
@@ -244,6 +245,27 @@ describe.skipIf(!toolchain.ok)("the sides of a failure", () => {
       "::notice file=inbox.mjs,line=4",
       "::notice file=Inbox.tla,line=20",
     ]);
+  });
+
+  it("copy no settings into a report or a blob", async () => {
+    const settings = "ON_PAY = 30\nPASSWORD = 'secret-of-the-test'\n";
+    const { run, read } = project({
+      "inbox.mjs": "export const onClear = () => 'text-of-the-code';\n",
+      "app.properties": settings,
+      "settings.py": settings,
+      "a.ndjson": trace(...paid(7)),
+      "b.ndjson": trace({ action: "OnClear" }),
+    });
+    const reporters = ["text", "html=a.html", "blob=a.blob"].flatMap((name) => ["--reporter", name]);
+    const { stdout } = await run("check", "a.ndjson", "b.ndjson", "--no-advice", ...reporters);
+    expect(stdout.match(/(?<= code: )[\w.]+/g)).toEqual(["settings.py", "inbox.mjs"]);
+    const parts = [...read("a.html").matchAll(/id="part\d+">([^<]*)</g)];
+    const page = parts.map(([, part = ""]) => String(inflateRawSync(Buffer.from(part, "base64")))).join();
+    expect(page).toContain("text-of-the-code");
+    expect(page).not.toContain("secret-of-the-test");
+    const isInBlob = (file: string) =>
+      read("a.blob", "latin1").includes(gzipSync(read(file)).toString("latin1"));
+    expect(["inbox.mjs", "settings.py"].map(isInBlob)).toEqual([true, false]);
   });
 
   it("search only the files in `code`, and refuse an entry without files", async () => {

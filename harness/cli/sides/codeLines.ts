@@ -34,7 +34,10 @@ export const rankCodeLines = (action: string, { links, mentions }: SourceScan): 
         : declarations;
   const lines = [
     ...linked.flatMap(({ file, target }) => (target === undefined ? [] : toLine(file, target, "implements"))),
-    ...named.map(({ file, line }) => toLine(file, line, "is named after")),
+    ...named.map(({ file, line, isFunction }): SourceLine => ({
+      ...toLine(file, line, "is named after"),
+      ...(!isFunction && { locationOnly: true }),
+    })),
     ...calls.map(({ file, line }) => toLine(file, line, "records")),
   ];
   return distinctItems(lines, ({ file, line }) => `${file}:${line}`);

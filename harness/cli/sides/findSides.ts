@@ -96,7 +96,7 @@ const toSides = (
 const createCodeFinder = async (actions: readonly string[], { project, spec, session }: SidesContext) => {
   if (project?.file == null || project.code?.length === 0 || actions.length === 0) return undefined;
   const files = await catchProblems(() => listCodeFiles(project));
-  if (!files.ok || files.value.length > MAX_FILES) return undefined;
+  if (!files.ok || files.value.code.length > MAX_FILES) return undefined;
   // With all names, `tryLock` counts for TryLock and not for Lock, and the scan is the one that `drift` has cached.
   const names = [
     ...new Set([
@@ -104,7 +104,7 @@ const createCodeFinder = async (actions: readonly string[], { project, spec, ses
       ...actions.filter((name) => name !== INITIAL).map((name) => linkNameOf(name, spec)),
     ]),
   ];
-  const scan = scanCode([project], files.value, names, session);
+  const scan = scanCode([project], files.value.code, names, session);
   const linesOf = memoize((name: string) => rankCodeLines(linkNameOf(name, spec), scan));
   return (selected: readonly string[]): readonly SourceLine[] =>
     [...new Set(selected)].flatMap((name) => linesOf(name));

@@ -40,9 +40,13 @@ const Side = ({
     </section>
   );
 
-const ExcerptLines = ({ lines, firstLine, line }: PageExcerpt) =>
+const ExcerptLines = ({ lines, firstLine, line, locationOnly }: PageExcerpt) =>
   lines.length === 0 ? (
-    <p class="note">This line could not be read when the report was written.</p>
+    <p class="note">
+      {locationOnly
+        ? "This line is not shown, because it may be a setting."
+        : "This line could not be read when the report was written."}
+    </p>
   ) : (
     <pre class="module">
       {lines.map((text, index) => (

@@ -18,11 +18,11 @@ export const excerptSides = (
 ): PageSides => ({
   action,
   spec: spec.map((source) => excerpt(source, linesOf(source.file), SPEC_CONTEXT)),
-  code: code?.map((source) => excerpt(source, linesOf(source.file), CODE_CONTEXT)),
+  code: code?.map((source) => excerpt(source, source.locationOnly ? [] : linesOf(source.file), CODE_CONTEXT)),
 });
 
 const excerpt = (
-  { file, line, note }: SourceLine,
+  { file, line, note, locationOnly }: SourceLine,
   fileLines: readonly string[],
   [before, after]: Context,
 ): PageExcerpt => {
@@ -33,6 +33,7 @@ const excerpt = (
     file: toDisplayPath(file),
     line,
     note,
+    locationOnly,
     firstLine,
     lines: lines.map((text) => shorten(text.slice(indent))),
   };

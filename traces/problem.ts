@@ -25,6 +25,10 @@ export interface Problem {
   readonly acknowledged?: string;
   /** Set for a warning about a setup that may be intended. It does not fail `--strict`. */
   readonly advisory?: true;
+  /** Set if no verdict rests on this warning, although others with its code are doubts (harness/edition.ts). */
+  readonly hint?: true;
+  /** For a warning about several input files: all of them. */
+  readonly files?: readonly string[];
 }
 
 /**

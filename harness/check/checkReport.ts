@@ -180,7 +180,9 @@ export interface TraceReport {
   /** Why the verdict is inconclusive. `cause` is machine-readable, and `reason` is a message. */
   readonly cause?: InconclusiveCause;
   readonly reason?: string;
-  /** If the cause is `silent-bound` or `value-mapping`, why the event does not match. */
+  /** If the cause is `doubt`, the code of its warning. */
+  readonly doubt?: string;
+  /** If the cause is `silent-bound`, `value-mapping` or `doubt`, why the event does not match. */
   readonly mismatch?: Divergence;
   /** What a divergence before a gap assumes, unless the config file declares it. */
   readonly assumption?: string;
@@ -304,6 +306,7 @@ export type InconclusiveCause =
   | "silent-bound"
   | "evaluation"
   | "gap"
+  | "doubt"
   | "impure-spec"
   | "live-order"
   | "missing-times"

@@ -5,7 +5,13 @@ import { ConfigFile, Global, System } from "../../harness/cli/config/configDefin
 import { packageFile } from "../../harness/files.ts";
 import { Line } from "../../traces/format/traceDefinition.ts";
 import { toJsonSchema } from "./jsonSchema.ts";
-import { commandSections, configSections, traceSections, withSections } from "./referenceTables.ts";
+import {
+  commandSections,
+  configSections,
+  editionSections,
+  traceSections,
+  withSections,
+} from "./referenceTables.ts";
 import { typeDeclaration } from "./typeDeclarations.ts";
 
 export const GENERATE_COMMAND = "npm run schemas";
@@ -20,6 +26,7 @@ export const generatedFiles = async (): Promise<ReadonlyMap<string, string>> => 
     "harness/cli/config/configTypes.ts": configTypes(),
     "docs/reference/cli.md": withSections(readPage("docs/reference/cli.md"), commandSections()),
     "docs/reference/config.md": withSections(readPage("docs/reference/config.md"), configSections()),
+    "docs/reference/edition.md": withSections(readPage("docs/reference/edition.md"), editionSections()),
   };
   const files = new Map<string, string>();
   for (const [file, source] of Object.entries(sources)) {

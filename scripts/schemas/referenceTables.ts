@@ -7,6 +7,7 @@ import { groupItems } from "../../harness/collections.ts";
 import { referenceName, type Rule } from "../../traces/format/jsonSchemaValidator.ts";
 import { Line } from "../../traces/format/traceDefinition.ts";
 import { toJsonSchema } from "./jsonSchema.ts";
+import { DOUBTS } from "../../harness/edition.ts";
 
 // Generates the parts of the manual that list commands, options, config keys and the fields of a trace.
 
@@ -160,3 +161,15 @@ export const configSections = (): Sections => {
     "acknowledgement keys": keyTable("AcknowledgedWarning"),
   };
 };
+
+export const editionSections = (): Sections => ({
+  doubts: table(
+    ["code", "the guess", "affects", "settled by"],
+    Object.entries(DOUBTS).map(([name, [affects, guess, settledBy]]) => [
+      name,
+      guess,
+      affects === "both" ? "any verdict" : `a ${affects}`,
+      settledBy,
+    ]),
+  ),
+});

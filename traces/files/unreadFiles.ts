@@ -74,7 +74,7 @@ export const unreadIncarnationWarnings = (
   const message = `earlier recordings to this file${rest} are not read, such as ${path.basename(file)}.1`;
   const repair =
     "If they are separate runs, record each to its own file. If the program was restarted, use --merge. If they are outdated, remove them.";
-  return [{ ...traceProblem("TRC065", { file }, message), repair, advisory: true }];
+  return [{ ...traceProblem("TRC065", { file }, message), repair, advisory: true, files: [file, ...others] }];
 };
 
 /**

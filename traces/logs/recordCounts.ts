@@ -95,7 +95,7 @@ export class RecordCounter {
     }
   }
 
-  /** Adds a warning to the counts of a run, unless the log already has one with this message. */
+  /** Adds a warning to the counts of a run, unless the log already has one with this message. It concerns the whole log. */
   warn(warning: Problem, { file, line, run }: RecordPlace): void {
     if (this.#warned.has(warning.message)) return;
     this.#warned.add(warning.message);

@@ -40,6 +40,7 @@ export const groupRotatedLogs = async (files: readonly string[]) => {
     const treatment = isOneLog ? "as one rotated log" : "as separate runs, but may be one rotated log";
     warnings.push({
       ...traceProblem("TRC065", { file }, `${formatFileList(log)} are validated ${treatment}`),
+      files: log,
       repair:
         'Use --merge to treat them as one run, or set "merge": false in the config file to treat them as separate runs.',
     });
@@ -105,6 +106,7 @@ export const similarNameWarnings = async (
     warnings.push({
       ...traceProblem("TRC065", { file: group.at(-1) ?? "" }, message),
       repair: `If they are one log, concatenate them, oldest first, or name them app.log.2, app.log.1 and app.log. ${otherwise}`,
+      files: group,
       ...(!hasCurrentFile && { advisory: true }),
     });
   }
@@ -188,7 +190,10 @@ export const liveMergeWarnings = (
  * Warns if a divergence or error is on a log's unterminated last line, which a crash may have truncated (from
  * `n=12` to `n=1`, for example).
  */
-export const truncatedLineWarnings = async ({ traces, errors }: CheckReport): Promise<readonly Problem[]> => {
+export const truncatedLineWarnings = async ({
+  traces,
+  errors,
+}: Pick<CheckReport, "traces" | "errors">): Promise<readonly Problem[]> => {
   const divergingLines = traces.flatMap(({ file: run, verdict, divergence, waiting: blockedEvents = [] }) =>
     verdict !== "diverges" || divergence === undefined
       ? []
@@ -207,7 +212,8 @@ export const truncatedLineWarnings = async ({ traces, errors }: CheckReport): Pr
         { file, line },
         "the last line does not end with a newline and may be truncated",
       ),
-      repair: "If the program stopped while writing this line, remove the line.",
+      repair:
+        "If the program stopped while writing this line, remove the line. Otherwise end it with a newline.",
     });
   }
   return warnings;

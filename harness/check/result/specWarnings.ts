@@ -174,14 +174,20 @@ const warnLiveness = (liveness: readonly UncheckedPart[], spec: LoadedSpec): rea
   return groupItems(liveness, ({ name }) => name).flatMap((parts) => {
     const isOwn = ({ name }: { readonly name: string }): boolean => name === parts[0].name;
     const obligation = obligations.find(isOwn);
-    if (obligation === undefined) return warnUncheckedParts(parts, reason, spec);
+    const hints = warnUncheckedParts(parts, reason, spec).map((warning): Problem => ({
+      ...warning,
+      hint: true,
+    }));
+    // A complete run can violate a liveness condition.
+    if (obligation === undefined)
+      return spec.declarations?.complete ? warnUncheckedParts(parts, reason, spec) : hints;
     return isEnforced(obligation, spec)
       ? warnUncheckedParts(
           unsupported.filter(isOwn),
           "this form of liveness condition is not supported",
           spec,
         )
-      : warnUncheckedParts(parts, reason, spec).map((warning) => ({ ...warning, repair }));
+      : hints.map((warning) => ({ ...warning, repair }));
   });
 };
 

@@ -45,7 +45,11 @@ export const timeWarnings = (
     return { code: "VAC015", ...first, message: first.message + suffix };
   });
   const spans = conforming.map(({ times }) => times.max - times.min);
-  return warnings.length > 0 ? warnings : warnShortRuns(spans, settings);
+  // Only a date shows its unit.
+  const hint = conforming.every(({ times }) => isDateIn(1, times.min)) || undefined;
+  return warnings.length > 0
+    ? warnings
+    : warnShortRuns(spans, settings).map((warning) => ({ ...warning, hint }));
 };
 
 /** Warns about the first trace that conforms only if operations of one node, with equal times, are swapped. */

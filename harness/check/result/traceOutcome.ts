@@ -22,6 +22,7 @@ import {
 } from "./doubts.ts";
 import { toEventLevelResult, type EventLevelResult } from "./eventLevelResult.ts";
 import type { RunNames } from "../input/mergedRuns.ts";
+import type { Problem } from "../../../traces/problem.ts";
 
 /**
  * The result of validating one trace, including its contribution to the totals. It does not depend on the
@@ -44,6 +45,8 @@ export interface TraceOutcome {
   readonly isStartInitial?: true;
   /** Set if the trace may only conform because operations of one node have equal times (VAC017). */
   readonly swapped?: SwappedOperations;
+  /** The guesses on which the verdict of this run rests. */
+  readonly doubts?: readonly Problem[];
   /** Set in the cache if the file has no header. A config file with `fromLog` reads such a file as a log. */
   readonly isHeaderless?: true;
   /** Whether this is a negative trace, whose header expects a divergence. */

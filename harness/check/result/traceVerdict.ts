@@ -12,13 +12,20 @@ export interface Finding {
   readonly search: Omit<SearchReport, "decidedBy">;
 }
 
+/** The monitor does not count its moves. */
+export const NO_SEARCH: Finding["search"] = { mode: "default", reductions: [], moves: 0 };
+
 export type Decided = Pick<
   TraceReport,
   "verdict" | "divergence" | "mismatch" | "search" | "cause" | "reason"
 >;
 
 /** With these causes, the report also explains the event that did not match. */
-const SHOWS_MISMATCH: ReadonlySet<InconclusiveCause | undefined> = new Set(["silent-bound", "value-mapping"]);
+const SHOWS_MISMATCH: ReadonlySet<InconclusiveCause | undefined> = new Set([
+  "silent-bound",
+  "value-mapping",
+  "doubt",
+]);
 
 /**
  * Decides the verdict of a run. No other function does: `conforms` needs a witness, `diverges` needs a refutation,

@@ -1,4 +1,3 @@
-import { distinctItems } from "../../collections.ts";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import type { RecordCounts } from "../../../traces/logs/logEvent.ts";
 import { symbolsUsedBy } from "../../spec/syntax/expression.ts";
@@ -10,17 +9,19 @@ import type { CheckReport, HoldReason, StreamingReport, TraceReport } from "../c
 import { loggableOperators } from "../../spec/syntax/loggableOperators.ts";
 import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
 import { describeHeldRuns, sumStreaming } from "../input/heldRuns.ts";
-import { cycleWarnings, planSilentSteps } from "../module/silentSteps.ts";
+import { planSilentSteps } from "../module/silentSteps.ts";
 import { literalsOf } from "./causeKey.ts";
 import { countRuns, listCauses } from "./causes.ts";
 import { sumCoverage, createEmptyCoverage } from "./coverage.ts";
 import type { CoverageReport } from "./coverageReport.ts";
 import { combineRequirements, unmetRequirementProblems } from "./requirements.ts";
 import { collectSpecWarnings } from "./specWarnings.ts";
-import { swappedOperationWarnings, timeSettingsOf, timeWarnings, type TimeSettings } from "./timeWarnings.ts";
+import { timeSettingsOf, type TimeSettings } from "./timeWarnings.ts";
 import { sumActions, type ValidatedTrace } from "./traceOutcome.ts";
 import { findCheckedArguments, findStoredArguments } from "../module/analysis/checkedArguments.ts";
-import { compareByFile, collectVacuityInput, collectVacuityWarnings, type SpecShape } from "./vacuity.ts";
+import type { SpecShape } from "./vacuity.ts";
+import { withEditionAdvice, type Edition } from "../../edition.ts";
+import { applyEdition, listWarnings } from "./checkWarnings.ts";
 
 /** Returns whether a trace diverges. */
 export const isDiverging = ({ outcome }: ValidatedTrace): boolean => outcome.report.verdict === "diverges";
@@ -89,11 +90,13 @@ export interface SpecSummary extends SpecShape {
   readonly coverage?: CoverageReport;
   /** The warnings that the config file acknowledges. */
   readonly acknowledge?: readonly Acknowledgement[];
+  readonly edition?: Edition | undefined;
 }
 
 export const summarizeSpec = (spec: LoadedSpec, coverage?: CoveragePlan): SpecSummary => ({
   specFile: spec.specFile,
   warnings: collectSpecWarnings(spec),
+  edition: spec.declarations?.edition?.(),
   isSilent: planSilentSteps(spec) !== undefined,
   times: timeSettingsOf(spec.declarations),
   literals: [...literalsOf(spec.model)],
@@ -129,13 +132,11 @@ const summarizeVariables = (spec: LoadedSpec): SpecSummary["model"]["variables"]
  * Builds the report of a check from the results of the individual traces, adding totals and warnings about
  * the whole set. A shard does not fail for `mustReach`, because another shard may have the evidence.
  */
-export const buildCheckReport = (
-  { spec, traces, totals = [], report: { warnings, ...report } }: ValidationResult,
-  { isShard = false } = {},
-): CheckReport => {
-  const counted = traces.concat(totals);
+export const buildCheckReport = (result: ValidationResult, { isShard = false } = {}): CheckReport => {
+  const { spec, totals = [], report } = result;
+  const traces = applyEdition(result);
+  const counted = result.traces.concat(totals);
   const coverageCounts = counted.flatMap(({ outcome }) => outcome.coverage ?? []);
-  const failureReasons = traces.flatMap(({ outcome }) => outcome.untried ?? []);
   const coverage = spec.coverage && sumCoverage(spec.coverage, coverageCounts);
   const silent = (spec.isSilent || traces.some(({ outcome }) => outcome.report.silent)) && {
     silentSteps: sum(counted.map(({ outcome }) => outcome.silentSteps)),
@@ -145,9 +146,6 @@ export const buildCheckReport = (
   const acceptedNegatives = traces.flatMap(acceptedNegativeProblems);
   // An interrupted check has not validated every trace.
   const isIncomplete = unmet.length > 0 || report.errors.some(({ code }) => code === "INC061");
-  const cycles = counted.flatMap(({ file, outcome: { circles } }) =>
-    circles.length === 0 ? [] : { file, cycles: circles },
-  );
   const traceReports = traces.map(toTraceReport);
   const streaming = withRunsReadWhole(report.streaming, traces, spec.usesFromRun ? "fromRun" : "smallLog");
   return {
@@ -168,17 +166,8 @@ export const buildCheckReport = (
     ...(streaming && { streaming }),
     errors: [...report.errors, ...unmet, ...acceptedNegatives],
     warnings: applyAcknowledgements(
-      [
-        ...spec.warnings.filter(({ code }) => code !== "CFG042" || !areHistories(counted)),
-        ...cycleWarnings(cycles.toSorted(compareByFile)),
-        ...collectVacuityWarnings(collectVacuityInput(traces, coverage, totals), spec),
-        ...timeWarnings(counted, spec.times),
-        ...swappedOperationWarnings(traces),
-        ...createLikelyCauseWarnings(failureReasons, spec),
-        ...readerWarnings(traces),
-        ...warnings,
-      ],
-      spec.acknowledge,
+      withEditionAdvice(listWarnings(result, coverage), spec.edition),
+      spec.edition?.acknowledge ?? spec.acknowledge,
     ),
   };
 };
@@ -198,12 +187,6 @@ const withRunsReadWhole = (
   return sumStreaming([{ streamed, reasons: [...reasons, describeHeldRuns(reason, count, fromLogs)] }]);
 };
 
-/** The spec of a history describes a sequential object by its actions alone, so it needs no invariant (CFG042). */
-const areHistories = (traces: readonly ValidatedTrace[]): boolean => {
-  const stats = traces.map(({ outcome }) => outcome.facts);
-  return sum(stats.map(({ operations = 0 }) => operations)) > sum(stats.map(({ events }) => events)) / 2;
-};
-
 /** A run in `mustReject` that conforms is an error. For a header's `expect`, it is the warning VAC012. */
 const acceptedNegativeProblems = ({ outcome: { report } }: ValidatedTrace): readonly Problem[] => {
   const { file, line } = report.expected ?? {};
@@ -219,12 +202,6 @@ const acceptedNegativeProblems = ({ outcome: { report } }: ValidatedTrace): read
   ];
 };
 
-/** Many logs have the same converter, so only the first log with a warning is named. */
-const readerWarnings = (traces: readonly ValidatedTrace[]): readonly Problem[] => {
-  const all = traces.flatMap(({ outcome }) => outcome.facts.records?.warnings ?? []);
-  return distinctItems(all, ({ message }) => message);
-};
-
 const withoutWarnings = (counts: RecordCounts): RecordCounts =>
   counts.warnings === undefined ? counts : { ...counts, warnings: undefined };
 
@@ -233,23 +210,6 @@ const toTraceReport = ({ file, outcome: { report, facts } }: ValidatedTrace): Tr
   ...report,
   ...(facts.records && { records: withoutWarnings(facts.records) }),
 });
-
-/**
- * Returns a single warning (INC070) for all diverging traces on which no corrections could be tried, with the
- * reason for one of them.
- */
-export const createLikelyCauseWarnings = (
-  reasons: readonly string[],
-  { specFile }: Pick<SpecSummary, "specFile">,
-): readonly Problem[] => {
-  const [reason] = reasons.toSorted();
-  if (reason === undefined) return [];
-  const traces = reasons.length === 1 ? "1 diverging trace" : `${reasons.length} diverging traces`;
-  const message = `could not determine the possible cause for ${traces}: ${reason}`;
-  const suggestedFix =
-    "Verdicts and reasons are not affected. For details, see tlc.out under batch-* in the run directory.";
-  return [{ code: "INC070", file: specFile, message, repair: suggestedFix }];
-};
 
 /**
  * Combines partial results, such as those of shards on different machines. `names` lists all traces in report
@@ -278,7 +238,8 @@ export const combineResults = (
     (name) => traces.findIndex(({ file }) => file === name),
   );
   return {
-    spec: first.spec,
+    // With `--spec`, only a part that has logs reads the config file.
+    spec: (partialResults.find(({ spec }) => spec.edition) ?? first).spec,
     traces,
     ...(totals.length > 0 && { totals }),
     report: {

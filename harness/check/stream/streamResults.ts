@@ -12,7 +12,7 @@ import { nameInInput, runName } from "../input/mergedRuns.ts";
 import { planSilentSteps } from "../module/silentSteps.ts";
 import type { MonitorTotals } from "../monitor/monitor.ts";
 import { listCauses } from "../result/causes.ts";
-import { decideTraceVerdict, type Finding } from "../result/traceVerdict.ts";
+import { decideTraceVerdict, NO_SEARCH } from "../result/traceVerdict.ts";
 import { doubtOfGaps } from "../result/doubts.ts";
 import { NO_STATS, NO_SUMS, OutcomeFolder, reachedNames } from "../result/outcomeFolder.ts";
 import { MANY_RUNS, selectShownRuns } from "../result/shownRuns.ts";
@@ -48,8 +48,6 @@ interface Sources {
   readonly whole: WholeRuns;
 }
 
-/** The monitor does not count its moves. */
-const NO_SEARCH: Finding["search"] = { mode: "default", reductions: [], moves: 0 };
 /** All runs that the monitor has accepted to their end share this. */
 const WITNESSED = decideTraceVerdict({ hasWitness: true, doubts: [], search: NO_SEARCH });
 
@@ -224,7 +222,7 @@ export class StreamResults {
     const { files } = this.#sources.context.input();
     const common = { files: files.toSorted(), isSilent: planSilentSteps(this.#spec) !== undefined };
     const summed: StreamRun[] = [];
-    /** The outcomes of named runs without a gap, an obligation or a skipped record, by their length. */
+    /** The outcomes of named runs without a gap, an obligation, a warning or a skipped record, by their length. */
     const plain = new Map<number, TraceOutcome>();
     for (const run of runs) {
       // Usually the counts of a single run are not needed, and adding up all of them at once is much faster.
@@ -236,9 +234,14 @@ export class StreamResults {
         this.#store(run, toOutcome(run, report, counts));
         continue;
       }
-      const { read, mapped } = recordsOf(run) ?? {};
+      const { read, mapped, warnings } = recordsOf(run) ?? {};
       const isPlain =
-        conform && run.name !== undefined && !report.pending && read === report.events && mapped === read;
+        conform &&
+        run.name !== undefined &&
+        !report.pending &&
+        !warnings &&
+        read === report.events &&
+        mapped === read;
       const outcome = (isPlain ? plain.get(read) : undefined) ?? this.#folder.share(toOutcome(run, report));
       if (isPlain) plain.set(read, outcome);
       this.#outcomes.set(run, outcome);

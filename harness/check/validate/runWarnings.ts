@@ -21,6 +21,7 @@ export const unmergedRestartWarnings = async (files: readonly string[]): Promise
       ...traceProblem("TRC065", { file }, message),
       repair:
         "If the program resumed from saved state, add --merge to validate all its incarnations as one run.",
+      hint: true,
     });
   }
   return warnings;
@@ -36,6 +37,7 @@ export const mergedRestartWarnings = ({ files }: MergedRun): readonly Problem[] 
       ...traceProblem("TRC065", { file }, message),
       repair:
         "If they are separate runs, remove the earlier files. If they were rotated by copying and truncating (logrotate's copytruncate), lines may be missing between them.",
+      hint: true,
     };
   });
 

@@ -18,6 +18,7 @@ import { pickFlags, type CommandContext, type CommonOptions } from "../session/o
 import { openSession } from "../session/session.ts";
 import { selectsModel } from "../session/quintOptions.ts";
 import { modelName } from "../../spec/load/loadModel.ts";
+import { withModelDoubts } from "../../spec/model/doubtedModels.ts";
 
 interface ModelOptions extends CommonOptions {
   readonly all?: boolean;
@@ -39,7 +40,10 @@ export const model = defineCommand("model", async (options: ModelOptions, contex
     unreviewedModels.map((source) => findIgnoredCfgEntries({ ...source, ...session })),
   );
   const warnings = orFail(allOf(specWarnings)).flat();
-  const checkedReport = await checkModels(models, session, { coverage: true, distributed });
+  const checkedReport = withModelDoubts(
+    await checkModels(models, session, { coverage: true, distributed }),
+    project.declarations.edition?.(),
+  );
   const explainedModels = await Promise.all(
     checkedReport.models.map(async (statistics, index) => {
       const { libraries, quint } = models[index] ?? {};

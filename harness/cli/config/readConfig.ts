@@ -53,7 +53,9 @@ export const decodeConfig = (file: string, content: unknown): Result<ConfigFile>
   if (violations.length > 0) return invalid(file, unknownKeyMessage(violations) ?? schemaMessage(violations));
   // The cast is sound because the types and the JSON Schema are generated from the same definition.
   const config = content as (PartialSystem | { readonly projects: readonly PartialSystem[] }) & GlobalConfig;
-  const systems = "projects" in config ? config.projects : [config];
+  const { edition } = config;
+  const systems: readonly PartialSystem[] =
+    "projects" in config ? config.projects.map((system) => ({ ...system, edition })) : [config];
   const names = systems.map(({ name }) => name);
   if (isMultiProject && (names.includes(undefined) || new Set(names).size < names.length))
     return invalid(file, "every entry of projects needs a unique name");
@@ -72,13 +74,13 @@ export const decodeConfig = (file: string, content: unknown): Result<ConfigFile>
       return reporter === null ? [] : [resolveReporter(file, reporter)];
     }),
     shared: isMultiProject
-      ? { libraries: [], acknowledge: [], declarations: NO_DECLARATIONS }
+      ? { libraries: [], acknowledge: [], declarations: { ...NO_DECLARATIONS, ...toEdition({ edition }) } }
       : sharedSettings(file, first),
   });
 };
 
 /** A system that may lack `spec` and `cfg`. */
-type PartialSystem = Partial<SystemConfig>;
+type PartialSystem = Partial<SystemConfig> & Pick<GlobalConfig, "edition">;
 
 const findSpecError = (
   { spec, cfg, quint, models = {} }: PartialSystem,
@@ -220,6 +222,7 @@ const sharedSettings = (file: string, system: PartialSystem): ConfigFile["shared
       values,
       start: start && "logged",
       ...toFunctions(file, system),
+      ...toEdition(system),
       mustReach: mustReach?.length ? [...new Set(mustReach)] : undefined,
       compose: new Map(steps),
       complete,
@@ -228,6 +231,9 @@ const sharedSettings = (file: string, system: PartialSystem): ConfigFile["shared
     },
   };
 };
+
+const toEdition = ({ edition, acknowledge = [] }: PartialSystem): Pick<Declarations, "edition"> =>
+  edition === undefined ? {} : { edition: () => ({ acknowledge }) };
 
 const toFunctions = (file: string, system: PartialSystem): Partial<Declarations> => {
   const { fromLog, fromRun, constants, start, maySkip, lateEvents, patterns } = system;

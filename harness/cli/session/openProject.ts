@@ -18,6 +18,7 @@ import { openSession, parseLimits, type Session } from "./session.ts";
 import { parseQuintOptions, requireQuintSpec, selectsModel } from "./quintOptions.ts";
 import { isQuintFile } from "../../quint/origin.ts";
 import { modelName } from "../../spec/load/loadModel.ts";
+import { doubtProblems } from "../../edition.ts";
 
 interface OpenOptions<Input> {
   /**
@@ -73,7 +74,13 @@ export const openProject = async <Input = undefined>(
   const loadSession = { ...session, whileParsing: reader?.start };
   const spec = await (purpose === "traces" ? openSpecForTraces : openSpec)(project, loadSession);
   reader?.stop();
-  return { project, input, session, spec: orFail(spec) };
+  return { project, input, session, spec: orFail(purpose === "graph" ? unlessDoubted(spec, project) : spec) };
+};
+
+/** Refuses to test a driver against a spec that is in doubt. Problems: INC065. */
+export const unlessDoubted = (spec: Result<LoadedSpec>, { declarations }: Project): Result<LoadedSpec> => {
+  const problems = spec.ok ? doubtProblems(spec.value.warnings, declarations.edition?.()) : [];
+  return problems.length > 0 ? failure(...problems) : spec;
 };
 
 type ModelFiles = Pick<Project, "specFile" | "cfgFile" | "quint">;
@@ -183,7 +190,7 @@ const findBundledConfig = (projectName = ""): string | null => {
 
 /**
  * Builds a project from `--spec` and `--cfg`. A file passed with `--config` supplies the event declarations.
- * Otherwise only `fromLog` is taken from the nearest config file, because the rest of that file applies to
+ * Otherwise only `fromLog` and its edition are taken from the nearest config file, because the rest of that file applies to
  * its own specs.
  */
 const projectFromCommandLine = async (
@@ -201,7 +208,7 @@ const projectFromCommandLine = async (
     libraries = [],
     acknowledge = [],
     findings,
-    declarations = { ...NO_DECLARATIONS, findFromLog: nearestFromLog(spec) },
+    declarations = { ...NO_DECLARATIONS, ...nearestFromLog(spec) },
   } = config === undefined ? {} : orFail(await readConfig(config)).shared;
   const source = { specFile: spec, cfgFile: cfg, libraries, ...(isQuintFile(spec) && { quint }) };
   return {
@@ -235,17 +242,19 @@ const projectFromCommandLine = async (
  * Returns a lazy lookup for the `fromLog` of the system with this spec, or else of the first system. It is
  * lazy because reading a config file can be slow or fail.
  */
-const nearestFromLog = (spec: string): NonNullable<Declarations["findFromLog"]> => {
+const nearestFromLog = (spec: string): Pick<Declarations, "findFromLog" | "edition"> => {
+  let declarations: Declarations | undefined;
   const find = async (): Promise<Result<FromLog | undefined>> => {
     const file = findConfig(process.cwd());
     const configResult = file === null ? null : await readConfig(file);
     if (configResult?.ok === false) return configResult;
     const { projects = [], shared } = configResult?.value ?? {};
     const matchingProject = projects.find(({ specFile }) => path.resolve(specFile) === path.resolve(spec));
-    return success((matchingProject ?? projects[0] ?? shared)?.declarations.fromLog);
+    declarations = (matchingProject ?? projects[0] ?? shared)?.declarations;
+    return success(declarations?.fromLog);
   };
   let fromLog: ReturnType<typeof find> | undefined;
-  return () => (fromLog ??= find());
+  return { findFromLog: () => (fromLog ??= find()), edition: () => declarations?.edition?.() };
 };
 
 /** Applies the command-line options, which override the config file or add to it. */

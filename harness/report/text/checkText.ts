@@ -41,6 +41,7 @@ import { formatPatternCounts, formatRecordCounts } from "./recordsText.ts";
 import { formatWitnesses } from "./witnessText.ts";
 import { sortNumerically } from "../../numericOrder.ts";
 import { displaying } from "../display.ts";
+import { isDoubt } from "../../edition.ts";
 
 /**
  * Formats the text report of `tla-conformance check`. With `verbose`, it includes conforming traces and
@@ -93,7 +94,10 @@ export const formatMultiSpecReport = displaying(
       }),
       checks.flatMap(({ name, traces }) => formatWitnesses(traces, verbose, `${name}: `)),
       formatErrors(distinctProblems(errors)),
-      warningLines(verbose ? warnings : warnings.filter(isAcceptedViolation), verbose),
+      warningLines(
+        verbose ? warnings : warnings.filter((warning) => isAcceptedViolation(warning) || isDoubt(warning)),
+        verbose,
+      ),
       `${pluralize(runs.length, "run")}, ${formatSeconds(durationMs)}`,
     );
   },

@@ -26,6 +26,7 @@ import { freshName, unqualifiedName, bindExpressions, type Scope } from "../synt
 import { definitionEffect } from "../syntax/specModel.ts";
 import type { FromLog, LogConverter, FromRecords, FromRun } from "../../../traces/logs/logEvent.ts";
 import type { Result } from "../../../traces/problem.ts";
+import type { Edition } from "../../edition.ts";
 
 /**
  * One group of bound symbols of an existential quantifier: `Conf_b7, Conf_b8 \in Server`, or
@@ -481,6 +482,8 @@ export interface Declarations {
   readonly idConstants?: readonly string[] | undefined;
   /** Loads `fromLog` from a config file. The file is read only if one of the inputs is a log. */
   readonly findFromLog?: () => Promise<Result<FromLog | undefined>>;
+  /** Returns the edition of the config file. With `findFromLog`, it is known once a log has been read. */
+  readonly edition?: (() => Edition | undefined) | undefined;
 }
 
 /** One action in a composite event. */

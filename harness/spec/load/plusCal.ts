@@ -141,6 +141,7 @@ const translatedNote = ({ file, translation }: SpecModule): Problem => ({
   message: `this PlusCal algorithm has no translation, so a temporary copy was translated; line numbers from ${translation?.first} on refer to that copy`,
   repair: "To see those lines in your file, translate it with your editor.",
   advisory: true,
+  hint: true,
 });
 
 /** Moves a problem from a line of a translated copy to the corresponding line of the user's file. */

@@ -5,11 +5,7 @@ import type { Trace } from "../../../../traces/format/trace.ts";
 import { findTraces } from "../../../../traces/files/traceFile.ts";
 import { unreadIncarnationWarnings } from "../../../../traces/files/unreadFiles.ts";
 import type { CheckReport, TraceReport } from "../../../check/checkReport.ts";
-import {
-  buildCheckReport,
-  isDiverging,
-  type ValidationResult,
-} from "../../../check/result/validationResult.ts";
+import { buildCheckReport, type ValidationResult } from "../../../check/result/validationResult.ts";
 import { MANY_RUNS } from "../../../check/result/shownRuns.ts";
 import type { ValidatedRuns } from "../../../check/validate/validateRuns.ts";
 import { inReportOrder, isFile } from "../../../check/input/run.ts";
@@ -51,7 +47,7 @@ import {
 import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
 import { addTraceSides } from "../../sides/addSides.ts";
 import { annotate } from "./annotate.ts";
-import { markNegativeRuns, withProjectWarnings } from "./evidence.ts";
+import { markNegativeRuns, withProjectWarnings, withTruncationWarnings } from "./evidence.ts";
 import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
 import { parseQuintOptions, quintFlags } from "../../session/quintOptions.ts";
 
@@ -165,13 +161,14 @@ export const checkOpened = async (
   const marked = await markNegativeRuns(runResults, plan.withOwnNegativeRuns(project), runs);
   const annotated = await annotate(marked, runs, { project, spec, session }, options);
   const unreadWarnings = await warnUnreadFiles(paths, files, project);
-  const validation = withProjectWarnings(annotated, project, [...input.warnings, ...unreadWarnings]);
+  const validation = withProjectWarnings(
+    input.hasLogs ? await withTruncationWarnings(annotated) : annotated,
+    project,
+    [...input.warnings, ...unreadWarnings],
+  );
   // Import coverage lazily, because loading its dependencies takes longer than a fully cached check.
   const writeErrors = coverage
     ? await (await import("../coverage.ts")).writeCoverage(buildCheckReport(validation), spec, options)
-    : [];
-  const truncationWarnings = input.hasLogs
-    ? await (await importLogFiles()).truncatedLineWarnings(buildCheckReport(onlyDiverging(validation)))
     : [];
   const validated: ValidationResult = {
     spec: validation.spec,
@@ -180,7 +177,7 @@ export const checkOpened = async (
     report: {
       ...validation.report,
       explain: formatExplainCommand(options),
-      warnings: [...validation.report.warnings, ...truncationWarnings, ...(session.cache?.close() ?? [])],
+      warnings: [...validation.report.warnings, ...(session.cache?.close() ?? [])],
       errors: [...validation.report.errors, ...writeErrors],
     },
   };
@@ -201,11 +198,6 @@ export const checkOpened = async (
     },
   };
 };
-
-const onlyDiverging = (result: ValidationResult): ValidationResult => ({
-  ...result,
-  traces: result.traces.filter(isDiverging),
-});
 
 /** One of many runs is not worth reading a larger log into memory. The check keeps the runs that reports show. */
 const MAX_BYTES_AMONG_MANY_RUNS = 4 * 1024 * 1024;
@@ -321,9 +313,6 @@ interface CheckInput {
   readonly hasLogs: boolean;
   readonly warnings: readonly Problem[];
 }
-
-/** Imports the log handling lazily, because traces with cached verdicts do not need it. */
-const importLogFiles = () => import("../../../check/input/logFiles.ts");
 
 /** Resolves paths to the runs to validate. The traces in `previouslyFailed` are ordered first. */
 export const findInput = async (

@@ -12,6 +12,7 @@ import { groupTestTraces, type Reading, type TraceGroup } from "./host/readings.
 import { readTestTraces, type RecordedFile, type TestTrace } from "./host/testTrace.ts";
 import { validateRun, type RunResult } from "./host/validateRun.ts";
 import { WarmProjects, type WarmProject } from "./host/warmProjects.ts";
+import { describeDoubt, openDoubts, withEditionAdvice } from "../../../edition.ts";
 
 // Decides whether a test passes, for every test integration (docs/reference/tests.md).
 
@@ -115,7 +116,10 @@ const hasPassed = ({ runs }: ReadingResult): boolean => runs.every(({ passed }) 
 const countMatched = ({ runs }: ReadingResult): number =>
   runs.flatMap(({ report }) => report.traces).reduce((sum, { matched }) => sum + matched, 0);
 
-/** A group passes if one of its readings does. Otherwise the reading that matches the most events is explained. */
+/**
+ * A group passes if one of its readings does, with a doubt if another one fails. If none passes, the reading that
+ * matches the most events is explained.
+ */
 const validateGroup = async ({ readings, order }: TraceGroup, project: WarmProject, test: string) => {
   const results: ReadingResult[] = [];
   for (const reading of readings) {
@@ -129,14 +133,20 @@ const validateGroup = async ({ readings, order }: TraceGroup, project: WarmProje
   const rejected = results.find((result) => !hasPassed(result));
   const { runs } =
     accepted ?? results.reduce((best, result) => (countMatched(result) > countMatched(best) ? result : best));
-  const failed = runs.filter(({ passed }) => !passed);
+  const doubts = accepted && rejected ? [ambiguityWarning(test, accepted.reading, rejected.reading)] : [];
+  const { acknowledge, declarations } = project.opened.project;
+  const edition = declarations.edition?.();
+  const open = openDoubts(doubts, edition);
+  const failed = (open.length > 0 && rejected ? rejected.runs : runs).filter(({ passed }) => !passed);
   for (const run of results.flatMap((result) => result.runs))
     if (run.jointFile !== undefined && !failed.includes(run)) await rm(run.jointFile, { force: true });
-  const doubts = accepted && rejected ? [ambiguityWarning(test, accepted.reading, rejected.reading)] : [];
   return {
-    failures: await Promise.all(failed.map((run) => formatFailure(run, project))),
+    failures: [
+      ...open.map((doubt) => `the validation is inconclusive, because ${describeDoubt(doubt)}`),
+      ...(await Promise.all(failed.map((run) => formatFailure(run, project)))),
+    ],
     warnings: [
-      ...applyAcknowledgements(doubts, project.opened.project.acknowledge),
+      ...applyAcknowledgements(withEditionAdvice(doubts, edition), acknowledge),
       ...runs.flatMap(({ report }) => report.warnings),
     ],
   };

@@ -6,7 +6,7 @@ import { mapConcurrently } from "../../../tlc/job.ts";
 import { applyAcknowledgements } from "../../../warnings.ts";
 import type { Project } from "../../config/project.ts";
 import { catchProblems, commandError, failOn, orFail } from "../../session/command.ts";
-import { openSpec } from "../../session/openProject.ts";
+import { openSpec, unlessDoubted } from "../../session/openProject.ts";
 import { createGraphRequest, type Session } from "../../session/session.ts";
 import { specForDriver, type DriverNaming } from "../../session/specForDriver.ts";
 import type { Attempt } from "../../session/testDriver.ts";
@@ -34,7 +34,7 @@ export const buildModelGraphs = async (
     if (isAborted(session))
       throw commandError(unfinishedProblem("the run was stopped", modelSession.runDir, "Run it again."));
     session.progress(`building the state graph of ${name}`);
-    const loadedSpec = orFail(await openSpec(source, modelSession));
+    const loadedSpec = orFail(unlessDoubted(await openSpec(source, modelSession), project));
     const naming = await specForDriver(loadedSpec, project);
     return { name, ...naming, builtGraph: await buildCompleteGraph(naming.spec, modelSession) };
   };

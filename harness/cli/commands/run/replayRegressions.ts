@@ -12,7 +12,7 @@ import type { CoveragePart } from "../../../report/projectCoverage.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { DriverReference, Project } from "../../config/project.ts";
 import { catchProblems, orFail } from "../../session/command.ts";
-import { openSpec } from "../../session/openProject.ts";
+import { openSpec, unlessDoubted } from "../../session/openProject.ts";
 import type { Session } from "../../session/session.ts";
 import { specForDriver } from "../../session/specForDriver.ts";
 import type { Attempt } from "../../session/testDriver.ts";
@@ -67,7 +67,12 @@ const replayPaths = async (
 ): Promise<readonly Result<ReplayedPath>[]> => {
   const [{ specFile, cfgFile, quint }] = paths;
   session.progress(`running the regression tests of ${path.basename(cfgFile)}`);
-  const loaded = orFail(await openSpec({ specFile, cfgFile, quint, libraries: project.libraries }, session));
+  const loaded = orFail(
+    unlessDoubted(
+      await openSpec({ specFile, cfgFile, quint, libraries: project.libraries }, session),
+      project,
+    ),
+  );
   const naming = await specForDriver(loaded, project);
   const resolveAll = async (spec: LoadedSpec, specSession: Session) =>
     orFail(

@@ -27,6 +27,7 @@ import {
   type ProjectTask,
   type Step,
 } from "./workUnits.ts";
+import { withModelDoubts } from "../../../spec/model/doubtedModels.ts";
 
 interface ProjectOptions extends RunSettings {
   /** Returns whether a unit of work belongs to this shard. */
@@ -143,7 +144,7 @@ const measureCoverage = async (
 };
 
 const checkShardModels = async (
-  { name }: Project,
+  { name, declarations }: Project,
   models: readonly ProjectModel[],
   { isInShard, bail }: ProjectOptions,
   session: Session,
@@ -153,7 +154,7 @@ const checkShardModels = async (
   );
   const report = await bail.check(
     name,
-    () => checkAndExplainModels(selected, session),
+    async () => withModelDoubts(await checkAndExplainModels(selected, session), declarations.edition?.()),
     ({ errors, verdict }) => errors.length > 0 || (verdict ?? "conforms") !== "conforms",
   );
   return report ?? checkModels([], session);

@@ -11,7 +11,7 @@ import type { NamedSimulation } from "../../../report/report.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { applyAcknowledgements } from "../../../warnings.ts";
 import type { DriverReference, Project, ProjectModel } from "../../config/project.ts";
-import { openSpec } from "../../session/openProject.ts";
+import { openSpec, unlessDoubted } from "../../session/openProject.ts";
 import type { Session } from "../../session/session.ts";
 import { specForDriver } from "../../session/specForDriver.ts";
 import type { Attempt } from "../../session/testDriver.ts";
@@ -44,7 +44,7 @@ export const simulateModel = async (
   if (isAborted(session)) return { problems: [] };
   const { name, specFile, cfgFile, quint, libraries } = model;
   session.progress(`simulating ${name}`);
-  const loaded = await openSpec({ specFile, cfgFile, quint, libraries }, session);
+  const loaded = unlessDoubted(await openSpec({ specFile, cfgFile, quint, libraries }, session), project);
   if (!loaded.ok) return loaded;
   const naming = await specForDriver(loaded.value, project);
   const request = createSimulationRequest(model, session);

@@ -5,7 +5,6 @@ import { findTraces } from "../../../../traces/files/traceFile.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { distinctProblems, failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import type { CheckReport, TraceReport } from "../../../check/checkReport.ts";
-import { truncatedLineWarnings } from "../../../check/input/logFiles.ts";
 import { inputsOf } from "../../../check/input/mergedRuns.ts";
 import { countRuns } from "../../../check/result/causes.ts";
 import {
@@ -28,7 +27,7 @@ import { openSpecForTraces } from "../../session/openProject.ts";
 import type { Session } from "../../session/session.ts";
 import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
 import { annotate } from "../check/annotate.ts";
-import { markNegativeRuns, withProjectWarnings } from "../check/evidence.ts";
+import { markNegativeRuns, withProjectWarnings, withTruncationWarnings } from "../check/evidence.ts";
 import { checkWitnessSample } from "../check/witnesses.ts";
 import type { Recording } from "../record.ts";
 import type { Announce } from "./announce.ts";
@@ -114,7 +113,8 @@ export const validateProject = async (
   const { explained, reordered } = await explainDivergences(quickResult, runs, spec, reasonsSession);
   const marked = await markNegativeRuns(explained, project, runs);
   const annotated = await annotate(marked, runs, { project, spec, session }, {});
-  const validation = withProjectWarnings(annotated, project, [...warnings, ...unread]);
+  const warned = mayHaveLogs(files, spec.declarations) ? await withTruncationWarnings(annotated) : annotated;
+  const validation = withProjectWarnings(warned, project, [...warnings, ...unread]);
   // `run` itself reports unmet requirements and accepted negative traces.
   const { mustReach, ...report } = { ...buildCheckReport(validation), errors: validation.report.errors };
   const traces = report.traces.filter(({ expected }) => expected === undefined);
@@ -135,13 +135,10 @@ export const validateProject = async (
         )
       : undefined;
   const explain = commandForProject("explain", project);
-  const truncations = mayHaveLogs(files, spec.declarations)
-    ? await truncatedLineWarnings({ ...report, traces })
-    : [];
   const check = { ...report, ...summarize(traces, report), traces, verdict, explain };
   return {
     witnesses: sample?.tally,
-    check: traces.length === 0 ? null : { ...check, warnings: [...check.warnings, ...truncations] },
+    check: traces.length === 0 ? null : check,
     coverage: coverageOfTraces(spec, validation),
     mustReach,
     badTraces: tallyNegativeTraces(report.traces),
@@ -263,7 +260,8 @@ const explainDivergences = async (
   const traces = result.traces.map((trace) => {
     const outcome = outcomes.get(trace.file);
     if (outcome === undefined) return trace;
-    return { ...trace, outcome: { ...trace.outcome, report: outcome.report, causeKey: outcome.causeKey } };
+    const { report, causeKey, doubts } = outcome;
+    return { ...trace, outcome: { ...trace.outcome, report, causeKey, doubts } };
   });
   return { explained: { ...result, traces }, reordered };
 };

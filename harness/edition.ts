@@ -1,0 +1,82 @@
+import type { Problem } from "../traces/problem.ts";
+import { applyAcknowledgements, isAcknowledged, type Acknowledgement } from "./warnings.ts";
+
+// A doubt is a warning that a verdict rests on a guess. Released config files rely on these guesses, so only `edition`
+// in the config file makes such a verdict inconclusive. The key has no other effect.
+
+export const EDITION = 2027;
+
+/** The settings of a config file that has `edition`. */
+export interface Edition {
+  readonly acknowledge: readonly Acknowledgement[];
+}
+
+type DoubtRow = readonly [affects: "pass" | "divergence" | "both", guess: string, settledBy: string];
+
+/** All doubts. The table in docs/reference/edition.md is generated from this one. */
+// prettier-ignore
+export const DOUBTS: Readonly<Record<string, DoubtRow>> = {
+  CFG041: ["pass", "A property holds, although its form cannot be checked on a trace.", "A cfg for traces without that property"],
+  CFG098: ["both", "A rounded integer was only used as a time.", "`Number(ts) / 1e6`"],
+  CFG100: ["both", "A step without `run` continues the run above.", "`run` on every step"],
+  CFG101: ["both", "`fromLog` has dropped no step from a list.", "`acknowledge`"],
+  CFG102: ["both", "A line whose event has only undefined values is a banner.", "`null` for a banner, `{ action }` for a step"],
+  CFG112: ["pass", "Only the first system of a group was meant.", "`--project`"],
+  CFG122: ["both", "A skipped line with all the words of a pattern is not a step.", "A row for that line"],
+  CFG123: ["both", "The words of a message that its row leaves unmatched do not change its meaning.", "A row for the whole message, or `*`"],
+  CFG132: ["divergence", "No line that was lost in a gap was late.", "`lateEvents`"],
+  SPC057: ["both", "An outdated translation still means the same as its PlusCal algorithm.", "Translating again"],
+  SPC065: ["both", "The Toolbox's copy of a module is meant, and not the changed original.", "The original as `spec`"],
+  SPC096: ["both", "The part of an imported Quint file that has a syntax error does not matter.", "Correcting the error"],
+  TRC005: ["both", "The unread files of a directory are not input.", "File names or a pattern in place of the directory"],
+  TRC019: ["divergence", "A last line without a newline is complete.", "Ending or removing the line"],
+  TRC047: ["pass", "Rounding the values to their unit hides no difference.", "A spec in the unit of the log"],
+  TRC065: ["both", "The names of files show which of them are one log, in which order, and that none is missing.", "`merge`, other names, or the missing files"],
+  TRC070: ["both", "Logs from several directories are one run.", "`--merge`, or passing the directories"],
+  TRC071: ["pass", "The clocks of several logs cannot be compared.", "`skew`"],
+  TRC075: ["pass", "Of several readings of a test's traces, the one that conforms is meant.", "`merge`, or one test for each run"],
+  VAC015: ["both", "Implausible times are correct.", "The right field, in milliseconds"],
+  VAC016: ["pass", "Times that are not dates, and too close for any deadline to pass, are in milliseconds.", "Dates, or `acknowledge`"],
+  VAC017: ["pass", "Operations of one node with equal times may have overlapped.", "A finer clock, or `after`"],
+};
+
+export const isDoubt = ({ code, hint }: Problem): boolean => hint !== true && Object.hasOwn(DOUBTS, code);
+
+/** Returns the warnings that make a verdict inconclusive. */
+export const openDoubts = (warnings: readonly Problem[], edition: Edition | undefined): readonly Problem[] =>
+  edition === undefined
+    ? []
+    : applyAcknowledgements(warnings.filter(isDoubt), edition.acknowledge).filter(
+        (doubt) => !isAcknowledged(doubt),
+      );
+
+/** Without the key, each doubt names it. */
+export const withEditionAdvice = (
+  warnings: readonly Problem[],
+  edition: Edition | undefined,
+): readonly Problem[] =>
+  warnings.map((warning) => {
+    if (edition !== undefined || !isDoubt(warning)) return warning;
+    const advice = `With "edition": ${EDITION} in the config file, this doubt makes the result inconclusive.`;
+    return { ...warning, repair: `${warning.repair ?? ""} ${advice}`.trimStart() };
+  });
+
+/** Says what is in doubt, and gives the lines that settle or accept it. */
+export const describeDoubt = ({ code, file, line, message, repair = "", about }: Problem): string => {
+  const place = file === undefined ? "" : `${file}${line === undefined ? "" : `:${line}`}: `;
+  const names = about === undefined || about.length > MAX_NAMES ? "" : ` "about": ${JSON.stringify(about)},`;
+  const acceptance = `To accept the guess, add { "code": "${code}",${names} "reason": "..." } to acknowledge in the config file`;
+  return `${place}${message}. ${`${repair} ${acceptance}`.trimStart()}`;
+};
+
+const MAX_NAMES = 5;
+
+/** Returns the open doubts as errors (INC065), for a check that has no runs to make inconclusive. */
+export const doubtProblems = (
+  warnings: readonly Problem[],
+  edition: Edition | undefined,
+): readonly Problem[] =>
+  openDoubts(warnings, edition).map((doubt) => ({
+    code: "INC065",
+    message: `the result rests on a guess: ${describeDoubt(doubt)}`,
+  }));

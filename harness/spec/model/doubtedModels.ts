@@ -1,0 +1,14 @@
+import { distinctProblems } from "../../../traces/problem.ts";
+import { doubtProblems, withEditionAdvice, type Edition } from "../../edition.ts";
+import type { ModelReport } from "./modelReport.ts";
+
+/** Applies the edition to the doubts about a spec, such as an outdated PlusCal translation. */
+export const withModelDoubts = (report: ModelReport, edition: Edition | undefined): ModelReport => {
+  const problems = distinctProblems(doubtProblems(report.warnings, edition));
+  return {
+    ...report,
+    verdict: problems.length > 0 && report.verdict === "conforms" ? "inconclusive" : report.verdict,
+    errors: [...report.errors, ...problems],
+    warnings: withEditionAdvice(report.warnings, edition),
+  };
+};

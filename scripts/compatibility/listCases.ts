@@ -8,6 +8,7 @@ import { REPLAY } from "./tests/replay.ts";
 import { RUN } from "./tests/run.ts";
 import { SINCE_1_0_0 } from "./tests/since1.0.0.ts";
 import { SINCE_1_1_0 } from "./tests/since1.1.0.ts";
+import { SINCE_1_2_0 } from "./tests/since1.2.0.ts";
 import { SINCE_188175E } from "./tests/since188175e.ts";
 import { SINCE_B72DA68 } from "./tests/sinceB72da68.ts";
 import { SINCE_C5BBAEF } from "./tests/sinceC5bbaef.ts";
@@ -31,6 +32,7 @@ export const listCases = (releases: readonly string[]): readonly NamedCase[] => 
   ...withNames(SINCE_C5BBAEF, "since c5bbaef: ", (cwd = "project/keys") => cwd),
   ...withNames(SINCE_1_0_0, "since 1.0.0: ", (cwd = "project/wallet") => cwd),
   ...withNames(SINCE_1_1_0, "since 1.1.0: ", (cwd = "project/raw") => cwd),
+  ...withNames(SINCE_1_2_0, "since 1.2.0: ", (cwd = "project/rows") => cwd),
   ...releases.flatMap((release) =>
     withNames(storedCases(release), `${release}: `, (cwd = ".") => `stored/${release}/${cwd}`),
   ),

@@ -95,6 +95,17 @@ ls gate/regressions/*.path.json gate/saved/*/*.path.json jobs/witnesses/*/Witnes
 mkdir proposed
 cp Lock.tla Lock.cfg raw/lock.log proposed
 (cd proposed && tla init --log lock.log --vscode && rm -rf runs)
+# A table of patterns that init proposes for a text log, and a graph file, a suite and a shard with choices.
+mkdir proposed-rows
+cp Lock.tla Lock.cfg rows/sample.log proposed-rows
+(cd proposed-rows && tla init --log sample.log && rm -rf runs)
+(
+  cd bag && tla graph --no-branches --out Bag.graph.json
+  tla replay --emit vitest --out suite
+  BAG=broken tla replay --simulate 5 --depth 6
+  BAG=broken tla run --no-mutation --shard 1/1 --reporter blob=all.blob
+  rm -r runs
+)
 
 # Keep only those parts of the run directories and the cache that later commands read.
 find runs kept -type f ! -name '*.json' ! -name '*.html' ! -name '*.ndjson' -delete

@@ -212,6 +212,13 @@ const RELEASED_REFERENCES = {
     "docs/reference/witnesses.md",
   ],
   "1.1.0": ["docs/reference/logs.md#logged-start"],
+  "1.2.0": [
+    "docs/blazingmq/findings.md",
+    "docs/reference/config.md#known-weaknesses",
+    "docs/reference/init.md",
+    "docs/reference/patterns.md",
+    "docs/reference/tests.md#the-protocol",
+  ],
 };
 
 test("every page that a released version prints is still in the package", () => {

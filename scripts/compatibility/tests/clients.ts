@@ -1,4 +1,4 @@
-import type { Case, Requirement } from "../case.ts";
+import type { Case, Cases, Requirement } from "../case.ts";
 
 interface Client {
   readonly needs?: Requirement;
@@ -71,3 +71,23 @@ export const recordedOperations = (folder: string): Case => ({
     wrong: [{ verdict: "diverges", events: 6, matched: 3, unanswered: 1 }],
   },
 });
+
+/** The commands that run the tests in project/host. */
+const TEST_COMMANDS: Readonly<Record<string, string>> = {
+  Go: "go test -v -vet=off -count=1 .",
+  Rust: "rustc --edition 2021 -A warnings -o tests main.rs && ./tests",
+  Java: "javac -J-XX:TieredStopAtLevel=1 -d . LockTest.java tla/Tla.java && java -XX:TieredStopAtLevel=1 LockTest",
+};
+
+/** Runs a right and a wrong test with each client file from `folder` that starts `check-host`. */
+export const validatingTests = (folder: string, cwd: string): Cases =>
+  Object.fromEntries(
+    Object.entries(TEST_COMMANDS).map(([name, command]) => {
+      const { needs, file, to } = CLIENTS[name] as Client;
+      const directory = name.toLowerCase();
+      const run = `export TLA_CONFORMANCE=$PWD/tool TMPDIR=$WORK && printf '#!/bin/sh\\nexec $CLI "$@"\\n' > tool && chmod +x tool &&
+        mkdir -p ${directory}/${to} && cp "$(find ${folder} -name ${file} | head -1)" ${directory}/${to} && cd ${directory} && ${command} 2>&1 | cat`;
+      const out = [/PASS: TestWait/, /FAIL: TestAcquire/, /Acquire\(c = "?c2/];
+      return [`tests that validate their traces in ${name}`, { needs, cwd, run, out }];
+    }),
+  );

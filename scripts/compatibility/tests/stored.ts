@@ -1,5 +1,5 @@
 import type { Cases } from "../case.ts";
-import { clientCases, recordedOperations } from "./clients.ts";
+import { clientCases, recordedOperations, validatingTests } from "./clients.ts";
 import { COMMIT, DESK, LOCK, PASSES, divergesAt, verdicts } from "./common.ts";
 import { inExistingProject } from "./languageProjects.ts";
 
@@ -232,6 +232,37 @@ const STORED_SINCE_1_1_0: Cases = {
   },
 };
 
+const STORED_SINCE_1_2_0: Cases = {
+  ...validatingTests("../new", "host"),
+  "a proposed table of patterns": {
+    cwd: "proposed-rows",
+    run: "sed 2d sample.log > wrong.log && tla check sample.log --json && tla check wrong.log --no-advice --json",
+    exit: 1,
+    json: { "0.traces": [{ ...PASSES, matched: 7 }], "1.traces": [divergesAt(5)] },
+  },
+  "choices in a suite": {
+    cwd: "bag",
+    run: "cp suite/*.test.ts suite/run.mjs && node --test suite/run.mjs && ! BAG=broken node --test suite/run.mjs",
+    out: [/pass [1-9]/, /fail 0/],
+  },
+  "choices in a graph file and a path file": {
+    cwd: "bag",
+    // The run fails if it takes the graph file for outdated.
+    run: "BAG=broken tla replay --path regressions/*.path.json --json; tla run --no-mutation --json",
+    json: { "0.verdict": "diverges", "1.targets.0.regressions": [PASSES] },
+  },
+  "a shard of a run with a simulation": {
+    cwd: "bag",
+    run: "tla merge-shards all.blob --json --reporter html=merged.html",
+    exit: 1,
+    json: {
+      "targets.0.replays.0.failures.0.sides.action": "Deliver",
+      "targets.0.simulations": [{ verdict: "diverges" }],
+    },
+    files: { "merged.html": /<html/i },
+  },
+};
+
 /** Returns the cases for the project that a release stored. */
 export const storedCases = (release: string): Cases => {
   if (release === "10ec786") return STORED;
@@ -244,6 +275,7 @@ export const storedCases = (release: string): Cases => {
     ...(!["188175e", "b72da68"].includes(release) && STORED_SINCE_C5BBAEF),
     ...(!["188175e", "b72da68", "c5bbaef"].includes(release) && STORED_SINCE_1_0_0),
     ...(!["188175e", "b72da68", "c5bbaef", "1.0.0"].includes(release) && STORED_SINCE_1_1_0),
+    ...(!["188175e", "b72da68", "c5bbaef", "1.0.0", "1.1.0"].includes(release) && STORED_SINCE_1_2_0),
   });
   // The hand-written files are the same as in dc8a0cc, and the programs in shelf/ test the copied client files.
   return Object.fromEntries(

@@ -24,6 +24,8 @@ export const DOUBTS: Readonly<Record<string, DoubtRow>> = {
   CFG112: ["pass", "Only the first system of a group was meant.", "`--project`"],
   CFG122: ["both", "A skipped line with all the words of a pattern is not a step.", "A row for that line"],
   CFG123: ["both", "The words of a message that its row leaves unmatched do not change its meaning.", "A row for the whole message, or `*`"],
+  CFG130: ["both", 'A set of `"ids"` has no idle members, although the verdict changes with them.', "All members in the cfg"],
+  CFG131: ["both", 'Members of the cfg that other constants name keep their meaning next to `"ids"`.', "The real ids in the cfg"],
   CFG132: ["divergence", "No line that was lost in a gap was late.", "`lateEvents`"],
   SPC057: ["both", "An outdated translation still means the same as its PlusCal algorithm.", "Translating again"],
   SPC065: ["both", "The Toolbox's copy of a module is meant, and not the changed original.", "The original as `spec`"],

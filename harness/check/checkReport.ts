@@ -182,7 +182,7 @@ export interface TraceReport {
   readonly reason?: string;
   /** If the cause is `doubt`, the code of its warning. */
   readonly doubt?: string;
-  /** If the cause is `silent-bound`, `value-mapping` or `doubt`, why the event does not match. */
+  /** If the cause is `silent-bound`, `value-mapping`, `ids` or `doubt`, why the event does not match. */
   readonly mismatch?: Divergence;
   /** What a divergence before a gap assumes, unless the config file declares it. */
   readonly assumption?: string;
@@ -307,6 +307,7 @@ export type InconclusiveCause =
   | "evaluation"
   | "gap"
   | "doubt"
+  | "ids"
   | "impure-spec"
   | "live-order"
   | "missing-times"

@@ -71,6 +71,8 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   CFG121: ["a row of `patterns` is still open", "Replace its `\"?\"` with an action, or with `null` if the lines are no steps."],
   CFG122: ["a skipped line has all the words of a pattern (warning)", "Add a row for this kind of line, with its action or with `null`."],
   CFG123: ["a step's row leaves words of the message unmatched (warning)", "Add a row for this kind of line, or write `*` where any text may be."],
+  CFG130: ["the verdict changes if a set of ids also has idle members (warning)", "List all members in the cfg, or compute the constant with a function."],
+  CFG131: ["a constant or definition names members of the cfg that a set of ids has replaced (warning)", "Define it in terms of the set, or write the real ids in the cfg."],
   CFG132: ["a divergence assumes that no lost line was late (warning)", "Set `lateEvents` in the config file."],
   COV001: ["the coverage file cannot be read", "Check the path and its permissions."],
   COV002: ["the coverage file is larger than 64 MiB", "Pass a coverage.json that tla-conformance wrote."],

@@ -30,6 +30,19 @@ export interface Trace {
   readonly records?: RecordCounts | undefined;
   /** Describes a record that the trace's log has lost, and that may belong to a run without events in that log. */
   readonly unassignedLoss?: string;
+  /** The constants of the header that `"ids"` in the config file has taken from the events. */
+  readonly idSets?: readonly IdSet[] | undefined;
+}
+
+type Id = string | number | { readonly "#bigint": string };
+
+export interface IdSet {
+  readonly name: string;
+  readonly ids: readonly Id[];
+  /** The logged numbers that are left out, because the spec may only compare them with the members. */
+  readonly compared: readonly Id[];
+  /** The values of the same class that the spec or the cfg names. */
+  readonly reserved: readonly string[];
 }
 
 /**

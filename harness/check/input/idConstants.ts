@@ -1,17 +1,17 @@
 import { OMITTED_HEADER } from "../../../traces/format/decode.ts";
 import type { ItfValue } from "../../../traces/format/itf.ts";
 import { canonicalText } from "../../../traces/format/jsonValue.ts";
-import type { Trace } from "../../../traces/format/trace.ts";
+import type { IdSet, Trace } from "../../../traces/format/trace.ts";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
-import { memoize, memoizeByIdentity } from "../../collections.ts";
-import { occurrencesOf, parametersOf, type Declarations } from "../../spec/actions/actionContext.ts";
+import { parametersOf, type Declarations } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { childValues } from "../../spec/values/value.ts";
+import { childValues, type TlaValue } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import { suggestName } from "../../text.ts";
 import { atomText, isAtom, literalOf, replaceAtoms, type Atom, type Site } from "./values/loggedAtoms.ts";
 import { planMappings, type MappingPlan } from "./values/mappingPlan.ts";
 import { isNoneName, type ValueClass } from "./values/valueClass.ts";
+import { domainsOf } from "./idDomains.ts";
 
 // With `constants: { Server: "ids" }`, the constant is the set of the ids in the events of a run.
 
@@ -47,23 +47,21 @@ interface Mention {
 }
 
 /**
- * Returns the value of each set of ids. It has the arguments that Next takes from the constant, and the other values
+ * Returns each set of ids. It has the arguments and choices that the spec takes from the constant, and the other values
  * that the spec compares with its elements. Problems: CFG085.
  */
-export const findIdConstants = (
-  trace: Trace,
-  spec: LoadedSpec,
-): Result<Readonly<Record<string, ItfValue>>> => {
+export const findIdSets = (trace: Trace, spec: LoadedSpec): Result<readonly IdSet[]> => {
   const names = spec.declarations?.idConstants ?? [];
-  if (names.length === 0) return success({});
+  if (names.length === 0) return success([]);
   const plan = classifyEvents(trace, spec);
   if (!plan.ok) return plan;
-  const sets = new Map(names.map((name) => [name, new Map<string, ItfValue>()]));
+  const sets = new Map(names.map((name) => [name, new Map<string, Atom>()]));
   for (const { event } of [...trace.events, ...(trace.afterLeadingGap?.events ?? [])])
     for (const [parameter, value] of Object.entries(event.args ?? {}))
       if (isAtom(value))
         sets.get(domainsOf(spec)(event.action ?? "")(parameter))?.set(canonicalText(value), value);
   const mentions = collectMentions(trace, plan.value);
+  const result: IdSet[] = [];
   for (const [name, ids] of sets) {
     const elements = plan.value.classOfName(name)?.facts.item?.root;
     if (elements !== undefined && elements.parts.length > 0)
@@ -71,10 +69,11 @@ export const findIdConstants = (
     if (elements === undefined) return refuse(trace, `the spec does not use ${name} as a set of ids`);
     const { elementOf, literals, modelValues, uses } = elements.facts;
     // A number that the spec computes may only be compared with the elements, like a balance with amounts.
-    if (ids.size > 0 && (uses.has("distance") || uses.has("computed"))) continue;
+    const isComputed = ids.size > 0 && (uses.has("distance") || uses.has("computed"));
+    const logged = [...(mentions.get(elements) ?? [])];
     const inCfg = membersInCfg(name, spec);
     const others = [...elementOf].filter((other) => other !== name);
-    for (const [key, { atom, site }] of mentions.get(elements) ?? []) {
+    for (const [key, { atom, site }] of isComputed ? [] : logged) {
       const isSpecsOwn = literals.has(literalOf(atom)) || (typeof atom === "string" && modelValues.has(atom));
       if (inCfg.includes(atomText(atom)) || (!isSpecsOwn && others.length === 0)) ids.set(key, atom);
       else if (!isSpecsOwn) {
@@ -92,10 +91,19 @@ export const findIdConstants = (
           `the spec has its own meaning for ${key}, which the cfg does not list in ${name}`,
         );
     }
+    const compared = isComputed
+      ? logged.flatMap(([key, { atom }]) => (ids.has(key) || typeof atom === "string" ? [] : atom))
+      : [];
+    result.push({
+      name,
+      ids: [...ids.values()],
+      compared,
+      reserved: [...literals, ...modelValues].map(String),
+    });
   }
   const missing = names.find((name) => sets.get(name)?.size === 0 && needsElement(name, trace, spec));
   if (missing !== undefined) return refuse(trace, `no event says which element of ${missing} it is about`);
-  return success(Object.fromEntries([...sets].map(([name, ids]) => [name, { "#set": sorted(ids) }])));
+  return success(result);
 };
 
 const needsElement = (name: string, { events }: Trace, spec: LoadedSpec): boolean =>
@@ -104,8 +112,10 @@ const needsElement = (name: string, { events }: Trace, spec: LoadedSpec): boolea
   );
 
 /** Runs with the same ids can then share a TLC process. */
-const sorted = (ids: ReadonlyMap<string, ItfValue>): readonly ItfValue[] =>
-  [...ids].toSorted(([first], [second]) => (first < second ? -1 : 1)).map(([, id]) => id);
+export const toIdConstant = (ids: readonly ItfValue[]): ItfValue => {
+  const byText = ids.map((id) => [canonicalText(id), id] as const);
+  return { "#set": byText.sort(([first], [second]) => (first < second ? -1 : 1)).map(([, id]) => id) };
+};
 
 const refuse = ({ file, line }: Pick<Problem, "file" | "line">, reason: string): Result<never> =>
   failure({
@@ -135,32 +145,15 @@ const collectMentions = (
   return mentions;
 };
 
-/** For an action and a parameter, returns the name of the set from which Next always takes the argument, or "". */
-const domainsOf = memoizeByIdentity((spec: LoadedSpec) =>
-  memoize(
-    (action: string) =>
-      memoize((parameter: string): string => {
-        const occurrences = spec.declarations?.compose.has(action) ? [] : occurrencesOf(action, spec.shape);
-        const [name = "", ...others] = new Set(
-          occurrences.map(({ args, binders }) => {
-            const text = args.find((arg) => arg.parameter === parameter)?.text ?? "";
-            const domain = binders.find(({ names }) => names.includes(text))?.group.domain;
-            const uid = domain?.kind === "apply" ? domain.operator.uid : undefined;
-            return spec.model.constants.find((constant) => constant.uid === uid)?.name;
-          }),
-        );
-        return others.length === 0 ? name : "";
-      }, String),
-    String,
-  ),
-);
-
 /** An element that the cfg lists is an id even if the spec mentions it too, as with `Leader = s1`. */
 const membersInCfg = (name: string, { cfg }: LoadedSpec): readonly string[] => {
   const assignment = cfg.constants.find((constant) => constant.name === name && constant.kind === "value");
   const set = assignment && tryParseTlaValue(assignment.text);
-  return (set ? childValues(set) : []).flatMap((member) => {
-    if (member.kind === "model") return member.name;
-    return member.kind === "string" || member.kind === "int" ? String(member.value) : [];
-  });
+  return (set ? childValues(set) : []).flatMap(memberText);
+};
+
+/** Returns the text with which a log names a member, or nothing if the value is not an id. */
+export const memberText = (member: TlaValue): readonly string[] => {
+  if (member.kind === "model") return [member.name];
+  return member.kind === "string" || member.kind === "int" ? [String(member.value)] : [];
 };

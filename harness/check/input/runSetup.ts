@@ -10,7 +10,7 @@ import { allOf, distinctProblems, failure, success, type Result } from "../../..
 import { needsRunRecords, NO_DECLARATIONS, occurrencesOf } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { suggestName } from "../../text.ts";
-import { findIdConstants } from "./idConstants.ts";
+import { findIdSets, toIdConstant } from "./idConstants.ts";
 import { withListsAsSets } from "./listsAsSets.ts";
 
 // The keys `constants` and `start` of the config file. Their results become the header and the first event of
@@ -39,9 +39,11 @@ export const withRunSetup = (
   const parts = computeParts("start", startOf, context);
   if (!parts.ok) return parts;
   const started = parts.value.reduceRight((rest, state) => withInitialEvent(rest, state, spec), trace);
-  const ids = findIdConstants(started, spec);
-  if (!ids.ok) return ids;
-  const result = withConstants(started, constants.value[0] ?? ids.value);
+  const sets = findIdSets(started, spec);
+  if (!sets.ok) return sets;
+  const idConstants = Object.fromEntries(sets.value.map(({ name, ids }) => [name, toIdConstant(ids)]));
+  const marked: Trace = sets.value.length === 0 ? started : { ...started, idSets: sets.value };
+  const result = withConstants(marked, constants.value[0] ?? idConstants);
   return result.ok ? success(withListsAsSets(result.value, spec)) : result;
 };
 

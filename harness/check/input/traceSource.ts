@@ -63,6 +63,8 @@ export interface TraceSource {
   readonly mapping?: Omit<MappedTrace, "trace">;
   /** The warnings that say what a logged start assumes. */
   readonly assumptions?: readonly Problem[];
+  /** The trace as it was logged, if it has sets of ids. */
+  readonly withIdSets?: Trace | undefined;
   readonly read: () => EventCursor;
 }
 
@@ -259,6 +261,7 @@ export const toTraceSource = (loggedTrace: Trace, spec: LoadedSpec): Result<Trac
     stats,
     mapping,
     assumptions: startWarnings(events, spec),
+    withIdSets: loggedTrace.idSets && loggedTrace,
     read: () => listCursor(events),
   });
 };

@@ -2,8 +2,10 @@ import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import { groupItems } from "../../collections.ts";
 import { describeDoubt, DOUBTS } from "../../edition.ts";
-import type { ValidatedTrace } from "./traceOutcome.ts";
+import type { TraceOutcome, ValidatedTrace } from "./traceOutcome.ts";
 import { decideTraceVerdict, NO_SEARCH } from "./traceVerdict.ts";
+import type { TraceReport } from "../checkReport.ts";
+import type { Doubt } from "../search/segmentResult.ts";
 
 /** The open doubts of a check, by what they concern. */
 export interface CheckDoubts {
@@ -24,7 +26,12 @@ export const withDoubts = (
     const unaffected = verdict === "conforms" ? "divergence" : "pass";
     const doubts = [...ofRun(trace), ...(byInput.get(inputOf(trace)) ?? []), ...general];
     const doubt = doubts.find(({ code }) => DOUBTS[code]?.[0] !== unaffected);
-    return doubt === undefined ? trace : toInconclusive(trace, doubt);
+    if (doubt === undefined) return trace;
+    const reason = `that rests on a guess: ${describeDoubt(doubt)}`;
+    return {
+      ...trace,
+      outcome: toInconclusive(trace.file, trace.outcome, { cause: "doubt", doubt: doubt.code, reason }),
+    };
   });
 };
 
@@ -62,20 +69,24 @@ const parentsOf = (file: string): readonly string[] => {
   return parent === file ? [] : [parent, ...parentsOf(parent)];
 };
 
-const toInconclusive = (trace: ValidatedTrace, doubt: Problem): ValidatedTrace => {
-  const { divergence, expected, search = NO_SEARCH, ...report } = trace.outcome.report;
+/** Withdraws the verdict of a run. The reason follows "all events match the spec, but", or the place of the mismatch. */
+export const toInconclusive = (
+  file: string,
+  outcome: TraceOutcome,
+  doubt: Doubt & Pick<TraceReport, "doubt">,
+): TraceOutcome => {
+  const { divergence, expected, search = NO_SEARCH, ...report } = outcome.report;
   const finding = divergence
-    ? `${divergence.file ?? trace.file}:${divergence.line} does not match the spec`
+    ? `${divergence.file ?? file}:${divergence.line} does not match the spec`
     : "all events match the spec";
   const decided = decideTraceVerdict({
-    hasWitness: divergence === undefined,
+    hasWitness: report.verdict === "conforms",
     divergence,
-    doubts: [{ cause: "doubt", reason: `${finding}, but that rests on a guess: ${describeDoubt(doubt)}` }],
+    doubts: [{ ...doubt, reason: `${finding}, but ${doubt.reason}` }],
     search,
   });
   const unmet = expected && { expected: { ...expected, met: false } };
-  const inconclusive = { ...report, ...NO_VERDICT, ...decided, ...unmet, doubt: doubt.code };
-  return { ...trace, outcome: { ...trace.outcome, causeKey: undefined, report: inconclusive } };
+  return { ...outcome, causeKey: undefined, report: { ...report, ...NO_VERDICT, ...decided, ...unmet } };
 };
 
 /** Removes the details that only a conclusive verdict has. */

@@ -17,6 +17,7 @@ import type { StreamRun } from "./runTable.ts";
 import type { Decision, StreamResults } from "./streamResults.ts";
 import { isErrorInLog } from "./toleratedErrors.ts";
 import type { StreamContext, WholeRuns } from "./wholeRuns.ts";
+import { isDoubt } from "../../edition.ts";
 
 /** After this number of errors, further runs would probably repeat them. */
 const MAX_ERRORS = 20;
@@ -192,5 +193,10 @@ export class FinalVerdicts {
       for (const run of refused) run.hasError = run.isClosed = true;
     } else results.errors = added(results.errors, errors);
     if (results.warnings.length < MAX_ERRORS) results.warnings = added(results.warnings, warnings);
+    // Further warnings are not listed, but one doubt of each kind must stay. It then concerns all runs of the logs.
+    else
+      for (const doubt of warnings.filter(isDoubt))
+        if (!results.warnings.some(({ code, files }) => code === doubt.code && files !== undefined))
+          results.warnings = [...results.warnings, { ...doubt, files: [runName(context.input())] }];
   }
 }

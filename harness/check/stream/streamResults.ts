@@ -51,6 +51,13 @@ interface Sources {
 /** All runs that the monitor has accepted to their end share this. */
 const WITNESSED = decideTraceVerdict({ hasWitness: true, doubts: [], search: NO_SEARCH });
 
+const UNTRIED_IDS: Problem = {
+  code: "CFG130",
+  message: "live checking no longer has the events to validate this run with idle members too",
+  repair: "Check the logs without --follow, or list all members in the cfg.",
+  advisory: true,
+};
+
 /** Collects the final verdicts of the runs of some logs. Of a conforming run, it keeps only a few counters. */
 export class StreamResults {
   errors: readonly Problem[] = [];
@@ -119,7 +126,12 @@ export class StreamResults {
   /** Adds a run that has not changed since the search found a witness for it. */
   addWitnessed(run: StreamRun): void {
     const { matched } = run;
-    this.#addReport(run, { ...WITNESSED, events: matched, matched });
+    const about = this.#spec.declarations?.idConstants;
+    const outcome = toOutcome(run, { ...WITNESSED, events: matched, matched });
+    this.#outcomes.set(
+      run,
+      this.#folder.share(about ? { ...outcome, doubts: [{ ...UNTRIED_IDS, about }] } : outcome),
+    );
   }
 
   addUndecided(run: StreamRun, reason: string): void {

@@ -93,9 +93,9 @@ const readAndSearch = async (
   session: MeteredSession,
   record: (trace: DecidedTrace) => void,
 ) => {
-  const [{ RunReader }, { validateSources }] = await Promise.all([
+  const [{ RunReader }, validateSources] = await Promise.all([
     import("../input/runReader.ts"),
-    import("./validateSources.ts"),
+    importSearch(loadedSpec, session),
   ]);
   const { signal, ownsRun, prefetcher, runPrefetcher, counter } = session;
   const reader = new RunReader(runs, {
@@ -122,6 +122,12 @@ const readAndSearch = async (
   const warnings = results.flatMap((result) => result.warnings);
   return { spec, count, errors: distinctProblems(errors), warnings: distinctProblems(warnings) };
 };
+
+/** A search that only asks whether runs conform is itself a trial, whose verdicts are not reported. */
+const importSearch = async ({ declarations }: LoadedSpec, { reasons }: ValidationSession) =>
+  declarations?.idConstants === undefined || reasons === "conforms"
+    ? (await import("./validateSources.ts")).validateSources
+    : (await import("./ids/searchWithTrials.ts")).searchWithTrials;
 
 const interruptedProblem = (unreadCount: number, total: number): Problem => ({
   code: "INC061",

@@ -28,7 +28,7 @@ export const validateSources = async (
   { entries, bytes }: Sources,
   spec: LoadedSpec,
   { verdicts, ...options }: MeteredSession,
-  onDecided: (trace: DecidedTrace) => void,
+  onDecided: (trace: DecidedTrace, withIdSets?: TraceSource["withIdSets"]) => void,
 ): Promise<Problems> => {
   // A source holds a whole parsed file, so it must not outlive its search.
   const origins = new WeakMap<TraceSource, Origin>();
@@ -49,7 +49,10 @@ export const validateSources = async (
     }
     const origin = origins.get(source);
     if (origin === undefined) throw new Error(`${source.file} was searched, but not read`);
-    onDecided({ ...origin, file: source.file, outcome, order: source.order && lastSegment.order });
+    onDecided(
+      { ...origin, file: source.file, outcome, order: source.order && lastSegment.order },
+      source.withIdSets,
+    );
   };
   const session = { ...options, coverage: options.coverage === true ? planCoverage(spec) : undefined };
   const { problems, warnings } = await withEvaluatorPool(session, (pooled) =>

@@ -10,7 +10,7 @@ import { causesOf } from "../../check/result/causes.ts";
 import { hasOnlyPropertyViolations } from "../../check/result/propertyViolations.ts";
 import { MANY_RUNS } from "../../check/result/shownRuns.ts";
 import type { MultiSpecReport } from "../report.ts";
-import { distinctProblems } from "../../../traces/problem.ts";
+import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import { groupItems } from "../../collections.ts";
 import { formatCoverage } from "./coverageText.ts";
 import {
@@ -41,7 +41,7 @@ import { formatPatternCounts, formatRecordCounts } from "./recordsText.ts";
 import { formatWitnesses } from "./witnessText.ts";
 import { sortNumerically } from "../../numericOrder.ts";
 import { displaying } from "../display.ts";
-import { isDoubt } from "../../edition.ts";
+import { describeDoubt, isDoubt } from "../../edition.ts";
 
 /**
  * Formats the text report of `tla-conformance check`. With `verbose`, it includes conforming traces and
@@ -61,12 +61,20 @@ export const formatCheckReport = displaying((report: CheckReport, verbose: boole
       : formatGroupedTraces(traces, causesOf(report), explainCommand),
     formatWitnesses(traces, verbose),
     formatErrors(errors),
-    warningLines(warnings, verbose),
+    warningLines(
+      warnings.filter((warning) => !isExplained(warning, report)),
+      verbose,
+    ),
     formatSummary(report, verbose),
     report.strict === true && formatStrictResult(strictWarnings(warnings).length),
     coverage && formatCoverage(coverage),
   );
 });
+
+/** A doubt that is the reason for a verdict is not repeated as a warning. */
+const isExplained = (warning: Problem, { causes = [] }: CheckReport): boolean =>
+  isDoubt(warning) &&
+  causes.slice(0, FREQUENT_CAUSES).some(({ summary }) => summary.endsWith(describeDoubt(warning)));
 
 /**
  * Formats the report for runs that were validated against several specs: each run's timeline, then its result

@@ -95,7 +95,11 @@ export const innerExpression = (expression: Expression): Expression =>
     : expression;
 
 /** Returns the start of a source range as a string, for use as a key. */
-export const locationKey = ({ module, line, column }: SourceRange): string => `${module}:${line}:${column}`;
+export const locationKey = ({
+  module,
+  line,
+  column,
+}: Pick<SourceRange, "module" | "line" | "column">): string => `${module}:${line}:${column}`;
 
 /** Returns whether an application is a conjunction, either bulleted or infix. */
 export const isConjunction = ({ operator }: Application): boolean =>

@@ -53,7 +53,7 @@ export const mayDependOn = (
       return model.variables.some((variable) => variable.name === name) && !affected.has(name);
     }
     if (reason.kind !== "guard") return false;
-    const place = locationKey({ ...reason.at, endLine: 0, endColumn: 0 });
+    const place = locationKey(reason.at);
     const guards = conjuncts.filter(({ at }) => locationKey(at) === place);
     return guards.length > 0 && !guards.some(isAffected);
   };

@@ -71,6 +71,28 @@ describe.skipIf(!installedToolchain.ok)("the host of the test integrations", () 
     });
   }
 
+  test(
+    "with the edition, fails every ambiguous scenario unless it is acknowledged",
+    { tags: "nightly" },
+    async () => {
+      const project = mkdtempSync(path.join(directory, "edition-"));
+      writeScenarioProject(project);
+      const file = path.join(project, "conformance.config.json");
+      const { projects } = JSON.parse(readFileSync(file, "utf8")) as { projects: object[] };
+      const acknowledge = [{ code: "TRC075", about: ["known"], reason: "Independent." }];
+      writeFileSync(
+        file,
+        JSON.stringify({ edition: 2027, projects: projects.map((system) => ({ ...system, acknowledge })) }),
+      );
+      for (const [name, { lines, passes, isAmbiguous = false }] of SCENARIOS) {
+        const { passed, text } = await validate(lines, { directory: project });
+        expect([passed, text.includes("TRC075")], name).toEqual([passes && !isAmbiguous, isAmbiguous]);
+        if (isAmbiguous)
+          expect((await validate(lines, { directory: project, test: "known" })).passed).toBe(true);
+      }
+    },
+  );
+
   test.each([
     ["an Init for each", [init(0, "none"), "step 0 Claim n1", init(1, "none")], /^$/],
     ["a wrong second Init", [init(0, "none"), init(1, "n1")], /diverges/],

@@ -1,0 +1,109 @@
+import type { ItfValue } from "../../../../traces/format/itf.ts";
+import type { IdSet, Trace } from "../../../../traces/format/trace.ts";
+import type { Problem } from "../../../../traces/problem.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { joinNames, pluralize } from "../../../text.ts";
+import { toIdConstant } from "../../input/idConstants.ts";
+import { atomText } from "../../input/values/loggedAtoms.ts";
+import { toInconclusive } from "../../result/doubtedRuns.ts";
+import type { TraceOutcome } from "../../result/traceOutcome.ts";
+import type { CfgMembers } from "./cfgMembers.ts";
+import { idleMembers } from "./idleMembers.ts";
+import { findStaleMembers } from "./staleMembers.ts";
+
+// `"ids"` guesses that a set has only the members that a run's events name. Whether a verdict depends on that is found
+// out by validating the run again with larger sets. Such a trial can make a verdict doubtful, but never decides one.
+
+export type Report = TraceOutcome["report"];
+
+/** A run with larger sets of ids. */
+export interface IdTrial {
+  readonly trace: Trace;
+  /** Returns the outcome of the original run, if the trial does not confirm its verdict. */
+  readonly withDoubt: (outcome: TraceOutcome, trial: Report | undefined) => TraceOutcome;
+}
+
+/** Adds the doubts about the ids of a decided run that need no search, and returns the trials for the others. */
+export const reviewIdSets = (
+  trace: Trace,
+  searched: TraceOutcome,
+  members: CfgMembers,
+  spec: LoadedSpec,
+): { readonly outcome: TraceOutcome; readonly trials: readonly IdTrial[] } => {
+  const { idSets: sets = [] } = trace;
+  const stale = sets.flatMap(
+    (set) => findStaleMembers(set, members.get(set.name) ?? [], { trace, outcome: searched }, spec) ?? [],
+  );
+  const diverges = searched.report.verdict === "diverges";
+  const { doubt } = stale.find(({ causesMismatch }) => causesMismatch) ?? {};
+  if (doubt !== undefined) {
+    const reason = `${doubt.message}. ${doubt.repair ?? ""}`;
+    return { outcome: toInconclusive(trace.file, searched, { cause: "ids", reason }), trials: [] };
+  }
+  return {
+    outcome: stale.reduce((outcome, entry) => addDoubt(outcome, entry.doubt), searched),
+    trials: [...(diverges ? tryComparedValues(trace, sets) : []), ...tryIdleMembers(trace, sets, members)],
+  };
+};
+
+const addDoubt = (outcome: TraceOutcome, doubt: Problem): TraceOutcome => ({
+  ...outcome,
+  doubts: [...(outcome.doubts ?? []), doubt],
+});
+
+const withMembers = (
+  trace: Trace,
+  sets: readonly (IdSet & { readonly added: readonly ItfValue[] })[],
+): Trace => {
+  const larger = Object.fromEntries(
+    sets.map(({ name, ids, added }) => [name, toIdConstant([...ids, ...added])]),
+  );
+  const constants = { ...trace.header.constants, ...larger };
+  return { ...trace, header: { ...trace.header, constants } };
+};
+
+const tryIdleMembers = (trace: Trace, sets: readonly IdSet[], members: CfgMembers): readonly IdTrial[] => {
+  const filled = sets
+    .map((set) => ({ ...set, added: idleMembers(set.ids, members.get(set.name), set.reserved) }))
+    .filter(({ added }) => added.length > 0);
+  if (filled.length === 0) return [];
+  const names = filled.map(({ name }) => name);
+  const sizes = filled.map(
+    ({ name, ids }) =>
+      `${pluralize(ids.length, "member")} of ${name}, and the cfg ${members.has(name) ? `has ${members.get(name)?.length ?? 0}` : "gives no size"}`,
+  );
+  const lines = filled.map(
+    ({ name, ids }) =>
+      `${name} = {${[...ids.slice(0, 3).map((id) => (typeof id === "string" ? JSON.stringify(id) : atomText(id))), "..."].join(", ")}}`,
+  );
+  const withDoubt: IdTrial["withDoubt"] = (outcome, trial) =>
+    addDoubt(outcome, {
+      code: "CFG130",
+      message: `the events name only ${sizes.join("; ")}; with idle members added, the run ${describeResult(trial)}`,
+      repair: `List all members in the cfg, as in ${lines.join(" and ")}, and remove ${joinNames(names)} from constants in the config file.`,
+      about: names,
+      advisory: true,
+    });
+  return [{ trace: withMembers(trace, filled), withDoubt }];
+};
+
+const tryComparedValues = (trace: Trace, sets: readonly IdSet[]): readonly IdTrial[] => {
+  const larger = sets.flatMap((set) => (set.compared.length === 0 ? [] : { ...set, added: set.compared }));
+  if (larger.length === 0) return [];
+  const additions = larger.map(({ name, added }) => `${name} also has ${joinNames(added.map(atomText))}`);
+  const withDoubt: IdTrial["withDoubt"] = (outcome, trial) =>
+    trial?.verdict !== "conforms"
+      ? outcome
+      : toInconclusive(trace.file, outcome, {
+          cause: "ids",
+          reason: `"ids" may have missed a member: if ${additions.join(" and ")}, the run conforms. List the members in the cfg, or compute the constant with a function`,
+        });
+  return [{ trace: withMembers(trace, larger), withDoubt }];
+};
+
+const describeResult = (report: Report | undefined): string => {
+  if (report === undefined) return "cannot be validated";
+  const { verdict, divergence, cause = "" } = report;
+  if (divergence === undefined) return verdict === "conforms" ? verdict : `is inconclusive (${cause})`;
+  return `diverges at ${divergence.file === undefined ? "line " : `${divergence.file}:`}${divergence.line}`;
+};

@@ -1,0 +1,30 @@
+import type { ItfValue } from "../../../../traces/format/itf.ts";
+import { toItf, type TlaValue } from "../../../spec/values/value.ts";
+import { atomText, isAtom, type Atom } from "../../input/values/loggedAtoms.ts";
+
+/**
+ * Returns the members that fill a set of ids up to its size in the cfg. They are the cfg's own if possible, because
+ * other constants may name those. Without a size, they outnumber the ids, so that these are no majority.
+ * `reserved` has the values that already mean something else.
+ */
+export const idleMembers = (
+  ids: readonly Atom[],
+  inCfg: readonly TlaValue[] | undefined,
+  reserved: readonly string[],
+): readonly ItfValue[] => {
+  const count = inCfg === undefined ? ids.length + 1 : inCfg.length - ids.length;
+  const logged = new Set(ids.map(atomText));
+  const isNumeric = ids.some((id) => typeof id !== "string");
+  const members = (inCfg ?? [])
+    .map(toItf)
+    .filter(isAtom)
+    .filter(
+      (id) => !logged.has(atomText(id)) && (ids.length === 0 || isNumeric === (typeof id !== "string")),
+    );
+  const taken = new Set([...logged, ...reserved, ...members.map(atomText)]);
+  for (let number = 1; members.length < count; number += 1) {
+    const id = isNumeric ? number : `idle-${number}`;
+    if (!taken.has(String(id))) members.push(id);
+  }
+  return members.slice(0, Math.max(0, count));
+};

@@ -1,0 +1,210 @@
+import { execa } from "execa";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
+import { packageFile } from "../../../files.ts";
+import type { CheckOptions } from "./check.ts";
+import { checkFiles } from "./fixtures/checkFiles.ts";
+import { withThresholds } from "../../../../traces/fixtures/thresholds.ts";
+
+const root = directoryForSuite();
+
+const CFG = "INIT Init NEXT Next CONSTANT Amount = {1, 2}";
+const SPEC = String.raw`---- MODULE Till ----
+EXTENDS Naturals
+CONSTANT Amount
+VARIABLE cash
+Init == cash = 0
+In(a) == cash' = cash + a
+Out == \E a \in Amount : a <= cash /\ cash' = cash - a
+Tip(a) == cash' = cash + a
+Close == cash > 0 /\ (\A a \in Amount : a <= cash) /\ UNCHANGED cash
+Next == Out \/ Close \/ (\E a \in Amount : In(a)) \/ \E a \in Amount \ {0} : Tip(a)
+Emptied == cash > 0 ~> cash = 0
+====`;
+
+const ROWS = `patterns: { "in {a}": "In", "out {a}": "Out", "tip {a}": "Tip", close: "Close" }`;
+const IDS = `${ROWS}, constants: { Amount: "ids" }`;
+const EVENTS = "fromLog: (record) => record";
+
+type Files = Readonly<Record<string, string>>;
+
+const lines = (...events: readonly object[]): string =>
+  events.map((event) => `${JSON.stringify({ action: "In", args: { a: 1 }, ...event })}\n`).join("");
+
+const check = (keys: string, logs: Files, options?: CheckOptions, others: Files = {}) => {
+  const config = `export default { spec: "Till.tla", cfg: "Till.cfg", ${keys} };`;
+  const inDirectory = Object.fromEntries(Object.entries(logs).map(([name, text]) => [`logs/${name}`, text]));
+  const files = {
+    "Till.tla": SPEC,
+    "Till.cfg": CFG,
+    "conformance.config.mjs": config,
+    ...inDirectory,
+    ...others,
+  };
+  return checkFiles(root, files, ["logs"], options);
+};
+
+const exitCodeIn = async (cwd: string, command: string) =>
+  (
+    await execa(process.execPath, [packageFile("dist", "cli.js"), ...command.split(" ")], {
+      cwd,
+      reject: false,
+    })
+  ).exitCode;
+
+const DENIED = {
+  "a.log": "refused in 1\nout 1\n",
+  "b.log": "refused out 1\n",
+  "c.log": "in 1\n",
+  "d.log": "out 1\n",
+};
+
+test("a doubt withdraws the verdicts of its own logs, and only with the edition", async () => {
+  const released = await check(ROWS, DENIED);
+  expect(released.results).toEqual(["conforms", "diverges", "conforms", "diverges"]);
+  expect(released.text).toMatch(/warning CFG123 .*"edition": 2027/);
+  const { results, traces, counts } = await check(`edition: 2027, ${ROWS}`, DENIED);
+  expect(results).toEqual(["CFG123", "CFG123", "conforms", "diverges"]);
+  expect(counts).toMatchObject({ inconclusive: 2 });
+  expect(traces[1]).toMatchObject({ mismatch: { line: 1 }, search: { decidedBy: null } });
+  expect(traces[0]?.reason).toContain('{ "code": "CFG123", "about": ["in {a}"], "reason": "..." }');
+  const acknowledge = `acknowledge: [{ code: "CFG123", about: ["in {a}"], reason: "Known." }]`;
+  const accepted = await check(`edition: 2027, ${ROWS}, ${acknowledge}`, DENIED);
+  expect(accepted.results).toEqual(["conforms", "CFG123", "conforms", "diverges"]);
+});
+
+test("a doubt in a later run of a streamed log is not lost", async () => {
+  const logs = { "a.log": "r1 in 1\nr2 in 1\nr3 in 1 refused\n" };
+  const { results, streaming, exitCode } = await withThresholds(
+    { smallLogBytes: 0, smallLogRecords: 0 },
+    () => check(`edition: 2027, patterns: { "{@run} in {a}": "In" }`, logs),
+  );
+  expect([streaming?.streamed, results.at(-1), exitCode]).toEqual([3, "CFG123", 2]);
+});
+
+describe("the edition", { tags: "nightly" }, () => {
+  const [OUT, LIVE] = [{ action: "Out" }, { "Till.cfg": `${CFG} PROPERTY Emptied` }];
+  const DEADLINE = `${EVENTS}, deadlines: { Emptied: { ms: 500 } }`;
+
+  test.each<[code: string, verdict: string, keys: string, logs: Files, others?: Files]>([
+    [
+      "CFG102",
+      "conforms",
+      `fromLog: (line) => ({ action: "In", args: { a: line === "one" ? 1 : undefined } })`,
+      { "a.log": "none\none\n" },
+    ],
+    ["CFG122", "conforms", ROWS, { "a.log": "in 1\nout\n" }],
+    ["CFG130", "conforms", IDS, { "a.log": "in 1\nclose\n" }],
+    ["CFG132", "diverges", EVENTS, { "a.log": `${lines(OUT)}{"lost":true}\n` }],
+    ["TRC005", "conforms", ROWS, { "a.log": "in 1\n", "b.txt": "out 1\n" }],
+    ["TRC019", "diverges", ROWS, { "a.log": "out 1" }],
+    ["TRC065", "conforms", ROWS, { "a.log": "out 1\n", "a.log.1": "in 1\n" }],
+    [
+      "TRC071",
+      "conforms",
+      `${EVENTS}, merge: true`,
+      { "a.log": lines({ began: 5, ended: 6 }), "b.log": lines({ ...OUT, began: 1, ended: 2 }) },
+    ],
+    ["VAC015", "conforms", DEADLINE, { "a.log": lines({ at: 1.8e9 }, { ...OUT, at: 1.8e9 + 60 }) }, LIVE],
+    ["VAC016", "conforms", DEADLINE, { "a.log": lines({ at: 0 }, { ...OUT, at: 60 }) }, LIVE],
+    [
+      "VAC017",
+      "conforms",
+      EVENTS,
+      { "a.log": lines({ ...OUT, node: "n", began: 1, ended: 2 }, { node: "n", began: 2, ended: 3 }) },
+    ],
+  ])("makes a run with %s inconclusive that otherwise %s", async (code, verdict, ...[keys, logs, others]) => {
+    const resultsWith = async (more: string) => (await check(`${keys}, ${more}`, logs, {}, others)).results;
+    expect(await resultsWith("")).toEqual([verdict]);
+    expect(await resultsWith("edition: 2027")).toEqual([code]);
+    expect(await resultsWith(`edition: 2027, acknowledge: [{ code: "${code}", reason: "Known." }]`)).toEqual([
+      verdict,
+    ]);
+  });
+
+  test.each([
+    [EVENTS, "CFG041"],
+    [DEADLINE, "VAC016"],
+  ])("ignores a hint: %s", async (keys, code) => {
+    const logs = { "a.log": lines({ at: 1.8e12 }, { ...OUT, at: 1.8e12 + 60 }) };
+    const { results, warnings } = await check(`edition: 2027, ${keys}`, logs, {}, LIVE);
+    expect([results, warnings.find((warning) => warning.code === code)?.hint]).toEqual([["conforms"], true]);
+  });
+
+  test("is not needed for ids that a choice or a derived set supplies", async () => {
+    const logs = { "a.log": "in 10\nout 3\n", "b.log": "in 10\nout 11\n", "c.log": "in 10\ntip 3\n" };
+    expect((await check(IDS, logs)).results).toEqual(["conforms", "diverges", "ids"]);
+  });
+
+  test.each([
+    [ROWS, "refused in 1\n"],
+    [IDS, "in 1\nclose\n"],
+  ])("applies to every command: %s", async (keys, log) => {
+    const { directory } = await check(`edition: 2027, models: {}, traces: ["logs"], ${keys}`, {
+      "a.log": log,
+    });
+    for (const command of [
+      "run",
+      "mutate logs/a.log",
+      "check --merge logs",
+      "check --witness witnesses logs",
+      "check --reporter blob=a.blob",
+      "merge a.blob",
+      ...(keys === ROWS ? ["check --spec Till.tla --cfg Till.cfg logs"] : []),
+    ])
+      expect(await exitCodeIn(directory, command), command).toBe(2);
+  });
+
+  test.each([
+    ["{u1, u2} Boss = u1", ["ids", "ids", "diverges", "diverges", "conforms"]],
+    ['{"u1", "u2"} Boss = "u1"', ["diverges", "diverges", "diverges", "diverges", "conforms"]],
+  ])("is not needed for a mismatch with a placeholder: User = %s", async (constants, expected) => {
+    const files = {
+      "Till.tla": String.raw`---- MODULE Till ----
+CONSTANTS User, Boss
+VARIABLES keeper, open
+Init == keeper = Boss /\ open = FALSE
+Open(u) == u = Boss /\ open' = TRUE /\ UNCHANGED keeper
+Count(u) == keeper = u /\ UNCHANGED <<keeper, open>>
+Sell(u) == open /\ UNCHANGED <<keeper, open>>
+Next == \E u \in User : Open(u) \/ Count(u) \/ Sell(u)
+====`,
+      "Till.cfg": `INIT Init NEXT Next CONSTANTS User = ${constants}`,
+    };
+    const keys = `constants: { User: "ids" }, patterns: { "{@run} open {u}": "Open", "{@run} count {u}": "Count", "{@run} sell {u}": "Sell" }`;
+    const logs = { "a.log": "a open ann\nb count ann\nc sell ann\nd open u2\ne open u1\ne sell ann\n" };
+    expect((await check(keys, logs, {}, files)).results).toEqual(expected);
+  });
+
+  test("does not let a doubtful divergence satisfy mustReject", async () => {
+    const keys = `edition: 2027, ${ROWS}, mustReject: [{ file: "logs/b.log", line: 1 }]`;
+    expect((await check(keys, DENIED)).traces[1]?.expected?.met).toBe(false);
+  });
+
+  test("applies a doubt about the spec to models and drivers too", async () => {
+    const copy = "Till.toolbox/Model_1";
+    const files = {
+      [`${copy}/Till.tla`]: SPEC,
+      [`${copy}/MC.tla`]: "---- MODULE MC ----\nEXTENDS Till\nSmall == cash < 3\n====",
+      [`${copy}/MC.cfg`]: `${CFG} CONSTRAINT Small`,
+      "Till.tla": SPEC.replace("cash = 0", "cash = 1"),
+    };
+    for (const [edition, code] of [
+      ["", 0],
+      ["edition: 2027,", 2],
+    ] as const) {
+      const config = `export default { ${edition} spec: "${copy}/MC.tla", cfg: "${copy}/MC.cfg", ${ROWS} };`;
+      const { directory, exitCode } = await check(
+        "",
+        { "a.log": "in 1\n" },
+        {},
+        { ...files, "conformance.config.mjs": config },
+      );
+      expect([exitCode, await exitCodeIn(directory, "model"), await exitCodeIn(directory, "graph")]).toEqual([
+        code,
+        code,
+        code,
+      ]);
+    }
+  });
+});

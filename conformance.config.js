@@ -204,6 +204,7 @@ const ledgerAuxiliaries = notObservable(
 );
 
 export default defineConfig({
+  edition: 2027,
   projects: [
     {
       name: "election",

@@ -45,4 +45,7 @@ const known = [
 ];
 const [election, state] = brokerProjects.map((project) => ({ ...project, record: brokers.logs }));
 
-export default { projects: [election, { ...state, acknowledge: [...state.acknowledge, ...known] }] };
+export default {
+  edition: 2027,
+  projects: [election, { ...state, acknowledge: [...state.acknowledge, ...known] }],
+};

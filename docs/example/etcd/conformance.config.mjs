@@ -10,6 +10,7 @@ const library = JSON.parse(
 );
 
 export default {
+  edition: 2027,
   name: "etcd",
   spec: "Turns.tla",
   cfg: "TwoServers.cfg",

@@ -49,6 +49,7 @@ export const handling = (maxPreparations) => [
 ];
 
 export default {
+  edition: 2027,
   spec: "Log.tla",
   cfg: "Log.cfg",
   libraries: etcd.libraries,

@@ -1,4 +1,5 @@
 export default {
+  edition: 2027,
   spec: "Ids.tla",
   cfg: "Ids.cfg",
   fromLog: ({ id }) => ({ action: "Issue", args: { id } }),

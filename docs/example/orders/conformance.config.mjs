@@ -1,4 +1,5 @@
 export default {
+  edition: 2027,
   spec: "Order.tla",
   cfg: "Order.cfg",
   fromLog: ({ order, event, status }) => ({

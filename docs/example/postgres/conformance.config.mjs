@@ -53,6 +53,7 @@ const workload = async (trace, [alice, bob]) => {
 };
 
 export default {
+  edition: 2027,
   projects: ["read-committed", "repeatable-read", "serializable"].map((level) => ({
     name: level,
     spec: "Account.tla",

@@ -1,4 +1,5 @@
 export default {
+  edition: 2027,
   spec: "Replica.tla",
   cfg: "Replica.cfg",
   constants: (records) => ({ Follower: records.flatMap(({ peer }) => peer ?? []) }),

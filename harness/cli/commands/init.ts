@@ -13,7 +13,14 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { leafOccurrences, parametersOf } from "../../spec/actions/actionContext.ts";
 import { withActionNames } from "../../spec/actions/actionNames.ts";
 import { findConfig, type Project } from "../config/project.ts";
-import { catchProblems, defineCommand, failOn, orFail } from "../session/command.ts";
+import {
+  catchProblems,
+  defineCommand,
+  failOn,
+  INTERRUPTED,
+  isInterrupted,
+  orFail,
+} from "../session/command.ts";
 import { parseLibraries, selectProject, selectProjects } from "../session/openProject.ts";
 import type { CommandContext, CommandResult } from "../session/options.ts";
 import { agentFiles } from "../init/agentFiles.ts";
@@ -81,6 +88,7 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
     wheel: findWheelSteps(scaffold.program),
   };
   const proposal = await proposeForProject(project, config, { runDir: session.runDir, options, context });
+  if (await isInterrupted(context.signal)) failOn(INTERRUPTED);
   const files = renderProjectFiles(project, config, proposal?.report.config);
   const { written, kept, warnings } = await writeProject(project, files, spec, session);
   // Remove the run directory, because its mere presence can keep pip from installing the project.

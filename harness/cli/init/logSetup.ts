@@ -5,6 +5,7 @@ import { catchProblems } from "../session/command.ts";
 import { selectProject } from "../session/openProject.ts";
 import { configSettings, specKeys, type NewProject } from "./projectFiles.ts";
 import { draftFor, findDraft } from "./proposal/draft.ts";
+import { createPause } from "./proposal/pause.ts";
 import { propose, type Proposal, type TrialSetup } from "./proposal/proposal.ts";
 
 // The part of `init` that concerns existing logs.
@@ -21,7 +22,10 @@ export const proposeForProject = async (
   if (log === undefined && (existing?.ok === false || declarations?.fromLog !== undefined)) return undefined;
   const converter = specFile === path.resolve(project.specFile) ? declarations?.fromLog : undefined;
   const spec = withActionNames(project.spec, "inner");
-  const draft = await (log === undefined ? findDraft(spec) : draftFor(log, spec, converter && declarations));
+  const pause = createPause(setup.context.signal);
+  const draft = await (log === undefined
+    ? findDraft(spec, pause)
+    : draftFor(log, spec, pause, converter && declarations));
   const absolute = {
     ...project,
     specFile: path.resolve(project.specFile),
@@ -35,6 +39,7 @@ export const proposeForProject = async (
       ...setup,
       settings: configSettings(project),
       model,
+      isPrinted: config !== null,
       config: (converter && config) ?? undefined,
     })
   );
@@ -60,12 +65,12 @@ export const logSteps = (proposal: Proposal | undefined): readonly string[] => {
     return [
       "  npx tla-conformance init --log FILE      proposes patterns or a converter for a log that your program already writes",
     ];
-  const { log, open, unsure } = proposal.report;
+  const { log, open, config } = proposal.report;
   return [
     ...(open.length === 0 || proposal.isAddition
       ? []
       : ['  Complete the lines that are marked "open" in the config file.']),
-    ...(unsure.length === open.length || proposal.isAddition
+    ...(!config.includes("// unsure:") || proposal.isAddition
       ? []
       : ['  Review the lines that are marked "unsure" in the config file (see docs/existing-logs.md).']),
     `  ${quoteCommand(["npx", "tla-conformance", "check", log]).padEnd(40)} validates the whole log`,

@@ -8,6 +8,7 @@ import {
   readPackageJson,
 } from "../../../languages/javascript/packages.ts";
 import type { Language, DriverProgram, Scaffold, StringRecord } from "../../../languages/language.ts";
+import { EDITION } from "../../edition.ts";
 import { packageFile } from "../../files.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { withActionNames } from "../../spec/actions/actionNames.ts";
@@ -48,8 +49,9 @@ const PROPOSED_CONFIG_FILE = "conformance.config.mjs";
 
 const isConfigFile = ({ file }: NewFile): boolean => file.startsWith("conformance.config.");
 
-/** Returns the config keys that select the spec. */
+/** Returns the edition, and the config keys that select the spec. */
 export const specKeys = (project: NewProject): object => ({
+  edition: EDITION,
   spec: project.specFile,
   ...modelKeys(project),
   ...(project.libraries.length > 0 && { libraries: project.libraries }),

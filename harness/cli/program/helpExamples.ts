@@ -188,7 +188,7 @@ Examples:
   # Set up a project that has one spec
   tla-conformance init
 
-  # Propose a config file for a log that the program already writes, and validate that log
+  # Propose a config file for a log that the program already writes
   tla-conformance init --log logs/app.log
 
   # Choose the spec if there are several

@@ -1,6 +1,7 @@
 import { defineConfig } from "tla-conformance";
 
 export default defineConfig({
+  edition: 2027,
   spec: "{{specFile}}",{{model}}{{libraries}}{{actionNames}}
   // Traces to validate (recorded by {{code}}/{{trace}}.js):
   // traces: ["traces"],

@@ -2,6 +2,7 @@ import { defineConfig } from "tla-conformance";
 import type { {{spec}} } from "./{{code}}/{{specTypes}}.js";
 
 export default defineConfig<{{spec}}>({
+  edition: 2027,
   spec: "{{specFile}}",{{model}}{{libraries}}{{actionNames}}
   types: "{{code}}/{{specTypes}}.ts",
   // Traces to validate (recorded by {{code}}/{{trace}}.ts):

@@ -1,11 +1,11 @@
 import { groupBy } from "../../../../traces/groupBy.ts";
 import { groupItems } from "../../../collections.ts";
 import { joinNames } from "../../../text.ts";
-import { SAME_NAME } from "../../../words.ts";
 import { HELPERS, IMPORTS, literal, member, objectCode, pathText, property, type Helper } from "./code.ts";
 import { ConfigWriter } from "./configWriter.ts";
+import type { IdSource } from "./conversion.ts";
 import { valuesIn, type Field } from "./fields.ts";
-import { SUPPORTED, type Source } from "./fieldScore.ts";
+import type { Source } from "./fieldScore.ts";
 import { sourceCode, sureArguments, type MappedState, type MappedStep, type Mapping } from "./mapping.ts";
 import { findNewIds, findSkippedKinds, type SkippedKind } from "./settings.ts";
 import type { Argument } from "./stepArguments.ts";
@@ -26,7 +26,7 @@ export const renderConfig = (
   const keys = [
     renderFromLog(mapping),
     ...renderConstants(mapping, writer),
-    ...writer.silent(mapping.nameField ? mapping : { ...mapping, missing: [] }),
+    ...renderSilent(mapping, writer),
     ...renderMaySkip(skipped),
   ];
   const used = writer.helpers;
@@ -48,17 +48,17 @@ const fieldCode = ({ path }: Field): string => member("fields", path);
 const fieldNames = (sources: readonly Source[]): string =>
   sources.map(({ field }) => pathText(field.path)).join(" or ");
 
-const renderTable = ({ nameField, steps, suspects }: Mapping, writer: ConfigWriter): readonly string[] => {
+const renderTable = ({ nameField, steps, unlisted }: Mapping, writer: ConfigWriter): readonly string[] => {
   if (nameField === undefined) return [];
   const rows = steps.flatMap((step) =>
     writer.line(`${property(step.name)}: (fields) => ${stepCode(step, writer)},`, stepDoubts(step)),
   );
-  const doubt = `skipped despite the fields of a step: ${joinNames(suspects.map((name) => literal(name)))}`;
+  const doubt = `these names may be steps too, so check refuses them: ${joinNames(unlisted.map((name) => literal(name)))}`;
   return [
-    `// The action for each value of ${pathText(nameField.path)}. Any other record is skipped.`,
+    `// The action for each value of ${pathText(nameField.path)}. Any other record must be in maySkip.`,
     "const ACTIONS = {",
     ...indent(rows),
-    ...writer.line("};", suspects.length > 0 ? [doubt] : []),
+    ...writer.line("};", unlisted.length > 0 ? [doubt] : []),
   ];
 };
 
@@ -90,15 +90,8 @@ const argumentCode = (
   return writer.ask(question, `for ${parameter}, write undefined to leave it unchecked, or`, codes);
 };
 
-const stepDoubts = (step: MappedStep): readonly string[] => [
-  ...(step.doubt === undefined || step.isOpen
-    ? []
-    : [`${literal(step.name)} as ${step.actions[0]?.name ?? ""}: ${step.doubt}`]),
-  ...sureArguments(step).flatMap(({ score, field, parameter, conversion }) => [
-    ...(score < SUPPORTED ? [`${pathText(field.path)} is the only field that fits ${parameter}`] : []),
-    ...conversion.doubts,
-  ]),
-];
+const stepDoubts = (step: MappedStep): readonly string[] =>
+  sureArguments(step).flatMap(({ conversion }) => conversion.doubts);
 
 const renderIsStep = (
   mapping: Mapping,
@@ -115,7 +108,9 @@ const renderIsStep = (
     ];
   }
   const name = fieldCode(nameField);
-  const known = [...new Set(nameField.values.values())].filter((value) => typeof value === "string");
+  const known = [...new Set(nameField.values.values())].filter(
+    (value) => typeof value === "string" && !mapping.unlisted.includes(value),
+  );
   const incomplete = steps.flatMap((step) =>
     sureArguments(step).filter(
       ({ field, part }) => part === undefined && valuesIn(field, step.entries).length < step.entries.length,
@@ -130,8 +125,7 @@ const renderIsStep = (
     const condition = `${fieldCode(field)} === undefined && ${literal(names)}.includes(${name})`;
     return writer.line(`if (${condition}) return ${writer.ask(question, advice, [])};`);
   });
-  const mayHideStep =
-    skipped.length > MAX_SKIPPED_KINDS ? mapping.missing.length > 0 : skipped.some(({ isBroad }) => isBroad);
+  const mayHideStep = mapping.unlisted.length > 0 || skipped.some(({ isBroad }) => isBroad);
   const unknown = [
     "// maySkip cannot tell these records from steps, so a new name is refused here.",
     `if (!Object.hasOwn(ACTIONS, ${name}) && !${literal(known)}.includes(${name}))`,
@@ -156,6 +150,7 @@ const renderEvent = (mapping: Mapping, writer: ConfigWriter): readonly string[] 
       ? writer.line("", ["no field names an action, so each event may be any step"])
       : writer.line(`...${stepCode(step, writer)},`, stepDoubts(step));
   const lines = [
+    ...renderSettingQuestions(mapping, writer),
     ...renderRun(mapping, writer),
     ...(reading.order === undefined ? [] : [`order: BigInt(${member("fields", [reading.order])}),`]),
     ...(nameField ? [`...ACTIONS[${fieldCode(nameField)}](fields),`] : steps.flatMap(renderUnnamed)),
@@ -172,6 +167,29 @@ const renderEvent = (mapping: Mapping, writer: ConfigWriter): readonly string[] 
     "const toEvent = (fields) => ({",
     ...indent(lines),
     "});",
+  ];
+};
+
+/** Questions about other keys are asked in the converter, because the config file must load for the other commands. */
+const renderSettingQuestions = (mapping: Mapping, writer: ConfigWriter): readonly string[] => {
+  const { ticks, state, outline } = mapping;
+  const ask = (question: string, advice: string): readonly string[] =>
+    writer.line(`...${writer.ask(question, `${advice}, and delete the next line`, [])},`);
+  return [
+    ...setsOf(findNewIds(mapping))
+      .filter((name) => outline.fixedSets.has(name))
+      .flatMap((name) =>
+        ask(
+          `Which members of ${name} are the ids of the log?`,
+          `write the ids of the log in the cfg, in ${name} and in the constants that mention its members`,
+        ),
+      ),
+    // A logged clock shows how often it has advanced.
+    ...ticks
+      .filter(({ writes }) => !state.some(({ variable }) => writes.has(variable)))
+      .flatMap(({ name }) =>
+        ask(`May ${name} happen without a record?`, `keep ${name} in silent only if it may`),
+      ),
   ];
 };
 
@@ -202,10 +220,7 @@ export const stateTarget = ({ variable, keyFields, part, isSize, phase }: Mapped
 };
 
 const stateDoubts = (state: MappedState): readonly string[] =>
-  [
-    ...(state.isSure && state.score < SAME_NAME ? ["the names are only similar"] : []),
-    ...state.conversion.doubts,
-  ].map((doubt) => `${stateSource(state)} as ${stateTarget(state)}: ${doubt}`);
+  state.conversion.doubts.map((doubt) => `${stateSource(state)} as ${stateTarget(state)}: ${doubt}`);
 
 const renderVariables = (state: readonly MappedState[], writer: ConfigWriter): readonly string[] => {
   const keyCodes = ({ keyFields }: MappedState): readonly string[] =>
@@ -246,24 +261,46 @@ const renderFromLog = ({ reading }: Mapping): string => {
     : `fromLog: ${convert},`;
 };
 
+const setsOf = (ids: readonly IdSource[]): readonly string[] => [
+  ...new Set(ids.flatMap(({ shape }) => [...shape.sets.keys()])),
+];
+
 const renderConstants = (mapping: Mapping, writer: ConfigWriter): readonly string[] => {
   const ids = findNewIds(mapping);
-  const constants = writer.idConstants(ids.flatMap(({ shape }) => [...shape.sets.keys()]));
+  const names = setsOf(ids).filter((name) => !mapping.outline.fixedSets.has(name));
+  if (names.length === 0) return [];
+  const constants = writer.line(`constants: ${objectCode(names.map((name) => [name, '"ids"']))},`, [
+    `the log has other ids than the cfg, so a run's own ids are used for ${joinNames(names)}`,
+  ]);
   // TLC cannot compare the strings of the log with the numbers of the spec.
-  const numbered = ids
-    .filter(({ shape, values }) => shape.types.includes("number") && typeof values[0] === "string")
-    .flatMap(({ shape }) => [...shape.sets.keys()]);
-  const values = objectCode([...new Set(numbered)].map((name) => [`${name}[]`, '"id"']));
+  const numbered = setsOf(
+    ids.filter(({ shape, values }) => shape.types.includes("number") && typeof values[0] === "string"),
+  ).filter((name) => names.includes(name));
+  const values = objectCode(numbered.map((name) => [`${name}[]`, '"id"']));
   return numbered.length === 0 ? constants : [...constants, `values: ${values},`];
 };
 
-/** With more kinds than this, the next log probably has yet others. */
-const MAX_SKIPPED_KINDS = 30;
+/** Returns the key `silent`, as a comment unless there are clock ticks. */
+const renderSilent = (mapping: Mapping, writer: ConfigWriter): readonly string[] => {
+  const ticks = mapping.ticks.map(({ name }) => name);
+  const missing = mapping.nameField ? mapping.missing.map(({ name }) => name) : [];
+  const doubts = ticks.map(
+    (name) => `${name} is silent, because it advances a clock and is not in the sample`,
+  );
+  const advice = "map its records or, if the program never logs an action, list it in silent";
+  if (missing.length > 0) doubts.push(`the sample has no record for ${joinNames(missing)}; ${advice}`);
+  if (doubts.length === 0) return [];
+  return writer.line(`${ticks.length > 0 ? "" : "// "}silent: ${literal(ticks)},`, doubts);
+};
 
-const renderMaySkip = (kinds: readonly SkippedKind[]): readonly string[] => {
-  if (kinds.length > MAX_SKIPPED_KINDS)
-    return ["// Review the skipped records that check names, and list them in maySkip."];
-  const lines = kinds.map(({ kind }) => `${literal(kind)},`);
+const MAX_SKIPPED_KINDS = 100;
+
+const renderMaySkip = (skipped: readonly SkippedKind[]): readonly string[] => {
+  const kinds = skipped.slice(0, MAX_SKIPPED_KINDS).map(({ kind }) => `${literal(kind)},`);
+  const perLine = Math.ceil(kinds.length / 20);
+  const lines = kinds.flatMap((_, index) =>
+    index % perLine === 0 ? kinds.slice(index, index + perLine).join(" ") : [],
+  );
   return [
     "// Any other record without an event is an error, so that a renamed message is noticed.",
     ...(lines.length === 0 ? ["maySkip: [],"] : ["maySkip: [", ...indent(lines), "],"]),

@@ -196,15 +196,16 @@ const convertNames = (texts: readonly string[], shape: Shape): Conversion => {
     ([text, name]) => name !== shape.none || (isEnumeration && text !== ""),
   );
   const code = hasOwnSpelling ? renaming("translate", pairs) : renaming("rename", changes);
-  const doubts = changes
-    .filter(([text, name]) => splitWords(text).join("") !== splitWords(String(name)).join(""))
-    .map(([text, name]) => `${literal(text)} is taken for ${literal(name)}`);
+  const guesses = changes.filter(
+    ([text, name]) => splitWords(text).join("") !== splitWords(String(name)).join(""),
+  );
+  const doubts = guesses.map(([text, name]) => `${literal(text)} is taken for ${literal(name)}`);
   return {
     code: changes.length > 0 ? code : identity,
     recognized: 1 - unknown.length / texts.length,
     ids: idsIn(names, shape),
     omitted: [],
-    isForeign,
+    isForeign: isForeign || guesses.some(([, name]) => name !== shape.none),
     doubts: isForeign ? [`the spec has no ${literal(unknown[0])} here`, ...doubts] : doubts,
   };
 };

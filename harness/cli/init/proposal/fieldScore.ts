@@ -7,7 +7,7 @@ import { holdSameIds, type Shape } from "./specOutline.ts";
 
 /** A name or the values support a match. */
 export const SUPPORTED = 1;
-/** The type fits, and there is a hint such as an initial. That decides only if no other field fits. */
+/** The type fits, and there is a hint such as an initial. That only orders the candidates. */
 export const HINTED = 0.5;
 const TYPE_ONLY = 0.1;
 

@@ -8,11 +8,12 @@ import { atKey, withFields } from "../../../../traces/logs/partialValues.ts";
 import { matchesKind, messageOf } from "../../../../traces/logs/recordKinds.ts";
 import { callUserFunction } from "../../../../traces/logs/converters/callUserFunction.ts";
 import { createTestSession, SPEC_CACHE, toolchain, withTempDir } from "../../../check/fixtures/validate.ts";
-import { loadSpec } from "../../../spec/load/loadSpec.ts";
+import { loadSpec, type LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { orFail } from "../../session/command.ts";
 import { renderConfig } from "./configText.ts";
 import { describeMapping } from "./findings.ts";
 import { mapLog } from "./mapping.ts";
+import { createPause } from "./pause.ts";
 import { outlineSpec, type SpecOutline } from "./specOutline.ts";
 
 // Runs the generated config files, and compares their events with those that a person would have written.
@@ -24,6 +25,8 @@ interface Config {
   readonly maySkip?: readonly string[];
 }
 
+let loaded: LoadedSpec;
+let withClock: SpecOutline;
 let outline: SpecOutline;
 
 const recordsOf = (lines: readonly unknown[]) =>
@@ -31,9 +34,9 @@ const recordsOf = (lines: readonly unknown[]) =>
     lines.map((line) => `${typeof line === "string" ? line : JSON.stringify(line)}\n`).join(""),
   );
 
-const propose = (lines: readonly unknown[], spec = outline) => {
+const propose = async (lines: readonly unknown[], spec = outline) => {
   const records = recordsOf(lines);
-  const mapping = mapLog(records, spec);
+  const mapping = await mapLog(records, spec, createPause());
   if (mapping === undefined) throw new Error("no proposal");
   const text = renderConfig(mapping, []);
   const imports = { atKey, withFields, parseLogfmt, defineConfig: (config: Config) => config };
@@ -105,27 +108,29 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
         ...SPEC_CACHE,
       }),
     );
-    outline = orFail(outlineSpec(orFail(spec)));
+    loaded = orFail(spec);
+    withClock = orFail(outlineSpec(loaded));
+    outline = { ...withClock, actions: withClock.actions.filter(({ name }) => name !== "Tick") };
   });
 
   test.each(
     Object.keys(WRAPPERS).flatMap((wrapper) => Object.keys(FORMATS).map((format) => [format, wrapper])),
-  )("reads %s in %s", (format, wrapper) => {
+  )("reads %s in %s", async (format, wrapper) => {
     const lines = [...STEPS.map((step) => FORMATS[format]?.(step) ?? ""), "    at Object.run (app.js:1:2)"];
-    const { events, config, records } = propose(lines.map((line) => WRAPPERS[wrapper]?.(line)));
+    const { events, config, records } = await propose(lines.map((line) => WRAPPERS[wrapper]?.(line)));
     expect(events).toEqual(EVENTS);
     for (const record of [records[1], records[3]])
       expect(config.maySkip?.some((kind) => matchesKind(messageOf(record), kind))).toBe(true);
   });
 
-  test("reads arrays and OTLP", () => {
-    expect(propose([STEPS]).events).toEqual(EVENTS);
+  test("reads arrays and OTLP", async () => {
+    expect((await propose([STEPS])).events).toEqual(EVENTS);
     const logRecords = STEPS.map(({ msg, ...fields }, index) => ({
       timeUnixNano: String(index),
       body: { stringValue: msg },
       attributes: Object.entries(fields).map(([key, value]) => ({ key, value: otlpValue(value) })),
     }));
-    expect(propose([{ resourceLogs: [{ scopeLogs: [{ logRecords }] }] }]).events).toEqual([
+    expect((await propose([{ resourceLogs: [{ scopeLogs: [{ logRecords }] }] }])).events).toEqual([
       { ...EVENTS[0], order: 0n, state: { currentTerm: at(["s1", 2]) } },
       { ...EVENTS[1], order: 2n },
     ]);
@@ -185,12 +190,12 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
     ["None", { votedFor: "None" }, { votedFor: at(["s1", "Nil"]) }],
     ["JSON in a string", { members: '["s1"]' }, { members: ["s1"] }],
     ["a list in a string", { members: "[s1 s2]", log: "1,2" }, { members: ["s1", "s2"], log: [1, 2] }],
-  ])("maps %s", (_, fields, state) => {
-    const { events } = propose([{ event: "become_leader", node: "s1", ...fields }]);
+  ])("maps %s", async (_, fields, state) => {
+    const { events } = await propose([{ event: "become_leader", node: "s1", ...fields }]);
     expect(events).toEqual([{ action: "BecomeLeader", args: { i: "s1" }, state }]);
   });
 
-  test("does not check a field that a record lacks", () => {
+  test("does not check a field that a record lacks", async () => {
     const full = {
       node: "s1",
       config_epoch: 1,
@@ -200,30 +205,30 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
       role: "leader",
       slots: [0, 0],
     };
-    const { events } = propose([{ event: "become_leader", ...full }, { event: "pause" }]);
+    const { events } = await propose([{ event: "become_leader", ...full }, { event: "pause" }]);
     expect(events[1]).toEqual({ action: "Pause", state: {} });
   });
 
-  test("maps the state before a step, and the fields of a message", () => {
-    const { events } = propose([
+  test("maps the state before a step, and the fields of a message", async () => {
+    const { events } = await propose([
       { event: "handle_vote", prev: { paused: false }, msg: { term: 1, from: "s1", to: "s2" } },
     ]);
     const m = at(["mterm", 1], ["msource", "s1"], ["mdest", "s2"]);
     expect(events).toEqual([{ action: "HandleVote", args: { m }, before: { paused: false } }]);
   });
 
-  test("maps the fields of a message that are next to the other fields", () => {
+  test("maps the fields of a message that are next to the other fields", async () => {
     const m = at(["mterm", 1], ["mdest", "s2"]);
-    expect(propose([{ event: "handle_vote", mterm: "1", mdest: "s2" }]).events).toEqual([
+    expect((await propose([{ event: "handle_vote", mterm: "1", mdest: "s2" }])).events).toEqual([
       { action: "HandleVote", args: { m } },
     ]);
   });
 
-  test("maps records that name no action", () => {
-    expect(propose([{ paused: true }, { files: 3 }]).events).toEqual([{ state: { paused: true } }]);
+  test("maps records that name no action", async () => {
+    expect((await propose([{ paused: true }, { files: 3 }])).events).toEqual([{ state: { paused: true } }]);
   });
 
-  test("keeps a field with a wrong value or type, and names each field that it leaves out", () => {
+  test("keeps a field with a wrong value or type, and names each field that it leaves out", async () => {
     const step = {
       time: 1780000000000,
       event: "become_leader",
@@ -232,17 +237,17 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
       paused: true,
       rack: { row: 1 },
     };
-    const { events, leftOut } = propose([step, { ...step, rack: { row: 2 } }, { ...step, paused: 7 }]);
+    const { events, leftOut } = await propose([step, { ...step, rack: { row: 2 } }, { ...step, paused: 7 }]);
     expect(events[2]).toMatchObject({ state: { paused: 7 } });
     expect(leftOut.map(({ field }) => field)).toEqual(["time", "rack.row"]);
-    const nested = propose([
+    const nested = await propose([
       { event: "pause", config: { epoch: 1, hash: "x" }, nodes: [{ id: "s1", term: 1, load: 3 }] },
     ]);
     expect(nested.leftOut.map(({ field }) => field)).toEqual(["config.hash", "nodes.load"]);
   });
 
-  test("names a field that it cannot check because its variable already has another key", () => {
-    const { events, leftOut } = propose([
+  test("names a field that it cannot check because its variable already has another key", async () => {
+    const { events, leftOut } = await propose([
       { event: "become_leader", node: "s1", blocks: 1 },
       { event: "pause", server: "s2", inodes: 2 },
     ]);
@@ -250,53 +255,83 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
     expect(leftOut.map(({ field }) => field)).toContain("inodes");
   });
 
-  test("makes only a clock silent, and marks the actions that it has not seen", () => {
-    const { config, text } = propose([
-      { event: "pause", now: 30 },
-      { event: "become_leader", node: "s1" },
+  test("makes only a clock silent, and marks the actions that it has not seen", async () => {
+    const { config, text } = await propose(
+      [
+        { event: "pause", now: 30 },
+        { event: "become_leader", node: "s1" },
+      ],
+      withClock,
+    );
+    expect(text).not.toContain("open(");
+    expect((await propose([{ event: "pause" }], withClock)).open).toEqual([
+      "May Tick happen without a record?",
     ]);
     expect(config.silent).toEqual(["Tick"]);
     expect(text).not.toContain("request_vote");
     expect(text).toMatch(/unsure: .* no record for .*RequestVote/);
     expect(config.maySkip).toEqual([]);
-    expect(propose([{ event: "pause" }, { event: "tick" }]).config.silent).toBeUndefined();
+    expect((await propose([{ event: "pause" }, { event: "tick" }], withClock)).config.silent).toBeUndefined();
   });
 
-  test("takes ids from the log only if the cfg lacks one", () => {
-    const constantsOf = (node: string, votedFor: string | null) =>
-      propose([{ event: "become_leader", node, votedFor }]).config.constants;
-    expect(constantsOf("s1", null)).toBeUndefined();
-    expect(constantsOf("ann", null)).toEqual({ Server: "ids" });
-    expect(constantsOf("s1", "s3")).toEqual({ Server: "ids" });
+  test("takes ids from the log only if the cfg lacks one", async () => {
+    const constantsOf = async (node: string, votedFor: string | null) =>
+      (await propose([{ event: "become_leader", node, votedFor }])).config.constants;
+    expect(await constantsOf("s1", null)).toBeUndefined();
+    expect(await constantsOf("ann", null)).toEqual({ Server: "ids" });
+    expect(await constantsOf("s1", "s3")).toEqual({ Server: "ids" });
   });
 
   const LEADER = { event: "became leader", node: "s1" };
   const alternating = (field: string) => ["a", "b", "a", "b"].map((value) => ({ ...LEADER, [field]: value }));
 
-  test.each(["run", "run_id", "testCase", "scenario"])("splits a log into runs by %s", (field) => {
-    expect(propose(alternating(field)).events[1]).toMatchObject({ run: "b" });
+  test.each(["run", "run_id", "testCase", "scenario"])("splits a log into runs by %s", async (field) => {
+    expect((await propose(alternating(field))).events[1]).toMatchObject({ run: "b" });
   });
 
-  test("splits a log into runs by a field that is named like the spec", () => {
-    const { events, open } = propose(alternating("election_id"), { ...outline, name: "Election" });
-    expect(open).toEqual([]);
-    expect(events[1]).toMatchObject({ run: "b" });
-    expect(propose(alternating("election_id")).open.join()).toContain("election_id an independent run");
+  test("asks whether a field that is named like the spec names runs", async () => {
+    const { open } = await propose(alternating("election_id"), { ...outline, name: "Election" });
+    expect(open.join()).toContain("election_id an independent run");
+  });
+
+  test.each([
+    ["{s1, s2}", "{{s1}, {s1, s2}}", true],
+    ["{s1, s2}", "s2", true],
+    ['{"a", "b"}', '{"b"}', true],
+    ["{s1, s2}", "{s11}", false],
+    ["{1, 2}", "2", false],
+  ])("asks about the ids of %s next to the constant %s: %s", async (Server, Other, isAsked) => {
+    const constants = Object.entries({ Server, Other }).map(
+      ([name, text]) => ({ name, text, kind: "value", module: null, line: 1 }) as const,
+    );
+    const { fixedSets } = orFail(outlineSpec({ ...loaded, cfg: { ...loaded.cfg, constants } }));
+    const { config, open } = await propose([{ ...LEADER, node: "ann" }], { ...outline, fixedSets });
+    expect([config.constants, open.length]).toEqual(isAsked ? [undefined, 1] : [{ Server: "ids" }, 0]);
+  });
+
+  test.each([8, 9])("asks about 8 of %i unknown names, and refuses the others", async (length) => {
+    const lines = Array.from({ length }, (_, index) => ({ what: `x${index}`, paused: true }));
+    const { open, config } = await propose([{ what: "pause", paused: true }, ...lines]);
+    expect(open).toHaveLength(8);
+    for (const line of lines) expect(() => config.fromLog(line)).toThrow(line.what);
   });
 
   test.each([
     ["role", "LEADER", "FOLLOWER"],
     ["paused", "yes", "no"],
-  ])("refuses a spelling of %s that the sample lacks", (field, seen, unseen) => {
-    const { config } = propose([{ ...LEADER, [field]: seen }]);
+  ])("refuses a spelling of %s that the sample lacks", async (field, seen, unseen) => {
+    const { config } = await propose([{ ...LEADER, [field]: seen }]);
     expect(() => config.fromLog({ ...LEADER, [field]: unseen })).toThrow(`value for "${unseen}"`);
   });
 
-  test.each(["pod", "pod_name", "host", "region", "zone", "thread"])("keeps one run despite %s", (field) => {
-    const { events, text } = propose(alternating(field));
-    expect(events[1]).not.toHaveProperty("run");
-    expect(text).toContain(`add run: fields.${field}`);
-  });
+  test.each(["pod", "pod_name", "host", "region", "zone", "thread"])(
+    "keeps one run despite %s",
+    async (field) => {
+      const { events, text } = await propose(alternating(field));
+      expect(events[1]).not.toHaveProperty("run");
+      expect(text).toContain(`add run: fields.${field}`);
+    },
+  );
 
   test.each<readonly [string, readonly object[], string]>([
     ["a possible key of runs", alternating("tenant"), "tenant an independent run"],
@@ -314,7 +349,12 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
     ["two kinds for one action", [LEADER, { ...LEADER, event: "becoming leader" }], "several kinds"],
     ["two actions for one kind", [{ event: "write paused", paused: true }], "several actions"],
     ["an attempt alone", [{ ...LEADER, event: "trying to become leader" }], "announce or deny"],
-    ["a value in the name", [{ ...LEADER, event: "became leader in term 2" }], "has a value"],
+    ["a value in the name", [{ ...LEADER, event: "became leader in term 2" }], "other words"],
+    ["the initial of a parameter", [{ event: "write", value: 2 }], "v the field value"],
+    ["a prefix", [{ ...LEADER, event: "pre-become leader" }], "other words"],
+    ["a synonym of an action", [{ event: "set", v: 1 }], "only similar"],
+    ["a synonym of a variable", [{ ...LEADER, clock: 2 }], "field clock"],
+    ["the only field that fits", [{ event: LEADER.event, id: "ann" }], "i the field id"],
     ["a failure in a Boolean", [LEADER, { ...LEADER, ok: false }], "ok may deny"],
     ["a failure in a word", [LEADER, { ...LEADER, result: "denied" }], "result may deny"],
     ["an error", [LEADER, { ...LEADER, err: "no quorum" }], "err may deny"],
@@ -335,20 +375,20 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
     ["a variable with a similar name", [{ ...LEADER, last_term: 1 }], "field last_term"],
     ["a value that the spec lacks", [{ ...LEADER, role: "primary" }], "field role"],
     ["a number that may be a size or an element", [{ ...LEADER, log: 2 }], "the size of log"],
-  ])("leaves open: %s", (_, lines, question) => {
-    const proposal = propose(lines);
+  ])("leaves open: %s", async (_, lines, question) => {
+    const proposal = await propose(lines);
     expect(proposal.open.join()).toContain(question);
     expect(proposal.unsure).toEqual(expect.arrayContaining([...proposal.open]));
     expect(() => proposal.events).toThrow(question);
   });
 
   test.each(["trying to", "failed to", "did not", "can't", "about to"])(
-    'skips "%s" if another kind reports the step',
-    (words) => {
+    'asks about "%s" even if another kind reports the step',
+    async (words) => {
       const attempt = { ...LEADER, event: `${words} become leader` };
       const spec = { ...outline, actions: outline.actions.filter(({ name }) => name === "BecomeLeader") };
       for (const format of [JSON.stringify, logfmt])
-        expect(propose([format(attempt), format(LEADER)], spec).events).toHaveLength(1);
+        expect((await propose([format(attempt), format(LEADER)], spec)).open.join()).toContain(words);
     },
   );
 
@@ -362,7 +402,7 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
     ],
     [
       "a field other than the severity",
-      (id) => ({ event: "become_leader", i: id === "ann" ? "I" : "W", id }),
+      (id) => ({ event: "become_leader", i: id === "ann" ? "I" : "W", server: id }),
     ],
     ["single quotes", (id) => `server='${id}' event='became leader'`],
     ["an Option", (id) => `event=become_leader server=Some("${id}")`],
@@ -372,34 +412,36 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
       (id) => ({ fields: { message: "became leader" }, span: { server: id }, spans: [{ server: id }] }),
     ],
     ["an outer span", (id) => ({ message: "became leader", spans: [{ server: `"${id}"` }, { name: "db" }] })],
-  ])("takes an argument from %s", (_, line) => {
+  ])("takes an argument from %s", async (_, line) => {
     const ids = ["ann", "bob", "ann"];
-    expect(propose(ids.map(line)).events).toEqual(ids.map((i) => ({ action: "BecomeLeader", args: { i } })));
+    expect((await propose(ids.map(line))).events).toEqual(
+      ids.map((i) => ({ action: "BecomeLeader", args: { i } })),
+    );
   });
 
-  test("asks whether the name of a step is also the value of a variable", () => {
+  test("asks whether the name of a step is also the value of a variable", async () => {
     const shape = outline.variables.get("role")?.item;
     const variables = new Map(shape && [["phase", { ...shape, atoms: ["idle", "paused", "denied"] }]]);
-    expect(propose([{ outcome: "paused" }], { ...outline, variables }).open.join()).toContain(
+    expect((await propose([{ outcome: "paused" }], { ...outline, variables })).open.join()).toContain(
       "outcome give phase",
     );
   });
 
-  test("takes several arguments, and a key, from a list", () => {
-    expect(propose([{ event: "request_vote", args: ["s2", "s1"], term: 1 }]).events).toEqual([
+  test("takes several arguments, and a key, from a list", async () => {
+    expect((await propose([{ event: "request_vote", args: ["s2", "s1"], term: 1 }])).events).toEqual([
       { action: "RequestVote", args: { i: "s2", j: "s1" }, state: { currentTerm: at(["s2", 1]) } },
     ]);
   });
 
-  test("takes an argument that a step without parameters logs too", () => {
-    const { events } = propose(["write", "pause"].map((event) => ({ event, value: 2 })));
+  test("takes an argument that a step without parameters logs too", async () => {
+    const { events } = await propose(["write", "pause"].map((event) => ({ event, v: 2 })));
     expect(events).toEqual([{ action: "Write", args: { v: 2 } }, { action: "Pause" }]);
   });
 
   test.each(["2026-03-01T10:00:00Z", "10:00:00", "1780000000", "[1/3]", "0.5 0.7", "-----"])(
     "skips %s, but not a renamed step",
-    (line) => {
-      const { maySkip = [] } = propose([line, LEADER]).config;
+    async (line) => {
+      const { maySkip = [] } = (await propose([line, LEADER])).config;
       const isSkipped = (message: string): boolean => maySkip.some((kind) => matchesKind(message, kind));
       expect([line, "took over", "leader.new"].filter(isSkipped)).toEqual([line]);
     },
@@ -407,21 +449,21 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
 
   test.each<unknown>(["*****", { what: "stats", n: 1 }])(
     "refuses a new name if the kind of %j matches steps",
-    (line) => {
-      const { config } = propose([line, { what: "pause", n: 1 }]);
+    async (line) => {
+      const { config } = await propose([line, { what: "pause", n: 1 }]);
       expect(() => config.fromLog({ what: "halt", n: 1 })).toThrow('add "halt" to ACTIONS');
     },
   );
 
-  test("survives an object that cannot become a string, in any field", () => {
+  test("survives an object that cannot become a string, in any field", async () => {
     const step = { ...LEADER, node: 1, role: "LEADER", now: "1", members: "[a, b]", log: "[1]" };
     for (const field of [...Object.keys(step), "source", "msg", "MESSAGE"])
-      expect(propose([step, step, { ...step, [field]: { toString: 1 } }]).events).toHaveLength(
+      expect((await propose([step, step, { ...step, [field]: { toString: 1 } }])).events).toHaveLength(
         field === "event" ? 2 : 3,
       );
   });
 
-  test("has the names and values of a log only as data", () => {
+  test("has the names and values of a log only as data", async () => {
     const pieces = [
       '"',
       "'",
@@ -446,15 +488,15 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
     const hostile = fc
       .array(fc.constantFrom(...pieces), { minLength: 1, maxLength: 6 })
       .map((parts) => parts.join(""));
-    fc.assert(
-      fc.property(hostile, hostile, (first, second) => {
+    await fc.assert(
+      fc.asyncProperty(hostile, hostile, async (first, second) => {
         const step = {
           [first]: `become leader ${second}`,
           [`state${second}`]: { paused: true },
           node: second,
           role: first,
         };
-        const { config, text } = propose([
+        const { config, text } = await propose([
           step,
           step,
           { [first]: second },

@@ -4,6 +4,7 @@ import { member, pathText, type Use } from "./code.ts";
 import { convert, type IdSource } from "./conversion.ts";
 import { nameOf, overlap, valuesIn, type Field } from "./fields.ts";
 import { HINTED, scoreField, SUPPORTED, type Source } from "./fieldScore.ts";
+import type { Pause } from "./pause.ts";
 import { findReadings } from "./readings.ts";
 import { findRuns, type Runs } from "./runKey.ts";
 import { holdSameIds, type SpecOutline } from "./specOutline.ts";
@@ -41,11 +42,15 @@ export const sureArguments = ({ args, isOpen }: MappedStep): readonly Argument[]
   isOpen ? [] : args.flat().filter((arg) => !arg.isOpen);
 
 /** The number of actions for which an open row has an answer to copy. */
-const MAX_CANDIDATES = 5;
+const MAX_CANDIDATES = 3;
 
 /** Returns undefined if no record resembles a step. */
-export const mapLog = (records: readonly LogRecord[], outline: SpecOutline): Mapping | undefined => {
-  const found = findSteps(findReadings(records), outline);
+export const mapLog = async (
+  records: readonly LogRecord[],
+  outline: SpecOutline,
+  pause: Pause,
+): Promise<Mapping | undefined> => {
+  const found = await findSteps(findReadings(records), outline, pause);
   if (found === undefined) return undefined;
   const { nameField, reading } = found;
   const entries = found.steps.flatMap((step) => step.entries);
@@ -61,10 +66,12 @@ export const mapLog = (records: readonly LogRecord[], outline: SpecOutline): Map
     }));
   // A variable's own name is stronger evidence than a parameter, and a parameter stronger than a similar name.
   const candidates = findStateCandidates(fields, entries, outline);
+  await pause();
   const named = selectState(candidates.filter(({ score }) => score >= SAME_NAME));
   const supported = matchAll(without(named), idsOf(named))
     .flatMap(({ args }) => args.flat())
     .filter(({ score, isOpen }) => score > SUPPORTED || (score === SUPPORTED && !isOpen));
+  await pause();
   const free = without(supported);
   const remaining = candidates.filter(({ field }) => free.includes(field));
   const variables = selectState([...remaining, ...findOutcomes(found, outline)], named);

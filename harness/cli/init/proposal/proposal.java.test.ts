@@ -41,8 +41,9 @@ describe.skipIf(!installedToolchain.ok)("init with a log", () => {
     });
     expect(init("--log", "app.log").proposal).toMatchObject({ format: "text", verdict: null });
     expect(existsSync(path.join(directory, "conformance", "trace.js"))).toBe(true);
+    expect(readFileSync(path.join(directory, "conformance.config.mjs"), "utf8")).toContain("edition: 2027");
     const { status, stdout, stderr } = run("check", "app.log");
-    expect(`${status} ${stdout}${stderr}`).toMatch(/^65 .*CFG121.*"client \* is done"/s);
+    expect(`${status} ${stdout}${stderr}`).toMatch(/^65 .*CFG121.*"client ann is done"/s);
   });
 
   describe("in other projects", { tags: "nightly" }, () => {
@@ -115,9 +116,10 @@ describe.skipIf(!installedToolchain.ok)("init with a log", () => {
         "new.txt": "client ann waits\ndisk 1 is full\n",
       });
       const { proposal } = init("--log", "logs");
-      expect(proposal?.mapped.map(({ to }) => to)).toEqual(["Acquire", "Wait", "Release"]);
+      expect(proposal?.records).toBe(3003);
+      expect(proposal?.open).toContain('"client ann waits": 1 line');
       expect(proposal?.config).toContain("// merge: true");
-      expect(run("init", "--log", "new.txt").stdout.match(/^".*?,/gm)).toEqual(['"disk * is full": null,']);
+      expect(run("init", "--log", "new.txt").stdout.match(/^".*?,/gm)).toEqual(['"disk {_} is full": "?",']);
     });
 
     test("refuses a log from which nothing follows, and writes no file", () => {

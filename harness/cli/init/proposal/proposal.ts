@@ -27,10 +27,12 @@ export interface Proposal {
 export interface TrialSetup {
   /** The lines of the config file for the spec and the driver. */
   readonly settings: readonly string[];
-  /** The keys that select the spec, with absolute paths. */
+  /** The edition and the keys that select the spec, with absolute paths. */
   readonly model: object;
   /** The existing config file, if it converts logs. */
   readonly config: string | undefined;
+  /** Whether the proposal is printed instead of written, so that the report need not repeat its comments. */
+  readonly isPrinted: boolean;
   readonly runDir: string;
   readonly options: CommonOptions;
   readonly context: CommandContext;
@@ -62,7 +64,7 @@ export const propose = async (draft: Draft, setup: TrialSetup): Promise<Proposal
   const caveat = unsure.length > 0 && verdict ? ["If the unsure lines are right, this is the verdict:"] : [];
   const lines =
     setup.config === undefined
-      ? [...formatFindings(report), "", ...caveat]
+      ? [...formatFindings(report).slice(0, setup.isPrinted ? 1 : undefined), "", ...caveat]
       : formatAdditions(draft, path.basename(setup.config));
   return { report, lines: [...lines, ...text.split("\n")], isAddition: setup.config !== undefined };
 };
@@ -99,7 +101,7 @@ const formatAdditions = ({ log, additions }: Draft, config: string): readonly st
   if (additions.length === 0) return [`${config} has a row for every kind of line in ${log}.`, ""];
   const note = config.endsWith(".json") ? ", without the comments" : "";
   return [
-    `${config} is unchanged. Add these rows to its patterns, above any row "*"${note}:`,
+    `${config} is unchanged. Add these rows at the end of its patterns, but above any row "*"${note}:`,
     "",
     ...additions,
     "",
@@ -124,7 +126,9 @@ const formatFindings = (report: ProposalReport): readonly string[] => {
     ...section("unsure", doubts),
     ...section("left out", [
       ...reasons.map((reason) => `${fieldsWith(reason)}: ${reason}`),
-      ...(kinds.length === 0 ? [] : [`the records ${joinNames(kinds)}: not recognized as steps`]),
+      ...(kinds.length === 0 || format === "text"
+        ? []
+        : [`the records ${joinNames(kinds)}: not recognized as steps`]),
     ]),
   ];
 };

@@ -5,7 +5,7 @@ import type { SpecOutline } from "./specOutline.ts";
 import type { Step } from "./stepNames.ts";
 
 export interface Runs {
-  /** The field that is named like a run, or like the spec: Order.tla describes one order. */
+  /** The field that is named like a run. */
   readonly runKey: Field | undefined;
   /** The fields that may name runs. Only the user knows, because a wrong split hides a bug. */
   readonly openRunKeys: readonly Field[];
@@ -20,6 +20,7 @@ export const findRuns = (unused: readonly Field[], steps: readonly Step[], outli
   const entries = steps.flatMap((step) => step.entries);
   const isNamedLike = ({ path }: Field, words: readonly string[]): boolean =>
     wordsOf(path).length > 0 && wordsOf(path).every((word) => words.includes(word));
+  // Order.tla may describe one order.
   const isSubject = (field: Field): boolean => isNamedLike(field, stemsOf(outline.name));
   const isEverywhere = ({ values }: Field): boolean =>
     entries.every((entry) => isAtom(values.get(entry)) && typeof values.get(entry) !== "boolean");
@@ -40,8 +41,5 @@ export const findRuns = (unused: readonly Field[], steps: readonly Step[], outli
   );
   if (named.length === 1 && named.every(isEverywhere)) return { runKey: named[0], openRunKeys: [], places };
   const others = groupings.filter((field) => !places.includes(field) && !isLoggerField(field));
-  const candidates = [...new Set([...named, ...others])];
-  return candidates.length === 1 && candidates.every(isSubject)
-    ? { runKey: candidates[0], openRunKeys: [], places }
-    : { runKey: undefined, openRunKeys: candidates, places };
+  return { runKey: undefined, openRunKeys: [...new Set([...named, ...others])], places };
 };

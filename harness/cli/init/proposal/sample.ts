@@ -23,7 +23,7 @@ const MAX_SAMPLE_BYTES = 4 * 1024 * 1024;
 /** Reads a log as `fromLog` would receive it, for as long as `visit` returns true. Returns whether it reached the end. */
 export const scanLog = async (
   file: string,
-  visit: (records: readonly LogRecord[], size: number) => boolean,
+  visit: (records: readonly LogRecord[], size: number) => boolean | Promise<boolean>,
 ): Promise<Result<boolean>> => {
   const read = await readRegularFile(file, async (chunks): Promise<Result<boolean>> => {
     const stream = new RecordStream(file);
@@ -31,10 +31,10 @@ export const scanLog = async (
     for await (const chunk of chunks) {
       const next = stream.push(chunk, "follows");
       if (!next.ok) return next;
-      if (!visit(next.value, (size += chunk.length))) return success(false);
+      if (!(await visit(next.value, (size += chunk.length)))) return success(false);
     }
     const rest = stream.push(Buffer.alloc(0), "none");
-    return rest.ok ? success(visit(rest.value, size)) : rest;
+    return rest.ok ? success(await visit(rest.value, size)) : rest;
   });
   return read.ok ? read.value.value : read;
 };

@@ -38,11 +38,16 @@ export interface SkippedKind {
 }
 
 /** Lists the kinds of the records that give no event, as `check` names them, the most frequent first. */
-export const findSkippedKinds = ({ reading, steps, nameField }: Mapping): readonly SkippedKind[] => {
+export const findSkippedKinds = ({
+  reading,
+  steps,
+  nameField,
+  unlisted,
+}: Mapping): readonly SkippedKind[] => {
   const mapped = new Set(steps.flatMap(({ entries, isOpen }) => (isOpen ? [] : entries)));
   const stepMessages = [...new Set([...mapped].map(({ record }) => messageOf(record)))];
   const skipped = reading.entries
-    .filter((entry) => !mapped.has(entry))
+    .filter((entry) => !mapped.has(entry) && !unlisted.some((name) => name === nameField?.values.get(entry)))
     .map((entry) => {
       const message = messageOf(entry.record);
       return { message, kind: skipEntryOf(message, stepMessages) ?? "*", name: nameField?.values.get(entry) };
@@ -67,7 +72,7 @@ export const findSkippedKinds = ({ reading, steps, nameField }: Mapping): readon
  * much, so its entry keeps the punctuation or even the digits. Returns undefined if that also matches the message of a
  * step, as a line of stars does.
  */
-export const skipEntryOf = (message: string, stepMessages: readonly string[]): string | undefined => {
+const skipEntryOf = (message: string, stepMessages: readonly string[]): string | undefined => {
   const [prefix = ""] = CONTAINER_PREFIX.exec(message) ?? [];
   const text = message.slice(prefix.length);
   const kind = `${prefix && "* "}${STACK_FRAME.exec(text)?.[0].concat("*") ?? kindOf(text)}`;

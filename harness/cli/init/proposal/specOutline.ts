@@ -49,6 +49,8 @@ export interface SpecOutline {
   readonly name: string;
   readonly actions: readonly Action[];
   readonly variables: ReadonlyMap<string, Shape>;
+  /** The sets that cannot be `"ids"`, because other constants of the cfg mention their members. */
+  readonly fixedSets: ReadonlySet<string>;
 }
 
 /** Analyzes the text of a spec. Nothing is evaluated, so this also works if the model is infinite. */
@@ -72,21 +74,26 @@ export const outlineSpec = (spec: LoadedSpec): Result<SpecOutline> => {
   const actions = [...groupBy(occurrences, ({ name }) => name)].map(([name, group]): Action => {
     const members = signature?.actions.find((action) => action.name === name)?.parameters;
     const names = [...new Set(group.flatMap(({ args }) => args.map(({ parameter }) => parameter)))];
+    let writes: Action["writes"] | undefined;
     return {
       name: describe(name, signature?.actions).name,
       parameters: shapesOf(names, (parameter) => classOfArgument(name, parameter), members),
       leaves: occurrences
         .filter((other) => other.leaf && (other.name === name || other.path.includes(name)))
         .map((other) => describe(other.name, signature?.actions).name),
-      writes: new Map(
-        [...changedKeys(spec, name, names)].map(([variable, keys]) => [
-          describe(variable, signature?.variables).name,
-          keys.map((key) => describe(key, members).name),
-        ]),
-      ),
+      // This takes a second for a large spec, and a table does not need it.
+      get writes() {
+        return (writes ??= new Map(
+          [...changedKeys(spec, name, names)].map(([variable, keys]) => [
+            describe(variable, signature?.variables).name,
+            keys.map((key) => describe(key, members).name),
+          ]),
+        ));
+      },
     };
   });
-  return success({ name: spec.model.rootModule, actions, variables });
+  const fixedSets = findFixedSets(spec, (name) => toShape(classOfName(name)));
+  return success({ name: spec.model.rootModule, actions, variables, fixedSets });
 };
 
 /** Returns the variables that an action may change, each with the parameters that select the changed part. */
@@ -181,6 +188,24 @@ const membersInCfg = ({ cfg }: LoadedSpec): Shape["sets"] =>
       return [name, set ? childValues(set).flatMap(toAtom) : []];
     }),
   );
+
+/** A number is a member only where the spec uses it as one, because `Max = 2` says nothing about `Node = {1, 2}`. */
+const findFixedSets = (spec: LoadedSpec, shapeOf: (constant: string) => Shape): ReadonlySet<string> => {
+  const atomsIn = (value: TlaValue | null): readonly (string | number)[] =>
+    value ? [...toAtom(value), ...childValues(value).flatMap(atomsIn)] : [];
+  const holds = (shape: Shape | undefined, set: string): boolean =>
+    shape !== undefined && (shape.sets.has(set) || holds(shape.item, set));
+  const fixed = [...membersInCfg(spec)].filter(([set, members]) =>
+    spec.cfg.constants.some(
+      ({ name, text }) =>
+        name !== set &&
+        atomsIn(tryParseTlaValue(text)).some(
+          (atom) => members.includes(atom) && (typeof atom === "string" || holds(shapeOf(name), set)),
+        ),
+    ),
+  );
+  return new Set(fixed.map(([set]) => set));
+};
 
 const toAtom = (value: TlaValue): readonly (string | number)[] => {
   if (value.kind === "model") return [value.name];

@@ -1,5 +1,5 @@
 import { isObject } from "../../../../traces/format/jsonValue.ts";
-import { areSynonyms, hasWordOf, SAME_NAME, similarity, stemsOf } from "../../../words.ts";
+import { hasWordOf, SAME_NAME, similarity, stemsOf } from "../../../words.ts";
 import {
   asTable,
   convert,
@@ -33,7 +33,7 @@ export interface StateMapping extends Target {
   readonly isSize?: true;
   readonly conversion: Conversion;
   readonly score: number;
-  /** Whether the name or the values identify the variable. Otherwise the user is asked. */
+  /** Whether the name identifies the variable. Otherwise the user is asked. */
   readonly isSure: boolean;
 }
 
@@ -109,14 +109,14 @@ const asValue = (field: Field, values: readonly unknown[], target: Target): read
   const isEnumeration = count > 1 && count <= atoms.length + 2;
   const conversion = nameScore >= MIN_SCORE || isEnumeration ? convert(values, target.shape) : undefined;
   if (conversion !== undefined) {
-    // The values identify an enumeration under any name, and rule out one under a similar name.
+    // The values suggest an enumeration under any name, and rule out one under a similar name.
     const { isForeign, recognized } = conversion;
+    const isSure = nameScore >= SAME_NAME && !isForeign;
     if (isEnumeration && recognized > 0.7)
-      return [{ ...target, conversion, score: Math.max(nameScore, 0.7 + nameScore / 5), isSure: !isForeign }];
+      return [{ ...target, conversion, score: Math.max(nameScore, 0.7 + nameScore / 5), isSure }];
     const hasNumbers = [target.shape, item, key].some((shape) => shape?.types.includes("number"));
     if (nameScore < SAME_NAME && isForeign && !hasNumbers) return [];
-    const isNamed = nameScore >= SAME_NAME || areSynonyms(stemsOf(nameOf(field)), stemsOf(target.variable));
-    return [{ ...target, conversion, score: nameScore, isSure: isNamed && !isForeign }];
+    return [{ ...target, conversion, score: nameScore, isSure }];
   }
   const uncounted = spellings.map((words) => words.filter((word) => !COUNTS.has(word)));
   const sizeScore = Math.max(...uncounted.map((words) => scoreName(words, target)));

@@ -1,7 +1,7 @@
 import { pairNames } from "../../../words.ts";
 import { after, asLists, convert, fieldSimilarity, type IdSource } from "./conversion.ts";
 import { groupOf, isInputName, isLoggerField, nameOf, overlap, valuesIn, type Field } from "./fields.ts";
-import { HINTED, isActorName, scoreField, SUPPORTED, type Source } from "./fieldScore.ts";
+import { isActorName, scoreField, SUPPORTED, type Source } from "./fieldScore.ts";
 import type { Entry } from "./readings.ts";
 import type { Action, Shape } from "./specOutline.ts";
 
@@ -55,10 +55,10 @@ const assign = (candidates: readonly Argument[]): readonly Argument[] => {
   const compete = (first: Argument, second: Argument): boolean =>
     first.parameter === second.parameter || first.field === second.field;
   const beats = (arg: Argument, other: Argument): boolean =>
-    arg === other || !compete(arg, other) || (arg.score >= SUPPORTED && arg.score > other.score);
+    arg === other || !compete(arg, other) || arg.score > other.score;
   const sure = candidates.find(
     (arg) =>
-      arg.score >= HINTED && !arg.conversion.isForeign && candidates.every((other) => beats(arg, other)),
+      arg.score >= SUPPORTED && !arg.conversion.isForeign && candidates.every((other) => beats(arg, other)),
   );
   return sure === undefined
     ? candidates

@@ -58,25 +58,19 @@ export const matchKinds = (
         (action, _, best) =>
           rating === SIMILAR || !best.some((other) => isPartOfName(action.name, other.name)),
       );
-    const known = actions.flatMap(({ name }) => stemsOf(name));
-    const extra = splitWords(rating === SAME ? "" : kind.name).filter((word) =>
-      scoreWords(stemsOf(word), known).includes(0),
-    );
-    const hasId = extra.some((word) => /\d/.test(word));
-    return actions.length === 0 ? [] : [{ kind, actions, rating, hasId, isReport: !extra.some(isAttempt) }];
+    return actions.length === 0 ? [] : [{ kind, actions, rating }];
   });
-  return matches.flatMap(({ kind, actions, rating, hasId, isReport }): Step | [] => {
+  return matches.map(({ kind, actions, rating }): Step => {
     const open = (doubt: string): Step => ({ ...kind, actions, doubt, isOpen: true });
-    const rivals = matches.filter(
-      (other) => other.kind !== kind && other.actions.every((action) => action === actions[0]),
-    );
-    const report = rivals.find((other) => other.isReport);
     if (actions.length > 1) return open("the name fits several actions");
-    if (!isReport) return report ? [] : open("the name may announce or deny the step");
-    if (hasId) return open("the name has a value in it");
+    if (rating === SIMILAR) return open("the names are only similar");
+    if (rating === CONTAINS) return open("its other words may announce or deny the step");
     // Next to "failed to send", "sending" is an attempt too.
-    if (report || (rivals.length > 0 && splitWords(kind.name).some((word) => word.endsWith("ing"))))
-      return open("several kinds of record have the name of this action");
-    return { ...kind, actions, doubt: rating === SIMILAR ? "the names are only similar" : undefined };
+    const mayBeAttempt = splitWords(kind.name).some((word) => word.endsWith("ing"));
+    const hasRival = matches.some(
+      (other) =>
+        other.kind !== kind && other.actions[0] === actions[0] && (mayBeAttempt || other.rating === SAME),
+    );
+    return hasRival ? open("several kinds of record have the name of this action") : { ...kind, actions };
   });
 };

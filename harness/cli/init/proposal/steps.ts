@@ -1,11 +1,12 @@
 import { groupBy } from "../../../../traces/groupBy.ts";
-import { memoizeByIdentity } from "../../../collections.ts";
+import { memoize, memoizeByIdentity } from "../../../collections.ts";
 import { hasWordOf, SAME_NAME, similarity, stemsOf } from "../../../words.ts";
 import { MAX_NAMES } from "./conversion.ts";
 import { listFields, MAX_FIELDS, nameOf, valuesIn, type Field } from "./fields.ts";
 import { scoreField, SUPPORTED } from "./fieldScore.ts";
+import type { Pause } from "./pause.ts";
 import type { Reading } from "./readings.ts";
-import type { Action, SpecOutline } from "./specOutline.ts";
+import type { Action, Shape, SpecOutline } from "./specOutline.ts";
 import { findStateCandidates } from "./state.ts";
 import { isNoise, matchKinds, type Kind, type Step } from "./stepNames.ts";
 
@@ -16,15 +17,23 @@ export interface Steps {
   /** The field that names the step. Without one, every record with a variable is a step, of any action if there are several. */
   readonly nameField: Field | undefined;
   readonly steps: readonly Step[];
-  /** The names that give no event although their records look like steps. */
-  readonly suspects: readonly string[];
+  /** The names that may be steps, but are too many to ask about. `check` refuses their records. */
+  readonly unlisted: readonly string[];
 }
 
+const MAX_OPEN_STEPS = 8;
+
 /** Chooses the reading and the field whose values are most like the names of the actions. */
-export const findSteps = (readings: readonly Reading[], outline: SpecOutline): Steps | undefined => {
-  const candidates = readings.flatMap((reading) => {
+export const findSteps = async (
+  readings: readonly Reading[],
+  outline: SpecOutline,
+  pause: Pause,
+): Promise<Steps | undefined> => {
+  const candidates: (Steps & { readonly quality: number })[] = [];
+  for (const reading of readings) {
+    await pause();
     const fields = listFields(reading.entries, outline);
-    if (fields.length > MAX_FIELDS) return [];
+    if (fields.length > MAX_FIELDS) continue;
     const state = findStateCandidates(fields, reading.entries, outline);
     const namedFields = [
       ...new Set(state.filter(({ score }) => score >= SAME_NAME).map(({ field }) => field)),
@@ -36,9 +45,12 @@ export const findSteps = (readings: readonly Reading[], outline: SpecOutline): S
     const nameFields = fields.filter(
       ({ values }) => new Set(values.values()).size <= Math.max(MAX_NAMES, values.size / 2),
     );
-    const namings = [...withoutNames(context), ...nameFields.flatMap((field) => withNames(field, context))];
-    return namings.map((naming) => ({ ...naming, reading, fields, quality: naming.quality + bonus }));
-  });
+    for (const field of [undefined, ...nameFields]) {
+      await pause();
+      for (const naming of field ? withNames(field, context) : withoutNames(context))
+        candidates.push({ ...naming, reading, fields, quality: naming.quality + bonus });
+    }
+  }
   return candidates.toSorted((first, second) => second.quality - first.quality)[0];
 };
 
@@ -57,7 +69,7 @@ const withoutNames = ({ reading, fields, namedFields, outline }: Context) => {
   const evidence = [...namedFields, ...args];
   const entries = reading.entries.filter((entry) => evidence.some(({ values }) => values.has(entry)));
   const steps = [{ name: "", actions, entries }];
-  return entries.length === 0 ? [] : [{ nameField: undefined, steps, suspects: [], quality: 0.3 }];
+  return entries.length === 0 ? [] : [{ nameField: undefined, steps, unlisted: [], quality: 0.3 }];
 };
 
 const isUsualNameField = hasWordOf(
@@ -72,13 +84,19 @@ const kindsOf = ({ values }: Field): readonly Kind[] =>
 
 const withNames = (nameField: Field, { reading, fields, stateFields, outline }: Context) => {
   const kinds = kindsOf(nameField);
-  const scoreParameters = ({ entries }: Kind, { parameters }: Action): readonly number[] =>
-    fields
-      .filter((field) => field !== nameField)
+  // Many actions have the same parameter.
+  const scoresOf = memoizeByIdentity(({ entries }: Kind) => {
+    const logged = fields
       .map((field) => [field, valuesIn(field, entries)] as const)
-      .flatMap(([field, values]) =>
-        [...parameters].flatMap((parameter) => scoreField(field, values, parameter, [])?.score ?? []),
-      );
+      .filter(([field, values]) => field !== nameField && values.length > 0);
+    return memoizeByIdentity((shape: Shape) =>
+      memoize((name: string) =>
+        logged.flatMap(([field, values]) => scoreField(field, values, [name, shape], [])?.score ?? []),
+      ),
+    );
+  });
+  const scoreParameters = (kind: Kind, { parameters }: Action): readonly number[] =>
+    [...parameters].flatMap(([name, shape]) => scoresOf(kind)(shape)(name));
   const hasState = ({ entries }: Kind): boolean =>
     stateFields.some(({ values }) => entries.some((entry) => values.has(entry)));
   const looksLikeStep = memoizeByIdentity(
@@ -105,23 +123,27 @@ const withNames = (nameField: Field, { reading, fields, stateFields, outline }: 
     .filter((kind) => !named.some(({ name }) => name === kind.name))
     .map((kind) => {
       const score = ({ name }: Action): number => similarity(stemsOf(kind.name), stemsOf(name));
-      const actions = (states.includes(kind.name) ? outline.actions : missing)
+      // An action that already has a kind may have a second wording.
+      const mayRepeat = states.includes(kind.name) || (missing.length === 0 && looksLikeStep(kind));
+      const actions = (mayRepeat ? outline.actions : missing)
         .filter((action) => score(action) > 0.45 || mayBeStep(kind, action))
         .toSorted((first, second) => score(second) - score(first));
       return { ...kind, actions, isOpen: true, doubt: "the names do not decide" } as const;
     });
   const open = others.filter(({ actions }) => actions.length > 0);
-  const suspects = others
-    .filter((kind) => !open.includes(kind) && looksLikeStep(kind))
-    .map(({ name }) => name);
   // Each action counts once, because a text with ids in it has many kinds for each.
   const quality = [...groupBy(named, ({ actions }) => actions[0]).values()].reduce(
     (sum, [{ doubt, entries }]) => sum + (doubt ? 0.6 : 1) * (1 + entries.length / reading.entries.length),
     named.length > 0 ? 0 : open.length > 1 ? 0.3 : -1,
   );
-  const steps = [...named, ...open];
+  const all: readonly Step[] = [...named, ...open];
+  const unlisted = all
+    .filter(({ isOpen }) => isOpen)
+    .slice(MAX_OPEN_STEPS)
+    .map(({ name }) => name);
+  const steps = all.filter(({ name }) => !unlisted.includes(name));
   const weight = stateFields.includes(nameField) ? 0.3 : isUsual ? 1.2 : 1;
-  return steps.length === 0 ? [] : [{ nameField, steps, suspects, quality: quality * weight }];
+  return steps.length === 0 ? [] : [{ nameField, steps, unlisted, quality: quality * weight }];
 };
 
 /** The innermost actions that a log lacks: clock ticks, which become silent, and the others. */

@@ -15,8 +15,10 @@ import { loadSpec, type LoadedSpec } from "../../../../spec/load/loadSpec.ts";
 import { decodeConfig } from "../../../config/readConfig.ts";
 import { orFail } from "../../../session/command.ts";
 import { toDraft } from "../draft.ts";
+import { createPause } from "../pause.ts";
 import { outlineSpec, type SpecOutline } from "../specOutline.ts";
 import { findUnlogged } from "../steps.ts";
+import { MAX_ROWS } from "./rows.ts";
 
 let spec: LoadedSpec;
 let outline: SpecOutline;
@@ -24,17 +26,23 @@ let outline: SpecOutline;
 const declarationsOf = (config: object) => orFail(decodeConfig("config.json", config)).shared.declarations;
 
 /** Proposes a table for a spec that has only the actions BecomeLeader(i) and Pause. */
-const propose = async (lines: readonly string[], existing?: object) => {
+const propose = async (lines: readonly string[], existing?: object, signal?: AbortSignal) => {
   const records = parseLogRecords(lines.map((line) => `${line}\n`).join(""));
   const draft = await toDraft(
-    "",
-    [{ file: "", records, isWhole: true }],
+    { log: "", samples: [{ file: "", records, isWhole: true }] },
     outline,
+    createPause(signal),
     existing && declarationsOf(existing),
   );
   const text = draft?.render([]) ?? "";
   const config = (compileFunction(text.replace(/^export default/, "return")) as () => { patterns: object })();
-  return { draft, text, config, patterns: config.patterns, records: records.map(({ value }) => value) };
+  return {
+    draft,
+    text,
+    config,
+    patterns: Object.keys(config.patterns),
+    records: records.map(({ value }) => value),
+  };
 };
 
 const STEPS = ["server n1 became leader at term 2", "paused"];
@@ -67,56 +75,49 @@ describe.skipIf(!toolchain.ok)("the proposed table", () => {
 
   test.each(
     Object.keys(WRAPPERS).flatMap((wrapper) =>
-      [
-        "server n1 became leader at term 2",
-        "became leader server='n1' term=2",
-        'became leader {"server":"n1","term":2}',
-      ].map((line) => [line, wrapper]),
+      ["server n1 became leader at term 2", "server (id:1) became leader, term=2."].map((line) => [
+        line,
+        wrapper,
+      ]),
     ),
-  )("reads %s in %s", async (line, wrapper) => {
-    const lines = [line, "cache warmed up in /tmp/a", "pausing"].map(
-      (text) => WRAPPERS[wrapper]?.(text) ?? "",
-    );
-    const { config, records } = await propose(lines);
-    const { declarations } = orFail(
-      applyDeclarations(spec, declarationsOf(config), { silentOnCommandLine: false }),
-    );
-    expect(declarations?.idConstants).toEqual(["Server"]);
-    expect(
-      records.map((record) =>
-        declarations?.fromLog?.(record, { file: "", line: 1, earlier: [], isLast: false }),
-      ),
-    ).toEqual([
-      { action: "BecomeLeader", args: { i: "n1" }, state: atKey("n1", { currentTerm: 2 }) },
-      undefined,
-      { action: "Pause" },
-    ]);
+  )("has an open row that only lacks the names for %s in %s", async (line, wrapper) => {
+    const lines = ["cache warmed up in /tmp/a", line].map((text) => WRAPPERS[wrapper]?.(text) ?? "");
+    const { config, patterns, records } = await propose(lines);
+    expect(Object.values(config.patterns)).toEqual(["?", "?"]);
+    const pattern = patterns[0]?.replace(/(server.*)\{_\}(.*)\{_\}/, "$1{i}$2{currentTerm[i]}") ?? "";
+    const completed = declarationsOf({ patterns: { [pattern]: "BecomeLeader" } });
+    const { fromLog } =
+      orFail(applyDeclarations(spec, completed, { silentOnCommandLine: false })).declarations ?? {};
+    const i: unknown = expect.stringMatching(/^n?1$/);
+    expect(fromLog?.(records[1], { file: "", line: 1, earlier: [], isLast: false })).toEqual({
+      action: "BecomeLeader",
+      args: { i },
+      state: atKey(i, { currentTerm: 2 }),
+    });
+    expect(fromLog?.patterns?.findDoubts(records[1])).toEqual([]);
   });
 
-  test.each([
-    ["an argument without a label", ["n1 became leader"]],
-    ["a label before two values", ["server a.b: n1 became leader"]],
-    ["two wordings", ["server n1 became leader", "server n1 is becoming leader"]],
-    ["only an attempt", ["server n1 is trying to become leader"]],
-    ["a failure", ["server n1 becoming leader failed"]],
-    ["two outcomes", ["server n1 become leader: won", "server n2 become leader: taken"]],
-    ["words of two sentences", ["server n1 became idle. The leader is gone"]],
-    ["an outcome", ["become leader server=n1 ok=false"]],
-    ["two values of a variable", ["server n1 became leader from term 1 to term 2"]],
-    ["a possible run", ["server n1 became leader in test 1", "server n1 became leader in test 2"]],
-    ["other words", ["server n1 crowned", "server n1 toppled"]],
-    ["names with points", ["node.crowned id=n1", "node.toppled id=n1"]],
-  ])("leaves open %s", async (_, lines) => {
-    const { patterns } = await propose([...lines, "paused"]);
-    expect(new Set(Object.values(patterns))).toEqual(new Set(["Pause", "?"]));
-  });
-
-  test("with many kinds, opens the likeliest rows and asks for a review of the others", async () => {
-    const noise = Array.from({ length: 9 }, (_, index) => `${wordFor(index)} ${wordFor(index)}`);
-    const lines = [...noise, "paused", "<<- [CROWN n1]", "<<- [CROWN n2]", "<<- [PING]", "n1 0 a/b"];
-    const { patterns, text } = await propose(lines.map((line) => `1798713594: ${line}`));
-    expect(patterns).toMatchObject({ "<<- [CROWN *]": "?", "<<- [PING]": null, "*": "?" });
-    expect(text).toContain('so skipped; 1 line: "1798713594: n1 0 a/b"');
+  describe.each([
+    "% vote of n1",
+    "server % n1 vote",
+    "vote of n1: %",
+    "vote of n1 result=%",
+    'vote of n1 result="%"',
+    'vote of n1 result="% by n2"',
+    "vote of n1 [%]",
+    "[try 2 %] vote of n1",
+    "vote of n1 Result::%",
+    "vote.% of n1",
+  ])("in %s", (template) => {
+    test.each([
+      ["granted", "rejected"],
+      ["good", "stale"],
+      ["", "not"],
+    ])("keeps %j and %j apart", async (...words) => {
+      const { config, records } = await propose(words.map((word) => `INFO ${template.replace("%", word)}`));
+      const table = declarationsOf(config).fromLog?.patterns;
+      expect(new Set(records.map((record) => table?.find(record)?.index))).toEqual(new Set([0, 1]));
+    });
   });
 
   test("misses each caller of a shared operator on its own", () => {
@@ -130,48 +131,71 @@ describe.skipIf(!toolchain.ok)("the proposed table", () => {
     expect(findUnlogged(actions.slice(2), { ...outline, actions }).missing).toEqual([]);
   });
 
-  test("does not take a key for a part of the id", async () => {
-    const { patterns } = await propose(["server (id:1) became leader", "paused"]);
-    expect(patterns).toMatchObject({ "server (id:{i}) became leader": "BecomeLeader" });
+  test("lists the names of actions first, and a denial before the row that also matches it", async () => {
+    const { patterns } = await propose(["cache full", "cache full", "leader lost", "paused", "not paused"]);
+    expect(patterns).toEqual(["not paused", "paused", "leader lost", "cache full"]);
   });
 
-  test("puts a denial before the step whose pattern also matches it", async () => {
-    const { patterns } = await propose([...STEPS, "not paused"]);
-    expect(Object.entries(patterns).slice(1)).toEqual([
-      ["not paused", null],
-      ["paused", "Pause"],
-    ]);
+  test.each([
+    [7, [], 7],
+    [8, [], 1],
+    [8, ["never"], 9],
+  ])("for %i names and %j in one place, has %i rows", async (length, others, count) => {
+    const words = [...Array.from({ length }, (_, index) => wordFor(index)), ...others];
+    expect((await propose(words.map((word) => `user ${word} opened /a/b`))).patterns).toHaveLength(count);
   });
 
-  test("takes names, paths and addresses for values, but not verbs", async () => {
-    const { text, patterns } = await propose([
-      ...["ann", "bob"].map((name) => `server ${name} became leader`),
-      ...["paused", "ann opened /a/b", "bob opened C:\\b", "ann closed db.local:80"],
-    ]);
-    expect(Object.keys(patterns)).toEqual(["server {i} became leader", "paused", "* opened *", "* closed *"]);
-    expect(text).toContain('"* opened *": null, // 2 lines: "ann opened /a/b"');
+  test.each([0, 1, 50])("is short, and skips none of %i further kinds", async (surplus) => {
+    const lines = Array.from({ length: MAX_ROWS + surplus - 1 }, (_, index) => `cache ${wordFor(index)}`);
+    const { draft, config, patterns, text } = await propose([...lines, ...lines, "leader lost"]);
+    expect(text.split("\n").length).toBeLessThan(110);
+    expect([patterns.length, patterns[0]]).toEqual([MAX_ROWS, "leader lost"]);
+    expect(Object.keys(config)).toEqual(["patterns", "maySkip"]);
+    expect(config).toMatchObject({ maySkip: [] });
+    expect(draft?.findings.leftOut).toHaveLength(surplus);
+    expect(text.includes(`No row yet for ${2 * surplus} lines`)).toBe(surplus > 0);
+    expect((await propose(lines, config)).draft?.additions).toHaveLength(surplus);
   });
 
-  test("keeps a rare line with a word of the spec, and counts the lines that it cuts off", async () => {
-    const noise = Array.from({ length: 110 }, (_, index) => `${wordFor(index)} ${wordFor(index)}`);
-    const { patterns, text } = await propose([...noise, ...noise, ...STEPS, "leader lost"]);
-    expect(patterns).toMatchObject({ "leader lost": null, paused: "Pause", "*": "?" });
-    expect(text).toContain("20 lines of rarer kinds");
+  test("has no row that also matches a kind without a row", async () => {
+    const lines = Array.from({ length: MAX_ROWS + 1 }, (_, index) => `${wordFor(index)} paused`);
+    expect((await propose(["paused", ...lines])).patterns).not.toContain("paused");
   });
 
-  test("has no null row that would hide a renamed step", async () => {
-    const { config } = await propose([...STEPS, "2026-01-02T10:00:00Z", "leader"]);
-    expect(config).toMatchObject({ maySkip: ["*-*-*T*:*:*Z", "leader"] });
-    expect(Object.values(config.patterns)).toEqual(["BecomeLeader", "Pause"]);
+  test("neither matches nor skips a line without a word", async () => {
+    const { config, patterns } = await propose(["paused", "n1 0"]);
+    expect(patterns).toEqual(["paused"]);
+    expect((await propose(["n1 0"], config)).draft?.additions?.join()).toContain(
+      'maySkip for 1 line: "n1 0"',
+    );
+  });
+
+  test.each([
+    [MAX_ROWS, "JSON"],
+    [MAX_ROWS + 1, "text"],
+  ])("reads records with %i unrelated messages as %s", async (length, format) => {
+    const noise = Array.from({ length }, (_, index) => ({ msg: `cache ${wordFor(index)}` }));
+    const lines = [{ msg: "pause" }, { msg: "become leader" }, ...noise].map(
+      (line) => `${JSON.stringify(line)}\n`,
+    );
+    const samples = [{ file: "", records: parseLogRecords(lines.join("")), isWhole: true }];
+    expect((await toDraft({ log: "", samples }, outline, createPause()))?.format).toBe(format);
   });
 
   test("has only the kinds that an existing config lacks", async () => {
     const existing = { patterns: { "{i} became": "BecomeLeader", "*": null }, maySkip: ["tick *"] };
     const { draft } = await propose([...STEPS, "tick 1"], existing);
-    expect(draft?.additions).toEqual(['// 1 line: "paused"', '"paused": "Pause",', ""]);
+    expect(draft?.additions).toEqual(['"paused": "?", // 1 line']);
   });
 
-  test("is valid for any text, has it only as data, and has a row for each line", async () => {
+  test("stops at a signal that arrives during its work", async () => {
+    const lines = Array.from({ length: 50_000 }, (_, index) => `server n${index} became leader`);
+    await expect(propose(lines, undefined, AbortSignal.timeout(0))).rejects.toMatchObject({
+      problems: [{ code: "INC061" }],
+    });
+  });
+
+  test("is valid for any text, has it only as data, and accounts for each line", async () => {
     const pieces = [
       "${a}",
       "__proto__",
@@ -186,13 +210,17 @@ describe.skipIf(!toolchain.ok)("the proposed table", () => {
     ];
     const lines = fc.array(fc.string({ unit: fc.constantFrom(...pieces) }).map((text) => `note ${text}`));
     const property = fc.asyncProperty(lines, async (noise) => {
-      const { config, records } = await propose([...STEPS, "__proto__", "too long ".repeat(99), ...noise], {
-        patterns: { unused: null },
-      });
+      const { draft, config, records } = await propose(
+        [...STEPS, "__proto__", "too long ".repeat(200), ...noise],
+        {
+          patterns: { unused: null },
+        },
+      );
       const table = declarationsOf(config).fromLog?.patterns;
-      expect(
-        records.filter((record) => (table?.rows[table.find(record)?.index ?? -1]?.pattern ?? "*") === "*"),
-      ).toEqual([]);
+      const counts = draft?.findings.leftOut.map(({ reason }) => Number(/\d+/.exec(reason))) ?? [];
+      expect(records.filter((record) => !table?.find(record))).toHaveLength(
+        counts.reduce((sum, count) => sum + count, 0),
+      );
     });
     await fc.assert(property, { seed: 1, numRuns: 40 });
   });

@@ -1,124 +1,91 @@
+import { stringifyExactJson } from "../../../../../traces/format/exactJson.ts";
+import { isObject } from "../../../../../traces/format/jsonValue.ts";
+import { withoutHeader } from "../../../../../traces/logs/patterns/lineHeader.ts";
 import { OPEN_ACTION } from "../../../../../traces/logs/patterns/patternTable.ts";
 import { textsOf } from "../../../../../traces/logs/patterns/recordText.ts";
-import { messageOf } from "../../../../../traces/logs/recordKinds.ts";
 import { joinNames, pluralize } from "../../../../text.ts";
-import { literal, property } from "../code.ts";
-import { ConfigWriter } from "../configWriter.ts";
-import { NOT_IN_SPEC, type Findings } from "../findings.ts";
-import { skipEntryOf } from "../settings.ts";
-import type { Action } from "../specOutline.ts";
-import { isStepRow, type Row, type Table } from "./rows.ts";
+import { literal, objectCode, property } from "../code.ts";
+import type { Findings } from "../findings.ts";
+import type { Action, SpecOutline } from "../specOutline.ts";
+import { countLines, type Row, type Table } from "./rows.ts";
 
 const signature = ({ name, parameters }: Action): string =>
   parameters.size === 0 ? name : `${name}(${[...parameters.keys()].join(", ")})`;
 
-const signatures = (actions: readonly Action[]): string => joinNames(actions.map(signature), 30);
+const MAX_EXAMPLE_LENGTH = 100;
 
-const reasonFor = ({ doubts }: Row, { missing }: Table): string =>
-  doubts?.join("; ") ?? `it may be ${signatures(missing)}`;
-
-/** Returns what the user must decide about the table as a whole. */
-const lastQuestions = ({ needsReview, missing, omitted }: Table): readonly string[] => [
-  ...(needsReview ? [`any kind that is marked "unsure" may be ${signatures(missing)}`] : []),
-  ...(omitted > 0 ? [`${pluralize(omitted, "line")} of rarer kinds have no row`] : []),
-];
-
-const questionsOf = (table: Table): readonly string[] => [
-  ...table.rows
-    .filter(({ action }) => action === OPEN_ACTION)
-    .map((row) => `${literal(row.pattern)}: ${reasonFor(row, table)}`),
-  ...lastQuestions(table).map((question) => `"*": ${question}`),
-];
-
-/** A set has the ids of the log if it lacks an id of a step, or if an open row may need it and few elements are logged. */
-const renderConstantsAndSilent = (table: Table, writer: ConfigWriter): readonly string[] => {
-  const { rows, missing, ticks } = table;
-  const isOpen = questionsOf(table).length > 0;
-  const tokens = rows.flatMap(({ kind }) => kind.examples).flatMap((example) => example.tokens);
-  const logged = new Set(tokens.flatMap(({ text }) => text.match(/[\w-]+/g) ?? []));
-  const unseen = (isOpen ? missing : [])
-    .flatMap(({ parameters }) => [...parameters.values()].flatMap(({ sets }) => [...sets]))
-    .filter(
-      ([, members]) => 2 * members.filter((id) => logged.has(String(id))).length < (members.length || 1),
-    );
-  const sets = [...rows.flatMap(({ idConstants = [] }) => idConstants), ...unseen.map(([name]) => name)];
-  return [...writer.idConstants(sets), ...writer.silent({ ticks, missing: isOpen ? [] : missing })];
+/** Formats the number of lines, and an example: its message if that has values, and the fields after the message. */
+const describeKind = ({ count, example, pattern }: Row): string => {
+  const line = textsOf(example).at(-1) ?? "";
+  const entries = Object.entries(isObject(example) ? example : {});
+  const fields = entries.slice(entries.findLastIndex(([, value]) => value === line) + 1);
+  const text = [
+    withoutHeader(line).trim() || line,
+    ...fields.map(([name, value]) => `${name}=${stringifyExactJson(value).replaceAll('"', "")}`),
+  ]
+    .filter((part) => part !== pattern)
+    .join(" ");
+  const short = text.length > MAX_EXAMPLE_LENGTH ? `${text.slice(0, MAX_EXAMPLE_LENGTH)}...` : text;
+  return `${pluralize(count, "line")}${short && `: ${literal(short)}`}`;
 };
 
-const describeKind = ({ count, examples }: Row["kind"]): string => {
-  const example = textsOf(examples[0]?.record)[0]?.trim() ?? "";
-  return `${pluralize(count, "line")}: ${literal(example.length > 200 ? `${example.slice(0, 200)}...` : example)}`;
-};
+const renderRow = (row: Row): string =>
+  `${(row.pattern === "__proto__" ? property : literal)(row.pattern)}: "${OPEN_ACTION}", // ${describeKind(row)}`;
 
-const renderRows = (table: Table): readonly string[] =>
-  table.rows.flatMap((row) => {
-    const { kind, pattern, action, candidates = [] } = row;
-    const text = `${pattern === "__proto__" ? property(pattern) : literal(pattern)}: ${literal(action)},`;
-    if (action === null) return `${text} // ${table.needsReview ? "unsure; " : ""}${describeKind(kind)}`;
-    return [
-      `// ${describeKind(kind)}`,
-      ...(action === OPEN_ACTION ? [`// open: ${reasonFor(row, table)}`] : []),
-      ...candidates.map((candidate) => `// perhaps ${candidate.map((part) => literal(part)).join(": ")},`),
-      text,
-      "",
-    ];
-  });
+const describeRest = ({ rest, omitted }: Table): readonly string[] =>
+  rest.length + omitted === 0
+    ? []
+    : [
+        `No row yet for ${pluralize(countLines(rest) + omitted, "line")} of ${omitted > 0 ? "more than " : ""}${pluralize(rest.length, "other kind")}, which may include steps.`,
+        "Run init --log again to get the next rows, or with --json to see these kinds in proposal.leftOut.",
+      ];
 
-/** Returns the entries of `maySkip` for the lines that are too short for a row. */
-const skipEntriesOf = ({ rows, tooShort }: Table): readonly string[] => {
-  const steps = rows
-    .filter(({ action }) => action !== null)
-    .map(({ kind }) => messageOf(kind.examples[0]?.record));
-  const messages = tooShort.flatMap(({ examples }) => examples.map(({ record }) => messageOf(record)));
-  return [...new Set(messages.flatMap((message) => skipEntryOf(message, steps) ?? []))];
-};
-
-export const renderAdditions = (table: Table): readonly string[] =>
-  renderRows(table).concat(skipEntriesOf(table).map((entry) => `// Add to maySkip: ${literal(entry)}`));
+/** Returns the rows, and a comment on the kinds that have none. */
+export const renderRows = (table: Table): readonly string[] =>
+  table.rows.length === 0
+    ? table.rest.slice(0, 20).map((row) => `// Write a row or an entry of maySkip for ${describeKind(row)}`)
+    : [...table.rows.map(renderRow), ...describeRest(table).map((line) => `// ${line}`)];
 
 /** Renders a config file. `settings` are its lines for the spec and the driver. */
-export const renderTableConfig = (table: Table, settings: readonly string[]): string => {
-  const { outline, rows } = table;
-  const [questions, entries] = [lastQuestions(table), skipEntriesOf(table)];
-  const last =
-    questions.length === 0
-      ? ['// Any other line is an error, so that a renamed message is noticed. To skip it, add "*": null.']
-      : [
-          `// open: ${questions.join("; ")}.`,
-          "// After your review, write null here to skip all other lines, or delete this row to make them errors.",
-          '"*": "?",',
-        ];
+export const renderTableConfig = (
+  table: Table,
+  { actions, variables, fixedSets }: SpecOutline,
+  settings: readonly string[],
+): string => {
+  const shapes = actions.flatMap(({ parameters }) => [...parameters.values()]);
+  const idSets = [...new Set(shapes.flatMap(({ sets }) => [...sets.keys()]))].filter(
+    (name) => !fixedSets.has(name),
+  );
   const keys = [
-    '// A pattern may be any part of a line, and the first matching row wins. Replace each "?" with an action, with "A | B", or with null if the line is no step.',
-    "// In place of *, write {x} for a parameter or variable, or {v[x]} for a variable at a key (docs/reference/patterns.md).",
-    `// Actions: ${signatures(outline.actions)}. Variables: ${joinNames([...outline.variables.keys()], 30)}.`,
+    '// open: replace each "?" with an action, with "A | B", or with null if the lines are not steps. The first matching row wins.',
+    "// {_} is a value that is not checked. Write {x} for a parameter or variable, {v[x]} for a variable at a key,",
+    "// and {x=a.b} for a field of the record. An id that is a plain word needs {x} too (docs/reference/patterns.md).",
+    `// Actions: ${joinNames(actions.map(signature), 50)}`,
+    `// Variables: ${joinNames([...variables.keys()], 50)}`,
     "patterns: {",
-    ...[...renderRows(table), ...last].map((line) => `  ${line}`),
+    ...renderRows(table).map((line) => `  ${line}`),
     "},",
-    table.tooShort.map((kind) => `// unsure: too few words for a row, so skipped; ${describeKind(kind)}`),
-    entries.length > 0 || rows.every(({ action }) => action !== null) ? `maySkip: ${literal(entries)},` : [],
-    ...renderConstantsAndSilent(table, new ConfigWriter()),
-  ].flat();
-  return ["export default {", ...settings, ...keys.map((line) => `  ${line}`.trimEnd()), "};", ""].join("\n");
+    '// A line without a row is an error, so that no step is lost. To skip all such lines, add a last row "*": null.',
+    "maySkip: [],",
+    ...(idSets.length === 0
+      ? []
+      : [
+          "// If the log has other ids than the cfg, list them in the cfg, or take them from each run:",
+          `// constants: ${objectCode(idSets.map((name) => [name, '"ids"']))},`,
+        ]),
+  ];
+  return ["export default {", ...settings, ...keys.map((line) => `  ${line}`), "};", ""].join("\n");
 };
 
 export const describeTable = (table: Table): Findings => {
-  const writer = new ConfigWriter();
-  renderConstantsAndSilent(table, writer);
-  const steps = table.rows.filter(isStepRow);
-  const open = questionsOf(table);
-  const unchecked = steps.flatMap(({ slots }) => slots).filter(({ hasKey }) => hasKey);
-  const fields = new Set(unchecked.flatMap(({ labels }) => labels.slice(-1)));
-  const kinds = table.rows
-    .filter(({ action }) => action === null)
-    .map(({ pattern, kind }) => ({
-      kind: pattern,
-      reason: `it reports no action (${pluralize(kind.count, "line")})`,
-    }));
+  const open = table.rows.map(({ pattern, count }) => `${literal(pattern)}: ${pluralize(count, "line")}`);
   return {
-    mapped: steps.map(({ pattern, action }) => ({ from: literal(pattern), to: action ?? "" })),
+    mapped: [],
     open,
-    unsure: [...open, ...writer.doubts],
-    leftOut: [...[...fields].map((field) => ({ field, reason: NOT_IN_SPEC })), ...kinds],
+    unsure: [...open, ...describeRest(table)],
+    leftOut: table.rest.map((row) => ({
+      kind: row.pattern,
+      reason: `it has no row yet (${describeKind(row)})`,
+    })),
   };
 };

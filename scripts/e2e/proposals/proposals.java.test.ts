@@ -1,0 +1,48 @@
+// @module-tag nightly
+import { spawnSync } from "node:child_process";
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { expect, test } from "vitest";
+import { packageFile } from "../../../harness/files.ts";
+import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
+
+// Each stored log is a correct run of the lock, except for its last line. The proposal is made from the whole log,
+// and must not adapt to that bug.
+
+const LOGS = path.join(import.meta.dirname, "logs");
+const root = directoryForSuite();
+
+/** The logs that leave nothing open. Without them, a proposal that always asks would pass. */
+const COMPLETE = ["docker", "logfmt-pods", "pino", "structlog", "tracing-span"];
+
+/** Fills in the action and the client of each row, as a user would. */
+const completeRows = (config: string): string =>
+  config.replaceAll(/^ *(".*"): "\?"/gm, (_, pattern: string) => {
+    const action = ["Acquire", "Wait", "Release"].find((name) => pattern.includes(name.toLowerCase()));
+    return /not|busy/.test(pattern)
+      ? `${pattern}: null`
+      : `${pattern.replace("{_}", "{c}")}: "${action ?? ""}"`;
+  });
+
+test.each(readdirSync(LOGS).map((file) => path.parse(file).name))(
+  "the proposal for %s gives no wrong verdict",
+  (name) => {
+    const cwd = path.join(root, name);
+    const log = readFileSync(path.join(LOGS, `${name}.txt`), "utf8");
+    mkdirSync(cwd);
+    for (const file of ["Lock.tla", "Lock.cfg"])
+      copyFileSync(packageFile("docs", "example", file), path.join(cwd, file));
+    writeFileSync(path.join(cwd, "right.log"), log.replace(/[^\n]*\n$/, ""));
+    writeFileSync(path.join(cwd, "wrong.log"), log);
+    const run = (...args: readonly string[]) =>
+      spawnSync(process.execPath, [packageFile("dist", "cli.js"), ...args], { cwd }).status;
+    const checkBoth = () => [run("check", "right.log"), run("check", "wrong.log")];
+
+    expect(run("init", "--log", "wrong.log")).toBe(0);
+    expect(checkBoth()).toEqual(COMPLETE.includes(name) ? [0, 1] : [65, 65]);
+    if (!name.startsWith("text-")) return;
+    const config = path.join(cwd, "conformance.config.mjs");
+    writeFileSync(config, completeRows(readFileSync(config, "utf8")));
+    expect(checkBoth()).toEqual([0, 1]);
+  },
+);

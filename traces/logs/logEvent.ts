@@ -140,12 +140,22 @@ export type LogConverter = FromLog & {
   readonly patterns?: PatternTable | undefined;
   /** Whether it can mark an event as `late`, as it might have done for a record that is lost. */
   readonly lateEvents?: boolean | undefined;
+  /** Whether the config file sets `skew`, so that the lines order only the events of each node. */
+  readonly hasSkew?: boolean;
+  /** Returns the reasons why the logs that it has converted cannot be merged into one run. */
+  readonly checkRun?: (logs: readonly TimedLog[]) => readonly Problem[];
   /** Tells it of a log before the first record, in case it must see the records again (exactFunctions.ts). */
   readonly addLog?: (file: string, reread: Reread) => void;
   /** Returns the warnings about its calls so far. */
   readonly warnings?: () => readonly Problem[];
   readonly onSkip?: SkipListener | undefined;
 };
+
+/** The part of a trace that has its times. */
+export interface TimedLog {
+  readonly file: string;
+  readonly events: readonly { readonly event: { readonly at?: number } }[];
+}
 
 /** Is told of each record that gives no event. */
 export type SkipListener = (message: string, kind: string, place: LogLine) => void;

@@ -16,6 +16,7 @@ import { entriesOfRecord } from "./damagedRecords.ts";
 import { withDeferredResults } from "./converters/deferredResults.ts";
 import { checkEvent, hasOnlyUndefinedValues } from "./converters/eventFields.ts";
 import { convertRecord, isMapped, isStep, normalizeEvent, type Conversion } from "./converters/fromLog.ts";
+import { FALLING_TIMES, FallingTimes } from "./fallingTimes.ts";
 import { LineMap, type FileText } from "./lineMap.ts";
 import { isRelevant, type Condition, type EventForm, type LogBatch, type LogEntry } from "./logEntry.ts";
 import type { FromLog, LogConverter, LogEvent, LogLine, ReturnedEvent } from "./logEvent.ts";
@@ -86,6 +87,7 @@ export class LogReader {
   readonly #keepsEarlier: boolean;
   readonly #ledger: RecordLedger;
   readonly #names: RunNameCheck;
+  readonly #times: FallingTimes;
   /** The conditions under which the log has a step. Undefined stands for a step without a condition. */
   readonly #stepConditions = new Set<Condition | undefined>();
   #invalidEvents = createRepeatCounter();
@@ -113,6 +115,7 @@ export class LogReader {
       onError: (problem) => this.#invalidEvents.add(problem),
       onWarning: (warning, place) => this.#ledger.warn(warning, place),
     });
+    this.#times = new FallingTimes(fromLog.hasSkew === true);
     this.lines = new LineMap(file);
     this.#file = file;
     this.#records = new RecordStream(file);
@@ -327,6 +330,11 @@ export class LogReader {
       checkedEvents,
       this.#forms,
     );
+    let { run } = this.#ledger;
+    for (const event of checkedEvents) {
+      if (event.run !== undefined) run = String(event.run);
+      if (this.#times.add(event, run)) this.counter.warn(FALLING_TIMES, { file, line, run });
+    }
     const isDamaged = entries.some(isDoubtful) && conversions.every(({ notes }) => notes.length === 0);
     let hasRuns = true;
     if (isDamaged) this.#countDamaged(record.value, entries, { file, line });

@@ -52,8 +52,6 @@ export class RecordCounter {
   /** The rows of `patterns` that these records have matched. */
   readonly #mappedRows: (number | undefined)[] = [];
   readonly #warned = new Set<string>();
-  /** The first warning for each code and row of `patterns`, which later runs share. */
-  readonly #rowWarnings = new Map<string, Problem & LogLine>();
   readonly #onSkip: LogConverter["onSkip"];
   #problems = createRepeatCounter();
 
@@ -162,23 +160,16 @@ export class RecordCounter {
     }
   }
 
-  #warnOfDoubts(record: unknown, { file, line, run }: RecordPlace): void {
+  /** Warns once for each code and row of `patterns`. */
+  #warnOfDoubts(record: unknown, place: RecordPlace): void {
     const table = this.#patterns;
     if (table === undefined) return;
     for (const { code, describe } of table.findDoubts(record)) {
       const index = table.find(record)?.index ?? -1;
       const key = code + String(index);
-      const about = [table.rows[index]?.pattern ?? ""];
-      const warning = this.#rowWarnings.get(key) ?? {
-        code,
-        ...describe(),
-        about,
-        advisory: true,
-        file,
-        line,
-      };
-      this.#rowWarnings.set(key, warning);
-      this.warn(warning, { file: warning.file, line: warning.line, run });
+      if (this.#warned.has(key)) continue;
+      this.#warned.add(key);
+      this.warn({ code, ...describe(), about: [table.rows[index]?.pattern ?? ""], advisory: true }, place);
     }
   }
 

@@ -42,8 +42,10 @@ export const mergeTraces = (
   traces: readonly Trace[],
   skew?: number,
   silent?: readonly string[],
-  { parametersOf, setsInitialState = isInitialEvent }: MergeOptions = {},
+  { parametersOf, setsInitialState = isInitialEvent, checkRun }: MergeOptions = {},
 ): Result<Trace> => {
+  const refusals = checkRun?.(traces) ?? [];
+  if (refusals.length > 0) return failure(...refusals);
   const separated = separateTimes(traces);
   if (!separated.ok) return separated;
   const sorted = separated.value
@@ -84,6 +86,8 @@ const lateLogsOf = (processes: readonly Process[]): readonly LateLog[] => [
 /** Information about events that only the spec can provide. */
 export interface MergeOptions {
   readonly parametersOf?: ParametersOf;
+  /** Returns further reasons why the traces cannot be merged. */
+  readonly checkRun?: ((traces: readonly Trace[]) => readonly Problem[]) | undefined;
   /** Returns whether an event sets the initial state. By default, it does if it is named Init. */
   readonly setsInitialState?: (event: TraceEvent) => boolean;
 }

@@ -271,6 +271,7 @@ export const mergeOptionsFor = (spec: LoadedSpec): MergeOptions => {
       String,
     ),
     setsInitialState: (event) => setsInitialState({ event }, spec),
+    checkRun: declarations.fromLog?.checkRun,
   };
 };
 

@@ -13,9 +13,7 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   "belongs to model checking or model-based testing": ["models", "driver", "types", "actionNames", "mutants"],
   "decides about the command, once each run has its verdict": ["witnesses", "mustReach", "mustReject"],
   "hides warnings, or removes properties from the cfg (knownWeaknesses.java.test.ts)": ["acknowledge"],
-  "becomes a fromLog, whose events are compared with generated ones (bindPatterns.java.test.ts)": [
-    "patterns",
-  ],
+  "has a generator of its own (patterns.java.test.ts)": ["patterns"],
   "can only turn a log into an error": ["maySkip"],
   "declares what the source of a converter shows by itself (lateSources.test.ts)": ["lateEvents"],
 };

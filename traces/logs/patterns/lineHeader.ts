@@ -1,7 +1,7 @@
 // Recognizes what a logger puts around a message. Text that may as well be a part of the message does not count:
 // `raft:` and `[raft]` have the same form as `rejected:` and `[rejected]`.
 
-import { TIMESTAMP } from "./matchPattern.ts";
+import { TIMESTAMP } from "./timestamps.ts";
 
 const either = (...sources: readonly string[]): string => `(?:${sources.join("|")})`;
 
@@ -20,12 +20,12 @@ const GAP = String.raw`(?:[\s|:,\]]|[-#*.>]{1,3}(?=\s)|(?<=\w)-)*`;
 const BRACKETS = String.raw`\[(?:[^[\]]|\[[^[\]]*\])*\]`;
 const NUMBER = String.raw`#?\d+(?![\w.])`;
 const QUALIFIED = String.raw`[A-Za-z_][\w$-]*(?:(?:\.|::|/)[\w$-]+)+(?<!Exception|Error)`;
-const SOURCE_LINE = String.raw`[\w./@-]+\.[a-z]{1,5}:\d+`;
+const SOURCE_LINE = String.raw`[\w./@-]+\.(?:go|py|rs|java|kt|scala|[cm]?[jt]s|cc?|cpp|h|cs|rb|erl|exs?|php):\d+`;
 
 const TIME = either(
   // syslog adds the host and the process, and a container runtime the stream.
   String.raw`${TIMESTAMP.source}(?:(?: \S+)? [\w./()-]+\[\d+\]:| \S+ kernel:| std(?:out|err) F\b)?`,
-  String.raw`[IWEF]\d{4,8} [\d:.]{8,}|\d{4}-\d\d-\d\d|\d\d?:\d\d(?:[AP]M)?|\d{6} \d{6}|1\d{9,18}(?:\.\d+)?|\d+\.\d{3,}`,
+  String.raw`\d{4}-\d\d-\d\d|\d\d?:\d\d(?:[AP]M)?|\d{6} \d{6}|1\d{9,18}(?:\.\d+)?|(?<=^|\[ *)\d+\.\d{3,}(?!\.)`,
 );
 
 /** What may be anywhere in a header: a time, a process, a thread or a line of code. */

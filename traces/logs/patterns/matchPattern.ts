@@ -1,6 +1,13 @@
-import { excerpt } from "../../format/jsonValue.ts";
-import { TIME_TARGET, type Capture, type Pattern, type Segment } from "./parsePattern.ts";
-import { LineError, matchesAt, ValueScanner, withoutPunctuation } from "./printedValues.ts";
+import {
+  compileCapture,
+  isColumn,
+  type Attempt,
+  type Following,
+  type Remark,
+  type Step,
+} from "./matchValue.ts";
+import { isUnchecked, type Pattern, type Segment } from "./parsePattern.ts";
+import { LineError, matchesAt, ValueScanner } from "./printedValues.ts";
 
 // Each segment of a pattern takes the first place where it matches after the segment before it, and never tries a
 // later one. A star is therefore as short as possible, and the number of stars does not multiply the work.
@@ -12,44 +19,44 @@ export interface TextMatch {
   readonly end: number;
   /** The text of each placeholder. */
   readonly values: readonly string[];
+  /** The position of each value. */
+  readonly starts: readonly number[];
+  readonly remarks: readonly Remark[];
 }
 
-/** Throws a `LineError` if a value would be cut. */
+/** Throws a `LineError` if a value would be cut, or if its column is empty. */
 export type Matcher = (text: string) => TextMatch | undefined;
-
-const DATE = String.raw`\d{4}[/-]\d\d[/-]\d\d|(?:[A-Z][a-z]{2}, )?\d\d?[ /-][A-Z][a-z]{2}[ /-]\d{4}|[A-Z][a-z]{2} {1,2}\d\d?|\d\d?[./-]\d\d?[./-]\d{2,4}`;
-const ZONE_NAME = "[ECMP][SD]T|[CEW]ES?T|[BHIJK]ST|A[CEKW][SD]T|NZ[SD]T|[CEW]AT|MSK|SAST|SGT|HKT|BRT";
-const ZONE = String.raw`(?:Z| ?UTC| ?GMT)?(?: ?[+-]\d\d?(?::?\d\d)?\b)?(?: (?:UTC|${ZONE_NAME})\b|\[[\w/]+\])?`;
-const CLOCK = String.raw`\d\d?:\d\d:\d\d(?:[.,]\d+|:\d{3}\b)?(?: ?(?:[AP]M|[ap]m)\b)?`;
-
-/** Also matches times that cannot be read, such as those without a year, so that they are refused instead of cut. */
-export const TIMESTAMP: RegExp = new RegExp(
-  String.raw`(?<!\d)(?:(?:(?:${DATE})[T :])?${CLOCK}|(?:${DATE})T\d\d:\d\d)${ZONE}`,
-  "y",
-);
 
 /** The characters of words in scripts that put spaces between words. */
 const WORD = String.raw`[\w\u00c0-\u06ff]`;
 
-const literalSource = (text: string): string =>
-  text.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&").replaceAll(/\s+/g, String.raw`(?:(?<!\s)\s+|$)`);
+const LETTER = String.raw`[A-Za-z\u00c0-\u06ff]`;
 
-/** What follows a literal text. */
-type Following = "value" | "star" | "end";
+/** Joins the parts of a word, as in `pre-vote` and `can't`. */
+const JOINER = String.raw`[-\u2010\u2011'\u2019]`;
 
-const endSource = (text: string, following: Following): string =>
-  literalSource(text) + (following === "end" && new RegExp(`${WORD}$`).test(text) ? `(?!${WORD})` : "");
+/** Neither a level, a zone nor the `b` of Python's bytes is the first part of a word. */
+const FIRST_PART = String.raw`${LETTER}(?<!\b(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR)|\dZ|\b[bu](?='))${JOINER}`;
 
-interface Attempt {
-  readonly scanner: ValueScanner;
-  readonly values: string[];
-  start: number;
-  /** A word of which a value is only the beginning. */
-  cutWord?: string | undefined;
+interface Options {
+  /** Whether a column may be empty. Each tab of the pattern then matches exactly one tab. */
+  readonly allowsEmpty: boolean;
+  /** Whether the match may begin or end at a hyphen inside a word. */
+  readonly splitsWords: boolean;
 }
 
-/** Matches at or after a position, and returns the position after the match, or -1. */
-type Step = (attempt: Attempt, position: number) => number;
+const literalSource = (text: string, { allowsEmpty }: Options): string =>
+  text
+    .replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&")
+    .replaceAll(/\s+/g, (space) =>
+      allowsEmpty && space.includes("\t") ? `(?:${space}|$)` : String.raw`(?:(?<!\s)\s+|$)`,
+    );
+
+const endSource = (text: string, following: Following, options: Options): string => {
+  const source = literalSource(text, options);
+  if (following !== "end" || !new RegExp(`${WORD}$`).test(text)) return source;
+  return `${source}(?!${WORD})${options.splitsWords ? "" : `(?!${JOINER}${LETTER})`}`;
+};
 
 /** Returns the literal words of a pattern. */
 export const wordsOf = ({ segments }: Pattern): readonly string[] =>
@@ -57,21 +64,63 @@ export const wordsOf = ({ segments }: Pattern): readonly string[] =>
     .flatMap(({ prefix, captures }) => [prefix, ...captures.map(({ suffix }) => suffix)])
     .flatMap((text) => text.match(/\S+/g) ?? []);
 
-export const compilePattern = (pattern: Pattern): Matcher => {
+/** Compiles a pattern whose values are not read. */
+export const compileSkipPattern = (pattern: Pattern, splitsWords: boolean): Matcher =>
+  compile(pattern, { allowsEmpty: false, splitsWords });
+
+/** `matchEmptyColumns` is for lines that no row matches otherwise, because a later row may spell out the empty column. */
+export const compilePattern = (
+  pattern: Pattern,
+): { readonly match: Matcher; readonly matchEmptyColumns: Matcher | undefined } => {
+  const matchFull = compile(pattern, { allowsEmpty: false, splitsWords: false });
+  const matchColumns = compile(pattern, { allowsEmpty: true, splitsWords: false });
+  const columns = pattern.segments.flatMap(({ prefix, captures }) =>
+    captures.filter(({ suffix }, index) => isColumn(captures[index - 1]?.suffix ?? prefix, suffix)),
+  );
+  const hasTabs = pattern.segments.some(({ prefix, captures }) =>
+    [prefix, ...captures.map(({ suffix }) => suffix)].join("").includes("\t"),
+  );
+  // Several tabs enclose an empty column if the line has columns to spare. Otherwise they may align a value.
+  const readsAsColumns = ({ remarks, text, end }: TextMatch): boolean =>
+    remarks.some(({ kind }) => kind === "shifted") ||
+    (hasTabs &&
+      remarks.some(({ kind }) => kind === "afterTabs") &&
+      (text.includes("\t", end - 1) || matchColumns(text)?.end === end));
+  const findEmpty = ({ values }: TextMatch) =>
+    pattern.placeholders.find((placeholder, index) => values[index] === "" && !isUnchecked(placeholder));
+  return {
+    match: (text) => {
+      const full = matchFull(text);
+      if (full === undefined || (full.remarks.length === 0 && !full.values.includes(""))) return full;
+      const match = readsAsColumns(full) ? matchColumns(text) : full;
+      if (match === undefined) throw new LineError("an empty column would move the later values");
+      const empty = findEmpty(match);
+      if (empty !== undefined) throw new LineError(`{${empty.targets.join(", ")}} is empty`);
+      return match;
+    },
+    matchEmptyColumns: columns.some(({ placeholder }) => isUnchecked(placeholder))
+      ? (text) => {
+          const match = matchColumns(text);
+          return match && findEmpty(match) === undefined ? match : undefined;
+        }
+      : undefined,
+  };
+};
+
+const compile = (pattern: Pattern, options: Options): Matcher => {
   const steps = pattern.segments.map((segment, index, { length }) =>
-    compileSegment(segment, index === 0, index === length - 1 ? "end" : "star"),
+    compileSegment(segment, index === 0, index === length - 1 ? "end" : "star", options),
   );
   const words = wordsOf(pattern);
   return (text) => {
     if (!hasInOrder(text, words)) return undefined;
-    const attempt: Attempt = { scanner: new ValueScanner(text), values: [], start: 0, cutWord: undefined };
-    let position = 0;
-    for (const step of steps) if ((position = step(attempt, position)) < 0) return undefined;
-    if (attempt.cutWord !== undefined)
-      throw new LineError(
-        `a value would be only a part of ${excerpt(attempt.cutWord)}; if that is intended, match the rest with {_}`,
-      );
-    return { text, start: attempt.start, end: position, values: attempt.values };
+    const scanner = new ValueScanner(text);
+    const attempt: Attempt = { scanner, values: [], starts: [], remarks: [], start: 0, times: undefined };
+    let end = 0;
+    for (const step of steps) if ((end = step(attempt, end)) < 0) return undefined;
+    const { start, values, starts, remarks } = attempt;
+    for (const remark of remarks) if (remark.kind === "error") throw new LineError(remark.text);
+    return { text, start, end, values, starts, remarks };
   };
 };
 
@@ -87,29 +136,47 @@ export const hasInOrder = (text: string, words: readonly string[]): boolean => {
 };
 
 /** Returns the expression for the text with which a segment begins. */
-const prefixSource = (prefix: string, isFirst: boolean, following: Following): string => {
+const prefixSource = (prefix: string, isFirst: boolean, following: Following, options: Options): string => {
   // In `a * *`, each star needs a word.
   if (/^\s+$/.test(prefix)) return String.raw`(?<!\s)\s+(?=\S)`;
   // The star in `a * b` may be empty, so that both spaces are the same.
-  if (/^\s+\S/.test(prefix)) return String.raw`(?<!\S)${endSource(prefix.trimStart(), following)}`;
-  if (!isFirst || !new RegExp(`^${WORD}`).test(prefix)) return endSource(prefix, following);
+  if (/^\s+\S/.test(prefix)) return String.raw`(?<!\S)${endSource(prefix.trimStart(), following, options)}`;
+  if (!isFirst || !new RegExp(`^${WORD}`).test(prefix)) return endSource(prefix, following, options);
+  const inWord = options.splitsWords ? "" : `(?<!${FIRST_PART})`;
   // `term=` is not the end of the key `prev.term=`.
-  return `(?<!${WORD}${/^[\w.-]+=/.test(prefix) ? "[.-]?" : ""})${endSource(prefix, following)}`;
+  return `(?<!${WORD}${/^[\w.-]+=/.test(prefix) ? "[.-]?" : ""})${inWord}${endSource(prefix, following, options)}`;
 };
 
 /** Matches what Python's logging puts before a message by default, with no space after it. */
 const PYTHON_HEADER = /(?:DEBUG|INFO|WARNING|ERROR|CRITICAL):[\w.]+:/y;
 
-const compileSegment = ({ prefix, captures }: Segment, isFirst: boolean, following: Following): Step => {
-  const search = new RegExp(prefixSource(prefix, isFirst, captures.length > 0 ? "value" : following), "g");
-  const steps = captures.map((capture, index) =>
-    compileCapture(capture, index < captures.length - 1 ? "value" : following),
+const compileSegment = (
+  { prefix, captures }: Segment,
+  isFirst: boolean,
+  following: Following,
+  options: Options,
+): Step => {
+  const search = new RegExp(
+    prefixSource(prefix, isFirst, captures.length > 0 ? "value" : following, options),
+    "g",
   );
+  const steps = captures.map((capture, index) => {
+    const next = index < captures.length - 1 ? "value" : following;
+    return compileCapture(capture, {
+      prefix: captures[index - 1]?.suffix ?? prefix,
+      following: next,
+      allowsEmpty: options.allowsEmpty,
+      compileSuffix: (suffix) => new RegExp(endSource(suffix, next, options), "y"),
+    });
+  });
   const matchCaptures: Step = (attempt, start) => {
-    const count = attempt.values.length;
+    const { values, starts, remarks } = attempt;
+    const count = values.length;
+    const remarkCount = remarks.length;
     let position = start;
     for (const step of steps) if ((position = step(attempt, position)) < 0) break;
-    if (position < 0 && attempt.values.length > count) attempt.values.length = count;
+    if (position < 0 && values.length > count) values.length = starts.length = count;
+    if (position < 0 && remarks.length > remarkCount) remarks.length = remarkCount;
     return position;
   };
   if (prefix === "" && captures.length > 0)
@@ -136,48 +203,5 @@ const compileSegment = ({ prefix, captures }: Segment, isFirst: boolean, followi
       search.lastIndex = found.index + 1;
     }
     return -1;
-  };
-};
-
-/** Matches at a point or a comma that is inside a name or a number, as in `db.local` and `1,500`. */
-const INNER_PUNCTUATION = /\.\w|(?<=\d),\d/y;
-
-const compileCapture = ({ placeholder, suffix }: Capture, following: Following): Step => {
-  const next = new RegExp(endSource(suffix, following), "y");
-  const accept = ({ scanner, values }: Attempt, value: string, end: number): number => {
-    if (value === "" || !matchesAt(next, scanner.text, end)) return -1;
-    values.push(value);
-    return next.lastIndex;
-  };
-  if (placeholder.targets.includes(TIME_TARGET))
-    return (attempt, start) => {
-      const { text } = attempt.scanner;
-      const end = matchesAt(TIMESTAMP, text, start) ? TIMESTAMP.lastIndex : start;
-      return accept(attempt, text.slice(start, end), end);
-    };
-  if (placeholder.isEnclosed === true)
-    return (attempt, start) => {
-      const end = attempt.scanner.endOfGroup(start - 1);
-      return end < 0 ? -1 : accept(attempt, attempt.scanner.text.slice(start - 1, end), end - 1);
-    };
-  if (!/^\S/.test(suffix))
-    return (attempt, start) => {
-      const end = attempt.scanner.endOfValue(start);
-      return accept(attempt, withoutPunctuation(attempt.scanner.text.slice(start, end)), end);
-    };
-  const stop = { pattern: next, first: suffix.charAt(0) };
-  // A single mark may also occur inside the value, and no further text of the pattern shows which one is meant.
-  const isWeak = following !== "value" && /^[.,:;]$/.test(suffix);
-  return (attempt, start) => {
-    const { scanner } = attempt;
-    const { text } = scanner;
-    const word = isWeak ? text.slice(start, scanner.endOfValue(start)) : "";
-    if (isWeak && word.endsWith(suffix) && (following === "end" || suffix === "."))
-      return accept(attempt, word.slice(0, -1), start + word.length - 1);
-    const end = scanner.endOfValue(start, stop);
-    if (text[end] !== stop.first) return -1;
-    const position = accept(attempt, text.slice(start, end), end);
-    if (isWeak && position >= 0 && matchesAt(INNER_PUNCTUATION, text, end)) attempt.cutWord = word;
-    return position;
   };
 };

@@ -8,7 +8,20 @@ export interface Placeholder {
   readonly field?: string | undefined;
   /** Whether the pattern has quotes or brackets around it. Its text then includes them. */
   readonly isEnclosed?: boolean;
+  /** Set for `{@time:dmy}`. */
+  readonly dateOrder?: DateOrder | undefined;
 }
+
+const DATE_ORDERS = ["ymd", "dmy", "mdy"] as const;
+export type DateOrder = (typeof DATE_ORDERS)[number];
+
+export const isUnchecked = ({ targets }: Placeholder): boolean => targets.every((target) => target === "_");
+
+/** In a row without an action, such a target makes the line a state assertion. */
+export const isAsserted = (target: string): boolean => /^@(?:before|state)\./.test(target);
+
+/** The field that stands for the name of the log, with an optional template such as `zk-*.log`. */
+export const FILE_FIELD: RegExp = /^@file(?::(.*))?$/s;
 
 /** A placeholder that matches text, and the literal text after it. */
 export interface Capture {
@@ -49,8 +62,15 @@ export const parsePattern = (source: string): Pattern | string => {
     if (!/^\{[^]*\}$/.test(token)) tokens.push(token);
     else {
       const [names = "", field] = token.slice(1, -1).split(/=(.*)/s);
-      const targets = names.split(",").map((name) => name.trim());
-      (field === undefined ? tokens : fields).push({ targets, field: field?.trim() });
+      const written = names.split(",").map((name) => name.trim());
+      const dateOrder = DATE_ORDERS.find((order) => written.includes(`${TIME_TARGET}:${order}`));
+      const targets = written.map((name) =>
+        dateOrder && name === `${TIME_TARGET}:${dateOrder}` ? TIME_TARGET : name,
+      );
+      const [, template = "*"] = FILE_FIELD.exec(field?.trim() ?? "") ?? [];
+      if (template.split("*").length !== 2)
+        return "the name after @file: needs exactly one *, as in @file:node-*.log";
+      (field === undefined ? tokens : fields).push({ targets, field: field?.trim(), dateOrder });
     }
   }
   const isText = (token: string | Placeholder): boolean => typeof token !== "string" || token.trim() !== "";

@@ -49,6 +49,36 @@ test.each<readonly [string, string, readonly string[] | undefined]>([
   ["term={t}", "prev.term=1 log-term=1 term=2", ["2"]],
   ["{c} got it", "INFO:root:ann got it", ["ann"]],
   ["taken {c=client}", "taken", []],
+  ...["pre-vote", "pre\u2011vote", "vote-request", "vote's"].map(
+    (line) => ["vote", line, undefined] as const,
+  ),
+  ...["INFO-vote", "10:00-vote", "vote-2", "'vote'", "b'vote'", "pre-vote, vote"].map(
+    (line) => ["vote", line, []] as const,
+  ),
+  ["*vote", "pre-vote", []],
+  ...["|", ",", ";", ":", "/", "\t", " | ", ", "].flatMap((mark) =>
+    ["in||5|1|ok", "in||5|"].map(
+      (line) => ["in|{_}|{n}|*".replaceAll("|", mark), line.replaceAll("|", mark), ["", "5"]] as const,
+    ),
+  ),
+  ["{_}|{n}|", "|5|1|", ["", "5"]],
+  ["in|{n}|{_}", "in|5|", ["5", ""]],
+  ["in\t{n}", "in\t\t5", ["5"]],
+  ["from {a}-{b}", "from -5-3", ["-5", "3"]],
+  ["in {d}/{f}", "in /tmp/a", ["/tmp", "a"]],
+  ...[",", ";", "|", "&"].flatMap((mark) =>
+    ["id={o}", "id={o} *", "id={o} done"].map(
+      (pattern) => [pattern, `id=17${mark}try=1 done`, ["17"]] as const,
+    ),
+  ),
+  ["id:{o}", "id:17,try:1", ["17"]],
+  ["in|{o}", "in|17|1", ["17"]],
+  ["in|{o}|", "in|17|1|", ["17"]],
+  ["in;{o};", "in;17;1;", ["17"]],
+  ...["cn=a,ou=b", "/a?b=1&c=2", "a:1,b:2", "P(1,y=2)", '"a,b=1"'].map(
+    (word) => ["is: {x}", `is: ${word}`, [word]] as const,
+  ),
+  ["{@time} * up", "1234567890 20260101-10:00:00 2026-01-02 10:00:00 up", ["2026-01-02 10:00:00"]],
 ])("%s in %s", (pattern, line, values) => {
   expect(match(pattern, line)).toEqual(values);
 });
@@ -59,6 +89,24 @@ test.each([
   ["host {h}.*", "host db.local is up"],
 ])("%s does not cut the value in %s", (pattern, line) => {
   expect(String(match(pattern, line))).toContain("only a part");
+});
+
+test.each([
+  ["in|{a}|{n}|", "in||5|1|"],
+  ["in\t{a}\t{n}", "in\t\t5\t1\tok"],
+  ["in|{a}", "in||5"],
+])("%s refuses the empty column in %s", (pattern, line) => {
+  expect(String(match(pattern, line))).toContain("{a} is empty");
+});
+
+test.each<readonly [Record<string, string | null>, string, number]>([
+  [{ "in|{_}|{n}": "A", "in||{n}": "B" }, "in||5", 1],
+  [{ "in|{_}|{n}": "A", "*": null }, "in||5", 0],
+  [{ dry: null, vote: "A" }, "dry-run vote", 0],
+  [{ vote: null, "pre-vote": "A" }, "pre-vote", 1],
+])("of %j, %s matches row %i", (rows, line, index) => {
+  const table = parsePatternTable(rows);
+  expect(typeof table === "string" ? table : table.find(line)?.index).toBe(index);
 });
 
 test.each<readonly [unknown]>([
@@ -79,7 +127,7 @@ test("the first row wins, and only a star matches a record without a message", (
   expect(records.map((record) => table.find(record)?.index)).toEqual([0, 1, 2, 2, 2]);
 });
 
-test.each(["", " ", "a {b", "a } b", "{a}{b}", "404", "{a=b}", "a".repeat(2001)])(
+test.each(["", " ", "a {b", "a } b", "{a}{b}", "404", "{a=b}", "a {b=@file:c}", "a".repeat(2001)])(
   "refuses pattern %#",
   (pattern) => {
     expect(parsePatternTable({ [pattern]: null })).toContain("is invalid");

@@ -1,9 +1,10 @@
 import { jsonText } from "../../format/jsonValue.ts";
-import { compilePattern, hasInOrder, wordsOf } from "./matchPattern.ts";
-import { parsePattern, type Segment } from "./parsePattern.ts";
+import { compilePattern, compileSkipPattern, hasInOrder, wordsOf } from "./matchPattern.ts";
+import { isAsserted, parsePattern, type Segment } from "./parsePattern.ts";
 import type { Doubt, PatternRow, PatternTable, RowMatch } from "./patternTypes.ts";
 import { LineError } from "./printedValues.ts";
 import { textsOf } from "./recordText.ts";
+import { findUnclearColumn } from "./valueDoubts.ts";
 import { findUnmatchedText } from "./unmatchedText.ts";
 
 /** The action of a row that the user has yet to complete. */
@@ -11,27 +12,38 @@ export const OPEN_ACTION = "?";
 
 const MAX_ROWS = 1000;
 
+const NO_DOUBTS: readonly Doubt[] = [];
+
 /** Returns the table, or what is wrong with it. */
 export const parsePatternTable = (
   patterns: Readonly<Record<string, string | null>>,
 ): PatternTable | string => {
   const entries = Object.entries(patterns);
   if (entries.length === 0 || entries.length > MAX_ROWS) return `patterns must have 1 to ${MAX_ROWS} rows`;
+  const stepPatterns = entries.flatMap(([pattern, action]) => (action === null ? [] : pattern)).join("\n");
   const rows: PatternRow[] = [];
   for (const [pattern, action] of entries) {
     const parsed = parsePattern(pattern);
     if (typeof parsed === "string")
       return `the pattern ${jsonText(pattern.slice(0, 200))} is invalid: ${parsed}`;
+    const words = wordsOf(parsed);
+    const isChecked = action !== null || parsed.placeholders.some(({ targets }) => targets.some(isAsserted));
+    // `"health": null` skips `health-check`, but `"vote": null` does not hide a step's row for `pre-vote`.
+    const hidesStep = [`-${words[0] ?? ""}`, `${words.at(-1) ?? ""}-`].some((part) =>
+      stepPatterns.includes(part),
+    );
     rows.push({
       pattern,
       action,
       placeholders: parsed.placeholders,
-      match: compilePattern(parsed),
-      words: wordsOf(parsed),
+      isChecked,
+      ...(isChecked ? compilePattern(parsed) : { match: compileSkipPattern(parsed, !hidesStep) }),
+      words,
       beginsWithStar: isEmpty(parsed.segments[0]),
       endsWithStar: isEmpty(parsed.segments.at(-1)),
     });
   }
+  const hasColumns = rows.some(({ matchEmptyColumns }) => matchEmptyColumns !== undefined);
   // A record is looked up to convert it, and then again to count it.
   let lastRecord: unknown;
   let lastMatch: RowMatch | undefined;
@@ -39,11 +51,13 @@ export const parsePatternTable = (
     if (record === lastRecord) return lastMatch;
     const texts = textsOf(record);
     // Only `*` matches a record without a message.
-    lastMatch = findRow(rows, texts.length === 0 ? [""] : texts);
+    lastMatch = findRow(rows, texts.length === 0 ? [""] : texts, "match");
+    if (hasColumns && (lastMatch === undefined || rows[lastMatch.index]?.pattern === "*"))
+      lastMatch = findRow(rows.slice(0, lastMatch?.index), texts, "matchEmptyColumns") ?? lastMatch;
     lastRecord = record;
     return lastMatch;
   };
-  const steps = rows.filter(({ action, words }) => action !== null && /\p{L}/u.test(words.join("")));
+  const steps = rows.filter(({ isChecked, words }) => isChecked && /\p{L}/u.test(words.join("")));
   const findSimilar = (record: unknown): PatternRow | undefined => {
     const texts = textsOf(record);
     return steps.find(({ words }) => texts.some((text) => hasInOrder(text, words)));
@@ -51,8 +65,10 @@ export const parsePatternTable = (
   const findDoubts = (record: unknown): readonly Doubt[] => {
     const { index = -1, match } = find(record) ?? {};
     const row = rows[index];
-    const doubt = row && match && row.action !== null ? findUnmatchedText(row, match, record) : undefined;
-    return doubt === undefined ? [] : [doubt];
+    if (row?.isChecked !== true || match === undefined) return NO_DOUBTS;
+    const unmatched = findUnmatchedText(row, match, record);
+    if (unmatched === undefined && match.remarks.length === 0) return NO_DOUBTS;
+    return [unmatched, findUnclearColumn(row, match)].filter((doubt) => doubt !== undefined);
   };
   return { rows, find, findSimilar, findDoubts };
 };
@@ -60,12 +76,16 @@ export const parsePatternTable = (
 const isEmpty = (segment: Segment | undefined): boolean =>
   segment?.prefix === "" && segment.captures.length === 0;
 
-const findRow = (rows: readonly PatternRow[], texts: readonly string[]): RowMatch | undefined => {
+const findRow = (
+  rows: readonly PatternRow[],
+  texts: readonly string[],
+  matcher: "match" | "matchEmptyColumns",
+): RowMatch | undefined => {
   let index = 0;
   try {
     for (const row of rows) {
       for (const text of texts) {
-        const match = row.match(text);
+        const match = row[matcher]?.(text);
         if (match !== undefined) return { index, values: match.values, match };
       }
       index += 1;

@@ -7,8 +7,11 @@ export interface PatternRow {
   readonly pattern: string;
   /** Null if the lines are no steps. */
   readonly action: string | null;
+  /** Whether its lines give events: steps or state assertions. */
+  readonly isChecked: boolean;
   readonly placeholders: readonly Placeholder[];
   readonly match: Matcher;
+  readonly matchEmptyColumns?: Matcher | undefined;
   readonly words: readonly string[];
   readonly beginsWithStar: boolean;
   readonly endsWithStar: boolean;
@@ -33,7 +36,7 @@ export interface PatternTable {
   readonly rows: readonly PatternRow[];
   /** Returns the first row that matches a record. */
   readonly find: (record: unknown) => RowMatch | undefined;
-  /** Returns the first row with an action whose words are all in a record. */
+  /** Returns the first checked row whose words are all in a record. */
   readonly findSimilar: (record: unknown) => PatternRow | undefined;
   /** Returns the doubts about the row that `find` returns. */
   readonly findDoubts: (record: unknown) => readonly Doubt[];

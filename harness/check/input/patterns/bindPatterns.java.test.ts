@@ -29,7 +29,7 @@ const declare = (config: object): LoadedSpec => {
 
 const converter = (pattern: string, action: string, config = {}) => {
   const fromLog = declare({ patterns: { [pattern]: action }, ...config }).declarations?.fromLog;
-  return (record: unknown) => fromLog?.(record, { file: "", line: 1, earlier: [], isLast: false });
+  return (record: unknown) => fromLog?.(record, { file: "logs/t1.log", line: 1, earlier: [], isLast: false });
 };
 
 const writeLog = (name: string, ...lines: readonly string[]): string => {
@@ -57,6 +57,17 @@ describe.skipIf(!toolchain.ok)("patterns", () => {
     ["is {lane}", "Dock", "is dict_values(['a', '../b'])", { state: { lane: ["a", "../b"] } }],
     ["is {lane}", "Dock", 'is []string{"a"}', { state: { lane: ["a"] } }],
     ["is {last}", "Dock", "is &{by: kg:1}", { state: { last: { by: "", kg: 1 } } }],
+    ["is {lane}", "Dock", "is a,b now", { state: { lane: ["a", "b"] } }],
+    ["{lane} wait", "Dock", "INFO a wait", { state: { lane: ["a"] } }],
+    ["is {lane=lane}", "Dock", { msg: "is", lane: "a, b" }, { state: { lane: ["a", "b"] } }],
+    ["is {bay}", "Dock", "is OptionalLong[7]", { state: { bay: "7" } }],
+    ...["OptionalInt.empty", "Optional.absent()", "NULL", "(null)", "undefined", "<none>", "-"].map(
+      (word) => ["is {bay}", "Dock", `is ${word}`, { state: { bay: "None" } }] as const,
+    ),
+    ["says {text}", "Note", "says undefined", { args: { text: "undefined" } }],
+    ["in {t=@file}", "Arrive", "in", { args: { t: "t1" } }],
+    ["in {t=@file}", "Arrive", { msg: "in", "@file": "a" }, { args: { t: "a" } }],
+    ["in {kg=@file:t*.log}", "Load", "in", { args: { kg: 1 } }],
     ["is {notes}", "Dock", "is set()", { state: { notes: [] } }],
     ["[{bay}] [{lane}]", "Dock", "[a b] [a b]", { state: { bay: "a b", lane: ["a", "b"] } }],
     ["{@before.open} -> {open}", "Dock", "False -> true", { before: { open: false }, state: { open: true } }],
@@ -118,16 +129,22 @@ describe.skipIf(!toolchain.ok)("patterns", () => {
     ["is {kg}", "is None", "None or Nil"],
     ["is {open}", "is 1", "has a boolean"],
     ["is {lane}", "is a, b", "has a collection"],
+    ...["is a b", "is 1 and 2", "is a;b", "is none", 'is "a","b"'].map((line) => [
+      "is {lane}",
+      line,
+      "has a collection",
+    ]),
+    ["{lane} wait", "a, b wait", "has a collection"],
+    ["is {lane},{kg}", "is 1,2,3", "has a collection"],
+    ["is {lane}", "is a,,b", "left out"],
+    ["is {lane}", "is a,b,...", "has a collection"],
+    ["is {lane}", "is a,b...", "left out"],
     ["is {lane}", "is [a, b", "not closed"],
     ["is {t}", 'is "a b', "not closed"],
     ["is {lane}", "is [a, ...]", "left out"],
     ["is {load}", "is {a=1, a=2}", "key twice"],
-    ["{@time} is", "Jan  2 10:00:00 is", "a time needs"],
-    ...[" CET", " pm", ":123", " GMT+02:00"].map((end) => [
-      "{@time}*is",
-      `2026-01-02 10:00:00${end} is`,
-      "a time needs",
-    ]),
+    ["{@time} is", "10:00:00 is", "a time needs"],
+    ...[" CET", " GMT+02:00"].map((end) => ["{@time}*is", `2026-01-02 10:00:00${end} is`, "a time needs"]),
     ["{t} is", "Thread-1 (worker) is", "no tuple"],
     ["is {notes}", "is map[a:true]", "not a map"],
     ["is {notes}", "is {'a': 1}", "not a map"],
@@ -143,6 +160,7 @@ describe.skipIf(!toolchain.ok)("patterns", () => {
     [{ patterns: { "a {load[t]}": "Load" } }, /CFG120 .*the key/],
     [{ patterns: { "{t} a {t}": "Load" } }, /CFG120 .*twice/],
     [{ patterns: { "{last} a {last.kg}": "Load" } }, /CFG120 .*twice/],
+    [{ patterns: { "a {@before.bays}": null } }, /CFG120 .*names no variable/],
     [{ patterns: { a: "Loads" } }, /CFG120 .*Did you mean Load/],
     [{ patterns: { a: "Load", b: "?" } }, /CFG121 the row "b"/],
     [{ patterns: { a: "Load" }, constants: { Trucks: "ids" } }, /CFG085 .*Did you mean Truck/],
@@ -186,6 +204,37 @@ describe.skipIf(!toolchain.ok)("patterns", () => {
       await readRun(writeLog("similar.log", "truck a docks", "truck a not docks"), spec),
     );
     expect(records?.warnings?.map(({ code }) => code)).toEqual(codes);
+  });
+
+  test.each<readonly [string, string | null, string, string | undefined]>([
+    ["bay {bay}", null, "bay a", "CFG124"],
+    ["{t} has {load[t]}", null, "a has 1", "CFG124"],
+    ["{t} waits {minutes}", null, "a waits 1", undefined],
+    ["{t} has {@before.load[t]} in {place}", null, "a has 1 in b", undefined],
+    ["bay {@before.bay}", null, "old bay a", "CFG123"],
+    ...["a,2", "a|b", "a/try=1", "a(try=1)", "cn=a,ou=b"].map(
+      (word) => ["in {t}", "Arrive", `in ${word}`, "CFG125"] as const,
+    ),
+    ...["db:80", '"a,b"', "YQ==", "Id(a=1,b=2)"].map(
+      (word) => ["in {t}", "Arrive", `in ${word}`, undefined] as const,
+    ),
+    ["in {t},*", "Arrive", "in a,2", undefined],
+    ["in {t} now", "Arrive", "in a,ok=false now", "CFG125"],
+    ["in {_} {t} *", "Arrive", "in\t\ta\tb\tc", "CFG125"],
+    ["in\t{_}\t{t}", "Arrive", "in\t\ta\tb", "CFG125"],
+    ["in\t{_}\t{t}\t{_}", "Arrive", "in\t\ta\tb", undefined],
+    ["in\t\t{t}", "Arrive", "in\t\ta", undefined],
+    ["in-{_}-{t}-*", "Arrive", "in--5-1-ok", "CFG125"],
+    ["bay {bay}", "Dock", 'bay ""', "CFG126"],
+    ["bay {bay}", "Dock", "bay unknown", "CFG126"],
+    ["{@time} in", "Dock", "Mar  1 00:00:01 in", "CFG127"],
+    ["{@time} in", "Dock", "Mar  1 00:00:02 in", undefined],
+  ])("the row %j: %j has a doubt about %j: %s", async (pattern, action, line, code) => {
+    const spec = declare({ patterns: { [pattern]: action, docks: "Dock" }, skew: 1000 });
+    const { records } = valueOf(await readRun(writeLog("doubt.log", "docks", line), spec));
+    expect(records?.warnings?.map((warning) => [warning.code, warning.line, warning.about])).toEqual(
+      code && [[code, 2, [pattern]]],
+    );
   });
 
   const LARGE = { smallLogBytes: 0, smallLogRecords: 0, countedRecords: 1 };

@@ -1,14 +1,16 @@
 import { jsonText } from "../../../../traces/format/jsonValue.ts";
-import type { FromLog, LogConverter } from "../../../../traces/logs/logEvent.ts";
+import type { FromLog, LogConverter, LogPlace } from "../../../../traces/logs/logEvent.ts";
 import { OPEN_ACTION } from "../../../../traces/logs/patterns/patternTable.ts";
-import type { PatternRow } from "../../../../traces/logs/patterns/patternTypes.ts";
+import type { Doubt, PatternRow } from "../../../../traces/logs/patterns/patternTypes.ts";
 import { LineError } from "../../../../traces/logs/patterns/printedValues.ts";
+import { unreadVariables } from "../../../../traces/logs/patterns/valueDoubts.ts";
 import { allOf, failure, success, type Result } from "../../../../traces/problem.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { classifyEvents } from "../idConstants.ts";
 import { createEventBuilder } from "./buildEvent.ts";
+import { TimeReader } from "./readTime.ts";
 import { ValueReader } from "./readValue.ts";
-import { resolveRow, type ResolvedRow, type Section } from "./resolveTargets.ts";
+import { findUnreadVariables, resolveRow, type ResolvedRow, type Section } from "./resolveTargets.ts";
 
 /**
  * Turns the `patterns` of a config file into its `fromLog`, which needs the names and types of the spec. Any other
@@ -26,27 +28,54 @@ export const bindPatterns = (
   const plan = classifyEvents({ events }, spec);
   if (!plan.ok) return plan;
   const reader = new ValueReader(plan.value, spec.modules.quint !== undefined);
-  const builders = resolved.value.map(
-    (row, index) => row && createEventBuilder(row, table.rows[index]?.placeholders ?? [], plan.value, reader),
-  );
-  const fromLog: FromLog = (record) => {
-    const match = table.find(record);
-    if (match === undefined) return null;
-    const { index, values } = match;
+  const { skew = 0, deadlines = {} } = spec.declarations ?? {};
+  const longestDuration = Math.max(skew, ...Object.values(deadlines).map(({ ms = 0 }) => ms + skew));
+  const context = { classes: plan.value, reader, times: new TimeReader(), longestDuration };
+  const rows = table.rows.map((row, index) => {
+    const [resolvedRow, unread] = [resolved.value[index], findUnreadVariables(row, spec)];
+    return {
+      build: resolvedRow && createEventBuilder(resolvedRow, row, context),
+      doubts: unread.length === 0 ? [] : [unreadVariables(row, unread)],
+    };
+  });
+  /** The doubts about the values of the records that are converted, but not counted yet, by their text. */
+  const pending = new Map<string | undefined, readonly Doubt[]>();
+  const findDoubts = (record: unknown): readonly Doubt[] => {
+    if (pending.size === 0) return table.findDoubts(record);
+    const text = table.find(record)?.match?.text;
+    const doubts = [...table.findDoubts(record), ...(pending.get(text) ?? [])];
+    pending.delete(text);
+    return doubts;
+  };
+  // With a default value, `place` does not make the reader keep the earlier records.
+  const fromLog = (record: unknown, place = NO_PLACE): ReturnType<FromLog> => {
+    const found = table.find(record);
+    if (found === undefined) return null;
+    const { index, values, match } = found;
     try {
       if (values instanceof LineError) throw values;
-      return builders[index]?.(values, record);
+      const doubts = rows[index]?.doubts.slice() ?? [];
+      const event = match && rows[index]?.build?.(match, record, place, doubts);
+      if (doubts.length > 0) pending.set(match?.text, doubts);
+      return event;
     } catch (error) {
       if (!(error instanceof LineError)) throw error;
       throw new LineError(`with the pattern ${jsonText(table.rows[index]?.pattern)}, ${error.message}`);
     }
   };
-  return success(Object.assign(fromLog, converter));
+  return success(
+    Object.assign(fromLog, converter, {
+      patterns: { ...table, findDoubts },
+      checkRun: context.times.checkRun,
+    }),
+  );
 };
+
+const NO_PLACE: LogPlace = { file: "-", line: 1, earlier: [], isLast: false };
 
 const resolve = (row: PatternRow, spec: LoadedSpec): Result<ResolvedRow | undefined> => {
   const subject = `the row ${jsonText(row.pattern)} of patterns`;
-  if (row.action === null) return success(undefined);
+  if (!row.isChecked) return success(undefined);
   if (row.action === OPEN_ACTION)
     return failure({
       code: "CFG121",

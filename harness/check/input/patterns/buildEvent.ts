@@ -1,68 +1,125 @@
-import { decimal, formatDecimal, parseDecimal } from "../../../../traces/format/decimal.ts";
 import { stringifyExactJson } from "../../../../traces/format/exactJson.ts";
 import { excerpt } from "../../../../traces/format/jsonValue.ts";
 import { groupBy } from "../../../../traces/groupBy.ts";
-import type { ReturnedEvent } from "../../../../traces/logs/logEvent.ts";
-import { TIME_TARGET, type Placeholder } from "../../../../traces/logs/patterns/parsePattern.ts";
+import type { LogPlace, ReturnedEvent } from "../../../../traces/logs/logEvent.ts";
+import type { TextMatch } from "../../../../traces/logs/patterns/matchPattern.ts";
+import {
+  FILE_FIELD,
+  isUnchecked,
+  TIME_TARGET,
+  type Placeholder,
+} from "../../../../traces/logs/patterns/parsePattern.ts";
+import type { Doubt, PatternRow } from "../../../../traces/logs/patterns/patternTypes.ts";
 import { LineError } from "../../../../traces/logs/patterns/printedValues.ts";
 import { fieldOf, fieldSourcesOf } from "../../../../traces/logs/patterns/recordText.ts";
+import {
+  findJoinedFields,
+  possibleNone,
+  unknownLeapDay,
+} from "../../../../traces/logs/patterns/valueDoubts.ts";
+import { memoize, once } from "../../../collections.ts";
 import type { LoggedClasses } from "../values/loggedAtoms.ts";
-import { parseTime } from "../values/quantities.ts";
 import type { ValueClass } from "../values/valueClass.ts";
-import { readText, UNKNOWN_PLACE, withoutEnclosure, type ValueReader } from "./readValue.ts";
+import { requireWholeList } from "./bareLists.ts";
+import { fileValueOf } from "./fileValue.ts";
+import { mayFollowLeapDay, toMilliseconds, type TimeReader } from "./readTime.ts";
+import {
+  isSpecName,
+  mayBeNone,
+  readText,
+  UNKNOWN_PLACE,
+  withoutEnclosure,
+  type ValueReader,
+} from "./readValue.ts";
 import type { ResolvedRow, Target } from "./resolveTargets.ts";
 
-/** Returns the event for the texts that a pattern has matched in a record. Throws a `LineError`. */
-export type EventBuilder = (texts: readonly string[], record: unknown) => ReturnedEvent;
+/** Returns the event for a record that a pattern has matched, and adds to `doubts`. Throws a `LineError`. */
+export type EventBuilder = (
+  match: TextMatch,
+  record: unknown,
+  place: LogPlace,
+  doubts: Doubt[],
+) => ReturnedEvent;
 
-type Builder = (texts: readonly string[]) => unknown;
+export interface BuildContext {
+  readonly classes: LoggedClasses;
+  readonly reader: ValueReader;
+  readonly times: TimeReader;
+  /** The longest of `skew` and the deadlines, in milliseconds. */
+  readonly longestDuration: number;
+}
 
-const toMilliseconds =
-  (exponent: number) =>
-  (text: string): string => {
-    const number = parseDecimal(text);
-    if (number === undefined) throw new LineError("that is not a number");
-    return formatDecimal(decimal(number.digits, number.exponent + exponent));
-  };
+interface Line {
+  /** The text of each placeholder. */
+  readonly texts: readonly string[];
+  readonly match: TextMatch;
+  readonly place: LogPlace;
+  readonly doubts: Doubt[];
+}
 
-const readTime = (text: string): string => {
-  const time = parseTime(text);
-  if (time !== undefined) return formatDecimal(time.number);
-  throw new LineError(
-    "a time needs a form such as 2026-01-31 23:59:59 +0100; for a number, write @seconds or @ms",
-  );
-};
+type Builder = (line: Line) => unknown;
 
-const EVENT_FIELDS = new Map<string, readonly [field: keyof ReturnedEvent, read: (text: string) => string]>([
-  ["@run", ["run", String]],
-  ["@node", ["node", String]],
-  [TIME_TARGET, ["at", readTime]],
-  ["@seconds", ["at", toMilliseconds(3)]],
-  ["@ms", ["at", toMilliseconds(0)]],
-]);
+const PLAIN_WORD = /^[\w.-]*$/;
 
-export const createEventBuilder = (
-  { action, targets }: ResolvedRow,
-  placeholders: readonly Placeholder[],
-  classes: LoggedClasses,
-  reader: ValueReader,
-): EventBuilder => {
-  const valueAt = (
+/** Returns the builders for single placeholders of a row. */
+const createValueBuilders = (row: PatternRow, { reader, times, longestDuration }: BuildContext) => {
+  const { placeholders } = row;
+  const textAt = (
     source: number,
-    place = UNKNOWN_PLACE,
-    read = (text: string): unknown => reader.read(text, place),
+    place: ValueClass,
+    read: (text: string, line: Line) => unknown,
   ): Builder => {
     const { isEnclosed = false, targets: names = [] } = placeholders[source] ?? {};
-    return (texts) => {
-      const text = texts[source] ?? "";
+    return (line) => {
+      const text = line.texts[source] ?? "";
       try {
-        return read(isEnclosed ? withoutEnclosure(text, place) : text);
+        return read(isEnclosed ? withoutEnclosure(text, place) : text, line);
       } catch (error) {
         if (!(error instanceof LineError)) throw error;
         throw new LineError(`{${names.join(", ")}} is ${excerpt(text)}, but ${error.message}`);
       }
     };
   };
+  const checkName = (name: string, source: number, { match, doubts }: Line): string => {
+    const doubt = PLAIN_WORD.test(name) ? undefined : findJoinedFields(row, match, source);
+    if (doubt !== undefined) doubts.push(doubt);
+    return name;
+  };
+  const valueAt = (source: number, place = UNKNOWN_PLACE): Builder =>
+    textAt(source, place, (text, line) => {
+      const list = reader.readBareList(text, place);
+      if (list !== undefined) requireWholeList(line.match, source, row.words);
+      const value = list ?? reader.read(text, place);
+      if (typeof value !== "string" || isSpecName(value, place)) return value;
+      if (mayBeNone(value, place)) line.doubts.push(possibleNone(row, value));
+      return checkName(value, source, line);
+    });
+  const eventFieldOf = ({ name, source }: Target): Entries => {
+    const entry = (field: keyof ReturnedEvent, read: (text: string, line: Line) => string): Entries => [
+      [field, textAt(source, UNKNOWN_PLACE, (text, line) => read(readText(text), line))],
+    ];
+    if (name === "@run" || name === "@node")
+      return entry(name === "@run" ? "run" : "node", (text, line) => checkName(text, source, line));
+    if (name === "@seconds" || name === "@ms")
+      return entry("at", (text) => toMilliseconds(text, name === "@ms" ? 0 : 3));
+    if (name !== TIME_TARGET) return [];
+    const order = placeholders[source]?.dateOrder;
+    return entry("at", (text, { place, doubts }) => {
+      if (longestDuration > 0 && mayFollowLeapDay(text, order, longestDuration))
+        doubts.push(unknownLeapDay(row));
+      return times.read(text, order, place);
+    });
+  };
+  return { valueAt, eventFieldOf };
+};
+
+export const createEventBuilder = (
+  { action, targets }: ResolvedRow,
+  row: PatternRow,
+  context: BuildContext,
+): EventBuilder => {
+  const { classes } = context;
+  const { valueAt, eventFieldOf } = createValueBuilders(row, context);
   /** Builds one argument or variable from the targets that are its parts. */
   const partsOf = (
     parts: readonly [Target, ...Target[]],
@@ -77,41 +134,54 @@ export const createEventBuilder = (
           ? [() => step, partsOf(group, item ?? fields?.get(step), depth + 1)]
           : [valueAt(step, key), partsOf(group, item, depth + 1)],
     );
-    return (texts) => ({ "#at": pairs.map((pair) => pair.map((build) => build(texts))) });
+    return (line) => ({ "#at": pairs.map((pair) => pair.map((build) => build(line))) });
   };
   const fields = [...groupBy(targets, ({ section }) => section)].flatMap(([section, group]): Entries => {
-    if (section === undefined)
-      return group.flatMap(({ name, source }) => {
-        const [field, read] = EVENT_FIELDS.get(name) ?? [];
-        return field && read ? [[field, valueAt(source, undefined, (text) => read(readText(text)))]] : [];
-      });
+    if (section === undefined) return group.flatMap(eventFieldOf);
     const classOf = (name: string): ValueClass | undefined =>
-      section === "args" ? classes.classOfArgument(action, name) : classes.classOfName(name);
+      section === "args" ? classes.classOfArgument(action ?? "", name) : classes.classOfName(name);
     const values = [...groupBy(group, ({ name }) => name)];
     return [[section, objectOf(values.map(([name, parts]) => [name, partsOf(parts, classOf(name))]))]];
   });
-  const build = objectOf([["action", () => action], ...fields]);
-  const named = placeholders.filter(({ field }) => field !== undefined);
-  return named.length === 0 ? build : (texts, record) => build([...texts, ...printFields(record, named)]);
+  const build = objectOf(action === undefined ? fields : [["action", () => action], ...fields]);
+  const printers = row.placeholders.filter(({ field }) => field !== undefined).map(createFieldPrinter);
+  return (match, record, place, doubts) => {
+    if (printers.length === 0) return build({ texts: match.values, match, place, doubts });
+    const sources = once(() => fieldSourcesOf(record));
+    const texts = [...match.values, ...printers.map((print) => print(record, sources, place.file))];
+    return build({ texts, match, place, doubts });
+  };
 };
 
 type Entries = readonly (readonly [name: string, build: Builder])[];
 
 const objectOf =
   (entries: Entries) =>
-  (texts: readonly string[]): object => {
+  (line: Line): object => {
     const object: Record<string, unknown> = {};
-    for (const [name, build] of entries) object[name] = build(texts);
+    for (const [name, build] of entries) object[name] = build(line);
     return object;
   };
 
-/** Returns the fields of a record as a line would show them. */
-const printFields = (record: unknown, placeholders: readonly Placeholder[]): readonly string[] => {
-  const sources = fieldSourcesOf(record);
-  return placeholders.map(({ field: path = "", targets }) => {
-    if (targets.every((target) => target === "_")) return "";
-    const value = sources.map((source) => fieldOf(source, path)).find((found) => found !== undefined);
-    if (value === undefined) throw new LineError(`the record has no field ${excerpt(path)}`);
-    return stringifyExactJson(value);
-  });
+/** Returns a function that gives a field of a record as a line would show it. */
+const createFieldPrinter = (
+  placeholder: Placeholder,
+): ((record: unknown, sources: () => readonly unknown[], file: string) => string) => {
+  const { field = "" } = placeholder;
+  if (isUnchecked(placeholder)) return () => "";
+  const isFile = FILE_FIELD.test(field);
+  const printFile = memoize((file: string) => {
+    const value = fileValueOf(field, file);
+    return /^\d+$/.test(value) ? value : stringifyExactJson(value);
+  }, String);
+  return (record, sources, file) => {
+    // A record may have a field named `@file` of its own.
+    if (isFile && typeof record === "string" && !record.includes(field)) return printFile(file);
+    const value = sources()
+      .map((source) => fieldOf(source, field))
+      .find((found) => found !== undefined);
+    if (value !== undefined) return stringifyExactJson(value);
+    if (isFile) return printFile(file);
+    throw new LineError(`the record has no field ${excerpt(field)}`);
+  };
 };

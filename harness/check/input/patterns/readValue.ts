@@ -27,6 +27,8 @@ const describe = memoizeByIdentity((place: ValueClass) => {
     names,
     nones: [...names].filter(isNoneName),
     isComposite,
+    isList: place.facts.item !== undefined && ![...fields.keys()].some((field) => typeof field === "string"),
+    isOfConstant: elementOf.size > 0,
     isVariant: fields.has("tag") && fields.has("value"),
     isUnknown: isUntyped && elementOf.size === 0,
     hasNumbers: types.includes("number"),
@@ -38,6 +40,26 @@ const describe = memoizeByIdentity((place: ValueClass) => {
 export const UNKNOWN_PLACE: ValueClass = new ValueClass();
 
 const NULL_WORDS: ReadonlySet<string> = new Set(["None", "null", "nil", "<nil>", "Optional.empty"]);
+
+/** These may also be ordinary strings, so they mean "none" only where the spec has such a value. */
+const OTHER_NULL_WORD =
+  /^(?:[<(]?(?:none|null|nil|nothing|undef(?:ined)?|nullptr|(?:std::)?nullopt)[>)]?|Optional(?:Int|Long|Double)?\.(?:empty|absent)(?:\(\))?|\(\*[\w.]+\)\(nil\)|%!\w\(<nil>\))$/i;
+
+/** These may be text, but are no ids. */
+const NO_ID = /^(?:-+|n\/a|[<(](?:empty|unset)[>)])$/i;
+
+const UNCLEAR_NULL_WORD = /^(?:|\?|-1|empty|unset|absent|unknown|nobody|no-?one)$/i;
+
+const mayMeanNone = (text: string): boolean =>
+  OTHER_NULL_WORD.test(text) || NO_ID.test(text) || UNCLEAR_NULL_WORD.test(text);
+
+export const isSpecName = (name: string, place: ValueClass): boolean => describe(place).names.has(name);
+
+/** Returns whether a string may stand for the spec's value for "none". */
+export const mayBeNone = (value: string, place: ValueClass): boolean =>
+  describe(place).nones.length > 0 && mayMeanNone(value);
+
+const OPTION_NAME = /^(?:Some|Optional(?:Int|Long|Double|\.of)?)$/;
 
 const isString = ({ opener }: Group): boolean => opener === '"' || opener === "'";
 
@@ -83,13 +105,29 @@ export class ValueReader {
       if (nones.length === 1) return nones[0];
       throw new LineError("the spec does not have exactly one value such as None or Nil there");
     }
-    if (group?.name === "Some" || group?.name === "Optional") return this.read(group.content, place);
+    if (
+      nones.length === 1 &&
+      (OTHER_NULL_WORD.test(text) || (describe(place).isOfConstant && NO_ID.test(text)))
+    )
+      return nones[0];
+    if (group && OPTION_NAME.test(group.name)) return this.read(group.content, place);
     // In "Thread-1 (worker)", this is only a remark on the word before it.
     if (text.startsWith("(") && group && !isComposite && !isUnknown)
       throw new LineError("the spec has no tuple there; if the value is inside, put ( and ) in the pattern");
     return group && (isComposite || (isUnknown && group.name === ""))
       ? this.#readCollection(group, place)
       : this.#readAtom(text, place, false);
+  }
+
+  /** Returns the elements of a list such as `1,2,3`, or undefined if the text has another meaning in this place. */
+  readBareList(printed: string, place: ValueClass): readonly unknown[] | undefined {
+    const { isList, names, hasStrings, hasNumbers, hasBooleans } = describe(place);
+    if (!isList || hasStrings || hasNumbers || hasBooleans) return undefined;
+    const text = readText(printed);
+    if (text === "") return [];
+    if (names.has(text) || (mayMeanNone(text) && text !== "-1") || /[;|=()[\]{}<>]|[^,\s]\s|,$/.test(text))
+      return undefined;
+    return this.#readCollection({ name: "", opener: "[", content: text }, place) as readonly unknown[];
   }
 
   #readAtom(text: string, place: ValueClass, isQuoted: boolean): unknown {

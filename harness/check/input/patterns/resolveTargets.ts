@@ -1,5 +1,5 @@
 import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
-import { TIME_TARGET } from "../../../../traces/logs/patterns/parsePattern.ts";
+import { isAsserted, TIME_TARGET } from "../../../../traces/logs/patterns/parsePattern.ts";
 import type { PatternRow } from "../../../../traces/logs/patterns/patternTypes.ts";
 import { allOf, failure, success, type Result } from "../../../../traces/problem.ts";
 import { stateMembersOf } from "../../../spec/actions/specSignature.ts";
@@ -28,7 +28,8 @@ export interface Target {
 }
 
 export interface ResolvedRow {
-  readonly action: string;
+  /** Absent for a state assertion. */
+  readonly action: string | undefined;
   readonly targets: readonly Target[];
 }
 
@@ -37,24 +38,55 @@ const TARGET = /^(?:@(args|state|before)\.)?([\w:!]+)((?:\[@?[\w.]+\]|\.\w+)*)$/
 const refuse = (message: string, repair?: string): Result<never> =>
   failure({ code: "CFG120", message, repair });
 
+const toModule = (fields: Partial<TraceEvent>, spec: LoadedSpec) =>
+  fromAuthoredEvent({ line: 1, event: { seq: 1, ...fields } }, spec);
+
+const moduleNameOf = (authored: string, section: Section, action: string | null, spec: LoadedSpec): string =>
+  Object.keys(
+    toModule({ action: action ?? undefined, [section]: { [authored]: 0 } }, spec).event[section] ?? {},
+  )[0] ?? "";
+
+/** Returns the targets of a row without an action that name variables, but are not asserted. */
+export const findUnreadVariables = (
+  { action, placeholders }: PatternRow,
+  spec: LoadedSpec,
+): readonly string[] =>
+  (action === null ? placeholders : [])
+    .flatMap(({ targets }) => targets)
+    .filter((text) => {
+      const [, declared, authored = ""] = TARGET.exec(text) ?? [];
+      return (
+        declared === undefined &&
+        loggableNamesOf("", spec).state.includes(moduleNameOf(authored, "before", null, spec))
+      );
+    });
+
 /** Looks up the names of a row in the spec. Problems: CFG120. */
 export const resolveRow = ({ action, placeholders }: PatternRow, spec: LoadedSpec): Result<ResolvedRow> => {
-  const toModule = (fields: Partial<TraceEvent>) =>
-    fromAuthoredEvent({ line: 1, event: { seq: 1, action: action ?? "", ...fields } }, spec);
-  const [problem] = checkEventNames({ file: "" }, toModule({}), spec);
+  const event = toModule({ action: action ?? undefined }, spec);
+  const [problem] = action === null ? [] : checkEventNames({ file: "" }, event, spec);
   if (problem !== undefined) return refuse(problem.message, problem.repair);
-  const { action: identifier = "" } = toModule({}).event;
-  const known = loggableNamesOf(identifier, spec);
-  const all = placeholders.flatMap(({ targets }, source) =>
+  const { action: identifier } = event.event;
+  const known = loggableNamesOf(identifier ?? "", spec);
+  const named = placeholders.flatMap(({ targets }, source) =>
     targets.filter((text) => text !== "_").map((text) => ({ text, source })),
+  );
+  // In a row without an action, other names are only labels.
+  const all = named.filter(
+    ({ text }) =>
+      action !== null ||
+      isAsserted(text) ||
+      EVENT_TARGETS.includes(text) ||
+      named.some((other) => isAsserted(other.text) && other.text.includes(`[${text}]`)),
   );
   const resolve = ({ text, source }: Pick<Target, "text" | "source">): Result<Target> => {
     const plain = { text, source, name: text, path: [] };
-    if (EVENT_TARGETS.includes(text)) return success(plain);
+    if (EVENT_TARGETS.includes(text) || (action === null && !isAsserted(text))) return success(plain);
     const [, declared, authored = "", steps = ""] = TARGET.exec(text) ?? [];
-    const sections: readonly Section[] = declared === undefined ? ["args", "state"] : [declared as Section];
+    const sections: readonly Section[] =
+      declared === undefined ? ["args", "state"] : [action === null ? "before" : (declared as Section)];
     const [meaning, other] = sections.flatMap((section) => {
-      const [name = ""] = Object.keys(toModule({ [section]: { [authored]: 0 } }).event[section] ?? {});
+      const name = moduleNameOf(authored, section, action, spec);
       return known[section === "args" ? "args" : "state"].includes(name) ? { section, name } : [];
     });
     if (other !== undefined)
@@ -66,7 +98,7 @@ export const resolveRow = ({ action, placeholders }: PatternRow, spec: LoadedSpe
       return all.some((target) => target.text.includes(`[${text}]`))
         ? success(plain)
         : refuse(
-            `{${text}} names no parameter of ${action ?? ""}, and no variable`,
+            `{${text}} names ${action === null ? "" : `no parameter of ${action}, and `}no variable`,
             listNames(known.args, spec),
           );
     const path = [...steps.matchAll(/\[(.*?)\]|\.(\w+)/g)].map(

@@ -59,7 +59,20 @@ const parseNumber = (text: string): Decimal | undefined => {
   return /^0\d*e\d+$/i.test(text) ? undefined : parseDecimal(text);
 };
 
-const MONTHS = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
+export const MONTHS: readonly string[] = [
+  "jan",
+  "feb",
+  "mar",
+  "apr",
+  "may",
+  "jun",
+  "jul",
+  "aug",
+  "sep",
+  "oct",
+  "nov",
+  "dec",
+];
 /** The dates of web servers' logs, HTTP and email, such as `31/Jan/2026` and `Sat, 31 Jan 2026`. */
 const NAMED_DATE = /^(?:[a-z]{3}, )?(\d\d?)[ /-]([a-z]{3})[ /-](\d{4})/i;
 const TIME =

@@ -1,0 +1,60 @@
+// Finds where a time ends in a line. It also finds times that cannot be read, so that they are refused instead of cut.
+
+import { matchesAt } from "./printedValues.ts";
+
+const MONTH = "(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)";
+const DATE = [
+  String.raw`\d{4}[./-]\d\d[./-]\d\d`,
+  String.raw`(?:[A-Z][a-z]{2}, )?\d\d?[ /-][A-Z][a-z]{2}[ /-]\d{4}`,
+  String.raw`[A-Z][a-z]{2} {1,2}\d\d?(?:,? \d{4})?`,
+  String.raw`\d\d?[./-]\d\d?[./-]\d{2,4}|\d\d[./-]\d\d`,
+  String.raw`[IWEF](?:\d{4}){1,2}|(?:19|20)\d{6}`,
+].join("|");
+const ZONE_NAME = "[ECMP][SD]T|[CEW]ES?T|[BHIJK]ST|A[CEKW][SD]T|NZ[SD]T|[CEW]AT|MSK|SAST|SGT|HKT|BRT";
+const ZONE = String.raw`(?:Z| ?UTC| ?GMT)?(?: ?[+-]\d\d?(?::?\d\d)?\b)?(?: (?:UTC|${ZONE_NAME})\b|\[[\w/]+\])?`;
+const CLOCK = String.raw`\d\d?:\d\d:\d\d(?:[.,]\d+|:\d{3}\b)?(?: ?(?:[AP]M|[ap]m)\b)?`;
+
+export const TIMESTAMP: RegExp = new RegExp(
+  String.raw`(?<!\d)(?:(?:(?:(?:${DATE})[T :])?${CLOCK}|(?:${DATE})T\d\d:\d\d)${ZONE}` +
+    String.raw`|(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun) ${MONTH} {1,2}\d\d? ${CLOCK}${ZONE}(?: (?:19|20)\d\d\b)?)`,
+  "y",
+);
+
+/** An id or the name of a file may have these forms too. */
+const COMPACT_TIME = new RegExp(
+  String.raw`(?<!\d)(?:\d{4}-?\d\d-?\d\d[-_T ]\d\d?[:.]\d\d?[:.]\d\d?(?:[.,:]\d+)?|(?:\d\d)?\d{6}[ T]\d{6}(?:[.,]\d+)?)(?!\d)${ZONE}`,
+  "y",
+);
+
+/** The seconds from 1970 to a time between 2001 and 2033. */
+const SECONDS = /(?<!\d)1\d{9}(?:\.\d+)?(?!\w)/y;
+
+const TIME_WITH_YEAR = /(?:\d{4}[/-]\d\d[/-]\d\d|[A-Z][a-z]{2}[ /-]\d{4})[T :]\d\d?:\d\d/;
+const SYSLOG_TIME = new RegExp(String.raw`${MONTH} {1,2}\d\d? \d\d:\d\d`);
+const ANY_COMPACT_TIME = new RegExp(COMPACT_TIME.source);
+
+const weakFormOf = (text: string): RegExp | null => {
+  if (TIME_WITH_YEAR.test(text)) return null;
+  if (ANY_COMPACT_TIME.test(text)) return COMPACT_TIME;
+  return SYSLOG_TIME.test(text) ? null : SECONDS;
+};
+
+/** Finds the times of one line. A form that may be something else counts only if the line has no clearer one. */
+export class TimeScanner {
+  readonly #text: string;
+  #weakForm: RegExp | null | undefined;
+
+  constructor(text: string) {
+    this.#text = text;
+  }
+
+  /** Returns the end of the time at `start`, or else `start`. */
+  endOfTime(start: number): number {
+    const text = this.#text;
+    if (matchesAt(TIMESTAMP, text, start)) return TIMESTAMP.lastIndex;
+    if (this.#weakForm === undefined) this.#weakForm = weakFormOf(text);
+    return this.#weakForm !== null && matchesAt(this.#weakForm, text, start)
+      ? this.#weakForm.lastIndex
+      : start;
+  }
+}

@@ -1,0 +1,97 @@
+// The doubts about the values that a row reads, or does not read.
+
+import { excerpt, jsonText } from "../../format/jsonValue.ts";
+import type { TextMatch } from "./matchPattern.ts";
+import { escapePattern } from "./parsePattern.ts";
+import type { Doubt, PatternRow } from "./patternTypes.ts";
+
+const doubtOf = (code: string, { pattern }: PatternRow, claim: string, repair: string): Doubt => ({
+  code,
+  describe: () => ({ message: `the pattern ${jsonText(pattern)} ${claim}`, repair }),
+});
+
+/** Returns a row in which `rewrite` has replaced the targets of each placeholder. */
+const rewriteRow = ({ pattern }: PatternRow, rewrite: (target: string) => string): string =>
+  jsonText(
+    pattern.replaceAll(/\{\{|\{([^{}=]+)/g, (token, targets?: string) =>
+      targets === undefined
+        ? token
+        : `{${targets
+            .split(",")
+            .map((target) => rewrite(target.trim()))
+            .join(", ")}`,
+    ),
+  );
+
+/** `targets` are those of a `null` row that name variables. */
+export const unreadVariables = (row: PatternRow, targets: readonly string[]): Doubt => {
+  const asserted = rewriteRow(row, (target) => (targets.includes(target) ? `@before.${target}` : target));
+  const ignored = rewriteRow(row, (target) => (targets.includes(target) ? "_" : target));
+  return doubtOf(
+    "CFG124",
+    row,
+    `has no action, so its value for ${targets.join(" and ")} is not checked`,
+    `To check the state at this line, change the row to ${asserted}: null. Otherwise change it to ${ignored}: null.`,
+  );
+};
+
+export const findUnclearColumn = (row: PatternRow, { remarks, text, end }: TextMatch): Doubt | undefined => {
+  for (const remark of remarks) {
+    if (remark.kind === "doubt")
+      return doubtOf(
+        "CFG125",
+        row,
+        remark.text,
+        "Above that row, add one that has this text, with {_} for each value that is not checked.",
+      );
+    if (remark.kind === "afterTabs" && (row.pattern.includes("\t") || text.includes("\t", end - 1)))
+      return doubtOf(
+        "CFG125",
+        row,
+        "reads several tabs as one, although they may enclose an empty column",
+        String.raw`Write \t in the pattern for each tab of the line, and {_} for each column that is not checked.`,
+      );
+  }
+  return undefined;
+};
+
+/** The mark before a second field, as in `17;retry` and `17/attempt=1`. */
+const SECOND_FIELD = /[,;|]|[^\w.=-](?=[\w.-]+=[^=])/;
+
+/** Returns CFG125 if a word that is read as one name may consist of several fields. */
+export const findJoinedFields = (
+  row: PatternRow,
+  { text, values, starts }: TextMatch,
+  index: number,
+): Doubt | undefined => {
+  const value = values[index] ?? "";
+  const before = text.charAt((starts[index] ?? 0) - 1);
+  const mark =
+    SECOND_FIELD.exec(value)?.[0] ?? (/[:/]/.test(before) && value.includes(before, 1) ? before : undefined);
+  // Quotes and brackets show where a value ends.
+  if (mark === undefined || /^(?:b?["']|(?:[A-Z][\w.]* ?)?[([{<]).*["')\]}>]$/s.test(value)) return undefined;
+  const name = `{${row.placeholders[index]?.targets.join(", ") ?? ""}}`;
+  const pattern = row.pattern.replace(name, () => `${name}${escapePattern(mark)}*`);
+  return doubtOf(
+    "CFG125",
+    row,
+    `reads ${excerpt(value)} as one value, although it may be several fields`,
+    `If the value ends at the ${jsonText(mark)}, add ${jsonText(pattern)}: ${jsonText(row.action)} above that row.`,
+  );
+};
+
+export const possibleNone = (row: PatternRow, value: string): Doubt =>
+  doubtOf(
+    "CFG126",
+    row,
+    `reads ${excerpt(value)} as an ordinary value, although it may mean that there is none`,
+    "If it does, add a row above with this text in place of the placeholder, or convert the value in fromLog.",
+  );
+
+export const unknownLeapDay = (row: PatternRow): Doubt =>
+  doubtOf(
+    "CFG127",
+    row,
+    "reads a time in March without a year, so skew and deadlines assume that February had 29 days",
+    "Unless that is so, log the year, or add it in fromLog.",
+  );

@@ -4,6 +4,7 @@ import { stringLiteral, tupleText } from "../spec/generate/moduleText.ts";
 import type { GeneratedModule } from "../spec/generate/writeModule.ts";
 import { encodePlan } from "./branches.ts";
 import { encodeFields, type Fields } from "./fields.ts";
+import { PICK_LOG_LINES } from "./pickLog.ts";
 import type { CheckedProperty } from "./properties.ts";
 import { thresholds } from "../../traces/thresholds.ts";
 
@@ -17,6 +18,8 @@ export interface EvaluatorModule extends Pick<
   readonly properties: readonly CheckedProperty[];
   /** For each `Conf_Disjunct<i>` that the module defines, the number of its action. */
   readonly actions?: readonly number[];
+  /** For each of these disjuncts, how many of its first arguments influence the strategies of a simulation. */
+  readonly weightedArguments?: readonly number[];
   /** The branches of these disjuncts. */
   readonly coverage?: CoveragePlan;
   /** Whether a step depends only on the state, so that it may be cached. */
@@ -39,6 +42,7 @@ export const toGeneratedModule = (module: EvaluatorModule): Omit<GeneratedModule
   bundled: ["Conf_Service"],
   data: [...(module.data ?? []), "Conf_given == 0"],
   lines: [
+    ...PICK_LOG_LINES,
     ...module.lines,
     ...module.properties.flatMap(({ define }, index) => define(`Conf_Property${index}`)),
     // TLC requires an initial predicate and a next-state action that use a variable. Its own model checker finds no
@@ -85,6 +89,7 @@ export const encodeSettings = (module: EvaluatorModule, spec: LoadedSpec): strin
     isPure: module.isPure,
     properties: module.properties.map(encodeProperty),
     actions: module.actions ?? [],
+    weightedArguments: module.weightedArguments ?? [],
     coverage: encodePlan(module.coverage),
     hasOpenChoices,
     ...(hasOpenChoices && ownNameFields(spec)),

@@ -10,14 +10,26 @@ import { packageFile } from "../files.ts";
 const root = directoryForSuite();
 
 /** Computes the effect of every choice that it receives. `args` must be what it is without further choices. */
-const PERFORM = `const perform = (state, { action, args, choices, after }) => {
+const PERFORM = `const perform = (state, { action, args, choices }) => {
   const names = { Take: "m", Two: "a", Twice: "v", Unused: "t" };
   if (Object.keys(args).some((name) => name !== names[action])) throw new Error("unexpected argument");
-  if (action === "Either") return after;
+  if (action === "Either") return { ...state, x: choices?.p ?? 9 };
   if (choices === undefined) return undefined;
   const { m, a, b, n } = choices;
   const changes = { Take: { x: m }, Two: { x: a, y: Math.min(Number(b), 6) }, Twice: { x: 1, y: 2 }, Mixed: { x: n } };
   return { ...state, ...changes[action] };
+};`;
+
+const clerks = (body: string): string => `let box, isBusy;
+const take = (letter) => (box = box.length === 0 ? [1, 2] : box.filter((other) => other !== letter));
+export default {
+  kind: "stateful",
+  start: async () => void (box = [1, 2]),
+  perform: async (step) => {
+    ${body}
+    return true;
+  },
+  project: () => ({ box: { "#set": box } }),
 };`;
 
 const FILES = {
@@ -39,7 +51,37 @@ for await (const line of createInterface({ input: process.stdin })) {
   if (start) respond(start);
   for (const step of steps) respond(perform(state, step));
 }`,
+  "Inbox.tla": String.raw`---- MODULE Inbox ----
+VARIABLE box
+Init == box = {1, 2}
+Clerk(self) == (\E letter \in box : box' = box \ {letter}) \/ (box = {} /\ box' = {1, 2})
+Next == \E self \in {1, 2} : Clerk(self)
+====`,
+  "Inbox.cfg": "INIT Init\nNEXT Next\n",
+  "obedient.mjs": clerks(`await null;
+    if (step.choices && !box.includes(step.choices.letter)) return "gone";
+    take(step.choices?.letter ?? box[0]);`),
+  "busy.mjs": clerks(`if (isBusy && box.length === 2) return "busy";
+    isBusy = true;
+    await new Promise(setImmediate);
+    isBusy = false;
+    take(box.find((letter) => !step.after?.box["#set"].includes(letter)) ?? box[0]);`),
   "logged.ndjson": '{"action":"Two","args":{"a":1,"b":900}}\n',
+  "Gate.tla": String.raw`---- MODULE Gate ----
+VARIABLE x
+Init == x = 0
+Scan == IF \E t \in {1, 2} : x = 0 THEN x' = 9 ELSE \E t \in {3} : x' = t
+Next == Scan \/ x' = 0
+====`,
+  "tested.ndjson": '{"action":"Scan","args":{"t":2}}\n',
+  "failed.ndjson": '{"action":"Scan","args":{"t":3}}\n',
+  "gate.json": JSON.stringify({
+    spec: "Gate.tla",
+    cfg: "Inbox.cfg",
+    models: {},
+    traces: ["tested.ndjson"],
+    witnesses: 1,
+  }),
   "witnessed.json": JSON.stringify({
     spec: "Misnamed.tla",
     cfg: fixtureFile("InnerChoices.cfg"),
@@ -49,13 +91,15 @@ for await (const line of createInterface({ input: process.stdin })) {
   }),
 };
 
-const run = (...args: readonly string[]): string => {
+const run = (...args: readonly string[]): string => runWithStatus(0, ...args);
+
+const runWithStatus = (expected: number, ...args: readonly string[]): string => {
   const { status, stdout, stderr } = spawnSync(
     process.execPath,
     [packageFile("dist", "cli.js"), ...args, "--memory", "512"],
     { cwd: root, encoding: "utf8" },
   );
-  expect(status, stdout + stderr).toBe(0);
+  expect(status, stdout + stderr).toBe(expected);
   return stdout;
 };
 
@@ -78,13 +122,27 @@ describe.runIf(toolchain.ok)("the choices inside an action", { timeout: 300_000 
     ).toContain("InnerChoices.tla:11");
   });
 
-  test("add no transitions to those of TLC, and no names to the graph file", () => {
+  test("add no transitions to those of TLC, and no names to the released keys of the graph file", () => {
     run("graph", ...model(), "--out", "graph.json");
     const text = readFileSync(path.join(root, "graph.json"), "utf8");
-    const { states } = JSON.parse(text) as { states: Record<string, { next: unknown[] }> };
+    const { states } = JSON.parse(text) as { states: Record<string, { next: unknown[]; choices?: unknown }> };
     const transitions = Object.values(states).flatMap(({ next }) => next).length;
     expect(JSON.parse(run("model", ...model(), "--json"))).toMatchObject({ generated: 1 + transitions });
-    expect(text).not.toMatch(/\b[bn]":/u);
+    expect(JSON.stringify(Object.values(states).map(({ choices }) => choices))).not.toMatch(/\b[bnp]":/u);
+    expect(text).toContain('{"p":7}');
+  });
+
+  test("excuse the rejection of a concurrent step only if the driver reads them", () => {
+    const args = ["replay", "--spec", "Inbox.tla", "--cfg", "Inbox.cfg", "--parallel"];
+    run(...args, "--driver", "obedient.mjs");
+    expect(runWithStatus(1, ...args, "--driver", "busy.mjs")).toContain("busy");
+  });
+
+  test("may be in the condition of an IF, in a witness and in an explanation", () => {
+    expect(run("run", "--config", "gate.json", "--no-mutation", "--verbose")).toContain(
+      "plain TLC accepted 1 of 1",
+    );
+    expect(runWithStatus(1, "check", "failed.ndjson", "--config", "gate.json")).toContain("Scan(t = 2)");
   });
 
   test("are in a witness that plain TLC accepts, even if the spec's file has another name", () => {

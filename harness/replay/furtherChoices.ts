@@ -10,12 +10,22 @@ type Arguments = SpecAction["args"];
 
 export const furtherChoiceName = (name: string): string => PREFIX + name;
 
+export const isFurtherChoice = (name: string): boolean => name.startsWith(PREFIX);
+
+/** Returns only the further choices, under their names in the spec. */
+export const furtherChoicesIn = (args: Arguments): Arguments =>
+  Object.fromEntries(
+    Object.entries(args).flatMap(([name, value]) =>
+      isFurtherChoice(name) ? [[name.slice(PREFIX.length), value]] : [],
+    ),
+  );
+
 const omitFurther = memoizeByIdentity((args: Arguments): Arguments =>
-  Object.fromEntries(Object.entries(args).filter(([name]) => !name.startsWith(PREFIX))),
+  Object.fromEntries(Object.entries(args).filter(([name]) => !isFurtherChoice(name))),
 );
 
 export const withoutFurtherChoices = (args: Arguments): Arguments => {
-  for (const name in args) if (name.startsWith(PREFIX)) return omitFurther(args);
+  for (const name in args) if (isFurtherChoice(name)) return omitFurther(args);
   return args;
 };
 

@@ -306,6 +306,11 @@ export const TRACE_CODES = {
     "a warning: the traces of a test may be one run or several, and only one of these readings conforms",
     'If they are one run, set "merge": true and "skew": 0 in the config file, and let a restarted node keep its trace. Otherwise give each run its own test, or set "merge": false.',
   ),
+  TRC076: code(
+    "unchecked choice",
+    "a warning: an argument of an event has the name of a choice that it does not constrain",
+    "Give args for the step of the composed event, or give each quantifier of the action its own name.",
+  ),
   TRC090: code(
     "more problems",
     "only the first problems of a file are shown (100)",

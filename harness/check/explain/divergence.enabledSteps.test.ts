@@ -17,7 +17,13 @@ const step = (action: number, value: TlaValue, ...violated: readonly string[]) =
 });
 const stepsOf = (...enabled: readonly ReturnType<typeof step>[]) => {
   const traceEvent = { line: 2, event: { seq: 1, action: "Put", args: { n: 7 } } };
-  return listEnabledSteps({ enabled, successors: [], traceEvent, shape } as unknown as DivergenceEvidence);
+  return listEnabledSteps({
+    spec: { shape: { occurrences: [] } },
+    enabled,
+    successors: [],
+    traceEvent,
+    shape,
+  } as unknown as DivergenceEvidence);
 };
 const put = (n: number | string) => ({ action: "Put", args: { n } });
 

@@ -14,9 +14,9 @@ import type {
 import type { SegmentResult } from "../search/segmentResult.ts";
 import { modelValuesIn } from "../search/waitingEvent.ts";
 import { argumentsMatch, stateDifferences, variablesOfPaths } from "../module/requiredValue.ts";
-import { namedArguments } from "../search/stepLabels.ts";
 import { countDifferences, toDifference, type ValueDifference } from "../module/valueDifference.ts";
 import { formatDifferences } from "./differenceText.ts";
+import { possibleSteps } from "./possibleSteps.ts";
 import {
   describeClosestInstance,
   explainDomains,
@@ -409,11 +409,7 @@ const MAX_STEPS = 1_000;
 export const listEnabledSteps = (evidence: DivergenceEvidence) => {
   const allowedSteps = new Map<string, EnabledAction>();
   const violatingSteps = new Map<string, ForbiddenAction>();
-  // The event's own arguments may be in a domain that is too large to list.
-  for (const { occurrence, args, violated } of [...evidence.enabled, ...evidence.successors]) {
-    if (occurrence?.leaf !== true) continue;
-    const key = `${occurrence.name}(${args.map(canonicalText).join(", ")})`;
-    const step = { action: occurrence.name, args: namedArguments(occurrence, args) };
+  for (const { key, step, violated } of possibleSteps(evidence)) {
     const names = [...(violatingSteps.get(key)?.violates ?? []), ...violated];
     if (violated.length === 0) allowedSteps.set(key, step);
     else violatingSteps.set(key, { ...step, violates: [...new Set(names)].toSorted() });

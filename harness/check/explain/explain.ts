@@ -5,6 +5,7 @@ import { itemAt } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { canonicalText } from "../../spec/values/value.ts";
 import type { Divergence, IncompletePart } from "../checkReport.ts";
+import { completeVocabulary } from "../module/vocabulary.ts";
 import type { Explanation, SegmentResult } from "../search/segmentResult.ts";
 import { listedStates, takeStates } from "../search/states.ts";
 import { listSteps } from "../search/steps.ts";
@@ -16,7 +17,7 @@ import { explainDivergence, mismatchDistance } from "./divergence.ts";
 import { noFindings, type Findings } from "./evidence.ts";
 import { withLimitingConstants } from "./limitingConstants.ts";
 import { describeOmissions } from "./readFindings.ts";
-import { whyNot } from "./whyNot.ts";
+import { eventSegment, whyNot } from "./whyNot.ts";
 
 export interface Explanations {
   readonly explained: readonly SegmentResult[];
@@ -154,7 +155,17 @@ const addEnabledSteps = async (events: readonly Examined[], spec: LoadedSpec, se
   }));
   const timeoutSeconds = Math.min(session.timeoutSeconds ?? Infinity, ENABLED_STEPS_SECONDS);
   const limit = successorLimit(asked.length);
-  const answer = await listSteps({ header, queries, limit }, spec, { ...session, timeoutSeconds });
+  // The steps have the picks that the events log.
+  const vocabulary = completeVocabulary(
+    asked.map(({ result }) => eventSegment(result)),
+    spec,
+    session.vocabulary,
+  );
+  const answer = await listSteps({ header, queries, limit }, spec, {
+    ...session,
+    timeoutSeconds,
+    vocabulary,
+  });
   const indexes = new Map(asked.map((event, index) => [event, index]));
   const examined = events.map((event): Examined => {
     const index = indexes.get(event);

@@ -87,7 +87,7 @@ const unmatchedStep = ({ trace, matched }: Unmatched): ExpandedStep => {
 };
 
 /** The successors are compared with the logged state afterward, so the event has only its action and arguments. */
-const eventSegment = (result: Unmatched): Segment => {
+export const eventSegment = (result: Unmatched): Segment => {
   const { line, event, silentRules, picks }: ExpandedStep & PickedEvent = unmatchedStep(result);
   const { seq, action, args } = event;
   const { file, header } = result.trace;

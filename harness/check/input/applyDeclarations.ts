@@ -5,7 +5,7 @@ import {
   type Declarations,
 } from "../../spec/actions/actionContext.ts";
 import { statePredicatesOf } from "../../spec/properties/avoidance.ts";
-import { argumentsWith, declaredArgumentsOf } from "../../spec/actions/branchPicks.ts";
+import { argumentsWith, declaredArgumentsOf, loggableArgumentsOf } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { obligationsOf } from "../../spec/properties/obligations.ts";
 import { actionIdentifierOf, identifierOf, stateMembersOf } from "../../spec/actions/specSignature.ts";
@@ -136,7 +136,10 @@ const withDefaultArguments = (
   steps: readonly CompositionStep[],
   spec: LoadedSpec,
 ): readonly CompositionStep[] =>
-  steps.map((step) => ({
-    ...step,
-    args: step.args ?? Object.fromEntries(declaredArgumentsOf(step.action, spec).map((name) => [name, name])),
-  }));
+  steps.map((step) => {
+    if (step.args !== undefined) return step;
+    const declared = declaredArgumentsOf(step.action, spec);
+    const omittedPicks = loggableArgumentsOf(step.action, spec).filter((name) => !declared.includes(name));
+    const args = Object.fromEntries(declared.map((name) => [name, name]));
+    return { ...step, args, ...(omittedPicks.length > 0 && { omittedPicks }) };
+  });

@@ -5,7 +5,7 @@ import {
   type ActionOccurrence,
   type ArgumentConstraints,
 } from "../../spec/actions/actionContext.ts";
-import { splitAtPicks } from "../../spec/actions/branchPicks.ts";
+import { splitAtPicksOf } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { planSilentSteps } from "./silentSteps.ts";
 
@@ -17,8 +17,9 @@ export const labelledOccurrences = (spec: LoadedSpec): readonly ActionOccurrence
   ...spec.shape.occurrences,
 ];
 
-export const labelText = ({ args }: ActionOccurrence, index: number): string =>
-  `Conf_label' = <<${index + 1}, <<${args.map(({ text }) => text).join(", ")}>>>>`;
+/** `picks` are the texts of further values, which follow the tuple of the arguments. */
+export const labelText = ({ args }: ActionOccurrence, index: number, picks: readonly string[] = []): string =>
+  `Conf_label' = <<${[index + 1, `<<${args.map(({ text }) => text).join(", ")}>>`, ...picks].join(", ")}>>`;
 
 /**
  * Returns the step of an occurrence, in which the action is marked for coverage. An operator without parameters that
@@ -71,7 +72,7 @@ export const labelledBranchStep = (
   const coverage = leafOccurrences(spec)
     .filter((leaf) => leaf === action || leaf.path.includes(action.name))
     .flatMap((leaf) =>
-      splitAtPicks(leaf)
+      splitAtPicksOf(action)(leaf)
         .filter((part) => occurrenceText(part) === occurrenceText(branch))
         .map(({ call, outline = call }) => mark({ ...leaf, call: outline }).call),
     )

@@ -48,7 +48,7 @@ const stepDefinitions = (
   actions.map((action, index) => {
     const parameters = parametersByAction[index] ?? [];
     const disjuncts = occurrencesOf(action, spec.shape).map(
-      (occurrence) => `(${stepWithArguments(spec, occurrence, { action, logged: parameters })})`,
+      (occurrence) => `(${stepWithArguments(spec, occurrence, parameters)})`,
     );
     const head = `Conf_Step${index + 1}${parameters.length === 0 ? "" : "(Conf_a)"}`;
     return `${head} == ${disjuncts.join(" \\/ ") || "FALSE"}`;
@@ -58,11 +58,10 @@ const stepDefinitions = (
 const stepWithArguments = (
   spec: LoadedSpec,
   action: ActionOccurrence,
-  names: { readonly action: string; readonly logged: readonly string[] },
+  parameters: readonly string[],
 ): string => {
-  const parameters = names.logged;
   const whole = labelledStep(spec, action, argumentConstraints(action, parameters));
-  const picks = loggedPicksOf(action, names, spec.shape);
+  const picks = loggedPicksOf(action, parameters);
   if (picks.length === 0) return whole;
   const areUnlogged = (selected: readonly string[]): string =>
     selected.map((name) => `Conf_Len(Conf_a[${parameters.indexOf(name) + 1}]) = 0`).join(" /\\ ") || "TRUE";

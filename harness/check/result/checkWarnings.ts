@@ -6,6 +6,7 @@ import type { CoverageReport } from "./coverageReport.ts";
 import { withDoubts } from "./doubtedRuns.ts";
 import { swappedOperationWarnings, timeWarnings, type TimeSettings } from "./timeWarnings.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";
+import { uncheckedChoiceWarnings, type UncheckedChoice } from "./uncheckedChoices.ts";
 import { collectVacuityInput, collectVacuityWarnings, compareByFile, type SpecShape } from "./vacuity.ts";
 
 /** The parts of a `ValidationResult` that warnings come from. */
@@ -14,6 +15,7 @@ interface WarningSources {
     readonly specFile: string;
     readonly warnings: readonly Problem[];
     readonly times?: TimeSettings;
+    readonly uncheckedChoices?: readonly UncheckedChoice[];
     readonly edition?: Edition | undefined;
   };
   readonly traces: readonly ValidatedTrace[];
@@ -37,6 +39,7 @@ export const listWarnings = (
     ...collectVacuityWarnings(collectVacuityInput(traces, coverage, totals), spec),
     ...timeWarnings(counted, spec.times),
     ...swappedOperationWarnings(traces),
+    ...uncheckedChoiceWarnings(counted, spec.uncheckedChoices),
     ...createLikelyCauseWarnings(failureReasons, spec),
     ...distinctItems(traces.flatMap(readerWarnings), ({ message }) => message),
     ...distinctItems(traces.flatMap(runWarnings), ({ code, about }) => JSON.stringify([code, about])),
@@ -46,7 +49,7 @@ export const listWarnings = (
 
 /** Returns the runs with their final verdicts. Unlike `listWarnings`, it needs each doubt for every run that has it. */
 export const applyEdition = ({
-  spec: { edition, times, warnings },
+  spec: { edition, times, warnings, uncheckedChoices },
   traces,
   totals = [],
   report,
@@ -62,6 +65,7 @@ export const applyEdition = ({
       readerWarnings(trace).map((warning) => ({ ...warning, files: [trace.input ?? trace.file] })),
     ),
     ...totals.flatMap(timeWarningsOf),
+    ...uncheckedChoiceWarnings(totals, uncheckedChoices),
     ...ofTimes.filter((warning) => !isLocated(warning)),
     ...report.warnings,
   ];
@@ -69,7 +73,12 @@ export const applyEdition = ({
     ofFiles: openDoubts(ofFiles, edition),
     ofRun: (trace) =>
       openDoubts(
-        [...runWarnings(trace), ...timeWarningsOf(trace), ...swappedOperationWarnings([trace])],
+        [
+          ...runWarnings(trace),
+          ...timeWarningsOf(trace),
+          ...swappedOperationWarnings([trace]),
+          ...uncheckedChoiceWarnings([trace], uncheckedChoices),
+        ],
         edition,
       ),
   });

@@ -19,6 +19,7 @@ import { collectSpecWarnings } from "./specWarnings.ts";
 import { timeSettingsOf, type TimeSettings } from "./timeWarnings.ts";
 import { sumActions, type ValidatedTrace } from "./traceOutcome.ts";
 import { findCheckedArguments, findStoredArguments } from "../module/analysis/checkedArguments.ts";
+import { findUncheckedChoices, type UncheckedChoice } from "./uncheckedChoices.ts";
 import type { SpecShape } from "./vacuity.ts";
 import { withEditionAdvice, type Edition } from "../../edition.ts";
 import { applyEdition, listWarnings } from "./checkWarnings.ts";
@@ -84,6 +85,8 @@ export interface SpecSummary extends SpecShape {
   readonly times?: TimeSettings;
   /** The strings and field names in the spec. Absent in results that older versions stored. */
   readonly literals?: readonly string[];
+  /** Absent in results that older versions stored. */
+  readonly uncheckedChoices?: readonly UncheckedChoice[];
   /** Set if logs are read through `fromRun`, and so never streamed. */
   readonly usesFromRun?: true;
   /** The empty coverage report, if coverage was requested. */
@@ -99,6 +102,7 @@ export const summarizeSpec = (spec: LoadedSpec, coverage?: CoveragePlan): SpecSu
   edition: spec.declarations?.edition?.(),
   isSilent: planSilentSteps(spec) !== undefined,
   times: timeSettingsOf(spec.declarations),
+  uncheckedChoices: findUncheckedChoices(spec),
   literals: [...literalsOf(spec.model)],
   ...(spec.declarations?.fromRun && { usesFromRun: true }),
   shape: {

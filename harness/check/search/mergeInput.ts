@@ -1,8 +1,7 @@
 import { memoize } from "../../collections.ts";
 import { encodeFields, type Fields } from "../../evaluator/fields.ts";
 import { LOGGED_VALUES } from "../../evaluator/values.ts";
-import { occurrencesOf } from "../../spec/actions/actionContext.ts";
-import { loggedPicksOf } from "../../spec/actions/branchPicks.ts";
+import { loggedPicksOfEvent } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { valueText } from "../../spec/generate/moduleText.ts";
 import { int, seq, string, type TlaValue } from "../../spec/values/value.ts";
@@ -23,9 +22,7 @@ export const createMergeFields = (tables: BatchTables, spec: LoadedSpec): ((run:
       // The analysis finds the classes of parameters, but not those of the picks in a branch.
       const logsBranchPick = (action: string): boolean => {
         const logged = tables.parameters[tables.actions.indexOf(action)] ?? [];
-        return occurrencesOf(action, spec.shape).some(
-          (occurrence) => loggedPicksOf(occurrence, { action, logged }, spec.shape).length > 0,
-        );
+        return loggedPicksOfEvent(action, logged, spec.shape).length > 0;
       };
       if (actions.some(logsBranchPick)) return NO_MERGING;
       const plan = planMerging(actions, spec, segment.header.constants);

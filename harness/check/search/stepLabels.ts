@@ -2,11 +2,11 @@ import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import { smallIntOf, toItf, type TlaValue } from "../../spec/values/value.ts";
 import { elementsOf } from "./states.ts";
 
-/** Decodes the label of a step, `<<occurrence number, <<arguments>>>>`. Any other value has no occurrence. */
+/** Decodes the label of a step, `<<occurrence number, <<arguments>>, picks...>>`. Any other value has no occurrence. */
 export const decodeLabel = (label: TlaValue | undefined, occurrences: readonly ActionOccurrence[]) => {
-  const [number, args] = elementsOf(label);
+  const [number, args, ...picks] = elementsOf(label);
   const occurrence = occurrences[(smallIntOf(number) ?? 0) - 1];
-  return { occurrence, args: elementsOf(args) };
+  return { occurrence, args: elementsOf(args), ...(picks.length > 0 && { picks }) };
 };
 
 /** Returns the step of a label as a report shows it, or null if the value is not a label. */

@@ -34,6 +34,8 @@ export interface SpecStep {
   readonly occurrence: ActionOccurrence | undefined;
   /** The values of the occurrence's arguments. */
   readonly args: readonly TlaValue[];
+  /** The values of `pickNamesOf`, as far as the vocabulary has these picks (see `isPicked`). */
+  readonly picks?: readonly TlaValue[];
   /** After the variables, it has what the search remembers about the past, unless the step is not allowed. */
   readonly state: State;
   /** The properties that the step violates. The search can take the step if there are none. */

@@ -77,6 +77,9 @@ const buildActionCheck = (
       if (parameters.length === symbols.length) {
         for (const [position, name] of symbols.entries())
           substitutions.set(name, argument(parameters[position] ?? ""));
+        // An earlier line, such as the condition of an IF, may have its own copy of the quantifier.
+        const copies = new RegExp(`\\b(?:${symbols.join("|")})\\b`, "gu");
+        for (const [number, line] of lines.entries()) lines[number] = line.replaceAll(copies, "$&_0");
         add(`${pattern} \\in ${set}`);
       } else if (sizes.estimateBinder(binder) === Infinity && !symbols.some((name) => usedWords.has(name))) {
         unusedDomains.push(set);

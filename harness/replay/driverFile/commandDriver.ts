@@ -102,7 +102,7 @@ const loadCommand = async (
     createRacer: () => {
       if (!handshake.capabilities.supportsConcurrency) failWithoutConcurrency(context);
       const fail = (failure: CommandFailure): never => throwFailure(context, failure, null);
-      return Promise.resolve(createCommandRacer(connection, { fail, read, toRequest, encode }));
+      return Promise.resolve(createCommandRacer(connection, { fail, read, toRequest, encode, wantsChoices }));
     },
     stop: async () => {
       const shutdownFailure = await connection.end();
@@ -195,7 +195,7 @@ const FIX_PROTOCOL =
 const createSystem = (
   connection: Connection,
   context: DriverContext,
-  { read, toRequest, encode }: Omit<CommandCodec, "fail">,
+  { read, toRequest, encode }: Omit<CommandCodec, "fail" | "wantsChoices">,
 ): Omit<System, "canLoad"> & { readonly hasFailed: () => boolean } => {
   const pipeline = new RequestPipeline(connection);
   let currentState: SpecState | undefined;

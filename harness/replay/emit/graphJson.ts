@@ -3,7 +3,7 @@ import path from "node:path";
 import type { ItfValue } from "../../../traces/format/itf.ts";
 import type { Result } from "../../../traces/problem.ts";
 import type { Declaration } from "../../spec/syntax/expression.ts";
-import { withoutFurtherChoices } from "../furtherChoices.ts";
+import { furtherChoicesIn, withoutFurtherChoices } from "../furtherChoices.ts";
 import { plainArgs } from "../driverFile/plainValue.ts";
 import { encodingFor, type DriverEncoding } from "../driverFile/typedValues.ts";
 import { createDisabledSteps } from "../disabledSteps.ts";
@@ -48,8 +48,11 @@ export const inDeclarationOrder = (
 };
 
 /** Returns the content of a graph file that is to be stored in a directory. Problems: RPL006, RPL007. */
-export const graphContent = (suite: Suite, directory: string): Result<string> =>
-  joinSuiteLines(suite, graphJsonLines(suite, directory), directory);
+export const graphContent = (suite: Suite, directory: string): Result<string> => {
+  const content = joinSuiteLines(suite, graphJsonLines(suite, directory, true), directory);
+  // The optional key must not make a graph too large to write.
+  return content.ok ? content : joinSuiteLines(suite, graphJsonLines(suite, directory, false), directory);
+};
 
 /** Writes a graph file. Problems: RPL006 to RPL009. */
 export const writeGraphJson = async (suite: Suite, file: string): Promise<Result<WrittenSuite>> => {
@@ -64,7 +67,11 @@ export const writeGraphJson = async (suite: Suite, file: string): Promise<Result
  * Generates the lines of the JSON document, without line endings. Equal graphs produce equal lines. The IDs
  * of states and steps are derived from their content, so that a small change to the model changes few lines.
  */
-function* graphJsonLines({ header, graph: sourceGraph }: Suite, directory: string): Generator<string> {
+function* graphJsonLines(
+  { header, graph: sourceGraph }: Suite,
+  directory: string,
+  hasFurtherChoices: boolean,
+): Generator<string> {
   const { graph, states, steps } = canonicalizeGraph(sourceGraph);
   const [disabledSteps, labelCount] = [createDisabledSteps(graph), graph.labels.length];
   const stepId = (step: number): string => steps[step] ?? "";
@@ -91,7 +98,10 @@ function* graphJsonLines({ header, graph: sourceGraph }: Suite, directory: strin
   for (let state = 0; state < graph.states; state += 1) {
     const edges = [...edgesFrom(graph, state)];
     const next = edges.map((edge) => [stepId(stepNumber(graph, edge)), states[atEdge(graph.to, edge)] ?? ""]);
-    const choices = edges.map((edge) => plainArgs(withoutFurtherChoices(internalChoiceArgs(graph, edge))));
+    const choicesField = (key: string, select: typeof furtherChoicesIn) => {
+      const choices = edges.map((edge) => plainArgs(select(internalChoiceArgs(graph, edge))));
+      return choices.some((args) => Object.keys(args).length > 0) && { [key]: choices };
+    };
     const outside = graph
       .cutLabels(state)
       .flatMap((label) => (labelOf(graph, label).chosen ? [] : [stepId(label)]));
@@ -102,7 +112,9 @@ function* graphJsonLines({ header, graph: sourceGraph }: Suite, directory: strin
     const entry = {
       values: encode.state(graph.stateOf(state)),
       next,
-      ...(choices.some((args) => Object.keys(args).length > 0) && { choices }),
+      ...choicesField("choices", withoutFurtherChoices),
+      // Released clients add `choices` to the arguments of a step, so the others need their own key.
+      ...(hasFurtherChoices && choicesField("furtherChoices", furtherChoicesIn)),
       ...(outside.length > 0 && { outside }),
       ...(disabledIds.length > 0 && { forbidden: disabledIds }),
     };

@@ -1,7 +1,7 @@
 import { createNumbering } from "../../collections.ts";
 import { createValueReader, itemAt } from "../../evaluator/values.ts";
 import type { TlaValue } from "../../spec/values/value.ts";
-import { areListed, type LabeledDisjunct } from "../model/instances.ts";
+import { areListed, stepBindings, type LabeledDisjunct } from "../model/instances.ts";
 import type { GraphPart } from "./graphPart.ts";
 import { createIntList, intAt, maxEntry, type IntList } from "./intTables.ts";
 import {
@@ -9,7 +9,6 @@ import {
   createLabel,
   distinctSteps,
   stepTables,
-  zipNames,
   type GraphLabel,
   type TableGraph,
 } from "./stateGraph.ts";
@@ -129,13 +128,16 @@ export class GraphBuilder {
     const { label: template, parameters } = itemAt(this.#model.disjuncts, disjunct);
     const { action, chosen = [], own = [] } = template;
     const open = [...chosen, ...own];
-    const bindings = zipNames(parameters, args);
+    const bindings = stepBindings(parameters, args);
     const constant = bindings.filter(([name]) => !open.includes(name));
     const create = (values: typeof bindings): GraphLabel =>
       createLabel(action, Object.fromEntries(values), chosen, own);
     return {
       label: this.#labels.number(create(constant)) - 1,
-      step: open.length === 0 ? undefined : create(areListed(args) ? [...constant, ...bindings] : constant),
+      step:
+        open.length === 0
+          ? undefined
+          : create(areListed(bindings.map(([, value]) => value)) ? [...constant, ...bindings] : constant),
     };
   }
 }

@@ -1,3 +1,4 @@
+import { isPicked, pickText, withPickLog } from "../../evaluator/pickLog.ts";
 import { containsUnlistedSet, createValueReader, type EncodedValue } from "../../evaluator/values.ts";
 import {
   isUsed,
@@ -6,12 +7,19 @@ import {
   type ActionOccurrence,
 } from "../../spec/actions/actionContext.ts";
 import { unfoldNamed } from "../../spec/actions/actionNames.ts";
-import { hasArgument, splitAtPicks, withCommonPicks } from "../../spec/actions/branchPicks.ts";
+import {
+  commonPicksOf,
+  hasArgument,
+  pickNamesOf,
+  pickSymbolsOf,
+  splitAtPicks,
+} from "../../spec/actions/branchPicks.ts";
+import type { PickSymbol } from "../../spec/actions/pickSymbols.ts";
 import { printExpression } from "../../spec/syntax/printExpression.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TlaValue } from "../../spec/values/value.ts";
 import { isImpure } from "../../spec/syntax/variablesRead.ts";
-import { furtherChoiceName } from "../furtherChoices.ts";
+import { furtherChoiceName, isFurtherChoice } from "../furtherChoices.ts";
 import { createLabel, zipNames, type GraphLabel } from "../graph/stateGraph.ts";
 
 // An instance of a disjunct of Next has a value for each of its constant arguments. Every instance is a label,
@@ -23,12 +31,22 @@ export interface Disjunct {
   /** The same action, with its internal choices as additional arguments. */
   readonly occurrence: ActionOccurrence;
   /** Set if it has further choices: the same action with those too, after the arguments of `occurrence`. */
-  readonly extended?: ActionOccurrence | undefined;
+  readonly extended?: ExtendedAction | undefined;
+}
+
+interface ExtendedAction extends ActionOccurrence {
+  /** The symbols of all its choices. */
+  readonly symbols: readonly PickSymbol[];
+  /**
+   * The number of further choices that are outside any alternative. They come first. Only these influence a
+   * simulation, so that its seeds and counts stay as released.
+   */
+  readonly commonCount: number;
 }
 
 /** Returns the form of the action whose branches a simulation counts. */
 export const coveredAction = ({ call, occurrence, extended }: Disjunct): ActionOccurrence =>
-  extended ? call : occurrence;
+  (extended?.commonCount ?? 0) > 0 ? call : occurrence;
 
 export const disjunctsOf = (spec: LoadedSpec): readonly Disjunct[] => {
   if (spec.modules.quint !== undefined) return quintDisjuncts(spec);
@@ -46,18 +64,31 @@ const withFurtherChoices = (
   call: ActionOccurrence,
   occurrence: ActionOccurrence,
   spec: LoadedSpec,
-): ActionOccurrence | undefined => {
-  const picking = withCommonPicks(call, spec.model);
-  const further = picking?.args.filter(({ parameter }) => !hasArgument(occurrence, parameter)) ?? [];
-  if (picking === undefined || further.length === 0 || isImpure(spec)) return undefined;
-  if (!occurrence.binders.every(({ text }) => picking.binders.some((binder) => binder.text === text)))
-    return undefined;
-  const renamed = further.map((argument) => ({
-    ...argument,
-    parameter: furtherChoiceName(argument.parameter),
-  }));
-  return { ...picking, args: [...occurrence.args, ...renamed] };
+): ExtendedAction | undefined => {
+  const isFurther = (name: string): boolean => !hasArgument(occurrence, name);
+  if (!pickNamesOf(call).some(isFurther) || isImpure(spec)) return undefined;
+  const lifted = occurrence.definition.parameters.slice(call.definition.parameters.length);
+  const symbols = [...lifted.map(({ uid, name }) => ({ uid, name, isTest: false })), ...pickSymbolsOf(call)];
+  const common = commonPicksOf(call, spec.model).filter(isFurther);
+  const choices = [...new Set([...lifted.map(({ name }) => name), ...common, ...pickNamesOf(call)])].map(
+    (name) => ({
+      parameter: isFurther(name) ? furtherChoiceName(name) : name,
+      text: pickText(name),
+      constant: false,
+    }),
+  );
+  const logging = withPickLog(call, { symbols });
+  return logging && { ...logging, args: [...call.args, ...choices], symbols, commonCount: common.length };
 };
+
+/** Pairs the parameters of a disjunct with the values of a step, without the further choices that have no usable value. */
+export const stepBindings = (
+  parameters: readonly string[],
+  values: readonly TlaValue[],
+): ReturnType<typeof zipNames> =>
+  zipNames(parameters, values).filter(
+    ([name, value]) => !isFurtherChoice(name) || (isPicked(value) && !containsUnlistedSet(value)),
+  );
 
 /** The picks of a Quint action are arguments. Only those of an open action, or of a branch, are internal choices. */
 const quintDisjuncts = (spec: LoadedSpec): readonly Disjunct[] => {

@@ -1,5 +1,6 @@
 import { createActionMarker } from "../../evaluator/branches.ts";
 import type { EvaluatorModule } from "../../evaluator/module.ts";
+import { withPickLog } from "../../evaluator/pickLog.ts";
 import {
   findImpureCalls,
   leafOccurrences,
@@ -9,6 +10,7 @@ import {
 import { stateRestriction } from "../../spec/actions/behaviour.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { createModelValueNames } from "../../spec/generate/moduleText.ts";
+import type { Expression } from "../../spec/syntax/expression.ts";
 import { globalDefinition } from "../../spec/syntax/specModel.ts";
 import { isImpure } from "../../spec/syntax/variablesRead.ts";
 import { conjunction } from "../../spec/generate/writeModule.ts";
@@ -62,6 +64,9 @@ export const createModelModule = (
     properties: invariants,
     coverage,
     actions: disjuncts.map(({ call }) => actions.indexOf(call.name)),
+    weightedArguments: disjuncts.map(
+      ({ occurrence, extended }) => occurrence.args.length + (extended?.commonCount ?? 0),
+    ),
     isPure,
     countsLevels: !isPure,
     // Threads would share TLC's registers.
@@ -71,13 +76,14 @@ export const createModelModule = (
 };
 
 /** Returns the step of a disjunct, in which the formula of the coverage plan is marked. */
-const markedStep = (
-  { call, occurrence, extended }: Disjunct,
-  mark: ReturnType<typeof createActionMarker>,
-): ActionOccurrence =>
-  extended?.outline === undefined
-    ? mark(occurrence)
-    : { ...extended, call: mark({ ...call, call: extended.outline }).call, after: call.after };
+const markedStep = (disjunct: Disjunct, mark: ReturnType<typeof createActionMarker>): ActionOccurrence => {
+  const { call, extended } = disjunct;
+  const covered = coveredAction(disjunct);
+  if (extended === undefined) return mark(covered);
+  const wrap = (text: string, formula: Expression): string =>
+    formula === covered.remainder?.body ? mark({ ...covered, call: text }).call : text;
+  return withPickLog(call, { symbols: extended.symbols, wrap }) ?? extended;
+};
 
 /** In a graph, a constraint such as one on the search depth applies to the step that finds a state. */
 const dependsOnSearch = (name: string, { model }: LoadedSpec): boolean => {

@@ -4,9 +4,15 @@ import { itemAt } from "../../evaluator/values.ts";
 import { planCoverage } from "../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TlaValue } from "../../spec/values/value.ts";
-import { actionText, createLabel, zipNames, type GraphLabel } from "../graph/stateGraph.ts";
+import { actionText, createLabel, type GraphLabel } from "../graph/stateGraph.ts";
 import type { Step } from "../simulation/behaviour.ts";
-import { coveredAction, disjunctsOf, labelDisjuncts, type EncodedInstances } from "./instances.ts";
+import {
+  coveredAction,
+  disjunctsOf,
+  labelDisjuncts,
+  stepBindings,
+  type EncodedInstances,
+} from "./instances.ts";
 
 /** The parts of a model, numbered as the evaluator refers to them. */
 export type ModelParts = ReturnType<typeof modelPartsOf>;
@@ -49,7 +55,7 @@ export const createNumberedModel = (parts: ModelParts, instances: EncodedInstanc
   const createStep = (disjunct: number, values: readonly TlaValue[]): Step => {
     const { label, parameters, call } = itemAt(disjuncts, disjunct);
     const { action, chosen = [], own = [] } = label;
-    const bindings = zipNames(parameters, values);
+    const bindings = stepBindings(parameters, values);
     const argsWithout = (names: readonly string[]): GraphLabel["args"] =>
       Object.fromEntries(bindings.filter(([name]) => !names.includes(name)));
     const [constantArgs, namedArgs] = [argsWithout([...chosen, ...own]), argsWithout(own)];

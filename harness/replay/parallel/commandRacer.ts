@@ -12,6 +12,7 @@ import { createOutcomeCounter, type CrashOutcome, type Race, type RaceOutcome, t
 export interface CommandCodec {
   readonly encode: DriverEncoding;
   readonly toRequest: (step: SpecStep) => DriverRequest;
+  readonly wantsChoices: boolean;
   readonly read: ResponseReader;
   readonly fail: (failure: CommandFailure) => never;
 }
@@ -22,7 +23,7 @@ export interface CommandCodec {
  */
 export const createCommandRacer = (
   connection: Connection,
-  { toRequest, read, fail, encode }: CommandCodec,
+  { toRequest, read, fail, encode, wantsChoices }: CommandCodec,
 ): Racer => {
   /** The measured duration of one run in milliseconds, which is initially unknown. */
   let msPerRun = Infinity;
@@ -73,7 +74,7 @@ export const createCommandRacer = (
       outcomes.add(responses.join("\n"), () => parseOutcome(race, responses));
     }
     msPerRun = (performance.now() - startedAt) / runs;
-    return { outcomes: outcomes.all(), canOverlap: true };
+    return { outcomes: outcomes.all(), canOverlap: true, knowsChoices: wantsChoices };
   };
 };
 

@@ -1,4 +1,5 @@
 import { isSameAction, matchesState } from "../compare.ts";
+import { withoutFurtherChoices } from "../furtherChoices.ts";
 import type { SpecStep, SystemResponse } from "../driver.ts";
 import {
   requestedStep,
@@ -51,7 +52,13 @@ export const createGroupRunner = ({ graph, exemptions, racer }: RaceEngine) => {
   const { statesAfter } = createLinearizabilityChecker(graph, exemptions);
   return (group: ConcurrentPath, milliseconds: number) => {
     const requested = requestedEdges(graph, group);
-    const choices = new Map([...requested].map(([step, edge]) => [step, internalChoiceArgs(graph, edge)]));
+    const { outcomes, canOverlap, knowsChoices } = racer(toRace(graph, group, requested), milliseconds);
+    const choices = new Map(
+      [...requested].map(([step, edge]) => {
+        const all = internalChoiceArgs(graph, edge);
+        return [step, knowsChoices === true ? all : withoutFurtherChoices(all)];
+      }),
+    );
     const { checkLinearizable } = createLinearizabilityChecker(graph, exemptions, choices);
     const prefix = group.edges.map((edge) => stepNumber(graph, edge));
     /**
@@ -60,7 +67,6 @@ export const createGroupRunner = ({ graph, exemptions, racer }: RaceEngine) => {
      */
     const counts = { runs: 0, open: 0, astray: 0 };
     const violations: RaceViolation[] = [];
-    const { outcomes, canOverlap } = racer(toRace(graph, group, requested), milliseconds);
     /** The variables that the driver reported. */
     let compared: readonly string[] = [];
     for (const { outcome, runs } of outcomes) {

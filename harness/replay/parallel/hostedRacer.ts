@@ -31,10 +31,10 @@ export const createHostedRacer = (host: HostedDriver, context: DriverContext): R
       prefix: race.prefix.map(context.encode.step),
       concurrent: race.concurrent.map(context.encode.step),
     };
-    const { outcomes, canOverlap } = context.call("perform", () => run(host, { ...plain, milliseconds }));
+    const { outcomes, ...flags } = context.call("perform", () => run(host, { ...plain, milliseconds }));
     return {
       outcomes: outcomes.map((entry) => ({ ...entry, outcome: parseOutcome(race, entry.outcome) })),
-      canOverlap,
+      ...flags,
     };
   };
 };

@@ -117,8 +117,10 @@ const createSuccessorFunction =
       : null;
   };
 
-const hasChoices = (graph: StateGraph, edge: number, choices: GraphLabel["args"]): boolean =>
-  createLabel("", internalChoiceArgs(graph, edge)).text === createLabel("", choices).text;
+const hasChoices = (graph: StateGraph, edge: number, choices: GraphLabel["args"]): boolean => {
+  const made = Object.entries(internalChoiceArgs(graph, edge)).filter(([name]) => name in choices);
+  return createLabel("", Object.fromEntries(made)).text === createLabel("", choices).text;
+};
 
 /** Returns the spec's results for every order of the steps. */
 export const allLinearizations = (

@@ -35,6 +35,8 @@ export interface RaceRuns<Outcome = RaceOutcome> {
   readonly outcomes: readonly { readonly outcome: Outcome; readonly runs: number }[];
   /** Whether the steps could overlap. Steps that complete synchronously run one after another. */
   readonly canOverlap: boolean;
+  /** Whether the driver has seen the `choices` of the concurrent steps. Otherwise they cannot excuse a rejection. */
+  readonly knowsChoices?: boolean;
 }
 
 /** Repeats a race for about the given time, and at least once. */

@@ -41,6 +41,8 @@ export const runOverlapping = async (driver: DriverFunctions, race: PlainRace): 
   const outcomes = createOutcomeCounter<PlainOutcome>();
   const deadline = performance.now() + race.milliseconds;
   let canOverlap = false;
+  let knowsChoices = false;
+  const concurrent = race.concurrent.map((step) => watchChoices(step, () => (knowsChoices = true)));
   do {
     await driver.start(race.start);
     const prefixResponses: unknown[] = [];
@@ -51,7 +53,7 @@ export const runOverlapping = async (driver: DriverFunctions, race: PlainRace): 
     }
     // The result may be the system's own object, which the next steps would modify.
     const before = structuredClone(await driver.project());
-    const { responses, hasOverlapped } = await startConcurrently(driver, race);
+    const { responses, hasOverlapped } = await startConcurrently(driver, { ...race, concurrent });
     canOverlap ||= hasOverlapped;
     const outcome: PlainOutcome =
       typeof responses === "string"
@@ -61,8 +63,19 @@ export const runOverlapping = async (driver: DriverFunctions, race: PlainRace): 
     runs += 1;
     if ("crash" in outcome) break;
   } while (performance.now() < deadline);
-  return { outcomes: outcomes.all(), canOverlap };
+  return { outcomes: outcomes.all(), canOverlap, knowsChoices };
 };
+
+const watchChoices = (step: PlainStep, onRead: () => void): PlainStep =>
+  step.choices === undefined
+    ? step
+    : {
+        ...step,
+        get choices() {
+          onRead();
+          return step.choices;
+        },
+      };
 
 /** Runs the prefix and collects its responses. Returns the reason if a step fails, and null otherwise. */
 const runPrefix = async (driver: DriverFunctions, { prefix, timeout }: PlainRace, responses: unknown[]) => {

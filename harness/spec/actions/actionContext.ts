@@ -491,6 +491,8 @@ export interface CompositionStep {
   readonly action: string;
   /** Maps parameters of the action to arguments of the event. By default they are matched by name. */
   readonly args?: Readonly<Record<string, string>>;
+  /** If `args` were filled in by name: the picks of the action, which that does not include. */
+  readonly omittedPicks?: readonly string[];
   /** The minimum and maximum number of consecutive repetitions. The default is exactly one. */
   readonly times?: readonly [min: number, max: number];
 }

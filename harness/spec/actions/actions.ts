@@ -311,13 +311,14 @@ const withChoices = (
 
 /**
  * Returns the steps of an action that pass through a part of its body. The symbols that are bound on the way become
- * arguments. Returns null if two arguments would have the same name.
+ * arguments, unless `isArgument` rejects them. Returns null if two arguments would have the same name.
  */
 export const restrictTo = (
   { body, context }: ExpressionInContext,
   occurrence: ActionOccurrence,
+  isArgument?: (uid: string) => boolean,
 ): ActionOccurrence | null => {
-  const choices = boundSymbols(context.binders.slice(occurrence.binders.length), context);
+  const choices = boundSymbols(context.binders.slice(occurrence.binders.length), context, isArgument);
   const args = [...occurrence.args, ...choices.args];
   if (new Set(args.map(({ parameter }) => parameter)).size < args.length) return null;
   const parameters = [...occurrence.definition.parameters, ...choices.parameters];
@@ -479,10 +480,16 @@ const wrapInDefinitions = (expression: Expression, { enclosing }: Context): Expr
 /**
  * Converts the symbols that some quantifiers bind into parameters and arguments of the action inside them.
  */
-const boundSymbols = (binders: readonly Binder[], { scope }: Context) => {
-  const symbols = binders.flatMap(({ group, names, constant }) =>
-    group.uids.map((uid, index) => ({ uid, constant, name: names[index] ?? "" })),
-  );
+const boundSymbols = (
+  binders: readonly Binder[],
+  { scope }: Context,
+  isArgument?: (uid: string) => boolean,
+) => {
+  const symbols = binders
+    .flatMap(({ group, names, constant }) =>
+      group.uids.map((uid, index) => ({ uid, constant, name: names[index] ?? "" })),
+    )
+    .filter(({ uid }) => isArgument?.(uid) !== false);
   const nameOf = (uid: string): string => scope.model.parameters.get(uid)?.name ?? uid;
   return {
     parameters: symbols.map(({ uid }) => ({ uid, name: nameOf(uid), arity: 0 })),

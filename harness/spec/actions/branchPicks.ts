@@ -1,8 +1,15 @@
 import { memoizeByIdentity } from "../../collections.ts";
-import { occurrencesOf, parametersOf, type ActionOccurrence, type NextShape } from "./actionContext.ts";
+import {
+  isUsed,
+  occurrencesOf,
+  parametersOf,
+  type ActionOccurrence,
+  type NextShape,
+} from "./actionContext.ts";
 import { restrictTo } from "./actions.ts";
-import { picksIn, routesThrough, type Route } from "./pickRoutes.ts";
-import { subexpressionsOf, type Expression, type SpecModel } from "../syntax/expression.ts";
+import { routesThrough, type Route } from "./pickRoutes.ts";
+import { hasSymbol, picksIn, selectPickSymbols, uidsBoundIn, type PickSymbol } from "./pickSymbols.ts";
+import type { SpecModel } from "../syntax/expression.ts";
 import { ifPrintable } from "../syntax/scope.ts";
 
 // An action may pick values with quantifiers that are not its arguments: anywhere in a TLA+ action, and in the branches
@@ -16,66 +23,96 @@ interface Split {
   readonly branches: readonly ActionOccurrence[];
   /** The picks that an event may log. Each is an argument of every branch that can make a pick with its name. */
   readonly picks: readonly string[];
+  /** The symbols at which a TLA+ action was split. Empty if it could not be split. */
+  readonly symbols: readonly PickSymbol[];
 }
 
-const splitAction = memoizeByIdentity((action: ActionOccurrence) => split(action, MAX_BRANCHES));
+const splitAction = memoizeByIdentity((action: ActionOccurrence): Split => {
+  const { remainder, args, exposesPicks } = action;
+  if (remainder === undefined || exposesPicks) return split(action, [], MAX_BRANCHES);
+  const parameters = args.map(({ parameter }) => parameter);
+  const symbols = selectPickSymbols(remainder.body, parameters, remainder.context.scope.model);
+  const complete = split(action, symbols, MAX_BRANCHES);
+  if (symbols.every(({ name }) => complete.picks.includes(name))) return complete;
+  // A test or an alternative that cannot be unfolded must not hide the other picks.
+  const withoutTests = symbols.filter(({ isTest }) => !isTest);
+  const partial = split(action, withoutTests, MAX_BRANCHES);
+  const fallback = partial.symbols.length > 0 ? partial : split(action, withoutTests, 1);
+  return fallback.picks.length > complete.picks.length ? fallback : complete;
+});
 
-const split = (action: ActionOccurrence, maxBranches: number): Split => {
-  const unsplit = { branches: [action], picks: [] };
+const split = (action: ActionOccurrence, symbols: readonly PickSymbol[], maxBranches: number): Split => {
+  const unsplit = { branches: [action], picks: [], symbols: [] };
   const { remainder, before, binders, args, exposesPicks = false } = action;
   if (remainder === undefined) return unsplit;
   // The action may have received a guard since it was unfolded.
   const context = { ...remainder.context, before, binders };
-  const taken = args.map(({ parameter }) => parameter);
   // Drivers receive the picks of Quint, so which of them are exposed must not change.
-  const options = { taken, entersAll: !exposesPicks, maxRoutes: exposesPicks ? Infinity : maxBranches };
+  const options = exposesPicks ? { maxRoutes: Infinity } : { symbols, maxRoutes: maxBranches };
+  const isArgument = (uid: string): boolean => exposesPicks || hasSymbol(symbols, uid);
   const routes = ifPrintable(() => routesThrough({ body: remainder.body, context }, options), null);
   if (routes === null || routes.length > maxBranches) return unsplit;
+  const shadowed = picksIn(remainder.body, context.scope.model).filter(({ uid }) => !isArgument(uid));
+  const ambiguous = new Set<string>();
   const branches = routes.flatMap((route, index): ActionOccurrence | [] => {
-    const branch = ifPrintable(() => restrictTo(route, action), null);
-    if (branch === null || hasSymbolBoundTwice(route)) return [];
+    const branch = ifPrintable(() => restrictTo(route, action, isArgument), null);
+    if (branch === null || hasSymbolBoundTwice(route, branch)) return [];
+    for (const { uid, name } of [...route.hidden, ...shadowed.filter((symbol) => binds(branch, symbol))])
+      if (isArgument(uid) || !usesPick(branch, name)) ambiguous.add(name);
     const definition = { ...branch.definition, uid: `${branch.definition.uid}:${index}`, at: route.body.at };
     return { ...branch, definition, outline: route.outline, earlierEnds: route.earlierEnds };
   });
   const picks = branches.flatMap((branch) => branch.args.slice(args.length).map((arg) => arg.parameter));
   if (picks.length === 0 || branches.length < routes.length) return unsplit;
-  const hidden = new Set(routes.flatMap((route) => route.hidden));
-  return { branches, picks: [...new Set(picks)].filter((name) => !hidden.has(name)) };
+  return { branches, symbols, picks: [...new Set(picks)].filter((name) => !ambiguous.has(name)) };
 };
 
-/** If an operator is inlined twice, its second quantifier would be inside the first, which TLA+ does not allow. */
-const hasSymbolBoundTwice = ({ context: { binders, scope }, earlierEnds, body }: Route): boolean => {
+const binds = ({ binders }: ActionOccurrence, { uid }: PickSymbol): boolean =>
+  binders.some(({ group }) => group.uids.includes(uid));
+
+/** In `\E m \in S : Drop(m) \/ Deliver`, the outer `m` says nothing about an `m` that `Deliver` picks. */
+const usesPick = (branch: ActionOccurrence, name: string): boolean =>
+  branch.args.some(({ parameter, text }) => parameter === name && isUsed(text, branch));
+
+/** If a definition is inlined twice, its second quantifier would be inside the first, which TLA+ does not allow. */
+const hasSymbolBoundTwice = (
+  { context: { scope }, earlierEnds, body, outline }: Route,
+  { binders, before, call, after }: ActionOccurrence,
+): boolean => {
   const innerUids = new Set([...earlierEnds, body].flatMap((end) => uidsBoundIn(end, scope.model)));
-  return binders.some(({ group }) => group.uids.some((uid) => innerUids.has(uid)));
-};
-
-/** Does not follow calls, because a call is printed by name, or inlined with fresh names. */
-const uidsBoundIn = (expression: Expression, model: SpecModel): readonly string[] => {
-  const groups = expression.kind === "apply" ? expression.bound : [];
-  const definitions = expression.kind === "let" ? expression.definitions : [];
-  const parts = [
-    ...subexpressionsOf(expression),
-    ...definitions.flatMap((uid) => model.definitions.get(uid)?.body ?? []),
-  ];
-  return [...groups.flatMap(({ uids }) => uids), ...parts.flatMap((part) => uidsBoundIn(part, model))];
+  return binders.some(({ group, text, guardCount }, index) => {
+    // A LET definition is expanded wherever it is used.
+    const domains = binders.slice(index + 1).map((binder) => binder.text);
+    const inner = [...domains, ...before.slice(guardCount), call, ...after, outline];
+    return group.uids.some((uid) => innerUids.has(uid)) || inner.some((part) => part.includes(`\\E ${text}`));
+  });
 };
 
 /** Returns the branches of an action, which together have exactly its steps, each with its picks as further arguments. */
 export const splitAtPicks = (action: ActionOccurrence): readonly ActionOccurrence[] =>
   splitAction(action).branches;
 
-/**
- * Returns a TLA+ action with the picks that all its steps make as its only arguments, or undefined if there are none.
- * Its `outline` evaluates the earlier conjuncts a second time, so these must not have picks of their own.
- */
-export const withCommonPicks = (action: ActionOccurrence, model: SpecModel): ActionOccurrence | undefined => {
-  const {
-    branches: [branch],
-    picks,
-  } = split(action, 1);
-  if (branch === undefined || picks.length === 0) return undefined;
-  if (branch.earlierEnds?.some((end) => picksIn(end, model).length > 0) === true) return undefined;
-  return { ...branch, args: branch.args.filter(({ parameter }) => picks.includes(parameter)) };
+/** Splits an action at the picks of an action that calls it, in which names may denote other symbols. */
+export const splitAtPicksOf = memoizeByIdentity((caller: ActionOccurrence) =>
+  memoizeByIdentity((action: ActionOccurrence): readonly ActionOccurrence[] =>
+    action === caller
+      ? splitAtPicks(action)
+      : split(action, splitAction(caller).symbols, MAX_BRANCHES).branches,
+  ),
+);
+
+/** Returns the symbols of the picks that an event of a TLA+ action may log, and that its driver receives. */
+export const pickSymbolsOf = (action: ActionOccurrence): readonly PickSymbol[] => {
+  const { symbols, picks } = splitAction(action);
+  return symbols.filter(({ name }) => picks.includes(name));
+};
+
+export const pickNamesOf = (action: ActionOccurrence): readonly string[] => splitAction(action).picks;
+
+/** Returns the picks of a TLA+ action that are neither in an alternative, nor after an alternative with picks. */
+export const commonPicksOf = (action: ActionOccurrence, model: SpecModel): readonly string[] => {
+  const { branches, picks } = split(action, pickSymbolsOf(action), 1);
+  return branches[0]?.earlierEnds?.some((end) => picksIn(end, model).length > 0) === true ? [] : picks;
 };
 
 /** Like `splitAtPicks`, but leaves a TLA+ action whole. */
@@ -108,7 +145,9 @@ export const loggableArgumentsOf = (action: string, spec: ShapedSpec): readonly 
 
 /** Returns all picks of an action, whether or not an event may log them. */
 export const allPicksOf = ({ remainder }: ActionOccurrence): readonly string[] =>
-  remainder === undefined ? [] : picksIn(remainder.body, remainder.context.scope.model);
+  remainder === undefined
+    ? []
+    : picksIn(remainder.body, remainder.context.scope.model).map(({ name }) => name);
 
 /** Returns the declared arguments of an action, followed by its other picks that are among the logged names. */
 export const argumentsWith = (
@@ -121,15 +160,17 @@ export const argumentsWith = (
   return loggableArgumentsOf(action, spec).filter((name) => declared.includes(name) || logged.includes(name));
 };
 
-/** Returns the picks of one occurrence among the logged names. In `A | B`, a parameter of `A` is no pick of `B`. */
-export const loggedPicksOf = (
-  occurrence: ActionOccurrence,
-  { action, logged }: { readonly action: string; readonly logged: readonly string[] },
+/** Returns the picks of one occurrence among the logged names. In `A | B`, a parameter of `A` may be a pick of `B`. */
+export const loggedPicksOf = (occurrence: ActionOccurrence, logged: readonly string[]): readonly string[] =>
+  logged.filter((name) => !hasArgument(occurrence, name) && splitAction(occurrence).picks.includes(name));
+
+/** Returns the logged names that are picks of some occurrence of an event's action. */
+export const loggedPicksOfEvent = (
+  action: string | undefined,
+  logged: readonly string[],
   shape: NextShape,
-): readonly string[] => {
-  const parameters = occurrence.exposesPicks ? [] : parametersOf(action, { shape });
-  return logged.filter((name) => !parameters.includes(name) && splitAction(occurrence).picks.includes(name));
-};
+): readonly string[] =>
+  occurrencesOf(action, shape).flatMap((occurrence) => loggedPicksOf(occurrence, logged));
 
 export const hasArgument = ({ args }: ActionOccurrence, name: string): boolean =>
   args.some(({ parameter }) => parameter === name);
@@ -141,7 +182,7 @@ export const occurrencesWith = (
   shape: NextShape,
 ): readonly ActionOccurrence[] =>
   occurrencesOf(action, shape).flatMap((occurrence) => {
-    const picks = loggedPicksOf(occurrence, { action: action ?? "", logged }, shape);
+    const picks = loggedPicksOf(occurrence, logged);
     return picks.length === 0
       ? occurrence
       : splitAtPicks(occurrence).filter((branch) => picks.every((name) => hasArgument(branch, name)));

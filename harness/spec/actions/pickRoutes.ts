@@ -1,6 +1,5 @@
 import {
   branchesInNext,
-  conditionalBranches,
   enterBoundGroup,
   enterBranch,
   enterCall,
@@ -8,12 +7,11 @@ import {
   type ExpressionInContext,
 } from "./actionContext.ts";
 import { conjunctsOf, enterConjunct, enterDefinitions } from "./actions.ts";
+import { alternativesOf, picksIn, selectedIn, type PickSymbol } from "./pickSymbols.ts";
 import {
-  collectReachable,
   isConjunction,
   isDisjunction,
   type Application,
-  type BoundGroup,
   type Expression,
   type SpecModel,
 } from "../syntax/expression.ts";
@@ -29,7 +27,7 @@ export interface Route extends ExpressionInContext {
   /** The body with the structure that coverage expects, in which the other alternatives are FALSE. */
   readonly outline: string;
   /** The picks that a step on the route may make, but that the context does not bind. */
-  readonly hidden: readonly string[];
+  readonly hidden: readonly PickSymbol[];
   /** The formulas at which the route ends in earlier conjuncts. */
   readonly earlierEnds: readonly Expression[];
 }
@@ -37,30 +35,28 @@ export interface Route extends ExpressionInContext {
 export interface RouteOptions {
   /** With more routes than this, the alternatives are not entered. */
   readonly maxRoutes: number;
-  /** Whether to enter all conjuncts with picks, and to stop at a name that is taken. Otherwise only the first is entered. */
-  readonly entersAll: boolean;
-  /** The names of the action's parameters, and of the picks so far. */
-  readonly taken: readonly string[];
+  /** The symbols to reach. Without them, a route enters every quantifier, but only the first conjunct with picks. */
+  readonly symbols?: readonly PickSymbol[];
 }
 
 /** Returns the routes through a formula, which together have exactly its steps. */
 export const routesThrough = (part: ExpressionInContext, options: RouteOptions): readonly Route[] => {
   const { body, context } = part;
-  const hidden = picksIn(body, context.scope.model);
+  const hidden = picksAndTestsIn(body, context.scope.model, options);
   const routes = hidden.length === 0 ? null : ifPrintable(() => innerRoutes(part, options), null);
   return routes !== null && routes.length <= options.maxRoutes
     ? routes
     : [{ ...part, outline: printExpression(body, context.scope), hidden, earlierEnds: [] }];
 };
 
-const namesOf = (groups: readonly BoundGroup[], model: SpecModel): readonly string[] =>
-  groups.flatMap(({ uids }) => uids.map((uid) => model.parameters.get(uid)?.name ?? uid));
-
-/** Returns a name for each quantified symbol, so a name may occur several times. */
-export const picksIn = (action: Expression, model: SpecModel): readonly string[] =>
-  collectReachable([action], model, ({ level }) => level < 2).expressions.flatMap((part) =>
-    part.kind === "apply" && part.operator.name === "$BoundedExists" ? namesOf(part.bound, model) : [],
-  );
+const picksAndTestsIn = (
+  formula: Expression,
+  model: SpecModel,
+  { symbols }: RouteOptions,
+): readonly PickSymbol[] => [
+  ...picksIn(formula, model),
+  ...(symbols ? selectedIn(formula, symbols, model).filter(({ isTest }) => isTest) : []),
+];
 
 const enter = (body: Expression, context: ActionContext, options: RouteOptions): readonly Route[] =>
   routesThrough({ body, context: { ...context, route: [...context.route, body.at] } }, options);
@@ -73,17 +69,21 @@ const innerRoutes = (part: ExpressionInContext, options: RouteOptions): readonly
   const context = { ...unwrapped.context, route: [...unwrapped.context.route, body.at] };
   const { operator, operands, bound } = body;
   if (operator.name === "$BoundedExists") {
-    const names = namesOf(bound, context.scope.model);
-    if (options.entersAll && names.some((name) => options.taken.includes(name))) return null;
-    const inner = { ...options, taken: [...options.taken, ...names] };
+    if (options.symbols && selectedIn(body, options.symbols, context.scope.model).length === 0) return null;
     return operands
-      .flatMap((formula) => enter(formula, bound.reduce(enterBoundGroup, context), inner))
+      .flatMap((formula) => enter(formula, bound.reduce(enterBoundGroup, context), options))
       .map((route) => ({
         ...route,
         outline: `\\E Conf_pick${context.binders.length} \\in {0} : (${route.outline})`,
       }));
   }
-  if (isConjunction(body)) return routesThroughConjuncts(body, context, options);
+  if (isConjunction(body))
+    return (
+      routesThroughConjuncts(body, context, options)?.map(({ outlines, ...route }) => ({
+        ...route,
+        outline: outlines.map((text) => `(${text})`).join(" /\\ "),
+      })) ?? null
+    );
   const call =
     operator.kind === "defined" && !isDisjunction(body) ? resolveCall(body, context.scope) : undefined;
   if (call === undefined) return routesThroughAlternatives(body, context, options);
@@ -96,15 +96,27 @@ const routesThroughAlternatives = (
   context: ActionContext,
   options: RouteOptions,
 ): readonly Route[] | null => {
-  const all = conditionalBranches(choice)?.map(({ body }) => body) ?? choice.operands;
+  const all = alternativesOf(choice) ?? [];
   const arms = isDisjunction(choice)
-    ? all.map((body) => ({ body, context: enterBranch(context, body) }))
+    ? all.map(({ body }) => ({ body, context: enterBranch(context, body) }))
     : branchesInNext(choice, { ...context, isInNext: true });
   if (arms === null) return null;
+  const enterArm = (arm: ExpressionInContext): readonly Route[] => {
+    const test = all.find(({ body }) => body === arm.body)?.test;
+    // A condition holds in its arm, so it can be repeated there as a conjunct.
+    const routes =
+      test && picksAndTestsIn(test, context.scope.model, options).length > 0
+        ? routesThroughConjuncts({ ...choice, operands: [test, arm.body] }, arm.context, options)
+        : undefined;
+    return (
+      routes?.map(({ outlines: [, outline = ""], ...route }) => ({ ...route, outline })) ??
+      enter(arm.body, arm.context, options)
+    );
+  };
   return arms.flatMap((arm) =>
-    enter(arm.body, arm.context, options).map((route) => ({
+    enterArm(arm).map((route) => ({
       ...route,
-      outline: all.map((other) => (other === arm.body ? `(${route.outline})` : "FALSE")).join(" \\/ "),
+      outline: all.map((other) => (other.body === arm.body ? `(${route.outline})` : "FALSE")).join(" \\/ "),
     })),
   );
 };
@@ -116,16 +128,15 @@ const routesThroughConjuncts = (
   conjunction: Application,
   context: ActionContext,
   options: RouteOptions,
-): readonly Route[] | null => {
+): readonly PartialRoute[] | undefined => {
   const { scope } = context;
   const texts = conjunction.operands.map((conjunct) => printExpression(conjunct, scope));
   let routes: readonly PartialRoute[] | undefined;
-  let { taken } = options;
   for (const [index, conjunct] of conjunctsOf(conjunction, context).entries()) {
-    const picks = picksIn(conjunct.formula, scope.model);
+    const picks = picksAndTestsIn(conjunct.formula, scope.model, options);
     if (picks.length === 0) continue;
     const own = enterConjunct(conjunct, context);
-    const inner = { ...options, taken, maxRoutes: options.maxRoutes / (routes?.length ?? 1) };
+    const inner = { ...options, maxRoutes: options.maxRoutes / (routes?.length ?? 1) };
     const extend = (previous?: PartialRoute): readonly PartialRoute[] =>
       enter(conjunct.formula, previous ? continueAfter(previous, own) : own, inner).map((route) => ({
         ...route,
@@ -134,15 +145,9 @@ const routesThroughConjuncts = (
         earlierEnds: [...(previous ? [...previous.earlierEnds, previous.body] : []), ...route.earlierEnds],
       }));
     const skip = (route: PartialRoute): PartialRoute => ({ ...route, hidden: [...route.hidden, ...picks] });
-    routes = routes === undefined ? extend() : routes.flatMap(options.entersAll ? extend : skip);
-    taken = [...taken, ...picks];
+    routes = routes === undefined ? extend() : routes.flatMap(options.symbols ? extend : skip);
   }
-  return (
-    routes?.map(({ outlines, ...route }) => ({
-      ...route,
-      outline: outlines.map((text) => `(${text})`).join(" /\\ "),
-    })) ?? null
-  );
+  return routes;
 };
 
 /** Returns the context of a later conjunct, moved inside the quantifiers of a route through the earlier ones. */

@@ -7,12 +7,7 @@ import {
   occurrencesOf,
   type ActionOccurrence,
 } from "../../../spec/actions/actionContext.ts";
-import {
-  argumentsWith,
-  declaredArgumentsOf,
-  splitAtExposedPicks,
-  splitAtPicks,
-} from "../../../spec/actions/branchPicks.ts";
+import { loggedPicksOf, splitAtExposedPicks, splitAtPicks } from "../../../spec/actions/branchPicks.ts";
 import { restrictionExpressions } from "../../../spec/actions/behaviour.ts";
 import type { Definition } from "../../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
@@ -80,10 +75,12 @@ const loggedPickTest = memoizeByIdentity((spec: LoadedSpec) =>
     (event: string) =>
       memoize(
         (name: string): boolean =>
-          (spec.declarations?.compose.get(event) ?? [{ action: event }]).some(
-            ({ action, args }) =>
-              argumentsWith(action, args ? Object.keys(args) : [name], spec).length >
-              declaredArgumentsOf(action, spec).length,
+          (spec.declarations?.compose.get(event) ?? [{ action: event }]).some(({ action, args }) =>
+            occurrencesOf(action, spec.shape).some(
+              (occurrence) =>
+                !occurrence.exposesPicks &&
+                loggedPicksOf(occurrence, args ? Object.keys(args) : [name]).length > 0,
+            ),
           ),
         String,
       ),

@@ -118,6 +118,7 @@ public class BranchObserver extends Observer {
   /** Returns the formula of a node that TLC evaluates as a part of `parent`, whose formula is `outer`. */
   private static Formula partAt(OpApplNode node, OpApplNode parent, Formula outer) {
     if (outer.kind == ATOM) return null;
+    if (logsPick(parent)) return node == parent.getArgs()[0] ? null : outer;
     switch (nameOf(parent)) {
       case "$ConjList":
       case "\\land":
@@ -140,6 +141,12 @@ public class BranchObserver extends Observer {
       default:
         return outer;
     }
+  }
+
+  /** Returns whether a node is a conjunction that pickLog.ts has added, and that the plan therefore lacks. */
+  private static boolean logsPick(OpApplNode node) {
+    SemanticNode first = nameOf(node).equals("\\land") ? node.getArgs()[0] : null;
+    return first instanceof OpApplNode && nameOf((OpApplNode) first).equals(PickLog.SET);
   }
 
   private static Formula itemAt(OpApplNode node, SemanticNode[] items, Formula list, int kind) {

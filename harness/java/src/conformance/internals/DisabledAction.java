@@ -63,6 +63,8 @@ public final class DisabledAction {
   private final List<FormalParamNode> symbols = new ArrayList<>();
   /** For a symbol of an earlier conjunct, a formula in which it has its value. */
   private final Map<FormalParamNode, Formula> scopes = new HashMap<>();
+  /** The symbols that provide logged arguments, by position. A called operator may reuse their names. */
+  private final Map<Integer, FormalParamNode> loggedSymbols = new HashMap<>();
   private Target target;
 
   /** `root` is the cfg's SPECIFICATION or NEXT. */
@@ -75,6 +77,7 @@ public final class DisabledAction {
       if (next.level() > 2) next = new SafetyConditions(definitions, root).steps.get(0).formula;
       for (Target occurrence : targets) {
         target = occurrence;
+        loggedSymbols.clear();
         descend(next.in(state.tlc, null), 0);
       }
     } catch (RuntimeException | StackOverflowError error) {
@@ -140,6 +143,10 @@ public final class DisabledAction {
 
   private void descendBranch(Formula conditional, int bound) {
     for (Formula[] branch : conditional.branches()) {
+      if (branch[0] != null && isOnRoute(branch[0])) {
+        descendConjunction(Arrays.asList(branch), bound);
+        return;
+      }
       boolean isTaken = isOnRoute(branch[1]);
       if (branch[0] != null) before.add(new Condition(branch[0], isTaken));
       if (!isTaken) continue;
@@ -173,6 +180,7 @@ public final class DisabledAction {
       boolean isTuple = quantifier.application().isBdedQuantATuple()[group];
       List<FormalParamNode> pattern = isTuple ? Arrays.asList(groups[group]) : List.of(groups[group][index]);
       symbols.addAll(pattern);
+      loggedSymbols.put(target.bindings.get(bound).position, pattern.get(0));
       for (Value element : elements(quantifier.domains().get(group), pattern.get(0), target.bindings.get(bound))) {
         Context inner = context;
         for (int i = 0; element != null && i < pattern.size(); i++) {
@@ -239,7 +247,7 @@ public final class DisabledAction {
     boolean isOther = false;
     for (Map.Entry<String, Integer> parameter : target.positions.entrySet()) {
       try {
-        FormalParamNode symbol = innermost.get(parameter.getKey());
+        FormalParamNode symbol = loggedSymbols.getOrDefault(parameter.getValue(), innermost.get(parameter.getKey()));
         Value value = scopes.getOrDefault(symbol, body).valueOf(symbol);
         args.put(parameter.getKey(), value.toString());
         isOther |= !isArgument(value, parameter.getValue());

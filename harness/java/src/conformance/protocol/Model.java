@@ -4,6 +4,7 @@ import conformance.internals.Cells;
 import conformance.internals.Choices;
 import conformance.internals.EventGuard;
 import conformance.internals.Failure;
+import conformance.internals.PickLog;
 import conformance.internals.Spec;
 import conformance.internals.Thresholds;
 import java.util.ArrayList;
@@ -22,6 +23,8 @@ public final class Model {
   /** The coverage plan of these disjuncts. */
   public final int[] plan;
   public final Choices choices = new Choices();
+  /** For each disjunct, how many of its first arguments influence the strategies of a simulation. */
+  public final int[] weightedArguments;
   /** Whether the spec has expressions that may make open choices. */
   public final boolean mayChoose;
 
@@ -42,12 +45,14 @@ public final class Model {
     isPure = in.flag("isPure");
     for (int i = 0, count = in.number("properties"); i < count; i++) properties.add(new Property(i, in));
     actions = in.numbers("actions");
+    weightedArguments = in.numbers("weightedArguments");
     plan = in.numbers("coverage");
     mayChoose = in.flag("hasOpenChoices");
     if (mayChoose) {
       spec.observeChoices(choices, Cells.namesIn(in.value("cfgNames")), Cells.namesIn(in.value("assignedNames")));
     }
     EventGuard.install(spec);
+    PickLog.install(spec);
   }
 
   /** Returns the fields of an `EvaluationFailure` (runModule.ts). */

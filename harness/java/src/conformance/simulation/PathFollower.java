@@ -3,6 +3,7 @@ package conformance.simulation;
 import static conformance.simulation.StateSpace.fraction;
 import static conformance.simulation.StateSpace.mix;
 
+import conformance.internals.PickLog;
 import conformance.protocol.Input;
 import conformance.simulation.StateSpace.State;
 import conformance.simulation.StateSpace.Transition;
@@ -41,6 +42,15 @@ final class PathFollower {
       for (Value[] values : List.of(args, changes)) {
         for (Value value : values) if (value != null && Conf_BigInt.integerOf(value) == null) suggested.add(value);
       }
+    }
+
+    /** Counts the picks of a transition that this step omits, because it may be from a branch without them. */
+    int extraPicks(Transition transition) {
+      int count = 0;
+      for (int i = transition.weightedArguments(); i < Math.min(args.length, transition.args.length); i++) {
+        if (args[i] == null && PickLog.isPicked(transition.args[i])) count++;
+      }
+      return count;
     }
 
     double distanceOfSamples(List<Value> actual) {
@@ -133,7 +143,7 @@ final class PathFollower {
     Comparator<Transition> bySamples = Comparator.comparingDouble(t -> step.distanceOfSamples(t.samples));
     return nearest
       .stream()
-      .min(bySamples.thenComparingDouble(t -> distance(target, t.target().values)))
+      .min(bySamples.thenComparingDouble(t -> distance(target, t.target().values)).thenComparingInt(step::extraPicks))
       .orElse(null);
   }
 

@@ -258,10 +258,14 @@ public final class StateSpace {
       return isInside;
     }
 
-    /** Returns a hash of the action and its arguments. */
+    int weightedArguments() {
+      return model.weightedArguments[disjunct];
+    }
+
+    /** Returns a hash of the action and its weighted arguments. */
     long stepHash() {
       long hash = actions[disjunct];
-      for (Value argument : args) hash = mix(hash, Values.hash(argument));
+      for (int i = 0; i < weightedArguments(); i++) hash = mix(hash, Values.hash(args[i]));
       return hash;
     }
   }

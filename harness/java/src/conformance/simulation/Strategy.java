@@ -130,7 +130,7 @@ final class Strategy {
     List<Long> features = new ArrayList<>();
     if (featureWeights == Weights.EQUAL || featureWeights == Weights.REACTIONS) return features;
     for (int branch : step.branches) features.add(mix(-1, branch));
-    for (int i = 0; i < step.args.length; i++) {
+    for (int i = 0; i < step.weightedArguments(); i++) {
       Values.forEachLeaf(step.args[i], i, (path, leaf) -> {
         if (draw(mix(-2, path)) < 2.0 / 3) features.add(Values.hash(leaf));
       });

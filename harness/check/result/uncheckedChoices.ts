@@ -1,0 +1,68 @@
+import type { Problem } from "../../../traces/problem.ts";
+import { splitActionNames, type CompositionStep } from "../../spec/actions/actionContext.ts";
+import { allPicksOf, hasArgument, pickNamesOf } from "../../spec/actions/branchPicks.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { ValidatedTrace } from "./traceOutcome.ts";
+
+// An argument of an event may have the name of a choice that it does not constrain (TRC076). Whether the user means
+// that choice is unknown.
+
+export interface UncheckedChoice {
+  readonly action: string;
+  readonly name: string;
+  /** The keys of `EventStats.args` that show that the argument is logged. */
+  readonly loggedAs: readonly string[];
+  /** The composed event, if the choice is not one of an alternative. */
+  readonly event?: string;
+}
+
+export const findUncheckedChoices = ({
+  shape: { occurrences },
+  declarations,
+}: LoadedSpec): readonly UncheckedChoice[] => [
+  // An event can give an ambiguous choice only as the parameter of another alternative.
+  ...occurrences.flatMap((occurrence) =>
+    [...new Set(allPicksOf(occurrence))]
+      .filter(
+        (name) => !hasArgument(occurrence, name) && occurrences.some((other) => hasArgument(other, name)),
+      )
+      .filter((name) => !occurrence.exposesPicks && !pickNamesOf(occurrence).includes(name))
+      .map((name) => ({ action: occurrence.name, name, loggedAs: [`${occurrence.name}.${name}`] })),
+  ),
+  ...[...(declarations?.compose ?? [])].flatMap(([event, steps]) =>
+    steps.flatMap(({ action, omittedPicks = [] }) =>
+      omittedPicks.map((name) => ({ event, action, name, loggedAs: receiversOf(name, steps) })),
+    ),
+  ),
+];
+
+const receiversOf = (argument: string, steps: readonly CompositionStep[]): readonly string[] =>
+  steps.flatMap(({ action, args = {} }) =>
+    Object.keys(args)
+      .filter((parameter) => args[parameter] === argument)
+      .flatMap((parameter) => splitActionNames(action).map((name) => `${name}.${parameter}`)),
+  );
+
+/** The statistics count the steps of a composed event, so a run that logs such a step on its own is affected too. */
+export const uncheckedChoiceWarnings = (
+  traces: readonly ValidatedTrace[],
+  choices: readonly UncheckedChoice[] = [],
+): readonly Problem[] =>
+  choices
+    .filter(({ loggedAs }) =>
+      loggedAs.some((key) => traces.some(({ outcome }) => Object.hasOwn(outcome.facts.args, key))),
+    )
+    .map(({ action, name, event }) => ({
+      code: "TRC076",
+      about: [`${action}.${name}`],
+      advisory: true,
+      ...(event === undefined
+        ? {
+            message: `the logged ${name} does not constrain the alternative ${action}, in which that name is ambiguous`,
+            repair: `Give each \\E of ${action} its own name.`,
+          }
+        : {
+            message: `the argument ${name} of ${event} does not constrain the ${name} that its step ${action} chooses`,
+            repair: `In compose, write the step as { "action": "${action}", "args": { "${name}": "${name}" } }, and add its parameters to args. If the choice is another value, omit ${name} from args.`,
+          }),
+    }));

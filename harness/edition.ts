@@ -43,6 +43,7 @@ export const DOUBTS: Readonly<Record<string, DoubtRow>> = {
   TRC071: ["pass", "The clocks of several logs cannot be compared.", "`skew`"],
   TRC075: ["pass", "Of several readings of a test's traces, the one that conforms is meant.", "`merge`, or one test for each run"],
   TRC076: ["pass", "An argument does not mean the choice with its name in a composed step, or an ambiguous one in an alternative.", "`args` for the step, or distinct names"],
+  TRC081: ["pass", "With `--every-order`, the nodes of a file with operations share a clock.", "`acknowledge`, or one file for each node"],
   VAC015: ["both", "Implausible times are correct.", "The right field, in milliseconds"],
   VAC016: ["pass", "Times that are not dates, and too close for any deadline to pass, are in milliseconds.", "Dates, or `acknowledge`"],
   VAC017: ["pass", "Operations of one node with equal times may have overlapped.", "A finer clock, or `after`"],

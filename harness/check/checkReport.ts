@@ -309,6 +309,7 @@ export type InconclusiveCause =
   | "doubt"
   | "ids"
   | "impure-spec"
+  | "clock-skew"
   | "live-order"
   | "missing-times"
   | "open-initial-state"

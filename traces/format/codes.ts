@@ -311,6 +311,16 @@ export const TRACE_CODES = {
     "a warning: an argument of an event has the name of a choice that it does not constrain",
     "Give args for the step of the composed event, or give each quantifier of the action its own name.",
   ),
+  TRC080: code(
+    "separate clocks in one file",
+    "acknowledging this code declares that `skew` also applies between the operations of different nodes in one file",
+    'If each node has its own clock, add { "code": "TRC080", "reason": "..." } to acknowledge in the config file, or merge one file for each node.',
+  ),
+  TRC081: code(
+    "one clock in each file",
+    "a warning: a pass with `--every-order` assumes that the nodes of a file with operations share a clock",
+    'If the nodes of each file share a clock, add { "code": "TRC081", "reason": "..." } to acknowledge in the config file.',
+  ),
   TRC090: code(
     "more problems",
     "only the first problems of a file are shown (100)",

@@ -74,9 +74,9 @@ export interface LocatedGap {
   readonly isAssumedInOrder?: true;
   /**
    * What the events after the gap have that could order them, or the lost events, before the lines above it: `late`,
-   * the times of operations, and the vector clocks or timestamps of a second node.
+   * the times of operations, and the vector clocks, timestamps or operations (`clients`) of a second node.
    */
-  readonly unread?: readonly ("late" | "operations" | "clocks" | "times")[];
+  readonly unread?: readonly ("late" | "operations" | "clocks" | "times" | "clients")[];
   /** The first event that names a node, if it is after the gap. An earlier incarnation may have had another node. */
   readonly firstWithNode?: TraceEvent;
 }

@@ -71,6 +71,9 @@ export const createAttemptLog = (earlierRecords: readonly unknown[]) => {
 export const copyObservation = (event: object = {}): object | false =>
   OBSERVATION in event && { [OBSERVATION]: event[OBSERVATION] };
 
+/** Returns whether `fromHistory` has made an event from an invocation and its response. */
+export const isHistoryOperation = (located: object): boolean => OBSERVATION in located;
+
 /** Returns the line on which a completed operation of a history was invoked, if that is another line of its file. */
 export const historyInvocationLine = (located: { readonly line: number }): number | undefined => {
   if (!(OBSERVATION in located)) return undefined;

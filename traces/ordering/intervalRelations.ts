@@ -49,12 +49,20 @@ export const orderByFileClock = (
     file: sourceFileOf(sequence),
   }));
   return orderByIntervals(timed, numbered, (left, right) => {
+    if (haveSeparateClocks(left.sequence, right.sequence)) return false;
     // All incarnations of a program, and all parts of a rotated log, share a clock.
     if (left.sequence.file === right.sequence.file) return !areStepsOfTwoParts(left.sequence, right.sequence);
     const isSameFile = left.file !== undefined && left.file === right.file;
     return isSameFile && !(hasSkew && areSteps(left.sequence, right.sequence));
   });
 };
+
+const haveSeparateClocks = ({ clocks: left }: Process, { clocks: right }: Process): boolean =>
+  left !== undefined &&
+  right !== undefined &&
+  left.size > 0 &&
+  right.size > 0 &&
+  ![...left].some((node) => right.has(node));
 
 const areSteps = (left: Process, right: Process): boolean =>
   left.part !== OPERATIONS && right.part !== OPERATIONS;
@@ -88,7 +96,9 @@ export const orderByRank = (
         ranked,
         numbered,
         (left, right) =>
-          left.sequence.file === right.sequence.file && !areStepsOfTwoParts(left.sequence, right.sequence),
+          left.sequence.file === right.sequence.file &&
+          !areStepsOfTwoParts(left.sequence, right.sequence) &&
+          (areSteps(left.sequence, right.sequence) || !haveSeparateClocks(left.sequence, right.sequence)),
       );
 };
 

@@ -1,7 +1,7 @@
 import type { LocatedEvent, LocatedGap, Trace } from "../format/trace.ts";
 import { isFromRecorder, isReadOnlyOperation } from "../histories/operations.ts";
 import { isLate } from "./lateEvents.ts";
-import { NodeClocks, NodeTimes, OperationTimes, References } from "./lineOrderChecks.ts";
+import { NodeChanges, NodeClocks, NodeTimes, OperationTimes, References } from "./lineOrderChecks.ts";
 import { hasUnreadNodes, mayPrecedeEarlierLines } from "./unreadEvents.ts";
 
 /**
@@ -17,6 +17,7 @@ export class LineOrder {
   readonly #skew: number | undefined;
   readonly #operations = new OperationTimes();
   readonly #times: NodeTimes | undefined;
+  readonly #changes: NodeChanges | undefined;
   #clocks: NodeClocks | undefined;
   #references: References | undefined;
   #lastRank: number | undefined;
@@ -27,6 +28,7 @@ export class LineOrder {
   constructor(skew: number | undefined) {
     this.#skew = skew;
     this.#times = skew === undefined ? undefined : new NodeTimes(skew);
+    this.#changes = skew === undefined || skew === 0 ? undefined : new NodeChanges(skew);
   }
 
   /** Whether the result is `unknown`, whatever the header and the later lines are. */
@@ -39,6 +41,7 @@ export class LineOrder {
     if (event.clock !== undefined) (this.#clocks ??= new NodeClocks()).add(event);
     if (References.occurIn(event)) (this.#references ??= new References()).add(event);
     this.#times?.add(event);
+    this.#changes?.add(event);
     this.#needsMerge =
       this.#operations.add(event) ||
       isLate(event) ||
@@ -59,8 +62,14 @@ export class LineOrder {
     // A recorder writes the steps of all its nodes as they happen.
     const times = isRecorded ? undefined : this.#times;
     if (times?.isReversed === true) return "unknown";
-    const hasTie = (isLive ? times?.hasSeveralNodes : times?.hasTie) === true || this.#operations.hasTie;
+    const hasTie =
+      (isLive ? times?.hasSeveralNodes : times?.hasTie) === true || this.#hasTieOfOperations(isRecorded);
     return hasTie || this.#clocks?.hasSeveralNodes === true ? "possible" : "only";
+  }
+
+  #hasTieOfOperations(isRecorded: boolean): boolean {
+    const { hasTie, hasOperations } = this.#operations;
+    return hasTie || (hasOperations && !isRecorded && this.#changes?.hasTie === true);
   }
 
   #mayHideEarlierStep(gap: LocatedGap, isRecorded: boolean): boolean {

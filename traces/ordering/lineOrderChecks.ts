@@ -1,7 +1,7 @@
 import type { LocatedEvent } from "../format/trace.ts";
 import type { TraceEvent } from "../format/traceTypes.ts";
 import { detached } from "../logs/logEntry.ts";
-import { isIndeterminate, isOperation, rangeOf } from "./times.ts";
+import { hasTimestamp, isIndeterminate, isOperation, rangeOf } from "./times.ts";
 import { clockEntry } from "./vectorClocks.ts";
 
 // The parts of `LineOrder`, one for each kind of field that can order events otherwise than by their lines. Each
@@ -76,6 +76,31 @@ export class NodeTimes {
       if (at > this.#latest) this.#node = detached(node);
     }
     this.#latest = Math.max(this.#latest, at);
+  }
+}
+
+/** Finds a tie in a log with operations, if its nodes have separate clocks. It may also report a tie that is none. */
+export class NodeChanges {
+  hasTie = false;
+  readonly #skew: number;
+  #node: string | undefined;
+  #latest = -Infinity;
+  /** The latest time above the most recent change of the node. */
+  #latestBeforeChange = -Infinity;
+
+  constructor(skew: number) {
+    this.#skew = skew;
+  }
+
+  add(event: TraceEvent): void {
+    if (this.hasTie || !hasTimestamp(event)) return;
+    if (event.node !== this.#node) {
+      this.#node = event.node && detached(event.node);
+      this.#latestBeforeChange = this.#latest;
+    }
+    const { earliest, latest } = rangeOf(event);
+    this.hasTie = earliest <= this.#latestBeforeChange + this.#skew;
+    this.#latest = Math.max(this.#latest, latest);
   }
 }
 

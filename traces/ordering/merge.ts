@@ -19,6 +19,7 @@ import { compare, hasAnyTimestamp, isIndeterminate, isOperation, rangeOf } from 
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../format/trace.ts";
 import { separateTimes } from "./exactTimes.ts";
 import { checkChainCount, checkLateEvents } from "./lateEvents.ts";
+import { withNodesOfInvocations, type ClockOwner } from "./fileClocks.ts";
 import { markUncertainEvents } from "./gaps.ts";
 
 /**
@@ -42,20 +43,21 @@ export const mergeTraces = (
   traces: readonly Trace[],
   skew?: number,
   silent?: readonly string[],
-  { parametersOf, setsInitialState = isInitialEvent, checkRun }: MergeOptions = {},
+  { parametersOf, setsInitialState = isInitialEvent, checkRun, clockOwner }: MergeOptions = {},
 ): Result<Trace> => {
   const refusals = checkRun?.(traces) ?? [];
   if (refusals.length > 0) return failure(...refusals);
   const separated = separateTimes(traces);
   if (!separated.ok) return separated;
+  const hasNodeClocks = clockOwner === "node" && skew !== undefined && skew > 0;
   const sorted = separated.value
-    .map((trace) => joinOperations(trace, parametersOf))
+    .map((trace) => joinOperations(hasNodeClocks ? withNodesOfInvocations(trace) : trace, parametersOf))
     .toSorted((left, right) => compare(left.file, right.file));
   const [first] = sorted;
   if (first === undefined) throw new Error("nothing to merge");
   const headerMismatches = sorted.slice(1).flatMap((trace) => compareHeaders(first, trace));
   if (headerMismatches.length > 0) return failure(...headerMismatches);
-  const processes = splitIntoProcesses(sorted, skew !== undefined);
+  const processes = splitIntoProcesses(sorted, skew !== undefined, hasNodeClocks);
   const lateProblems = [
     ...sorted.flatMap(checkLateEvents),
     ...lateLogsOf(processes).flatMap(({ file, chains }) => checkChainCount(file, chains)),
@@ -83,8 +85,10 @@ const lateLogsOf = (processes: readonly Process[]): readonly LateLog[] => [
   ...new Set(processes.flatMap(({ late }) => late?.log ?? [])),
 ];
 
-/** Information about events that only the spec can provide. */
+/** Information about events that only the spec and the config file can provide. */
 export interface MergeOptions {
+  /** Whose clock gave the times of operations. The default is `file`. */
+  readonly clockOwner?: ClockOwner | undefined;
   readonly parametersOf?: ParametersOf;
   /** Returns further reasons why the traces cannot be merged. */
   readonly checkRun?: ((traces: readonly Trace[]) => readonly Problem[]) | undefined;

@@ -14,6 +14,7 @@ import {
   type TimeRange,
 } from "./times.ts";
 import { hasSeparateNodes, hasTimesWithoutNode, placesOf, type LinePlaces } from "./linePlaces.ts";
+import { hasOneClock, hasOperationsAmongNodes, timedNodesOf } from "./fileClocks.ts";
 import { withUnreadParts } from "./unreadEvents.ts";
 import { hasLateEvents, splitIntoChains, type Chain } from "./lateEvents.ts";
 
@@ -29,6 +30,8 @@ export interface Process {
   readonly part: number;
   /** Whether its log has several nodes, whose steps need not be in the order of their lines. */
   readonly hasSeparateNodes: boolean;
+  /** The nodes whose clocks gave its times, unless all nodes of its file share a clock. */
+  readonly clocks: ReadonlySet<string | undefined> | undefined;
   /** Set if the lines of its log order some events of different parts. */
   readonly places: LinePlaces | undefined;
   /** Set if the process is one of the chains of a log with late events. */
@@ -55,9 +58,14 @@ export interface ProcessEvent extends Pick<LocatedEvent, "line" | "event"> {
 
 /**
  * Splits the traces of a run into processes. All incarnations of a program form one sequence of events. If
- * `isTimed` is set, timestamps order the events of different nodes within a file.
+ * `isTimed` is set, timestamps order the events of different nodes within a file. With `hasNodeClocks`, the operations
+ * of different nodes are in different processes, unless their file is known to have one clock.
  */
-export const splitIntoProcesses = (traces: readonly Trace[], isTimed: boolean): readonly Process[] => {
+export const splitIntoProcesses = (
+  traces: readonly Trace[],
+  isTimed: boolean,
+  hasNodeClocks = false,
+): readonly Process[] => {
   const receivedIds = new Set<string | undefined>();
   for (const { events } of traces) for (const { event } of events) receivedIds.add(event.received);
   return groupIncarnations(traces)
@@ -66,6 +74,7 @@ export const splitIntoProcesses = (traces: readonly Trace[], isTimed: boolean): 
         withStepTimes(joinIncarnations(incarnations, receivedIds), incarnations),
         // A recorder writes the steps of all its nodes as they happen.
         isTimed && !incarnations.every(isFromRecorder),
+        hasNodeClocks && !incarnations.some(hasOneClock),
       ),
     )
     .flatMap(splitLateEvents);
@@ -103,12 +112,18 @@ const withStepTimes = (sequence: Log, incarnations: readonly Trace[]): Log => {
 };
 
 /** Splits a log into processes. Its gap goes to the process with the last event that is known to have happened. */
-const splitLog = ({ file, events, gap }: Log, isTimed: boolean): readonly Process[] => {
+const splitLog = (
+  { file, events, gap }: Log,
+  isTimed: boolean,
+  hasNodeClocks: boolean,
+): readonly Process[] => {
   const operations = events.filter(({ event }) => isOperation(event));
   const steps = operations.length === 0 ? events : events.filter(({ event }) => !isOperation(event));
   const isSeparate = hasSeparateNodes(steps, isTimed);
   const isSplitByNode = isSeparate || (isTimed && hasTimesWithoutNode(steps));
-  const stepParts = isSplitByNode ? [...groupBy(steps, ({ event }) => event.node).values()] : [steps];
+  const stepParts = isSplitByNode ? splitByNode(steps) : [steps];
+  const hasSeparateClients = hasNodeClocks && hasOperationsAmongNodes({ events, gap });
+  const operationGroups = hasSeparateClients ? splitByNode(operations) : [operations];
   const places = placesOf(events, { isTimed, isSplitByNode });
   const last = events.findLast(({ event }) => !isIndeterminate(event)) ?? events.at(-1);
   const toProcess = (sequence: readonly LocatedEvent[], part: number): Process => ({
@@ -116,16 +131,21 @@ const splitLog = ({ file, events, gap }: Log, isTimed: boolean): readonly Proces
     events: sequence,
     gap: gap && (last === undefined || sequence.includes(last)) ? gap : undefined,
     part,
-    hasSeparateNodes: isSeparate,
+    hasSeparateNodes: isSeparate || hasSeparateClients,
+    clocks: hasNodeClocks ? timedNodesOf(sequence) : undefined,
     places,
   });
   return [
     ...(steps.length === 0 && operations.length > 0 ? [] : stepParts).flatMap((partSteps, part) =>
       splitByRank(partSteps).map((sequence) => toProcess(sequence, part)),
     ),
-    ...splitOverlapping(operations).map((sequence) => toProcess(sequence, OPERATIONS)),
+    ...operationGroups.flatMap(splitOverlapping).map((sequence) => toProcess(sequence, OPERATIONS)),
   ];
 };
+
+const splitByNode = (events: readonly LocatedEvent[]): readonly (readonly LocatedEvent[])[] => [
+  ...groupBy(events, ({ event }) => event.node).values(),
+];
 
 /**
  * Splits operations into as few sequences as possible in which none overlaps the next. An indeterminate operation

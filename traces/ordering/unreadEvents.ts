@@ -12,8 +12,9 @@ export const unreadFeaturesOf = (
   firstNode: string | undefined,
 ): readonly UnreadFeature[] => {
   const late: readonly UnreadFeature[] = event.late === undefined ? [] : ["late"];
-  if (isOperation(event)) return [...late, "operations"];
-  if (event.node === undefined || event.node === firstNode) return late;
+  const isOfSecondNode = event.node !== undefined && event.node !== firstNode;
+  if (isOperation(event)) return [...late, "operations", ...(isOfSecondNode ? (["clients"] as const) : [])];
+  if (!isOfSecondNode) return late;
   if (event.clock !== undefined) return [...late, "clocks"];
   return event.at === undefined ? late : [...late, "times"];
 };

@@ -24,6 +24,8 @@ import { declaredArgumentsOf } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { allWithListsAsSets, withListsAsSets } from "./listsAsSets.ts";
 import { toTraceList, readAsLog, withHeader } from "./traceSource.ts";
+import { mergeWithClocks } from "./nodeClocks.ts";
+import type { ClockOwner } from "../../../traces/ordering/fileClocks.ts";
 import { composedArguments } from "./composition.ts";
 import type { RecordListener } from "../../../traces/logs/grouping/runRecords.ts";
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
@@ -263,9 +265,13 @@ const readLogFiles = async (
   return results;
 };
 
-export const mergeOptionsFor = (spec: LoadedSpec): MergeOptions => {
+export const mergeOptionsFor = (
+  spec: LoadedSpec,
+  clockOwner = spec.declarations?.clockOwner,
+): MergeOptions => {
   const declarations = spec.declarations ?? NO_DECLARATIONS;
   return {
+    clockOwner,
     parametersOf: memoize(
       (action: string) => composedArguments(action, declarations) ?? declaredArgumentsOf(action, spec),
       String,
@@ -279,12 +285,16 @@ export const mergeOptionsFor = (spec: LoadedSpec): MergeOptions => {
  * Adds the happens-before relation to a trace in memory that needs it. Any other such trace, like an interleaving that
  * the search has found, is meant to be validated in the order of its events.
  */
-export const withOrder = ({ needsMerge, ...trace }: Trace, spec: LoadedSpec): Result<Trace> => {
-  if (trace.order !== undefined || !(needsMerge ?? hasLateEvents(trace.events))) return success(trace);
+export const withOrder = (run: Trace, spec: LoadedSpec): Result<Trace> => {
+  if (run.order !== undefined) return success(run);
+  const { needsMerge, ...trace } = run;
+  if (!(needsMerge ?? hasLateEvents(trace.events))) return success(trace);
   const { skew, silent } = spec.declarations ?? NO_DECLARATIONS;
   const log = lineOrderOf(trace, skew) === "possible" ? withoutUnloggedPredecessors(trace) : trace;
-  const merged = mergeTraces([log], skew, silent, mergeOptionsFor(spec));
-  return merged.ok ? success({ ...trace, ...merged.value, file: trace.file }) : merged;
+  return mergeWithClocks([log], spec, (clockOwner) => {
+    const merged = mergeTraces([log], skew, silent, mergeOptionsFor(spec, clockOwner));
+    return merged.ok ? success({ ...trace, ...merged.value, file: trace.file }) : merged;
+  });
 };
 
 /** Merges the traces that have the same run name. `losses` are the unassigned losses of all logs. */
@@ -295,8 +305,12 @@ const mergeByRunName = (
   spec: LoadedSpec,
 ): Result<readonly Trace[]> => {
   const { skew, silent } = spec.declarations ?? NO_DECLARATIONS;
-  const mergeRun = ([name, logTraces]: readonly [string | undefined, readonly Trace[]]): Result<Trace> => {
-    const merged = mergeTraces(logTraces, skew, silent, mergeOptionsFor(spec));
+  const mergeRun = (
+    name: string | undefined,
+    logTraces: readonly Trace[],
+    clockOwner: ClockOwner | undefined,
+  ): Result<Trace> => {
+    const merged = mergeTraces(logTraces, skew, silent, mergeOptionsFor(spec, clockOwner));
     if (!merged.ok) return merged;
     // An empty run would conform to any spec.
     if (merged.value.events.length === 0 && merged.value.gap === undefined) {
@@ -325,7 +339,11 @@ const mergeByRunName = (
       spec,
     );
   };
-  return allOf([...groupBy(traces, (trace) => trace.run)].map(mergeRun));
+  return allOf(
+    [...groupBy(traces, (trace) => trace.run)].map(([name, logs]) =>
+      mergeWithClocks(logs, spec, (clockOwner) => mergeRun(name, logs, clockOwner)),
+    ),
+  );
 };
 
 /**

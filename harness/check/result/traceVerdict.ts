@@ -24,6 +24,7 @@ export type Decided = Pick<
 const SHOWS_MISMATCH: ReadonlySet<InconclusiveCause | undefined> = new Set([
   "silent-bound",
   "value-mapping",
+  "clock-skew",
   "ids",
   "doubt",
 ]);

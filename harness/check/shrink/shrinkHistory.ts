@@ -1,9 +1,12 @@
 import type { Trace } from "../../../traces/format/trace.ts";
+import { isHistoryOperation } from "../../../traces/histories/failedOperations.ts";
+import { HISTORY_PRODUCER } from "../../../traces/ordering/fileClocks.ts";
 import { hasOperations } from "../../../traces/ordering/times.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { findAnomalies, isRefutedHistory } from "../explain/anomaly.ts";
 import { expandTrace } from "../input/composition.ts";
 import { findRuns, readRuns } from "../input/mergedRuns.ts";
+import { withNodeClocks } from "../input/nodeClocks.ts";
 import { mapValues } from "../input/values/mapValues.ts";
 import { searchBatch } from "../search/searchBatch.ts";
 import type { ShrinkSession } from "./candidates.ts";
@@ -40,10 +43,11 @@ const KEPT_FIELDS = new Set([
  * if no conflict was found.
  */
 export const shrinkHistory = async (
-  history: Trace,
+  original: Trace,
   spec: LoadedSpec,
   options: ShrinkSession,
 ): Promise<Trace | null> => {
+  const history = withNodeClocks(original);
   const session = { ...options, coverage: undefined };
   const mapped = mapValues(history, spec);
   if (!mapped.ok) return null;
@@ -65,5 +69,8 @@ export const shrinkHistory = async (
       },
     }));
   const { expect: _, ...header } = history.header;
-  return { file: history.file, header, events };
+  // The new file must still show that its times come from one clock.
+  const origin = (spec.declarations?.skew ?? 0) > 0 &&
+    history.events.some(isHistoryOperation) && { producer: { name: HISTORY_PRODUCER } };
+  return { file: history.file, header: { ...header, ...origin }, events };
 };

@@ -111,7 +111,10 @@ const readAndSearch = async (
   if (merged !== undefined) {
     if (counter !== undefined) counter.total += reader.count - runs.length;
     const runDir = files.length === 0 ? session.runDir : path.join(session.runDir, "any-order");
-    results.push(await validateSources(merged, loadedSpec, { ...session, runDir }, record));
+    const { withConfirmedClocks } = await import("./confirmClocks.ts");
+    results.push(
+      await withConfirmedClocks(validateSources)(merged, loadedSpec, { ...session, runDir }, record),
+    );
   }
   const { count, unreadCount } = reader;
   const errors = [

@@ -218,6 +218,7 @@ const sharedSettings = (file: string, system: PartialSystem): ConfigFile["shared
       silent,
       maxSilent,
       skew,
+      clockOwner: clockOwnerOf(acknowledge),
       merge,
       values,
       start: start && "logged",
@@ -234,6 +235,15 @@ const sharedSettings = (file: string, system: PartialSystem): ConfigFile["shared
 
 const toEdition = ({ edition, acknowledge = [] }: PartialSystem): Pick<Declarations, "edition"> =>
   edition === undefined ? {} : { edition: () => ({ acknowledge }) };
+
+/** Two entries that contradict each other declare nothing. */
+const clockOwnerOf = (acknowledge: Project["acknowledge"]): Declarations["clockOwner"] => {
+  const [byNode, byFile] = ["TRC080", "TRC081"].map((name) =>
+    acknowledge.some(({ code, about }) => code === name && about === undefined),
+  );
+  if (byNode === byFile) return undefined;
+  return byNode === true ? "node" : "file";
+};
 
 const toFunctions = (file: string, system: PartialSystem): Partial<Declarations> => {
   const { fromLog, fromRun, constants, start, maySkip, lateEvents, patterns } = system;

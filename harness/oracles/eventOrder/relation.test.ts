@@ -1,9 +1,17 @@
 import { expect, test } from "vitest";
 import type { Trace } from "../../../traces/format/trace.ts";
+import { groupBy } from "../../../traces/groupBy.ts";
+import { mayDependOnClockOwner } from "../../../traces/ordering/fileClocks.ts";
 import { lineOrderOf } from "../../../traces/ordering/lineOrder.ts";
 import { mergeTraces } from "../../../traces/ordering/merge.ts";
 import { readIntegerEnv, TEST_SEED } from "../differential/fixtures/seeds.ts";
-import { COMBINATIONS, generateRun, mayLackNodeSeq } from "./fixtures/generateLogs.ts";
+import {
+  COMBINATIONS,
+  generateCollectedHistory,
+  generateRun,
+  mayLackNodeSeq,
+  SKEW,
+} from "./fixtures/generateLogs.ts";
 import { allowedOrders, permutationsOf, type Line } from "./fixtures/orderRules.ts";
 
 const toTrace = (log: readonly Line[], index: number): Trace => ({
@@ -34,10 +42,13 @@ const compare = (firstSeed: number, count: number): void => {
   const kinds = new Set<string>();
   for (let seed = firstSeed; seed < firstSeed + count; seed += 1)
     for (const combination of COMBINATIONS) {
-      const run = generateRun(combination, seed);
+      const run = {
+        ...generateRun(combination, seed),
+        clockOwner: seed % 2 === 0 ? "node" : "file",
+      } as const;
       const [allowed, traces] = [allowedOrders(run), run.logs.map(toTrace)];
       const label = `seed ${seed}: ${JSON.stringify(run)}`;
-      const merged = mergeTraces(traces, run.skew);
+      const merged = mergeTraces(traces, run.skew, undefined, run);
       if (!merged.ok && merged.problems[0]?.code === "TRC063" && mayLackNodeSeq(run)) continue;
       expect(merged.ok ? ordersOf(merged.value) : [], label).toEqual(allowed);
       for (const trace of traces.length === 1 ? traces : []) {
@@ -52,6 +63,30 @@ const compare = (firstSeed: number, count: number): void => {
 };
 
 test("the merge and LineOrder allow the same orders as the rules of the manual", () => compare(1, 5));
+
+test("with a clock for each node, one file allows the same orders as a file for each node", () => {
+  const merge = (traces: readonly Trace[], clockOwner: "file" | "node"): readonly string[] => {
+    const merged = mergeTraces(traces, SKEW, undefined, { clockOwner });
+    return merged.ok ? ordersOf(merged.value) : [];
+  };
+  let dependentCount = 0;
+  for (let seed = 1; seed <= 200; seed += 1) {
+    const log = generateCollectedHistory(seed);
+    const [trace, label] = [toTrace(log, 0), JSON.stringify(log)];
+    const logs = [...groupBy(log, ({ node }) => node).values()];
+    const allowed = allowedOrders({ logs, skew: SKEW });
+    expect(merge([trace], "node"), label).toEqual(allowed);
+    expect(merge(logs.map(toTrace), "file"), label).toEqual(allowed);
+    expect(mayDependOnClockOwner(logs.map(toTrace), SKEW), label).toBe(false);
+    if (lineOrderOf(trace, SKEW) === "only") expect(allowed, label).toHaveLength(1);
+    const withOneClock = merge([trace], "file");
+    expect(allowed, label).toEqual(expect.arrayContaining([...withOneClock]));
+    if (withOneClock.length === allowed.length) continue;
+    dependentCount += 1;
+    expect(mayDependOnClockOwner([trace], SKEW), label).toBe(true);
+  }
+  expect(dependentCount).toBeGreaterThan(50);
+});
 
 test("they do so with new seeds", { tags: ["nightly"], timeout: 600_000 }, () =>
   compare(readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED, 150),

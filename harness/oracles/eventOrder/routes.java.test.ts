@@ -5,7 +5,13 @@ import { MODULE_NAME } from "../differential/fixtures/generateSpec.ts";
 import { createRandom } from "../differential/fixtures/random.ts";
 import { readIntegerEnv, TEST_SEED } from "../differential/fixtures/seeds.ts";
 import { openChecker, type Checker, type Outcome } from "../metamorphic/fixtures/checker.ts";
-import { COMBINATIONS, generateRun, mayLackNodeSeq, SKEW } from "./fixtures/generateLogs.ts";
+import {
+  COMBINATIONS,
+  generateCollectedHistory,
+  generateRun,
+  mayLackNodeSeq,
+  SKEW,
+} from "./fixtures/generateLogs.ts";
 import { allowedOrders, byCausality, type OrderedRun } from "./fixtures/orderRules.ts";
 
 // Each event logs its position in one chosen order, so a run conforms exactly if that order is allowed.
@@ -47,7 +53,12 @@ const casesOf = (generated: OrderedRun, isLog: boolean, stream: number): readonl
   const run = { ...generated, logs };
   const [random, allowed] = [createRandom(seed, stream), allowedOrders(run)];
   const lines = logs.flatMap((log) => log.map(({ number }) => number)).join("");
-  const chosen = allowed.length > 0 ? random.pick(allowed) : lines;
+  const possible = allowedOrders({ clockOwner: "node", ...run });
+  const verdictOf = (order: string): string => {
+    if (allowed.includes(order)) return "conforms";
+    return possible.includes(order) ? "inconclusive" : "diverges";
+  };
+  const chosen = possible.length > 0 ? random.pick(possible) : lines;
   const swapped = chosen.replace(
     new RegExp(`(.{${random.between(0, chosen.length - 2)}})(.)(.)`, "u"),
     "$1$3$2",
@@ -60,12 +71,7 @@ const casesOf = (generated: OrderedRun, isLog: boolean, stream: number): readonl
         return `${JSON.stringify({ action: "Step", args, ...fields })}\n`;
       }),
     ),
-    expected: [
-      ...(allowed.length === 0
-        ? ["TRC053", "TRC062", "TRC066"]
-        : [allowed.includes(order) ? "conforms" : "diverges"]),
-      ...refusals,
-    ],
+    expected: [...(allowed.length === 0 ? ["TRC053", "TRC062", "TRC066"] : [verdictOf(order)]), ...refusals],
   }));
 };
 
@@ -112,23 +118,42 @@ const ROUTES: readonly { name: string; route: Route; only?: "trace" | "log"; str
   { name: "followed in a window", stride: [Infinity, 3], route: followWith({ windowEvents: 1 }) },
 ];
 
-describe.runIf(toolchain.ok).each(isNightly ? [SKEW, undefined] : [SKEW])(
-  `with skew %s (seed ${seed})`,
-  (skew) => {
+const SETTINGS: readonly Omit<OrderedRun, "logs">[] = [
+  { skew: SKEW },
+  { skew: undefined },
+  { skew: SKEW, clockOwner: "node" },
+];
+
+/** The clocks only matter for operations, so a declaration is tested only with histories. */
+const generateRuns = (settings: Omit<OrderedRun, "logs">): readonly OrderedRun[] => [
+  ...(settings.clockOwner === undefined ? COMBINATIONS : [])
+    .filter(({ skew, layout }) => skew === settings.skew && (isNightly || layout === "one file"))
+    .map((combination) => generateRun(combination, seed)),
+  ...Array.from({ length: isNightly ? 20 : 3 }, (_, index) => ({
+    ...settings,
+    logs: [generateCollectedHistory(seed + index)],
+  })),
+];
+
+describe.runIf(toolchain.ok).each(isNightly ? SETTINGS : SETTINGS.slice(0, 1))(
+  `with %j (seed ${seed})`,
+  (settings) => {
+    const { skew, clockOwner } = settings;
     test.each(["trace", "log"])(
       "every route orders a %s by the rules of the manual",
       { timeout: 1_800_000 },
       (format) =>
         withTempDir(async (directory) => {
-          const functions = format === "log" ? { fromLog: "(record) => record" } : undefined;
+          const functions = {
+            ...(format === "log" && { fromLog: "(record) => record" }),
+            ...(clockOwner && { acknowledge: '[{ code: "TRC080", reason: "Nodes are hosts." }]' }),
+          };
           const checker = await openChecker(
             SPEC,
             { silent: [], compose: {}, definitions: "", skew, functions },
             directory,
           );
-          const cases = COMBINATIONS.filter(
-            (combination) => combination.skew === skew && (isNightly || combination.layout === "one file"),
-          ).flatMap((combination, index) => casesOf(generateRun(combination, seed), format === "log", index));
+          const cases = generateRuns(settings).flatMap((run, index) => casesOf(run, format === "log", index));
           const disagreements: string[] = [];
           for (const { name, route, only = format, stride } of ROUTES) {
             const every = stride?.[Number(isNightly)] ?? 1;

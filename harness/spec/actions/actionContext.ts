@@ -456,6 +456,8 @@ export interface Declarations {
    * events.
    */
   readonly skew?: number;
+  /** Whose clock gave the times of operations, if `acknowledge` says so. */
+  readonly clockOwner?: "file" | "node" | undefined;
   /** TLA+ definitions that extend the spec. */
   readonly definitions?: string;
   /** Whether nothing happens after the last event of a run, so that a pending obligation is never met. */

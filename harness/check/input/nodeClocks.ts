@@ -1,0 +1,34 @@
+import { TRACE_CODES } from "../../../traces/format/codes.ts";
+import type { Trace } from "../../../traces/format/trace.ts";
+import { mayDependOnClockOwner, type ClockOwner } from "../../../traces/ordering/fileClocks.ts";
+import { failure, type Result } from "../../../traces/problem.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+
+/** This is no field of the run, because a changed copy of the run must not inherit it. */
+const mergesByNode = new WeakMap<Trace, () => Result<Trace>>();
+
+/**
+ * Merges the logs of a run with the clocks that the config file declares. By default each file has one clock, which
+ * allows the fewest orders, so that a witness holds in either case.
+ */
+export const mergeWithClocks = (
+  logs: readonly Trace[],
+  { declarations }: Pick<LoadedSpec, "declarations">,
+  merge: (clockOwner: ClockOwner | undefined) => Result<Trace>,
+): Result<Trace> => {
+  const { clockOwner, skew } = declarations ?? {};
+  const merged = merge(clockOwner);
+  if (clockOwner !== undefined || !mayDependOnClockOwner(logs, skew)) return merged;
+  if (merged.ok) mergesByNode.set(merged.value, () => merge("node"));
+  if (merged.ok || !merge("node").ok) return merged;
+  return failure(...merged.problems.map((problem) => ({ ...problem, repair: TRACE_CODES.TRC080.repair })));
+};
+
+/** Returns whether the order of a merged run assumes that the nodes of a file share a clock. */
+export const assumesFileClocks = (run: Trace): boolean => mergesByNode.has(run);
+
+/** Returns a run without that assumption. If its logs contradict separate clocks, it was no assumption. */
+export const withNodeClocks = (run: Trace): Trace => {
+  const merged = mergesByNode.get(run)?.();
+  return merged?.ok === true ? merged.value : run;
+};

@@ -1,0 +1,111 @@
+import path from "node:path";
+import { TRACE_CODES, traceProblem } from "../../../traces/format/codes.ts";
+import type { Trace } from "../../../traces/format/trace.ts";
+import type { Problem } from "../../../traces/problem.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { TraceReport } from "../checkReport.ts";
+import { assumesFileClocks, withNodeClocks } from "../input/nodeClocks.ts";
+import type { Origin } from "../input/runReader.ts";
+import { EVENT_BYTES, toTraceSource, type TraceSource } from "../input/traceSource.ts";
+import { decideTraceVerdict, NO_SEARCH } from "../result/traceVerdict.ts";
+import type { MeteredSession } from "./session.ts";
+import type { DecidedTrace, validateSources } from "./validateSources.ts";
+
+type Search = typeof validateSources;
+
+/**
+ * Extends a search of merged runs. If the nodes of a file may have separate clocks, the run has more orders
+ * than were searched. A verdict about all orders therefore needs a second search: a divergence, or a pass with
+ * `--every-order`. That search never turns a divergence into a pass.
+ */
+export const withConfirmedClocks =
+  (search: Search): Search =>
+  async (sources, spec, session, onDecided) => {
+    const aboutAllOrders = session.everyOrder === true ? "conforms" : "diverges";
+    const unconfirmed = new Map<Trace, DecidedTrace>();
+    const first = await search(sources, spec, session, (decided) => {
+      const { trace, outcome } = decided;
+      if (trace && outcome.report.verdict === aboutAllOrders && assumesFileClocks(trace))
+        unconfirmed.set(trace, decided);
+      else onDecided(decided);
+    });
+    if (unconfirmed.size === 0) return first;
+    const { results, errors } = await searchWithNodeClocks(search, [...unconfirmed.keys()], spec, session);
+    for (const [trace, decided] of unconfirmed) {
+      const second = results.get(trace);
+      const isConfirmed = second?.outcome.report.verdict === aboutAllOrders;
+      if (aboutAllOrders === "conforms") onDecided(isConfirmed ? decided : withSharedClockDoubt(decided));
+      else if (isConfirmed) {
+        // The first mismatch may be one that the skew explains.
+        onDecided({ ...decided, trace: second.trace, outcome: second.outcome, order: second.order });
+      } else onDecided(withoutRefutation(decided, second?.outcome.report));
+    }
+    return { ...first, errors: [...first.errors, ...errors] };
+  };
+
+const searchWithNodeClocks = async (
+  search: Search,
+  runs: readonly Trace[],
+  spec: LoadedSpec,
+  session: MeteredSession,
+) => {
+  function* entries(): Generator<readonly [TraceSource, Origin]> {
+    for (const run of runs) {
+      const trace = withNodeClocks(run);
+      const source = toTraceSource(trace, spec);
+      if (source.ok) yield [source.value, { run, trace }];
+    }
+  }
+  const bytes = runs.reduce((sum, { events }) => sum + events.length * EVENT_BYTES, 0);
+  const runDir = path.join(session.runDir, "node-clocks");
+  const results = new Map<Origin["run"], DecidedTrace>();
+  const { errors } = await search(
+    { entries: entries(), bytes },
+    spec,
+    { ...session, runDir, counter: undefined, onWitness: undefined },
+    (decided) => results.set(decided.run, decided),
+  );
+  return { results, errors };
+};
+
+const SHARED_CLOCK: Problem = {
+  ...traceProblem(
+    "TRC081",
+    {},
+    "every order matches if the nodes of a file share a clock, but that could not be confirmed for clocks that differ by skew",
+  ),
+  advisory: true,
+};
+
+const withSharedClockDoubt = ({ outcome, ...decided }: DecidedTrace): DecidedTrace => ({
+  ...decided,
+  outcome: { ...outcome, doubts: [...(outcome.doubts ?? []), SHARED_CLOCK] },
+});
+
+const withoutRefutation = (
+  decided: DecidedTrace,
+  second: Pick<TraceReport, "verdict" | "reason"> | undefined,
+): DecidedTrace => {
+  const { report } = decided.outcome;
+  const { divergence, search = NO_SEARCH, expected } = report;
+  const otherwise =
+    second?.verdict === "conforms"
+      ? "conforms"
+      : `is undecided (${second?.reason ?? "the search did not end"})`;
+  const finding = `the run diverges if the nodes of a file share a clock, but ${otherwise} if their clocks differ by skew`;
+  const reason = `${finding}. ${TRACE_CODES.TRC080.repair} ${TRACE_CODES.TRC081.repair.slice(0, -1)}`;
+  const undecided = {
+    ...report,
+    divergence: undefined,
+    assumption: undefined,
+    waiting: undefined,
+    expected: expected && { ...expected, met: false },
+    ...decideTraceVerdict({
+      hasWitness: false,
+      divergence,
+      doubts: [{ cause: "clock-skew", reason }],
+      search,
+    }),
+  };
+  return { ...decided, outcome: { ...decided.outcome, report: undecided } };
+};

@@ -32,6 +32,7 @@ export const DOUBTS: Readonly<Record<string, DoubtRow>> = {
   CFG130: ["both", 'A set of `"ids"` has no idle members, although the verdict changes with them.', "All members in the cfg"],
   CFG131: ["both", 'Members of the cfg that other constants name keep their meaning next to `"ids"`.', "The real ids in the cfg"],
   CFG132: ["divergence", "No line that was lost in a gap was late.", "`lateEvents`"],
+  CFG140: ["pass", "A driver that only slow models test is correct.", "`--all`, or such a model that is not slow"],
   SPC057: ["both", "An outdated translation still means the same as its PlusCal algorithm.", "Translating again"],
   SPC065: ["both", "The Toolbox's copy of a module is meant, and not the changed original.", "The original as `spec`"],
   SPC096: ["both", "The part of an imported Quint file that has a syntax error does not matter.", "Correcting the error"],

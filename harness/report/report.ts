@@ -137,6 +137,10 @@ export interface ProjectReport {
   readonly notDeclared: readonly ("traces" | "record" | "driver" | "mutants")[];
   /** The number of slow models that were skipped. */
   readonly leftOut: number;
+  /** How many of those would test the driver. Absent in the shard results of 1.2.0 and earlier. */
+  readonly testsLeftOut?: number;
+  /** The warnings that belong to none of the checks. */
+  readonly warnings?: readonly Problem[] | undefined;
   /** The failures that the recorder itself reported. */
   readonly failures: readonly string[];
   /** Absent if there is nothing to say about the recording. */
@@ -204,9 +208,13 @@ export interface MutantReport {
 export const declaresNoTraces = ({ notDeclared }: ProjectReport): boolean =>
   notDeclared.includes("traces") && notDeclared.includes("record");
 
-/** Returns the mutants that fail a run. If slow models were skipped, one of them might still kill a mutant. */
-export const survivingMutants = ({ selfTest, leftOut }: ProjectReport): readonly MutantReport[] =>
-  leftOut > 0 ? [] : (selfTest.mutants ?? []).filter(({ caughtBy }) => caughtBy === null);
+/** Returns the mutants that fail a run. A slow model that tests the driver, and was skipped, might still kill one. */
+export const survivingMutants = ({
+  selfTest,
+  leftOut,
+  testsLeftOut = leftOut,
+}: ProjectReport): readonly MutantReport[] =>
+  testsLeftOut > 0 ? [] : (selfTest.mutants ?? []).filter(({ caughtBy }) => caughtBy === null);
 
 export interface CodeLocation {
   readonly file: string;

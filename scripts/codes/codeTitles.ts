@@ -79,6 +79,7 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   CFG130: ["the verdict changes if a set of ids also has idle members (warning)", "List all members in the cfg, or compute the constant with a function."],
   CFG131: ["a constant or definition names members of the cfg that a set of ids has replaced (warning)", "Define it in terms of the set, or write the real ids in the cfg."],
   CFG132: ["a divergence assumes that no lost line was late (warning)", "Set `lateEvents` in the config file."],
+  CFG140: ["`run` has skipped all models that test the driver (warning)", "Pass `--all`, or add a model with `replay` or `simulate` that is not slow."],
   COV001: ["the coverage file cannot be read", "Check the path and its permissions."],
   COV002: ["the coverage file is larger than 64 MiB", "Pass a coverage.json that tla-conformance wrote."],
   COV003: ["the coverage file is malformed", "Write the file again."],

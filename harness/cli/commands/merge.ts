@@ -213,6 +213,7 @@ const combineProjectReports = (
     simulations: collectInOrder("simulation", ({ simulations = [] }) => simulations),
     coverage: coverages.length < shardReports.length ? undefined : combineCoverage(coverages),
     hasErrors: shardReports.find(({ hasErrors }) => hasErrors)?.hasErrors,
+    warnings: shardReports.find(({ warnings }) => warnings !== undefined)?.warnings,
     stopped: shardReports.find(({ stopped }) => stopped)?.stopped,
     regressions: shardReports.find(({ regressions }) => regressions !== undefined)?.regressions,
     selfTest: {

@@ -76,8 +76,9 @@ export const projectWarnings = ({
   check,
   replays,
   simulations = [],
+  warnings,
 }: ProjectReport): readonly Problem[] =>
-  [recording, check, ...replays, ...simulations].flatMap((report) => report?.warnings ?? []);
+  [recording, check, ...replays, ...simulations, { warnings }].flatMap((report) => report?.warnings ?? []);
 
 const verdictLine = (report: RunReport, verbose: boolean): string => {
   const { verdict, shard, durationMs, seed, runDir, errors, warnings } = report;

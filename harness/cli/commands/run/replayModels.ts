@@ -23,28 +23,41 @@ export interface ModelGraph extends DriverNaming {
   readonly builtGraph: BuiltGraph;
 }
 
-/** Builds the state graphs that replays and mutation testing use. */
+/** A fallback may be unbounded, and nobody has asked to wait for it. */
+const FALLBACK_LIMITS = { maxStates: 20_000, seconds: 60 };
+
+/** Builds the state graphs that replays and mutation testing use. The problem of a fallback is only an `obstacle`. */
 export const buildModelGraphs = async (
   project: Project,
   models: readonly ReplayModel[],
   session: Session,
 ) => {
-  const build = async ({ name, ...source }: ReplayModel): Promise<ModelGraph> => {
+  const build = async ({ name, isFallback, ...source }: ReplayModel): Promise<ModelGraph> => {
     const modelSession = { ...inSubdirectory(session, name), jobs: 1 };
     if (isAborted(session))
       throw commandError(unfinishedProblem("the run was stopped", modelSession.runDir, "Run it again."));
     session.progress(`building the state graph of ${name}`);
     const loadedSpec = orFail(unlessDoubted(await openSpec(source, modelSession), project));
     const naming = await specForDriver(loadedSpec, project);
-    return { name, ...naming, builtGraph: await buildCompleteGraph(naming.spec, modelSession) };
+    const timeoutSeconds = Math.min(session.timeoutSeconds ?? Infinity, FALLBACK_LIMITS.seconds);
+    const builtGraph = isFallback
+      ? await buildCompleteGraph(naming.spec, { ...modelSession, timeoutSeconds }, FALLBACK_LIMITS)
+      : await buildCompleteGraph(naming.spec, modelSession);
+    return { name, ...naming, builtGraph };
   };
-  return partitionResults(
+  const { values, problems } = partitionResults(
     await mapConcurrently(models, session.jobs, (model) => catchProblems(() => build(model))),
   );
+  const isOptional = models.every(({ isFallback }) => isFallback) && !isAborted(session);
+  return isOptional ? { values, problems: [], obstacle: problems[0] } : { values, problems };
 };
 
-const buildCompleteGraph = async (spec: LoadedSpec, session: Session): Promise<BuiltGraph> => {
-  const builtGraph = orFail(await buildGraph(spec, session, createGraphRequest(spec, session)));
+const buildCompleteGraph = async (
+  spec: LoadedSpec,
+  session: Session,
+  limits?: { readonly maxStates: number },
+): Promise<BuiltGraph> => {
+  const builtGraph = orFail(await buildGraph(spec, session, createGraphRequest(spec, session, limits)));
   // An incomplete graph cannot show that an action is disabled.
   failOn(...builtGraph.problems);
   return builtGraph;

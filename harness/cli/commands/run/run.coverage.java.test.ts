@@ -136,6 +136,48 @@ describe.skipIf(!toolchain.ok)("what run compares with the code, in detail", { t
     expect((await command(...args.split(" "))).status).toBe(1);
   });
 
+  const SLOW = { "Large.cfg": { simulate: 8, slow: true } };
+
+  it("tests the graph of cfg while a slow simulation is skipped", async () => {
+    const wrong = { "driver.mjs": DRIVER.replace("? 1 : 2", "? 2 : 2") };
+    const { status, target } = await project({ ...TANK, cfg: "Small.cfg", models: SLOW }, wrong).run("run");
+    expect(target?.replays).toMatchObject([{ name: "Small", verdict: "diverges" }]);
+    expect(status).toBe(1);
+  });
+
+  it("doubts a driver whose cfg is too large for that, also in shards", async () => {
+    const config = { ...TANK, models: { ...SLOW, "Small.cfg": "holds" } };
+    const { run, command } = project(config);
+    for (const index of [1, 2]) await command("run", `--shard=${index}/2`, `--reporter=blob=${index}.blob`);
+    const { status, stdout } = await run("merge-shards", "1.blob", "2.blob");
+    expect(stdout).toContain("CFG140");
+    expect(status).toBe(0);
+    expect((await project({ ...config, edition: 2027 }).run("run")).status).toBe(2);
+  });
+
+  it("doubts a driver whose own graph is slow, unless that is acknowledged", async () => {
+    const config = {
+      ...TANK,
+      edition: 2027,
+      models: { "Large.cfg": { replay: true, slow: true }, "Small.cfg": "holds" },
+    };
+    const acknowledge = [{ code: "CFG140", reason: "It is tested every night." }];
+    expect((await project(config).run("run")).status).toBe(2);
+    expect((await project({ ...config, acknowledge }).run("run")).status).toBe(0);
+  });
+
+  it.each([
+    [SLOW, 0],
+    [{ "Large.cfg": { slow: true } }, 1],
+  ])("excuses a surviving mutant only if %j could kill it", async (slow, expected) => {
+    const { run } = project({
+      ...TANK,
+      models: { ...SMALL, ...slow },
+      mutants: { leaks: "drains too much" },
+    });
+    expect((await run("run")).status).toBe(expected);
+  });
+
   it("counts the branches of a graph, but not the matched events of a negative trace", async () => {
     const mustReject = [{ file: "wrong.ndjson", line: 7, reason: "too much" }];
     const wrong = trace(...FILLS, ["Drain", 4], ["Fill", 9]);

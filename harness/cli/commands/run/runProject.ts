@@ -23,6 +23,7 @@ import {
   hasRunsToValidate,
   listSteps,
   selectModels,
+  testsDriver,
   unitName,
   type ProjectTask,
   type Step,
@@ -92,7 +93,7 @@ export const runProject = async (
     coverage,
     selfTest: { badTraces, mistakes, ...mutationResults, ...(witnesses && { witnesses }) },
     notDeclared: listUnsetKeys(project),
-    leftOut: project.models.length - models.length,
+    ...countSkippedModels(project, models),
     ...(bail.hasStopped && { stopped: true }),
   };
   if (survivingMutants(report).length > 0) bail.reportFailure(name);
@@ -101,9 +102,15 @@ export const runProject = async (
   return { report: { ...report, hasErrors }, traceOf: validation.traceOf, problems };
 };
 
+const countSkippedModels = ({ models, driver }: Project, selected: readonly ProjectModel[]) => {
+  const skipped = models.filter((model) => !selected.includes(model));
+  return { leftOut: skipped.length, testsLeftOut: driver === null ? 0 : skipped.filter(testsDriver).length };
+};
+
 type ModelTests = Awaited<ReturnType<typeof testModels>>;
 
-const listTestReports = ({ replayed, regressions, simulations: { reported } }: ModelTests) => ({
+const listTestReports = ({ replayed, regressions, simulations: { reported }, warnings }: ModelTests) => ({
+  ...(warnings.length > 0 && { warnings }),
   replays: replayed.map(({ report }) => report),
   replay: replayed[0]?.report ?? null,
   simulations: reported.map(({ report }) => report),

@@ -1,4 +1,5 @@
 import { distinctProblems, type Problem } from "../../../../traces/problem.ts";
+import { doubtProblems } from "../../../edition.ts";
 import type { Verdict } from "../../../verdict.ts";
 import type { Project, ProjectModel } from "../../config/project.ts";
 import type { Session } from "../../session/session.ts";
@@ -9,7 +10,8 @@ import { inSubdirectory } from "./projectSession.ts";
 import { buildModelGraphs, dependsOnDriver, replayModel } from "./replayModels.ts";
 import { replayRegressions } from "./replayRegressions.ts";
 import { simulateModel, type SimulatedModel } from "./simulateModel.ts";
-import { selectReplayModels, selectSimulatedModels, unitName } from "./workUnits.ts";
+import { untestedDriverWarnings } from "./untestedDriver.ts";
+import { selectReplayModels, selectSimulatedModels, testsDriver, unitName } from "./workUnits.ts";
 
 interface TestOptions {
   readonly isInShard: (unit: string) => boolean;
@@ -36,8 +38,13 @@ export const testModels = async (project: Project, models: readonly ProjectModel
   options.announce({ regressions: regressions?.replayed.map(({ report }) => report) });
   const simulations = await simulateModels(project, models, options);
   const problems = [replays, regressions, simulations].flatMap((result) => result?.problems ?? []);
+  const hasNoGraph = replays.obstacle !== undefined || selectReplayModels(project, models).length === 0;
+  const isUntested = project.driver !== null && hasNoGraph && !models.some(testsDriver);
+  const warnings = isUntested ? untestedDriverWarnings(project, replays.obstacle) : [];
+  problems.push(...doubtProblems(warnings, project.declarations.edition?.()));
   return {
     ...replays,
+    warnings,
     regressions: regressions?.replayed,
     simulations,
     problems: distinctProblems(problems),
@@ -74,7 +81,7 @@ const replayModels = async (
     graphs[index] = result.graph;
     replayed.push(...(result.replayed ?? []));
   }
-  return { graphs, replayed, problems };
+  return { graphs, replayed, problems, obstacle: built?.obstacle };
 };
 
 /** Returns the simulations of this shard, and those that can tell a mutant from the unchanged implementation. */

@@ -88,11 +88,19 @@ export const selectModels = ({ models }: Project, all: boolean): readonly Projec
 export const selectSimulatedModels = (models: readonly ProjectModel[]): readonly ProjectModel[] =>
   models.filter(({ simulate }) => simulate !== undefined);
 
-export type ReplayModel = Pick<ProjectModel, "name" | "specFile" | "cfgFile" | "quint" | "libraries">;
+export const testsDriver = ({ replay, simulate }: ProjectModel): boolean => replay || simulate !== undefined;
+
+export interface ReplayModel extends Pick<
+  ProjectModel,
+  "name" | "specFile" | "cfgFile" | "quint" | "libraries"
+> {
+  /** Set if the model is replayed only because slow models are skipped. Its graph may be too large to build. */
+  readonly isFallback?: true;
+}
 
 /**
- * Returns the models whose state graphs are replayed: those marked `replay`, or else the system's own cfg. If the
- * system is simulated, that cfg may be unbounded, so it is replayed only if it is also model-checked to its end.
+ * Returns the models whose state graphs are replayed: the selected ones that are marked `replay`, or else the system's
+ * own cfg. A skipped model does not take that test away, unless it says that this very test is slow.
  */
 export const selectReplayModels = (
   project: Project,
@@ -100,16 +108,24 @@ export const selectReplayModels = (
 ): readonly ReplayModel[] => {
   const { specFile, cfgFile, quint, libraries, driver } = project;
   if (driver === null) return [];
-  const isBounded = (model: ProjectModel): boolean =>
-    isModelChecked(model) &&
-    (model.violates ?? model.maxSteps) === undefined &&
-    model.cfgFile === cfgFile &&
-    isDeepStrictEqual({ ...model.quint }, { ...quint });
-  const mayBeUnbounded = selectSimulatedModels(project.models).length > 0 && !project.models.some(isBounded);
-  return mayBeUnbounded || project.models.some(({ replay }) => replay)
-    ? models.filter(({ replay }) => replay)
-    : [{ name: modelName(project), specFile, cfgFile, quint, libraries }];
+  const own = { name: modelName(project), specFile, cfgFile, quint, libraries };
+  if (replaysOwnCfg(project, project.models)) return [own];
+  const isMarked = project.models.some((model) => model.replay && hasOwnCfg(project, model));
+  return !isMarked && replaysOwnCfg(project, models)
+    ? [{ ...own, isFallback: true }]
+    : models.filter(({ replay }) => replay);
 };
+
+/** If a system is simulated, its cfg may be unbounded, so it is replayed only if it is also model-checked to its end. */
+const replaysOwnCfg = (project: Project, models: readonly ProjectModel[]): boolean => {
+  const isBounded = (model: ProjectModel): boolean =>
+    isModelChecked(model) && (model.violates ?? model.maxSteps) === undefined && hasOwnCfg(project, model);
+  const mayBeUnbounded = selectSimulatedModels(models).length > 0 && !models.some(isBounded);
+  return !mayBeUnbounded && !models.some(({ replay }) => replay);
+};
+
+const hasOwnCfg = ({ cfgFile, quint }: Project, model: ProjectModel): boolean =>
+  model.cfgFile === cfgFile && isDeepStrictEqual({ ...model.quint }, { ...quint });
 
 /** Estimates the time for model checking: one JVM start, plus a few thousand states per second. */
 const estimateSeconds = ({ figures, slow }: ProjectModel): number =>

@@ -71,12 +71,15 @@ const HEADER = new RegExp(
   "y",
 );
 
+/** The most common case of `HEADER`, which is faster on its own. */
+const TIME_AND_LEVEL = /^\d{4}[/-]\d\d[/-]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?Z? +(?:(?:INFO|DEBUG) +)?$/;
+
 /** Bounds the work for one line. */
 const MAX_HEADER_LENGTH = 400;
 
 /** Removes the time, the level, the thread and the logger from the beginning of a line. */
 export const withoutHeader = (text: string): string => {
-  if (text === "") return text;
+  if (text === "" || TIME_AND_LEVEL.test(text)) return "";
   HEADER.lastIndex = 0;
   HEADER.test(text.slice(0, MAX_HEADER_LENGTH));
   return text.slice(HEADER.lastIndex);

@@ -85,7 +85,7 @@ const findRow = (
   try {
     for (const row of rows) {
       for (const text of texts) {
-        const match = row[matcher]?.(text);
+        const match = matcher === "match" ? row.match(text) : row.matchEmptyColumns?.(text);
         if (match !== undefined) return { index, values: match.values, match };
       }
       index += 1;

@@ -16,6 +16,7 @@ const codesOf = (pattern: string, record: unknown): readonly string[] => {
 describe.each([
   "",
   "10:00:01 INFO ",
+  "2026-01-02T10:00:01.5Z INFO ",
   "2026-01-02 10:00:00,123 INFO [main] org.acme.Poll: ",
   "10:00:00.123 [pool-1-thread-2] WARN  org.acme.Poll - ",
   "2026-01-02 10:00:00 INFO  PollServer:42 - ",

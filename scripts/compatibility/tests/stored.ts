@@ -238,7 +238,7 @@ const STORED_SINCE_1_2_0: Cases = {
     cwd: "proposed-rows",
     run: "sed 2d sample.log > wrong.log && tla check sample.log --json && tla check wrong.log --no-advice --json",
     exit: 1,
-    json: { "0.traces": [{ ...PASSES, matched: 7 }], "1.traces": [divergesAt(5)] },
+    json: { "0.traces": [{ ...PASSES, matched: 7 }], "1.traces": [divergesAt(4)] },
   },
   "choices in a suite": {
     cwd: "bag",

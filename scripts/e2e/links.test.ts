@@ -213,7 +213,6 @@ const RELEASED_REFERENCES = {
   ],
   "1.1.0": ["docs/reference/logs.md#logged-start"],
   "1.2.0": [
-    "docs/blazingmq/findings.md",
     "docs/reference/config.md#known-weaknesses",
     "docs/reference/init.md",
     "docs/reference/patterns.md",

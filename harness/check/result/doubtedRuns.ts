@@ -97,3 +97,8 @@ const NO_VERDICT = {
   assumption: undefined,
   dependsOnOrder: undefined,
 };
+
+export const addDoubt = (outcome: TraceOutcome, doubt: Problem): TraceOutcome => ({
+  ...outcome,
+  doubts: [...(outcome.doubts ?? []), doubt],
+});

@@ -7,7 +7,7 @@ import type { TraceReport } from "../checkReport.ts";
 import { assumesFileClocks, withNodeClocks } from "../input/nodeClocks.ts";
 import type { Origin } from "../input/runReader.ts";
 import { EVENT_BYTES, toTraceSource, type TraceSource } from "../input/traceSource.ts";
-import { decideTraceVerdict, NO_SEARCH } from "../result/traceVerdict.ts";
+import { addDoubt, toInconclusive } from "../result/doubtedRuns.ts";
 import type { MeteredSession } from "./session.ts";
 import type { DecidedTrace, validateSources } from "./validateSources.ts";
 
@@ -79,33 +79,21 @@ const SHARED_CLOCK: Problem = {
 
 const withSharedClockDoubt = ({ outcome, ...decided }: DecidedTrace): DecidedTrace => ({
   ...decided,
-  outcome: { ...outcome, doubts: [...(outcome.doubts ?? []), SHARED_CLOCK] },
+  outcome: addDoubt(outcome, SHARED_CLOCK),
 });
 
 const withoutRefutation = (
   decided: DecidedTrace,
   second: Pick<TraceReport, "verdict" | "reason"> | undefined,
 ): DecidedTrace => {
-  const { report } = decided.outcome;
-  const { divergence, search = NO_SEARCH, expected } = report;
   const otherwise =
     second?.verdict === "conforms"
       ? "conforms"
       : `is undecided (${second?.reason ?? "the search did not end"})`;
-  const finding = `the run diverges if the nodes of a file share a clock, but ${otherwise} if their clocks differ by skew`;
+  const finding = `that assumes that the nodes of a file share a clock: the run ${otherwise} if their clocks differ by skew`;
   const reason = `${finding}. ${TRACE_CODES.TRC080.repair} ${TRACE_CODES.TRC081.repair.slice(0, -1)}`;
-  const undecided = {
-    ...report,
-    divergence: undefined,
-    assumption: undefined,
-    waiting: undefined,
-    expected: expected && { ...expected, met: false },
-    ...decideTraceVerdict({
-      hasWitness: false,
-      divergence,
-      doubts: [{ cause: "clock-skew", reason }],
-      search,
-    }),
+  return {
+    ...decided,
+    outcome: toInconclusive(decided.file, decided.outcome, { cause: "clock-skew", reason }),
   };
-  return { ...decided, outcome: { ...decided.outcome, report: undecided } };
 };

@@ -19,7 +19,10 @@ const GAP = String.raw`(?:[\s|:,\]]|[-#*.>]{1,3}(?=\s)|(?<=\w)-)*`;
 
 const BRACKETS = String.raw`\[(?:[^[\]]|\[[^[\]]*\])*\]`;
 const NUMBER = String.raw`#?\d+(?![\w.])`;
-const QUALIFIED = String.raw`[A-Za-z_][\w$-]*(?:(?:\.|::|/)[\w$-]+)+(?<!Exception|Error)`;
+/** `vote.rejected` and `VoteFailure` have the form of a logger's name, but say what happened. */
+const NO_OUTCOME =
+  "(?<!Exception|[Ee]rror|ERROR|ed|ED|[Ff]ail(?:ure)?|[Tt]imeout|[Rr]eject|[Dd]eny|[Ii]nvalid|[Ss]tale|[Ll]ost)";
+const QUALIFIED = String.raw`[A-Za-z_][\w$-]*(?:(?:\.|::|/)[\w$-]+)+${NO_OUTCOME}`;
 const SOURCE_LINE = String.raw`[\w./@-]+\.(?:go|py|rs|java|kt|scala|[cm]?[jt]s|cc?|cpp|h|cs|rb|erl|exs?|php):\d+`;
 
 const TIME = either(
@@ -53,7 +56,7 @@ const LOGGER = either(
   String.raw`(?:${either(BRACKETS, NUMBER, String.raw`\w+\{[^{}]*\}`)}${GAP}){0,4}${either(
     String.raw`${QUALIFIED}(?::\d+)?(?= *:(?:\s|$)| +[-|] |\t)`,
     String.raw`\[${QUALIFIED}\]`,
-    String.raw`(?:[A-Z][a-z]+){2,}(?<!Exception|Error)(?::\d+)? +- `,
+    String.raw`(?:[A-Z][a-z]+){2,}${NO_OUTCOME}(?::\d+)? +- `,
     String.raw`\[\S+@\d+\] - `,
   )}`,
 );

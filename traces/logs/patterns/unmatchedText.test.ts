@@ -46,7 +46,7 @@ describe.each([
 
   test("any other word gives a doubt", () => {
     const words =
-      "rejected ,rejected: ,[rejected] ,(rejected) ,FAILED ,Rejected - ,error: ,409 ,db.local:80 ,0.250.1.2 ,[409] ,✗ ,!,ok=false ,[try 2 failed] ,java.io.IOException: ,pre.,拒绝";
+      "rejected ,rejected: ,[rejected] ,(rejected) ,FAILED ,Rejected - ,vote.rejected: ,VoteFailure - ,[vote.timeout] ,error: ,409 ,db.local:80 ,0.250.1.2 ,[409] ,✗ ,!,ok=false ,[try 2 failed] ,java.io.IOException: ,pre.,拒绝";
     const unnoticed = words
       .split(",")
       .filter((word) => codesOf("vote now", `${header}${word}vote now`).length === 0);

@@ -37,6 +37,9 @@ const writeLog = (name: string, ...lines: readonly string[]): string => {
   return path.join(directory, name);
 };
 
+const openRows = (length: number) =>
+  Object.fromEntries(Array.from({ length }, (_, index) => [`row ${index}`, "?"]));
+
 describe.skipIf(!toolchain.ok)("patterns", () => {
   beforeAll(async () => {
     const [specFile, cfgFile] = ["tla", "cfg"].map(
@@ -163,6 +166,8 @@ describe.skipIf(!toolchain.ok)("patterns", () => {
     [{ patterns: { "a {@before.bays}": null } }, /CFG120 .*names no variable/],
     [{ patterns: { a: "Loads" } }, /CFG120 .*Did you mean Load/],
     [{ patterns: { a: "Load", b: "?" } }, /CFG121 the row "b"/],
+    [{ patterns: openRows(10) }, /"row 9"(?![^]*more open)/],
+    [{ patterns: openRows(11) }, /"row 9"[^]*1 more open row/],
     [{ patterns: { a: "Load" }, constants: { Trucks: "ids" } }, /CFG085 .*Did you mean Truck/],
     [{ patterns: { a: "Load" }, fromLog: { command: ["a"] } }, /CFG060 .*combined/],
   ])("refuses the config %j", (config, message) => {

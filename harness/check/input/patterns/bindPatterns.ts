@@ -4,13 +4,14 @@ import { OPEN_ACTION } from "../../../../traces/logs/patterns/patternTable.ts";
 import type { Doubt, PatternRow } from "../../../../traces/logs/patterns/patternTypes.ts";
 import { LineError } from "../../../../traces/logs/patterns/printedValues.ts";
 import { unreadVariables } from "../../../../traces/logs/patterns/valueDoubts.ts";
-import { allOf, failure, success, type Result } from "../../../../traces/problem.ts";
+import { allOf, failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { classifyEvents } from "../idConstants.ts";
 import { createEventBuilder } from "./buildEvent.ts";
 import { TimeReader } from "./readTime.ts";
 import { ValueReader } from "./readValue.ts";
 import { findUnreadVariables, resolveRow, type ResolvedRow, type Section } from "./resolveTargets.ts";
+import { pluralize } from "../../../text.ts";
 
 /**
  * Turns the `patterns` of a config file into its `fromLog`, which needs the names and types of the spec. Any other
@@ -23,7 +24,7 @@ export const bindPatterns = (
   const table = converter?.patterns;
   if (table === undefined) return success(converter);
   const resolved = allOf(table.rows.map((row) => resolve(row, spec)));
-  if (!resolved.ok) return resolved;
+  if (!resolved.ok) return failure(...withFewOpenRows(resolved.problems));
   const events = resolved.value.flatMap((row) => (row ? { line: 1, event: toExample(row) } : []));
   const plan = classifyEvents({ events }, spec);
   if (!plan.ok) return plan;
@@ -69,6 +70,16 @@ export const bindPatterns = (
       checkRun: context.times.checkRun,
     }),
   );
+};
+
+const MAX_OPEN_ROWS = 10;
+
+/** A new proposal may have dozens of open rows. */
+const withFewOpenRows = (problems: readonly Problem[]): readonly Problem[] => {
+  const omitted = problems.filter(({ code }) => code === "CFG121").slice(MAX_OPEN_ROWS);
+  if (omitted.length === 0) return problems;
+  const rest = { code: "CFG121", message: `patterns has ${pluralize(omitted.length, "more open row")}` };
+  return [...problems.filter((problem) => !omitted.includes(problem)), rest];
 };
 
 const NO_PLACE: LogPlace = { file: "-", line: 1, earlier: [], isLast: false };

@@ -5,7 +5,7 @@ import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { joinNames, pluralize } from "../../../text.ts";
 import { toIdConstant } from "../../input/idConstants.ts";
 import { atomText } from "../../input/values/loggedAtoms.ts";
-import { toInconclusive } from "../../result/doubtedRuns.ts";
+import { addDoubt, toInconclusive } from "../../result/doubtedRuns.ts";
 import type { TraceOutcome } from "../../result/traceOutcome.ts";
 import type { CfgMembers } from "./cfgMembers.ts";
 import { idleMembers } from "./idleMembers.ts";
@@ -45,11 +45,6 @@ export const reviewIdSets = (
     trials: [...(diverges ? tryComparedValues(trace, sets) : []), ...tryIdleMembers(trace, sets, members)],
   };
 };
-
-const addDoubt = (outcome: TraceOutcome, doubt: Problem): TraceOutcome => ({
-  ...outcome,
-  doubts: [...(outcome.doubts ?? []), doubt],
-});
 
 const withMembers = (
   trace: Trace,

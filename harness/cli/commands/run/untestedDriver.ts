@@ -1,10 +1,11 @@
 import type { Problem } from "../../../../traces/problem.ts";
 import { applyAcknowledgements } from "../../../warnings.ts";
 import type { Project } from "../../config/project.ts";
+import { withEditionAdvice } from "../../../edition.ts";
 
 /** Warns that no model has tested a system's driver. `obstacle` says why the graph of its cfg could not do so. */
 export const untestedDriverWarnings = (
-  { name, acknowledge }: Project,
+  { name, acknowledge, declarations }: Project,
   obstacle: Problem | undefined,
 ): readonly Problem[] => {
   const fallback =
@@ -15,5 +16,5 @@ export const untestedDriverWarnings = (
     repair: 'Pass --all, or add a model that is not slow, with "replay": true or "simulate": 20.',
     advisory: true,
   };
-  return applyAcknowledgements([warning], acknowledge);
+  return applyAcknowledgements(withEditionAdvice([warning], declarations.edition?.()), acknowledge);
 };

@@ -29,6 +29,7 @@ export const DOUBTS: Readonly<Record<string, DoubtRow>> = {
   CFG126: ["both", "A value such as `unknown` is an ordinary name, and not the spec's value for none.", "A row with that text"],
   CFG127: ["both", "February had 29 days in a log without a year.", "A year in the log"],
   CFG128: ["both", "The lines are in the order of the steps, although their times go backwards.", "Sorting the log, `order` or `skew`"],
+  CFG129: ["both", "An unknown zone or `p.m.` after a time does not belong to it.", "That text in the pattern, or `fromLog`"],
   CFG130: ["both", 'A set of `"ids"` has no idle members, although the verdict changes with them.', "All members in the cfg"],
   CFG131: ["both", 'Members of the cfg that other constants name keep their meaning next to `"ids"`.', "The real ids in the cfg"],
   CFG132: ["divergence", "No line that was lost in a gap was late.", "`lateEvents`"],

@@ -9,8 +9,7 @@ const twoNodes = at(2, 1).map((event, index) => ({ ...event, node: `n${index}` }
 test.each<readonly [string, readonly LogEvent[], boolean, number | undefined]>([
   ["rising times", at(1, 1, 2), false, undefined],
   ["the newest line first", at(3, 3, 2, 1), false, 3],
-  ["threads", at(0, 5000, 4000), false, undefined],
-  ["a longer way back", at(0, 5000, 4500, 3999), false, 4],
+  ["threads", at(0, 5000, 4999), false, 3],
   ["two nodes", twoNodes, false, 2],
   ["two nodes with skew", twoNodes, true, undefined],
   ["two runs", at(2, 1).map((event, run) => ({ ...event, run })), false, undefined],

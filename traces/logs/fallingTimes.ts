@@ -11,15 +11,10 @@ export const FALLING_TIMES: Problem = {
   advisory: true,
 };
 
-/** Threads that share a log may write their lines this many milliseconds out of order. */
-const MAX_JITTER = 1000;
-
-type Times = Record<"first" | "highest", number>;
-
 /** Notices the times of a log that contradict the order of its lines. */
 export class FallingTimes {
-  /** By node, and then by run. */
-  readonly #times = new Map<string | undefined, Map<string | undefined, Times>>();
+  /** The latest time by node, and then by run. */
+  readonly #times = new Map<string | undefined, Map<string | undefined, number>>();
   readonly #hasSkew: boolean;
 
   /** With `skew`, the lines order only the events of each node. */
@@ -27,17 +22,16 @@ export class FallingTimes {
     this.#hasSkew = hasSkew;
   }
 
-  /** Returns whether an event is before the first one of its run, or long before any other above it. */
+  /** Returns whether an event is earlier than the previous one of its run. */
   add(event: LogEvent, run: string | undefined): boolean {
     const { at } = event;
     if (at === undefined || !isOrderedByLine(event)) return false;
     const node = this.#hasSkew ? event.node : undefined;
     let runs = this.#times.get(node);
-    if (runs === undefined) this.#times.set(node, (runs = new Map<string | undefined, Times>()));
-    const times = runs.get(run);
-    if (times === undefined) runs.set(run && detached(run), { first: at, highest: at });
-    else times.highest = Math.max(times.highest, at);
-    return times !== undefined && (at < times.first || at < times.highest - MAX_JITTER);
+    if (runs === undefined) this.#times.set(node, (runs = new Map<string | undefined, number>()));
+    const previous = runs.get(run);
+    runs.set(previous === undefined ? run && detached(run) : run, at);
+    return previous !== undefined && at < previous;
   }
 }
 

@@ -9,7 +9,7 @@ import { callUserFunction } from "./converters/callUserFunction.ts";
 import { detached } from "./logEntry.ts";
 import type { LogConverter, LogLine, RecordCounts, SkippedKind } from "./logEvent.ts";
 import { basicMessageOf, kindOf, matchesKind, messageOf } from "./recordKinds.ts";
-import { describeMissingRow, similarRowWarning } from "./patterns/skipProblems.ts";
+import { describeMissingRow } from "./patterns/skipProblems.ts";
 import { thresholds } from "../thresholds.ts";
 
 /** The number of kinds in a result. */
@@ -208,7 +208,7 @@ export class RecordCounter {
     const row = this.#patterns?.rows[this.#patterns.find(skipped.record)?.index ?? -1];
     const isUnreviewed = row === undefined ? this.#maySkip === undefined : row.pattern === "*";
     const similar = isUnreviewed ? this.#patterns?.findSimilar(skipped.record) : undefined;
-    if (similar !== undefined) this.warn(similarRowWarning(similar.pattern), place);
+    if (similar !== undefined) this.warn(similar, place);
     if (row !== undefined) return true;
     const problem = this.#maySkip && checkSkipped({ ...skipped, message, kind, isEntry }, this.#maySkip);
     const wording = this.#patterns && problem?.code === "CFG095" && describeMissingRow(kind);

@@ -12,6 +12,7 @@ import { isDiverging } from "../result/validationResult.ts";
 import type { OrderedEvent } from "../search/segmentResult.ts";
 import {
   ambiguousRotationWarnings,
+  contradictedTimeWarnings,
   mergedRestartWarnings,
   unmergedRestartWarnings,
   unusedTimestampWarnings,
@@ -19,6 +20,7 @@ import {
 import type { MeteredSession } from "./session.ts";
 import { withViolatedProperties } from "./violatedProperties.ts";
 import type { DecidedTrace } from "./validateSources.ts";
+import { addDoubt } from "../result/doubtedRuns.ts";
 
 export interface RunReports {
   readonly traces: readonly ValidatedTrace[];
@@ -39,7 +41,15 @@ export const completeRunReports = async (
   for (const { file, outcome, trace, logs, position, order } of decided) {
     const report = trace && logs ? { ...outcome.report, ...(await describe(trace, logs)) } : outcome.report;
     const input = logs && runName(logs);
-    traces.push({ file, ...(input !== file && { input }), outcome: { ...outcome, report }, position });
+    const mayIgnoreTimes =
+      spec.declarations?.skew === undefined && report.verdict === "conforms" && session.everyOrder !== true;
+    const doubts = trace && mayIgnoreTimes ? contradictedTimeWarnings(trace, order) : [];
+    traces.push({
+      file,
+      ...(input !== file && { input }),
+      outcome: doubts.reduce(addDoubt, { ...outcome, report }),
+      position,
+    });
     if (trace && order) reordered.set(file, reorderTrace(trace, order));
   }
   return { traces, reordered, runWarnings: await listWarnings(decided, spec, session) };

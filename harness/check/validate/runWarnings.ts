@@ -6,6 +6,7 @@ import { isOperation, rangeOf, type TimeRange } from "../../../traces/ordering/t
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { TraceReport } from "../checkReport.ts";
 import { findEarlierIncarnations, type MergedRun } from "../input/mergedRuns.ts";
+import type { OrderedEvent } from "../search/segmentResult.ts";
 
 // The files of a restarted program do not show whether they belong to one run. If they do not match the spec,
 // a warning (TRC065) explains how they were grouped and how to change that.
@@ -59,6 +60,25 @@ export const unusedTimestampWarnings = (
   // Recorders add timestamps automatically, whereas a user who adds them by hand may know that the clocks are
   // not comparable, or may want sequential consistency. Comparing them could only refute a pass.
   return report?.verdict === "conforms" ? [{ ...warning, advisory: true }] : [];
+};
+
+/** Warns if the steps of converted logs have matched, without `skew`, in an order that their times contradict. */
+export const contradictedTimeWarnings = (
+  { file: run, events, records }: Trace,
+  order: readonly OrderedEvent[] = [],
+): readonly Problem[] => {
+  const latestByLog = new Map<string, number>();
+  for (const { index } of records === undefined ? [] : order) {
+    const { file = run, line, event, hasInferredTime } = events[index] ?? {};
+    if (event?.at === undefined || event.late !== undefined || hasInferredTime) continue;
+    for (const [other, latest] of latestByLog) {
+      if (other === file || latest <= event.at) continue;
+      const message = `${file}:${line ?? 0} was matched after a line of ${other} that has a later time, because the clocks of the logs were not compared`;
+      return [{ ...traceProblem("TRC071", { file: run }, message), advisory: true }];
+    }
+    latestByLog.set(file, event.at);
+  }
+  return [];
 };
 
 /** Warns about files that may be either one rotated log, whose order would be known, or separate logs. */

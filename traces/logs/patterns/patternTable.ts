@@ -1,11 +1,13 @@
 import { jsonText } from "../../format/jsonValue.ts";
-import { compilePattern, compileSkipPattern, hasInOrder, wordsOf } from "./matchPattern.ts";
+import { compilePattern, compileSkipPattern, hasInOrder, wordsOf, type TextMatch } from "./matchPattern.ts";
 import { isAsserted, parsePattern, type Segment } from "./parsePattern.ts";
 import type { Doubt, PatternRow, PatternTable, RowMatch } from "./patternTypes.ts";
 import { LineError } from "./printedValues.ts";
 import { textsOf } from "./recordText.ts";
 import { findUnclearColumn } from "./valueDoubts.ts";
 import { findUnmatchedText } from "./unmatchedText.ts";
+import { findHiddenStep, hasLetters, resembles } from "./hiddenSteps.ts";
+import { similarRowWarning } from "./skipProblems.ts";
 
 /** The action of a row that the user has yet to complete. */
 export const OPEN_ACTION = "?";
@@ -57,20 +59,45 @@ export const parsePatternTable = (
     lastRecord = record;
     return lastMatch;
   };
-  const steps = rows.filter(({ isChecked, words }) => isChecked && /\p{L}/u.test(words.join("")));
-  const findSimilar = (record: unknown): PatternRow | undefined => {
+  return { rows, find, ...createDoubtFinders(rows, find) };
+};
+
+const createDoubtFinders = (
+  rows: readonly PatternRow[],
+  find: PatternTable["find"],
+): Pick<PatternTable, "findSimilar" | "findDoubts"> => {
+  const steps = rows.filter(({ isChecked }) => isChecked);
+  const stepsBelow = rows.map((_, index) => rows.slice(index + 1).filter(({ isChecked }) => isChecked));
+  const findSimilar: PatternTable["findSimilar"] = (record) => {
     const texts = textsOf(record);
-    return steps.find(({ words }) => texts.some((text) => hasInOrder(text, words)));
+    const similar = steps.filter((row) => texts.some((text) => resembles(text, row)));
+    const inOrder = similar.find(
+      (row) => hasLetters(row) && texts.some((text) => hasInOrder(text, row.words)),
+    );
+    const row = inOrder ?? similar[0];
+    // `--strict` has always failed only for words in their order.
+    return row && { ...similarRowWarning(row.pattern), ...(inOrder === undefined && { advisory: true }) };
+  };
+  const findSkipDoubts = (
+    record: unknown,
+    skip: TextMatch,
+    below: readonly PatternRow[] = [],
+  ): readonly Doubt[] => {
+    if (below.length === 0) return NO_DOUBTS;
+    const { index = -1, match } = findRow(below, textsOf(record), "match") ?? {};
+    const doubt = match && below[index] && findHiddenStep(skip, below[index], match, record);
+    return doubt ? [doubt] : NO_DOUBTS;
   };
   const findDoubts = (record: unknown): readonly Doubt[] => {
     const { index = -1, match } = find(record) ?? {};
     const row = rows[index];
-    if (row?.isChecked !== true || match === undefined) return NO_DOUBTS;
+    if (row === undefined || match === undefined) return NO_DOUBTS;
+    if (!row.isChecked) return findSkipDoubts(record, match, stepsBelow[index]);
     const unmatched = findUnmatchedText(row, match, record);
     if (unmatched === undefined && match.remarks.length === 0) return NO_DOUBTS;
     return [unmatched, findUnclearColumn(row, match)].filter((doubt) => doubt !== undefined);
   };
-  return { rows, find, findSimilar, findDoubts };
+  return { findSimilar, findDoubts };
 };
 
 const isEmpty = (segment: Segment | undefined): boolean =>

@@ -36,8 +36,8 @@ export interface PatternTable {
   readonly rows: readonly PatternRow[];
   /** Returns the first row that matches a record. */
   readonly find: (record: unknown) => RowMatch | undefined;
-  /** Returns the first checked row whose words are all in a record. */
-  readonly findSimilar: (record: unknown) => PatternRow | undefined;
+  /** Returns CFG122 if a record has all the words of a checked row. */
+  readonly findSimilar: (record: unknown) => Problem | undefined;
   /** Returns the doubts about the row that `find` returns. */
   readonly findDoubts: (record: unknown) => readonly Doubt[];
 }

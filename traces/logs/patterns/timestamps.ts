@@ -20,6 +20,12 @@ export const TIMESTAMP: RegExp = new RegExp(
   "y",
 );
 
+/** Matches after a time, if the next words may belong to it. */
+export const UNREAD_ZONE: RegExp = new RegExp(
+  String.raw` ?[([]?([AaPp]\.[Mm]|${ZONE_NAME}|[A-Z][SD]T|(?:Africa|America|Asia|Atlantic|Australia|Europe|Pacific|US)/\w+|(?:[A-Z][a-z]+ ){1,3}Time)\b`,
+  "y",
+);
+
 /** An id or the name of a file may have these forms too. */
 const COMPACT_TIME = new RegExp(
   String.raw`(?<!\d)(?:\d{4}-?\d\d-?\d\d[-_T ]\d\d?[:.]\d\d?[:.]\d\d?(?:[.,:]\d+)?|(?:\d\d)?\d{6}[ T]\d{6}(?:[.,]\d+)?)(?!\d)${ZONE}`,

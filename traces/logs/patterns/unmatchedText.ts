@@ -64,7 +64,9 @@ const findWordsBeforeJson = (row: PatternRow, message: string, record: unknown):
     .find((words) => words !== "");
 };
 
-const OUTCOME_KEY = /^(?:ok|success|err(?:or|msg)?|exception|exc_info|status|result|outcome)$/i;
+const OUTCOME_KEY =
+  /(?:^|\.)(?:ok|success|err(?:or|msg)?|exception|exc_info|stack_?trace|@x|status|result|outcome)(?:\.|$)/i;
+const OUTCOME_VALUE = /^(?:true|false|[\w.-]{0,40}(?:rejected|denied|refused|failed|aborted))$/i;
 const MAX_FIELD_DEPTH = 3;
 
 /** Most fields next to a message are only context, but a boolean or an error may say that the step failed. */
@@ -79,7 +81,9 @@ const findUnreadOutcome = (
       // A duplicate key has a getter that throws.
       const value: unknown = Object.getOwnPropertyDescriptor(source, key)?.value;
       const isOutcome =
-        typeof value === "boolean" || (OUTCOME_KEY.test(key) && value !== null && value !== "");
+        typeof value === "boolean" ||
+        (typeof value === "string" && value !== text && OUTCOME_VALUE.test(value)) ||
+        (OUTCOME_KEY.test(key) && value !== null && value !== "");
       if ((!isOutcome && !isObject(value)) || readsField(row, prefix + key)) continue;
       const found = isOutcome ? prefix + key : search(value, `${prefix}${key}.`, depth + 1);
       if (found !== undefined) return found;

@@ -4,6 +4,7 @@ import { excerpt, jsonText } from "../../format/jsonValue.ts";
 import type { TextMatch } from "./matchPattern.ts";
 import { escapePattern } from "./parsePattern.ts";
 import type { Doubt, PatternRow } from "./patternTypes.ts";
+import { UNREAD_ZONE } from "./timestamps.ts";
 
 const doubtOf = (code: string, { pattern }: PatternRow, claim: string, repair: string): Doubt => ({
   code,
@@ -55,8 +56,8 @@ export const findUnclearColumn = (row: PatternRow, { remarks, text, end }: TextM
   return undefined;
 };
 
-/** The mark before a second field, as in `17;retry` and `17/attempt=1`. */
-const SECOND_FIELD = /[,;|]|[^\w.=-](?=[\w.-]+=[^=])/;
+/** The mark before a second field, as in `17;retry`, `17/attempt=1`, `n2(rejected)` and `n2:denied`. */
+const SECOND_FIELD = /[,;|([\]!?]|[-=]>|:(?=[\da-fA-F]*[g-zG-Z])|[^\w.=-](?=[\w.-]+=[^=])/;
 
 /** Returns CFG125 if a word that is read as one name may consist of several fields. */
 export const findJoinedFields = (
@@ -77,6 +78,40 @@ export const findJoinedFields = (
     row,
     `reads ${excerpt(value)} as one value, although it may be several fields`,
     `If the value ends at the ${jsonText(mark)}, add ${jsonText(pattern)}: ${jsonText(row.action)} above that row.`,
+  );
+};
+
+export const LEVEL_NAMES: ReadonlySet<string> = new Set([
+  "TRACE",
+  "DEBUG",
+  "INFO",
+  "WARN",
+  "WARNING",
+  "ERROR",
+]);
+
+export const levelAsValue = (row: PatternRow, level: string): Doubt =>
+  doubtOf(
+    "CFG125",
+    row,
+    `reads ${level} as a value, although it may be the level of a line whose value is empty`,
+    `Add a row above with ${level} in place of the placeholder.`,
+  );
+
+/** Returns CFG129 if a row passes over what may be the zone of its time, or its half of the day. */
+export const findUnreadZone = (
+  row: PatternRow,
+  { text, values, starts }: TextMatch,
+  index: number,
+): Doubt | undefined => {
+  UNREAD_ZONE.lastIndex = (starts[index] ?? text.length) + (values[index] ?? "").length;
+  const zone = UNREAD_ZONE.exec(text)?.[1];
+  if (zone === undefined || row.pattern.includes(zone)) return undefined;
+  return doubtOf(
+    "CFG129",
+    row,
+    `reads its time without ${excerpt(zone)}`,
+    "If all logs have this text, write it in the pattern. Otherwise convert the time in fromLog.",
   );
 };
 

@@ -14,6 +14,9 @@ import { LineError } from "../../../../traces/logs/patterns/printedValues.ts";
 import { fieldOf, fieldSourcesOf } from "../../../../traces/logs/patterns/recordText.ts";
 import {
   findJoinedFields,
+  findUnreadZone,
+  LEVEL_NAMES,
+  levelAsValue,
   possibleNone,
   unknownLeapDay,
 } from "../../../../traces/logs/patterns/valueDoubts.ts";
@@ -83,6 +86,7 @@ const createValueBuilders = (row: PatternRow, { reader, times, longestDuration }
   const checkName = (name: string, source: number, { match, doubts }: Line): string => {
     const doubt = PLAIN_WORD.test(name) ? undefined : findJoinedFields(row, match, source);
     if (doubt !== undefined) doubts.push(doubt);
+    if (LEVEL_NAMES.has(name)) doubts.push(levelAsValue(row, name));
     return name;
   };
   const valueAt = (source: number, place = UNKNOWN_PLACE): Builder =>
@@ -104,7 +108,9 @@ const createValueBuilders = (row: PatternRow, { reader, times, longestDuration }
       return entry("at", (text) => toMilliseconds(text, name === "@ms" ? 0 : 3));
     if (name !== TIME_TARGET) return [];
     const order = placeholders[source]?.dateOrder;
-    return entry("at", (text, { place, doubts }) => {
+    return entry("at", (text, { match, place, doubts }) => {
+      const zone = findUnreadZone(row, match, source);
+      if (zone !== undefined) doubts.push(zone);
       if (longestDuration > 0 && mayFollowLeapDay(text, order, longestDuration))
         doubts.push(unknownLeapDay(row));
       return times.read(text, order, place);

@@ -1,6 +1,5 @@
 import type { ItfValue } from "../../../../traces/format/itf.ts";
 import type { IdSet, Trace } from "../../../../traces/format/trace.ts";
-import type { Problem } from "../../../../traces/problem.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { joinNames, pluralize } from "../../../text.ts";
 import { toIdConstant } from "../../input/idConstants.ts";

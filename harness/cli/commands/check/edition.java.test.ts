@@ -105,6 +105,12 @@ describe("the edition", { tags: "nightly" }, () => {
       `${EVENTS}, merge: true`,
       { "a.log": lines({ began: 5, ended: 6 }), "b.log": lines({ ...OUT, began: 1, ended: 2 }) },
     ],
+    [
+      "TRC071",
+      "conforms",
+      `${EVENTS}, merge: true`,
+      { "a.log": lines({ at: 5 }), "b.log": lines({ ...OUT, at: 1 }) },
+    ],
     ["VAC015", "conforms", DEADLINE, { "a.log": lines({ at: 1.8e9 }, { ...OUT, at: 1.8e9 + 60 }) }, LIVE],
     ["VAC016", "conforms", DEADLINE, { "a.log": lines({ at: 0 }, { ...OUT, at: 60 }) }, LIVE],
     [
@@ -174,6 +180,11 @@ Next == \E u \in User : Open(u) \/ Count(u) \/ Sell(u)
     const keys = `constants: { User: "ids" }, patterns: { "{@run} open {u}": "Open", "{@run} count {u}": "Count", "{@run} sell {u}": "Sell" }`;
     const logs = { "a.log": "a open ann\nb count ann\nc sell ann\nd open u2\ne open u1\ne sell ann\n" };
     expect((await check(keys, logs, {}, files)).results).toEqual(expected);
+  });
+
+  test("needs no skew for logs that match in the order of their times", async () => {
+    const logs = { "a.log": lines({ at: 2 }, { at: 4 }), "b.log": lines({ at: 1 }, { ...OUT, at: 3 }) };
+    expect((await check(`edition: 2027, ${EVENTS}, merge: true`, logs)).results).toEqual(["conforms"]);
   });
 
   test("does not let a doubtful divergence satisfy mustReject", async () => {

@@ -1,0 +1,31 @@
+import { expect, test } from "vitest";
+import { parsePatternTable } from "./patternTable.ts";
+
+const table = parsePatternTable({
+  heartbeat: null,
+  rejected: null,
+  "vote node=self": null,
+  "vote node={n}": "Vote",
+  "{n},{term},{_}": "Vote",
+});
+if (typeof table === "string") throw new Error(table);
+
+test.each([
+  ["10:00:00 [heartbeat-thread-1] INFO vote node=a", ["CFG122"]],
+  ['caller=heartbeat.go:12 msg="vote node=a"', ["CFG122"]],
+  ["10:00:00 INFO heartbeat", []],
+  ["10:00:00 INFO rejected vote node=a", []],
+  ["10:00:00 INFO vote node=self", []],
+])("a null row that skips %j gives %j", (line, codes) => {
+  expect(table.findDoubts(line).map(({ code }) => code)).toEqual(codes);
+});
+
+test.each([
+  ["vote node=", ["CFG122", undefined]],
+  ["node=a vote", ["CFG122", true]],
+  ["a,,1", ["CFG122", true]],
+  ["no vote, yet", undefined],
+])("the unmatched line %j gives %j", (line, expected) => {
+  const warning = table.findSimilar(line);
+  expect(warning && [warning.code, warning.advisory]).toEqual(expected);
+});

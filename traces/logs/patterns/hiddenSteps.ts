@@ -1,0 +1,35 @@
+// Finds the skipped lines that may be steps.
+
+import { jsonText } from "../../format/jsonValue.ts";
+import { hasInOrder, type TextMatch } from "./matchPattern.ts";
+import type { Doubt, PatternRow } from "./patternTypes.ts";
+import { findUnmatchedText } from "./unmatchedText.ts";
+
+export const hasLetters = ({ words }: PatternRow): boolean => words.some((word) => /\p{L}/u.test(word));
+
+/** Returns whether a text has the words of a row in any order, or the column marks of a row without words. */
+export const resembles = (text: string, row: PatternRow): boolean =>
+  hasLetters(row)
+    ? row.words.every((word) => text.includes(word))
+    : row.words.some((word) => /[,;|]/.test(word)) && hasInOrder(text, row.words);
+
+/** Returns CFG122 if a step's row matches the whole message, and a `null` row above it only the thread or the like. */
+export const findHiddenStep = (
+  skip: TextMatch,
+  row: PatternRow,
+  step: TextMatch,
+  record: unknown,
+): Doubt | undefined => {
+  // One of the texts may be the message within the other.
+  const offset = Math.max(0, skip.text.indexOf(step.text)) - Math.max(0, step.text.indexOf(skip.text));
+  const [start, end] = [offset + step.start, offset + (row.endsWithStar ? step.text.length : step.end)];
+  if ((skip.start < end && start < skip.end) || findUnmatchedText(row, step, record)) return undefined;
+  return {
+    code: "CFG122",
+    describe: () => ({
+      message: `this line is skipped for text outside its message, which matches the pattern ${jsonText(row.pattern)}`,
+      repair:
+        "If it is a step, move that row above the row with null. Otherwise add words of the message to the row with null.",
+    }),
+  };
+};

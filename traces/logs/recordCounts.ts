@@ -207,8 +207,9 @@ export class RecordCounter {
     const isEntry = source !== undefined;
     const row = this.#patterns?.rows[this.#patterns.find(skipped.record)?.index ?? -1];
     const isUnreviewed = row === undefined ? this.#maySkip === undefined : row.pattern === "*";
-    const similar = isUnreviewed ? this.#patterns?.findSimilar(skipped.record) : undefined;
-    if (similar !== undefined) this.warn(similar, place);
+    const allowsAll = row === undefined && typeof this.#maySkip === "object" && this.#maySkip.includes("*");
+    const similar = isUnreviewed || allowsAll ? this.#patterns?.findSimilar(skipped.record) : undefined;
+    if (similar !== undefined) this.warn(allowsAll ? { ...similar, advisory: true } : similar, place);
     if (row !== undefined) return true;
     const problem = this.#maySkip && checkSkipped({ ...skipped, message, kind, isEntry }, this.#maySkip);
     const wording = this.#patterns && problem?.code === "CFG095" && describeMissingRow(kind);

@@ -35,8 +35,8 @@ const LETTER = String.raw`[A-Za-z\u00c0-\u06ff]`;
 /** Joins the parts of a word, as in `pre-vote` and `can't`. */
 const JOINER = String.raw`[-\u2010\u2011'\u2019]`;
 
-/** Neither a level, a zone nor the `b` of Python's bytes is the first part of a word. */
-const FIRST_PART = String.raw`${LETTER}(?<!\b(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR)|\dZ|\b[bu](?='))${JOINER}`;
+/** Neither a level, the logger in `INFO-app-`, a zone nor the `b` of Python's bytes is the first part of a word. */
+const FIRST_PART = String.raw`${LETTER}(?<!\b(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR)(?:-[\w.]{1,80})?|-(?:debug|info|warn|warning)|\dZ|\b[bu](?='))${JOINER}`;
 
 interface Options {
   /** Whether a column may be empty. Each tab of the pattern then matches exactly one tab. */
@@ -85,7 +85,7 @@ export const compilePattern = (
     remarks.some(({ kind }) => kind === "shifted") ||
     (hasTabs &&
       remarks.some(({ kind }) => kind === "afterTabs") &&
-      (text.includes("\t", end - 1) || matchColumns(text)?.end === end));
+      (text.trimEnd().includes("\t", end - 1) || matchColumns(text)?.end === end));
   const findEmpty = ({ values }: TextMatch) =>
     pattern.placeholders.find((placeholder, index) => values[index] === "" && !isUnchecked(placeholder));
   return {

@@ -81,6 +81,29 @@ export const findJoinedFields = (
   );
 };
 
+/** Returns CFG125 for a list such as `Err([a])` or `[a]...`, of which only the elements are read. */
+export const findDroppedText = (
+  row: PatternRow,
+  { text, values, starts }: TextMatch,
+  index: number,
+): readonly Doubt[] => {
+  const value = values[index] ?? "";
+  const end = (starts[index] ?? text.length) + value.length;
+  const [dropped] =
+    /^(?:Err(?:or)?|Left|Fail(?:ure|ed)?)\b/.exec(value) ??
+    /^ ?(?:\.\.\.|…)/.exec(text.slice(end, end + 4)) ??
+    [];
+  if (dropped === undefined || row.pattern.includes(dropped)) return [];
+  return [
+    doubtOf(
+      "CFG125",
+      row,
+      `reads a list without the ${excerpt(dropped)} next to it`,
+      "Above that row, add one that has this text.",
+    ),
+  ];
+};
+
 export const LEVEL_NAMES: ReadonlySet<string> = new Set([
   "TRACE",
   "DEBUG",
@@ -119,8 +142,8 @@ export const possibleNone = (row: PatternRow, value: string): Doubt =>
   doubtOf(
     "CFG126",
     row,
-    `reads ${excerpt(value)} as an ordinary value, although it may mean that there is none`,
-    "If it does, add a row above with this text in place of the placeholder, or convert the value in fromLog.",
+    `reads ${excerpt(value)} as an ordinary value, although it may be an optional or a missing one`,
+    "If it is, add a row above with this text in place of the placeholder, or convert the value in fromLog.",
   );
 
 export const unknownLeapDay = (row: PatternRow): Doubt =>

@@ -13,6 +13,7 @@ import type { Doubt, PatternRow } from "../../../../traces/logs/patterns/pattern
 import { LineError } from "../../../../traces/logs/patterns/printedValues.ts";
 import { fieldOf, fieldSourcesOf } from "../../../../traces/logs/patterns/recordText.ts";
 import {
+  findDroppedText,
   findJoinedFields,
   findUnreadZone,
   LEVEL_NAMES,
@@ -28,7 +29,9 @@ import { fileValueOf } from "./fileValue.ts";
 import { mayFollowLeapDay, toMilliseconds, type TimeReader } from "./readTime.ts";
 import {
   isSpecName,
+  isOptionText,
   mayBeNone,
+  mayMeanNone,
   readText,
   UNKNOWN_PLACE,
   withoutEnclosure,
@@ -94,6 +97,7 @@ const createValueBuilders = (row: PatternRow, { reader, times, longestDuration }
       const list = reader.readBareList(text, place);
       if (list !== undefined) requireWholeList(line.match, source, row.words);
       const value = list ?? reader.read(text, place);
+      if (Array.isArray(value)) line.doubts.push(...findDroppedText(row, line.match, source));
       if (typeof value !== "string" || isSpecName(value, place)) return value;
       if (mayBeNone(value, place)) line.doubts.push(possibleNone(row, value));
       return checkName(value, source, line);
@@ -103,7 +107,10 @@ const createValueBuilders = (row: PatternRow, { reader, times, longestDuration }
       [field, textAt(source, UNKNOWN_PLACE, (text, line) => read(readText(text), line))],
     ];
     if (name === "@run" || name === "@node")
-      return entry(name === "@run" ? "run" : "node", (text, line) => checkName(text, source, line));
+      return entry(name === "@run" ? "run" : "node", (text, line) => {
+        if (mayMeanNone(text) || isOptionText(text)) line.doubts.push(possibleNone(row, text));
+        return checkName(text, source, line);
+      });
     if (name === "@seconds" || name === "@ms")
       return entry("at", (text) => toMilliseconds(text, name === "@ms" ? 0 : 3));
     if (name !== TIME_TARGET) return [];

@@ -50,7 +50,10 @@ const NO_ID = /^(?:-+|n\/a|[<(](?:empty|unset)[>)])$/i;
 
 const UNCLEAR_NULL_WORD = /^(?:|\?|-1|empty|unset|absent|unknown|nobody|no-?one)$/i;
 
-const mayMeanNone = (text: string): boolean =>
+export const isOptionText = (text: string): boolean =>
+  OPTION_NAME.test(/^[\w.]+(?=[([])/.exec(text)?.[0] ?? "");
+
+export const mayMeanNone = (text: string): boolean =>
   OTHER_NULL_WORD.test(text) || NO_ID.test(text) || UNCLEAR_NULL_WORD.test(text);
 
 export const isSpecName = (name: string, place: ValueClass): boolean => describe(place).names.has(name);

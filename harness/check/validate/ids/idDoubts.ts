@@ -57,8 +57,9 @@ const withMembers = (
 };
 
 const tryIdleMembers = (trace: Trace, sets: readonly IdSet[], members: CfgMembers): readonly IdTrial[] => {
+  const nodes = [...new Set(trace.events.flatMap(({ event }) => event.node ?? []))];
   const filled = sets
-    .map((set) => ({ ...set, added: idleMembers(set.ids, members.get(set.name), set.reserved) }))
+    .map((set) => ({ ...set, added: idleMembers(set.ids, members.get(set.name), set.reserved, nodes) }))
     .filter(({ added }) => added.length > 0);
   if (filled.length === 0) return [];
   const names = filled.map(({ name }) => name);

@@ -16,3 +16,9 @@ test.each([
   const members = inCfg === undefined ? undefined : childValues(parseTlaValue(inCfg));
   expect(idleMembers(ids, members, ["1"])).toEqual(expected);
 });
+
+test("nodes count as members if the ids name one of them", () => {
+  const inCfg = childValues(parseTlaValue("{a1}"));
+  expect(idleMembers(["x"], inCfg, [], ["x", "y", "z"])).toHaveLength(2);
+  expect(idleMembers(["x"], inCfg, [], ["y", "z"])).toEqual([]);
+});

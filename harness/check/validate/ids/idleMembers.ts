@@ -5,15 +5,17 @@ import { atomText, isAtom, type Atom } from "../../input/values/loggedAtoms.ts";
 /**
  * Returns the members that fill a set of ids up to its size in the cfg. They are the cfg's own if possible, because
  * other constants may name those. Without a size, they outnumber the ids, so that these are no majority.
- * `reserved` has the values that already mean something else.
+ * `reserved` has the values that already mean something else. If the ids name `nodes` of the run, the others count too.
  */
 export const idleMembers = (
   ids: readonly Atom[],
   inCfg: readonly TlaValue[] | undefined,
   reserved: readonly string[],
+  nodes: readonly string[] = [],
 ): readonly ItfValue[] => {
-  const count = inCfg === undefined ? ids.length + 1 : inCfg.length - ids.length;
   const logged = new Set(ids.map(atomText));
+  const idleNodes = nodes.some((node) => logged.has(node)) ? nodes.filter((node) => !logged.has(node)) : [];
+  const count = Math.max(idleNodes.length, inCfg === undefined ? ids.length + 1 : inCfg.length - ids.length);
   const isNumeric = ids.some((id) => typeof id !== "string");
   const members = (inCfg ?? [])
     .map(toItf)
@@ -26,5 +28,5 @@ export const idleMembers = (
     const id = isNumeric ? number : `idle-${number}`;
     if (!taken.has(String(id))) members.push(id);
   }
-  return members.slice(0, Math.max(0, count));
+  return members.slice(0, count);
 };

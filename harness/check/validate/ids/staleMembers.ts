@@ -13,6 +13,7 @@ import { blamedProperties } from "../../result/propertyViolations.ts";
 import type { TraceOutcome } from "../../result/traceOutcome.ts";
 import { ORDER_OPERATORS } from "../../input/values/operatorRules.ts";
 import type { DivergenceReason } from "../../checkReport.ts";
+import { isNoneName } from "../../input/values/valueClass.ts";
 
 // `"ids"` replaces Node, but not `Quorum = {{a1, a2}, ...}` or `Leader = a1`, which keep the members of the cfg.
 
@@ -29,7 +30,12 @@ export const findStaleMembers = (
   { trace, outcome }: { readonly trace: Trace; readonly outcome: TraceOutcome },
   spec: LoadedSpec,
 ): StaleMembers | undefined => {
-  const [members, logged] = [inCfg.flatMap(memberText), ids.map(atomText)];
+  const logged = ids.map(atomText);
+  // If the cfg lacks the set, any model value that meets the ids may stand for one.
+  const members =
+    inCfg.length > 0
+      ? inCfg.flatMap(memberText)
+      : reserved.filter((value) => spec.modelValues.has(value) && !isNoneName(value));
   const foreign = logged.filter((id) => !members.includes(id));
   const candidates = members.filter((member) => reserved.includes(member));
   if (foreign.length === 0 || candidates.length === 0) return undefined;
@@ -50,7 +56,9 @@ export const findStaleMembers = (
   return {
     doubt,
     causesMismatch:
-      (namesAll || areUnusedModelValues) && missing.some((member) => inMismatch.includes(member)),
+      inCfg.length > 0 &&
+      (namesAll || areUnusedModelValues) &&
+      missing.some((member) => inMismatch.includes(member)),
   };
 };
 
@@ -120,7 +128,7 @@ const valuesIn = (part: Expression, onlyInSets: boolean, { cfg }: LoadedSpec): r
     return part.operands.flatMap((operand) => (operand.kind === "number" ? operand.text : []));
   const assigned = cfg.constants.find(({ name, kind }) => name === part.operator.name && kind === "value");
   const value = assigned && tryParseTlaValue(assigned.text);
-  return value == null || (onlyInSets && value.kind !== "set") ? [] : partsOf(value);
+  return value == null ? [] : partsOf(value);
 };
 
 const partsOf = (value: TlaValue): readonly string[] => [

@@ -511,4 +511,12 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
       { numRuns: 60 },
     );
   });
+
+  test.each([{ ok: true }, { decision: "withheld" }, { note: "vote rejected" }])(
+    "asks whether %j denies a step",
+    async (fields) => {
+      const { text } = await propose(STEPS.map((step) => ({ ...step, ...fields })));
+      expect(text).toContain(`${Object.keys(fields).join()} may deny the step`);
+    },
+  );
 });

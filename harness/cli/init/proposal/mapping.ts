@@ -109,17 +109,22 @@ const findOutcomes = (
       : [];
   });
 
-const isResultName = hasWordOf("ok success result outcome status phase stage");
+const isResultName = hasWordOf("ok success result outcome decision");
+const isPhaseName = hasWordOf("status phase stage");
 const isFailureName = hasWordOf("fail error deny refuse reject abort cancel timeout retry crash");
+
+/** A result counts whatever its value, because a sample often has only successful steps. */
+const mayDeny = (name: string, value: unknown): boolean => {
+  if (isResultName(name) || (typeof value === "string" && isFailureName(value))) return true;
+  return isPhaseName(name)
+    ? value === false || (typeof value === "string" && isAttempt(value))
+    : /^err(?:or)?$/i.test(name) && Boolean(value);
+};
 
 /** A field such as `ok: false` may say that the step did not happen. */
 const openIfFailed = (step: MappedStep, unused: readonly Field[]): MappedStep => {
   const denial = unused.find((field) =>
-    valuesIn(field, step.entries).some((value) =>
-      isResultName(nameOf(field))
-        ? value === false || (typeof value === "string" && isAttempt(value))
-        : /^err(?:or)?$/i.test(nameOf(field)) && Boolean(value),
-    ),
+    valuesIn(field, step.entries).some((value) => mayDeny(nameOf(field), value)),
   );
   if (denial === undefined || step.actions.every(({ name }) => isFailureName(name))) return step;
   const doubt = `${pathText(denial.path)} may deny the step; if so, test it in isStep`;

@@ -43,6 +43,8 @@ export interface IdSet {
   readonly compared: readonly Id[];
   /** The values of the same class that the spec or the cfg names. */
   readonly reserved: readonly string[];
+  /** Whether the spec compares the members by size. */
+  readonly isOrdered: boolean;
 }
 
 /**

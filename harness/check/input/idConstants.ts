@@ -98,6 +98,7 @@ export const findIdSets = (trace: Trace, spec: LoadedSpec): Result<readonly IdSe
       name,
       ids: [...ids.values()],
       compared,
+      isOrdered: uses.has("order"),
       reserved: [...literals, ...modelValues].map(String),
     });
   }

@@ -67,16 +67,19 @@ export const contradictedTimeWarnings = (
   { file: run, events, records }: Trace,
   order: readonly OrderedEvent[] = [],
 ): readonly Problem[] => {
+  // `unusedTimestampWarnings` covers the operations of several logs.
+  if (new Set(events.flatMap(({ file, event }) => (isOperation(event) ? [file] : []))).size > 1) return [];
   const latestByLog = new Map<string, number>();
   for (const { index } of records === undefined ? [] : order) {
-    const { file = run, line, event, hasInferredTime } = events[index] ?? {};
-    if (event?.at === undefined || event.late !== undefined || hasInferredTime) continue;
+    const { file = run, line, event, hasInferredTime, isUntimed } = events[index] ?? {};
+    if (event === undefined || event.late !== undefined || hasInferredTime || isUntimed) continue;
+    const range = rangeOf(event);
     for (const [other, latest] of latestByLog) {
-      if (other === file || latest <= event.at) continue;
+      if (other === file || latest <= range.latest) continue;
       const message = `${file}:${line ?? 0} was matched after a line of ${other} that has a later time, because the clocks of the logs were not compared`;
       return [{ ...traceProblem("TRC071", { file: run }, message), advisory: true }];
     }
-    latestByLog.set(file, event.at);
+    latestByLog.set(file, Math.max(range.earliest, latestByLog.get(file) ?? -Infinity));
   }
   return [];
 };

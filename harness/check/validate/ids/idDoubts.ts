@@ -7,7 +7,7 @@ import { atomText } from "../../input/values/loggedAtoms.ts";
 import { addDoubt, toInconclusive } from "../../result/doubtedRuns.ts";
 import type { TraceOutcome } from "../../result/traceOutcome.ts";
 import type { CfgMembers } from "./cfgMembers.ts";
-import { idleMembers } from "./idleMembers.ts";
+import { higherMembers, idleMembers } from "./idleMembers.ts";
 import { findStaleMembers } from "./staleMembers.ts";
 
 // `"ids"` guesses that a set has only the members that a run's events name. Whether a verdict depends on that is found
@@ -79,7 +79,14 @@ const tryIdleMembers = (trace: Trace, sets: readonly IdSet[], members: CfgMember
       about: names,
       advisory: true,
     });
-  return [{ trace: withMembers(trace, filled), withDoubt }];
+  // The first idle members are small, but the winner of an election may have to be the highest of all.
+  const higher = filled.flatMap((set) => {
+    const added = set.isOrdered && higherMembers(set.ids, members.get(set.name) ?? [], set.added.length);
+    return added ? { ...set, added } : [];
+  });
+  return [filled, higher].flatMap((larger) =>
+    larger.length === 0 ? [] : { trace: withMembers(trace, larger), withDoubt },
+  );
 };
 
 const tryComparedValues = (trace: Trace, sets: readonly IdSet[]): readonly IdTrial[] => {

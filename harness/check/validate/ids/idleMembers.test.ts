@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { childValues } from "../../../spec/values/value.ts";
 import { parseTlaValue } from "../../../spec/values/valueParser.ts";
-import { idleMembers } from "./idleMembers.ts";
+import { higherMembers, idleMembers } from "./idleMembers.ts";
 
 test.each([
   [["a2"], "{a1, a2, a3}", ["a1", "a3"]],
@@ -21,4 +21,15 @@ test("nodes count as members if the ids name one of them", () => {
   const inCfg = childValues(parseTlaValue("{a1}"));
   expect(idleMembers(["x"], inCfg, [], ["x", "y", "z"])).toHaveLength(2);
   expect(idleMembers(["x"], inCfg, [], ["y", "z"])).toEqual([]);
+});
+
+test.each([
+  [
+    [101, 7],
+    [102, 103],
+  ],
+  [[1], undefined],
+  [["x"], undefined],
+])("the members above %j are %j", (ids, expected) => {
+  expect(higherMembers(ids, childValues(parseTlaValue("{1, 2}")), 2)).toEqual(expected);
 });

@@ -1,6 +1,7 @@
 import type { ItfValue } from "../../../../traces/format/itf.ts";
-import { toItf, type TlaValue } from "../../../spec/values/value.ts";
+import { int, toItf, type TlaValue } from "../../../spec/values/value.ts";
 import { atomText, isAtom, type Atom } from "../../input/values/loggedAtoms.ts";
+import { memberText } from "../../input/idConstants.ts";
 
 /**
  * Returns the members that fill a set of ids up to its size in the cfg. They are the cfg's own if possible, because
@@ -29,4 +30,20 @@ export const idleMembers = (
     if (!taken.has(String(id))) members.push(id);
   }
   return members.slice(0, count);
+};
+
+/** Returns members above all ids, or undefined unless these are numbers, and not all from the cfg. */
+export const higherMembers = (
+  ids: readonly Atom[],
+  inCfg: readonly TlaValue[],
+  count: number,
+): readonly ItfValue[] | undefined => {
+  const [logged, known] = [ids.map(atomText), inCfg.flatMap(memberText)];
+  if (
+    ids.some((id) => typeof id === "string" || !/^-?\d+$/.test(atomText(id))) ||
+    logged.every((id) => known.includes(id))
+  )
+    return undefined;
+  const highest = logged.map(BigInt).reduce((left, right) => (left > right ? left : right));
+  return Array.from({ length: count }, (_, index) => toItf(int(highest + BigInt(index + 1))));
 };

@@ -243,7 +243,12 @@ const checkGrowingLogs: CheckCommand = async (paths, options, context) => {
   if (system === undefined && opened.spec.declarations?.fromRun === undefined) {
     const { followLogs } = await import("./follow.ts");
     const result = await addTraceSides(await followLogs(opened, { ...options, pipes }), opened);
-    const report = buildCheckReport(result, { isShard: shard.of > 1 });
+    const warned = withProjectWarnings(
+      result,
+      opened.project,
+      await warnUncheckedGroup(opened.project, options),
+    );
+    const report = buildCheckReport(warned, { isShard: shard.of > 1 });
     return toCheckResult(shard.of === 1 ? report : toShardReport(report, shard), options);
   }
   if (pipes.length > 0 || options.keepGoing === true) {

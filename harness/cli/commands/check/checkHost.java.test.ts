@@ -93,6 +93,18 @@ describe.skipIf(!installedToolchain.ok)("the host of the test integrations", () 
     },
   );
 
+  test("with the edition, fails every test that leaves a group unchecked", { tags: "nightly" }, async () => {
+    const project = mkdtempSync(path.join(directory, "group-"));
+    writeScenarioProject(project);
+    const projects = ["g/a", "g/b"].map((name) => ({ name, spec: "Chair.tla", cfg: "Chair.cfg" }));
+    writeFileSync(path.join(project, "conformance.config.json"), JSON.stringify({ edition: 2027, projects }));
+    for (const attempt of ["first", "second"])
+      expect(
+        (await validate(["trace - -", "step 0 Claim n1"], { directory: project })).text,
+        attempt,
+      ).toContain("CFG112");
+  });
+
   test.each([
     ["an Init for each", [init(0, "none"), "step 0 Claim n1", init(1, "none")], /^$/],
     ["a wrong second Init", [init(0, "none"), init(1, "n1")], /diverges/],

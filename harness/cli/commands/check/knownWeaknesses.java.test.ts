@@ -99,5 +99,7 @@ test.skipIf(!toolchain.ok)(
     const projects = ["counter/a", "counter/b"].map((name) => ({ ...SYSTEM, name }));
     expect(execute({ projects }, "check good.ndjson").text).toMatch(/^exit 0.*CFG112.*not counter.b/su);
     expect(execute({ projects }, "check good.ndjson --project counter/a").text).not.toContain("CFG112");
+    const config = { edition: 2027, projects };
+    expect(execute(config, "check --follow -", traceOf("Up")).text).toMatch(/^exit 2.*CFG112/su);
   },
 );

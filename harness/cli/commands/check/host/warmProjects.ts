@@ -18,6 +18,7 @@ import { findReferencedFiles, SCANNED_SOURCE } from "../../../watch/referencedFi
 import { checkOpened, findInput, warnUncheckedGroup } from "../check.ts";
 import type { MergeSettings } from "./readings.ts";
 import type { TestOptions } from "./testTrace.ts";
+import type { Problem } from "../../../../../traces/problem.ts";
 
 /** Each open project holds a JVM. */
 const MAX_SELECTIONS = 4;
@@ -93,6 +94,7 @@ export class WarmProject {
   readonly #evaluators = new EvaluatorPool();
   readonly #vocabulary: ReturnType<typeof completeVocabulary>;
   #checkCount = 0;
+  #groupWarnings: readonly Problem[] | undefined;
 
   constructor(opened: OpenedProject<unknown>, options: TestOptions) {
     this.opened = opened;
@@ -135,7 +137,7 @@ export class WarmProject {
     const input = await findInput(paths, project, options);
     const warnings = [
       ...input.warnings,
-      ...(this.#checkCount === 1 ? await warnUncheckedGroup(project, options) : []),
+      ...(this.#groupWarnings ??= await warnUncheckedGroup(project, options)),
     ];
     return checkOpened({ ...this.opened, project, session, input: { ...input, warnings } }, paths, options);
   }

@@ -26,9 +26,11 @@ import {
   isTraceHeader,
   type LineError,
 } from "./validateLine.ts";
+import { isFromRecorder } from "../histories/operations.ts";
 import { unreadFeaturesOf, withLateLoss } from "../ordering/unreadEvents.ts";
 import { createClockCheck } from "../ordering/vectorClocks.ts";
 import { createIntervalCheck } from "../ordering/exactTimes.ts";
+import { FallingTimes } from "../ordering/fallingTimes.ts";
 import { InexactFraction } from "./exactJson.ts";
 import { parseLineWithNumerals } from "./exactLine.ts";
 import { foreignFileProblem, resemblesTraceText, resemblesTraceValue } from "./foreignFile.ts";
@@ -70,7 +72,7 @@ export const decodeTrace = async (
 /** Like `decodeTrace`, for lines that were converted from a log. The first is the header. */
 export const decodeConvertedLines = (file: string, lines: Iterable<JsonLine>): Result<Trace> => {
   const { handlers, toTrace } = createCollector(file);
-  const reader = new TraceReader(createCountingProblemList(file), handlers);
+  const reader = new TraceReader(createCountingProblemList(file), { ...handlers, isConverted: true });
   let number = 0;
   for (const line of lines) if (!reader.read({ number: (number += 1) }, line)) break;
   return toTrace(reader.end());
@@ -115,6 +117,8 @@ export interface EventOptions extends DecodeOptions {
   readonly onEventAfterLeadingGap?: (located: LocatedEvent) => void;
   /** Called with a valid header, before any event. */
   readonly onHeader?: (header: TraceHeader) => void;
+  /** Whether the lines come from a log, whose reader has compared their times. */
+  readonly isConverted?: boolean;
 }
 
 /** A streaming version of `decodeTrace`: passes the events to the callbacks and does not retain them. */
@@ -143,6 +147,7 @@ export class TraceReader {
   readonly #sequence: ReturnType<typeof createSequenceCheck>;
   /** Per-event checks that the file's sequence numbers, messages and clocks are causal. `nodes` is from the header. */
   readonly #checks: readonly ((located: LocatedEvent, nodes?: readonly string[]) => void)[];
+  readonly #times = { node: new FallingTimes(true), file: new FallingTimes(false) };
   #lines = 0;
   #header: TraceHeader | undefined;
   #headerLine = 1;
@@ -285,7 +290,14 @@ export class TraceReader {
     if (located.line === this.#header?.expect?.line) this.#expectedEvent = located;
     this.#sequence.event(located);
     for (const check of this.#checks) check(located, this.#header?.nodes);
-    this.#options.onEvent?.(located);
+    this.#options.onEvent?.(event.at === undefined ? located : this.#withFallingTime(located));
+  }
+
+  #withFallingTime(located: LocatedEvent): LocatedEvent {
+    if (this.#options.isConverted === true || isFromRecorder({ header: this.#header ?? OMITTED_HEADER }))
+      return located;
+    const [inNode, inFile] = [this.#times.node.add(located.event), this.#times.file.add(located.event)];
+    return inNode || inFile ? { ...located, timeFallsIn: inNode ? "node" : "file" } : located;
   }
 
   /** Handles an event after a gap at the start of the trace. A skipped `seq` counts as the next gap. */

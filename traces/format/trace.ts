@@ -101,6 +101,8 @@ export interface LocatedEvent extends RelatedLines {
   readonly hasInferredTime?: true;
   /** Set if `began` and `ended` are positions in the log, so that only their order has a meaning. */
   readonly isUntimed?: true;
+  /** Set in a trace file if `at` is before that of the previous step of the event's node, or else of the file. */
+  readonly timeFallsIn?: "node" | "file";
   /** Describes an unlogged event that may have preceded this one. If set, a mismatch here is inconclusive. */
   readonly missingPredecessor?: string;
   /** Set if the event may have happened after a gap, so that a search need not take its step. */

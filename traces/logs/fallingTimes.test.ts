@@ -1,6 +1,15 @@
 import { expect, test } from "vitest";
-import type { LogEvent } from "./logEvent.ts";
+import type { LogConverter, LogEvent } from "./logEvent.ts";
 import { LogReader } from "./logReader.ts";
+
+const warningsOf = async (records: readonly unknown[], fromLog: LogConverter) => {
+  const reader = new LogReader({ file: "a.log", fromLog });
+  const lines = records.map((record) => (typeof record === "string" ? record : JSON.stringify(record)));
+  await reader.push({ file: "a.log", lineOffset: 0, text: Buffer.from(`${lines.join("\n")}\n`) });
+  await reader.end();
+  const warnings = [undefined, "0", "1", "a", "b"].flatMap((run) => reader.counter.of(run)?.warnings ?? []);
+  return warnings.length === 0 ? undefined : warnings.map(({ code, line }) => [code, line]);
+};
 
 const at = (...times: readonly number[]): readonly LogEvent[] => times.map((time) => ({ at: time }));
 
@@ -16,10 +25,45 @@ test.each<readonly [string, readonly LogEvent[], boolean, number | undefined]>([
   ["a sort key", at(2, 1).map((event) => ({ ...event, order: event.at })), false, undefined],
 ])("%s", async (_, events, hasSkew, line) => {
   const fromLog = Object.assign((record: unknown) => ({ action: "A", ...(record as LogEvent) }), { hasSkew });
-  const reader = new LogReader({ file: "a.log", fromLog });
-  const text = Buffer.from(events.map((event) => `${JSON.stringify(event)}\n`).join(""));
-  await reader.push({ file: "a.log", lineOffset: 0, text });
-  await reader.end();
-  const { warnings } = reader.counter.of(events.at(-1)?.run?.toString()) ?? {};
-  expect(warnings?.map((warning) => [warning.code, warning.line])).toEqual(line && [["CFG128", line]]);
+  expect(await warningsOf(events, fromLog)).toEqual(line && [["CFG128", line]]);
+});
+
+const headed = (...times: readonly string[]) => times.map((time) => `${time} INFO step`);
+
+test.each<readonly [readonly unknown[]]>([
+  [headed("2026-01-31 23:59:59,5", "2026-01-31 23:59:59,25")],
+  [headed("2026-02-01T00:00:00Z", "2026-01-31T23:59:59Z")],
+  [headed("2026-02-01T00:30:00Z", "2026-02-01T01:00:00+01:00")],
+  [headed("Feb  1 00:00:00", "Jan 31 23:59:59")],
+  [headed("[01/Feb/2026:00:00:00 +0100]", "[31/Jan/2026:23:59:59 +0100]")],
+  [headed("31.01.2026 10:00:00", "31.01.2026 9:59:59")],
+  [headed("10:00:01", "10:00:00")],
+  [headed("1769904000.5", "1769904000.4")],
+  [["ts=2026-01-02T10:00:01Z msg=step", "ts=2026-01-02T10:00:00Z msg=step"]],
+  [[{ time: 1769904000001 }, { time: 1769904000000 }]],
+  [[{ t: { $date: "2026-01-02T10:00:01Z" } }, { t: { $date: "2026-01-02T10:00:00Z" } }]],
+  [[{ "@timestamp": "2026-01-02T10:00:01Z" }, { "@timestamp": "2026-01-02T10:00:00Z" }]],
+])("times that the converter does not read show that %j is reversed", async (records) => {
+  expect(await warningsOf(records, () => ({ action: "A" }))).toEqual([["CFG128", 2]]);
+  expect(await warningsOf(records.toReversed(), () => ({ action: "A" }))).toBeUndefined();
+  expect(await warningsOf(records, () => ({ action: "A", order: 1 }))).toBeUndefined();
+});
+
+test.each<readonly [readonly unknown[]]>([
+  [headed("10:00:00", "10:00:02", "10:00:01")],
+  [headed("23:59:59", "00:00:01")],
+  [headed("Dec 31 23:59:59", "Jan  1 00:00:01")],
+  [headed("Jan 31, 2026 11:59:59 AM", "Jan 31, 2026 12:00:01 PM")],
+  [headed("02/01/2026 10:00:00", "01/02/2026 10:00:00")],
+  [["expires at 10:00:01", "expires at 10:00:00"]],
+  [[{ time: 20 }, { time: 10 }]],
+])("%j is not known to be reversed", async (records) => {
+  expect(await warningsOf(records, () => ({ action: "A" }))).toBeUndefined();
+});
+
+test("unread times are compared within each run", async () => {
+  const lines = ["10:00:03 b", "10:00:04 b", "10:00:01 a", "10:00:02 a"];
+  const fromLog = (line: unknown) => ({ action: "A", run: (line as string).slice(-1) });
+  expect(await warningsOf(lines, fromLog)).toBeUndefined();
+  expect(await warningsOf(lines.toReversed(), fromLog)).toEqual([["CFG128", 2]]);
 });

@@ -9,6 +9,7 @@ import {
   takePendingOperations,
   tracksPendingOperations,
 } from "../histories/pendingOperations.ts";
+import { FALLING_TIMES, FallingTimes, isOrderedByLine } from "../ordering/fallingTimes.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { splitBatch, type Unit, mayHideParts } from "./converters/batches.ts";
 import { callUserFunction } from "./converters/callUserFunction.ts";
@@ -16,7 +17,6 @@ import { entriesOfRecord } from "./damagedRecords.ts";
 import { withDeferredResults } from "./converters/deferredResults.ts";
 import { checkEvent, hasOnlyUndefinedValues } from "./converters/eventFields.ts";
 import { convertRecord, isMapped, isStep, normalizeEvent, type Conversion } from "./converters/fromLog.ts";
-import { FALLING_TIMES, FallingTimes } from "./fallingTimes.ts";
 import { LineMap, type FileText } from "./lineMap.ts";
 import { isRelevant, type Condition, type EventForm, type LogBatch, type LogEntry } from "./logEntry.ts";
 import type { FromLog, LogConverter, LogEvent, LogLine, ReturnedEvent } from "./logEvent.ts";
@@ -28,6 +28,7 @@ import { RunNameCheck } from "./grouping/runNames.ts";
 import type { RecordListener } from "./grouping/runRecords.ts";
 import { createEarlier, keepsEarlier } from "./converters/earlierRecords.ts";
 import { SKIPPED_STEP, UNDECLARED_LATE, UNSEEN_PARTS } from "./readerWarnings.ts";
+import { REVERSED_LOG, UnreadTimes } from "./unreadTimes.ts";
 
 export interface ReaderOptions {
   /** The name of the log, which is that of its newest file. */
@@ -88,6 +89,7 @@ export class LogReader {
   readonly #ledger: RecordLedger;
   readonly #names: RunNameCheck;
   readonly #times: FallingTimes;
+  readonly #unreadTimes = new UnreadTimes();
   /** The conditions under which the log has a step. Undefined stands for a step without a condition. */
   readonly #stepConditions = new Set<Condition | undefined>();
   #invalidEvents = createRepeatCounter();
@@ -179,6 +181,8 @@ export class LogReader {
       takeEntryNotes(this.#earlier),
       this.#ledger.placeOf({ file: this.#file, line: 1 }),
     );
+    const reversal = this.#unreadTimes.findReversal();
+    if (reversal !== undefined) this.counter.warn(REVERSED_LOG, reversal);
     this.#ledger.end();
     if (!pending.ok) return failure(...this.#invalidEvents.problems(), ...pending.problems);
     const problems = this.#options.keepsGoing === true ? [] : this.problems();
@@ -330,11 +334,7 @@ export class LogReader {
       checkedEvents,
       this.#forms,
     );
-    let { run } = this.#ledger;
-    for (const event of checkedEvents) {
-      if (event.run !== undefined) run = String(event.run);
-      if (this.#times.add(event, run)) this.counter.warn(FALLING_TIMES, { file, line, run });
-    }
+    this.#checkTimes(record, checkedEvents);
     const isDamaged = entries.some(isDoubtful) && conversions.every(({ notes }) => notes.length === 0);
     let hasRuns = true;
     if (isDamaged) this.#countDamaged(record.value, entries, { file, line });
@@ -347,6 +347,17 @@ export class LogReader {
     )
       this.#ledger.warn(UNDECLARED_LATE, { file, line });
     for (const entry of entries) if (hasRuns || entry.event?.run !== undefined) this.#addEntry(entry);
+  }
+
+  #checkTimes({ value, line }: LogRecord, events: readonly LogEvent[]): void {
+    const file = this.#file;
+    let { run } = this.#ledger;
+    for (const event of events) {
+      if (event.run !== undefined) run = String(event.run);
+      if (!isStep(event)) continue;
+      if (this.#times.add(event, run)) this.counter.warn(FALLING_TIMES, { file, line, run });
+      if (event.at === undefined && isOrderedByLine(event)) this.#unreadTimes.add(value, { file, line, run });
+    }
   }
 
   /** Returns whether the run of each event is known. */

@@ -3,7 +3,7 @@ import { occurrencesOf } from "../../spec/actions/actionContext.ts";
 import { hasArgument, splitAtPicks } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 
-/** For an event and a parameter or choice, returns the constant from which the spec always takes that value, or "". */
+/** For an event and a parameter or choice, returns the constant or `STRING` from which the spec always takes it, or "". */
 export const domainsOf = memoizeByIdentity((spec: LoadedSpec) =>
   memoize(
     (action: string) =>
@@ -18,8 +18,10 @@ export const domainsOf = memoizeByIdentity((spec: LoadedSpec) =>
           branches.map(({ args, binders }) => {
             const text = args.find(({ parameter }) => parameter === argument)?.text ?? "";
             const domain = binders.find(({ names }) => names.includes(text))?.group.domain;
-            const uid = domain?.kind === "apply" ? domain.operator.uid : undefined;
-            return spec.model.constants.find((constant) => constant.uid === uid)?.name;
+            const { uid, name: set } = domain?.kind === "apply" ? domain.operator : {};
+            return set === "STRING"
+              ? set
+              : spec.model.constants.find((constant) => constant.uid === uid)?.name;
           }),
         );
         return others.length === 0 ? name : "";

@@ -11,6 +11,8 @@ export interface TimeStats {
   readonly unlikely?: number;
   /** The largest amount by which `at` decreases within a log. */
   readonly stepBack: number;
+  /** The first lines of a trace file at which `at` decreases. */
+  readonly falls?: Falls;
   /** The largest `late` in milliseconds. */
   readonly late: number;
   /** Whether the events come from several logs or nodes. */
@@ -20,6 +22,8 @@ export interface TimeStats {
   /** The number of operations, and of those that have each of the two times. */
   readonly operations: { readonly count: number; readonly began: number; readonly ended: number };
 }
+
+type Falls = Partial<Record<NonNullable<LocatedEvent["timeFallsIn"]>, Pick<LocatedEvent, "file" | "line">>>;
 
 /** Returns whether a time is a date from 2001 to 2065, in a unit of the given number of milliseconds. */
 export const isDateIn = (unit: number, time: number): boolean => time * unit >= 1e12 && time * unit < 3e12;
@@ -34,11 +38,13 @@ export const createTimeCollector = () => {
   /** For each log, whether it needs no further times, and the latest `at` of each node. */
   const logs = new Map<string | undefined, { isTimed: boolean; latest: Map<string | undefined, number> }>();
   let unlikely: number | undefined;
+  let falls: Falls | undefined;
   const add = (
-    { file, isUntimed, hasInferredTime }: Omit<LocatedEvent, "event">,
+    { file, line, isUntimed, hasInferredTime, timeFallsIn }: Omit<LocatedEvent, "event">,
     event: TraceEvent,
   ): void => {
     const { at, began, ended, node, late } = event;
+    if (timeFallsIn !== undefined) falls = { [timeFallsIn]: { file, line }, ...falls };
     const first = isUntimed || hasInferredTime ? undefined : (began ?? ended ?? at);
     if (first === undefined && event.action === "Init") return;
     const log = logs.get(file) ?? { isTimed: false, latest: new Map<string | undefined, number>() };
@@ -68,6 +74,7 @@ export const createTimeCollector = () => {
       // JSON has no infinity.
       ...(totals.count === 0 && { min: 0, max: 0 }),
       ...(unlikely !== undefined && { unlikely }),
+      ...(falls && { falls }),
       ...(untimedLog !== undefined && { untimedLog }),
       isDistributed: logs.size > 1 || [...logs.values()].some(({ latest }) => latest.size > 1),
       operations: { ...operations },

@@ -113,7 +113,7 @@ export class OutcomeFolder {
     const span = report.verdict === "conforms" ? facts.times.max - facts.times.min : -Infinity;
     const isLongest = span > this.#longestSpan;
     if (isLongest) this.#longestSpan = span;
-    return isLongest || timeWarnings([trace], this.#timeSettings).some(({ advisory }) => advisory !== true);
+    return isLongest || timeWarnings([trace], this.#timeSettings).some(({ code }) => code !== "VAC016");
   }
 }
 

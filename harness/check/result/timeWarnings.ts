@@ -1,3 +1,4 @@
+import { FALLING_TIMES } from "../../../traces/ordering/fallingTimes.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
 import { pluralize } from "../../text.ts";
@@ -47,9 +48,23 @@ export const timeWarnings = (
   const spans = conforming.map(({ times }) => times.max - times.min);
   // Only a date shows its unit.
   const hint = conforming.every(({ times }) => isDateIn(1, times.min)) || undefined;
-  return warnings.length > 0
-    ? warnings
-    : warnShortRuns(spans, settings).map((warning) => ({ ...warning, hint }));
+  const shortRuns = warnings.length > 0 ? [] : warnShortRuns(spans, settings);
+  const falling = timed.flatMap(({ file, times }) => warnFallingTimes(file, times, settings)).slice(0, 1);
+  return [...warnings, ...shortRuns.map((warning) => ({ ...warning, hint })), ...falling];
+};
+
+/** With `skew`, the lines order only the events of each node. */
+const warnFallingTimes = (
+  trace: string,
+  { falls }: TimeStats,
+  { skew }: TimeSettings,
+): readonly Problem[] => {
+  const place = (skew === undefined ? falls?.file : undefined) ?? falls?.node;
+  const repair =
+    "If the newest line is first, reverse the events. If they are from several nodes, give each its node, and set skew.";
+  return place === undefined
+    ? []
+    : [{ ...FALLING_TIMES, file: place.file ?? trace, line: place.line, repair }];
 };
 
 /** Warns about the first trace that conforms only if operations of one node, with equal times, are swapped. */

@@ -29,3 +29,17 @@ test.each([
   const warning = table.findSimilar(line);
   expect(warning && [warning.code, warning.advisory]).toEqual(expected);
 });
+
+test.each([
+  ["vote", "10:00:00 INFO vote node=", ["CFG122"]],
+  ["vote *", "10:00:00 INFO vote node=", ["CFG122"]],
+  ["INFO", "10:00:00 INFO vote node=", ["CFG122"]],
+  ["{_} INFO *", "10:00:00 INFO vote node=", ["CFG122"]],
+  ["vote", "10:00:00 INFO vote closed", []],
+  ["vote node=", "10:00:00 INFO vote node=", []],
+  ["no vote", "10:00:00 INFO no vote node=", []],
+])("the row %j: null below a step's row skips %j with %j", (pattern, line, codes) => {
+  const broad = parsePatternTable({ "vote node={n}": "Vote", [pattern]: null });
+  if (typeof broad === "string") throw new Error(broad);
+  expect([broad.find(line)?.index, broad.findDoubts(line).map(({ code }) => code)]).toEqual([1, codes]);
+});

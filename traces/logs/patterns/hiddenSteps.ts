@@ -1,8 +1,10 @@
 // Finds the skipped lines that may be steps.
 
 import { jsonText } from "../../format/jsonValue.ts";
+import { withoutHeader } from "./lineHeader.ts";
 import { hasInOrder, type TextMatch } from "./matchPattern.ts";
 import type { Doubt, PatternRow } from "./patternTypes.ts";
+import { similarRowWarning } from "./skipProblems.ts";
 import { findUnmatchedText } from "./unmatchedText.ts";
 
 export const hasLetters = ({ words }: PatternRow): boolean => words.some((word) => /\p{L}/u.test(word));
@@ -32,4 +34,23 @@ export const findHiddenStep = (
         "If it is a step, move that row above the row with null. Otherwise add words of the message to the row with null.",
     }),
   };
+};
+
+/**
+ * Returns CFG122 if a skipped line has all the words of a step's row, and its `null` row, such as `"INFO"` or a part of
+ * that row, has nothing that tells the two apart.
+ */
+export const findSwallowedStep = (
+  skipRow: PatternRow,
+  { text, end }: TextMatch,
+  steps: readonly PatternRow[],
+): Doubt | undefined => {
+  const row = steps.find(
+    (step) =>
+      hasLetters(step) &&
+      hasInOrder(text, step.words) &&
+      !hasInOrder(skipRow.pattern, step.words) &&
+      (hasInOrder(step.pattern, skipRow.words) || end <= text.length - withoutHeader(text).length),
+  );
+  return row && { code: "CFG122", describe: () => similarRowWarning(row.pattern) };
 };

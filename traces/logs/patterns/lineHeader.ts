@@ -1,6 +1,7 @@
 // Recognizes what a logger puts around a message. Text that may as well be a part of the message does not count:
 // `raft:` and `[raft]` have the same form as `rejected:` and `[rejected]`.
 
+import { mayBeOutcome } from "./outcomeWords.ts";
 import { TIMESTAMP } from "./timestamps.ts";
 
 const either = (...sources: readonly string[]): string => `(?:${sources.join("|")})`;
@@ -19,10 +20,7 @@ const GAP = String.raw`(?:[\s|:,\]]|[-#*.>]{1,3}(?=\s)|(?<=\w)-)*`;
 
 const BRACKETS = String.raw`\[(?:[^[\]]|\[[^[\]]*\])*\]`;
 const NUMBER = String.raw`#?\d+(?![\w.])`;
-/** `vote.rejected` and `VoteFailure` have the form of a logger's name, but say what happened. */
-const NO_OUTCOME =
-  "(?<!Exception|[Ee]rror|ERROR|ed|ED|[Ff]ail(?:ure)?|[Tt]imeout|[Rr]eject|[Dd]eny|[Ii]nvalid|[Ss]tale|[Ll]ost)";
-const QUALIFIED = String.raw`[A-Za-z_][\w$-]*(?:(?:\.|::|/)[\w$-]+)+${NO_OUTCOME}`;
+const QUALIFIED = String.raw`[A-Za-z_][\w$-]*(?:(?:\.|::|/)[\w$-]+)+`;
 const SOURCE_LINE = String.raw`[\w./@-]+\.(?:go|py|rs|java|kt|scala|[cm]?[jt]s|cc?|cpp|h|cs|rb|erl|exs?|php):\d+`;
 
 const TIME = either(
@@ -56,7 +54,7 @@ const LOGGER = either(
   String.raw`(?:${either(BRACKETS, NUMBER, String.raw`\w+\{[^{}]*\}`)}${GAP}){0,4}${either(
     String.raw`${QUALIFIED}(?::\d+)?(?= *:(?:\s|$)| +[-|] |\t)`,
     String.raw`\[${QUALIFIED}\]`,
-    String.raw`(?:[A-Z][a-z]+){2,}${NO_OUTCOME}(?::\d+)? +- `,
+    String.raw`(?:[A-Z][a-z]+){2,}(?::\d+)? +- `,
     String.raw`\[\S+@\d+\] - `,
   )}`,
 );
@@ -85,7 +83,21 @@ export const withoutHeader = (text: string): string => {
   if (text === "" || TIME_AND_LEVEL.test(text)) return "";
   HEADER.lastIndex = 0;
   HEADER.test(text.slice(0, MAX_HEADER_LENGTH));
-  return text.slice(HEADER.lastIndex);
+  const end = HEADER.lastIndex;
+  return text.slice(findOutcome(text.slice(0, end)) ?? end);
+};
+
+/** The name of a logger or thread before the mark that ends it. Of `org.acme.Poll`, only `Poll` counts. */
+const LAST_NAME = /(?<![\w$-])[A-Za-z][\w$-]*(?=(?::\d+)?(?: *[\]|\t]| *:(?!:)| +- ))/g;
+
+const IS_LEVEL = new RegExp(`^${LEVEL}$|^(?:error|fatal)$`);
+
+/** `vote.rejected:`, `PreVote -` and `[rejected] INFO` have the form of a header, but may say what happened. */
+const findOutcome = (header: string): number | undefined => {
+  for (const { 0: name, index } of header.matchAll(LAST_NAME))
+    if (mayBeOutcome(name) && !(IS_LEVEL.test(name) && !/[.:]/.test(header.charAt(index - 1))))
+      return header.slice(0, index).search(/[[\w.$-]*$/);
+  return undefined;
 };
 
 /** Matches the logger that Kafka's layout puts after the message. */

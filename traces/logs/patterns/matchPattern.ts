@@ -6,6 +6,7 @@ import {
   type Remark,
   type Step,
 } from "./matchValue.ts";
+import { HYPHEN, NO_PREFIX, NO_SUFFIX } from "./outcomeWords.ts";
 import { isUnchecked, type Pattern, type Segment } from "./parsePattern.ts";
 import { LineError, matchesAt, ValueScanner } from "./printedValues.ts";
 
@@ -32,17 +33,18 @@ const WORD = String.raw`[\w\u00c0-\u06ff]`;
 
 const LETTER = String.raw`[A-Za-z\u00c0-\u06ff]`;
 
-/** Joins the parts of a word, as in `pre-vote` and `can't`. */
-const JOINER = String.raw`[-\u2010\u2011'\u2019]`;
+/** What a match must not follow, and what it must not precede, apart from the characters of a word. */
+type Boundaries = readonly [before: string, after: string];
 
-/** Neither a level, the logger in `INFO-app-`, a zone nor the `b` of Python's bytes is the first part of a word. */
-const FIRST_PART = String.raw`${LETTER}(?<!\b(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR)(?:-[\w.]{1,80})?|-(?:debug|info|warn|warning)|\dZ|\b[bu](?='))${JOINER}`;
+const AT_ANY_HYPHEN: Boundaries = ["", ""];
+const AT_NO_HYPHEN: Boundaries = [`(?<!${LETTER}${HYPHEN})`, `(?!${HYPHEN}${LETTER})`];
+/** `raft-node` may be a node, but `pre-vote` is no vote. */
+const AT_NO_AFFIX: Boundaries = [NO_PREFIX, NO_SUFFIX];
 
 interface Options {
   /** Whether a column may be empty. Each tab of the pattern then matches exactly one tab. */
   readonly allowsEmpty: boolean;
-  /** Whether the match may begin or end at a hyphen inside a word. */
-  readonly splitsWords: boolean;
+  readonly boundaries: Boundaries;
 }
 
 const literalSource = (text: string, { allowsEmpty }: Options): string =>
@@ -55,7 +57,7 @@ const literalSource = (text: string, { allowsEmpty }: Options): string =>
 const endSource = (text: string, following: Following, options: Options): string => {
   const source = literalSource(text, options);
   if (following !== "end" || !new RegExp(`${WORD}$`).test(text)) return source;
-  return `${source}(?!${WORD})${options.splitsWords ? "" : `(?!${JOINER}${LETTER})`}`;
+  return `${source}(?!${WORD})${options.boundaries[1]}`;
 };
 
 /** Returns the literal words of a pattern. */
@@ -66,14 +68,14 @@ export const wordsOf = ({ segments }: Pattern): readonly string[] =>
 
 /** Compiles a pattern whose values are not read. */
 export const compileSkipPattern = (pattern: Pattern, splitsWords: boolean): Matcher =>
-  compile(pattern, { allowsEmpty: false, splitsWords });
+  compile(pattern, { allowsEmpty: false, boundaries: splitsWords ? AT_ANY_HYPHEN : AT_NO_HYPHEN });
 
 /** `matchEmptyColumns` is for lines that no row matches otherwise, because a later row may spell out the empty column. */
 export const compilePattern = (
   pattern: Pattern,
 ): { readonly match: Matcher; readonly matchEmptyColumns: Matcher | undefined } => {
-  const matchFull = compile(pattern, { allowsEmpty: false, splitsWords: false });
-  const matchColumns = compile(pattern, { allowsEmpty: true, splitsWords: false });
+  const matchFull = compile(pattern, { allowsEmpty: false, boundaries: AT_NO_AFFIX });
+  const matchColumns = compile(pattern, { allowsEmpty: true, boundaries: AT_NO_AFFIX });
   const columns = pattern.segments.flatMap(({ prefix, captures }) =>
     captures.filter(({ suffix }, index) => isColumn(captures[index - 1]?.suffix ?? prefix, suffix)),
   );
@@ -142,9 +144,8 @@ const prefixSource = (prefix: string, isFirst: boolean, following: Following, op
   // The star in `a * b` may be empty, so that both spaces are the same.
   if (/^\s+\S/.test(prefix)) return String.raw`(?<!\S)${endSource(prefix.trimStart(), following, options)}`;
   if (!isFirst || !new RegExp(`^${WORD}`).test(prefix)) return endSource(prefix, following, options);
-  const inWord = options.splitsWords ? "" : `(?<!${FIRST_PART})`;
   // `term=` is not the end of the key `prev.term=`.
-  return `(?<!${WORD}${/^[\w.-]+=/.test(prefix) ? "[.-]?" : ""})${inWord}${endSource(prefix, following, options)}`;
+  return `(?<!${WORD}${/^[\w.-]+=/.test(prefix) ? "[.-]?" : ""})${options.boundaries[0]}${endSource(prefix, following, options)}`;
 };
 
 /** Matches what Python's logging puts before a message by default, with no space after it. */

@@ -49,12 +49,20 @@ test.each<readonly [string, string, readonly string[] | undefined]>([
   ["term={t}", "prev.term=1 log-term=1 term=2", ["2"]],
   ["{c} got it", "INFO:root:ann got it", ["ann"]],
   ["taken {c=client}", "taken", []],
-  ...["pre-vote", "pre\u2011vote", "vote-request", "vote's"].map(
+  ...["pre-vote", "pre\u2011vote", "Non-vote", "vote-request", "vote-DENIED", "vote't"].map(
     (line) => ["vote", line, undefined] as const,
   ),
-  ...["INFO-vote", "10:00-vote", "vote-2", "'vote'", "b'vote'", "pre-vote, vote"].map(
-    (line) => ["vote", line, []] as const,
-  ),
+  ...[
+    "raft-vote",
+    "core-vote",
+    "vote-a",
+    "INFO-vote",
+    "10:00-vote",
+    "vote-2",
+    "'vote'",
+    "b'vote'",
+    "pre-vote, vote",
+  ].map((line) => ["vote", line, []] as const),
   ["*vote", "pre-vote", []],
   ...["|", ",", ";", ":", "/", "\t", " | ", ", "].flatMap((mark) =>
     ["in||5|1|ok", "in||5|"].map(

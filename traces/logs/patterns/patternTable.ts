@@ -6,7 +6,7 @@ import { LineError } from "./printedValues.ts";
 import { textsOf } from "./recordText.ts";
 import { findUnclearColumn } from "./valueDoubts.ts";
 import { findUnmatchedText } from "./unmatchedText.ts";
-import { findHiddenStep, hasLetters, resembles } from "./hiddenSteps.ts";
+import { findHiddenStep, findSwallowedStep, hasLetters, resembles } from "./hiddenSteps.ts";
 import { similarRowWarning } from "./skipProblems.ts";
 
 /** The action of a row that the user has yet to complete. */
@@ -80,19 +80,23 @@ const createDoubtFinders = (
   };
   const findSkipDoubts = (
     record: unknown,
+    row: PatternRow,
     skip: TextMatch,
-    below: readonly PatternRow[] = [],
-  ): readonly Doubt[] => {
-    if (below.length === 0) return NO_DOUBTS;
-    const { index = -1, match } = findRow(below, textsOf(record), "match") ?? {};
-    const doubt = match && below[index] && findHiddenStep(skip, below[index], match, record);
-    return doubt ? [doubt] : NO_DOUBTS;
+    below: readonly PatternRow[],
+  ) => {
+    const { index = -1, match } = (below.length > 0 && findRow(below, textsOf(record), "match")) || {};
+    if (match !== undefined) return below[index] && findHiddenStep(skip, below[index], match, record);
+    // The counter of skipped records asks `findSimilar` about the lines of `*`.
+    return row.pattern === "*" ? undefined : findSwallowedStep(row, skip, steps);
   };
   const findDoubts = (record: unknown): readonly Doubt[] => {
     const { index = -1, match } = find(record) ?? {};
     const row = rows[index];
     if (row === undefined || match === undefined) return NO_DOUBTS;
-    if (!row.isChecked) return findSkipDoubts(record, match, stepsBelow[index]);
+    if (!row.isChecked) {
+      const doubt = findSkipDoubts(record, row, match, stepsBelow[index] ?? []);
+      return doubt ? [doubt] : NO_DOUBTS;
+    }
     const unmatched = findUnmatchedText(row, match, record);
     if (unmatched === undefined && match.remarks.length === 0) return NO_DOUBTS;
     return [unmatched, findUnclearColumn(row, match)].filter((doubt) => doubt !== undefined);

@@ -50,6 +50,8 @@ const logfmtMessage = (line: string): string | undefined => {
   return end < 0 ? undefined : unquote(line.slice(start, end));
 };
 
+export const hasLogfmtMessage = (line: string): boolean => logfmtMessage(line) !== undefined;
+
 /** Returns the objects that have the fields of a record: itself, and the JSON or the pairs in its texts. */
 export const fieldSourcesOf = (
   record: unknown,

@@ -46,7 +46,7 @@ describe.each([
 
   test("any other word gives a doubt", () => {
     const words =
-      "rejected ,rejected: ,[rejected] ,(rejected) ,FAILED ,Rejected - ,vote.rejected: ,VoteFailure - ,[vote.timeout] ,error: ,409 ,db.local:80 ,0.250.1.2 ,[409] ,✗ ,!,ok=false ,[try 2 failed] ,java.io.IOException: ,pre.,拒绝";
+      "rejected ,rejected: ,[rejected] ,(rejected) ,FAILED ,Rejected - ,vote.rejected: ,VoteFailure - ,PreVote - ,[rejected] INFO ,[vote-denied] WARN ,raft.PreVote: ,[vote.timeout] ,error: ,409 ,db.local:80 ,0.250.1.2 ,[409] ,✗ ,!,ok=false ,[try 2 failed] ,java.io.IOException: ,pre.,拒绝";
     const unnoticed = words
       .split(",")
       .filter((word) => codesOf("vote now", `${header}${word}vote now`).length === 0);
@@ -61,6 +61,10 @@ test.each<readonly [string, unknown]>([
   ["vote {n=node}", 'INFO\tvote\t{"node":"a","request":7}'],
   ["vote {n}", 'level=info msg="vote a" request=7 err=<nil>'],
   ["vote ok={ok}", { msg: "vote ok=true", request: 7, error: null }],
+  ["vote", { level: "error", msg: "vote" }],
+  ["vote", "[2026-01-02T10:00:00Z] [error] vote"],
+  ["vote", "ERROR:root:vote"],
+  ["vote", "10:00:00 [main] ERROR org.acme.error.Poll - vote"],
   ["vote *", { msg: "vote", ok: false }],
 ])("%s reads enough of %j", (pattern, record) => {
   expect(codesOf(pattern, record)).toEqual([]);
@@ -82,6 +86,11 @@ test.each<readonly [string, unknown]>([
   ["vote", { msg: "vote", event: "vote_rejected" }],
   ["vote", { msg: "vote", attr: { granted: false } }],
   ["vote", 'level=info msg="vote" err="too late"'],
+  ["vote {n}", 'level=info msg="vote a" rejected'],
+  ["vote {n}", 'level=info not counted msg="vote a"'],
+  ["vote", { msg: "vote", reason: "Timeout" }],
+  ["node {n}", "raft-node 1"],
+  ["leads shard", "leads shard-a"],
   ["vote", 'INFO\tvote\t{"status":409}'],
   ["vote", 'dropped {"msg":"vote"}'],
 ])("each suggested row settles the doubt of %s about %j", (pattern, record) => {

@@ -6,9 +6,10 @@ import type { Problem } from "../../problem.ts";
 import { findEmbeddedJson } from "../recordKinds.ts";
 import { LOGGER_PAIR, TRAILING_LOGGER, withoutHeader } from "./lineHeader.ts";
 import type { TextMatch } from "./matchPattern.ts";
+import { endsWithFailure, HYPHEN } from "./outcomeWords.ts";
 import { escapePattern } from "./parsePattern.ts";
 import type { Doubt, PatternRow } from "./patternTypes.ts";
-import { fieldSourcesOf, textsOf } from "./recordText.ts";
+import { fieldSourcesOf, hasLogfmtMessage, textsOf } from "./recordText.ts";
 
 /** A symbol such as ✗ counts as a word, and so does a sign directly before the match. */
 const WORD = /[\p{L}\p{N}\p{So}]/u;
@@ -51,7 +52,10 @@ export const findUnmatchedText = (row: PatternRow, match: TextMatch, record: unk
   if (text === record && end === text.length) return undefined;
   const prefix = row.beginsWithStar ? undefined : findWordsBeforeJson(row, text, record);
   if (prefix !== undefined) return { code: "CFG123", describe: () => describePrefix(row, prefix) };
-  const field = row.endsWithStar ? undefined : findUnreadOutcome(row, match, record);
+  if (row.endsWithStar) return undefined;
+  const loose = findWordsAmongPairs(text, record);
+  if (loose !== undefined) return { code: "CFG123", describe: () => describeLooseWords(row, loose) };
+  const field = findUnreadOutcome(row, match, record);
   return field === undefined ? undefined : { code: "CFG123", describe: () => describeField(row, field) };
 };
 
@@ -64,9 +68,34 @@ const findWordsBeforeJson = (row: PatternRow, message: string, record: unknown):
     .find((words) => words !== "");
 };
 
+/** For a message of logfmt, as in `level=info msg="vote" rejected`. */
+const findWordsAmongPairs = (message: string, record: unknown): string | undefined => {
+  const texts = textsOf(record);
+  return texts
+    .slice(texts.indexOf(message) + 1)
+    .map((text) => (hasLogfmtMessage(text) ? text.replaceAll(PAIR, "").trim() : ""))
+    .find((words) => WORD.test(words));
+};
+
+const FIRST_PART = new RegExp(String.raw`\p{L}{1,40}${HYPHEN}$`, "u");
+const LAST_PART = new RegExp(String.raw`^${HYPHEN}\p{L}{1,40}`, "u");
+const IS_HYPHEN = new RegExp(HYPHEN);
+
+/** Returns the hyphenated word inside which a match begins or ends, or else an empty string. */
+export const findSplitWord = (row: PatternRow, { text, start, end }: TextMatch): string => {
+  if (!IS_HYPHEN.test(text.charAt(start - 1) + text.charAt(end))) return "";
+  const [first] = (row.beginsWithStar ? null : FIRST_PART.exec(withoutHeader(text.slice(0, start)))) ?? [];
+  if (first !== undefined) return first + (row.words[0] ?? "");
+  const [last] = (row.endsWithStar ? null : LAST_PART.exec(text.slice(end))) ?? [];
+  return last === undefined ? "" : (row.words.at(-1) ?? "") + last;
+};
+
 const OUTCOME_KEY =
   /(?:^|\.)(?:ok|success|err(?:or|msg)?|exception|exc_info|stack_?trace|@x|status|result|outcome)(?:\.|$)/i;
-const OUTCOME_VALUE = /^(?:true|false|[\w.-]{0,40}(?:rejected|denied|refused|failed|aborted))$/i;
+const isOutcomeValue = (value: string): boolean =>
+  /^(?:true|false)$/i.test(value) || (/^[\w.-]{1,50}$/.test(value) && endsWithFailure(value));
+/** The level `error` says nothing about a step. */
+const LEVEL_KEY = /^(?:@l|lvl|severity|(?:log[._]?)?level(?:name)?)$/i;
 const MAX_FIELD_DEPTH = 3;
 
 /** Most fields next to a message are only context, but a boolean or an error may say that the step failed. */
@@ -82,7 +111,7 @@ const findUnreadOutcome = (
       const value: unknown = Object.getOwnPropertyDescriptor(source, key)?.value;
       const isOutcome =
         typeof value === "boolean" ||
-        (typeof value === "string" && value !== text && OUTCOME_VALUE.test(value)) ||
+        (typeof value === "string" && value !== text && isOutcomeValue(value) && !LEVEL_KEY.test(key)) ||
         (OUTCOME_KEY.test(key) && value !== null && value !== "");
       if ((!isOutcome && !isObject(value)) || readsField(row, prefix + key)) continue;
       const found = isOutcome ? prefix + key : search(value, `${prefix}${key}.`, depth + 1);
@@ -140,6 +169,11 @@ const describeWords = (row: PatternRow, before: string, after: string): Wording 
 const describePrefix = (row: PatternRow, words: string): Wording => ({
   message: `the pattern ${jsonText(row.pattern)} leaves ${excerpt(words.trim())} unmatched, which may change the meaning of this line`,
   repair: `Above that row, add ${jsonText(`${toLiteral(words.slice(0, MAX_SUGGESTED_LENGTH))}*`)}: null to skip such lines. If any text may be there, change the row to ${rowText(`*${row.pattern}`, row)}.`,
+});
+
+const describeLooseWords = (row: PatternRow, words: string): Wording => ({
+  message: `the pattern ${jsonText(row.pattern)} leaves ${excerpt(words)} unmatched, which may change the meaning of this line`,
+  repair: `Above that row, add ${jsonText(toLiteral(words.slice(0, MAX_SUGGESTED_LENGTH)))}: null to skip such lines. If any text may be there, change the row to ${rowText(`${row.pattern}*`, row)}.`,
 });
 
 const describeField = (row: PatternRow, field: string): Wording => ({

@@ -263,6 +263,38 @@ describe.skipIf(!toolchain.ok)("patterns", () => {
     );
   });
 
+  test.each(["-", "NULL", "undefined"])(
+    "%s is an id, with a doubt, once an argument has it",
+    async (word) => {
+      const { header, events, records } = valueOf(
+        await readRun(
+          writeLog("none.log", `a arrives; bay ${word}`, `${word} arrives; bay None`, `${word} docks`),
+          declare(CONFIG),
+        ),
+      );
+      expect(header.constants?.["Truck"]).toEqual({ "#set": [word, "a"].toSorted() });
+      expect(events.map(({ event }) => event.state?.["bay"])).toEqual(["None", "None", word]);
+      expect(records?.warnings?.[0]).toMatchObject({ code: "CFG126", line: 2 });
+    },
+  );
+
+  test.each([{ patterns: { "*": null } }, { patterns: {}, maySkip: ["*"] }])(
+    "%j does not hide a line with the words of a step",
+    async (config) => {
+      const spec = declare({ ...config, patterns: { "bay={bay} docks": "Dock", ...config.patterns } });
+      const { records } = valueOf(await readRun(writeLog("any.log", "bay=a docks", "bay= docks"), spec));
+      expect(records?.warnings).toMatchObject([{ code: "CFG122", line: 2 }]);
+    },
+  );
+
+  test("a row takes either whole words or parts of hyphenated words from a log", async () => {
+    const read = async (...lines: readonly string[]) =>
+      valueOf(await readRun(writeLog("split.log", ...lines), declare({ patterns: { docks: "Dock" } })));
+    expect((await read("truck-docks", "van-docks")).records?.warnings).toMatchObject([{ code: "CFG123" }]);
+    await expect(read("docks", "auto-docks")).rejects.toThrow(/CFG073 .*a part of "auto-docks"/);
+    await expect(read("docks-soon", "docks")).rejects.toThrow(/CFG073 .*a part of "docks-soon"/);
+  });
+
   const LARGE = { smallLogBytes: 0, smallLogRecords: 0, countedRecords: 1 };
 
   test.each([

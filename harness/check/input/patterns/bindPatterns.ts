@@ -5,12 +5,15 @@ import type { Doubt, PatternRow } from "../../../../traces/logs/patterns/pattern
 import { LineError } from "../../../../traces/logs/patterns/printedValues.ts";
 import { unreadVariables } from "../../../../traces/logs/patterns/valueDoubts.ts";
 import { allOf, failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
+import { memoizeByIdentity } from "../../../collections.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { classifyEvents } from "../idConstants.ts";
-import { createEventBuilder } from "./buildEvent.ts";
+import { domainsOf } from "../idDomains.ts";
+import { createEventBuilder, type BuildContext } from "./buildEvent.ts";
 import { TimeReader } from "./readTime.ts";
 import { ValueReader } from "./readValue.ts";
 import { findUnreadVariables, resolveRow, type ResolvedRow, type Section } from "./resolveTargets.ts";
+import { createSplitWordCheck } from "./splitWords.ts";
 import { pluralize } from "../../../text.ts";
 
 /**
@@ -29,13 +32,21 @@ export const bindPatterns = (
   const plan = classifyEvents({ events }, spec);
   if (!plan.ok) return plan;
   const reader = new ValueReader(plan.value, spec.modules.quint !== undefined);
-  const { skew = 0, deadlines = {} } = spec.declarations ?? {};
+  const { skew = 0, deadlines = {}, idConstants = [] } = spec.declarations ?? {};
   const longestDuration = Math.max(skew, ...Object.values(deadlines).map(({ ms = 0 }) => ms + skew));
-  const context = { classes: plan.value, reader, times: new TimeReader(), longestDuration };
+  const context: BuildContext = {
+    classes: plan.value,
+    reader,
+    times: new TimeReader(),
+    longestDuration,
+    isFreeName: (action, argument) => ["STRING", ...idConstants].includes(domainsOf(spec)(action)(argument)),
+    namesLikeNone: memoizeByIdentity(() => new Set()),
+  };
   const rows = table.rows.map((row, index) => {
     const [resolvedRow, unread] = [resolved.value[index], findUnreadVariables(row, spec)];
     return {
       build: resolvedRow && createEventBuilder(resolvedRow, row, context),
+      checkWords: resolvedRow && createSplitWordCheck(row),
       doubts: unread.length === 0 ? [] : [unreadVariables(row, unread)],
     };
   });
@@ -56,6 +67,7 @@ export const bindPatterns = (
     try {
       if (values instanceof LineError) throw values;
       const doubts = rows[index]?.doubts.slice() ?? [];
+      if (match !== undefined) rows[index]?.checkWords?.(match, place);
       const event = match && rows[index]?.build?.(match, record, place, doubts);
       if (doubts.length > 0) pending.set(match?.text, doubts);
       return event;

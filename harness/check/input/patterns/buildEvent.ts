@@ -28,6 +28,7 @@ import { requireWholeList } from "./bareLists.ts";
 import { fileValueOf } from "./fileValue.ts";
 import { mayFollowLeapDay, toMilliseconds, type TimeReader } from "./readTime.ts";
 import {
+  isAmbiguousNone,
   isSpecName,
   isOptionText,
   mayBeNone,
@@ -53,6 +54,10 @@ export interface BuildContext {
   readonly times: TimeReader;
   /** The longest of `skew` and the deadlines, in milliseconds. */
   readonly longestDuration: number;
+  /** Returns whether an argument may be any name, but never the spec's value for none. */
+  readonly isFreeName: (action: string, argument: string) => boolean;
+  /** The words such as `-` that these arguments have had in a log. They are names in the rest of that log too. */
+  readonly namesLikeNone: (log: LogPlace["earlier"]) => Set<string>;
 }
 
 interface Line {
@@ -68,7 +73,10 @@ type Builder = (line: Line) => unknown;
 const PLAIN_WORD = /^[\w.-]*$/;
 
 /** Returns the builders for single placeholders of a row. */
-const createValueBuilders = (row: PatternRow, { reader, times, longestDuration }: BuildContext) => {
+const createValueBuilders = (
+  row: PatternRow,
+  { reader, times, longestDuration, namesLikeNone }: BuildContext,
+) => {
   const { placeholders } = row;
   const textAt = (
     source: number,
@@ -92,11 +100,13 @@ const createValueBuilders = (row: PatternRow, { reader, times, longestDuration }
     if (LEVEL_NAMES.has(name)) doubts.push(levelAsValue(row, name));
     return name;
   };
-  const valueAt = (source: number, place = UNKNOWN_PLACE): Builder =>
+  const valueAt = (source: number, place = UNKNOWN_PLACE, isFreeName = false): Builder =>
     textAt(source, place, (text, line) => {
+      const names = isAmbiguousNone(text, place) ? namesLikeNone(line.place.earlier) : undefined;
+      if (isFreeName) names?.add(text);
       const list = reader.readBareList(text, place);
       if (list !== undefined) requireWholeList(line.match, source, row.words);
-      const value = list ?? reader.read(text, place);
+      const value = list ?? (names?.has(text) === true ? text : reader.read(text, place));
       if (Array.isArray(value)) line.doubts.push(...findDroppedText(row, line.match, source));
       if (typeof value !== "string" || isSpecName(value, place)) return value;
       if (mayBeNone(value, place)) line.doubts.push(possibleNone(row, value));
@@ -131,7 +141,7 @@ export const createEventBuilder = (
   row: PatternRow,
   context: BuildContext,
 ): EventBuilder => {
-  const { classes } = context;
+  const { classes, isFreeName } = context;
   const { valueAt, eventFieldOf } = createValueBuilders(row, context);
   /** Builds one argument or variable from the targets that are its parts. */
   const partsOf = (
@@ -139,7 +149,9 @@ export const createEventBuilder = (
     place: ValueClass | undefined,
     depth = 0,
   ): Builder => {
-    if (parts[0].path.length === depth) return valueAt(parts[0].source, place);
+    const [{ section, name, source, path: whole }] = parts;
+    if (whole.length === depth)
+      return valueAt(source, place, section === "args" && depth === 0 && isFreeName(action ?? "", name));
     const { item, key, fields } = place?.facts ?? {};
     const pairs = [...groupBy(parts, ({ path }) => path[depth] ?? "")].map(
       ([step, group]): readonly Builder[] =>

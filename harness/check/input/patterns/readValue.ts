@@ -62,6 +62,10 @@ export const isSpecName = (name: string, place: ValueClass): boolean => describe
 export const mayBeNone = (value: string, place: ValueClass): boolean =>
   describe(place).nones.length > 0 && mayMeanNone(value);
 
+/** Returns whether a word that `ValueReader` takes for "none" could also be a name, as `-` and `NULL` could. */
+export const isAmbiguousNone = (text: string, place: ValueClass): boolean =>
+  mayBeNone(text, place) && describe(place).hasStrings && /^[a-z/-]+$/i.test(text) && !NULL_WORDS.has(text);
+
 const OPTION_NAME = /^(?:Some|Optional(?:Int|Long|Double|\.of)?)$/;
 
 const isString = ({ opener }: Group): boolean => opener === '"' || opener === "'";

@@ -7,7 +7,7 @@ import { atomText } from "../../input/values/loggedAtoms.ts";
 import { addDoubt, toInconclusive } from "../../result/doubtedRuns.ts";
 import type { TraceOutcome } from "../../result/traceOutcome.ts";
 import type { CfgMembers } from "./cfgMembers.ts";
-import { higherMembers, idleMembers } from "./idleMembers.ts";
+import { higherMembers, idleMembers, nodesOfLogs } from "./idleMembers.ts";
 import { findStaleMembers } from "./staleMembers.ts";
 
 // `"ids"` guesses that a set has only the members that a run's events name. Whether a verdict depends on that is found
@@ -58,8 +58,14 @@ const withMembers = (
 
 const tryIdleMembers = (trace: Trace, sets: readonly IdSet[], members: CfgMembers): readonly IdTrial[] => {
   const nodes = [...new Set(trace.events.flatMap(({ event }) => event.node ?? []))];
+  const files = [...new Set(trace.events.flatMap(({ file }) => file ?? []))];
+  const nodesFor = ({ ids }: IdSet) =>
+    nodes.length > 0 || files.length < 2 ? nodes : nodesOfLogs(files, ids);
   const filled = sets
-    .map((set) => ({ ...set, added: idleMembers(set.ids, members.get(set.name), set.reserved, nodes) }))
+    .map((set) => ({
+      ...set,
+      added: idleMembers(set.ids, members.get(set.name), set.reserved, nodesFor(set)),
+    }))
     .filter(({ added }) => added.length > 0);
   if (filled.length === 0) return [];
   const names = filled.map(({ name }) => name);

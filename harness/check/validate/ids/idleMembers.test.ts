@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { childValues } from "../../../spec/values/value.ts";
 import { parseTlaValue } from "../../../spec/values/valueParser.ts";
-import { higherMembers, idleMembers } from "./idleMembers.ts";
+import { higherMembers, idleMembers, nodesOfLogs } from "./idleMembers.ts";
 
 test.each([
   [["a2"], "{a1, a2, a3}", ["a1", "a3"]],
@@ -32,4 +32,20 @@ test.each([
   [["x"], undefined],
 ])("the members above %j are %j", (ids, expected) => {
   expect(higherMembers(ids, childValues(parseTlaValue("{1, 2}")), 2)).toEqual(expected);
+});
+
+test.each([
+  [["/logs/a.log", "/logs/b.log", "/logs/b.log.1"], ["a"], ["a", "/logs/b.log"]],
+  [
+    ["/run1/zk1/x.log", "/run1/zk12/x.log"],
+    [12, 2],
+    ["/run1/zk1/x.log", "12"],
+  ],
+  [
+    ["/a/front.log", "/a/back.log"],
+    ["a", "(b"],
+    ["/a/front.log", "/a/back.log"],
+  ],
+])("the logs %j with the ids %j have the nodes %j", (files, ids, expected) => {
+  expect(nodesOfLogs(files, ids).toSorted()).toEqual(expected.toSorted());
 });

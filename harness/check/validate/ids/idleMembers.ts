@@ -1,3 +1,5 @@
+import path from "node:path";
+import { groupRotatedFiles } from "../../../../traces/files/rotatedLogs.ts";
 import type { ItfValue } from "../../../../traces/format/itf.ts";
 import { int, toItf, type TlaValue } from "../../../spec/values/value.ts";
 import { atomText, isAtom, type Atom } from "../../input/values/loggedAtoms.ts";
@@ -46,4 +48,15 @@ export const higherMembers = (
     return undefined;
   const highest = logged.map(BigInt).reduce((left, right) => (left > right ? left : right));
   return Array.from({ length: count }, (_, index) => toItf(int(highest + BigInt(index + 1))));
+};
+
+/** Returns a name for the node of each log: the id by which its path differs from the others, or else the path. */
+export const nodesOfLogs = (files: readonly string[], ids: readonly Atom[]): readonly string[] => {
+  const logs = groupRotatedFiles(files).logs.map((log) => path.resolve(log.at(-1) ?? ""));
+  const isIn = (log: string, id: string): boolean => {
+    const escaped = id.replaceAll(/[^\w\s-]/g, "\\$&");
+    return new RegExp(`(?<!${/^\d/.test(id) ? "\\d" : "[a-z]"})${escaped}(?![a-z\\d])`, "i").test(log);
+  };
+  const distinctive = ids.map(atomText).filter((id) => logs.filter((log) => isIn(log, id)).length === 1);
+  return [...new Set(logs.map((log) => distinctive.find((id) => isIn(log, id)) ?? log))];
 };

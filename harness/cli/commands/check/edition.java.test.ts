@@ -94,6 +94,30 @@ describe("the edition", { tags: "nightly" }, () => {
       { "a.log": "none\none\n" },
     ],
     ["CFG122", "conforms", ROWS, { "a.log": "in 1\nout\n" }],
+    [
+      "CFG122",
+      "conforms",
+      ROWS.replace('"Close"', '"Close", INFO: null'),
+      { "a.log": "INFO in 1\nINFO out\n" },
+    ],
+    ["CFG128", "conforms", ROWS, { "a.log": "10:00:02 in 1\n10:00:01 out 1\n" }],
+    ["CFG128", "conforms", "models: {}", { "a.ndjson": lines({ at: 2 }, { ...OUT, at: 1 }) }],
+    [
+      "CFG128",
+      "conforms",
+      "merge: true, skew: 5",
+      {
+        "a.ndjson": lines({ node: "a", at: 2 }, { ...OUT, node: "a", at: 1 }),
+        "b.ndjson": lines({ node: "b", at: 9 }),
+      },
+    ],
+    [
+      "CFG130",
+      "conforms",
+      `${IDS}, merge: true`,
+      { "n1.log": "in 1\n", "n2.log": "close\n" },
+      { "Till.cfg": CFG.replace("{1, 2}", "{1}") },
+    ],
     ["CFG130", "conforms", IDS, { "a.log": "in 1\nclose\n" }],
     ["CFG132", "diverges", EVENTS, { "a.log": `${lines(OUT)}{"lost":true}\n` }],
     ["TRC005", "conforms", ROWS, { "a.log": "in 1\n", "b.txt": "out 1\n" }],
@@ -180,6 +204,39 @@ Next == \E u \in User : Open(u) \/ Count(u) \/ Sell(u)
     const keys = `constants: { User: "ids" }, patterns: { "{@run} open {u}": "Open", "{@run} count {u}": "Count", "{@run} sell {u}": "Sell" }`;
     const logs = { "a.log": "a open ann\nb count ann\nc sell ann\nd open u2\ne open u1\ne sell ann\n" };
     expect((await check(keys, logs, {}, files)).results).toEqual(expected);
+  });
+
+  test.each([
+    ["without the set in the cfg", "Boss = u1", "u # Boss", "ann"],
+    ["with ordered ids", "User = {1, 2} Boss = 1", "u # Boss /\\ (\\E v \\in User : v <= u)", "7"],
+  ])("doubts a pass next to a member of the cfg, %s", async (_, constants, guard, id) => {
+    const files = {
+      "Till.tla": String.raw`---- MODULE Till ----
+EXTENDS Naturals
+CONSTANTS User, Boss
+VARIABLE last
+Init == last = {}
+Sell(u) == ${guard} /\ last' = {u}
+Next == \E u \in User : Sell(u)
+====`,
+      "Till.cfg": `INIT Init NEXT Next CONSTANTS ${constants}`,
+    };
+    const keys = `edition: 2027, constants: { User: "ids" }, patterns: { "sell {u}": "Sell" }`;
+    expect((await check(keys, { "a.log": `sell ${id}\n` }, {}, files)).results).toEqual(["CFG131"]);
+  });
+
+  test("compares the times of a trace file only within each node if skew is set", async () => {
+    const logs = { "a.ndjson": lines({ node: "a", at: 2 }, { node: "b", at: 1 }) };
+    expect((await check("edition: 2027, skew: 5", logs)).results).toEqual(["conforms"]);
+    expect((await check("edition: 2027", logs)).results).toEqual(["CFG128"]);
+  });
+
+  test("notices a reversed log that is streamed", async () => {
+    const logs = { "a.log": "10:00:04 r1 in 1\n10:00:03 r1 out 1\n10:00:02 r2 in 1\n" };
+    const { results, streaming } = await withThresholds({ smallLogBytes: 0, smallLogRecords: 0 }, () =>
+      check(`edition: 2027, patterns: { "{@run} in {a}": "In", "{@run} out {a}": "Out" }`, logs),
+    );
+    expect([streaming?.streamed, results]).toEqual([2, ["CFG128", "CFG128"]]);
   });
 
   test("needs no skew for logs that match in the order of their times", async () => {

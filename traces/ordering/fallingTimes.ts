@@ -1,7 +1,5 @@
+import { detached } from "../logs/logEntry.ts";
 import type { Problem } from "../problem.ts";
-import { isStep } from "./converters/fromLog.ts";
-import { detached } from "./logEntry.ts";
-import type { LogEvent } from "./logEvent.ts";
 
 export const FALLING_TIMES: Problem = {
   code: "CFG128",
@@ -11,7 +9,13 @@ export const FALLING_TIMES: Problem = {
   advisory: true,
 };
 
-/** Notices the times of a log that contradict the order of its lines. */
+type OrderingFields = Partial<Record<"order" | "nodeSeq" | "clock" | "began" | "ended" | "late", unknown>>;
+
+/** Returns false if an event says in some other way when it happened. */
+export const isOrderedByLine = ({ order, nodeSeq, clock, began, ended, late }: OrderingFields): boolean =>
+  (order ?? nodeSeq ?? clock ?? began ?? ended ?? late) === undefined;
+
+/** Notices the times of a log or trace that contradict the order of its lines. */
 export class FallingTimes {
   /** The latest time by node, and then by run. */
   readonly #times = new Map<string | undefined, Map<string | undefined, number>>();
@@ -22,11 +26,11 @@ export class FallingTimes {
     this.#hasSkew = hasSkew;
   }
 
-  /** Returns whether an event is earlier than the previous one of its run. */
-  add(event: LogEvent, run: string | undefined): boolean {
-    const { at } = event;
-    if (at === undefined || !isOrderedByLine(event)) return false;
-    const node = this.#hasSkew ? event.node : undefined;
+  /** Returns whether a step is earlier than the previous one of its run. */
+  add(step: OrderingFields & { readonly at?: number; readonly node?: string }, run?: string): boolean {
+    const { at } = step;
+    if (at === undefined || !isOrderedByLine(step)) return false;
+    const node = this.#hasSkew ? step.node : undefined;
     let runs = this.#times.get(node);
     if (runs === undefined) this.#times.set(node, (runs = new Map<string | undefined, number>()));
     const previous = runs.get(run);
@@ -34,6 +38,3 @@ export class FallingTimes {
     return previous !== undefined && at < previous;
   }
 }
-
-const isOrderedByLine = (event: LogEvent): boolean =>
-  isStep(event) && (event.order ?? event.clock ?? event.began ?? event.ended ?? event.late) === undefined;

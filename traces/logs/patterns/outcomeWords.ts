@@ -1,0 +1,34 @@
+// The English words that turn a step into another one, or deny it. The lists cannot be complete, so a word that they
+// lack must lead to a doubt, or stand where the manual says that text is trusted.
+
+const FAILURES =
+  "reject(?:ed|ion)?|den(?:y|ied|ial)|refus(?:ed|al)|fail(?:ed|ure)?|abort(?:ed)?|cancell?(?:ed)?|ignored|dropped|skipped|timeout|error|exception|invalid|stale|lost";
+
+/** The words that change the meaning of the word after them, as in `pre-vote`. */
+const PREFIXES = `pre|post|non?|not|un|re|de|dis|mis|ex|anti|semi|half|pseudo|${FAILURES}`;
+
+/** The words that change the meaning of the word before them, as in `vote-request`. */
+const SUFFIXES = `request(?:ed)?|attempt(?:ed)?|pending|${FAILURES}`;
+
+const inAnyCase = (source: string): string =>
+  source.replaceAll(/[a-z]/g, (letter) => `[${letter}${letter.toUpperCase()}]`);
+
+export const HYPHEN: string = String.raw`[-\u2010\u2011]`;
+
+/** Matches unless the text before it is a prefix with its hyphen. */
+export const NO_PREFIX: string = `(?<!(?<![A-Za-z])(?:${inAnyCase(PREFIXES)})${HYPHEN})`;
+
+/** Matches unless the text after it is a hyphen with a suffix, or the end of `can't`. */
+export const NO_SUFFIX: string = String.raw`(?!(?:${HYPHEN}(?:${inAnyCase(SUFFIXES)})|['\u2019]t)(?![A-Za-z]))`;
+
+const FAILURE = new RegExp(`^(?:${FAILURES})$`, "i");
+const QUALIFIER = new RegExp(`^(?:${PREFIXES})$`, "i");
+
+const wordsIn = (name: string): readonly string[] => name.match(/[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g) ?? [];
+
+/** Returns whether a name such as `vote_rejected` ends with a failure. */
+export const endsWithFailure = (name: string): boolean => FAILURE.test(wordsIn(name).at(-1) ?? "");
+
+/** Returns whether a name such as `PreVote` or `VoteFailure` may say what happened, and not who logged it. */
+export const mayBeOutcome = (name: string): boolean =>
+  QUALIFIER.test(wordsIn(name)[0] ?? "") || endsWithFailure(name) || /ed$/i.test(name);

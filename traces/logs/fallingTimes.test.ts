@@ -22,9 +22,17 @@ test.each<readonly [string, readonly LogEvent[], boolean, number | undefined]>([
   ["two nodes", twoNodes, false, 2],
   ["two nodes with skew", twoNodes, true, undefined],
   ["two runs", at(2, 1).map((event, run) => ({ ...event, run })), false, undefined],
+  ["lines that are not late", at(1, 3, 2).map((event) => ({ ...event, late: 0 })), false, 3],
+  ["a delay within late", at(0, 9, 5).map((event) => ({ ...event, late: { ms: 4 } })), false, undefined],
+  ["a delay beyond late", at(0, 9, 6, 4).map((event) => ({ ...event, late: { ms: 4 } })), false, 4],
+  ["late lines", at(1, 3, 2).map((event) => ({ ...event, late: 1 })), false, undefined],
+  ["late lines with the newest first", at(3, 2, 1).map((event) => ({ ...event, late: 1 })), false, 3],
   ["a sort key", at(2, 1).map((event) => ({ ...event, order: event.at })), false, undefined],
 ])("%s", async (_, events, hasSkew, line) => {
-  const fromLog = Object.assign((record: unknown) => ({ action: "A", ...(record as LogEvent) }), { hasSkew });
+  const fromLog = Object.assign((record: unknown) => ({ action: "A", ...(record as LogEvent) }), {
+    hasSkew,
+    lateEvents: true,
+  });
   expect(await warningsOf(events, fromLog)).toEqual(line && [["CFG128", line]]);
 });
 

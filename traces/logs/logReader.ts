@@ -9,7 +9,7 @@ import {
   takePendingOperations,
   tracksPendingOperations,
 } from "../histories/pendingOperations.ts";
-import { FALLING_TIMES, FallingTimes, isOrderedByLine } from "../ordering/fallingTimes.ts";
+import { FALLING_TIMES, FallingTimes, hasComparableTime, isOrderedByLine } from "../ordering/fallingTimes.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { splitBatch, type Unit, mayHideParts } from "./converters/batches.ts";
 import { callUserFunction } from "./converters/callUserFunction.ts";
@@ -356,7 +356,8 @@ export class LogReader {
       if (event.run !== undefined) run = String(event.run);
       if (!isStep(event)) continue;
       if (this.#times.add(event, run)) this.counter.warn(FALLING_TIMES, { file, line, run });
-      if (event.at === undefined && isOrderedByLine(event)) this.#unreadTimes.add(value, { file, line, run });
+      if (!hasComparableTime(event) && isOrderedByLine(event))
+        this.#unreadTimes.add(value, event.at, { file, line, run });
     }
   }
 

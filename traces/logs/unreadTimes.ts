@@ -18,25 +18,30 @@ export const REVERSED_LOG: Problem = {
 /** Bounds the records that are kept. A reversed log shows in its first runs. */
 const MAX_RUNS = 100;
 
-interface Span {
-  readonly first: unknown;
-  last: unknown;
-  place: RecordPlace;
+interface Step {
+  readonly record: unknown;
+  readonly at: number | undefined;
+  readonly place: RecordPlace;
 }
 
 /** Keeps the first and the last step of each run, among those that only their lines order. */
 export class UnreadTimes {
-  readonly #spans = new Map<string | undefined, Span>();
+  readonly #spans = new Map<string | undefined, { readonly first: Step; last: Step }>();
 
-  add(record: unknown, place: RecordPlace): void {
-    const span = this.#spans.get(place.run);
-    if (span !== undefined) [span.last, span.place] = [record, place];
-    else if (this.#spans.size < MAX_RUNS) this.#spans.set(place.run, { first: record, last: record, place });
+  /** Only a late step has `at` here. */
+  add(record: unknown, at: number | undefined, place: RecordPlace): void {
+    const [span, step] = [this.#spans.get(place.run), { record, at, place }];
+    if (span !== undefined) span.last = step;
+    else if (this.#spans.size < MAX_RUNS) this.#spans.set(place.run, { first: step, last: step });
   }
 
   /** Returns the last step of a run that ends before it begins. */
   findReversal(): RecordPlace | undefined {
-    return [...this.#spans.values()].find(({ first, last }) => isEarlier(timeOf(last), timeOf(first)))?.place;
+    return [...this.#spans.values()].find(({ first, last }) =>
+      first.at !== undefined && last.at !== undefined
+        ? last.at < first.at
+        : isEarlier(timeOf(last.record), timeOf(first.record)),
+    )?.last.place;
   }
 }
 

@@ -1,4 +1,5 @@
 import { detached } from "../logs/logEntry.ts";
+import type { LogEvent } from "../logs/logEvent.ts";
 import type { Problem } from "../problem.ts";
 
 export const FALLING_TIMES: Problem = {
@@ -9,11 +10,17 @@ export const FALLING_TIMES: Problem = {
   advisory: true,
 };
 
-type OrderingFields = Partial<Record<"order" | "nodeSeq" | "clock" | "began" | "ended" | "late", unknown>>;
+type OrderingFields = Partial<Record<"order" | "nodeSeq" | "clock" | "began" | "ended", unknown>>;
+
+type Step = OrderingFields & Pick<LogEvent, "at" | "node" | "late">;
 
 /** Returns false if an event says in some other way when it happened. */
-export const isOrderedByLine = ({ order, nodeSeq, clock, began, ended, late }: OrderingFields): boolean =>
-  (order ?? nodeSeq ?? clock ?? began ?? ended ?? late) === undefined;
+export const isOrderedByLine = ({ order, nodeSeq, clock, began, ended }: OrderingFields): boolean =>
+  (order ?? nodeSeq ?? clock ?? began ?? ended) === undefined;
+
+/** Returns whether a step has a time that must not be before that of the line above, apart from `late: { ms }`. */
+export const hasComparableTime = ({ at, late = 0 }: Step): boolean =>
+  at !== undefined && (late === 0 || typeof late === "object");
 
 /** Notices the times of a log or trace that contradict the order of its lines. */
 export class FallingTimes {
@@ -26,15 +33,15 @@ export class FallingTimes {
     this.#hasSkew = hasSkew;
   }
 
-  /** Returns whether a step is earlier than the previous one of its run. */
-  add(step: OrderingFields & { readonly at?: number; readonly node?: string }, run?: string): boolean {
-    const { at } = step;
-    if (at === undefined || !isOrderedByLine(step)) return false;
+  /** Returns whether a step is earlier than one above it in its run. */
+  add(step: Step, run?: string): boolean {
+    const { at = 0, late } = step;
+    if (!hasComparableTime(step) || !isOrderedByLine(step)) return false;
     const node = this.#hasSkew ? step.node : undefined;
     let runs = this.#times.get(node);
     if (runs === undefined) this.#times.set(node, (runs = new Map<string | undefined, number>()));
     const previous = runs.get(run);
-    runs.set(previous === undefined ? run && detached(run) : run, at);
-    return previous !== undefined && at < previous;
+    runs.set(previous === undefined ? run && detached(run) : run, Math.max(at, previous ?? at));
+    return previous !== undefined && at + (typeof late === "object" ? late.ms : 0) < previous;
   }
 }

@@ -28,6 +28,8 @@ type Falls = Partial<Record<NonNullable<LocatedEvent["timeFallsIn"]>, Pick<Locat
 /** Returns whether a time is a date from 2001 to 2065, in a unit of the given number of milliseconds. */
 export const isDateIn = (unit: number, time: number): boolean => time * unit >= 1e12 && time * unit < 3e12;
 
+export const hasDates = ({ min }: TimeStats): boolean => isDateIn(1, min);
+
 /** In milliseconds, this is more than 300 years. */
 const MAX_TIME = 1e13;
 

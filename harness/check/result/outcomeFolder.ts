@@ -1,5 +1,6 @@
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { CheckReport } from "../checkReport.ts";
+import { hasDates } from "../input/timeStats.ts";
 import { EMPTY_STATS, mergeStats, type TraceStats } from "../input/traceStats.ts";
 import type { LocatedCycle } from "../module/silentSteps.ts";
 import { addCoverageCounts } from "./coverage.ts";
@@ -29,7 +30,8 @@ export class OutcomeFolder {
   readonly #shared = new Map<string, TraceOutcome>();
   /** By whether the runs conform, because only those count for the vacuity warnings. */
   readonly #totals = new Map<boolean, Sums>();
-  #longestSpan = -Infinity;
+  /** By whether the times are dates. */
+  readonly #longestSpans = new Map<boolean, number>();
 
   constructor({ declarations }: Pick<LoadedSpec, "declarations">) {
     this.unreached = new Set(declarations?.mustReach);
@@ -111,8 +113,8 @@ export class OutcomeFolder {
     const { facts, report } = trace.outcome;
     if (facts.times === undefined) return false;
     const span = report.verdict === "conforms" ? facts.times.max - facts.times.min : -Infinity;
-    const isLongest = span > this.#longestSpan;
-    if (isLongest) this.#longestSpan = span;
+    const isLongest = span > (this.#longestSpans.get(hasDates(facts.times)) ?? -Infinity);
+    if (isLongest) this.#longestSpans.set(hasDates(facts.times), span);
     return isLongest || timeWarnings([trace], this.#timeSettings).some(({ code }) => code !== "VAC016");
   }
 }

@@ -8,7 +8,7 @@ import {
   type SpecModel,
 } from "../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { monitorsOf, uncheckedPartsOf } from "../../spec/properties/monitors.ts";
+import { monitorsOf, translateRestrictions, uncheckedPartsOf } from "../../spec/properties/monitors.ts";
 import { isEnforced, obligationsOf } from "../../spec/properties/obligations.ts";
 import { propertiesOf, type UncheckedPart } from "../../spec/properties/properties.ts";
 import { isStandardModule } from "../../spec/syntax/specModel.ts";
@@ -158,6 +158,7 @@ const warnUncheckedSections = (spec: LoadedSpec): readonly Problem[] => {
     ...warnIgnored("POSTCONDITION", cfg.postconditions, wholeModelReason),
     ...warnIgnored("_POSSIBLE", cfg.possible, wholeModelReason),
     ...warnLiveness(liveness, spec),
+    ...warnFairness(spec),
     ...warnUncheckedParts(
       unsupported,
       "this form of temporal formula is not supported, so a violation would go unnoticed",
@@ -189,6 +190,23 @@ const warnLiveness = (liveness: readonly UncheckedPart[], spec: LoadedSpec): rea
         )
       : hints.map((warning) => ({ ...warning, repair }));
   });
+};
+
+/** The last state of a complete run lasts forever, which the SPECIFICATION itself may not allow. */
+const warnFairness = (spec: LoadedSpec): readonly Problem[] => {
+  const { cfg, model, declarations } = spec;
+  const parts = declarations?.complete ? translateRestrictions(cfg, model).liveness : [];
+  if (parts.length === 0) return [];
+  return [
+    {
+      code: "CFG041",
+      file: cfg.file,
+      message: `SPECIFICATION ${cfg.specification ?? ""}: ${formatParts(parts, spec)} is not checked at the end of a complete run`,
+      repair:
+        "Use INIT and NEXT in the cfg for traces, and list what must have happened as a PROPERTY (docs/obligations.md).",
+      advisory: true,
+    },
+  ];
 };
 
 const warnUncheckedParts = (

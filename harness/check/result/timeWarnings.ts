@@ -2,7 +2,7 @@ import { FALLING_TIMES } from "../../../traces/ordering/fallingTimes.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
 import { pluralize } from "../../text.ts";
-import { isDateIn, type TimeStats } from "../input/timeStats.ts";
+import { hasDates, isDateIn, type TimeStats } from "../input/timeStats.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";
 
 // A time is only a number, so a wrong unit or a wrong field cannot be ruled out when a log is read. These warnings
@@ -45,9 +45,10 @@ export const timeWarnings = (
     const suffix = others.length === 0 ? "" : ` (likewise in ${pluralize(others.length, "other trace")})`;
     return { code: "VAC015", ...first, message: first.message + suffix };
   });
-  const spans = conforming.map(({ times }) => times.max - times.min);
-  // Only a date shows its unit.
-  const hint = conforming.every(({ times }) => isDateIn(1, times.min)) || undefined;
+  // Only a date shows its unit, so a long run with dates says nothing about the unit of the others.
+  const undated = conforming.filter(({ times }) => !hasDates(times));
+  const spans = (undated.length > 0 ? undated : conforming).map(({ times }) => times.max - times.min);
+  const hint = undated.length === 0 || undefined;
   const shortRuns = warnings.length > 0 ? [] : warnShortRuns(spans, settings);
   const falling = timed.flatMap(({ file, times }) => warnFallingTimes(file, times, settings)).slice(0, 1);
   return [...warnings, ...shortRuns.map((warning) => ({ ...warning, hint })), ...falling];

@@ -43,7 +43,7 @@ export const completeRunReports = async (
     const input = logs && runName(logs);
     const mayIgnoreTimes =
       spec.declarations?.skew === undefined && report.verdict === "conforms" && session.everyOrder !== true;
-    const doubts = trace && mayIgnoreTimes ? contradictedTimeWarnings(trace, order) : [];
+    const doubts = trace && mayIgnoreTimes ? contradictedTimeWarnings(trace, order, logs?.files) : [];
     traces.push({
       file,
       ...(input !== file && { input }),

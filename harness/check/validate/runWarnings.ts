@@ -2,7 +2,7 @@ import { traceProblem } from "../../../traces/format/codes.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
 import { isFromRecorder } from "../../../traces/histories/operations.ts";
-import { isOperation, rangeOf, type TimeRange } from "../../../traces/ordering/times.ts";
+import { isOperation, rangeOf, stepRangeOf, type TimeRange } from "../../../traces/ordering/times.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { TraceReport } from "../checkReport.ts";
 import { findEarlierIncarnations, type MergedRun } from "../input/mergedRuns.ts";
@@ -51,8 +51,7 @@ export const unusedTimestampWarnings = (
   report: Pick<TraceReport, "verdict" | "cause"> | undefined,
   allFiles?: readonly string[],
 ): readonly Problem[] => {
-  const files = new Set(events.flatMap(({ file = run, event }) => (isOperation(event) ? [file] : [])));
-  const { length } = groupRotatedFiles([...files], undefined, allFiles).logs;
+  const length = countLogsWithOperations({ file: run, events }, allFiles);
   const message = `the timestamps of operations in ${length} logs were not compared, so operations from different logs may be linearized in any order`;
   if (length < 2) return [];
   const warning = traceProblem("TRC071", { file: run }, message);
@@ -62,18 +61,27 @@ export const unusedTimestampWarnings = (
   return report?.verdict === "conforms" ? [{ ...warning, advisory: true }] : [];
 };
 
-/** Warns if the steps of converted logs have matched, without `skew`, in an order that their times contradict. */
+const countLogsWithOperations = (
+  { file: run, events }: Pick<Trace, "file" | "events">,
+  allFiles: readonly string[] | undefined,
+): number => {
+  const files = new Set(events.flatMap(({ file = run, event }) => (isOperation(event) ? [file] : [])));
+  return groupRotatedFiles([...files], undefined, allFiles).logs.length;
+};
+
+/** Warns if the steps of several logs have matched, without `skew`, in an order that their times contradict. */
 export const contradictedTimeWarnings = (
-  { file: run, events, records }: Trace,
+  { file: run, events }: Trace,
   order: readonly OrderedEvent[] = [],
+  allFiles?: readonly string[],
 ): readonly Problem[] => {
   // `unusedTimestampWarnings` covers the operations of several logs.
-  if (new Set(events.flatMap(({ file, event }) => (isOperation(event) ? [file] : []))).size > 1) return [];
+  if (countLogsWithOperations({ file: run, events }, allFiles) > 1) return [];
   const latestByLog = new Map<string, number>();
-  for (const { index } of records === undefined ? [] : order) {
+  for (const { index } of order) {
     const { file = run, line, event, hasInferredTime, isUntimed } = events[index] ?? {};
-    if (event === undefined || event.late !== undefined || hasInferredTime || isUntimed) continue;
-    const range = rangeOf(event);
+    if (event === undefined || hasInferredTime || isUntimed) continue;
+    const range = stepRangeOf(event);
     for (const [other, latest] of latestByLog) {
       if (other === file || latest <= range.latest) continue;
       const message = `${file}:${line ?? 0} was matched after a line of ${other} that has a later time, because the clocks of the logs were not compared`;

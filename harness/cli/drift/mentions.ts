@@ -265,7 +265,7 @@ const textAfter = (code: string, index: number): string => code.slice(index, ind
 
 /** Matches a parameter list, or a function as the value of a variable or field, which may have a type. */
 const AFTER_FUNCTION_NAME =
-  /^(?:\s*(?:<[^<>]*>)?\(|\s*(?::[^=;{}\n]*=|[:=])\s*(?:async\s+)?(?:function\b|lambda\b|\(|\w+\s*=>))/;
+  /^(?:\s*(?:<[^<>]*>)?\(|\s*(?::[^=;{}\n]*=|[:=])\s*(?:async\s+)?(?:function\b|lambda\b|(?:\((?:[^()]|\([^()]*\))*\)\s*(?::[^=;]*)?|\w+\s*)[=-]>))/;
 
 /** Matches a declaration keyword, such as `def `, `func (l *Lock) `, `class ` or `#define `. */
 const DECLARATION_KEYWORD =

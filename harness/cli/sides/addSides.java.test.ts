@@ -248,7 +248,7 @@ describe.skipIf(!toolchain.ok)("the sides of a failure", () => {
   });
 
   it("copy no settings into a report or a blob", async () => {
-    const settings = "ON_PAY = 30\nPASSWORD = 'secret-of-the-test'\n";
+    const settings = "ON_PAY = (1, 30)\nPASSWORD = 'secret-of-the-test'\n";
     const { run, read } = project({
       "inbox.mjs": "export const onClear = () => 'text-of-the-code';\n",
       "app.properties": settings,

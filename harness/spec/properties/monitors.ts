@@ -38,6 +38,7 @@ import {
   levelOf,
   decomposeFormula,
   propertiesOf,
+  restrictionsOf,
   matchBoxAction,
   unfoldPart,
   wrapInFrames,
@@ -110,9 +111,10 @@ export const uncheckedPartsOf = (cfg: Cfg, model: SpecModel): UncheckedParts => 
 export const translateRestrictions = (
   cfg: Cfg,
   model: SpecModel,
-): Pick<UncheckedParts, "unsupported"> & { readonly needsMonitor: boolean } => {
+): UncheckedParts & { readonly needsMonitor: boolean } => {
   const [translation] = translateProperties({ ...cfg, invariants: [], properties: [] }, model);
   return {
+    liveness: [...restrictionsOf(cfg, model).liveness, ...(translation?.liveness ?? [])],
     unsupported: translation?.unsupported ?? [],
     needsMonitor: (translation?.formula ?? TRUE) !== TRUE,
   };

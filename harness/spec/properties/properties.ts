@@ -83,7 +83,7 @@ export const propertiesOf = (cfg: Cfg, model: SpecModel): Properties => {
 export const restrictionsOf = (
   { specification }: Pick<Cfg, "specification">,
   model: SpecModel,
-): Pick<Properties, "state" | "temporal"> =>
+): Pick<Properties, "state" | "temporal" | "liveness"> =>
   classifyFormulas(
     lookUp(specification === null ? [] : [specification], model).map(
       (definition) => [definition.name, makeCall(definition)] as const,

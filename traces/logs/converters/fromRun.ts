@@ -2,12 +2,13 @@ import { groupRotatedFiles } from "../../files/rotatedLogs.ts";
 import type { LocatedGap, Trace } from "../../format/trace.ts";
 import { countRepeats } from "../../format/repeatedProblems.ts";
 import { groupBy } from "../../groupBy.ts";
+import { FALLING_TIMES, FallingTimes } from "../../ordering/fallingTimes.ts";
 import { allOf, failure, success, type Problem, type Result } from "../../problem.ts";
 import { callUserFunction } from "./callUserFunction.ts";
 import { runExclusively } from "./deferredResults.ts";
 import { checkEvent } from "./eventFields.ts";
 import { converterProblem, RecordExtractor } from "../extractRecords.ts";
-import { normalizeEvent } from "./fromLog.ts";
+import { isStep, normalizeEvent } from "./fromLog.ts";
 import { createConflictReporter, REPORTED_LOSS, type LogEntry } from "../logEntry.ts";
 import type { FromRun, LogConverter, LogLine, TimelineEntry } from "../logEvent.ts";
 import { buildTraces, collectConstants } from "../grouping/logRuns.ts";
@@ -125,7 +126,14 @@ const buildNodeTraces = (
       onError: (problem) => problems.push(problem),
       onWarning: warn,
     });
-    for (const { event = {}, location } of nodeEntries) names.add([event], { file: firstFile, ...location });
+    const times = new FallingTimes(false);
+    let run: string | undefined;
+    for (const { event = {}, location } of nodeEntries) {
+      const place = { file: firstFile, ...location };
+      names.add([event], place);
+      run = event.run?.toString() ?? run;
+      if (isStep(event) && times.add(event, run)) warn(FALLING_TIMES, place);
+    }
   }
   if (problems.length > 0) return failure(...countRepeats(problems));
   const lateEntry = entries.find(({ event }) => event?.late !== undefined);

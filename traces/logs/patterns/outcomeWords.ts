@@ -32,3 +32,10 @@ export const endsWithFailure = (name: string): boolean => FAILURE.test(wordsIn(n
 /** Returns whether a name such as `PreVote` or `VoteFailure` may say what happened, and not who logged it. */
 export const mayBeOutcome = (name: string): boolean =>
   QUALIFIER.test(wordsIn(name)[0] ?? "") || endsWithFailure(name) || /ed$/i.test(name);
+
+const RESULT_WORD =
+  /^(?:ok|success|err|errmsg|errors?|exception|failure|thrown|throwable|exc|stack|stacktrace|status|result|outcome)$/i;
+
+/** Returns whether a field such as `errorMessage` or `status_code` may say that a step failed. `@x` is Serilog's. */
+export const isOutcomeField = (key: string): boolean =>
+  key === "@x" || wordsIn(key).some((word) => RESULT_WORD.test(word));

@@ -88,6 +88,10 @@ test.each<readonly [string, unknown]>([
   ["vote", 'level=info msg="vote" err="too late"'],
   ["vote {n}", 'level=info msg="vote a" rejected'],
   ["vote {n}", 'level=info not counted msg="vote a"'],
+  ["vote {n}", 'level=info msg="vote a" level=info msg="vote b"'],
+  ...["errorMessage", "thrown", "statusCode", "http.status_code"].map(
+    (key) => ["vote", { msg: "vote", [key]: 500 }] as const,
+  ),
   ["vote", { msg: "vote", reason: "Timeout" }],
   ["node {n}", "raft-node 1"],
   ["leads shard", "leads shard-a"],

@@ -6,7 +6,7 @@ import type { Problem } from "../../problem.ts";
 import { findEmbeddedJson } from "../recordKinds.ts";
 import { LOGGER_PAIR, TRAILING_LOGGER, withoutHeader } from "./lineHeader.ts";
 import type { TextMatch } from "./matchPattern.ts";
-import { endsWithFailure, HYPHEN } from "./outcomeWords.ts";
+import { endsWithFailure, HYPHEN, isOutcomeField } from "./outcomeWords.ts";
 import { escapePattern } from "./parsePattern.ts";
 import type { Doubt, PatternRow } from "./patternTypes.ts";
 import { fieldSourcesOf, hasLogfmtMessage, textsOf } from "./recordText.ts";
@@ -73,8 +73,19 @@ const findWordsAmongPairs = (message: string, record: unknown): string | undefin
   const texts = textsOf(record);
   return texts
     .slice(texts.indexOf(message) + 1)
-    .map((text) => (hasLogfmtMessage(text) ? text.replaceAll(PAIR, "").trim() : ""))
+    .map((text) => (hasLogfmtMessage(text) ? withoutPairs(text) : ""))
     .find((words) => WORD.test(words));
+};
+
+/** Keeps a key of the message if it occurs again, because the line then has two records. */
+const withoutPairs = (line: string): string => {
+  const keys = new Set<string | undefined>();
+  const isRepeated = (key?: string): boolean => keys.size === keys.add(key).size;
+  return line
+    .replaceAll(PAIR, (pair, key?: string) =>
+      /^(?:msg|message|event)=/.test(pair) && isRepeated(key) ? pair : "",
+    )
+    .trim();
 };
 
 const FIRST_PART = new RegExp(String.raw`\p{L}{1,40}${HYPHEN}$`, "u");
@@ -90,8 +101,6 @@ export const findSplitWord = (row: PatternRow, { text, start, end }: TextMatch):
   return last === undefined ? "" : (row.words.at(-1) ?? "") + last;
 };
 
-const OUTCOME_KEY =
-  /(?:^|\.)(?:ok|success|err(?:or|msg)?|exception|exc_info|stack_?trace|@x|status|result|outcome)(?:\.|$)/i;
 const isOutcomeValue = (value: string): boolean =>
   /^(?:true|false)$/i.test(value) || (/^[\w.-]{1,50}$/.test(value) && endsWithFailure(value));
 /** The level `error` says nothing about a step. */
@@ -112,7 +121,7 @@ const findUnreadOutcome = (
       const isOutcome =
         typeof value === "boolean" ||
         (typeof value === "string" && value !== text && isOutcomeValue(value) && !LEVEL_KEY.test(key)) ||
-        (OUTCOME_KEY.test(key) && value !== null && value !== "");
+        (isOutcomeField(key) && value !== null && value !== "");
       if ((!isOutcome && !isObject(value)) || readsField(row, prefix + key)) continue;
       const found = isOutcome ? prefix + key : search(value, `${prefix}${key}.`, depth + 1);
       if (found !== undefined) return found;

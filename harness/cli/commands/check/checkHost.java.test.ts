@@ -86,10 +86,41 @@ describe.skipIf(!installedToolchain.ok)("the host of the test integrations", () 
       );
       for (const [name, { lines, passes, isAmbiguous = false }] of SCENARIOS) {
         const { passed, text } = await validate(lines, { directory: project });
-        expect([passed, text.includes("TRC075")], name).toEqual([passes && !isAmbiguous, isAmbiguous]);
+        const ignoresTimes = name === "merge_allows_any_order";
+        expect([passed, text.includes("TRC075"), text.includes("TRC071")], name).toEqual([
+          passes && !isAmbiguous && !ignoresTimes,
+          isAmbiguous,
+          ignoresTimes,
+        ]);
         if (isAmbiguous)
           expect((await validate(lines, { directory: project, test: "known" })).passed).toBe(true);
       }
+    },
+  );
+
+  test("doubts a pass of two traces that one node writes at the same time", async () => {
+    const lines = ["trace - n1", "trace - n1", "step 0 Claim n1", "step 1 Leave n1", "step 0 Claim n2"];
+    const { passed, warnings } = await validate(lines);
+    expect([passed, warnings]).toEqual([true, expect.stringContaining("but not as independent instances")]);
+  });
+
+  test.each([
+    ["n2", true],
+    ["n1", false],
+  ])(
+    "with other constants for %s than for n1, doubts the separate runs: %s",
+    { tags: "nightly" },
+    async (node, isDoubt) => {
+      const traces = record(["trace - n1", "step 0 Claim n1", `trace - ${node}`, "step 1 Claim n2"]);
+      const project = mkdtempSync(path.join(directory, "constants-"));
+      writeScenarioProject(project);
+      const edit = (file: string, from: string, to: string) =>
+        writeFileSync(file, readFileSync(file, "utf8").replace(from, to));
+      edit(path.join(project, "Chair.tla"), "VARIABLE", "CONSTANT Size VARIABLE");
+      edit(path.join(project, "Chair.cfg"), "INIT", "CONSTANT Size = 1 INIT");
+      edit(traces[1]?.file ?? "", "{", '{"constants":{"Size":2},');
+      const { passed, warnings } = await host.validate({ test: node, directory: project, traces });
+      expect([passed, warnings.includes("their constants differ")]).toEqual([true, isDoubt]);
     },
   );
 

@@ -8,7 +8,7 @@ import { catchProblems } from "../../session/command.ts";
 import type { CommandContext } from "../../session/options.ts";
 import { formatFailure } from "./host/failureText.ts";
 import { createWarningFilter } from "./host/newWarnings.ts";
-import { groupTestTraces, type Reading, type TraceGroup } from "./host/readings.ts";
+import { areSplitByConstants, groupTestTraces, type Reading, type TraceGroup } from "./host/readings.ts";
 import { readTestTraces, type RecordedFile, type TestTrace } from "./host/testTrace.ts";
 import { validateRun, type RunResult } from "./host/validateRun.ts";
 import { WarmProjects, type WarmProject } from "./host/warmProjects.ts";
@@ -87,8 +87,11 @@ export class CheckHost {
       }
       for (const project of await this.#projects.open(directory, header.spec, options)) {
         inputs.push(...project.inputs);
-        for (const group of groupTestTraces(recorded, project.mergeSettings)) {
-          const outcome = await validateGroup(group, project, test);
+        const isSplit = areSplitByConstants(recorded, project.mergeSettings);
+        const outcomes = [reportDoubts(isSplit ? [constantsWarning(test)] : [], project)];
+        for (const group of groupTestTraces(recorded, project.mergeSettings))
+          outcomes.push(await validateGroup(group, project, test));
+        for (const outcome of outcomes) {
           failures.push(...outcome.failures);
           warnings.push([outcome.warnings, project.opened.project.specFile]);
         }
@@ -123,8 +126,7 @@ const countMatched = ({ runs }: ReadingResult): number =>
 const validateGroup = async ({ readings, order }: TraceGroup, project: WarmProject, test: string) => {
   const results: ReadingResult[] = [];
   for (const reading of readings) {
-    // Nodes that cooperate are not expected to conform alone.
-    if (reading.kind === "instances" && results.some(hasPassed)) break;
+    if (reading.isFallback === true && results.some(hasPassed)) break;
     const runs: RunResult[] = [];
     for (const run of reading.runs) runs.push(await validateRun(run, order, project));
     results.push({ reading, runs });
@@ -133,24 +135,41 @@ const validateGroup = async ({ readings, order }: TraceGroup, project: WarmProje
   const rejected = results.find((result) => !hasPassed(result));
   const { runs } =
     accepted ?? results.reduce((best, result) => (countMatched(result) > countMatched(best) ? result : best));
-  const doubts = accepted && rejected ? [ambiguityWarning(test, accepted.reading, rejected.reading)] : [];
-  const { acknowledge, declarations } = project.opened.project;
-  const edition = declarations.edition?.();
-  const open = openDoubts(doubts, edition);
-  const failed = (open.length > 0 && rejected ? rejected.runs : runs).filter(({ passed }) => !passed);
+  const doubts = reportDoubts(
+    accepted && rejected ? [ambiguityWarning(test, accepted.reading, rejected.reading)] : [],
+    project,
+  );
+  const failed = (doubts.failures.length > 0 && rejected ? rejected.runs : runs).filter(
+    ({ passed }) => !passed,
+  );
   for (const run of results.flatMap((result) => result.runs))
     if (run.jointFile !== undefined && !failed.includes(run)) await rm(run.jointFile, { force: true });
   return {
-    failures: [
-      ...open.map((doubt) => `the validation is inconclusive, because ${describeDoubt(doubt)}`),
-      ...(await Promise.all(failed.map((run) => formatFailure(run, project)))),
-    ],
-    warnings: [
-      ...applyAcknowledgements(withEditionAdvice(doubts, edition), acknowledge),
-      ...runs.flatMap(({ report }) => report.warnings),
-    ],
+    failures: [...doubts.failures, ...(await Promise.all(failed.map((run) => formatFailure(run, project))))],
+    warnings: [...doubts.warnings, ...runs.flatMap(({ report }) => report.warnings)],
   };
 };
+
+const reportDoubts = (doubts: readonly Problem[], { opened: { project } }: WarmProject) => {
+  const edition = project.declarations.edition?.();
+  return {
+    failures: openDoubts(doubts, edition).map(
+      (doubt) => `the validation is inconclusive, because ${describeDoubt(doubt)}`,
+    ),
+    warnings: applyAcknowledgements(withEditionAdvice(doubts, edition), project.acknowledge),
+  };
+};
+
+const constantsWarning = (test: string): Problem => ({
+  ...traceProblem(
+    "TRC075",
+    {},
+    `the traces of ${test} are validated as separate runs only because their constants differ`,
+  ),
+  repair:
+    'If they are one run, give them the same constants. Otherwise give each run its own test, or set "merge": false.',
+  about: [test],
+});
 
 const READING_NAMES: Readonly<Record<Reading["kind"], string>> = {
   run: "one run",

@@ -135,6 +135,28 @@ describe("the edition", { tags: "nightly" }, () => {
       `${EVENTS}, merge: true`,
       { "a.log": lines({ at: 5 }), "b.log": lines({ ...OUT, at: 1 }) },
     ],
+    ...[{}, { late: 0 }, { late: { ms: 1 } }].map((late): [string, string, string, Files] => [
+      "TRC071",
+      "conforms",
+      "merge: true",
+      { "a.ndjson": lines({ at: 5, ...late }), "b.ndjson": lines({ ...OUT, at: 1, ...late }) },
+    ]),
+    [
+      "TRC071",
+      "conforms",
+      `${EVENTS}, merge: true`,
+      {
+        "a.log.1": lines({ began: 5, ended: 6 }),
+        "a.log": lines({ began: 7, ended: 8 }),
+        "b.log": lines({ ...OUT, at: 1 }),
+      },
+    ],
+    [
+      "CFG128",
+      "conforms",
+      `${EVENTS}, fromRun: (records) => records`,
+      { "a.log": lines({ at: 2 }, { ...OUT, at: 1 }) },
+    ],
     ["VAC015", "conforms", DEADLINE, { "a.log": lines({ at: 1.8e9 }, { ...OUT, at: 1.8e9 + 60 }) }, LIVE],
     ["VAC016", "conforms", DEADLINE, { "a.log": lines({ at: 0 }, { ...OUT, at: 60 }) }, LIVE],
     [
@@ -159,6 +181,28 @@ describe("the edition", { tags: "nightly" }, () => {
     const logs = { "a.log": lines({ at: 1.8e12 }, { ...OUT, at: 1.8e12 + 60 }) };
     const { results, warnings } = await check(`edition: 2027, ${keys}`, logs, {}, LIVE);
     expect([results, warnings.find((warning) => warning.code === code)?.hint]).toEqual([["conforms"], true]);
+  });
+
+  test("doubts the unit of a short run next to a long one with dates", async () => {
+    const run = (start: number, count: number) =>
+      lines(
+        ...Array.from({ length: count }, (_, index) => ({
+          ...(index % 2 === 1 && OUT),
+          at: start + 400 * index,
+        })),
+      );
+    const logs = { "a.log": run(0, 2), "b.log": run(1.8e12, 4) };
+    expect((await check(`edition: 2027, ${DEADLINE}`, logs, {}, LIVE)).results[0]).toBe("VAC016");
+  });
+
+  test("doubts a complete run if the SPECIFICATION has fairness", async () => {
+    const files = {
+      "Till.tla": SPEC.replace("====", "Spec == Init /\\ [][Next]_cash /\\ WF_cash(Out)\n===="),
+      "Till.cfg": CFG.replace("INIT Init NEXT Next", "SPECIFICATION Spec"),
+    };
+    const resultOf = async (options: CheckOptions) =>
+      (await check(`edition: 2027, ${ROWS}`, { "a.log": "in 1\n" }, options, files)).results;
+    expect([await resultOf({}), await resultOf({ complete: true })]).toEqual([["conforms"], ["CFG041"]]);
   });
 
   test("is not needed for ids that a choice or a derived set supplies", async () => {

@@ -14,6 +14,8 @@ export interface Reading {
    */
   readonly kind: "run" | "rows" | "instances";
   readonly runs: readonly Traces[];
+  /** Set if it counts only after the others have failed, because nodes that cooperate need not conform alone. */
+  readonly isFallback?: boolean;
 }
 
 /** Traces that may belong together. */
@@ -31,17 +33,37 @@ export interface MergeSettings {
 
 /** Groups the traces that one test has recorded for one project. They are in the order in which they were started. */
 export const groupTestTraces = (traces: Traces, { merge, skew }: MergeSettings): readonly TraceGroup[] =>
-  [...groupBy(traces, ({ header }) => canonicalText(header.constants ?? {})).values()].flatMap((system) => {
-    const nodeDirectories = new Set(system.filter(hasNode).map(directoryOf));
-    const keyOf = (trace: TestTrace): unknown => {
-      if (merge === true) return nodeDirectories.has(directoryOf(trace)) ? NODES : directoryOf(trace);
-      return merge === undefined && hasNode(trace) ? NODES : trace;
-    };
-    return [...groupBy(system, keyOf).values()].map((group) => ({
+  splitByConstants(traces)
+    .flatMap((system) => splitByNodes(system, merge))
+    .map((group) => ({
       readings: readingsOf(group, merge === true),
       order: merge === true || skew !== undefined || !group.every(isTimed) ? "merged" : "recorded",
     }));
-  });
+
+/** Returns whether only their constants make separate runs of some traces, and no node appears in both. */
+export const areSplitByConstants = (traces: Traces, { merge }: MergeSettings): boolean =>
+  splitByNodes(traces, merge)
+    .map(splitByConstants)
+    .some((runs) =>
+      runs.some((run, index) =>
+        runs
+          .slice(0, index)
+          .some((other) => !run.some((left) => other.some((right) => shareNode(left, right)))),
+      ),
+    );
+
+const splitByConstants = (traces: Traces): readonly Traces[] => [
+  ...groupBy(traces, ({ header }) => canonicalText(header.constants ?? {})).values(),
+];
+
+const splitByNodes = (traces: Traces, merge: boolean | undefined): readonly Traces[] => {
+  const nodeDirectories = new Set(traces.filter(hasNode).map(directoryOf));
+  const keyOf = (trace: TestTrace): unknown => {
+    if (merge === true) return nodeDirectories.has(directoryOf(trace)) ? NODES : directoryOf(trace);
+    return merge === undefined && hasNode(trace) ? NODES : trace;
+  };
+  return [...groupBy(traces, keyOf).values()];
+};
 
 const NODES = Symbol("nodes");
 
@@ -58,8 +80,9 @@ const readingsOf = (traces: Traces, isMerged: boolean): readonly Reading[] => {
   if (traces.length === 1 || (isMerged && new Set(traces.map(directoryOf)).size === 1)) return readings;
   const rows = splitIntoRows(traces);
   if (rows.length > 1) readings.push({ kind: "rows", runs: rows });
-  if (rows.length < traces.length && (hasSimultaneousCopies(traces) || (!isMerged && areLabels(traces))))
-    readings.push({ kind: "instances", runs: traces.map((trace) => [trace]) });
+  const hasCopies = hasSimultaneousCopies(traces);
+  if (rows.length < traces.length && (hasCopies || (!isMerged && areLabels(traces))))
+    readings.push({ kind: "instances", runs: traces.map((trace) => [trace]), isFallback: !hasCopies });
   return readings;
 };
 

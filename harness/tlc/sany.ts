@@ -38,8 +38,8 @@ export interface SanyRequest extends Omit<ParseLimits, "progress"> {
    * Called once SANY has started. SANY takes a third of a second, which the caller can use for other work.
    */
   readonly onStarted?: () => void;
-  /** Whether SANY may have warnings. Collecting them takes a second run, which only happens if this is true. */
-  readonly mayWarn?: boolean;
+  /** The files whose warnings to collect, which takes a further run for each. It covers the modules that they extend. */
+  readonly warningSources?: readonly string[];
 }
 
 interface XmlExport {
@@ -65,7 +65,7 @@ const exportInScratch = async (scratch: string, request: SanyRequest): Promise<R
   await writeFile(path.join(request.runDir, "sany.out"), exportRun.stderr);
   if (isCompleteExport(exportRun) && sanyProblems(exportRun.stderr).length === 0) {
     await writeFile(path.join(request.runDir, "sany.xml"), exportRun.stdout);
-    return success({ xml: exportRun.stdout, warnings: sanyWarnings(warningText) });
+    return success({ xml: exportRun.stdout, warnings: [...new Set(sanyWarnings(warningText))] });
   }
   if (exportRun.stopped !== undefined) return failure(stoppedSanyProblem(exportRun.stopped, request));
   const { extendedModule, module } = request;
@@ -93,9 +93,7 @@ const runExporter = async (scratch: string, request: SanyRequest): Promise<[Prog
   const isUsable = residentRun?.stderr.includes("OutOfMemoryError") === false;
   return Promise.all([
     isUsable ? residentRun : runSany(scratch, request, program),
-    request.mayWarn === true
-      ? withScratch((secondScratch) => collectWarnings(secondScratch, request, isUsable))
-      : "",
+    collectWarnings(request, isUsable),
   ]);
 };
 
@@ -104,14 +102,15 @@ const fitsResidentJvm = (request: SanyRequest): boolean =>
   canUseResidentJvm(request) &&
   (request.sourceBytes ?? 0) <= (request.memoryMiB ?? 0) * thresholds.parseBytesPerMiB;
 
-const collectWarnings = async (
-  scratch: string,
-  request: SanyRequest,
-  usesResidentJvm: boolean,
-): Promise<string> => {
-  const file = path.resolve(request.module);
-  const run = usesResidentJvm ? await runSany(scratch, request, ["tla2sany.SANY", file], true) : undefined;
-  return run?.status === 0 ? run.stdout : runParser(scratch, request, file);
+const collectWarnings = async (request: SanyRequest, usesResidentJvm: boolean): Promise<string> => {
+  const texts: string[] = [];
+  for (const file of request.warningSources ?? [])
+    await withScratch(async (scratch) => {
+      const program = ["tla2sany.SANY", path.resolve(file)];
+      const run = usesResidentJvm ? await runSany(scratch, request, program, true) : undefined;
+      texts.push(run?.status === 0 ? run.stdout : await runParser(scratch, request, file));
+    });
+  return texts.join("\n");
 };
 
 /** Runs SANY itself on a module and returns its complete output. */

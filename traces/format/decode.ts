@@ -41,6 +41,8 @@ export interface DecodeOptions {
   readonly maxEvents?: number;
   /** Accept a trace that has only a header, instead of reporting TRC011. Default: false. */
   readonly allowNoEvents?: boolean;
+  /** For events that the tool has converted or rearranged itself, so that `timeFallsIn` would say nothing new. */
+  readonly ignoresTimes?: boolean;
 }
 
 export const MAX_EVENTS = 2_000_000;
@@ -72,7 +74,7 @@ export const decodeTrace = async (
 /** Like `decodeTrace`, for lines that were converted from a log. The first is the header. */
 export const decodeConvertedLines = (file: string, lines: Iterable<JsonLine>): Result<Trace> => {
   const { handlers, toTrace } = createCollector(file);
-  const reader = new TraceReader(createCountingProblemList(file), { ...handlers, isConverted: true });
+  const reader = new TraceReader(createCountingProblemList(file), { ...handlers, ignoresTimes: true });
   let number = 0;
   for (const line of lines) if (!reader.read({ number: (number += 1) }, line)) break;
   return toTrace(reader.end());
@@ -117,8 +119,6 @@ export interface EventOptions extends DecodeOptions {
   readonly onEventAfterLeadingGap?: (located: LocatedEvent) => void;
   /** Called with a valid header, before any event. */
   readonly onHeader?: (header: TraceHeader) => void;
-  /** Whether the lines come from a log, whose reader has compared their times. */
-  readonly isConverted?: boolean;
 }
 
 /** A streaming version of `decodeTrace`: passes the events to the callbacks and does not retain them. */
@@ -294,7 +294,7 @@ export class TraceReader {
   }
 
   #withFallingTime(located: LocatedEvent): LocatedEvent {
-    if (this.#options.isConverted === true || isFromRecorder({ header: this.#header ?? OMITTED_HEADER }))
+    if (this.#options.ignoresTimes === true || isFromRecorder({ header: this.#header ?? OMITTED_HEADER }))
       return located;
     const [inNode, inFile] = [this.#times.node.add(located.event), this.#times.file.add(located.event)];
     return inNode || inFile ? { ...located, timeFallsIn: inNode ? "node" : "file" } : located;

@@ -69,6 +69,13 @@ test.each<readonly [readonly unknown[]]>([
   expect(await warningsOf(records, () => ({ action: "A" }))).toBeUndefined();
 });
 
+test.each([
+  [["10:00:00", "10:00:03.001", "10:00:02"], 3],
+  [Array.from({ length: 6000 }, (_, index) => String(1769904000 + (index % 3500))), expect.closeTo(3502, -1)],
+])("unread times show that log %# consists of two", async (times, line) => {
+  expect(await warningsOf(headed(...times), () => ({ action: "A" }))).toEqual([["CFG128", line]]);
+});
+
 test("unread times are compared within each run", async () => {
   const lines = ["10:00:03 b", "10:00:04 b", "10:00:01 a", "10:00:02 a"];
   const fromLog = (line: unknown) => ({ action: "A", run: (line as string).slice(-1) });

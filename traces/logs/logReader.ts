@@ -28,7 +28,7 @@ import { RunNameCheck } from "./grouping/runNames.ts";
 import type { RecordListener } from "./grouping/runRecords.ts";
 import { createEarlier, keepsEarlier } from "./converters/earlierRecords.ts";
 import { SKIPPED_STEP, UNDECLARED_LATE, UNSEEN_PARTS } from "./readerWarnings.ts";
-import { REVERSED_LOG, UnreadTimes } from "./unreadTimes.ts";
+import { UnreadTimes } from "./unreadTimes.ts";
 
 export interface ReaderOptions {
   /** The name of the log, which is that of its newest file. */
@@ -181,8 +181,8 @@ export class LogReader {
       takeEntryNotes(this.#earlier),
       this.#ledger.placeOf({ file: this.#file, line: 1 }),
     );
-    const reversal = this.#unreadTimes.findReversal();
-    if (reversal !== undefined) this.counter.warn(REVERSED_LOG, reversal);
+    const fall = this.#unreadTimes.findFall();
+    if (fall !== undefined) this.counter.warn(FALLING_TIMES, fall);
     this.#ledger.end();
     if (!pending.ok) return failure(...this.#invalidEvents.problems(), ...pending.problems);
     const problems = this.#options.keepsGoing === true ? [] : this.problems();
@@ -357,7 +357,7 @@ export class LogReader {
       if (!isStep(event)) continue;
       if (this.#times.add(event, run)) this.counter.warn(FALLING_TIMES, { file, line, run });
       if (!hasComparableTime(event) && isOrderedByLine(event))
-        this.#unreadTimes.add(value, event.at, { file, line, run });
+        this.#unreadTimes.add({ record: value, at: event.at, place: { file, line, run } });
     }
   }
 

@@ -1,47 +1,54 @@
-// A converter need not read the times of a log, but they still show that its newest line is first. Threads write their
-// lines slightly out of order, so only the first and the last step of a run are compared.
+// A converter need not read the times of a log, but they still show that its newest line is first, or that it consists
+// of several logs. Threads write their lines slightly out of order, so a short way back within a run is not reported.
 
 import { isObject } from "../format/jsonValue.ts";
-import { FALLING_TIMES } from "../ordering/fallingTimes.ts";
-import type { Problem } from "../problem.ts";
 import { withoutHeader } from "./patterns/lineHeader.ts";
 import { fieldSourcesOf, textsOf } from "./patterns/recordText.ts";
 import { TIMESTAMP } from "./patterns/timestamps.ts";
 import type { RecordPlace } from "./recordCounts.ts";
 
-export const REVERSED_LOG: Problem = {
-  ...FALLING_TIMES,
-  message:
-    "the time of this line is before that of the first step of its run, but the steps are validated in the order of the lines",
-};
-
 /** Bounds the records that are kept. A reversed log shows in its first runs. */
 const MAX_RUNS = 100;
 
+/** After each this many steps, fewer steps are compared, because finding a time is slow. */
+const SAMPLE_STEPS = 1000;
+
+const TOLERANCE_MS = 1000;
+
 interface Step {
   readonly record: unknown;
+  /** Only a late step has it. */
   readonly at: number | undefined;
   readonly place: RecordPlace;
 }
 
-/** Keeps the first and the last step of each run, among those that only their lines order. */
+/** Compares the times of the steps that only their lines order. */
 export class UnreadTimes {
-  readonly #spans = new Map<string | undefined, { readonly first: Step; last: Step }>();
+  readonly #runs = new Map<string | undefined, { readonly first: Step; last: Step; sampled?: string }>();
+  #count = 0;
+  #fall: RecordPlace | undefined;
 
-  /** Only a late step has `at` here. */
-  add(record: unknown, at: number | undefined, place: RecordPlace): void {
-    const [span, step] = [this.#spans.get(place.run), { record, at, place }];
-    if (span !== undefined) span.last = step;
-    else if (this.#spans.size < MAX_RUNS) this.#spans.set(place.run, { first: step, last: step });
+  add(step: Step): void {
+    let run = this.#runs.get(step.place.run);
+    if (run === undefined && this.#runs.size < MAX_RUNS)
+      this.#runs.set(step.place.run, (run = { first: step, last: step }));
+    if (run === undefined) return;
+    run.last = step;
+    this.#count += 1;
+    if (step.at !== undefined || this.#count % Math.ceil(this.#count / SAMPLE_STEPS) !== 0) return;
+    const time = timeOf(step.record);
+    if (distanceOf(time, run.sampled) > TOLERANCE_MS) this.#fall ??= step.place;
+    run.sampled = time ?? run.sampled;
   }
 
-  /** Returns the last step of a run that ends before it begins. */
-  findReversal(): RecordPlace | undefined {
-    return [...this.#spans.values()].find(({ first, last }) =>
+  /** Returns a step that is long before one above it, or the last step of a run that ends before it begins. */
+  findFall(): RecordPlace | undefined {
+    const reversed = [...this.#runs.values()].find(({ first, last }) =>
       first.at !== undefined && last.at !== undefined
         ? last.at < first.at
-        : isEarlier(timeOf(last.record), timeOf(first.record)),
-    )?.last.place;
+        : distanceOf(timeOf(last.record), timeOf(first.record)) > 0,
+    );
+    return this.#fall ?? reversed?.last.place;
   }
 }
 
@@ -69,19 +76,20 @@ const CLOCK = /(\d\d?):(\d\d):(\d\d(?:[.,]\d+)?)/;
 const HALF_DAY = 43_200_000;
 const HALF_YEAR = 366 * HALF_DAY;
 
-/** Returns false if the order is unknown, as it is for `01/02/2026` and `02/01/2026`. */
-const isEarlier = (left: string | undefined, right: string | undefined): boolean => {
-  if (left === undefined || right === undefined) return false;
-  if (/^[\d.]+$/.test(left + right)) return Number(left) < Number(right) && Number(right) < 2 * Number(left);
-  const [leftRest, rightRest] = [left.replace(CLOCK, ""), right.replace(CLOCK, "")];
-  if (leftRest === rightRest && !/[ap]m/i.test(leftRest)) {
-    const distance = timeOfDay(right) - timeOfDay(left);
-    // Without a date, a long way back is a short way across midnight.
-    return distance > 0 && (/\d/.test(leftRest) || distance < HALF_DAY);
-  }
-  const distance = parseDate(right) - parseDate(left);
-  return distance > 0 && (/\d{4}/.test(leftRest) || distance < HALF_YEAR);
+/** Returns the milliseconds from one time to another, or NaN if that is unknown, as from `01/02/2026` to `02/01/2026`. */
+const distanceOf = (from: string | undefined, to: string | undefined): number => {
+  if (from === undefined || to === undefined) return NaN;
+  if (/^[\d.]+$/.test(from + to)) return sinceEpoch(to) - sinceEpoch(from);
+  const [fromRest, toRest] = [from.replace(CLOCK, ""), to.replace(CLOCK, "")];
+  const isSameDay = fromRest === toRest && !/[ap]m/i.test(fromRest);
+  const distance = isSameDay ? timeOfDay(to) - timeOfDay(from) : parseDate(to) - parseDate(from);
+  // Without a date or a year, a long way back is a short way across midnight or New Year.
+  const limit = /\d{4}/.test(fromRest) ? Infinity : /\d/.test(fromRest) ? HALF_YEAR : HALF_DAY;
+  return distance < limit ? distance : NaN;
 };
+
+/** The number of digits shows the unit. */
+const sinceEpoch = (time: string): number => Number(time) / 10 ** (time.replace(/\..*/, "").length - 13);
 
 const timeOfDay = (time: string): number =>
   1000 *

@@ -7,6 +7,8 @@ export interface TimeStats {
   readonly count: number;
   readonly min: number;
   readonly max: number;
+  /** The duration of the longest run, if the events are those of several. */
+  readonly longestRun?: number;
   /** The first time that is unlikely to be in milliseconds. */
   readonly unlikely?: number;
   /** The largest amount by which `at` decreases within a log. */
@@ -27,6 +29,8 @@ type Falls = Partial<Record<NonNullable<LocatedEvent["timeFallsIn"]>, Pick<Locat
 
 /** Returns whether a time is a date from 2001 to 2065, in a unit of the given number of milliseconds. */
 export const isDateIn = (unit: number, time: number): boolean => time * unit >= 1e12 && time * unit < 3e12;
+
+export const durationOf = ({ longestRun, min, max }: TimeStats): number => longestRun ?? max - min;
 
 export const hasDates = ({ min }: TimeStats): boolean => isDateIn(1, min);
 

@@ -2,7 +2,7 @@ import { FALLING_TIMES } from "../../../traces/ordering/fallingTimes.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
 import { pluralize } from "../../text.ts";
-import { hasDates, isDateIn, type TimeStats } from "../input/timeStats.ts";
+import { durationOf, hasDates, isDateIn, type TimeStats } from "../input/timeStats.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";
 
 // A time is only a number, so a wrong unit or a wrong field cannot be ruled out when a log is read. These warnings
@@ -47,7 +47,7 @@ export const timeWarnings = (
   });
   // Only a date shows its unit, so a long run with dates says nothing about the unit of the others.
   const undated = conforming.filter(({ times }) => !hasDates(times));
-  const spans = (undated.length > 0 ? undated : conforming).map(({ times }) => times.max - times.min);
+  const spans = (undated.length > 0 ? undated : conforming).map(({ times }) => durationOf(times));
   const hint = undated.length === 0 || undefined;
   const shortRuns = warnings.length > 0 ? [] : warnShortRuns(spans, settings);
   const falling = timed.flatMap(({ file, times }) => warnFallingTimes(file, times, settings)).slice(0, 1);

@@ -154,7 +154,7 @@ const toTrace = async (file: string, { header, events }: Candidate): Promise<Tra
   // A negative trace names the event that must be rejected, which is now the last event.
   const expectation = header.expect && { expect: { ...header.expect, line: length + 1, seq: length } };
   const text = encodeTrace({ header: { ...header, ...expectation }, events: numberedEvents });
-  const decoded = await decodeTrace(file, text);
+  const decoded = await decodeTrace(file, text, { ignoresTimes: true });
   return decoded.ok ? decoded.value : null;
 };
 

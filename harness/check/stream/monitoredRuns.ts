@@ -33,7 +33,10 @@ export class MonitoredRuns {
   readonly assumptions = new Map<string, Problem>();
   /** The number of steps that wait for `advance`. */
   waitingSteps = 0;
+  /** The longest time from the first step of a run to another. It is only measured for deadlines. */
+  longestRun = 0;
   readonly #spec: LoadedSpec;
+  readonly #hasDeadlines: boolean;
   /** The header for the monitor, or null if it is invalid. */
   readonly #headers = new WeakMap<TraceHeader, TraceHeader | null>();
   #hasRun = false;
@@ -43,6 +46,7 @@ export class MonitoredRuns {
 
   constructor(spec: LoadedSpec, session: MonitorSession) {
     this.#spec = spec;
+    this.#hasDeadlines = spec.declarations?.deadlines !== undefined;
     this.monitor = new Monitor(spec, session);
   }
 
@@ -55,6 +59,9 @@ export class MonitoredRuns {
       return;
     }
     this.stats.addLoggedEvent(located, this.#spec.declarations);
+    const { at } = located.event;
+    if (at !== undefined && this.#hasDeadlines)
+      this.longestRun = Math.max(this.longestRun, at - (run.firstTime ??= at));
     if (run.monitored.stop !== undefined) return;
     // A step that waits is likely to outlive the young generation of the heap, which costs time and memory.
     if (run.steps === undefined && this.monitor.takeKnown(run.monitored, located)) {

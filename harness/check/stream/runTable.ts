@@ -39,6 +39,8 @@ export class StreamRun {
   isClosed = false;
   /** Set if an error has taken the place of its verdict, and the check goes on. */
   declare hasError?: true;
+  /** The time of its first step, if it has one. */
+  declare firstTime?: number;
 
   constructor(name: string | undefined, hold: HoldReason | undefined, firstPosition: Position) {
     this.firstPosition = firstPosition;

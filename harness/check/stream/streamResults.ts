@@ -112,7 +112,9 @@ export class StreamResults {
       this.#folder.addSums(true, {
         ...NO_SUMS,
         circles: monitored.monitor.cycles,
-        facts: only ? undefined : facts,
+        facts: only
+          ? undefined
+          : { ...facts, times: facts.times && { ...facts.times, longestRun: monitored.longestRun } },
       });
     if (initialStarts < runs.filter((run) => run.monitored).length)
       this.warnings = [...this.warnings, ...monitored.assumptions.values()];

@@ -9,7 +9,13 @@ import { repeatProgress } from "../../throttleProgress.ts";
 import type { ParseLimits } from "../../tlc/parseLimits.ts";
 import { exportXml, stoppedSanyProblem } from "../../tlc/sany.ts";
 import type { Toolchain } from "../../tlc/toolchain.ts";
-import { createModuleDirectory, writeModules, type SpecModules, hasChecksums } from "./modules.ts";
+import {
+  createModuleDirectory,
+  writeModules,
+  type SpecModules,
+  hasChecksums,
+  instancedTranslations,
+} from "./modules.ts";
 import { quoteDefinition, type ConfigDefinitions } from "./configDefinitions.ts";
 import type { QuintOptions } from "../../quint/origin.ts";
 
@@ -94,7 +100,10 @@ const parseModules = async (source: ModelSource): Promise<Result<SpecModel>> => 
     module: wrapperFile,
     extendedModule: extension === undefined ? rootCopy : path.join(directory, `${extension}.tla`),
     onStarted: whileParsing,
-    mayWarn: hasChecksums(modules),
+    warningSources: [
+      ...(hasChecksums(modules) ? [wrapperFile] : []),
+      ...instancedTranslations(modules).map((name) => path.join(directory, `${name}.tla`)),
+    ],
   });
   if (!exportResult.ok) return failure(...mapToUserFiles(exportResult.problems, source));
   return success({

@@ -9,6 +9,7 @@ import type { Notation } from "../../notation.ts";
 import { errorCode } from "../../files.ts";
 import { findCodeEncodingError, encodingProblem, readTlaSource } from "./readInput.ts";
 import { moduleCode } from "../../tlc/comments.ts";
+import { findImports } from "../../tlc/imports.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import { normalizeText } from "../../../traces/files/textEncoding.ts";
 import { JAR_MODULE_PATH } from "../../tlc/jar.ts";
@@ -424,14 +425,26 @@ export const staleTranslationProblems = (
       message,
       repair:
         "Translate it again with your editor, or delete the translation to have a temporary copy translated.",
+      ...(instancedTranslations(modules).includes(module ?? "") && { advisory: true }),
     };
   });
 
 const CHECKSUMS = /\\\*+\s*BEGIN TRANSLATION.*\bch(?:ec)?ksum.*/gi;
 
+const hasChecksum = ({ bytes }: SpecModule): boolean => bytes.toString("latin1").search(CHECKSUMS) >= 0;
+
 /** Returns whether any module has a PlusCal translation with checksums. */
-export const hasChecksums = (modules: SpecModules): boolean =>
-  [...modules.byName.values()].some(({ bytes }) => bytes.toString("latin1").search(CHECKSUMS) >= 0);
+export const hasChecksums = (modules: SpecModules): boolean => [...modules.byName.values()].some(hasChecksum);
+
+/** Returns the modules with checksums that only `INSTANCE` reaches. SANY checks those only if it parses them alone. */
+export const instancedTranslations = (modules: SpecModules): readonly string[] => {
+  const translated = [...modules.byName].flatMap(([name, module]) => (hasChecksum(module) ? name : []));
+  const extended = new Set(translated.length === 0 ? [] : [modules.extension ?? modules.root]);
+  for (const name of extended)
+    for (const { module, kind } of findImports(moduleCode(textOfModule(modules, name))))
+      if (kind === "extends") extended.add(module);
+  return translated.filter((name) => !extended.has(name));
+};
 
 /**
  * Disables the checksums of PlusCal translations. Otherwise TLC would parse the PlusCal again in every run

@@ -7,7 +7,7 @@ import { atomText } from "../../input/values/loggedAtoms.ts";
 import { addDoubt, toInconclusive } from "../../result/doubtedRuns.ts";
 import type { TraceOutcome } from "../../result/traceOutcome.ts";
 import type { CfgMembers } from "./cfgMembers.ts";
-import { higherMembers, idleMembers, nodesOfLogs } from "./idleMembers.ts";
+import { higherMembers, idleMembers, nodesOfLogs, type SetSizes } from "./idleMembers.ts";
 import { findStaleMembers } from "./staleMembers.ts";
 
 // `"ids"` guesses that a set has only the members that a run's events name. Whether a verdict depends on that is found
@@ -22,16 +22,23 @@ export interface IdTrial {
   readonly withDoubt: (outcome: TraceOutcome, trial: Report | undefined) => TraceOutcome;
 }
 
+/** What the cfg, and the other runs of the same logs, say about the sets. */
+interface KnownMembers {
+  readonly members: CfgMembers;
+  readonly sizes: SetSizes | undefined;
+}
+
 /** Adds the doubts about the ids of a decided run that need no search, and returns the trials for the others. */
 export const reviewIdSets = (
   trace: Trace,
   searched: TraceOutcome,
-  members: CfgMembers,
+  known: KnownMembers,
   spec: LoadedSpec,
 ): { readonly outcome: TraceOutcome; readonly trials: readonly IdTrial[] } => {
   const { idSets: sets = [] } = trace;
   const stale = sets.flatMap(
-    (set) => findStaleMembers(set, members.get(set.name) ?? [], { trace, outcome: searched }, spec) ?? [],
+    (set) =>
+      findStaleMembers(set, known.members.get(set.name) ?? [], { trace, outcome: searched }, spec) ?? [],
   );
   const diverges = searched.report.verdict === "diverges";
   const { doubt } = stale.find(({ causesMismatch }) => causesMismatch) ?? {};
@@ -41,7 +48,7 @@ export const reviewIdSets = (
   }
   return {
     outcome: stale.reduce((outcome, entry) => addDoubt(outcome, entry.doubt), searched),
-    trials: [...(diverges ? tryComparedValues(trace, sets) : []), ...tryIdleMembers(trace, sets, members)],
+    trials: [...(diverges ? tryComparedValues(trace, sets) : []), ...tryIdleMembers(trace, sets, known)],
   };
 };
 
@@ -56,7 +63,11 @@ const withMembers = (
   return { ...trace, header: { ...trace.header, constants } };
 };
 
-const tryIdleMembers = (trace: Trace, sets: readonly IdSet[], members: CfgMembers): readonly IdTrial[] => {
+const tryIdleMembers = (
+  trace: Trace,
+  sets: readonly IdSet[],
+  { members, sizes: inOtherRuns }: KnownMembers,
+): readonly IdTrial[] => {
   const nodes = [...new Set(trace.events.flatMap(({ event }) => event.node ?? []))];
   const files = [...new Set(trace.events.flatMap(({ file }) => file ?? []))];
   const nodesFor = ({ ids }: IdSet) =>
@@ -64,14 +75,20 @@ const tryIdleMembers = (trace: Trace, sets: readonly IdSet[], members: CfgMember
   const filled = sets
     .map((set) => ({
       ...set,
-      added: idleMembers(set.ids, members.get(set.name), set.reserved, nodesFor(set)),
+      added: idleMembers(
+        set.ids,
+        members.get(set.name),
+        set.reserved,
+        nodesFor(set),
+        inOtherRuns?.get(set.name),
+      ),
     }))
     .filter(({ added }) => added.length > 0);
   if (filled.length === 0) return [];
   const names = filled.map(({ name }) => name);
   const sizes = filled.map(
-    ({ name, ids }) =>
-      `${pluralize(ids.length, "member")} of ${name}, and the cfg ${members.has(name) ? `has ${members.get(name)?.length ?? 0}` : "gives no size"}`,
+    ({ name, ids, added }) =>
+      `${pluralize(ids.length, "member")} of ${name}, ${members.has(name) ? `which may have ${ids.length + added.length}` : "and the cfg gives no size"}`,
   );
   const lines = filled.map(
     ({ name, ids }) =>

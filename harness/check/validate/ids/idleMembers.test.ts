@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { childValues } from "../../../spec/values/value.ts";
 import { parseTlaValue } from "../../../spec/values/valueParser.ts";
-import { higherMembers, idleMembers, nodesOfLogs } from "./idleMembers.ts";
+import { higherMembers, idleMembers, largestSizes, nodesOfLogs } from "./idleMembers.ts";
 
 test.each([
   [["a2"], "{a1, a2, a3}", ["a1", "a3"]],
@@ -48,4 +48,12 @@ test.each([
   ],
 ])("the logs %j with the ids %j have the nodes %j", (files, ids, expected) => {
   expect(nodesOfLogs(files, ids).toSorted()).toEqual(expected.toSorted());
+});
+
+test.each([
+  [15, 15],
+  [16, undefined],
+])("a run with %i ids gives the others the size %s", (length, expected) => {
+  const sets = [1, length, 2].map((size) => ({ name: "Node", ids: [...Array(size).keys()] }));
+  expect(largestSizes(sets).get("Node")).toBe(expected);
 });

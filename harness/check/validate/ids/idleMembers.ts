@@ -1,6 +1,7 @@
 import path from "node:path";
 import { groupRotatedFiles } from "../../../../traces/files/rotatedLogs.ts";
 import type { ItfValue } from "../../../../traces/format/itf.ts";
+import type { IdSet } from "../../../../traces/format/trace.ts";
 import { int, toItf, type TlaValue } from "../../../spec/values/value.ts";
 import { atomText, isAtom, type Atom } from "../../input/values/loggedAtoms.ts";
 import { memberText } from "../../input/idConstants.ts";
@@ -9,16 +10,22 @@ import { memberText } from "../../input/idConstants.ts";
  * Returns the members that fill a set of ids up to its size in the cfg. They are the cfg's own if possible, because
  * other constants may name those. Without a size, they outnumber the ids, so that these are no majority.
  * `reserved` has the values that already mean something else. If the ids name `nodes` of the run, the others count too.
+ * `size` is that of the set in another run.
  */
 export const idleMembers = (
   ids: readonly Atom[],
   inCfg: readonly TlaValue[] | undefined,
   reserved: readonly string[],
   nodes: readonly string[] = [],
+  size = 0,
 ): readonly ItfValue[] => {
   const logged = new Set(ids.map(atomText));
   const idleNodes = nodes.some((node) => logged.has(node)) ? nodes.filter((node) => !logged.has(node)) : [];
-  const count = Math.max(idleNodes.length, inCfg === undefined ? ids.length + 1 : inCfg.length - ids.length);
+  const count = Math.max(
+    idleNodes.length,
+    size - ids.length,
+    inCfg === undefined ? ids.length + 1 : inCfg.length - ids.length,
+  );
   const isNumeric = ids.some((id) => typeof id !== "string");
   const members = (inCfg ?? [])
     .map(toItf)
@@ -59,4 +66,16 @@ export const nodesOfLogs = (files: readonly string[], ids: readonly Atom[]): rea
   };
   const distinctive = ids.map(atomText).filter((id) => logs.filter((log) => isIn(log, id)).length === 1);
   return [...new Set(logs.map((log) => distinctive.find((id) => isIn(log, id)) ?? log))];
+};
+
+export type SetSizes = ReadonlyMap<string, number>;
+
+/** A larger set is one of requests or clients, whose size in one run says nothing about another. */
+const MAX_CLUSTER_SIZE = 15;
+
+/** Returns the largest size that each set has in some runs. */
+export const largestSizes = (sets: readonly Pick<IdSet, "name" | "ids">[]): SetSizes => {
+  const sizes = new Map<string, number>();
+  for (const { name, ids } of sets) sizes.set(name, Math.max(ids.length, sizes.get(name) ?? 0));
+  return new Map([...sizes].filter(([, size]) => size <= MAX_CLUSTER_SIZE));
 };

@@ -1,5 +1,6 @@
 import path from "node:path";
 import type { Trace } from "../../../../traces/format/trace.ts";
+import { groupBy } from "../../../../traces/groupBy.ts";
 import { withEvaluatorPool } from "../../../evaluator/pool.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { toTraceSource } from "../../input/traceSource.ts";
@@ -7,20 +8,31 @@ import type { MeteredSession } from "../session.ts";
 import { validateSources, type DecidedTrace } from "../validateSources.ts";
 import { findCfgMembers } from "./cfgMembers.ts";
 import { reviewIdSets, type IdTrial, type Report } from "./idDoubts.ts";
+import { largestSizes, type SetSizes } from "./idleMembers.ts";
 
 /** Like `validateSources`, but also finds out whether the verdicts depend on `"ids"`. */
 export const searchWithTrials: typeof validateSources = (sources, spec, options, onDecided) =>
   withEvaluatorPool(options, async (session) => {
     const members = await findCfgMembers(spec, session);
     const waiting: { readonly decided: DecidedTrace; readonly trials: readonly IdTrial[] }[] = [];
-    const problems = await validateSources(sources, spec, session, (decided, withIdSets) => {
+    const review = (decided: DecidedTrace, trace: Trace | undefined, sizes?: SetSizes): void => {
       const { outcome, trials } =
-        withIdSets === undefined || decided.outcome.report.verdict === "inconclusive"
+        trace === undefined || decided.outcome.report.verdict === "inconclusive"
           ? { ...decided, trials: [] }
-          : reviewIdSets(withIdSets, decided.outcome, members, spec);
+          : reviewIdSets(trace, decided.outcome, { members, sizes }, spec);
       if (trials.length === 0) onDecided({ ...decided, outcome });
       else waiting.push({ decided: { ...decided, outcome }, trials });
+    };
+    // The other runs of the same logs may show that a set is larger than in the cfg.
+    const named: (readonly [DecidedTrace, Trace])[] = [];
+    const problems = await validateSources(sources, spec, session, (decided, withIdSets) => {
+      if (withIdSets === undefined || decided.position === undefined) review(decided, withIdSets);
+      else named.push([decided, withIdSets]);
     });
+    for (const runs of groupBy(named, ([{ run }]) => run).values()) {
+      const sizes = largestSizes(runs.flatMap(([, { idSets = [] }]) => idSets));
+      for (const [decided, trace] of runs) review(decided, trace, sizes);
+    }
     const traces = waiting.flatMap(({ trials }) => trials.map(({ trace }) => trace));
     const reports = await searchTrials(traces, spec, session);
     for (const { decided, trials } of waiting) {

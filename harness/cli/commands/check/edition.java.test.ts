@@ -205,6 +205,58 @@ describe("the edition", { tags: "nightly" }, () => {
     expect([await resultOf({}), await resultOf({ complete: true })]).toEqual([["conforms"], ["CFG041"]]);
   });
 
+  test("fills a set of ids up to its size in another run of the log", async () => {
+    const keys = `edition: 2027, constants: { Amount: "ids" }, patterns: { "{@run} in {a}": "In", "{@run} close": "Close" }`;
+    const logs = { "a.log": "r in 1\nr close\ns in 1\ns in 2\n", "b.log": "r in 1\nr close\ns in 1\n" };
+    const { results } = await check(keys, logs, {}, { "Till.cfg": CFG.replace("{1, 2}", "{1}") });
+    expect(results).toEqual(["CFG130", "conforms", "conforms", "conforms"]);
+  });
+
+  test("doubts the unit of short runs in a streamed log", async () => {
+    const runs = [0, 1000].map((at) => lines({ run: at, at }, { ...OUT, run: at, at: at + 30 }));
+    const { results, streaming } = await withThresholds({ smallLogBytes: 0, smallLogRecords: 0 }, () =>
+      check(`edition: 2027, ${DEADLINE}`, { "a.log": runs.join("") }, {}, LIVE),
+    );
+    expect([streaming?.streamed, results]).toEqual([2, ["VAC016", "VAC016"]]);
+  });
+
+  test("does not let a doubtful divergence kill a mutant", async () => {
+    const record = `record: ({ mutant }) => ({ tracePaths: [import.meta.dirname + (mutant ? "/logs/b.log" : "/logs/c.log")] })`;
+    for (const [edition, code] of [
+      ["", 0],
+      ["edition: 2027,", 1],
+    ] as const) {
+      const keys = `${edition} models: {}, ${ROWS}, mutants: { denies: "refuses" }, ${record}`;
+      expect(await exitCodeIn((await check(keys, DENIED)).directory, "run")).toBe(code);
+    }
+  });
+
+  test("doubts an outdated translation that only INSTANCE reaches", async () => {
+    const files = {
+      "Till.tla": "---- MODULE Till ----\nVARIABLES x, pc\nINSTANCE Dial\n====",
+      "Till.cfg": "INIT Init NEXT Next",
+      "Dial.tla": String.raw`---- MODULE Dial ----
+(* --algorithm Dial
+variables x = 0;
+begin Turn: x := 2;
+end algorithm; *)
+\* BEGIN TRANSLATION (chksum(pcal) = "12345678" /\ chksum(tla) = "12345678")
+VARIABLES x, pc
+Init == x = 0 /\ pc = "Turn"
+Turn == pc = "Turn" /\ x' = 1 /\ pc' = "Done"
+Next == Turn
+\* END TRANSLATION
+====`,
+    };
+    const { results, warnings } = await check(
+      `edition: 2027, patterns: { turn: "Turn" }`,
+      { "a.log": "turn\n" },
+      {},
+      files,
+    );
+    expect([results, warnings[0]]).toMatchObject([["SPC057"], { advisory: true }]);
+  });
+
   test("is not needed for ids that a choice or a derived set supplies", async () => {
     const logs = { "a.log": "in 10\nout 3\n", "b.log": "in 10\nout 11\n", "c.log": "in 10\ntip 3\n" };
     expect((await check(IDS, logs)).results).toEqual(["conforms", "diverges", "ids"]);

@@ -2,6 +2,7 @@ import path from "node:path";
 import { glob } from "tinyglobby";
 import { runDirectoryOf } from "../../../../traces/files/clusterRun.ts";
 import { success, type Problem } from "../../../../traces/problem.ts";
+import { applyEdition } from "../../../check/result/checkWarnings.ts";
 import { validateTraces } from "../../../check/validateTraces.ts";
 import { readFileStart } from "../../../files.ts";
 import type { ReplayDriver } from "../../../replay/driver.ts";
@@ -251,8 +252,8 @@ const killByTraces = async (project: Project, progress: MutantProgress): Promise
   }
   if (mutantByRun.size === 0) return;
   const { runs } = await groupIntoRuns(files, spec.declarations);
-  const { traces } = await validateTraces(runs, spec, withCachedVerdicts(session, spec));
-  for (const { file, outcome } of traces) {
+  const result = await validateTraces(runs, spec, withCachedVerdicts(session, spec));
+  for (const { file, outcome } of applyEdition(result)) {
     const { verdict, divergence } = outcome.report;
     const mutant = mutantByRun.get(file);
     if (mutant !== undefined && verdict === "diverges" && !killed.has(mutant))

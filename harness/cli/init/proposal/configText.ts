@@ -135,8 +135,37 @@ const renderIsStep = (
     "const isStep = (fields) => {",
     `  if (typeof ${name} !== "string") return false;`,
     ...indent([...tests, ...(mayHideStep ? unknown : [])]),
-    `  return Object.hasOwn(ACTIONS, ${name});`,
+    `  if (!Object.hasOwn(ACTIONS, ${name})) return false;`,
+    ...indent(renderChangeTests(steps, name)),
+    "  return true;",
     "};",
+  ];
+};
+
+const DENYING_FIELD = /^(?:ok$|success|result|outcome|status|err|exception)/i;
+
+/** Refuses a step that lacks an argument, or that has a field such as `ok`, unless the sample showed that. */
+const renderChangeTests = (steps: readonly MappedStep[], name: string): readonly string[] => {
+  const required = steps.flatMap((step) =>
+    sureArguments(step).flatMap(({ field, part }) =>
+      part === undefined && valuesIn(field, step.entries).length === step.entries.length
+        ? { field, step }
+        : [],
+    ),
+  );
+  const missing = [...groupBy(required, ({ field }) => field)].map(([field, uses]) => {
+    const names = [...new Set(uses.map(({ step }) => step.name))];
+    const condition = names.length === steps.length ? "" : ` && ${literal(names)}.includes(${name})`;
+    return `if (${fieldCode(field)} === undefined${condition}) throw new Error(${literal(`it lacks ${pathText(field.path)}`)});`;
+  });
+  const keys = new Set(steps.flatMap(({ entries }) => entries.flatMap(({ fields }) => Object.keys(fields))));
+  const seen = [...keys].filter((key) => DENYING_FIELD.test(key));
+  const isNew = seen.length === 0 ? "" : ` && !${literal(seen)}.includes(key)`;
+  return [
+    "// These records differ from the steps in the sample, so decide here what they mean.",
+    ...missing,
+    `const denial = Object.keys(fields).find((key) => ${String(DENYING_FIELD)}.test(key) && fields[key] != null${isNew});`,
+    "if (denial) throw new Error(`its field ${denial} may deny the step`);",
   ];
 };
 

@@ -512,7 +512,17 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
     );
   });
 
-  test.each([{ ok: true }, { decision: "withheld" }, { note: "vote rejected" }])(
+  test.each([
+    [{ ok: false }, "ok may deny"],
+    [{ errorMessage: "reset" }, "errorMessage may deny"],
+    [{ node: undefined, nodeId: "s1" }, "lacks node"],
+  ])("refuses a later step with %j", async (fields, reason) => {
+    const { config } = await propose(STEPS);
+    expect(config.fromLog({ ...STEPS[0], error: null, requestId: 7 })).toEqual(EVENTS[0]);
+    expect(() => config.fromLog({ ...STEPS[0], ...fields })).toThrow(reason);
+  });
+
+  test.each([{ ok: true }, { decision: "withheld" }, { note: "vote rejected" }, { errorMessage: "reset" }])(
     "asks whether %j denies a step",
     async (fields) => {
       const { text } = await propose(STEPS.map((step) => ({ ...step, ...fields })));

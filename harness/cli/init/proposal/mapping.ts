@@ -1,3 +1,4 @@
+import { isOutcomeField } from "../../../../traces/logs/patterns/outcomeWords.ts";
 import type { LogRecord } from "../../../../traces/logs/logRecords.ts";
 import { hasWordOf, SAME_NAME, similarity, stemsOf } from "../../../words.ts";
 import { member, pathText, type Use } from "./code.ts";
@@ -118,7 +119,7 @@ const mayDeny = (name: string, value: unknown): boolean => {
   if (isResultName(name) || (typeof value === "string" && isFailureName(value))) return true;
   return isPhaseName(name)
     ? value === false || (typeof value === "string" && isAttempt(value))
-    : /^err(?:or)?$/i.test(name) && Boolean(value);
+    : isOutcomeField(name) && Boolean(value);
 };
 
 /** A field such as `ok: false` may say that the step did not happen. */

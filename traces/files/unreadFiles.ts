@@ -12,7 +12,11 @@ import { listFiles } from "./traceFile.ts";
 /** Matches the names that say that a file is a log. */
 const LOG_NAME = /\.(?:log|jsonl|edn|ndjson)(?![a-z])/iu;
 /** Matches other names that logs and their archives often have, including those without an extension. */
-const POSSIBLE_LOG_NAME = /\.(?:txt|out|err|csv|tsv|json|trace|tar|tgz|[su])(?![a-z])|^[^.]*(?:\.\d+)?$/iu;
+const POSSIBLE_LOG_NAME =
+  /\.(?:txt|(?:std)?(?:out|err)|output|csv|tsv|json|trace|tar|tgz|[su])(?![a-z])|^[^.]*(?:\.\d+)?$/iu;
+
+/** Matches a time, or a record of logfmt or JSON Lines, at the start of a file with any other name. */
+const LOG_START = /^(?:.{0,30}\d\d:\d\d:\d\d|\W?1\d{9}|(?:time|ts|level)=|\{".*\}\r?\n\{")/u;
 
 const MAX_LISTED_FILES = 3;
 
@@ -95,7 +99,8 @@ const classify = async (file: string, readsLogs: boolean): Promise<"likely" | "p
   if (stats === undefined || stats.size === 0) return undefined;
   const name = path.basename(file);
   const isLogName = LOG_NAME.test(name);
-  if (!isLogName && !POSSIBLE_LOG_NAME.test(name) && uncompressedName(name) === name) return undefined;
+  if (!isLogName && !POSSIBLE_LOG_NAME.test(name) && uncompressedName(name) === name)
+    return readsLogs && LOG_START.test((await readTextPrefix(file)) ?? "") ? "possible" : undefined;
   if (readsLogs && isLogName) return "likely";
   if (/^[^]{0,2000}"format"\s*:\s*"(?:tla-trace|ITF)"/u.test((await readTextPrefix(file)) ?? ""))
     return "likely";

@@ -11,6 +11,10 @@ export interface TimeStats {
   readonly longestRun?: number;
   /** The first time that is unlikely to be in milliseconds. */
   readonly unlikely?: number;
+  /** Set if all times are dates or 0, but not all of one kind, as if some were in seconds or were missing. */
+  readonly hasMixedUnits?: true;
+  /** Set if all times are whole seconds. */
+  readonly hasWholeSeconds?: true;
   /** The largest amount by which `at` decreases within a log. */
   readonly stepBack: number;
   /** The first lines of a trace file at which `at` decreases. */
@@ -34,6 +38,15 @@ export const durationOf = ({ longestRun, min, max }: TimeStats): number => longe
 
 export const hasDates = ({ min }: TimeStats): boolean => isDateIn(1, min);
 
+/** The lengths of seconds, milliseconds, microseconds and nanoseconds. */
+const UNITS = [1e3, 1, 1e-3, 1e-6];
+
+const OTHER_TIME = 1;
+
+/** Returns one bit for each unit of a date, one for 0, and `OTHER_TIME`. */
+const kindOfTime = (time: number): number =>
+  time === 0 ? 2 << UNITS.length : OTHER_TIME << (UNITS.findIndex((unit) => isDateIn(unit, time)) + 1);
+
 /** In milliseconds, this is more than 300 years. */
 const MAX_TIME = 1e13;
 
@@ -45,6 +58,8 @@ export const createTimeCollector = () => {
   const logs = new Map<string | undefined, { isTimed: boolean; latest: Map<string | undefined, number> }>();
   let unlikely: number | undefined;
   let falls: Falls | undefined;
+  let kinds = 0;
+  let hasWholeSeconds = true;
   const add = (
     { file, line, isUntimed, hasInferredTime, timeFallsIn }: Omit<LocatedEvent, "event">,
     event: TraceEvent,
@@ -60,6 +75,8 @@ export const createTimeCollector = () => {
     if (first === undefined) return;
     const last = ended ?? first;
     totals.count += 1;
+    if ((kinds & OTHER_TIME) === 0) kinds |= kindOfTime(first) | kindOfTime(last);
+    hasWholeSeconds &&= first % 1000 === 0 && last % 1000 === 0;
     totals.min = Math.min(totals.min, first);
     totals.max = Math.max(totals.max, last);
     if (typeof late === "object") totals.late = Math.max(totals.late, late.ms);
@@ -81,6 +98,8 @@ export const createTimeCollector = () => {
       ...(totals.count === 0 && { min: 0, max: 0 }),
       ...(unlikely !== undefined && { unlikely }),
       ...(falls && { falls }),
+      ...((kinds & OTHER_TIME) === 0 && (kinds & (kinds - 1)) !== 0 && { hasMixedUnits: true as const }),
+      ...(hasWholeSeconds && { hasWholeSeconds: true as const }),
       ...(untimedLog !== undefined && { untimedLog }),
       isDistributed: logs.size > 1 || [...logs.values()].some(({ latest }) => latest.size > 1),
       operations: { ...operations },

@@ -17,7 +17,7 @@ const warningsFor = (entries: readonly Entry[], settings: TimeSettings, verdict 
 
 const NOW = 1_790_000_000_000;
 const at = (...times: readonly number[]): readonly Entry[] => times.map((time) => ({ at: time }));
-const inUnit = (unit: number): readonly Entry[] => at(NOW / unit, (NOW + 90_000) / unit);
+const inUnit = (unit: number): readonly Entry[] => at(NOW / unit, (NOW + 90_001) / unit);
 const inTwoLogs = (entries: readonly Entry[]) =>
   entries.map((entry, index) => ({ ...entry, file: `log${index % 2}` }));
 const operations = (...times: readonly number[]) => times.map((time) => ({ began: time, ended: time }));
@@ -37,6 +37,11 @@ test.each<readonly [string, readonly Entry[], TimeSettings, string]>([
     DEADLINE,
     "a million",
   ],
+  ["invocations in seconds", [{ began: NOW / 1000, ended: NOW }], {}, "different units"],
+  ["responses in microseconds", [{ began: NOW, ended: NOW * 1000 }], {}, "different units"],
+  ["invocations at 0", [{ began: 0, ended: NOW }], {}, "different units"],
+  ["a client with seconds", operations(NOW, NOW / 1000), {}, "different units"],
+  ["a clock that is coarser than a deadline", at(NOW, NOW + 1000), { deadline: 999 }, "whole seconds"],
   ["equal times", at(2026, 2026), DEADLINE, "the same time"],
   ["times that fromHistory separated", operations(7, 7.000001), DEADLINE, "almost the same time"],
   ["operations at one time", operations(7, 7), {}, "the same time"],
@@ -51,6 +56,8 @@ test.each<readonly [string, readonly Entry[], TimeSettings, string]>([
 });
 
 test.each<readonly [string, readonly Entry[], TimeSettings]>([
+  ["nanoseconds since the start", operations(0, 5e6, 2e9, 2e12), {}],
+  ["whole seconds for a deadline of a second", at(NOW, NOW + 2000), { deadline: 1000 }],
   ["milliseconds", inUnit(1), DEADLINE],
   ["a unit that nothing depends on", inUnit(1000), {}],
   ["any unit with a skew of 0", inTwoLogs(inUnit(1e-6)), { skew: 0 }],

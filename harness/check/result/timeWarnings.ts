@@ -22,7 +22,7 @@ export const timeSettingsOf = ({ deadlines = {}, skew }: Partial<Declarations> =
   skew,
 });
 
-type Finding = Pick<Problem, "message" | "repair">;
+type Finding = Pick<Problem, "message" | "repair" | "advisory">;
 
 /** Returns one warning for each kind of implausible time, with the first trace that has it. */
 export const timeWarnings = (
@@ -35,12 +35,15 @@ export const timeWarnings = (
     )
     .toSorted((left, right) => (left.file < right.file ? -1 : 1));
   const conforming = timed.filter(({ conforms }) => conforms);
-  const warnings = [findWrongUnit, findEqualTimes, findMissingTimes, findStepBack].flatMap((find) => {
-    // A wrong unit can also cause a divergence.
-    const [first, ...others] = (find === findWrongUnit ? timed : conforming).flatMap(({ file, times }) => {
-      const finding = find(times, { ...settings, skew: times.isDistributed ? settings.skew : undefined });
-      return finding === undefined ? [] : { file, ...finding };
-    });
+  // These can also cause a divergence.
+  const ofAnyVerdict = [findWrongUnit, findMixedUnits, findCoarseClock];
+  const warnings = [...ofAnyVerdict, findEqualTimes, findMissingTimes, findStepBack].flatMap((find) => {
+    const [first, ...others] = (ofAnyVerdict.includes(find) ? timed : conforming).flatMap(
+      ({ file, times }) => {
+        const finding = find(times, { ...settings, skew: times.isDistributed ? settings.skew : undefined });
+        return finding === undefined ? [] : { file, ...finding };
+      },
+    );
     if (first === undefined) return [];
     const suffix = others.length === 0 ? "" : ` (likewise in ${pluralize(others.length, "other trace")})`;
     return { code: "VAC015", ...first, message: first.message + suffix };
@@ -119,6 +122,24 @@ const findWrongUnit = (times: TimeStats, settings: TimeSettings): Finding | unde
       }
     : undefined;
 };
+
+const findMixedUnits = (times: TimeStats, settings: TimeSettings): Finding | undefined =>
+  times.hasMixedUnits && times.operations.count > 0 && findWrongUnit(times, settings) === undefined
+    ? {
+        message: `the times of the operations, from ${times.min} to ${times.max}, seem to be in different units`,
+        repair: "Take began and ended of all operations from the same kind of clock, and convert them alike.",
+        advisory: true,
+      }
+    : undefined;
+
+const findCoarseClock = (times: TimeStats, { deadline = Infinity }: TimeSettings): Finding | undefined =>
+  times.hasWholeSeconds && hasDates(times) && times.max > times.min && deadline < 1000
+    ? {
+        message: `all times are whole seconds, so they cannot show whether the deadline of ${formatMilliseconds(deadline)} was met`,
+        repair: "Log the milliseconds too.",
+        advisory: true,
+      }
+    : undefined;
 
 /** Times count as equal if they are less than this many milliseconds apart on average, as fromHistory separates equal times. */
 const MIN_INTERVAL = 1e-4;

@@ -171,6 +171,7 @@ const compileFirstField = (
 ): ((word: string) => string) => {
   if (isUnchecked(placeholder)) return (word) => word;
   const sign = /: ?$/.test(prefix) ? "[=:]" : "=";
+  const followsKey = /[=:] ?$/.test(prefix);
   const nextField = new RegExp(String.raw`${FIELD_MARK.source}["']?[\p{L}_][\p{L}\w.-]*["']?(${sign})`, "uy");
   const mark = prefix.slice(-1);
   const isLastColumn = COLUMN_MARK.test(mark) && ["", mark].includes(suffix.trim());
@@ -179,7 +180,9 @@ const compileFirstField = (
     const [first = ""] = new ValueScanner(word).split(nextColumn ?? nextField);
     if (nextColumn !== undefined) return first;
     nextField.lastIndex = first.length;
-    // `cn=ann,ou=sales` is one value that consists of pairs.
-    return first.includes(nextField.exec(word)?.[1] ?? "") ? word : first;
+    // `cn=ann,ou=sales` is one value that consists of pairs, and `ann,pid=1` may be one unless it follows a key.
+    const mayBeWhole =
+      first.includes(nextField.exec(word)?.[1] ?? "") || !(followsKey || /^\d+$/.test(first));
+    return mayBeWhole ? word : first;
   };
 };

@@ -79,6 +79,8 @@ test.each<readonly [string, string, readonly string[] | undefined]>([
       (pattern) => [pattern, `id=17${mark}try=1 done`, ["17"]] as const,
     ),
   ),
+  ["order {o}", "order 17,try=1", ["17"]],
+  ["by {c}", "by ann,pid=1", ["ann,pid=1"]],
   ["id:{o}", "id:17,try:1", ["17"]],
   ["in|{o}", "in|17|1", ["17"]],
   ["in|{o}|", "in|17|1|", ["17"]],

@@ -236,6 +236,7 @@ describe.skipIf(!toolchain.ok)("patterns", () => {
     ),
     ["in {t},*", "Arrive", "in a,2", undefined],
     ["in {t} now", "Arrive", "in a,ok=false now", "CFG125"],
+    ["in {t}", "Arrive", "in a,pid=1", "CFG125"],
     ["in {_} {t} *", "Arrive", "in\t\ta\tb\tc", "CFG125"],
     ["in\t{_}\t{t}", "Arrive", "in\t\ta\tb", "CFG125"],
     ["in\t{_}\t{t}\t{_}", "Arrive", "in\t\ta\tb", undefined],

@@ -103,11 +103,13 @@ const tryIdleMembers = (
       advisory: true,
     });
   // The first idle members are small, but the winner of an election may have to be the highest of all.
-  const higher = filled.flatMap((set) => {
-    const added = set.isOrdered && higherMembers(set.ids, members.get(set.name) ?? [], set.added.length);
-    return added ? { ...set, added } : [];
-  });
-  return [filled, higher].flatMap((larger) =>
+  const withHigher = (share: number) =>
+    filled.flatMap((set) => {
+      const count = Math.floor(set.added.length * share);
+      const added = set.isOrdered && count > 0 && higherMembers(set.ids, members.get(set.name) ?? [], count);
+      return added ? { ...set, added: [...set.added.slice(0, -count), ...added] } : [];
+    });
+  return [filled, withHigher(1), withHigher(1 / 2)].flatMap((larger) =>
     larger.length === 0 ? [] : { trace: withMembers(trace, larger), withDoubt },
   );
 };

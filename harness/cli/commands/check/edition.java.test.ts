@@ -121,6 +121,18 @@ describe("the edition", { tags: "nightly" }, () => {
     ["CFG130", "conforms", IDS, { "a.log": "in 1\nclose\n" }],
     ["CFG132", "diverges", EVENTS, { "a.log": `${lines(OUT)}{"lost":true}\n` }],
     ["TRC005", "conforms", ROWS, { "a.log": "in 1\n", "b.txt": "out 1\n" }],
+    ["TRC005", "conforms", ROWS, { "a.log": "in 1\n", "b.stderr": "out 1\n" }],
+    ["TRC005", "conforms", ROWS, { "a.log": "in 1\n", "b.journal": "10:00:00 out 1\n" }],
+    [
+      "CFG130",
+      "diverges",
+      IDS,
+      { "a.log": "tip 20\n" },
+      {
+        "Till.tla": SPEC.replace("Tip(a) ==", String.raw`Tip(a) == \E b, c \in Amount : b < a /\ a < c /\ `),
+        "Till.cfg": CFG.replace("{1, 2}", "{1, 2, 3}"),
+      },
+    ],
     ["TRC019", "diverges", ROWS, { "a.log": "out 1" }],
     ["TRC065", "conforms", ROWS, { "a.log": "out 1\n", "a.log.1": "in 1\n" }],
     [

@@ -3,37 +3,50 @@ import { eventsBeforeWindow } from "./lateEvents.ts";
 import { pairsInLineOrder } from "./linePlaces.ts";
 import { OPERATIONS, type Process } from "./processes.ts";
 import { NO_PREDECESSORS, tabulate, type NumberedEvents, type Relation } from "./relation.ts";
-import { countEndedBefore, hasRanks, monotonicRanges, type TimeRange } from "./times.ts";
+import {
+  countEndedBefore,
+  hasRanks,
+  hasTimestamp,
+  isOperation,
+  monotonicRanges,
+  type TimeRange,
+} from "./times.ts";
 
 // The parts of the happens-before relation in which each event has an interval of times, ranks or lines.
 
 /** Orders the events of different logs of one node by their times. Lines without a node may have another clock. */
 export const orderByNodeClock = (
   processes: readonly Process[],
-  numbered: NumberedEvents,
+  { events }: NumberedEvents,
 ): Relation | undefined => {
   if (processes.every(({ file }) => file === processes[0]?.file)) return undefined;
-  const timed = [...groupBy(processes, onlyNodeOf)].flatMap(([node, group]) =>
-    node === undefined || group.every(({ file }) => file === group[0].file)
-      ? []
-      : group.map((sequence) => {
-          const events = sequence.events.map(({ event }) =>
-            event.node === node ? event : { seq: event.seq },
-          );
-          return { sequence, node, ranges: monotonicRanges(events) };
-        }),
+  const nodes = [...groupBy(events, ({ event }) => event.node)].flatMap(([node, ofNode]) =>
+    node === undefined || ofNode.every(({ file }) => file === ofNode[0].file) ? [] : [ofNode],
   );
-  return timed.length === 0
-    ? undefined
-    : orderByIntervals(timed, numbered, (left, right) => left.node === right.node);
-};
-
-/** Returns the node of a process, unless it has several, or `nodeSeq` orders its events. */
-const onlyNodeOf = ({ events }: Process): string | undefined => {
-  const first = events.find(({ event }) => event.node !== undefined)?.event.node;
-  return events.every(({ event: { node = first, nodeSeq } }) => node === first && nodeSeq === undefined)
-    ? first
-    : undefined;
+  if (nodes.length === 0) return undefined;
+  // An inferred time only places a step within its own log.
+  const isInferred = processes.flatMap((process) => process.events.map((located) => located.hasInferredTime));
+  return tabulate(events, (table) => {
+    for (const ofNode of nodes) {
+      // A process may have several nodes, so the events of this one are ordered as if they were the whole run.
+      const timed = ofNode.filter(({ index, event }) => hasTimestamp(event) && isInferred[index] !== true);
+      const parts = [...groupBy(timed, ({ sequence }) => sequence)].map(([sequence, own]) => ({
+        sequence,
+        ranges: monotonicRanges(own.map(({ event }) => event)),
+        hasNodeSeq: own.some(({ event }) => event.nodeSeq !== undefined && !isOperation(event)),
+      }));
+      const firstIndexes = new Map<Process, number>();
+      for (const [position, { sequence }] of timed.entries())
+        if (!firstIndexes.has(sequence)) firstIndexes.set(sequence, position);
+      const { predecessorsOf } = orderByIntervals(
+        parts,
+        { events: timed, firstIndexOf: (process) => firstIndexes.get(process) ?? 0 },
+        (left, right) => left.sequence.file !== right.sequence.file && !(left.hasNodeSeq && right.hasNodeSeq),
+      );
+      for (const [position, { index }] of timed.entries())
+        table[index] = predecessorsOf(position).flatMap((earlier) => timed[earlier]?.index ?? []);
+    }
+  });
 };
 
 /** Orders events that share the clock of a file: an event that starts after another has ended happens after it. */

@@ -9,6 +9,7 @@ import {
   COMBINATIONS,
   generateCollectedHistory,
   generateRun,
+  generateSharedNodes,
   mayLackNodeSeq,
   SKEW,
 } from "./fixtures/generateLogs.ts";
@@ -86,6 +87,14 @@ test("with a clock for each node, one file allows the same orders as a file for 
     expect(mayDependOnClockOwner([trace], SKEW), label).toBe(true);
   }
   expect(dependentCount).toBeGreaterThan(50);
+});
+
+test("a node has one clock in all files, whatever other nodes they have", () => {
+  for (let seed = 1; seed <= 100; seed += 1) {
+    const run = generateSharedNodes(seed);
+    const merged = mergeTraces(run.logs.map(toTrace), run.skew);
+    expect(merged.ok ? ordersOf(merged.value) : [], JSON.stringify(run)).toEqual(allowedOrders(run));
+  }
 });
 
 test("they do so with new seeds", { tags: ["nightly"], timeout: 600_000 }, () =>

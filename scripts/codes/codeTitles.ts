@@ -249,7 +249,7 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   VAC014: ["a run conforms, although `mustReject` requires a divergence", "Find out whether the line is skipped, or why the spec allows the faulty behaviour."],
   VAC015: ["timestamps are missing, all equal, decreasing or in the wrong unit", "Check the fields that give the times. Times must be in milliseconds, but Jepsen's `:time` in nanoseconds."],
   VAC016: ["no conforming run lasts longer than the shortest deadline", "If the runs took longer, convert their times to milliseconds. `--strict` ignores this warning."],
-  VAC017: ["a run conforms only if operations of one node, which have equal times, are reordered", "If each node is one thread, use a finer clock, or list the previous operation in `after`. Otherwise acknowledge the warning."],
+  VAC017: ["a run conforms only if events of one node, which have equal times or no time, are reordered", "If each node is one thread, give every event a time from a finer clock, or list the previous operation in `after`. Otherwise acknowledge the warning."],
   VAC018: ["a fault in the schedule of a cluster had no effect", "Aim it at a node or link with traffic in `timeline.txt`, or let it last longer."],
   VAC020: ["only a sample of the disabled actions was tested", "Pass `--negative all` to test all of them."],
   VAC021: ["the implementation never chose some outcomes of the actions in `chooses`", "This may be intended, but the steps beyond those outcomes are untested."],

@@ -6,8 +6,8 @@ import { compare, isOperation, rangeOf } from "./times.ts";
 // Operations with equal times count as overlapping, even if they have the same node, which may have several threads. If
 // the node is one thread, they happened one after the other. A log does not say which is the case.
 
-/** The indexes of two events of one node, of which the second begins at the time at which the first ends. */
-export type TouchingPair = readonly [first: number, second: number];
+/** The indexes of two events of one node, which happened in this order if the node is one thread. */
+export type EventPair = readonly [first: number, second: number];
 
 /** A cheap test that rules out most histories. It is true if `findTouchingOperations` can find a pair. */
 export const mayHaveTouchingOperations = (events: readonly TraceEvent[]): boolean => {
@@ -24,7 +24,7 @@ export const mayHaveTouchingOperations = (events: readonly TraceEvent[]): boolea
  * Returns the pairs of consecutive events that would be ordered if their node were one thread, and that only their
  * equal times leave unordered. A node with operations that really overlap is not one thread, and has no such pairs.
  */
-export const findTouchingOperations = (events: readonly LocatedEvent[]): readonly TouchingPair[] => {
+export const findTouchingOperations = (events: readonly LocatedEvent[]): readonly EventPair[] => {
   const timed = events.flatMap((located, index): TimedEvent | readonly never[] => {
     const { event } = located;
     const { earliest, latest } = rangeOf(event);
@@ -51,8 +51,8 @@ const compareEvents = (left: TimedEvent, right: TimedEvent): number =>
   compare(left.located.rank ?? 0, right.located.rank ?? 0) ||
   left.located.line - right.located.line;
 
-const pairsOfNode = (events: readonly TimedEvent[]): readonly TouchingPair[] => {
-  const pairs: TouchingPair[] = [];
+const pairsOfNode = (events: readonly TimedEvent[]): readonly EventPair[] => {
+  const pairs: EventPair[] = [];
   const lastEndingAt = new Map<number, TimedEvent>();
   let lastResponse = -Infinity;
   for (const current of events.toSorted(compareEvents)) {

@@ -1,4 +1,5 @@
 import { FALLING_TIMES } from "../../../traces/ordering/fallingTimes.ts";
+import { groupBy } from "../../../traces/groupBy.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
 import { pluralize } from "../../text.ts";
@@ -71,28 +72,38 @@ const warnFallingTimes = (
     : [{ ...FALLING_TIMES, file: place.file ?? trace, line: place.line, repair }];
 };
 
-/** Warns about the first trace that conforms only if operations of one node, with equal times, are swapped. */
+/** Warns about the first trace that conforms only if events of one node are swapped, for equal and for missing times. */
 export const swappedOperationWarnings = (traces: readonly ValidatedTrace[]): readonly Problem[] => {
-  const [trace, ...others] = traces
+  const swaps = traces
     .flatMap(({ file, outcome: { swapped, report } }) =>
       swapped && report.verdict === "conforms" ? { file, ...swapped } : [],
     )
     .toSorted((left, right) => (left.file < right.file ? -1 : 1));
-  if (trace === undefined) return [];
-  const { file, node, time, first, second, isNeeded } = trace;
-  const suffix = others.length === 0 ? "" : ` (likewise in ${pluralize(others.length, "other trace")})`;
-  const earlier = first.file === second.file ? `line ${first.line}` : `${first.file ?? file}:${first.line}`;
-  const claim = isNeeded ? "conforms only" : "may conform only";
-  return [
-    {
+  return [...groupBy(swaps, ({ time }) => time === undefined).values()].map(([swap, ...others]) => {
+    const { file, node, time, first, second, isNeeded } = swap;
+    const suffix = others.length === 0 ? "" : ` (likewise in ${pluralize(others.length, "other trace")})`;
+    const earlier = first.file === second.file ? `line ${first.line}` : `${first.file ?? file}:${first.line}`;
+    const claim = isNeeded ? "conforms only" : "may conform only";
+    const event = `this event of ${JSON.stringify(node)}`;
+    const [cause, remedy] =
+      time === undefined
+        ? [
+            `a step without a time may move among overlapping operations, even those of its node: ${event} was ordered before ${earlier}`,
+            "give each step its time in at, or write one file for each node",
+          ]
+        : [
+            `equal times count as overlapping, even for one node: ${event} begins at ${time}, when ${earlier} ends, but was ordered before it`,
+            "use a finer clock, or list the id of the thread's previous operation in after",
+          ];
+    return {
       code: "VAC017",
       file: second.file ?? file,
       line: second.line,
-      message: `the run ${claim} because equal times count as overlapping, even for one node: this event of ${JSON.stringify(node)} begins at ${time}, when ${earlier} ends, but was ordered before it${suffix}`,
-      repair:
-        'If each node is one thread, do not trust this pass: use a finer clock, or list the id of the thread\'s previous operation in after. If a node has several threads, add acknowledge: [{ code: "VAC017", reason: "A node has several threads." }] to the config file.',
-    },
-  ];
+      message: `the run ${claim} because ${cause}${suffix}`,
+      repair: `If each node is one thread, do not trust this pass: ${remedy}. If a node has several threads, add acknowledge: [{ code: "VAC017", reason: "A node has several threads." }] to the config file.`,
+      ...(time === undefined && { advisory: true }),
+    };
+  });
 };
 
 const UNITS = { seconds: 1e3, microseconds: 1e-3, nanoseconds: 1e-6 };

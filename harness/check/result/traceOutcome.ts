@@ -43,7 +43,7 @@ export interface TraceOutcome {
   readonly violated?: readonly string[];
   /** Set if the logged start is an initial state of the spec, so that nothing is assumed. */
   readonly isStartInitial?: true;
-  /** Set if the trace may only conform because operations of one node have equal times (VAC017). */
+  /** Set if the trace may only conform because events of one node have equal times, or none (VAC017). */
   readonly swapped?: SwappedOperations;
   /** The guesses on which the verdict of this run rests. */
   readonly doubts?: readonly Problem[];

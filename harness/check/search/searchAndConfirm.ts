@@ -8,7 +8,7 @@ import { toRunEvents } from "./runEvents.ts";
 import type { SearchSession } from "./runSearch.ts";
 import { searchBatch } from "./searchBatch.ts";
 import type { BatchResult, Doubt, SegmentResult } from "./segmentResult.ts";
-import { findThreadOrderDoubt } from "./threadOrder.ts";
+import { findThreadOrderDoubt, THREAD_ORDER_CAUSES, type ThreadOrderCause } from "./threadOrder.ts";
 
 /** Searches a batch of segments. Some results are only reported after a second search has confirmed them. */
 export const searchAndConfirm = async (
@@ -31,9 +31,13 @@ export const searchAndConfirm = async (
     (result) => retryWithModelValues(result, spec),
     (failed) => searchBatch(failed, withoutFurtherStrings(spec) ?? spec, inSubdirectory(session, "names")),
   );
-  const confirmed = await confirm(retried, confirmThreadOrder, (doubtful) =>
-    searchBatch(doubtful, spec, inSubdirectory(session, "threads")),
-  );
+  let confirmed = retried;
+  for (const cause of THREAD_ORDER_CAUSES)
+    confirmed = await confirm(
+      confirmed,
+      (result) => confirmThreadOrder(result, cause),
+      (doubtful) => searchBatch(doubtful, spec, inSubdirectory(session, `threads-${cause}`)),
+    );
   return session.triesOtherOrder === true ? markOrderDependence(confirmed, spec, session) : confirmed;
 };
 
@@ -114,9 +118,9 @@ const retryWithModelValues = (result: SegmentResult, spec: LoadedSpec): Confirma
     : undefined;
 };
 
-/** Returns the search that shows whether a pass depends on swapping operations of one node. It changes no verdict. */
-const confirmThreadOrder = (result: SegmentResult): Confirmation | undefined => {
-  const doubt = findThreadOrderDoubt(result);
+/** Returns the search that shows whether a pass depends on swapping events of one node. It changes no verdict. */
+const confirmThreadOrder = (result: SegmentResult, cause: ThreadOrderCause): Confirmation | undefined => {
+  const doubt = result.swapped ? undefined : findThreadOrderDoubt(result, cause);
   if (doubt === undefined) return undefined;
   const { segment, swapped } = doubt;
   return {

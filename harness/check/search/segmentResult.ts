@@ -122,10 +122,11 @@ export interface SegmentResult {
   readonly explanation?: Explanation;
 }
 
-/** Two operations of one node that a witness has swapped. The second begins at the time at which the first ends. */
+/** Two events of one node that a witness has swapped. */
 export interface SwappedOperations {
   readonly node: string;
-  readonly time: number;
+  /** When the first ends and the second begins. Absent if the pass depends on a step without a time. */
+  readonly time?: number;
   readonly first: { readonly file?: string; readonly line: number };
   readonly second: SwappedOperations["first"];
   /** False if the search for a witness without such a swap did not run to its end. */

@@ -1,11 +1,12 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { sortTopologically } from "../../../traces/ordering/runOrder.ts";
-import { rangeOf } from "../../../traces/ordering/times.ts";
+import { hasTimestamp, isOperation, rangeOf } from "../../../traces/ordering/times.ts";
 import {
   findTouchingOperations,
   mayHaveTouchingOperations,
 } from "../../../traces/ordering/touchingOperations.ts";
+import { findUntimedSteps } from "../../../traces/ordering/untimedSteps.ts";
 import { groupSteps, type ExpandedStep, type Segment } from "../input/composition.ts";
 import type { SegmentResult, SwappedOperations } from "./segmentResult.ts";
 
@@ -19,20 +20,30 @@ interface ThreadOrderDoubt {
 /** The last step of an event has its node and times, unless that step only checks the state. */
 const eventOf = ({ event, checkedEvent }: ExpandedStep): TraceEvent => checkedEvent ?? event;
 
-/** Returns undefined unless a witness reorders operations of one node that touch in time. */
-export const findThreadOrderDoubt = ({
-  input,
-  outcome,
-  order,
-}: SegmentResult): ThreadOrderDoubt | undefined => {
+/** What leaves the events of a node unordered. The second cause includes the first. */
+export const THREAD_ORDER_CAUSES = ["equal-times", "no-time"] as const;
+
+export type ThreadOrderCause = (typeof THREAD_ORDER_CAUSES)[number];
+
+const mayHaveCause = (events: readonly TraceEvent[], cause: ThreadOrderCause): boolean =>
+  cause === "equal-times"
+    ? mayHaveTouchingOperations(events)
+    : events.some(isOperation) && events.some((event) => event.node !== undefined && !hasTimestamp(event));
+
+/** Returns undefined unless a witness reorders events of one node that this cause leaves unordered. */
+export const findThreadOrderDoubt = (
+  { input, outcome, order }: SegmentResult,
+  cause: ThreadOrderCause,
+): ThreadOrderDoubt | undefined => {
   if (outcome !== "accepted" || input.order === undefined) return undefined;
-  if (!mayHaveTouchingOperations(input.events.map(eventOf))) return undefined;
+  if (!mayHaveCause(input.events.map(eventOf), cause)) return undefined;
   const { processes, predecessors } = input.order;
   const events = groupSteps(input.events).map(({ steps }) => {
     const [{ file, line, rank, hasInferredTime }] = steps;
     return { file, line, rank, hasInferredTime, event: eventOf(steps.at(-1) ?? steps[0]), steps };
   });
-  const pairs = findTouchingOperations(events).filter(
+  const untimed = cause === "no-time" ? findUntimedSteps(events) : [];
+  const pairs = [...untimed, ...findTouchingOperations(events)].filter(
     ([first, second]) => predecessors[first]?.includes(second) !== true,
   );
   if (pairs.length === 0) return undefined;
@@ -54,7 +65,7 @@ export const findThreadOrderDoubt = ({
   return {
     swapped: {
       node: first.event.node ?? "",
-      time: rangeOf(first.event).latest,
+      ...(cause === "equal-times" && { time: rangeOf(first.event).latest }),
       first: locate(first),
       second: locate(second),
     },

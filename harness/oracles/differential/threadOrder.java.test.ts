@@ -69,3 +69,24 @@ test.runIf(toolchain.ok)(`a pass is flagged if and only if it reorders a thread 
     expect(buildCheckReport(result).warnings.map(({ code }) => code)).toContain("VAC017");
   }),
 );
+
+test.runIf(toolchain.ok)("a pass that moves a step without a time past its node's operation is doubted", () =>
+  withTempDir(async (directory) => {
+    const files = [0, 1].map((v) => {
+      const file = path.join(directory, `${v}.ndjson`);
+      const lines = [
+        event("GetX", { node: "b", args: { v: 0 }, began: 5, ended: 15 }),
+        event("SetX", { node: "a", args: { v: 1 }, began: 10, ended: 20 }),
+        event("GetX", { node: "a", args: { v } }),
+      ];
+      writeFileSync(file, traceText(lines));
+      return file;
+    });
+    const session = createTestSession(path.join(directory, "out"));
+    const result = await validateRuns(files, await loadTestSpec(directory, {}), session);
+    expect(result.traces.map(({ outcome }) => outcome.swapped?.isNeeded)).toEqual([true, undefined]);
+    expect(buildCheckReport(result).warnings.filter(({ code }) => code === "VAC017")).toMatchObject([
+      { file: files[0], advisory: true },
+    ]);
+  }),
+);

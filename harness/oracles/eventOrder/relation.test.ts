@@ -4,6 +4,8 @@ import { groupBy } from "../../../traces/groupBy.ts";
 import { mayDependOnClockOwner } from "../../../traces/ordering/fileClocks.ts";
 import { lineOrderOf } from "../../../traces/ordering/lineOrder.ts";
 import { mergeTraces } from "../../../traces/ordering/merge.ts";
+import type { EventPair } from "../../../traces/ordering/touchingOperations.ts";
+import { findUntimedSteps } from "../../../traces/ordering/untimedSteps.ts";
 import { readIntegerEnv, TEST_SEED } from "../differential/fixtures/seeds.ts";
 import {
   COMBINATIONS,
@@ -24,8 +26,9 @@ const toTrace = (log: readonly Line[], index: number): Trace => ({
   })),
 });
 
-const ordersOf = ({ events, order }: Trace): readonly string[] => {
+const ordersOf = ({ events, order }: Trace, further: readonly EventPair[] = []): readonly string[] => {
   const pairs = [
+    ...further,
     ...(order?.processes ?? []).flatMap((indexes) =>
       indexes.slice(1).map((later, at) => [indexes[at], later]),
     ),
@@ -95,6 +98,23 @@ test("a node has one clock in all files, whatever other nodes they have", () => 
     const merged = mergeTraces(run.logs.map(toTrace), run.skew);
     expect(merged.ok ? ordersOf(merged.value) : [], JSON.stringify(run)).toEqual(allowedOrders(run));
   }
+});
+
+test("an order of steps without a time is doubted if and only if a file for each node forbids it", () => {
+  let doubtedCount = 0;
+  for (let seed = 1; seed <= 60; seed += 1) {
+    const log = generateCollectedHistory(seed).map((line) =>
+      line.at === undefined ? line : { number: line.number, node: line.node ?? "" },
+    );
+    const logs = [...groupBy(log, ({ node }) => node).values()];
+    const merged = mergeTraces([toTrace(log, 0)]);
+    if (!merged.ok) throw new Error(JSON.stringify(merged));
+    const [all, allowed] = [ordersOf(merged.value), allowedOrders({ logs, skew: undefined })];
+    const undoubted = ordersOf(merged.value, findUntimedSteps(merged.value.events));
+    expect(undoubted, JSON.stringify(log)).toEqual(all.filter((order) => allowed.includes(order)));
+    doubtedCount += Number(undoubted.length < all.length);
+  }
+  expect(doubtedCount).toBeGreaterThan(5);
 });
 
 test("they do so with new seeds", { tags: ["nightly"], timeout: 600_000 }, () =>

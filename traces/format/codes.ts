@@ -308,7 +308,7 @@ export const TRACE_CODES = {
   ),
   TRC076: code(
     "unchecked choice",
-    "a warning: an argument of an event has the name of a choice that it does not constrain",
+    "a warning: an argument of an event has the name of a choice that it does not constrain, or of several tests in one branch",
     "Give args for the step of the composed event, or give each quantifier of the action its own name.",
   ),
   TRC080: code(

@@ -10,6 +10,30 @@ import { toolchain } from "../fixtures/validate.ts";
 
 const root = directoryForSuite();
 
+/** Validates one trace for each event, or list of events. */
+const check = (spec: string, config: object, runs: readonly object[]) => {
+  const traces = runs.map((run, index) => {
+    const lines = [run].flat().map((event) => JSON.stringify(event));
+    return [`${index}.ndjson`, lines.join("\n")] as const;
+  });
+  const files = {
+    ...Object.fromEntries(traces),
+    "Net.tla": spec,
+    "Net.cfg": "INIT Init\nNEXT Next",
+    "conformance.config.json": JSON.stringify({ spec: "Net.tla", cfg: "Net.cfg", ...config }),
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(root, name), `${text}\n`);
+  const options = ["--json", "--no-advice", "--memory", "512"];
+  const command = [packageFile("dist", "cli.js"), "check", ...traces.map(([name]) => name), ...options];
+  const report = JSON.parse(
+    spawnSync(process.execPath, command, { cwd: root, encoding: "utf8" }).stdout,
+  ) as CheckReport;
+  return {
+    verdicts: report.traces.map(({ verdict }) => verdict),
+    doubted: report.warnings.filter(({ code }) => code === "TRC076").flatMap(({ about }) => about),
+  };
+};
+
 const SPEC = String.raw`---- MODULE Net ----
 VARIABLES x, y
 Init == x = 0 /\ y = 0
@@ -37,31 +61,38 @@ test.runIf(toolchain.ok).each([
     Withheld: "conforms",
     "Take | Post": "conforms",
   };
-  const traces = Object.keys(verdicts).map(
-    (action, index) => [`${index}.ndjson`, JSON.stringify({ action, args: { m: 3 } })] as const,
+  const events = Object.keys(verdicts).map((action) => ({ action, args: { m: 3 } }));
+  expect(check(SPEC, { edition, compose }, events)).toEqual({
+    verdicts: Object.values(verdicts),
+    doubted: ["Twice.m", "Take.m"],
+  });
+});
+
+const TESTS = String.raw`---- MODULE Net ----
+VARIABLE x
+Init == x = 0
+Has(k) == \E m \in {1, 2, 3} : m = k
+Inline == x = 0 /\ \/ (\E m \in {1, 3} : m = 1) /\ (\E m \in {2, 3} : m = 2) /\ x' = 9
+                   \/ \E m \in {1, 2, 3} : x' = m
+Called == IF Has(1) /\ Has(2) THEN x' = 9 ELSE \E m \in {1, 2, 3} : x' = m
+Blocked == x = 0 /\ \/ Has(1) /\ Has(4) /\ x' = 9
+                    \/ \E m \in {1, 2, 3} : x' = m
+Next == Inline \/ Called \/ Blocked
+====`;
+
+test.runIf(toolchain.ok).each([
+  [undefined, "conforms"],
+  [2027, "inconclusive"],
+])("a choice that a branch tests twice must pass one of the tests (edition %s)", (edition, doubted) => {
+  const events = ["Inline", "Called", "Blocked"].flatMap((action) =>
+    [1, 2, 3].map((m) => ({ action, args: { m }, state: { x: 9 } })),
   );
-  const files = {
-    ...Object.fromEntries(traces),
-    "Net.tla": SPEC,
-    "Net.cfg": "INIT Init\nNEXT Next",
-    "conformance.config.json": JSON.stringify({ edition, spec: "Net.tla", cfg: "Net.cfg", compose }),
-  };
-  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(root, name), `${text}\n`);
-  const command = [
-    packageFile("dist", "cli.js"),
-    "check",
-    ...traces.map(([name]) => name),
-    "--json",
-    "--no-advice",
-    "--memory",
-    "512",
-  ];
-  const report = JSON.parse(
-    spawnSync(process.execPath, command, { cwd: root, encoding: "utf8" }).stdout,
-  ) as CheckReport;
-  expect(report.traces.map(({ verdict }) => verdict)).toEqual(Object.values(verdicts));
-  expect(report.warnings.filter(({ code }) => code === "TRC076").flatMap(({ about }) => about)).toEqual([
-    "Twice.m",
-    "Take.m",
+  const passing = [doubted, doubted, "diverges"];
+  expect(check(TESTS, { edition }, events).verdicts).toEqual([
+    ...passing,
+    ...passing,
+    "diverges",
+    "diverges",
+    "diverges",
   ]);
 });

@@ -1,6 +1,6 @@
 import type { Problem } from "../../../traces/problem.ts";
 import { splitActionNames, type CompositionStep } from "../../spec/actions/actionContext.ts";
-import { allPicksOf, hasArgument, pickNamesOf } from "../../spec/actions/branchPicks.ts";
+import { allPicksOf, hasArgument, pickNamesOf, rivalNamesOf } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";
 
@@ -14,6 +14,8 @@ export interface UncheckedChoice {
   readonly loggedAs: readonly string[];
   /** The composed event, if the choice is not one of an alternative. */
   readonly event?: string;
+  /** `tests`: the value need only pass one of the tests with its name in a branch. */
+  readonly cause?: "tests";
 }
 
 export const findUncheckedChoices = ({
@@ -28,6 +30,12 @@ export const findUncheckedChoices = ({
       )
       .filter((name) => !occurrence.exposesPicks && !pickNamesOf(occurrence).includes(name))
       .map((name) => ({ action: occurrence.name, name, loggedAs: [`${occurrence.name}.${name}`] })),
+  ),
+  ...occurrences.flatMap((occurrence) =>
+    rivalNamesOf(occurrence).map((name): UncheckedChoice => {
+      const action = occurrence.name;
+      return { action, name, loggedAs: [`${action}.${name}`], cause: "tests" };
+    }),
   ),
   ...[...(declarations?.compose ?? [])].flatMap(([event, steps]) =>
     steps.flatMap(({ action, omittedPicks = [] }) =>
@@ -52,17 +60,24 @@ export const uncheckedChoiceWarnings = (
     .filter(({ loggedAs }) =>
       loggedAs.some((key) => traces.some(({ outcome }) => Object.hasOwn(outcome.facts.args, key))),
     )
-    .map(({ action, name, event }) => ({
+    .map((choice) => ({
       code: "TRC076",
-      about: [`${action}.${name}`],
+      about: [`${choice.action}.${choice.name}`],
       advisory: true,
-      ...(event === undefined
-        ? {
-            message: `the logged ${name} does not constrain the alternative ${action}, in which that name is ambiguous`,
-            repair: `Give each \\E of ${action} its own name.`,
-          }
-        : {
-            message: `the argument ${name} of ${event} does not constrain the ${name} that its step ${action} chooses`,
-            repair: `In compose, write the step as { "action": "${action}", "args": { "${name}": "${name}" } }, and add its parameters to args. If the choice is another value, omit ${name} from args.`,
-          }),
+      ...describe(choice),
     }));
+
+const describe = ({ action, name, event, cause }: UncheckedChoice): Pick<Problem, "message" | "repair"> => {
+  if (event !== undefined)
+    return {
+      message: `the argument ${name} of ${event} does not constrain the ${name} that its step ${action} chooses`,
+      repair: `In compose, write the step as { "action": "${action}", "args": { "${name}": "${name}" } }, and add its parameters to args. If the choice is another value, omit ${name} from args.`,
+    };
+  return {
+    message:
+      cause === "tests"
+        ? `a branch of ${action} has several tests of ${name}, and the logged value need only pass one of them`
+        : `the logged ${name} does not constrain the alternative ${action}, in which that name is ambiguous`,
+    repair: `Give each \\E of ${action} its own name.`,
+  };
+};

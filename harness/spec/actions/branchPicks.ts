@@ -8,7 +8,14 @@ import {
 } from "./actionContext.ts";
 import { restrictTo } from "./actions.ts";
 import { routesThrough, type Route } from "./pickRoutes.ts";
-import { hasSymbol, picksIn, selectPickSymbols, uidsBoundIn, type PickSymbol } from "./pickSymbols.ts";
+import {
+  hasSymbol,
+  picksIn,
+  rivalTestsOf,
+  selectPickSymbols,
+  uidsBoundIn,
+  type PickSymbol,
+} from "./pickSymbols.ts";
 import type { SpecModel } from "../syntax/expression.ts";
 import { ifPrintable } from "../syntax/scope.ts";
 
@@ -41,25 +48,57 @@ const splitAction = memoizeByIdentity((action: ActionOccurrence): Split => {
   return fallback.picks.length > complete.picks.length ? fallback : complete;
 });
 
-const split = (action: ActionOccurrence, symbols: readonly PickSymbol[], maxBranches: number): Split => {
+const rivalsOf = memoizeByIdentity((action: ActionOccurrence): readonly PickSymbol[] => {
+  const { remainder } = action;
+  return remainder ? rivalTestsOf(remainder.body, pickSymbolsOf(action), remainder.context.scope.model) : [];
+});
+
+/** Returns a further branch for each rival test in the picks of a caller. Their steps are also in other branches. */
+const rivalBranches = (action: ActionOccurrence, caller: ActionOccurrence): readonly ActionOccurrence[] => {
+  const rivals = rivalsOf(caller);
+  if (rivals.length === 0) return [];
+  return split(action, [...splitAction(caller).symbols, ...rivals], MAX_BRANCHES, rivals).branches.filter(
+    (branch) => rivals.some((rival) => binds(branch, rival)),
+  );
+};
+
+/** Returns whether a route binds some rival, and no name of a rival twice. */
+const choosesAmong = ({ context: { binders } }: Route, rivals: readonly PickSymbol[]): boolean => {
+  const names = binders
+    .flatMap(({ group }) => group.uids)
+    .flatMap((uid) => rivals.find((rival) => rival.uid === uid)?.name ?? []);
+  return names.length > 0 && new Set(names).size === names.length;
+};
+
+const split = (
+  action: ActionOccurrence,
+  symbols: readonly PickSymbol[],
+  maxBranches: number,
+  rivals?: readonly PickSymbol[],
+): Split => {
   const unsplit = { branches: [action], picks: [], symbols: [] };
   const { remainder, before, binders, args, exposesPicks = false } = action;
   if (remainder === undefined) return unsplit;
   // The action may have received a guard since it was unfolded.
   const context = { ...remainder.context, before, binders };
   // Drivers receive the picks of Quint, so which of them are exposed must not change.
-  const options = exposesPicks ? { maxRoutes: Infinity } : { symbols, maxRoutes: maxBranches };
+  const options = exposesPicks
+    ? { maxRoutes: Infinity }
+    : { symbols, maxRoutes: maxBranches, ...(rivals && { rivals }) };
   const isArgument = (uid: string): boolean => exposesPicks || hasSymbol(symbols, uid);
-  const routes = ifPrintable(() => routesThrough({ body: remainder.body, context }, options), null);
-  if (routes === null || routes.length > maxBranches) return unsplit;
+  const routes = ifPrintable(() => routesThrough({ body: remainder.body, context }, options), null)?.filter(
+    (route) => rivals === undefined || choosesAmong(route, rivals),
+  );
+  if (routes === undefined || routes.length > maxBranches) return unsplit;
   const shadowed = picksIn(remainder.body, context.scope.model).filter(({ uid }) => !isArgument(uid));
   const ambiguous = new Set<string>();
   const branches = routes.flatMap((route, index): ActionOccurrence | [] => {
     const branch = ifPrintable(() => restrictTo(route, action, isArgument), null);
     if (branch === null || hasSymbolBoundTwice(route, branch)) return [];
-    for (const { uid, name } of [...route.hidden, ...shadowed.filter((symbol) => binds(branch, symbol))])
-      if (isArgument(uid) || !usesPick(branch, name)) ambiguous.add(name);
-    const definition = { ...branch.definition, uid: `${branch.definition.uid}:${index}`, at: route.body.at };
+    for (const pick of [...route.hidden, ...shadowed.filter((symbol) => binds(branch, symbol))])
+      if (isArgument(pick.uid) || !usesPick(branch, pick.name)) ambiguous.add(pick.name);
+    const uid = `${branch.definition.uid}:${rivals ? "rival:" : ""}${index}`;
+    const definition = { ...branch.definition, uid, at: route.body.at };
     return { ...branch, definition, outline: route.outline, earlierEnds: route.earlierEnds };
   });
   const picks = branches.flatMap((branch) => branch.args.slice(args.length).map((arg) => arg.parameter));
@@ -90,15 +129,15 @@ const hasSymbolBoundTwice = (
 
 /** Returns the branches of an action, which together have exactly its steps, each with its picks as further arguments. */
 export const splitAtPicks = (action: ActionOccurrence): readonly ActionOccurrence[] =>
-  splitAction(action).branches;
+  splitAtPicksOf(action)(action);
 
 /** Splits an action at the picks of an action that calls it, in which names may denote other symbols. */
 export const splitAtPicksOf = memoizeByIdentity((caller: ActionOccurrence) =>
-  memoizeByIdentity((action: ActionOccurrence): readonly ActionOccurrence[] =>
-    action === caller
-      ? splitAtPicks(action)
-      : split(action, splitAction(caller).symbols, MAX_BRANCHES).branches,
-  ),
+  memoizeByIdentity((action: ActionOccurrence): readonly ActionOccurrence[] => [
+    ...(action === caller ? splitAction(action) : split(action, splitAction(caller).symbols, MAX_BRANCHES))
+      .branches,
+    ...rivalBranches(action, caller),
+  ]),
 );
 
 /** Returns the symbols of the picks that an event of a TLA+ action may log, and that its driver receives. */
@@ -106,6 +145,11 @@ export const pickSymbolsOf = (action: ActionOccurrence): readonly PickSymbol[] =
   const { symbols, picks } = splitAction(action);
   return symbols.filter(({ name }) => picks.includes(name));
 };
+
+/** Returns the picks of which some branch has several tests. */
+export const rivalNamesOf = (action: ActionOccurrence): readonly string[] => [
+  ...new Set(rivalsOf(action).map(({ name }) => name)),
+];
 
 export const pickNamesOf = (action: ActionOccurrence): readonly string[] => splitAction(action).picks;
 

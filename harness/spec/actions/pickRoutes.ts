@@ -7,7 +7,7 @@ import {
   type ExpressionInContext,
 } from "./actionContext.ts";
 import { conjunctsOf, enterConjunct, enterDefinitions } from "./actions.ts";
-import { alternativesOf, picksIn, selectedIn, type PickSymbol } from "./pickSymbols.ts";
+import { alternativesOf, hasSymbol, picksIn, selectedIn, type PickSymbol } from "./pickSymbols.ts";
 import {
   isConjunction,
   isDisjunction,
@@ -37,6 +37,8 @@ export interface RouteOptions {
   readonly maxRoutes: number;
   /** The symbols to reach. Without them, a route enters every quantifier, but only the first conjunct with picks. */
   readonly symbols?: readonly PickSymbol[];
+  /** Those of `symbols` for which there is also a route that leaves their conjunct whole. */
+  readonly rivals?: readonly PickSymbol[];
 }
 
 /** Returns the routes through a formula, which together have exactly its steps. */
@@ -137,13 +139,18 @@ const routesThroughConjuncts = (
     if (picks.length === 0) continue;
     const own = enterConjunct(conjunct, context);
     const inner = { ...options, maxRoutes: options.maxRoutes / (routes?.length ?? 1) };
+    const isOptional =
+      picks.every(({ isTest }) => isTest) && picks.some(({ uid }) => hasSymbol(options.rivals ?? [], uid));
+    const variants = isOptional ? [inner, { ...inner, symbols: [] }] : [inner];
     const extend = (previous?: PartialRoute): readonly PartialRoute[] =>
-      enter(conjunct.formula, previous ? continueAfter(previous, own) : own, inner).map((route) => ({
-        ...route,
-        outlines: (previous?.outlines ?? texts).with(index, route.outline),
-        hidden: [...(previous?.hidden ?? []), ...route.hidden],
-        earlierEnds: [...(previous ? [...previous.earlierEnds, previous.body] : []), ...route.earlierEnds],
-      }));
+      variants
+        .flatMap((variant) => enter(conjunct.formula, previous ? continueAfter(previous, own) : own, variant))
+        .map((route) => ({
+          ...route,
+          outlines: (previous?.outlines ?? texts).with(index, route.outline),
+          hidden: [...(previous?.hidden ?? []), ...route.hidden],
+          earlierEnds: [...(previous ? [...previous.earlierEnds, previous.body] : []), ...route.earlierEnds],
+        }));
     const skip = (route: PartialRoute): PartialRoute => ({ ...route, hidden: [...route.hidden, ...picks] });
     routes = routes === undefined ? extend() : routes.flatMap(options.symbols ? extend : skip);
   }

@@ -128,6 +128,25 @@ export const selectPickSymbols = (
   return candidates.filter(({ name }) => candidates.some((other) => other.name === name && !other.isTest));
 };
 
+/**
+ * Returns the tests that have the name of a selected symbol, and are not selected only because their branch has several.
+ * A logged value may mean any one of them.
+ */
+export const rivalTestsOf = (
+  body: Expression,
+  selected: readonly PickSymbol[],
+  model: SpecModel,
+): readonly PickSymbol[] => {
+  const { symbols, clashes } = quantifiersIn(model)(body);
+  const isOpenTest = ({ isTest, uid }: PickSymbol): boolean => isTest && !hasSymbol(selected, uid);
+  return symbols.filter(
+    (symbol) =>
+      isOpenTest(symbol) &&
+      selected.some(({ name }) => name === symbol.name) &&
+      symbols.every((other) => isOpenTest(other) || !clashes.has(pairKey(symbol, other))),
+  );
+};
+
 /** Returns the symbols that an expression binds, without following calls. */
 export const uidsBoundIn = (expression: Expression, model: SpecModel): readonly string[] => {
   const groups = expression.kind === "apply" ? expression.bound : [];

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import type { Declarations } from "../actions/actionContext.ts";
 import type { LoadedSpec } from "./loadSpec.ts";
 import { parseCfg } from "./cfg.ts";
-import { contextKey, toolKey, type VerdictOptions, type SpecVersion } from "./modelCache.ts";
+import { contextKey, specDigests, toolKey, type VerdictOptions, type SpecVersion } from "./modelCache.ts";
 import { toolDigest } from "../../tlc/cache/toolDigest.ts";
 
 const java = { path: "/bin/java", version: "17.0.1", major: 17, identity: "id" };
@@ -116,4 +116,14 @@ test("toolDigest covers the tool's code, but not its tests, fixtures or document
     rmSync(root, { recursive: true, force: true });
   }
   expect(toolDigest()).toMatch(/^[0-9a-f]{64}$/);
+});
+
+test("the digest that shards compare ignores the picks that a composed event omits", () => {
+  const digestsOf = (step: object) =>
+    specDigests({
+      modules: { root: "M", byName: new Map() },
+      declarations: declarations({ compose: new Map([["Both", [{ action: "Take", args: {}, ...step }]]]) }),
+    } as unknown as LoadedSpec);
+  expect(digestsOf({ omittedPicks: ["m"] })).toEqual(digestsOf({}));
+  expect(digestsOf({ args: { m: "m" } })).not.toEqual(digestsOf({}));
 });

@@ -133,11 +133,17 @@ export const specDigests = (spec: LoadedSpec): Readonly<Record<"modules" | "decl
   return { modules: digestOf(spec.modules.root, files.toSorted()), declarations: digestOf(nonDefaults) };
 };
 
+/** These follow from the spec, and the digests of earlier releases do not include them. */
+const withoutOmittedPicks = (key: string, value: unknown): unknown =>
+  key === "omittedPicks" ? undefined : value;
+
 /** Serializes the declarations, omitting functions. */
 const serializeDeclarations = (declarations: Declarations): readonly string[] =>
   Object.entries(declarations)
     .map(([name, value]: readonly [string, unknown]) => [name, value instanceof Map ? [...value] : value])
     .flatMap(([name, value]) =>
-      value === undefined || typeof value === "function" ? [] : [JSON.stringify([name, value])],
+      value === undefined || typeof value === "function"
+        ? []
+        : [JSON.stringify([name, value], withoutOmittedPicks)],
     )
     .toSorted();

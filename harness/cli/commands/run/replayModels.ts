@@ -1,6 +1,7 @@
 import { partitionResults, type Problem } from "../../../../traces/problem.ts";
 import { buildGraph, type BuiltGraph } from "../../../replay/graph/graph.ts";
 import { unfinishedProblem } from "../../../replay/model/stopProblems.ts";
+import type { DifferenceReason } from "../../../replay/replayReport.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { mapConcurrently } from "../../../tlc/job.ts";
 import { applyAcknowledgements } from "../../../warnings.ts";
@@ -18,7 +19,7 @@ import { inSubdirectory, isAborted, replayCommand, testDriverExclusively } from 
 import type { ReplayModel } from "./workUnits.ts";
 
 /** The state graph of a named model. */
-export interface ModelGraph extends DriverNaming {
+export interface ModelGraph extends DriverNaming, Pick<ReplayModel, "isFallback"> {
   readonly name: string;
   readonly builtGraph: BuiltGraph;
 }
@@ -43,7 +44,7 @@ export const buildModelGraphs = async (
     const builtGraph = isFallback
       ? await buildCompleteGraph(naming.spec, { ...modelSession, timeoutSeconds }, FALLBACK_LIMITS)
       : await buildCompleteGraph(naming.spec, modelSession);
-    return { name, ...naming, builtGraph };
+    return { name, ...naming, builtGraph, ...(isFallback && { isFallback }) };
   };
   const { values, problems } = partitionResults(
     await mapConcurrently(models, session.jobs, (model) => catchProblems(() => build(model))),
@@ -65,26 +66,45 @@ const buildCompleteGraph = async (
 
 /**
  * Returns whether mutation testing must replay a graph that belongs to another shard. If its names are a guess, wrong
- * names would kill every mutant, and the labels of a Quint spec depend on the driver's `chooses`.
+ * names would kill every mutant, and the labels of a Quint spec depend on the driver's `chooses`. The driver may not
+ * support a fallback at all.
  */
-export const dependsOnDriver = ({ guess, spec }: ModelGraph): boolean =>
-  guess !== undefined || spec.modules.quint !== undefined;
+export const dependsOnDriver = ({ guess, spec, isFallback }: ModelGraph): boolean =>
+  isFallback === true || guess !== undefined || spec.modules.quint !== undefined;
 
 interface GraphReplay {
   /** The graph under the driver's names, or undefined if the test could not start, so that no other graph can. */
   readonly graph?: ModelGraph;
   readonly replayed?: readonly ReplayedGraph[];
   readonly problems: readonly Problem[];
+  /** Why the driver could not be compared with a fallback. */
+  readonly obstacle?: Pick<Problem, "message">;
 }
 
-/** Replays a state graph against the system's driver. */
+/** Replays a state graph against the system's driver. Nobody has asked for a fallback, so only a mismatch fails it. */
 export const replayModel = async (
   project: Project,
   given: ModelGraph,
   session: Session,
 ): Promise<GraphReplay> => {
+  const result = await replayGraph(project, given, session);
+  if (!given.isFallback || isAborted(session)) return result;
+  const [replayed] = result.replayed ?? [];
+  const reasons = replayed?.report.failures.flatMap(({ why }) => why) ?? [];
+  const hasPassed = replayed?.report.verdict === "conforms" && result.problems.length === 0;
+  if (hasPassed || reasons.some(isMismatch)) return result;
+  const [reason = "the test did not finish"] = reasons.flatMap((why) => ("reason" in why ? why.reason : []));
+  const [message = ""] = (result.problems[0]?.message ?? reason).split("\n");
+  return { problems: [], obstacle: { message } };
+};
+
+/** A crash may mean that the driver lacks a server or does not know this cfg, and a deviation may need another cfg. */
+const isMismatch = (why: DifferenceReason): boolean =>
+  why.kind === "forbidden" ? !why.failed : why.kind !== "failed" && why.kind !== "deviation";
+
+const replayGraph = async (project: Project, given: ModelGraph, session: Session): Promise<GraphReplay> => {
   const { driver: reference } = project;
-  const { name } = given;
+  const { name, isFallback } = given;
   if (reference === null || isAborted(session)) return { problems: [] };
   session.progress(`replaying ${name}`);
   const walkSteps = walkStepsFromEnvironment(process.env);
@@ -102,7 +122,10 @@ export const replayModel = async (
     const { spec } = attempt;
     const builtGraph =
       spec === given.spec ? given.builtGraph : await buildCompleteGraph(spec, attempt.session);
-    attempt.whenDecided(({ isReported }) => isReported && (graph = { name, spec, builtGraph }));
+    attempt.whenDecided(
+      ({ isReported }) =>
+        isReported && (graph = { name, spec, builtGraph, ...(isFallback && { isFallback }) }),
+    );
     return addReplaySides(await replayBuiltGraph(builtGraph, attempt, options), { ...attempt, project });
   };
   const { result, errors, warnings, wasOpened } = await testDriverExclusively(

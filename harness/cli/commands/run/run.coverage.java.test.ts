@@ -145,6 +145,36 @@ describe.skipIf(!toolchain.ok)("what run compares with the code, in detail", { t
     expect(status).toBe(1);
   });
 
+  it.each([
+    ["cannot be loaded", `throw new Error("no server");${DRIVER}`],
+    ["does not start", DRIVER.replace("return 0;", 'throw new Error("no server");')],
+    ["crashes", DRIVER.replace("{ action }) => {", '{ action }) => { throw new Error("no server");')],
+  ])("only doubts a driver that %s in that test", async (_, driver) => {
+    const config = {
+      ...TANK,
+      cfg: "Small.cfg",
+      models: SLOW,
+      traces: ["short.ndjson"],
+      mutants: { leaks: "leaks" },
+    };
+    const { status, stdout } = await project(config, { "driver.mjs": driver }).run("run");
+    expect(stdout).toMatch(/CFG140.*no server/);
+    expect(status).toBe(0);
+    expect((await project({ ...config, edition: 2027 }, { "driver.mjs": driver }).run("run")).status).toBe(2);
+  });
+
+  it("does not fail on a mutant that cannot start in that test", async () => {
+    const config = {
+      ...TANK,
+      cfg: "Small.cfg",
+      models: SLOW,
+      mutants: { unknown: "only the recorder has it" },
+    };
+    const { status, target } = await project(config).run("run");
+    expect(target?.replays).toMatchObject([{ name: "Small", verdict: "conforms" }]);
+    expect(status).toBe(0);
+  });
+
   it("doubts a driver whose cfg is too large for that, also in shards", async () => {
     const config = { ...TANK, models: { ...SLOW, "Small.cfg": "holds" } };
     const { run, command } = project(config);

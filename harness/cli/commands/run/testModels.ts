@@ -75,6 +75,8 @@ const replayModels = async (
         : { ...result, replayed: [], problems: [] };
     };
     const result = await bail.check(name, replay, hasFailed);
+    // A fallback is the only graph.
+    if (result?.obstacle) return { graphs: [], replayed, problems, obstacle: result.obstacle };
     problems.push(...(result?.problems ?? []));
     announce({ replays: result?.replayed?.map(({ report }) => report), problems: result?.problems });
     if (result?.graph === undefined) break;

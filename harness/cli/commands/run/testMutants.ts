@@ -153,7 +153,7 @@ const killByReplay = async (
   search: DifferenceSearch = {},
 ): Promise<void> => {
   if (driver === null) return;
-  for (const { name, spec, builtGraph } of graphs) {
+  for (const { name, spec, builtGraph, isFallback } of graphs) {
     const { graph } = builtGraph;
     const drive = async <R>(mutant: string, callback: <World>(driver: ReplayDriver<World>) => R) => {
       const loaded = await openDriver(driver, driverSpecInfo(spec), { ...session, mutant });
@@ -176,10 +176,12 @@ const killByReplay = async (
       if (await isInterrupted(session.signal)) return;
       const result = await drive(mutant, (activeDriver) => firstDifference(builtGraph, activeDriver, search));
       if (!result.ok) {
-        if (!result.problems.every(({ code }) => CRASH_CODES.has(code)))
-          return void problems.push(...attributeTo(mutant, result.problems));
-        if (await reachesInitialState(mutant))
+        const isCrash = result.problems.every(({ code }) => CRASH_CODES.has(code));
+        if (isCrash && (await reachesInitialState(mutant)))
           killed.set(mutant, { caughtBy: "replay", where: `${name}: crashes after starting` });
+        // Nobody has asked for a fallback, so it causes no error.
+        else if (isFallback) continue;
+        else if (!isCrash) return void problems.push(...attributeTo(mutant, result.problems));
         else startupErrors.set(mutant, result.problems);
         continue;
       }

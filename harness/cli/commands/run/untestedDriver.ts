@@ -6,10 +6,10 @@ import { withEditionAdvice } from "../../../edition.ts";
 /** Warns that no model has tested a system's driver. `obstacle` says why the graph of its cfg could not do so. */
 export const untestedDriverWarnings = (
   { name, acknowledge, declarations }: Project,
-  obstacle: Problem | undefined,
+  obstacle: Pick<Problem, "message"> | undefined,
 ): readonly Problem[] => {
   const fallback =
-    obstacle === undefined ? "" : `, and the state graph of cfg is not available: ${obstacle.message}`;
+    obstacle === undefined ? "" : `, and the state graph of cfg could not be used: ${obstacle.message}`;
   const warning: Problem = {
     code: "CFG140",
     message: `no model has tested the driver of ${name}, because all models that do so are slow${fallback}`,

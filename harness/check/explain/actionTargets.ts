@@ -2,7 +2,6 @@ import { isCompleteValue } from "../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { encodeFields } from "../../evaluator/fields.ts";
 import { isUsed, type ActionOccurrence } from "../../spec/actions/actionContext.ts";
-import { occurrencesWith } from "../../spec/actions/branchPicks.ts";
 import { innerExpression, type Expression } from "../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { symbolicSetOf } from "../../spec/syntax/symbolicSet.ts";
@@ -12,6 +11,7 @@ import type { SourceRange } from "../../tlc/messages.ts";
 import { patternsOf } from "../module/binders.ts";
 import type { Vocabulary } from "../module/vocabulary.ts";
 import { encodeTuple } from "../search/steps.ts";
+import { occurrencesWith } from "../input/loggedPicks.ts";
 
 // Tells DisabledAction.java where the action of an event occurs in Next. A target consists of the locations that lead
 // to the occurrence, the location of its body and of those in earlier conjuncts, the positions of the logged
@@ -72,7 +72,7 @@ export const actionTargets = (event: TraceEvent, vocabulary: Vocabulary, spec: L
         });
       });
     });
-  const targets = occurrencesWith(event.action, Object.keys(event.args ?? {}), spec.shape).map((occurrence) =>
+  const targets = occurrencesWith(event.action, Object.keys(event.args ?? {}), spec).map((occurrence) =>
     encodeFields({
       route: occurrence.route.map(encodeLocation),
       body: encodeLocation(innerExpression(occurrence.definition.body).at),

@@ -1,9 +1,10 @@
 import { isPicked } from "../../evaluator/pickLog.ts";
-import { loggedPicksOfEvent, pickNamesOf } from "../../spec/actions/branchPicks.ts";
+import { pickNamesOf } from "../../spec/actions/branchPicks.ts";
 import { canonicalText, toItf } from "../../spec/values/value.ts";
 import type { EnabledAction } from "../checkReport.ts";
 import { namedArguments } from "../search/stepLabels.ts";
 import type { SpecStep } from "../search/steps.ts";
+import { loggedPicksOfEvent } from "../input/loggedPicks.ts";
 import type { DivergenceEvidence } from "./evidence.ts";
 
 interface PossibleStep {
@@ -19,7 +20,7 @@ export const possibleSteps = ({
   traceEvent: { event },
   spec,
 }: DivergenceEvidence): readonly PossibleStep[] => {
-  const logged = loggedPicksOfEvent(event.action, Object.keys(event.args ?? {}), spec.shape);
+  const logged = loggedPicksOfEvent(event.action, Object.keys(event.args ?? {}), spec);
   const describe = ({ occurrence, args, picks = [], violated }: Omit<SpecStep, "state">) => {
     if (occurrence?.leaf !== true) return [];
     const shown = picks.flatMap((value, index) => {

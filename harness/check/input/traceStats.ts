@@ -25,6 +25,8 @@ export interface EventStats {
   readonly actions: Readonly<Record<string, number>>;
   /** The values logged for each argument, keyed by `Action.parameter`. */
   readonly args: Readonly<Record<string, ValueSummary>>;
+  /** The arguments of events that name alternatives, as `A|B.parameter` for each pair of them, in both orders. */
+  readonly sharedArgs?: readonly string[];
   /** The values logged for each variable that some event constrains. */
   readonly variables: Readonly<Record<string, ValueSummary>>;
   /**
@@ -107,6 +109,7 @@ class StepTally {
     const names = action === undefined || action === STATE_CHECK ? [] : splitActionNames(action);
     return {
       hashInput: `\n${JSON.stringify(action ?? null)}`,
+      pairs: names.flatMap((name, index) => names.toSpliced(index, 1).map((other) => `${name}|${other}`)),
       counters: names.map((name) => this.#actions.of(name)),
       args: new Registry((argument: string) => names.map((name) => this.#args.of(`${name}.${argument}`))),
       results: new Registry((variable: string) =>
@@ -150,7 +153,11 @@ class StepTally {
   }
 
   fields(): Omit<TraceStats, "traces"> {
+    const sharedArgs = [...this.#byLoggedAction.values()].flatMap(({ pairs, args }) =>
+      pairs.flatMap((pair) => [...args.keys()].map((name) => `${pair}.${name}`)),
+    );
     return {
+      ...(sharedArgs.length > 0 && { sharedArgs: union(sharedArgs) }),
       results: toCounts(this.#results),
       ...this.#counts,
       actions: toCounts(this.#actions),
@@ -221,9 +228,8 @@ const CONTENT_HASH_LENGTH = 32;
  * `EMPTY_STATS` is its identity.
  */
 export const mergeStats = (left: EventStats, right: EventStats): EventStats => ({
-  ...((left.unused ?? right.unused) && {
-    unused: [...new Set([...(left.unused ?? []), ...(right.unused ?? [])])].toSorted(),
-  }),
+  ...((left.unused ?? right.unused) && { unused: union(left.unused, right.unused) }),
+  ...((left.sharedArgs ?? right.sharedArgs) && { sharedArgs: union(left.sharedArgs, right.sharedArgs) }),
   traces: left.traces + right.traces,
   events: left.events + right.events,
   withoutAction: left.withoutAction + right.withoutAction,
@@ -235,6 +241,9 @@ export const mergeStats = (left: EventStats, right: EventStats): EventStats => (
   args: mergeRecords(left.args, right.args, mergeSummaries),
   variables: mergeRecords(left.variables, right.variables, mergeSummaries),
 });
+
+const union = (left: readonly string[] = [], right: readonly string[] = []): readonly string[] =>
+  [...new Set([...left, ...right])].toSorted();
 
 const addCounts = (left = 0, right = 0): number => left + right;
 

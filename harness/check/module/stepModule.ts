@@ -1,7 +1,8 @@
 import { STUTTERING_MARK } from "../../evaluator/branches.ts";
 import { occurrencesOf, type ActionOccurrence } from "../../spec/actions/actionContext.ts";
-import { hasArgument, loggedPicksOf, splitAtPicks } from "../../spec/actions/branchPicks.ts";
+import { hasArgument, splitAtPicks } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { constrainedPicks } from "../input/values/mappingPlan.ts";
 import { anyStep, labelledBranchStep, labelledStep } from "./actionSteps.ts";
 import { argumentConstraints } from "./binders.ts";
 import { guardedText, loggedNameText, predicatesInVector, satisfiesDefinition } from "./loggedOperators.ts";
@@ -48,7 +49,7 @@ const stepDefinitions = (
   actions.map((action, index) => {
     const parameters = parametersByAction[index] ?? [];
     const disjuncts = occurrencesOf(action, spec.shape).map(
-      (occurrence) => `(${stepWithArguments(spec, occurrence, parameters)})`,
+      (occurrence) => `(${stepWithArguments(spec, occurrence, { action, logged: parameters })})`,
     );
     const head = `Conf_Step${index + 1}${parameters.length === 0 ? "" : "(Conf_a)"}`;
     return `${head} == ${disjuncts.join(" \\/ ") || "FALSE"}`;
@@ -58,10 +59,11 @@ const stepDefinitions = (
 const stepWithArguments = (
   spec: LoadedSpec,
   action: ActionOccurrence,
-  parameters: readonly string[],
+  names: { readonly action: string; readonly logged: readonly string[] },
 ): string => {
+  const parameters = names.logged;
   const whole = labelledStep(spec, action, argumentConstraints(action, parameters));
-  const picks = loggedPicksOf(action, parameters);
+  const picks = constrainedPicks(action, names, spec);
   if (picks.length === 0) return whole;
   const areUnlogged = (selected: readonly string[]): string =>
     selected.map((name) => `Conf_Len(Conf_a[${parameters.indexOf(name) + 1}]) = 0`).join(" /\\ ") || "TRUE";

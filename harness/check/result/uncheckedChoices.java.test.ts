@@ -96,3 +96,34 @@ test.runIf(toolchain.ok).each([
     "diverges",
   ]);
 });
+
+const KINDS = String.raw`---- MODULE Net ----
+VARIABLES bag, names
+Init == bag = {[id |-> 1]} /\ names = {"a"}
+Deliver == \E m \in bag : bag' = bag \ {m} /\ names' = names
+Take == \E m \in names : names' = names \ {m} /\ bag' = bag
+Nack(m) == FALSE /\ UNCHANGED <<bag, names>>
+Crash(m) == UNCHANGED <<bag, names>>
+Next == Deliver \/ Take \/ (\E m \in {"a", "b"} : Nack(m)) \/ \E m \in {"n1", "n2"} : Crash(m)
+====`;
+
+test.runIf(toolchain.ok).each([
+  [undefined, "conforms"],
+  [2027, "inconclusive"],
+])("a parameter leaves an unrelated choice of another alternative open (edition %s)", (edition, doubted) => {
+  const EMPTY = { "#set": [] };
+  const runs = [
+    { action: "Nack | Deliver", args: { m: "b" } },
+    { action: "Take | Crash", args: { m: "n1" }, state: { names: EMPTY } },
+    { action: "Nack | Take", args: { m: "b" } },
+    { action: "Deliver", args: { m: "b" } },
+    [
+      { action: "Crash", args: { m: "n1" } },
+      { action: "Take", args: { m: "a" } },
+    ],
+  ];
+  expect(check(KINDS, { edition }, runs)).toEqual({
+    verdicts: [doubted, doubted, "diverges", "diverges", "conforms"],
+    doubted: ["Deliver.m", "Take.m"],
+  });
+});

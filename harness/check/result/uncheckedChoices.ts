@@ -1,7 +1,14 @@
 import type { Problem } from "../../../traces/problem.ts";
 import { splitActionNames, type CompositionStep } from "../../spec/actions/actionContext.ts";
-import { allPicksOf, hasArgument, pickNamesOf, rivalNamesOf } from "../../spec/actions/branchPicks.ts";
+import {
+  allPicksOf,
+  hasArgument,
+  loggedPicksOf,
+  pickNamesOf,
+  rivalNamesOf,
+} from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { isUnrelatedPick } from "../input/values/mappingPlan.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";
 
 // An argument of an event may have the name of a choice that it does not constrain (TRC076). Whether the user means
@@ -10,15 +17,31 @@ import type { ValidatedTrace } from "./traceOutcome.ts";
 export interface UncheckedChoice {
   readonly action: string;
   readonly name: string;
-  /** The keys of `EventStats.args` that show that the argument is logged. */
+  /** The keys of `EventStats.args`, or the entries of `sharedArgs`, that show that the argument is logged. */
   readonly loggedAs: readonly string[];
   /** The composed event, if the choice is not one of an alternative. */
   readonly event?: string;
-  /** `tests`: the value need only pass one of the tests with its name in a branch. */
-  readonly cause?: "tests";
+  /** Set if a branch has several tests with the name, or if it denotes other values in another alternative. */
+  readonly cause?: "tests" | "unrelated";
 }
 
-export const findUncheckedChoices = ({
+export const findUncheckedChoices = (spec: LoadedSpec): readonly UncheckedChoice[] => [
+  ...ambiguousChoices(spec),
+  ...unrelatedChoices(spec),
+];
+
+const unrelatedChoices = (spec: LoadedSpec): readonly UncheckedChoice[] =>
+  spec.shape.occurrences.flatMap((occurrence) =>
+    [...new Set(allPicksOf(occurrence))].flatMap((name): UncheckedChoice | [] => {
+      const loggedAs = spec.shape.occurrences
+        .filter((other) => hasArgument(other, name) && loggedPicksOf(occurrence, [name]).length > 0)
+        .filter((other) => isUnrelatedPick(occurrence, name, other, spec))
+        .map((other) => `${other.name}|${occurrence.name}.${name}`);
+      return loggedAs.length === 0 ? [] : { action: occurrence.name, name, loggedAs, cause: "unrelated" };
+    }),
+  );
+
+const ambiguousChoices = ({
   shape: { occurrences },
   declarations,
 }: LoadedSpec): readonly UncheckedChoice[] => [
@@ -58,7 +81,11 @@ export const uncheckedChoiceWarnings = (
 ): readonly Problem[] =>
   choices
     .filter(({ loggedAs }) =>
-      loggedAs.some((key) => traces.some(({ outcome }) => Object.hasOwn(outcome.facts.args, key))),
+      loggedAs.some((key) =>
+        traces.some(
+          ({ outcome: { facts } }) => Object.hasOwn(facts.args, key) || facts.sharedArgs?.includes(key),
+        ),
+      ),
     )
     .map((choice) => ({
       code: "TRC076",
@@ -72,6 +99,11 @@ const describe = ({ action, name, event, cause }: UncheckedChoice): Pick<Problem
     return {
       message: `the argument ${name} of ${event} does not constrain the ${name} that its step ${action} chooses`,
       repair: `In compose, write the step as { "action": "${action}", "args": { "${name}": "${name}" } }, and add its parameters to args. If the choice is another value, omit ${name} from args.`,
+    };
+  if (cause === "unrelated")
+    return {
+      message: `the logged ${name} does not constrain the alternative ${action}, which chooses another kind of value under that name`,
+      repair: `Rename the ${name} of ${action}.`,
     };
   return {
     message:

@@ -1,7 +1,6 @@
 import { memoize } from "../../collections.ts";
 import { encodeFields, type Fields } from "../../evaluator/fields.ts";
 import { LOGGED_VALUES } from "../../evaluator/values.ts";
-import { loggedPicksOfEvent } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { valueText } from "../../spec/generate/moduleText.ts";
 import { int, seq, string, type TlaValue } from "../../spec/values/value.ts";
@@ -11,6 +10,7 @@ import type { Literal, ValueClass } from "../input/values/valueClass.ts";
 import { planMerging, type MergePlan } from "../module/analysis/merging.ts";
 import { planSilentSteps } from "../module/silentSteps.ts";
 import type { BatchTables } from "../module/tables.ts";
+import { loggedPicksOfEvent } from "../input/loggedPicks.ts";
 import type { SearchedRun } from "./searchOutput.ts";
 
 const NO_MERGING: Fields = { merges: false };
@@ -22,7 +22,7 @@ export const createMergeFields = (tables: BatchTables, spec: LoadedSpec): ((run:
       // The analysis finds the classes of parameters, but not those of the picks in a branch.
       const logsBranchPick = (action: string): boolean => {
         const logged = tables.parameters[tables.actions.indexOf(action)] ?? [];
-        return loggedPicksOfEvent(action, logged, spec.shape).length > 0;
+        return loggedPicksOfEvent(action, logged, spec).length > 0;
       };
       if (actions.some(logsBranchPick)) return NO_MERGING;
       const plan = planMerging(actions, spec, segment.header.constants);

@@ -1,9 +1,9 @@
 import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
-import { occurrencesWith } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { printExpression } from "../../spec/syntax/printExpression.ts";
 import { quote } from "../../spec/values/value.ts";
 import { groupItems } from "../../collections.ts";
+import { occurrencesWith } from "../input/loggedPicks.ts";
 import type { WitnessEntry } from "./entries.ts";
 import type { WitnessNames } from "./names.ts";
 import type { SetSizes } from "./setSizes.ts";
@@ -33,7 +33,7 @@ export const buildActionChecks = (
   const parametersOf = ({ args }: WitnessEntry): readonly string[] => args.map(([name]) => name).toSorted();
   return groupItems(entries, (entry) => JSON.stringify([entry.action, parametersOf(entry)])).flatMap(
     ([entry]) =>
-      occurrencesWith(entry.action, parametersOf(entry), context.spec.shape).map((occurrence) =>
+      occurrencesWith(entry.action, parametersOf(entry), context.spec).map((occurrence) =>
         buildActionCheck(
           occurrence,
           { action: entry.action, loggedParameters: parametersOf(entry) },

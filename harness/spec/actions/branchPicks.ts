@@ -208,26 +208,5 @@ export const argumentsWith = (
 export const loggedPicksOf = (occurrence: ActionOccurrence, logged: readonly string[]): readonly string[] =>
   logged.filter((name) => !hasArgument(occurrence, name) && splitAction(occurrence).picks.includes(name));
 
-/** Returns the logged names that are picks of some occurrence of an event's action. */
-export const loggedPicksOfEvent = (
-  action: string | undefined,
-  logged: readonly string[],
-  shape: NextShape,
-): readonly string[] =>
-  occurrencesOf(action, shape).flatMap((occurrence) => loggedPicksOf(occurrence, logged));
-
 export const hasArgument = ({ args }: ActionOccurrence, name: string): boolean =>
   args.some(({ parameter }) => parameter === name);
-
-/** Like `occurrencesOf`, but if the logged arguments include picks of branches, returns the branches with all of them. */
-export const occurrencesWith = (
-  action: string | undefined,
-  logged: readonly string[],
-  shape: NextShape,
-): readonly ActionOccurrence[] =>
-  occurrencesOf(action, shape).flatMap((occurrence) => {
-    const picks = loggedPicksOf(occurrence, logged);
-    return picks.length === 0
-      ? occurrence
-      : splitAtPicks(occurrence).filter((branch) => picks.every((name) => hasArgument(branch, name)));
-  });

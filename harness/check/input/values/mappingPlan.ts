@@ -7,7 +7,12 @@ import {
   occurrencesOf,
   type ActionOccurrence,
 } from "../../../spec/actions/actionContext.ts";
-import { loggedPicksOf, splitAtExposedPicks, splitAtPicks } from "../../../spec/actions/branchPicks.ts";
+import {
+  hasArgument,
+  loggedPicksOf,
+  splitAtExposedPicks,
+  splitAtPicks,
+} from "../../../spec/actions/branchPicks.ts";
 import { restrictionExpressions } from "../../../spec/actions/behaviour.ts";
 import type { Definition } from "../../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
@@ -20,7 +25,7 @@ import {
 import { suggestName } from "../../../text.ts";
 import type { LoggedClasses } from "./loggedAtoms.ts";
 import { isSum, type Operation } from "./operatorRules.ts";
-import { anyOf, type Literal, type ValueClass } from "./valueClass.ts";
+import { anyOf, areUnrelated, type Literal, type ValueClass } from "./valueClass.ts";
 import { ValueFlow } from "./valueFlow.ts";
 import { loggableOperators } from "../../../spec/syntax/loggableOperators.ts";
 
@@ -79,12 +84,47 @@ const loggedPickTest = memoizeByIdentity((spec: LoadedSpec) =>
             occurrencesOf(action, spec.shape).some(
               (occurrence) =>
                 !occurrence.exposesPicks &&
-                loggedPicksOf(occurrence, args ? Object.keys(args) : [name]).length > 0,
+                constrainedPicks(occurrence, { action, logged: args ? Object.keys(args) : [name] }, spec)
+                  .length > 0,
             ),
           ),
         String,
       ),
     String,
+  ),
+);
+
+/** Returns the picks of one occurrence that the logged arguments of an event's action constrain. */
+export const constrainedPicks = (
+  occurrence: ActionOccurrence,
+  { action, logged }: { readonly action: string | undefined; readonly logged: readonly string[] },
+  spec: LoadedSpec,
+): readonly string[] =>
+  loggedPicksOf(occurrence, logged).filter(
+    (name) =>
+      !occurrencesOf(action, spec.shape).some((other) => isUnrelatedPick(occurrence, name, other, spec)),
+  );
+
+/** Returns whether a pick only has the name in common with a parameter of `other`. `A | B` then leaves it open. */
+export const isUnrelatedPick = (
+  occurrence: ActionOccurrence,
+  name: string,
+  other: ActionOccurrence,
+  spec: LoadedSpec,
+): boolean => {
+  if (occurrence.exposesPicks || !hasArgument(other, name)) return false;
+  const plan = planOfSeparateActions(spec);
+  const [pick, parameter] = [occurrence, other].map((step) =>
+    plan.ok ? plan.value.classOfArgument(step.name, name) : undefined,
+  );
+  return pick !== undefined && parameter !== undefined && areUnrelated(pick, parameter);
+};
+
+/** A composed event would join the classes of its steps. */
+const planOfSeparateActions = memoizeByIdentity((spec: LoadedSpec) =>
+  createPlan(
+    { constants: [], names: [], actions: [], predicates: [], hasPicks: true },
+    { ...spec, declarations: NO_DECLARATIONS },
   ),
 );
 

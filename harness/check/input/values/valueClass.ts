@@ -160,6 +160,30 @@ export const typesOf = ({ facts: { uses, literals } }: ValueClass): readonly Ato
   );
 };
 
+/** Returns labels of which two classes share one if they may have a value in common, or none if that is unknown. */
+const kindsOf = (value: ValueClass): readonly string[] => {
+  const { uses, literals, modelValues } = value.facts;
+  if (uses.has("other")) return [];
+  const names = [...literals, ...modelValues].filter((name) => typeof name === "string" && !isNoneName(name));
+  return [
+    ...typesOf(value).filter((type) => type !== "string" || uses.has("string")),
+    ...names.map((name) => `name ${name}`),
+    ...(value.parts.length > 0 ? ["compound"] : []),
+  ];
+};
+
+/** Returns whether two classes evidently hold different things, such as nodes and records, or disjoint sets of names. */
+export const areUnrelated = (left: ValueClass, right: ValueClass): boolean => {
+  const [leftKinds, rightKinds] = [kindsOf(left), kindsOf(right)];
+  const includes = (kinds: readonly string[], kind: string): boolean =>
+    kinds.includes(kind) || (kind.startsWith("name ") && kinds.includes("string"));
+  return (
+    Math.min(leftKinds.length, rightKinds.length) > 0 &&
+    !leftKinds.some((kind) => includes(rightKinds, kind)) &&
+    !rightKinds.some((kind) => includes(leftKinds, kind))
+  );
+};
+
 /** Returns the class of a value that is any of the given ones. */
 export const anyOf = (...classes: readonly ValueClass[]): ValueClass => new ValueClass().join(...classes);
 

@@ -16,7 +16,7 @@ type DoubtRow = readonly [affects: "pass" | "divergence" | "both", guess: string
 /** All doubts. The table in docs/reference/edition.md is generated from this one. */
 // prettier-ignore
 export const DOUBTS: Readonly<Record<string, DoubtRow>> = {
-  CFG041: ["pass", "A property holds, although its form cannot be checked on a trace.", "A cfg for traces without that property"],
+  CFG041: ["pass", "A property that a trace cannot show holds, and so does fairness at the end of a complete run.", "A cfg for traces without that formula"],
   CFG098: ["both", "A rounded integer was only used as a time.", "`Number(ts) / 1e6`"],
   CFG100: ["both", "A step without `run` continues the run above.", "`run` on every step"],
   CFG101: ["both", "`fromLog` has dropped no step from a list.", "`acknowledge`"],
@@ -33,7 +33,7 @@ export const DOUBTS: Readonly<Record<string, DoubtRow>> = {
   CFG130: ["both", 'A set of `"ids"` has no idle members, although the verdict changes with them.', "All members in the cfg"],
   CFG131: ["both", 'Members of the cfg that other constants name keep their meaning next to `"ids"`.', "The real ids in the cfg"],
   CFG132: ["divergence", "No line that was lost in a gap was late.", "`lateEvents`"],
-  CFG140: ["pass", "A driver that only slow models test is correct.", "`--all`, or such a model that is not slow"],
+  CFG140: ["pass", "A driver is correct, although no model of this run could test it.", "`--all`, or such a model that is not slow"],
   SPC057: ["both", "An outdated translation still means the same as its PlusCal algorithm.", "Translating again"],
   SPC065: ["both", "The Toolbox's copy of a module is meant, and not the changed original.", "The original as `spec`"],
   SPC096: ["both", "The part of an imported Quint file that has a syntax error does not matter.", "Correcting the error"],
@@ -43,12 +43,12 @@ export const DOUBTS: Readonly<Record<string, DoubtRow>> = {
   TRC065: ["both", "The names of files show which of them are one log, in which order, and that none is missing.", "`merge`, other names, or the missing files"],
   TRC070: ["both", "Logs from several directories are one run.", "`--merge`, or passing the directories"],
   TRC071: ["pass", "The clocks of several logs cannot be compared.", "`skew`"],
-  TRC075: ["pass", "Of several readings of a test's traces, the one that conforms is meant.", "`merge`, or one test for each run"],
-  TRC076: ["pass", "An argument does not mean the choice with its name in a composed step, or an ambiguous one in an alternative.", "`args` for the step, or distinct names"],
+  TRC075: ["pass", "Of several ways to divide a test's traces into runs, the one that conforms is meant.", "`merge`, or one test for each run"],
+  TRC076: ["pass", "An argument does not mean the choice with its name in a composed step or an alternative, or may mean any of several tests.", "`args` for the step, or distinct names"],
   TRC081: ["pass", "With `--every-order`, the nodes of a file with operations share a clock.", "`acknowledge`, or one file for each node"],
-  VAC015: ["both", "Implausible times are correct.", "The right field, in milliseconds"],
+  VAC015: ["both", "Implausible times are correct.", "The right field, in milliseconds and as precise as the deadlines"],
   VAC016: ["pass", "Times that are not dates, and too close for any deadline to pass, are in milliseconds.", "Dates, or `acknowledge`"],
-  VAC017: ["pass", "Operations of one node with equal times may have overlapped.", "A finer clock, or `after`"],
+  VAC017: ["pass", "Events of one node with equal times, or without a time, may have overlapped.", "A finer clock, `at` on every step, or `after`"],
 };
 
 export const isDoubt = ({ code, hint }: Problem): boolean => hint !== true && Object.hasOwn(DOUBTS, code);

@@ -75,7 +75,7 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   CFG125: ["a value may end elsewhere than a row assumes (warning)", "Write the marks between the fields in the pattern."],
   CFG126: ["a value may mean that there is none (warning)", "Add a row that has this text in place of the placeholder."],
   CFG127: ["a time without a year follows the end of February (warning)", "Log the year, or acknowledge the warning in a leap year."],
-  CFG128: ["the times of a log go backwards (warning)", "Reverse or sort the log, or return `order` from `fromLog`."],
+  CFG128: ["the times of a log or trace go backwards (warning)", "Reverse or sort the log, or return `order` from `fromLog`."],
   CFG129: ["a pattern reads a time without what may be its zone (warning)", "Write that text in the pattern, or convert the time in `fromLog`."],
   CFG130: ["the verdict changes if a set of ids also has idle members (warning)", "List all members in the cfg, or compute the constant with a function."],
   CFG131: ["a constant or definition names members of the cfg that a set of ids has replaced (warning)", "Define it in terms of the set, or write the real ids in the cfg."],

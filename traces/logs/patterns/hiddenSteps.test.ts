@@ -6,6 +6,7 @@ const table = parsePatternTable({
   rejected: null,
   "vote node=self": null,
   "vote node={n}": "Vote",
+  "votes={@before.votes}": null,
   "{n},{term},{_}": "Vote",
 });
 if (typeof table === "string") throw new Error(table);
@@ -13,6 +14,10 @@ if (typeof table === "string") throw new Error(table);
 test.each([
   ["10:00:00 [heartbeat-thread-1] INFO vote node=a", ["CFG122"]],
   ['caller=heartbeat.go:12 msg="vote node=a"', ["CFG122"]],
+  ["10:00:00 [heartbeat] INFO vote node=a in 3 ms", ["CFG122"]],
+  ["10:00:00 [heartbeat] INFO votes=2", ["CFG122"]],
+  ["10:00:00 INFO [heartbeat] vote node=a", ["CFG122"]],
+  ["10:00:00 INFO [rejected] vote node=a", []],
   ["10:00:00 INFO heartbeat", []],
   ["10:00:00 INFO rejected vote node=a", []],
   ["10:00:00 INFO vote node=self", []],

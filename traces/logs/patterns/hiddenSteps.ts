@@ -3,6 +3,7 @@
 import { jsonText } from "../../format/jsonValue.ts";
 import { withoutHeader } from "./lineHeader.ts";
 import { hasInOrder, type TextMatch } from "./matchPattern.ts";
+import { mayBeOutcome } from "./outcomeWords.ts";
 import type { Doubt, PatternRow } from "./patternTypes.ts";
 import { similarRowWarning } from "./skipProblems.ts";
 import { findUnmatchedText } from "./unmatchedText.ts";
@@ -15,7 +16,15 @@ export const resembles = (text: string, row: PatternRow): boolean =>
     ? row.words.every((word) => text.includes(word))
     : row.words.some((word) => /[,;|]/.test(word)) && hasInOrder(text, row.words);
 
-/** Returns CFG122 if a step's row matches the whole message, and a `null` row above it only the thread or the like. */
+const isInHeader = ({ text, end }: TextMatch): boolean => end <= text.length - withoutHeader(text).length;
+
+/** `[heartbeat]` after the level is no part of the header, because `[rejected]` has the same form. */
+const isInThreadName = ({ text, start, end }: TextMatch): boolean =>
+  /\[[\w.-]{0,80}$/.test(text.slice(0, start)) &&
+  /^[\w.-]*\]/.test(text.slice(end)) &&
+  !mayBeOutcome(text.slice(start, end));
+
+/** Returns CFG122 if a step's row matches the message, and a `null` row above it only the thread or the like. */
 export const findHiddenStep = (
   skip: TextMatch,
   row: PatternRow,
@@ -25,7 +34,8 @@ export const findHiddenStep = (
   // One of the texts may be the message within the other.
   const offset = Math.max(0, skip.text.indexOf(step.text)) - Math.max(0, step.text.indexOf(skip.text));
   const [start, end] = [offset + step.start, offset + (row.endsWithStar ? step.text.length : step.end)];
-  if ((skip.start < end && start < skip.end) || findUnmatchedText(row, step, record)) return undefined;
+  if (skip.start < end && start < skip.end) return undefined;
+  if (!isInHeader(skip) && !isInThreadName(skip) && findUnmatchedText(row, step, record)) return undefined;
   return {
     code: "CFG122",
     describe: () => ({
@@ -42,15 +52,15 @@ export const findHiddenStep = (
  */
 export const findSwallowedStep = (
   skipRow: PatternRow,
-  { text, end }: TextMatch,
+  skip: TextMatch,
   steps: readonly PatternRow[],
 ): Doubt | undefined => {
   const row = steps.find(
     (step) =>
       hasLetters(step) &&
-      hasInOrder(text, step.words) &&
+      hasInOrder(skip.text, step.words) &&
       !hasInOrder(skipRow.pattern, step.words) &&
-      (hasInOrder(step.pattern, skipRow.words) || end <= text.length - withoutHeader(text).length),
+      (hasInOrder(step.pattern, skipRow.words) || isInHeader(skip)),
   );
   return row && { code: "CFG122", describe: () => similarRowWarning(row.pattern) };
 };

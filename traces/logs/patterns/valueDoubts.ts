@@ -153,3 +153,17 @@ export const unknownLeapDay = (row: PatternRow): Doubt =>
     "reads a time in March without a year, so skew and deadlines assume that February had 29 days",
     "Unless that is so, log the year, or add it in fromLog.",
   );
+
+const STREAM_SUFFIX = /(?<=.)[._-](?:(?:std)?(?:out|err)|error|debug|info|warn|access|audit)$/i;
+
+/** Returns CFG125 if the name of a file, such as `a.error`, may be that of a node and of one of its logs. */
+export const findStreamSuffix = (row: PatternRow, name: string): Doubt | undefined => {
+  const [suffix] = STREAM_SUFFIX.exec(name) ?? [];
+  if (suffix === undefined) return undefined;
+  return doubtOf(
+    "CFG125",
+    row,
+    `takes ${excerpt(name)} from the name of the file, although ${excerpt(suffix)} may only be the kind of log`,
+    "If it is, take the name from place.file in fromLog.",
+  );
+};

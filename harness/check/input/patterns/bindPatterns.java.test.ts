@@ -288,6 +288,14 @@ describe.skipIf(!toolchain.ok)("patterns", () => {
     },
   );
 
+  test.each([
+    ["a.error.log", "CFG125"],
+    ["a.local.log", undefined],
+  ])("a value from the name %s has the doubt %s", async (name, code) => {
+    const spec = declare({ patterns: { "in {t=@file}": "Arrive" } });
+    expect(valueOf(await readRun(writeLog(name, "in"), spec)).records?.warnings?.[0]?.code).toBe(code);
+  });
+
   test("a row takes either whole words or parts of hyphenated words from a log", async () => {
     const read = async (...lines: readonly string[]) =>
       valueOf(await readRun(writeLog("split.log", ...lines), declare({ patterns: { docks: "Dock" } })));

@@ -15,6 +15,7 @@ import { fieldOf, fieldSourcesOf } from "../../../../traces/logs/patterns/record
 import {
   findDroppedText,
   findJoinedFields,
+  findStreamSuffix,
   findUnreadZone,
   LEVEL_NAMES,
   levelAsValue,
@@ -78,6 +79,7 @@ const createValueBuilders = (
   { reader, times, longestDuration, namesLikeNone }: BuildContext,
 ) => {
   const { placeholders } = row;
+  const isFromFile = placeholders.map(({ field = "" }) => FILE_FIELD.test(field));
   const textAt = (
     source: number,
     place: ValueClass,
@@ -97,6 +99,8 @@ const createValueBuilders = (
   const checkName = (name: string, source: number, { match, doubts }: Line): string => {
     const doubt = PLAIN_WORD.test(name) ? undefined : findJoinedFields(row, match, source);
     if (doubt !== undefined) doubts.push(doubt);
+    const suffix = isFromFile[source] === true ? findStreamSuffix(row, name) : undefined;
+    if (suffix !== undefined) doubts.push(suffix);
     if (LEVEL_NAMES.has(name)) doubts.push(levelAsValue(row, name));
     return name;
   };

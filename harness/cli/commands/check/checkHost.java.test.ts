@@ -120,9 +120,17 @@ describe.skipIf(!installedToolchain.ok)("the host of the test integrations", () 
       edit(path.join(project, "Chair.cfg"), "INIT", "CONSTANT Size = 1 INIT");
       edit(traces[1]?.file ?? "", "{", '{"constants":{"Size":2},');
       const { passed, warnings } = await host.validate({ test: node, directory: project, traces });
-      expect([passed, warnings.includes("their constants differ")]).toEqual([true, isDoubt]);
+      expect([passed, warnings.includes("constants or options differ")]).toEqual([true, isDoubt]);
     },
   );
+
+  test("doubts separate runs of two nodes if one has another option", { tags: "nightly" }, async () => {
+    const traces = record(["trace - n1", "step 0 Claim n1", "trace - n2", "step 1 Claim n2"]).map(
+      (trace, index) => (index === 0 ? trace : { ...trace, options: { timeout: "60" } }),
+    );
+    const { passed, warnings } = await host.validate({ test: "options", directory, traces });
+    expect([passed, warnings.includes("constants or options differ")]).toEqual([true, true]);
+  });
 
   test("with the edition, fails every test that leaves a group unchecked", { tags: "nightly" }, async () => {
     const project = mkdtempSync(path.join(directory, "group-"));

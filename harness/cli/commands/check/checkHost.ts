@@ -8,7 +8,7 @@ import { catchProblems } from "../../session/command.ts";
 import type { CommandContext } from "../../session/options.ts";
 import { formatFailure } from "./host/failureText.ts";
 import { createWarningFilter } from "./host/newWarnings.ts";
-import { areSplitByConstants, groupTestTraces, type Reading, type TraceGroup } from "./host/readings.ts";
+import { areSplitBySettings, groupTestTraces, type Reading, type TraceGroup } from "./host/readings.ts";
 import { readTestTraces, type RecordedFile, type TestTrace } from "./host/testTrace.ts";
 import { validateRun, type RunResult } from "./host/validateRun.ts";
 import { WarmProjects, type WarmProject } from "./host/warmProjects.ts";
@@ -85,10 +85,11 @@ export class CheckHost {
           failures.push(`the test recorded no step of ${header.spec}, so nothing was validated`);
         continue;
       }
+      const siblings = traces.filter((trace) => !isEmpty(trace) && targetOf(trace) === targetOf(system[0]));
       for (const project of await this.#projects.open(directory, header.spec, options)) {
         inputs.push(...project.inputs);
-        const isSplit = areSplitByConstants(recorded, project.mergeSettings);
-        const outcomes = [reportDoubts(isSplit ? [constantsWarning(test)] : [], project)];
+        const isSplit = areSplitBySettings(siblings, project.mergeSettings);
+        const outcomes = [reportDoubts(isSplit ? [settingsWarning(test)] : [], project)];
         for (const group of groupTestTraces(recorded, project.mergeSettings))
           outcomes.push(await validateGroup(group, project, test));
         for (const outcome of outcomes) {
@@ -108,6 +109,9 @@ export class CheckHost {
 }
 
 const isEmpty = ({ events, gap }: TestTrace): boolean => events.length === 0 && gap === undefined;
+
+const targetOf = ({ header, options: { config, project, spec, cfg } }: TestTrace): string =>
+  JSON.stringify([header.spec, config, project, spec, cfg]);
 
 interface ReadingResult {
   readonly reading: Reading;
@@ -160,14 +164,14 @@ const reportDoubts = (doubts: readonly Problem[], { opened: { project } }: WarmP
   };
 };
 
-const constantsWarning = (test: string): Problem => ({
+const settingsWarning = (test: string): Problem => ({
   ...traceProblem(
     "TRC075",
     {},
-    `the traces of ${test} are validated as separate runs only because their constants differ`,
+    `the traces of ${test} are validated as separate runs only because their constants or options differ`,
   ),
   repair:
-    'If they are one run, give them the same constants. Otherwise give each run its own test, or set "merge": false.',
+    'If they are one run, give them the same constants and options. Otherwise give each run its own test, or set "merge": false.',
   about: [test],
 });
 

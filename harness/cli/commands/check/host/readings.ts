@@ -33,17 +33,17 @@ export interface MergeSettings {
 
 /** Groups the traces that one test has recorded for one project. They are in the order in which they were started. */
 export const groupTestTraces = (traces: Traces, { merge, skew }: MergeSettings): readonly TraceGroup[] =>
-  splitByConstants(traces)
+  splitBySettings(traces)
     .flatMap((system) => splitByNodes(system, merge))
     .map((group) => ({
       readings: readingsOf(group, merge === true),
       order: merge === true || skew !== undefined || !group.every(isTimed) ? "merged" : "recorded",
     }));
 
-/** Returns whether only their constants make separate runs of some traces, and no node appears in both. */
-export const areSplitByConstants = (traces: Traces, { merge }: MergeSettings): boolean =>
+/** Returns whether only their constants or options make separate runs of some traces, and no node appears in both. */
+export const areSplitBySettings = (traces: Traces, { merge }: MergeSettings): boolean =>
   splitByNodes(traces, merge)
-    .map(splitByConstants)
+    .map(splitBySettings)
     .some((runs) =>
       runs.some((run, index) =>
         runs
@@ -52,8 +52,11 @@ export const areSplitByConstants = (traces: Traces, { merge }: MergeSettings): b
       ),
     );
 
-const splitByConstants = (traces: Traces): readonly Traces[] => [
-  ...groupBy(traces, ({ header }) => canonicalText(header.constants ?? {})).values(),
+const splitBySettings = (traces: Traces): readonly Traces[] => [
+  ...groupBy(
+    traces,
+    ({ header, options }) => canonicalText(header.constants ?? {}) + JSON.stringify(options),
+  ).values(),
 ];
 
 const splitByNodes = (traces: Traces, merge: boolean | undefined): readonly Traces[] => {

@@ -68,7 +68,9 @@ const timeOf = (record: unknown): string | undefined => {
   const headers = textsOf(record).map((text) => text.slice(0, text.length - withoutHeader(text).length));
   // MongoDB writes `{ "$date": ... }`.
   return [...fields.map(([, value]) => (isObject(value) ? value["$date"] : value)), ...headers]
-    .map((value) => (typeof value === "object" ? undefined : ANY_TIME.exec(String(value))?.[0]))
+    .map((value) =>
+      ["string", "number", "bigint"].includes(typeof value) ? ANY_TIME.exec(String(value))?.[0] : undefined,
+    )
     .find((time) => time !== undefined);
 };
 

@@ -35,27 +35,33 @@ export const timeWarnings = (
       facts.times ? { file, times: facts.times, conforms: report.verdict === "conforms" } : [],
     )
     .toSorted((left, right) => (left.file < right.file ? -1 : 1));
-  const conforming = timed.filter(({ conforms }) => conforms);
   // These can also cause a divergence.
   const ofAnyVerdict = [findWrongUnit, findMixedUnits, findCoarseClock];
-  const warnings = [...ofAnyVerdict, findEqualTimes, findMissingTimes, findStepBack].flatMap((find) => {
-    const [first, ...others] = (ofAnyVerdict.includes(find) ? timed : conforming).flatMap(
-      ({ file, times }) => {
-        const finding = find(times, { ...settings, skew: times.isDistributed ? settings.skew : undefined });
-        return finding === undefined ? [] : { file, ...finding };
-      },
-    );
+  const findings = [...ofAnyVerdict, findEqualTimes, findMissingTimes, findStepBack].map((find) =>
+    timed.flatMap(({ file, times, conforms }) => {
+      const skew = times.isDistributed ? settings.skew : undefined;
+      const finding =
+        conforms || ofAnyVerdict.includes(find) ? find(times, { ...settings, skew }) : undefined;
+      return finding === undefined ? [] : { file, ...finding };
+    }),
+  );
+  const warnings = findings.flatMap(([first, ...others]) => {
     if (first === undefined) return [];
     const suffix = others.length === 0 ? "" : ` (likewise in ${pluralize(others.length, "other trace")})`;
     return { code: "VAC015", ...first, message: first.message + suffix };
   });
+  const implausible = new Set(findings.flat().map(({ file }) => file));
+  const plausible = timed.filter(({ file, conforms }) => conforms && !implausible.has(file));
   // Only a date shows its unit, so a long run with dates says nothing about the unit of the others.
-  const undated = conforming.filter(({ times }) => !hasDates(times));
-  const spans = (undated.length > 0 ? undated : conforming).map(({ times }) => durationOf(times));
+  const undated = plausible.filter(({ times }) => !hasDates(times));
+  const spans = (undated.length > 0 ? undated : plausible).map(({ times }) => durationOf(times));
   const hint = undated.length === 0 || undefined;
-  const shortRuns = warnings.length > 0 ? [] : warnShortRuns(spans, settings);
   const falling = timed.flatMap(({ file, times }) => warnFallingTimes(file, times, settings)).slice(0, 1);
-  return [...warnings, ...shortRuns.map((warning) => ({ ...warning, hint })), ...falling];
+  return [
+    ...warnings,
+    ...warnShortRuns(spans, settings).map((warning) => ({ ...warning, hint })),
+    ...falling,
+  ];
 };
 
 /** With `skew`, the lines order only the events of each node. */

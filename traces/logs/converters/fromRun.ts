@@ -126,14 +126,9 @@ const buildNodeTraces = (
       onError: (problem) => problems.push(problem),
       onWarning: warn,
     });
-    const times = new FallingTimes(false);
-    let run: string | undefined;
-    for (const { event = {}, location } of nodeEntries) {
-      const place = { file: firstFile, ...location };
-      names.add([event], place);
-      run = event.run?.toString() ?? run;
-      if (isStep(event) && times.add(event, run)) warn(FALLING_TIMES, place);
-    }
+    for (const { event = {}, location } of nodeEntries) names.add([event], { file: firstFile, ...location });
+    const fall = findFallingTime(nodeEntries);
+    if (fall !== undefined) warn(FALLING_TIMES, { file: firstFile, ...fall.location });
   }
   if (problems.length > 0) return failure(...countRepeats(problems));
   const lateEntry = entries.find(({ event }) => event?.late !== undefined);
@@ -155,4 +150,13 @@ const buildNodeTraces = (
     traces.push(...nodeTraces.value);
   }
   return success(traces);
+};
+
+const findFallingTime = (entries: readonly LogEntry[]): LogEntry | undefined => {
+  const times = new FallingTimes(false);
+  let run: string | undefined;
+  return entries.find(({ event = {} }) => {
+    run = event.run?.toString() ?? run;
+    return isStep(event) && times.add(event, run);
+  });
 };

@@ -9,6 +9,7 @@ import { memoizeByIdentity } from "../../../collections.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { classifyEvents } from "../idConstants.ts";
 import { domainsOf } from "../idDomains.ts";
+import type { MappingPlan } from "../values/mappingPlan.ts";
 import { createEventBuilder, type BuildContext } from "./buildEvent.ts";
 import { TimeReader } from "./readTime.ts";
 import { ValueReader } from "./readValue.ts";
@@ -31,17 +32,7 @@ export const bindPatterns = (
   const events = resolved.value.flatMap((row) => (row ? { line: 1, event: toExample(row) } : []));
   const plan = classifyEvents({ events }, spec);
   if (!plan.ok) return plan;
-  const reader = new ValueReader(plan.value, spec.modules.quint !== undefined);
-  const { skew = 0, deadlines = {}, idConstants = [] } = spec.declarations ?? {};
-  const longestDuration = Math.max(skew, ...Object.values(deadlines).map(({ ms = 0 }) => ms + skew));
-  const context: BuildContext = {
-    classes: plan.value,
-    reader,
-    times: new TimeReader(),
-    longestDuration,
-    isFreeName: (action, argument) => ["STRING", ...idConstants].includes(domainsOf(spec)(action)(argument)),
-    namesLikeNone: memoizeByIdentity(() => new Set()),
-  };
+  const context = createContext(plan.value, spec);
   const rows = table.rows.map((row, index) => {
     const [resolvedRow, unread] = [resolved.value[index], findUnreadVariables(row, spec)];
     return {
@@ -82,6 +73,20 @@ export const bindPatterns = (
       checkRun: context.times.checkRun,
     }),
   );
+};
+
+const createContext = (plan: MappingPlan, spec: LoadedSpec): BuildContext => {
+  const reader = new ValueReader(plan, spec.modules.quint !== undefined);
+  const { skew = 0, deadlines = {}, idConstants = [] } = spec.declarations ?? {};
+  const longestDuration = Math.max(skew, ...Object.values(deadlines).map(({ ms = 0 }) => ms + skew));
+  return {
+    classes: plan,
+    reader,
+    times: new TimeReader(),
+    longestDuration,
+    isFreeName: (action, argument) => ["STRING", ...idConstants].includes(domainsOf(spec)(action)(argument)),
+    namesLikeNone: memoizeByIdentity(() => new Set()),
+  };
 };
 
 const MAX_OPEN_ROWS = 10;

@@ -73,13 +73,25 @@ type Builder = (line: Line) => unknown;
 
 const PLAIN_WORD = /^[\w.-]*$/;
 
+/** Returns a function that adds the doubts about a value that is read as a name. */
+const createNameCheck = (row: PatternRow) => {
+  const isFromFile = row.placeholders.map(({ field = "" }) => FILE_FIELD.test(field));
+  return (name: string, source: number, { match, doubts }: Line): string => {
+    const doubt = PLAIN_WORD.test(name) ? undefined : findJoinedFields(row, match, source);
+    if (doubt !== undefined) doubts.push(doubt);
+    const suffix = isFromFile[source] === true ? findStreamSuffix(row, name) : undefined;
+    if (suffix !== undefined) doubts.push(suffix);
+    if (LEVEL_NAMES.has(name)) doubts.push(levelAsValue(row, name));
+    return name;
+  };
+};
+
 /** Returns the builders for single placeholders of a row. */
 const createValueBuilders = (
   row: PatternRow,
   { reader, times, longestDuration, namesLikeNone }: BuildContext,
 ) => {
   const { placeholders } = row;
-  const isFromFile = placeholders.map(({ field = "" }) => FILE_FIELD.test(field));
   const textAt = (
     source: number,
     place: ValueClass,
@@ -96,14 +108,7 @@ const createValueBuilders = (
       }
     };
   };
-  const checkName = (name: string, source: number, { match, doubts }: Line): string => {
-    const doubt = PLAIN_WORD.test(name) ? undefined : findJoinedFields(row, match, source);
-    if (doubt !== undefined) doubts.push(doubt);
-    const suffix = isFromFile[source] === true ? findStreamSuffix(row, name) : undefined;
-    if (suffix !== undefined) doubts.push(suffix);
-    if (LEVEL_NAMES.has(name)) doubts.push(levelAsValue(row, name));
-    return name;
-  };
+  const checkName = createNameCheck(row);
   const valueAt = (source: number, place = UNKNOWN_PLACE, isFreeName = false): Builder =>
     textAt(source, place, (text, line) => {
       const names = isAmbiguousNone(text, place) ? namesLikeNone(line.place.earlier) : undefined;

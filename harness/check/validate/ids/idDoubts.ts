@@ -75,13 +75,10 @@ const tryIdleMembers = (
   const filled = sets
     .map((set) => ({
       ...set,
-      added: idleMembers(
-        set.ids,
-        members.get(set.name),
-        set.reserved,
-        nodesFor(set),
-        inOtherRuns?.get(set.name),
-      ),
+      added: idleMembers(set.ids, members.get(set.name), set.reserved, {
+        nodes: nodesFor(set),
+        size: inOtherRuns?.get(set.name),
+      }),
     }))
     .filter(({ added }) => added.length > 0);
   if (filled.length === 0) return [];

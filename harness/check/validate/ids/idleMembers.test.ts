@@ -19,8 +19,8 @@ test.each([
 
 test("nodes count as members if the ids name one of them", () => {
   const inCfg = childValues(parseTlaValue("{a1}"));
-  expect(idleMembers(["x"], inCfg, [], ["x", "y", "z"])).toHaveLength(2);
-  expect(idleMembers(["x"], inCfg, [], ["y", "z"])).toEqual([]);
+  expect(idleMembers(["x"], inCfg, [], { nodes: ["x", "y", "z"] })).toHaveLength(2);
+  expect(idleMembers(["x"], inCfg, [], { nodes: ["y", "z"] })).toEqual([]);
 });
 
 test.each([

@@ -16,8 +16,7 @@ export const idleMembers = (
   ids: readonly Atom[],
   inCfg: readonly TlaValue[] | undefined,
   reserved: readonly string[],
-  nodes: readonly string[] = [],
-  size = 0,
+  { nodes = [], size = 0 }: { readonly nodes?: readonly string[]; readonly size?: number | undefined } = {},
 ): readonly ItfValue[] => {
   const logged = new Set(ids.map(atomText));
   const idleNodes = nodes.some((node) => logged.has(node)) ? nodes.filter((node) => !logged.has(node)) : [];

@@ -24,7 +24,7 @@ export const DOUBTS: Readonly<Record<string, DoubtRow>> = {
   CFG112: ["pass", "Only the first system of a group was meant.", "`--project`"],
   CFG122: ["both", "A skipped line with all the words of a pattern is not a step.", "A row for that line"],
   CFG123: ["both", "The words of a message that its row leaves unmatched do not change its meaning.", "A row for the whole message, or `*`"],
-  CFG124: ["pass", "A variable that a `null` row names is not meant to be checked.", "`{@before.x}` or `{_}`"],
+  CFG124: ["pass", "A variable or an id that a `null` row names is not meant to be read.", "`{@before.x}` or `{_}`"],
   CFG125: ["both", "A value with a mark such as `,` in it is one field, and no column before it is empty.", "The marks in the pattern"],
   CFG126: ["both", "A value such as `unknown` is an ordinary name, and not the spec's value for none.", "A row with that text"],
   CFG127: ["both", "February had 29 days in a log without a year.", "A year in the log"],

@@ -71,7 +71,7 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   CFG121: ["a row of `patterns` is still open", "Replace its `\"?\"` with an action, or with `null` if the lines are no steps."],
   CFG122: ["a skipped line has all the words of a pattern (warning)", "Add a row for this kind of line, with its action or with `null`."],
   CFG123: ["a step's row leaves words of the message unmatched (warning)", "Add a row for this kind of line, or write `*` where any text may be."],
-  CFG124: ["a `null` row names a variable, but does not check it (warning)", "Write `{@before.x}` to check the value, or else `{_}`."],
+  CFG124: ["a `null` row names a variable or an id, but does not read it (warning)", "Write `{@before.x}` to check the value, or else `{_}`."],
   CFG125: ["a value may end elsewhere than a row assumes (warning)", "Write the marks between the fields in the pattern."],
   CFG126: ["a value may mean that there is none (warning)", "Add a row that has this text in place of the placeholder."],
   CFG127: ["a time without a year follows the end of February (warning)", "Log the year, or acknowledge the warning in a leap year."],

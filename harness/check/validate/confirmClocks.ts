@@ -2,16 +2,11 @@ import path from "node:path";
 import { TRACE_CODES, traceProblem } from "../../../traces/format/codes.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TraceReport } from "../checkReport.ts";
 import { assumesFileClocks, withNodeClocks } from "../input/nodeClocks.ts";
-import type { Origin } from "../input/runReader.ts";
-import { EVENT_BYTES, toTraceSource, type TraceSource } from "../input/traceSource.ts";
 import { addDoubt, toInconclusive } from "../result/doubtedRuns.ts";
-import type { MeteredSession } from "./session.ts";
-import type { DecidedTrace, validateSources } from "./validateSources.ts";
-
-type Search = typeof validateSources;
+import { searchAgain, type Search } from "./searchAgain.ts";
+import type { DecidedTrace } from "./validateSources.ts";
 
 /**
  * Extends a search of merged runs. If the nodes of a file may have separate clocks, the run has more orders
@@ -30,7 +25,12 @@ export const withConfirmedClocks =
       else onDecided(decided);
     });
     if (unconfirmed.size === 0) return first;
-    const { results, errors } = await searchWithNodeClocks(search, [...unconfirmed.keys()], spec, session);
+    const { results, errors } = await searchAgain([...unconfirmed.keys()], {
+      search,
+      spec,
+      session: { ...session, runDir: path.join(session.runDir, "node-clocks") },
+      vary: withNodeClocks,
+    });
     for (const [trace, decided] of unconfirmed) {
       const second = results.get(trace);
       const isConfirmed = second?.outcome.report.verdict === aboutAllOrders;
@@ -42,31 +42,6 @@ export const withConfirmedClocks =
     }
     return { ...first, errors: [...first.errors, ...errors] };
   };
-
-const searchWithNodeClocks = async (
-  search: Search,
-  runs: readonly Trace[],
-  spec: LoadedSpec,
-  session: MeteredSession,
-) => {
-  function* entries(): Generator<readonly [TraceSource, Origin]> {
-    for (const run of runs) {
-      const trace = withNodeClocks(run);
-      const source = toTraceSource(trace, spec);
-      if (source.ok) yield [source.value, { run, trace }];
-    }
-  }
-  const bytes = runs.reduce((sum, { events }) => sum + events.length * EVENT_BYTES, 0);
-  const runDir = path.join(session.runDir, "node-clocks");
-  const results = new Map<Origin["run"], DecidedTrace>();
-  const { errors } = await search(
-    { entries: entries(), bytes },
-    spec,
-    { ...session, runDir, counter: undefined, onWitness: undefined },
-    (decided) => results.set(decided.run, decided),
-  );
-  return { results, errors };
-};
 
 const SHARED_CLOCK: Problem = {
   ...traceProblem(

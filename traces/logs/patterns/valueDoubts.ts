@@ -36,6 +36,15 @@ export const unreadVariables = (row: PatternRow, targets: readonly string[]): Do
   );
 };
 
+/** `labels` are those of a `null` row that name members of a set of ids. */
+export const unreadIds = (row: PatternRow, labels: readonly string[]): Doubt =>
+  doubtOf(
+    "CFG124",
+    row,
+    `has no action, so its value for ${labels.join(" and ")} does not become a member of a set of "ids"`,
+    `If such lines name further members, give the set in the cfg the size of your system. Then change the row to ${rewriteRow(row, (target) => (labels.includes(target) ? "_" : target))}: null.`,
+  );
+
 export const findUnclearColumn = (row: PatternRow, { remarks, text, end }: TextMatch): Doubt | undefined => {
   for (const remark of remarks) {
     if (remark.kind === "doubt")

@@ -296,6 +296,15 @@ describe.skipIf(!toolchain.ok)("patterns", () => {
     expect(valueOf(await readRun(writeLog(name, "in"), spec)).records?.warnings?.[0]?.code).toBe(code);
   });
 
+  test.each([
+    ["{t} waits", "CFG124"],
+    ["{visitor} waits", undefined],
+  ])("with a set of ids, the row %j: null has the doubt %s", async (pattern, code) => {
+    const spec = declare({ ...CONFIG, patterns: { ...CONFIG.patterns, [pattern]: null } });
+    const { records } = valueOf(await readRun(writeLog("member.log", "a docks", "b waits"), spec));
+    expect(records?.warnings?.[0]?.code).toBe(code);
+  });
+
   test("a row takes either whole words or parts of hyphenated words from a log", async () => {
     const read = async (...lines: readonly string[]) =>
       valueOf(await readRun(writeLog("split.log", ...lines), declare({ patterns: { docks: "Dock" } })));

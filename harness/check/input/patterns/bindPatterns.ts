@@ -3,7 +3,7 @@ import type { FromLog, LogConverter, LogPlace } from "../../../../traces/logs/lo
 import { OPEN_ACTION } from "../../../../traces/logs/patterns/patternTable.ts";
 import type { Doubt, PatternRow } from "../../../../traces/logs/patterns/patternTypes.ts";
 import { LineError } from "../../../../traces/logs/patterns/printedValues.ts";
-import { unreadVariables } from "../../../../traces/logs/patterns/valueDoubts.ts";
+import { unreadIds, unreadVariables } from "../../../../traces/logs/patterns/valueDoubts.ts";
 import { allOf, failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import { memoizeByIdentity } from "../../../collections.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
@@ -13,7 +13,13 @@ import type { MappingPlan } from "../values/mappingPlan.ts";
 import { createEventBuilder, type BuildContext } from "./buildEvent.ts";
 import { TimeReader } from "./readTime.ts";
 import { ValueReader } from "./readValue.ts";
-import { findUnreadVariables, resolveRow, type ResolvedRow, type Section } from "./resolveTargets.ts";
+import {
+  findUnreadIds,
+  findUnreadVariables,
+  resolveRow,
+  type ResolvedRow,
+  type Section,
+} from "./resolveTargets.ts";
 import { createSplitWordCheck } from "./splitWords.ts";
 import { pluralize } from "../../../text.ts";
 
@@ -34,11 +40,11 @@ export const bindPatterns = (
   if (!plan.ok) return plan;
   const context = createContext(plan.value, spec);
   const rows = table.rows.map((row, index) => {
-    const [resolvedRow, unread] = [resolved.value[index], findUnreadVariables(row, spec)];
+    const resolvedRow = resolved.value[index];
     return {
       build: resolvedRow && createEventBuilder(resolvedRow, row, context),
       checkWords: resolvedRow && createSplitWordCheck(row),
-      doubts: unread.length === 0 ? [] : [unreadVariables(row, unread)],
+      doubts: findLabelDoubts(row, spec),
     };
   });
   /** The doubts about the values of the records that are converted, but not counted yet, by their text. */
@@ -73,6 +79,12 @@ export const bindPatterns = (
       checkRun: context.times.checkRun,
     }),
   );
+};
+
+const findLabelDoubts = (row: PatternRow, spec: LoadedSpec): readonly Doubt[] => {
+  const [variables, ids] = [findUnreadVariables(row, spec), findUnreadIds(row, spec)];
+  if (variables.length > 0) return [unreadVariables(row, variables)];
+  return ids.length === 0 ? [] : [unreadIds(row, ids)];
 };
 
 const createContext = (plan: MappingPlan, spec: LoadedSpec): BuildContext => {

@@ -8,6 +8,7 @@ import { joinNames } from "../../../text.ts";
 import { fromAuthoredEvent } from "../authoredForms.ts";
 import { authorNameOf } from "../authoredNames.ts";
 import { checkEventNames, loggableNamesOf } from "../checkNames.ts";
+import { domainsOf } from "../idDomains.ts";
 
 /** The fields of an event that a placeholder can give, apart from its values. */
 export const EVENT_TARGETS: readonly string[] = ["@run", "@node", TIME_TARGET, "@seconds", "@ms"];
@@ -60,6 +61,16 @@ export const findUnreadVariables = (
         loggableNamesOf("", spec).state.includes(moduleNameOf(authored, "before", null, spec))
       );
     });
+
+/** Returns the labels of a `null` row that are parameters whose values make up a set of ids. */
+export const findUnreadIds = ({ action, placeholders }: PatternRow, spec: LoadedSpec): readonly string[] => {
+  const { idConstants = [] } = spec.declarations ?? {};
+  return (action === null && idConstants.length > 0 ? placeholders : [])
+    .flatMap(({ targets }) => targets)
+    .filter((label) =>
+      spec.shape.occurrences.some(({ name }) => idConstants.includes(domainsOf(spec)(name)(label))),
+    );
+};
 
 /** Looks up the names of a row in the spec. Problems: CFG120. */
 export const resolveRow = ({ action, placeholders }: PatternRow, spec: LoadedSpec): Result<ResolvedRow> => {

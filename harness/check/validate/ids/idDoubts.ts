@@ -13,7 +13,7 @@ import { findStaleMembers } from "./staleMembers.ts";
 // `"ids"` guesses that a set has only the members that a run's events name. Whether a verdict depends on that is found
 // out by validating the run again with larger sets. Such a trial can make a verdict doubtful, but never decides one.
 
-export type Report = TraceOutcome["report"];
+type Report = TraceOutcome["report"];
 
 /** A run with larger sets of ids. */
 export interface IdTrial {

@@ -2,16 +2,15 @@ import path from "node:path";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { groupBy } from "../../../../traces/groupBy.ts";
 import { withEvaluatorPool } from "../../../evaluator/pool.ts";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
-import { toTraceSource } from "../../input/traceSource.ts";
+import { searchAgain, type Search } from "../searchAgain.ts";
 import type { MeteredSession } from "../session.ts";
 import { validateSources, type DecidedTrace } from "../validateSources.ts";
 import { findCfgMembers } from "./cfgMembers.ts";
-import { reviewIdSets, type IdTrial, type Report } from "./idDoubts.ts";
+import { reviewIdSets, type IdTrial } from "./idDoubts.ts";
 import { largestSizes, type SetSizes } from "./idleMembers.ts";
 
 /** Like `validateSources`, but also finds out whether the verdicts depend on `"ids"`. */
-export const searchWithTrials: typeof validateSources = (sources, spec, options, onDecided) =>
+export const searchWithTrials: Search = (sources, spec, options, onDecided) =>
   withEvaluatorPool(options, async (session) => {
     const members = await findCfgMembers(spec, session);
     const waiting: { readonly decided: DecidedTrace; readonly trials: readonly IdTrial[] }[] = [];
@@ -34,10 +33,15 @@ export const searchWithTrials: typeof validateSources = (sources, spec, options,
       for (const [decided, trace] of runs) review(decided, trace, sizes);
     }
     const traces = waiting.flatMap(({ trials }) => trials.map(({ trace }) => trace));
-    const reports = await searchTrials(traces, spec, session);
+    // A trial has no result if its sets are refused, for example by an ASSUME.
+    const { results } = await searchAgain(traces, {
+      search: validateSources,
+      spec,
+      session: toTrialSession(session),
+    });
     for (const { decided, trials } of waiting) {
       const outcome = trials.reduce((current, { trace, withDoubt }) => {
-        const [{ verdict }, trial] = [current.report, reports.get(trace)];
+        const [{ verdict }, trial] = [current.report, results.get(trace)?.outcome.report];
         return verdict === "inconclusive" || trial?.verdict === verdict ? current : withDoubt(current, trial);
       }, decided.outcome);
       onDecided({ ...decided, outcome });
@@ -47,33 +51,15 @@ export const searchWithTrials: typeof validateSources = (sources, spec, options,
 
 const MIN_TRIAL_SECONDS = 30;
 
-/** A trial has no report if its sets are refused, for example by an ASSUME. */
-const searchTrials = async (
-  traces: readonly Trace[],
-  spec: LoadedSpec,
-  session: MeteredSession,
-): Promise<ReadonlyMap<unknown, Report>> => {
-  const reports = new Map<unknown, Report>();
-  const entries = traces.flatMap((run) => {
-    const source = toTraceSource(run, spec);
-    return source.ok ? [[source.value, { run }] as const] : [];
-  });
-  if (entries.length === 0) return reports;
+const toTrialSession = (session: MeteredSession): MeteredSession => {
   // Silent steps of the added members can make a trial far slower than the check itself.
   const limitSeconds = MIN_TRIAL_SECONDS + (3 * (performance.now() - session.meter.started)) / 1000;
-  const trialSession: MeteredSession = {
+  return {
     ...session,
     reasons: "none",
     includeLikelyCauses: false,
     coverage: false,
-    counter: undefined,
-    onWitness: undefined,
     timeoutSeconds: Math.min(session.timeoutSeconds ?? Infinity, Math.ceil(limitSeconds)),
     runDir: path.join(session.runDir, "larger-sets"),
   };
-  const bytes = entries.reduce((sum, [source]) => sum + source.bytes, 0);
-  await validateSources({ entries, bytes }, spec, trialSession, ({ run, outcome }) =>
-    reports.set(run, outcome.report),
-  );
-  return reports;
 };

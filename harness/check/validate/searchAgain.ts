@@ -1,0 +1,45 @@
+import type { Trace } from "../../../traces/format/trace.ts";
+import type { Problem } from "../../../traces/problem.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { Origin } from "../input/runReader.ts";
+import { EVENT_BYTES, toTraceSource, type TraceSource } from "../input/traceSource.ts";
+import type { MeteredSession } from "./session.ts";
+import type { DecidedTrace, validateSources } from "./validateSources.ts";
+
+export type Search = typeof validateSources;
+
+interface SecondSearch {
+  readonly search: Search;
+  readonly spec: LoadedSpec;
+  /** It needs a run directory of its own. */
+  readonly session: MeteredSession;
+  /** Returns the variant of a run to search. It is called as late as possible, because it may take much memory. */
+  readonly vary?: (run: Trace) => Trace;
+}
+
+/** Searches variants of decided runs, without counting them or exporting witnesses. A refused variant has no result. */
+export const searchAgain = async (
+  runs: readonly Trace[],
+  { search, spec, session, vary = (run) => run }: SecondSearch,
+): Promise<{
+  readonly results: ReadonlyMap<Origin["run"], DecidedTrace>;
+  readonly errors: readonly Problem[];
+}> => {
+  function* entries(): Generator<readonly [TraceSource, Origin]> {
+    for (const run of runs) {
+      const trace = vary(run);
+      const source = toTraceSource(trace, spec);
+      if (source.ok) yield [source.value, { run, trace }];
+    }
+  }
+  const results = new Map<Origin["run"], DecidedTrace>();
+  if (runs.length === 0) return { results, errors: [] };
+  const bytes = runs.reduce((sum, { events }) => sum + events.length * EVENT_BYTES, 0);
+  const { errors } = await search(
+    { entries: entries(), bytes },
+    spec,
+    { ...session, counter: undefined, onWitness: undefined },
+    (decided) => results.set(decided.run, decided),
+  );
+  return { results, errors };
+};

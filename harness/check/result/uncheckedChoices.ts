@@ -7,6 +7,7 @@ import {
   pickNamesOf,
   rivalNamesOf,
 } from "../../spec/actions/branchPicks.ts";
+import { testedNamesIn } from "../../spec/actions/pickSymbols.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isUnrelatedPick } from "../input/values/mappingPlan.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";
@@ -21,14 +22,30 @@ export interface UncheckedChoice {
   readonly loggedAs: readonly string[];
   /** The composed event, if the choice is not one of an alternative. */
   readonly event?: string;
-  /** Set if a branch has several tests with the name, or if it denotes other values in another alternative. */
-  readonly cause?: "tests" | "unrelated";
+  /** Set if a branch has several tests with the name, if an alternative has only tests, or other kinds of value. */
+  readonly cause?: "tests" | "guard" | "unrelated";
 }
 
 export const findUncheckedChoices = (spec: LoadedSpec): readonly UncheckedChoice[] => [
   ...ambiguousChoices(spec),
   ...unrelatedChoices(spec),
+  ...testedChoices(spec),
 ];
+
+/** In `Deliver | Peek`, the `m` that `Deliver` takes says nothing about an `m` that `Peek` only tests. */
+const testedChoices = ({ shape: { occurrences } }: LoadedSpec): readonly UncheckedChoice[] =>
+  occurrences.flatMap((occurrence) => {
+    const { name: action, remainder } = occurrence;
+    const tested = remainder ? testedNamesIn(remainder.body, remainder.context.scope.model) : [];
+    return [...new Set(tested)]
+      .filter((name) => !hasArgument(occurrence, name) && !allPicksOf(occurrence).includes(name))
+      .map((name) => ({
+        action,
+        name,
+        loggedAs: [...new Set(occurrences.map((other) => `${other.name}|${action}.${name}`))],
+        cause: "guard",
+      }));
+  });
 
 const unrelatedChoices = (spec: LoadedSpec): readonly UncheckedChoice[] =>
   spec.shape.occurrences.flatMap((occurrence) =>
@@ -99,6 +116,11 @@ const describe = ({ action, name, event, cause }: UncheckedChoice): Pick<Problem
     return {
       message: `the argument ${name} of ${event} does not constrain the ${name} that its step ${action} chooses`,
       repair: `In compose, write the step as { "action": "${action}", "args": { "${name}": "${name}" } }, and add its parameters to args. If the choice is another value, omit ${name} from args.`,
+    };
+  if (cause === "guard")
+    return {
+      message: `the logged ${name} does not constrain the alternative ${action}, which only tests a value of that name`,
+      repair: `If it is the same value, make ${name} a parameter of ${action}. Otherwise rename it there.`,
     };
   if (cause === "unrelated")
     return {

@@ -92,6 +92,10 @@ const quantifiersIn = memoizeByIdentity((model: SpecModel) => {
   return visit;
 });
 
+/** Returns the names of the symbols that a formula only tests. */
+export const testedNamesIn = (formula: Expression, model: SpecModel): readonly string[] =>
+  quantifiersIn(model)(formula).symbols.flatMap(({ name, isTest }) => (isTest ? name : []));
+
 /** Returns those of the selected symbols that a step of a formula may bind. */
 export const selectedIn = (
   formula: Expression,

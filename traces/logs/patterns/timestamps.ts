@@ -20,9 +20,13 @@ export const TIMESTAMP: RegExp = new RegExp(
   "y",
 );
 
+/** Most abbreviations of zones end with T or Z, as a few words do that often follow a time. */
+const OTHER_ZONE =
+  "(?!GET|PUT|POST|SET|INIT|TEST|SENT|WAIT|EXIT|HOST|PORT|OUT|NOT|CRIT)[A-Z]{2,3}[TZ]|WIB|WITA";
+
 /** Matches after a time, if the next words may belong to it. */
 export const UNREAD_ZONE: RegExp = new RegExp(
-  String.raw` ?[([]?([AaPp]\.[Mm]|${ZONE_NAME}|[A-Z][SD]T|(?:Africa|America|Asia|Atlantic|Australia|Europe|Pacific|US)/\w+|(?:[A-Z][a-z]+ ){1,3}Time)\b`,
+  String.raw` ?[([]?([AaPp]\.[Mm]|${ZONE_NAME}|${OTHER_ZONE}|(?<=[([])(?:UTC|GMT)?[+-]\d\d?(?::?\d\d)?|(?:Africa|America|Asia|Atlantic|Australia|Europe|Pacific|US)/\w+|(?:[A-Z][a-z]+ ){1,3}Time)\b`,
   "y",
 );
 

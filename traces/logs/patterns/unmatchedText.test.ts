@@ -61,6 +61,7 @@ test.each<readonly [string, unknown]>([
   ["vote {n=node}", 'INFO\tvote\t{"node":"a","request":7}'],
   ["vote {n}", 'level=info msg="vote a" request=7 err=<nil>'],
   ["vote ok={ok}", { msg: "vote ok=true", request: 7, error: null }],
+  ["vote", { msg: "vote", timeout: 500, term: 0, granted: 1, peers: ["a"] }],
   ["vote", { level: "error", msg: "vote" }],
   ["vote", "[2026-01-02T10:00:00Z] [error] vote"],
   ["vote", "ERROR:root:vote"],
@@ -92,6 +93,15 @@ test.each<readonly [string, unknown]>([
   ...["errorMessage", "thrown", "statusCode", "http.status_code"].map(
     (key) => ["vote", { msg: "vote", [key]: 500 }] as const,
   ),
+  ...[
+    { granted: 0 },
+    { granted: "no" },
+    { rejected: 1 },
+    { reject_reason: "old" },
+    { errno: 104 },
+    { message: "too late" },
+    { a: { b: { c: [{ ok: false }] } } },
+  ].map((fields) => ["vote", { msg: "vote", ...fields }] as const),
   ["vote", { msg: "vote", reason: "Timeout" }],
   ["node {n}", "raft-node 1"],
   ["leads shard", "leads shard-a"],

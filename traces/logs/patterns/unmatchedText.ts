@@ -1,12 +1,12 @@
 // A pattern matches anywhere in a line, so `vote {n}` also matches `rejected vote 1`. Only the user knows whether the
 // remaining words change the meaning.
 
-import { excerpt, isObject, jsonText, QUOTED } from "../../format/jsonValue.ts";
+import { excerpt, jsonText, QUOTED } from "../../format/jsonValue.ts";
 import type { Problem } from "../../problem.ts";
 import { findEmbeddedJson } from "../recordKinds.ts";
 import { LOGGER_PAIR, TRAILING_LOGGER, withoutHeader } from "./lineHeader.ts";
 import type { TextMatch } from "./matchPattern.ts";
-import { endsWithFailure, HYPHEN, isOutcomeField } from "./outcomeWords.ts";
+import { HYPHEN, isOutcomeField, isOutcomeValue } from "./outcomeWords.ts";
 import { escapePattern } from "./parsePattern.ts";
 import type { Doubt, PatternRow } from "./patternTypes.ts";
 import { fieldSourcesOf, hasLogfmtMessage, textsOf } from "./recordText.ts";
@@ -101,11 +101,9 @@ export const findSplitWord = (row: PatternRow, { text, start, end }: TextMatch):
   return last === undefined ? "" : (row.words.at(-1) ?? "") + last;
 };
 
-const isOutcomeValue = (value: string): boolean =>
-  /^(?:true|false)$/i.test(value) || (/^[\w.-]{1,50}$/.test(value) && endsWithFailure(value));
-/** The level `error` says nothing about a step. */
-const LEVEL_KEY = /^(?:@l|lvl|severity|(?:log[._]?)?level(?:name)?)$/i;
-const MAX_FIELD_DEPTH = 3;
+const MAX_FIELD_DEPTH = 16;
+
+const isContainer = (value: unknown): value is object => typeof value === "object" && value !== null;
 
 /** Most fields next to a message are only context, but a boolean or an error may say that the step failed. */
 const findUnreadOutcome = (
@@ -114,15 +112,17 @@ const findUnreadOutcome = (
   record: unknown,
 ): string | undefined => {
   const search = (source: unknown, prefix: string, depth: number): string | undefined => {
-    if (!isObject(source) || depth === MAX_FIELD_DEPTH) return undefined;
+    if (!isContainer(source) || depth === MAX_FIELD_DEPTH) return undefined;
     for (const key in source) {
       // A duplicate key has a getter that throws.
       const value: unknown = Object.getOwnPropertyDescriptor(source, key)?.value;
+      const isSecondMessage = key === "message" && "msg" in source;
       const isOutcome =
-        typeof value === "boolean" ||
-        (typeof value === "string" && value !== text && isOutcomeValue(value) && !LEVEL_KEY.test(key)) ||
-        (isOutcomeField(key) && value !== null && value !== "");
-      if ((!isOutcome && !isObject(value)) || readsField(row, prefix + key)) continue;
+        value !== text &&
+        value !== null &&
+        value !== "" &&
+        (isOutcomeValue(key, value) || isOutcomeField(key) || isSecondMessage);
+      if ((!isOutcome && !isContainer(value)) || readsField(row, prefix + key)) continue;
       const found = isOutcome ? prefix + key : search(value, `${prefix}${key}.`, depth + 1);
       if (found !== undefined) return found;
     }

@@ -133,6 +133,18 @@ describe("the edition", { tags: "nightly" }, () => {
         "Till.cfg": CFG.replace("{1, 2}", "{1, 2, 3}"),
       },
     ],
+    [
+      "TRC076",
+      "conforms",
+      'patterns: { "in {a}": "In", "done {a}": "Out | Count" }',
+      { "a.log": "in 1\ndone 2\n" },
+      {
+        "Till.tla": SPEC.replace(
+          "Next == ",
+          "Count == (\\E a \\in Amount : a <= cash) /\\ UNCHANGED cash\nNext == Count \\/ ",
+        ),
+      },
+    ],
     ["TRC019", "diverges", ROWS, { "a.log": "out 1" }],
     ["TRC065", "conforms", ROWS, { "a.log": "out 1\n", "a.log.1": "in 1\n" }],
     [

@@ -142,9 +142,7 @@ const renderIsStep = (
   ];
 };
 
-const DENYING_FIELD = /^(?:ok$|success|result|outcome|status|err|exception)/i;
-
-/** Refuses a step that lacks an argument, or that has a field such as `ok`, unless the sample showed that. */
+/** Refuses a step that lacks an argument, or that has a new field, which may deny the step or replace another field. */
 const renderChangeTests = (steps: readonly MappedStep[], name: string): readonly string[] => {
   const required = steps.flatMap((step) =>
     sureArguments(step).flatMap(({ field, part }) =>
@@ -159,13 +157,12 @@ const renderChangeTests = (steps: readonly MappedStep[], name: string): readonly
     return `if (${fieldCode(field)} === undefined${condition}) throw new Error(${literal(`it lacks ${pathText(field.path)}`)});`;
   });
   const keys = new Set(steps.flatMap(({ entries }) => entries.flatMap(({ fields }) => Object.keys(fields))));
-  const seen = [...keys].filter((key) => DENYING_FIELD.test(key));
-  const isNew = seen.length === 0 ? "" : ` && !${literal(seen)}.includes(key)`;
   return [
     "// These records differ from the steps in the sample, so decide here what they mean.",
     ...missing,
-    `const denial = Object.keys(fields).find((key) => ${String(DENYING_FIELD)}.test(key) && fields[key] != null${isNew});`,
-    "if (denial) throw new Error(`its field ${denial} may deny the step`);",
+    `const known = ${literal([...keys])};`,
+    "const added = Object.keys(fields).filter((key) => fields[key] != null && !known.includes(key));",
+    "if (added.length > 0) throw new Error(`it has new fields (${added}); read them, or add them to known`);",
   ];
 };
 

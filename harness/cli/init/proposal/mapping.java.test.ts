@@ -513,12 +513,12 @@ describe.skipIf(!toolchain.ok)("the proposed config", () => {
   });
 
   test.each([
-    [{ ok: false }, "ok may deny"],
-    [{ errorMessage: "reset" }, "errorMessage may deny"],
+    [{ granted: false }, "new fields (granted)"],
+    [{ term: undefined, epoch: 2 }, "new fields (epoch)"],
     [{ node: undefined, nodeId: "s1" }, "lacks node"],
   ])("refuses a later step with %j", async (fields, reason) => {
     const { config } = await propose(STEPS);
-    expect(config.fromLog({ ...STEPS[0], error: null, requestId: 7 })).toEqual(EVENTS[0]);
+    expect(config.fromLog({ ...STEPS[0], error: null })).toEqual(EVENTS[0]);
     expect(() => config.fromLog({ ...STEPS[0], ...fields })).toThrow(reason);
   });
 

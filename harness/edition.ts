@@ -25,11 +25,11 @@ export const DOUBTS: Readonly<Record<string, DoubtRow>> = {
   CFG122: ["both", "A skipped line with all the words of a pattern is not a step.", "A row for that line"],
   CFG123: ["both", "The words of a message that its row leaves unmatched do not change its meaning.", "A row for the whole message, or `*`"],
   CFG124: ["pass", "A variable or an id that a `null` row names is not meant to be read.", "`{@before.x}` or `{_}`"],
-  CFG125: ["both", "A value with a mark such as `,` in it is one field, and no column before it is empty.", "The marks in the pattern"],
+  CFG125: ["both", "A value with a mark such as `,` in it is one field, and no value is missing, so that other text takes its place.", "A row with that text"],
   CFG126: ["both", "A value such as `unknown` is an ordinary name, and not the spec's value for none.", "A row with that text"],
   CFG127: ["both", "February had 29 days in a log without a year.", "A year in the log"],
   CFG128: ["both", "The lines are in the order of the steps, although their times go backwards.", "Sorting the log, `order` or `skew`"],
-  CFG129: ["both", "An unknown zone or `p.m.` after a time does not belong to it.", "That text in the pattern, or `fromLog`"],
+  CFG129: ["both", "An unknown zone or `p.m.` does not belong to a time, and a time without a zone is UTC like the others.", "That text in the pattern, or `fromLog`"],
   CFG130: ["both", 'A set of `"ids"` has no idle members, although the verdict changes with them.', "All members in the cfg"],
   CFG131: ["both", 'Members of the cfg that other constants name keep their meaning next to `"ids"`.', "The real ids in the cfg"],
   CFG132: ["divergence", "No line that was lost in a gap was late.", "`lateEvents`"],
@@ -47,7 +47,7 @@ export const DOUBTS: Readonly<Record<string, DoubtRow>> = {
   TRC076: ["pass", "An argument does not mean the choice with its name in a composed step or an alternative, or may mean any of several tests.", "`args` for the step, or distinct names"],
   TRC081: ["pass", "With `--every-order`, the nodes of a file with operations share a clock.", "`acknowledge`, or one file for each node"],
   VAC015: ["both", "Implausible times are correct.", "The right field, in milliseconds and as precise as the deadlines"],
-  VAC016: ["pass", "Times that are not dates, and too close for any deadline to pass, are in milliseconds.", "Dates, or `acknowledge`"],
+  VAC016: ["pass", "Times that are not dates, and too close to exceed any deadline or `skew`, are in milliseconds.", "Dates, or `acknowledge`"],
   VAC017: ["pass", "Events of one node with equal times, or without a time, may have overlapped.", "A finer clock, `at` on every step, or `after`"],
 };
 

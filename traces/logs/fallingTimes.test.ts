@@ -48,6 +48,8 @@ test.each<readonly [readonly unknown[]]>([
   [headed("10:00:01", "10:00:00")],
   [headed("1769904000.5", "1769904000.4")],
   [["ts=2026-01-02T10:00:01Z msg=step", "ts=2026-01-02T10:00:00Z msg=step"]],
+  [[{ timeMillis: 1769904000001 }, { timeMillis: 1769904000000 }]],
+  [[{ instant: { epochSecond: 1769904001 } }, { instant: { epochSecond: 1769904000 } }]],
   [[{ time: 1769904000001 }, { time: 1769904000000 }]],
   [[{ t: { $date: "2026-01-02T10:00:01Z" } }, { t: { $date: "2026-01-02T10:00:00Z" } }]],
   [[{ "@timestamp": "2026-01-02T10:00:01Z" }, { "@timestamp": "2026-01-02T10:00:00Z" }]],

@@ -36,7 +36,7 @@ export class UnreadTimes {
     run.last = step;
     this.#count += 1;
     if (step.at !== undefined || this.#count % Math.ceil(this.#count / SAMPLE_STEPS) !== 0) return;
-    const time = timeOf(step.record);
+    const time = loggerTimeOf(step.record);
     if (distanceOf(time, run.sampled) > TOLERANCE_MS) this.#fall ??= step.place;
     run.sampled = time ?? run.sampled;
   }
@@ -46,14 +46,14 @@ export class UnreadTimes {
     const reversed = [...this.#runs.values()].find(({ first, last }) =>
       first.at !== undefined && last.at !== undefined
         ? last.at < first.at
-        : distanceOf(timeOf(last.record), timeOf(first.record)) > 0,
+        : distanceOf(loggerTimeOf(last.record), loggerTimeOf(first.record)) > 0,
     );
     return this.#fall ?? reversed?.last.place;
   }
 }
 
 const TIME_FIELD =
-  /^(?:[@_]*(?:realtime_)?time(?:_?stamp)?|@?ts?|asctime|date(?:_?time)?|created(?:_?at)?)$/i;
+  /^(?:[@_]*(?:realtime_)?time(?:_?stamp)?(?:_?(?:millis|ms|us|ns))?|instant|@?ts?|asctime|date(?:_?time)?|created(?:_?at)?)$/i;
 
 /** A smaller number may be a duration or a counter. */
 const SINCE_1970 = /(?<![\w.])1\d{9,18}(?:\.\d+)?(?![\w.])/;
@@ -61,13 +61,16 @@ const SINCE_1970 = /(?<![\w.])1\d{9,18}(?:\.\d+)?(?![\w.])/;
 const ANY_TIME = new RegExp(`${TIMESTAMP.source}|${SINCE_1970.source}`);
 
 /** Returns the time that a logger has added to a record, and not one that its message mentions. */
-const timeOf = (record: unknown): string | undefined => {
+export const loggerTimeOf = (record: unknown): string | undefined => {
   const fields = fieldSourcesOf(record).flatMap((source) =>
     isObject(source) ? Object.entries(source).filter(([key]) => TIME_FIELD.test(key)) : [],
   );
   const headers = textsOf(record).map((text) => text.slice(0, text.length - withoutHeader(text).length));
-  // MongoDB writes `{ "$date": ... }`.
-  return [...fields.map(([, value]) => (isObject(value) ? value["$date"] : value)), ...headers]
+  // MongoDB and Log4j write an object.
+  return [
+    ...fields.map(([, value]) => (isObject(value) ? (value["$date"] ?? value["epochSecond"]) : value)),
+    ...headers,
+  ]
     .map((value) =>
       ["string", "number", "bigint"].includes(typeof value) ? ANY_TIME.exec(String(value))?.[0] : undefined,
     )

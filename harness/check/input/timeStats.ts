@@ -13,8 +13,8 @@ export interface TimeStats {
   readonly unlikely?: number;
   /** Set if all times are dates or 0, but not all of one kind, as if some were in seconds or were missing. */
   readonly hasMixedUnits?: true;
-  /** Set if all times are whole seconds. */
-  readonly hasWholeSeconds?: true;
+  /** Whether all logs, or only some, have several times that are all whole seconds. */
+  readonly wholeSeconds?: "all" | "some";
   /** The largest amount by which `at` decreases within a log. */
   readonly stepBack: number;
   /** The first lines of a trace file at which `at` decreases. */
@@ -36,7 +36,10 @@ export const isDateIn = (unit: number, time: number): boolean => time * unit >= 
 
 export const durationOf = ({ longestRun, min, max }: TimeStats): number => longestRun ?? max - min;
 
-export const hasDates = ({ min }: TimeStats): boolean => isDateIn(1, min);
+/** A time without a year is placed around the year 2000. */
+const FIRST_DATE = Date.UTC(1999, 0);
+
+export const hasDates = ({ min }: TimeStats): boolean => min >= FIRST_DATE && min < 3e12;
 
 /** The lengths of seconds, milliseconds, microseconds and nanoseconds. */
 const UNITS = [1e3, 1, 1e-3, 1e-6];
@@ -50,16 +53,29 @@ const kindOfTime = (time: number): number =>
 /** In milliseconds, this is more than 300 years. */
 const MAX_TIME = 1e13;
 
+interface LogTimes {
+  /** Whether the log needs no further times. */
+  isTimed: boolean;
+  /** The number of its times, or -Infinity unless they are all whole seconds. */
+  wholeSeconds: number;
+  /** The latest `at` of each node. */
+  readonly latest: Map<string | undefined, number>;
+}
+
+const wholeSecondsOf = (logs: readonly LogTimes[]): Pick<TimeStats, "wholeSeconds"> => {
+  const counts = logs.map(({ wholeSeconds }) => wholeSeconds);
+  if (counts.reduce((sum, count) => sum + count, 0) > 1) return { wholeSeconds: "all" };
+  return counts.some((count) => count > 1) ? { wholeSeconds: "some" } : {};
+};
+
 /** Creates a collector for the events of a trace, which must be added in order. */
 export const createTimeCollector = () => {
   const totals = { count: 0, min: Infinity, max: -Infinity, stepBack: 0, late: 0 };
   const operations = { count: 0, began: 0, ended: 0 };
-  /** For each log, whether it needs no further times, and the latest `at` of each node. */
-  const logs = new Map<string | undefined, { isTimed: boolean; latest: Map<string | undefined, number> }>();
+  const logs = new Map<string | undefined, LogTimes>();
   let unlikely: number | undefined;
   let falls: Falls | undefined;
   let kinds = 0;
-  let hasWholeSeconds = true;
   const add = (
     { file, line, isUntimed, hasInferredTime, timeFallsIn }: Omit<LocatedEvent, "event">,
     event: TraceEvent,
@@ -68,7 +84,11 @@ export const createTimeCollector = () => {
     if (timeFallsIn !== undefined) falls = { [timeFallsIn]: { file, line }, ...falls };
     const first = isUntimed || hasInferredTime ? undefined : (began ?? ended ?? at);
     if (first === undefined && event.action === "Init") return;
-    const log = logs.get(file) ?? { isTimed: false, latest: new Map<string | undefined, number>() };
+    const log = logs.get(file) ?? {
+      isTimed: false,
+      wholeSeconds: 0,
+      latest: new Map<string | undefined, number>(),
+    };
     logs.set(file, log);
     // A recorder writes times only from its first operation on.
     log.isTimed ||= first !== undefined || event.nodeSeq !== undefined;
@@ -76,7 +96,7 @@ export const createTimeCollector = () => {
     const last = ended ?? first;
     totals.count += 1;
     if ((kinds & OTHER_TIME) === 0) kinds |= kindOfTime(first) | kindOfTime(last);
-    hasWholeSeconds &&= first % 1000 === 0 && last % 1000 === 0;
+    log.wholeSeconds = first % 1000 === 0 && last % 1000 === 0 ? log.wholeSeconds + 1 : -Infinity;
     totals.min = Math.min(totals.min, first);
     totals.max = Math.max(totals.max, last);
     if (typeof late === "object") totals.late = Math.max(totals.late, late.ms);
@@ -99,7 +119,7 @@ export const createTimeCollector = () => {
       ...(unlikely !== undefined && { unlikely }),
       ...(falls && { falls }),
       ...((kinds & OTHER_TIME) === 0 && (kinds & (kinds - 1)) !== 0 && { hasMixedUnits: true as const }),
-      ...(hasWholeSeconds && { hasWholeSeconds: true as const }),
+      ...wholeSecondsOf([...logs.values()]),
       ...(untimedLog !== undefined && { untimedLog }),
       isDistributed: logs.size > 1 || [...logs.values()].some(({ latest }) => latest.size > 1),
       operations: { ...operations },

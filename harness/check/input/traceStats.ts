@@ -25,7 +25,10 @@ export interface EventStats {
   readonly actions: Readonly<Record<string, number>>;
   /** The values logged for each argument, keyed by `Action.parameter`. */
   readonly args: Readonly<Record<string, ValueSummary>>;
-  /** The arguments of events that name alternatives, as `A|B.parameter` for each pair of them, in both orders. */
+  /**
+   * The arguments that several actions receive: `A|B.parameter` for each pair of alternatives, in both orders, and
+   * `Event.argument` for a composed event.
+   */
   readonly sharedArgs?: readonly string[];
   /** The values logged for each variable that some event constrains. */
   readonly variables: Readonly<Record<string, ValueSummary>>;
@@ -76,6 +79,8 @@ export const createStatsCollector = (constants: TraceHeader["constants"] = {}) =
     const { event: logged } = located;
     timeCollector.add(located, logged);
     const steps = stepsAsLogged(located, declarations);
+    if (logged.action !== undefined && declarations?.compose.has(logged.action) === true)
+      for (const name in logged.args) tally.composedArgs.add(`${logged.action}.${name}`);
     const counted = steps.length === 1 ? steps : withoutRepetitions(steps);
     // The check of a pre-state may be merged with the step that follows it.
     const first = steps[0];
@@ -99,6 +104,7 @@ export const createStatsCollector = (constants: TraceHeader["constants"] = {}) =
 /** Counts what steps log. Each name is looked up only once, because a log may have millions of steps. */
 class StepTally {
   hash: ReturnType<typeof createBufferedHash> | undefined;
+  readonly composedArgs = new Set<string>();
   readonly #counts = { events: 0, withoutAction: 0, withoutArgs: 0, withoutState: 0 };
   readonly #actions = new Registry<string, Counter>(() => ({ count: 0 }));
   readonly #results = new Registry<string, Counter>(() => ({ count: 0 }));
@@ -153,11 +159,12 @@ class StepTally {
   }
 
   fields(): Omit<TraceStats, "traces"> {
-    const sharedArgs = [...this.#byLoggedAction.values()].flatMap(({ pairs, args }) =>
+    const ofAlternatives = [...this.#byLoggedAction.values()].flatMap(({ pairs, args }) =>
       pairs.flatMap((pair) => [...args.keys()].map((name) => `${pair}.${name}`)),
     );
+    const sharedArgs = union(ofAlternatives, [...this.composedArgs]);
     return {
-      ...(sharedArgs.length > 0 && { sharedArgs: union(sharedArgs) }),
+      ...(sharedArgs.length > 0 && { sharedArgs }),
       results: toCounts(this.#results),
       ...this.#counts,
       actions: toCounts(this.#actions),

@@ -41,7 +41,9 @@ test.each<readonly [string, readonly Entry[], TimeSettings, string]>([
   ["responses in microseconds", [{ began: NOW, ended: NOW * 1000 }], {}, "different units"],
   ["invocations at 0", [{ began: 0, ended: NOW }], {}, "different units"],
   ["a client with seconds", operations(NOW, NOW / 1000), {}, "different units"],
-  ["a clock that is coarser than a deadline", at(NOW, NOW + 1000), { deadline: 999 }, "whole seconds"],
+  ["a clock that is coarser than a deadline", at(NOW, NOW + 1000), { deadline: 9999 }, "whole seconds"],
+  ["one log with whole seconds", inTwoLogs(at(NOW, NOW + 1, NOW + 2000)), { skew: 999 }, "whole seconds"],
+  ["dates next to uptimes", inTwoLogs(at(NOW, 2000)), { skew: 5 }, "kinds of clock"],
   ["equal times", at(2026, 2026), DEADLINE, "the same time"],
   ["times that fromHistory separated", operations(7, 7.000001), DEADLINE, "almost the same time"],
   ["operations at one time", operations(7, 7), {}, "the same time"],
@@ -57,7 +59,10 @@ test.each<readonly [string, readonly Entry[], TimeSettings, string]>([
 
 test.each<readonly [string, readonly Entry[], TimeSettings]>([
   ["nanoseconds since the start", operations(0, 5e6, 2e9, 2e12), {}],
-  ["whole seconds for a deadline of a second", at(NOW, NOW + 2000), { deadline: 1000 }],
+  ["whole seconds for a long deadline", at(NOW, NOW + 20_000), { deadline: 10_000 }],
+  ["whole seconds within the skew", inTwoLogs(at(NOW, NOW + 1, NOW + 2000)), { skew: 1000 }],
+  ["whole seconds in all logs", inTwoLogs(at(NOW, NOW + 1000, NOW + 2000)), { skew: 5 }],
+  ["a run that is longer than the skew", inTwoLogs(at(1, 7)), { skew: 5 }],
   ["milliseconds", inUnit(1), DEADLINE],
   ["a unit that nothing depends on", inUnit(1000), {}],
   ["any unit with a skew of 0", inTwoLogs(inUnit(1e-6)), { skew: 0 }],
@@ -72,4 +77,9 @@ test.each<readonly [string, readonly Entry[], TimeSettings]>([
 test("reports a wrong unit for a divergence too, and only advises if a run is shorter than the deadline", () => {
   expect(warningsFor(inUnit(1e-3), DEADLINE, "diverges")).toHaveLength(1);
   expect(warningsFor(at(0.25, 90.5), DEADLINE)).toMatchObject([{ code: "VAC016", advisory: true }]);
+});
+
+test("doubts the unit of a run within the skew, but not that of syslog's dates", () => {
+  expect(warningsFor(inTwoLogs(at(1, 6)), { skew: 5 })).toMatchObject([{ code: "VAC016", advisory: true }]);
+  expect(warningsFor(at(Date.UTC(2000, 4), Date.UTC(2000, 4) + 1), DEADLINE)).toMatchObject([{ hint: true }]);
 });

@@ -57,11 +57,9 @@ export const timeWarnings = (
   const spans = (undated.length > 0 ? undated : plausible).map(({ times }) => durationOf(times));
   const hint = undated.length === 0 || undefined;
   const falling = timed.flatMap(({ file, times }) => warnFallingTimes(file, times, settings)).slice(0, 1);
-  return [
-    ...warnings,
-    ...warnShortRuns(spans, settings).map((warning) => ({ ...warning, hint })),
-    ...falling,
-  ];
+  const shortRuns = warnShortRuns(spans, settings).map((warning) => ({ ...warning, hint }));
+  const distributed = undated.flatMap(({ times }) => (times.isDistributed ? durationOf(times) : []));
+  return [...warnings, ...shortRuns, ...warnRunsWithinSkew(distributed, settings), ...falling];
 };
 
 /** With `skew`, the lines order only the events of each node. */
@@ -140,23 +138,39 @@ const findWrongUnit = (times: TimeStats, settings: TimeSettings): Finding | unde
     : undefined;
 };
 
-const findMixedUnits = (times: TimeStats, settings: TimeSettings): Finding | undefined =>
-  times.hasMixedUnits && times.operations.count > 0 && findWrongUnit(times, settings) === undefined
-    ? {
-        message: `the times of the operations, from ${times.min} to ${times.max}, seem to be in different units`,
-        repair: "Take began and ended of all operations from the same kind of clock, and convert them alike.",
-        advisory: true,
-      }
-    : undefined;
+const findMixedUnits = (times: TimeStats, settings: TimeSettings): Finding | undefined => {
+  const { hasMixedUnits, operations, min, max } = times;
+  const isMixed =
+    (hasMixedUnits === true && operations.count > 0) ||
+    (settings.skew !== undefined && isDateIn(1, max) && max > 100 * min);
+  if (!isMixed || findWrongUnit(times, settings) !== undefined) return undefined;
+  return {
+    message: `the times, from ${min} to ${max}, seem to be in different units or from different kinds of clock`,
+    repair: "Take all times from the same kind of clock, and convert them alike.",
+    advisory: true,
+  };
+};
 
-const findCoarseClock = (times: TimeStats, { deadline = Infinity }: TimeSettings): Finding | undefined =>
-  times.hasWholeSeconds && hasDates(times) && times.max > times.min && deadline < 1000
-    ? {
-        message: `all times are whole seconds, so they cannot show whether the deadline of ${formatMilliseconds(deadline)} was met`,
-        repair: "Log the milliseconds too.",
-        advisory: true,
-      }
-    : undefined;
+/** Whole seconds measure a longer deadline with an error of less than a tenth. */
+const MIN_COARSE_DEADLINE = 10_000;
+
+const findCoarseClock = (times: TimeStats, settings: TimeSettings): Finding | undefined => {
+  const { wholeSeconds, min, max } = times;
+  const { deadline = Infinity, skew = Infinity } = settings;
+  if (wholeSeconds === undefined || !hasDates(times) || max === min) return undefined;
+  if (deadline < MIN_COARSE_DEADLINE)
+    return {
+      message: `a log has only whole seconds, which cannot show whether the deadline of ${formatMilliseconds(deadline)} was met`,
+      repair: "Log the milliseconds too.",
+      advisory: true,
+    };
+  if (wholeSeconds === "all" || skew >= 1000) return undefined;
+  return {
+    message: `one log has only whole seconds, so its times may be further from those of the others than the skew of ${formatMilliseconds(skew)}`,
+    repair: "Log the milliseconds too, or add 1000 to skew.",
+    advisory: true,
+  };
+};
 
 /** Times count as equal if they are less than this many milliseconds apart on average, as fromHistory separates equal times. */
 const MIN_INTERVAL = 1e-4;
@@ -214,5 +228,17 @@ const warnShortRuns = (spans: readonly number[], { deadline }: TimeSettings): re
     },
   ];
 };
+
+const warnRunsWithinSkew = (spans: readonly number[], { skew = 0 }: TimeSettings): readonly Problem[] =>
+  skew === 0 || spans.length === 0 || spans.some((span) => span > skew)
+    ? []
+    : [
+        {
+          code: "VAC016",
+          message: `the times order no events of different nodes, because no conforming run is longer than the skew of ${formatMilliseconds(skew)}`,
+          repair: "If the runs took longer, convert their times to milliseconds.",
+          advisory: true,
+        },
+      ];
 
 const formatMilliseconds = (duration: number): string => `${Number(duration.toFixed(3))} ms`;

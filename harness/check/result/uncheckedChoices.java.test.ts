@@ -57,6 +57,7 @@ test.runIf(toolchain.ok).each([
   const verdicts = {
     Implicit: doubted,
     "Twice | Post": doubted,
+    Send: "conforms",
     Passed: "diverges",
     Withheld: "conforms",
     "Take | Post": "conforms",

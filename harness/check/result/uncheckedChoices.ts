@@ -1,5 +1,4 @@
 import type { Problem } from "../../../traces/problem.ts";
-import { splitActionNames, type CompositionStep } from "../../spec/actions/actionContext.ts";
 import {
   allPicksOf,
   hasArgument,
@@ -79,19 +78,11 @@ const ambiguousChoices = ({
   ),
   ...[...(declarations?.compose ?? [])].flatMap(([event, steps]) =>
     steps.flatMap(({ action, omittedPicks = [] }) =>
-      omittedPicks.map((name) => ({ event, action, name, loggedAs: receiversOf(name, steps) })),
+      omittedPicks.map((name) => ({ event, action, name, loggedAs: [`${event}.${name}`] })),
     ),
   ),
 ];
 
-const receiversOf = (argument: string, steps: readonly CompositionStep[]): readonly string[] =>
-  steps.flatMap(({ action, args = {} }) =>
-    Object.keys(args)
-      .filter((parameter) => args[parameter] === argument)
-      .flatMap((parameter) => splitActionNames(action).map((name) => `${name}.${parameter}`)),
-  );
-
-/** The statistics count the steps of a composed event, so a run that logs such a step on its own is affected too. */
 export const uncheckedChoiceWarnings = (
   traces: readonly ValidatedTrace[],
   choices: readonly UncheckedChoice[] = [],

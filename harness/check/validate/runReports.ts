@@ -18,6 +18,7 @@ import {
   unusedTimestampWarnings,
 } from "./runWarnings.ts";
 import type { MeteredSession } from "./session.ts";
+import { createUnreadClockCheck } from "./unreadClocks.ts";
 import { withViolatedProperties } from "./violatedProperties.ts";
 import type { DecidedTrace } from "./validateSources.ts";
 import { addDoubt } from "../result/doubtedRuns.ts";
@@ -36,6 +37,7 @@ export const completeRunReports = async (
 ): Promise<RunReports> => {
   const decided = await withViolatedProperties(searched, spec, session);
   const describe = createRunDescriber(spec);
+  const checkUnreadClocks = createUnreadClockCheck();
   const traces: ValidatedTrace[] = [];
   const reordered = new Map<string, Trace>();
   for (const { file, outcome, trace, logs, position, order } of decided) {
@@ -43,7 +45,10 @@ export const completeRunReports = async (
     const input = logs && runName(logs);
     const mayIgnoreTimes =
       spec.declarations?.skew === undefined && report.verdict === "conforms" && session.everyOrder !== true;
-    const doubts = trace && mayIgnoreTimes ? contradictedTimeWarnings(trace, order, logs?.files) : [];
+    const doubts =
+      trace && mayIgnoreTimes
+        ? [...contradictedTimeWarnings(trace, order, logs?.files), ...(await checkUnreadClocks(trace))]
+        : [];
     traces.push({
       file,
       ...(input !== file && { input }),

@@ -27,6 +27,7 @@ test.each([
 
 test.each([
   ["vote node=", ["CFG122", undefined]],
+  ["Vote node=a", ["CFG122", true]],
   ["node=a vote", ["CFG122", true]],
   ["a,,1", ["CFG122", true]],
   ["no vote, yet", undefined],

@@ -180,9 +180,10 @@ const compileFirstField = (
     const [first = ""] = new ValueScanner(word).split(nextColumn ?? nextField);
     if (nextColumn !== undefined) return first;
     nextField.lastIndex = first.length;
-    // `cn=ann,ou=sales` is one value that consists of pairs, and `ann,pid=1` may be one unless it follows a key.
+    // `cn=ann,ou=sales` and `text/html;charset=utf8` are single values, and `ann,pid=1` may be one without a key.
     const mayBeWhole =
-      first.includes(nextField.exec(word)?.[1] ?? "") || !(followsKey || /^\d+$/.test(first));
+      first.includes(nextField.exec(word)?.[1] ?? "") ||
+      !(followsKey ? !first.includes("/") : /^\d+$/.test(first));
     return mayBeWhole ? word : first;
   };
 };

@@ -5,7 +5,7 @@ const FAILURES =
   "reject(?:ed|ion)?|den(?:y|ied|ial)|refus(?:ed|al)|fail(?:ed|ure)?|abort(?:ed)?|cancell?(?:ed)?|ignored|dropped|skipped|timeout|error|exception|invalid|stale|lost";
 
 /** The words that change the meaning of the word after them, as in `pre-vote`. */
-const PREFIXES = `pre|post|non?|not|un|re|de|dis|mis|ex|anti|semi|half|pseudo|${FAILURES}`;
+const PREFIXES = `pre|post|non?|not|un|de|dis|mis|ex|anti|semi|half|pseudo|dry|duplicate|${FAILURES}`;
 
 /** The words that change the meaning of the word before them, as in `vote-request`. */
 const SUFFIXES = `request(?:ed)?|attempt(?:ed)?|pending|${FAILURES}`;
@@ -28,6 +28,9 @@ const wordsIn = (name: string): readonly string[] => name.match(/[A-Z]?[a-z]+|[A
 
 /** Returns whether a name such as `vote_rejected` ends with a failure. */
 const endsWithFailure = (name: string): boolean => FAILURE.test(wordsIn(name).at(-1) ?? "");
+
+/** Returns whether a word denies a step, as in `not voted` and `vote from  rejected`. */
+export const isDenial = (word: string): boolean => /^(?:not?|never)$/i.test(word) || FAILURE.test(word);
 
 /** Returns whether a name such as `PreVote` or `VoteFailure` may say what happened, and not who logged it. */
 export const mayBeOutcome = (name: string): boolean =>

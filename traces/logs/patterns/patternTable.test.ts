@@ -85,7 +85,7 @@ test.each<readonly [string, string, readonly string[] | undefined]>([
   ["in|{o}", "in|17|1", ["17"]],
   ["in|{o}|", "in|17|1|", ["17"]],
   ["in;{o};", "in;17;1;", ["17"]],
-  ...["cn=a,ou=b", "/a?b=1&c=2", "a:1,b:2", "P(1,y=2)", '"a,b=1"'].map(
+  ...["cn=a,ou=b", "text/html;charset=utf8", "/a?b=1&c=2", "a:1,b:2", "P(1,y=2)", '"a,b=1"'].map(
     (word) => ["is: {x}", `is: ${word}`, [word]] as const,
   ),
   ["{@time} * up", "1234567890 20260101-10:00:00 2026-01-02 10:00:00 up", ["2026-01-02 10:00:00"]],

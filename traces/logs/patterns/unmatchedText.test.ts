@@ -76,6 +76,7 @@ test.each<readonly [string, unknown]>([
   ["vote node={n}", "vote node=a ok=false try=2"],
   ["vote node={n}", "vote node=a, but {too} late"],
   ["vote node={n}", "vote node=a 409"],
+  ["vote node={n}", "vote node=a -"],
   ["vote node={n}", `${"no ".repeat(99)}vote node=a${" no".repeat(99)}`],
   ["{@time} vote", "2026-01-02 10:00:00 vote: denied"],
   ["{n} voted", "INFO ann never voted"],

@@ -11,7 +11,7 @@ import { escapePattern } from "./parsePattern.ts";
 import type { Doubt, PatternRow } from "./patternTypes.ts";
 import { fieldSourcesOf, hasLogfmtMessage, textsOf } from "./recordText.ts";
 
-/** A symbol such as ✗ counts as a word, and so does a sign directly before the match. */
+/** A symbol such as ✗ counts as a word, and so does a sign directly before the match, or alone at the end. */
 const WORD = /[\p{L}\p{N}\p{So}]/u;
 const SIGN = /(?<!\S)[-+!~]$/;
 
@@ -39,7 +39,7 @@ const wordsBefore = (text: string, row: PatternRow): string => {
 const wordsAfter = (text: string, row: PatternRow): string => {
   if (text === "") return text;
   const rest = (findEmbeddedJson(text)?.[0] ?? text).replace(TRAILING_LOGGER, "").trimEnd();
-  return WORD.test(withoutKnownPairs(rest, row)) ? rest : "";
+  return WORD.test(withoutKnownPairs(rest, row)) || /\s[-+!?]$/.test(rest) ? rest : "";
 };
 
 /** Returns CFG123 if a row leaves a part of a record unread that may deny the step. */

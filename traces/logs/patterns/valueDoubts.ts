@@ -1,7 +1,9 @@
 // The doubts about the values that a row reads, or does not read.
 
 import { excerpt, jsonText } from "../../format/jsonValue.ts";
+import { withoutHeader } from "./lineHeader.ts";
 import type { TextMatch } from "./matchPattern.ts";
+import { isDenial } from "./outcomeWords.ts";
 import { escapePattern } from "./parsePattern.ts";
 import type { Doubt, PatternRow } from "./patternTypes.ts";
 import { UNREAD_ZONE } from "./timestamps.ts";
@@ -113,22 +115,33 @@ export const findDroppedText = (
   ];
 };
 
-export const LEVEL_NAMES: ReadonlySet<string> = new Set([
-  "TRACE",
-  "DEBUG",
-  "INFO",
-  "WARN",
-  "WARNING",
-  "ERROR",
-]);
+const LEVEL_NAMES: ReadonlySet<string> = new Set(["TRACE", "DEBUG", "INFO", "WARN", "WARNING", "ERROR"]);
 
-export const levelAsValue = (row: PatternRow, level: string): Doubt =>
-  doubtOf(
+/** Returns whether the first value of a row is the end of the line's header, such as a time or `[main]`. */
+const endsHeader = ({ text, start, values: [value = ""], starts }: TextMatch): boolean =>
+  starts[0] === start &&
+  /[.:\]]/.test(value) &&
+  /^:? /.test(text.slice(start + value.length)) &&
+  withoutHeader(text.slice(0, text.indexOf(" ", start + value.length) + 1)) === "";
+
+/** Returns CFG125 if a name may be the text next to an empty value. `isId` says that the spec has a set of names there. */
+export const findMissingName = (
+  row: PatternRow,
+  match: TextMatch,
+  { index, name, isId }: { readonly index: number; readonly name: string; readonly isId: boolean },
+): Doubt | undefined => {
+  const isOtherText =
+    LEVEL_NAMES.has(name) ||
+    (index === 0 && endsHeader(match)) ||
+    (isId && name === match.values[index] && (isDenial(name) || /^(?:\[.*\]|\{.*\})$/s.test(name)));
+  if (!isOtherText) return undefined;
+  return doubtOf(
     "CFG125",
     row,
-    `reads ${level} as a value, although it may be the level of a line whose value is empty`,
-    `Add a row above with ${level} in place of the placeholder.`,
+    `reads ${excerpt(name)} as a value, although it may be other text of a line whose value is missing`,
+    "Add a row above with this text in place of the placeholder.",
   );
+};
 
 /** Returns CFG129 if a row passes over what may be the zone of its time, or its half of the day. */
 export const findUnreadZone = (
@@ -146,6 +159,14 @@ export const findUnreadZone = (
     "If all logs have this text, write it in the pattern. Otherwise convert the time in fromLog.",
   );
 };
+
+export const missingZone = (row: PatternRow): Doubt =>
+  doubtOf(
+    "CFG129",
+    row,
+    "reads the times of logs in which only some have a zone, and takes the others for UTC",
+    "Unless that is so, log the zone everywhere, or add it in fromLog.",
+  );
 
 export const possibleNone = (row: PatternRow, value: string): Doubt =>
   doubtOf(

@@ -234,6 +234,17 @@ describe.skipIf(!toolchain.ok)("patterns", () => {
     ...["db:80", '"a,b"', "YQ==", "Id(a=1,b=2)"].map(
       (word) => ["in {t}", "Arrive", `in ${word}`, undefined] as const,
     ),
+    ...[
+      "10:00:00",
+      "10:00:00 INFO [main]",
+      "10:00:00 [INFO]",
+      "10:00:00 INFO org.acme.Depot:",
+      "not",
+      "[]",
+      "[object Object]",
+    ].map((text) => ["{t} arrives", "Arrive", `${text} arrives`, "CFG125"] as const),
+    ["{t} arrives", "Arrive", "10:00:00 INFO 10.0.0.1:80 arrives", undefined],
+    ["in {t}", "Arrive", "in  rejected", "CFG125"],
     ["in {t},*", "Arrive", "in a,2", undefined],
     ["in {t} now", "Arrive", "in a,ok=false now", "CFG125"],
     ["in {t}", "Arrive", "in a,pid=1", "CFG125"],

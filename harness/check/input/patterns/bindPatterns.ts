@@ -96,6 +96,7 @@ const createContext = (plan: MappingPlan, spec: LoadedSpec): BuildContext => {
     reader,
     times: new TimeReader(),
     longestDuration,
+    comparesTimes: longestDuration > 0 || spec.declarations?.skew !== undefined,
     isFreeName: (action, argument) => ["STRING", ...idConstants].includes(domainsOf(spec)(action)(argument)),
     namesLikeNone: memoizeByIdentity(() => new Set()),
   };

@@ -15,10 +15,10 @@ import { fieldOf, fieldSourcesOf } from "../../../../traces/logs/patterns/record
 import {
   findDroppedText,
   findJoinedFields,
+  findMissingName,
   findStreamSuffix,
   findUnreadZone,
-  LEVEL_NAMES,
-  levelAsValue,
+  missingZone,
   possibleNone,
   unknownLeapDay,
 } from "../../../../traces/logs/patterns/valueDoubts.ts";
@@ -55,6 +55,8 @@ export interface BuildContext {
   readonly times: TimeReader;
   /** The longest of `skew` and the deadlines, in milliseconds. */
   readonly longestDuration: number;
+  /** Whether `skew` or a deadline is set. */
+  readonly comparesTimes: boolean;
   /** Returns whether an argument may be any name, but never the spec's value for none. */
   readonly isFreeName: (action: string, argument: string) => boolean;
   /** The words such as `-` that these arguments have had in a log. They are names in the rest of that log too. */
@@ -76,12 +78,13 @@ const PLAIN_WORD = /^[\w.-]*$/;
 /** Returns a function that adds the doubts about a value that is read as a name. */
 const createNameCheck = (row: PatternRow) => {
   const isFromFile = row.placeholders.map(({ field = "" }) => FILE_FIELD.test(field));
-  return (name: string, source: number, { match, doubts }: Line): string => {
+  return (name: string, source: number, { match, doubts }: Line, isId = false): string => {
     const doubt = PLAIN_WORD.test(name) ? undefined : findJoinedFields(row, match, source);
     if (doubt !== undefined) doubts.push(doubt);
     const suffix = isFromFile[source] === true ? findStreamSuffix(row, name) : undefined;
     if (suffix !== undefined) doubts.push(suffix);
-    if (LEVEL_NAMES.has(name)) doubts.push(levelAsValue(row, name));
+    const missing = findMissingName(row, match, { index: source, name, isId });
+    if (missing !== undefined) doubts.push(missing);
     return name;
   };
 };
@@ -89,7 +92,7 @@ const createNameCheck = (row: PatternRow) => {
 /** Returns the builders for single placeholders of a row. */
 const createValueBuilders = (
   row: PatternRow,
-  { reader, times, longestDuration, namesLikeNone }: BuildContext,
+  { reader, times, longestDuration, comparesTimes, namesLikeNone }: BuildContext,
 ) => {
   const { placeholders } = row;
   const textAt = (
@@ -119,7 +122,7 @@ const createValueBuilders = (
       if (Array.isArray(value)) line.doubts.push(...findDroppedText(row, line.match, source));
       if (typeof value !== "string" || isSpecName(value, place)) return value;
       if (mayBeNone(value, place)) line.doubts.push(possibleNone(row, value));
-      return checkName(value, source, line);
+      return checkName(value, source, line, place.facts.elementOf.size > 0);
     });
   const eventFieldOf = ({ name, source }: Target): Entries => {
     const entry = (field: keyof ReturnedEvent, read: (text: string, line: Line) => string): Entries => [
@@ -139,7 +142,9 @@ const createValueBuilders = (
       if (zone !== undefined) doubts.push(zone);
       if (longestDuration > 0 && mayFollowLeapDay(text, order, longestDuration))
         doubts.push(unknownLeapDay(row));
-      return times.read(text, order, place);
+      const time = times.read(text, order, place);
+      if (times.mixesZones && comparesTimes) doubts.push(missingZone(row));
+      return time;
     });
   };
   return { valueAt, eventFieldOf };

@@ -29,10 +29,18 @@ export class TimeReader {
   /** The range of all times without a year. */
   #min = Infinity;
   #max = -Infinity;
+  /** Whether the times so far have had a zone. */
+  readonly #zones = new Set<boolean>();
+
+  /** Whether some times have a zone, and others have none. */
+  get mixesZones(): boolean {
+    return this.#zones.size > 1;
+  }
 
   /** Throws a `LineError`. */
   read(text: string, order: DateOrder | undefined, { earlier: log }: Pick<LogPlace, "earlier">): string {
-    const { time, hasYear } = parseLoggedTime(text, order);
+    const { time, hasYear, hasZone } = parseLoggedTime(text, order);
+    this.#zones.add(hasZone);
     const latest = this.#latest.get(log);
     if (latest !== undefined && hasYear !== (latest === null))
       throw new LineError("only some times of this log have a year");
@@ -76,11 +84,16 @@ export class TimeReader {
 }
 
 const parseLoggedTime = (text: string, order: DateOrder | undefined) => {
-  if (/^1\d{9}(?:\.\d+)?$/.test(text)) return { time: toMilliseconds(text, 3), hasYear: true };
+  if (/^1\d{9}(?:\.\d+)?$/.test(text)) return { time: toMilliseconds(text, 3), hasYear: true, hasZone: true };
   const direct = parseTime(text);
   const standard = direct ? undefined : toStandardTime(text, order);
   const parsed = direct ?? (standard && parseTime(standard.text));
-  if (parsed !== undefined) return { time: formatDecimal(parsed.number), hasYear: standard?.hasYear ?? true };
+  if (parsed !== undefined)
+    return {
+      time: formatDecimal(parsed.number),
+      hasYear: standard?.hasYear ?? true,
+      hasZone: parsed.hasZone,
+    };
   throw new LineError(
     "a time needs a form such as 2026-01-31 23:59:59 +0100; for a number, write @seconds or @ms",
   );

@@ -145,6 +145,18 @@ describe("the edition", { tags: "nightly" }, () => {
         ),
       },
     ],
+    [
+      "TRC071",
+      "conforms",
+      `${ROWS}, merge: true`,
+      { "a.log": "10:00:05 in 1\n", "b.log": "10:00:01 out 1\n" },
+    ],
+    [
+      "CFG129",
+      "conforms",
+      'patterns: { "{@time} in {a}": "In", "{@time} out {a}": "Out" }, merge: true, skew: 0',
+      { "a.log": "2026-01-01 10:00:05Z in 1\n", "b.log": "2026-01-01 12:00:01 out 1\n" },
+    ],
     ["TRC019", "diverges", ROWS, { "a.log": "out 1" }],
     ["TRC065", "conforms", ROWS, { "a.log": "out 1\n", "a.log.1": "in 1\n" }],
     [
@@ -346,7 +358,7 @@ Next == \E u \in User : Sell(u)
   });
 
   test("compares the times of a trace file only within each node if skew is set", async () => {
-    const logs = { "a.ndjson": lines({ node: "a", at: 2 }, { node: "b", at: 1 }) };
+    const logs = { "a.ndjson": lines({ node: "a", at: 9 }, { node: "b", at: 1 }) };
     expect((await check("edition: 2027, skew: 5", logs)).results).toEqual(["conforms"]);
     expect((await check("edition: 2027", logs)).results).toEqual(["CFG128"]);
   });

@@ -171,19 +171,19 @@ const compileFirstField = (
 ): ((word: string) => string) => {
   if (isUnchecked(placeholder)) return (word) => word;
   const sign = /: ?$/.test(prefix) ? "[=:]" : "=";
-  const followsKey = /[=:] ?$/.test(prefix);
+  const isLastPair = /[=:] ?$/.test(prefix) && suffix.trim() === "";
   const nextField = new RegExp(String.raw`${FIELD_MARK.source}["']?[\p{L}_][\p{L}\w.-]*["']?(${sign})`, "uy");
   const mark = prefix.slice(-1);
   const isLastColumn = COLUMN_MARK.test(mark) && ["", mark].includes(suffix.trim());
   const nextColumn = isLastColumn ? new RegExp(`[${mark}]`, "y") : undefined;
   return (word) => {
     const [first = ""] = new ValueScanner(word).split(nextColumn ?? nextField);
-    if (nextColumn !== undefined) return first;
+    // Anything but a number or an id with digits may contain the mark, unless the pattern shows where it ends.
+    const isId = /\d/.test(first) && !first.includes("/");
+    if (nextColumn !== undefined) return isId || suffix !== "" ? first : word;
     nextField.lastIndex = first.length;
-    // `cn=ann,ou=sales` and `text/html;charset=utf8` are single values, and `ann,pid=1` may be one without a key.
-    const mayBeWhole =
-      first.includes(nextField.exec(word)?.[1] ?? "") ||
-      !(followsKey ? !first.includes("/") : /^\d+$/.test(first));
-    return mayBeWhole ? word : first;
+    // `cn=ann,ou=sales` and `text/html;charset=utf8` are single values.
+    if (first.includes(nextField.exec(word)?.[1] ?? "")) return word;
+    return isId || (isLastPair && !first.includes("/")) ? first : word;
   };
 };

@@ -168,7 +168,7 @@ const settingsWarning = (test: string): Problem => ({
   ...traceProblem(
     "TRC075",
     {},
-    `the traces of ${test} are validated as separate runs only because their constants or options differ`,
+    `the traces of ${test || "this test"} are validated as separate runs only because their constants or options differ`,
   ),
   repair:
     'If they are one run, give them the same constants and options. Otherwise give each run its own test, or set "merge": false.',
@@ -182,6 +182,6 @@ const READING_NAMES: Readonly<Record<Reading["kind"], string>> = {
 };
 
 const ambiguityWarning = (test: string, accepted: Reading, rejected: Reading): Problem => {
-  const message = `the traces of ${test} conform as ${READING_NAMES[accepted.kind]}, but not as ${READING_NAMES[rejected.kind]}`;
+  const message = `the traces of ${test || "this test"} conform as ${READING_NAMES[accepted.kind]}, but not as ${READING_NAMES[rejected.kind]}`;
   return { ...traceProblem("TRC075", {}, message), about: [test] };
 };

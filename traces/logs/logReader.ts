@@ -357,7 +357,7 @@ export class LogReader {
       if (!isStep(event)) continue;
       if (this.#times.add(event, run)) this.counter.warn(FALLING_TIMES, { file, line, run });
       if (!hasComparableTime(event) && isOrderedByLine(event))
-        this.#unreadTimes.add({ record: value, at: event.at, place: { file, line, run } });
+        this.#unreadTimes.add({ record: value, at: event.at, file, line, run });
     }
   }
 

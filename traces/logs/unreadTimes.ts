@@ -15,29 +15,32 @@ const SAMPLE_STEPS = 1000;
 
 const TOLERANCE_MS = 1000;
 
-interface Step {
+interface Step extends RecordPlace {
   readonly record: unknown;
   /** Only a late step has it. */
   readonly at: number | undefined;
-  readonly place: RecordPlace;
 }
 
 /** Compares the times of the steps that only their lines order. */
 export class UnreadTimes {
-  readonly #runs = new Map<string | undefined, { readonly first: Step; last: Step; sampled?: string }>();
+  readonly #runs = new Map<
+    string | undefined,
+    { readonly first: Step; readonly last: Step; sampled?: string }
+  >();
   #count = 0;
   #fall: RecordPlace | undefined;
 
   add(step: Step): void {
-    let run = this.#runs.get(step.place.run);
+    let run = this.#runs.get(step.run);
     if (run === undefined && this.#runs.size < MAX_RUNS)
-      this.#runs.set(step.place.run, (run = { first: step, last: step }));
+      this.#runs.set(step.run, (run = { first: { ...step }, last: { ...step } }));
     if (run === undefined) return;
-    run.last = step;
+    // If some steps survived, V8 would allocate all of them in the old generation.
+    Object.assign(run.last, step);
     this.#count += 1;
     if (step.at !== undefined || this.#count % Math.ceil(this.#count / SAMPLE_STEPS) !== 0) return;
     const time = loggerTimeOf(step.record);
-    if (distanceOf(time, run.sampled) > TOLERANCE_MS) this.#fall ??= step.place;
+    if (distanceOf(time, run.sampled) > TOLERANCE_MS) this.#fall ??= { ...step };
     run.sampled = time ?? run.sampled;
   }
 
@@ -48,7 +51,7 @@ export class UnreadTimes {
         ? last.at < first.at
         : distanceOf(loggerTimeOf(last.record), loggerTimeOf(first.record)) > 0,
     );
-    return this.#fall ?? reversed?.last.place;
+    return this.#fall ?? reversed?.last;
   }
 }
 

@@ -92,9 +92,14 @@ const FIRST_PART = new RegExp(String.raw`\p{L}{1,40}${HYPHEN}$`, "u");
 const LAST_PART = new RegExp(String.raw`^${HYPHEN}\p{L}{1,40}`, "u");
 const IS_HYPHEN = new RegExp(HYPHEN);
 
+const isHyphenAt = (text: string, position: number): boolean => {
+  const character = text[position] ?? " ";
+  return character !== " " && IS_HYPHEN.test(character);
+};
+
 /** Returns the hyphenated word inside which a match begins or ends, or else an empty string. */
 export const findSplitWord = (row: PatternRow, { text, start, end }: TextMatch): string => {
-  if (!IS_HYPHEN.test(text.charAt(start - 1) + text.charAt(end))) return "";
+  if (!isHyphenAt(text, start - 1) && !isHyphenAt(text, end)) return "";
   const [first] = (row.beginsWithStar ? null : FIRST_PART.exec(withoutHeader(text.slice(0, start)))) ?? [];
   if (first !== undefined) return first + (row.words[0] ?? "");
   const [last] = (row.endsWithStar ? null : LAST_PART.exec(text.slice(end))) ?? [];

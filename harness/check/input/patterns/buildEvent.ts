@@ -73,6 +73,9 @@ interface Line {
 
 type Builder = (line: Line) => unknown;
 
+/** The usual form of an id, about which there is never a doubt. */
+const NUMBERED_NAME = /^(?:\w[\w-]*)?\d$/;
+
 const PLAIN_WORD = /^[\w.-]*$/;
 
 /** Returns a function that adds the doubts about a value that is read as a name. */
@@ -120,7 +123,7 @@ const createValueBuilders = (
       if (list !== undefined) requireWholeList(line.match, source, row.words);
       const value = list ?? (names?.has(text) === true ? text : reader.read(text, place));
       if (Array.isArray(value)) line.doubts.push(...findDroppedText(row, line.match, source));
-      if (typeof value !== "string" || isSpecName(value, place)) return value;
+      if (typeof value !== "string" || isSpecName(value, place) || NUMBERED_NAME.test(value)) return value;
       if (mayBeNone(value, place)) line.doubts.push(possibleNone(row, value));
       return checkName(value, source, line, place.facts.elementOf.size > 0);
     });
@@ -130,6 +133,7 @@ const createValueBuilders = (
     ];
     if (name === "@run" || name === "@node")
       return entry(name === "@run" ? "run" : "node", (text, line) => {
+        if (NUMBERED_NAME.test(text)) return text;
         if (mayMeanNone(text) || isOptionText(text)) line.doubts.push(possibleNone(row, text));
         return checkName(text, source, line);
       });

@@ -64,7 +64,7 @@ export const mayBeNone = (value: string, place: ValueClass): boolean =>
 
 /** Returns whether a word that `ValueReader` takes for "none" could also be a name, as `-` and `NULL` could. */
 export const isAmbiguousNone = (text: string, place: ValueClass): boolean =>
-  mayBeNone(text, place) && describe(place).hasStrings && /^[a-z/-]+$/i.test(text) && !NULL_WORDS.has(text);
+  /^[a-z/-]+$/i.test(text) && mayBeNone(text, place) && describe(place).hasStrings && !NULL_WORDS.has(text);
 
 const OPTION_NAME = /^(?:Some|Optional(?:Int|Long|Double|\.of)?)$/;
 

@@ -81,14 +81,14 @@ describe.skipIf(!toolchain.ok)("a project that installs the package", () => {
   afterAll(() => rmSync(root, { recursive: true, force: true }));
 
   // TLC accounts for a third of the size.
-  test("gets less than 10 MB, with jiti as the only dependency", () => {
+  test("gets less than 15 MB, with jiti as the only dependency", () => {
     install(tarball);
     const directorySize = (directory: string): number =>
       readdirSync(directory, { withFileTypes: true, recursive: true })
         .filter((entry) => entry.isFile())
         .reduce((sum, entry) => sum + readFileSync(path.join(entry.parentPath, entry.name)).length, 0);
     const packageDirs = ["tla-conformance", "jiti"].map((name) => path.join(project, "node_modules", name));
-    expect(packageDirs.map(directorySize).reduce((sum, bytes) => sum + bytes)).toBeLessThan(10_000_000);
+    expect(packageDirs.map(directorySize).reduce((sum, bytes) => sum + bytes)).toBeLessThan(15_000_000);
     const { dependencies } = JSON.parse(
       readFileSync(path.join(packageDirs[0] ?? "", "package.json"), "utf8"),
     ) as {

@@ -62,11 +62,13 @@ export const unreadFileWarnings = async (
 
 /**
  * Warns about the traces in a directory that have replaced an earlier one, such as that of another row of a table
- * test. It is advisory, because the earlier trace may as well be left from the program's last run.
+ * test. It is advisory, because the earlier trace may as well be left from the program's last run. Recording again
+ * is the purpose of `--watch`, so there it is only a hint.
  */
 export const unreadIncarnationWarnings = (
   paths: readonly string[],
   files: readonly string[],
+  isWatching = false,
 ): readonly Problem[] => {
   const [named, read] = [new Set(paths), new Set(files)];
   const [file, ...others] = files.filter(
@@ -78,7 +80,8 @@ export const unreadIncarnationWarnings = (
   const message = `earlier recordings to this file${rest} are not read, such as ${path.basename(file)}.1`;
   const repair =
     "If they are separate runs, record each to its own file. If the program was restarted, use --merge. If they are outdated, remove them.";
-  return [{ ...traceProblem("TRC065", { file }, message), repair, advisory: true, files: [file, ...others] }];
+  const warning: Problem = { ...traceProblem("TRC065", { file }, message), repair, files: [file, ...others] };
+  return [{ ...warning, advisory: true, ...(isWatching && { hint: true }) }];
 };
 
 /**

@@ -377,7 +377,7 @@ export const findInput = async (
     // Composed events cannot be scanned ahead, because their meaning depends on the spec.
     prefetcher: declarations.compose.size > 0 ? undefined : createTracePrefetcher(runs.filter(isFile)),
     traces: inReportOrder(allRuns).flatMap((run) => filesOf(run).slice(-1)),
-    warnings: [...warnings, ...unreadIncarnationWarnings(explicitPaths, files)],
+    warnings: [...warnings, ...unreadIncarnationWarnings(explicitPaths, files, options.watch)],
   };
 };
 

@@ -84,6 +84,9 @@ export default {
       record: linearizable.logs,
       merge: true,
       fromLog,
+      acknowledge: [
+        { code: "TRC071", reason: "Only the votes of each term are checked, and not their times." },
+      ],
       mustReject: [{ file: "doctored/b.log", line: 5, reason: "an added line claims a term with one vote" }],
     },
   ],

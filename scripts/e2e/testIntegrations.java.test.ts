@@ -59,7 +59,7 @@ describe.skipIf(!toolchain.ok || process.platform === "win32")("the table of sce
 
       const warnings = (code: string) => output.split("\n").filter((line) => line.includes(code));
       expect(
-        namesWhere((_, name) => warnings("TRC075").join().includes(name)),
+        namesWhere((_, name) => new RegExp(`${name}\\S* conform as`).test(warnings("TRC075").join())),
         output,
       ).toEqual(namesWhere(({ isAmbiguous = false }) => isAmbiguous && !isVitest));
       expect(warnings("VAC006"), output).toHaveLength(1);

@@ -53,6 +53,8 @@ export default {
   spec: "Log.tla",
   cfg: "Log.cfg",
   libraries: etcd.libraries,
+  // Each log has a whole cluster.
+  merge: false,
   // Before it responds to a message, the spec may take one step to become a follower, and one to append
   // entries. If the entries overlap the log, it also takes a step for each entry that it removes.
   compose: {

@@ -1,6 +1,6 @@
 import { isUnchanged, matchesState } from "./compare.ts";
 import type { ReplayDriver, SpecState, SpecStep, StepResult } from "./driver.ts";
-import { CrashError } from "./driverFile/driverContext.ts";
+import { forbidExit } from "./driverFile/forbidExit.ts";
 import type { LoadedDriver } from "./driverFile/loadDriver.ts";
 import { actionText } from "./graph/stateGraph.ts";
 import type { Racer } from "./parallel/race.ts";
@@ -109,15 +109,12 @@ const effectOf = (before: SpecState, actual: SpecState, { after }: SpecStep): nu
   return after !== undefined && matchesState(after, actual) ? RIGHT_EFFECT : WRONG_EFFECT;
 };
 
-/** Makes `process.exit` fail the step, because a driver in this process may exit on an unknown action. */
+/** A driver may exit on an unknown action. */
 const withoutExit = <R>(run: () => R): R => {
-  const original: unknown = Reflect.get(process, "exit");
-  Reflect.set(process, "exit", (code = 0) => {
-    throw new CrashError(`exited with code ${code}`);
-  });
+  const allowExit = forbidExit();
   try {
     return run();
   } finally {
-    Reflect.set(process, "exit", original);
+    allowExit();
   }
 };

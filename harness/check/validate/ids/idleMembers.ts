@@ -60,6 +60,7 @@ export const higherMembers = (
 export const nodesOfLogs = (files: readonly string[], ids: readonly Atom[]): readonly string[] => {
   const logs = groupRotatedFiles(files).logs.map((log) => path.resolve(log.at(-1) ?? ""));
   const isIn = (log: string, id: string): boolean => {
+    if (!log.toLowerCase().includes(id.toLowerCase())) return false;
     const escaped = id.replaceAll(/[^\w\s-]/g, "\\$&");
     return new RegExp(`(?<!${/^\d/.test(id) ? "\\d" : "[a-z]"})${escaped}(?![a-z\\d])`, "i").test(log);
   };

@@ -1,4 +1,5 @@
 import { partitionResults, type Problem } from "../../../../traces/problem.ts";
+import { forbidExit } from "../../../replay/driverFile/forbidExit.ts";
 import { buildGraph, type BuiltGraph } from "../../../replay/graph/graph.ts";
 import { unfinishedProblem } from "../../../replay/model/stopProblems.ts";
 import type { DifferenceReason } from "../../../replay/replayReport.ts";
@@ -87,8 +88,12 @@ export const replayModel = async (
   given: ModelGraph,
   session: Session,
 ): Promise<GraphReplay> => {
-  const result = await replayGraph(project, given, session);
-  if (!given.isFallback || isAborted(session)) return result;
+  if (!given.isFallback) return replayGraph(project, given, session);
+  const allowExit = forbidExit();
+  // A second Ctrl-C must be able to exit.
+  session.signal?.addEventListener("abort", allowExit, { once: true });
+  const result = await replayGraph(project, given, session).finally(allowExit);
+  if (isAborted(session)) return result;
   const [replayed] = result.replayed ?? [];
   const reasons = replayed?.report.failures.flatMap(({ why }) => why) ?? [];
   const hasPassed = replayed?.report.verdict === "conforms" && result.problems.length === 0;

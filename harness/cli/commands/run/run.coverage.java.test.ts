@@ -163,6 +163,15 @@ describe.skipIf(!toolchain.ok)("what run compares with the code, in detail", { t
     expect((await project({ ...config, edition: 2027 }, { "driver.mjs": driver }).run("run")).status).toBe(2);
   });
 
+  it.each([
+    ["when it is loaded", `process.exit(3);\n${DRIVER}`],
+    ["in a step", DRIVER.replace("{ action }) => {", "{ action }) => { process.exit(3);")],
+  ])("only doubts a driver that exits %s", async (_, driver) => {
+    const config = { ...TANK, cfg: "Small.cfg", models: SLOW, traces: ["short.ndjson"] };
+    const { status, stdout } = await project(config, { "driver.mjs": driver }).run("run");
+    expect([status, stdout]).toEqual([0, expect.stringMatching(/CFG140.*exited with code 3/)]);
+  });
+
   it("does not fail on a mutant that cannot start in that test", async () => {
     const config = {
       ...TANK,

@@ -99,6 +99,46 @@ describe.each(["app.log", "*.log", "*.log*", "*"])("with the pattern %s, reads e
     expect(logs.lossReason()).toBeUndefined();
   });
 
+  test("when the log is compressed before the program starts a new file", async () => {
+    rename("app.log", "app.log.1");
+    expect(await readNewLines()).toBe("");
+    compress("app.log.1");
+    expect(await readNewLines()).toBe("");
+    appendLines("app.log", "two");
+    expect(await readNewLines()).toBe("app.log: two");
+  });
+
+  test("when a file that was empty at the last poll is compressed", async () => {
+    rename("app.log", "app.log.1");
+    appendLines("app.log");
+    expect(await readNewLines()).toBe("");
+    appendLines("app.log", "two");
+    rename("app.log.1", "app.log.2");
+    rename("app.log", "app.log.1");
+    compress("app.log.1");
+    appendLines("app.log", "three");
+    expect(await readNewLines()).toBe("app.log: two three");
+    expect(logs.lossReason()).toBeUndefined();
+  });
+
+  test("when a path and its open file have different devices", async () => {
+    const { stat } = fs;
+    const spy = vi
+      .spyOn(fs, "stat")
+      .mockImplementation(async (...args) => Object.assign(await stat(...args), { dev: 0n }));
+    syncBuiltinESMExports();
+    onTestFinished(() => {
+      spy.mockRestore();
+      syncBuiltinESMExports();
+    });
+    appendLines("app.log", "two");
+    expect(await readNewLines()).toBe("app.log: two");
+    rename("app.log", "app.log.1");
+    appendLines("app.log", "three");
+    expect(await readNewLines()).toBe("app.log: three");
+    expect(logs.lossReason()).toBeUndefined();
+  });
+
   test("when the log is rotated by date many times, and old files are deleted", async () => {
     for (let day = 10; day < 20; day += 1) {
       appendLines("app.log", `${day}`);
@@ -146,6 +186,22 @@ test("reads rotated files first, including compressed ones, and reads a file tha
   appendLines("c.log", "c");
   appendLines("app.log", "four");
   expect(await readNewLines()).toBe("app.log: four c.log: c");
+});
+
+test("reads every log on a file system without inode numbers", async () => {
+  appendLines("a.log", "a");
+  appendLines("b.log", "b");
+  const handle = await fs.open(pathOf("a.log"));
+  const prototype = Object.getPrototypeOf(handle);
+  await handle.close();
+  const { stat } = prototype;
+  const spy = vi.spyOn(prototype, "stat").mockImplementation(async function (this: unknown, options) {
+    return Object.assign(await stat.call(this, options), { ino: 0n });
+  });
+  onTestFinished(() => spy.mockRestore());
+  watchLogs("*.log");
+  expect(await readNewLines()).toBe("a.log: a b.log: b");
+  expect(await readNewLines()).toBe("");
 });
 
 test("rejects compression formats other than gzip and zstd", async () => {

@@ -1,10 +1,10 @@
-import { readdir, stat } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import path from "node:path";
 import { traceProblem } from "../../../traces/format/codes.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { uncompressedName } from "../../../traces/files/compression.ts";
 import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
-import { fileIdOf, openTail, type ConsumedContent, type Tail } from "./tail.ts";
+import { fileIdOf, openTail, statAsOpened, type ConsumedContent, type Tail } from "./tail.ts";
 
 /** Lines appended to a log. */
 export interface NewLines {
@@ -37,8 +37,11 @@ export interface LiveLogs {
 export const createLiveLogs = (findLogs: () => Promise<readonly string[]>): LiveLogs => {
   const logs: LiveLog[] = [];
   const poll = async (): Promise<PollResult> => {
-    const problems = await addFiles(logs, await statFiles(await findLogs()));
+    const files = await statFiles(await findLogs());
     const newLines: NewLines[] = [];
+    // The compressed copy of a deleted file is recognized by the content that has been read from the original.
+    for (const log of logs) if (await hasUnreadDeletedFile(log)) await readLog(log, newLines);
+    const problems = await addFiles(logs, files);
     let hasMore = false;
     for (const log of logs) hasMore = (await readLog(log, newLines)) || hasMore;
     return { newLines, hasMore, problems };
@@ -86,13 +89,18 @@ interface FileInfo {
 export const statFiles = async (names: readonly string[]): Promise<readonly FileInfo[]> => {
   const filesById = new Map<string, FileInfo>();
   for (const file of names) {
-    const stats = await stat(file, { bigint: true }).catch(() => undefined);
+    const stats = await statAsOpened(file);
     if (stats === undefined) continue;
-    const id = fileIdOf(stats);
+    const id = fileIdOf(file, stats);
     const version = `${id} ${stats.size} ${stats.mtimeNs}`;
     if (!filesById.has(id)) filesById.set(id, { file, id, version, modifiedMs: Number(stats.mtimeMs) });
   }
   return [...filesById.values()];
+};
+
+const hasUnreadDeletedFile = async ({ openFiles }: LiveLog): Promise<boolean> => {
+  for (const { tail, linesRead } of openFiles) if (linesRead === 0 && (await tail.isDeleted())) return true;
+  return false;
 };
 
 /** Opens newly discovered files and adds each one to its log. */
@@ -132,20 +140,25 @@ const addFile = async (
 ): Promise<readonly Problem[]> => {
   const { openFiles, closedFiles, ignoredVersions } = log;
   const laterFiles = group.slice(group.indexOf(file) + 1);
-  if (laterFiles.length === 0) {
-    const missedFiles = await findMissedFiles(file, log);
-    const problems: Problem[] = [];
-    for (const name of [...missedFiles, file]) problems.push(...(await insertFile(openFiles, name)));
-    return problems;
-  }
-  // Either a known file was copied or compressed, or the log was rotated twice since the last poll.
-  for (const content of [...openFiles.map(({ tail }) => tail.consumed()), ...closedFiles]) {
+  // A known file may have been copied or compressed. Until the program writes again, that copy is the newest file.
+  const originals =
+    laterFiles.length > 0
+      ? [...openFiles.map(({ tail }) => tail.consumed()), ...closedFiles]
+      : await findUncompressed(file, log);
+  for (const content of originals) {
     const comparison = await content.readRemainder(file);
     if (comparison === "incomplete") return [];
     if (comparison === "notACopy") continue;
     ignoredVersions.add(version);
     return [];
   }
+  if (laterFiles.length === 0) {
+    const missedFiles = await findMissedFiles(file, log);
+    const problems: Problem[] = [];
+    for (const name of [...missedFiles, file]) problems.push(...(await insertFile(openFiles, name)));
+    return problems;
+  }
+  // The log was rotated twice since the last poll.
   const firstLaterIndex = openFiles.findIndex((openFile) => laterFiles.includes(openFile.file));
   const position = firstLaterIndex < 0 ? openFiles.length : firstLaterIndex;
   if (closedFiles.length === 0 && openFiles.slice(position).every(({ linesRead }) => linesRead === 0))
@@ -155,6 +168,14 @@ const addFile = async (
   return [];
 };
 
+/** Returns the content of the log's newest open file, if `file` may be the result of compressing it. */
+const findUncompressed = async (file: string, log: LiveLog): Promise<readonly ConsumedContent[]> => {
+  const last = log.openFiles.at(-1);
+  const name = uncompressedName(file);
+  if (last === undefined || name === file || uncompressedName(last.file) !== last.file) return [];
+  return last.file === name || (await last.tail.isDeleted()) ? [last.tail.consumed()] : [];
+};
+
 const insertFile = async (
   openFiles: OpenFile[],
   file: string,
@@ -162,8 +183,11 @@ const insertFile = async (
 ): Promise<readonly Problem[]> => {
   const tail = await openTail(file);
   if (!tail.ok) return tail.problems;
-  if (tail.value !== undefined)
-    openFiles.splice(position, 0, { tail: tail.value, file, linesRead: 0, openedMs: Date.now() });
+  if (tail.value === undefined) return [];
+  // A rotation since the files were listed may have given this name to a file that is already open.
+  const { id } = tail.value;
+  if (openFiles.some((openFile) => openFile.tail.id === id)) await tail.value.close();
+  else openFiles.splice(position, 0, { tail: tail.value, file, linesRead: 0, openedMs: Date.now() });
   return [];
 };
 

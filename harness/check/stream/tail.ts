@@ -1,5 +1,7 @@
 import { createHash } from "node:crypto";
-import { open } from "node:fs/promises";
+import { constants, type BigIntStats } from "node:fs";
+import { open, stat } from "node:fs/promises";
+import path from "node:path";
 import { success, type Result } from "../../../traces/problem.ts";
 import { decompress, isCompressed } from "../../../traces/files/compression.ts";
 import { readRegularFile } from "../../../traces/files/regularFile.ts";
@@ -11,6 +13,7 @@ export interface Tail {
   /** The device and inode, which are unique while the file is open. */
   readonly id: string;
   readonly size: () => Promise<number>;
+  readonly isDeleted: () => Promise<boolean>;
   /**
    * Reads the complete lines appended since the last call, up to the offset `end`. Set `isFinished` once the
    * program has moved on to another file, so that an unterminated last line is returned too.
@@ -58,7 +61,7 @@ export const openTail = async (file: string): Promise<Result<Tail | undefined>> 
     const { buffer, bytesRead } = await handle.read(Buffer.alloc(length), 0, length, from);
     return buffer.subarray(0, bytesRead);
   };
-  const id = fileIdOf(await handle.stat({ bigint: true }));
+  const id = fileIdOf(file, await handle.stat({ bigint: true }));
   const isReadWhole = isCompressed(await bytesAt(0, 8));
   let consumed = createConsumedContent();
   let mayHaveHole = false;
@@ -97,11 +100,24 @@ export const openTail = async (file: string): Promise<Result<Tail | undefined>> 
     const hasMore = offset + bytes.length < limit;
     return { text: consumed.takeLines(isFinished && !hasMore), hasMore };
   };
-  return success<Tail>({ id, size, read, consumed: () => consumed, close: () => handle.close() });
+  const isDeleted = async (): Promise<boolean> => (await handle.stat()).nlink === 0;
+  return success<Tail>({ id, size, isDeleted, read, consumed: () => consumed, close: () => handle.close() });
 };
 
-export const fileIdOf = ({ dev, ino }: { readonly dev: bigint; readonly ino: bigint }): string =>
-  `${dev} ${ino}`;
+/** Some network file systems give every file the inode 0, so that only the name tells two logs apart. */
+export const fileIdOf = (file: string, { dev, ino }: BigIntStats): string =>
+  ino === 0n ? path.resolve(file) : `${dev} ${ino}`;
+
+/**
+ * Returns the status of a file as its tail would see it. On Windows, some versions of Node report one device for a path
+ * and another for the open file (libuv#4698).
+ */
+export const statAsOpened = async (file: string): Promise<BigIntStats | undefined> => {
+  const stats = await stat(file, { bigint: true }).catch(() => undefined);
+  if (stats?.isFile() !== true) return stats;
+  const handle = await open(file, constants.O_RDONLY | constants.O_NONBLOCK).catch(() => undefined);
+  return handle === undefined ? stats : handle.stat({ bigint: true }).finally(() => handle.close());
+};
 
 /** The number of bytes compared at each end of the content read so far, to detect truncation. */
 const SAMPLE_BYTES = 4096;

@@ -71,6 +71,24 @@ describe.skipIf(!toolchain.ok)("live checking of growing logs", () => {
     expect(report).toMatchObject({ verdict: "conforms", errors: [], traces: [{ events: 4, matched: 4 }] });
   }, 120_000);
 
+  test("counts each record of a rotated log once", { tags: "nightly" }, () =>
+    withTempDir(async (directory) => {
+      const spec = await loadFixtureSpec("Workshop", directory);
+      const files = ["app.log.1", "app.log"].map((name) => path.join(directory, name));
+      for (const file of files) appendFileSync(file, "noise\nTake\n");
+      const fromLog = (record: unknown) => (record === "Take" ? { action: "Take", args: { p: 1 } } : null);
+      const result = await validateLive(
+        () => Promise.resolve(files),
+        { ...spec, declarations: { ...NO_DECLARATIONS, fromLog } },
+        createTestSession(path.join(directory, "run")),
+      );
+      expect(buildCheckReport(result)).toMatchObject({
+        verdict: "diverges",
+        totals: { records: { read: 4, mapped: 2 } },
+      });
+    }),
+  );
+
   test("rejects recorded operations, whose responses may arrive too late", () =>
     withTempDir(async (directory) => {
       const spec = await loadFixtureSpec("Workshop", directory);

@@ -117,8 +117,9 @@ export class WholeRuns {
       const traces = log.build(split, records);
       if (!traces.ok) return traces;
       return success(
-        traces.value.map((trace) => {
-          const located = { ...trace, records: log.countsOf(split) };
+        traces.value.map((trace, index) => {
+          // A rotated log has a trace for each file, and the counts cover all of them.
+          const located = { ...trace, records: index === 0 ? log.countsOf(split) : undefined };
           const isKept = (event: Location): boolean =>
             !omitted?.has(locationKey({ file: trace.file, ...event }));
           return omitted === undefined ? located : { ...located, events: located.events.filter(isKept) };

@@ -150,7 +150,8 @@ const removeOldArchives = async (directory: string): Promise<void> => {
     const file = path.join(directory, name);
     // A file that another command has just renamed is treated as new.
     const time = await stat(file).then(({ mtimeMs }) => mtimeMs, Date.now);
-    if (Date.now() - time > MONTH_MS) await rm(file, { force: true });
+    // On Windows, an archive that another command has mapped cannot be removed.
+    if (Date.now() - time > MONTH_MS) await rm(file, { force: true }).catch(() => undefined);
   }
 };
 

@@ -14,6 +14,7 @@ import {
 import { digestOf } from "./cache/store.ts";
 import { runProgram } from "./program.ts";
 import { errorToString } from "../text.ts";
+import { removeTemporary } from "./removeTemporary.ts";
 
 /** A Java installation that runs and is recent enough. */
 export interface Java extends JavaVersion {
@@ -249,7 +250,7 @@ export const installJava = async (
       await rename(unpackedDirectory, jreDirectory(cache));
       return success(jreDirectory(cache));
     } finally {
-      await rm(scratch, { recursive: true, force: true });
+      await removeTemporary(scratch);
     }
   } catch (error) {
     return failure({

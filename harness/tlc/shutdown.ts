@@ -1,9 +1,9 @@
-import { rmSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import type { Problem } from "../../traces/problem.ts";
 import { errorToString } from "../text.ts";
+import { removeTemporary, removeTemporarySync } from "./removeTemporary.ts";
 
 /**
  * A cleanup hook that runs when this process ends, so that no orphaned JVM or scratch directory is left
@@ -114,22 +114,16 @@ const onSignal = (signal: NodeJS.Signals): void => {
 };
 
 /**
- * The options for removing a scratch directory. Removal is retried, because a killed JVM may keep writing for
- * a moment.
- */
-export const REMOVE_OPTIONS = { recursive: true, force: true, maxRetries: 5, retryDelay: 50 } as const;
-
-/**
  * Calls a function with a new directory inside the system's temporary directory, and always removes the
  * directory afterward.
  */
 export const withScratch = async <T>(use: (directory: string) => Promise<T>): Promise<T> => {
   const directory = await mkdtemp(path.join(os.tmpdir(), "tla-conformance-"));
-  const unregister = onShutdown({ destroy: () => rmSync(directory, REMOVE_OPTIONS) });
+  const unregister = onShutdown({ destroy: () => removeTemporarySync(directory) });
   try {
     return await use(directory);
   } finally {
-    await rm(directory, REMOVE_OPTIONS);
+    await removeTemporary(directory);
     unregister();
   }
 };

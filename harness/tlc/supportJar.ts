@@ -1,8 +1,8 @@
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
-import { makeDirectory, packageVersion, realPath, replaceFile, tryOrNull } from "../files.ts";
+import { makeDirectory, packageVersion, realPath, replaceFile } from "../files.ts";
 import { digestOf, sha256 } from "./cache/store.ts";
 import {
   INTEGER_CLASSES,
@@ -19,9 +19,9 @@ import { isClassFile, parseClassFile, type ClassFile } from "./patches/classFile
 import { applyPatches, COVERAGE_PATCHES, NO_PORTS_PATCH, PATCHES } from "./patches/patches.ts";
 import { bundledJarPath } from "./program.ts";
 import { listStatefulClasses, STATEFUL_CLASSES_ENTRY } from "./resident/statefulClasses.ts";
-import { REMOVE_OPTIONS } from "./shutdown.ts";
 import { EFFECTS, OBSERVER_PATCH } from "./sideEffects.ts";
 import { readZip, writeZip, zipEntries } from "./zip.ts";
+import { removeTemporarySync } from "./removeTemporary.ts";
 
 /**
  * The jar that precedes TLC on the class path. It is built for each build of TLC, and contains this tool's
@@ -218,7 +218,7 @@ let temporaryDirectory: string | undefined;
 const writeTemporaryJar = async (name: string, bytes: Buffer): Promise<string> => {
   if (temporaryDirectory === undefined) {
     const directory = (temporaryDirectory = mkdtempSync(path.join(os.tmpdir(), "tla-conformance-")));
-    process.once("exit", () => tryOrNull(() => rmSync(directory, REMOVE_OPTIONS)));
+    process.once("exit", () => removeTemporarySync(directory));
   }
   const file = path.join(temporaryDirectory, name);
   await makeDirectory(temporaryDirectory);

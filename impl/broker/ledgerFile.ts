@@ -1,11 +1,11 @@
 import {
   closeSync,
   fdatasyncSync,
-  ftruncateSync,
   openSync,
   readFileSync,
   renameSync,
   writeSync,
+  truncateSync,
 } from "node:fs";
 import crc32c from "crc-32/crc32c.js";
 import { appendRecord, emptyLog } from "../ledger/log.ts";
@@ -55,8 +55,9 @@ const MAX_RECORD_BYTES = 2 ** 24;
 /** Opens or creates a ledger file. Throws a LedgerFileError or a file system error. */
 export const openLedgerFile = (path: string, options: LedgerFileOptions): LedgerFile => {
   const contents = readLedger(path, options);
+  // Windows can neither truncate a file that is open for appending, nor replace an open file.
+  if (contents.tornBytes > 0) truncateSync(path, contents.bytes);
   let file = openSync(path, "a");
-  if (contents.tornBytes > 0) ftruncateSync(file, contents.bytes);
   if (contents.bytes === 0) append(file, [createHeader(options)], options);
   let writtenLog = contents.log;
   const write = (log: Log): void => {
@@ -65,9 +66,9 @@ export const openLedgerFile = (path: string, options: LedgerFileOptions): Ledger
       // The old file stays in place until the new file is complete.
       const newFile = openSync(`${path}.new`, "w");
       append(newFile, [createHeader(options), ...records], options);
-      renameSync(`${path}.new`, path);
       closeSync(file);
       file = newFile;
+      renameSync(`${path}.new`, path);
     } else if (records.length > 0) append(file, records, options);
     writtenLog = log;
   };

@@ -1,4 +1,3 @@
-import { rm } from "node:fs/promises";
 import path from "node:path";
 import { uncompressedName } from "../../../traces/files/compression.ts";
 import { type Problem } from "../../../traces/problem.ts";
@@ -29,6 +28,7 @@ import { ToleratedErrors } from "./toleratedErrors.ts";
 import { TraceLog } from "./traceLog.ts";
 import { WholeRuns } from "./wholeRuns.ts";
 import { classifyFile } from "../input/fileKind.ts";
+import { removeTemporary } from "../../tlc/removeTemporary.ts";
 
 export interface StreamSession extends ValidationSession {
   /** For growing logs, whether the other runs are still validated after one has diverged or has had an error. */
@@ -62,9 +62,8 @@ export const validateStream = (
       return await check.run();
     } finally {
       check.close();
-      await rm(path.join(session.runDir, "provisional"), { recursive: true, force: true });
     }
-  });
+  }).finally(() => removeTemporary(path.join(session.runDir, "provisional")));
 
 /** The stages after splitting. They are replaced if the logs must be split again. */
 interface Pass extends Stages {

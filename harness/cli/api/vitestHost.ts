@@ -1,12 +1,13 @@
-import { mkdirSync, rmSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { escapeCiCommands } from "../../text.ts";
-import { onShutdown, REMOVE_OPTIONS } from "../../tlc/shutdown.ts";
+import { onShutdown } from "../../tlc/shutdown.ts";
 import { CheckHost } from "../commands/check/checkHost.ts";
 import { withAbsolutePaths } from "../commands/check/host/absolutePaths.ts";
 import { createContext, toCommandOptions } from "./commandOptions.ts";
 import type { CheckOptions } from "./index.ts";
 import { serveVerdicts } from "./vitestChannel.ts";
+import { removeTemporarySync } from "../../tlc/removeTemporary.ts";
 
 export interface HostPaths {
   readonly traces: string;
@@ -21,7 +22,7 @@ export const startHost = async (
   apiOptions: CheckOptions,
 ): Promise<() => Promise<void>> => {
   mkdirSync(scratch, { mode: 0o700 });
-  const destroy = (): void => rmSync(scratch, REMOVE_OPTIONS);
+  const destroy = (): void => removeTemporarySync(scratch);
   const unregister = onShutdown({ destroy });
   const host = new CheckHost(scratch, createContext({ signal: apiOptions.signal }));
   const directory = process.cwd();

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Result } from "../../../traces/problem.ts";
 import { buildCheckReport } from "../../check/result/validationResult.ts";
@@ -25,6 +25,7 @@ import { canOpenBrowser, openBrowser } from "./show.ts";
 import { readReportFile } from "../session/userFiles.ts";
 import { mapKeepingDigits } from "../../check/input/values/mapValues.ts";
 import { parseQuintOptions } from "../session/quintOptions.ts";
+import { removeTemporary } from "../../tlc/removeTemporary.ts";
 
 interface DebugOptions extends GraphOptions, Pick<ReplayCommandOptions, "path" | "driver" | "mutant"> {
   /**
@@ -199,7 +200,7 @@ const runBrowser = async (
   progress(`${isOpen ? "opened" : "open this in a browser:"} ${url} (press Ctrl-C to stop)\n`);
   if (!signal.aborted) await once(signal, "abort");
   await close();
-  rmSync(redirectFile, { force: true });
+  await removeTemporary(redirectFile);
 };
 
 /** Serves the HTML report for a trace, backed by the debugger. */

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { mkdtempSync, rmSync, statSync } from "node:fs";
+import { mkdtempSync, statSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { Writable } from "node:stream";
@@ -16,6 +16,7 @@ import { reserveStdout } from "../session/reserveStdout.ts";
 import { createPaginator, type ToolResponse } from "./responses.ts";
 import { createRequestHandler, type RequestHandler } from "./requests.ts";
 import { createTools, type Tool } from "./tools.ts";
+import { removeTemporary } from "../../tlc/removeTemporary.ts";
 
 /**
  * Runs `tla-conformance mcp`, which serves the Model Context Protocol on stdin and stdout until stdin closes.
@@ -64,7 +65,7 @@ export const mcp = async (options: CommonOptions, context: CommandContext): Prom
   await connection.close();
   await tools.close();
   restoreStdout();
-  rmSync(tempDirectory, { recursive: true, force: true, maxRetries: 3 });
+  await removeTemporary(tempDirectory);
   return { json: { command: "mcp", verdict: null, errors: [], warnings: [] }, text: "", exitCode: 0 };
 };
 

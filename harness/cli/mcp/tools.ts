@@ -1,4 +1,4 @@
-import { rmSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import path from "node:path";
 import * as z from "zod";
 import { findTraces } from "../../../traces/files/traceFile.ts";
@@ -14,6 +14,7 @@ import { catchProblems, usageError, orFail } from "../session/command.ts";
 import type { CommandContext, CommandResult, CommonOptions } from "../session/options.ts";
 import { expandGlobs } from "../session/userFiles.ts";
 import { resultToResponse, problemsToResponse, type ToolResponse } from "./responses.ts";
+import { removeTemporary } from "../../tlc/removeTemporary.ts";
 
 /** An MCP tool that an agent can call. */
 export interface Tool {
@@ -106,11 +107,8 @@ const createCommandRunner = (options: CommonOptions, root: string, tempDirectory
     );
     await requireInsideProject(root, paths.concat(cfg ?? [], pathFiles));
     requestCount += 1;
-    rmSync(path.join(tempDirectory, String(requestCount - MAX_RETAINED_RUNS)), {
-      recursive: true,
-      force: true,
-    });
     const outDir = options.outDir ?? path.join(tempDirectory, String(requestCount));
+    await removeTemporary(path.join(tempDirectory, String(requestCount - MAX_RETAINED_RUNS)));
     return toResponse(await command(paths, { ...options, outDir, cfg: cfg ?? options.cfg, merge }));
   };
 };
@@ -370,7 +368,7 @@ const createDebuggerCache = (options: CommonOptions, directory: string) => {
     const { traceDebugger } = cached ?? {};
     cached = null;
     await traceDebugger?.close();
-    rmSync(directory, { recursive: true, force: true });
+    await removeTemporary(directory);
   };
   const open = async (file: string, context: CommandContext): Promise<Debugger> => {
     if (cached !== null && cached.key === versionOf([file, ...cached.traceDebugger.specFiles]))

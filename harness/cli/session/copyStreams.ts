@@ -1,4 +1,4 @@
-import { open, rm } from "node:fs/promises";
+import { open } from "node:fs/promises";
 import path from "node:path";
 import { isStandardInput, isStream, readStream } from "../../../traces/files/streams.ts";
 import { traceProblem } from "../../../traces/format/codes.ts";
@@ -6,6 +6,7 @@ import { makeDirectory } from "../../files.ts";
 import { commandError, INTERRUPTED, orFail, usageError } from "./command.ts";
 import type { CommandContext, CommonOptions } from "./options.ts";
 import { makeRunDir } from "./session.ts";
+import { removeTemporary } from "../../tlc/removeTemporary.ts";
 
 /**
  * Returns the paths that name standard input or a pipe. Fails if this command may not read them: a program that uses
@@ -49,7 +50,7 @@ export const copyStreams = async (
     );
     if (context.signal.aborted) throw commandError(INTERRUPTED);
   } catch (error) {
-    await rm(copyDirectory, { recursive: true, force: true });
+    await removeTemporary(copyDirectory);
     throw error;
   }
   return { paths: paths.map((entry) => copies[streams.indexOf(entry)] ?? entry), copyDirectory };

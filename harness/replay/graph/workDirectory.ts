@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { rm } from "node:fs/promises";
 import path from "node:path";
 import { errorCode, tryOrNull } from "../../files.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import type { GraphPart } from "./graphPart.ts";
+import { removeTemporary } from "../../tlc/removeTemporary.ts";
 
 /** The parts of an unfinished exploration, from which a later run can resume it. */
 export class WorkDirectory {
@@ -65,7 +65,7 @@ export class WorkDirectory {
 
   /** Keeps the directory for the next run if it has any parts, and returns whether it did. */
   async release(): Promise<boolean> {
-    await rm(this.scratchFile, { force: true });
+    await removeTemporary(this.scratchFile);
     // Another process that started at the same time may have released its own directory first.
     const isKept = !this.isEmpty && tryOrNull(() => renameSync(this.#claimed, this.#directory)) !== null;
     if (!isKept) await this.remove();
@@ -73,7 +73,7 @@ export class WorkDirectory {
   }
 
   remove(): Promise<void> {
-    return rm(this.#claimed, { recursive: true, force: true });
+    return removeTemporary(this.#claimed);
   }
 
   #extendChecksum(json: string): string {

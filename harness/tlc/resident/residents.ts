@@ -1,9 +1,8 @@
 import { spawn } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { Socket } from "node:net";
 import os from "node:os";
 import path from "node:path";
-import { tryOrNull } from "../../files.ts";
 import { archiveOptions } from "../classArchive.ts";
 import { javaOptions } from "../java.ts";
 import { killGroup } from "../killGroup.ts";
@@ -14,10 +13,11 @@ import {
   tlcJavaArguments,
   trainingSpec,
 } from "../program.ts";
-import { onShutdown, REMOVE_OPTIONS } from "../shutdown.ts";
+import { onShutdown } from "../shutdown.ts";
 import { supervise, type Child, type ChildExit, type ChildLimits } from "../supervise.ts";
 import type { Toolchain } from "../toolchain.ts";
 import { readRun } from "./readRun.ts";
+import { removeTemporarySync } from "../removeTemporary.ts";
 
 /** The JVM that a run requires. */
 export interface JvmRequirements {
@@ -107,19 +107,6 @@ const spawnJava = async ({ toolchain, memoryMiB = MIN_HEAP_MIB }: JvmRequirement
   return { java, scratch };
 };
 
-const REMOVE_ATTEMPTS = 20;
-
-/**
- * Removes the directory of a JVM that was just killed, or gives up after a second. On Windows it stays locked
- * until the process is gone, and `rmSync` does not retry in that case. This blocks, because it also runs on exit.
- */
-const removeScratch = (scratch: string): void => {
-  for (let attempt = 0; attempt < REMOVE_ATTEMPTS; attempt += 1) {
-    if (tryOrNull(() => rmSync(scratch, { recursive: true, force: true })) !== null) return;
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, REMOVE_OPTIONS.retryDelay);
-  }
-};
-
 const startResidentJvm = async (requirements: JvmRequirements): Promise<ResidentJvm> => {
   const { java, scratch } = await spawnJava(requirements);
   const handles = [java, ...java.stdio.filter((stream) => stream instanceof Socket)];
@@ -137,7 +124,7 @@ const startResidentJvm = async (requirements: JvmRequirements): Promise<Resident
     // `java` may be a launcher with the JVM as its child. The second call is for Windows without a working taskkill.
     killGroup(java.pid, "SIGKILL");
     java.kill("SIGKILL");
-    removeScratch(scratch);
+    removeTemporarySync(scratch);
   };
   /** Returns the JVM to the idle pool, where it does not keep this process alive. */
   const returnToPool = (): void => {

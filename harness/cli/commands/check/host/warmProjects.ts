@@ -1,11 +1,10 @@
 import { statSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp } from "node:fs/promises";
 import path from "node:path";
 import type { CheckReport } from "../../../../check/checkReport.ts";
 import { completeVocabulary } from "../../../../check/module/vocabulary.ts";
 import { EvaluatorPool } from "../../../../evaluator/pool.ts";
 import { isRegularFile, isInside, tryOrNull } from "../../../../files.ts";
-import { REMOVE_OPTIONS } from "../../../../tlc/shutdown.ts";
 import { findConfig } from "../../../config/project.ts";
 import {
   openProject,
@@ -19,6 +18,7 @@ import { checkOpened, findInput, warnUncheckedGroup } from "../check.ts";
 import type { MergeSettings } from "./readings.ts";
 import type { TestOptions } from "./testTrace.ts";
 import type { Problem } from "../../../../../traces/problem.ts";
+import { removeTemporary } from "../../../../tlc/removeTemporary.ts";
 
 /** Each open project holds a JVM. */
 const MAX_SELECTIONS = 4;
@@ -68,7 +68,7 @@ export class WarmProjects {
         });
         projects.push(new WarmProject(opened, options));
       } catch (error) {
-        if (given.outDir === undefined) await rm(outDir, REMOVE_OPTIONS);
+        if (given.outDir === undefined) await removeTemporary(outDir);
         throw error;
       }
     }
@@ -79,7 +79,7 @@ export class WarmProjects {
     for (const project of this.#selections.get(key) ?? []) {
       await project.unload();
       if (project.options.outDir === undefined)
-        await rm(path.dirname(project.opened.session.runDir), REMOVE_OPTIONS);
+        await removeTemporary(path.dirname(project.opened.session.runDir));
     }
     this.#selections.delete(key);
   }
@@ -144,7 +144,7 @@ export class WarmProject {
 
   async unload(): Promise<void> {
     await this.#evaluators.close();
-    if (this.options.outDir === undefined) await rm(this.#checksDirectory, REMOVE_OPTIONS);
+    if (this.options.outDir === undefined) await removeTemporary(this.#checksDirectory);
   }
 
   get #checksDirectory(): string {

@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import { SourceMap, type SourceMapPayload, type SourceMapping } from "node:module";
+import path from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { parseExactJson } from "../format/exactJson.ts";
 
@@ -37,10 +38,20 @@ const findSource = ({ map, root }: CompiledFile, line: number, column: number): 
   const entry: Partial<SourceMapping> = map.findEntry(line - 1, column - 1);
   const { generatedLine, originalSource, originalLine = 0 } = entry;
   if (generatedLine !== line - 1 || originalSource === undefined) return undefined;
-  const url = new URL(originalSource, root);
-  // Webpack names a source as webpack://PACKAGE/PATH.
-  const file = url.protocol === "file:" ? fileURLToPath(url) : decodeURI(url.pathname.slice(1));
-  return { file, line: originalLine + 1 };
+  return { file: sourcePath(originalSource, root), line: originalLine + 1 };
+};
+
+/**
+ * Webpack names a source as webpack://PACKAGE/PATH?QUERY. As a URL, it would lose a leading `..` of the path, and gain
+ * the second part of a package such as `@org/name`.
+ */
+const WEBPACK_SOURCE = /^webpack:\/\/(?:@[^/]+\/)?[^/]*\/([^?]*)/;
+
+const sourcePath = (source: string, root: URL): string => {
+  const bundledPath = WEBPACK_SOURCE.exec(source)?.[1];
+  if (bundledPath !== undefined) return path.posix.normalize(bundledPath);
+  const url = new URL(source, root);
+  return url.protocol === "file:" ? fileURLToPath(url) : decodeURI(url.pathname.slice(1));
 };
 
 const cache = new Map<string, { readonly mtimeMs: number; readonly compiled?: CompiledFile | undefined }>();

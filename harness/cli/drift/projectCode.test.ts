@@ -1,7 +1,7 @@
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
+import { directoryForSuite, directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { makeProject } from "../config/fixtures/project.ts";
 import { listCodeFiles } from "./projectCode.ts";
 
@@ -42,4 +42,21 @@ test.each([
   );
   expect(files.code.map((name) => path.basename(name)).toSorted()).toEqual(expected);
   expect(files.all).toContain(path.join("src", "env.sh"));
+});
+
+test("a file is a test only if `test` is a word of its name", async () => {
+  const directory = directoryForTest();
+  const code = ["CONTEST.C", "Latest.java", "attests.go", "latest.js"];
+  const tests = [
+    "LockTest.java",
+    "IOTests.cs",
+    "a_tests.rs",
+    "a_unittest.cc",
+    "conftest.py",
+    "test.c",
+    "tests.py",
+  ];
+  for (const name of [...code, ...tests]) writeFileSync(path.join(directory, name), "");
+  const files = await listCodeFiles(makeProject({ file: path.join(directory, "conformance.config.json") }));
+  expect(files.code.map((name) => path.basename(name)).toSorted()).toEqual(code);
 });

@@ -87,7 +87,9 @@ const listEntry = async (entry: string): Promise<readonly string[]> => {
 
 /** Matches the files that are not implementation code: tests, data, documentation and specs. */
 const NON_SOURCE_FILES =
-  /(?:^|\/)(?:tests?|__tests__|fixtures)\/|[._-]test\.|_spec\.|Tests?\.\w+$|(?:^|\/)test_|\.(?:tla|qnt|cfg|md|mdx|rst|adoc|txt|html?|css|svg|png|jpe?g|gif|pdf|json|ndjson|jsonl|lock|toml|ya?ml|xml|csv|log|gz|zip|jar|class|map|out)$/i;
+  /(?:^|\/)(?:tests?|__tests__|fixtures)\/|[._-]test\.|_spec\.|(?:^|[^a-z]|unit|conf|doc)tests?\.\w+$|(?:^|\/)test_|\.(?:tla|qnt|cfg|md|mdx|rst|adoc|txt|html?|css|svg|png|jpe?g|gif|pdf|json|ndjson|jsonl|lock|toml|ya?ml|xml|csv|log|gz|zip|jar|class|map|out)$/i;
+/** Matches `LockTest.java`, but not `latest.js` or `CONTEST.C`. */
+const TEST_CLASS_FILE = /Tests?\.\w+$/;
 const MAX_FILES = 50_000;
 
 const findSourceFiles = async (directory: string): Promise<readonly string[]> => {
@@ -98,6 +100,7 @@ const findSourceFiles = async (directory: string): Promise<readonly string[]> =>
     .filter(
       (file) =>
         !NON_SOURCE_FILES.test(file) &&
+        !TEST_CLASS_FILE.test(file) &&
         !CLIENT_FILE.test(file) &&
         !nestedProjects.some((prefix) => file.startsWith(prefix)),
     )

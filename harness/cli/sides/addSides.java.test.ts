@@ -235,6 +235,7 @@ describe.skipIf(!toolchain.ok)("the sides of a failure", () => {
     const at = (uri: string, startLine: number) => ({
       physicalLocation: { artifactLocation: { uri }, region: { startLine } },
     });
+    expect(read("a.sarif")).toMatch(/\[inbox.mjs:4\]\(1\).*\[Inbox.tla:20\]\(2\).*\[Counter.tla:4\]\(3\)/);
     expect(JSON.parse(read("a.sarif"))).toMatchObject({
       runs: [
         { results: [{ relatedLocations: [at("inbox.mjs", 4), at("Inbox.tla", 20), at("Counter.tla", 4)] }] },

@@ -47,7 +47,7 @@ export const write = async ({ cases, sources }: ReportInput): Promise<string> =>
     return {
       ruleId,
       level,
-      message: { text },
+      message: { text: [withoutLinks(text), ...related.map(linkTo)].join("\n") },
       locations: [locationOf(location)],
       relatedLocations:
         related.length === 0
@@ -62,6 +62,15 @@ export const write = async ({ cases, sources }: ReportInput): Promise<string> =>
   const runs = [{ tool: { driver }, columnKind: "utf16CodeUnits", results }];
   const log = { $schema: "https://json.schemastore.org/sarif-2.1.0.json", version: "2.1.0", runs };
   return `${JSON.stringify(log, null, 2)}\n`;
+};
+
+/** A message may quote a log, whose text must not become a link. */
+const withoutLinks = (text: string): string => text.replaceAll("](", "] (");
+
+/** GitHub shows a related location only if the message links to its id. */
+const linkTo = ({ file, line, note }: SourceLine, index: number): string => {
+  const label = `${toRepositoryPath(file)}:${line}`.replaceAll(/[[\]\\]/g, "\\$&");
+  return `[${label}](${index + 1}) ${withoutLinks(note)}`;
 };
 
 const RULES: Readonly<Record<string, readonly [short: string, help: string]>> = {

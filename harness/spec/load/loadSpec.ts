@@ -28,14 +28,7 @@ import {
   findImpureCalls,
   type NextShape,
 } from "../actions/actionContext.ts";
-import {
-  createSourceReader,
-  nameOrder,
-  readModules,
-  textOfModule,
-  type SpecModules,
-  staleTranslationProblems,
-} from "./modules.ts";
+import { createSourceReader, nameOrder, readModules, textOfModule, type SpecModules } from "./modules.ts";
 import { translateAlgorithms } from "./plusCal.ts";
 import { type InputKind, readTlaSource } from "./readInput.ts";
 import { loadModel, type ParseOptions, type SpecFiles } from "./loadModel.ts";
@@ -44,6 +37,7 @@ import { unassignedInInit, unassignedInNext } from "../actions/unassignedVariabl
 import { isQuintFile } from "../../quint/origin.ts";
 import { authoredLocation } from "./authoredSource.ts";
 import { IN_CFG } from "../../../traces/specTerms.ts";
+import { staleTranslationProblems } from "./staleTranslations.ts";
 
 /** A spec and its cfg, parsed and analyzed. */
 export interface LoadedSpec extends Pick<SpecFiles, "specFile" | "cfgFile" | "quint"> {
@@ -84,7 +78,7 @@ export interface SpecSource extends SpecFiles, ParseOptions {
  * with file and line, never thrown.
  */
 export const loadSpec = (source: SpecSource): Promise<Result<LoadedSpec>> =>
-  withParsedSpec(source, analyzeSpec);
+  withParsedSpec(source, (parsed) => analyzeSpec(parsed, source));
 
 /**
  * Returns warnings about cfg errors that TLC silently accepts: values for constants that the spec does not
@@ -117,18 +111,18 @@ type ParsedSpec = Pick<LoadedSpec, "specFile" | "cfgFile" | "quint" | "modules" 
 
 const withParsedSpec = async <T>(
   source: SpecSource,
-  use: (parsed: ParsedSpec) => Result<T>,
+  use: (parsed: ParsedSpec) => Result<T> | Promise<Result<T>>,
 ): Promise<Result<T>> => {
   const snapshot = await readSpec(source);
   if (!snapshot.ok) return snapshot;
   const { specFile, cfgFile, quint } = source;
   const { cfg, modules } = snapshot.value;
   const model = await (source.loadModel ?? loadModel)({ ...source, modules });
-  const result = model.ok ? use({ specFile, cfgFile, quint, modules, cfg, model: model.value }) : model;
+  const result = model.ok ? await use({ specFile, cfgFile, quint, modules, cfg, model: model.value }) : model;
   return result.ok ? result : failure(...withSourceHints(result.problems, modules));
 };
 
-const analyzeSpec = (parsed: ParsedSpec): Result<LoadedSpec> => {
+const analyzeSpec = async (parsed: ParsedSpec, { toolchain }: ParseOptions): Promise<Result<LoadedSpec>> => {
   const { modules, cfg } = parsed;
   const problems = [
     ...moduleNameProblems(parsed),
@@ -154,7 +148,7 @@ const analyzeSpec = (parsed: ParsedSpec): Result<LoadedSpec> => {
     warnings: [
       ...modules.warnings,
       ...unknownConstantProblems(parsed),
-      ...staleTranslationProblems(model.staleTranslationWarnings ?? [], modules),
+      ...(await staleTranslationProblems(model.staleTranslationWarnings ?? [], modules, toolchain)),
       ...unassignedProblems(resolved),
       ...impurity.warnings,
     ],

@@ -410,25 +410,6 @@ const invalidLibraryProblem = (file: string): Problem => ({
   repair: "Check the paths passed to --library or listed under libraries in the config file.",
 });
 
-/** Converts SANY's checksum warnings into warnings about PlusCal translations that are out of date. */
-export const staleTranslationProblems = (
-  sanyWarnings: readonly string[],
-  modules: SpecModules,
-): readonly Problem[] =>
-  sanyWarnings.map((text) => {
-    const module = /\bmodule (\w+)/.exec(text)?.[1];
-    const file = module === undefined ? undefined : fileOfModule(modules, module);
-    const message = `${text.replace(/\.$/, "")}: TLC checks the old translation`;
-    return {
-      code: "SPC057",
-      file,
-      message,
-      repair:
-        "Translate it again with your editor, or delete the translation to have a temporary copy translated.",
-      ...(instancedTranslations(modules).includes(module ?? "") && { advisory: true }),
-    };
-  });
-
 const CHECKSUMS = /\\\*+\s*BEGIN TRANSLATION.*\bch(?:ec)?ksum.*/gi;
 
 const hasChecksum = ({ bytes }: SpecModule): boolean => bytes.toString("latin1").search(CHECKSUMS) >= 0;

@@ -7,6 +7,7 @@ import { parseCfg } from "./cfg.ts";
 import { loadSpec } from "./loadSpec.ts";
 import { readModules } from "./modules.ts";
 import { findMissingTranslations } from "./plusCal.ts";
+import { runTranslator } from "../../tlc/plusCal.ts";
 
 const root = directoryForSuite();
 
@@ -73,3 +74,24 @@ describe.skipIf(!toolchain.ok)("an algorithm without a translation", () => {
     expect(await load(files)).toMatchObject({ problems: [{ code, file: files.specFile, line }] });
   });
 });
+
+test.each([
+  ["n + 1", []],
+  ["n + 2", ["SPC057"]],
+])(
+  "a translation of n + 1 with foreign checksums, below the algorithm %s",
+  { tags: "nightly" },
+  async (value, codes) => {
+    const files = writeSpec({ Tally: algorithm().replace(", last", "") });
+    const session = createTestSession(mkdtempSync(path.join(root, "run-")));
+    const translated = await runTranslator(session.toolchain, readFileSync(files.specFile, "utf8"));
+    if ("error" in translated) throw new Error(translated.error);
+    const marker = 'BEGIN TRANSLATION (chksum(pcal) = "1c0ffee5" /\\ chksum(tla) = "1c0ffee5")';
+    writeFileSync(
+      files.specFile,
+      translated.text.replace(/BEGIN TRANSLATION.*/, marker).replace("n + 1", value),
+    );
+    const spec = await loadSpec({ ...files, ...session });
+    expect(spec.ok && spec.value.warnings.map(({ code }) => code)).toEqual(codes);
+  },
+);

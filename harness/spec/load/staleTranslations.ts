@@ -1,0 +1,66 @@
+import type { Problem } from "../../../traces/problem.ts";
+import type { Toolchain } from "../../tlc/toolchain.ts";
+import { fileOfModule, instancedTranslations, textOfModule, type SpecModules } from "./modules.ts";
+
+/**
+ * Converts SANY's checksum warnings into warnings about PlusCal translations that are out of date. Versions of the
+ * translator compute different checksums, so a translation that equals a fresh one gets no warning.
+ */
+export const staleTranslationProblems = async (
+  sanyWarnings: readonly string[],
+  modules: SpecModules,
+  toolchain: Toolchain,
+): Promise<readonly Problem[]> => {
+  if (sanyWarnings.length === 0) return [];
+  const instanced = instancedTranslations(modules);
+  const problems: Problem[] = [];
+  for (const text of sanyWarnings) {
+    const module = /\bmodule (\w+)/.exec(text)?.[1];
+    if (module !== undefined && (await isUpToDate(textOfModule(modules, module), toolchain))) continue;
+    problems.push({
+      code: "SPC057",
+      file: module === undefined ? undefined : fileOfModule(modules, module),
+      message: `${text.replace(/\.$/, "")}: TLC checks the old translation`,
+      repair:
+        "Translate it again with your editor, or delete the translation to have a temporary copy translated.",
+      ...(instanced.includes(module ?? "") && { advisory: true }),
+    });
+  }
+  return problems;
+};
+
+const TRANSLATIONS = /\\\*+\s*BEGIN TRANSLATION.*([^]*?)\\\*+\s*END TRANSLATION.*/g;
+
+const isUpToDate = async (text: string, toolchain: Toolchain): Promise<boolean> => {
+  const { runTranslator } = await import("../../tlc/plusCal.ts");
+  const fresh = await runTranslator(
+    toolchain,
+    text.replaceAll(TRANSLATIONS, "\\* BEGIN TRANSLATION\n\\* END TRANSLATION"),
+  );
+  return "text" in fresh && haveSameTranslation(text, fresh.text);
+};
+
+/** Returns whether each module has exactly one translation, and both mean the same. */
+export const haveSameTranslation = (left: string, right: string): boolean => {
+  const translation = normalizedTranslation(left);
+  return translation !== undefined && translation === normalizedTranslation(right);
+};
+
+/** Matches a string, or a list of variables, in which newer translators put `pc` first. */
+const STRING_OR_VARIABLES =
+  /"(?:[^"\\\n]|\\.)*"|(?<=^VARIABLES |^vars == << |\bUNCHANGED << )(\w+(?:,\s+\w+)*)/gm;
+
+/** Indentation is kept, because it groups the items of a conjunction. */
+const normalizedTranslation = (text: string): string | undefined => {
+  const [first, second] = text.matchAll(TRANSLATIONS);
+  if (first?.[1] === undefined || second !== undefined) return undefined;
+  return first[1]
+    .replaceAll(
+      STRING_OR_VARIABLES,
+      (match, names?: string) => names?.split(/,\s+/).toSorted().join(", ") ?? match,
+    )
+    .split("\n")
+    .map((line) => line.trimEnd())
+    .filter((line) => line !== "")
+    .join("\n");
+};

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { cacheDirectory, pathDirectories } from "./files.ts";
+import { cacheDirectory, pathDirectories, cacheAdvice } from "./files.ts";
 import { quoteCommand } from "./text.ts";
 
 describe("cacheDirectory", () => {
@@ -31,4 +31,16 @@ describe("quoteCommand", () => {
       `java -cp 'a b' 'it'\\''s' '$(rm x)' ''`,
     );
   });
+});
+
+it.each(["linux", "win32"] as const)(
+  "the variable that the advice names moves the cache on %s",
+  (platform) => {
+    const [, variable = ""] = cacheAdvice(platform).split(" ");
+    expect(cacheDirectory({ [variable]: "/moved" }, platform)).toContain("moved");
+  },
+);
+
+it("the advice on macOS names the cache directory", () => {
+  expect(cacheAdvice("darwin")).toContain(cacheDirectory({ HOME: "~" }, "darwin"));
 });

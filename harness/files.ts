@@ -158,6 +158,16 @@ const userCacheRoot = (env: Environment, platform: NodeJS.Platform): string => {
   return xdg !== undefined && path.isAbsolute(xdg) ? xdg : path.join(home, ".cache");
 };
 
+/** Returns the advice for a cache directory that cannot be used. On macOS, no variable moves only the cache. */
+export const cacheAdvice = (platform: NodeJS.Platform = process.platform): string =>
+  platform === "darwin"
+    ? "Make ~/Library/Caches/tla-conformance a writable directory"
+    : `Set ${platform === "win32" ? "LOCALAPPDATA" : "XDG_CACHE_HOME"} to a writable directory`;
+
+/** Returns the environment variable that selects the temporary directory. */
+export const tempVariable = (platform: NodeJS.Platform = process.platform): string =>
+  platform === "win32" ? "TEMP" : "TMPDIR";
+
 /**
  * Returns the directories in PATH, in order. Empty entries, which would mean the current directory, are
  * omitted.

@@ -3,6 +3,7 @@ import { execa } from "execa";
 import type { Environment } from "../files.ts";
 import { killGroup } from "./killGroup.ts";
 import { supervise, type Child, type ChildExit, type ChildLimits } from "./supervise.ts";
+import { withAsciiPaths } from "./asciiPaths.ts";
 
 export interface ChildRequest extends ChildLimits {
   readonly file: string;
@@ -19,8 +20,9 @@ export interface ChildRequest extends ChildLimits {
  * wrapper script, are therefore killed with it on timeout, on abort and when this process exits.
  */
 export const startChild = ({ file, args, cwd, env, hasInput = false, ...limits }: ChildRequest): Child => {
+  const command = withAsciiPaths({ file, args, cwd });
   const child = withoutReadAhead(() =>
-    execa(file, args, {
+    execa(command.file, command.args, {
       cwd,
       stdin: hasInput ? "pipe" : "ignore",
       stdout: "pipe",

@@ -33,7 +33,7 @@ const runSany = async ({ file, options = ["-XX:+UseParallelGC"], classPath = [] 
         ...options,
         ...archiveOptions(file),
         `-Xlog:class+load=info:file=${log}`,
-        ...commonJavaArguments(root),
+        ...commonJavaArguments(java, root),
       ],
       ...["-cp", classPathOf(jar, classPath)],
       ...["tla2sany.xml.XMLExporter", "-I", SPECS, "-o", path.join(SPECS, "Counter.tla")],

@@ -176,7 +176,7 @@ const runTraining = async (
   );
   await writeFile(path.join(scratch, "requests"), requests.join(""));
   const args = [
-    ...[`-XX:ArchiveClassesAtExit=${archive}`, ...shortRunJavaArguments(jar, scratch)],
+    ...[`-XX:ArchiveClassesAtExit=${archive}`, ...shortRunJavaArguments({ java, jar }, scratch)],
     ...(jar.supportsResidentJvm === true ? [...RESIDENT_ARGUMENTS, "requests"] : tlc),
   ];
   const run = await runProgram({

@@ -1,6 +1,6 @@
 import { access, constants } from "node:fs/promises";
 import os from "node:os";
-import { makeDirectory, cacheDirectory, type Environment } from "../files.ts";
+import { makeDirectory, cacheDirectory, type Environment, cacheAdvice } from "../files.ts";
 import { findToolchain, type Toolchain, type ToolchainRequest } from "./toolchain.ts";
 import { jarFiles, type Jar } from "./jar.ts";
 import { formatIssues, probeUnpatched } from "./probe.ts";
@@ -154,7 +154,14 @@ const checkResidentJvm = ({ jar }: Toolchain): DoctorCheck =>
       };
 
 /** Builds the class archive now, so that no later command has to wait for it. */
-const checkClassArchive = async ({ classArchive }: Toolchain): Promise<DoctorCheck> => {
+const checkClassArchive = async ({ java, classArchive }: Toolchain): Promise<DoctorCheck> => {
+  if (java.identity === undefined)
+    return {
+      name: "classes",
+      state: "note",
+      found: `the JVM behind ${java.path} cannot be identified, so neither its classes nor TLC's output are cached`,
+      repair: "Set JAVA_HOME to the directory of a Java installation.",
+    };
   const archive = await classArchive?.ensureBuilt();
   if (archive !== undefined) return { name: "classes", state: "ok", found: `archived in ${archive}` };
   const repair = "Use Java 13 or newer and a writable cache directory, then run with --clear-cache.";
@@ -174,7 +181,7 @@ const checkCacheDirectory = async (env: Environment): Promise<DoctorCheck> => {
     return { name: "cache", state: "ok", found: directory };
   } catch (error) {
     const reason = errorToString(error);
-    const repair = "Set XDG_CACHE_HOME to a writable directory, or set TLA2TOOLS_JAR to your own jar.";
+    const repair = `${cacheAdvice()}, or set TLA2TOOLS_JAR to your own jar.`;
     return { name: "cache", state: "note", found: `${directory} is not writable: ${reason}`, repair };
   }
 };

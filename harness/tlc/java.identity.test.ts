@@ -70,3 +70,22 @@ it("findJava uses a valid cached version instead of running java, unless the cac
     ]).toEqual([invalidEntry, false]);
   }
 });
+
+it("a launcher has the identity of the JVM that it starts now, with the properties that it sets", async () => {
+  await writeScript(tempPath("bin"), "java", [
+    `printf '    java.home = %s\\n    %s\\nopenjdk version "17.0.1"\\n' "$CHOSEN" "$PROPERTY" >&2`,
+  ]);
+  const identityWith = async (variables = {}) => {
+    const env = { PATH: tempPath("bin"), CHOSEN: tempPath("jdk"), ...variables };
+    const result = await findJava(env, { directory: tempPath("cache"), ignoreCache: false });
+    expect(result).toMatchObject({ value: { path: tempPath("bin/java"), major: 17 } });
+    return result.ok ? result.value.identity : undefined;
+  };
+  const identities = [await identityWith(), await identityWith({ PROPERTY: "x = 1" })];
+  expect(await identityWith()).toBe(identities[0]);
+  appendFileSync(tempPath("jdk/release"), "#");
+  identities.push(await identityWith());
+  expect(new Set([undefined, ...identities]).size).toBe(4);
+  expect(await identityWith({ CHOSEN: tempPath("in a container") })).toBeUndefined();
+  expect(await identityWith({ PROPERTY: "TLA-Library = /modules" })).toBeUndefined();
+});

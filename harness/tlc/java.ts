@@ -1,20 +1,11 @@
-import { access, constants, stat, readFile, realpath, mkdtemp, rename, rm } from "node:fs/promises";
+import { access, constants, stat, readFile, realpath } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
-import { existsSync, readdirSync } from "node:fs";
 import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
-import {
-  pathDirectories,
-  type Environment,
-  cacheDirectory,
-  readFileStart,
-  makeDirectory,
-  replaceFile,
-} from "../files.ts";
+import { pathDirectories, type Environment, readFileStart, makeDirectory, replaceFile } from "../files.ts";
 import { digestOf } from "./cache/store.ts";
-import { runProgram } from "./program.ts";
-import { errorToString } from "../text.ts";
-import { removeTemporary } from "./removeTemporary.ts";
+import { runProgram, type ProgramRun } from "./program.ts";
+import { installedJavaPaths } from "./install/installJava.ts";
 
 /** A Java installation that runs and is recent enough. */
 export interface Java extends JavaVersion {
@@ -89,7 +80,7 @@ const inspectJava = async (
   { directory, ignoreCache }: JavaVersionCache,
 ): Promise<Result<Java>> => {
   const identity = await javaIdentity(file, env);
-  if (identity === undefined) return queryVersion(file, env);
+  if (identity === undefined) return inspectLauncher(file, env);
   const cacheFile = path.join(directory, `java-${identity}.json`);
   const cached = ignoreCache
     ? undefined
@@ -103,9 +94,59 @@ const inspectJava = async (
   return success({ ...result.value, identity });
 };
 
+/**
+ * Inspects a program that starts a JVM, such as /usr/bin/java on macOS or the shim of a version manager. Its choice may
+ * change at any time, so every command asks again. It is not bypassed, because it may add options.
+ */
+const inspectLauncher = async (file: string, env: Environment): Promise<Result<Java>> => {
+  const run = await showProperties(file, env);
+  const version = parseJavaVersion(run.stderr);
+  const home = propertyIn(run, "java.home");
+  if (run.status !== 0 || home === undefined || version === undefined || version.major < MIN_JAVA_VERSION)
+    return queryVersion(file, env);
+  const installation = await javaIdentity(path.join(home, "bin", EXECUTABLE), env);
+  // No cache key covers the modules of a directory that the launcher adds.
+  if (installation === undefined || propertyIn(run, "TLA-Library") !== undefined)
+    return success({ path: file, ...version });
+  const properties = run.stderr.split("\n").filter((line) => line.startsWith(" "));
+  return success({
+    path: file,
+    ...version,
+    identity: digestOf(installation, await fileStamp(file), properties),
+  });
+};
+
+/** Starts a JVM that only prints its system properties and its version. */
+export const showProperties = (
+  file: string,
+  env: Environment,
+  options: readonly string[] = [],
+): Promise<ProgramRun> =>
+  printVersion(file, env, [
+    ...["file", "stderr", "sun.stderr"].map((name) => `-D${name}.encoding=UTF-8`),
+    ...options,
+    "-XshowSettings:properties",
+  ]);
+
+export const propertyIn = ({ stderr }: ProgramRun, name: string): string | undefined => {
+  const prefix = `    ${name} = `;
+  return stderr
+    .split(/\r?\n/)
+    .find((line) => line.startsWith(prefix))
+    ?.slice(prefix.length);
+};
+
+const printVersion = (file: string, env: Environment, options: readonly string[] = []): Promise<ProgramRun> =>
+  runProgram({
+    file,
+    args: [...options, "-version"],
+    cwd: os.tmpdir(),
+    env,
+    timeoutSeconds: VERSION_TIMEOUT_SECONDS,
+  });
+
 const queryVersion = async (file: string, env: Environment): Promise<Result<Java>> => {
-  const command = { file, args: ["-version"], cwd: os.tmpdir(), env };
-  const run = await runProgram({ ...command, timeoutSeconds: VERSION_TIMEOUT_SECONDS });
+  const run = await printVersion(file, env);
   const output = `${run.stderr}\n${run.stdout}`;
   const outOfMemory = run.status === 0 ? null : memoryProblem(file, output);
   if (outOfMemory !== null) return failure(outOfMemory);
@@ -200,66 +241,14 @@ const RUNTIME_FILES = [
   "bin/server/jvm.dll",
 ];
 
-/** Returns the size and modification time of a file, or null if it does not exist. */
+/** Returns the size and modification time of a file, or null if it is none. /usr/lib/modules is a directory on Linux. */
 const fileStamp = (file: string): Promise<string | null> =>
   stat(file, { bigint: true }).then(
-    ({ size, mtimeNs }) => `${size} ${mtimeNs}`,
+    (stats) => (stats.isFile() ? `${stats.size} ${stats.mtimeNs}` : null),
     () => null,
   );
 
 const isScript = async (file: string): Promise<boolean> => (await readFileStart(file, 2)) === "#!";
-
-/** The Java version that `installJava` downloads, which is a long-term support release. */
-export const JRE_VERSION_TO_INSTALL = 21;
-
-const jreDirectory = (cache: string): string => path.join(cache, "java");
-
-/**
- * Returns the possible paths of the JRE that is installed in this tool's cache. On macOS it is under
- * Contents/Home.
- */
-export const installedJavaPaths = (cache: string, executable: string): readonly string[] => {
-  const directory = jreDirectory(cache);
-  if (!existsSync(directory)) return [];
-  return readdirSync(directory).flatMap((name) =>
-    ["", "Contents/Home"].map((home) => path.join(directory, name, home, "bin", executable)),
-  );
-};
-
-/**
- * Downloads a JRE (Eclipse Temurin) into this tool's cache, verifies its checksum and returns its directory.
- * Fails with JAV005. Alpine uses a different C library and needs its own build.
- */
-export const installJava = async (
-  env: Environment,
-  isAlpine = existsSync("/etc/alpine-release"),
-): Promise<Result<string>> => {
-  const cache = cacheDirectory(env);
-  try {
-    await makeDirectory(cache);
-    const scratch = await mkdtemp(path.join(cache, "java-part-"));
-    try {
-      const { default: njre } = await import("njre");
-      // njre creates a directory `jre` next to this path.
-      const unpackedDirectory = await njre.install(JRE_VERSION_TO_INSTALL, {
-        type: "jre",
-        os: isAlpine ? "alpine-linux" : undefined,
-        installPath: path.join(scratch, "here"),
-      });
-      await rm(jreDirectory(cache), { recursive: true, force: true });
-      await rename(unpackedDirectory, jreDirectory(cache));
-      return success(jreDirectory(cache));
-    } finally {
-      await removeTemporary(scratch);
-    }
-  } catch (error) {
-    return failure({
-      code: "JAV005",
-      message: `Java could not be installed: ${errorToString(error).replace("[njre] ", "")}`,
-      repair: "Try again, or install Java 11 or newer yourself; a JRE is enough.",
-    });
-  }
-};
 
 /**
  * Reads a cached JSON object. Returns undefined if the file is missing or its fields do not have the same

@@ -21,7 +21,13 @@ export const runTranslator = async (toolchain: Toolchain, text: string): Promise
   return withScratch(async (scratch) => {
     const file = path.join(scratch, "Copy.tla");
     await writeFile(file, text);
-    const args = [...shortRunJavaArguments(jar, scratch), "pcal.trans", "-nocfg", "-unixEOL", "Copy.tla"];
+    const args = [
+      ...shortRunJavaArguments(toolchain, scratch),
+      "pcal.trans",
+      "-nocfg",
+      "-unixEOL",
+      "Copy.tla",
+    ];
     const run = await runProgram({ file: java.path, args, cwd: scratch, timeoutSeconds: TIMEOUT_SECONDS });
     const translated = await readFile(file, "utf8").catch(() => text);
     if (run.status !== 0 || translated === text)

@@ -17,6 +17,7 @@ import {
   shortRunJavaArguments,
   trainingSpec,
   type ProgramRun,
+  TLC_WITHOUT_PORTS,
 } from "./program.ts";
 import { withScratch } from "./shutdown.ts";
 import { findSupportJar, type SupportJar } from "./supportJar.ts";
@@ -95,7 +96,8 @@ export const prepareBuild = async (
 
 /** Returns the known evaluation bugs that occur in a jar without the patches, or undefined if TLC fails. */
 export const probeUnpatched = async (build: TlcBuild, host: Host): Promise<readonly number[] | undefined> => {
-  const run = await runAlone({ ...build, support: { ...build.support, path: bundledJarPath() } }, host);
+  const unpatched = { ...build, support: { ...build.support, path: bundledJarPath() } };
+  const run = await runAlone(unpatched, host, "Probe", TLC_WITHOUT_PORTS);
   return run.status === 0 ? bugsIn(run) : undefined;
 };
 
@@ -146,13 +148,21 @@ const probeValues = ({ stdout }: ProgramRun): string =>
 
 const probeSpec = (module = "Probe"): string => packageFile("dist", "tla", `${module}.tla`);
 
-const runAlone = (build: TlcBuild, host: Host, module?: string): Promise<ProgramRun> =>
+const runAlone = (
+  build: TlcBuild,
+  host: Host,
+  module?: string,
+  mainClass = "tlc2.TLC",
+): Promise<ProgramRun> =>
   withScratch((scratch) =>
     runJava(
       build,
       host,
       scratch,
-      bundledSpecProgram(probeSpec(module), path.join(scratch, "states"), build.noGenerateSpecTE),
+      bundledSpecProgram(probeSpec(module), path.join(scratch, "states"), build.noGenerateSpecTE).with(
+        0,
+        mainClass,
+      ),
     ),
   );
 
@@ -173,7 +183,7 @@ const runTwiceInOneJvm = (build: TlcBuild, host: Host): Promise<ProgramRun> =>
 const PROBE_SECONDS = 60;
 
 const runJava = (build: TlcBuild, { java, env }: Host, cwd: string, program: readonly string[]) => {
-  const args = [...shortRunJavaArguments(build, cwd), ...program];
+  const args = [...shortRunJavaArguments({ java, jar: build }, cwd), ...program];
   return runProgram({ file: java.path, args, cwd, env, timeoutSeconds: PROBE_SECONDS });
 };
 

@@ -52,13 +52,32 @@ const collect = async (stream: AsyncIterable<unknown>): Promise<string> => {
  * and formatting does not depend on the user's locale. TLC unpacks its standard modules into java.io.tmpdir,
  * so each run gets its own directory and cannot read another run's half-written files.
  */
-export const commonJavaArguments = (scratch: string): readonly string[] => [
+export const commonJavaArguments = (java: JavaRelease, scratch: string): readonly string[] => [
   "-XX:+DisplayVMOutputToStderr",
   ...["-Dfile.encoding=UTF-8", "-Dstdout.encoding=UTF-8", "-Dstderr.encoding=UTF-8"],
   ...["-Duser.language=en", "-Duser.country=US"],
   `-Djava.io.tmpdir=${scratch}`,
   noStatisticsOption(),
+  NO_HOST_LOOKUP,
+  ...finalFieldOptions(java),
 ];
+
+/** Without this, RMI resolves the machine's own name, which takes seconds on many Macs. Distributed mode overrides it. */
+export const NO_HOST_LOOKUP = "-Djava.rmi.server.hostname=127.0.0.1";
+
+interface JavaRelease {
+  readonly major: number;
+}
+
+/**
+ * Allows our classes to write final fields of TLC's objects, which Java 26 warns about (JEP 500). Earlier versions
+ * reject that option, and a launcher may select such a version in another directory.
+ */
+export const finalFieldOptions = ({ major }: JavaRelease): readonly string[] =>
+  major < 26 ? [] : ["-XX:+IgnoreUnrecognizedVMOptions", "--enable-final-field-mutation=ALL-UNNAMED"];
+
+/** The main class that runs a TLC without our patches, but keeps it from listening on the network. */
+export const TLC_WITHOUT_PORTS = "tlc2.tool.fp.Conf_NoPorts";
 
 /**
  * Returns the option that stops TLC from sending usage statistics, and from looking for a server for them.
@@ -72,17 +91,22 @@ interface JarPaths {
   readonly support: { readonly path: string };
 }
 
+interface JavaAndJar {
+  readonly java: JavaRelease;
+  readonly jar: JarPaths;
+}
+
 /**
  * Returns the JVM options for a short run of a class in a jar, which starts faster with less JIT compilation.
  */
-export const shortRunJavaArguments = (jar: JarPaths, scratch: string): readonly string[] => [
+export const shortRunJavaArguments = ({ java, jar }: JavaAndJar, scratch: string): readonly string[] => [
   ...["-XX:+UseParallelGC", "-XX:TieredStopAtLevel=1"],
-  ...commonJavaArguments(scratch),
+  ...commonJavaArguments(java, scratch),
   ...["-cp", classPathOf(jar)],
 ];
 
 interface TlcJvmOptions {
-  readonly toolchain: { readonly jar: JarPaths };
+  readonly toolchain: JavaAndJar;
   readonly memoryMiB: number;
   readonly isShortRun: boolean;
   readonly classPath?: readonly string[];
@@ -117,7 +141,7 @@ export const tlcJavaArguments = (options: TlcJvmOptions, scratch: string): reado
   LARGE_STACK,
   HEAP_FINGERPRINT_SET,
   ...(options.isShortRun ? ["-XX:TieredStopAtLevel=1", COMPILE_HUGE_METHODS, NO_COMMON_POOL] : []),
-  ...commonJavaArguments(scratch),
+  ...commonJavaArguments(options.toolchain.java, scratch),
   ...["-cp", classPathOf(options.toolchain.jar, options.classPath)],
 ];
 

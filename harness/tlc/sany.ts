@@ -18,6 +18,7 @@ import { sanyProblems, sanyWarnings } from "./sanyText.ts";
 import { withScratch } from "./shutdown.ts";
 import type { StopReason } from "./supervise.ts";
 import type { Toolchain } from "./toolchain.ts";
+import { tempVariable } from "../files.ts";
 
 export interface SanyRequest extends Omit<ParseLimits, "progress"> {
   readonly toolchain: Toolchain;
@@ -127,7 +128,7 @@ const runSany = async (scratch: string, request: SanyRequest, program: string[],
   const args = [
     ...archiveOptions(archive),
     ...SANY_JAVA_OPTIONS,
-    ...shortRunJavaArguments(toolchain.jar, scratch),
+    ...shortRunJavaArguments(toolchain, scratch),
     ...program,
   ];
   const child = await (usesResidentJvm
@@ -162,7 +163,7 @@ const unpackFailedProblem = ({ file = "" }: Problem, scratch: string): Problem =
   code: "TLC003",
   file: path.dirname(scratch),
   message: `SANY could not unpack its standard module ${path.basename(file)}: is the disk full?`,
-  repair: "Free some disk space, or set TMPDIR to another directory.",
+  repair: `Free some disk space, or set ${tempVariable()} to another directory.`,
 });
 
 export const stoppedSanyProblem = (reason: StopReason, limits: ParseLimits): Problem =>

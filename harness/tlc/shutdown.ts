@@ -4,6 +4,7 @@ import path from "node:path";
 import type { Problem } from "../../traces/problem.ts";
 import { errorToString } from "../text.ts";
 import { removeTemporary, removeTemporarySync } from "./removeTemporary.ts";
+import { tempVariable } from "../files.ts";
 
 /**
  * A cleanup hook that runs when this process ends, so that no orphaned JVM or scratch directory is left
@@ -141,7 +142,7 @@ export const scratchProblem = async (): Promise<Problem | undefined> => {
       code: "TLC004",
       file: os.tmpdir(),
       message: `the temporary directory cannot be used: ${errorToString(error)}`,
-      repair: "Set TMPDIR to an existing, writable directory.",
+      repair: `Set ${tempVariable()} to an existing, writable directory.`,
     };
   }
 };

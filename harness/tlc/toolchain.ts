@@ -8,6 +8,7 @@ import { prepareBuild, type TlcBuild } from "./probe.ts";
 import { scratchProblem } from "./shutdown.ts";
 import type { Child } from "./supervise.ts";
 import type { ParseCache } from "./cache/parseCache.ts";
+import { codePageProblems } from "./codePage.ts";
 
 /** A cache of the output of earlier TLC runs, under keys that cover everything that the output depends on. */
 export interface OutputCache {
@@ -71,6 +72,8 @@ export const findToolchain = async (request: ToolchainRequest): Promise<Result<T
   if (!java.ok) return failure(...java.problems, ...(jar.ok ? [] : jar.problems));
   if (!jar.ok) return jar;
   const host = { java: java.value, env, directory };
+  const pathProblems = process.platform === "win32" ? await codePageProblems(host, jar.value.path) : [];
+  if (pathProblems.length > 0) return failure(...pathProblems);
   const build = await prepareBuild(jar.value, host, request.ignoreCache === true);
   if (!build.ok) return build;
   const classArchive = createClassArchive({ ...host, jar: build.value });

@@ -84,7 +84,7 @@ describe.skipIf(!toolchain.ok)("live checking of growing logs", () => {
       );
       expect(buildCheckReport(result)).toMatchObject({
         verdict: "diverges",
-        totals: { records: { read: 4, mapped: 2 } },
+        traces: [{ records: { read: 4, mapped: 2 } }],
       });
     }),
   );

@@ -1,6 +1,6 @@
 import path from "node:path";
 import type { TlcSession } from "../../tlc/job.ts";
-import { runProgram } from "../../tlc/program.ts";
+import { runProgram, TLC_WITHOUT_PORTS } from "../../tlc/program.ts";
 import { withScratch } from "../../tlc/shutdown.ts";
 
 /**
@@ -45,7 +45,7 @@ export const recheckWitness = (
 const withoutPorts = (javaArguments: readonly string[], supportJar: string): readonly string[] =>
   javaArguments.map((word, index) => {
     if (javaArguments[index - 1] === "-cp") return `${word}${path.delimiter}${supportJar}`;
-    return word === "tlc2.TLC" ? "tlc2.tool.fp.Conf_NoPorts" : word;
+    return word === "tlc2.TLC" ? TLC_WITHOUT_PORTS : word;
   });
 
 /** Returns whether TLC accepts a witness once its known bugs are patched. They can make it reject a correct one. */

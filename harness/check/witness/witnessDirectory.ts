@@ -11,7 +11,7 @@ import { quoteCommand, errorToString } from "../../text.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import { findImpureNames } from "../../tlc/outputCache.ts";
-import { noStatisticsOption } from "../../tlc/program.ts";
+import { noStatisticsOption, finalFieldOptions, NO_HOST_LOOKUP } from "../../tlc/program.ts";
 import { buildIntegerJar } from "../../tlc/supportJar.ts";
 import type { Toolchain } from "../../tlc/toolchain.ts";
 import type { WitnessReport } from "../checkReport.ts";
@@ -265,7 +265,8 @@ const plainTlcArguments = (
 ): readonly string[] => {
   const { spec, toolchain } = target;
   return [
-    ...["-XX:+UseParallelGC", "-Xss32m", "-Dfile.encoding=UTF-8", noStatisticsOption()],
+    ...["-XX:+UseParallelGC", "-Xss32m", "-Dfile.encoding=UTF-8", noStatisticsOption(), NO_HOST_LOOKUP],
+    ...(firstJars.length === 0 ? [] : finalFieldOptions(toolchain.java)),
     `-DTLA-Library=${libraryDirectories(target).join(path.delimiter)}`,
     ...[
       "-cp",

@@ -5,7 +5,7 @@ import { formatDoctorReport } from "../../report/text/modelText.ts";
 import { EXIT_CODES } from "../../verdict.ts";
 import { doctor as runDoctor, type DoctorCheck } from "../../tlc/doctor.ts";
 import { cacheDirectory, type Environment } from "../../files.ts";
-import { JRE_VERSION_TO_INSTALL, installJava } from "../../tlc/java.ts";
+import { JRE_VERSION_TO_INSTALL, installJava } from "../../tlc/install/installJava.ts";
 import { defineCommand, usageError, orFail } from "../session/command.ts";
 import type { CommandContext, CommonOptions } from "../session/options.ts";
 import { archiveDirectory } from "../../tlc/classArchive.ts";

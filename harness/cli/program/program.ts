@@ -16,7 +16,7 @@ import {
 } from "../session/options.ts";
 import { reserveStdout } from "../session/reserveStdout.ts";
 import { isClaimed } from "../../cluster/uncaught.ts";
-import { packageFile, packageVersion } from "../../files.ts";
+import { packageFile, packageVersion, tempVariable } from "../../files.ts";
 import type { Report } from "../../report/report.ts";
 import { awaitBackgroundTasks } from "../../tlc/shutdown.ts";
 import { EXIT_CODES, exitCode } from "../../verdict.ts";
@@ -355,8 +355,7 @@ export const errorToProblem = (error: unknown): Problem =>
         code: "TLC003",
         file: error.path,
         message: `a file system operation failed: ${error.message}`,
-        repair:
-          "Check disk space and permissions, or choose other directories with --out-dir, TMPDIR and XDG_CACHE_HOME.",
+        repair: `Check disk space and permissions, or choose other directories with --out-dir and ${tempVariable()}. The doctor command tests the cache directory.`,
       }
     : { code: "BUG001", message: errorToString(error), repair: REPORT_BUG_ADVICE };
 

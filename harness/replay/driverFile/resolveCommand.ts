@@ -1,6 +1,7 @@
 import { findPython, pythonInPath } from "../../../languages/python/interpreter.ts";
 import type { DriverOptions } from "./loadDriver.ts";
 import type { SpawnOptions } from "./spawnGuarded.ts";
+import { withShortPaths } from "../../tlc/asciiPaths.ts";
 
 // A config file is shared between machines, so the parts of a driver command that depend on the machine are
 // resolved when the driver starts.
@@ -27,7 +28,9 @@ export const resolveCommand = async (
   const build = builds.get(driver) ?? buildDriver(driver.directory, signal);
   builds.set(driver, build);
   const result = await build;
-  return "error" in result ? result : { command: [...result.command, ...args] };
+  return "error" in result
+    ? result
+    : { command: [...result.command.map((word) => withShortPaths(word)), ...args] };
 };
 
 /** Converts the separators of a class path: `;` on Windows, where `C:` is a drive, and `:` elsewhere. */

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
-import { readLines, resolveProgram, spawnGuarded } from "./spawnGuarded.ts";
+import { batchCommandLine, readLines, resolveProgram, spawnGuarded } from "./spawnGuarded.ts";
 
 test("starts npx, which is a batch file on Windows", { tags: "nightly" }, async () => {
   const { child, kill } = spawnGuarded({ command: ["npx", "--version"], directory: "." });
@@ -24,4 +24,16 @@ test("reads lines that end in CRLF, even across chunks", async () => {
   readLines(stream, (line) => void lines.push(line));
   await once(stream, "end");
   expect(lines).toEqual(["a", "b", "c"]);
+});
+
+test.each([
+  ["C:\\a b\\run.cmd", "win32", '"C:\\a b\\run.cmd" "x & y"'],
+  ["C:\\a b\\gradlew", "win32", '"C:\\a b\\gradlew.bat" "x & y"'],
+  ["C:\\a b\\model", "win32", undefined],
+  ["C:\\a b\\run.cmd", "linux", undefined],
+] as const)("the line for cmd.exe that starts %s on %s is %s", (program, platform, line) => {
+  const files = ["run.cmd", "gradlew", "gradlew.bat", "model.exe", "model.bat"].map(
+    (name) => `C:\\a b\\${name}`,
+  );
+  expect(batchCommandLine(program, ["x & y"], platform, (file) => files.includes(file))).toBe(line);
 });

@@ -3,6 +3,8 @@ import path from "node:path";
 import crossSpawn from "cross-spawn";
 import { createLineSplitter, lineText, type RawLine } from "../../../traces/files/textEncoding.ts";
 import { killGroup } from "../../tlc/killGroup.ts";
+import { isRegularFile } from "../../files.ts";
+import { quoteCommand } from "../../text.ts";
 
 export interface SpawnOptions {
   readonly command: readonly string[];
@@ -21,8 +23,11 @@ export const spawnGuarded = (options: SpawnOptions) => {
   const { command, directory, environment, user, descriptor, atExit = "" } = options;
   const [file = "", ...args] = command;
   const hasProcessGroups = process.platform !== "win32";
+  const program = resolveProgram(file, directory);
+  const batchLine = batchCommandLine(program, args);
   // Unlike Node, cross-spawn starts Windows batch files such as npx.cmd, mvn.cmd and gradlew.bat.
-  const child = crossSpawn(resolveProgram(file, directory), args, {
+  const child = crossSpawn(batchLine ?? program, batchLine === undefined ? args : [], {
+    shell: batchLine !== undefined,
     cwd: directory,
     env: { ...process.env, ...environment },
     stdio: ["pipe", "pipe", "pipe", ...(descriptor === undefined ? [] : [descriptor])],
@@ -48,6 +53,24 @@ export const spawnGuarded = (options: SpawnOptions) => {
  */
 export const resolveProgram = (file: string, directory: string, platform = process.platform): string =>
   platform === "win32" && /[\\/]/.test(file) ? path.win32.resolve(directory, file) : file;
+
+/**
+ * Returns the line with which cmd.exe starts a batch file that has a space in its path. cross-spawn would escape the
+ * space, and only quotes reliably keep the name of a program together.
+ */
+export const batchCommandLine = (
+  program: string,
+  args: readonly string[],
+  platform = process.platform,
+  isFile = isRegularFile,
+): string | undefined => {
+  if (platform !== "win32" || !program.includes(" ")) return undefined;
+  // A file without an extension, such as the shell script gradlew next to gradlew.bat, comes last.
+  const file = [".com", ".exe", ".bat", ".cmd", ""].map((extension) => program + extension).find(isFile);
+  return file !== undefined && /\.(?:bat|cmd)$/i.test(file)
+    ? quoteCommand([file, ...args], "cmd")
+    : undefined;
+};
 
 /** Spawns a watchdog that runs a shell script, with `argument` as `$0`, as soon as this process exits for any reason. */
 export const runAtExit = (script: string, argument: string): ChildProcess => {

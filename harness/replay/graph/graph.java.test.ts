@@ -226,7 +226,7 @@ const referenceDump = async (cfg: string) => {
   await writeFile(path.join(root, "own.cfg"), text.replace(/^SYMMETRY.*$/m, ""));
   await copyFile(path.join(SPECS, moduleOf(cfg)), path.join(root, moduleOf(cfg)));
   const options = ["-deadlock", "-dump", "dot,actionlabels", "own.dot", "-config", "own.cfg"];
-  const args = [...shortRunJavaArguments(jar, root), "tlc2.TLC", ...options, moduleOf(cfg)];
+  const args = [...shortRunJavaArguments({ java, jar }, root), "tlc2.TLC", ...options, moduleOf(cfg)];
   await runProgram({ file: java.path, args, cwd: root });
   const dump = await readFile(path.join(root, "own.dot"), "utf8");
   const states = dump.match(/^-?\d+ \[label=.*/gm) ?? [];

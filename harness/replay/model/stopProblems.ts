@@ -6,6 +6,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { truncateText } from "../../text.ts";
 import { authoredFile } from "../../spec/load/authoredSource.ts";
+import { tempVariable } from "../../files.ts";
 
 /** Returns the problems that explain why the evaluator gave no answer. */
 export const problemsOfStop = (stop: Stop, spec: LoadedSpec, runDir: string): readonly Problem[] => {
@@ -44,7 +45,7 @@ const FIX_RERUN = "Run the command again and let it finish.";
 const FIX_EVALUATION = "Fix the spec, or choose constant values for which TLC can evaluate every step.";
 const FIX_UNLISTED_SET =
   "Use a smaller set. With --simulate, an action or the initial predicate may choose a value from a range of integers of any size, but the quantifiers of guards and invariants still need small sets.";
-const FIX_DISK_SPACE = "Free some disk space (cache, run directory, TMPDIR), or use smaller constants.";
+const FIX_DISK_SPACE = `Free some disk space (cache, run directory, ${tempVariable()}), or use smaller constants.`;
 
 /** TLC's errors for a set that is infinite or too large. */
 const UNLISTED_SET =

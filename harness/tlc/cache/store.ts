@@ -16,7 +16,7 @@ import {
 } from "node:fs";
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
-import { errorCode, isNotFoundError, makeDirectory } from "../../files.ts";
+import { errorCode, isNotFoundError, makeDirectory, cacheAdvice } from "../../files.ts";
 import { errorToString } from "../../text.ts";
 
 /**
@@ -128,7 +128,7 @@ const unusableCacheProblem = (file: string, reason: string): Problem => ({
   code: "CAC002",
   file,
   message: `the cache cannot be used, so everything is checked again: ${reason}`,
-  repair: "Set XDG_CACHE_HOME to a writable directory, or pass --no-cache.",
+  repair: `${cacheAdvice()}, or pass --no-cache.`,
 });
 
 /**

@@ -18,6 +18,7 @@ import { supervise, type Child, type ChildExit, type ChildLimits } from "../supe
 import type { Toolchain } from "../toolchain.ts";
 import { readRun } from "./readRun.ts";
 import { removeTemporarySync } from "../removeTemporary.ts";
+import { withAsciiPaths } from "../asciiPaths.ts";
 
 /** The JVM that a run requires. */
 export interface JvmRequirements {
@@ -93,15 +94,12 @@ const spawnJava = async ({ toolchain, memoryMiB = MIN_HEAP_MIB }: JvmRequirement
     `-Dtraining=${trainingSpec()}`,
     `-DnoGenerateSpecTE=${toolchain.jar.noGenerateSpecTE === true}`,
   ];
-  const java = spawn(
-    toolchain.java.path,
-    [...archive, ...residentOptions, ...options, ...RESIDENT_ARGUMENTS],
-    {
-      cwd: scratch,
-      detached: process.platform !== "win32",
-      windowsHide: true,
-    },
-  );
+  const { file, args, cwd } = withAsciiPaths({
+    file: toolchain.java.path,
+    args: [...archive, ...residentOptions, ...options, ...RESIDENT_ARGUMENTS],
+    cwd: scratch,
+  });
+  const java = spawn(file, args, { cwd, detached: process.platform !== "win32", windowsHide: true });
   // A write to a JVM that has exited can be ignored, because its exit status is reported instead.
   java.stdin.on("error", () => undefined);
   return { java, scratch };

@@ -7,7 +7,8 @@ import os from "node:os";
 import path from "node:path";
 import { create } from "tar";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { installedJavaPaths, installJava, findJava } from "./java.ts";
+import { findJava } from "../java.ts";
+import { installedJavaPaths, installJava } from "./installJava.ts";
 
 const root = mkdtempSync(path.join(os.tmpdir(), "install-java-"));
 const env = { XDG_CACHE_HOME: root, HOME: root, LOCALAPPDATA: root };

@@ -1,0 +1,48 @@
+import { spawnSync } from "node:child_process";
+import { realpathSync } from "node:fs";
+import path from "node:path";
+import { memoize } from "../collections.ts";
+import { tryOrNull } from "../files.ts";
+
+// On Windows, java.exe reads its command line in the system code page, and loses all other characters (JDK-8368853).
+// Its working directory and its standard input are not affected.
+
+export const isAscii = (text: string): boolean => !/\P{ASCII}/u.test(text);
+
+/** Matches an absolute path in an argument or a class path, up to the end of its last name that is not ASCII. */
+const NON_ASCII_PATH = /(?<=^|[=;])(?:[A-Za-z]:|\\)\\[^;]*\P{ASCII}[^;\\]*/gu;
+
+interface Command {
+  readonly file: string;
+  readonly args: readonly string[];
+  readonly cwd: string;
+}
+
+/** Rewrites the paths of a java.exe command as short (8.3) names, or else relative to its working directory. */
+export const withAsciiPaths = (command: Command, shorten = shortPathOf): Command => {
+  const { file, args, cwd } = command;
+  if (path.win32.basename(file) !== "java.exe") return command;
+  const rewrite = (word: string): string => withShortPaths(word, shorten);
+  const toRelative = (word: string): string =>
+    !isAscii(word) && path.win32.dirname(word) === cwd ? path.win32.basename(word) : word;
+  return { file: rewrite(file), args: args.map(rewrite).map(toRelative), cwd };
+};
+
+/** Replaces the Windows paths in an argument or a class path that are not ASCII by their short names. */
+export const withShortPaths = (word: string, shorten = shortPathOf): string =>
+  word.replaceAll(NON_ASCII_PATH, (prefix) => shorten(prefix));
+
+/** Returns the path itself if it has no short form, which a volume need not provide. */
+const shortPathOf = memoize((target: string): string => {
+  // A variable keeps the path out of the command line, where cmd.exe would expand a `%` in it.
+  const { stdout } = spawnSync('for %I in ("%LONG_PATH%") do @echo "%~sI"', {
+    shell: true,
+    env: { ...process.env, LONG_PATH: target },
+    encoding: "latin1",
+    windowsHide: true,
+    timeout: 20_000,
+  });
+  const short = /"(.*)"/.exec(stdout)?.[1] ?? target;
+  const isSame = tryOrNull(() => realpathSync.native(short) === realpathSync.native(target)) === true;
+  return isSame && isAscii(short) ? short : target;
+});

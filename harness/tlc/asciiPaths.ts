@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { realpathSync } from "node:fs";
+import { lstatSync } from "node:fs";
 import path from "node:path";
 import { memoize } from "../collections.ts";
 import { tryOrNull } from "../files.ts";
@@ -32,17 +32,27 @@ export const withAsciiPaths = (command: Command, shorten = shortPathOf): Command
 export const withShortPaths = (word: string, shorten = shortPathOf): string =>
   word.replaceAll(NON_ASCII_PATH, (prefix) => shorten(prefix));
 
-/** Returns the path itself if it has no short form, which a volume need not provide. */
-const shortPathOf = memoize((target: string): string => {
+/** Keeps a name that has no short form, which a volume need not provide. */
+const shortPathOf: (target: string) => string = memoize((target: string) => {
+  const { dir: parent, base: name } = path.parse(target);
+  if (isAscii(target) || name === "") return target;
+  return path.join(shortPathOf(parent), isAscii(name) ? name : (findShortName(target) ?? name));
+});
+
+/** The layout of `dir` depends on the locale, so each of its words is tried as another name of the same file. */
+const findShortName = (target: string): string | undefined => {
+  const inodeOf = (file: string): bigint => tryOrNull(() => lstatSync(file, { bigint: true }).ino) ?? 0n;
+  const inode = inodeOf(target);
+  if (inode === 0n) return undefined;
   // A variable keeps the path out of the command line, where cmd.exe would expand a `%` in it.
-  const { stdout } = spawnSync('for %I in ("%LONG_PATH%") do @echo "%~sI"', {
+  const { status, stdout } = spawnSync('dir /x /a "%LONG_PATH%*"', {
     shell: true,
-    env: { ...process.env, LONG_PATH: target },
+    env: { ...process.env, LONG_PATH: target, DIRCMD: "" },
     encoding: "latin1",
     windowsHide: true,
     timeout: 20_000,
   });
-  const short = /"(.*)"/.exec(stdout)?.[1] ?? target;
-  const isSame = tryOrNull(() => realpathSync.native(short) === realpathSync.native(target)) === true;
-  return isSame && isAscii(short) ? short : target;
-});
+  return (status === 0 ? stdout.split(/\s+/) : []).find(
+    (word) => word.includes("~") && isAscii(word) && inodeOf(path.join(path.dirname(target), word)) === inode,
+  );
+};

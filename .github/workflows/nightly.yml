@@ -23,7 +23,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        parts: [checks conformance compatibility, tests, e2e, oracles, metamorphic, thresholds simulation]
+        parts:
+          [checks conformance compatibility, tests, e2e, oracles, metamorphic, thresholds simulation, windows]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -42,6 +43,8 @@ jobs:
       # The examples of docs/postgresql.md and docs/clusters.md start their own servers.
       - if: matrix.parts == 'e2e'
         run: sudo apt-get update && sudo apt-get install -y postgresql etcd-server valkey-server zookeeper
+      - if: matrix.parts == 'windows'
+        run: sudo apt-get update && sudo apt-get install -y --no-install-recommends wine wine64
       # Ubuntu has no Consul, so .ci/run installs it from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
       # The job `metamorphic` draws the new seeds of that part.

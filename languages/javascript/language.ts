@@ -27,7 +27,8 @@ export const nextSteps = (recorder: string, packageJson: PackageJson | null): re
   return [
     "  npx tla-conformance                      checks the model",
     `  ${recorder}: call trace.step(...) wherever your program takes a step of the spec`,
-    `  ${`TLA_TRACE=traces/run.ndjson ${start}`.padEnd(40)} records a trace`,
+    `  the config file: set record to "${start}"`,
+    "  npx tla-conformance record --out traces  records a trace",
     "  npx tla-conformance check traces         validates the trace",
     "For model-based testing, fill in the driver, enable it in the config file, and run",
     "  npx tla-conformance replay",

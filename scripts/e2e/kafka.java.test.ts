@@ -13,7 +13,7 @@ import { installKafka, startKafka } from "./fixtures/kafkaBroker.ts";
 // Runs the Kafka recipe of docs/large-logs.md against a real broker.
 
 const PAGE = readFileSync(packageFile("docs", "large-logs.md"), "utf8");
-const RECIPE = /```sh\n([^`]*kafka-console-consumer[^`]*)```/.exec(PAGE)?.[1] ?? "exit 9";
+const RECIPE = /```bash\n([^`]*kafka-console-consumer[^`]*)```/.exec(PAGE)?.[1] ?? "exit 9";
 const WAIT = { timeout: 200_000, interval: 200 };
 
 /** Creates a project with the page's config file, in which the built command is installed. */

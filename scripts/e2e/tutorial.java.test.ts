@@ -60,14 +60,14 @@ const pack = (): string => {
   return path.join(root, packResult.stdout.trim().split("\n").at(-1) ?? "");
 };
 
-const createProject = (directory: string, type: "module" | "commonjs"): void => {
+const createCommonJsProject = (directory: string): void => {
   mkdirSync(path.join(directory, "spec"), { recursive: true });
   mkdirSync(path.join(directory, "src"));
   for (const name of ["Lock.tla", "Lock.cfg"])
     cpSync(packageFile("docs", "example", name), path.join(directory, "spec", name));
   writeFileSync(
     path.join(directory, "package.json"),
-    `${JSON.stringify({ name: "lock-service", type }, null, 2)}\n`,
+    `${JSON.stringify({ name: "lock-service", type: "commonjs" }, null, 2)}\n`,
   );
 };
 
@@ -75,7 +75,8 @@ describe.skipIf(!toolchain.ok)("a project that installs the package", () => {
   let tarball = "";
   beforeAll(() => {
     tarball = pack();
-    createProject(project, "module");
+    mkdirSync(project);
+    writeFileSync(path.join(project, "package.json"), '{ "name": "lock-service", "type": "module" }\n');
     install("vitest@4 typescript@6");
   }, 200_000);
   afterAll(() => rmSync(root, { recursive: true, force: true }));
@@ -181,7 +182,7 @@ test("has a queue", () => expect(use("c1", "c2", "c3").waiting).toHaveLength(1))
 
   test("can use CommonJS and TypeScript", () => {
     const commonJsProject = path.join(root, "commonjs");
-    createProject(commonJsProject, "commonjs");
+    createCommonJsProject(commonJsProject);
     writeFileSync(
       path.join(commonJsProject, "tsconfig.json"),
       JSON.stringify({ compilerOptions: COMPILER_OPTIONS, include: ["**/*.ts"] }),

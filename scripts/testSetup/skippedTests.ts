@@ -34,6 +34,7 @@ const nightlyReasons = (): readonly string[] => [
     "tests of the CommunityModules' jar, which need COMMUNITY_JAR",
   ),
   ...unless(Boolean(process.env["BROKER_LOGS"]), "tests of real BlazingMQ logs, which need BROKER_LOGS"),
+  ...unless(Boolean(process.env["WINDOWS_RUNTIMES"]), "tests under Wine, which `.ci/run windows` sets up"),
 ];
 
 /** Prints a line below vitest's summary for each kind of test that cannot run in this environment. */

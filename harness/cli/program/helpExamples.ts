@@ -72,7 +72,7 @@ Examples:
   tla-conformance mutate traces/valid --seed 7
 
   # Mutate only logged values and arguments, and save the surviving mutants
-  tla-conformance mutate run.ndjson --spec Queue.tla --cfg Queue.cfg --operators value,argument --limit 50 --out survivors
+  tla-conformance mutate run.ndjson --spec Queue.tla --cfg Queue.cfg --operators "value,argument" --limit 50 --out survivors
 
 A survivor is a mutated trace that the spec still accepts. See docs/reference/results.md for how to
 interpret the score.`,
@@ -96,10 +96,10 @@ Examples:
   tla-conformance debug run.ndjson
 
   # Open a failure of replay, with the options of the command that reproduces it
-  tla-conformance debug --path 'Join(c = Ann) > Serve'
+  tla-conformance debug --path "Join(c = Ann) > Serve"
 
   # Send commands to the debugger from a script
-  echo "steps" | tla-conformance debug run.ndjson --spec Queue.tla --cfg Queue.cfg
+  echo steps | tla-conformance debug run.ndjson --spec Queue.tla --cfg Queue.cfg
 
 The debugger starts at the first event that does not match the spec. Type help at the prompt
 to list its commands. See docs/debugging.md for an example session.`,

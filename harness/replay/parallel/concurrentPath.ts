@@ -87,4 +87,4 @@ export const parseConcurrentPath = (graph: StateGraph, text: string): Result<Con
   );
 };
 
-const EXAMPLE = "Example: --path 'Open > Put(item = a) | Take'.";
+const EXAMPLE = 'Example: --path "Open > Put(item = a) | Take".';

@@ -5,7 +5,9 @@ export default defineConfig<{{spec}}>({
   edition: 2027,
   spec: "{{specFile}}",{{model}}{{libraries}}{{actionNames}}
   types: "{{code}}/{{specTypes}}.ts",
-  // Traces to validate (recorded by {{code}}/{{trace}}.ts):
+  // The command that runs your program, which records its steps with {{code}}/{{trace}}.ts:
+  // record: "npm start",
+  // Stored traces to validate:
   // traces: ["traces"],
   // The driver for model-based testing. Uncomment this once you have implemented it:
   // driver: "{{tests}}/{{driver}}.ts",

@@ -1,8 +1,11 @@
 import { recordTrace } from "tla-conformance/record";
 import type { {{spec}} } from "./{{specTypes}}.js";
 
-// Records a trace if TLA_TRACE is set to a path, such as traces/run.ndjson. Otherwise it does nothing.
-export const trace = recordTrace<{{spec}}>({ spec: "{{spec}}", file: process.env.TLA_TRACE });
+// Records a trace if TLA_TRACE names a file, or if the program runs as the `record` command of the config file.
+// Otherwise it does nothing.
+const { TLA_TRACE, CONFORMANCE_FOLDER } = process.env;
+const file = TLA_TRACE ?? (CONFORMANCE_FOLDER && `${CONFORMANCE_FOLDER}/run.ndjson`);
+export const trace = recordTrace<{{spec}}>({ spec: "{{spec}}", file });
 
 // Call this wherever your program takes a step of the spec. Omitted values are unconstrained.
 //   trace.step({{step}});

@@ -25,7 +25,7 @@ func TestScenarios(t *testing.T) {
 	}
 }
 
-func interpret(t *testing.T, scenario string) {
+func interpret(t *testing.T, scenario string) []*tla.Trace {
 	var traces []*tla.Trace
 	for _, line := range strings.Split(scenario, "\n") {
 		switch words := strings.Fields(line); words[0] {
@@ -43,4 +43,5 @@ func interpret(t *testing.T, scenario string) {
 			panic("unknown line: " + line)
 		}
 	}
+	return traces
 }

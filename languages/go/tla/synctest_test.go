@@ -5,7 +5,7 @@ package tla
 import (
 	"os"
 	"path/filepath"
-	"slices"
+	"strconv"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -31,13 +31,25 @@ func TestStepsDoNotTimeOutUnderAFakeClock(t *testing.T) {
 // A goroutine that outlived the validation would keep synctest.Test from returning.
 func TestValidateUnderAFakeClock(t *testing.T) {
 	logged := useTool(t, fakeHost)
-	for range 2 {
-		synctest.Test(t, func(t *testing.T) {
-			Validate(t, door).Step("Open", nil, nil)
-			Validate(t, door).Step("Open", nil, nil)
-		})
+	record := func(t *testing.T) {
+		Validate(t, door).Step("Open", nil, nil)
+		time.Sleep(time.Minute)
+		Validate(t, door).Step("Open", nil, nil)
 	}
-	if at := logged(`"at":([\d.]+)`); !slices.IsSorted(at) || len(slices.Compact(at)) != 4 {
-		t.Errorf("the timestamps do not increase: %v", at)
+	synctest.Test(t, record)
+	synctest.Test(t, record)
+	t.Run("one test with several clocks", func(t *testing.T) {
+		for range 2 {
+			trace := Validate(t, door)
+			trace.Step("Close", nil, nil)
+			synctest.Test(t, record)
+		}
+	})
+	at := logged(`"Open".*"at":(\d+)`)
+	for i := 0; i < 8; i += 2 {
+		first, _ := strconv.ParseInt(at[i], 10, 64)
+		if second, _ := strconv.ParseInt(at[i+1], 10, 64); second-first < 59_999 || second-first > 60_001 {
+			t.Errorf("the steps are not a minute apart: %v", at[i:i+2])
+		}
 	}
 }

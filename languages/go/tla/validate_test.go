@@ -95,7 +95,7 @@ func TestValidateFailsUnlessTheToolPasses(t *testing.T) {
 	}
 }
 
-func TestValidateIgnoresASkippedTest(t *testing.T) {
+func TestValidateIgnoresASkippedTestWithoutSteps(t *testing.T) {
 	useTool(t, "exit 1")
 	t.Run("skipped", func(t *testing.T) { Validate(t, door); t.Skip() })
 }
@@ -162,11 +162,17 @@ func TestValidatePrintsWarnings(t *testing.T) {
 	defer func(stderr *os.File) { os.Stderr = stderr }(os.Stderr)
 	os.Stderr = output
 	var trace *Trace
-	t.Run("door", func(t *testing.T) { trace = Validate(t, door) })
+	var ended *testing.T
+	t.Run("door", func(t *testing.T) { trace, ended = Validate(t, door), t })
 	trace.Step("Open", nil, nil)
 	trace.Step("Close", nil, nil)
+	Validate(ended, door)
+	if _, isKnown := validations.Load(ended.Name()); isKnown {
+		t.Error("the next run of the test would not be validated")
+	}
 	text, _ := os.ReadFile(output.Name())
-	expectStrings(t, regexp.MustCompile("vacuous|door ended").FindAllString(string(text), -1), "vacuous", "door ended")
+	expectStrings(t, regexp.MustCompile("vacuous|door (ended|returned)").FindAllString(string(text), -1),
+		"vacuous", "door ended", "door returned")
 }
 
 func TestValidateSharesOneHost(t *testing.T) {

@@ -17,7 +17,7 @@ if ! cmp -s "$lint/pom.xml" "$tools/pom.xml"; then
 fi
 
 quick=-XX:TieredStopAtLevel=1
-files=(src/main/java/tla/Tla.java src/test/java/tla/Validate*.java __tests__/Scenario.java)
+files=(src/main/java/tla/Tla.java src/test/java/tla/Validate*.java __tests__/{Endings,Scenario}.java)
 format=(--dry-run --set-exit-if-changed)
 [ "${1:-}" != --fix ] || format=(--replace)
 

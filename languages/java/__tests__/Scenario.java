@@ -10,7 +10,7 @@ import tla.Tla;
 final class Scenario {
   private Scenario() {}
 
-  static void run(String name, Tla.Validation validation) throws IOException {
+  static List<Tla.Trace> run(String name, Tla.Validation validation) throws IOException {
     List<Tla.Trace> traces = new ArrayList<>();
     for (String line : Files.readAllLines(Path.of("scenarios", name + ".txt"))) {
       String[] words = line.split(" ");
@@ -24,5 +24,6 @@ final class Scenario {
         traces.get(Integer.parseInt(words[1])).step(words[2], Map.of("n", words[3]));
       }
     }
+    return traces;
   }
 }

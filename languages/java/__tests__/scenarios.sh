@@ -1,16 +1,6 @@
 #!/usr/bin/env bash
 # Runs each file in scenarios/ as a JUnit test under Maven, and lists the tests that failed in failed.txt.
-set -euo pipefail
-here=$(dirname "$0")
-if ! command -v mvn >/dev/null || ! javac --version | grep -qE ' (1[7-9]|[2-9][0-9])'; then
-  echo "Maven and JDK 17 are needed"
-  exit 77
-fi
-
-mkdir -p src/main/java/tla src/test/java
-cp "$here/../pom.xml" .
-cp "$here/../src/main/java/tla/Tla.java" src/main/java/tla
-cp "$here/Scenario.java" src/test/java
+. "$(dirname "$0")/setup.sh"
 {
   echo 'class ScenariosTest {'
   for file in scenarios/*.txt; do

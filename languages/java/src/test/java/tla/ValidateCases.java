@@ -43,8 +43,18 @@ final class ValidateCases {
           trace.step("Wrong", null);
           throw expected;
         };
-    assertSame(expected, assertThrows(IOException.class, () -> Tla.validate("Spec", body)));
-    assertEquals("Wrong", expected.getSuppressed()[0].getMessage());
+    var failure = assertThrows(AssertionError.class, () -> Tla.validate("Spec", body));
+    assertSame(expected, failure.getSuppressed()[0]);
+  }
+
+  static void exceptionBeforeTheFirstStep() {
+    Tla.TestBody<Tla.Trace> body = trace -> Files.size(Path.of("missing"));
+    assertThrows(IOException.class, () -> Tla.validate("Spec", body));
+  }
+
+  static void sameMethodTwice() {
+    failureOf("Wrong");
+    failureOf("Wrong");
   }
 
   static void interruptedBefore() {

@@ -52,6 +52,8 @@ class ValidateTest {
     "pass, 0, 1, 0, a warning",
     "parallel, 0, 1, 20, ''",
     "ownException, 0, 1, 1, Wrong",
+    "exceptionBeforeTheFirstStep, 0, 0, 0, ''",
+    "sameMethodTwice, 0, 1, 2, ValidateCases.validate (2)",
     "interruptedBefore, 0, 1, 1, ''",
     "interruptedDuring, 0, 2, 2, ''",
     "crash, 0, 2, 1, ''",

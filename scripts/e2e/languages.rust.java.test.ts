@@ -81,7 +81,7 @@ describe.skipIf(!hasCargo)("the Rust crate, installed from Git", { timeout: 600_
 
   test("reports the seeded bug at the line of the test", () => {
     expect(shell("cargo test --test seeded evicts", 101)).toMatch(
-      /panicked at .*seeded\.rs[^]*Get[^]* debug /,
+      /Get[^]* debug [^]*panicked at .*seeded\.rs/,
     );
   });
 
@@ -91,9 +91,35 @@ describe.skipIf(!hasCargo)("the Rust crate, installed from Git", { timeout: 600_
   });
 
   test("validates with threads, panics and tokio, and warns although output is captured", () => {
-    expect(shell("cargo test --test validate")).toContain(
+    const output = shell("cargo test --test validate");
+    for (const text of [
       "warning: a_late_step_panics recorded the step Put",
+      "started a trace after",
+      "still recording",
+      "cannot record a trace",
+      "await validate_async",
+      "every example",
+    ])
+      expect(output).toContain(text);
+  });
+
+  test("names the recording file in the workspace, although the package has a file of that name", () => {
+    const decoy = path.join(member, "the cache", "tests");
+    mkdirSync(decoy, { recursive: true });
+    writeFileSync(path.join(decoy, "seeded.rs"), "");
+    expect(shell("cargo test --test seeded evicts", 101)).toMatch(
+      /code: .*workspace\/the cache\/tests\/seeded\.rs:/,
     );
+  });
+
+  test("leaves gaps for invalid values in a program that aborts on panics", () => {
+    mkdirSync(path.join(member, "examples"));
+    copyFileSync(
+      packageFile("languages", "rust", "__tests__", "abort.rs"),
+      path.join(member, "examples", "abort.rs"),
+    );
+    shell("cargo run --example abort");
+    expect(readFileSync(path.join(member, "run.ndjson"), "utf8").match(/"gap"/g)).toHaveLength(6);
   });
 
   test("fails with advice if the tool is missing", () => {

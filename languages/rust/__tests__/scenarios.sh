@@ -1,22 +1,9 @@
 #!/usr/bin/env bash
 # Runs each file in scenarios/ as a test under cargo test, and lists the failed tests in failed.txt.
-set -eu
-command -v cargo >/dev/null || exit 77
-here="$(dirname "$0")"
-
-cat >Cargo.toml <<TOML
-[package]
-name = "scenarios"
-edition = "2021"
-
-[dev-dependencies]
-tla-conformance = { path = "$here/.." }
-TOML
-mkdir tests
-cp "$here/scenarios.rs" tests
+. "$(dirname "$0")/setup.sh"
 for file in scenarios/*.txt; do
   name="$(basename "$file" .txt)"
-  echo "#[test] fn scenario_$name() { run(\"$name\") }" >>tests/scenarios.rs
+  echo "#[test] fn scenario_$name() { validate(|test| drop(interpret(\"$name\", &test))) }" >>tests/scenarios.rs
 done
 
 cargo test --offline | tee output.txt

@@ -7,6 +7,7 @@ use std::fmt::Display;
 use serde::de::value::Error;
 use serde::ser::{self, Error as _, Serialize};
 
+use crate::tla::invalid;
 use crate::{Digits, ToValue, Value};
 
 /// Records a value that implements `Serialize`: `("message", &Serde(&message))`.
@@ -14,15 +15,17 @@ use crate::{Digits, ToValue, Value};
 /// The value has the same shape as in JSON, except that integers are exact, map keys keep their
 /// type, a `HashSet` or `BTreeSet` is a set, and null is `"Nil"`.
 ///
-/// Converting a float, a duplicate key, or a `Some` that would equal `None` panics, which leaves a
-/// gap in a trace.
+/// A float, a duplicate key, or a `Some` that would equal `None` leaves a gap in a trace. A direct
+/// call of `to_value` panics instead.
 #[derive(Clone, Copy, Debug)]
 pub struct Serde<T>(pub T);
 
 impl<T: Serialize> ToValue for Serde<T> {
     fn to_value(&self) -> Value {
         let value = self.0.serialize(Serializer);
-        value.unwrap_or_else(|error| panic!("cannot convert {}: {error}", type_name::<T>()))
+        value.unwrap_or_else(|error| {
+            invalid(&format!("cannot convert {}: {error}", type_name::<T>()))
+        })
     }
 }
 

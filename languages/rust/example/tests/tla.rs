@@ -150,7 +150,8 @@ impl Driver for Indexed {
     }
 
     fn state(&mut self) -> Value {
-        record(&[("value", &self.0[self.1])])
+        // `replay` takes a map with string keys for a record.
+        BTreeMap::from([("value", &self.0[self.1])]).to_value()
     }
 }
 
@@ -568,7 +569,8 @@ impl Driver for Deviating {
     }
 
     fn state(&mut self) -> Value {
-        record(&[("level", &At("a", 1))])
+        // `drive` sends a map with string keys as a record.
+        BTreeMap::from([("level", At("a", 1))]).to_value()
     }
 
     fn chooses(&self) -> &[&str] {

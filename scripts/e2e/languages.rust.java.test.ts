@@ -87,7 +87,7 @@ describe.skipIf(!hasCargo)("the Rust crate, installed from Git", { timeout: 600_
 
   test("lets proptest shrink the seeded bug to its shortest sequence", () => {
     const [, input] = shell("cargo test --test seeded every", 101).split("minimal failing input");
-    expect(input?.match(/Put|Get/g)).toEqual(["Put", "Put", "Get"]);
+    expect(input?.split("]")[0]?.match(/Put|Get/g)).toEqual(["Put", "Put", "Get"]);
   });
 
   test("validates with threads, panics and tokio, and warns although output is captured", () => {

@@ -222,6 +222,26 @@ describe("the recorder", () => {
     expect(fileCount).toBe(2);
   });
 
+  it("keeps the durations in a test after another test has advanced the clock", async () => {
+    let test = "";
+    const runner = { test: () => test, file: () => path.join(directory, `${test}.ndjson`) };
+    Object.assign(globalThis, { [RUNNER]: runner });
+    try {
+      for (test of ["earlier", "later"]) {
+        vi.useFakeTimers();
+        const call = createRecorder({ file: undefined }).begin();
+        vi.advanceTimersByTime(60_000);
+        call.end("Acquire");
+        vi.useRealTimers();
+      }
+    } finally {
+      Reflect.deleteProperty(globalThis, RUNNER);
+    }
+    const trace = await readTrace(path.join(directory, "later.ndjson"));
+    const { began = 0, ended = 0 } = (trace.ok ? trace.value.events[0]?.event : undefined) ?? {};
+    expect(ended - began).toBeCloseTo(60_000);
+  });
+
   it("writes the nodes of a test into one trace, in the order of their steps", async () => {
     let fileCount = 0;
     const run = {};

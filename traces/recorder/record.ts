@@ -1,4 +1,12 @@
-import { tryOrUndefined, openOutput, errorReason, warn, WRITER_ID, type Output } from "./recordFile.ts";
+import {
+  tryOrUndefined,
+  openOutput,
+  errorReason,
+  warn,
+  TRACES,
+  WRITER_ID,
+  type Output,
+} from "./recordFile.ts";
 import { operationFields, eventLine, fieldsToItf, gapLine, inheritArguments } from "./recordLine.ts";
 import type { ActionOf, Loggable, PartialValue, SpecTypes } from "./specTypes.ts";
 
@@ -110,7 +118,9 @@ export const recordTrace = <Spec extends SpecTypes = SpecTypes>(
 ): TraceRecorder<Spec> => {
   if (testRunner() !== undefined) return recordTests(options);
   const { file } = options;
-  return file === undefined || file === "" ? NOOP_RECORDER : recordTo(file, options);
+  if (file !== undefined && file !== "") return recordTo(file, options, processClock);
+  // A setup file of the user may load the program before that of the plugin has installed the runner.
+  return tryOrUndefined(() => process.env[TRACES]) === undefined ? NOOP_RECORDER : recordTests(options);
 };
 
 const NOOP_CALL: TraceCall = { end: () => undefined, hadNoEffect: () => undefined };
@@ -121,7 +131,7 @@ const NOOP_RECORDER: TraceRecorder = {
   close: () => undefined,
 };
 
-const recordTo = (file: string, options: TraceOptions, runner?: TestRunner): TraceRecorder => {
+const recordTo = (file: string, options: TraceOptions, clock: Clock, runner?: TestRunner): TraceRecorder => {
   try {
     const { maxBytes = 100 * 1024 * 1024, keep } = options;
     // Convert the constants before opening the file, because this throws for values that TLA+ cannot
@@ -130,10 +140,11 @@ const recordTo = (file: string, options: TraceOptions, runner?: TestRunner): Tra
     return createRecorder(
       openOutput(file, { maxBytes, keep }),
       { ...options, constants },
+      clock,
       runner?.eventListener?.(file),
     );
   } catch (error) {
-    warn(`no trace is recorded: ${errorReason(error)}`);
+    (runner?.fail ?? warn)(`no trace is recorded: ${errorReason(error)}`);
     return NOOP_RECORDER;
   }
 };
@@ -156,6 +167,8 @@ export interface TestRunner {
   readonly test: () => string | null;
   /** Allocates a file for a new trace, and returns its path. */
   readonly file: () => string;
+  /** Fails the running test, because its trace cannot be started. */
+  readonly fail?: (reason: string) => void;
   /** Returns the listener for the events of a file that was just allocated. */
   readonly eventListener?: (file: string) => EventListener;
 }
@@ -173,9 +186,16 @@ interface RunningTest {
   readonly recorderBySystem: Map<string, TraceRecorder>;
   /** The recorder that each result of `recordTrace` uses in this test. */
   readonly recorders: Map<symbol, TraceRecorder>;
+  /** Each test has its own, because fake timers may leave a clock far in the future. */
+  readonly clock: Clock;
+  /** The operations without a response. They keep the files open, so that a late response is validated too. */
+  readonly pending: Set<TraceCall>;
 }
 
 const openTests = new Set<RunningTest>();
+
+/** Limits the open files, because an operation may never get a response. */
+const MAX_OPEN_TESTS = 100;
 
 /** Returns the running test, or null if steps cannot be attributed to a test. */
 const runningTest = (runner: TestRunner | undefined): RunningTest | null => {
@@ -185,10 +205,18 @@ const runningTest = (runner: TestRunner | undefined): RunningTest | null => {
   for (const test of openTests) if (test.testName === testName && test.execution === execution) return test;
   for (const test of openTests) {
     if (runner?.isRunning?.(test.execution) === true) continue;
+    if (test.pending.size > 0 && openTests.size < MAX_OPEN_TESTS) continue;
     for (const recorder of test.recorders.values()) recorder.close();
     openTests.delete(test);
   }
-  const test: RunningTest = { testName, execution, recorderBySystem: new Map(), recorders: new Map() };
+  const test: RunningTest = {
+    testName,
+    execution,
+    recorderBySystem: new Map(),
+    recorders: new Map(),
+    clock: createClock(),
+    pending: new Set(),
+  };
   openTests.add(test);
   return test;
 };
@@ -201,6 +229,7 @@ const runningTest = (runner: TestRunner | undefined): RunningTest | null => {
 const recordTests = (options: TraceOptions): TraceRecorder => {
   const key = Symbol("recorder");
   let recorder = NOOP_RECORDER;
+  let pending = new Set<TraceCall>();
   /**
    * Switches to the running test's trace. Returns whether another node had already started that trace, or
    * null if nothing is being recorded.
@@ -210,11 +239,12 @@ const recordTests = (options: TraceOptions): TraceRecorder => {
     const runner = testRunner();
     const test = runningTest(runner);
     if (runner === undefined || test === null) return null;
+    ({ pending } = test);
     recorder = test.recorders.get(key) ?? NOOP_RECORDER;
     if (test.recorders.has(key)) return false;
     const system = systemKey(options);
     const shared = system === undefined ? undefined : test.recorderBySystem.get(system);
-    recorder = shared ?? recordTo(runner.file(), { ...options, purpose: test.testName }, runner);
+    recorder = shared ?? recordTo(runner.file(), { ...options, purpose: test.testName }, test.clock, runner);
     if (system !== undefined) test.recorderBySystem.set(system, recorder);
     test.recorders.set(key, recorder);
     return shared !== undefined;
@@ -224,7 +254,7 @@ const recordTests = (options: TraceOptions): TraceRecorder => {
     begin: (action, args, { node = options.node } = {}) =>
       switchToRunningTest() === null
         ? NOOP_CALL
-        : recorder.begin(action, args, { ...(node !== undefined && { node }) }),
+        : trackPending(recorder.begin(action, args, { ...(node !== undefined && { node }) }), pending),
     step: (action, args, state, { node = options.node, received } = {}) => {
       const isAlreadyStarted = switchToRunningTest();
       if (isAlreadyStarted === null) return "";
@@ -238,6 +268,20 @@ const recordTests = (options: TraceOptions): TraceRecorder => {
   };
 };
 
+const trackPending = (call: TraceCall, pending: Set<TraceCall>): TraceCall => {
+  pending.add(call);
+  return {
+    end: (action, args, state) => {
+      call.end(action, args, state);
+      pending.delete(call);
+    },
+    hadNoEffect: () => {
+      call.hadNoEffect();
+      pending.delete(call);
+    },
+  };
+};
+
 /** Returns a key that is equal for all nodes of a system, or undefined for a recorder without a node. */
 const systemKey = ({ node, spec, constants = {} }: TraceOptions): string | undefined =>
   // Ignore errors here, because the recorder itself warns about constants that TLA+ cannot represent.
@@ -246,7 +290,12 @@ const systemKey = ({ node, spec, constants = {} }: TraceOptions): string | undef
 /** The base of the `seq` in a gap written by another process. No real step has a number this high. */
 const FOREIGN_SEQ_BASE = 1e9;
 
-const createRecorder = (output: Output, options: TraceOptions, listener?: EventListener): TraceRecorder => {
+const createRecorder = (
+  output: Output,
+  options: TraceOptions,
+  nextTime: Clock,
+  listener?: EventListener,
+): TraceRecorder => {
   const { spec, constants, purpose } = options;
   const nodeSeqs = new Map<string, number>();
   // A node counts from 1 again after a restart, so a suffix keeps its ids unique.
@@ -293,7 +342,7 @@ const createRecorder = (output: Output, options: TraceOptions, listener?: EventL
       hasOperations = true;
       return beginOperation(
         lines,
-        { node: details?.node ?? options.node, restartSuffix },
+        { node: details?.node ?? options.node, restartSuffix, nextTime },
         invokedAction,
         args,
       );
@@ -305,7 +354,11 @@ type LineWriter = ReturnType<typeof createLineWriter>;
 
 const beginOperation = (
   lines: LineWriter,
-  { node, restartSuffix }: { readonly node: string | undefined; readonly restartSuffix: string },
+  {
+    node,
+    restartSuffix,
+    nextTime,
+  }: { readonly node: string | undefined; readonly restartSuffix: string; readonly nextTime: Clock },
   invokedAction?: string,
   invokedArgs?: object,
 ): TraceCall => {
@@ -379,18 +432,24 @@ const createLineWriter = (output: Output, listener: EventListener | undefined) =
  */
 const ORIGIN_SECONDS = Math.floor(performance.timeOrigin / 1000);
 const ORIGIN_MICROS = (performance.timeOrigin - ORIGIN_SECONDS * 1000) * 1000;
-let latestMicros = 0;
 
 const THREE_DIGITS = Array.from({ length: 1000 }, (_, number) => String(number).padStart(3, "0"));
 
 /**
  * Returns the current time in milliseconds, as text. Values increase strictly whatever the clock does, so
- * they order the events of a process. The text is assembled from small numbers, because formatting a large
+ * they order the events that share it. The text is assembled from small numbers, because formatting a large
  * one would take a fifth of a step's time.
  */
-const nextTime = (): string => {
-  latestMicros = Math.max(Math.round(ORIGIN_MICROS + performance.now() * 1000), latestMicros + 1);
-  const seconds = Math.floor(latestMicros / 1e6);
-  const micros = latestMicros - seconds * 1e6;
-  return `${ORIGIN_SECONDS + seconds}${THREE_DIGITS[(micros / 1000) | 0] ?? ""}.${THREE_DIGITS[micros % 1000] ?? ""}`;
+type Clock = () => string;
+
+const createClock = (): Clock => {
+  let latestMicros = 0;
+  return () => {
+    latestMicros = Math.max(Math.round(ORIGIN_MICROS + performance.now() * 1000), latestMicros + 1);
+    const seconds = Math.floor(latestMicros / 1e6);
+    const micros = latestMicros - seconds * 1e6;
+    return `${ORIGIN_SECONDS + seconds}${THREE_DIGITS[(micros / 1000) | 0] ?? ""}.${THREE_DIGITS[micros % 1000] ?? ""}`;
+  };
 };
+
+const processClock = createClock();

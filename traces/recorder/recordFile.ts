@@ -21,6 +21,9 @@ import { isMainThread, threadId } from "node:worker_threads";
 import { isOpenInProcess, isSameFile, statsOf } from "./openFiles.ts";
 import { gapLine, MAX_REASON_LENGTH } from "./recordLine.ts";
 
+/** The environment variable that tells vitest's workers which directory to record traces in. */
+export const TRACES = "TLA_CONFORMANCE_TRACES";
+
 /** The destination of a recording. */
 export interface Output {
   /**

@@ -134,6 +134,55 @@ describe.skipIf(!toolchain.ok)("the vitest plugin", () => {
     expectOneTracePerTest,
   );
 
+  /** Runs vitest projects with one test each. `plugins` and `body` are source code. */
+  const runProjects = (...projects: readonly { plugins: string; body: string; setupFiles?: string }[]) => {
+    const write = (name: string, text: string) => writeFileSync(path.join(projectDir, name), text);
+    write("Tank.tla", "---- MODULE Tank ----\nVARIABLE x\nInit == x = 0\nFill == x' = 1\nNext == Fill\n====");
+    write("Tank.cfg", "INIT Init NEXT Next");
+    write("early.js", 'import "./lock.js";');
+    const configs = projects.map(({ plugins, body, setupFiles }, index) => {
+      const name = `project${index}.js`;
+      write(
+        name,
+        `import { recordTrace } from "tla-conformance/record";
+import { take } from "./lock.js";
+it("records", () => { ${body} });`,
+      );
+      const options = { name, include: [name], globals: true, setupFiles, sequence: { setupFiles: "list" } };
+      return `{ plugins: [${plugins}], test: ${JSON.stringify(options)} }`;
+    });
+    write(
+      "projects.config.js",
+      `import { conformance } from "tla-conformance/vitest";
+const plugin = (name) => conformance({ spec: name + ".tla", cfg: name + ".cfg" });
+export default { test: { projects: [${configs.join()}] } };`,
+    );
+    return runVitest("--config=projects.config.js");
+  };
+  const lockProject = { plugins: 'plugin("Lock")', body: 'take("c1")' };
+
+  test("summarizes only the projects with the same options together", { tags: "nightly" }, () => {
+    const tankProject = { plugins: 'plugin("Tank")', body: 'recordTrace({ spec: "Tank" }).step("Fill")' };
+    const { status, stdout } = runProjects(lockProject, tankProject, lockProject);
+    expect(stdout).toContain("2 traces: 2 conform");
+    expect(status, stdout).toBe(0);
+  });
+
+  test("lets each plugin of a project validate its traces", { tags: "nightly" }, () => {
+    const { status, stdout } = runProjects({ ...lockProject, plugins: 'plugin("Tank"), plugin("Lock")' });
+    expect(stdout).toContain("TRC044");
+    expect(status).toBe(1);
+  });
+
+  test("records a program that an earlier setup file has loaded", { tags: "nightly" }, () => {
+    const { stderr } = runProjects({
+      ...lockProject,
+      body: 'take("c1"); take("c2")',
+      setupFiles: "early.js",
+    });
+    expect(stderr).toContain("the trace diverges from Lock");
+  });
+
   test("merges the nodes of a test into one run", () => {
     const { status, stdout } = runVitest("nodes.test");
     expect(stdout).toContain("diverges     nodes.test.js > at once: 1 of 4 events matched");

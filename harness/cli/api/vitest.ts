@@ -1,5 +1,5 @@
-import { randomBytes } from "node:crypto";
-import { mkdirSync, readdirSync, rmSync } from "node:fs";
+import { createHash, randomBytes } from "node:crypto";
+import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { memoize } from "../../collections.ts";
@@ -9,12 +9,15 @@ import { escapeCiCommands } from "../../text.ts";
 import { check, type CheckOptions } from "./index.ts";
 import { readHeader } from "../../../traces/files/fileStart.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
-import { CHANNEL, TRACES } from "./vitestChannel.ts";
+import { TRACES } from "../../../traces/recorder/recordFile.ts";
+import { findConfig } from "../config/project.ts";
+import { CHANNEL, PREFIX, UNRECORDED } from "./vitestChannel.ts";
 import type { HostPaths } from "./vitestHost.ts";
 
 /** The part of vitest's plugin context that this plugin uses. */
 interface VitestContext {
   readonly vitest: { readonly config: { readonly root: string; readonly reporters: unknown[] } };
+  readonly project?: { readonly config: { readonly env?: Readonly<Record<string, string | undefined>> } };
 }
 
 /** The vitest plugin that {@link conformance} returns. */
@@ -33,16 +36,27 @@ export const conformance = (options: CheckOptions = {}): ConformancePlugin => {
   const directory = path.resolve(options.outDir ?? "runs", "tests");
   const setup = packageFile("dist", "vitestSetup.js");
   const paths = choosePaths(directory);
-  let isReporterAdded = false;
+  const env = { [TRACES]: directory, [CHANNEL]: paths.address, [PREFIX]: choosePrefix(options) };
+  const prefixes: string[] = [];
   return {
     name: "tla-conformance",
-    config: () => ({ test: { setupFiles: [setup], env: { [TRACES]: directory, [CHANNEL]: paths.address } } }),
-    configureVitest: ({ vitest }) => {
+    config: () => ({ test: { setupFiles: [setup], env } }),
+    configureVitest: ({ vitest, project }) => {
       // Vitest calls this hook once per project, but only one reporter is needed.
-      if (!isReporterAdded) vitest.config.reporters.push(createReporter(paths, options));
-      isReporterAdded = true;
+      if (prefixes.length === 0) vitest.config.reporters.push(createReporter(paths, prefixes, options));
+      // If a project has several of these plugins, the last one has set the variable.
+      prefixes.push(project?.config.env?.[PREFIX] ?? env[PREFIX]);
     },
   };
+};
+
+/** Vitest projects that select the same specs share a prefix, because they meet `mustReach` together. */
+const choosePrefix = ({ config, spec, cfg, project }: CheckOptions): string => {
+  const files = [config ?? findConfig(process.cwd()), spec, cfg].map((file) => path.resolve(file ?? ""));
+  return createHash("sha256")
+    .update(JSON.stringify([files, project]))
+    .digest("hex")
+    .slice(0, 8);
 };
 
 /** The path of a socket is limited to about 100 bytes. */
@@ -56,7 +70,7 @@ const choosePaths = (traces: string): HostPaths => {
   return { traces, scratch, address: path.join(scratch, "host") };
 };
 
-const createReporter = (paths: HostPaths, options: CheckOptions) => {
+const createReporter = (paths: HostPaths, prefixes: readonly string[], options: CheckOptions) => {
   let stopHost: (() => Promise<void>) | undefined;
   return {
     onTestRunStart: async () => {
@@ -67,9 +81,16 @@ const createReporter = (paths: HostPaths, options: CheckOptions) => {
     onTestRunEnd: async () => {
       await stopHost?.();
       stopHost = undefined;
-      const files = readdirSync(paths.traces)
-        .filter((name) => name.endsWith(".ndjson"))
-        .map((name) => path.join(paths.traces, name));
+      const listFiles = (extension: string): string[] =>
+        readdirSync(paths.traces)
+          .filter((name) => name.endsWith(extension) && prefixes.some((prefix) => name.startsWith(prefix)))
+          .map((name) => path.join(paths.traces, name));
+      const unrecorded = listFiles(UNRECORDED).map((file) => readFileSync(file, "utf8"));
+      if (unrecorded.length > 0) {
+        printLines(unrecorded);
+        process.exitCode = 1;
+      }
+      const files = listFiles(".ndjson");
       if (files.length === 0) printLines(["no test recorded a trace (see docs/instrumenting.md)"]);
       for (const [project, group] of await groupByProject(files, options))
         await summarize(group, { ...options, project });
@@ -92,7 +113,7 @@ const groupByProject = async (files: readonly string[], options: CheckOptions) =
 
 /**
  * Checks the traces of all tests, for what no single test decides: `mustReach`, vacuity, coverage, steps outside
- * any test, and a divergence that a retry has hidden.
+ * any test, and a divergence that a retry, a skip or `test.fails` has hidden.
  */
 const summarize = async (files: readonly string[], options: CheckOptions): Promise<void> => {
   const mergedRuns = [...groupBy(files, (file) => path.basename(file).split("_")[0]).values()].map(

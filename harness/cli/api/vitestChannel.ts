@@ -5,8 +5,11 @@ import { parseExactJson } from "../../../traces/format/exactJson.ts";
 
 // Vitest may start a worker for each test file, so its main process validates the traces of all of them.
 
-/** The environment variable that tells vitest's workers which directory to record traces in. */
-export const TRACES = "TLA_CONFORMANCE_TRACES";
+/** The environment variable with the start of the names of a vitest project's files. */
+export const PREFIX = "TLA_CONFORMANCE_PREFIX";
+
+/** The extension of a file that tells the summary about a failure which no trace shows. */
+export const UNRECORDED = ".unrecorded";
 
 /** The environment variable with the path of the main process's socket or named pipe. */
 export const CHANNEL = "TLA_CONFORMANCE_CHANNEL";

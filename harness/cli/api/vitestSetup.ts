@@ -1,11 +1,13 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { randomUUID } from "node:crypto";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import * as vitest from "vitest";
 import { RUNNER, type TestRunner } from "../../../traces/recorder/record.ts";
+import { TRACES, tryOrUndefined } from "../../../traces/recorder/recordFile.ts";
 import { isDriverActive } from "../../replay/driverMode.ts";
 import { captureCallSite } from "./vitestCallSite.ts";
-import { CHANNEL, requestVerdict, TRACES, type TestFiles } from "./vitestChannel.ts";
+import { CHANNEL, PREFIX, requestVerdict, UNRECORDED, type TestFiles } from "./vitestChannel.ts";
 
 // This setup file runs in each vitest worker. It tells the recorder which test is running, and fails the test unless
 // its traces conform.
@@ -18,10 +20,11 @@ interface Execution {
   /** The start of the names of its files. */
   readonly id: string;
   readonly files: TestFiles;
-  hasLostSteps: boolean;
+  /** Why some of its steps are in no trace. */
+  loss?: string;
 }
 
-const { [TRACES]: directory, [CHANNEL]: address } = process.env;
+const { [TRACES]: directory, [CHANNEL]: address, [PREFIX]: prefix = "" } = process.env;
 let executionCount = 0;
 const running = new Map<Task | undefined, Execution>();
 const callingTask = new AsyncLocalStorage<Task>();
@@ -31,9 +34,8 @@ let latest: Execution | undefined;
 /** Only a random id is unique, because workers may be threads of one process and tests may mock the clock. */
 const createExecution = (name: string): Execution => ({
   name,
-  id: `${String((executionCount += 1)).padStart(4, "0")}-${randomUUID()}`,
+  id: `${prefix}-${String((executionCount += 1)).padStart(4, "0")}-${randomUUID()}`,
   files: {},
-  hasLostSteps: false,
 });
 
 const currentExecution = (): Execution | undefined => {
@@ -42,13 +44,22 @@ const currentExecution = (): Execution | undefined => {
   return only ?? (latest ??= createExecution(vitest.expect.getState().testPath ?? ""));
 };
 
+/** The summary must know too, because the test may be retried, skipped or expected to fail. */
+const reportLoss = (execution: Execution | undefined, reason: string): void => {
+  if (execution === undefined || execution.loss !== undefined) return;
+  execution.loss = reason;
+  tryOrUndefined(() =>
+    writeFileSync(`${directory ?? "."}/${execution.id}${UNRECORDED}`, `${execution.name}: ${reason}`),
+  );
+};
+
 const runner: TestRunner = {
   run: currentExecution,
   isRunning: (execution) => [...running.values()].some((other) => other === execution),
   test: () => {
     if (isDriverActive()) return null;
     const name = currentExecution()?.name ?? null;
-    if (name === null) for (const execution of running.values()) execution.hasLostSteps = true;
+    if (name === null) for (const execution of running.values()) reportLoss(execution, LOST_STEPS);
     return name;
   },
   file: () => {
@@ -57,6 +68,7 @@ const runner: TestRunner = {
     files[name] = {};
     return `${directory ?? "."}/${name}`;
   },
+  fail: (reason) => reportLoss(currentExecution(), reason),
   eventListener: (file) => {
     const callSites = currentExecution()?.files[path.basename(file)] ?? {};
     return (seq) => (callSites[captureCallSite()] ??= []).push(seq);
@@ -78,11 +90,8 @@ const LOST_STEPS =
   "the trace cannot be validated, because a step could belong to any of the concurrent tests. " +
   "Use vitest 4.1 or newer and start the system inside each test, or run these tests one at a time.";
 
-const findFailure = async (
-  { files, hasLostSteps }: Execution,
-  channel: string,
-): Promise<string | undefined> => {
-  if (hasLostSteps) return LOST_STEPS;
+const findFailure = async ({ files, loss }: Execution, channel: string): Promise<string | undefined> => {
+  if (loss !== undefined) return loss;
   return Object.keys(files).length === 0 ? undefined : requestVerdict(channel, files);
 };
 

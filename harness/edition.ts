@@ -45,6 +45,8 @@ export const DOUBTS: Readonly<Record<string, DoubtRow>> = {
   TRC071: ["pass", "The clocks of several logs cannot be compared.", "`skew`"],
   TRC075: ["pass", "Of several ways to divide a test's traces into runs, the one that conforms is meant.", "`merge`, or one test for each run"],
   TRC076: ["pass", "An argument does not mean the choice with its name in a composed step or an alternative, or may mean any of several tests.", "`args` for the step, or distinct names"],
+  TRC077: ["pass", "A Python test that expects a failure, or catches it, means the failure of its traces.", "`acknowledge`, or a narrower expectation"],
+  TRC078: ["pass", "The steps after the end of a Python test do not matter.", "Stopping the system, or `trace.close()`"],
   TRC081: ["pass", "With `--every-order`, the nodes of a file with operations share a clock.", "`acknowledge`, or one file for each node"],
   VAC015: ["both", "Implausible times are correct.", "The right field, in milliseconds and as precise as the deadlines"],
   VAC016: ["pass", "Times that are not dates, and too close to exceed any deadline or `skew`, are in milliseconds.", "Dates, or `acknowledge`"],

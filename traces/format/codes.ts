@@ -311,6 +311,16 @@ export const TRACE_CODES = {
     "a warning: an argument of an event has the name of a choice that it does not constrain, or of several tests in one branch",
     "Give args for the step of the composed event, or give each quantifier of the action its own name.",
   ),
+  TRC077: code(
+    "failed validation in a passing test",
+    "a warning: the traces of a test do not conform, but the test expects a failure or has caught the error",
+    "Expect only the program's own error, inside the validated block. If the test demonstrates a bug, acknowledge this code.",
+  ),
+  TRC078: code(
+    "step after the end of a test",
+    "a warning: a step was recorded after the traces of its test were validated",
+    "Stop the system earlier, or close the trace to end the recording.",
+  ),
   TRC080: code(
     "separate clocks in one file",
     "acknowledging this code declares that `skew` also applies between the operations of different nodes in one file",

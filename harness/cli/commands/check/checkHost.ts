@@ -3,7 +3,7 @@ import { traceProblem } from "../../../../traces/format/codes.ts";
 import { groupBy } from "../../../../traces/groupBy.ts";
 import type { Problem } from "../../../../traces/problem.ts";
 import { formatErrors, joinLines } from "../../../report/lines.ts";
-import { applyAcknowledgements } from "../../../warnings.ts";
+import { applyAcknowledgements, isAcknowledged, warningLine } from "../../../warnings.ts";
 import { catchProblems } from "../../session/command.ts";
 import type { CommandContext } from "../../session/options.ts";
 import { formatFailure } from "./host/failureText.ts";
@@ -34,6 +34,8 @@ export interface TestResponse {
   readonly warnings: string;
   /** The files on which the verdict depends, other than the traces. */
   readonly inputs: readonly string[];
+  /** The outcome of each doubt that only the client can detect, by its code. */
+  readonly doubts?: Readonly<Record<string, Pick<TestResponse, "passed" | "text">>>;
 }
 
 export const failedResponse = (text: string): TestResponse => ({
@@ -74,7 +76,7 @@ export class CheckHost {
     const traces = await readTestTraces(files, directory);
     const failures: string[] = [];
     const warnings: [problems: readonly Problem[], specFile: string][] = [];
-    const inputs: string[] = [];
+    const projects: WarmProject[] = [];
     const systems = groupBy(traces, ({ header, options }) => JSON.stringify([header.spec, options]));
     for (const system of systems.values()) {
       const [{ header, options }] = system;
@@ -87,7 +89,7 @@ export class CheckHost {
       }
       const siblings = traces.filter((trace) => !isEmpty(trace) && targetOf(trace) === targetOf(system[0]));
       for (const project of await this.#projects.open(directory, header.spec, options)) {
-        inputs.push(...project.inputs);
+        projects.push(project);
         const isSplit = areSplitBySettings(siblings, project.mergeSettings);
         const outcomes = [reportDoubts(isSplit ? [settingsWarning(test)] : [], project)];
         for (const group of groupTestTraces(recorded, project.mergeSettings))
@@ -103,7 +105,8 @@ export class CheckHost {
       events: traces.reduce((sum, { events }) => sum + events.length, 0),
       text: [...new Set(failures)].join("\n\n"),
       warnings: warnings.flatMap((args) => this.#selectNewWarnings(...args)).join("\n"),
-      inputs: [...new Set(inputs)],
+      inputs: [...new Set(projects.flatMap(({ inputs }) => inputs))],
+      ...(projects.length > 0 && { doubts: decideClientDoubts(test, projects) }),
     };
   }
 }
@@ -163,6 +166,32 @@ const reportDoubts = (doubts: readonly Problem[], { opened: { project } }: WarmP
     warnings: applyAcknowledgements(withEditionAdvice(doubts, edition), project.acknowledge),
   };
 };
+
+/** These doubts arise after the response, when the traces and the host may be gone, so they are decided in advance. */
+const decideClientDoubts = (
+  test: string,
+  projects: readonly WarmProject[],
+): NonNullable<TestResponse["doubts"]> =>
+  Object.fromEntries(
+    [
+      traceProblem("TRC077", {}, `${test} expects or catches a failure, which hides that of its traces`),
+      traceProblem(
+        "TRC078",
+        {},
+        `${test}: a step was recorded after its trace was validated, and was not checked`,
+      ),
+    ].map((doubt) => {
+      const outcomes = projects.map((project) => reportDoubts([{ ...doubt, about: [test] }], project));
+      const [failure] = outcomes.flatMap(({ failures }) => failures);
+      const warning = outcomes
+        .flatMap(({ warnings }) => warnings)
+        .find((problem) => !isAcknowledged(problem));
+      return [
+        doubt.code,
+        { passed: failure === undefined, text: failure ?? (warning ? warningLine(warning) : "") },
+      ];
+    }),
+  );
 
 const settingsWarning = (test: string): Problem => ({
   ...traceProblem(

@@ -190,7 +190,7 @@ describe.skipIf(!installedToolchain.ok)("the Python wheel", { timeout: TIMEOUT_M
 
     beforeAll(async () => {
       project = await createProject("extra");
-      const packages = `"tla-conformance[runtimes] @ ${gitUrl}" pytest-xdist pytest-asyncio hypothesis aiorwlock==1.5.1`;
+      const packages = `"tla-conformance[runtimes] @ ${gitUrl}" pytest-xdist pytest-asyncio pytest-rerunfailures time-machine hypothesis aiorwlock==1.5.1`;
       await succeed(`${VENV}; pip install -q ${packages}`, project, barePath);
     }, TIMEOUT_MS);
 

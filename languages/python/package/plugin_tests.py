@@ -196,6 +196,73 @@ def test_steps_in_teardown(project: pytest.Pytester) -> None:
     assert late == ["club.py::test_module[first]"]
 
 
+def configure(project: pytest.Pytester, **keys: object) -> None:
+    config = {"spec": "Club.tla", "cfg": "Model.cfg", **keys}
+    project.makefile(".config.json", conformance=json.dumps(config))
+
+
+def test_late_step_in_a_worker_fails_the_run(project: pytest.Pytester) -> None:
+    configure(project, edition=2027)
+    project.makepyfile(test_club=TEARDOWN_TESTS + "def test_end(): pass")
+    result = project.runpytest_subprocess("-n", "1", "-k", "test_module or test_end")
+    result.assert_outcomes(passed=3)
+    result.stdout.fnmatch_lines(["error: *TRC078*"] * 2)
+    assert result.ret == pytest.ExitCode.TESTS_FAILED
+
+
+def test_hidden_failures(project: pytest.Pytester) -> None:
+    about = ["test_club.py::test_bug[known]"]
+    acknowledge = [{"code": "TRC077", "about": about, "reason": "a known bug"}]
+    configure(project, edition=2027, acknowledge=acknowledge)
+    project.makepyfile(
+        test_club="""
+        import pytest
+
+        @pytest.mark.xfail
+        @pytest.mark.parametrize("kind", ["known", "new"])
+        def test_bug(tla_trace, kind):
+            tla_trace("Club").step("Join", {"n": 77})
+
+        @pytest.mark.flaky(reruns=3)
+        @pytest.mark.parametrize("ns", [[1, 2], [1, 1, 1, 77]], ids=["right", "wrong"])
+        def test_retry(tla_trace, ns):
+            tla_trace("Club").step("Join", {"n": (n := ns.pop())})
+            assert n == 1
+
+        def test_skipped_and_not_checkable(tla_trace):
+            tla_trace("Club", project="missing").step("Join", {"n": 1})
+            pytest.skip()
+        """
+    )
+    result = project.runpytest_subprocess("-rpfE")
+    assert outcomes(result) == {
+        "bug[new]": "FAILED",
+        "retry[right]": "PASSED",
+        "retry[wrong]": "FAILED",
+    }
+    result.stdout.no_fnmatch_line("warning TRC077*")
+    result.stdout.fnmatch_lines(["warning: *not_checkable has not failed*"])
+
+
+def test_fake_clock_of_an_earlier_test(project: pytest.Pytester) -> None:
+    configure(project, skew=50)
+    project.makepyfile(
+        test_club="""
+        import pytest, time_machine
+
+        @pytest.mark.parametrize("start", [4e9, 1e9])
+        def test_wrong_order(tla_trace, start):
+            with time_machine.travel(start, tick=False) as clock:
+                tla_trace("Club", node="2").step("Join", {"n": 2}, {"members": {1, 2}})
+                clock.shift(60)
+                tla_trace("Club", node="1").step("Join", {"n": 1}, {"members": {1}})
+        """
+    )
+    result = project.runpytest_subprocess()
+    result.assert_outcomes(failed=2)
+    result.stdout.fnmatch_lines(["the trace diverges*"] * 2)
+
+
 PATCHED_TESTS = """
 import contextlib, os, pytest
 from unittest import mock

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from json import dumps, loads
 from subprocess import PIPE, Popen, TimeoutExpired
 from tempfile import TemporaryFile
-from typing import IO, NamedTuple
+from typing import IO, Any, NamedTuple
 
 from .launch import ToolError, tool_command, tool_environment
 
@@ -26,6 +26,14 @@ class Verdict(NamedTuple):
     events: int = 0
     text: str = ""
     warnings: str = ""
+    doubts: Mapping[str, Any] | None = None
+
+    def doubt(self, code: str, default: str) -> tuple[bool, str]:
+        """Return whether the test passes if this doubt arises, and the text to show."""
+        outcome = (self.doubts or {}).get(code)
+        if outcome is None:
+            return True, f"warning: {default}"
+        return outcome["passed"], outcome["text"]
 
 
 class _Host(NamedTuple):
@@ -78,7 +86,7 @@ class Checker:
             process.stdin.flush()
         line = process.stdout.readline()
         with contextlib.suppress(ValueError, KeyError, TypeError):
-            response = loads(line)
+            response: dict[str, Any] = {"doubts": None, **loads(line)}
             return Verdict(*[response[name] for name in Verdict._fields])
         output = (line + self.close()).decode(errors="replace")
         raise ToolError(f"tla-conformance ended without a verdict\n{output}\n{_ADVICE}")

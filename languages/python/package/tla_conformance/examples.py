@@ -3,15 +3,20 @@
 from __future__ import annotations
 
 import atexit
+import sys
+import threading
 import traceback
 from types import FrameType
 from typing import TYPE_CHECKING, ClassVar
 
+from .failures import Failures
 from .session import session
-from .traces import LATE_STEP, TraceFactory
+from .traces import LATE_STEP
 
 if TYPE_CHECKING:
     import unittest
+
+    from .testing import TraceValidator
 
 UNVALIDATED = "a TraceValidator was never validated: use `with`, or call validate()"
 
@@ -22,9 +27,10 @@ class Examples:
     of_pytest: ClassVar[Examples | None] = None
     """Set by the plugin while pytest runs a test function."""
 
-    def __init__(self, test: str) -> None:
+    def __init__(self, test: str, failures: Failures | None = None) -> None:
         self.test = test
-        self.unvalidated: set[TraceFactory] = set()
+        self.failures = failures
+        self.unvalidated: set[TraceValidator] = set()
         self.has_empty = False
         self.has_nonempty = False
         self.has_late_step = False
@@ -32,9 +38,9 @@ class Examples:
 
     def finish(self) -> str:
         """Return why the test fails although no example raised, or an empty string."""
+        for validator in list(self.unvalidated):
+            validator._validate_without_raising()
         self.is_finished = True
-        for traces in self.unvalidated:
-            traces._clean_up()
         if self.unvalidated:
             return UNVALIDATED
         if self.has_late_step:
@@ -53,7 +59,11 @@ def find_examples(caller: FrameType) -> Examples | None:
     if Examples.of_pytest is not None:
         return Examples.of_pytest
     is_example = False
-    for frame, _ in traceback.walk_stack(caller):
+    frames = list(traceback.walk_stack(caller))
+    main = threading.main_thread().ident or 0
+    if main != threading.get_ident():
+        frames += traceback.walk_stack(sys._current_frames().get(main))
+    for frame, _ in frames:
         module = frame.f_globals.get("__name__")
         is_example |= module == "hypothesis.core"
         if module == "unittest.case" and frame.f_code.co_name == "run":
@@ -66,12 +76,22 @@ def describe_place(frame: FrameType) -> str:
 
 
 def _of_test_case(case: unittest.TestCase) -> Examples:
+    failures = Failures(case.id())
+
     def finish() -> None:
         if failure := _running.pop(id(case)).finish():
             case.fail(failure)
+        outcome = getattr(case, "_outcome", None)
+        is_expected = bool(getattr(outcome, "expectedFailure", None))
+        if not is_expected and any(
+            item.catcher() == "unittest.case" for item in failures
+        ):
+            return
+        if failure := failures.settle(is_expected=is_expected):
+            case.fail(failure)
 
-    if id(case) not in _running:
-        _running[id(case)] = Examples(case.id())
+    examples = Examples(case.id(), failures)
+    if _running.setdefault(id(case), examples) is examples:
         case.addCleanup(finish)
     return _running[id(case)]
 

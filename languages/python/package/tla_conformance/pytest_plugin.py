@@ -1,20 +1,21 @@
 """The fixture `tla_trace`, which fails a test unless its traces conform to the spec.
 
 pytest reports a test's outcome before its teardown. Therefore the traces are validated
-when the test function returns, and again if the teardown has added to them.
+when the test function ends, and again if the teardown has added to them.
 """
 
 from __future__ import annotations
 
 import contextlib
 import inspect
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 from dataclasses import dataclass
 from typing import Any
 
 import pytest
 
 from .examples import Examples
+from .failures import Failure, Failures
 from .launch import ToolError
 from .pytest_warnings import WarningSummary
 from .session import session
@@ -26,17 +27,67 @@ __all__ = ["TraceFactory"]
 @dataclass
 class _Test:
     examples: Examples
+    failures: Failures
     traces: TraceFactory | None = None
     has_teardown: bool = False
     has_passed: bool = False
+    has_failed: bool = False
+    is_skipped: bool = False
+    expects_failure: bool = False
     validated_lines: list[int] | None = None
+
+    def validate(self, traces: TraceFactory) -> None:
+        self.validated_lines = traces._line_counts()
+        verdict = traces._check(may_be_empty=False)
+        if not verdict.passed:
+            error = pytest.fail.Exception(verdict.text, pytrace=False)
+            self.failures.append(Failure(verdict, error))
+            raise error
+
+    def validate_remaining_steps(self) -> None:
+        """Validate what an exception has left unvalidated, without replacing it."""
+        if self.traces is None or self.traces._has_failed:
+            return
+        lines = self.traces._line_counts()
+        if any(lines) and lines != self.validated_lines:
+            self.validated_lines = lines
+            verdict = self.traces._check(may_be_empty=True)
+            if not verdict.passed:
+                self.failures.append(Failure(verdict))
+
+    def end(self) -> None:
+        if self.traces:
+            self.traces._seal()
+            self.validate_remaining_steps()
+            self.traces._clean_up()
+            self.traces = None
+
+    def amend(self, report: pytest.TestReport) -> None:
+        """Add the failed validations that pytest has not seen, or has excused."""
+        self.has_failed |= report.failed
+        self.is_skipped |= report.skipped
+        self.expects_failure |= hasattr(report, "wasxfail")
+        if self.has_failed:
+            unseen = [item.verdict.text for item in self.failures if item.error is None]
+            if unseen and report.failed:
+                report.sections.append(("tla-conformance", unseen[-1]))
+        elif report.when != "setup":
+            # The test may have been skipped because Java is missing.
+            is_excused = self.is_skipped and not any(
+                item.verdict.events for item in self.failures
+            )
+            if text := self.failures.settle(
+                is_expected=self.expects_failure or is_excused
+            ):
+                report.outcome, report.longrepr, self.has_failed = "failed", text, True
+                vars(report).pop("wasxfail", None)
 
 
 _tests: dict[pytest.Item, _Test] = {}
 
 
 def _test_of(item: pytest.Item) -> _Test:
-    return _tests.setdefault(item, _Test(Examples(item.nodeid)))
+    return _tests.setdefault(item, _Test(Examples(item.nodeid), Failures(item.nodeid)))
 
 
 @pytest.fixture(scope="session")
@@ -64,6 +115,8 @@ def pytest_configure(config: pytest.Config) -> None:
     config.pluginmanager.register(_Lifecycle())
     previous, session.show_warning = session.show_warning, summary.texts.append
     config.add_cleanup(lambda: setattr(session, "show_warning", previous))
+    fail_run, session.fail_run = session.fail_run, summary.fail_run
+    config.add_cleanup(lambda: setattr(session, "fail_run", fail_run))
     config.add_cleanup(session.close)
 
 
@@ -80,8 +133,7 @@ def pytest_runtest_call(item: pytest.Item) -> None:
         pytest.fail(failure, pytrace=False)
     # A fixture may record all steps in its teardown, for example from a log.
     if test.traces and (any(test.traces._line_counts()) or not test.has_teardown):
-        test.validated_lines = test.traces._line_counts()
-        _validate(test.traces)
+        test.validate(test.traces)
 
 
 @pytest.hookimpl(trylast=True)
@@ -91,17 +143,25 @@ def pytest_runtest_teardown(item: pytest.Item) -> None:
     if test.traces and test.has_passed:
         test.traces._seal()
         if test.traces._line_counts() != test.validated_lines:
-            _validate(test.traces)
-
-
-def _validate(traces: TraceFactory) -> None:
-    verdict = traces._check(may_be_empty=False)
-    if not verdict.passed:
-        pytest.fail(verdict.text, pytrace=False)
+            test.validate(test.traces)
 
 
 class _Lifecycle:
     """Maintains `_tests`. Unlike the hooks above, wrappers also run after a failure."""
+
+    def __init__(self) -> None:
+        # This run of pytest may be nested in a test or in a validator's block.
+        self._outer_tests = set(_tests)
+        self._outer_checks = set(session.final_checks)
+        self._outer_failures = Failures.of_pytest
+        # The failures of each test's last attempt, which a retry must not hide.
+        self._earlier: dict[pytest.Item, list[Failure]] = {}
+
+    @pytest.hookimpl(hookwrapper=True)
+    def pytest_runtest_setup(self, item: pytest.Item) -> Iterator[None]:
+        Failures.of_pytest = _test_of(item).failures
+        Failures.of_pytest.extend(self._earlier.pop(item, []))
+        yield
 
     @pytest.hookimpl(hookwrapper=True)
     def pytest_fixture_setup(self, fixturedef: Any, request: Any) -> Iterator[None]:
@@ -115,22 +175,53 @@ class _Lifecycle:
         yield
 
     @pytest.hookimpl(hookwrapper=True)
-    def pytest_runtest_call(self, item: pytest.Item) -> Iterator[None]:
-        examples = _test_of(item).examples
-        previous, Examples.of_pytest = Examples.of_pytest, examples
-        yield
+    def pytest_runtest_call(self, item: pytest.Item) -> Generator[None, Any, None]:
+        test = _test_of(item)
+        previous, Examples.of_pytest = Examples.of_pytest, test.examples
+        outcome = yield
         Examples.of_pytest = previous
-        examples.finish()
-
-    @pytest.hookimpl(hookwrapper=True)
-    def pytest_runtest_makereport(self, item: pytest.Item, call: Any) -> Iterator[None]:
-        yield
-        if call.when == "call":
-            _test_of(item).has_passed = call.excinfo is None
+        if outcome.excinfo and outcome.excinfo[0] is not KeyboardInterrupt:
+            test.examples.finish()
+            test.validate_remaining_steps()
 
     @pytest.hookimpl(hookwrapper=True)
     def pytest_runtest_teardown(self, item: pytest.Item) -> Iterator[None]:
         yield
-        test = _tests.pop(item, None)
-        if test and test.traces:
-            test.traces._clean_up()
+        _test_of(item).end()
+
+    # The outermost wrapper sees the report after `xfail` has changed it.
+    @pytest.hookimpl(hookwrapper=True, tryfirst=True)
+    def pytest_runtest_makereport(
+        self, item: pytest.Item, call: Any
+    ) -> Generator[None, Any, None]:
+        outcome = yield
+        test = _test_of(item)
+        if call.when == "call":
+            test.has_passed = call.excinfo is None
+        if not outcome.excinfo:
+            test.amend(outcome.get_result())
+        if call.when == "teardown":
+            del _tests[item]
+            Failures.of_pytest = self._outer_failures
+            self._earlier[item] = [
+                Failure(failure.verdict)
+                for failure in test.failures
+                if failure.verdict.events and not failure.is_caught_by_test()
+            ]
+
+    @pytest.hookimpl(trylast=True)
+    def pytest_sessionfinish(self, exitstatus: int) -> None:
+        """Handle the test that `pytest.exit` or Ctrl-C has left without a report."""
+        Failures.of_pytest = self._outer_failures
+        for item in _tests.keys() - self._outer_tests:
+            test = _tests.pop(item)
+            if exitstatus != pytest.ExitCode.INTERRUPTED:
+                test.end()
+                if text := test.failures.settle(is_expected=False):
+                    session.fail(f"{item.nodeid}: {text}")
+            elif test.traces:
+                session.warn(
+                    f"warning: {item.nodeid} was interrupted, and not validated"
+                )
+                test.traces._clean_up()
+        session.run_final_checks(excluded=self._outer_checks)

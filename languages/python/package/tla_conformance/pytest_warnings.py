@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from typing import Any
 
 import pytest
 
 _KEY = "tla_conformance_warnings"
+_FAILED_KEY = "tla_conformance_failed"
 
 
 class WarningSummary:
@@ -16,18 +18,31 @@ class WarningSummary:
     def __init__(self, config: pytest.Config) -> None:
         self.texts: list[str] = []
         # A worker of pytest-xdist sends this dictionary to the controller at the end.
-        getattr(config, "workeroutput", {})[_KEY] = self.texts
+        self._output: dict[str, Any] = getattr(config, "workeroutput", {})
+        self._output.update({_KEY: self.texts, _FAILED_KEY: False})
+
+    def fail_run(self) -> None:
+        self._output[_FAILED_KEY] = True
+
+    @pytest.hookimpl(hookwrapper=True)
+    def pytest_sessionfinish(self, session: pytest.Session) -> Iterator[None]:
+        yield
+        if self._output[_FAILED_KEY] and session.exitstatus == pytest.ExitCode.OK:
+            session.exitstatus = pytest.ExitCode.TESTS_FAILED
 
     @pytest.hookimpl(optionalhook=True)
     def pytest_testnodedown(self, node: Any) -> None:
-        self.texts.extend(getattr(node, "workeroutput", {}).get(_KEY, []))
+        output = getattr(node, "workeroutput", {})
+        self.texts.extend(output.get(_KEY, []))
+        if output.get(_FAILED_KEY):
+            self.fail_run()
 
     def pytest_terminal_summary(self, terminalreporter: Any) -> None:
         if not self.texts:
             return
         terminalreporter.section("tla-conformance warnings", yellow=True)
         # Two workers may have the same warning in another group, or for another trace.
-        texts = re.split(r"\n+(?=warning)", "\n".join(self.texts))
+        texts = re.split(r"\n+(?=warning|error: )", "\n".join(self.texts))
         distinct = {re.sub(r"tla-traces-\S+", "", text): text for text in texts}
         for text in distinct.values():
             terminalreporter.line(text)

@@ -7,7 +7,7 @@ import contextlib
 import os
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from pathlib import Path
 from tempfile import gettempdir, mkdtemp
 
@@ -23,23 +23,31 @@ class Session:
     def __init__(self) -> None:
         self.checker = Checker()
         self.show_warning: Callable[[str], None] = print_warning
+        self.fail_run: Callable[[], None] = lambda: None
+        # The checks that wait for the end of the test run, with the process of each.
+        self.final_checks: dict[Callable[[], None], int] = {}
         self._warnings: set[str] = set()
         self._temporary_directory = gettempdir()
         self._root: str | None = None
         self._root_creator = 0
         # freezegun replaces the clock in every module's globals, but not in an object.
-        self._time_ns = time.time_ns
-        self._last_time = 0
+        self.time_ns = time.time_ns
 
     def warn(self, text: str) -> None:
         if text and text not in self._warnings:
             self._warnings.add(text)
             self.show_warning(text)
 
-    def next_microsecond(self, after: int) -> int:
-        """Return a strictly increasing time. The caller holds the client's lock."""
-        self._last_time = max(self._time_ns() // 1000, self._last_time + 1, after + 1)
-        return self._last_time
+    def fail(self, text: str) -> None:
+        """Report the failure of a test that has ended. Only pytest can still fail."""
+        self.warn(f"error: {text}")
+        self.fail_run()
+
+    def run_final_checks(self, excluded: Collection[object] = ()) -> None:
+        for check, process in list(self.final_checks.items()):
+            if process == os.getpid() and check not in excluded:
+                self.final_checks.pop(check, None)
+                check()
 
     def create_directory(self) -> Path:
         if self._root is None:
@@ -58,3 +66,4 @@ class Session:
 
 session = Session()
 atexit.register(session.close)
+atexit.register(session.run_final_checks)

@@ -5,10 +5,13 @@ from __future__ import annotations
 import atexit
 import os
 import sys
+from contextlib import suppress
 from pathlib import Path
 
 from . import recorder  # noqa: F401 -- loaded before a test can patch `open`
+from .checker import Verdict
 from .examples import UNVALIDATED, Examples, describe_place, find_examples
+from .failures import Failure, Failures
 from .session import session
 from .traces import TraceFactory
 
@@ -36,6 +39,7 @@ class TraceValidator(TraceFactory):
             directory = Path(caller.f_globals.get("__file__", ".")).parent
         test = self._examples.test if self._examples else describe_place(caller)
         super().__init__(test, Path(directory).absolute())
+        self._has_ended = False
         if self._examples:
             self._examples.unvalidated.add(self)
         else:
@@ -44,15 +48,24 @@ class TraceValidator(TraceFactory):
     def __enter__(self) -> TraceValidator:  # noqa: PYI034 -- Python 3.9 has no Self
         # The block may outlast the test, in a fixture with a wider scope.
         self._mark_as_used()
+        session.final_checks[self._validate_without_raising] = os.getpid()
         return self
 
     def __exit__(self, _type: object, error: BaseException | None, _: object) -> None:
         __tracebackhide__ = True
-        if error is None or isinstance(error, Exception):
+        process = session.final_checks.pop(self._validate_without_raising, None)
+        if error is not None and process != os.getpid():
+            return  # A forked process is exiting. Its parent validates its steps.
+        # To replace a cancellation or Ctrl-C could keep the program running.
+        if isinstance(error, KeyboardInterrupt) or (
+            error is not None
+            and not isinstance(error, (Exception, SystemExit))
+            and self._failures() is not None
+        ):
+            self._validate_without_raising()
+        else:
             # The test may catch the exception, as Hypothesis does for `assume`.
             self._validate(has_raised=error is not None)
-        else:
-            self._clean_up()
 
     def validate(self) -> None:
         """End the traces and validate them, where a `with` block is not possible.
@@ -66,11 +79,31 @@ class TraceValidator(TraceFactory):
 
     def _validate(self, *, has_raised: bool) -> None:
         __tracebackhide__ = True
-        if self._is_sealed:
+        verdict = self._end(has_raised=has_raised)
+        if not verdict.passed:
+            error = AssertionError(verdict.text)
+            if (failures := self._failures()) is not None:
+                failures.append(Failure(verdict, error))
+            raise error
+
+    def _validate_without_raising(self) -> None:
+        verdict = self._end(has_raised=True)
+        if verdict.passed:
             return
+        if (failures := self._failures()) is not None:
+            failures.append(Failure(verdict))
+        else:
+            session.fail(f"{self._test}: {verdict.text}")
+
+    def _end(self, *, has_raised: bool) -> Verdict:
+        if self._has_ended:
+            return Verdict(passed=True)
+        self._has_ended = True
         self._seal()
         examples = self._running_examples()
         try:
+            if has_raised and not any(self._line_counts()):
+                return Verdict(passed=True)
             verdict = self._check(may_be_empty=has_raised or examples is not None)
         finally:
             self._clean_up()
@@ -78,8 +111,18 @@ class TraceValidator(TraceFactory):
             # A failure needs no second one for being empty.
             examples.has_nonempty |= verdict.events > 0 or not verdict.passed
             examples.has_empty |= verdict.events == 0 and not has_raised
-        if not verdict.passed:
-            raise AssertionError(verdict.text)
+        return verdict
+
+    def _failures(self) -> Failures | None:
+        """Return the failures of the running test, if this process can fail it."""
+        failures = Failures.of_pytest
+        if failures is None and (examples := self._running_examples()):
+            failures = examples.failures
+        return (
+            failures
+            if failures is not None and failures.process == os.getpid()
+            else None
+        )
 
     def _running_examples(self) -> Examples | None:
         return None if self._examples and self._examples.is_finished else self._examples
@@ -92,9 +135,10 @@ class TraceValidator(TraceFactory):
 
     def _warn_unvalidated(self) -> None:
         session.warn(f"warning: {self._test}: {UNVALIDATED}")
+        with suppress(OSError):
+            self._directory.rmdir()
 
     def _report_late_step(self) -> None:
         if examples := self._running_examples():
             examples.has_late_step = True
-        else:
-            super()._report_late_step()
+        super()._report_late_step()

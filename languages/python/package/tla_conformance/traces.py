@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
-import threading
-from contextlib import nullcontext
+import os
+from contextlib import nullcontext, suppress
+from io import FileIO
+from json import dumps, loads
+from mmap import mmap
 from pathlib import Path
 from shutil import rmtree
 from typing import TYPE_CHECKING, Any
@@ -21,19 +24,28 @@ LATE_STEP = (
     "Stop the system earlier, or call trace.close() to end the recording."
 )
 
+# The indexes of the numbers that a factory shares with forked processes.
+_IS_SEALED, _HAS_LATE_STEP, _LAST_TIME = range(3)
+
 
 class TraceFactory:
     """The value of the fixture `tla_trace`. Each call starts a trace."""
 
     def __init__(self, test: str, config_directory: Path) -> None:
+        from .tla import _forks
+
         self._test = test
         self._config_directory = config_directory
-        self._directory: Path | None = None
-        self._recorders: list[Recorder] = []
-        self._entries: list[dict[str, object]] = []
-        self._lock = threading.Lock()
-        self._is_sealed = False
+        self._directory = session.create_directory()
+        # Lists the traces in a file, because a forked process may start one too.
+        self._index = self._directory / ".index"
+        self._shared = memoryview(mmap(-1, 24)).cast("q")
+        self._process = os.getpid()
+        self._earlier_forks = len(_forks)
+        self._recorders: dict[str, Recorder] = {}
+        self._verdict = Verdict(passed=True)
         self._has_failed = False
+        self._is_cleaned_up = False
 
     def __call__(
         self, spec: str, *, project: str | None = None, **options: Any
@@ -47,51 +59,104 @@ class TraceFactory:
             options: The keyword arguments of `tla.Trace`, such as `node`.
         """
         from .recorder import Recorder
+        from .tla import _write_lock
 
-        with self._lock:
-            if self._is_sealed:
+        with _write_lock:
+            if not self._admit_step():
                 raise AssertionError(f"{self._test} started a trace after validation")
-            self._directory = self._directory or session.create_directory()
-            file = self._directory / f"{len(self._recorders) + 1}.ndjson"
-            recorder = Recorder(spec, file, **{"purpose": self._test, **options})
-            self._recorders.append(recorder)
+            suffix = "" if os.getpid() == self._process else f"-{os.getpid()}"
+            file = self._directory / f"{len(self._recorders) + 1}{suffix}.ndjson"
+            options = {"purpose": self._test, **options}
+            recorder = Recorder(spec, file, self._clock, self._admit_step, **options)
+            self._recorders[str(file)] = recorder
             flags = [] if project is None else ["--project", project]
-            self._entries.append(
-                {"file": str(file), "flags": flags, "callSites": recorder.call_sites}
-            )
+            with FileIO(self._index, "a") as index:
+                index.write(dumps({"file": str(file), "flags": flags}).encode() + b"\n")
         return recorder
 
+    @property
+    def _is_sealed(self) -> bool:
+        return bool(self._shared[_IS_SEALED])
+
+    def _clock(self, after: int) -> int:
+        """Return increasing microseconds, unaffected by another test's fake clock."""
+        now = max(session.time_ns() // 1000, self._shared[_LAST_TIME] + 1, after + 1)
+        self._shared[_LAST_TIME] = now
+        return now
+
+    def _admit_step(self) -> bool:
+        if not self._is_sealed:
+            return True
+        self._shared[_HAS_LATE_STEP] = 1
+        if self._is_cleaned_up or os.getpid() != self._process:
+            self._check_for_late_step()
+        return False
+
+    def _entries(self) -> list[dict[str, Any]]:
+        with suppress(FileNotFoundError), FileIO(self._index) as index:
+            return [loads(line) for line in index.readall().split(b"\n")[:-1]]
+        # If something has removed the directory, the host reports the missing files.
+        return [{"file": file} for file in self._recorders]
+
     def _line_counts(self) -> list[int]:
-        return [recorder.line_count() for recorder in self._recorders]
+        from .tla import _write_lock
+
+        # Closing a file would release the `lockf` lock that another thread holds on it.
+        with _write_lock:
+            return [_line_count(entry["file"]) for entry in self._entries()]
 
     def _check(self, *, may_be_empty: bool) -> Verdict:
         from .tla import _write_lock
 
-        request = {
-            "test": self._test,
-            "directory": str(self._config_directory),
-            "traces": self._entries,
-            "mayBeEmpty": may_be_empty,
-        }
         # Other threads must not append to an open trace while the host reads it.
         with nullcontext() if self._is_sealed else _write_lock:
-            verdict = session.checker.check(request)
+            entries = self._entries()
+            for entry in entries:
+                if recorder := self._recorders.get(entry["file"]):
+                    entry["callSites"] = recorder.call_sites
+            request = {
+                "test": self._test,
+                "directory": str(self._config_directory),
+                "traces": entries,
+                "mayBeEmpty": may_be_empty,
+            }
+            self._verdict = verdict = session.checker.check(request)
         session.warn(verdict.warnings.strip())
         self._has_failed |= not verdict.passed
         return verdict
 
     def _seal(self) -> None:
-        with self._lock:
-            self._is_sealed = True
-        for recorder in self._recorders:
-            recorder.seal(self._report_late_step)
+        from .tla import _write_lock
+
+        with _write_lock:
+            self._shared[_IS_SEALED] = 1
+            for recorder in self._recorders.values():
+                recorder.seal()
+
+    def _check_for_late_step(self) -> None:
+        if self._shared[_HAS_LATE_STEP]:
+            self._report_late_step()
 
     def _report_late_step(self) -> None:
-        session.warn(f"warning: {self._test}: {LATE_STEP}")
+        passed, text = self._verdict.doubt("TRC078", f"{self._test}: {LATE_STEP}")
+        (session.warn if passed else session.fail)(text)
 
     def _clean_up(self) -> None:
         """Remove the traces, unless the `debug` command of a failure needs them."""
+        from .tla import _forks
+
         self._seal()
-        self._recorders.clear()
-        if self._directory is not None and not self._has_failed:
+        if not (self._has_failed and self._entries()):
             rmtree(self._directory, ignore_errors=True)
+        self._recorders.clear()
+        self._is_cleaned_up = True
+        self._check_for_late_step()
+        if len(_forks) > self._earlier_forks:
+            session.final_checks[self._check_for_late_step] = os.getpid()
+
+
+def _line_count(file: str) -> int:
+    """Return the number of lines after the header, or -1 if there is no header."""
+    with suppress(OSError), FileIO(file) as trace:
+        return trace.readall().count(b"\n") - 1
+    return -1

@@ -17,7 +17,7 @@ const recipe = readFileSync(packageFile("docs", "reference", "stryker.md"), "utf
 const codeBlock = (language: string): string =>
   new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, "msu").exec(recipe)?.[1] ?? "";
 
-const [installCommand = "", strykerCommand = ""] = codeBlock("sh").split("\n");
+const [installCommand = "", strykerCommand = ""] = codeBlock("sh").match(/^[^#\n].*/gmu) ?? [];
 
 const shell = async (command: string): Promise<void> => {
   await execa("sh", ["-c", command], {

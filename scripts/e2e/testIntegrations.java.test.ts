@@ -4,6 +4,7 @@ import path from "node:path";
 import { execa } from "execa";
 import { describe, expect, test } from "vitest";
 import {
+  ENDINGS,
   SCENARIOS,
   writeScenarioProject,
   type Scenario,
@@ -14,28 +15,29 @@ import { installedToolchain as toolchain } from "../../harness/tlc/fixtures/inst
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 
 // Each language's scenarios.sh runs one test per scenario in its own test runner, prints the runner's output, and
-// lists the tests that failed in failed.txt.
+// lists the tests that failed in failed.txt. Its `endings.sh ENDING...` starts the runner for each ending and each of
+// the scenarios `conforming` and `diverging`, and writes ENDING.SCENARIO.output and ENDING.SCENARIO.status.
 
 const root = directoryForSuite();
 
 /** The exit code of a script whose language is not installed. */
 const NOT_INSTALLED = 77;
 
-const runScenarios = (language: string, cwd: string) => {
+const runScript = (language: string, cwd: string, name: string, args: string[] = []) => {
   writeScenarioProject(cwd);
   const tool = path.join(root, `tool-${language}`);
   const command = quoteCommand([process.execPath, packageFile("dist", "cli.js")], "posix");
   writeFileSync(tool, `#!/bin/sh\nexec ${command} "$@"\n`, { mode: 0o755 });
   const env = { TLA_CONFORMANCE: tool, ...(toolchain.ok && { TLA2TOOLS_JAR: toolchain.value.jar.path }) };
-  const script = packageFile("languages", language, "__tests__", "scenarios.sh");
-  return execa("bash", [script], { cwd, env, all: true, reject: false, stdin: "ignore" });
+  const script = packageFile("languages", language, "__tests__", name);
+  return execa("bash", [script, ...args], { cwd, env, all: true, reject: false, stdin: "ignore" });
 };
 
 describe.skipIf(!toolchain.ok || process.platform === "win32")("the table of scenarios", () => {
-  for (const language of ["go", "java", "javascript", "python", "rust"])
+  for (const [language] of ENDINGS)
     test(`has the expected results in ${language} tests`, { timeout: 600_000 }, async ({ skip }) => {
       const directory = path.join(root, language);
-      const { all: output, exitCode } = await runScenarios(language, directory);
+      const { all: output, exitCode } = await runScript(language, directory, "scenarios.sh");
       skip(exitCode === NOT_INSTALLED, output);
       const list = path.join(directory, "failed.txt");
       expect(existsSync(list), output).toBe(true);
@@ -64,4 +66,28 @@ describe.skipIf(!toolchain.ok || process.platform === "win32")("the table of sce
       ).toEqual(namesWhere(({ isAmbiguous = false }) => isAmbiguous && !isVitest));
       expect(warnings("VAC006"), output).toHaveLength(1);
     });
+
+  for (const [language, endings] of ENDINGS)
+    test(
+      `has the expected result for each way to end a test in ${language}`,
+      { timeout: 1_200_000 },
+      async ({ skip }) => {
+        const directory = path.join(root, `${language}-endings`);
+        const { all, exitCode } = await runScript(language, directory, "endings.sh", Object.keys(endings));
+        skip(exitCode === NOT_INSTALLED, all);
+        expect(exitCode, all).toBe(0);
+
+        for (const [name, ending] of Object.entries(endings))
+          for (const scenario of ["conforming", "diverging"] as const) {
+            const read = (suffix: string) =>
+              readFileSync(path.join(directory, `${name}.${scenario}.${suffix}`), "utf8");
+            const { passes, says = "" } = ending[scenario];
+            const output = read("output");
+            const context = `${name}, ${scenario}:\n${output}`;
+            expect.soft(read("status").trim() === "0", context).toBe(passes);
+            expect.soft(output, context).toContain(says);
+            if (scenario === "conforming") expect.soft(output, context).not.toContain("the trace diverges");
+          }
+      },
+    );
 });

@@ -3,8 +3,11 @@ import { closeSync, openSync, readdirSync, statSync, type BigIntStats } from "no
 export const statsOf = (path: string): BigIntStats | undefined =>
   statSync(path, { bigint: true, throwIfNoEntry: false });
 
+/** On Windows, some versions of Node report one device for a path and another for the open file (libuv#4698). */
 export const isSameFile = (left: BigIntStats | undefined, right: BigIntStats | undefined): boolean =>
-  left !== undefined && left.ino === right?.ino && left.dev === right.dev;
+  left !== undefined &&
+  left.ino === right?.ino &&
+  (process.platform === "win32" ? left.birthtimeNs === right.birthtimeNs : left.dev === right.dev);
 
 /**
  * Returns whether a process has a file open. That the process exists is not enough, because it may have closed

@@ -13,7 +13,7 @@ import { syncBuiltinESMExports } from "node:module";
 import os from "node:os";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
-import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { expandGlobs } from "../../cli/session/userFiles.ts";
 import { createLiveLogs, type LiveLogs } from "./liveLogs.ts";
 
@@ -46,6 +46,8 @@ beforeEach(() => {
   directory = mkdtempSync(path.join(os.tmpdir(), "live-"));
 });
 afterEach(async () => {
+  vi.restoreAllMocks();
+  syncBuiltinESMExports();
   await logs.close();
   rmSync(directory, { recursive: true, force: true });
 });
@@ -123,14 +125,10 @@ describe.each(["app.log", "*.log", "*.log*", "*"])("with the pattern %s, reads e
 
   test("when a path and its open file have different devices", async () => {
     const { stat } = fs;
-    const spy = vi
-      .spyOn(fs, "stat")
-      .mockImplementation(async (...args) => Object.assign(await stat(...args), { dev: 0n }));
+    vi.spyOn(fs, "stat").mockImplementation(async (...args) =>
+      Object.assign(await stat(...args), { dev: 0n }),
+    );
     syncBuiltinESMExports();
-    onTestFinished(() => {
-      spy.mockRestore();
-      syncBuiltinESMExports();
-    });
     appendLines("app.log", "two");
     expect(await readNewLines()).toBe("app.log: two");
     rename("app.log", "app.log.1");
@@ -191,14 +189,16 @@ test("reads rotated files first, including compressed ones, and reads a file tha
 test("reads every log on a file system without inode numbers", async () => {
   appendLines("a.log", "a");
   appendLines("b.log", "b");
-  const handle = await fs.open(pathOf("a.log"));
-  const prototype = Object.getPrototypeOf(handle);
-  await handle.close();
-  const { stat } = prototype;
-  const spy = vi.spyOn(prototype, "stat").mockImplementation(async function (this: unknown, options) {
-    return Object.assign(await stat.call(this, options), { ino: 0n });
+  const { open } = fs;
+  vi.spyOn(fs, "open").mockImplementation(async (...args) => {
+    const handle = await open(...args);
+    const stat = handle.stat.bind(handle);
+    vi.spyOn(handle, "stat").mockImplementation(async (options) =>
+      Object.assign(await stat(options), { ino: 0n }),
+    );
+    return handle;
   });
-  onTestFinished(() => spy.mockRestore());
+  syncBuiltinESMExports();
   watchLogs("*.log");
   expect(await readNewLines()).toBe("a.log: a b.log: b");
   expect(await readNewLines()).toBe("");
@@ -228,12 +228,8 @@ test("lines may be lost if a log is rotated in a directory that cannot be listed
   rename("app.log", "app.log.1");
   appendLines("app.log", "2");
   // Permissions do not stop root from listing a directory.
-  const readdir = vi.spyOn(fs, "readdir").mockRejectedValue(new Error("permission denied"));
+  vi.spyOn(fs, "readdir").mockRejectedValue(new Error("permission denied"));
   syncBuiltinESMExports();
-  onTestFinished(() => {
-    readdir.mockRestore();
-    syncBuiltinESMExports();
-  });
   expect(await readNewLines()).toBe("app.log: 2");
   expect(logs.lossReason()).toContain("cannot be listed");
 });

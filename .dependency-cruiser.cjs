@@ -111,7 +111,7 @@ module.exports = {
       severity: "error",
       from: {
         pathNot:
-          "^(harness/tlc/|harness/cli/(program/watch|drift/git|session/runShellCommand)\\.ts|traces/recorder/openFiles\\.ts|harness/replay/driverFile/spawnGuarded\\.ts|harness/cluster/(gateway|fixtures/namespaces)\\.ts|languages/java/buildDriver\\.ts|languages/(go|python)/existingClient\\.ts|impl/systems/fixtures/|harness/oracles/metamorphic/fixtures/roundTrip/readers\\.ts|scripts/(bench/bugs/search\\.ts|bench/mutants/workspace\\.ts|build\\.js|executable\\.js|testSetup/build\\.ts|ownJar\\.ts|e2e/fixtures/|compatibility/workspace\\.ts)|.*\\.test\\.ts)",
+          "^(harness/tlc/|harness/cli/(program/watch|drift/git|session/runShellCommand)\\.ts|traces/recorder/openFiles\\.ts|harness/replay/driverFile/spawnGuarded\\.ts|harness/cluster/(gateway|fixtures/namespaces)\\.ts|languages/java/buildDriver\\.ts|languages/(go|python)/existingClient\\.ts|impl/systems/fixtures/|harness/oracles/metamorphic/fixtures/roundTrip/readers\\.ts|scripts/(bench/bugs/search\\.ts|bench/mutants/workspace\\.ts|build\\.js|executable\\.js|testSetup/build\\.ts|ownJar\\.ts|(e2e|windows)/fixtures/|compatibility/workspace\\.ts)|.*\\.test\\.ts)",
       },
       to: { path: "(^|/)execa|^(node:)?child_process$", dependencyTypesNot: ["type-only"] },
     },
@@ -122,7 +122,7 @@ module.exports = {
       severity: "error",
       from: {
         pathNot:
-          "^(harness/tlc/(killGroup|resident/residents|fixtures/fakes)\\.ts|harness/replay/driverFile/spawnGuarded\\.ts|harness/cluster/gateway\\.ts|traces/recorder/openFiles\\.ts|languages/(go|python)/existingClient\\.ts|scripts/(build|executable)\\.js|.*\\.test\\.ts)",
+          "^(harness/tlc/(asciiPaths|killGroup|resident/residents|fixtures/fakes)\\.ts|harness/replay/driverFile/spawnGuarded\\.ts|harness/cluster/gateway\\.ts|traces/recorder/openFiles\\.ts|languages/(go|python)/existingClient\\.ts|scripts/(build|executable)\\.js|.*\\.test\\.ts)",
       },
       to: { path: "^(node:)?child_process$", dependencyTypesNot: ["type-only"] },
     },

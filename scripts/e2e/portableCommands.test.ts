@@ -8,7 +8,7 @@ import { blockCommands, parseBlocks } from "./fixtures/readmeCommands.ts";
 // The commands for users must mean the same in sh, cmd.exe and PowerShell. A script for Linux is in a `bash` block.
 
 const PROGRAM =
-  /^(?:npx|npm|pnpm|node|tla-conformance|pip|pipx|uv|python|go|cargo|mvn|ctest|kubectl)(?: |$)|^(?:mkdir|cd|echo) \w+$/;
+  /^(?:npx|npm|pnpm|node|tla-conformance|pip|pipx|uv|python|go|cargo|mvn|ctest)(?: |$)|^(?:mkdir|cd|echo) \w+$/;
 const WORD = /^(?:[\w./][\w./=+:@*-]*|--\w[\w./=-]*|-\w*|>|"[^"$%`]+")$/;
 
 const isPortable = (line: string): boolean =>

@@ -112,6 +112,29 @@ describe.skipIf(WINDOWS_RUNTIMES === "")("in cmd.exe under Wine", LONG, () => {
 
   test("the Python example conforms", () => expectResult(tool("run", python), 0, "conforms"));
 
+  test("a wrong trace fails its test in Python's unittest", () => {
+    const directory = path.join(project, "docs", "example");
+    const client = path.join(directory, "tla_conformance");
+    cpSync(path.join(python, "package", "tla_conformance"), client, { recursive: true });
+    cpSync(path.join(python, "tla.py"), path.join(client, "tla.py"));
+    const source = [
+      "import unittest",
+      "from tla_conformance.testing import TraceValidator",
+      "class Lock(unittest.TestCase):",
+      ...["Acquire", "Release"].flatMap((action) => [
+        `  def test_${action}(self):`,
+        `    with TraceValidator() as trace: trace("Lock").step("${action}", {"c": "c1"})`,
+      ]),
+    ];
+    writeFileSync(path.join(directory, "test_lock.py"), source.join("\n"));
+    const TLA_CONFORMANCE = String.raw`C:\users\dev\My Code\node_modules\.bin\tla-conformance.cmd`;
+    // Python under Wine cannot use the streams of a Unix process.
+    wine.cmd("python -m unittest test_lock <Lock.cfg >output.txt 2>&1", directory, { TLA_CONFORMANCE });
+    expect(readFileSync(path.join(directory, "output.txt"), "utf8")).toMatch(
+      /diverges from Lock at Release[^]*Ran 2 tests[^]*\(failures=1\)/,
+    );
+  });
+
   test("a batch file with a space in its path starts as a driver", () => {
     writeFileSync(path.join(python, "my driver.cmd"), "@python %1\r\n");
     cpSync(path.join(python, "model.py"), path.join(python, "my model.py"));

@@ -186,7 +186,7 @@ test("reads rotated files first, including compressed ones, and reads a file tha
   expect(await readNewLines()).toBe("app.log: four c.log: c");
 });
 
-test("reads every log on a file system without inode numbers", async () => {
+test("reads every log on a file system without inode numbers, and refuses a rotation", async () => {
   appendLines("a.log", "a");
   appendLines("b.log", "b");
   const { open } = fs;
@@ -201,7 +201,11 @@ test("reads every log on a file system without inode numbers", async () => {
   syncBuiltinESMExports();
   watchLogs("*.log");
   expect(await readNewLines()).toBe("a.log: a b.log: b");
-  expect(await readNewLines()).toBe("");
+  appendLines("a.log", "more");
+  expect(await readNewLines()).toBe("a.log: more");
+  rename("a.log", "a.log.1");
+  appendLines("a.log", "new");
+  expect(await readNewLines()).toContain("the log was rotated");
 });
 
 test("rejects compression formats other than gzip and zstd", async () => {

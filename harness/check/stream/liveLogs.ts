@@ -41,7 +41,7 @@ export const createLiveLogs = (findLogs: () => Promise<readonly string[]>): Live
     const newLines: NewLines[] = [];
     // The compressed copy of a deleted file is recognized by the content that has been read from the original.
     for (const log of logs) if (await hasUnreadDeletedFile(log)) await readLog(log, newLines);
-    const problems = await addFiles(logs, files);
+    const problems = [...(await addFiles(logs, files)), ...(await replacedFileProblems(logs))];
     let hasMore = false;
     for (const log of logs) hasMore = (await readLog(log, newLines)) || hasMore;
     return { newLines, hasMore, problems };
@@ -101,6 +101,13 @@ export const statFiles = async (names: readonly string[]): Promise<readonly File
 const hasUnreadDeletedFile = async ({ openFiles }: LiveLog): Promise<boolean> => {
   for (const { tail, linesRead } of openFiles) if (linesRead === 0 && (await tail.isDeleted())) return true;
   return false;
+};
+
+const replacedFileProblems = async (logs: readonly LiveLog[]): Promise<readonly Problem[]> => {
+  const message = "the log was rotated, which cannot be followed on a file system without inode numbers";
+  for (const { tail, file } of logs.flatMap(({ openFiles }) => openFiles))
+    if (await tail.isReplaced()) return [traceProblem("TRC004", { file }, message)];
+  return [];
 };
 
 /** Opens newly discovered files and adds each one to its log. */

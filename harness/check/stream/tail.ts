@@ -4,7 +4,7 @@ import { open, stat } from "node:fs/promises";
 import path from "node:path";
 import { success, type Result } from "../../../traces/problem.ts";
 import { decompress, isCompressed } from "../../../traces/files/compression.ts";
-import { readRegularFile } from "../../../traces/files/regularFile.ts";
+import { fileStamp, readRegularFile } from "../../../traces/files/regularFile.ts";
 import { createTextNormalizer } from "../../../traces/files/textEncoding.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 
@@ -14,6 +14,8 @@ export interface Tail {
   readonly id: string;
   readonly size: () => Promise<number>;
   readonly isDeleted: () => Promise<boolean>;
+  /** Whether the name now belongs to another file with the same `id`, which happens only without inode numbers. */
+  readonly isReplaced: () => Promise<boolean>;
   /**
    * Reads the complete lines appended since the last call, up to the offset `end`. Set `isFinished` once the
    * program has moved on to another file, so that an unterminated last line is returned too.
@@ -101,7 +103,22 @@ export const openTail = async (file: string): Promise<Result<Tail | undefined>> 
     return { text: consumed.takeLines(isFinished && !hasMore), hasMore };
   };
   const isDeleted = async (): Promise<boolean> => (await handle.stat()).nlink === 0;
-  return success<Tail>({ id, size, isDeleted, read, consumed: () => consumed, close: () => handle.close() });
+  const isReplaced = async (): Promise<boolean> => {
+    if (id !== path.resolve(file)) return false;
+    const before = await handle.stat({ bigint: true });
+    const named = await statAsOpened(file);
+    const isStable = fileStamp(before) === fileStamp(await handle.stat({ bigint: true }));
+    return isStable && named !== undefined && fileStamp(named) !== fileStamp(before);
+  };
+  return success<Tail>({
+    id,
+    size,
+    isDeleted,
+    isReplaced,
+    read,
+    consumed: () => consumed,
+    close: () => handle.close(),
+  });
 };
 
 /** Some network file systems give every file the inode 0, so that only the name tells two logs apart. */

@@ -71,6 +71,15 @@ describe.skipIf(!installedToolchain.ok)("the host of the test integrations", () 
     });
   }
 
+  test.each([
+    ["Leave n2", undefined],
+    ["Leave n1", "diverges"],
+    ["Break n1", "inconclusive"],
+    ["Sit n1", "other"],
+  ])("after %s, gives the reason %s", async (step, reason) => {
+    expect((await validate(["trace - -", "step 0 Claim n2", `step 0 ${step}`])).reason).toBe(reason);
+  });
+
   test(
     "with the edition, fails every ambiguous scenario unless it is acknowledged",
     { tags: "nightly" },

@@ -27,6 +27,8 @@ export interface TestRequest {
 
 export interface TestResponse {
   readonly passed: boolean;
+  /** Why the test fails. It may be absent if `events` is 0. */
+  readonly reason?: "diverges" | "inconclusive" | "other";
   readonly events: number;
   /** The failure, as the test should show it. */
   readonly text: string;
@@ -75,6 +77,7 @@ export class CheckHost {
       return failedResponse("the test recorded no trace, so nothing was validated");
     const traces = await readTestTraces(files, directory);
     const failures: string[] = [];
+    const verdicts: string[] = [];
     const warnings: [problems: readonly Problem[], specFile: string][] = [];
     const projects: WarmProject[] = [];
     const systems = groupBy(traces, ({ header, options }) => JSON.stringify([header.spec, options]));
@@ -96,12 +99,15 @@ export class CheckHost {
           outcomes.push(await validateGroup(group, project, test));
         for (const outcome of outcomes) {
           failures.push(...outcome.failures);
+          verdicts.push(...outcome.verdicts);
           warnings.push([outcome.warnings, project.opened.project.specFile]);
         }
       }
     }
+    const reason = (["diverges", "inconclusive"] as const).find((verdict) => verdicts.includes(verdict));
     return {
       passed: failures.length === 0,
+      ...(failures.length > 0 && { reason: reason ?? "other" }),
       events: traces.reduce((sum, { events }) => sum + events.length, 0),
       text: [...new Set(failures)].join("\n\n"),
       warnings: warnings.flatMap((args) => this.#selectNewWarnings(...args)).join("\n"),
@@ -153,16 +159,20 @@ const validateGroup = async ({ readings, order }: TraceGroup, project: WarmProje
     if (run.jointFile !== undefined && !failed.includes(run)) await rm(run.jointFile, { force: true });
   return {
     failures: [...doubts.failures, ...(await Promise.all(failed.map((run) => formatFailure(run, project))))],
+    verdicts: [
+      ...doubts.verdicts,
+      ...runs.flatMap(({ report }) => report.traces.map(({ verdict }) => verdict)),
+    ],
     warnings: [...doubts.warnings, ...runs.flatMap(({ report }) => report.warnings)],
   };
 };
 
 const reportDoubts = (doubts: readonly Problem[], { opened: { project } }: WarmProject) => {
   const edition = project.declarations.edition?.();
+  const open = openDoubts(doubts, edition);
   return {
-    failures: openDoubts(doubts, edition).map(
-      (doubt) => `the validation is inconclusive, because ${describeDoubt(doubt)}`,
-    ),
+    verdicts: open.map(() => "inconclusive"),
+    failures: open.map((doubt) => `the validation is inconclusive, because ${describeDoubt(doubt)}`),
     warnings: applyAcknowledgements(withEditionAdvice(doubts, edition), project.acknowledge),
   };
 };

@@ -85,13 +85,19 @@ describe.skipIf(!hasCargo)("the Rust crate, installed from Git", { timeout: 600_
     );
   });
 
+  test.runIf(process.platform === "linux")("adds no doubt to an ordinary failure", () => {
+    expect(shell("cargo test --test seeded evicts", 101)).not.toContain("TRC077");
+  });
+
   test("lets proptest shrink the seeded bug to its shortest sequence", () => {
     const [, input] = shell("cargo test --test seeded every", 101).split("minimal failing input");
     expect(input?.split("]")[0]?.match(/Put|Get/g)).toEqual(["Put", "Put", "Get"]);
   });
 
   test("validates with threads, panics and tokio, and warns although output is captured", () => {
-    const output = shell("cargo test --test validate");
+    // The tests expect failed validations and late steps, which the README's edition doubts.
+    const output = shell("cargo test --test validate", 101);
+    expect(output).toMatch(/test result: ok[^]*TRC077/);
     for (const text of [
       "warning: a_late_step_panics recorded the step Put",
       "started a trace after",

@@ -68,7 +68,7 @@ fn the_error_of_the_body_is_returned() {
 }
 
 #[test]
-#[should_panic(expected = "tla-conformance")]
+#[should_panic(expected = "TLA+")]
 fn a_late_step_panics() {
     put(&validated_trace(), 1);
 }
@@ -81,7 +81,7 @@ fn a_late_step_during_unwinding_does_not_abort() {
 }
 
 #[test]
-#[should_panic(expected = "tla-conformance")]
+#[should_panic(expected = "TLA+")]
 fn a_late_trace_panics() {
     let mut kept = None;
     validate(|test| put(&start(kept.insert(test)), 1));
@@ -89,7 +89,7 @@ fn a_late_trace_panics() {
 }
 
 #[test]
-#[should_panic(expected = "tla-conformance")]
+#[should_panic(expected = "TLA+")]
 fn a_detached_thread_that_keeps_recording_fails_the_test() {
     validate(|test| {
         let trace = start(&test);
@@ -104,7 +104,7 @@ fn a_detached_thread_that_keeps_recording_fails_the_test() {
 }
 
 #[test]
-#[should_panic(expected = "tla-conformance")]
+#[should_panic(expected = "TLA+")]
 fn a_trace_that_cannot_start_fails_the_test() {
     validate(|test| {
         put(&start(&test), 1);
@@ -153,7 +153,7 @@ async fn the_panic_of_a_future_is_resumed() {
 }
 
 #[test]
-#[should_panic(expected = "tla-conformance")]
+#[should_panic(expected = "TLA+")]
 fn a_future_that_is_not_awaited_fails() {
     let _ = validate_async(|_| future::ready(()));
 }
@@ -168,7 +168,7 @@ fn some_examples_may_be_empty() {
 }
 
 #[test]
-#[should_panic(expected = "tla-conformance")]
+#[should_panic(expected = "TLA+")]
 fn not_all_examples_may_be_empty() {
     validate_examples(|examples| examples.validate(|test| drop(start(&test))));
 }

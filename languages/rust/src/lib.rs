@@ -10,6 +10,12 @@
 mod tla;
 pub use tla::*;
 
+// These shadow the functions of tla.rs, whose documentation applies.
+#[cfg(all(unix, not(any(doc, miri))))]
+mod exit_handler;
+#[cfg(all(unix, not(any(doc, miri))))]
+pub use exit_handler::{validate, validate_async, validate_examples};
+
 #[cfg(feature = "serde")]
 mod serializer;
 #[cfg(feature = "serde")]

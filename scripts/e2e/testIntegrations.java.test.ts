@@ -6,6 +6,7 @@ import { describe, expect, test } from "vitest";
 import {
   ENDINGS,
   SCENARIOS,
+  writeEndingConfigs,
   writeScenarioProject,
   type Scenario,
 } from "../../harness/cli/commands/check/fixtures/testScenarios.ts";
@@ -73,6 +74,7 @@ describe.skipIf(!toolchain.ok || process.platform === "win32")("the table of sce
       { timeout: 1_200_000 },
       async ({ skip }) => {
         const directory = path.join(root, `${language}-endings`);
+        writeEndingConfigs(directory, Object.keys(endings));
         const { all, exitCode } = await runScript(language, directory, "endings.sh", Object.keys(endings));
         skip(exitCode === NOT_INSTALLED, all);
         expect(exitCode, all).toBe(0);
@@ -81,11 +83,12 @@ describe.skipIf(!toolchain.ok || process.platform === "win32")("the table of sce
           for (const scenario of ["conforming", "diverging"] as const) {
             const read = (suffix: string) =>
               readFileSync(path.join(directory, `${name}.${scenario}.${suffix}`), "utf8");
-            const { passes, says = "" } = ending[scenario];
+            const { passes, says = "", omits } = ending[scenario];
             const output = read("output");
             const context = `${name}, ${scenario}:\n${output}`;
             expect.soft(read("status").trim() === "0", context).toBe(passes);
             expect.soft(output, context).toContain(says);
+            if (omits !== undefined) expect.soft(output, context).not.toContain(omits);
             if (scenario === "conforming") expect.soft(output, context).not.toContain("the trace diverges");
           }
       },

@@ -11,6 +11,10 @@ import (
 	"trial/tla"
 )
 
+var afterTest, afterRun = func() {}, func() {}
+
+func TestMain(m *testing.M) { m.Run(); afterRun() }
+
 func TestEndings(t *testing.T) {
 	text, err := os.ReadFile("scenarios/" + os.Getenv("SCENARIO") + ".txt")
 	if err != nil {
@@ -47,6 +51,8 @@ func TestEndings(t *testing.T) {
 		t.Run("inner", func(t *testing.T) { trace = record(t) })
 		claim(trace)
 	})
+	t.Run("step_in_next_test", func(t *testing.T) { trace := record(t); afterTest = func() { claim(trace) } })
+	t.Run("step_after_the_run", func(t *testing.T) { trace := record(t); afterRun = func() { claim(trace) } })
 	t.Run("changed_environment", func(t *testing.T) {
 		t.Run("first", func(t *testing.T) {
 			for _, name := range []string{"PATH", "HOME", "TMPDIR"} {
@@ -57,3 +63,5 @@ func TestEndings(t *testing.T) {
 		record(t)
 	})
 }
+
+func TestEndingsNext(*testing.T) { afterTest() }

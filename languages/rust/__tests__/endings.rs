@@ -152,3 +152,36 @@ fn changed_environment() {
 fn removed_temporary_directory() {
     record_after_changing("TMPDIR");
 }
+
+#[test]
+#[should_panic(expected = "diverges")]
+fn expected_divergence() {
+    validate(|test| drop(record(&test)));
+}
+
+#[test]
+#[should_panic(expected = "diverges")]
+fn expected_divergence_is_inconclusive() {
+    validate(|test| {
+        record(&test);
+        interpret("inconclusive", &test);
+    });
+}
+
+#[test]
+fn caught_panic() {
+    let _ = std::panic::catch_unwind(panic);
+}
+
+#[test]
+fn exit_in_another_thread() {
+    validate(|test| {
+        record(&test);
+        let _ = thread::spawn(|| process::exit(0)).join();
+    });
+}
+
+#[test]
+fn leaked_future() {
+    std::mem::forget(validate_async(|test| future::ready(drop(record(&test)))));
+}

@@ -6,8 +6,9 @@ cargo test --offline --no-run
 ulimit -c 0
 set +e
 for ending; do
+  cp "configs/$ending.json" conformance.config.json
   for scenario in conforming diverging; do
-    TMPDIR=$PWD SCENARIO=$scenario cargo test --offline -- --exact "$ending" >"$ending.$scenario.output" 2>&1
+    TMPDIR=$PWD SCENARIO=$scenario cargo test --offline -- --exact "${ending%_with_*}" >"$ending.$scenario.output" 2>&1
     echo $? >"$ending.$scenario.status"
   done
 done

@@ -67,7 +67,7 @@ describe.skipIf(!toolchain.ok)("the instructions for coding agents", () => {
       path.join(project, "traces", "wrong.ndjson"),
       `${HEADER}\n${JOIN.replace('["Ann"]', "[]")}\n`,
     );
-    const commands = [...SKILL.matchAll(/^npx tla-conformance *(.*?) *#/gm)].map(([, args = ""]) => args);
+    const commands = [...SKILL.matchAll(/^npx tla-conformance *(.*)/gm)].map(([, args = ""]) => args);
     const results = commands.map((args) => [args, run(args.split(" ").filter((word) => word !== "")).status]);
     expect(results).toEqual([
       ["", 1],

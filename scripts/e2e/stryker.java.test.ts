@@ -116,7 +116,7 @@ describe.skipIf(!toolchain.ok)("Stryker", { timeout: TIMEOUT_MS }, () => {
 
   test("kills the same mutants with its vitest runner and a generated suite", async () => {
     configure({ driver: "src/driver.mjs" });
-    await shell(installCommand.replace("@stryker-mutator/core", "vitest@4 @stryker-mutator/vitest-runner"));
+    await shell(`${installCommand.replace("/core", "/vitest-runner")} vitest@4`);
     await shell("npx tla-conformance replay --emit vitest --out tests/model");
     expectDocumentedOutcome(await runStryker("--testRunner vitest"));
   });

@@ -102,11 +102,15 @@ if (directory !== undefined && address !== undefined) {
   Object.assign(globalThis, { [RUNNER]: runner });
   // If a test has fixtures, vitest parses the source of the context parameter, so it must be a destructuring pattern.
   // `aroundEach` is new in vitest 4.1. Tracking the caller slows down promises, so sequential tests go without.
-  (vitest as Partial<typeof vitest>).aroundEach?.((runTest, { task }) =>
-    task.concurrent === true ? callingTask.run(task, runTest) : runTest(),
-  );
+  (vitest as Partial<typeof vitest>).aroundEach?.(async (runTest, { task }) => {
+    // Automatic fixtures, and the hooks of earlier setup files, record before the `beforeEach` below.
+    running.set(task, createExecution(formatName(task)));
+    await (task.concurrent === true ? callingTask.run(task, runTest) : runTest()).finally(() =>
+      running.delete(task),
+    );
+  });
   vitest.beforeEach(({ task, onTestFinished }) => {
-    const execution = createExecution(formatName(task));
+    const execution = running.get(task) ?? createExecution(formatName(task));
     running.set(task, execution);
     // This runs after the test's own hooks and the teardown of its fixtures, which may record steps.
     onTestFinished(async () => {

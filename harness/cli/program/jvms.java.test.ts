@@ -61,7 +61,7 @@ beforeEach(() => {
 /** Returns the arguments and options for a command whose `java` is a script that logs each JVM except `-version`. */
 const prepare = async (command: string, redirection = "") => {
   await writeScript(file("bin"), "java", [
-    `[ "$1" = -version ] || echo $$ >> '${file("jvms")}'`,
+    `case " $*" in *" -version") ;; *) echo $$ >> '${file("jvms")}' ;; esac`,
     `exec '${toolchain.ok ? toolchain.value.java.path : ""}' "$@" ${redirection}`,
   ]);
   const spec = ["--spec", "Register.tla", "--cfg", "Register.cfg", "--no-cache"];

@@ -32,6 +32,8 @@ export const staleTranslationProblems = async (
 const TRANSLATIONS = /\\\*+\s*BEGIN TRANSLATION.*([^]*?)\\\*+\s*END TRANSLATION.*/g;
 
 const isUpToDate = async (text: string, toolchain: Toolchain): Promise<boolean> => {
+  // The translator takes the first algorithm of the file, which may be an old copy.
+  if (text.match(/--(?:fair|algorithm)/g)?.length !== 1) return false;
   const { runTranslator } = await import("../../tlc/plusCal.ts");
   const fresh = await runTranslator(
     toolchain,

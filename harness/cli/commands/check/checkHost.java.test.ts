@@ -217,6 +217,20 @@ describe.skipIf(!installedToolchain.ok)("the host of the test integrations", () 
     expect(await validate(["trace - -"], { mayBeEmpty: true })).toMatchObject({ passed: true, events: 0 });
   });
 
+  test.each([true, false])("operations without an effect are an empty example: %s", async (isEmpty) => {
+    const file = path.join(mkdtempSync(path.join(directory, "traces-")), "1.ndjson");
+    const trace = recordTrace({ spec: "Chair", file });
+    if (!isEmpty) trace.begin("Leave", { n: "n1" }).end();
+    trace.begin("Claim", { n: "n1" }).hadNoEffect();
+    trace.close();
+    const traces = [{ file, options: {} }];
+    expect(await validate([], { traces })).toMatchObject({ passed: false });
+    expect(await validate([], { traces, mayBeEmpty: true })).toMatchObject({
+      passed: isEmpty,
+      events: isEmpty ? 0 : 4,
+    });
+  });
+
   test("joins the traces of a directory with merge, even without nodes", async () => {
     const lines = ["trace merged -", "step 0 Claim n1"];
     expect(await validate([...lines, "trace merged -", "step 1 Claim n2"])).toMatchObject({ passed: false });

@@ -13,6 +13,7 @@ import { readTestTraces, type RecordedFile, type TestTrace } from "./host/testTr
 import { validateRun, type RunResult } from "./host/validateRun.ts";
 import { WarmProjects, type WarmProject } from "./host/warmProjects.ts";
 import { describeDoubt, openDoubts, withEditionAdvice } from "../../../edition.ts";
+import { mergeTraces } from "../../../../traces/ordering/merge.ts";
 
 // Decides whether a test passes, for every test integration (docs/reference/tests.md).
 
@@ -75,7 +76,9 @@ export class CheckHost {
   }: TestRequest): Promise<TestResponse> {
     if (files.length === 0 && !mayBeEmpty)
       return failedResponse("the test recorded no trace, so nothing was validated");
-    const traces = await readTestTraces(files, directory);
+    const traces = (await readTestTraces(files, directory)).filter(
+      (trace) => !(mayBeEmpty && hadNoEffect(trace)),
+    );
     const failures: string[] = [];
     const verdicts: string[] = [];
     const warnings: [problems: readonly Problem[], specFile: string][] = [];
@@ -118,6 +121,14 @@ export class CheckHost {
 }
 
 const isEmpty = ({ events, gap }: TestTrace): boolean => events.length === 0 && gap === undefined;
+
+/** Whether a trace has only operations that had no effect, which leave no step to validate. */
+const hadNoEffect = (trace: TestTrace): boolean => {
+  const last = trace.events.at(-1)?.event;
+  if (trace.gap !== undefined || last === undefined || last.action !== undefined) return false;
+  const merged = mergeTraces([trace]);
+  return merged.ok && merged.value.events.length === 0 && merged.value.gap === undefined;
+};
 
 const targetOf = ({ header, options: { config, project, spec, cfg } }: TestTrace): string =>
   JSON.stringify([header.spec, config, project, spec, cfg]);

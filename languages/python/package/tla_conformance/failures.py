@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import os
+from os import getpid
 from typing import ClassVar, NamedTuple
 
 from .checker import Verdict
@@ -34,7 +34,7 @@ class Failures(list[Failure]):
 
     def __init__(self, test: str) -> None:
         self.test = test
-        self.process = os.getpid()
+        self.process = getpid()
 
     def settle(self, *, is_expected: bool) -> str:
         """Return why a test fails that would otherwise not, or an empty string."""

@@ -8,6 +8,7 @@ import os
 import sys
 import time
 from collections.abc import Callable, Collection
+from os import getpid
 from pathlib import Path
 from tempfile import gettempdir, mkdtemp
 
@@ -45,20 +46,20 @@ class Session:
 
     def run_final_checks(self, excluded: Collection[object] = ()) -> None:
         for check, process in list(self.final_checks.items()):
-            if process == os.getpid() and check not in excluded:
+            if process == getpid() and check not in excluded:
                 self.final_checks.pop(check, None)
                 check()
 
     def create_directory(self) -> Path:
         if self._root is None:
             self._root = mkdtemp(prefix="tla-traces-", dir=self._temporary_directory)
-            self._root_creator = os.getpid()
+            self._root_creator = getpid()
         return Path(mkdtemp(prefix="", dir=self._root))
 
     def close(self) -> None:
         """End the host, and remove the directory unless it has a failure's traces."""
         self.checker.close()
-        if self._root is not None and self._root_creator == os.getpid():
+        if self._root is not None and self._root_creator == getpid():
             with contextlib.suppress(OSError):
                 os.rmdir(self._root)
                 self._root = None

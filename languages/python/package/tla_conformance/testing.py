@@ -6,6 +6,7 @@ import atexit
 import os
 import sys
 from contextlib import suppress
+from os import getpid
 from pathlib import Path
 
 from . import recorder  # noqa: F401 -- loaded before a test can patch `open`
@@ -48,13 +49,13 @@ class TraceValidator(TraceFactory):
     def __enter__(self) -> TraceValidator:  # noqa: PYI034 -- Python 3.9 has no Self
         # The block may outlast the test, in a fixture with a wider scope.
         self._mark_as_used()
-        session.final_checks[self._validate_without_raising] = os.getpid()
+        session.final_checks[self._validate_without_raising] = getpid()
         return self
 
     def __exit__(self, _type: object, error: BaseException | None, _: object) -> None:
         __tracebackhide__ = True
         process = session.final_checks.pop(self._validate_without_raising, None)
-        if error is not None and process != os.getpid():
+        if error is not None and process != getpid():
             return  # A forked process is exiting. Its parent validates its steps.
         # To replace a cancellation or Ctrl-C could keep the program running.
         if isinstance(error, KeyboardInterrupt) or (
@@ -120,7 +121,7 @@ class TraceValidator(TraceFactory):
             failures = examples.failures
         return (
             failures
-            if failures is not None and failures.process == os.getpid()
+            if failures is not None and failures.process == getpid()
             else None
         )
 

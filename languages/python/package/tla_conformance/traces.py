@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import os
 from contextlib import nullcontext, suppress
 from io import FileIO
 from json import dumps, loads
 from mmap import mmap
+from os import getpid
 from pathlib import Path
 from shutil import rmtree
 from typing import TYPE_CHECKING, Any
@@ -40,7 +40,7 @@ class TraceFactory:
         # Lists the traces in a file, because a forked process may start one too.
         self._index = self._directory / ".index"
         self._shared = memoryview(mmap(-1, 24)).cast("q")
-        self._process = os.getpid()
+        self._process = getpid()
         self._earlier_forks = len(_forks)
         self._recorders: dict[str, Recorder] = {}
         self._verdict = Verdict(passed=True)
@@ -64,7 +64,7 @@ class TraceFactory:
         with _write_lock:
             if not self._admit_step():
                 raise AssertionError(f"{self._test} started a trace after validation")
-            suffix = "" if os.getpid() == self._process else f"-{os.getpid()}"
+            suffix = "" if getpid() == self._process else f"-{getpid()}"
             file = self._directory / f"{len(self._recorders) + 1}{suffix}.ndjson"
             options = {"purpose": self._test, **options}
             recorder = Recorder(spec, file, self._clock, self._admit_step, **options)
@@ -88,7 +88,7 @@ class TraceFactory:
         if not self._is_sealed:
             return True
         self._shared[_HAS_LATE_STEP] = 1
-        if self._is_cleaned_up or os.getpid() != self._process:
+        if self._is_cleaned_up or getpid() != self._process:
             self._check_for_late_step()
         return False
 
@@ -152,7 +152,7 @@ class TraceFactory:
         self._is_cleaned_up = True
         self._check_for_late_step()
         if len(_forks) > self._earlier_forks:
-            session.final_checks[self._check_for_late_step] = os.getpid()
+            session.final_checks[self._check_for_late_step] = getpid()
 
 
 def _line_count(file: str) -> int:

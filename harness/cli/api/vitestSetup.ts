@@ -103,7 +103,7 @@ if (directory !== undefined && address !== undefined) {
   // If a test has fixtures, vitest parses the source of the context parameter, so it must be a destructuring pattern.
   // `aroundEach` is new in vitest 4.1. Tracking the caller slows down promises, so sequential tests go without.
   (vitest as Partial<typeof vitest>).aroundEach?.(async (runTest, { task }) => {
-    // Automatic fixtures, and the hooks of earlier setup files, record before the `beforeEach` below.
+    // Other `aroundEach` hooks, and the hooks of earlier setup files, record before the `beforeEach` below.
     running.set(task, createExecution(formatName(task)));
     await (task.concurrent === true ? callingTask.run(task, runTest) : runTest()).finally(() =>
       running.delete(task),

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { constants, type BigIntStats } from "node:fs";
-import { open, stat } from "node:fs/promises";
+import { open, stat, type FileHandle } from "node:fs/promises";
 import path from "node:path";
 import { success, type Result } from "../../../traces/problem.ts";
 import { decompress, isCompressed } from "../../../traces/files/compression.ts";
@@ -63,7 +63,7 @@ export const openTail = async (file: string): Promise<Result<Tail | undefined>> 
     const { buffer, bytesRead } = await handle.read(Buffer.alloc(length), 0, length, from);
     return buffer.subarray(0, bytesRead);
   };
-  const id = fileIdOf(file, await handle.stat({ bigint: true }));
+  const identity = await identify(file, handle);
   const isReadWhole = isCompressed(await bytesAt(0, 8));
   let consumed = createConsumedContent();
   let mayHaveHole = false;
@@ -102,23 +102,25 @@ export const openTail = async (file: string): Promise<Result<Tail | undefined>> 
     const hasMore = offset + bytes.length < limit;
     return { text: consumed.takeLines(isFinished && !hasMore), hasMore };
   };
-  const isDeleted = async (): Promise<boolean> => (await handle.stat()).nlink === 0;
-  const isReplaced = async (): Promise<boolean> => {
-    if (id !== path.resolve(file)) return false;
-    const before = await handle.stat({ bigint: true });
-    const named = await statAsOpened(file);
-    const isStable = fileStamp(before) === fileStamp(await handle.stat({ bigint: true }));
-    return isStable && named !== undefined && fileStamp(named) !== fileStamp(before);
+  const close = (): Promise<void> => handle.close();
+  return success<Tail>({ ...identity, size, read, consumed: () => consumed, close });
+};
+
+const identify = async (
+  file: string,
+  handle: FileHandle,
+): Promise<Pick<Tail, "id" | "isDeleted" | "isReplaced">> => {
+  const stats = await handle.stat({ bigint: true });
+  const stamp = async (): Promise<string> => fileStamp(await handle.stat({ bigint: true }));
+  return {
+    id: fileIdOf(file, stats),
+    isDeleted: async () => (await handle.stat()).nlink === 0,
+    isReplaced: async () => {
+      if (stats.ino !== 0n) return false;
+      const [before, named, after] = [await stamp(), await statAsOpened(file), await stamp()];
+      return before === after && named !== undefined && fileStamp(named) !== before;
+    },
   };
-  return success<Tail>({
-    id,
-    size,
-    isDeleted,
-    isReplaced,
-    read,
-    consumed: () => consumed,
-    close: () => handle.close(),
-  });
 };
 
 /** Some network file systems give every file the inode 0, so that only the name tells two logs apart. */

@@ -120,9 +120,7 @@ class TraceValidator(TraceFactory):
         if failures is None and (examples := self._running_examples()):
             failures = examples.failures
         return (
-            failures
-            if failures is not None and failures.process == getpid()
-            else None
+            failures if failures is not None and failures.process == getpid() else None
         )
 
     def _running_examples(self) -> Examples | None:

@@ -1,19 +1,13 @@
 import os from "node:os";
 import type { Problem } from "../../traces/problem.ts";
-import { isInside, makeDirectory, packageRoot, type Environment } from "../files.ts";
+import { isInside, makeDirectory, packageRoot } from "../files.ts";
 import { isAscii, withShortPaths } from "./asciiPaths.ts";
-import { propertyIn, showProperties, type Java } from "./java.ts";
-
-interface Host {
-  readonly java: Java;
-  readonly env: Environment;
-  /** The cache directory. */
-  readonly directory: string;
-}
+import { propertyIn, showProperties } from "./java.ts";
+import type { Host } from "./probe.ts";
 
 /** Returns JAV006 for each path that TLC needs, but that Java on Windows cannot receive even by its short name. */
 export const codePageProblems = async (
-  { java, env, directory }: Host,
+  { java, env, directory }: Host & { readonly directory: string },
   jar: string,
 ): Promise<readonly Problem[]> => {
   const fixes = new Map([

@@ -41,7 +41,7 @@ export interface TlcBuild extends Jar, Partial<Capabilities> {
   readonly support: SupportJar;
 }
 
-interface Host {
+export interface Host {
   readonly java: Java;
   readonly env: Environment;
 }

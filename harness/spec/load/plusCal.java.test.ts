@@ -76,12 +76,13 @@ describe.skipIf(!toolchain.ok)("an algorithm without a translation", () => {
 });
 
 test.each([
-  ["n + 1", []],
-  ["n + 2", ["SPC057"]],
+  ["n + 1", false, []],
+  ["n + 2", false, ["SPC057"]],
+  ["n + 2", true, ["SPC057"]],
 ])(
-  "a translation of n + 1 with foreign checksums, below the algorithm %s",
+  "a translation of n + 1 with foreign checksums, below the algorithm %s, with an old copy: %s",
   { tags: "nightly" },
-  async (value, codes) => {
+  async (value, hasCopy, codes) => {
     const files = writeSpec({ Tally: algorithm().replace(", last", "") });
     const session = createTestSession(mkdtempSync(path.join(root, "run-")));
     const translated = await runTranslator(session.toolchain, readFileSync(files.specFile, "utf8"));
@@ -89,7 +90,8 @@ test.each([
     const marker = 'BEGIN TRANSLATION (chksum(pcal) = "1c0ffee5" /\\ chksum(tla) = "1c0ffee5")';
     writeFileSync(
       files.specFile,
-      translated.text.replace(/BEGIN TRANSLATION.*/, marker).replace("n + 1", value),
+      (hasCopy ? `${algorithm().replace(", last", "")}\n` : "") +
+        translated.text.replace(/BEGIN TRANSLATION.*/, marker).replace("n + 1", value),
     );
     const spec = await loadSpec({ ...files, ...session });
     expect(spec.ok && spec.value.warnings.map(({ code }) => code)).toEqual(codes);

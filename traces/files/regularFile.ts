@@ -37,7 +37,7 @@ export const fileStamp = ({ size, mtimeNs, ino }: BigIntStats): string => [size,
 export const readRegularFile = async <T>(
   path: string,
   consume: (text: AsyncIterable<Buffer>) => Promise<T>,
-  onBytes: (chunk: Buffer) => void = () => undefined,
+  onBytes?: (chunk: Buffer) => void,
 ): Promise<Result<FileReadResult<T>>> => {
   let handle: number | undefined;
   // The consumer may fail too, for example when it writes to a full disk. That is no problem of this file.
@@ -92,7 +92,7 @@ export const systemProblem = (path: string, error: unknown): Problem => {
     : traceProblem("TRC002", { file: path }, `cannot read the path: ${error.message}`);
 };
 
-const notRegularProblem = (path: string): Problem =>
+export const notRegularProblem = (path: string): Problem =>
   traceProblem("TRC003", { file: path }, "expected a regular file, found a directory or special file");
 
 const readAsync = promisify(read);
@@ -101,10 +101,10 @@ const readAsync = promisify(read);
  * Yields the file's bytes up to its size when opened. Otherwise, a file that grows as fast as it is read
  * would never end.
  */
-async function* readChunks(
+export async function* readChunks(
   handle: number,
   size: number,
-  onBytes: (chunk: Buffer) => void,
+  onBytes?: (chunk: Buffer) => void,
 ): AsyncGenerator<Buffer> {
   // Reuse one buffer, because a large file would otherwise allocate hundreds before they are collected.
   const buffer = Buffer.allocUnsafeSlow(Math.min(thresholds.chunkBytes, size));
@@ -117,7 +117,7 @@ async function* readChunks(
     if (bytesRead === 0) return;
     position += bytesRead;
     const chunk = buffer.subarray(0, bytesRead);
-    onBytes(chunk);
+    onBytes?.(chunk);
     yield chunk;
   }
 }

@@ -321,6 +321,11 @@ export const TRACE_CODES = {
     "a warning: a step was recorded after the traces of its test were validated",
     "Stop the system earlier, or close the trace to end the recording.",
   ),
+  TRC079: code(
+    "lines may have been missed",
+    "a warning: a log was truncated or rotated in a way that may have hidden lines from live checking",
+    "Rotate by renaming, and keep the previous file next to the log or pass its directory too. Or check the finished files.",
+  ),
   TRC080: code(
     "separate clocks in one file",
     "acknowledging this code declares that `skew` also applies between the operations of different nodes in one file",

@@ -15,7 +15,7 @@ import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { expandGlobs } from "../../cli/session/userFiles.ts";
-import { createLiveLogs, type LiveLogs } from "./liveLogs.ts";
+import { LiveLogs } from "./liveLogs.ts";
 
 let directory = "";
 let logs: LiveLogs;
@@ -28,7 +28,7 @@ const compress = (name: string): void => {
   rmSync(pathOf(name));
 };
 const watchLogs = (...patterns: readonly string[]): void => {
-  logs = createLiveLogs(() => expandGlobs(patterns.map(pathOf)));
+  logs = new LiveLogs(() => expandGlobs(patterns.map(pathOf)));
 };
 /** Polls until there is no more input, and returns the new lines of each log, prefixed with its name. */
 const readNewLines = async (): Promise<string> => {
@@ -40,6 +40,19 @@ const readNewLines = async (): Promise<string> => {
     if (!hasMore)
       return lines.filter((line, index) => !line.endsWith(":") || lines.indexOf(line) === index).join(" ");
   }
+};
+
+const mockOpenedStats = (fields: object): void => {
+  const { open } = fs;
+  vi.spyOn(fs, "open").mockImplementation(async (...args) => {
+    const handle = await open(...args);
+    const stat = handle.stat.bind(handle);
+    vi.spyOn(handle, "stat").mockImplementation(async (options) =>
+      Object.assign(await stat(options), fields),
+    );
+    return handle;
+  });
+  syncBuiltinESMExports();
 };
 
 beforeEach(() => {
@@ -83,7 +96,7 @@ describe.each(["app.log", "*.log", "*.log*", "*"])("with the pattern %s, reads e
     expect(await readNewLines()).toBe("app.log: five six");
     appendLines("app.log.1", "late");
     expect(await readNewLines()).toBe("app.log: late");
-    expect(logs.lossReason()).toBeUndefined();
+    expect(logs.doubts()).toEqual([]);
   });
 
   test("when the log is rotated twice between two polls, and compressed", async () => {
@@ -98,7 +111,7 @@ describe.each(["app.log", "*.log", "*.log*", "*"])("with the pattern %s, reads e
     compress("app.log.1");
     appendLines("app.log", "five");
     expect(await readNewLines()).toBe("app.log: five");
-    expect(logs.lossReason()).toBeUndefined();
+    expect(logs.doubts()).toEqual([]);
   });
 
   test("when the log is compressed before the program starts a new file", async () => {
@@ -120,21 +133,37 @@ describe.each(["app.log", "*.log", "*.log*", "*"])("with the pattern %s, reads e
     compress("app.log.1");
     appendLines("app.log", "three");
     expect(await readNewLines()).toBe("app.log: two three");
-    expect(logs.lossReason()).toBeUndefined();
+    expect(logs.doubts()).toEqual([]);
+  });
+
+  test.each(["1", "one", "one\nmore"])("when the next file, with %j, is compressed too", async (text) => {
+    rename("app.log", "app.log.2");
+    appendLines("app.log.1", text);
+    for (const name of ["app.log.2", "app.log.1"]) compress(name);
+    expect(await readNewLines()).toBe(`app.log: ${text.replace("\n", " ")}`);
+    expect(logs.doubts()).toEqual([]);
+  });
+
+  test("when the log has a temporary name while it is compressed", async () => {
+    rename("app.log", "app.log123.tmp");
+    appendLines("app.log", "two");
+    expect(await readNewLines()).toBe("app.log: two");
+    for (const length of [0, 12, Infinity]) {
+      expect(logs.doubts()).toHaveLength(1);
+      writeFileSync(pathOf("app.log.1.gz"), gzipSync("one\n").subarray(0, length));
+      expect(await readNewLines()).toBe("");
+    }
+    expect(logs.doubts()).toEqual([]);
   });
 
   test("when a path and its open file have different devices", async () => {
-    const { stat } = fs;
-    vi.spyOn(fs, "stat").mockImplementation(async (...args) =>
-      Object.assign(await stat(...args), { dev: 0n }),
-    );
-    syncBuiltinESMExports();
+    mockOpenedStats({ dev: 0n });
     appendLines("app.log", "two");
     expect(await readNewLines()).toBe("app.log: two");
     rename("app.log", "app.log.1");
     appendLines("app.log", "three");
     expect(await readNewLines()).toBe("app.log: three");
-    expect(logs.lossReason()).toBeUndefined();
+    expect(logs.doubts()).toEqual([]);
   });
 
   test("when the log is rotated by date many times, and old files are deleted", async () => {
@@ -145,7 +174,7 @@ describe.each(["app.log", "*.log", "*.log*", "*"])("with the pattern %s, reads e
       expect(await readNewLines()).toBe(`app.log: ${day} ${day} and more`);
       if (day > 12) rmSync(pathOf(`app-202612${day - 3}.log`));
     }
-    expect(logs.lossReason()).toBeUndefined();
+    expect(logs.doubts()).toEqual([]);
   });
 
   test("when the log is copied and truncated", async () => {
@@ -189,16 +218,9 @@ test("reads rotated files first, including compressed ones, and reads a file tha
 test("reads every log on a file system without inode numbers, and refuses a rotation", async () => {
   appendLines("a.log", "a");
   appendLines("b.log", "b");
-  const { open } = fs;
-  vi.spyOn(fs, "open").mockImplementation(async (...args) => {
-    const handle = await open(...args);
-    const stat = handle.stat.bind(handle);
-    vi.spyOn(handle, "stat").mockImplementation(async (options) =>
-      Object.assign(await stat(options), { ino: 0n }),
-    );
-    return handle;
-  });
-  syncBuiltinESMExports();
+  const { stat } = fs;
+  vi.spyOn(fs, "stat").mockImplementation(async (...args) => Object.assign(await stat(...args), { ino: 0n }));
+  mockOpenedStats({ ino: 0n });
   watchLogs("*.log");
   expect(await readNewLines()).toBe("a.log: a b.log: b");
   appendLines("a.log", "more");
@@ -221,7 +243,7 @@ test("notices that lines may be lost if the last file read is deleted between tw
   rmSync(pathOf("app.log"));
   appendLines("app.log.1", "two");
   appendLines("app.log", "three");
-  expect(await readNewLines()).toBe("app.log: three");
+  expect(await readNewLines()).toBe("app.log: two three");
   expect(logs.lossReason()).toMatch("deleted before they were read");
 });
 
@@ -236,4 +258,40 @@ test("lines may be lost if a log is rotated in a directory that cannot be listed
   syncBuiltinESMExports();
   expect(await readNewLines()).toBe("app.log: 2");
   expect(logs.lossReason()).toContain("cannot be listed");
+});
+
+const XZ = Buffer.from("fd377a585a00", "hex");
+
+test.each([
+  ["deleted", () => appendLines("app.log", "three"), "previous file was not found"],
+  ["replaced by a copy", () => appendLines("app.log", "one", "two"), "read again"],
+  ["compressed with xz", () => writeFileSync(pathOf("app.log.1.xz"), XZ), "could not be read"],
+])("a log that is %s is in doubt", async (_, replace, message) => {
+  appendLines("app.log", "one");
+  watchLogs("app.log");
+  await readNewLines();
+  rmSync(pathOf("app.log"));
+  replace();
+  await readNewLines();
+  expect(logs.doubts()[0]?.message).toContain(message);
+});
+
+test("does not read earlier or later files that the user has not passed", async () => {
+  for (const day of [20, 21, 22]) appendLines(`app-2026-12-${day}.log`, `${day}`);
+  watchLogs("app-2026-12-21.log");
+  expect(await readNewLines()).toBe("app-2026-12-21.log: 21");
+  compress("app-2026-12-20.log");
+  appendLines("app-2026-12-23.log", "23");
+  expect(await readNewLines()).toBe("");
+  expect(logs.doubts()).toEqual([]);
+});
+
+test("reads each file once if rotated files have names in an unknown scheme", async () => {
+  watchLogs("*");
+  for (let index = 0; index < 20; index += 1) {
+    appendLines("app.log", `${index}`);
+    expect(await readNewLines()).toBe(`app.log: ${index}`);
+    rename("app.log", `saved${index}`);
+  }
+  expect(logs.doubts()).toHaveLength(1);
 });

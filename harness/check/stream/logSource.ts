@@ -7,7 +7,7 @@ import type { FileText } from "../../../traces/logs/lineMap.ts";
 import { success, type Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import { fileSize } from "../../files.ts";
-import { createLiveLogs, type LiveLogs } from "./liveLogs.ts";
+import { LiveLogs } from "./liveLogs.ts";
 
 export interface LogText extends FileText {
   /** The name of the log, which stays the same when its files are rotated. */
@@ -118,7 +118,7 @@ export class GrowingLogs implements LogSource {
   #waitingPipes: (() => void)[] = [];
 
   constructor({ findFiles, pipes = [] }: GrowingInput, signal?: AbortSignal) {
-    this.#files = findFiles && createLiveLogs(findFiles);
+    this.#files = findFiles && new LiveLogs(findFiles);
     this.#pipes = pipes;
     this.#openPipes = pipes.length;
     this.#signal = signal;
@@ -131,6 +131,11 @@ export class GrowingLogs implements LogSource {
 
   lossReason(): string | undefined {
     return this.#files?.lossReason();
+  }
+
+  /** Returns a warning for each log that may not have been read whole. */
+  doubts(): readonly Problem[] {
+    return this.#files?.doubts() ?? [];
   }
 
   async read(consume: Consumer): Promise<SourceEnd> {

@@ -1,20 +1,28 @@
 import { createHash } from "node:crypto";
 import { constants, type BigIntStats } from "node:fs";
 import { open, stat, type FileHandle } from "node:fs/promises";
-import path from "node:path";
-import { success, type Result } from "../../../traces/problem.ts";
-import { decompress, isCompressed } from "../../../traces/files/compression.ts";
-import { fileStamp, readRegularFile } from "../../../traces/files/regularFile.ts";
-import { createTextNormalizer } from "../../../traces/files/textEncoding.ts";
+import { failure, success, type Result } from "../../../traces/problem.ts";
+import { decompress, decompressChunks, isCompressed } from "../../../traces/files/compression.ts";
+import {
+  fileStamp,
+  notRegularProblem,
+  readChunks,
+  readRegularFile,
+  systemProblem,
+} from "../../../traces/files/regularFile.ts";
+import { createTextNormalizer, normalizeChunks } from "../../../traces/files/textEncoding.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 
 /** An open file that a program is writing to. It stays valid if the file is renamed. */
 export interface Tail {
-  /** The device and inode, which are unique while the file is open. */
-  readonly id: string;
-  readonly size: () => Promise<number>;
-  readonly isDeleted: () => Promise<boolean>;
-  /** Whether the name now belongs to another file with the same `id`, which happens only without inode numbers. */
+  readonly inode: bigint;
+  readonly isCompressed: boolean;
+  /** Whether the file was empty when it was opened. */
+  readonly wasEmpty: boolean;
+  readonly stat: () => Promise<BigIntStats>;
+  /** Returns the digest of the file's text up to `maxLength`, however much of it has been read. */
+  readonly digest: (maxLength: number) => Promise<Result<Digest>>;
+  /** Whether the name now belongs to another file with the same inode, which happens only without inode numbers. */
   readonly isReplaced: () => Promise<boolean>;
   /**
    * Reads the complete lines appended since the last call, up to the offset `end`. Set `isFinished` once the
@@ -33,32 +41,35 @@ interface TailRead {
   readonly truncatedContent?: ConsumedContent;
 }
 
+/** Identifies a text, after decompression and conversion to UTF-8. */
+export interface Digest {
+  readonly length: number;
+  readonly hash: string;
+}
+
 /** A fingerprint of the content read from a file. */
 export interface ConsumedContent {
-  /**
-   * Returns the text that follows this content in a copy of the file, which may be compressed. Returns
-   * `notACopy` if the file starts with other content, and `incomplete` if the copy may still be in progress.
-   */
-  readonly readRemainder: (
-    copy: string,
-  ) => Promise<{ readonly remainder: string } | "notACopy" | "incomplete">;
+  readonly digest: () => Digest;
+  /** Returns the text that follows this content in another file, or undefined if that file does not start with it. */
+  readonly readRemainder: (copy: string) => Promise<string | undefined>;
   /** Returns the last line if it was unterminated. */
   readonly takeUnterminatedLine: () => string;
 }
 
-/**
- * Opens a file for tailing. Returns undefined if the file no longer exists. Reports the same problems as
- * `readRegularFile`.
- */
-export const openTail = async (file: string): Promise<Result<Tail | undefined>> => {
-  const readable = await readRegularFile(file, async (text) => {
-    for await (const chunk of text) return chunk.length;
-    return 0;
-  });
-  if (!readable.ok)
-    return readable.problems.some(({ code }) => code === "TRC001") ? success(undefined) : readable;
-  const handle = await open(file).catch(() => undefined);
-  if (handle === undefined) return success(undefined);
+/** Opens a file for tailing. Problems: TRC001, TRC002, TRC003. */
+export const openTail = async (file: string): Promise<Result<Tail>> => {
+  let handle: FileHandle | undefined;
+  try {
+    if (!(await stat(file)).isFile()) return failure(notRegularProblem(file));
+    handle = await open(file, constants.O_RDONLY | constants.O_NONBLOCK);
+    return success(await createTail(file, handle));
+  } catch (error) {
+    await handle?.close();
+    return failure(systemProblem(file, error));
+  }
+};
+
+const createTail = async (file: string, handle: FileHandle): Promise<Tail> => {
   const bytesAt = async (from: number, length: number): Promise<Buffer> => {
     const { buffer, bytesRead } = await handle.read(Buffer.alloc(length), 0, length, from);
     return buffer.subarray(0, bytesRead);
@@ -103,39 +114,38 @@ export const openTail = async (file: string): Promise<Result<Tail | undefined>> 
     return { text: consumed.takeLines(isFinished && !hasMore), hasMore };
   };
   const close = (): Promise<void> => handle.close();
-  return success<Tail>({ ...identity, size, read, consumed: () => consumed, close });
+  const digest: Tail["digest"] = (maxLength) =>
+    digestOf(handle, maxLength).then(success, (error: unknown) => failure(systemProblem(file, error)));
+  return { ...identity, isCompressed: isReadWhole, digest, read, consumed: () => consumed, close };
 };
 
 const identify = async (
   file: string,
   handle: FileHandle,
-): Promise<Pick<Tail, "id" | "isDeleted" | "isReplaced">> => {
-  const stats = await handle.stat({ bigint: true });
-  const stamp = async (): Promise<string> => fileStamp(await handle.stat({ bigint: true }));
-  return {
-    id: fileIdOf(file, stats),
-    isDeleted: async () => (await handle.stat()).nlink === 0,
-    isReplaced: async () => {
-      if (stats.ino !== 0n) return false;
-      const [before, named, after] = [await stamp(), await statAsOpened(file), await stamp()];
-      return before === after && named !== undefined && fileStamp(named) !== before;
-    },
+): Promise<Pick<Tail, "inode" | "wasEmpty" | "stat" | "isReplaced">> => {
+  const statOpened = (): Promise<BigIntStats> => handle.stat({ bigint: true });
+  const { ino, size } = await statOpened();
+  const isReplaced = async (): Promise<boolean> => {
+    if (ino !== 0n) return false;
+    const before = fileStamp(await statOpened());
+    const named = await stat(file, { bigint: true }).catch(() => undefined);
+    return named !== undefined && fileStamp(named) !== before && fileStamp(await statOpened()) === before;
   };
+  return { inode: ino, wasEmpty: size === 0n, stat: statOpened, isReplaced };
 };
 
-/** Some network file systems give every file the inode 0, so that only the name tells two logs apart. */
-export const fileIdOf = (file: string, { dev, ino }: BigIntStats): string =>
-  ino === 0n ? path.resolve(file) : `${dev} ${ino}`;
-
-/**
- * Returns the status of a file as its tail would see it. On Windows, some versions of Node report one device for a path
- * and another for the open file (libuv#4698).
- */
-export const statAsOpened = async (file: string): Promise<BigIntStats | undefined> => {
-  const stats = await stat(file, { bigint: true }).catch(() => undefined);
-  if (stats?.isFile() !== true) return stats;
-  const handle = await open(file, constants.O_RDONLY | constants.O_NONBLOCK).catch(() => undefined);
-  return handle === undefined ? stats : handle.stat({ bigint: true }).finally(() => handle.close());
+const digestOf = async (handle: FileHandle, maxLength: number): Promise<Digest> => {
+  const hash = createHash("sha256");
+  let length = 0;
+  for await (const chunk of normalizeChunks(
+    decompressChunks(readChunks(handle.fd, (await handle.stat()).size)),
+  )) {
+    const text = chunk.subarray(0, maxLength - length);
+    hash.update(text);
+    length += text.length;
+    if (length === maxLength) break;
+  }
+  return { length, hash: hash.digest("hex") };
 };
 
 /** The number of bytes compared at each end of the content read so far, to detect truncation. */
@@ -184,13 +194,13 @@ const createConsumedContent = () => {
         bytesToCompare = Math.max(0, bytesToCompare - chunk.length);
       }
     });
-    // The copy may have been removed, or may use an unsupported compression format.
-    if (!result.ok || bytesToCompare > 0) return "incomplete";
-    const isCopy = length > 0 && copyHash.digest("hex") === hash.copy().digest("hex");
-    return isCopy ? { remainder: Buffer.concat(remainderChunks).toString() } : "notACopy";
+    const isCopy = result.ok && length > 0 && copyHash.digest("hex") === digest().hash;
+    return isCopy ? Buffer.concat(remainderChunks).toString() : undefined;
   };
+  const digest = (): Digest => ({ length, hash: hash.copy().digest("hex") });
   return {
     add,
+    digest,
     takeLines,
     readRemainder,
     takeUnterminatedLine: () => takeLines(true),

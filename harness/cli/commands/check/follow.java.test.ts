@@ -72,6 +72,29 @@ test.skipIf(!toolchain.ok)("check --follow gives each run of a log its own state
   }),
 );
 
+test.each([
+  [{}, "conforms"],
+  [{ edition: 2027 }, "inconclusive"],
+])("check --follow doubts a truncated log, with %j", { tags: "nightly" }, (edition, verdict) =>
+  withTempDir(async (directory) => {
+    const [log, config] = [path.join(directory, "lock.log"), path.join(directory, "conformance.config.json")];
+    const [spec, cfg] = ["Lock.tla", "Lock.cfg"].map((name) => packageFile("docs", "example", name));
+    const patterns = { "{c} acquires": "Acquire", "{c} releases": "Release" };
+    writeFileSync(config, JSON.stringify({ spec, cfg, patterns, ...edition }));
+    writeFileSync(log, "c1 acquires\n");
+    const stop = new AbortController();
+    const progress = (text: string): void => {
+      if (!text.includes("so far")) return;
+      writeFileSync(log, "c1 releases\n");
+      stop.abort();
+    };
+    const options = { config, follow: true, outDir: path.join(directory, "out") };
+    const { json } = await check([log], options, { env: process.env, progress, signal: stop.signal });
+    expect(json).toMatchObject({ traces: [{ verdict, events: 2 }] });
+    expect(json.warnings.map(({ code }) => code)).toContain("TRC079");
+  }),
+);
+
 /** Starts `check --follow -` in an example's directory. */
 const followStandardInput = (example: string, args: readonly string[], outDir: string) =>
   execa(

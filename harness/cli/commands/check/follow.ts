@@ -1,9 +1,7 @@
 import { statSync } from "node:fs";
 import path from "node:path";
 import { traceProblem } from "../../../../traces/format/codes.ts";
-import { uncompressedName } from "../../../../traces/files/compression.ts";
 import { withoutCopies } from "../../../../traces/files/logCopies.ts";
-import { groupBy } from "../../../../traces/groupBy.ts";
 import type { Problem } from "../../../../traces/problem.ts";
 import {
   liveMergeWarnings,
@@ -54,8 +52,7 @@ export const followLogs = async (
     ...uncheckedPropertyWarnings(spec),
   ];
   for (const { message } of warnings) session.progress(message);
-  const findFiles =
-    patterns.length === 0 ? undefined : async () => oneFormOfEach(await expandGlobs(patterns));
+  const findFiles = patterns.length === 0 ? undefined : () => expandGlobs(patterns);
   const source = new GrowingLogs({ findFiles, pipes }, signal);
   const ownsRun = shard && createLiveRunFilter(shard);
   // The remaining events are validated even after Ctrl-C.
@@ -65,7 +62,7 @@ export const followLogs = async (
   const marked = await markNegativeRuns(addFindings(result, project, spec), project, [
     { files: source.logs },
   ]);
-  return withProjectWarnings(withLoggedEvidence(marked, spec), project, warnings);
+  return withProjectWarnings(withLoggedEvidence(marked, spec), project, [...warnings, ...source.doubts()]);
 };
 
 /** Finding an accepted violation takes a second search, and a stream cannot be read again. */
@@ -75,10 +72,6 @@ const uncheckedPropertyWarnings = (spec: RelaxedSpec): readonly Problem[] =>
     const message = `${name} may be violated: --follow does not check a property whose violations are accepted`;
     return { code: ACCEPTED_VIOLATION, message, about: [name] };
   });
-
-/** While a file is being compressed, both forms exist, and only the plain one is complete. */
-const oneFormOfEach = (files: readonly string[]): readonly string[] =>
-  [...groupBy(files, uncompressedName).values()].flatMap((forms) => forms.toSorted().slice(0, 1));
 
 const directoryProblem = (directory: string): Problem => ({
   ...traceProblem("TRC003", { file: directory }, "--follow expects files, but this is a directory"),

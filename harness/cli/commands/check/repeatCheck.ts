@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { TraceReport } from "../../../check/checkReport.ts";
 import { findRunsForFromRun } from "../../../check/input/mergedRuns.ts";
-import { listRotatedFiles, statFiles, unlistedRotationProblem } from "../../../check/stream/liveLogs.ts";
+import { listRotatedFiles, statFiles, unlistedRotationProblem } from "../../../check/stream/logListing.ts";
 import { GRACE_PERIOD_MS } from "../../../check/stream/liveVerdicts.ts";
 import { fileSize } from "../../../files.ts";
 import { checkReportsIn, type Report } from "../../../report/report.ts";

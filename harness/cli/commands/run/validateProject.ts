@@ -12,7 +12,7 @@ import {
   isDiverging,
   type ValidationResult,
 } from "../../../check/result/validationResult.ts";
-import { listRotatedFiles, unlistedRotationProblem } from "../../../check/stream/liveLogs.ts";
+import { listRotatedFiles, unlistedRotationProblem } from "../../../check/stream/logListing.ts";
 import { missingLogProblems } from "../../../check/validate/negativeRuns.ts";
 import { toDisplayPath } from "../../../report/cases/displayPath.ts";
 import { describeExpectation } from "../../../report/text/checkText.ts";

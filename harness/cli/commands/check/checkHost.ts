@@ -29,7 +29,7 @@ export interface TestRequest {
 export interface TestResponse {
   readonly passed: boolean;
   /** Why the test fails. It may be absent if `events` is 0. */
-  readonly reason?: "diverges" | "inconclusive" | "other";
+  readonly reason?: "diverges" | "inconclusive" | "unavailable" | "other";
   readonly events: number;
   /** The failure, as the test should show it. */
   readonly text: string;
@@ -61,7 +61,11 @@ export class CheckHost {
 
   async validate(request: TestRequest): Promise<TestResponse> {
     const response = await catchProblems(() => this.#validate(request));
-    return response.ok ? response.value : failedResponse(joinLines(formatErrors(response.problems)));
+    if (response.ok) return response.value;
+    return {
+      ...failedResponse(joinLines(formatErrors(response.problems))),
+      ...(response.problems.some(isToolchainProblem) && { reason: "unavailable" }),
+    };
   }
 
   close(): Promise<void> {
@@ -119,6 +123,8 @@ export class CheckHost {
     };
   }
 }
+
+const isToolchainProblem = ({ code }: Problem): boolean => /^(?:JAV|JAR)/.test(code);
 
 const isEmpty = ({ events, gap }: TestTrace): boolean => events.length === 0 && gap === undefined;
 

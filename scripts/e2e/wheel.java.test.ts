@@ -199,12 +199,12 @@ describe.skipIf(!installedToolchain.ok)("the Python wheel", { timeout: TIMEOUT_M
       expect((await shell(script, project, barePath)).all).toContain(DIVERGENCE);
     });
 
-    test("passes the tests of the pytest plugin", async () => {
-      cpSync(
-        packageFile("languages", "python", "package", "plugin_tests.py"),
-        path.join(project, "plugin_tests.py"),
-      );
-      const { exitCode, all } = await pytest("plugin_tests.py");
+    const PLUGIN_TESTS = ["plugin_tests.py", "ending_tests.py"];
+
+    test.each(PLUGIN_TESTS)("passes the tests of the pytest plugin in %s", async (name) => {
+      for (const file of PLUGIN_TESTS)
+        cpSync(packageFile("languages", "python", "package", file), path.join(project, file));
+      const { exitCode, all } = await pytest(name);
       expect(exitCode, all).toBe(0);
     });
 

@@ -27,6 +27,7 @@ class Verdict(NamedTuple):
     text: str = ""
     warnings: str = ""
     doubts: Mapping[str, Any] | None = None
+    reason: str = ""
 
     def doubt(self, code: str, default: str) -> tuple[bool, str]:
         """Return whether the test passes if this doubt arises, and the text to show."""
@@ -70,7 +71,7 @@ class Checker:
             try:
                 return self._exchange(dumps({"version": 1, **request}).encode())
             except ToolError as error:
-                return Verdict(passed=False, text=str(error))
+                return Verdict(passed=False, text=str(error), reason="unavailable")
             except BaseException:
                 # After a timeout or Ctrl-C, the next test must not get this response.
                 self.close()
@@ -86,7 +87,7 @@ class Checker:
             process.stdin.flush()
         line = process.stdout.readline()
         with contextlib.suppress(ValueError, KeyError, TypeError):
-            response: dict[str, Any] = {"doubts": None, **loads(line)}
+            response: dict[str, Any] = {"doubts": None, "reason": "", **loads(line)}
             return Verdict(*[response[name] for name in Verdict._fields])
         output = (line + self.close()).decode(errors="replace")
         raise ToolError(f"tla-conformance ended without a verdict\n{output}\n{_ADVICE}")

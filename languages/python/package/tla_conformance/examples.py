@@ -20,6 +20,8 @@ if TYPE_CHECKING:
 
 UNVALIDATED = "a TraceValidator was never validated: use `with`, or call validate()"
 
+_TEST_CASES = ("unittest.case", "unittest.async_case")
+
 
 class Examples:
     """The uses of `TraceValidator` in one test."""
@@ -71,6 +73,15 @@ def find_examples(caller: FrameType) -> Examples | None:
     return _of_script(describe_place(caller)) if is_example else None
 
 
+def is_leftover_task(caller: FrameType) -> bool:
+    """Return whether `IsolatedAsyncioTestCase` is ending the tasks of a past test."""
+    for frame, _ in traceback.walk_stack(caller):
+        module = frame.f_globals.get("__name__")
+        if module in _TEST_CASES and frame.f_code.co_name == "run":
+            return bool(module == "unittest.async_case")
+    return False
+
+
 def describe_place(frame: FrameType) -> str:
     return f"{frame.f_code.co_filename}:{frame.f_lineno}"
 
@@ -79,9 +90,10 @@ def _of_test_case(case: unittest.TestCase) -> Examples:
     failures = Failures(case.id())
 
     def finish() -> None:
-        if failure := _running.pop(id(case)).finish():
-            case.fail(failure)
         outcome = getattr(case, "_outcome", None)
+        failures.is_skipped = _is_skipped(case, outcome)
+        if (failure := _running.pop(id(case)).finish()) and not failures.is_skipped:
+            case.fail(failure)
         is_expected = bool(getattr(outcome, "expectedFailure", None))
         if not is_expected and any(
             item.catcher() == "unittest.case" for item in failures
@@ -94,6 +106,15 @@ def _of_test_case(case: unittest.TestCase) -> Examples:
     if _running.setdefault(id(case), examples) is examples:
         case.addCleanup(finish)
     return _running[id(case)]
+
+
+def _is_skipped(case: unittest.TestCase, outcome: object) -> bool:
+    # From Python 3.11, only the result has the list. A custom result may have none.
+    result = getattr(outcome, "result", None)
+    skipped = getattr(outcome, "skipped", None) or getattr(result, "skipped", None)
+    return isinstance(skipped, list) and any(
+        isinstance(entry, tuple) and entry[0] is case for entry in skipped
+    )
 
 
 def _of_script(place: str) -> Examples:

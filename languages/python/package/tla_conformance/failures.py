@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from os import getpid
 from typing import ClassVar, NamedTuple
 
@@ -16,6 +17,8 @@ class Failure(NamedTuple):
     verdict: Verdict
     error: BaseException | None = None
     """The exception that was raised for the verdict, if any."""
+    has_failed_attempt: bool = False
+    """Whether it has failed an earlier attempt of the test."""
 
     def catcher(self) -> str:
         """Return the module that has caught the exception, if it is known."""
@@ -35,15 +38,30 @@ class Failures(list[Failure]):
     def __init__(self, test: str) -> None:
         self.test = test
         self.process = getpid()
+        self.is_skipped = False
+
+    def for_retry(self, errors: Iterable[BaseException]) -> list[Failure]:
+        """Return what the next attempt inherits, after this one has raised `errors`."""
+        escaped = _ids_with_causes(errors)
+        return [
+            failure
+            if failure.is_caught_by_test() and id(failure.error) not in escaped
+            else Failure(failure.verdict, has_failed_attempt=True)
+            for failure in self
+            if failure.verdict.events
+        ]
 
     def settle(self, *, is_expected: bool) -> str:
         """Return why a test fails that would otherwise not, or an empty string."""
+        # The test may have been skipped because Java is missing.
+        is_expected |= self.is_skipped and not any(item.verdict.events for item in self)
         # The test may demonstrate a known or seeded bug, so this is only a doubt.
-        is_expected |= any(failure.is_caught_by_test() for failure in self)
-        verdicts = [failure.verdict for failure in reversed(self)]
+        is_caught = any(failure.is_caught_by_test() for failure in self)
         warnings: dict[str, str] = {}
-        for verdict in verdicts:
-            if not is_expected:
+        for verdict, _, has_failed_attempt in reversed(self):
+            if not is_expected and (has_failed_attempt or not is_caught):
+                return verdict.text
+            if verdict.reason == "unavailable" and not self.is_skipped:
                 return verdict.text
             default = (
                 f"{self.test} has not failed, but the validation of its traces has"
@@ -57,3 +75,18 @@ class Failures(list[Failure]):
         for warning in warnings.values():
             session.warn(warning)
         return ""
+
+
+def _ids_with_causes(errors: Iterable[BaseException]) -> set[int]:
+    """Identify the exceptions, and all that they wrap, group or have replaced."""
+    ids: set[int] = set()
+    pending: list[object] = [*errors]
+    while pending:
+        error = pending.pop()
+        if isinstance(error, BaseException) and id(error) not in ids:
+            ids.add(id(error))
+            pending += [error.__cause__, error.__context__]
+            # Before Python 3.11, exception groups come from a package.
+            if isinstance(members := getattr(error, "exceptions", ()), tuple):
+                pending += members
+    return ids

@@ -9,7 +9,7 @@ from __future__ import annotations
 import contextlib
 import inspect
 from collections.abc import Generator, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 import pytest
@@ -32,9 +32,9 @@ class _Test:
     has_teardown: bool = False
     has_passed: bool = False
     has_failed: bool = False
-    is_skipped: bool = False
     expects_failure: bool = False
     validated_lines: list[int] | None = None
+    errors: list[BaseException] = field(default_factory=list)
 
     def validate(self, traces: TraceFactory) -> None:
         self.validated_lines = traces._line_counts()
@@ -65,20 +65,15 @@ class _Test:
     def amend(self, report: pytest.TestReport) -> None:
         """Add the failed validations that pytest has not seen, or has excused."""
         self.has_failed |= report.failed
-        self.is_skipped |= report.skipped
+        self.failures.is_skipped |= report.skipped and not hasattr(report, "wasxfail")
         self.expects_failure |= hasattr(report, "wasxfail")
         if self.has_failed:
             unseen = [item.verdict.text for item in self.failures if item.error is None]
             if unseen and report.failed:
                 report.sections.append(("tla-conformance", unseen[-1]))
         elif report.when != "setup":
-            # The test may have been skipped because Java is missing.
-            is_excused = self.is_skipped and not any(
-                item.verdict.events for item in self.failures
-            )
-            if text := self.failures.settle(
-                is_expected=self.expects_failure or is_excused
-            ):
+            text = self.failures.settle(is_expected=self.expects_failure)
+            if text:
                 report.outcome, report.longrepr, self.has_failed = "failed", text, True
                 vars(report).pop("wasxfail", None)
 
@@ -110,13 +105,8 @@ def tla_trace(request: pytest.FixtureRequest, _tla_checker: None) -> TraceFactor
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    summary = WarningSummary(config)
-    config.pluginmanager.register(summary)
+    config.pluginmanager.register(WarningSummary(config))
     config.pluginmanager.register(_Lifecycle())
-    previous, session.show_warning = session.show_warning, summary.texts.append
-    config.add_cleanup(lambda: setattr(session, "show_warning", previous))
-    fail_run, session.fail_run = session.fail_run, summary.fail_run
-    config.add_cleanup(lambda: setattr(session, "fail_run", fail_run))
     config.add_cleanup(session.close)
 
 
@@ -129,7 +119,12 @@ def pytest_collection_finish() -> None:
 def pytest_runtest_call(item: pytest.Item) -> None:
     """Runs after the test function, unless that raised."""
     test = _test_of(item)
-    if failure := test.examples.finish():
+    failure = test.examples.finish()
+    # A method of a `TestCase` does not raise: pytest stores its skip or its error.
+    if getattr(item, "_excinfo", None):
+        test.validate_remaining_steps()
+        return
+    if failure:
         pytest.fail(failure, pytrace=False)
     # A fixture may record all steps in its teardown, for example from a log.
     if test.traces and (any(test.traces._line_counts()) or not test.has_teardown):
@@ -198,16 +193,14 @@ class _Lifecycle:
         test = _test_of(item)
         if call.when == "call":
             test.has_passed = call.excinfo is None
+        if call.excinfo:
+            test.errors.append(call.excinfo.value)
         if not outcome.excinfo:
             test.amend(outcome.get_result())
         if call.when == "teardown":
             del _tests[item]
             Failures.of_pytest = self._outer_failures
-            self._earlier[item] = [
-                Failure(failure.verdict)
-                for failure in test.failures
-                if failure.verdict.events and not failure.is_caught_by_test()
-            ]
+            self._earlier[item] = test.failures.for_retry(test.errors)
 
     @pytest.hookimpl(trylast=True)
     def pytest_sessionfinish(self, exitstatus: int) -> None:

@@ -8,6 +8,8 @@ from typing import Any
 
 import pytest
 
+from .session import session as tla_session
+
 _KEY = "tla_conformance_warnings"
 _FAILED_KEY = "tla_conformance_failed"
 
@@ -20,13 +22,22 @@ class WarningSummary:
         # A worker of pytest-xdist sends this dictionary to the controller at the end.
         self._output: dict[str, Any] = getattr(config, "workeroutput", {})
         self._output.update({_KEY: self.texts, _FAILED_KEY: False})
+        self._previous = tla_session.show_warning, tla_session.fail_run
+        tla_session.show_warning = self.texts.append
+        tla_session.fail_run = self.fail_run
+        config.add_cleanup(self._stop_collecting)
+
+    def _stop_collecting(self) -> None:
+        tla_session.show_warning, tla_session.fail_run = self._previous
 
     def fail_run(self) -> None:
         self._output[_FAILED_KEY] = True
 
-    @pytest.hookimpl(hookwrapper=True)
+    # The innermost wrapper ends before the summary is printed or sent.
+    @pytest.hookimpl(hookwrapper=True, trylast=True)
     def pytest_sessionfinish(self, session: pytest.Session) -> Iterator[None]:
         yield
+        self._stop_collecting()
         if self._output[_FAILED_KEY] and session.exitstatus == pytest.ExitCode.OK:
             session.exitstatus = pytest.ExitCode.TESTS_FAILED
 

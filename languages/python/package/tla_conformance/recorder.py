@@ -75,5 +75,8 @@ class Recorder(Trace):
     def _write(self, event: str, node: str | None, call: Call | None = None) -> str:
         with _write_lock:
             if self._file is not None and self._admit_step():
-                return super()._write(event, node, call)
+                message = super()._write(event, node, call)
+                # Another process may have sealed the trace since the step was admitted.
+                self._admit_step()
+                return message
         return ""

@@ -13,6 +13,7 @@ from pathlib import Path
 from tempfile import gettempdir, mkdtemp
 
 from .checker import Checker
+from .exit_status import decide_after_exit_handlers
 
 
 def print_warning(text: str) -> None:
@@ -24,7 +25,9 @@ class Session:
     def __init__(self) -> None:
         self.checker = Checker()
         self.show_warning: Callable[[str], None] = print_warning
-        self.fail_run: Callable[[], None] = lambda: None
+        self.fail_run: Callable[[], None] = self._fail_at_exit
+        self._process = getpid()
+        self._has_failed = False
         # The checks that wait for the end of the test run, with the process of each.
         self.final_checks: dict[Callable[[], None], int] = {}
         self._warnings: set[str] = set()
@@ -40,9 +43,18 @@ class Session:
             self.show_warning(text)
 
     def fail(self, text: str) -> None:
-        """Report the failure of a test that has ended. Only pytest can still fail."""
+        """Report the failure of a test that has ended."""
         self.warn(f"error: {text}")
         self.fail_run()
+
+    def _fail_at_exit(self) -> None:
+        self._has_failed = True
+
+    def finish(self) -> bool:
+        """Return whether a test has failed that its runner could not report."""
+        self.run_final_checks()
+        self.close()
+        return self._has_failed and self._process == getpid()
 
     def run_final_checks(self, excluded: Collection[object] = ()) -> None:
         for check, process in list(self.final_checks.items()):
@@ -66,5 +78,5 @@ class Session:
 
 
 session = Session()
-atexit.register(session.close)
-atexit.register(session.run_final_checks)
+atexit.register(session.finish)
+decide_after_exit_handlers(session.finish)

@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
-import atexit
 import os
 import sys
-from contextlib import suppress
 from os import getpid
 from pathlib import Path
 
 from . import recorder  # noqa: F401 -- loaded before a test can patch `open`
 from .checker import Verdict
-from .examples import UNVALIDATED, Examples, describe_place, find_examples
+from .examples import (
+    UNVALIDATED,
+    Examples,
+    describe_place,
+    find_examples,
+    is_leftover_task,
+)
 from .failures import Failure, Failures
 from .session import session
 from .traces import TraceFactory
@@ -41,10 +45,11 @@ class TraceValidator(TraceFactory):
         test = self._examples.test if self._examples else describe_place(caller)
         super().__init__(test, Path(directory).absolute())
         self._has_ended = False
+        self._creating_test = Failures.of_pytest
         if self._examples:
             self._examples.unvalidated.add(self)
         else:
-            atexit.register(self._warn_unvalidated)
+            session.final_checks[self._validate_forgotten] = getpid()
 
     def __enter__(self) -> TraceValidator:  # noqa: PYI034 -- Python 3.9 has no Self
         # The block may outlast the test, in a fixture with a wider scope.
@@ -81,16 +86,24 @@ class TraceValidator(TraceFactory):
     def _validate(self, *, has_raised: bool) -> None:
         __tracebackhide__ = True
         verdict = self._end(has_raised=has_raised)
-        if not verdict.passed:
-            error = AssertionError(verdict.text)
-            if (failures := self._failures()) is not None:
-                failures.append(Failure(verdict, error))
-            raise error
+        if verdict.passed:
+            return
+        error = AssertionError(verdict.text)
+        if is_leftover_task(sys._getframe()):
+            self._report(verdict)
+        elif (failures := self._failures()) is not None:
+            failures.append(Failure(verdict, error))
+        elif self._examples and self._examples.is_finished:
+            self._report(verdict)
+        raise error
 
     def _validate_without_raising(self) -> None:
         verdict = self._end(has_raised=True)
-        if verdict.passed:
-            return
+        if not verdict.passed:
+            self._report(verdict)
+
+    def _report(self, verdict: Verdict) -> None:
+        """Fail the test or else the run, where no exception would reach the test."""
         if (failures := self._failures()) is not None:
             failures.append(Failure(verdict))
         else:
@@ -102,6 +115,8 @@ class TraceValidator(TraceFactory):
         self._has_ended = True
         self._seal()
         examples = self._running_examples()
+        # pytest does not pass a skip on to the fixture that has the block.
+        has_raised |= self._creating_test is not None and self._creating_test.is_skipped
         try:
             if has_raised and not any(self._line_counts()):
                 return Verdict(passed=True)
@@ -130,14 +145,13 @@ class TraceValidator(TraceFactory):
         if self._examples:
             self._examples.unvalidated.discard(self)
         else:
-            atexit.unregister(self._warn_unvalidated)
+            session.final_checks.pop(self._validate_forgotten, None)
 
-    def _warn_unvalidated(self) -> None:
+    def _validate_forgotten(self) -> None:
         session.warn(f"warning: {self._test}: {UNVALIDATED}")
-        with suppress(OSError):
-            self._directory.rmdir()
+        self._validate_without_raising()
 
-    def _report_late_step(self) -> None:
-        if examples := self._running_examples():
+    def _admit_step(self) -> bool:
+        if self._is_sealed and (examples := self._running_examples()):
             examples.has_late_step = True
-        super()._report_late_step()
+        return super()._admit_step()

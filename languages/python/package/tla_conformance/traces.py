@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from contextlib import nullcontext, suppress
+from contextlib import ExitStack, suppress
 from io import FileIO
 from json import dumps, loads
 from mmap import mmap
@@ -12,6 +12,7 @@ from shutil import rmtree
 from typing import TYPE_CHECKING, Any
 
 from .checker import Verdict
+from .file_locks import lock_trace
 from .session import session
 
 # pytest loads the plugin in every run, so the client is imported on first use.
@@ -59,10 +60,12 @@ class TraceFactory:
             options: The keyword arguments of `tla.Trace`, such as `node`.
         """
         from .recorder import Recorder
-        from .tla import _write_lock
+        from .tla import Trace, _write_lock
 
         with _write_lock:
             if not self._admit_step():
+                if getpid() != self._process:
+                    return Trace(spec)
                 raise AssertionError(f"{self._test} started a trace after validation")
             suffix = "" if getpid() == self._process else f"-{getpid()}"
             file = self._directory / f"{len(self._recorders) + 1}{suffix}.ndjson"
@@ -105,12 +108,29 @@ class TraceFactory:
         with _write_lock:
             return [_line_count(entry["file"]) for entry in self._entries()]
 
-    def _check(self, *, may_be_empty: bool) -> Verdict:
+    def _has_forked(self) -> bool:
+        from .tla import _forks
+
+        return len(_forks) > self._earlier_forks
+
+    def _pause_recording(self, stack: ExitStack) -> list[dict[str, Any]]:
+        """Return the entries, whose files do not change until `stack` is closed."""
         from .tla import _write_lock
 
-        # Other threads must not append to an open trace while the host reads it.
-        with nullcontext() if self._is_sealed else _write_lock:
-            entries = self._entries()
+        if self._has_forked() or not self._is_sealed:
+            stack.enter_context(_write_lock)
+        if not self._has_forked():
+            return self._entries()
+        locked: list[dict[str, Any]] = []
+        while added := self._entries()[len(locked) :]:
+            for entry in added:
+                lock_trace(entry["file"], stack)
+            locked += added
+        return locked
+
+    def _check(self, *, may_be_empty: bool) -> Verdict:
+        with ExitStack() as stack:
+            entries = self._pause_recording(stack)
             for entry in entries:
                 if recorder := self._recorders.get(entry["file"]):
                     entry["callSites"] = recorder.call_sites
@@ -135,24 +155,20 @@ class TraceFactory:
 
     def _check_for_late_step(self) -> None:
         if self._shared[_HAS_LATE_STEP]:
-            self._report_late_step()
-
-    def _report_late_step(self) -> None:
-        passed, text = self._verdict.doubt("TRC078", f"{self._test}: {LATE_STEP}")
-        (session.warn if passed else session.fail)(text)
+            passed, text = self._verdict.doubt("TRC078", f"{self._test}: {LATE_STEP}")
+            (session.warn if passed else session.fail)(text)
+        elif self._has_forked():
+            # A forked process cannot report to this one, and may outlast the test run.
+            session.final_checks[self._check_for_late_step] = getpid()
 
     def _clean_up(self) -> None:
         """Remove the traces, unless the `debug` command of a failure needs them."""
-        from .tla import _forks
-
         self._seal()
         if not (self._has_failed and self._entries()):
             rmtree(self._directory, ignore_errors=True)
         self._recorders.clear()
         self._is_cleaned_up = True
         self._check_for_late_step()
-        if len(_forks) > self._earlier_forks:
-            session.final_checks[self._check_for_late_step] = getpid()
 
 
 def _line_count(file: str) -> int:

@@ -29,6 +29,7 @@ const PACKAGE = {
   quintHost: "harness/quint/quintHost.ts",
   suite: "harness/cli/suite/runDriverSuite.ts",
   vitest: "harness/cli/api/vitest.ts",
+  vitestGlobalSetup: "harness/cli/api/vitestGlobalSetup.ts",
   vitestSetup: "harness/cli/api/vitestSetup.ts",
 };
 

@@ -336,6 +336,11 @@ export const TRACE_CODES = {
     "a warning: a pass with `--every-order` assumes that the nodes of a file with operations share a clock",
     'If the nodes of each file share a clock, add { "code": "TRC081", "reason": "..." } to acknowledge in the config file.',
   ),
+  TRC082: code(
+    "vitest project without the plugin",
+    "a warning: the root config of vitest has the plugin, but one of its projects does not",
+    "Set `extends: true` in that project, or move the plugin from the root config to the projects that record.",
+  ),
   TRC090: code(
     "more problems",
     "only the first problems of a file are shown (100)",

@@ -119,7 +119,7 @@ export const recordTrace = <Spec extends SpecTypes = SpecTypes>(
   if (testRunner() !== undefined) return recordTests(options);
   const { file } = options;
   if (file !== undefined && file !== "") return recordTo(file, options, processClock);
-  // A setup file of the user may load the program before that of the plugin has installed the runner.
+  // A custom environment or serializer may load the program before the plugin has installed the runner.
   return tryOrUndefined(() => process.env[TRACES]) === undefined ? NOOP_RECORDER : recordTests(options);
 };
 

@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { execaSync } from "execa";
 import { beforeAll, describe, expect, test } from "vitest";
 import { installedToolchain as toolchain } from "../../tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
@@ -8,8 +9,6 @@ import { packageFile } from "../../files.ts";
 
 // These tests use a separate project with the built package in node_modules, because vitest treats modules
 // from packages differently from local modules.
-
-const projectDir = directoryForSuite();
 
 const FILES = {
   "package.json": '{ "type": "module" }',
@@ -26,6 +25,47 @@ export const client = (c) => {
 };
 `,
 };
+
+/** Without a version, the project gets this repository's vitest. */
+const createVitestProject = (directory: string, version?: string): void => {
+  for (const [name, text] of Object.entries(FILES)) writeFileSync(path.join(directory, name), text);
+  if (version !== undefined)
+    execaSync(
+      "npm",
+      ["install", "--no-audit", "--ignore-scripts", "--legacy-peer-deps", `vitest@${version}`, "vite@6"],
+      { cwd: directory },
+    );
+  const packageDir = path.join(directory, "node_modules", "tla-conformance");
+  mkdirSync(packageDir, { recursive: true });
+  for (const name of ["dist", "package.json"])
+    cpSync(packageFile(name), path.join(packageDir, name), { recursive: true });
+  for (const name of version === undefined ? ["jiti", "vitest"] : ["jiti"])
+    symlinkSync(packageFile("node_modules", name), path.join(directory, "node_modules", name));
+  for (const name of ["Lock.tla", "Lock.cfg"])
+    cpSync(packageFile("docs", "example", name), path.join(directory, name));
+};
+
+const runVitestIn = (directory: string, ...args: readonly string[]) => {
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    [path.join(directory, "node_modules", "vitest", "vitest.mjs"), "run", ...args],
+    {
+      cwd: directory,
+      encoding: "utf8",
+      timeout: 200_000,
+      env: {
+        ...process.env,
+        VITEST: undefined,
+        NO_COLOR: "1",
+        FORCE_COLOR: undefined,
+        ...(toolchain.ok && { TLA2TOOLS_JAR: toolchain.value.jar.path }),
+      },
+    },
+  );
+  return { status, stdout, stderr };
+};
+
+const projectDir = directoryForSuite();
 
 /**
  * Returns the source of a test file. Each execution of a test acquires a fresh lock once, so a trace that
@@ -72,38 +112,11 @@ for (const [name, isFree] of [["in turn", true], ["at once", false]])
   });
 `;
 
-const runVitest = (...args: readonly string[]) => {
-  const { status, stdout, stderr } = spawnSync(
-    process.execPath,
-    [packageFile("node_modules", "vitest", "vitest.mjs"), "run", ...args],
-    {
-      cwd: projectDir,
-      encoding: "utf8",
-      timeout: 200_000,
-      env: {
-        ...process.env,
-        VITEST: undefined,
-        NO_COLOR: "1",
-        FORCE_COLOR: undefined,
-        ...(toolchain.ok && { TLA2TOOLS_JAR: toolchain.value.jar.path }),
-      },
-    },
-  );
-  return { status, stdout, stderr };
-};
+const runVitest = (...args: readonly string[]) => runVitestIn(projectDir, ...args);
 
 describe.skipIf(!toolchain.ok)("the vitest plugin", () => {
   beforeAll(() => {
-    const packageDir = path.join(projectDir, "node_modules", "tla-conformance");
-    mkdirSync(packageDir, { recursive: true });
-    for (const name of ["dist", "package.json"])
-      cpSync(packageFile(name), path.join(packageDir, name), { recursive: true });
-    for (const name of readdirSync(packageFile("node_modules")))
-      if (name !== "tla-conformance" && !name.startsWith("."))
-        symlinkSync(packageFile("node_modules", name), path.join(projectDir, "node_modules", name));
-    for (const name of ["Lock.tla", "Lock.cfg"])
-      cpSync(packageFile("docs", "example", name), path.join(projectDir, name));
-    for (const [name, text] of Object.entries(FILES)) writeFileSync(path.join(projectDir, name), text);
+    createVitestProject(projectDir);
     for (const name of ["a", "b", "c"])
       writeFileSync(
         path.join(projectDir, `${name}.test.js`),
@@ -203,3 +216,132 @@ export default { test: { projects: [${configs.join()}] } };`,
     expect(stdout).toContain("3 traces: 1 conform, 2 diverge");
   });
 });
+
+const VERSIONS = [
+  { version: "3.1.1", hasAroundEach: false },
+  { version: "3.2.4", hasAroundEach: false },
+  { version: "4.0", hasAroundEach: false },
+  { version: "installed", hasAroundEach: true },
+  ...(Number.parseInt(process.versions.node) >= 22 ? [{ version: "5.1.2", hasAroundEach: true }] : []),
+];
+
+const PRELUDE = `import { recordTrace } from "tla-conformance/record";
+import { client } from "./lock.js";
+const c1 = client("c1");
+const rest = (time) => new Promise((done) => setTimeout(done, time));
+`;
+
+/** Tests that expect c1 to hold the lock. */
+const holderTests = (it: string): string => `${it}("first", () => c1.release());
+${it}("second", () => c1.release());
+${it}("wrong", () => client("c2").take());`;
+
+const AUTOMATIC = `const auto = it.extend({
+  lock: [async ({}, use) => { await rest(5); c1.take(); await use(); }, { auto: true }],
+});`;
+
+describe.skipIf(!toolchain.ok).each(VERSIONS)(
+  "the plugin in vitest $version",
+  { tags: "nightly" },
+  ({ version, hasAroundEach }) => {
+    const directory = directoryForSuite();
+    beforeAll(() => createVitestProject(directory, version === "installed" ? undefined : version), 200_000);
+
+    const run = (tests: string, { setup = "", options = {}, config = {} } = {}) => {
+      const write = (name: string, text: string) => writeFileSync(path.join(directory, name), text);
+      write("a.test.js", PRELUDE + tests);
+      write("setup.js", PRELUDE + setup);
+      write("conformance.config.json", JSON.stringify({ spec: "Lock.tla", cfg: "Lock.cfg", ...config }));
+      write(
+        "vitest.config.js",
+        `import { conformance } from "tla-conformance/vitest";
+export default { plugins: [conformance()], test: ${JSON.stringify({ globals: true, setupFiles: "setup.js", ...options })} };`,
+      );
+      const { status, stdout, stderr } = runVitestIn(directory, "--reporter=dot");
+      return { status, output: stdout + stderr, failed: stderr.match(/(?<=FAIL {2}a.test.js > )\w+/g) };
+    };
+
+    const expectOnlyWrongFails = ({ failed, output }: ReturnType<typeof run>): void => {
+      expect(failed, output).toEqual(["wrong"]);
+      expect(output).toContain("3 traces: 2 conform, 1 diverge");
+    };
+
+    test("includes the steps of a setup file's beforeEach", () =>
+      expectOnlyWrongFails(run(holderTests("it"), { setup: "beforeEach(() => { c1.take(); });" })));
+
+    test.runIf(hasAroundEach)("includes the steps of a setup file's aroundEach", () =>
+      expectOnlyWrongFails(
+        run(holderTests("it.concurrent"), {
+          setup: "aroundEach((runTest) => { c1.take(); return runTest(); });",
+        }),
+      ),
+    );
+
+    test.each(hasAroundEach ? ["auto", "auto.concurrent"] : ["auto"])(
+      "includes the setup of an automatic fixture: %s",
+      (it) => expectOnlyWrongFails(run(AUTOMATIC + holderTests(it))),
+    );
+
+    test("validates a setup file's recorder with a file, even with a parallel sequence", () => {
+      const setup = `const trace = recordTrace({ spec: "Lock", node: "c1", file: "own.ndjson" });
+beforeEach(() => { trace.step("Acquire", { c: "c1" }); });`;
+      const options = { sequence: { setupFiles: "parallel", hooks: "parallel" } };
+      expectOnlyWrongFails(run(holderTests("it"), { setup, options }));
+    });
+
+    test("separates and names the executions after a skipped test", () => {
+      const { output } = run(`it("skips", ({ skip }) => { c1.take(); skip(); });
+let runs = 0;
+it("repeats", { repeats: 1 }, () => (runs++ === 0 ? c1.take() : c1.release()));`);
+      expect(output).toContain("diverges     a.test.js > repeats (repeat 1)");
+      expect(output).toContain("3 traces: 2 conform, 1 diverge");
+    });
+
+    test("accepts a late response that leaves no step", () => {
+      const { status, output } = run(`let call;
+it("invokes", () => { call = recordTrace({ spec: "Lock" }).begin("Acquire", { c: "c1" }); });
+it("responds", () => { call.hadNoEffect(); c1.take(); });`);
+      expect(status, output).toBe(0);
+    });
+
+    test.each([{}, { pool: "threads", isolate: false }])(
+      "accepts a system that keeps recording: %j",
+      (options) => {
+        const { status, output } = run(
+          'it("ticks", async () => { setInterval(() => { c1.take(); c1.release(); }, 1); await rest(1000); });',
+          { options },
+        );
+        expect(status, output).toBe(0);
+        expect(readdirSync(path.join(directory, "runs", "tests")).map((name) => path.extname(name))).toEqual([
+          ".ndjson",
+        ]);
+      },
+    );
+
+    test("finds a wrong step that is recorded during the validation", () => {
+      const { status, output } = run('it("late", () => { c1.take(); setTimeout(c1.take, 20); });');
+      expect(output).toContain("1 of 2 events matched");
+      expect(status).toBe(1);
+    });
+
+    test("doubts a project that does not inherit the plugin", () => {
+      const bare = { extends: false, test: { name: "bare", globals: true } };
+      const heir = { extends: true, test: { name: "heir" } };
+      const runProjects = (projects: readonly object[], config: object) =>
+        run('it("passes", () => {});', {
+          config,
+          options: { [version === "3.1.1" ? "workspace" : "projects"]: projects },
+        });
+      const warned = runProjects([bare, heir], {});
+      expect(warned.output.match(/vitest project "\w+"/g), warned.output).toEqual(['vitest project "bare"']);
+      expect(warned.status).toBe(0);
+      const refused = runProjects([bare], { edition: 2027 });
+      expect(refused.output).toContain("TRC082");
+      expect(refused.status).toBe(1);
+      const acknowledge = [{ code: "TRC082", about: ["bare"], reason: "It records nothing." }];
+      const accepted = runProjects([bare], { edition: 2027, acknowledge });
+      expect(accepted.output).not.toContain("TRC082");
+      expect(accepted.status, accepted.output).toBe(0);
+    });
+  },
+);

@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from "node:crypto";
-import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { createReadStream, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { memoize } from "../../collections.ts";
@@ -11,13 +11,22 @@ import { readHeader } from "../../../traces/files/fileStart.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import { TRACES } from "../../../traces/recorder/recordFile.ts";
 import { findConfig } from "../config/project.ts";
-import { CHANNEL, PREFIX, UNRECORDED } from "./vitestChannel.ts";
+import { CHANNEL, PLUGIN_NAME, PREFIX, UNRECORDED, type PluginApi } from "./vitestChannel.ts";
 import type { HostPaths } from "./vitestHost.ts";
+import { finishRecording, RECORDING } from "./vitestRecordings.ts";
+
+interface VitestConfig {
+  readonly env?: Readonly<Record<string, string | undefined>>;
+  readonly setupFiles?: string[];
+  readonly sequence?: { setupFiles?: string };
+}
 
 /** The part of vitest's plugin context that this plugin uses. */
 interface VitestContext {
-  readonly vitest: { readonly config: { readonly root: string; readonly reporters: unknown[] } };
-  readonly project?: { readonly config: { readonly env?: Readonly<Record<string, string | undefined>> } };
+  readonly vitest: {
+    readonly config: VitestConfig & { readonly root: string; readonly reporters: unknown[] };
+  };
+  readonly project?: { readonly config: VitestConfig };
 }
 
 /** The vitest plugin that {@link conformance} returns. */
@@ -38,16 +47,33 @@ export const conformance = (options: CheckOptions = {}): ConformancePlugin => {
   const paths = choosePaths(directory);
   const env = { [TRACES]: directory, [CHANNEL]: paths.address, [PREFIX]: choosePrefix(options) };
   const prefixes: string[] = [];
-  return {
-    name: "tla-conformance",
-    config: () => ({ test: { setupFiles: [setup], env } }),
+  const globalSetup = [packageFile("dist", "vitestGlobalSetup.js")];
+  const plugin: ConformancePlugin & { readonly api: PluginApi } = {
+    name: PLUGIN_NAME,
+    api: {
+      reportUnvalidated: async (names) => {
+        const warnings = await (await import("./vitestProjectDoubts.ts")).doubtProjects(names, options);
+        if (warnings.length > 0) printLines(warnings);
+      },
+    },
+    config: () => ({ test: { setupFiles: [setup], globalSetup, env } }),
     configureVitest: ({ vitest, project }) => {
+      // Before vitest 5, the root config has the `sequence` of all projects.
+      for (const config of [vitest.config, project?.config]) loadFirst(setup, config);
       // Vitest calls this hook once per project, but only one reporter is needed.
       if (prefixes.length === 0) vitest.config.reporters.push(createReporter(paths, prefixes, options));
       // If a project has several of these plugins, the last one has set the variable.
       prefixes.push(project?.config.env?.[PREFIX] ?? env[PREFIX]);
     },
   };
+  return plugin;
+};
+
+/** The user's setup files may create recorders, and add hooks that record. */
+const loadFirst = (setup: string, { setupFiles, sequence }: VitestConfig = {}): void => {
+  const rank = (file: string): number => (path.relative(file, setup) === "" ? 0 : 1);
+  setupFiles?.sort((left, right) => rank(left) - rank(right));
+  if (sequence !== undefined) sequence.setupFiles = "list";
 };
 
 /** Vitest projects that select the same specs share a prefix, because they meet `mustReach` together. */
@@ -90,12 +116,24 @@ const createReporter = (paths: HostPaths, prefixes: readonly string[], options: 
         printLines(unrecorded);
         process.exitCode = 1;
       }
-      const files = listFiles(".ndjson");
+      await Promise.all(listFiles(RECORDING).map(finishRecording));
+      const files: string[] = [];
+      for (const file of listFiles(".ndjson")) if (!(await hasNoStep(file))) files.push(file);
       if (files.length === 0) printLines(["no test recorded a trace (see docs/instrumenting.md)"]);
       for (const [project, group] of await groupByProject(files, options))
         await summarize(group, { ...options, project });
     },
   };
+};
+
+/** Whether a trace has nothing but operations that had no effect, as a response after its test may reveal. */
+const hasNoStep = async (file: string): Promise<boolean> => {
+  const { decodeTrace } = await import("../../../traces/format/decode.ts");
+  const { mergeTraces } = await import("../../../traces/ordering/merge.ts");
+  const trace = await decodeTrace(file, createReadStream(file), { allowNoEvents: true });
+  if (!trace.ok || trace.value.events.at(-1)?.event.action !== undefined) return false;
+  const merged = mergeTraces([trace.value]);
+  return merged.ok && merged.value.events.length === 0 && merged.value.gap === undefined;
 };
 
 const groupByProject = async (files: readonly string[], options: CheckOptions) => {

@@ -14,6 +14,13 @@ export const UNRECORDED = ".unrecorded";
 /** The environment variable with the path of the main process's socket or named pipe. */
 export const CHANNEL = "TLA_CONFORMANCE_CHANNEL";
 
+export const PLUGIN_NAME = "tla-conformance";
+
+/** What the plugin offers to its global setup. */
+export interface PluginApi {
+  readonly reportUnvalidated: (projectNames: readonly string[]) => Promise<void>;
+}
+
 const PASSED = "passed";
 
 /** The files of a test, by their base names. Each has the `seq` of the events that each call site recorded. */

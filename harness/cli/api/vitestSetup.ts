@@ -8,6 +8,7 @@ import { TRACES, tryOrUndefined } from "../../../traces/recorder/recordFile.ts";
 import { isDriverActive } from "../../replay/driverMode.ts";
 import { captureCallSite } from "./vitestCallSite.ts";
 import { CHANNEL, PREFIX, requestVerdict, UNRECORDED, type TestFiles } from "./vitestChannel.ts";
+import { copyRecording, RECORDING } from "./vitestRecordings.ts";
 
 // This setup file runs in each vitest worker. It tells the recorder which test is running, and fails the test unless
 // its traces conform.
@@ -22,6 +23,8 @@ interface Execution {
   readonly files: TestFiles;
   /** Why some of its steps are in no trace. */
   loss?: string;
+  /** Whether its validation has started. */
+  hasEnded?: true;
 }
 
 const { [TRACES]: directory, [CHANNEL]: address, [PREFIX]: prefix = "" } = process.env;
@@ -38,9 +41,19 @@ const createExecution = (name: string): Execution => ({
   files: {},
 });
 
+const listActive = (): readonly Execution[] =>
+  [...running.values()].filter(({ hasEnded }) => hasEnded !== true);
+
 const currentExecution = (): Execution | undefined => {
-  if (running.size > 1) return running.get(callingTask.getStore());
-  const [only] = running.values();
+  // Vitest 3.1 runs no hook after `skip()`.
+  for (const [task, execution] of running)
+    if (task?.mode === "skip") {
+      running.delete(task);
+      latest = execution;
+    }
+  const calling = running.get(callingTask.getStore());
+  const [only, other] = listActive();
+  if (calling !== undefined || other !== undefined) return calling;
   return only ?? (latest ??= createExecution(vitest.expect.getState().testPath ?? ""));
 };
 
@@ -59,31 +72,43 @@ const runner: TestRunner = {
   test: () => {
     if (isDriverActive()) return null;
     const name = currentExecution()?.name ?? null;
-    if (name === null) for (const execution of running.values()) reportLoss(execution, LOST_STEPS);
+    if (name === null) for (const execution of listActive()) reportLoss(execution, LOST_STEPS);
     return name;
   },
   file: () => {
     const { id, files } = currentExecution() ?? createExecution("");
     const name = `${id}_${Object.keys(files).length + 1}.ndjson`;
     files[name] = {};
-    return `${directory ?? "."}/${name}`;
+    return `${directory ?? "."}/${name}${RECORDING}`;
   },
   fail: (reason) => reportLoss(currentExecution(), reason),
   eventListener: (file) => {
-    const callSites = currentExecution()?.files[path.basename(file)] ?? {};
+    const callSites = currentExecution()?.files[path.basename(file, RECORDING)] ?? {};
     return (seq) => (callSites[captureCallSite()] ??= []).push(seq);
   },
 };
 
-const formatName = (task: Task): string => {
+const formatName = (task: Task, earlierExecutions: number): string => {
   const names = [task.name];
   for (let { suite } = task; suite !== undefined; { suite } = suite) names.unshift(suite.name);
-  const { retryCount = 0, repeatCount = 0 } = task.result ?? {};
+  const { retryCount = 0 } = task.result ?? {};
+  // Vitest updates its own count only after `aroundEach` has started.
+  const repeatCount = earlierExecutions - retryCount;
   const labels = [
     ...(repeatCount > 0 ? [`repeat ${repeatCount}`] : []),
     ...(retryCount > 0 ? [`retry ${retryCount}`] : []),
   ];
   return [task.file.filepath, ...names].join(" > ") + (labels.length === 0 ? "" : ` (${labels.join(", ")})`);
+};
+
+const executionCounts = new WeakMap<Task, number>();
+
+const startExecution = (task: Task): Execution => {
+  const count = executionCounts.get(task) ?? 0;
+  executionCounts.set(task, count + 1);
+  const execution = createExecution(formatName(task, count));
+  running.set(task, execution);
+  return execution;
 };
 
 const LOST_STEPS =
@@ -92,29 +117,38 @@ const LOST_STEPS =
 
 const findFailure = async ({ files, loss }: Execution, channel: string): Promise<string | undefined> => {
   if (loss !== undefined) return loss;
+  for (const name of Object.keys(files)) copyRecording(`${directory ?? "."}/${name}`);
   return Object.keys(files).length === 0 ? undefined : requestVerdict(channel, files);
 };
 
 /** The option `timeout` limits the validation instead. */
 const NO_TIMEOUT = 0;
 
+/** Has `getCurrentSuite` before vitest 4.1. Vite would reject a literal import, because vitest 5 lacks the module. */
+const SUITE_MODULE = "vitest/suite";
+
 if (directory !== undefined && address !== undefined) {
   Object.assign(globalThis, { [RUNNER]: runner });
-  // If a test has fixtures, vitest parses the source of the context parameter, so it must be a destructuring pattern.
+  const { aroundEach, TestRunner: suites } = vitest as Partial<typeof vitest>;
+  // The hooks are added to the suite directly, because `beforeEach()` and `aroundEach()` would set up the automatic
+  // fixtures first, which may record steps.
+  const suite = (
+    suites ?? ((await import(/* @vite-ignore */ SUITE_MODULE)) as typeof vitest.TestRunner)
+  ).getCurrentSuite();
   // `aroundEach` is new in vitest 4.1. Tracking the caller slows down promises, so sequential tests go without.
-  (vitest as Partial<typeof vitest>).aroundEach?.(async (runTest, { task }) => {
-    // Other `aroundEach` hooks, and the hooks of earlier setup files, record before the `beforeEach` below.
-    running.set(task, createExecution(formatName(task)));
-    await (task.concurrent === true ? callingTask.run(task, runTest) : runTest()).finally(() =>
-      running.delete(task),
-    );
-  });
-  vitest.beforeEach(({ task, onTestFinished }) => {
-    const execution = running.get(task) ?? createExecution(formatName(task));
-    running.set(task, execution);
+  if (aroundEach !== undefined)
+    suite.on("aroundEach", async (runTest, { task }) => {
+      startExecution(task);
+      await (task.concurrent === true ? callingTask.run(task, runTest) : runTest()).finally(() =>
+        running.delete(task),
+      );
+    });
+  suite.on("beforeEach", ({ task, onTestFinished }) => {
+    const execution = running.get(task) ?? startExecution(task);
     // This runs after the test's own hooks and the teardown of its fixtures, which may record steps.
     onTestFinished(async () => {
-      running.delete(task);
+      if (aroundEach === undefined) running.delete(task);
+      execution.hasEnded = true;
       latest = execution;
       const failure = await findFailure(execution, address);
       // The stack would show only this file.

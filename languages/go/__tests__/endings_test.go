@@ -2,6 +2,8 @@
 package trial
 
 import (
+	"io"
+	"log"
 	"os"
 	"runtime"
 	"strings"
@@ -42,6 +44,7 @@ func TestEndings(t *testing.T) {
 	t.Run("steps_in_cleanup", func(t *testing.T) { t.Cleanup(func() { record(t) }) })
 	t.Run("steps_in_cleanup_after_skip", func(t *testing.T) { t.Cleanup(func() { record(t) }); t.Skip() })
 	t.Run("step_after_close", func(t *testing.T) {
+		log.SetOutput(io.Discard)
 		trace := record(t)
 		defer trace.Close()
 		t.Cleanup(func() { claim(trace) })
@@ -53,6 +56,23 @@ func TestEndings(t *testing.T) {
 	})
 	t.Run("step_in_next_test", func(t *testing.T) { trace := record(t); afterTest = func() { claim(trace) } })
 	t.Run("step_after_the_run", func(t *testing.T) { trace := record(t); afterRun = func() { claim(trace) } })
+	t.Run("trace_in_next_test", func(t *testing.T) { record(t); afterTest = func() { record(t) } })
+	t.Run("node_in_earlier_cleanup", func(t *testing.T) {
+		// In either scenario, the second node alone has the opposite verdict.
+		step := map[string]string{"conforming": "Leave n1", "diverging": "Claim n2"}[os.Getenv("SCENARIO")]
+		t.Cleanup(func() { interpret(t, "trace - n2\nstep 0 "+step) })
+		interpret(t, "trace - n1\nstep 0 Claim n1")
+	})
+	t.Run("background_steps", func(t *testing.T) {
+		record(t)
+		trace := tla.Validate(t, tla.Options{Spec: "Chair", File: "background.ndjson"})
+		go func() {
+			for range time.Tick(time.Millisecond) {
+				claim(trace)
+				trace.Step("Leave", tla.Values{"n": "n1"}, nil)
+			}
+		}()
+	})
 	t.Run("changed_environment", func(t *testing.T) {
 		t.Run("first", func(t *testing.T) {
 			for _, name := range []string{"PATH", "HOME", "TMPDIR"} {

@@ -14,6 +14,13 @@ import (
 const moduleTests = `package tla
 import ("os"; "testing"; "time")
 func TestPass(t *testing.T) { Validate(t, Options{Spec: "Door"}).Step("Open", nil, nil) }
+var late *Trace
+func TestBefore(t *testing.T) { late.Step("Open", nil, nil) }
+func TestKeep(t *testing.T) { late = Validate(t, Options{Spec: "Door"}) }
+func TestWrap(t *testing.T) { late = Validate(struct{ testing.TB }{t}, Options{Spec: "Door"}) }
+func TestAfter(t *testing.T) { late.Step("Open", nil, nil) }
+func FuzzSeed(f *testing.F) { f.Add(1); f.Fuzz(func(t *testing.T, _ int) { TestKeep(t) }) }
+func Example() { late.Step("Open", nil, nil) /* Output: */ }
 func TestPanic(t *testing.T) { go panic("seeded"); time.Sleep(time.Hour) }
 func TestExit(t *testing.T) { os.Exit(3) }
 func TestTimeout(t *testing.T) { time.Sleep(time.Hour) }
@@ -55,6 +62,19 @@ func TestGoTestTracksTheInputsOfAValidation(t *testing.T) {
 				t.Errorf("after a change of %s, want cached = %v: %s", file, isCached, output)
 			}
 		}
+	}
+}
+
+func TestALateStepFailsTheRun(t *testing.T) {
+	goTest := createModule(t, `while read -r _; do echo '{"passed":true,"doubts":{"TRC078":{"text":"late"}}}'; done`)
+	for tests, want := range map[string]string{"Keep|After": "PASS: TestAfter", "Wrap|After": "PASS: TestAfter",
+		"Before|Keep": "tla: late", "Seed|Example": "tla: late"} {
+		if output := goTest("-v", "-count=2", "-run="+tests); !strings.Contains(output, want) || !strings.Contains(output, "FAIL") {
+			t.Errorf("%s: %s", tests, output)
+		}
+	}
+	if output := goTest("-count=2", "-run=Pass|Seed"); !strings.HasPrefix(output, "ok") {
+		t.Errorf("the second round counts as late: %s", output)
 	}
 }
 

@@ -155,6 +155,41 @@ func TestValidateSeesStepsInEveryCleanup(t *testing.T) {
 	}
 }
 
+func TestValidateJoinsTheTracesOfEveryCleanup(t *testing.T) {
+	for name, start := range map[string]func(*testing.T){
+		"cleanup":         func(t *testing.T) { Validate(t, door).Step("Open", nil, nil) },
+		"without context": func(t *testing.T) { Validate(struct{ CleanupTB }{t}, door).Step("Open", nil, nil) },
+		"goroutine": func(t *testing.T) {
+			done := make(chan bool)
+			go func() { defer close(done); Validate(t, door).Step("Open", nil, nil) }()
+			<-done
+		},
+	} {
+		for order, test := range map[string]func(*testing.T){
+			"earlier": func(t *testing.T) { t.Cleanup(func() { start(t) }); start(t) },
+			"later":   func(t *testing.T) { start(t); t.Cleanup(func() { start(t) }) },
+			"same":    func(t *testing.T) { t.Cleanup(func() { start(t); start(t) }) },
+			"two":     func(t *testing.T) { t.Cleanup(func() { start(t) }); t.Cleanup(func() { start(t) }) },
+		} {
+			t.Run(name+" "+order, func(t *testing.T) {
+				logged := useTool(t, fakeHost)
+				t.Run("door", test)
+				expectStrings(t, logged(`tla-test-\d+/([2-9])/`), "2")
+			})
+		}
+	}
+}
+
+func TestValidateReleasesTheTracesOfEndedTests(t *testing.T) {
+	useTool(t, fakeHost)
+	var first *Trace
+	t.Run("first", func(t *testing.T) { first = Validate(t, door) })
+	errorsOf(t, openDoor)
+	if first.test.traces != nil {
+		t.Error("the traces are still in memory")
+	}
+}
+
 func TestValidatePrintsWarnings(t *testing.T) {
 	useTool(t, `echo '{"passed":true,"warnings":"vacuous"}'`)
 	output, err := os.CreateTemp("", "")
@@ -163,7 +198,8 @@ func TestValidatePrintsWarnings(t *testing.T) {
 	os.Stderr = output
 	var trace *Trace
 	var ended *testing.T
-	t.Run("door", func(t *testing.T) { trace, ended = Validate(t, door), t })
+	t.Run("door", func(t *testing.T) { trace = Validate(t, door) })
+	t.Run("idle door", func(t *testing.T) { ended = t })
 	trace.Step("Open", nil, nil)
 	trace.Step("Close", nil, nil)
 	Validate(ended, door)

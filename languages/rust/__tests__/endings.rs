@@ -1,5 +1,7 @@
 // The ways to end a test. endings.sh appends this file to scenarios.rs.
 
+use std::any::Any;
+use std::cell::Cell;
 use std::future::{self, Future};
 use std::sync::Arc;
 use std::task::{Context, Wake};
@@ -184,4 +186,58 @@ fn exit_in_another_thread() {
 #[test]
 fn leaked_future() {
     std::mem::forget(validate_async(|test| future::ready(drop(record(&test)))));
+}
+
+#[test]
+#[should_panic(expected = "the body failed")]
+fn future_dropped_by_expected_panic() {
+    let _future = validate_async(|test| future::ready(drop(record(&test))));
+    panic!("the body failed");
+}
+
+#[test]
+#[should_panic(expected = "diverges from Chair at Leave")]
+fn expected_report() {
+    validate(|test| drop(record(&test)));
+}
+
+thread_local! {
+    static LOCAL: Cell<Option<Box<dyn Any>>> = Cell::default();
+}
+
+struct StepOnDrop(Trace);
+
+impl Drop for StepOnDrop {
+    fn drop(&mut self) {
+        self.0.step("Claim", &[], &[]);
+    }
+}
+
+#[test]
+fn step_in_thread_local() {
+    validate(|test| LOCAL.set(Some(Box::new(StepOnDrop(record(&test))))));
+}
+
+#[test]
+fn step_in_thread_local_at_exit() {
+    step_in_thread_local();
+    process::exit(0);
+}
+
+#[test]
+fn future_in_thread_local() {
+    let future = validate_async(|test| future::ready(drop(record(&test))));
+    LOCAL.set(Some(Box::new(future)));
+}
+
+#[test]
+fn background_steps() {
+    validate(|test| {
+        let trace = record(&test);
+        thread::spawn(move || {
+            for action in ["Claim", "Leave"].iter().cycle() {
+                trace.step(action, &[("n", &"n1")], &[]);
+            }
+        });
+    });
 }

@@ -74,6 +74,8 @@ export const readNewLines = async (log: LiveLog, newLines: NewLines[]): Promise<
   }
   for (const [index, { file, tail }] of openFiles.slice(0, -MAX_OPEN_FILES).entries()) {
     const before = stats[index];
+    // A program that never reopens its log leaves all later files empty.
+    if (index === stats.findLastIndex(({ size }) => size > 0)) continue;
     if (before !== undefined) file.closedVersion = versionOf(file.id, before);
     emit(file.content.takeUnterminatedLine(), file);
     file.tail = undefined;

@@ -1,10 +1,12 @@
 import {
   appendFileSync,
   copyFileSync,
+  mkdirSync,
   mkdtempSync,
   readFileSync,
   renameSync,
   rmSync,
+  symlinkSync,
   truncateSync,
   writeFileSync,
 } from "node:fs";
@@ -156,6 +158,36 @@ describe.each(["app.log", "*.log", "*.log*", "*"])("with the pattern %s, reads e
     expect(logs.doubts()).toEqual([]);
   });
 
+  test("when an idle log is compressed one rotation later", async () => {
+    for (let day = 10; day < 15; day += 1) {
+      rename("app.log", `app.log-202612${day}`);
+      appendLines("app.log");
+      if (day > 10) compress(`app.log-202612${day - 1}`);
+      expect(await readNewLines()).toBe("");
+    }
+    expect(logs.doubts()).toEqual([]);
+  });
+
+  test("when the program never reopens its log", async () => {
+    for (let day = 10; day < 16; day += 1) {
+      rename("app.log", `app.log-202612${day}`);
+      appendLines("app.log");
+      appendLines("app.log-20261210", `${day}`);
+      expect(await readNewLines()).toBe(`app.log: ${day}`);
+    }
+  });
+
+  test("when a compressed file is decompressed again", async () => {
+    rename("app.log", "app.log.1");
+    compress("app.log.1");
+    appendLines("app.log", "two");
+    expect(await readNewLines()).toBe("app.log: two");
+    appendLines("app.log.1", "one");
+    rmSync(pathOf("app.log.1.gz"));
+    expect(await readNewLines()).toBe("");
+    expect(logs.doubts()).toEqual([]);
+  });
+
   test("when a path and its open file have different devices", async () => {
     mockOpenedStats({ dev: 0n });
     appendLines("app.log", "two");
@@ -294,4 +326,40 @@ test("reads each file once if rotated files have names in an unknown scheme", as
     rename("app.log", `saved${index}`);
   }
   expect(logs.doubts()).toHaveLength(1);
+});
+
+test.each([
+  ["a directory that was empty", ["app.log", "old/app.log*"], "old/app.log.1", 0],
+  ["the directory of a link's target", ["old/link.log"], "app.log.1", 0],
+  ["the directory of a target that is passed too", ["old/link.log", "app.log*"], "app.log.1", 0],
+  ["an unknown scheme", ["app*"], "app-1.log", 2],
+])("recognizes a compressed copy in %s", async (_, patterns, rotated, doubts) => {
+  mkdirSync(pathOf("old"));
+  symlinkSync(pathOf("app.log"), pathOf("old/link.log"));
+  appendLines("app.log", "one");
+  watchLogs(...patterns);
+  await readNewLines();
+  rename("app.log", rotated);
+  compress(rotated);
+  appendLines("app.log", "two");
+  expect(await readNewLines()).toMatch(/^\w+\.log: two$/);
+  expect(await readNewLines()).toBe("");
+  expect(logs.doubts()).toHaveLength(doubts);
+});
+
+test("lists a directory only when that is due, or when the log has been replaced", async () => {
+  appendLines("app.log", "one");
+  watchLogs("app.log");
+  const now = vi.spyOn(performance, "now").mockReturnValue(0);
+  for (const _ of [1, 2]) await readNewLines();
+  const readdir = vi.spyOn(fs, "readdir");
+  syncBuiltinESMExports();
+  await logs.poll({ mayBeLate: true });
+  expect(readdir).not.toHaveBeenCalled();
+  now.mockReturnValue(1);
+  await logs.poll({ mayBeLate: true });
+  expect(readdir).toHaveBeenCalledOnce();
+  rename("app.log", "app.log.1");
+  appendLines("app.log", "two");
+  expect((await logs.poll({ mayBeLate: true })).newLines).toMatchObject([{ text: "two\n" }]);
 });

@@ -1,5 +1,5 @@
 import type { BigIntStats } from "node:fs";
-import { readdir, stat } from "node:fs/promises";
+import { readdir, readlink, stat } from "node:fs/promises";
 import path from "node:path";
 import { uncompressedName } from "../../../traces/files/compression.ts";
 import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
@@ -13,6 +13,7 @@ export interface FileInfo {
   /** The device and inode, which are unique while the file exists or is open. */
   readonly id: string;
   readonly inode: bigint;
+  readonly size: number;
   /** A stamp that changes with the content, but not with the name. */
   readonly version: string;
   /** The modification time, in milliseconds. */
@@ -31,7 +32,14 @@ const statEach = async (names: readonly string[]): Promise<readonly FileInfo[]> 
     if (stats === undefined) return [];
     // Some network file systems give every file the inode 0, so that only the name tells two logs apart.
     const id = stats.ino === 0n ? path.resolve(file) : `${stats.dev} ${stats.ino}`;
-    return { file, id, inode: stats.ino, version: versionOf(id, stats), modifiedMs: Number(stats.mtimeMs) };
+    return {
+      file,
+      id,
+      inode: stats.ino,
+      size: Number(stats.size),
+      version: versionOf(id, stats),
+      modifiedMs: Number(stats.mtimeMs),
+    };
   };
   return (await Promise.all(names.map(describe))).flat();
 };
@@ -75,37 +83,48 @@ export interface LogListing {
   readonly names: readonly string[];
   /** The log's files up to the last of `names`, oldest first. */
   readonly files: readonly ListedFile[];
-  readonly isDirectoryListed: boolean;
+  /** The number of files in the directory, or undefined if it cannot be listed. */
+  readonly directorySize: number | undefined;
   /** Changes when a file is added, removed or renamed, but not when it grows. */
   readonly layout: string;
 }
 
-/** Creates a function that groups names into logs, and adds the rotated files next to them. */
-export const createLogLister = (): ((names: readonly string[]) => Promise<readonly LogListing[]>) => {
-  // Parsing the names of a large directory takes longer than a poll should.
-  let cached: { readonly key: string; readonly logs: ReturnType<typeof groupNames> } | undefined;
-  return async (names) => {
-    const list = memoize(listDirectory);
-    const directories = [...new Set(names.map((name) => path.dirname(name)))];
-    const neighbors = (await Promise.all(directories.map(list))).flatMap((files) => files ?? []);
-    const key = JSON.stringify([names, neighbors]);
-    if (cached?.key !== key) cached = { key, logs: groupNames(names, neighbors) };
-    return Promise.all(
-      cached.logs.map(async ({ named, all }) => {
-        const files = await statEach(all);
-        const namedForms = new Set(named.map(plainPath));
-        const namedIds = new Set(
-          files.flatMap(({ file, id }) => (namedForms.has(plainPath(file)) ? id : [])),
-        );
-        return {
-          names: named,
-          files: distinctFiles(files).map((file) => ({ ...file, isNamed: namedIds.has(file.id) })),
-          isDirectoryListed: (await list(path.dirname(named.at(-1) ?? ""))) !== undefined,
-          layout: JSON.stringify([all, files.map(({ file, id }) => [file, id])]),
-        };
-      }),
+/** Groups names into logs, and adds the rotated files next to them. */
+export const listLogs = async (names: readonly string[]): Promise<readonly LogListing[]> => {
+  const list = memoize(listDirectory);
+  const neighborsOf = async (files: readonly string[]): Promise<readonly string[]> =>
+    (await Promise.all([...new Set(files.map((file) => path.dirname(file)))].map(list))).flatMap(
+      (all) => all ?? [],
     );
+  /** The rotated files of a link are next to its target. */
+  const followLink = async (link: string): Promise<readonly string[]> => {
+    const target = await targetOf(link);
+    const [log] = target === link ? [] : groupNames([target], await neighborsOf([target]));
+    return log?.all.map((file) => (file === target ? link : file)) ?? [link];
   };
+  return Promise.all(
+    groupNames(names, await neighborsOf(names)).map(async ({ named, all: found }) => {
+      const newest = named.at(-1) ?? "";
+      const all = found.length === 1 ? await followLink(newest) : found;
+      const files = await statEach(all);
+      const namedForms = new Set(named.map(plainPath));
+      const namedIds = new Set(files.flatMap(({ file, id }) => (namedForms.has(plainPath(file)) ? id : [])));
+      return {
+        names: named,
+        files: distinctFiles(files).map((file) => ({ ...file, isNamed: namedIds.has(file.id) })),
+        directorySize: (await list(path.dirname(newest)))?.length,
+        layout: JSON.stringify([all, files.map(({ file, id }) => [file, id])]),
+      };
+    }),
+  );
+};
+
+const MAX_LINKS = 8;
+
+/** Unlike `realpath`, this also works during a rotation, while the target is missing. */
+const targetOf = async (file: string, depth = 0): Promise<string> => {
+  const target = depth === MAX_LINKS ? undefined : await readlink(file).catch(() => undefined);
+  return target === undefined ? file : targetOf(path.resolve(path.dirname(file), target), depth + 1);
 };
 
 const plainPath = (file: string): string => path.join(uncompressedName(file));
@@ -121,9 +140,10 @@ const groupNames = (names: readonly string[], neighbors: readonly string[]) => {
   return groupRotatedFiles(names).logs.map((named) => {
     const newest = named.at(-1) ?? "";
     const log = logByFile.get(newest) ?? [];
+    const own = new Set(named);
     const all = log
       .slice(0, log.findLastIndex((file) => plainPath(file) === plainPath(newest)) + 1)
-      .filter((file) => named.includes(file) || !given.has(path.join(file)));
-    return { named, all: named.every((file) => all.includes(file)) ? all : named };
+      .filter((file) => own.has(file) || !given.has(path.join(file)));
+    return { named, all: all.filter((file) => own.has(file)).length === own.size ? all : named };
   });
 };

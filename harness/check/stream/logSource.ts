@@ -189,7 +189,9 @@ export class GrowingLogs implements LogSource {
   async #poll(): Promise<boolean> {
     if (this.#files === undefined) return false;
     if (this.#queuedBytes >= thresholds.queuedBytes && this.#pipes.length === 0) return true;
-    const { newLines, hasMore, problems } = await this.#files.poll();
+    const { newLines, hasMore, problems } = await this.#files.poll({
+      mayBeLate: this.#signal?.aborted !== true,
+    });
     this.#problems.push(...problems);
     for (const lines of newLines) this.#enqueue(lines);
     return hasMore;

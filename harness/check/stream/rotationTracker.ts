@@ -9,9 +9,19 @@ import type { Digest, Tail } from "./tail.ts";
 // themselves or as compressed copies. Until such a listing is seen, the log is in doubt.
 
 /** What a listed file is. An `old` file precedes the start of the check, and the user has not passed it. */
-type Role =
-  | { readonly kind: "original" | "compressed" | "otherCopy"; readonly of: LiveFile }
-  | { readonly kind: "old" | "unread"; readonly of?: undefined };
+type Role = Known | { readonly kind: "old" | "unread"; readonly of?: undefined };
+
+interface Known {
+  readonly kind: "original" | "compressed" | "otherCopy";
+  readonly of: LiveFile;
+}
+
+interface TrackerOptions {
+  readonly startMs: number;
+  readonly oldFiles: readonly ListedFile[];
+  /** The files of all logs. A compressed copy whose name has an unknown scheme appears as a new log. */
+  readonly otherFiles: () => readonly LiveFile[];
+}
 
 interface Entry extends ListedFile {
   role: Role | undefined;
@@ -29,12 +39,14 @@ const hasCompressedName = ({ file }: ListedFile): boolean => uncompressedName(fi
 export class RotationTracker {
   readonly #log: LiveLog;
   readonly #startMs: number;
+  readonly #otherFiles: TrackerOptions["otherFiles"];
   #entries: readonly Entry[];
   #roles: ReadonlyMap<string, Role | undefined>;
-  /** The old plain files that have just left the listing, and may return compressed. */
+  /** The old files that have just left the listing, and may return compressed. */
   #vanishedOldFiles: Entry[] = [];
 
-  constructor(log: LiveLog, startMs: number, oldFiles: readonly ListedFile[]) {
+  constructor(log: LiveLog, { startMs, oldFiles, otherFiles }: TrackerOptions) {
+    this.#otherFiles = otherFiles;
     this.#log = log;
     this.#startMs = startMs;
     this.#entries = oldFiles.map((file) => ({ ...file, role: { kind: "old" } }));
@@ -51,7 +63,7 @@ export class RotationTracker {
   async update(listing: LogListing, tails: ReadonlyMap<string, Result<Tail>>): Promise<readonly Problem[]> {
     const versions = new Set(listing.files.map(({ version }) => version));
     this.#vanishedOldFiles = this.#entries.filter(
-      (entry) => entry.role?.kind === "old" && !hasCompressedName(entry) && !versions.has(entry.version),
+      (entry) => entry.role?.kind === "old" && !versions.has(entry.version),
     );
     this.#entries = listing.files.map((file) => ({ ...file, role: this.roleOf(file) }));
     const problems: Problem[] = [];
@@ -62,7 +74,7 @@ export class RotationTracker {
     }
     this.#roles = rolesByVersion(this.#entries);
     this.#markNeighbors();
-    if (!listing.isDirectoryListed && this.#log.files.some((file) => !file.isContiguous))
+    if (listing.directorySize === undefined && this.#log.files.some((file) => !file.isContiguous))
       this.#log.lossReason = `${this.#log.name} was rotated, and its directory cannot be listed to find the files in between`;
     this.#forgetUnlistedFiles();
     return problems;
@@ -98,20 +110,25 @@ export class RotationTracker {
   async #identify(entry: Entry, tail: Result<Tail>, problems: Problem[]): Promise<Role> {
     const { previous, next } = this.#around(entry);
     const isCurrent = entry === this.#entries.at(-1) && entry.isNamed && !hasCompressedName(entry);
-    const originals = isCurrent ? [] : this.#possibleOriginals(previous, next);
+    const isUnrelated = this.#log.files.length === 0 && tail.ok && tail.value.isCompressed;
+    const originals = isUnrelated
+      ? this.#otherFiles()
+      : isCurrent
+        ? []
+        : this.#possibleOriginals(previous, next);
     const digest = tail.ok ? await tail.value.digest(originals.length > 0 ? Infinity : 1) : tail;
     // A compressor creates its file before it writes the header.
     if (tail.ok && hasCompressedName(entry) && tail.value.wasEmpty) return { kind: "unread" };
-    const copies: Role[] = [];
-    if (tail.ok && digest.ok)
-      for (const of of originals) {
-        const kind = await compareCopy(of, tail.value, digest.value, this.#isListed(of));
-        if (kind !== undefined) copies.push({ kind, of });
-      }
+    const [copy, ...others] =
+      tail.ok && digest.ok ? await this.#findOriginals(originals, tail.value, digest.value) : [];
     const mayBeOld = previous === undefined && !entry.isNamed;
-    const [copy] = copies;
     if (copy !== undefined) {
-      if (copies.length > 1 || (mayBeOld && this.#vanishedOldFiles.length > 0))
+      const isEmpty = digest.ok && digest.value.length === 0;
+      if (isUnrelated && !isEmpty)
+        this.#log.doubt = `${entry.file} was taken for a copy of ${copy.of.name}, and not read`;
+      const isAmbiguous = mayBeOld && this.#vanishedOldFiles.some((old) => !hasCompressedName(old));
+      if (isUnrelated || (isEmpty && isAmbiguous && this.#isOld(entry))) return { kind: "old" };
+      if (!isEmpty && (isAmbiguous || others.length > 0))
         this.#log.doubt = `${entry.file} may be a copy of any of several files of ${this.#log.name}`;
       if (copy.kind === "compressed") copy.of.isCompressed = true;
       return copy;
@@ -123,16 +140,33 @@ export class RotationTracker {
     return { kind: "unread" };
   }
 
+  /** A file that has been compressed before is considered last: its copy may have been touched or decompressed. */
+  async #findOriginals(
+    candidates: readonly LiveFile[],
+    tail: Tail,
+    digest: Digest,
+  ): Promise<readonly Known[]> {
+    const copies: Known[] = [];
+    for (const of of candidates) {
+      const kind = await compareCopy(of, tail, digest, this.#isListed(of));
+      if (kind !== undefined) copies.push({ kind, of });
+    }
+    const likely = copies.filter(({ of }) => !of.isCompressed);
+    return likely.length > 0 ? likely : copies;
+  }
+
   /** A copy takes the place of its original in the listing, or comes directly before it. */
   #possibleOriginals(previous: LiveFile | undefined, next: LiveFile | undefined): readonly LiveFile[] {
     const { files } = this.#log;
     const start = previous === undefined ? 0 : files.indexOf(previous) + Number(previous !== next);
-    return files.slice(start, next && files.indexOf(next) + 1).filter((file) => !file.isCompressed);
+    return files.slice(start, next && files.indexOf(next) + 1);
   }
 
   #isOld(entry: Entry): boolean {
     const index = this.#vanishedOldFiles.findIndex(
-      ({ id, file }) => hasCompressedName(entry) || (id === entry.id && file === entry.file),
+      (old) =>
+        (hasCompressedName(entry) && !hasCompressedName(old)) ||
+        (old.id === entry.id && old.file === entry.file),
     );
     if (index >= 0) this.#vanishedOldFiles.splice(index, 1);
     return index >= 0 || entry.modifiedMs < this.#startMs - MODIFICATION_TIME_STEP_MS;
@@ -197,7 +231,7 @@ const rolesByVersion = (entries: readonly Entry[]): ReadonlyMap<string, Role | u
   new Map(entries.map(({ version, role }) => [version, role]));
 
 const describeMissingFile = (log: string): string =>
-  `${log} was rotated, and its previous file was not found, so a file in between may have been missed`;
+  `${log} was rotated, and its previous file was not found under a name of that log, so a file in between may have been missed`;
 
 const startsWith = async (tail: Tail, { length, hash }: Digest): Promise<boolean> => {
   const start = length === 0 ? undefined : await tail.digest(length);

@@ -53,12 +53,13 @@ export const rereadRun = async (
   return null;
 };
 
+export const isPattern = (text: string): boolean => /[*?{[]/.test(text) && !existsSync(text);
+
 /**
  * Expands glob patterns such as `logs/*.log`, because not every shell does. A pattern without matches is
  * returned unchanged.
  */
 export const expandGlobs = async (patterns: readonly string[]): Promise<readonly string[]> => {
-  const isPattern = (text: string): boolean => /[*?{[]/.test(text) && !existsSync(text);
   if (!patterns.some(isPattern)) return patterns;
   const globbing = await import("tinyglobby");
   const files = await Promise.all(

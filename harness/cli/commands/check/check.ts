@@ -48,6 +48,7 @@ import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
 import { addTraceSides } from "../../sides/addSides.ts";
 import { annotate } from "./annotate.ts";
 import { markNegativeRuns, withProjectWarnings, withTruncationWarnings } from "./evidence.ts";
+import type { LogScan } from "./repeatCheck.ts";
 import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
 import { parseQuintOptions, quintFlags } from "../../session/quintOptions.ts";
 
@@ -62,6 +63,8 @@ export interface CheckOptions extends CommonOptions, CoverageOptions {
   readonly follow?: boolean;
   /** With `follow`, whether to go on with the other runs after one has diverged. */
   readonly keepGoing?: boolean;
+  /** Set by `--follow` when it repeats a check: the doubts about the logs. */
+  readonly doubts?: readonly Problem[];
   /** The directory to write the witnesses of conforming runs to. */
   readonly witness?: string;
   /** Set by `explain`, which concerns single runs and therefore ignores `mustReach`. */
@@ -115,7 +118,11 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
     resolveInput: (project) => findInput(paths, project, options, context.previouslyFailed),
     prefetch: ({ prefetcher, runPrefetcher }) => prefetcher ?? runPrefetcher,
   });
-  const warnings = [...opened.input.warnings, ...(await warnUncheckedGroup(opened.project, options))];
+  const warnings = [
+    ...opened.input.warnings,
+    ...(options.doubts ?? []),
+    ...(await warnUncheckedGroup(opened.project, options)),
+  ];
   return checkOpened({ ...opened, input: { ...opened.input, warnings } }, paths, options, blobRequest);
 };
 
@@ -256,10 +263,10 @@ const checkGrowingLogs: CheckCommand = async (paths, options, context) => {
     throw usageError("USE025", message, "Omit --follow.");
   }
   const { repeatCheckOnChange } = await import("./repeatCheck.ts");
-  const validate = (checkContext: CommandContext, rotatedFiles: readonly string[]): Promise<CheckResult> =>
+  const validate = (checkContext: CommandContext, { rotatedFiles, doubts }: LogScan): Promise<CheckResult> =>
     check(
       paths.length > 0 ? [...paths, ...rotatedFiles] : paths,
-      { ...options, follow: false, ...(system === undefined && { merge: true }) },
+      { ...options, follow: false, doubts, ...(system === undefined && { merge: true }) },
       checkContext,
     );
   const pendingCodes = ["INC062", "VAC014", ...(needsRunRecords(opened.spec.declarations) ? ["CFG074"] : [])];

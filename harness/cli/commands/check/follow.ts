@@ -25,7 +25,7 @@ import { failOn } from "../../session/command.ts";
 import { requireWholeLogs } from "../../session/groupRuns.ts";
 import type { OpenedProject } from "../../session/openProject.ts";
 import type { CommonOptions } from "../../session/options.ts";
-import { expandGlobs } from "../../session/userFiles.ts";
+import { expandGlobs, isPattern } from "../../session/userFiles.ts";
 import { addFindings, markNegativeRuns, withProjectWarnings } from "./evidence.ts";
 
 interface FollowOptions extends Pick<CommonOptions, "shard"> {
@@ -52,7 +52,10 @@ export const followLogs = async (
     ...uncheckedPropertyWarnings(spec),
   ];
   for (const { message } of warnings) session.progress(message);
-  const findFiles = patterns.length === 0 ? undefined : () => expandGlobs(patterns);
+  const findFiles =
+    patterns.length === 0
+      ? undefined
+      : async () => (await expandGlobs(patterns)).filter((name) => !isPattern(name));
   const source = new GrowingLogs({ findFiles, pipes }, signal);
   const ownsRun = shard && createLiveRunFilter(shard);
   // The remaining events are validated even after Ctrl-C.

@@ -3,6 +3,7 @@ import type { TraceReport } from "../../../check/checkReport.ts";
 import { findRunsForFromRun } from "../../../check/input/mergedRuns.ts";
 import { listRotatedFiles, statFiles, unlistedRotationProblem } from "../../../check/stream/logListing.ts";
 import { GRACE_PERIOD_MS } from "../../../check/stream/liveVerdicts.ts";
+import { createVanishedLineCheck } from "../../../check/stream/vanishedLines.ts";
 import { fileSize } from "../../../files.ts";
 import { checkReportsIn, type Report } from "../../../report/report.ts";
 import { withoutInterrupts } from "../../../tlc/shutdown.ts";
@@ -10,6 +11,12 @@ import { commandError } from "../../session/command.ts";
 import type { CommandContext, CommandResult } from "../../session/options.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
 import type { Problem } from "../../../../traces/problem.ts";
+
+export interface LogScan {
+  readonly sizes: string;
+  readonly rotatedFiles: readonly string[];
+  readonly doubts: readonly Problem[];
+}
 
 /** The interval in milliseconds between polls of the logs. */
 const POLL_INTERVAL_MS = 1000;
@@ -22,7 +29,7 @@ const POLL_INTERVAL_MS = 1000;
  */
 export const repeatCheckOnChange = <Json extends Report>(
   logs: readonly string[],
-  validate: (context: CommandContext, rotatedFiles: readonly string[]) => Promise<CommandResult<Json>>,
+  validate: (context: CommandContext, scan: LogScan) => Promise<CommandResult<Json>>,
   { signal, ...context }: CommandContext,
   pendingCodes: readonly string[],
 ): Promise<CommandResult<Json>> =>
@@ -37,9 +44,10 @@ export const repeatCheckOnChange = <Json extends Report>(
     let waitedMs = 0;
     for (;;) {
       const isStopped = signal.aborted;
-      const { sizes, rotatedFiles } = await scanLogs();
+      const scan = await scanLogs();
+      const sizes = scan.sizes + JSON.stringify(scan.doubts);
       if (result === undefined || sizes !== lastSizes) {
-        result = await validate(quietContext, rotatedFiles);
+        result = await validate(quietContext, scan);
         printTimeline(traceReports(result.json));
         const failure = failureKey(result.json, pendingCodes);
         if (failure !== lastFailure && !isStopped) waitedMs = 0;
@@ -96,6 +104,7 @@ const createTimelinePrinter = (progress: CommandContext["progress"]) => {
  */
 const createLogScanner = (logs: readonly string[]) => {
   const startTime = Date.now();
+  const checkVanishedLines = createVanishedLineCheck();
   /**
    * The modification times seen so far. They identify a file even after it has been renamed or compressed
    * with gzip.
@@ -120,7 +129,7 @@ const createLogScanner = (logs: readonly string[]) => {
     latestFiles.set(file, { id: current.id, size, wasRotated });
     return siblings ?? [];
   };
-  return async (): Promise<{ readonly sizes: string; readonly rotatedFiles: readonly string[] }> => {
+  return async (): Promise<LogScan> => {
     const logFiles = await expandGlobs(logs);
     const rotatedFiles = new Set<string>();
     for (const file of logFiles) {
@@ -131,10 +140,12 @@ const createLogScanner = (logs: readonly string[]) => {
     }
     const runs = await findRunsForFromRun([...logFiles, ...rotatedFiles]);
     const files = runs.ok ? runs.value.flatMap((run) => run.files) : [];
-    for (const { modifiedMs } of await statFiles(files)) modificationTimes.add(modifiedMs);
+    const stats = await statFiles(files);
+    for (const { modifiedMs } of stats) modificationTimes.add(modifiedMs);
     return {
       sizes: files.map((file) => `${file} ${fileSize(file)}`).join("\n"),
       rotatedFiles: [...rotatedFiles],
+      doubts: runs.ok ? checkVanishedLines(stats) : [],
     };
   };
 };

@@ -245,18 +245,26 @@ def test_late_step_of_a_leftover_task(project: pytest.Pytester, runner: str) -> 
 
 
 @each_runner
-@pytest.mark.parametrize("missing", ["tool", "java"])
-def test_missing_tool_is_not_an_expected_failure(
-    project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch, runner: str, missing: str
+@pytest.mark.parametrize(
+    "broken", ["tool", "java", "Club.tla", "Model.cfg", "conformance.config.json"]
+)
+def test_no_pass_without_validation(
+    project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch, runner: str, broken: str
 ) -> None:
-    if node := shutil.which("node"):
-        (project.path / "node").symlink_to(node)
-    monkeypatch.setenv("PATH", str(project.path))
-    monkeypatch.delenv("JAVA_HOME", raising=False)
-    monkeypatch.setenv("TLA_CONFORMANCE", "./missing" if missing == "tool" else "")
-    code = """
-        from tla_conformance import runtimes
-        runtimes.packaged_java_directory = lambda: None
+    configure(project, edition=2027)
+    if broken == "tool":
+        monkeypatch.setenv("TLA_CONFORMANCE", "./missing")
+    elif broken == "java":
+        if node := shutil.which("node"):
+            (project.path / "node").symlink_to(node)
+        monkeypatch.setenv("PATH", str(project.path))
+        monkeypatch.delenv("JAVA_HOME", raising=False)
+    else:
+        (project.path / broken).write_text("nonsense")
+    code = f"""
+        if {broken == "java"}:
+            from tla_conformance import runtimes
+            runtimes.packaged_java_directory = lambda: None
 
         class Tests(unittest.TestCase):
             def test_caught(self):
@@ -274,9 +282,17 @@ def test_missing_tool_is_not_an_expected_failure(
         @pytest.mark.xfail
         def test_xfail(tla_trace):
             join(tla_trace("Club"), WRONG)
+
+        @pytest.mark.xfail
+        def test_xpass():
+            Tests().test_caught()
         """
-    expected = {"caught", "expected", *["xfail"] * (runner == "pytest")}
-    assert failed(run(project, runner, code)) == expected
+    result = run(project, runner, code)
+    is_pytest = runner == "pytest"
+    assert failed(result) == {"caught", *["xpass"] * is_pytest}
+    assert ("2 xfailed" if is_pytest else "expected failures=1") in str(result.stdout)
+    for name in ["expected", "skipped", *["xfail"] * is_pytest]:
+        result.stdout.fnmatch_lines([f"*warning: *test_{name} were not validated"])
 
 
 def test_forked_server_keeps_recording(project: pytest.Pytester) -> None:

@@ -7,13 +7,13 @@ import { applyAcknowledgements, isAcknowledged, warningLine } from "../../../war
 import { catchProblems } from "../../session/command.ts";
 import type { CommandContext } from "../../session/options.ts";
 import { formatFailure } from "./host/failureText.ts";
+import { hadNoEffect } from "./host/hadNoEffect.ts";
 import { createWarningFilter } from "./host/newWarnings.ts";
 import { areSplitBySettings, groupTestTraces, type Reading, type TraceGroup } from "./host/readings.ts";
 import { readTestTraces, type RecordedFile, type TestTrace } from "./host/testTrace.ts";
 import { validateRun, type RunResult } from "./host/validateRun.ts";
 import { WarmProjects, type WarmProject } from "./host/warmProjects.ts";
 import { describeDoubt, openDoubts, withEditionAdvice } from "../../../edition.ts";
-import { mergeTraces } from "../../../../traces/ordering/merge.ts";
 
 // Decides whether a test passes, for every test integration (docs/reference/tests.md).
 
@@ -49,6 +49,14 @@ export const failedResponse = (text: string): TestResponse => ({
   inputs: [],
 });
 
+const errorResponse = (
+  problems: readonly Problem[],
+  { isUnavailable }: { isUnavailable: boolean },
+): TestResponse => ({
+  ...failedResponse(joinLines(formatErrors(problems))),
+  ...(isUnavailable && { reason: "unavailable" }),
+});
+
 /** Validates the traces of one test at a time, and keeps TLC running between tests. */
 export class CheckHost {
   readonly #projects: WarmProjects;
@@ -62,10 +70,7 @@ export class CheckHost {
   async validate(request: TestRequest): Promise<TestResponse> {
     const response = await catchProblems(() => this.#validate(request));
     if (response.ok) return response.value;
-    return {
-      ...failedResponse(joinLines(formatErrors(response.problems))),
-      ...(response.problems.some(isToolchainProblem) && { reason: "unavailable" }),
-    };
+    return errorResponse(response.problems, { isUnavailable: response.problems.some(isToolchainProblem) });
   }
 
   close(): Promise<void> {
@@ -98,7 +103,9 @@ export class CheckHost {
         continue;
       }
       const siblings = traces.filter((trace) => !isEmpty(trace) && targetOf(trace) === targetOf(system[0]));
-      for (const project of await this.#projects.open(directory, header.spec, options)) {
+      const opened = await catchProblems(() => this.#projects.open(directory, header.spec, options));
+      if (!opened.ok) return errorResponse(opened.problems, { isUnavailable: true });
+      for (const project of opened.value) {
         projects.push(project);
         const isSplit = areSplitBySettings(siblings, project.mergeSettings);
         const outcomes = [reportDoubts(isSplit ? [settingsWarning(test)] : [], project)];
@@ -127,14 +134,6 @@ export class CheckHost {
 const isToolchainProblem = ({ code }: Problem): boolean => /^(?:JAV|JAR)/.test(code);
 
 const isEmpty = ({ events, gap }: TestTrace): boolean => events.length === 0 && gap === undefined;
-
-/** Whether a trace has only operations that had no effect, which leave no step to validate. */
-const hadNoEffect = (trace: TestTrace): boolean => {
-  const last = trace.events.at(-1)?.event;
-  if (trace.gap !== undefined || last === undefined || last.action !== undefined) return false;
-  const merged = mergeTraces([trace]);
-  return merged.ok && merged.value.events.length === 0 && merged.value.gap === undefined;
-};
 
 const targetOf = ({ header, options: { config, project, spec, cfg } }: TestTrace): string =>
   JSON.stringify([header.spec, config, project, spec, cfg]);

@@ -94,12 +94,12 @@ def _of_test_case(case: unittest.TestCase) -> Examples:
         failures.is_skipped = _is_skipped(case, outcome)
         if (failure := _running.pop(id(case)).finish()) and not failures.is_skipped:
             case.fail(failure)
-        is_expected = bool(getattr(outcome, "expectedFailure", None))
-        if not is_expected and any(
+        failures.is_xfailed = bool(getattr(outcome, "expectedFailure", None))
+        if not failures.is_xfailed and any(
             item.catcher() == "unittest.case" for item in failures
         ):
             return
-        if failure := failures.settle(is_expected=is_expected):
+        if failure := failures.settle(is_expected=failures.is_xfailed):
             case.fail(failure)
 
     examples = Examples(case.id(), failures)

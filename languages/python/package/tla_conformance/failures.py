@@ -39,6 +39,7 @@ class Failures(list[Failure]):
         self.test = test
         self.process = getpid()
         self.is_skipped = False
+        self.is_xfailed = False
 
     def for_retry(self, errors: Iterable[BaseException]) -> list[Failure]:
         """Return what the next attempt inherits, after this one has raised `errors`."""
@@ -61,11 +62,13 @@ class Failures(list[Failure]):
         for verdict, _, has_failed_attempt in reversed(self):
             if not is_expected and (has_failed_attempt or not is_caught):
                 return verdict.text
-            if verdict.reason == "unavailable" and not self.is_skipped:
-                return verdict.text
             default = (
                 f"{self.test} has not failed, but the validation of its traces has"
             )
+            if verdict.reason == "unavailable":
+                if not (self.is_skipped or self.is_xfailed):
+                    return verdict.text
+                default = f"the traces of {self.test} were not validated"
             passed, doubt = verdict.doubt("TRC077", default)
             if not passed:
                 return f"{doubt}\n{verdict.text}"

@@ -49,7 +49,7 @@ export const DOUBTS: Readonly<Record<string, DoubtRow>> = {
   TRC078: ["pass", "The steps after the end of a test do not matter.", "Stopping the system, or `trace.close()`"],
   TRC079: ["both", "Live checking has missed no line of a log that was truncated, or whose previous file was not found.", "Rotation by renaming, or checking the finished files"],
   TRC081: ["pass", "With `--every-order`, the nodes of a file with operations share a clock.", "`acknowledge`, or one file for each node"],
-  TRC082: ["pass", "A vitest project that does not inherit the plugin needs no validation.", "`extends: true`, or moving the plugin"],
+  TRC082: ["pass", "Steps that the vitest plugin does not validate are checked separately, or do not matter.", "`extends: true`, or omitting the recorder's `file`"],
   VAC015: ["both", "Implausible times are correct.", "The right field, in milliseconds and as precise as the deadlines"],
   VAC016: ["pass", "Times that are not dates, and too close to exceed any deadline or `skew`, are in milliseconds.", "Dates, or `acknowledge`"],
   VAC017: ["pass", "Events of one node with equal times, or without a time, may have overlapped.", "A finer clock, `at` on every step, or `after`"],

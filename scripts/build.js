@@ -31,6 +31,7 @@ const PACKAGE = {
   vitest: "harness/cli/api/vitest.ts",
   vitestGlobalSetup: "harness/cli/api/vitestGlobalSetup.ts",
   vitestSetup: "harness/cli/api/vitestSetup.ts",
+  vitestSetupEnd: "harness/cli/api/vitestSetupEnd.ts",
 };
 
 /** The recorder runs in production code, so it is one small file, built as both ESM and CommonJS. */

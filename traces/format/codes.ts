@@ -337,9 +337,9 @@ export const TRACE_CODES = {
     'If the nodes of each file share a clock, add { "code": "TRC081", "reason": "..." } to acknowledge in the config file.',
   ),
   TRC082: code(
-    "vitest project without the plugin",
-    "a warning: the root config of vitest has the plugin, but one of its projects does not",
-    "Set `extends: true` in that project, or move the plugin from the root config to the projects that record.",
+    "steps that the vitest plugin does not validate",
+    "a warning: a vitest project does not inherit the plugin, or a setup file creates a recorder with `file`",
+    "Set `extends: true` in the project, or omit `file`. If you check the steps separately, acknowledge the doubt.",
   ),
   TRC090: code(
     "more problems",

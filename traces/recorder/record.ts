@@ -116,11 +116,16 @@ export const at = <const Key, const Value>(
 export const recordTrace = <Spec extends SpecTypes = SpecTypes>(
   options: TraceOptions,
 ): TraceRecorder<Spec> => {
-  if (testRunner() !== undefined) return recordTests(options);
+  const runner = testRunner();
   const { file } = options;
-  if (file !== undefined && file !== "") return recordTo(file, options, processClock);
+  if (file !== undefined && file !== "" && (runner === undefined || runner.isSettingUp === true)) {
+    runner?.reportOwnFile?.(file);
+    return recordTo(file, options, processClock);
+  }
   // A custom environment or serializer may load the program before the plugin has installed the runner.
-  return tryOrUndefined(() => process.env[TRACES]) === undefined ? NOOP_RECORDER : recordTests(options);
+  return (runner ?? tryOrUndefined(() => process.env[TRACES])) === undefined
+    ? NOOP_RECORDER
+    : recordTests(options);
 };
 
 const NOOP_CALL: TraceCall = { end: () => undefined, hadNoEffect: () => undefined };
@@ -156,6 +161,10 @@ const recordTo = (file: string, options: TraceOptions, clock: Clock, runner?: Te
 export const RUNNER: unique symbol = Symbol.for("tla-conformance.tests") as never;
 
 export interface TestRunner {
+  /** Whether setup files are loading. A recorder that they create keeps its `file`, which may span many tests. */
+  isSettingUp?: boolean;
+  /** Reports that the steps of such a recorder are in no test's trace. */
+  readonly reportOwnFile?: (file: string) => void;
   /** Returns a distinct token for each execution of a test, since tests may share a name or be retried. */
   readonly run?: () => unknown;
   /** Returns whether the execution with this token has yet to finish, as that of a concurrent test may. */

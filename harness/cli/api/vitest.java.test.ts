@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { execaSync } from "execa";
 import { beforeAll, describe, expect, test } from "vitest";
@@ -282,11 +282,32 @@ export default { plugins: [conformance()], test: ${JSON.stringify({ globals: tru
       (it) => expectOnlyWrongFails(run(AUTOMATIC + holderTests(it))),
     );
 
-    test("validates a setup file's recorder with a file, even with a parallel sequence", () => {
-      const setup = `const trace = recordTrace({ spec: "Lock", node: "c1", file: "own.ndjson" });
-beforeEach(() => { trace.step("Acquire", { c: "c1" }); });`;
+    test("validates a recorder with a file in a setup file's hook, even with a parallel sequence", () => {
+      const setup = `const start = () => recordTrace({ spec: "Lock", node: "c1", file: "own.ndjson" });
+beforeEach(() => { start().step("Acquire", { c: "c1" }); });`;
       const options = { sequence: { setupFiles: "parallel", hooks: "parallel" } };
       expectOnlyWrongFails(run(holderTests("it"), { setup, options }));
+    });
+
+    test("keeps and doubts the file of a recorder that a setup file creates", () => {
+      const setup = 'await rest(5); globalThis.own = recordTrace({ spec: "Lock", file: "own.ndjson" });';
+      const tests = `recordTrace({ spec: "Lock", file: "ignored.ndjson" });
+it.each(["Acquire", "Release"])("%s", (action) => { own.step(action, { c: "c1" }); });`;
+      const warned = run(tests, { setup });
+      expect(warned.output).toMatch(/warning TRC082.*own\.ndjson/);
+      expect(warned.status).toBe(0);
+      expect(readFileSync(path.join(directory, "own.ndjson"), "utf8")).toMatch(/Acquire.*\n.*Release/);
+      expect(readdirSync(directory)).not.toContain("ignored.ndjson");
+      const acknowledging = (file: string) => {
+        const acknowledge = [{ code: "TRC082", about: [file], reason: "CI checks it." }];
+        return run(tests, { setup, config: { edition: 2027, acknowledge } });
+      };
+      const refused = acknowledging("other.ndjson");
+      expect(refused.output).toContain('"TRC082", "about": ["own.ndjson"]');
+      expect(refused.status).toBe(1);
+      const accepted = acknowledging("own.ndjson");
+      expect(accepted.output).not.toContain("TRC082");
+      expect(accepted.status, accepted.output).toBe(0);
     });
 
     test("separates and names the executions after a skipped test", () => {

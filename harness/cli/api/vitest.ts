@@ -11,7 +11,7 @@ import { readHeader } from "../../../traces/files/fileStart.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import { TRACES } from "../../../traces/recorder/recordFile.ts";
 import { findConfig } from "../config/project.ts";
-import { CHANNEL, PLUGIN_NAME, PREFIX, UNRECORDED, type PluginApi } from "./vitestChannel.ts";
+import { CHANNEL, OWN_FILE, PLUGIN_NAME, PREFIX, UNRECORDED, type PluginApi } from "./vitestChannel.ts";
 import type { HostPaths } from "./vitestHost.ts";
 import { finishRecording, RECORDING } from "./vitestRecordings.ts";
 
@@ -44,6 +44,7 @@ export const conformance = (options: CheckOptions = {}): ConformancePlugin => {
   // The traces are kept until the next test run, because messages refer to their lines.
   const directory = path.resolve(options.outDir ?? "runs", "tests");
   const setup = packageFile("dist", "vitestSetup.js");
+  const setupEnd = packageFile("dist", "vitestSetupEnd.js");
   const paths = choosePaths(directory);
   const env = { [TRACES]: directory, [CHANNEL]: paths.address, [PREFIX]: choosePrefix(options) };
   const prefixes: string[] = [];
@@ -52,14 +53,17 @@ export const conformance = (options: CheckOptions = {}): ConformancePlugin => {
     name: PLUGIN_NAME,
     api: {
       reportUnvalidated: async (names) => {
-        const warnings = await (await import("./vitestProjectDoubts.ts")).doubtProjects(names, options);
-        if (warnings.length > 0) printLines(warnings);
+        const { decideDoubts, projectDoubt } = await import("./vitestDoubts.ts");
+        const { passed, lines } = await decideDoubts(names.map(projectDoubt), options);
+        if (!passed)
+          throw Object.assign(new Error(lines.join("\n")), { name: "ConformanceError", stack: "" });
+        if (lines.length > 0) printLines(lines);
       },
     },
-    config: () => ({ test: { setupFiles: [setup], globalSetup, env } }),
+    config: () => ({ test: { setupFiles: [setup, setupEnd], globalSetup, env } }),
     configureVitest: ({ vitest, project }) => {
       // Before vitest 5, the root config has the `sequence` of all projects.
-      for (const config of [vitest.config, project?.config]) loadFirst(setup, config);
+      for (const config of [vitest.config, project?.config]) orderSetupFiles(setup, setupEnd, config);
       // Vitest calls this hook once per project, but only one reporter is needed.
       if (prefixes.length === 0) vitest.config.reporters.push(createReporter(paths, prefixes, options));
       // If a project has several of these plugins, the last one has set the variable.
@@ -70,8 +74,9 @@ export const conformance = (options: CheckOptions = {}): ConformancePlugin => {
 };
 
 /** The user's setup files may create recorders, and add hooks that record. */
-const loadFirst = (setup: string, { setupFiles, sequence }: VitestConfig = {}): void => {
-  const rank = (file: string): number => (path.relative(file, setup) === "" ? 0 : 1);
+const orderSetupFiles = (first: string, last: string, { setupFiles, sequence }: VitestConfig = {}): void => {
+  const rank = (file: string): number =>
+    Number(path.relative(file, last) === "") - Number(path.relative(file, first) === "");
   setupFiles?.sort((left, right) => rank(left) - rank(right));
   if (sequence !== undefined) sequence.setupFiles = "list";
 };
@@ -116,24 +121,35 @@ const createReporter = (paths: HostPaths, prefixes: readonly string[], options: 
         printLines(unrecorded);
         process.exitCode = 1;
       }
+      const ownFiles = new Set(listFiles(OWN_FILE).map((file) => readFileSync(file, "utf8")));
+      if (ownFiles.size > 0) await reportOwnFiles([...ownFiles].toSorted(), options);
       await Promise.all(listFiles(RECORDING).map(finishRecording));
-      const files: string[] = [];
-      for (const file of listFiles(".ndjson")) if (!(await hasNoStep(file))) files.push(file);
-      if (files.length === 0) printLines(["no test recorded a trace (see docs/instrumenting.md)"]);
+      const files = await selectTracesWithSteps(listFiles(".ndjson"));
+      if (files.length === 0 && ownFiles.size === 0)
+        printLines(["no test recorded a trace (see docs/instrumenting.md)"]);
       for (const [project, group] of await groupByProject(files, options))
         await summarize(group, { ...options, project });
     },
   };
 };
 
-/** Whether a trace has nothing but operations that had no effect, as a response after its test may reveal. */
-const hasNoStep = async (file: string): Promise<boolean> => {
+const reportOwnFiles = async (files: readonly string[], options: CheckOptions): Promise<void> => {
+  const { decideDoubts, ownFileDoubt } = await import("./vitestDoubts.ts");
+  const { passed, lines } = await decideDoubts(files.map(ownFileDoubt), options);
+  if (lines.length > 0) printLines(lines);
+  if (!passed) process.exitCode = 1;
+};
+
+/** A response after the end of a test may reveal that its only operation had no effect. */
+const selectTracesWithSteps = async (files: readonly string[]): Promise<readonly string[]> => {
   const { decodeTrace } = await import("../../../traces/format/decode.ts");
-  const { mergeTraces } = await import("../../../traces/ordering/merge.ts");
-  const trace = await decodeTrace(file, createReadStream(file), { allowNoEvents: true });
-  if (!trace.ok || trace.value.events.at(-1)?.event.action !== undefined) return false;
-  const merged = mergeTraces([trace.value]);
-  return merged.ok && merged.value.events.length === 0 && merged.value.gap === undefined;
+  const { hadNoEffect } = await import("../commands/check/host/hadNoEffect.ts");
+  const selected: string[] = [];
+  for (const file of files) {
+    const trace = await decodeTrace(file, createReadStream(file), { allowNoEvents: true });
+    if (!trace.ok || !hadNoEffect(trace.value)) selected.push(file);
+  }
+  return selected;
 };
 
 const groupByProject = async (files: readonly string[], options: CheckOptions) => {

@@ -11,6 +11,9 @@ export const PREFIX = "TLA_CONFORMANCE_PREFIX";
 /** The extension of a file that tells the summary about a failure which no trace shows. */
 export const UNRECORDED = ".unrecorded";
 
+/** The extension of a file that tells the summary the path of a trace which belongs to no test. */
+export const OWN_FILE = ".own-file";
+
 /** The environment variable with the path of the main process's socket or named pipe. */
 export const CHANNEL = "TLA_CONFORMANCE_CHANNEL";
 

@@ -7,7 +7,7 @@ import { RUNNER, type TestRunner } from "../../../traces/recorder/record.ts";
 import { TRACES, tryOrUndefined } from "../../../traces/recorder/recordFile.ts";
 import { isDriverActive } from "../../replay/driverMode.ts";
 import { captureCallSite } from "./vitestCallSite.ts";
-import { CHANNEL, PREFIX, requestVerdict, UNRECORDED, type TestFiles } from "./vitestChannel.ts";
+import { CHANNEL, OWN_FILE, PREFIX, requestVerdict, UNRECORDED, type TestFiles } from "./vitestChannel.ts";
 import { copyRecording, RECORDING } from "./vitestRecordings.ts";
 
 // This setup file runs in each vitest worker. It tells the recorder which test is running, and fails the test unless
@@ -67,6 +67,11 @@ const reportLoss = (execution: Execution | undefined, reason: string): void => {
 };
 
 const runner: TestRunner = {
+  isSettingUp: true,
+  reportOwnFile: (file) =>
+    tryOrUndefined(() =>
+      writeFileSync(`${directory ?? "."}/${prefix}-${randomUUID()}${OWN_FILE}`, path.resolve(file)),
+    ),
   run: currentExecution,
   isRunning: (execution) => [...running.values()].some((other) => other === execution),
   test: () => {

@@ -241,7 +241,7 @@ def test_hidden_failures(project: pytest.Pytester) -> None:
         "retry[wrong]": "FAILED",
     }
     result.stdout.no_fnmatch_line("warning TRC077*")
-    result.stdout.fnmatch_lines(["warning: *not_checkable has not failed*"])
+    result.stdout.fnmatch_lines(["warning: *not_checkable were not validated*"])
 
 
 def test_fake_clock_of_an_earlier_test(project: pytest.Pytester) -> None:

@@ -1,13 +1,11 @@
 import path from "node:path";
-import { decodeTrace } from "../../traces/format/decode.ts";
-import { allOf, failure, success, type Result } from "../../traces/problem.ts";
-import type { Trace } from "../../traces/format/trace.ts";
+import { failure, success, type Result } from "../../traces/problem.ts";
+import type { LocatedEvent, RunOrder, Trace } from "../../traces/format/trace.ts";
 import type { Divergence, TraceReport } from "../check/checkReport.ts";
 import { formatActionCall } from "../check/explain/corrections/correctionText.ts";
 import type { Segment } from "../check/input/composition.ts";
-import { fromAuthoredEvent, fromAuthoredTrace } from "../check/input/authoredForms.ts";
+import { fromAuthoredEvent } from "../check/input/authoredForms.ts";
 import { withAuthoredNames } from "../check/input/authoredNames.ts";
-import { checkTraceNames } from "../check/input/checkNames.ts";
 import { findMatchingStates, findPath, withVocabularyOf, type Match } from "../check/search/matches.ts";
 import { validateBatch } from "../check/validate/batches.ts";
 import { validateTraces } from "../check/validateTraces.ts";
@@ -15,38 +13,37 @@ import { toEventLevelResult } from "../check/result/eventLevelResult.ts";
 import { EvaluatorPool, type EvaluatorSession } from "../evaluator/pool.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import { findMember, signatureOf } from "../spec/actions/specSignature.ts";
-import { toItf } from "../spec/values/value.ts";
 import type {
   DebuggedTrace,
   EventOrStep,
   EventDraft,
   MatchingStates,
+  NextEvent,
+  NextEvents,
   NextState,
   NextStates,
   Position,
   EnabledSteps,
   SpecNames,
   State,
-  TakenStep,
 } from "./protocol.ts";
 import { evaluate, listSpecNames } from "./evaluate.ts";
 import { computeEnabledSteps } from "./enabledSteps.ts";
 import { segmentOf, TraceNavigator } from "./traceNavigator.ts";
 import { formatTestPath, saveTrace, type SystemSettings } from "./save.ts";
-import {
-  diffStates,
-  toNamedValues,
-  formatState,
-  parseState,
-  type QueryContext,
-  type StateValues,
-} from "./state.ts";
-import { mapKeepingDigits } from "../check/input/values/mapValues.ts";
+import { diffStates, formatState, parseState, type QueryContext, type StateValues } from "./state.ts";
+import { projectOrder, sequentialOrder, withFixedPrefix } from "../../traces/ordering/editOrder.ts";
+import { toSequentialTrace } from "../../traces/ordering/sequentialTrace.ts";
+import { parseDraftTrace, parseMergedDraft } from "./drafts.ts";
+import { findNextEvents } from "./nextEvents.ts";
+import { hasOperations } from "../../traces/ordering/times.ts";
 import { toDisplayed } from "../report/display.ts";
 
 interface TraceWithReport {
   readonly trace: Trace;
   readonly report: TraceReport;
+  /** For a merged run, the happens-before relation between the events of `trace`. */
+  readonly order?: RunOrder | undefined;
 }
 
 interface LoadedTrace extends TraceWithReport {
@@ -57,12 +54,17 @@ interface LoadedTrace extends TraceWithReport {
 /** The time limit for a query. It is short because the user is waiting. */
 const TIMEOUT_SECONDS = 60;
 
+/** Each of these events takes a query. */
+const MAX_NEXT_EVENTS = 20;
+
 const STATE_VIOLATES_PROPERTY = "this state violates a property, so no trace can continue from it";
 
 interface DebuggerOptions {
   /** If it has a pool, the debugger takes it over and closes it. */
   readonly session: EvaluatorSession;
   readonly system: SystemSettings;
+  /** Returns the lines of a log. Absent if the events are from trace files. */
+  readonly linesOf?: ((file: string) => readonly string[]) | undefined;
   /** After this time without a query, the module is unloaded, because a loaded module keeps this process alive. */
   readonly idleMilliseconds?: number;
 }
@@ -80,6 +82,7 @@ export class Debugger {
   readonly #originalTrace: Trace;
   readonly #spec: LoadedSpec;
   readonly #system: SystemSettings;
+  readonly #linesOf: DebuggerOptions["linesOf"];
   readonly #evaluators: EvaluatorPool;
   /** All traces, indexed by number. */
   readonly #traces: LoadedTrace[] = [];
@@ -97,6 +100,7 @@ export class Debugger {
     this.#originalTrace = opened.trace;
     this.#spec = spec;
     this.#system = system;
+    this.#linesOf = options.linesOf;
     this.#evaluators = session.evaluators ?? new EvaluatorPool();
     this.#idleTimer = setTimeout(() => this.#unload(), idleMilliseconds).unref();
     this.#session = withVocabularyOf([], spec, {
@@ -212,18 +216,79 @@ export class Debugger {
     );
   }
 
-  /** Validates an edited trace and assigns it a new number. */
-  async validate(events: readonly EventOrStep[]): Promise<Result<DebuggedTrace>> {
-    const { file, header, events: originalEvents } = this.#originalTrace;
+  /** Returns the next event of each log at a position. Those that wait for no other event are tried in a state. */
+  async nextEvents(state: State, at: Position): Promise<Result<NextEvents>> {
+    const loaded = this.#traceAt(at);
+    if (!loaded.ok) return loaded;
+    const all = nextEventsAt(loaded.value, at.position);
+    const events: NextEvent[] = [];
+    for (const event of all.slice(0, MAX_NEXT_EVENTS)) {
+      const next =
+        event.waitsFor === undefined ? await this.next(state, { ...at, position: event.index }) : undefined;
+      if (next?.ok === false) return next;
+      events.push({ ...event, next: next?.value });
+    }
+    return success({ events, omitted: all.length - events.length });
+  }
+
+  /** Moves the next event of another log to a position, and validates that trace. `prefix` replaces the earlier events. */
+  async takeFirst(
+    at: Position,
+    index: number,
+    prefix?: readonly EventOrStep[],
+  ): Promise<Result<DebuggedTrace>> {
+    const loaded = this.#traceAt(at);
+    if (!loaded.ok) return loaded;
+    if (
+      !nextEventsAt(loaded.value, at.position).some(
+        (next) => next.index === index && next.waitsFor === undefined,
+      )
+    )
+      return failure({
+        code: "USE062",
+        message: `the logs do not allow event ${index + 1} at this position`,
+      });
+    const events = loaded.value.trace.events.map(({ event }) => event);
+    const fixed = [...(prefix ?? events.slice(0, at.position)), ...events.slice(index, index + 1)];
+    const rest = events.toSpliced(index, 1).slice(at.position);
+    return this.validate([...fixed, ...rest], { ...at, position: fixed.length });
+  }
+
+  /**
+   * Validates an edit of the trace `from.trace`, and assigns it a new number. If that is a merged run, the first
+   * `from.position` events keep their order, and the others may take any order that the logs allow.
+   */
+  async validate(
+    events: readonly EventOrStep[],
+    from: Position = { trace: 0, position: events.length },
+  ): Promise<Result<DebuggedTrace>> {
+    const source = this.#traceAt({ ...from, position: 0 });
+    if (!source.ok) return source;
     // Keep the trailing gap only if the edited trace is at least as long as the original.
-    const original = events.length < originalEvents.length ? { file, header } : this.#originalTrace;
-    const trace = await parseDraftTrace(original, events, this.#spec);
-    if (!trace.ok) return trace;
-    const result = await this.#run(({ session }) => validateTraces([trace.value], this.#spec, session));
+    const gap = events.length < this.#originalTrace.events.length ? undefined : this.#originalTrace.gap;
+    const base = { ...source.value.trace, gap };
+    const draft = await (source.value.order
+      ? parseMergedDraft({ ...base, order: source.value.order }, events, this.#spec)
+      : parseDraftTrace(base, events, this.#spec));
+    if (!draft.ok) return draft;
+    const { order, ...edited } = draft.value;
+    const fixedCount = Math.min(from.position, edited.events.length);
+    const runs = [{ ...edited, order: order && withFixedPrefix(order, fixedCount) }];
+    const result = await this.#run(({ session }) => validateTraces(runs, this.#spec, session));
     const [validatedTrace] = result.traces;
     if (validatedTrace === undefined) return failure(...result.report.errors);
     const report = { file: validatedTrace.file, ...validatedTrace.outcome.report };
-    return success(this.#addTrace({ trace: trace.value, report }));
+    const trace = result.reordered.get(edited.file) ?? edited;
+    const indexes = trace.interleaving?.indexes;
+    return success(
+      this.#addTrace({ trace, report, order: order && indexes && projectOrder(order, indexes) }),
+    );
+  }
+
+  /** Returns the line from which an event was converted. An edit of a single log has its own line numbers. */
+  logLineOf({ file, line }: LocatedEvent, trace: DebuggedTrace): string | undefined {
+    const log = file ?? (trace === this.openedTrace ? trace.file : undefined);
+    return log === undefined ? undefined : this.#linesOf?.(log)[line - 1];
   }
 
   /**
@@ -233,7 +298,7 @@ export class Debugger {
   async save(number: number, file: string): Promise<Result<readonly string[]>> {
     const loadedTrace = this.#traceAt({ trace: number, position: 0 });
     if (!loadedTrace.ok) return loadedTrace;
-    const { trace, report } = loadedTrace.value;
+    const { trace, report } = toStored(loadedTrace.value, this.#spec, number > 0);
     const { hasDriver, options } = this.#system;
     // A trace that sets its own constants may not match the model used for model-based testing.
     const canReplay = hasDriver && trace.header.constants === undefined;
@@ -271,11 +336,18 @@ export class Debugger {
     );
   }
 
-  #addTrace({ trace, report }: TraceWithReport): DebuggedTrace {
+  #addTrace({ trace, report, order }: TraceWithReport): DebuggedTrace {
     this.#session = withVocabularyOf([segmentOf(trace, this.#spec, 0, Infinity)], this.#spec, this.#session);
     const navigator = this.#navigate(trace);
-    const number = this.#traces.push({ trace, report, navigator }) - 1;
-    return { number, file: trace.file, header: trace.header, events: trace.events, report };
+    const number = this.#traces.push({ trace, report, order, navigator }) - 1;
+    return {
+      number,
+      file: trace.file,
+      header: trace.header,
+      events: trace.events,
+      report,
+      isMerged: (order?.processes.length ?? 1) > 1,
+    };
   }
 
   /** Returns the trace of a position. Fails with USE062 if the trace or the position does not exist. */
@@ -305,48 +377,22 @@ export class Debugger {
   }
 }
 
-/**
- * Builds a trace from untrusted events and renumbers them. Fails with the problems that a file with these
- * lines would have, or if the events use names that the spec does not define.
- */
-const parseDraftTrace = async (
-  { file, header, gap }: Pick<Trace, "file" | "header" | "gap">,
-  drafts: readonly EventOrStep[],
-  spec: LoadedSpec,
-): Promise<Result<Trace>> => {
-  const events = allOf(drafts.map((draft) => toEvent(draft, spec)));
-  if (!events.ok) return events;
-  const lines = [
-    // Drop `expect`, which refers to an event of the original trace.
-    { ...header, expect: undefined },
-    ...events.value.map((event, index) => ({ ...event, seq: index + 1 })),
-    ...(gap === undefined ? [] : [{ seq: drafts.length + 1, gap: gap.reason }]),
-  ];
-  const text = lines.map((line) => `${JSON.stringify(line)}\n`).join("");
-  const trace = await decodeTrace(file, text);
-  if (!trace.ok) return trace;
-  const converted = fromAuthoredTrace(trace.value, spec);
-  const nameProblems = checkTraceNames(converted, spec);
-  return nameProblems.length > 0 ? failure(...nameProblems) : mapKeepingDigits(converted, spec, "debug");
-};
+const nextEventsAt = (
+  { trace: { events }, order }: TraceWithReport,
+  position: number,
+): readonly NextEvent[] => findNextEvents(events, order ?? sequentialOrder(events.length), position);
 
-/**
- * Distinguishes a step from an event. An event may also have an `after` field, but there it is an array of
- * event ids.
- */
-const isTakenStep = (draft: EventOrStep): draft is TakenStep =>
-  "after" in draft && !Array.isArray(draft.after);
-
-/**
- * Converts a draft to an event. A step taken in the debugger logs all its arguments and the complete state.
- */
-const toEvent = (draft: EventOrStep, spec: LoadedSpec): Result<object> => {
-  if (!isTakenStep(draft)) return success(draft);
-  const values = parseState(draft.after, spec);
-  if (!values.ok) return values;
-  const { action, args } = draft;
-  const state = toNamedValues(values.value, spec).map(([name, value]) => [name, toItf(value)] as const);
-  return success({ action, args, state: Object.fromEntries(state) });
+/** One file cannot hold the order of a merged run, except that of a history which came from one file. */
+const toStored = (
+  { trace, report, order }: TraceWithReport,
+  { declarations }: LoadedSpec,
+  isEdited: boolean,
+): TraceWithReport => {
+  const { events } = trace;
+  const isHistory = !isEdited && trace.file === events[0]?.file && hasOperations(events);
+  if (order === undefined || isHistory) return { trace, report };
+  const matched = events.slice(0, report.matched).filter(({ tookEffect }) => tookEffect !== false).length;
+  return { trace: toSequentialTrace(trace, declarations?.skew), report: { ...report, matched } };
 };
 
 /** Explains why the only event of a segment has no successor state. */

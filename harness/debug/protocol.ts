@@ -31,6 +31,8 @@ export interface DebuggedTrace {
   readonly header: TraceHeader;
   readonly events: readonly LocatedEvent[];
   readonly report: TraceReport;
+  /** Whether the events come from several processes, and a search has ordered them. */
+  readonly isMerged: boolean;
 }
 
 /** The names that expressions and events may use. */
@@ -83,6 +85,18 @@ export interface NextStates {
   readonly divergence?: Divergence;
 }
 
+/** The first remaining event of a log. It either waits for an event of another log, or has been tried in a state. */
+export interface NextEvent {
+  readonly index: number;
+  readonly waitsFor?: number | undefined;
+  readonly next?: NextStates;
+}
+
+export interface NextEvents {
+  readonly events: readonly NextEvent[];
+  readonly omitted: number;
+}
+
 /** A step that is enabled in a state. */
 export interface EnabledStep extends NamedStep {
   readonly after: State;
@@ -114,7 +128,13 @@ export const DebugRequest = Schema.Union([
   Schema.Struct({ kind: Schema.Literal("states"), at: PositionSchema }),
   Schema.Struct({ kind: Schema.Literal("steps"), state: StateText }),
   Schema.Struct({ kind: Schema.Literal("evaluate"), state: StateText, expression: Schema.String }),
-  Schema.Struct({ kind: Schema.Literal("validate"), events: Schema.Array(Event) }),
+  Schema.Struct({
+    kind: Schema.Literal("validate"),
+    events: Schema.Array(Event),
+    at: Schema.optional(PositionSchema),
+  }),
+  Schema.Struct({ kind: Schema.Literal("logs"), at: PositionSchema, state: StateText }),
+  Schema.Struct({ kind: Schema.Literal("first"), at: PositionSchema, index: Count }),
   Schema.Struct({ kind: Schema.Literal("save"), trace: Count, file: Schema.String }),
 ]);
 export type DebugRequest = typeof DebugRequest.Type;

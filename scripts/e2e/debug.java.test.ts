@@ -10,6 +10,7 @@ import { serveTrace, openDebugger } from "../../harness/cli/commands/debug.ts";
 import type { DebugServer } from "../../harness/debug/browser/server.ts";
 import type { Debugger } from "../../harness/debug/debugger.ts";
 import type { Position } from "../../harness/debug/protocol.ts";
+import { INPUT_KINDS, writeInput } from "../../harness/cli/commands/fixtures/inputKinds.ts";
 import { packageFile } from "../../harness/files.ts";
 import type { CommonOptions } from "../../harness/cli/session/options.ts";
 import { browserFile, isInView, updateScreenshot, startBrowser } from "./fixtures/browser.ts";
@@ -28,7 +29,7 @@ const SIZES = [
 ];
 
 const startDebugger = async (file: string, options: CommonOptions) => {
-  const result = await openDebugger(file, options, {
+  const result = await openDebugger([file], options, {
     env: process.env,
     progress: () => undefined,
     signal: new AbortController().signal,
@@ -205,6 +206,30 @@ describe.skipIf(!hasJava || browserFile === undefined)("the browser debugger", (
       await otherPage.locator(".explorer .steps li").first().waitFor();
       expect([size, await findHiddenParts(otherPage)]).toEqual([size, []]);
     }
+  });
+
+  test("shows the next event of each log, and takes another one first", { tags: "nightly" }, async () => {
+    const steps = [
+      { node: "a", action: "See", args: { n: 0 } },
+      { node: "b", action: "Add", args: { n: 1 } },
+    ];
+    const { input, options } = writeInput(
+      mkdtempSync(`${directory}/logs-`),
+      INPUT_KINDS["a directory of logs"](steps),
+    );
+    const other = await startDebugger(input, options);
+    onTestFinished(async () => {
+      await other.server.close();
+      await other.traceDebugger.close();
+    });
+    const otherPage = await openPage(other.server.url);
+    await otherPage
+      .getByRole("region", { name: "Next event of each log" })
+      .getByRole("button", { name: "Take first" })
+      .click();
+    await otherPage.getByRole("link", { name: "Go to the failing event" }).click();
+    expect(await otherPage.getByRole("region", { name: "Failure" }).innerText()).toContain("n = count");
+    expect(await otherPage.locator(".panel section .logged").innerText()).toBe(JSON.stringify(steps[0]));
   });
 
   test("lays out a narrow report so that nothing hides the failure", { tags: "nightly" }, async () => {

@@ -267,9 +267,9 @@ export const TRACE_CODES = {
     "Use the check command, which searches for a linearization.",
   ),
   TRC068: code(
-    "several runs",
-    "a log contains several runs, and this command accepts only one",
-    "Copy the lines of one run into a separate file.",
+    "unknown run",
+    "a path ends with the name of a run, but its logs have no such run",
+    'Name the run as reports do, such as "orders.log (order-17)".',
   ),
   TRC069: code(
     "an interleaving does not match",

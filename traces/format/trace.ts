@@ -20,8 +20,8 @@ export interface Trace {
    * order.
    */
   readonly order?: RunOrder;
-  /** Set if the events are in the order of their lines, which need not be that of their steps. */
-  readonly needsMerge?: true;
+  /** Set if a search has ordered the events: the relation of the run that it searched, and their indexes in that run. */
+  readonly interleaving?: { readonly of: RunOrder; readonly indexes: readonly number[] } | undefined;
   /** The timeline of the run, as returned by `fromRun` in the config file. */
   readonly story?: readonly TimelineEntry[];
   /** The choices in the file that match no parameter in the spec, such as `pay.amount`. */

@@ -18,12 +18,17 @@ export const processIndexes = (processes: RunOrder["processes"]): ArrayLike<numb
   return indexes;
 };
 
-/** Returns whether the happens-before relation is a total order. */
-export const isTotalOrder = ({ processes, predecessors }: RunOrder): boolean => {
+/** Creates a function that returns whether an event happens after the one that is listed before it. */
+export const createNeighborCheck = ({ processes, predecessors }: RunOrder): ((index: number) => boolean) => {
   const processOf = processIndexes(processes);
-  return predecessors.every(
-    (direct, index) => index === 0 || processOf[index] === processOf[index - 1] || direct.includes(index - 1),
-  );
+  return (index) =>
+    processOf[index] === processOf[index - 1] || predecessors[index]?.includes(index - 1) === true;
+};
+
+/** Returns whether the happens-before relation is a total order. */
+export const isTotalOrder = (order: RunOrder): boolean => {
+  const followsPrevious = createNeighborCheck(order);
+  return order.predecessors.every((_, index) => index === 0 || followsPrevious(index));
 };
 
 /**

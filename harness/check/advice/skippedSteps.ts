@@ -5,7 +5,8 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { createNameFinder } from "../../words.ts";
 import type { SkippedStep } from "../checkReport.ts";
 import { mapConverters } from "../input/mapConverters.ts";
-import { readRuns, type MergedRun } from "../input/mergedRuns.ts";
+import { type MergedRun } from "../input/mergedRuns.ts";
+import { readRuns } from "../input/runReader.ts";
 
 /** The number of kinds that are reported for each action. */
 const MAX_KINDS = 5;

@@ -26,7 +26,7 @@ export interface AdviceEntry {
 
 export interface AdviceSession extends ValidationSession {
   /** Reads a run again by its name in reports. Returns null if it is too large, or no longer readable. */
-  readonly readRun: (trace: ValidatedTrace) => Promise<Trace | null>;
+  readonly traceOf: (trace: ValidatedTrace) => Promise<Trace | null>;
   /** Finds the skipped records in the logs of a run that have the name of one of the actions. */
   readonly findSkipped: (
     trace: ValidatedTrace,
@@ -146,7 +146,7 @@ class Adviser {
   async #search(validated: ValidatedTrace): Promise<ConfigAdvice | null> {
     const { report, facts } = validated.outcome;
     const spec = this.#spec;
-    const trace = await this.#session.readRun(validated);
+    const trace = await this.#session.traceOf(validated);
     const source = trace && toTraceSource(trace, spec);
     if (trace === null || source?.ok !== true) return null;
     const { content, actions } = source.value.stats;

@@ -1,4 +1,4 @@
-import { isItfFile, isItfStart, isTraceStart } from "../../../traces/files/fileStart.ts";
+import { isItfFile, isItfStart, isTraceStart, readHeader } from "../../../traces/files/fileStart.ts";
 import { readTextPrefix } from "../../../traces/files/regularFile.ts";
 import type { LogConverter } from "../../../traces/logs/logEvent.ts";
 import { success, type Result, failure } from "../../../traces/problem.ts";
@@ -60,4 +60,16 @@ export const areLogs = async (files: readonly string[]): Promise<boolean> => {
   for (const file of files)
     if (declaredKind(file, (await readTextPrefix(file)) ?? "") !== undefined) return false;
   return true;
+};
+
+/** The `producer` of the traces that `fromRun` returns, and so of those that `debug`, `mutate` and `shrink` save. */
+export const FROM_RUN_PRODUCER = "tla-conformance/fromRun";
+
+/** Returns whether all files have a trace header, and if a producer is given, whether all headers name it. */
+export const areTraces = async (files: readonly string[], producer?: string): Promise<boolean> => {
+  for (const file of files) {
+    const header = await readHeader(file);
+    if (header === undefined || (producer !== undefined && header.producer?.name !== producer)) return false;
+  }
+  return files.length > 0;
 };

@@ -12,11 +12,11 @@ import {
   checkRotatedLogs,
   liveMergeWarnings,
   similarNameWarnings,
-  separateRotationWarnings,
   groupRotatedLogs,
   unreadRotationWarnings,
 } from "./logFiles.ts";
-import { findRuns, readRuns } from "./mergedRuns.ts";
+import { findRuns } from "./mergedRuns.ts";
+import { readRuns } from "./runReader.ts";
 
 let directory = "";
 beforeEach(() => {
@@ -147,10 +147,9 @@ it("warns when a merged run omits the trace of an earlier incarnation", async ()
   expect(await unreadRotationWarnings(files.slice(1), true)).toMatchObject([{ code: "TRC065" }]);
 });
 
-it("warns when a command reads the files of one log separately, or several runs as one", async () => {
+it("warns when live checking reads several runs as one", () => {
   const files = ["a.log.1", "a.log", "b.log"].map((name) => path.join(directory, name));
   for (const file of files) writeFileSync(file, "line\n");
-  expect(await separateRotationWarnings(files)).toMatchObject([{ code: "TRC065", file: files[1] }]);
   expect(liveMergeWarnings(files, undefined)).toMatchObject([{ code: "TRC065", file: files[1] }]);
   expect(liveMergeWarnings(files, true)).toEqual([]);
   expect(liveMergeWarnings(files.slice(1), undefined)).toEqual([]);

@@ -157,16 +157,6 @@ export const unreadRotationWarnings = async (
   return warnings;
 };
 
-/** Warns about rotated logs, for commands that read each file separately. */
-export const separateRotationWarnings = async (files: readonly string[]): Promise<readonly Problem[]> =>
-  (await unreadRotationWarnings([...currentFiles(files.filter((file) => !file.endsWith(".ndjson")))])).map(
-    (warning) => ({
-      ...warning,
-      repair:
-        "This command reads each file separately. If they are one log, concatenate them into one file first.",
-    }),
-  );
-
 /** Warns that `check --follow` treats all its files as one run, in cases where plain `check` might not. */
 export const liveMergeWarnings = (
   files: readonly string[],

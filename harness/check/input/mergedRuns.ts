@@ -33,7 +33,7 @@ import { readHeader } from "../../../traces/files/fileStart.ts";
 import { setsInitialState } from "./loggedStart.ts";
 import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
 import { fromAuthoredTrace } from "./authoredForms.ts";
-import { classifyFiles, converterOf } from "./fileKind.ts";
+import { areTraces, classifyFiles, converterOf, FROM_RUN_PRODUCER } from "./fileKind.ts";
 import type { MergedRun, ReadLogs } from "./run.ts";
 import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
 import { lineOrderOf } from "../../../traces/ordering/lineOrder.ts";
@@ -190,28 +190,24 @@ export const pathsForRun = async (
   return paths.length === 1 && paths[0] === name ? undefined : paths;
 };
 
-/** Reads and merges runs. A run that cannot be merged is omitted and reported as a problem. */
-export const readRuns = async (
-  runs: readonly (MergedRun | ReadLogs)[],
+/** Reads the logs of one input unless they have been read, and merges each of its runs that `ownsRun` selects. */
+export const mergeInput = async (
+  run: MergedRun | ReadLogs,
   spec: LoadedSpec,
   ownsRun: RunFilter = () => true,
 ) => {
-  const results: Result<readonly Trace[]>[] = [];
+  const names = new Set<string | undefined>();
+  const isSelected: RunFilter = (name, file) => {
+    names.add(name);
+    return ownsRun(name, file);
+  };
+  const read = "logs" in run ? run : { input: run, logs: await readRunTraces(run.files, spec) };
+  const { values, problems } = partitionResults([mergeLogs(read, spec, isSelected)]);
+  const baseName = runName(read.input);
   /** For logs that have several runs, the index of each by its name in reports, counting those of other shards. */
-  const positions = new Map<string, number>();
-  for (const run of runs) {
-    const names = new Set<string | undefined>();
-    const isSelected: RunFilter = (name, file) => {
-      names.add(name);
-      return ownsRun(name, file);
-    };
-    const read = "logs" in run ? run : { input: run, logs: await readRunTraces(run.files, spec) };
-    results.push(mergeLogs(read, spec, isSelected));
-    const baseName = runName(read.input);
-    if (names.size > 1)
-      for (const [index, name] of [...names].entries()) positions.set(nameInInput(baseName, name), index);
-  }
-  const { values, problems } = partitionResults(results);
+  const positions = new Map(
+    names.size > 1 ? [...names].map((name, index) => [nameInInput(baseName, name), index]) : [],
+  );
   return { traces: values.flat(), problems, positions };
 };
 
@@ -222,7 +218,11 @@ const mergeLogs = (run: ReadLogs, spec: LoadedSpec, ownsRun: RunFilter): Result<
   // The logs may have been read before SANY reported the module's name.
   const withSpecName = (trace: Trace): Trace => ({
     ...trace,
-    header: { ...trace.header, spec: spec.model.rootModule },
+    header: {
+      ...trace.header,
+      spec: spec.model.rootModule,
+      producer: trace.header.producer ?? { name: FROM_RUN_PRODUCER },
+    },
   });
   const traces = withoutUnsuccessfulHistories(runTraces.value.traces)
     .filter((trace) => ownsRun(trace.run, input.files[0] ?? ""))
@@ -238,7 +238,7 @@ const mergeLogs = (run: ReadLogs, spec: LoadedSpec, ownsRun: RunFilter): Result<
 const readRunTraces = async (files: readonly string[], spec: LoadedSpec): Promise<Result<RunTraces>> => {
   const { fromLog, fromRun } = spec.declarations ?? NO_DECLARATIONS;
   const records = collectRecordsFor(spec);
-  if (fromLog !== undefined && fromRun !== undefined)
+  if (fromLog !== undefined && fromRun !== undefined && !(await areTraces(files, FROM_RUN_PRODUCER)))
     return readRunLogs(files, { spec: spec.model.rootModule, fromLog, fromRun }, records);
   const logs = await Promise.all(
     groupRotatedFiles(files).logs.map((log) => readLogFiles(log, spec, records?.addLog())),
@@ -285,10 +285,8 @@ export const mergeOptionsFor = (
  * Adds the happens-before relation to a trace in memory that needs it. Any other such trace, like an interleaving that
  * the search has found, is meant to be validated in the order of its events.
  */
-export const withOrder = (run: Trace, spec: LoadedSpec): Result<Trace> => {
-  if (run.order !== undefined) return success(run);
-  const { needsMerge, ...trace } = run;
-  if (!(needsMerge ?? hasLateEvents(trace.events))) return success(trace);
+export const withOrder = (trace: Trace, spec: LoadedSpec, needsOrder = hasLateEvents): Result<Trace> => {
+  if (trace.order !== undefined || !needsOrder(trace.events)) return success(trace);
   const { skew, silent } = spec.declarations ?? NO_DECLARATIONS;
   const log = lineOrderOf(trace, skew) === "possible" ? withoutUnloggedPredecessors(trace) : trace;
   return mergeWithClocks([log], spec, (clockOwner) => {

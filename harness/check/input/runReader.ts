@@ -1,3 +1,4 @@
+import { readTrace } from "../../../traces/format/decode.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { success, type Problem, type Result } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
@@ -12,8 +13,10 @@ import {
   openFileSource,
   toTraceSource,
   type TraceSource,
+  withHeader,
   withItfChoices,
 } from "./traceSource.ts";
+import { fromAuthoredTrace } from "./authoredForms.ts";
 import { classifyFiles } from "./fileKind.ts";
 
 /** Says where a source comes from. */
@@ -31,9 +34,9 @@ export interface Origin {
 export interface ReadOptions {
   readonly signal?: AbortSignal | undefined;
   /** Returns the scan of a file that was read while the spec was loading. */
-  readonly takeScan: (file: string) => Promise<Result<TraceSource>> | undefined;
+  readonly takeScan?: (file: string) => Promise<Result<TraceSource>> | undefined;
   /** Likewise for the logs of a run. */
-  readonly takePrefetchedLogs: (run: MergedRun) => Promise<ReadLogs["logs"]> | undefined;
+  readonly takePrefetchedLogs?: (run: MergedRun) => Promise<ReadLogs["logs"]> | undefined;
   /** Selects the runs of this shard. */
   readonly ownsRun?: RunFilter | undefined;
 }
@@ -82,7 +85,7 @@ export class RunReader {
     const open = async (file: string): Promise<Result<TraceSource | undefined>> => {
       const opened = await openFileSource(file, spec, {
         kind: kinds.get(file),
-        prefetched: takeScan(file),
+        prefetched: takeScan?.(file),
         signal,
         mayKeepEvents,
       });
@@ -97,11 +100,13 @@ export class RunReader {
   }
 
   /** Reads all other runs into memory, and orders their events. Returns undefined if there are none. */
-  async readMerged(spec: LoadedSpec): Promise<Sources | undefined> {
+  async readMerged(
+    spec: LoadedSpec,
+  ): Promise<(Sources & { readonly origins: readonly MergedOrigin[] }) | undefined> {
     const runs = this.#runs.filter((run) => !isFile(run) || this.#concurrentFiles.has(run));
     if (runs.length === 0) return undefined;
     // Most checks do not need to merge logs.
-    const { readRuns, withOrder } = await import("./mergedRuns.ts");
+    const { mergeInput, withOrder } = await import("./mergedRuns.ts");
     const origins: MergedOrigin[] = [];
     for (const run of runs) {
       if (isTrace(run)) {
@@ -111,13 +116,14 @@ export class RunReader {
         continue;
       }
       const logs = await this.#take(run);
-      const { traces, problems, positions } = await readRuns([logs], spec, this.#options.ownsRun);
+      const { traces, problems, positions } = await mergeInput(logs, spec, this.#options.ownsRun);
       for (const trace of traces)
         origins.push({ run, trace, logs: inputOf(logs), position: positions.get(trace.file) });
       this.errors.push(...problems);
     }
     this.count += origins.length - runs.length;
     return {
+      origins,
       bytes: origins.reduce((sum, { trace }) => sum + trace.events.length * EVENT_BYTES, 0),
       entries: this.#prepare(origins, ({ trace }) => Promise.resolve(toTraceSource(trace, spec))),
     };
@@ -131,7 +137,7 @@ export class RunReader {
       return opened;
     }
     if ("logs" in run) return run;
-    const logs = await this.#options.takePrefetchedLogs(run);
+    const logs = await this.#options.takePrefetchedLogs?.(run);
     return logs === undefined ? run : { input: run, logs };
   }
 
@@ -155,3 +161,25 @@ export class RunReader {
     }
   }
 }
+
+/** Returns all runs of a `RunReader` in memory, as they were logged, and the spec that they need. */
+export const readRuns = async (
+  runs: readonly Run[],
+  loadedSpec: LoadedSpec,
+  ownsRun?: RunFilter,
+): Promise<{
+  readonly spec: LoadedSpec;
+  readonly traces: readonly Trace[];
+  readonly problems: readonly Problem[];
+}> => {
+  const reader = new RunReader(runs, { ownsRun });
+  const { spec, entries } = await reader.readFiles(loadedSpec);
+  const traces: Trace[] = [];
+  for await (const [{ file, logged }] of entries) {
+    const trace = logged === undefined ? await readTrace(file) : success(logged);
+    if (trace.ok) traces.push(fromAuthoredTrace(withHeader(trace.value, spec), spec));
+    else reader.errors.push(...trace.problems);
+  }
+  for (const { trace } of (await reader.readMerged(loadedSpec))?.origins ?? []) traces.push(trace);
+  return { spec, traces, problems: reader.errors };
+};

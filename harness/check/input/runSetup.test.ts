@@ -5,7 +5,7 @@ import type { LogEvent } from "../../../traces/logs/logEvent.ts";
 import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { withTempDir } from "../fixtures/validate.ts";
-import { readRuns } from "./mergedRuns.ts";
+import { readRuns } from "./runReader.ts";
 import { openFileSource } from "./traceSource.ts";
 
 const specWith = (declarations: Partial<Declarations>) =>

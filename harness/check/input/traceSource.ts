@@ -1,9 +1,5 @@
 import { type Problem, type Result, failure, success } from "../../../traces/problem.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
-import { traceProblem } from "../../../traces/format/codes.ts";
-import { joinOperations } from "../../../traces/histories/operations.ts";
-import { lineOrderOf } from "../../../traces/ordering/lineOrder.ts";
-import { findOverlap } from "../../../traces/ordering/lineOrderChecks.ts";
 import { withoutUnloggedPredecessors } from "../../../traces/ordering/unloggedPredecessors.ts";
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../../../traces/format/trace.ts";
 import { listCursor, scanTraceFile, type EventCursor } from "../../../traces/files/traceFile.ts";
@@ -32,7 +28,6 @@ import { heldRunProblem } from "./heldRuns.ts";
 import { FileInspector } from "./fileInspector.ts";
 import { checkRun, checkStart, startWarnings } from "./loggedStart.ts";
 import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
-import { fromAuthoredTrace } from "./authoredForms.ts";
 import { quintLabelsOf } from "./quintLabels.ts";
 import { classifyFile, type FileKind } from "./fileKind.ts";
 import { prepareSingleLog } from "./singleLog.ts";
@@ -63,8 +58,8 @@ export interface TraceSource {
   readonly mapping?: Omit<MappedTrace, "trace">;
   /** The warnings that say what a logged start assumes. */
   readonly assumptions?: readonly Problem[];
-  /** The trace as it was logged, if it has sets of ids. */
-  readonly withIdSets?: Trace | undefined;
+  /** The trace as it was logged. Absent for a file that is streamed. */
+  readonly logged?: Trace;
   readonly read: () => EventCursor;
 }
 
@@ -261,7 +256,7 @@ export const toTraceSource = (loggedTrace: Trace, spec: LoadedSpec): Result<Trac
     stats,
     mapping,
     assumptions: startWarnings(events, spec),
-    withIdSets: loggedTrace.idSets && loggedTrace,
+    logged: loggedTrace,
     read: () => listCursor(events),
   });
 };
@@ -271,45 +266,11 @@ export const EVENT_BYTES = 150;
 
 type Spec = Pick<LoadedSpec, "behaviour" | "declarations" | "model" | "modelValues" | "modules" | "shape">;
 
-/** Reads a trace, or a log with a single run that `fromLog` converts. */
-export const readRun = async (file: string, spec: LoadedSpec): Promise<Result<Trace>> => {
-  const records = collectRecordsFor(spec);
-  const logRuns = await readAsLog(file, await classifyFile(file, spec), spec, records?.addLog());
-  const runs = logRuns ?? toTraceList(await readTrace(file));
-  if (!runs.ok) return runs;
-  const [trace, ...otherRuns] = logRuns === undefined ? runs.value.map(withJoinedOperations) : runs.value;
-  if (trace === undefined || otherRuns.length > 0)
-    return failure(traceProblem("TRC068", { file }, `this log has ${runs.value.length} runs`));
-  const line = findOverlap(trace.events)?.line;
-  if (line === undefined) {
-    const isSequential = lineOrderOf(trace, spec.declarations?.skew) === "only";
-    const run = withHeader(isSequential ? trace : { ...trace, needsMerge: true }, spec);
-    return withRunSetup(fromAuthoredTrace(run, spec), records?.of(trace.run), spec);
-  }
-  const message =
-    "this event starts before an earlier operation returns, so the line order does not determine the order of the steps";
-  return failure(traceProblem("TRC067", { file, line }, message));
-};
-
 /** Gives a trace without a header the name of its spec, so that it can be merged and written. */
 export const withHeader = (trace: Trace, { model }: Pick<LoadedSpec, "model">): Trace =>
   trace.header.spec === OMITTED_HEADER.spec
     ? { ...trace, header: { ...trace.header, spec: model.rootModule } }
     : trace;
-
-/**
- * Joins invocations with their responses and renumbers the events, so that reports count operations rather
- * than lines.
- */
-const withJoinedOperations = (trace: Trace): Trace => {
-  const joined = joinOperations(trace);
-  if (joined === trace) return trace;
-  const events = joined.events.map(({ event, ...located }, index) => ({
-    ...located,
-    event: { ...event, seq: index + 1 },
-  }));
-  return { ...joined, events };
-};
 
 /**
  * Reads the runs in a log or ITF file. Returns undefined for a trace file, and for a log if no `fromLog` is

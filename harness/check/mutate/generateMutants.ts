@@ -33,6 +33,7 @@ import { isItfValue } from "../../../traces/format/validateLine.ts";
 import { leafOccurrences, parametersOf } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { tokenizeCfg } from "../../spec/load/cfg.ts";
+import { createNeighborCheck } from "../../../traces/ordering/runOrder.ts";
 import { toModuleEvent } from "../input/authoredForms.ts";
 
 /** Selects which mutants to generate. */
@@ -270,8 +271,31 @@ const swaps = ({ event, next }: EventPair): readonly EventMutation[] => {
   const description = ` and ${describeEvent(next)} are swapped`;
   const survivalExplanation =
     "the swap is not detected, although the order of the two events affects the state";
-  return [{ change: description, means: survivalExplanation, removed: 2, added: () => [next, event] }];
+  return [
+    {
+      change: description,
+      means: survivalExplanation,
+      removed: 2,
+      added: () => [withTimesOf(event, next), withTimesOf(next, event)],
+    },
+  ];
 };
+
+const TIMES = new Set(["at", "began", "ended"]);
+
+/** Times stay in their place, because they would otherwise restore the order. */
+const withTimesOf = (place: TraceEvent, event: TraceEvent): RawEvent =>
+  Object.fromEntries([
+    ...Object.entries(event).filter(([name]) => !TIMES.has(name)),
+    ...Object.entries(place).filter(([name]) => TIMES.has(name)),
+  ]);
+
+/** Yields the swaps of events that the logs order. Swapping concurrent events would leave the run unchanged. */
+function* orderedSwaps(trace: Trace, context: OperatorContext): Generator<Edit> {
+  const followsPrevious = trace.order && createNeighborCheck(trace.order);
+  for (const edit of atEachEvent(swaps)(trace, context))
+    if (followsPrevious?.(edit.before + 1) !== false) yield edit;
+}
 
 /**
  * Replaces the action with another action of the spec. Arguments that the new action does not have are
@@ -451,7 +475,7 @@ const misspell = (name: string): string => {
 const EDITS: Readonly<Record<OperatorName, (trace: Trace, context: OperatorContext) => Iterable<Edit>>> = {
   delete: atEachEvent(deletions),
   duplicate: atEachEvent(duplications),
-  swap: atEachEvent(swaps),
+  swap: orderedSwaps,
   rename: atEachEvent(renames),
   value: atEachEvent(wrongValues),
   argument: atEachEvent(wrongArguments),

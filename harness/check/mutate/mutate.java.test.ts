@@ -30,7 +30,7 @@ const mutateAll = (lists: readonly (readonly DraftEvent[])[], seed = 1): Promise
       await writeFile(file, encodeTrace(makeTrace(lists[index] ?? [])));
     const spec = await loadValve(directory);
     const session = createTestSession(path.join(directory, "run"));
-    const report = await mutate(files, spec, { session, operators: OPERATORS, limit: 200, seed });
+    const report = await mutate({ runs: files }, spec, { session, operators: OPERATORS, limit: 200, seed });
     const baseName = ({ file }: { readonly file: string }): string => path.basename(file);
     return {
       ...report,

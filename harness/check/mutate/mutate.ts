@@ -1,5 +1,5 @@
 import path from "node:path";
-import { partitionResults, success, type Problem, type Result } from "../../../traces/problem.ts";
+import { partitionResults, type Problem } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import { expandTrace } from "../input/composition.ts";
@@ -7,7 +7,9 @@ import { completeVocabulary } from "../module/vocabulary.ts";
 import { buildCheckReport } from "../result/validationResult.ts";
 import { validateTraces, type RunSession } from "../validateTraces.ts";
 import type { CheckReport, TraceReport } from "../checkReport.ts";
-import { readRun } from "../input/traceSource.ts";
+import { openRuns, type OpenedRun, type RunInput } from "../openRuns.ts";
+import { toOriginal, withOriginalOrder } from "./mutantOrder.ts";
+import { toSequentialTrace } from "../../../traces/ordering/sequentialTrace.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { generateMutants, type MutantOptions, createOperatorContext } from "./generateMutants.ts";
 import {
@@ -32,23 +34,19 @@ export interface MutateOptions extends MutantOptions {
  * Mutation-tests trace validation: mutates conforming traces and reports how many of the mutants are
  * rejected.
  */
-export const mutate = (
-  files: readonly (string | Trace)[],
-  spec: LoadedSpec,
-  options: MutateOptions,
-): Promise<MutateReport> =>
-  withEvaluatorPool(options.session, (session) => mutateInPool(files, spec, { ...options, session }));
+export const mutate = (input: RunInput, spec: LoadedSpec, options: MutateOptions): Promise<MutateReport> =>
+  withEvaluatorPool(options.session, (session) => mutateInPool(input, spec, { ...options, session }));
 
-const mutateInPool: typeof mutate = async (files, spec, options) => {
+const mutateInPool: typeof mutate = async (input, loadedSpec, options) => {
   const startTime = performance.now();
   const { session, seed, limit, operators } = options;
-  const { values: traces, problems } = partitionResults(await readOriginals(files, spec));
-  const runDir = path.join(session.runDir, "originals");
-  const originalsReport = buildCheckReport(
-    await validateTraces(traces, spec, { ...session, runDir, includeLikelyCauses: false }),
-  );
-  const verdicts = new Map(originalsReport.traces.map(({ file, verdict }) => [file, verdict]));
-  const originals = traces.filter(({ file }) => verdicts.get(file) === "conforms");
+  const firstSession = {
+    ...session,
+    runDir: path.join(session.runDir, "originals"),
+    includeLikelyCauses: false,
+  };
+  const { spec, report: originalsReport, runs } = await openRuns(input, loadedSpec, firstSession);
+  const { values: originals, problems } = selectOriginals(runs, spec);
   // With the names of the originals, the module that has validated them also serves their mutants.
   const segments = originals.map((trace) => expandTrace(trace, spec));
   const vocabulary = completeVocabulary(segments, spec);
@@ -99,15 +97,12 @@ const mutateInPool: typeof mutate = async (files, spec, options) => {
   };
 };
 
-const readOriginals = async (
-  files: readonly (string | Trace)[],
-  spec: LoadedSpec,
-): Promise<readonly Result<Trace>[]> => {
-  const results: Result<Trace>[] = [];
-  for (const file of files)
-    results.push(typeof file === "string" ? await readRun(file, spec) : success(file));
-  return results.map((read) => (read.ok ? mapKeepingDigits(read.value, spec, "mutate") : read));
-};
+const selectOriginals = (runs: readonly OpenedRun[], spec: LoadedSpec) =>
+  partitionResults(
+    runs
+      .filter(({ report }) => report.verdict === "conforms")
+      .map((run) => mapKeepingDigits(toOriginal(run), spec, "mutate")),
+  );
 
 /** Counts the results by outcome. The score excludes equivalent and inconclusive mutants. */
 const tally = (results: readonly MutantResult[]): Tally => {
@@ -217,7 +212,11 @@ export const validateChunk = async (
       accumulator.results.push(createResult(mutant, "equivalent", comparison));
       continue;
     }
-    const saveResult = await saveSurvivor?.(mutant, trace);
+    const isMerged = (trace.interleaving ?? mutant.original.interleaving) !== undefined;
+    const saveResult = await saveSurvivor?.(
+      mutant,
+      isMerged ? toSequentialTrace(trace, spec.declarations?.skew) : trace,
+    );
     if (typeof saveResult === "object") accumulator.problems.push(saveResult);
     accumulator.results.push(createResult(mutant, "survived"));
     accumulator.survivors.push(
@@ -233,9 +232,10 @@ const createSurvivorReport = (
 ): SurvivorReport => {
   // An inserted event duplicates the event before it, so report the position of that event.
   const event = removed === 0 ? before : before + 1;
-  const line = original.events[event - 1]?.line ?? event + 1;
+  const { line = event + 1, file = original.file } = original.events[event - 1] ?? {};
   return {
-    file: original.file,
+    file,
+    ...(file !== original.file && { run: original.file }),
     line,
     event,
     operator,
@@ -259,15 +259,18 @@ const findSurvivors = async (
   const decoded: Survivor[] = [];
   for (const mutant of mutants) {
     const trace = await decodeTrace(mutant.name, encodeMutant(mutant), { ignoresTimes: true });
-    if (trace.ok) decoded.push({ mutant, trace: { ...trace.value, needsMerge: mutant.original.needsMerge } });
+    if (trace.ok) decoded.push({ mutant, trace: withOriginalOrder(trace.value, mutant) });
     else accumulator.results.push(createResult(mutant, "refused", trace.problems[0]?.code));
   }
   if (decoded.length === 0) return [];
   const traces = decoded.map(({ trace }) => trace);
   // Skip the explanations, because the report does not show why a mutant was killed.
-  const report = buildCheckReport(
-    await validateTraces(traces, spec, { ...session, includeLikelyCauses: false, reasons: "none" }),
-  );
+  const validation = await validateTraces(traces, spec, {
+    ...session,
+    includeLikelyCauses: false,
+    reasons: "none",
+  });
+  const report = buildCheckReport(validation);
   accumulator.runs += report.tlc.runs;
   const names = new Set(decoded.map(({ mutant }) => mutant.name));
   accumulator.problems.push(...report.errors.filter(({ file = "" }) => !names.has(file)));
@@ -279,7 +282,8 @@ const findSurvivors = async (
     const error = errors.get(mutant.name);
     const trace = reports.get(mutant.name);
     if (error !== undefined) accumulator.results.push(createResult(mutant, "refused", error.code));
-    else if (trace?.verdict === "conforms") accepted.push(survivor);
+    else if (trace?.verdict === "conforms")
+      accepted.push({ mutant, trace: validation.reordered.get(mutant.name) ?? survivor.trace });
     else accumulator.results.push(classifyNonconforming(mutant, trace));
   }
   return accepted;
@@ -303,7 +307,9 @@ const classifyNonconforming = (mutant: Mutant, report: TraceReport | undefined):
   if (report === undefined) return createResult(mutant, "inconclusive", "validation produced no verdict");
   const { verdict, divergence, reason = "TLC did not finish" } = report;
   if (verdict !== "diverges" || divergence === undefined) return createResult(mutant, "inconclusive", reason);
-  return createResult(mutant, divergence.event <= mutant.edit.before + 1 ? "there" : "later");
+  // The search renumbers the events of a concurrent run. Line 1 is the header.
+  const event = mutant.original.order === undefined ? divergence.event : divergence.line - 1;
+  return createResult(mutant, event <= mutant.edit.before + 1 ? "there" : "later");
 };
 
 /**
@@ -356,8 +362,10 @@ export interface Tally extends Readonly<Record<MutantOutcome, number>> {
 
 /** A mutant that conforms and is not known to be equivalent to its original. */
 export interface SurvivorReport {
-  /** The file of the original trace. `line` and `event` locate the mutated event in it. */
+  /** `file` and `line` locate the mutated event, and `event` is its number in the matching order of the original. */
   readonly file: string;
+  /** The name of the original, if it differs from `file`. */
+  readonly run?: string;
   readonly line: number;
   readonly event: number;
   readonly operator: OperatorName;

@@ -87,7 +87,7 @@ describe.skipIf(!toolchain.ok)("a spec whose variables have short, common names"
         path.join(directory, "valid"),
       );
       const options = { operators: ["drop", "duplicate"], limit: 20, seed: 1 } as const;
-      mutationReport = await mutate(files, spec, {
+      mutationReport = await mutate({ runs: files }, spec, {
         session: createTestSession(path.join(directory, "mutate")),
         ...options,
       });

@@ -29,7 +29,7 @@ const shrinkEvents = (
       return out;
     };
     const session = createTestSession(path.join(directory, "run"), overrides);
-    const report = await shrink(file, spec, { session, write });
+    const report = await shrink({ runs: [file] }, spec, { session, write });
     const text = report.shrunk === null ? "" : await readFile(out, "utf8");
     return { report, lines: text.trimEnd().split("\n").slice(1) };
   });

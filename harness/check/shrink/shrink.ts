@@ -1,11 +1,11 @@
-import { success, type Problem } from "../../../traces/problem.ts";
+import path from "node:path";
+import type { Problem } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import { expandTrace } from "../input/composition.ts";
 import { completeVocabulary, loggedVocabulary, type Vocabulary } from "../module/vocabulary.ts";
 import { createCostMeter } from "../result/validationResult.ts";
 import type { RunSession } from "../validateTraces.ts";
-import { readRun, toTraceList } from "../input/traceSource.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import {
   validateInDirectory,
@@ -27,8 +27,11 @@ import {
   type ShrinkReport,
   type ShrunkTraceSummary,
 } from "./phases.ts";
-import { readHistories, shrinkHistory } from "./shrinkHistory.ts";
-import { withFixedOrder } from "./fixedOrder.ts";
+import { isShrunkAsHistory, shrinkHistory } from "./shrinkHistory.ts";
+import { openRuns, type RunInput } from "../openRuns.ts";
+import { withOrder } from "../input/mergedRuns.ts";
+import { toSequentialTrace } from "../../../traces/ordering/sequentialTrace.ts";
+import { hasOperations } from "../../../traces/ordering/times.ts";
 
 export interface ShrinkOptions {
   readonly session: RunSession;
@@ -36,36 +39,40 @@ export interface ShrinkOptions {
   readonly write: (trace: Trace) => Promise<string | Problem>;
 }
 
-/** Searches for the shortest trace that diverges for the same reason as the trace in `file`. */
-export const shrink = (file: string, spec: LoadedSpec, options: ShrinkOptions): Promise<ShrinkReport> =>
-  withEvaluatorPool(options.session, (session) => shrinkInPool(file, spec, { ...options, session }));
+/** Searches for the shortest trace that diverges for the same reason as the first diverging run of the input. */
+export const shrink = (input: RunInput, spec: LoadedSpec, options: ShrinkOptions): Promise<ShrinkReport> =>
+  withEvaluatorPool(options.session, (session) => shrinkInPool(input, spec, { ...options, session }));
 
-const shrinkInPool: typeof shrink = async (file, spec, options) => {
+const shrinkInPool: typeof shrink = async (input, loadedSpec, options) => {
   const total = createCostMeter();
-  const session = { ...options.session, total, vocabulary: allVariables(spec) };
-  const histories = await readHistories(file, spec);
-  const readResult = histories.length > 0 ? success(histories) : toTraceList(await readRun(file, spec));
-  const traces = readResult.ok ? await withFixedOrder(readResult.value, spec, session) : [];
-  const report = await validateInDirectory("original", traces, spec, session);
-  const { divergence, file: name } = report.traces.find(({ verdict }) => verdict === "diverges") ?? {};
-  const trace = traces.find((candidate) => candidate.file === name);
-  const original = trace && divergence ? { trace, divergence } : null;
-  const shrinkOriginal = histories.length > 0 ? shrinkOperations : shrinkDiverging;
+  const session = { ...options.session, total, vocabulary: allVariables(loadedSpec) };
+  const runDir = path.join(session.runDir, "original");
+  const { spec, report, runs } = await openRuns(input, loadedSpec, {
+    ...session,
+    runDir,
+    includeLikelyCauses: false,
+  });
+  total.runs += report.tlc.runs;
+  const run = runs.find((candidate) => candidate.report.verdict === "diverges");
+  const { file = "", divergence } = run?.report ?? {};
   let result = EMPTY_RESULT;
   if (divergence?.unmet) result = notShrunk(file, "removing an event could itself leave an obligation unmet");
-  else if (original !== null) {
+  else if (run && divergence) {
     // With the names of the original, the module that has validated it also serves all candidates.
-    const segment = expandTrace(original.trace, spec);
+    const segment = expandTrace(run.logged, spec);
     const vocabulary = completeVocabulary([segment], spec, session.vocabulary);
-    result = await shrinkOriginal(original, spec, { ...session, vocabulary }, options.write);
+    const isHistory = isShrunkAsHistory(run.logged, spec);
+    const shrinkRun = isHistory ? shrinkOperations : run.logged.order ? shrinkInterleaving : shrinkDiverging;
+    const original = { trace: isHistory ? run.logged : run.trace, divergence };
+    result = await shrinkRun(original, spec, { ...session, vocabulary }, options.write);
   }
   return {
     command: "shrink",
     verdict: report.verdict,
-    original: original && { file, ...sizeOfTrace(original), divergence: original.divergence },
+    original: run && divergence ? { file, ...sizeOfTrace(run), divergence } : null,
     shrunk: result.shrunk,
     steps: result.steps,
-    errors: [...(readResult.ok ? [] : readResult.problems), ...report.errors, ...result.errors],
+    errors: [...report.errors, ...result.errors],
     durationMs: Math.round(performance.now() - total.started),
     interrupted: isAborted(session),
     warnings: [...report.warnings, ...(result.warnings ?? [])],
@@ -92,7 +99,9 @@ const notShrunk = (file: string, reason: string): ShrinkResult => ({
 });
 
 const shrinkOperations: typeof shrinkDiverging = async (original, spec, session, write) => {
-  const trace = await shrinkHistory(original.trace, spec, session);
+  const history = withOrder(original.trace, spec, hasOperations);
+  if (!history.ok) return { ...EMPTY_RESULT, errors: history.problems };
+  const trace = await shrinkHistory(history.value, spec, session);
   if (trace === null)
     return notShrunk(original.trace.file, "the conflicting operations were not found within the limits");
   const file = await write(trace);
@@ -108,6 +117,15 @@ const shrinkOperations: typeof shrinkDiverging = async (original, spec, session,
     steps: [{ step: "operations", ...size }],
     errors,
   };
+};
+
+/** Fixes the order with the longest matching prefix. Otherwise removing an event would change how far others can move. */
+const shrinkInterleaving: typeof shrinkDiverging = async (original, spec, session, write) => {
+  const trace = toSequentialTrace(original.trace, spec.declarations?.skew);
+  const { traces, errors } = await validateInDirectory("order", [trace], spec, session);
+  const divergence = traces[0]?.divergence;
+  if (divergence !== undefined) return shrinkDiverging({ trace, divergence }, spec, session, write);
+  return { ...notShrunk(trace.file, "its longest matching order was not confirmed to diverge"), errors };
 };
 
 const shrinkDiverging = async (

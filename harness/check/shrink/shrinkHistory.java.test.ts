@@ -28,7 +28,7 @@ const shrinkLog = (lines: Log, options: Options = {}) =>
       await writeFile(output, encodeTrace(trace));
       return output;
     };
-    const report = await shrink(input, spec, { session: createTestSession(root), write });
+    const report = await shrink({ runs: [input] }, spec, { session: createTestSession(root), write });
     return { report, kept };
   });
 

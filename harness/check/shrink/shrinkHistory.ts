@@ -5,24 +5,16 @@ import { hasOperations } from "../../../traces/ordering/times.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { findAnomalies, isRefutedHistory } from "../explain/anomaly.ts";
 import { expandTrace } from "../input/composition.ts";
-import { findRuns, readRuns } from "../input/mergedRuns.ts";
+import { latestFiles } from "../../../traces/files/rotatedLogs.ts";
 import { withNodeClocks } from "../input/nodeClocks.ts";
 import { mapValues } from "../input/values/mapValues.ts";
 import { searchBatch } from "../search/searchBatch.ts";
 import type { ShrinkSession } from "./candidates.ts";
 
-/**
- * Reads the histories in a file or directory. Returns none if it contains anything else, or logs whose times
- * would not mean the same in a single file.
- */
-export const readHistories = async (file: string, spec: LoadedSpec): Promise<readonly Trace[]> => {
-  const runs = await findRuns([file]);
-  const { merge, skew } = spec.declarations ?? {};
-  const sharesClock = merge === true && skew === 0;
-  if (!runs.ok || runs.value.some(({ files }) => files.length > 1 && !sharesClock)) return [];
-  const { traces, problems } = await readRuns(runs.value, spec);
-  return problems.length === 0 && traces.every(({ events }) => hasOperations(events)) ? traces : [];
-};
+/** Returns whether a run has operations, and their times would mean the same in a single file. */
+export const isShrunkAsHistory = ({ events }: Trace, { declarations }: LoadedSpec): boolean =>
+  hasOperations(events) &&
+  (declarations?.skew === 0 || latestFiles([...new Set(events.map(({ file = "" }) => file))]).length === 1);
 
 /** Ids and clocks are omitted, because they would refer to operations that have been removed. */
 const KEPT_FIELDS = new Set([

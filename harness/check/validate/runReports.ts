@@ -101,10 +101,14 @@ const createRunDescriber = (spec: LoadedSpec) => {
 };
 
 /** Returns the run with its events renumbered in the order that the search found. */
-const reorderTrace = ({ file, header, gap, events }: Trace, order: readonly OrderedEvent[]): Trace => ({
+const reorderTrace = (
+  { file, header, gap, events, order: of }: Trace,
+  order: readonly OrderedEvent[],
+): Trace => ({
   file,
   header,
   gap,
+  interleaving: of && { of, indexes: order.map(({ index }) => index) },
   events: order.flatMap(({ index, tookEffect }, position) => {
     const located = events[index];
     if (located === undefined) return [];

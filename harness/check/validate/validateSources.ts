@@ -28,7 +28,7 @@ export const validateSources = async (
   { entries, bytes }: Sources,
   spec: LoadedSpec,
   { verdicts, ...options }: MeteredSession,
-  onDecided: (trace: DecidedTrace, withIdSets?: TraceSource["withIdSets"]) => void,
+  onDecided: (trace: DecidedTrace, withIdSets?: TraceSource["logged"]) => void,
 ): Promise<Problems> => {
   // A source holds a whole parsed file, so it must not outlive its search.
   const origins = new WeakMap<TraceSource, Origin>();
@@ -51,7 +51,7 @@ export const validateSources = async (
     if (origin === undefined) throw new Error(`${source.file} was searched, but not read`);
     onDecided(
       { ...origin, file: source.file, outcome, order: source.order && lastSegment.order },
-      source.withIdSets,
+      source.logged?.idSets && source.logged,
     );
   };
   const session = { ...options, coverage: options.coverage === true ? planCoverage(spec) : undefined };

@@ -2,10 +2,7 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Result } from "../../../traces/problem.ts";
-import { buildCheckReport } from "../../check/result/validationResult.ts";
-import { validateTraces } from "../../check/validateTraces.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
-import { readRun } from "../../check/input/traceSource.ts";
 import { serveDebugger, type DebugServer } from "../../debug/browser/server.ts";
 import { Debugger } from "../../debug/debugger.ts";
 import type { SystemSettings } from "../../debug/save.ts";
@@ -16,18 +13,22 @@ import { write } from "../../report/html/page.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { catchProblems, defineCommand, commandError, orFail, usageError } from "../session/command.ts";
 import type { Project } from "../config/project.ts";
-import { openProject, type OpenedProject } from "../session/openProject.ts";
+import type { OpenedProject } from "../session/openProject.ts";
 import type { CommandContext, CommandResult, CommonOptions } from "../session/options.ts";
 import { createReportSources } from "../session/reportFormats.ts";
 import type { GraphOptions } from "../session/session.ts";
 import type { ReplayCommandOptions } from "./replay/random.ts";
 import { canOpenBrowser, openBrowser } from "./show.ts";
-import { readReportFile } from "../session/userFiles.ts";
+import { happensBeforeOf, openRuns, type RunInput } from "../../check/openRuns.ts";
+import { createLineReader } from "../../report/behaviour/caseBehaviour.ts";
+import { openInput, type InputOptions } from "./check/findInput.ts";
+import { readReportFile, readReportText } from "../session/userFiles.ts";
 import { mapKeepingDigits } from "../../check/input/values/mapValues.ts";
 import { parseQuintOptions } from "../session/quintOptions.ts";
 import { removeTemporary } from "../../tlc/removeTemporary.ts";
 
-interface DebugOptions extends GraphOptions, Pick<ReplayCommandOptions, "path" | "driver" | "mutant"> {
+interface DebugOptions
+  extends GraphOptions, InputOptions, Pick<ReplayCommandOptions, "path" | "driver" | "mutant"> {
   /**
    * Whether to use a terminal prompt. This is the default if no browser can be started or the commands are
    * piped in.
@@ -35,19 +36,19 @@ interface DebugOptions extends GraphOptions, Pick<ReplayCommandOptions, "path" |
   readonly terminal?: boolean;
 }
 
-/** Runs `tla-conformance debug TRACE` or `debug --path`. */
+/** Runs `tla-conformance debug TRACE|DIR ...` or `debug --path`. */
 export const debug = defineCommand(
   "debug",
   async (
-    file: string | undefined,
+    paths: readonly string[],
     debugOptions: DebugOptions,
     context: CommandContext,
   ): Promise<CommandResult> => {
     const { terminal, ...options } = debugOptions;
-    if ((file === undefined) === (options.path === undefined))
+    if ((paths.length === 0) === (options.path === undefined))
       throw usageError("USE003", "debug needs either a trace or --path", "See `debug --help`.");
     if (
-      file !== undefined &&
+      paths.length > 0 &&
       (options.driver ?? options.mutant ?? options.maxStates ?? options.maxDepth) !== undefined
     )
       throw usageError(
@@ -56,9 +57,9 @@ export const debug = defineCommand(
         "Omit them for a trace.",
       );
     const debugSession =
-      file === undefined
+      paths.length === 0
         ? await openPath(options, context)
-        : orFail(await openDebugger(file, options, context));
+        : orFail(await openDebugger(paths, options, context));
     if ("exitCode" in debugSession) return debugSession;
     const { traceDebugger } = debugSession;
     try {
@@ -95,13 +96,11 @@ interface DebugSession {
  * checked the trace.
  */
 export const openDebugger = (
-  file: string,
-  options: CommonOptions,
+  paths: readonly string[],
+  options: InputOptions,
   context: CommandContext,
 ): Promise<Result<DebugSession>> =>
-  catchProblems(async () =>
-    openTrace(file, await openProject("debug", options, context, { purpose: "traces" }), options),
-  );
+  catchProblems(async () => openTrace(await openInput("debug", paths, options, context), options));
 
 /** Opens the failure of a test path. If it has none, returns the result of its replay. */
 const openPath = async (
@@ -112,11 +111,14 @@ const openPath = async (
   const { result, trace } = await traceFailingPath(options, context);
   if (trace === undefined) return result;
   context.progress(`${result.text}\n`);
-  const opened = await openTrace(trace.file, trace, {
-    ...options,
-    config: undefined,
-    cfg: trace.project.cfgFile,
-  });
+  const opened = await openTrace(
+    { ...trace, input: { runs: [trace.file] } },
+    {
+      ...options,
+      config: undefined,
+      cfg: trace.project.cfgFile,
+    },
+  );
   if (opened.validationReport.verdict === "conforms")
     context.progress(
       "a trace cannot express this failure, so it conforms; the failing step is its last event\n",
@@ -125,28 +127,30 @@ const openPath = async (
 };
 
 const openTrace = async (
-  file: string,
-  { project, session, spec }: Omit<OpenedProject<never>, "input">,
+  { project, session, spec: loadedSpec, input }: OpenedProject<RunInput>,
   options: CommonOptions,
 ): Promise<DebugSession> => {
-  const verdicts = session.cache?.verdicts(spec, { coverage: false });
+  const verdicts = session.cache?.verdicts(loadedSpec, { coverage: false });
   // The debugger continues with the module that the validation has loaded.
   const evaluators = new EvaluatorPool();
   try {
-    const { reordered, ...validation } = await validateTraces([file], spec, {
-      ...session,
-      verdicts,
-      evaluators,
-    });
+    const opened = await openRuns(input, loadedSpec, { ...session, verdicts, evaluators });
     session.cache?.close();
-    // The operations of a history are shown in linearization order, or else in the order that matches the
-    // longest prefix.
-    const logged = reordered.get(file) ?? orFail(await readRun(file, spec));
-    const trace = orFail(mapKeepingDigits(logged, spec, "debug"));
-    const validationReport = buildCheckReport(validation);
-    const [report] = validationReport.traces;
-    if (report === undefined) throw commandError(...validationReport.errors);
-    const traceDebugger = new Debugger({ trace, report }, spec, {
+    const { spec, runs } = opened;
+    const { verdict, errors } = opened.report;
+    const run = runs.find(({ report }) => report.verdict === verdict) ?? runs[0];
+    // A run that cannot be read may be the one that the user is looking for.
+    if (run === undefined || (run.report.verdict === "conforms" && errors.length > 0))
+      throw commandError(...errors);
+    const { report } = run;
+    if (runs.length > 1)
+      session.progress(
+        `opening ${report.file}, of ${runs.length} runs; pass the name of another to open that\n`,
+      );
+    const trace = orFail(mapKeepingDigits(run.trace, spec, "debug"));
+    const validationReport = { ...opened.report, traces: [report] };
+    const traceDebugger = new Debugger({ trace, report, order: happensBeforeOf(run) }, spec, {
+      linesOf: report.records && createLineReader(readReportText),
       // Suppress TLC's progress, which would be printed over the prompt.
       session: { ...session, evaluators, progress: () => undefined },
       system: describeSystem(project, options),

@@ -55,7 +55,7 @@ describe.skipIf(!toolchain.ok)("tla-conformance mutate and shrink", () => {
 
   test("shrink reduces an election trace to the one wrong event and value", { tags: "nightly" }, async () => {
     const trace = path.join(INVALID_TRACES_DIR, "bumps-term-when-scouting.ndjson");
-    const { json, exitCode } = await shrink(trace, { ...ELECTION, outDir: path.join(root, "s1") }, context);
+    const { json, exitCode } = await shrink([trace], { ...ELECTION, outDir: path.join(root, "s1") }, context);
     const { original, shrunk } = json as ShrinkReport;
     expect(exitCode).toBe(1);
     expect(original).toMatchObject({ events: 5, facts: 73 });

@@ -31,7 +31,7 @@ test("mutate and shrink do not overwrite existing files", async () => {
   const file = path.join(directory, "old.ndjson");
   await writeFile(file, "kept");
   const mutateResult = await mutate([file], { ...spec, out: directory }, context);
-  const shrinkResult = await shrink(file, { ...spec, out: file }, context);
+  const shrinkResult = await shrink([file], { ...spec, out: file }, context);
   expect([errorCodes(mutateResult.json), errorCodes(shrinkResult.json)]).toEqual([["USE023"], ["USE023"]]);
   await rm(directory, { recursive: true });
 });

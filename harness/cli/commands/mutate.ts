@@ -1,28 +1,22 @@
 import { readdir } from "node:fs/promises";
 import path from "node:path";
-import { findTraces } from "../../../traces/files/traceFile.ts";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
-import { separateRotationWarnings } from "../../check/input/logFiles.ts";
 import { mutate as mutateTraces, type MutateReport } from "../../check/mutate/mutate.ts";
 import { OPERATORS, type Mutant, type OperatorName } from "../../check/mutate/mutant.ts";
 import { EXIT_CODES, exitCode } from "../../verdict.ts";
 import { formatMutateReport } from "../../report/text/mutateText.ts";
 import { encodeTrace } from "../../../traces/format/encode.ts";
-import { allOrFail, defineCommand, orFail } from "../session/command.ts";
-import { openProject } from "../session/openProject.ts";
-import {
-  parsePositiveInteger,
-  usageProblem,
-  type CommandContext,
-  type CommonOptions,
-} from "../session/options.ts";
+import { allOrFail, catchProblems, defineCommand } from "../session/command.ts";
+import { openInput, type InputOptions } from "./check/findInput.ts";
+import { parsePositiveInteger, usageProblem, type CommandContext } from "../session/options.ts";
+import { parseLimits } from "../session/session.ts";
 import { writeText } from "../session/userFiles.ts";
 import { withAuthoredNames } from "../../check/input/authoredNames.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { toDisplayed } from "../../report/display.ts";
 
-export interface MutateCommandOptions extends CommonOptions {
+export interface MutateCommandOptions extends InputOptions {
   readonly limit?: string;
   readonly operators?: string;
   readonly out?: string;
@@ -34,22 +28,15 @@ export const mutate = defineCommand(
   "mutate",
   async (paths: readonly string[], options: MutateCommandOptions, context: CommandContext) => {
     const { out, verbose = false } = options;
-    const { session, spec, input } = await openProject("mutate", options, context, {
-      purpose: "traces",
-      resolveInput: () => parseMutateOptions(paths, options),
-    });
-    const { files, minScore, ...mutantOptions } = input;
+    const { minScore, ...mutantOptions } = await parseMutateOptions(options);
+    const { session, spec, input } = await openInput("mutate", paths, options, context);
     const saveSurvivor = out === undefined ? undefined : createSurvivorWriter(out, spec);
-    const mutationReport = await mutateTraces(files, spec, {
+    const report = await mutateTraces(input, spec, {
       ...mutantOptions,
       seed: session.seed,
       session,
       saveSurvivor,
     });
-    const report = {
-      ...mutationReport,
-      warnings: [...(await separateRotationWarnings(files)), ...mutationReport.warnings],
-    };
     return {
       json: report,
       text: formatMutateReport(toDisplayed(report, { specFile: spec.specFile }), verbose),
@@ -74,14 +61,15 @@ const DEFAULT_LIMIT = 10;
 const MAX_LIMIT = 100_000;
 
 /** Parses the options, and reports all invalid ones together. */
-const parseMutateOptions = async (paths: readonly string[], options: MutateCommandOptions) => {
+const parseMutateOptions = async (options: MutateCommandOptions) => {
   const { limit, operators, minScore } = allOrFail({
+    limits: await catchProblems(() => parseLimits(options)),
     limit: parsePositiveInteger("--limit", options.limit, DEFAULT_LIMIT, MAX_LIMIT),
     operators: parseOperators(options.operators),
     minScore: parseMinScore(options.minScore),
     out: await requireEmptyDirectory(options.out),
   });
-  return { limit, operators, minScore, files: orFail(await findTraces(paths)) };
+  return { limit, operators, minScore };
 };
 
 const parseOperators = (text: string | undefined): Result<readonly OperatorName[]> => {

@@ -2,22 +2,26 @@ import path from "node:path";
 import { encodeTrace } from "../../../traces/format/encode.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { withAuthoredNames } from "../../check/input/authoredNames.ts";
-import { separateRotationWarnings } from "../../check/input/logFiles.ts";
 import { shrink as shrinkTrace } from "../../check/shrink/shrink.ts";
 import { SCHEDULE_SUFFIX } from "../../cluster/schedule.ts";
 import { formatShrinkReport } from "../../report/text/shrinkText.ts";
 import { exitCode } from "../../verdict.ts";
 import { defineCommand, failOn, usageError } from "../session/command.ts";
-import { openProject } from "../session/openProject.ts";
+import { openInput, type InputOptions } from "./check/findInput.ts";
 import type { CommandContext, CommandResult } from "../session/options.ts";
 import { checkOverwrite, writeText } from "../session/userFiles.ts";
 import type { ShrinkOptions } from "./shrinkSchedule.ts";
 
-/** Runs `tla-conformance shrink TRACE`, or shrinks a schedule of a cluster. */
+/** Runs `tla-conformance shrink TRACE|DIR ...`, or shrinks a schedule of a cluster. */
 export const shrink = defineCommand(
   "shrink",
-  async (file: string, options: ShrinkOptions, context: CommandContext): Promise<CommandResult> => {
-    if (file.endsWith(SCHEDULE_SUFFIX))
+  async (
+    paths: readonly string[],
+    options: ShrinkOptions & InputOptions,
+    context: CommandContext,
+  ): Promise<CommandResult> => {
+    const [file = ""] = paths;
+    if (paths.length === 1 && file.endsWith(SCHEDULE_SUFFIX))
       return (await import("./shrinkSchedule.ts")).shrinkSchedule(file, options, context);
     if ((options.mutant ?? options.timeLimit) !== undefined)
       throw usageError(
@@ -26,18 +30,12 @@ export const shrink = defineCommand(
         "Omit them for a trace.",
       );
     const { force = false, verbose = false } = options;
-    const { session, spec } = await openProject("shrink", options, context, {
-      purpose: "traces",
-      resolveInput: () => failOn(options.out === undefined ? null : checkOverwrite(options.out, force)),
-    });
+    failOn(options.out === undefined ? null : checkOverwrite(options.out, force));
+    const { session, spec, input } = await openInput("shrink", paths, options, context);
     const out = options.out ?? path.join(session.runDir, defaultOutputName(file));
     const write = async (trace: Trace) =>
       (await writeText(out, encodeTrace(withAuthoredNames(trace, spec)), force)) ?? out;
-    const shrinkReport = await shrinkTrace(file, spec, { session, write });
-    const report = {
-      ...shrinkReport,
-      warnings: [...(await separateRotationWarnings([file])), ...shrinkReport.warnings],
-    };
+    const report = await shrinkTrace(input, spec, { session, write });
     const verdicts = report.verdict === null ? [] : [report.verdict];
     return {
       json: report,

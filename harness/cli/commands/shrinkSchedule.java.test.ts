@@ -48,7 +48,7 @@ describe.skipIf(!installedToolchain.ok || process.platform !== "linux")("shrink 
     const { write, options } = createProject();
     const file = write("bad.scenario", "isolate z");
     const errorOf = async (name: string, extra: object): Promise<string> =>
-      (await shrink(name, { ...options, ...extra }, context)).text;
+      (await shrink([name], { ...options, ...extra }, context)).text;
     expect(await errorOf(file, { project: "other" })).toContain("other has no cluster");
     expect(await errorOf(file, {})).toContain('there is no node "z"');
     expect(await errorOf("missing.scenario", {})).toContain("does not exist");
@@ -58,7 +58,7 @@ describe.skipIf(!installedToolchain.ok || process.platform !== "linux")("shrink 
   it("saves a regression that `run` repeats", { tags: "nightly", timeout: 600_000 }, async () => {
     const { directory, write, options } = createProject();
     const file = write("stale.scenario", "delay 1; cut a b; run 199; heal");
-    const { json, exitCode } = await shrink(file, options, context);
+    const { json, exitCode } = await shrink([file], options, context);
     const { shrunk, saved } = json as ScheduleShrinkReport;
     expect(exitCode).toBe(1);
     expect(shrunk?.steps.length).toBeLessThan(4);

@@ -12,6 +12,8 @@ import { pluralize, truncateText, truncateAroundDifference } from "../../text.ts
 import { createConcurrencyLimiter } from "../../tlc/job.ts";
 import { catchProblems, usageError, orFail } from "../session/command.ts";
 import type { CommandContext, CommandResult, CommonOptions } from "../session/options.ts";
+import type { InputOptions } from "../commands/check/findInput.ts";
+import { splitRunName } from "../session/namedRun.ts";
 import { expandGlobs } from "../session/userFiles.ts";
 import { resultToResponse, problemsToResponse, type ToolResponse } from "./responses.ts";
 import { removeTemporary } from "../../tlc/removeTemporary.ts";
@@ -35,7 +37,11 @@ const INPUTS = {
     .boolean()
     .optional()
     .describe("Merge the files into one run, for example if each process wrote its own log."),
-  trace: z.string().describe("The path of one trace or log file."),
+  trace: z
+    .string()
+    .describe(
+      'A trace, a log, or a directory or glob pattern with the logs of a run. One run of a log with many is named as in reports: "orders.log (order-17)".',
+    ),
   event: z
     .number()
     .int()
@@ -77,7 +83,7 @@ const MAX_RETAINED_RUNS = 10;
  * `--out-dir`.
  */
 export const createTools = (options: CommonOptions, root: string, tempDirectory: string) => {
-  const debuggerCache = createDebuggerCache(options, path.join(tempDirectory, "debug"));
+  const debuggerCache = createDebuggerCache(options, root, path.join(tempDirectory, "debug"));
   const runCommand = createCommandRunner(options, root, tempDirectory);
   const traceTools = createTraceTools(runCommand, createEventInspector(debuggerCache, root));
   return {
@@ -88,17 +94,16 @@ export const createTools = (options: CommonOptions, root: string, tempDirectory:
 
 type CommandRunner = ReturnType<typeof createCommandRunner>;
 
-type CommandOptions = CommonOptions & Pick<ToolArguments, "merge">;
-
 /**
  * Returns a function that handles a request by running a command, after checking that all its files are
  * inside the project.
  */
 const createCommandRunner = (options: CommonOptions, root: string, tempDirectory: string) => {
+  const onFiles = (files: readonly string[]): void => requireRealPathsInside(root, files);
   let requestCount = 0;
   return async (
     { paths = [], cfg, merge, path: pathText }: ToolArguments,
-    command: (paths: readonly string[], options: CommandOptions) => Promise<CommandResult>,
+    command: (paths: readonly string[], options: InputOptions) => Promise<CommandResult>,
     toResponse: (result: CommandResult) => ToolResponse = resultToResponse,
   ): Promise<ToolResponse> => {
     // An earlier request may have saved the path in its run directory.
@@ -109,7 +114,7 @@ const createCommandRunner = (options: CommonOptions, root: string, tempDirectory
     requestCount += 1;
     const outDir = options.outDir ?? path.join(tempDirectory, String(requestCount));
     await removeTemporary(path.join(tempDirectory, String(requestCount - MAX_RETAINED_RUNS)));
-    return toResponse(await command(paths, { ...options, outDir, cfg: cfg ?? options.cfg, merge }));
+    return toResponse(await command(paths, { ...options, outDir, cfg: cfg ?? options.cfg, merge, onFiles }));
   };
 };
 
@@ -117,7 +122,7 @@ const createCommandRunner = (options: CommonOptions, root: string, tempDirectory
 const createEventInspector =
   (debuggerCache: ReturnType<typeof createDebuggerCache>, root: string) =>
   async (
-    { trace = "", event }: ToolArguments,
+    { trace = "", merge, event }: ToolArguments,
     context: CommandContext,
     inspect: (eventState: EventState) => Promise<ToolResponse>,
   ) => {
@@ -125,7 +130,7 @@ const createEventInspector =
     const stop = (): void => void debuggerCache.close();
     context.signal.addEventListener("abort", stop, { once: true });
     try {
-      return await inspect(await findEventState(await debuggerCache.open(trace, context), event));
+      return await inspect(await findEventState(await debuggerCache.open(trace, merge, context), event));
     } finally {
       context.signal.removeEventListener("abort", stop);
     }
@@ -148,9 +153,12 @@ const requireInsideProject = async (root: string, paths: readonly string[]): Pro
     (name) => !isInside(root, path.resolve(root, name)) || /(^|[\\/,{])\.\.([\\/,}]|$)/.test(name),
   );
   if (outsidePath !== undefined) throw outsideProjectError(outsidePath);
-  const expandedPaths = await expandGlobs(paths);
+  const expandedPaths = await expandGlobs((await splitRunName(paths)).paths);
   const traces = await findTraces(expandedPaths);
-  const files = [...expandedPaths, ...(traces.ok ? traces.value : [])];
+  requireRealPathsInside(root, [...expandedPaths, ...(traces.ok ? traces.value : [])]);
+};
+
+const requireRealPathsInside = (root: string, files: readonly string[]): void => {
   const escapingFile = files.find((file) => !isInside(realPath(root), realPath(path.resolve(root, file))));
   if (escapingFile !== undefined) throw outsideProjectError(escapingFile);
 };
@@ -195,9 +203,9 @@ const createTraceTools = (
     name: "explain",
     description:
       "Explains in detail why a trace diverges: the states before the failing event, the false condition with its values, and the steps that the spec allows instead.",
-    input: { trace },
-    handle: ({ trace = "" }, context) =>
-      runCommand({ paths: [trace] }, async (paths, commandOptions) =>
+    input: { trace, merge },
+    handle: ({ trace = "", merge }, context) =>
+      runCommand({ paths: [trace], merge }, async (paths, commandOptions) =>
         (await import("../commands/check/check.ts")).explain(paths, commandOptions, context),
       ),
   },
@@ -205,14 +213,14 @@ const createTraceTools = (
     name: "possible_steps",
     description:
       "Lists every step that is enabled in the state before an event of a trace, and how each step changes the state.",
-    input: { trace, event },
+    input: { trace, merge, event },
     handle: (args, context) => inspectEvent(args, context, listEnabledSteps),
   },
   {
     name: "evaluate",
     description:
       "Evaluates an expression in the state before an event of a trace, such as one conjunct of a guard or, in TLA+, ENABLED Acquire(c).",
-    input: { trace, event, expression },
+    input: { trace, merge, event, expression },
     handle: ({ expression = "", ...args }, context) =>
       inspectEvent(args, context, async ({ traceDebugger, state }) => {
         const value = orFail(await traceDebugger.evaluate(state, expression));
@@ -322,7 +330,9 @@ const listEnabledSteps = async ({
   );
   const locatedEvent = traceDebugger.openedTrace.events[event - 1];
   const location =
-    locatedEvent === undefined ? "at the end" : `before event ${event} (line ${locatedEvent.line})`;
+    locatedEvent === undefined
+      ? "at the end"
+      : `before event ${event} (${locatedEvent.file === undefined ? "line " : `${locatedEvent.file}:`}${locatedEvent.line})`;
   const lines = [
     `${location}${otherStateCount === 0 ? "" : `, in one of ${otherStateCount + 1} matching states`}:`,
     ...Object.entries(traceDebugger.display(state).variables).map(
@@ -340,7 +350,7 @@ const listEnabledSteps = async ({
     text: lines.join("\n"),
     data: {
       event,
-      ...(locatedEvent && { line: locatedEvent.line }),
+      ...(locatedEvent && { file: locatedEvent.file, line: locatedEvent.line }),
       steps: texts,
       ...(truncationNote !== undefined && { incomplete: truncationNote }),
     },
@@ -362,26 +372,42 @@ const versionOf = (files: readonly string[]): string =>
  * Keeps the debugger for the most recent trace open, because the next request is usually about the same
  * trace. It is opened again if the trace or the spec has changed.
  */
-const createDebuggerCache = (options: CommonOptions, directory: string) => {
-  let cached: { readonly key: string; readonly traceDebugger: Debugger } | null = null;
+const createDebuggerCache = (options: CommonOptions, root: string, directory: string) => {
+  let cached: {
+    readonly key: string;
+    readonly files: readonly string[];
+    readonly traceDebugger: Debugger;
+  } | null = null;
   const close = async (): Promise<void> => {
     const { traceDebugger } = cached ?? {};
     cached = null;
     await traceDebugger?.close();
     await removeTemporary(directory);
   };
-  const open = async (file: string, context: CommandContext): Promise<Debugger> => {
-    if (cached !== null && cached.key === versionOf([file, ...cached.traceDebugger.specFiles]))
-      return cached.traceDebugger;
-    const traceVersion = versionOf([file]);
+  const open = async (
+    name: string,
+    merge: boolean | undefined,
+    context: CommandContext,
+  ): Promise<Debugger> => {
+    // The time of a directory changes when it gets a new file.
+    let key =
+      JSON.stringify([name, merge]) + versionOf(await expandGlobs((await splitRunName([name])).paths));
+    if (cached !== null && cached.key === key + versionOf(cached.files)) return cached.traceDebugger;
+    let logs: readonly string[] = [];
+    const onFiles = (files: readonly string[]): void => {
+      requireRealPathsInside(root, files);
+      logs = files;
+      key += versionOf(files);
+    };
     await close();
     const { openDebugger } = await import("../commands/debug.ts");
     // The debugger outlives this request, so it must not report progress to it.
     const quietContext = { ...context, progress: () => undefined };
     const { traceDebugger } = orFail(
-      await openDebugger(file, { outDir: directory, ...options }, quietContext),
+      await openDebugger([name], { outDir: directory, ...options, merge, onFiles }, quietContext),
     );
-    cached = { key: traceVersion + versionOf(traceDebugger.specFiles), traceDebugger };
+    const { specFiles } = traceDebugger;
+    cached = { key: key + versionOf(specFiles), files: [...logs, ...specFiles], traceDebugger };
     return traceDebugger;
   };
   return { open, close };

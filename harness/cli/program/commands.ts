@@ -199,6 +199,8 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
   },
 ];
 
+const RUN_PATHS = 'traces, logs or directories as for check, or one run as "LOG (RUN)"';
+
 const TRACE_OPTIONS = [...shared.SPEC_OPTIONS, ...shared.VALIDATION_OPTIONS, ...shared.RUN_OPTIONS];
 
 const FAILURE_COMMANDS: readonly CommandDefinition[] = [
@@ -223,13 +225,14 @@ const FAILURE_COMMANDS: readonly CommandDefinition[] = [
     summary: "step through a trace",
     description:
       "step through a trace: inspect states, list enabled steps, evaluate expressions and try out edits (see docs/debugging.md)",
-    argument: new Argument("[trace]", "a trace or log"),
+    argument: new Argument("[paths...]", RUN_PATHS),
     options: [
+      shared.MERGE,
       common("--terminal", "use a prompt in this terminal instead of the browser"),
       common(
         "--path <steps|file>",
         "instead of a trace, run this test path as replay does, and open its first failure",
-      ).conflicts(["silent", "maxSilent", "complete"]),
+      ).conflicts(["silent", "maxSilent", "complete", "merge"]),
       shared.DRIVER,
       shared.MUTANT,
       ...TRACE_OPTIONS,
@@ -243,8 +246,9 @@ const FAILURE_COMMANDS: readonly CommandDefinition[] = [
     summary: "minimize a diverging trace or schedule of faults",
     description:
       "reduce a diverging trace to the shortest one that diverges for the same reason (see docs/debugging.md), or a cluster's schedule to the steps that cause a divergence (see docs/reference/clusters.md)",
-    argument: new Argument("<trace>", "a trace, or a schedule in a .scenario file"),
+    argument: new Argument("<paths...>", `${RUN_PATHS}, or a schedule in a .scenario file`),
     options: [
+      shared.MERGE,
       common(
         "--out <file>",
         "the output file (default: <trace>.shrunk.ndjson in the run directory; for a schedule, a file in regressions/)",
@@ -354,8 +358,9 @@ const TEST_QUALITY_COMMANDS: readonly CommandDefinition[] = [
     summary: "measure how many trace mutations are detected",
     description:
       "mutate conforming traces, and measure how many of the mutations are detected (see docs/reference/results.md)",
-    argument: new Argument("<paths...>", "files, or directories of *.ndjson files"),
+    argument: new Argument("<paths...>", RUN_PATHS),
     options: [
+      shared.MERGE,
       common("--operators <names>", "comma-separated mutation operators to apply (default: all ten)"),
       common("--limit <n>", "maximum number of mutants per trace and operator (default: 10)"),
       common("--min-score <percent>", "exit with code 1 if the mutation score is below this percentage"),

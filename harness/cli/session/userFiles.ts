@@ -3,55 +3,14 @@ import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import { decompressAgain } from "../../../traces/files/compression.ts";
 import { normalizeText } from "../../../traces/files/textEncoding.ts";
-import type { Trace } from "../../../traces/format/trace.ts";
-import { tryOrNull, createFile, fileSize, makeDirectory, replaceFile } from "../../files.ts";
-import type { MergedRun, RunNames } from "../../check/input/mergedRuns.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { tryOrNull, createFile, makeDirectory, replaceFile } from "../../files.ts";
 import { errorReason, usageProblem, type ReadFile } from "./options.ts";
 
 /** The name of the HTML report that the `run` command writes to its run directory. */
 export const HTML_REPORT_FILE = "report.html";
 
 /** The size limit for files that are read again for a report. */
-const MAX_REPORT_FILE_BYTES = 64 * 1024 * 1024;
-
-/** The log that was last read again for each check, because a report asks for many of its runs. */
-const latestReads = new WeakMap<
-  readonly unknown[],
-  { readonly run: string | MergedRun; readonly read: Promise<{ readonly traces: readonly Trace[] }> }
->();
-
-/** The inputs of a check, and the runs that it found in them. */
-interface CheckedRuns {
-  readonly runs: readonly (string | MergedRun)[];
-  readonly traces: readonly RunNames[];
-}
-
-/** Reads a validated run again, by the name that reports use. Returns null if it cannot be read. */
-export const rereadRun = async (
-  name: string,
-  { runs, traces: results }: CheckedRuns,
-  { spec, maxBytes = MAX_REPORT_FILE_BYTES }: { readonly spec: LoadedSpec; readonly maxBytes?: number },
-): Promise<Trace | null> => {
-  const { inputsOf, readRuns } = await import("../../check/input/mergedRuns.ts");
-  const { readRun } = await import("../../check/input/traceSource.ts");
-  const named = results.filter(({ file }) => file === name);
-  for (const run of inputsOf(named, runs)) {
-    const files = typeof run === "string" ? [run] : run.files;
-    if (files.some((file) => fileSize(file) > maxBytes)) continue;
-    const result = run === name ? await readRun(name, spec) : undefined;
-    if (result?.ok === true && !result.value.needsMerge) return result.value;
-    // A log that contains several runs, or allows several orders, is read in the same way as a set of logs.
-    const latest = latestReads.get(runs);
-    const read =
-      latest?.run === run ? latest.read : readRuns([typeof run === "string" ? { files } : run], spec);
-    latestReads.set(runs, { run, read });
-    const { traces } = await read;
-    const trace = traces.find(({ file }) => file === name);
-    if (trace !== undefined) return trace;
-  }
-  return null;
-};
+export const MAX_REPORT_FILE_BYTES = 64 * 1024 * 1024;
 
 export const isPattern = (text: string): boolean => /[*?{[]/.test(text) && !existsSync(text);
 

@@ -98,7 +98,11 @@ const executeRequest = async (text: string, debuggerSession: Debugger): Promise<
     case "evaluate":
       return debuggerSession.evaluate(request.state, request.expression);
     case "validate":
-      return debuggerSession.validate(request.events);
+      return debuggerSession.validate(request.events, request.at);
+    case "logs":
+      return debuggerSession.nextEvents(request.state, request.at);
+    case "first":
+      return debuggerSession.takeFirst(request.at, request.index);
     case "save":
       // The page may only write inside the working directory.
       return isInside(process.cwd(), request.file)

@@ -1,9 +1,8 @@
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import type { ItfValue } from "../../../traces/format/itf.ts";
-import { success, type Problem } from "../../../traces/problem.ts";
+import { success, type Problem, type Result } from "../../../traces/problem.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import { formatActionCall } from "../../check/explain/corrections/correctionText.ts";
 import { formatReasons } from "../../report/text/divergenceText.ts";
 import { toItf } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
@@ -21,13 +20,13 @@ import type {
   EventOrStep,
   EventDraft,
   NamedStep,
-  NextStates,
   EnabledStep,
   EnabledSteps,
   SpecNames,
   State,
 } from "../protocol.ts";
 import type { Debugger } from "../debugger.ts";
+import { formatEventList, formatLogLine, formatMismatch, formatNextEvents, formatStep } from "./eventText.ts";
 import { toItfFields } from "../state.ts";
 
 interface Terminal {
@@ -57,6 +56,9 @@ export const runTerminal = async (
   ]);
   // The spec has no initial state, so there is nothing to explore.
   if (start.cursor.states.length === 0) return;
+  const { isMerged, report } = traceDebugger.openedTrace;
+  if (isMerged && report.verdict !== "conforms" && report.divergence?.anomaly === undefined)
+    print(await describeNextEvents(start.cursor, traceDebugger, true));
   if (isInteractive) print(["type help for a list of commands"]);
   const lines = createInterface({
     input,
@@ -166,6 +168,26 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map(
           : goTo(cursor, Number(number) - 1, traceDebugger);
       },
     },
+    events: {
+      description: "list the events around this one in the matched order, with the silent steps",
+      run: ({ trace, position }, traceDebugger) => formatEventList(trace, position, traceDebugger),
+    },
+    logs: {
+      description: "show the next event of each log, and why it cannot be taken",
+      run: (cursor, traceDebugger) => describeNextEvents(cursor, traceDebugger),
+    },
+    first: {
+      syntax: ["N", NUMBER],
+      description: "take event N of another log first, and validate the trace again",
+      run: async (cursor, traceDebugger, number) => {
+        const at = { trace: cursor.trace.number, position: cursor.position };
+        return switchTo(
+          await traceDebugger.takeFirst(at, Number(number) - 1, eventsBefore(cursor)),
+          cursor,
+          traceDebugger,
+        );
+      },
+    },
     state: {
       syntax: ["[N]", /^(\d{0,9})$/],
       description: "show all variables; with N, switch to another state that matches the trace so far",
@@ -227,13 +249,13 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map(
         const editedEvent = editEvent(event, change, traceDebugger.specNames);
         return editedEvent === null
           ? [traceDebugger.display({ text: VALUE_USAGE }).text]
-          : validateEvents(cursor, [...eventsBefore(cursor), editedEvent, ...laterEvents], traceDebugger);
+          : validateEvents(cursor, [...eventsBefore(cursor), editedEvent], laterEvents, traceDebugger);
       },
     },
     validate: {
       description: "validate the steps taken so far, followed by the rest of the trace",
       run: (cursor, traceDebugger) =>
-        validateEvents(cursor, [...eventsBefore(cursor), ...eventsAfter(cursor)], traceDebugger),
+        validateEvents(cursor, eventsBefore(cursor), eventsAfter(cursor), traceDebugger),
     },
     print: {
       syntax: ["EXPRESSION", TEXT],
@@ -273,7 +295,9 @@ export const parseCommand = (
   if (NUMBER.test(text)) return ["take", text];
   // `judge` is an alias of `validate`, which scripts for earlier versions use.
   if (text === "judge") return ["validate"];
-  const [, name = "", rest = ""] = /^([a-z]+)(?:\s+(.*))?$/s.exec(text) ?? [];
+  // Scripts for earlier versions print a variable with one of these names. The commands also take a colon: `:logs`.
+  if (["events", "logs"].includes(text) && names.has(text)) return ["print", text];
+  const [, name = "", rest = ""] = /^:?([a-z]+)(?:\s+(.*))?$/s.exec(text) ?? [];
   const command = COMMANDS.get(name);
   const args = command && (command.syntax?.[1] ?? /^$/).exec(rest.trim());
   if (args) return [name, ...args.slice(1)];
@@ -348,10 +372,19 @@ const applyStep = (cursor: Cursor, step: EnabledStep, traceDebugger: Debugger): 
 /** Validates the events as a new trace, which becomes the current trace. */
 const validateEvents = async (
   cursor: Cursor,
-  events: readonly EventOrStep[],
+  fixed: readonly EventOrStep[],
+  rest: readonly EventOrStep[],
   traceDebugger: Debugger,
 ): Promise<CommandResult> => {
-  const result = await traceDebugger.validate(events);
+  const from = { trace: cursor.trace.number, position: fixed.length };
+  return switchTo(await traceDebugger.validate([...fixed, ...rest], from), cursor, traceDebugger);
+};
+
+const switchTo = async (
+  result: Result<DebuggedTrace>,
+  cursor: Cursor,
+  traceDebugger: Debugger,
+): Promise<CommandResult> => {
   if (!result.ok) return formatProblems(result.problems);
   const trace = result.value;
   const position = eventsBefore(cursor).length;
@@ -365,7 +398,9 @@ const validateEvents = async (
 
 const save = async (cursor: Cursor, traceDebugger: Debugger, file = ""): Promise<readonly string[]> => {
   const result =
-    cursor.customEvents === null ? success(cursor.trace) : await traceDebugger.validate(cursor.customEvents);
+    cursor.customEvents === null
+      ? success(cursor.trace)
+      : await traceDebugger.validate(cursor.customEvents, { trace: cursor.trace.number, position: Infinity });
   const saveResult = result.ok ? await traceDebugger.save(result.value.number, file) : result;
   return saveResult.ok
     ? saveResult.value.map((name) => `wrote ${name}`)
@@ -482,15 +517,13 @@ const describeEvent = async (cursor: Cursor, traceDebugger: Debugger): Promise<r
   if (!next.ok) return formatProblems(next.problems);
   const { event, line, file } = traceEvent;
   const { seq, node } = event;
-  const { action, args = {} } = traceDebugger.display({ seq, action: event.action, args: event.args });
   const successors = traceDebugger.display(next.value);
-  const modelValues = new Set(traceDebugger.specNames.modelValues);
-  const step =
-    action === undefined ? "an unnamed step" : truncateText(formatActionCall({ action, args }, modelValues));
+  const step = formatStep(event, traceDebugger);
+  const logLine = formatLogLine(traceEvent, trace, traceDebugger);
   const heading = `event ${seq} of ${length}, ${[node ?? [], file ?? [], `line ${line}`].flat().join(", ")}`;
   const [first, ...otherStates] = successors.states;
   if (first === undefined)
-    return [`${heading}: ${step} is not allowed by the spec`, ...formatMismatch(successors)];
+    return [`${heading}: ${step} is not allowed by the spec`, ...formatMismatch(successors), ...logLine];
   const stepTexts = first.steps.map(({ text }) => text);
   if (seq === 1 && stepTexts.length === 0 && first.changes.length === 0) return [`${heading}: initial state`];
   const matchedSteps =
@@ -502,7 +535,22 @@ const describeEvent = async (cursor: Cursor, traceDebugger: Debugger): Promise<r
     ...(stepTexts.join() === step ? [] : [`  matched by ${matchedSteps}`]),
     ...formatChanges(first.changes),
     ...(otherStates.length > 0 ? [`  or ${pluralize(otherStates.length, "other successor state")}`] : []),
+    ...logLine,
   ];
+};
+
+const describeNextEvents = async (
+  cursor: Cursor,
+  traceDebugger: Debugger,
+  omitsCurrent = false,
+): Promise<readonly string[]> => {
+  const { trace, position } = cursor;
+  const result = await traceDebugger.nextEvents(currentState(cursor), { trace: trace.number, position });
+  if (!result.ok) return formatProblems(result.problems);
+  const events = result.value.events.filter(({ index }) => !omitsCurrent || index !== position);
+  if (events.length === 0) return [`no ${omitsCurrent ? "other " : ""}log has events left`];
+  const lines = formatNextEvents({ ...result.value, events }, cursor, traceDebugger);
+  return omitsCurrent ? ["the next events of the other logs:", ...lines.map((line) => `  ${line}`)] : lines;
 };
 
 // Output formatting.
@@ -516,11 +564,6 @@ const formatVerdict = (trace: DebuggedTrace, traceDebugger: Debugger): string =>
     (report.reason === undefined ? "" : `; ${report.reason}`)
   );
 };
-
-const formatMismatch = ({ divergence, incompleteReason }: NextStates): readonly string[] => [
-  ...(divergence === undefined ? [] : formatReasons(divergence, { verbose: false })),
-  ...(incompleteReason === undefined ? [] : [`    ${incompleteReason}`]),
-];
 
 const formatChanges = (changes: readonly StateChange[]): readonly string[] =>
   changes.length === 0 ? ["  no state change"] : changes.map((change) => `  ${formatChange(change)}`);

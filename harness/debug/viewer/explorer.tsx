@@ -1,21 +1,14 @@
-import { useEffect, useMemo, useState } from "preact/hooks";
-import type { ComponentChildren } from "preact";
-import type {
-  DebuggedTrace,
-  EnabledStep,
-  EnabledSteps,
-  State,
-  MatchingStates,
-  DebugRequest,
-} from "../protocol.ts";
+import { useMemo, useState } from "preact/hooks";
+import type { DebuggedTrace, EnabledStep, EnabledSteps, State, MatchingStates } from "../protocol.ts";
 import type { PageRun } from "../../report/html/pageData.ts";
-import { truncateText, errorToString } from "../../text.ts";
+import { truncateText } from "../../text.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import { Text, VariableValue } from "./value.tsx";
-import type { Result } from "../../../traces/problem.ts";
 import { parseExactJson, toItfNumber } from "../../../traces/format/exactJson.ts";
 import type { Printer } from "../../notation.ts";
 import { displayWith, originalOf } from "../../report/display.ts";
+import { NextEventList } from "./nextEvents.tsx";
+import { ActionForm, sendRequest, useResponse } from "./requests.tsx";
 import { printerOf } from "./runModel.ts";
 
 interface ExplorerProps {
@@ -24,7 +17,9 @@ interface ExplorerProps {
   /** The index of the selected event. The explorer starts in the state before it. */
   readonly index: number;
   readonly onSelect: (index: number) => void;
-  readonly onValidated: (trace: DebuggedTrace) => void;
+  readonly textOf: (index: number) => string;
+  /** Opens a new trace, at an event or else at its failure. */
+  readonly onValidated: (trace: DebuggedTrace, event?: number) => void;
 }
 
 /** The debugger's controls: steps through the events, and explores the spec's state before the selected one. */
@@ -93,6 +88,9 @@ const StateExplorer = (props: ExplorerProps & ExpressionProps) => {
       </section>
       <div class="path">
         {state && <PathExplorer {...props} state={state} path={path} onPathChange={setPath} />}
+        {state && path.length === 0 && run.events.some(({ file }) => file !== undefined) && (
+          <NextEventList key={stateIndex} {...props} state={state} at={{ trace, position: index }} />
+        )}
       </div>
       <div class="editing">
         <EventEditor {...props} />
@@ -102,28 +100,10 @@ const StateExplorer = (props: ExplorerProps & ExpressionProps) => {
   );
 };
 
-/** Settles when the debugger has answered all requests for matching states. */
-let statesQueue = Promise.resolve();
-
-/**
- * Loads the states that match the events before a position, and returns null until then. Only one request runs at a
- * time, and positions that the user has already left are skipped, so holding an arrow key does not pile up searches.
- */
+/** Loads the states that match the events before a position, and returns null until then. */
 const useMatchingStates = (trace: number, position: number): MatchingStates | null => {
-  const [matching, setMatching] = useState<MatchingStates | null>(null);
-  useEffect(() => {
-    let isSelected = true;
-    statesQueue = statesQueue.then(async () => {
-      if (!isSelected) return;
-      await sendRequest({ kind: "states", at: { trace, position } }).then(setMatching, (error: unknown) =>
-        setMatching({ states: [], incompleteReason: errorToString(error) }),
-      );
-    });
-    return () => {
-      isSelected = false;
-    };
-  }, [trace, position]);
-  return matching;
+  const response = useResponse({ kind: "states", at: { trace, position } }, [trace, position]);
+  return typeof response === "string" ? { states: [], incompleteReason: response } : response;
 };
 
 const describeMissingStates = (matching: MatchingStates | null): string => {
@@ -171,13 +151,14 @@ interface PathExplorerProps extends ExplorerProps {
 }
 
 /** Lets the user take steps of the spec, one after another. */
-const PathExplorer = ({ state, path, run, index, onPathChange, onValidated }: PathExplorerProps) => {
+const PathExplorer = ({ state, path, run, trace, index, onPathChange, onValidated }: PathExplorerProps) => {
   const [loaded, setLoaded] = useState<{ readonly state: State; readonly steps: EnabledSteps } | null>(null);
   const printer = printerOf(run);
   const validate = async (): Promise<void> => {
     const earlierEvents = run.events.slice(0, index).map(({ event }) => event);
     const takenSteps = path.map(({ action, args, after }) => ({ action, args, after }));
-    onValidated(await sendRequest({ kind: "validate", events: [...earlierEvents, ...takenSteps] }));
+    const events = [...earlierEvents, ...takenSteps];
+    onValidated(await sendRequest({ kind: "validate", events, at: { trace, position: events.length } }));
   };
   return (
     <>
@@ -300,13 +281,14 @@ const ExpressionEvaluator = ({ state, printer, expression, onExpressionInput }: 
 };
 
 /** Lets the user edit the event as JSON and validate the result. */
-const EventEditor = ({ run, index, onValidated }: ExplorerProps) => {
+const EventEditor = ({ run, trace, index, onValidated }: ExplorerProps) => {
   const events: readonly Readonly<Record<string, unknown>>[] = run.events.map(({ event }) => event);
   // Omit `seq`, because the debugger renumbers the events.
   const eventJson = JSON.stringify({ ...events[index], seq: undefined }, null, 1);
   const validate = async (text: string): Promise<void> => {
     const editedEvent = parseExactJson(text, toItfNumber) as (typeof events)[number];
-    onValidated(await sendRequest({ kind: "validate", events: events.with(index, editedEvent) }));
+    const edited = events.with(index, { ...editedEvent, seq: index + 1 });
+    onValidated(await sendRequest({ kind: "validate", events: edited, at: { trace, position: index + 1 } }));
   };
   return (
     <details>
@@ -315,76 +297,5 @@ const EventEditor = ({ run, index, onValidated }: ExplorerProps) => {
         <textarea name="text" rows={10} aria-label="Event as JSON" defaultValue={eventJson} />
       </ActionForm>
     </details>
-  );
-};
-
-interface ActionFormProps {
-  readonly label: string;
-  /** The status text shown while the action runs. */
-  readonly pendingText: string;
-  /** The action, which receives the content of the form field named `text`. */
-  readonly action: (text: string) => Promise<void>;
-  readonly disabled?: boolean;
-  /** The content shown next to the button. */
-  readonly children?: ComponentChildren;
-}
-
-/** A form with a button for an action that takes a second or more and may fail. */
-const ActionForm = ({ label, pendingText, action, disabled, children }: ActionFormProps) => {
-  const [note, setNote] = useState<ComponentChildren>(null);
-  const start = (form: HTMLFormElement): void => {
-    setNote(<p class="note">{pendingText}…</p>);
-    const text = new FormData(form).get("text");
-    action(typeof text === "string" ? text : "").then(
-      () => setNote(null),
-      (error: unknown) =>
-        setNote(
-          <p class="wrong" role="alert">
-            {errorToString(error)}
-          </p>,
-        ),
-    );
-  };
-  return (
-    <form
-      onSubmit={(event) => {
-        event.preventDefault();
-        start(event.currentTarget);
-      }}
-    >
-      <p class="tools">
-        {children}
-        <button type="submit" disabled={disabled}>
-          {label}
-        </button>
-      </p>
-      {note}
-    </form>
-  );
-};
-
-interface Responses {
-  readonly states: MatchingStates;
-  readonly steps: EnabledSteps;
-  readonly evaluate: string;
-  readonly validate: DebuggedTrace;
-  readonly save: readonly string[];
-}
-
-type RequestOf<K extends keyof Responses> = Extract<DebugRequest, { readonly kind: K }>;
-
-/** Sends a request to the debugger that serves this page. Rejects with a readable error message. */
-const sendRequest = async <K extends keyof Responses>(request: RequestOf<K>): Promise<Responses[K]> => {
-  const response = await fetch(location.pathname, { method: "POST", body: JSON.stringify(request) }).catch(
-    () => null,
-  );
-  if (response === null) throw new Error("The debugger is no longer running. Start it again.");
-  if (!response.ok) throw new Error(await response.text());
-  const result = (await response.json()) as Result<Responses[K]>;
-  if (result.ok) return result.value;
-  throw new Error(
-    result.problems
-      .map(({ message, repair: suggestedFix = "" }) => `${message}. ${suggestedFix}`.trim())
-      .join(" "),
   );
 };

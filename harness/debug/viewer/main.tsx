@@ -103,9 +103,9 @@ const DebugView = (selection: RunSelection) => {
   if (entry === undefined || run === null) return <p class="note">Loading…</p>;
   const originalTrace = { ...entry, number: 0, run };
   const currentTrace = editedTraces.find((trace) => trace.number === number) ?? originalTrace;
-  const addTrace = (trace: DebuggedTrace): void => {
+  const addTrace = (trace: DebuggedTrace, event?: number): void => {
     setEditedTraces((previousTraces) => [...previousTraces, toEditedTrace(trace, originalTrace)]);
-    location.hash = linkTo("run", trace.number);
+    location.hash = event === undefined ? linkTo("run", trace.number) : linkTo("run", trace.number, event);
   };
   return (
     <div class="debugger">
@@ -125,12 +125,13 @@ const DebugView = (selection: RunSelection) => {
         {...selection}
         entry={currentTrace}
         run={currentTrace.run}
-        explorer={(index, onSelect) => (
+        explorer={(index, onSelect, textOf) => (
           <Explorer
             run={currentTrace.run}
             trace={currentTrace.number}
             index={index}
             onSelect={onSelect}
+            textOf={textOf}
             onValidated={addTrace}
           />
         )}
@@ -143,6 +144,9 @@ const toEditedTrace = (trace: DebuggedTrace, { run, ...entry }: OpenTrace): Open
   const { modelValues, vocabulary, subject } = run;
   const report = displayWith(trace.report, printerOf(run));
   const { number, header, events } = trace;
+  const logLines = new Map(
+    run.events.map(({ file, line }, index) => [`${line} ${file ?? ""}`, run.logLines?.[index]]),
+  );
   return {
     ...entry,
     number,
@@ -151,6 +155,9 @@ const toEditedTrace = (trace: DebuggedTrace, { run, ...entry }: OpenTrace): Open
     run: {
       header,
       events,
+      logLines: events.map(({ file, line }) =>
+        file === undefined ? null : (logLines.get(`${line} ${file}`) ?? null),
+      ),
       modelValues,
       vocabulary,
       omittedBefore: 0,
@@ -235,7 +242,11 @@ interface RunDetailsProps extends RunSelection {
   readonly entry: PageEntry;
   readonly run: PageRun;
   /** Renders the debugger's controls for an event. */
-  readonly explorer?: (index: number, onSelect: (index: number) => void) => ComponentChildren;
+  readonly explorer?: (
+    index: number,
+    onSelect: (index: number) => void,
+    textOf: RunModel["textOf"],
+  ) => ComponentChildren;
 }
 
 /** Shows the diagram of a run, with the details of the selected event next to it. */
@@ -280,6 +291,7 @@ const RunDetails = ({ data, number, entry, run, event, explorer }: RunDetailsPro
               <a href={linkOf(failedIndex)}>Go to the failing event</a>
             </p>
           )}
+          {showsFailure && explorer && <FailedLine model={model} index={selected} />}
           {showsFailure ? <Failure run={{ ...run, sides }} modules={spec?.part ?? null} /> : null}
           {entry.verdict === "conforms" && model.trace?.pending && (
             <pre class="details">{formatPending(model.trace, false).join("\n")}</pre>
@@ -288,7 +300,7 @@ const RunDetails = ({ data, number, entry, run, event, explorer }: RunDetailsPro
           <OmissionNotes run={run} />
         </div>
       </div>
-      {explorer?.(selected, select)}
+      {explorer?.(selected, select, model.textOf)}
     </>
   );
 };
@@ -313,6 +325,20 @@ interface EventProps {
   readonly index: number;
   readonly linkTo: (index: number) => string;
 }
+
+/** Shows the log line above a failure, whose explanation may fill the pane. */
+const FailedLine = ({ model: { run, trace }, index }: Omit<EventProps, "linkTo">) => {
+  const { file = trace?.file, line } = run.events[index] ?? {};
+  const text = run.logLines?.[index] ?? null;
+  return text === null || trace?.records === undefined ? null : (
+    <pre class="logged" tabIndex={0}>
+      <b>
+        {file}:{line}
+      </b>{" "}
+      {text}
+    </pre>
+  );
+};
 
 const EventView = ({ model, index, linkTo }: EventProps) => {
   const traceEvent = model.run.events[index];

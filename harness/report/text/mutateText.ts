@@ -79,7 +79,7 @@ const formatSurvivors = (survivors: readonly SurvivorReport[], limit: number): L
         `survived     ${file}:${line}: ${operator}: ${change}`,
         `    ${explanation}`,
         classification === "unknown" &&
-          "    possibly harmless: equivalence is not computed for long traces, or if events and steps are not one-to-one",
+          "    possibly harmless: equivalence is not computed for long traces, or if events are concurrent or not single steps",
         outputFile !== undefined && `    written to ${outputFile}`,
       );
     },

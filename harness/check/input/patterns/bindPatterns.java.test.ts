@@ -10,7 +10,7 @@ import { formatCheckReport } from "../../../report/text/checkText.ts";
 import { loadSpec, type LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { createTestSession, SPEC_CACHE, toolchain, validateRunsToReport } from "../../fixtures/validate.ts";
 import { applyDeclarations } from "../applyDeclarations.ts";
-import { readRun } from "../traceSource.ts";
+import { readSingleRun } from "../../fixtures/readSingleRun.ts";
 
 const directory = directoryForSuite();
 let depot: LoadedSpec;
@@ -188,7 +188,7 @@ describe.skipIf(!toolchain.ok)("patterns", () => {
 
   test("a set of ids has those of arguments and states, but not the spec's own values", async () => {
     const read = async (...lines: readonly string[]) =>
-      valueOf(await readRun(writeLog("ids.log", ...lines), declare(CONFIG))).header.constants;
+      valueOf(await readSingleRun(writeLog("ids.log", ...lines), declare(CONFIG))).header.constants;
     expect(
       await read("b arrives; bay None", "None arrives; bay b", "a docks", "t2 docks", "hello 3f", "hello 12"),
     ).toEqual({
@@ -206,7 +206,7 @@ describe.skipIf(!toolchain.ok)("patterns", () => {
   ])("with the rows %j, a skipped line with the words of a step gives %j", async (rows, codes) => {
     const spec = declare({ patterns: { "truck {bay} docks": "Dock", ...rows } });
     const { records } = valueOf(
-      await readRun(writeLog("similar.log", "truck a docks", "truck a not docks"), spec),
+      await readSingleRun(writeLog("similar.log", "truck a docks", "truck a not docks"), spec),
     );
     expect(records?.warnings?.map(({ code }) => code)).toEqual(codes);
   });
@@ -277,7 +277,7 @@ describe.skipIf(!toolchain.ok)("patterns", () => {
     ["{@time} in", "Dock", "Mar  1 00:00:02 in", undefined],
   ])("the row %j: %j has a doubt about %j: %s", async (pattern, action, line, code) => {
     const spec = declare({ patterns: { [pattern]: action, docks: "Dock" }, skew: 1000 });
-    const { records } = valueOf(await readRun(writeLog("doubt.log", "docks", line), spec));
+    const { records } = valueOf(await readSingleRun(writeLog("doubt.log", "docks", line), spec));
     expect(records?.warnings?.map((warning) => [warning.code, warning.line, warning.about])).toEqual(
       code && [[code, 2, [pattern]]],
     );
@@ -287,7 +287,7 @@ describe.skipIf(!toolchain.ok)("patterns", () => {
     "%s is an id, with a doubt, once an argument has it",
     async (word) => {
       const { header, events, records } = valueOf(
-        await readRun(
+        await readSingleRun(
           writeLog("none.log", `a arrives; bay ${word}`, `${word} arrives; bay None`, `${word} docks`),
           declare(CONFIG),
         ),
@@ -302,7 +302,9 @@ describe.skipIf(!toolchain.ok)("patterns", () => {
     "%j does not hide a line with the words of a step",
     async (config) => {
       const spec = declare({ ...config, patterns: { "bay={bay} docks": "Dock", ...config.patterns } });
-      const { records } = valueOf(await readRun(writeLog("any.log", "bay=a docks", "bay= docks"), spec));
+      const { records } = valueOf(
+        await readSingleRun(writeLog("any.log", "bay=a docks", "bay= docks"), spec),
+      );
       expect(records?.warnings).toMatchObject([{ code: "CFG122", line: 2 }]);
     },
   );
@@ -312,7 +314,7 @@ describe.skipIf(!toolchain.ok)("patterns", () => {
     ["a.local.log", undefined],
   ])("a value from the name %s has the doubt %s", async (name, code) => {
     const spec = declare({ patterns: { "in {t=@file}": "Arrive" } });
-    expect(valueOf(await readRun(writeLog(name, "in"), spec)).records?.warnings?.[0]?.code).toBe(code);
+    expect(valueOf(await readSingleRun(writeLog(name, "in"), spec)).records?.warnings?.[0]?.code).toBe(code);
   });
 
   test.each([
@@ -320,13 +322,13 @@ describe.skipIf(!toolchain.ok)("patterns", () => {
     ["{visitor} waits", undefined],
   ])("with a set of ids, the row %j: null has the doubt %s", async (pattern, code) => {
     const spec = declare({ ...CONFIG, patterns: { ...CONFIG.patterns, [pattern]: null } });
-    const { records } = valueOf(await readRun(writeLog("member.log", "a docks", "b waits"), spec));
+    const { records } = valueOf(await readSingleRun(writeLog("member.log", "a docks", "b waits"), spec));
     expect(records?.warnings?.[0]?.code).toBe(code);
   });
 
   test("a row takes either whole words or parts of hyphenated words from a log", async () => {
     const read = async (...lines: readonly string[]) =>
-      valueOf(await readRun(writeLog("split.log", ...lines), declare({ patterns: { docks: "Dock" } })));
+      valueOf(await readSingleRun(writeLog("split.log", ...lines), declare({ patterns: { docks: "Dock" } })));
     expect((await read("truck-docks", "van-docks")).records?.warnings).toMatchObject([{ code: "CFG123" }]);
     await expect(read("docks", "auto-docks")).rejects.toThrow(/CFG073 .*a part of "auto-docks"/);
     await expect(read("docks-soon", "docks")).rejects.toThrow(/CFG073 .*a part of "docks-soon"/);

@@ -20,7 +20,8 @@ import {
 } from "../../fixtures/validate.ts";
 import type { Witness } from "../../search/witness.ts";
 import { writeWitness } from "../../witness/witnessDirectory.ts";
-import { readRun, toTraceSource } from "../traceSource.ts";
+import { readSingleRun } from "../../fixtures/readSingleRun.ts";
+import { toTraceSource } from "../traceSource.ts";
 import { mapValues, mapKeepingDigits } from "./mapValues.ts";
 import { findTypeMismatches } from "./typeHints.ts";
 
@@ -50,7 +51,7 @@ const traceText = (events: readonly Event[], constants?: object): string =>
     .map((line) => `${stringifyExactJson(line)}\n`)
     .join("");
 const traceOf = async (events: readonly Event[], constants?: object): Promise<Trace> =>
-  orFail(await readRun(write("t.ndjson", traceText(events, constants)), loaded));
+  orFail(await readSingleRun(write("t.ndjson", traceText(events, constants)), loaded));
 
 /** Returns one event for each value of an argument such as `Take.t`. */
 const calls = (place: string, ...values: readonly unknown[]): readonly Event[] => {
@@ -93,7 +94,7 @@ describe.skipIf(!toolchain.ok)("values in the config file", () => {
     async (name, [toText, fromLog]) => {
       const spec = specWith({ token: "order" }, fromLog);
       const property = fc.asyncProperty(integers64, async (numbers) => {
-        const logged = orFail(await readRun(write(name, toText(numbers)), spec));
+        const logged = orFail(await readSingleRun(write(name, toText(numbers)), spec));
         expect(loggedIntegers(logged)).toEqual(numbers);
         expect(orFail(mapValues(logged, spec))).toEqual({ trace: logged, warnings: [] });
       });

@@ -44,7 +44,9 @@ export const compareWithOriginals = async (
   let runs = 0;
   // The states are computed in line order, which is only one of the orders that a merge allows.
   const comparable = survivors.filter(
-    ({ mutant }) => mutant.operator === "truncate" || !mutant.original.needsMerge,
+    ({ mutant }) =>
+      mutant.operator === "truncate" ||
+      (mutant.original.order ?? mutant.edit.suffix?.trace.order) === undefined,
   );
   for (const batch of splitIntoBatches(comparable)) {
     const runDir = path.join(session.runDir, `part-${comparisons.size + 1}`);

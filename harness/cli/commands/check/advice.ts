@@ -6,7 +6,7 @@ import { estimateBytes } from "../../../check/validateTraces.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { Session } from "../../session/session.ts";
 import { hashFiles } from "../../session/shardPlan.ts";
-import { rereadRun } from "../../session/userFiles.ts";
+import { findCheckedRun } from "../../session/checkedRuns.ts";
 
 /** Reading larger logs into memory would take most of the time that the trials have. */
 const [MAX_BYTES, MAX_EVENTS] = [32 * 1024 * 1024, 250_000];
@@ -27,13 +27,13 @@ export const addAdvice = async (
     runs.includes(file) && outcome.facts.records === undefined
       ? session.cache?.result<ConfigAdvice | null>(spec, "advice", await hashFiles([file]), unlogged)
       : undefined;
-  const readRun: AdviceSession["readRun"] = async (trace) => {
+  const traceOf: AdviceSession["traceOf"] = async (trace) => {
     const { inputNameOf, inputsOf } = await import("../../../check/input/mergedRuns.ts");
     const [input] = inputsOf([trace], runs);
     if (input === undefined || estimateBytes(input) > MAX_BYTES) return null;
     const traces = result.traces.filter((other) => inputNameOf(other) === inputNameOf(trace));
     const events = traces.reduce((sum, { outcome }) => sum + outcome.report.events, 0);
-    return events > MAX_EVENTS ? null : rereadRun(trace.file, { runs, traces: result.traces }, { spec });
+    return events > MAX_EVENTS ? null : findCheckedRun(trace.file, { runs, traces: result.traces }, { spec });
   };
   const findSkipped: AdviceSession["findSkipped"] = async (trace, actions) => {
     const { inputsOf } = await import("../../../check/input/mergedRuns.ts");
@@ -42,5 +42,5 @@ export const addAdvice = async (
     if (input === undefined || trace.outcome.facts.records === undefined) return [];
     return findSkippedSteps(actions, typeof input === "string" ? { files: [input] } : input, spec);
   };
-  return withAdvice(result, spec, { ...session, readRun, findSkipped, findEntry });
+  return withAdvice(result, spec, { ...session, traceOf, findSkipped, findEntry });
 };

@@ -66,7 +66,7 @@ describe.skipIf(!toolchain.ok)("progress", () => {
 
   test("does not report the candidates that shrink tries", async () => {
     const lines = await progressOf((context) =>
-      shrink(file("broken.ndjson"), { ...options, out: file("small.ndjson") }, context),
+      shrink([file("broken.ndjson")], { ...options, out: file("small.ndjson") }, context),
     );
     expect(lines.some((line) => line.includes("reduced to"))).toBe(true);
     expect(lines.filter((line) => /does not match|^validated/.test(line))).toEqual([]);

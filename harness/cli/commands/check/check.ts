@@ -1,64 +1,37 @@
-import path from "node:path";
 import type { Problem } from "../../../../traces/problem.ts";
-import { traceProblem } from "../../../../traces/format/codes.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
-import { findTraces } from "../../../../traces/files/traceFile.ts";
-import { unreadIncarnationWarnings } from "../../../../traces/files/unreadFiles.ts";
 import type { CheckReport, TraceReport } from "../../../check/checkReport.ts";
 import { buildCheckReport, type ValidationResult } from "../../../check/result/validationResult.ts";
 import { MANY_RUNS } from "../../../check/result/shownRuns.ts";
 import type { ValidatedRuns } from "../../../check/validate/validateRuns.ts";
-import { inReportOrder, isFile } from "../../../check/input/run.ts";
 import { validateTraces } from "../../../check/validateTraces.ts";
-import type { MergedRun } from "../../../check/input/mergedRuns.ts";
-import {
-  type RunPrefetcher,
-  createRunPrefetcher,
-  createTracePrefetcher,
-  type Prefetcher,
-} from "../../../check/validate/prefetch.ts";
 import type { DisplayedRun } from "../../../report/behaviour/behaviour.ts";
 import { formatCheckReport } from "../../../report/text/checkText.ts";
 import type { MultiSpecReport, FailedReport } from "../../../report/report.ts";
 import { formatShard, SINGLE_SHARD, type Shard } from "../../../shard.ts";
 import { specDigests } from "../../../spec/load/modelCache.ts";
-import { commandLine, pluralize } from "../../../text.ts";
+import { commandLine } from "../../../text.ts";
 import { exitCode, strictVerdicts } from "../../../verdict.ts";
-import { defineCommand, usageError, orFail } from "../../session/command.ts";
-import {
-  checkMergedFiles,
-  groupIntoRuns,
-  mayHaveLogs,
-  mergesLogs,
-  warnUnreadFiles,
-} from "../../session/groupRuns.ts";
+import { defineCommand, usageError } from "../../session/command.ts";
 import type { Project } from "../../config/project.ts";
 import { prepareBlob } from "../../session/blob.ts";
 import { copyStreams, findStreams } from "../../session/copyStreams.ts";
-import { hashFiles, planShard, type ShardPlan } from "../../session/shardPlan.ts";
+import { hashFiles } from "../../session/shardPlan.ts";
 import type { CoverageOptions } from "../coverage.ts";
 import { resolveGroup, openProject, type OpenedProject } from "../../session/openProject.ts";
-import {
-  pickFlags,
-  type CommandContext,
-  type CommandResult,
-  type CommonOptions,
-} from "../../session/options.ts";
-import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
+import { pickFlags, type CommandContext, type CommandResult } from "../../session/options.ts";
+import { findCheckedRun } from "../../session/checkedRuns.ts";
 import { addTraceSides } from "../../sides/addSides.ts";
+import { findConfiguredTraces, findInput, type CheckInput, type InputOptions } from "./findInput.ts";
 import { annotate } from "./annotate.ts";
-import { markNegativeRuns, withProjectWarnings, withTruncationWarnings } from "./evidence.ts";
+import { markNegativeRuns, withProjectWarnings } from "./evidence.ts";
 import type { LogScan } from "./repeatCheck.ts";
 import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
 import { parseQuintOptions, quintFlags } from "../../session/quintOptions.ts";
 
-export interface CheckOptions extends CommonOptions, CoverageOptions {
+export interface CheckOptions extends InputOptions, CoverageOptions {
   /** Whether any warning fails the command like a divergence. */
   readonly strict?: boolean;
-  /** Whether to merge the named files into one run. Each directory is a separate run. */
-  readonly merge?: boolean;
-  /** Whether every interleaving that the logs of a run allow must match the spec. */
-  readonly everyOrder?: boolean;
   /** Whether to validate the files live, as they grow. */
   readonly follow?: boolean;
   /** With `follow`, whether to go on with the other runs after one has diverged. */
@@ -71,8 +44,6 @@ export interface CheckOptions extends CommonOptions, CoverageOptions {
   readonly isExplaining?: boolean;
   /** Set for tests, whose failures must be quick: no correction, other order or change of the config file is tried. */
   readonly skipsTrials?: boolean;
-  /** The runs that the files form if they are merged, for a caller that knows them. */
-  readonly mergedRuns?: readonly MergedRun[];
 }
 
 type CheckResult = CommandResult<CheckReport | MultiSpecReport | FailedReport<"check">>;
@@ -123,7 +94,7 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
     ...(options.doubts ?? []),
     ...(await warnUncheckedGroup(opened.project, options)),
   ];
-  return checkOpened({ ...opened, input: { ...opened.input, warnings } }, paths, options, blobRequest);
+  return checkOpened({ ...opened, input: { ...opened.input, warnings } }, options, blobRequest);
 };
 
 /** Without `--project`, only the first system is used, even if the others of its group describe the same logs. */
@@ -146,7 +117,6 @@ const wantsCoverage = ({ coverage, coverageOut, lcov }: CheckOptions): boolean =
 /** Validates the traces that `findInput` has found, and builds the report. */
 export const checkOpened = async (
   { session, spec, input, project }: OpenedProject<CheckInput>,
-  paths: readonly string[],
   options: CheckOptions,
   blobRequest?: Awaited<ReturnType<typeof prepareBlob>>,
 ): Promise<CommandResult<CheckReport>> => {
@@ -157,7 +127,7 @@ export const checkOpened = async (
   const verdicts = skipsTrials ? undefined : session.cache?.verdicts(spec, { coverage });
   const trials = { triesOtherOrder: !skipsTrials, includeLikelyCauses: !skipsTrials };
   const searchOptions = { everyOrder, ...trials, showProgress: true, coverage, verdicts };
-  const runSession = { ...session, ...searchOptions, prefetcher, runPrefetcher, ownsRun: plan.ownsRun };
+  const runSession = { ...session, ...searchOptions, prefetcher, runPrefetcher, ownsRun: input.ownsRun };
   const { reordered, ...runResults } = await (options.witness === undefined
     ? validateTraces(runs, spec, runSession)
     : (await import("./witnesses.ts")).validateWithWitnesses(
@@ -167,12 +137,7 @@ export const checkOpened = async (
       ));
   const marked = await markNegativeRuns(runResults, plan.withOwnNegativeRuns(project), runs);
   const annotated = await annotate(marked, runs, { project, spec, session }, options);
-  const unreadWarnings = await warnUnreadFiles(paths, files, project);
-  const validation = withProjectWarnings(
-    input.hasLogs ? await withTruncationWarnings(annotated) : annotated,
-    project,
-    [...input.warnings, ...unreadWarnings],
-  );
+  const validation = withProjectWarnings(await input.addProblems(annotated), project, input.warnings);
   // Import coverage lazily, because loading its dependencies takes longer than a fully cached check.
   const writeErrors = coverage
     ? await (await import("../coverage.ts")).writeCoverage(buildCheckReport(validation), spec, options)
@@ -217,23 +182,13 @@ const createRereaders = (
 ): Pick<CommandResult, "traceOf" | "specStates"> => {
   const limit = traces.length > MANY_RUNS ? { maxBytes: MAX_BYTES_AMONG_MANY_RUNS } : {};
   const traceOf = async (file: string): Promise<Trace | null> =>
-    reordered.get(file) ?? rereadRun(file, { runs, traces }, { spec, ...limit });
+    reordered.get(file) ?? findCheckedRun(file, { runs, traces }, { spec, ...limit });
   const specStates = async ({ file, matched }: TraceReport): Promise<DisplayedRun | null> => {
     const trace = await traceOf(file);
     const { computeSpecStates } = await import("../../../debug/counterexampleSteps.ts");
     return trace && computeSpecStates(trace, { spec, session, matched });
   };
   return { traceOf, specStates };
-};
-
-/** Returns the traces in the config file, which are the default if no paths are given. */
-const findConfiguredTraces = async ({ traces }: Project): Promise<readonly string[]> => {
-  if (traces.length > 0) return orFail(await findTraces(await expandGlobs(traces)));
-  throw usageError(
-    "USE010",
-    "there is nothing to check",
-    "Pass traces or logs as arguments, or add `traces` to the config file.",
-  );
 };
 
 /** Runs `check --follow`. */
@@ -308,99 +263,4 @@ const formatExplainCommand = (options: CheckOptions): string => {
     "--every-order": everyOrder,
   });
   return `${line}${options.merge === true ? " --merge" : ""}`;
-};
-
-/** The traces that the given paths resolve to. */
-interface CheckInput {
-  /** The runs that this shard reads. */
-  readonly runs: readonly (string | MergedRun)[];
-  readonly plan: ShardPlan;
-  readonly prefetcher?: Prefetcher | undefined;
-  readonly runPrefetcher?: RunPrefetcher | undefined;
-  /** The names that reports use for the traces of all shards, in order. */
-  readonly traces: readonly string[];
-  /** The files of all shards. */
-  readonly files: readonly string[];
-  /** Whether any of the files may be a log rather than a trace. */
-  readonly hasLogs: boolean;
-  readonly warnings: readonly Problem[];
-}
-
-/** Resolves paths to the runs to validate. The traces in `previouslyFailed` are ordered first. */
-export const findInput = async (
-  explicitPaths: readonly string[],
-  project: Project,
-  options: CheckOptions,
-  previouslyFailed: ReadonlySet<string> = new Set(),
-): Promise<CheckInput> => {
-  const { merge, everyOrder = false } = options;
-  const { declarations } = project;
-  if (everyOrder && declarations.silent.length > 0) {
-    const message = "--every-order requires every step to be logged, but silent actions are declared";
-    throw usageError("USE025", message, "Log the silent actions, or remove --every-order.");
-  }
-  const paths =
-    explicitPaths.length > 0 ? await expandGlobs(explicitPaths) : await findConfiguredTraces(project);
-  // `fromRun` needs all logs of a run together to derive its events.
-  const needsWholeRun = declarations.fromRun !== undefined;
-  const grouping = { ...declarations, merge: merge ?? (everyOrder || declarations.merge) };
-  if (mergesLogs(grouping)) {
-    const { findRuns, findRunsForFromRun, runName, groupByDirectory } =
-      await import("../../../check/input/mergedRuns.ts");
-    const discoverRuns = needsWholeRun ? findRunsForFromRun : findRuns;
-    const allRuns =
-      options.mergedRuns ??
-      (explicitPaths.length > 0 ? orFail(await discoverRuns(paths)) : await groupByDirectory(paths));
-    const files = allRuns.flatMap((run) => run.files);
-    const hasLogs = mayHaveLogs(files, declarations);
-    const rotationWarnings = await checkMergedFiles(allRuns, grouping);
-    const plan = await planShard(allRuns, project, options);
-    return {
-      ...withRunPrefetcher(
-        plan.runs.filter((run) => typeof run !== "string"),
-        project,
-      ),
-      plan,
-      traces: allRuns.map(runName),
-      files,
-      hasLogs,
-      warnings: [...(merge === true ? [] : allRuns.flatMap(mixedDirectoryWarnings)), ...rotationWarnings],
-    };
-  }
-  const traceFiles = orFail(await findTraces(paths));
-  const files = traceFiles.toSorted(
-    (left, right) => Number(previouslyFailed.has(right)) - Number(previouslyFailed.has(left)),
-  );
-  const hasLogs = mayHaveLogs(files, declarations);
-  const { runs: allRuns, warnings } = await groupIntoRuns(files, grouping);
-  const filesOf = (run: string | MergedRun) => (typeof run === "string" ? [run] : run.files);
-  const plan = await planShard(allRuns, project, options);
-  const { runs } = plan;
-  return {
-    runs,
-    plan,
-    files,
-    hasLogs,
-    // Composed events cannot be scanned ahead, because their meaning depends on the spec.
-    prefetcher: declarations.compose.size > 0 ? undefined : createTracePrefetcher(runs.filter(isFile)),
-    traces: inReportOrder(allRuns).flatMap((run) => filesOf(run).slice(-1)),
-    warnings: [...warnings, ...unreadIncarnationWarnings(explicitPaths, files, options.watch)],
-  };
-};
-
-const withRunPrefetcher = (runs: readonly MergedRun[], { declarations }: Project) => {
-  const { fromLog, fromRun } = declarations;
-  if (fromLog === undefined || fromRun === undefined || needsRunRecords(declarations)) return { runs };
-  return { runs, runPrefetcher: createRunPrefetcher(runs, { fromLog, fromRun }) };
-};
-
-/**
- * Warns if one run has files from several directories. The shell expands `runs/*\/*.log` into a flat list of
- * files, which hides that they belong to different runs.
- */
-const mixedDirectoryWarnings = ({ directory, files }: MergedRun): readonly Problem[] => {
-  const directories = new Set(files.map((file) => path.dirname(file)));
-  if (directory !== undefined || directories.size < 2) return [];
-  const message = `these ${pluralize(files.length, "log")} from ${directories.size} directories are validated as one run`;
-  return [traceProblem("TRC070", { file: files[0] }, message)];
 };

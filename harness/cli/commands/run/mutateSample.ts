@@ -1,7 +1,5 @@
 import type { Trace } from "../../../../traces/format/trace.ts";
-import { partitionResults, success } from "../../../../traces/problem.ts";
 import type { TraceReport } from "../../../check/checkReport.ts";
-import { readRun } from "../../../check/input/traceSource.ts";
 import { OPERATORS } from "../../../check/mutate/mutant.ts";
 import { mutate, type MutateReport, type Tally } from "../../../check/mutate/mutate.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
@@ -18,7 +16,7 @@ const MAX_EVENTS = 200;
 /** Mutates a few conforming traces and counts the detected mutations. Returns null if no trace conforms. */
 export const mutateSample = async (
   traces: readonly TraceReport[],
-  read: (run: string) => Promise<string | Trace>,
+  read: (run: string) => Promise<Trace | null>,
   spec: LoadedSpec,
   session: Session,
 ): Promise<Tally | null> => {
@@ -29,11 +27,8 @@ export const mutateSample = async (
   if (conforming.length === 0) return null;
   // Take traces of medium length: short ones exercise little of the spec, and long ones are slow.
   const middle = Math.floor(conforming.length / 2);
-  const sample = conforming.slice(middle, middle + SAMPLED_TRACES).map(async ({ file }) => {
-    const run = await read(file);
-    return typeof run === "string" ? readRun(run, spec) : success(run);
-  });
-  const originals = partitionResults(await Promise.all(sample)).values;
+  const sample = conforming.slice(middle, middle + SAMPLED_TRACES).map(({ file }) => read(file));
+  const originals = (await Promise.all(sample)).filter((trace) => trace !== null);
   if (originals.some(({ events }) => events.length > MAX_EVENTS)) {
     const tally = await tallyMutations(originals.map(prefixOf), spec, inSubdirectory(session, "prefixes"));
     // A prefix is only mutated if it conforms, but it may leave an obligation unmet.
@@ -62,7 +57,7 @@ const tallyMutations = async (
 ): Promise<Tally> => {
   const cached = session.cache?.result<Tally>(spec, "mutations", MUTATIONS, traces.map(contentOf));
   if (cached?.previous !== undefined) return cached.previous;
-  const report = await mutate(traces, spec, { ...MUTATIONS, session });
+  const report = await mutate({ runs: traces }, spec, { ...MUTATIONS, session });
   if (!isAborted(session) && isRepeatable(report)) cached?.save(report.total);
   return report.total;
 };

@@ -25,7 +25,8 @@ import { overallVerdict } from "../../../verdict.ts";
 import type { Project } from "../../config/project.ts";
 import { openSpecForTraces } from "../../session/openProject.ts";
 import type { Session } from "../../session/session.ts";
-import { expandGlobs, rereadRun } from "../../session/userFiles.ts";
+import { expandGlobs } from "../../session/userFiles.ts";
+import { findCheckedRun } from "../../session/checkedRuns.ts";
 import { annotate } from "../check/annotate.ts";
 import { markNegativeRuns, withProjectWarnings, withTruncationWarnings } from "../check/evidence.ts";
 import { checkWitnessSample } from "../check/witnesses.ts";
@@ -123,10 +124,8 @@ export const validateProject = async (
   if ((verdict ?? "conforms") !== "conforms" || remarks.failures.length > 0) settings.onFailure();
   const checked = { runs, traces: validation.traces };
   const positive = validation.traces.filter(({ outcome }) => outcome.report.expected === undefined);
-  const readInOrder = async (run: string): Promise<string | Trace> =>
-    quickResult.reordered.get(run) ??
-    (runs.includes(run) ? run : await rereadRun(run, checked, { spec, maxBytes: Infinity })) ??
-    run;
+  const readInOrder = async (run: string): Promise<Trace | null> =>
+    quickResult.reordered.get(run) ?? findCheckedRun(run, checked, { spec, maxBytes: Infinity });
   const sample =
     project.witnesses > 0 && traces.some((trace) => trace.verdict === "conforms") && !isAborted(session)
       ? await checkWitnessSample(
@@ -149,7 +148,9 @@ export const validateProject = async (
     spec,
     problems: distinctProblems([...problems, ...report.errors, ...(sample?.problems ?? [])]),
     traceOf: async (name) =>
-      reordered.get(name) ?? quickResult.reordered.get(name) ?? (await rereadRun(name, checked, { spec })),
+      reordered.get(name) ??
+      quickResult.reordered.get(name) ??
+      (await findCheckedRun(name, checked, { spec })),
   };
 };
 

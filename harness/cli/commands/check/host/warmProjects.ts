@@ -14,7 +14,8 @@ import {
 } from "../../../session/openProject.ts";
 import type { CommandContext, CommandResult } from "../../../session/options.ts";
 import { findReferencedFiles, SCANNED_SOURCE } from "../../../watch/referencedFiles.ts";
-import { checkOpened, findInput, warnUncheckedGroup } from "../check.ts";
+import { checkOpened, warnUncheckedGroup } from "../check.ts";
+import { findInput } from "../findInput.ts";
 import type { MergeSettings } from "./readings.ts";
 import type { TestOptions } from "./testTrace.ts";
 import type { Problem } from "../../../../../traces/problem.ts";
@@ -139,7 +140,7 @@ export class WarmProject {
       ...input.warnings,
       ...(this.#groupWarnings ??= await warnUncheckedGroup(project, options)),
     ];
-    return checkOpened({ ...this.opened, project, session, input: { ...input, warnings } }, paths, options);
+    return checkOpened({ ...this.opened, project, session, input: { ...input, warnings } }, options);
   }
 
   async unload(): Promise<void> {

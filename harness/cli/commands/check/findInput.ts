@@ -1,0 +1,212 @@
+import path from "node:path";
+import type { Problem } from "../../../../traces/problem.ts";
+import { traceProblem } from "../../../../traces/format/codes.ts";
+import { findTraces } from "../../../../traces/files/traceFile.ts";
+import { unreadIncarnationWarnings } from "../../../../traces/files/unreadFiles.ts";
+import type { ValidationResult } from "../../../check/result/validationResult.ts";
+import { inReportOrder, isFile } from "../../../check/input/run.ts";
+import type { MergedRun } from "../../../check/input/mergedRuns.ts";
+import {
+  type RunPrefetcher,
+  createRunPrefetcher,
+  createTracePrefetcher,
+  type Prefetcher,
+} from "../../../check/validate/prefetch.ts";
+import { pluralize } from "../../../text.ts";
+import { failOn, usageError, orFail } from "../../session/command.ts";
+import {
+  checkMergedFiles,
+  groupIntoRuns,
+  mayHaveLogs,
+  mergesLogs,
+  warnUnreadFiles,
+} from "../../session/groupRuns.ts";
+import type { Project } from "../../config/project.ts";
+import { copyStreams } from "../../session/copyStreams.ts";
+import { planShard, type ShardPlan } from "../../session/shardPlan.ts";
+import { openProject, type OpenedProject } from "../../session/openProject.ts";
+import type { CommandContext, CommonOptions } from "../../session/options.ts";
+import { expandGlobs } from "../../session/userFiles.ts";
+import { withProjectWarnings, withTruncationWarnings } from "./evidence.ts";
+import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
+import type { RunInput } from "../../../check/openRuns.ts";
+import { splitRunName } from "../../session/namedRun.ts";
+
+export interface InputOptions extends CommonOptions {
+  /** Whether to merge the named files into one run. Each directory is a separate run. */
+  readonly merge?: boolean;
+  /** Whether every interleaving that the logs of a run allow must match the spec. */
+  readonly everyOrder?: boolean;
+  /** The runs that the files form if they are merged, for a caller that knows them. */
+  readonly mergedRuns?: readonly MergedRun[];
+  /** Whether all trace files bypass `fromRun`, as they do in the released versions of `debug`, `mutate` and `shrink`. */
+  readonly opensTraces?: true;
+  /** Receives the files that explicit paths resolve to, before they are parsed. It may throw to refuse them. */
+  readonly onFiles?: (files: readonly string[]) => void;
+}
+
+/** Returns the traces in the config file, which are the default if no paths are given. */
+export const findConfiguredTraces = async ({ traces }: Project): Promise<readonly string[]> => {
+  if (traces.length > 0) return orFail(await findTraces(await expandGlobs(traces)));
+  throw usageError(
+    "USE010",
+    "there is nothing to check",
+    "Pass traces or logs as arguments, or add `traces` to the config file.",
+  );
+};
+
+/** The traces that the given paths resolve to. */
+interface FoundFiles {
+  /** The runs that this shard reads. */
+  readonly runs: readonly (string | MergedRun)[];
+  readonly plan: ShardPlan;
+  readonly prefetcher?: Prefetcher | undefined;
+  readonly runPrefetcher?: RunPrefetcher | undefined;
+  /** The names that reports use for the traces of all shards, in order. */
+  readonly traces: readonly string[];
+  /** The files of all shards. */
+  readonly files: readonly string[];
+  /** Whether any of the files may be a log rather than a trace. */
+  readonly hasLogs: boolean;
+  readonly warnings: readonly Problem[];
+}
+
+export type CheckInput = FoundFiles & Required<Omit<RunInput, "runs">>;
+
+/** Resolves paths to runs, for every command that takes traces or logs. Those in `previouslyFailed` come first. */
+export const findInput = async (
+  args: readonly string[],
+  project: Project,
+  options: InputOptions,
+  previouslyFailed?: ReadonlySet<string>,
+): Promise<CheckInput> => {
+  const { paths, name } = await splitRunName(args);
+  const found = await findFiles(paths, project, options, previouslyFailed);
+  if (name !== undefined && (found.runs.length !== 1 || options.shard !== undefined))
+    throw usageError(
+      "USE025",
+      `the run ${name} can only be selected from one log or one set of merged logs, and not with --shard`,
+    );
+  const addProblems = async (result: ValidationResult): Promise<ValidationResult> => {
+    const isMissing = name !== undefined && !result.traces.some(({ file }) => file.endsWith(` (${name})`));
+    if (isMissing && result.report.errors.length === 0)
+      failOn(traceProblem("TRC068", { file: paths.at(-1) }, `there is no run named ${name} among several`));
+    const warned = found.hasLogs ? await withTruncationWarnings(result) : result;
+    return withProjectWarnings(warned, project, await warnUnreadFiles(paths, found.files, project));
+  };
+  return { ...found, addProblems, ownsRun: name === undefined ? found.plan.ownsRun : (run) => run === name };
+};
+
+/** Opens the project and finds the runs for `debug`, `mutate` or `shrink`. */
+export const openInput = async (
+  command: string,
+  paths: readonly string[],
+  options: InputOptions,
+  context: CommandContext,
+): Promise<OpenedProject<RunInput>> => {
+  const copies = await copyStreams(paths, options, context);
+  const opened = await openProject(command, { ...options, copyDirectory: copies?.copyDirectory }, context, {
+    purpose: "traces",
+    resolveInput: (project) => findInput(copies?.paths ?? paths, project, { ...options, opensTraces: true }),
+  });
+  const { input, project } = opened;
+  const addProblems = async (result: ValidationResult): Promise<ValidationResult> =>
+    withProjectWarnings(await input.addProblems(result), project, input.warnings);
+  return { ...opened, input: { ...input, addProblems } };
+};
+
+const findFiles = async (
+  explicitPaths: readonly string[],
+  project: Project,
+  options: InputOptions,
+  previouslyFailed: ReadonlySet<string> = new Set(),
+): Promise<FoundFiles> => {
+  const { merge, everyOrder = false } = options;
+  const { declarations } = project;
+  if (everyOrder && declarations.silent.length > 0) {
+    const message = "--every-order requires every step to be logged, but silent actions are declared";
+    throw usageError("USE025", message, "Log the silent actions, or remove --every-order.");
+  }
+  const paths =
+    explicitPaths.length > 0 ? await expandGlobs(explicitPaths) : await findConfiguredTraces(project);
+  const grouping = await chooseGrouping(paths, project, options);
+  if (mergesLogs(grouping)) {
+    const { findRuns, findRunsForFromRun, runName, groupByDirectory } =
+      await import("../../../check/input/mergedRuns.ts");
+    const discoverRuns = grouping.fromRun === undefined ? findRuns : findRunsForFromRun;
+    const allRuns =
+      options.mergedRuns ??
+      (explicitPaths.length > 0 ? orFail(await discoverRuns(paths)) : await groupByDirectory(paths));
+    const files = allRuns.flatMap((run) => run.files);
+    if (explicitPaths.length > 0) options.onFiles?.(files);
+    const hasLogs = mayHaveLogs(files, declarations);
+    const rotationWarnings = await checkMergedFiles(allRuns, grouping);
+    const plan = await planShard(allRuns, project, options);
+    return {
+      ...withRunPrefetcher(
+        plan.runs.filter((run) => typeof run !== "string"),
+        project,
+      ),
+      plan,
+      traces: allRuns.map(runName),
+      files,
+      hasLogs,
+      warnings: [...(merge === true ? [] : allRuns.flatMap(mixedDirectoryWarnings)), ...rotationWarnings],
+    };
+  }
+  const traceFiles = orFail(await findTraces(paths));
+  if (explicitPaths.length > 0) options.onFiles?.(traceFiles);
+  const files = traceFiles.toSorted(
+    (left, right) => Number(previouslyFailed.has(right)) - Number(previouslyFailed.has(left)),
+  );
+  const hasLogs = mayHaveLogs(files, declarations);
+  const { runs: allRuns, warnings } = await groupIntoRuns(files, grouping);
+  const filesOf = (run: string | MergedRun) => (typeof run === "string" ? [run] : run.files);
+  const plan = await planShard(allRuns, project, options);
+  const { runs } = plan;
+  return {
+    runs,
+    plan,
+    files,
+    hasLogs,
+    // Composed events cannot be scanned ahead, because their meaning depends on the spec.
+    prefetcher: declarations.compose.size > 0 ? undefined : createTracePrefetcher(runs.filter(isFile)),
+    traces: inReportOrder(allRuns).flatMap((run) => filesOf(run).slice(-1)),
+    warnings: [...warnings, ...unreadIncarnationWarnings(explicitPaths, files, options.watch)],
+  };
+};
+
+/** `fromRun` needs all logs of a run together to derive its events, but must not get its own results again. */
+const chooseGrouping = async (
+  paths: readonly string[],
+  { declarations }: Project,
+  { merge, everyOrder = false, opensTraces }: InputOptions,
+): Promise<Project["declarations"]> => {
+  const grouping = { ...declarations, merge: merge ?? (everyOrder || declarations.merge) };
+  if (declarations.fromRun === undefined || merge === true) return grouping;
+  const { findRunsForFromRun } = await import("../../../check/input/mergedRuns.ts");
+  const { areTraces, FROM_RUN_PRODUCER } = await import("../../../check/input/fileKind.ts");
+  const producer = opensTraces ? undefined : FROM_RUN_PRODUCER;
+  const traces = await findTraces(paths);
+  if (!traces.ok || !(await areTraces(traces.value, producer))) return grouping;
+  // A trace that was saved among the logs must not hide them.
+  const files = orFail(await findRunsForFromRun(paths)).flatMap((run) => run.files);
+  return (await areTraces(files, producer)) ? { ...grouping, fromRun: undefined, merge: false } : grouping;
+};
+
+const withRunPrefetcher = (runs: readonly MergedRun[], { declarations }: Project) => {
+  const { fromLog, fromRun } = declarations;
+  if (fromLog === undefined || fromRun === undefined || needsRunRecords(declarations)) return { runs };
+  return { runs, runPrefetcher: createRunPrefetcher(runs, { fromLog, fromRun }) };
+};
+
+/**
+ * Warns if one run has files from several directories. The shell expands `runs/*\/*.log` into a flat list of
+ * files, which hides that they belong to different runs.
+ */
+const mixedDirectoryWarnings = ({ directory, files }: MergedRun): readonly Problem[] => {
+  const directories = new Set(files.map((file) => path.dirname(file)));
+  if (directory !== undefined || directories.size < 2) return [];
+  const message = `these ${pluralize(files.length, "log")} from ${directories.size} directories are validated as one run`;
+  return [traceProblem("TRC070", { file: files[0] }, message)];
+};

@@ -1,0 +1,82 @@
+import type { PageRun } from "../../report/html/pageData.ts";
+import { displayWith } from "../../report/display.ts";
+import { formatReasons } from "../../report/text/divergenceText.ts";
+import { pluralize } from "../../text.ts";
+import type { DebuggedTrace, NextEvent, NextStates, Position, State } from "../protocol.ts";
+import { ActionForm, sendRequest, useResponse } from "./requests.tsx";
+import { printerOf } from "./runModel.ts";
+
+interface NextEventsProps {
+  readonly run: PageRun;
+  readonly at: Position;
+  readonly state: State;
+  readonly textOf: (index: number) => string;
+  readonly onValidated: (trace: DebuggedTrace, event: number) => void;
+}
+
+/** Shows the next event of each log in a state, and lets the user take one of them first. */
+export const NextEventList = (props: NextEventsProps) => {
+  const { at, state } = props;
+  const response = useResponse({ kind: "logs", at, state }, [state]);
+  if (response === null) return <p class="note">Matching the next events…</p>;
+  if (typeof response === "string") return <p class="wrong">{response}</p>;
+  return response.events.length < 2 ? null : (
+    <section aria-label="Next event of each log">
+      <h3>Next event of each log</h3>
+      <ul class="steps">
+        {response.events.map((event) => (
+          <NextEventItem key={event.index} {...props} {...event} />
+        ))}
+        {response.omitted > 0 && <li class="note">and {pluralize(response.omitted, "other event")}</li>}
+      </ul>
+    </section>
+  );
+};
+
+const NextEventItem = ({
+  run,
+  at,
+  textOf,
+  onValidated,
+  index,
+  waitsFor,
+  next,
+}: NextEventsProps & NextEvent) => {
+  const placeOf = (eventIndex: number): string => {
+    const { file, line } = run.events[eventIndex] ?? {};
+    return `event ${eventIndex + 1}${file === undefined ? "" : `, ${file}:${line ?? ""}`}`;
+  };
+  const isPossible = next?.states[0] !== undefined;
+  const takeFirst = async (): Promise<void> =>
+    onValidated(await sendRequest({ kind: "first", at, index }), at.position + 1);
+  const status =
+    next === undefined
+      ? `must wait for ${placeOf(waitsFor ?? 0)}`
+      : describe(displayWith(next, printerOf(run)));
+  const logLine = run.logLines?.[index] ?? null;
+  return (
+    <li>
+      <code>{textOf(index)}</code> <small>{placeOf(index)}</small>
+      <details>
+        <summary class={next === undefined || isPossible ? "note" : "wrong"}>{status}</summary>
+        {logLine === null ? null : <pre class="logged">{logLine}</pre>}
+      </details>
+      {isPossible && index > at.position && (
+        <ActionForm label="Take first" pendingText="Validating this order" action={takeFirst} />
+      )}
+    </li>
+  );
+};
+
+const describe = ({ states: [first], divergence, incompleteReason = "" }: NextStates): string => {
+  if (first !== undefined)
+    return first.steps.length > 1
+      ? `is possible: ${first.steps.map(({ text }) => text).join(", ")}`
+      : "is possible";
+  if (divergence === undefined) return incompleteReason;
+  const lines = formatReasons(
+    { ...divergence, silent: undefined, looksLike: [], sides: undefined },
+    { verbose: false },
+  );
+  return lines.map((line) => line.trim()).join("\n");
+};

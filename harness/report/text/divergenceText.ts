@@ -229,7 +229,7 @@ const formatViolation = ({ name, broken }: Extract<DivergenceReason, { kind: "la
 const MAX_ALTERNATIVES = 10;
 
 /** Formats each false condition once, with its values in all states that match the preceding events. */
-const formatReasonGroups = (
+export const formatReasonGroups = (
   reasons: readonly DivergenceReason[],
   step: Step,
   verbose: boolean,

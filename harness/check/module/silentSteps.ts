@@ -143,10 +143,10 @@ export const applySilentBound = (
   const { max, isExplicit } = plan;
   if (max === 0) return { divergence };
   if (isExplicit || !boundReached) return { divergence: { ...divergence, silent: { max, boundReached } } };
-  const { event, line, action } = divergence;
+  const { event, file, line, action } = divergence;
   return {
     reason:
-      `event ${event} (line ${line}), ${action ?? "a step to the logged state"}, does not match the spec within ` +
+      `event ${event} (${file === undefined ? "line " : `${file}:`}${line}), ${action ?? "a step to the logged state"}, does not match the spec within ` +
       `${max} silent steps, but more silent steps would reach new states: set the limit per event with ` +
       "--max-silent, or maxSilent in the config file",
   };

@@ -184,6 +184,8 @@ export interface TraceReport {
   readonly doubt?: string;
   /** If the cause is `silent-bound`, `value-mapping`, `ids` or `doubt`, why the event does not match. */
   readonly mismatch?: Divergence;
+  /** Where the search was when it reached a limit or was interrupted. */
+  readonly stuck?: StuckReport;
   /** What a divergence before a gap assumes, unless the config file declares it. */
   readonly assumption?: string;
   /** The part of the spec that could not be evaluated, if an evaluation error is the cause. */
@@ -201,6 +203,32 @@ export interface TraceReport {
   };
   /** Present for a conforming run if `--witness` is set. */
   readonly witness?: WitnessReport;
+}
+
+/** The furthest point of an unfinished search. It is provisional: a state or an order that was not tried may match. */
+export interface StuckReport {
+  /**
+   * The events that may follow the `matched` ones, closest to matching first, and then the next event of each other log.
+   * `why` is about a sample of the states there. It is empty if one of them allows the event, or none was examined.
+   */
+  readonly next: readonly BlockedEvent[];
+  /** The number of states that the search had visited when it last reported its counts. */
+  readonly states: number;
+  /** What accounts for a large share of these states, largest first. */
+  readonly multipliers: readonly StateMultiplier[];
+}
+
+/** Something that the logs leave open, so that the search has to try alternatives. */
+export interface StateMultiplier {
+  /** docs/reference/results.md explains each value. */
+  readonly kind: "silent" | "choice" | "initial" | "order" | "late" | "indeterminate";
+  /** The estimated number of states that are due to it. */
+  readonly states: number;
+  /** The silent action, or else the action and location of the event that contributes most. */
+  readonly action?: string | undefined;
+  readonly file?: string | undefined;
+  readonly line?: number;
+  readonly repair: string;
 }
 
 /** A change of the config file that was tried on a diverging run. The divergence may still be a real bug. */

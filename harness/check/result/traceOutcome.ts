@@ -300,6 +300,7 @@ const buildTraceReport = (
       ...(silent && { silent }),
       ...(stuttering > 0 && { stuttering }),
       ...(verdict === "diverges" && waiting.length > 0 && { waiting }),
+      ...(verdict === "inconclusive" && result.stuck && { stuck: result.stuck }),
       ...reportPending(result),
       ...(verdict === "inconclusive" && locateEvaluationError(result)),
       ...(expect && {

@@ -41,6 +41,13 @@ interface EncodedMatches {
 /** A trace that logs only action names may match a million states. */
 const MAX_STATES = 100;
 
+export interface MatchLimits extends Pick<TraceSession, "timeoutSeconds"> {
+  /** The time for listing further states after the first. */
+  readonly listingMilliseconds?: number;
+}
+
+const LISTING_MILLISECONDS = 10_000;
+
 /** Returns a session in which one loaded module answers requests about these segments, and about the earlier ones. */
 export const withVocabularyOf = <Session extends EvaluatorSession & Pick<TraceSession, "vocabulary">>(
   segments: readonly Segment[],
@@ -59,7 +66,7 @@ export const findMatchingStates = (
   segment: Segment,
   position: number,
   spec: LoadedSpec,
-  session: TraceSession,
+  session: TraceSession & MatchLimits,
 ): Promise<Answer<MatchList>> => requestMatches({ method: "states", segment, position }, spec, session);
 
 /** Returns the first state of a witness and its state after each event, or null if none is found. */
@@ -81,7 +88,7 @@ interface MatchRequest {
 const requestMatches = async (
   request: MatchRequest,
   spec: LoadedSpec,
-  session: TraceSession,
+  session: TraceSession & MatchLimits,
 ): Promise<Answer<MatchList>> => {
   const { segment } = request;
   const events = toRunEvents(segment, false);
@@ -92,6 +99,7 @@ const requestMatches = async (
       ...searchFields({ runs, tables, firstPassBudget: 0, wantsStates: false }, spec),
       position: request.position,
       limit: MAX_STATES,
+      listingMilliseconds: session.listingMilliseconds ?? LISTING_MILLISECONDS,
     }),
   );
   return answer.ok ? { ok: true, value: readMatches(answer.value, spec) } : answer;

@@ -4,8 +4,10 @@ import type { Stop } from "../../evaluator/answer.ts";
 import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
 import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { joinNames } from "../../text.ts";
 import { throttleProgress } from "../../throttleProgress.ts";
 import type { Segment } from "../input/composition.ts";
+import { FurthestPoint } from "./furthestPoint.ts";
 import { toRunEvents } from "./runEvents.ts";
 import { searchFields } from "./searchInput.ts";
 import type { AnomalyRequest, SearchProgress, SearchedRun, SearchOutput } from "./searchOutput.ts";
@@ -43,6 +45,8 @@ interface SearchRun {
   readonly progress: SearchProgress | undefined;
   /** The choice that took most of the time of the last segment whose search had started. */
   readonly slowChoice: SlowChoice | undefined;
+  /** The furthest point of that segment. */
+  readonly point: FurthestPoint;
   /** The line of the spec that was being evaluated at the time limit. */
   readonly timeoutLocation: string | undefined;
   /** Whether the search was stopped because it had stalled. */
@@ -97,6 +101,7 @@ export const runSearch = (
       stop: answer.ok ? undefined : answer.stop,
       progress: reader.latest?.run === outputs.length ? reader.latest : undefined,
       slowChoice: reader.latest?.slowChoice,
+      point: reader.point,
       timeoutLocation: evaluator.timeoutLocation,
       isStalled,
       assumptionError: evaluator.assumptionError,
@@ -105,11 +110,17 @@ export const runSearch = (
   });
 };
 
+/** After this time without an advance, the progress line calls a search stuck. */
+const STUCK_MS = 3000;
+const MAX_LINES = 3;
+
 /** Collects the outputs of a search, and passes its progress to the user and to the stall timer. */
 class OutputReader {
   readonly outputs: SearchOutput[] = [];
   latest: SearchProgress | undefined;
+  point = new FurthestPoint();
 
+  #lastAdvanceTime = 0;
   readonly #runs: readonly SearchedRun[];
   readonly #report: (text: () => string) => void;
   readonly #timer: StallTimer;
@@ -126,13 +137,25 @@ class OutputReader {
   }
 
   addProgress(progress: SearchProgress): void {
+    const isNewRun = progress.run !== this.latest?.run;
+    if (isNewRun) this.point = new FurthestPoint();
+    if (isNewRun || progress.advances !== this.latest?.advances) this.#lastAdvanceTime = performance.now();
+    this.point.update(progress);
     this.latest = progress;
     this.#timer.update(progress);
     const run = this.#runs[progress.run];
     if (run === undefined) return;
     this.#report(
       () =>
-        `searching ${run.segment.file}: ${progress.matched} of ${run.events.length} events matched so far`,
+        `searching ${run.segment.file}: ${progress.matched} of ${run.events.length} events matched so far${this.#describePlace(run)}`,
     );
+  }
+
+  #describePlace({ segment, events }: SearchedRun): string {
+    const lines = this.point.next
+      .flatMap((index) => events[index]?.steps[0] ?? [])
+      .map(({ file = segment.file, line }) => `${file}:${line}`);
+    const isStuck = performance.now() - this.#lastAdvanceTime > STUCK_MS;
+    return lines.length === 0 ? "" : `; ${isStuck ? "stuck at" : "next is"} ${joinNames(lines, MAX_LINES)}`;
   }
 }

@@ -1,18 +1,17 @@
 import path from "node:path";
-import { isLate } from "../../../traces/ordering/lateEvents.ts";
-import { hasOperations } from "../../../traces/ordering/times.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { Stop } from "../../evaluator/answer.ts";
 import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { formatEvaluationError } from "../../spec/generate/runModule.ts";
 import { outOfMemoryText, outOfTimeText } from "../../tlc/outcome.ts";
-import { isSingleProcess, type Segment } from "../input/composition.ts";
+import type { Segment } from "../input/composition.ts";
 import { runSearch, type SearchSession } from "./runSearch.ts";
 import { toSegmentResult, unfinishedOutput, type SearchOutput } from "./searchOutput.ts";
 import type { BatchResult, Doubt, SegmentResult } from "./segmentResult.ts";
 import { slowChoiceAdvice } from "./slowChoice.ts";
 import { NEVER_STALLS, type StallPolicy } from "./stallTimer.ts";
+import { toStoppedResult } from "./stoppedResult.ts";
 
 /** In a batch, a stalled segment is deferred until the others are done. Each further one gets twice the time. */
 const deferralPolicy = (deferredCount: number): StallPolicy => ({
@@ -70,29 +69,38 @@ export const searchBatch = async (
     const advice = search.slowChoice && slowChoiceAdvice(search.slowChoice, spec, session);
     for (const [index, searchedRun] of search.runs.entries()) {
       const output = outputs[index];
-      if (index === limitIndex && isBatch) deferred.push(searchedRun.segment);
-      else if (output === undefined && (isStalled || (limitIndex !== undefined && index > limitIndex)))
-        continue;
-      else {
-        const result = toSegmentResult(
-          output ?? unfinishedOutput(index, index === progress?.run ? progress : undefined),
-          searchedRun,
-          spec,
-        );
-        const isStopped = output === undefined || output === limitOutput;
+      const { segment } = searchedRun;
+      if (output !== undefined && output !== limitOutput) {
         results.set(
-          searchedRun.segment,
-          isStopped
-            ? { ...result, doubt: withAdvice(stop, result, advice) }
-            : withAssumptionError(result, assumptionError),
+          segment,
+          withAssumptionError(toSegmentResult(output, searchedRun, spec), assumptionError),
         );
+        continue;
       }
+      if (index !== limitIndex && (isStalled || index > (limitIndex ?? Infinity))) continue;
+      const hasStarted = index === (limitOutput ?? progress)?.run;
+      const lastOutput = output ?? unfinishedOutput(index, hasStarted ? progress : undefined);
+      const result = furthestAttempt(
+        toStoppedResult(lastOutput, hasStarted ? search.point : undefined, searchedRun, spec),
+      );
+      if (index === limitIndex && isBatch) deferred.push(segment);
+      else if (output !== undefined || !isStalled) results.set(segment, withStop(result, stop, advice));
+      if (!results.has(segment)) abandonedAttempts.set(segment, result);
     }
     if (isStalled && !isBatch) currentSession = forLongSearch(currentSession, elapsed);
     pending = pending.filter((segment) => !results.has(segment) && !deferred.includes(segment));
   }
   const orderedResults = segments.flatMap((segment) => results.get(segment) ?? []);
   return { results: orderedResults, deferred, runs: tlcRuns, problems };
+};
+
+/** The searches that were stopped in order to be repeated. The repetition may be interrupted before it gets as far. */
+const abandonedAttempts = new WeakMap<Segment, SegmentResult>();
+
+const furthestAttempt = (latest: SegmentResult): SegmentResult => {
+  const earlier = abandonedAttempts.get(latest.input);
+  if (earlier === undefined || latest.matched > earlier.matched) return latest;
+  return latest.matched === earlier.matched && latest.alternatives !== undefined ? latest : earlier;
 };
 
 /** TLC continues after an ASSUME that it cannot evaluate. That error has a location, and comes first. */
@@ -129,28 +137,16 @@ const stopReason = (stop: Exclude<Stop, { cause: "input" }> | undefined): Doubt 
   return { cause: "evaluation", reason };
 };
 
-/** Adds to a time or memory limit what would make the search faster. */
-const withAdvice = (
-  { cause, reason }: Doubt,
-  { input, slowSearchWarning }: SegmentResult,
-  choiceAdvice?: string,
-): Doubt => {
-  if (cause !== "timeout" && cause !== "memory") return { cause, reason };
+/** Adds why the search was stopped and, for a limit, the advice that the multipliers of `stuck` do not give. */
+const withStop = (result: SegmentResult, { cause, reason }: Doubt, choiceAdvice?: string): SegmentResult => {
+  if (cause !== "timeout" && cause !== "memory") return { ...result, doubt: { cause, reason } };
+  const hasMultipliers = (result.stuck?.multipliers.length ?? 0) > 0;
   const advice =
-    choiceAdvice ??
-    (slowSearchWarning && `${slowSearchWarning.message}. ${slowSearchWarning.repair ?? ""}`.trim());
-  if (advice !== undefined) return { cause, reason: `${reason}; ${advice}` };
-  if (isSingleProcess(input)) return { cause, reason };
-  const timeoutAdvice = cause === "timeout" ? ", or set a longer --timeout" : "";
+    choiceAdvice ?? (cause === "timeout" && !hasMultipliers ? "set a longer --timeout" : undefined);
   return {
-    cause,
-    reason: `not all interleavings were explored (${reason}): ${orderingAdvice(input)}${timeoutAdvice}`,
+    ...result,
+    doubt: { cause, reason: advice === undefined ? reason : `${reason}; ${advice}` },
+    // An explanation would evaluate the slow choice again.
+    ...(choiceAdvice !== undefined && { alternatives: undefined }),
   };
-};
-
-const orderingAdvice = ({ events }: Segment): string => {
-  if (hasOperations(events)) return "record fewer concurrent operations";
-  return events.some(({ event }) => isLate(event))
-    ? "use a smaller bound for late, or log the values that each late step reads"
-    : "log message ids, vector clocks or timestamps";
 };

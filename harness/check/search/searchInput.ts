@@ -1,3 +1,4 @@
+import { isLate } from "../../../traces/ordering/lateEvents.ts";
 import { createNumbering } from "../../collections.ts";
 import { encodePlan } from "../../evaluator/branches.ts";
 import { encodeFields, encodeList, type Fields } from "../../evaluator/fields.ts";
@@ -142,14 +143,8 @@ const serializeRuns = (
     const serializeEvent = (event: RunEvent, index: number): string => {
       const { steps, process, predecessors } = event;
       const stepSignature = `${encodeList(eventIndexes[index] ?? [])} ${encodeList(steps.map(stepFlags))} ${encodeList(rules[index]?.flat() ?? [])}`;
-      const eventFlags = encodeFlags(
-        event.isIndeterminate,
-        event.isDetached,
-        isReadOnly(index),
-        isInitialStep(steps[0], spec),
-      );
       const footprint = numberOf(footprints?.[index] ?? NO_FOOTPRINT);
-      return `${eventFlags} ${stepSignature} ${stepSignatures.number(stepSignature)} ${footprint} ${firstUses[index] ?? -1} ${process} ${encodeList(predecessors)}${serializeTiming(steps[0])}`;
+      return `${eventFlags(event, isReadOnly(index), spec)} ${stepSignature} ${stepSignatures.number(stepSignature)} ${footprint} ${firstUses[index] ?? -1} ${process} ${encodeList(predecessors)}${serializeTiming(steps[0])}`;
     };
     return encodeFields({
       processes: countProcesses(events),
@@ -168,6 +163,20 @@ const serializeRuns = (
     });
   });
 };
+
+/** Returns the flags of an event, which Event.java declares. */
+const eventFlags = (
+  { isIndeterminate, isDetached, steps }: RunEvent,
+  isReadOnly: boolean,
+  spec: LoadedSpec,
+): number =>
+  encodeFlags(
+    isIndeterminate,
+    isDetached,
+    isReadOnly,
+    isInitialStep(steps[0], spec),
+    steps.some(({ event }) => isLate(event)),
+  );
 
 const countProcesses = (events: readonly RunEvent[]): number =>
   events.reduce((count, { process, isDetached }) => (isDetached ? count : Math.max(count, process + 1)), 0);

@@ -19,6 +19,7 @@ import { assertValidOrder, completeOrder, stepsInOrder, type RunEvent } from "./
 import { labelledOccurrences } from "../module/actionSteps.ts";
 import type { AnomalyOutput, MergedOutput } from "./mergedRefutation.ts";
 import type { SegmentResult } from "./segmentResult.ts";
+import type { FurthestPointUpdate } from "./furthestPoint.ts";
 import type { SlowChoice } from "./slowChoice.ts";
 import { slowSearchWarning, type StateCounts } from "./slowSearch.ts";
 import { elementsOf, lazyStates, listedStates } from "./states.ts";
@@ -131,7 +132,7 @@ export interface SearchedRun {
 }
 
 /** The progress message that the search prints when it starts a run, and periodically afterward. */
-export interface SearchProgress {
+export interface SearchProgress extends FurthestPointUpdate {
   readonly run: number;
   readonly matched: number;
   readonly moves: number;
@@ -140,16 +141,12 @@ export interface SearchProgress {
   readonly slowChoice?: SlowChoice;
 }
 
-/**
- * Returns the output for a run whose search was killed or never started. The merged order substitutes for the
- * interleaving that the search had found.
- */
+/** Returns the output for a run whose search was killed or never started. */
 export const unfinishedOutput = (run: number, progress: SearchProgress | undefined): SearchOutput => ({
   run,
   end: "OutOfTime",
   moves: progress?.moves ?? 0,
   values: [],
-  ...(progress && { order: Array.from({ length: progress.matched }, (_, index) => index) }),
 });
 
 export const valueReaderOf: (output: SearchOutput) => ValueReader = memoizeByIdentity(
@@ -245,7 +242,7 @@ const propertyNames = (indexes: readonly number[], spec: LoadedSpec): readonly s
 const PLAIN_NAME = /^[ !#-[\]-_a-~]{1,1000}$/;
 
 /** Returns the result for the matched path, with `next` as the event that follows it. */
-const pathResult = (
+export const pathResult = (
   output: SearchOutput,
   { segment, events, mode }: SearchedRun,
   spec: LoadedSpec,
@@ -363,8 +360,11 @@ const withFailure = (result: SegmentResult, failure: SearchFailure, spec: Loaded
 };
 
 /** Returns the next event of each process that is waiting for another process. */
-const findWaitingEvents = (
-  { order = [], blocked = [] }: SearchOutput,
+export const findWaitingEvents = (
+  {
+    order = [],
+    blocked = [],
+  }: Pick<SearchOutput, "order"> & { readonly blocked?: readonly Pick<BlockedEventOutput, "event">[] },
   { segment, events }: SearchedRun,
   spec: LoadedSpec,
 ): readonly BlockedEvent[] => {

@@ -4,6 +4,7 @@ import type {
   InconclusiveCause,
   Divergence,
   SearchReport,
+  StuckReport,
   BlockedEvent,
   PendingObligation,
   UnmetObligations,
@@ -117,6 +118,8 @@ export interface SegmentResult {
   readonly alternatives?: readonly (() => SegmentResult)[];
   /** The next events of the other processes that are waiting for an unmatched event. */
   readonly waitingEvents?: readonly BlockedEvent[];
+  /** Set if the search was stopped after it had found an initial state. */
+  readonly stuck?: StuckReport | undefined;
   /** Set if value merging has refuted the history. */
   readonly merged?: MergedRefutation;
   readonly explanation?: Explanation;

@@ -104,7 +104,7 @@ const countGroups = (texts: readonly (readonly string[])[], indexes: readonly nu
  * Returns the arguments that the event could log but does not. For a step of a composed event, these are the
  * event's argument names.
  */
-const unloggedArguments = (
+export const unloggedArguments = (
   { event: { action, args = {} }, part }: ExpandedStep,
   spec: LoadedSpec,
 ): readonly string[] => {

@@ -16,6 +16,7 @@ import type { TraceSource } from "../input/traceSource.ts";
 import type { CostMeter } from "../result/validationResult.ts";
 import { createTraceAccumulator, type TraceOutcome, type TraceAccumulator } from "../result/traceOutcome.ts";
 import { completeVocabulary } from "../module/vocabulary.ts";
+import { explainStuck } from "./explainStuck.ts";
 
 /** A stream of traces to validate, with their total size. */
 interface TraceStream {
@@ -209,8 +210,11 @@ const searchAndExplain = async (
     unmatched.length === 0
       ? undefined
       : await explainAnomalies(unmatched, await explainTraces(unmatched, spec, explaining), spec, explaining);
-  const explained = new Map(explanations?.explained.map((result) => [result.input, result]));
-  const runs = searchResult.runs + (explanations?.runs ?? 0);
+  const stuck = await explainStuck(results, spec, explaining);
+  const explained = new Map(
+    [...(explanations?.explained ?? []), ...stuck.explained].map((result) => [result.input, result]),
+  );
+  const runs = searchResult.runs + (explanations?.runs ?? 0) + stuck.runs;
   const withExplanation = (result: SegmentResult): SegmentResult => ({
     ...result,
     ...explained.get(result.input),

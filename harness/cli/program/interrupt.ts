@@ -1,4 +1,5 @@
 import { setMaxListeners } from "node:events";
+import { UserInterrupt } from "../../tlc/userInterrupt.ts";
 
 /**
  * The first Ctrl-C aborts the command: TLC is stopped, and the results so far are printed. A second Ctrl-C
@@ -18,7 +19,7 @@ const DUPLICATE_SIGNAL_MS = 1000;
 const handleSignal = (signal: NodeJS.Signals): void => {
   if (!controller.signal.aborted) {
     firstSignalTime = performance.now();
-    controller.abort();
+    controller.abort(signal === "SIGINT" ? new UserInterrupt() : undefined);
   } else if (performance.now() - firstSignalTime > DUPLICATE_SIGNAL_MS) {
     isForced = true;
     process.exit(signal === "SIGINT" ? 130 : 143);

@@ -9,6 +9,7 @@ import { definedName, findDefinition } from "./specView.tsx";
 import type {
   Divergence,
   TraceReport,
+  StuckReport,
   DivergenceReason,
   EnabledAction,
   LikelyCause,
@@ -23,6 +24,7 @@ import {
   hasEnabledActions,
   type FalseCondition,
 } from "../../report/text/divergenceText.ts";
+import { describeMultiplier, describeNextEvent, PROVISIONAL_NOTE } from "../../report/text/stuckText.ts";
 import { shownPathOf, unusedDeviationOf } from "../../report/failedStep.ts";
 import { findClosestStep } from "../../report/html/closestStep.ts";
 import { groupReasons, type ReasonGroup } from "../../check/explain/reasonGroups.ts";
@@ -73,6 +75,8 @@ export const Failure = ({ run, modules }: FailureProps) => {
 const Reasons = ({ run: { subject, details, command } }: { readonly run: PageRun }) => {
   if (subject?.kind === "trace" && subject.trace.divergence !== undefined && !subject.trace.divergence.unmet)
     return <DivergenceDetails trace={subject.trace} divergence={subject.trace.divergence} />;
+  if (subject?.kind === "trace" && subject.trace.stuck?.next[0] !== undefined)
+    return <StuckDetails trace={subject.trace} stuck={subject.trace.stuck} />;
   if (subject?.kind === "model" && subject.model.violated !== null)
     return <ViolationDetails model={subject.model} violated={subject.model.violated} />;
   // The command has a section of its own.
@@ -184,6 +188,42 @@ const DivergenceDetails = ({
     </div>
     <EnabledActions divergence={divergence} />
     {trace.expected === undefined ? null : <p class="note">Expected error: {trace.expected.mistake}</p>}
+  </>
+);
+
+const StuckDetails = ({
+  trace: { file, matched, reason },
+  stuck: { next, states, multipliers },
+}: {
+  readonly trace: TraceReport;
+  readonly stuck: StuckReport;
+}) => (
+  <>
+    <h2>The search got no further than {pluralize(matched, "event")}</h2>
+    <p>{reason}</p>
+    <p class="note">This is provisional: {PROVISIONAL_NOTE}.</p>
+    {next.map((event, position) => (
+      <div key={position}>
+        <h3>{describeNextEvent(event, file)}</h3>
+        <ComparisonTable headings={["Trace", "Spec"]} rows={extractDifferences(event.why)} />
+        {groupReasons(event.why).map((reasons, index) => (
+          <Reason key={index} reasons={reasons} />
+        ))}
+      </div>
+    ))}
+    {multipliers.length > 0 && (
+      <>
+        <h3>What multiplied its {states.toLocaleString("en-US")} states</h3>
+        <ul>
+          {multipliers.map((multiplier, index) => (
+            <li key={index}>
+              {describeMultiplier(multiplier, states, file)}
+              <small>{multiplier.repair}</small>
+            </li>
+          ))}
+        </ul>
+      </>
+    )}
   </>
 );
 

@@ -38,6 +38,7 @@ import { isExplainedByAnomaly } from "./anomalyText.ts";
 import { formatHeldRuns } from "./heldRunsText.ts";
 import { formatPending } from "./obligationText.ts";
 import { formatPatternCounts, formatRecordCounts } from "./recordsText.ts";
+import { formatStuck } from "./stuckText.ts";
 import { formatWitnesses } from "./witnessText.ts";
 import { sortNumerically } from "../../numericOrder.ts";
 import { displaying } from "../display.ts";
@@ -223,6 +224,7 @@ export const formatTrace = (
   return flattenLines(
     heading,
     formatInconclusiveReason(trace),
+    formatStuck(trace, verbose),
     trace.mismatch && formatReasons(trace.mismatch, { verbose, command }, file),
     pending,
     divergence &&

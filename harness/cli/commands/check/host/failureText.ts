@@ -57,7 +57,7 @@ const formatFailedTrace = async (report: TraceReport, run: RunResult, project: W
 const PRECEDING_EVENTS = 5;
 
 const formatLastEvents = ({ events }: Trace, report: TraceReport, spec: LoadedSpec): readonly string[] => {
-  const failure = report.divergence ?? report.mismatch ?? report.fault;
+  const failure = report.divergence ?? report.mismatch ?? report.fault ?? report.stuck?.next[0];
   const index = events.findIndex(
     ({ line, file = report.file }) => line === failure?.line && file === (failure.file ?? report.file),
   );

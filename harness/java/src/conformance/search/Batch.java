@@ -60,6 +60,7 @@ public final class Batch {
   /** The reductions that have pruned anything in the current run. */
   final Set<String> reductions = new TreeSet<>();
   final Watchdog watchdog;
+  Multipliers multipliers = new Multipliers();
   final Choices choices;
   /** Whether the spec has expressions that may make open choices. */
   final boolean mayChoose;
@@ -185,11 +186,13 @@ public final class Batch {
       furthest = null;
       unverified = null;
       reductions.clear();
-      watchdog.begin(number);
+      multipliers = new Multipliers();
+      watchdog.begin(number, run);
       try {
         Result result = run.blocked == null ? decideWithObligations(evaluator) : Anomaly.find(run, evaluator);
         watchdog.end(result.withInitialStart(initialStarts.contains(run.first)));
       } catch (Request.Cancelled | OutOfMemoryError limit) {
+        if (furthest != null) watchdog.sendSample(furthest, multipliers);
         Result reached = unverified == null ? Result.cut(furthest) : unverified;
         watchdog.end(reached.endedBy(limit instanceof OutOfMemoryError ? "OutOfMemoryError" : "OutOfTime"));
         in.skipRest();
@@ -233,13 +236,7 @@ public final class Batch {
     if ((result.witness != null && !run.continues) || evaluator.withFirstChoices().isComplete()) return result;
     boolean hasTooManyOrders = largestOrder > Evaluator.MOST_ORDERED;
     if (result.isRefutation && largestOrder > 0 && !run.everyOrder && run.enforced == null) {
-      Search shown = furthest;
-      try {
-        if (search(new Evaluator(this, properties, Mode.ABSTRACT)).isRefutation) return result;
-      } finally {
-        // Unknown values cannot be reported.
-        furthest = shown;
-      }
+      if (search(new Evaluator(this, properties, Mode.ABSTRACT)).isRefutation) return result;
     }
     return search(hasTooManyOrders ? new Evaluator(this, properties, Mode.FIXED_ORDER) : evaluator);
   }
@@ -313,8 +310,10 @@ public final class Batch {
 
   /** Called before each move. Ends the search if a limit has been reached. */
   void watch(Search search) {
-    boolean isWhole = search.run == run && search.best != null;
+    // Unknown values cannot be reported.
+    boolean isWhole = search.run == run && search.best != null && search.evaluator.mode != Mode.ABSTRACT;
     if (isWhole && (furthest == null || search.best.cut.events > furthest.best.cut.events)) furthest = search;
-    watchdog.move(furthest == null ? 0 : furthest.best.cut.events);
+    watchdog.move(furthest == null ? null : furthest.best);
+    if (furthest != null && watchdog.wantsSample) watchdog.sendSample(furthest, multipliers);
   }
 }

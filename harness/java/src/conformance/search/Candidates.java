@@ -115,7 +115,7 @@ final class Candidates {
    */
   boolean isReplaced(Event event, List<Event> moves) {
     others: for (Event other : moves) {
-      if (!run.mayMoveEvents() || other.shape != event.shape || other.flags != event.flags) continue;
+      if (!run.mayMoveEvents() || other.shape != event.shape || !other.hasFlagsOf(event)) continue;
       for (Event successor : event.successors) if (!other.happensBefore(successor)) continue others;
       return applied(SYMMETRY);
     }

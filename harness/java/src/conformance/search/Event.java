@@ -10,7 +10,8 @@ final class Event {
   static final int INDETERMINATE = 1,
     DETACHED = 2,
     READ_ONLY = 4,
-    INITIAL = 8;
+    INITIAL = 8,
+    LATE = 16;
   /** The flags of a step. */
   static final int OPTIONAL = 1,
     OPTIONAL_AFTER_SILENT = 2,
@@ -82,6 +83,11 @@ final class Event {
       footprint,
       firstUse
     );
+  }
+
+  /** LATE is only for reports: the predecessors already say where a late event may go. */
+  boolean hasFlagsOf(Event other) {
+    return (flags | LATE) == (other.flags | LATE);
   }
 
   boolean is(int flag) {

@@ -22,8 +22,8 @@ import tlc2.value.impl.Value;
 public final class Matches {
 
   /** The budget for visiting all nodes up to a position, in moves and in time. */
-  private static final long MOST_MOVES = 500_000,
-    MOST_MILLISECONDS = 10_000;
+  private static final long MOST_MOVES = 500_000;
+  private int listingMilliseconds;
   /** The number of moves after which that search counts its states. */
   private static final int TURN = 200;
 
@@ -46,6 +46,7 @@ public final class Matches {
     run = Run.read(in, footprints, !batch.obligations.isEmpty());
     int position = in.number("position"),
       limit = in.number("limit");
+    listingMilliseconds = in.number("listingMilliseconds");
     batch.watchdog.start();
     try {
       List<Object> matches = new ArrayList<>();
@@ -101,7 +102,7 @@ public final class Matches {
     run.required = position;
     run.continues = true;
     Search search = new Search(run, evaluator, new Candidates(run, batch, 0, null));
-    batch.watchdog.setBudget(MOST_MOVES, MOST_MILLISECONDS);
+    batch.watchdog.setBudget(MOST_MOVES, listingMilliseconds);
     try {
       while (search.status == Status.OPEN && search.ends.size() <= limit) search.advance(search.stalled + TURN);
     } catch (Watchdog.OverBudget overBudget) {

@@ -88,6 +88,20 @@ final class Search {
     int debt;
     long priority;
 
+    /** For `Multipliers`: what the node counts for, the weight of all candidates, and the event of its first child. */
+    Multipliers.Counter multiplier;
+    float weight;
+    Event firstTaken;
+
+    boolean endsEvent() {
+      return label == null && event != null && !isInsideEvent();
+    }
+
+    /** The occurrence number of the action in `label`. */
+    int silentAction() {
+      return ((IntValue) ((TupleValue) label).elems[0]).val;
+    }
+
     boolean isInsideEvent() {
       return event != null && done < event.kinds.length;
     }
@@ -297,7 +311,7 @@ final class Search {
   List<Node> eventNodes() {
     List<Node> path = new ArrayList<>();
     for (Node node = best; node != null; node = node.parent) {
-      if (node.label == null && node.event != null && !node.isInsideEvent()) {
+      if (node.endsEvent()) {
         path.add(node);
       }
     }
@@ -654,7 +668,7 @@ final class Search {
     Set<Integer> actions = new TreeSet<>();
     // This ends at a tick, because there may be millions of them.
     for (Node node = child; node.label != null && node.counted > node.parent.counted; node = node.parent) {
-      actions.add(((IntValue) ((TupleValue) node.label).elems[0]).val);
+      actions.add(node.silentAction());
       if (node.parent.state != child.state) continue;
       if (!cycles.containsKey(actions) || child.depth() < cycles.get(actions).depth()) cycles.put(actions, child);
       return;
@@ -677,12 +691,13 @@ final class Search {
   /** Of the successors of one step, the first is tried first. */
   private void visitAll(List<Node> siblings) {
     List<Node> open = new ArrayList<>();
-    for (Node node : siblings) if (visit(node)) open.add(node);
+    int before = nodes;
+    for (Node node : siblings) if (visit(node, nodes - before + 1)) open.add(node);
     for (int i = open.size() - 1; i >= 0; i--) enqueue(open.get(i));
   }
 
   /** Returns whether the node is new and has events left to match, or obligations to meet. */
-  private boolean visit(Node node) {
+  private boolean visit(Node node, int option) {
     if (!isInTime(node)) return false;
     long key = key(node);
     node.twin = visited.get(key);
@@ -691,6 +706,7 @@ final class Search {
     node.sibling = node.cut.nodes;
     node.cut.nodes = node;
     nodes++;
+    batch.multipliers.count(node, option, node.depth() > deepest);
     if (node.approaches) approachingNodes++;
     if (node.depth() > deepest) {
       deepest = node.depth();

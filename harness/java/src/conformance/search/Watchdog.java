@@ -4,6 +4,7 @@ import conformance.internals.SlowChoice;
 import conformance.internals.Spec;
 import conformance.protocol.Json;
 import conformance.protocol.Request;
+import conformance.search.Search.Node;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
@@ -22,16 +23,25 @@ final class Watchdog extends Thread {
   }
 
   private static final int INTERVAL_MILLISECONDS = 250;
+  /** After a sample of states, the search runs for this many times as long as the sample took. */
+  private static final int SAMPLE_PAUSE = 20;
 
   private final Request request;
   private final Spec spec;
   /** How often the run was inspected, how often it was then busy with a choice, and the latest such choice. */
-  private int samples, slowSamples;
+  private int inspections, slowInspections;
   private SlowChoice slowChoice;
   /** The number of the run that is being searched, or -1. */
   private int run = -1;
   private volatile long moves;
-  private volatile int matched;
+  private Run searched;
+  /** The node with the most matched events, and the latest one whose path was sent. */
+  private volatile Node furthest;
+  private Node sent;
+  /** Asks the search for a sample. The pauses double while it stays at the same node. */
+  volatile boolean wantsSample;
+  private int intervalsAtNode, intervalsForSample;
+  private long earliestSample = System.nanoTime();
   /** How often any search of the run, or of a part of it, has matched more than it had before. */
   private volatile long advances;
   private volatile boolean isOutOfMemory;
@@ -52,8 +62,8 @@ final class Watchdog extends Thread {
       while (true) {
         Thread.sleep(INTERVAL_MILLISECONDS);
         isOutOfMemory = isHeapFull();
-        sample();
-        sendProgress();
+        inspect();
+        sendProgress(Map.of());
       }
     } catch (InterruptedException finished) {
       // The batch is done.
@@ -62,10 +72,13 @@ final class Watchdog extends Thread {
     }
   }
 
-  synchronized void begin(int number) {
+  synchronized void begin(int number, Run next) {
     run = number;
-    advances = moves = matched = samples = slowSamples = 0;
-    sendProgress();
+    advances = moves = inspections = slowInspections = 0;
+    searched = next;
+    furthest = sent = null;
+    wantsSample = false;
+    sendProgress(Map.of());
   }
 
   void noteProgress() {
@@ -73,8 +86,8 @@ final class Watchdog extends Thread {
   }
 
   /** Counts a move, or throws if a limit has been reached. */
-  void move(int matchedEvents) {
-    matched = matchedEvents;
+  void move(Node best) {
+    furthest = best;
     if (request.isCancelled) throw new Request.Cancelled();
     if (isOutOfMemory) throw new OutOfMemoryError();
     moves++;
@@ -102,19 +115,45 @@ final class Watchdog extends Thread {
     run = -1;
   }
 
-  private synchronized void sample() {
+  /** Sends the states at the furthest node, and the counts. The thread of the search calls this. */
+  synchronized void sendSample(Search search, Multipliers multipliers) {
+    long start = System.nanoTime();
+    furthest = search.best;
+    sendProgress(Map.of("counts", Json.object("states", multipliers.nodes, "multipliers", multipliers.toJson())));
+    try {
+      sendProgress(Map.of("sample", FurthestPoint.sample(search)));
+    } catch (OutOfMemoryError | StackOverflowError | RuntimeException unwritable) {
+      // The report does without the sample, which must not end a search that may still succeed.
+    }
+    wantsSample = false;
+    intervalsForSample = 2 * intervalsAtNode;
+    earliestSample = start + SAMPLE_PAUSE * (System.nanoTime() - start);
+  }
+
+  private synchronized void inspect() {
+    boolean isDue = furthest != null && furthest == sent && ++intervalsAtNode > intervalsForSample;
+    wantsSample = isDue && System.nanoTime() - earliestSample > 0;
     SlowChoice current = spec.slowChoice();
-    samples++;
+    inspections++;
     if (current == null) return;
-    slowSamples++;
+    slowInspections++;
     slowChoice = current;
   }
 
-  private synchronized void sendProgress() {
+  private synchronized void sendProgress(Map<String, Object> details) {
     if (run < 0) return;
+    Node node = furthest;
+    int matched = node == null ? 0 : node.cut.events;
     Map<String, Object> progress = Json.object("run", run, "matched", matched, "moves", moves, "advances", advances);
-    if (2 * slowSamples > samples) progress.put("slowChoice", toJson(slowChoice));
+    if (2 * slowInspections > inspections) progress.put("slowChoice", toJson(slowChoice));
+    if (node != sent) {
+      progress.put("path", FurthestPoint.pathChange(sent, node, searched));
+      intervalsAtNode = 0;
+      intervalsForSample = 1;
+    }
+    progress.putAll(details);
     request.sendProgress(progress);
+    sent = node;
   }
 
   private static Object toJson(SlowChoice choice) {

@@ -186,7 +186,9 @@ export class Debugger {
     position: number,
     reported?: Divergence,
   ): Promise<NextStates> {
-    const { matches, incompleteReason } = await this.#navigate(trace).statesAfter(position, state);
+    const navigator =
+      this.#traces.find((loaded) => loaded.trace === trace)?.navigator ?? this.#navigate(trace);
+    const { matches, incompleteReason } = await navigator.statesAfter(position, state);
     const states = matches.map((match) => toNextState(state, match, this.#spec));
     if (states.length === 0 && reported !== undefined) return { states, divergence: reported };
     if (states.length > 0 || incompleteReason !== undefined) return { states, incompleteReason };
@@ -330,15 +332,21 @@ export class Debugger {
     this.#track(this.#evaluators.close()).catch(() => undefined);
   }
 
-  #navigate(trace: Trace): TraceNavigator {
-    return new TraceNavigator(trace, this.#spec, (segment, position) =>
-      this.#run(({ spec, session }) => findMatchingStates(segment, position, spec, session)),
+  #navigate(trace: Trace, stuckAt?: number): TraceNavigator {
+    return new TraceNavigator(
+      trace,
+      this.#spec,
+      (segment, position, limits) =>
+        this.#run(({ spec, session }) =>
+          findMatchingStates(segment, position, spec, { ...session, ...limits }),
+        ),
+      stuckAt,
     );
   }
 
   #addTrace({ trace, report, order }: TraceWithReport): DebuggedTrace {
     this.#session = withVocabularyOf([segmentOf(trace, this.#spec, 0, Infinity)], this.#spec, this.#session);
-    const navigator = this.#navigate(trace);
+    const navigator = this.#navigate(trace, report.stuck && report.matched);
     const number = this.#traces.push({ trace, report, order, navigator }) - 1;
     return {
       number,

@@ -13,7 +13,7 @@ const traceOf = (length: number) => ({
 });
 
 /** Creates a navigator over a counter that starts at 0, and records the positions that each request connects. */
-const navigateCounter = (length: number, isTruncated = false) => {
+const navigateCounter = (length: number, isTruncated = false, stuckAt?: number) => {
   const requests: (readonly [from: number, to: number, end: number])[] = [];
   const findStates: StateFinder = ({ events, start }, position) => {
     const [value] = start?.[0] ?? [];
@@ -22,7 +22,7 @@ const navigateCounter = (length: number, isTruncated = false) => {
     const matches = [{ state: [int(from + position)], steps: [] }];
     return Promise.resolve({ ok: true, value: { matches, isTruncated, error: undefined } });
   };
-  return { navigator: new TraceNavigator(traceOf(length), EMPTY_SPEC, findStates), requests };
+  return { navigator: new TraceNavigator(traceOf(length), EMPTY_SPEC, findStates, stuckAt), requests };
 };
 
 test("passes some later events, which decide the order of the states", async () => {
@@ -33,6 +33,14 @@ test("passes some later events, which decide the order of the states", async () 
     [0, 40, 65],
     [90, 91, 100],
   ]);
+});
+
+test("does not look past the event at which validation was stuck", async () => {
+  const { navigator, requests } = navigateCounter(100, false, 50);
+  await navigator.statesAt(40);
+  await navigator.statesAt(50);
+  await navigator.statesAfter(50, [int(50)]);
+  expect(requests.map(([, , end]) => end)).toEqual([50, 50, 51]);
 });
 
 test("matches a long trace in segments, and goes back without starting again", async () => {

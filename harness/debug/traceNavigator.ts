@@ -1,6 +1,6 @@
 import type { Trace } from "../../traces/format/trace.ts";
 import { expandEvent, type Segment } from "../check/input/composition.ts";
-import type { MatchList } from "../check/search/matches.ts";
+import type { MatchLimits, MatchList } from "../check/search/matches.ts";
 import type { Answer } from "../evaluator/answer.ts";
 import { containsUnlistedSet } from "../evaluator/values.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
@@ -13,7 +13,11 @@ export interface Matches extends Pick<MatchList, "matches"> {
 }
 
 /** Lists the states after the first `position` events of a segment. */
-export type StateFinder = (segment: Segment, position: number) => Promise<Answer<MatchList>>;
+export type StateFinder = (
+  segment: Segment,
+  position: number,
+  limits: MatchLimits,
+) => Promise<Answer<MatchList>>;
 
 /** The number of later events that decide which of several states comes first. */
 const LOOK_AHEAD = 25;
@@ -23,6 +27,12 @@ const SEGMENT_EVENTS = 10_000;
 
 /** The states at multiples of this position are computed on the way, so that going back is fast. */
 const CHECKPOINT_EVENTS = 200;
+
+/** The time limit for an event that validation could not match in much more time. */
+const STUCK_SECONDS = 5;
+
+/** A run whose search was stuck has too many paths to visit them all. */
+const STUCK_LISTING_MILLISECONDS = 1000;
 
 const TOO_MANY_STATES = "the trace is underspecified and may match more states than are shown";
 
@@ -43,10 +53,13 @@ export class TraceNavigator {
   readonly #trace: Trace;
   readonly #spec: LoadedSpec;
   readonly #findStates: StateFinder;
+  /** The position at which validation was stuck. Looking past it would repeat that search. */
+  readonly #stuckAt: number;
   /** The positions whose states are all known, so that the search can resume there. */
   readonly #checkpoints = new Map<number, readonly StateValues[]>();
 
-  constructor(trace: Trace, spec: LoadedSpec, findStates: StateFinder) {
+  constructor(trace: Trace, spec: LoadedSpec, findStates: StateFinder, stuckAt: number = Infinity) {
+    this.#stuckAt = stuckAt;
     this.#trace = trace;
     this.#spec = spec;
     this.#findStates = findStates;
@@ -78,8 +91,13 @@ export class TraceNavigator {
   }
 
   async #match(from: number, to: number, start: Segment["start"]): Promise<Matches> {
-    const segment = { ...segmentOf(this.#trace, this.#spec, from, to + LOOK_AHEAD), start };
-    const answer = await this.#findStates(segment, to - from);
+    // The first event may determine the initial states.
+    const end = Math.max(1, to, Math.min(to + LOOK_AHEAD, this.#stuckAt));
+    const segment = { ...segmentOf(this.#trace, this.#spec, from, end), start };
+    const answer = await this.#findStates(segment, to - from, {
+      ...(this.#stuckAt < Infinity && { listingMilliseconds: STUCK_LISTING_MILLISECONDS }),
+      ...(to > this.#stuckAt && { timeoutSeconds: STUCK_SECONDS }),
+    });
     if (!answer.ok) return { matches: [], incompleteReason: describeStop(answer.stop) };
     const { matches, isTruncated, error } = answer.value;
     if (error !== undefined)

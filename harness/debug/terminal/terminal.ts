@@ -27,6 +27,7 @@ import type {
 } from "../protocol.ts";
 import type { Debugger } from "../debugger.ts";
 import { formatEventList, formatLogLine, formatMismatch, formatNextEvents, formatStep } from "./eventText.ts";
+import { formatStuck } from "../../report/text/stuckText.ts";
 import { toItfFields } from "../state.ts";
 
 interface Terminal {
@@ -57,7 +58,7 @@ export const runTerminal = async (
   // The spec has no initial state, so there is nothing to explore.
   if (start.cursor.states.length === 0) return;
   const { isMerged, report } = traceDebugger.openedTrace;
-  if (isMerged && report.verdict !== "conforms" && report.divergence?.anomaly === undefined)
+  if (isMerged && report.verdict !== "conforms" && !report.stuck && report.divergence?.anomaly === undefined)
     print(await describeNextEvents(start.cursor, traceDebugger, true));
   if (isInteractive) print(["type help for a list of commands"]);
   const lines = createInterface({
@@ -463,9 +464,17 @@ const eventsAfter = ({ trace, position }: Cursor): readonly TraceEvent[] =>
   trace.events.slice(position).map(({ event }) => event);
 
 /** Moves to the unmatched event, or to the first event if the trace conforms. */
-const goToStart = (trace: DebuggedTrace, traceDebugger: Debugger): Promise<Navigation> => {
-  const { verdict, matched } = trace.report;
-  return goTo({ ...INITIAL_CURSOR, trace }, verdict === "conforms" ? 0 : matched, traceDebugger);
+const goToStart = async (trace: DebuggedTrace, traceDebugger: Debugger): Promise<Navigation> => {
+  const { verdict, matched, stuck } = trace.report;
+  const cursor = { ...INITIAL_CURSOR, trace };
+  if (stuck === undefined) return goTo(cursor, verdict === "conforms" ? 0 : matched, traceDebugger);
+  // Trying the next events would repeat the search that was stuck, so the report describes them.
+  const lines = formatStuck(traceDebugger.display(trace.report), false);
+  const result = await traceDebugger.states({ trace: trace.number, position: matched });
+  if (result.ok && result.value.states.length > 0)
+    return { cursor: { ...cursor, position: matched, states: result.value.states }, lines };
+  const first = await goTo(cursor, 0, traceDebugger);
+  return { ...first, lines: [...lines, "the states there could not be computed again", ...first.lines] };
 };
 
 const INITIAL_CURSOR: Omit<Cursor, "trace"> = {
@@ -522,8 +531,10 @@ const describeEvent = async (cursor: Cursor, traceDebugger: Debugger): Promise<r
   const logLine = formatLogLine(traceEvent, trace, traceDebugger);
   const heading = `event ${seq} of ${length}, ${[node ?? [], file ?? [], `line ${line}`].flat().join(", ")}`;
   const [first, ...otherStates] = successors.states;
+  const failure =
+    successors.incompleteReason === undefined ? "is not allowed by the spec" : "could not be matched";
   if (first === undefined)
-    return [`${heading}: ${step} is not allowed by the spec`, ...formatMismatch(successors), ...logLine];
+    return [`${heading}: ${step} ${failure}`, ...formatMismatch(successors), ...logLine];
   const stepTexts = first.steps.map(({ text }) => text);
   if (seq === 1 && stepTexts.length === 0 && first.changes.length === 0) return [`${heading}: initial state`];
   const matchedSteps =

@@ -1,18 +1,18 @@
 import type { RunOrder, Trace } from "../../traces/format/trace.ts";
 import { projectOrder } from "../../traces/ordering/editOrder.ts";
-import type { RunFilter } from "../shard.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { CheckReport, TraceReport } from "./checkReport.ts";
 import type { Run } from "./input/run.ts";
 import { readRuns } from "./input/runReader.ts";
 import { buildCheckReport, type ValidationResult } from "./result/validationResult.ts";
-import { validateTraces, type RunSession } from "./validateTraces.ts";
+import { validateRuns } from "./validate/validateRuns.ts";
+import type { RunSession } from "./validateTraces.ts";
 
 /** The runs that the user has named. */
 export interface RunInput {
   readonly runs: readonly Run[];
-  /** Selects among the runs of a log. */
-  readonly ownsRun?: RunFilter | undefined;
+  /** Reduces the report to the run that the user has named. All runs are validated, because they share doubts. */
+  readonly select?: (report: CheckReport) => CheckReport;
   /** Adds the problems that concern the choice of files. Some of them are doubts, and so affect verdicts. */
   readonly addProblems?: (result: ValidationResult) => Promise<ValidationResult>;
 }
@@ -28,7 +28,7 @@ export interface OpenedRun {
 
 /** Reads runs into memory and validates them, for the commands that go on to work with their events. */
 export const openRuns = async (
-  { runs, ownsRun, addProblems }: RunInput,
+  { runs, select, addProblems }: RunInput,
   loadedSpec: LoadedSpec,
   session: RunSession,
 ): Promise<{
@@ -36,23 +36,26 @@ export const openRuns = async (
   readonly report: CheckReport;
   readonly runs: readonly OpenedRun[];
 }> => {
-  const { spec, traces, problems } = await readRuns(runs, loadedSpec, ownsRun);
-  // Only a trace file can have a cached verdict.
-  const files = new Set(session.verdicts && spec === loadedSpec ? runs : []);
-  const { reordered, ...validation } = await validateTraces(
-    traces.map((trace) => (!trace.order && !trace.records && files.has(trace.file) ? trace.file : trace)),
+  let spec = loadedSpec;
+  const byName = new Map<string, Trace>();
+  const onRead = (trace: Trace, needed: LoadedSpec): void => {
+    byName.set(trace.file, trace);
+    if (needed !== loadedSpec) spec = needed;
+  };
+  const { reordered, ...result } = await validateRuns(runs, loadedSpec, { ...session, onRead });
+  const whole = buildCheckReport((await addProblems?.(result)) ?? result);
+  const report = select?.(whole) ?? whole;
+  // These trace files were streamed, or had a cached verdict.
+  const { traces, problems } = await readRuns(
+    report.traces.flatMap(({ file }) => (byName.has(file) ? [] : file)),
     spec,
-    session,
   );
-  const errors = [...problems, ...validation.report.errors];
-  const result = { ...validation, report: { ...validation.report, errors } };
-  const report = buildCheckReport((await addProblems?.(result)) ?? result);
-  const byName = new Map(traces.map((trace) => [trace.file, trace]));
+  for (const trace of traces) byName.set(trace.file, trace);
   const opened = report.traces.flatMap((traceReport): OpenedRun | [] => {
     const logged = byName.get(traceReport.file);
     return logged ? { report: traceReport, logged, trace: reordered.get(logged.file) ?? logged } : [];
   });
-  return { spec, report, runs: opened };
+  return { spec, report: { ...report, errors: [...report.errors, ...problems] }, runs: opened };
 };
 
 /** Returns the happens-before relation between the events of `trace`, unless the lines of the run give their order. */

@@ -36,7 +36,9 @@ import { projectOrder, sequentialOrder, withFixedPrefix } from "../../traces/ord
 import { toSequentialTrace } from "../../traces/ordering/sequentialTrace.ts";
 import { parseDraftTrace, parseMergedDraft } from "./drafts.ts";
 import { findNextEvents } from "./nextEvents.ts";
-import { hasOperations } from "../../traces/ordering/times.ts";
+import { hasOperations, isIndeterminate } from "../../traces/ordering/times.ts";
+import { toInconclusive } from "../check/result/doubtedRuns.ts";
+import type { TraceOutcome, ValidatedTrace } from "../check/result/traceOutcome.ts";
 import { toDisplayed } from "../report/display.ts";
 
 interface TraceWithReport {
@@ -159,11 +161,15 @@ export class Debugger {
    * Returns the successor states of an event, or the reason why there are none. The event is either the one
    * at a position in a trace or a draft.
    */
-  async next(state: State, event: Position | EventDraft): Promise<Result<NextStates>> {
+  async next(
+    state: State,
+    event: Position | EventDraft,
+    mustTakeEffect = false,
+  ): Promise<Result<NextStates>> {
     const before = parseState(state, this.#spec);
     if (!before.ok) return before;
     if (state.history === null) return success({ states: [], incompleteReason: STATE_VIOLATES_PROPERTY });
-    return this.#nextStatesCache.getOrCompute([state, event], async () => {
+    return this.#nextStatesCache.getOrCompute([state, event, mustTakeEffect], async () => {
       if (!("position" in event)) {
         const { file, header } = this.#originalTrace;
         const draft = await parseDraftTrace({ file, header }, [event], this.#spec);
@@ -172,10 +178,14 @@ export class Debugger {
       const loaded = this.#traceAt(event);
       if (!loaded.ok) return loaded;
       const { trace, report } = loaded.value;
-      if (event.position === trace.events.length)
-        return success({ states: [], incompleteReason: "end of the trace" });
+      const located = trace.events[event.position];
+      if (located === undefined) return success({ states: [], incompleteReason: "end of the trace" });
       const reported = event.position === report.matched ? divergenceIn(state, report) : undefined;
-      return success(await this.#nextStates(before.value, trace, event.position, reported));
+      const maySkip = located.isOptional ?? (mustTakeEffect && isIndeterminate(located.event));
+      const tried = maySkip
+        ? { ...trace, events: trace.events.with(event.position, toRequired(located)) }
+        : trace;
+      return success(await this.#nextStates(before.value, tried, event.position, reported));
     });
   }
 
@@ -226,7 +236,9 @@ export class Debugger {
     const events: NextEvent[] = [];
     for (const event of all.slice(0, MAX_NEXT_EVENTS)) {
       const next =
-        event.waitsFor === undefined ? await this.next(state, { ...at, position: event.index }) : undefined;
+        event.waitsFor === undefined
+          ? await this.next(state, { ...at, position: event.index }, true)
+          : undefined;
       if (next?.ok === false) return next;
       events.push({ ...event, next: next?.value });
     }
@@ -250,7 +262,9 @@ export class Debugger {
         code: "USE062",
         message: `the logs do not allow event ${index + 1} at this position`,
       });
-    const events = loaded.value.trace.events.map(({ event }) => event);
+    const events = loaded.value.trace.events.map(
+      (located, other) => (other === index ? toRequired(located) : located).event,
+    );
     const fixed = [...(prefix ?? events.slice(0, at.position)), ...events.slice(index, index + 1)];
     const rest = events.toSpliced(index, 1).slice(at.position);
     return this.validate([...fixed, ...rest], { ...at, position: fixed.length });
@@ -267,7 +281,9 @@ export class Debugger {
     const source = this.#traceAt({ ...from, position: 0 });
     if (!source.ok) return source;
     // Keep the trailing gap only if the edited trace is at least as long as the original.
-    const gap = events.length < this.#originalTrace.events.length ? undefined : this.#originalTrace.gap;
+    // In a merged run, the gap may precede any of the events.
+    const isShorter = source.value.order === undefined && events.length < this.#originalTrace.events.length;
+    const gap = isShorter ? undefined : this.#originalTrace.gap;
     const base = { ...source.value.trace, gap };
     const draft = await (source.value.order
       ? parseMergedDraft({ ...base, order: source.value.order }, events, this.#spec)
@@ -279,7 +295,10 @@ export class Debugger {
     const result = await this.#run(({ session }) => validateTraces(runs, this.#spec, session));
     const [validatedTrace] = result.traces;
     if (validatedTrace === undefined) return failure(...result.report.errors);
-    const report = { file: validatedTrace.file, ...validatedTrace.outcome.report };
+    const report = {
+      file: validatedTrace.file,
+      ...withDoubtOf(this.openedTrace.report, validatedTrace).report,
+    };
     const trace = result.reordered.get(edited.file) ?? edited;
     const indexes = trace.interleaving?.indexes;
     return success(
@@ -300,7 +319,9 @@ export class Debugger {
   async save(number: number, file: string): Promise<Result<readonly string[]>> {
     const loadedTrace = this.#traceAt({ trace: number, position: 0 });
     if (!loadedTrace.ok) return loadedTrace;
-    const { trace, report } = toStored(loadedTrace.value, this.#spec, number > 0);
+    const stored = await this.#toStored(loadedTrace.value);
+    if (!stored.ok) return stored;
+    const { trace, report } = stored.value;
     const { hasDriver, options } = this.#system;
     // A trace that sets its own constants may not match the model used for model-based testing.
     const canReplay = hasDriver && trace.header.constants === undefined;
@@ -317,6 +338,23 @@ export class Debugger {
       options,
       path: path && (this.#spec.modules.notation?.printer.sentence(path) ?? path),
     });
+  }
+
+  /** One file cannot hold the happens-before relation of several logs, so it gets one order with the same verdict. */
+  async #toStored(loaded: TraceWithReport): Promise<Result<TraceWithReport>> {
+    const { trace, report, order } = loaded;
+    const isOneFile = trace.events.every(({ file = trace.file }) => file === trace.file);
+    if (order === undefined || (isOneFile && hasOperations(trace.events))) return success(loaded);
+    if (report.verdict !== "inconclusive") {
+      const sequential = toSequentialTrace(trace, this.#spec.declarations?.skew);
+      const { traces } = await this.#run(({ session }) => validateTraces([sequential], this.#spec, session));
+      const again = traces[0]?.outcome.report;
+      if (again?.verdict === report.verdict)
+        return success({ trace: sequential, report: { file: trace.file, ...again } });
+    }
+    if (isOneFile) return success(loaded);
+    const message = "this run cannot be saved as one trace, which would not have the same verdict";
+    return failure({ code: "USE063", message, repair: "Keep its logs instead." });
   }
 
   /** Stops all queries, and waits until TLC has ended. */
@@ -390,18 +428,23 @@ const nextEventsAt = (
   position: number,
 ): readonly NextEvent[] => findNextEvents(events, order ?? sequentialOrder(events.length), position);
 
-/** One file cannot hold the order of a merged run, except that of a history which came from one file. */
-const toStored = (
-  { trace, report, order }: TraceWithReport,
-  { declarations }: LoadedSpec,
-  isEdited: boolean,
-): TraceWithReport => {
-  const { events } = trace;
-  const isHistory = !isEdited && trace.file === events[0]?.file && hasOperations(events);
-  if (order === undefined || isHistory) return { trace, report };
-  const matched = events.slice(0, report.matched).filter(({ tookEffect }) => tookEffect !== false).length;
-  return { trace: toSequentialTrace(trace, declarations?.skew), report: { ...report, matched } };
-};
+/** Returns an event that must take its step, although it is indeterminate or may follow a gap. */
+const toRequired = ({ event, ...place }: LocatedEvent): LocatedEvent => ({
+  ...place,
+  isOptional: undefined,
+  tookEffect: undefined,
+  event: isIndeterminate(event) ? { ...event, ended: event.began } : event,
+});
+
+/** An edit does not settle a doubt about how the logs were read. */
+const withDoubtOf = ({ doubt }: TraceReport, { file, outcome }: ValidatedTrace): TraceOutcome =>
+  doubt === undefined || outcome.report.verdict === "inconclusive"
+    ? outcome
+    : toInconclusive(file, outcome, {
+        cause: "doubt",
+        doubt,
+        reason: `the opened run has the doubt ${doubt}`,
+      });
 
 /** Explains why the only event of a segment has no successor state. */
 const explainMismatch = async (segment: Segment, { spec, session }: QueryContext): Promise<NextStates> => {

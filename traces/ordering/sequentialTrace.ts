@@ -1,5 +1,5 @@
 import type { Trace } from "../format/trace.ts";
-import type { TraceEvent } from "../format/traceTypes.ts";
+import { lineOrderOf } from "./lineOrder.ts";
 
 /** The fields that relate an event to others. They become invalid when events are moved or removed. */
 const REFERENCES = new Set(["nodeSeq", "clock", "id", "after", "sent", "received", "late"]);
@@ -10,21 +10,21 @@ export const withoutReferences = <Event extends object>(event: Event): Event =>
 
 /**
  * Converts an interleaving that the search has found to a trace that allows no other, so that one file can store it.
- * Timestamps are kept for deadlines, unless they would order the events or contradict their order.
+ * Timestamps are kept for deadlines, unless they would allow or require another order.
  */
 export const toSequentialTrace = ({ file, header, gap, events }: Trace, skew: number | undefined): Trace => {
-  const steps = events.filter(({ tookEffect }) => tookEffect !== false);
+  const steps = events
+    .filter(({ tookEffect }) => tookEffect !== false)
+    .map(({ event: { began: _began, ended: _ended, ...event }, rank: _rank, ...place }, index) => ({
+      ...place,
+      event: { ...withoutReferences(event), seq: index + 1 },
+    }));
+  const timed = { file, header, gap, events: steps };
   const times = steps.flatMap(({ event }) => event.at ?? []);
-  const keepsTimes = skew === undefined && times.every((time, index) => time >= (times[index - 1] ?? time));
-  const toStep = ({ began: _began, ended: _ended, at, ...event }: TraceEvent, seq: number): TraceEvent => ({
-    ...withoutReferences(event),
-    ...(keepsTimes && at !== undefined && { at }),
-    seq,
-  });
+  if (times.every((time, index) => time >= (times[index - 1] ?? time)) && lineOrderOf(timed, skew) === "only")
+    return timed;
   return {
-    file,
-    header,
-    gap,
-    events: steps.map((located, index) => ({ ...located, event: toStep(located.event, index + 1) })),
+    ...timed,
+    events: steps.map(({ event: { at: _at, ...event }, ...place }) => ({ ...place, event })),
   };
 };

@@ -65,11 +65,7 @@ export const areLogs = async (files: readonly string[]): Promise<boolean> => {
 /** The `producer` of the traces that `fromRun` returns, and so of those that `debug`, `mutate` and `shrink` save. */
 export const FROM_RUN_PRODUCER = "tla-conformance/fromRun";
 
-/** Returns whether all files have a trace header, and if a producer is given, whether all headers name it. */
-export const areTraces = async (files: readonly string[], producer?: string): Promise<boolean> => {
-  for (const file of files) {
-    const header = await readHeader(file);
-    if (header === undefined || (producer !== undefined && header.producer?.name !== producer)) return false;
-  }
+export const areFromRunResults = async (files: readonly string[]): Promise<boolean> => {
+  for (const file of files) if ((await readHeader(file))?.producer?.name !== FROM_RUN_PRODUCER) return false;
   return files.length > 0;
 };

@@ -33,7 +33,7 @@ import { readHeader } from "../../../traces/files/fileStart.ts";
 import { setsInitialState } from "./loggedStart.ts";
 import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
 import { fromAuthoredTrace } from "./authoredForms.ts";
-import { areTraces, classifyFiles, converterOf, FROM_RUN_PRODUCER } from "./fileKind.ts";
+import { areFromRunResults, classifyFiles, converterOf, FROM_RUN_PRODUCER } from "./fileKind.ts";
 import type { MergedRun, ReadLogs } from "./run.ts";
 import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
 import { lineOrderOf } from "../../../traces/ordering/lineOrder.ts";
@@ -238,7 +238,7 @@ const mergeLogs = (run: ReadLogs, spec: LoadedSpec, ownsRun: RunFilter): Result<
 const readRunTraces = async (files: readonly string[], spec: LoadedSpec): Promise<Result<RunTraces>> => {
   const { fromLog, fromRun } = spec.declarations ?? NO_DECLARATIONS;
   const records = collectRecordsFor(spec);
-  if (fromLog !== undefined && fromRun !== undefined && !(await areTraces(files, FROM_RUN_PRODUCER)))
+  if (fromLog !== undefined && fromRun !== undefined && !(await areFromRunResults(files)))
     return readRunLogs(files, { spec: spec.model.rootModule, fromLog, fromRun }, records);
   const logs = await Promise.all(
     groupRotatedFiles(files).logs.map((log) => readLogFiles(log, spec, records?.addLog())),

@@ -39,6 +39,8 @@ export interface ReadOptions {
   readonly takePrefetchedLogs?: (run: MergedRun) => Promise<ReadLogs["logs"]> | undefined;
   /** Selects the runs of this shard. */
   readonly ownsRun?: RunFilter | undefined;
+  /** Receives each run that is read into memory, as it was logged, and the spec that it needs. */
+  readonly onRead?: ((trace: Trace, spec: LoadedSpec) => void) | undefined;
 }
 
 type Entry = readonly [TraceSource, Origin];
@@ -80,7 +82,7 @@ export class RunReader {
     const hasItf = [...kinds.values()].some((kind) => kind.ok && kind.value === "itf");
     const spec = hasItf ? withItfChoices(loadedSpec) : loadedSpec;
     const bytes = files.reduce((sum, file) => sum + fileSize(file), 0);
-    const { signal, takeScan, ownsRun } = this.#options;
+    const { signal, takeScan, ownsRun, onRead } = this.#options;
     const mayKeepEvents = files.length === 1 || bytes <= thresholds.keptTraceBytes;
     const open = async (file: string): Promise<Result<TraceSource | undefined>> => {
       const opened = await openFileSource(file, spec, {
@@ -90,8 +92,12 @@ export class RunReader {
         mayKeepEvents,
       });
       if (!opened.ok) return opened;
-      if ("read" in opened.value)
-        return success(ownsRun?.(undefined, file) === false ? undefined : opened.value);
+      if ("read" in opened.value) {
+        if (ownsRun?.(undefined, file) === false) return success(undefined);
+        if (opened.value.logged)
+          onRead?.(fromAuthoredTrace(withHeader(opened.value.logged, spec), spec), spec);
+        return success(opened.value);
+      }
       this.#concurrentFiles.set(file, opened.value);
       return success(undefined);
     };
@@ -100,9 +106,7 @@ export class RunReader {
   }
 
   /** Reads all other runs into memory, and orders their events. Returns undefined if there are none. */
-  async readMerged(
-    spec: LoadedSpec,
-  ): Promise<(Sources & { readonly origins: readonly MergedOrigin[] }) | undefined> {
+  async readMerged(spec: LoadedSpec): Promise<Sources | undefined> {
     const runs = this.#runs.filter((run) => !isFile(run) || this.#concurrentFiles.has(run));
     if (runs.length === 0) return undefined;
     // Most checks do not need to merge logs.
@@ -121,9 +125,9 @@ export class RunReader {
         origins.push({ run, trace, logs: inputOf(logs), position: positions.get(trace.file) });
       this.errors.push(...problems);
     }
+    for (const { trace } of origins) this.#options.onRead?.(trace, spec);
     this.count += origins.length - runs.length;
     return {
-      origins,
       bytes: origins.reduce((sum, { trace }) => sum + trace.events.length * EVENT_BYTES, 0),
       entries: this.#prepare(origins, ({ trace }) => Promise.resolve(toTraceSource(trace, spec))),
     };
@@ -162,24 +166,19 @@ export class RunReader {
   }
 }
 
-/** Returns all runs of a `RunReader` in memory, as they were logged, and the spec that they need. */
+/** Returns all runs of a `RunReader` in memory, as they were logged. */
 export const readRuns = async (
   runs: readonly Run[],
-  loadedSpec: LoadedSpec,
-  ownsRun?: RunFilter,
-): Promise<{
-  readonly spec: LoadedSpec;
-  readonly traces: readonly Trace[];
-  readonly problems: readonly Problem[];
-}> => {
-  const reader = new RunReader(runs, { ownsRun });
-  const { spec, entries } = await reader.readFiles(loadedSpec);
+  spec: LoadedSpec,
+): Promise<{ readonly traces: readonly Trace[]; readonly problems: readonly Problem[] }> => {
   const traces: Trace[] = [];
-  for await (const [{ file, logged }] of entries) {
-    const trace = logged === undefined ? await readTrace(file) : success(logged);
-    if (trace.ok) traces.push(fromAuthoredTrace(withHeader(trace.value, spec), spec));
+  const reader = new RunReader(runs, { onRead: (trace) => traces.push(trace) });
+  for await (const [{ file, logged }] of (await reader.readFiles(spec)).entries) {
+    if (logged !== undefined) continue;
+    const trace = await readTrace(file);
+    if (trace.ok) traces.push(withHeader(trace.value, spec));
     else reader.errors.push(...trace.problems);
   }
-  for (const { trace } of (await reader.readMerged(loadedSpec))?.origins ?? []) traces.push(trace);
-  return { spec, traces, problems: reader.errors };
+  await reader.readMerged(spec);
+  return { traces, problems: reader.errors };
 };

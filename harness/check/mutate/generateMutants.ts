@@ -33,7 +33,7 @@ import { isItfValue } from "../../../traces/format/validateLine.ts";
 import { leafOccurrences, parametersOf } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { tokenizeCfg } from "../../spec/load/cfg.ts";
-import { createNeighborCheck } from "../../../traces/ordering/runOrder.ts";
+import { createNeighborCheck, programOrderPredecessors } from "../../../traces/ordering/runOrder.ts";
 import { toModuleEvent } from "../input/authoredForms.ts";
 
 /** Selects which mutants to generate. */
@@ -295,6 +295,19 @@ function* orderedSwaps(trace: Trace, context: OperatorContext): Generator<Edit> 
   const followsPrevious = trace.order && createNeighborCheck(trace.order);
   for (const edit of atEachEvent(swaps)(trace, context))
     if (followsPrevious?.(edit.before + 1) !== false) yield edit;
+  // Events of other logs may lie between two neighboring lines of a log.
+  const { events } = trace;
+  for (const [last, before = last] of programOrderPredecessors(trace.order?.processes ?? [])) {
+    if (last - before < 2) continue;
+    const pair = [before, last].flatMap((index) => events[index] ?? []);
+    for (const { added, ...edit } of atEachEvent(swaps)({ ...trace, events: pair }, context))
+      yield {
+        ...edit,
+        before,
+        removed: last - before + 1,
+        added: () => added().toSpliced(1, 0, ...rawEvents(events.slice(before + 1, last))),
+      };
+  }
 }
 
 /**

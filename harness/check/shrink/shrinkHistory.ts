@@ -11,9 +11,10 @@ import { mapValues } from "../input/values/mapValues.ts";
 import { searchBatch } from "../search/searchBatch.ts";
 import type { ShrinkSession } from "./candidates.ts";
 
-/** Returns whether a run has operations, and their times would mean the same in a single file. */
+/** Returns whether a run has operations, and only their times order them, which would mean the same in a single file. */
 export const isShrunkAsHistory = ({ events }: Trace, { declarations }: LoadedSpec): boolean =>
   hasOperations(events) &&
+  events.every(({ event }) => (event.after ?? event.received) === undefined) &&
   (declarations?.skew === 0 || latestFiles([...new Set(events.map(({ file = "" }) => file))]).length === 1);
 
 /** Ids and clocks are omitted, because they would refer to operations that have been removed. */

@@ -1,10 +1,11 @@
+import type { ReadOptions } from "../input/runReader.ts";
 import type { RunFilter } from "../../shard.ts";
 import type { VerdictStore } from "../result/traceOutcome.ts";
 import type { CostMeter } from "../result/validationResult.ts";
 import type { BatchSession } from "./batches.ts";
 import type { Prefetcher, RunPrefetcher } from "./prefetch.ts";
 
-export interface ValidationSession extends Omit<BatchSession, "coverage"> {
+export interface ValidationSession extends Omit<BatchSession, "coverage">, Pick<ReadOptions, "onRead"> {
   /** Whether to report which branches of the spec the traces took. */
   readonly coverage?: boolean;
   /** The cache of verdicts from earlier checks. */

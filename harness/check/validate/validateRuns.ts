@@ -101,6 +101,7 @@ const readAndSearch = async (
   const reader = new RunReader(runs, {
     signal,
     ownsRun,
+    onRead: session.onRead,
     takeScan: (file) => prefetcher?.take(file),
     takePrefetchedLogs: (run) => runPrefetcher?.take(run),
   });

@@ -145,7 +145,7 @@ const openTrace = async (
     const { report } = run;
     if (runs.length > 1)
       session.progress(
-        `opening ${report.file}, of ${runs.length} runs; pass the name of another to open that\n`,
+        `opening ${report.file}, of ${runs.length} runs; to open another, pass its path, or "PATH (RUN)"\n`,
       );
     const trace = orFail(mapKeepingDigits(run.trace, spec, "debug"));
     const validationReport = { ...opened.report, traces: [report] };

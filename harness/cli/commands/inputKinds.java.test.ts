@@ -2,7 +2,7 @@ import { symlinkSync } from "node:fs";
 import path from "node:path";
 import { PassThrough, Readable } from "node:stream";
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import type { CheckReport } from "../../check/checkReport.ts";
 import { withTempDir } from "../../check/fixtures/validate.ts";
 import type { MutateReport } from "../../check/mutate/mutate.ts";
@@ -137,7 +137,7 @@ test("the debugger shows the next event of each log, and takes another one first
          3  run/a.log:2  Add(n = 2)
       >  4  run/a.log:3  See(n = 8)
          5  run/b.log:2  See(n = 9)
-      diverges, 4 of 5 events matched
+      diverges, 4 of 5 events matched, with the order up to here fixed
       event 4 of 5, a, run/a.log, line 3: See(n = 2)
         no state change
         log: {"node":"a","action":"See","args":{"n":8}}
@@ -149,7 +149,7 @@ test("the debugger shows the next event of each log, and takes another one first
       event 2, run/b.log:1: Add(n = 1) is possible; type first 2 to take it now
         log: {"node":"b","action":"Add","args":{"n":1}}
       the logs do not allow event 3 at this position
-      diverges, 1 of 5 events matched
+      diverges, 1 of 5 events matched, with the order up to here fixed
       event 1 of 5, b, run/b.log, line 1: Add(n = 1)
         count: 0 -> 1
         log: {"node":"b","action":"Add","args":{"n":1}}
@@ -163,6 +163,46 @@ test("a mutant survives if another order of the logs matches it", NIGHTLY, () =>
     const { survivors } = (await mutate([input], { ...options, operators: "argument" }, context))
       .json as MutateReport;
     expect(survivors).toMatchObject(Array(2).fill({ file: path.join(input, "b.log"), line: 1, run: input }));
+  }),
+);
+
+test("every command applies a doubt about a log to each of its runs", NIGHTLY, () =>
+  withTempDir(async (directory) => {
+    const { input, options } = writeInput(directory, {
+      config: 'edition: 2027, patterns: { "job {@run} add {n}": "Add" }',
+      files: { "app.log": "job a add 1\njob b add 1\njob a add \n" },
+      path: "app.log (a)",
+    });
+    for (const command of [check, mutate, shrink])
+      expect((await command([input], options, context)).json).toMatchObject({ verdict: "inconclusive" });
+    const { traceDebugger } = orFail(await openDebugger([input], options, context));
+    const edited = await traceDebugger.validate([{ action: "Add" }]).finally(() => traceDebugger.close());
+    expect(orFail(edited).report).toMatchObject({ verdict: "inconclusive", doubt: "CFG122" });
+  }),
+);
+
+test("an event that may follow a gap is not matched by skipping it, and the run is not saved", NIGHTLY, () =>
+  withTempDir(async (directory) => {
+    const logs = INPUT_KINDS["a directory of logs"](parseSteps("a Add 1, b Add 3, b See 3"));
+    const files = { ...logs.files, "run/a.log": '{"action":"Add","args":{"n":1}}\n{"lost":true}\n' };
+    const { input, options } = writeInput(directory, { ...logs, files });
+    const { traceDebugger } = orFail(await openDebugger([input], options, context));
+    onTestFinished(() => traceDebugger.close());
+    const at = { trace: 0, position: 1 };
+    const [state = { variables: {}, history: [] }] = orFail(await traceDebugger.states(at)).states;
+    expect(orFail(await traceDebugger.next(state, at)).states).toEqual([]);
+    const events = traceDebugger.openedTrace.events.slice(0, 2).map(({ event }) => event);
+    expect(orFail(await traceDebugger.validate(events)).report.verdict).toBe("inconclusive");
+    expect(await traceDebugger.save(0, path.join(directory, "t.ndjson"))).toMatchObject({ ok: false });
+  }),
+);
+
+test("two lines of a log are swapped although another log's event lies between them", NIGHTLY, () =>
+  withTempDir(async (directory) => {
+    const { input, options } = writeLogs(directory, "a Add 1, b Add 2, a Add 3");
+    expect((await mutate([input], { ...options, operators: "swap" }, context)).json).toMatchObject({
+      total: { mutants: 1, killed: 1 },
+    });
   }),
 );
 

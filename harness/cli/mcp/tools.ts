@@ -396,8 +396,8 @@ const createDebuggerCache = (options: CommonOptions, root: string, directory: st
     let logs: readonly string[] = [];
     const onFiles = (files: readonly string[]): void => {
       requireRealPathsInside(root, files);
-      logs = files;
-      key += versionOf(files);
+      logs = [...files, ...new Set(files.map((file) => path.dirname(file)))];
+      key += versionOf(logs);
     };
     await close();
     const { openDebugger } = await import("../commands/debug.ts");

@@ -127,7 +127,7 @@ export const checkOpened = async (
   const verdicts = skipsTrials ? undefined : session.cache?.verdicts(spec, { coverage });
   const trials = { triesOtherOrder: !skipsTrials, includeLikelyCauses: !skipsTrials };
   const searchOptions = { everyOrder, ...trials, showProgress: true, coverage, verdicts };
-  const runSession = { ...session, ...searchOptions, prefetcher, runPrefetcher, ownsRun: input.ownsRun };
+  const runSession = { ...session, ...searchOptions, prefetcher, runPrefetcher, ownsRun: plan.ownsRun };
   const { reordered, ...runResults } = await (options.witness === undefined
     ? validateTraces(runs, spec, runSession)
     : (await import("./witnesses.ts")).validateWithWitnesses(
@@ -153,7 +153,7 @@ export const checkOpened = async (
       errors: [...validation.report.errors, ...writeErrors],
     },
   };
-  const report = buildCheckReport(validated, { isShard: (blobRequest?.shard.of ?? 1) > 1 });
+  const report = input.select(buildCheckReport(validated, { isShard: (blobRequest?.shard.of ?? 1) > 1 }));
   const rereaders = createRereaders({ reordered, traces: validated.traces }, runs, { spec, session });
   if (blobRequest === undefined) return { ...toCheckResult(report, options), ...rereaders };
   return {

@@ -30,6 +30,8 @@ import { expandGlobs } from "../../session/userFiles.ts";
 import { withProjectWarnings, withTruncationWarnings } from "./evidence.ts";
 import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
 import type { RunInput } from "../../../check/openRuns.ts";
+import type { CheckReport } from "../../../check/checkReport.ts";
+import { countRuns } from "../../../check/result/causes.ts";
 import { splitRunName } from "../../session/namedRun.ts";
 
 export interface InputOptions extends CommonOptions {
@@ -39,7 +41,7 @@ export interface InputOptions extends CommonOptions {
   readonly everyOrder?: boolean;
   /** The runs that the files form if they are merged, for a caller that knows them. */
   readonly mergedRuns?: readonly MergedRun[];
-  /** Whether all trace files bypass `fromRun`, as they do in the released versions of `debug`, `mutate` and `shrink`. */
+  /** Whether a single trace file bypasses `fromRun`, as it does in the released versions of `debug`, `mutate` and `shrink`. */
   readonly opensTraces?: true;
   /** Receives the files that explicit paths resolve to, before they are parsed. It may throw to refuse them. */
   readonly onFiles?: (files: readonly string[]) => void;
@@ -88,13 +90,24 @@ export const findInput = async (
       `the run ${name} can only be selected from one log or one set of merged logs, and not with --shard`,
     );
   const addProblems = async (result: ValidationResult): Promise<ValidationResult> => {
-    const isMissing = name !== undefined && !result.traces.some(({ file }) => file.endsWith(` (${name})`));
-    if (isMissing && result.report.errors.length === 0)
-      failOn(traceProblem("TRC068", { file: paths.at(-1) }, `there is no run named ${name} among several`));
     const warned = found.hasLogs ? await withTruncationWarnings(result) : result;
     return withProjectWarnings(warned, project, await warnUnreadFiles(paths, found.files, project));
   };
-  return { ...found, addProblems, ownsRun: name === undefined ? found.plan.ownsRun : (run) => run === name };
+  const select = (report: CheckReport): CheckReport => {
+    if (name === undefined) return report;
+    // The name of another run may end with this one.
+    const named = report.traces.filter(({ file }) => file.endsWith(` (${name})`));
+    const traces = named.toSorted((left, right) => left.file.length - right.file.length).slice(0, 1);
+    if (traces.length === 0 && report.errors.length === 0)
+      failOn(traceProblem("TRC068", { file: paths.at(-1) }, `there is no run named ${name} among several`));
+    const causes = traces.flatMap(({ file, verdict, divergence, reason = "" }) =>
+      verdict === "conforms"
+        ? []
+        : { verdict, summary: divergence?.summary ?? reason, count: 1, example: file, others: [] },
+    );
+    return { ...report, counts: countRuns(traces), causes, traces, verdict: traces[0]?.verdict ?? null };
+  };
+  return { ...found, addProblems, select };
 };
 
 /** Opens the project and finds the runs for `debug`, `mutate` or `shrink`. */
@@ -185,13 +198,14 @@ const chooseGrouping = async (
   const grouping = { ...declarations, merge: merge ?? (everyOrder || declarations.merge) };
   if (declarations.fromRun === undefined || merge === true) return grouping;
   const { findRunsForFromRun } = await import("../../../check/input/mergedRuns.ts");
-  const { areTraces, FROM_RUN_PRODUCER } = await import("../../../check/input/fileKind.ts");
-  const producer = opensTraces ? undefined : FROM_RUN_PRODUCER;
+  const { areLogs, areFromRunResults } = await import("../../../check/input/fileKind.ts");
+  const asTraces = { ...grouping, fromRun: undefined, merge: false };
+  if (opensTraces && paths.length === 1 && !(await areLogs(paths))) return asTraces;
   const traces = await findTraces(paths);
-  if (!traces.ok || !(await areTraces(traces.value, producer))) return grouping;
+  if (!traces.ok || !(await areFromRunResults(traces.value))) return grouping;
   // A trace that was saved among the logs must not hide them.
   const files = orFail(await findRunsForFromRun(paths)).flatMap((run) => run.files);
-  return (await areTraces(files, producer)) ? { ...grouping, fromRun: undefined, merge: false } : grouping;
+  return (await areFromRunResults(files)) ? asTraces : grouping;
 };
 
 const withRunPrefetcher = (runs: readonly MergedRun[], { declarations }: Project) => {

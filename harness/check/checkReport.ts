@@ -416,6 +416,8 @@ export interface Divergence extends EventLocation {
   readonly frontierStates: number;
   /** The reasons for the divergence, nearest miss first. */
   readonly why: readonly DivergenceReason[];
+  /** Set if an order was found in which the event comes earlier, and more of its conditions hold. */
+  readonly earlier?: EarlierReasons;
   /** The steps that were enabled instead, excluding those that would violate a property in the cfg. */
   readonly enabled: readonly EnabledAction[];
   /** The steps that the spec allows but that would violate a property. Absent if there are none. */
@@ -526,6 +528,17 @@ export interface LikelyCause {
   readonly whole: boolean;
 }
 
+/** One of the calls that lead from an action or a property to a false condition. They are listed outermost first. */
+export interface OperatorCall {
+  readonly expression: string;
+  readonly at: { readonly module: string; readonly line: number; readonly column: number };
+}
+
+/** Why the diverging event is not allowed either if it precedes a matched event of another process. */
+export interface EarlierReasons extends Pick<Divergence, "why"> {
+  readonly precedes: Omit<BlockedEvent, "why" | "after">;
+}
+
 /** A reason for a divergence. Reasons are listed nearest miss first. */
 export type DivergenceReason =
   | {
@@ -537,6 +550,7 @@ export type DivergenceReason =
       readonly values: Readonly<Record<string, string>>;
       /** The number of preceding conjuncts of the same action instance that hold. */
       readonly held?: number;
+      readonly calls?: readonly OperatorCall[];
       readonly comparison?: OperandComparison;
     }
   | {
@@ -560,6 +574,7 @@ export type DivergenceReason =
         readonly conjunct: string;
         readonly at: { readonly module: string; readonly line: number; readonly column: number };
         readonly values: Readonly<Record<string, string>>;
+        readonly calls?: readonly OperatorCall[];
         readonly comparison?: OperandComparison;
       };
     }

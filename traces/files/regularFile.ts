@@ -128,15 +128,18 @@ const PREFIX_BYTES = 64 * 1024;
  * Returns the start of a file, decompressed if necessary, or undefined if the file cannot be read. It has the whole
  * first line, because the `format` of a header may follow its constants.
  */
-export const readTextPrefix = async (file: string): Promise<string | undefined> => {
+export const readTextPrefix = async (
+  file: string,
+  { bytes = PREFIX_BYTES }: { readonly bytes?: number } = {},
+): Promise<string | undefined> => {
   const result = await readRegularFile(file, async (text) => {
     let prefix = Buffer.alloc(0);
     for await (const chunk of text) {
       prefix = Buffer.concat([prefix, chunk]);
-      if (prefix.length >= (prefix.includes("\n") ? PREFIX_BYTES : MAX_LINE_BYTES)) break;
+      if (prefix.length >= (prefix.includes("\n") ? bytes : MAX_LINE_BYTES)) break;
     }
     const lineLength = prefix.includes("\n") ? prefix.indexOf("\n") + 1 : MAX_LINE_BYTES;
-    return prefix.toString("utf8", 0, Math.max(PREFIX_BYTES, lineLength));
+    return prefix.toString("utf8", 0, Math.max(bytes, lineLength));
   });
   return result.ok ? result.value.value : undefined;
 };

@@ -154,11 +154,38 @@ const RECORD_TIME = new RegExp(
 
 /** Returns the times of a file's first records, in milliseconds. */
 const readTimes = async (file: string): Promise<readonly number[]> =>
-  ((await readTextPrefix(file)) ?? "").split("\n", 100).flatMap((line) => {
+  timesOf(((await readTextPrefix(file)) ?? "").split("\n", 100));
+
+const timesOf = (lines: readonly string[]): readonly number[] =>
+  lines.flatMap((line) => {
     const [, iso, seconds, milliseconds = "0"] = RECORD_TIME.exec(line) ?? [];
     const time = iso === undefined ? Number(seconds) * 1000 + Number(milliseconds) : Date.parse(iso);
     return Number.isNaN(time) ? [] : [time];
   });
+
+/** How much of a log is read to find a period in which it was written. */
+const PERIOD_BYTES = 4 * 1024 * 1024;
+
+/**
+ * Returns whether the timestamps show that every two of these files were written at the same time, so that they are not
+ * parts of one log. Late lines make such parts overlap a little, which does not count.
+ */
+export const areWrittenConcurrently = async (files: readonly string[]): Promise<boolean> => {
+  const periods: { readonly start: number; readonly end: number }[] = [];
+  for (const file of files) {
+    const lines = ((await readTextPrefix(file, { bytes: PERIOD_BYTES })) ?? "").split("\n");
+    // The last line may be cut off within its time.
+    const [start, end] = [timesOf(lines.slice(0, 100))[0], timesOf(lines.slice(-100, -1)).at(-1)];
+    if (start === undefined || end === undefined) return false;
+    for (const other of periods) {
+      const overlap = Math.min(end, other.end) - Math.max(start, other.start);
+      const shorter = Math.min(end - start, other.end - other.start);
+      if (overlap <= 0 || overlap < Math.min(TOLERANCE_MS, shorter / 2)) return false;
+    }
+    periods.push({ start, end });
+  }
+  return true;
+};
 
 const wasModifiedLater = (earlier: string, later: string): boolean => {
   // A file may be compressed long after it was rotated.

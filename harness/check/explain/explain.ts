@@ -14,6 +14,7 @@ import { toWaitingEvent } from "../search/waitingEvent.ts";
 import { findLikelyCauses } from "./corrections/corrections.ts";
 import { describeStop } from "./tlcFailure.ts";
 import { explainDivergence, mismatchDistance } from "./divergence.ts";
+import { addEarlierReasons } from "./earlierReasons.ts";
 import { noFindings, type Findings } from "./evidence.ts";
 import { withLimitingConstants } from "./limitingConstants.ts";
 import { describeOmissions } from "./readFindings.ts";
@@ -26,7 +27,7 @@ export interface Explanations {
 }
 
 export interface ExplainSession extends TraceSession {
-  /** Whether to search for possible causes by trying corrections. Defaults to true. */
+  /** Whether to search for possible causes by trying corrections and other orders. Defaults to true. */
   readonly includeLikelyCauses?: boolean;
   /** How detailed the explanation of each trace should be. Defaults to `all`. */
   readonly reasons?: ExplanationDetail;
@@ -106,8 +107,13 @@ const explainWithPool = async (
   const reachedLimits = closest.examined.map(
     ({ stop }) => stop?.cause === "timeout" || stop?.cause === "memory",
   );
-  const withCauses = await addLikelyCauses(explained, reachedLimits, spec, session);
-  return { explained: withCauses.explained, runs: runs + withCauses.runs };
+  const withEarlier = isDetailed
+    ? await addEarlierReasons(explained, spec, session, (trials, trialSession) =>
+        explainWithPool(trials, spec, { ...trialSession, reasons: "eventOnly", includeLikelyCauses: false }),
+      )
+    : { explained, runs: 0 };
+  const withCauses = await addLikelyCauses(withEarlier.explained, reachedLimits, spec, session);
+  return { explained: withCauses.explained, runs: runs + withEarlier.runs + withCauses.runs };
 };
 
 const NOT_REACHED = "the history was refuted without finding an order of the operations before this one";

@@ -39,7 +39,7 @@ export const explainGuards = (guards: DivergenceEvidence["guards"], action: stri
 const keepClosestComparisons = (reasons: readonly GuardReason[]): readonly GuardReason[] => {
   const distance = ({ comparison }: GuardReason): number => countDifferences(comparison?.differences ?? []);
   return groupItems(reasons, (reason) =>
-    JSON.stringify(comparesLargeValues(reason) ? [reason.at, reason.args] : reason),
+    JSON.stringify(comparesLargeValues(reason) ? [reason.at, reason.calls, reason.args] : reason),
   ).map((group) => group.reduce((best, reason) => (distance(reason) < distance(best) ? reason : best)));
 };
 

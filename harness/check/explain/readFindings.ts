@@ -10,7 +10,8 @@ import {
   readEvaluationFailure,
   type EvaluationFailure,
 } from "../../spec/generate/runModule.ts";
-import { fn, stateText, type TlaValue } from "../../spec/values/value.ts";
+import { canonicalText, fn, stateText, type TlaValue } from "../../spec/values/value.ts";
+import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import type { IncompletePart } from "../checkReport.ts";
 import { readOmissions, StepReader, type EncodedOmissions, type Omissions } from "../search/steps.ts";
 import { decodeLocation, type Binding } from "./actionTargets.ts";
@@ -38,6 +39,7 @@ type Texts = Readonly<Record<string, string>>;
 /** The output of FalsePart.java. The keys of `values` are locations. */
 interface EncodedPart extends Omit<FalsePart, "condition"> {
   readonly at: string;
+  readonly calls: readonly string[];
   readonly args: Texts;
   readonly values: Texts;
   readonly comparison: readonly [logged: string, expected: string, FailedComparison["relation"]] | null;
@@ -197,7 +199,10 @@ const preferAuthored = (parts: readonly EncodedPart[], spec: LoadedSpec): readon
   return authoredParts.length > 0 ? authoredParts : parts;
 };
 
-const readPart = ({ at, args, values, comparison, ...flags }: EncodedPart, spec: LoadedSpec): FalsePart => {
+const readPart = (
+  { at, calls, args, values, comparison, ...flags }: EncodedPart,
+  spec: LoadedSpec,
+): FalsePart => {
   const expressionAt = (location: string) => authored(spec, decodeLocation(location));
   const source = (location: string): string => expressionAt(location).text;
   const texts = new Map(
@@ -215,15 +220,32 @@ const readPart = ({ at, args, values, comparison, ...flags }: EncodedPart, spec:
       { logged: source(comparison[0]), expected: source(comparison[1]), relation: comparison[2] },
       texts,
     );
-  const { module, line, column } = expressionAt(at).at;
+  const positionOf = (location: string) => {
+    const { module, line, column } = expressionAt(location).at;
+    return { module, line, column };
+  };
+  // A translation calls operators of its own, whose conditions are reported at the call.
+  const authoredCalls = calls
+    .filter((call) => expressionAt(call).isExact && source(call) !== source(at))
+    .map((call) => ({ expression: source(call), at: positionOf(call) }));
   const condition = {
     args: decodeTexts(args),
     conjunct: flags.isNegated && expressionAt(at).isExact ? negate(spec, source(at)) : source(at),
-    at: { module, line, column },
-    values: Object.fromEntries(texts),
+    at: positionOf(at),
+    values: Object.fromEntries([...texts].filter(([text, value]) => !isLiteralOf(text, value))),
+    ...(authoredCalls.length > 0 && { calls: authoredCalls }),
     ...(difference && { comparison: difference }),
   };
   return { ...flags, condition };
+};
+
+/** Returns whether an expression only spells its value in another way, like `<< >>` or `{2,1}`. */
+const isLiteralOf = (expression: string, valueText: string): boolean => {
+  const literal = tryParseTlaValue(expression);
+  // Every name parses as a model value. Skipping names avoids parsing the large values of variables.
+  if (literal === null || literal.kind === "model") return false;
+  const value = tryParseTlaValue(valueText);
+  return value !== null && canonicalText(literal) === canonicalText(value);
 };
 
 /** A large set is shown as the source text of its definition. */

@@ -38,6 +38,10 @@ Odd == ~Even(n) /\ Keep
 Primed == n' = n + 1 /\ Low(n') /\ q' = q
 Branch == n' = n + 1 /\ (IF n' > 0 THEN q # <<>> ELSE TRUE) /\ q' = q
 Unreached == n' = n + 1 /\ n' < 0 /\ 1 \div n > 0 /\ q' = q
+Outer(p) == p >= 0 /\ Both(p)
+Deep == Low(0) /\ Outer(n + 1) /\ Keep
+Twice == (Low(n + 1) /\ Keep) \/ (Low(n + 2) /\ Keep)
+Spaced == (q /= << >> \/ n \in {2,1}) /\ Keep
 Put(v) == n > 0 /\ Keep
 Fixed(v) == Keep
 Pair(a, b) == a > b /\ Keep
@@ -48,6 +52,7 @@ Init == n = 0 /\ q = <<>>
 Next ==
   \/ \E i \in {0, 1} : Named(i) \/ Logged(Put(i), "put")
   \/ Some \/ None \/ Either \/ Nested \/ Implied \/ Local \/ Odd \/ Primed \/ Branch \/ Unreached
+  \/ Deep \/ Twice \/ Spaced
   \/ (n = 7 /\ Fixed(1)) \/ (n = 8 /\ Fixed(2))
   \/ \E <<a, b>> \in Nat \X Nat : Pair(a, b)
   \/ \E t \in {x \in 0..2000000000 : x % 2 = 0} : Wait(t)
@@ -88,6 +93,9 @@ const REASON_CASES: readonly (readonly [string, Line, ...string[]])[] = [
   ],
   ["an implication", act("Implied"), "where Cardinality(DOMAIN q) * 2 = 0 and Cardinality(DOMAIN q) = 0"],
   ["an operator of a LET", act("Local"), "n + d > 9, where n + d = 1 and n = 0 and d = 1"],
+  ["nested calls", act("Deep"), "in Both(p) (Own.tla:21:23), in Outer(n + 1) (Own.tla:22:19)"],
+  ["each call of a helper", act("Twice"), "in Low(n + 1)", "in Low(n + 2)"],
+  ["no value of a literal", act("Spaced"), "where q = <<>> and n = 0 (Own"],
   ["a recursive operator", act("Odd"), "~Even(n), where n = 0"],
   ["a conjunct about the next state", act("Primed"), "p < 1, where p = 1"],
   ["a guard in a branch that the next state selects", act("Branch"), "q # <<>>, where q = <<>>"],
@@ -146,6 +154,20 @@ describe.skipIf(!toolchain.ok)("the reasons for a divergence", () => {
     expect(divergenceOf(reports, name).why.map((reason) => formatReason(reason))).toEqual(
       texts.map((text): unknown => expect.stringContaining(text)),
     );
+  });
+
+  test.for([
+    ["a named conjunction", "Both(i)"],
+    ["an operator of a LET", "Far(1)"],
+    ["a conjunct about the next state", "Low(n')"],
+    ["the conjunct before an undefined guard"],
+    ["an action in a wrapper"],
+    ["a recursive operator"],
+  ])("list the calls below the action for %s", ([name = "", ...expected]) => {
+    const calls = divergenceOf(reports, name).why.flatMap(
+      (reason) => ("calls" in reason && reason.calls) || [],
+    );
+    expect(calls.map(({ expression }) => expression)).toEqual(expected);
   });
 
   test("count the conjuncts that hold, including those of named formulas and wrappers", () => {

@@ -91,6 +91,19 @@ it("fails --strict for similar names only if one of them is the bare name", asyn
   ]);
 });
 
+it.each([
+  ["overlap", ["10 30", "20 40"], 0],
+  ["include a short-lived node", ["10 50", "11 51", "20 22"], 0],
+  ["follow each other", ["10 20", "20 40"], 1],
+  ["overlap only by a late line", ["10 30", "29 50"], 1],
+  ["include two that follow each other", ["10 50", "10 20", "30 50"], 1],
+  ["have a single time", ["10 10", "10 10"], 1],
+])("tells nodes from parts of a log if numbered files %s", async (_, logs, warningCount) => {
+  const toText = (seconds: string): string => seconds.replaceAll(/(\d+) ?/g, "2030-05-01 10:00:$1 step\n");
+  const files = writeFiles(Object.fromEntries(logs.map((log, index) => [`${index + 1}.log`, toText(log)])));
+  expect(await similarNameWarnings(files, "processes")).toHaveLength(warningCount);
+});
+
 it("warns about earlier rotated files that were not passed", async () => {
   const [log = "", rotated = "", olderRotated = ""] = writeFiles({
     "a.log": "C",

@@ -9,6 +9,7 @@ import { hasInvocation } from "../../../traces/files/jepsenStore.ts";
 import { withoutCopies } from "../../../traces/files/logCopies.ts";
 import { parseLogParts, groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
 import {
+  areWrittenConcurrently,
   checkRotatedLog,
   findMissingFiles,
   type RotationProblems,
@@ -102,6 +103,8 @@ export const similarNameWarnings = async (
     if (!(await areLogs(group.slice(0, 2)))) continue;
     // Jepsen does not rotate histories, and collections of them are numbered.
     if (!hasCurrentFile && (await hasInvocation(group[0] ?? ""))) continue;
+    // Next to `app.log`, a file with the same times may be a copy of it.
+    if (treatment === "processes" && !hasCurrentFile && (await areWrittenConcurrently(group))) continue;
     const message = `${formatFileList(group)} are validated as separate ${treatment}, but may be one rotated log whose names do not show the order`;
     warnings.push({
       ...traceProblem("TRC065", { file: group.at(-1) ?? "" }, message),

@@ -15,6 +15,7 @@ export interface MidRunStart {
   readonly gap: LocatedGap;
   /** The line of the event that logs the complete state. */
   readonly line: number;
+  readonly file?: string | undefined;
   /**
    * The possible start states, each with its values in the spec's variable order. There are several if a name
    * could be either a model value or a string.
@@ -51,6 +52,11 @@ export const startAtCompleteState = (
   if (startStates.length === 0) return undefined;
   return {
     trace: { ...trace, ...afterGap, events: afterGap.events.slice(index + 1) },
-    midRunStart: { gap: { ...gap, skipped: index + 1 }, line: event.line, start: startStates },
+    midRunStart: {
+      gap: { ...gap, skipped: index + 1 },
+      line: event.line,
+      file: event.file,
+      start: startStates,
+    },
   };
 };

@@ -30,13 +30,17 @@ export const causeKey = (report: Omit<TraceReport, "file">, options: KeyOptions)
   return JSON.stringify([verdict, cause, fault?.action, detail]);
 };
 
-const divergenceKey = ({ action, anomaly, event, unmet, why }: Divergence, options: KeyOptions): string => {
+const divergenceKey = (
+  { action, anomaly, earlier, event, unmet, why }: Divergence,
+  options: KeyOptions,
+): string => {
   const reasons = [...new Set(why.map((reason) => reasonKey(reason, options)))].sort();
   // The event at which an obligation expires has nothing to do with it, and most of many runs lack their anomaly.
   if (options.isMany) return JSON.stringify([unmet?.by ?? action, reasons]);
   const conflict = anomaly?.operations.filter(({ conflicts }) => conflicts) ?? [];
   const isInConflict = conflict.length > 1 && conflict.some((operation) => operation.event === event);
-  return JSON.stringify([action, isInConflict, reasons]);
+  const earlierReasons = [...new Set(earlier?.why.map((reason) => reasonKey(reason, options)))].sort();
+  return JSON.stringify([action, isInConflict, reasons, earlierReasons]);
 };
 
 /** Identifies the false condition or the differing part of the state. */
@@ -45,7 +49,11 @@ const reasonKey = (reason: DivergenceReason, options: KeyOptions): string => {
     case "guard": {
       // `phase = "open"` fails for one cause in the phase "new", and for another in the phase "closed".
       const values = reason.conjunct.includes('"') ? Object.values(reason.values) : [];
-      return JSON.stringify([reason.at, values.filter((value) => isEnumerated(value, options))]);
+      return JSON.stringify([
+        reason.at,
+        reason.calls,
+        values.filter((value) => isEnumerated(value, options)),
+      ]);
     }
     case "state": {
       const values = [reason.expected, reason.logged];
@@ -53,7 +61,7 @@ const reasonKey = (reason: DivergenceReason, options: KeyOptions): string => {
       return JSON.stringify([withoutIndexes(reason.path, options), isNamed && values]);
     }
     case "law":
-      return JSON.stringify([reason.name, reason.broken?.at]);
+      return JSON.stringify([reason.name, reason.broken?.at, reason.broken?.calls]);
     case "disabled":
       // The values follow the colon.
       return JSON.stringify([reason.action, reason.at ?? reason.message.split(":", 1)]);

@@ -33,7 +33,7 @@ const describeGaps = ({ gap, midRunStart }: Gaps): string | null => {
       ? `the log has a gap at ${formatGapLocation(gap)}, and all events before the gap match: ${gap.reason}`
       : null;
   const end = gap === undefined ? "" : ` up to the gap at ${formatGapLocation(gap)} (${gap.reason})`;
-  return `the log starts mid-run (line ${midRunStart.gap.line}: ${midRunStart.gap.reason}); all events match from the state at line ${midRunStart.line}${end}`;
+  return `the log starts mid-run (${formatGapLocation(midRunStart.gap)}: ${midRunStart.gap.reason}); all events match from the state at ${formatGapLocation(midRunStart)}${end}`;
 };
 
 /** A mismatch above a gap is a divergence only if the lost steps came after it. */
@@ -44,7 +44,7 @@ export const assumptionAtGap = ({ gap }: Gaps): Pick<TraceReport, "assumption"> 
       }
     : {};
 
-const formatGapLocation = ({ file, line }: NonNullable<TraceSource["gap"]>): string =>
+const formatGapLocation = ({ file, line }: Pick<NonNullable<Gaps["gap"]>, "file" | "line">): string =>
   file === undefined ? `line ${line}` : `${file}:${line}`;
 
 /** If events are missing or may be out of order, the real run might have matched. */

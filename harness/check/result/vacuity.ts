@@ -27,6 +27,8 @@ export interface VacuityInput {
   /** The number of traces that have a verdict, and the total number of their matched events. */
   readonly validatedCount: number;
   readonly matched: number;
+  /** Whether every trace is inconclusive because TLC could not evaluate the spec. */
+  readonly hasOnlyErrors?: boolean;
   /**
    * The number of matched events per action, if coverage attributed every event. Otherwise the logged action
    * names are used.
@@ -74,6 +76,7 @@ export const collectVacuityInput = (
       mostlyStutters: (report.stuttering ?? 0) > report.matched / 2,
     })),
     validatedCount: positiveTraces.length,
+    hasOnlyErrors: positiveTraces.every(({ outcome }) => outcome.report.cause === "evaluation"),
     // The event at which an obligation is unmet does match.
     matched: positiveTraces.reduce(
       (sum, { outcome: { report } }) => sum + report.matched + (report.divergence?.unmet ? 1 : 0),
@@ -160,6 +163,7 @@ const createWarning = (
 const warnNothingMatched = ({
   validatedCount,
   matched,
+  hasOnlyErrors = false,
   negativeCount = 0,
 }: VacuityInput): readonly Problem[] => {
   // A set that contains only negative traces is not expected to pass.
@@ -167,7 +171,7 @@ const warnNothingMatched = ({
   return createWarning(
     "VAC010",
     validatedCount === 0 ? "no trace was validated" : "no event matched in any trace",
-    validatedCount === 0
+    validatedCount === 0 || hasOnlyErrors
       ? "See the error reported for each file."
       : "Compare the spec's initial state and constants with those of the implementation. If it starts in another state, set `start` in the config file. A log that starts mid-run must start with a gap (traces/README.md).",
   );

@@ -113,7 +113,7 @@ const reasonKey = (reason: DivergenceReason | undefined): string => {
   switch (reason.kind) {
     case "guard":
       // The key includes the text in order to distinguish a condition from its negation at the same location.
-      return `guard ${reason.at.module}:${reason.at.line}:${reason.at.column} ${reason.conjunct}`;
+      return `guard ${reason.at.module}:${reason.at.line}:${reason.at.column} ${reason.conjunct} ${JSON.stringify(reason.calls ?? [])}`;
     case "state":
       return `state ${pathPattern(reason.path)}`;
     case "law":

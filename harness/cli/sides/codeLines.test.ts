@@ -1,16 +1,18 @@
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
+import { packageFile } from "../../files.ts";
 import { scanSources } from "../drift/scanSources.ts";
-import { rankCodeLines } from "./codeLines.ts";
+import { rankCodeLines, withoutSetupFiles } from "./codeLines.ts";
 
 const root = directoryForSuite();
 
 const linesOf = (files: Record<string, string>) => {
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(root, name), text);
   const options = { actionNames: ["TakeJob"], drivers: [], isGenerated: () => false };
-  return rankCodeLines("TakeJob", scanSources(root, Object.keys(files), options)).map(
+  const scan = withoutSetupFiles(scanSources(root, Object.keys(files), options), path.join(root, "used.mjs"));
+  return rankCodeLines("TakeJob", scan).map(
     ({ file, line, note }) => `${path.basename(file)}:${line} ${note}`,
   );
 };
@@ -43,6 +45,20 @@ describe("the code of an action", () => {
       "queue.js:2 is named after TakeJob",
       "queue.js:3 records TakeJob",
     ]);
+  });
+
+  it.each([
+    ["used.mjs", ""],
+    ["raft.config.ts", ""],
+    ["second.mjs", 'export default defineConfig({\n  spec: "specs/Jobs.tla" });'],
+    ["conformanceDriver.mjs", ""],
+    ["renamed.mjs", readFileSync(packageFile("languages/javascript/_init/conformanceDriver.mjs"), "utf8")],
+  ])("is in the config file or driver stub %s only if a comment says so", (file, rest) => {
+    const text = `function takeJob() {\n  tla.step("TakeJob");\n}\n${rest}`;
+    expect(linesOf({ [file]: text, "a.js": "function takeJob() {}" })).toEqual([
+      "a.js:1 is named after TakeJob",
+    ]);
+    expect(linesOf({ [file]: `// tla: TakeJob\n${text}` })).toEqual([`${file}:2 implements TakeJob`]);
   });
 
   it("is never a message, a call or the config file", () => {

@@ -1,11 +1,36 @@
 import path from "node:path";
-import { distinctItems } from "../../collections.ts";
+import { distinctItems, memoize } from "../../collections.ts";
 import type { SourceLine } from "../../failureSides.ts";
+import { realPath } from "../../files.ts";
 import { toDisplayPath } from "../../report/cases/displayPath.ts";
 import type { SourceScan } from "../drift/scanSources.ts";
+import { readSource } from "../drift/sourceFiles.ts";
 
-/** A converter or a list of silent actions has the names of actions, but does not implement them. */
-const CONFIG_FILE = /conformance\.config\.\w+$/;
+/** Matches a config file by its name, or by a key that names a spec. `--config` accepts any name. */
+const CONFIG_NAME = /\.config\.[cm]?[jt]s$/;
+const CONFIG_TEXT =
+  /^(?:export default|module\.exports)\b[^]*?\bspec["']?\s*:\s*["'`][^"'`\n]*\.(?:tla|qnt)["'`]/m;
+
+/** Matches the driver that `init` writes, by its name or by a placeholder of its templates. */
+const STUB_NAME = /\bconformanceDriver\.\w+$/;
+const STUB_TEXT = "write this part of the driver";
+
+/**
+ * Removes what was found in config files and driver stubs, which name the actions but do not implement them. A `tla:`
+ * comment counts in any file.
+ */
+export const withoutSetupFiles = ({ links, mentions }: SourceScan, configFile: string): SourceScan => {
+  const isSetup = memoize((file: string): boolean => {
+    if (CONFIG_NAME.test(file) || STUB_NAME.test(file) || realPath(file) === realPath(configFile))
+      return true;
+    const text = readSource(file);
+    return CONFIG_TEXT.test(text) || text.includes(STUB_TEXT);
+  });
+  return {
+    links: links.filter(({ file, target }) => target !== undefined || !isSetup(file)),
+    mentions: mentions.filter(({ file }) => !isSetup(file)),
+  };
+};
 
 /**
  * Returns the code of an action, most likely first:
@@ -23,7 +48,7 @@ export const rankCodeLines = (action: string, { links, mentions }: SourceScan): 
   const linked = links.filter(({ actions }) => actions.includes(action));
   const calls = linked.filter(({ target }) => target === undefined);
   const declarations = mentions.filter(
-    (mention) => mention.action === action && mention.usage === "declared" && !CONFIG_FILE.test(mention.file),
+    (mention) => mention.action === action && mention.usage === "declared",
   );
   const functions = declarations.filter(({ isFunction }) => isFunction);
   const named =

@@ -10,7 +10,7 @@ import type { Project } from "../config/project.ts";
 import { linkNameOf, listActionNames, listCodeFiles, scanCode } from "../drift/projectCode.ts";
 import { catchProblems } from "../session/command.ts";
 import type { Session } from "../session/session.ts";
-import { rankCodeLines } from "./codeLines.ts";
+import { rankCodeLines, withoutSetupFiles } from "./codeLines.ts";
 import { findReplayLines } from "./replayLines.ts";
 import { divergenceLines } from "./specLines.ts";
 
@@ -104,7 +104,7 @@ const createCodeFinder = async (actions: readonly string[], { project, spec, ses
       ...actions.filter((name) => name !== INITIAL).map((name) => linkNameOf(name, spec)),
     ]),
   ];
-  const scan = scanCode([project], files.value.code, names, session);
+  const scan = withoutSetupFiles(scanCode([project], files.value.code, names, session), project.file);
   const linesOf = memoize((name: string) => rankCodeLines(linkNameOf(name, spec), scan));
   return (selected: readonly string[]): readonly SourceLine[] =>
     [...new Set(selected)].flatMap((name) => linesOf(name));

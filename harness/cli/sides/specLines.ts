@@ -11,6 +11,7 @@ import { splitActionNames } from "../../spec/actions/actionContext.ts";
 import { findAssignments } from "../../spec/actions/assignments.ts";
 import { authoredFile } from "../../spec/load/authoredSource.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { truncateText } from "../../text.ts";
 
 // Finds the lines of the spec that a failure points to. Their notes are in the author's notation.
 
@@ -53,7 +54,7 @@ export const assignmentLines = (
   });
 };
 
-/** Returns the line of each false condition, in the order of the reasons. */
+/** Returns the line of each false condition and those of its calls, in the order of the reasons. */
 export const conditionLines = (
   reasons: readonly DivergenceReason[],
   spec: LoadedSpec,
@@ -64,7 +65,11 @@ export const conditionLines = (
     const reason = toDisplayed(original, { specFile: spec.specFile });
     if (reason.kind === "disabled") return reason.at ? toLine(reason.at, reason.message, spec) : [];
     const condition = reason.kind === "law" ? reason.broken : reason;
-    return condition ? toLine(condition.at, describeFalseCondition(condition), spec) : [];
+    if (condition === undefined) return [];
+    const calls = (condition.calls ?? []).map(({ at, expression }) =>
+      toLine(at, `reaches the false condition through ${truncateText(expression)}`, spec),
+    );
+    return [toLine(condition.at, describeFalseCondition(condition), spec), ...calls];
   });
   return distinctItems(lines, ({ file, line, column }) => `${file}:${line}:${column}`);
 };
@@ -84,7 +89,7 @@ export const divergenceLines = (divergence: Divergence, spec: LoadedSpec): reado
     (isAssigned ? findAssignments(names, { action: isInitial ? null : action }, spec) : []);
   const lines = [
     ...assignmentLines(differing, spec),
-    ...conditionLines(why, spec),
+    ...conditionLines([...(divergence.earlier?.why ?? []), ...why], spec),
     // An event may log the value of an operator.
     ...names.flatMap((name) => definitionLines(name, spec)),
   ];

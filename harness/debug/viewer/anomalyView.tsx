@@ -2,7 +2,7 @@ import type { Anomaly } from "../../check/checkReport.ts";
 import {
   describeOperation,
   formatOperation,
-  sharesLine,
+  nameOperation,
   summarizeAnomaly,
 } from "../../report/text/anomalyText.ts";
 import { formatReason } from "../../report/text/divergenceText.ts";
@@ -18,7 +18,7 @@ export const AnomalyTable = ({ anomaly }: { readonly anomaly: Anomaly }) => (
       {anomaly.operations.map((operation) => (
         <tr key={operation.event} class={operation.conflicts ? "conflicts" : ""}>
           <th scope="row" title={operation.file}>
-            {sharesLine(operation, anomaly) ? `event ${operation.event}` : `line ${operation.line}`}
+            {nameOperation(operation, anomaly)}
           </th>
           <td>
             <code>{formatOperation(operation, anomaly)}</code>

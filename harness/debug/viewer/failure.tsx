@@ -17,7 +17,9 @@ import type {
 import { formatActionCall } from "../../check/explain/corrections/correctionText.ts";
 import {
   formatSilentBound,
+  formatCalls,
   formatCause,
+  formatEarlierOrder,
   formatEvidence,
   formatEventPart,
   formatObjection,
@@ -28,7 +30,7 @@ import { describeMultiplier, describeNextEvent, PROVISIONAL_NOTE } from "../../r
 import { shownPathOf, unusedDeviationOf } from "../../report/failedStep.ts";
 import { findClosestStep } from "../../report/html/closestStep.ts";
 import { groupReasons, type ReasonGroup } from "../../check/explain/reasonGroups.ts";
-import { splitCommon } from "../../collections.ts";
+import { distinctItems, splitCommon } from "../../collections.ts";
 import { sortNumerically } from "../../numericOrder.ts";
 import { pluralize, truncateText } from "../../text.ts";
 import { formatDifferences, showLoggedValue } from "../../check/explain/differenceText.ts";
@@ -174,6 +176,7 @@ const DivergenceDetails = ({
     {groupReasons(divergence.why).map((reasons, index) => (
       <Reason key={index} reasons={reasons} />
     ))}
+    {divergence.earlier && <EarlierOrder earlier={divergence.earlier} />}
     <LikelyCauses heading="Likely causes" causes={divergence.looksLike?.filter(isConfirmed)} />
     <FrontierState divergence={divergence} />
     <LikelyCauses
@@ -246,6 +249,16 @@ const formatHeadline = ({
   return `Event ${event}: ${isPropertyViolation ? "this step violates a property" : "the spec does not allow this step"}`;
 };
 
+const EarlierOrder = ({ earlier }: { readonly earlier: NonNullable<Divergence["earlier"]> }) => (
+  <>
+    <p>In another order, {formatEarlierOrder(earlier)}:</p>
+    <ComparisonTable headings={["Trace", "Spec"]} rows={extractDifferences(earlier.why)} />
+    {groupReasons(earlier.why).map((reasons, index) => (
+      <Reason key={index} reasons={reasons} />
+    ))}
+  </>
+);
+
 const Reason = ({ reasons }: { readonly reasons: ReasonGroup }) => {
   const [reason] = reasons;
   const conditions = reasons.map((other) =>
@@ -280,18 +293,22 @@ interface ConditionProps {
 const Condition = ({ heading, conditions }: ConditionProps) => {
   const tables = conditions.map(({ args, values }) => Object.entries({ ...args, ...values }));
   const { common, varying } = splitCommon(tables, (binding) => JSON.stringify(binding));
-  const variants = conditions.map(({ comparison }, index) => ({
-    comparison,
-    values: Object.fromEntries(varying[index] ?? []),
-  }));
-  const [{ at, conjunct = "", comparison: first } = {}] = conditions;
+  const variants = distinctItems(
+    conditions.map(({ comparison }, index) => ({
+      comparison,
+      values: Object.fromEntries(varying[index] ?? []),
+    })),
+    (variant) => JSON.stringify(variant),
+  );
+  const [{ at, conjunct = "", calls, comparison: first } = {}] = conditions;
   return (
     <>
       <h3>{heading}</h3>
       {at && <Excerpt at={at} text={conjunct} />}
-      {first && conditions.length === 1 && <p>{formatDifferences(first.differences)}</p>}
+      {calls && <p class="note">{formatCalls(conditions).join(", ")}</p>}
+      {first && variants.length === 1 && <p>{formatDifferences(first.differences)}</p>}
       <ValueList values={Object.fromEntries(common)} />
-      {conditions.length > 1 && (
+      {variants.length > 1 && (
         <LongList
           class="alternatives"
           items={sortNumerically(variants, ({ values }) => JSON.stringify(values))}

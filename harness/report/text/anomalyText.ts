@@ -43,7 +43,7 @@ export const formatAnomaly = (
 };
 
 /** One record of a log may hold many operations, which are then told apart by their event numbers. */
-export const sharesLine = ({ event, file, line }: AnomalyOperation, { operations }: Anomaly): boolean =>
+const sharesLine = ({ event, file, line }: AnomalyOperation, { operations }: Anomaly): boolean =>
   operations.some((other) => other.event !== event && other.line === line && other.file === file);
 
 /** In an operation with more values than this, a reader cannot see at once whether it has a particular one. */
@@ -98,6 +98,13 @@ export const formatOperation = (
   return flattenLines(call, formatState("sees", before), formatState("leaves", state)).join(", ");
 };
 
+/** Names an operation by its line, with its file if the anomaly spans several files. */
+export const nameOperation = (operation: AnomalyOperation, anomaly: Anomaly): string => {
+  const { event, file, line } = operation;
+  if (sharesLine(operation, anomaly)) return `event ${event}`;
+  return anomaly.operations.every((other) => other.file === file) ? `line ${line}` : `${file}:${line}`;
+};
+
 /** Describes how an operation relates to the other operations of the anomaly. */
 export const describeOperation = (
   operation: AnomalyOperation,
@@ -110,10 +117,7 @@ export const describeOperation = (
     joinWithAnd(
       operations
         .filter((other) => other !== operation && matches(other))
-        .map((other) => {
-          if (sharesLine(other, anomaly)) return `event ${other.event}`;
-          return other.file === operation.file ? `line ${other.line}` : `${other.file}:${other.line}`;
-        }),
+        .map((other) => nameOperation(other, anomaly)),
     );
   const earlier = operations.filter((other) => after.includes(other.event));
   const previous = mention(

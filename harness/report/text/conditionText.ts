@@ -11,7 +11,7 @@ import { formatSpecLocation } from "../lines.ts";
 
 export type FalseCondition = Pick<
   Extract<DivergenceReason, { kind: "guard" }>,
-  "conjunct" | "at" | "values" | "args" | "comparison"
+  "conjunct" | "at" | "values" | "args" | "calls" | "comparison"
 >;
 
 /**
@@ -19,7 +19,16 @@ export type FalseCondition = Pick<
  * `eventText` is the event's action with its arguments, which the reader has already seen.
  */
 export const formatFalseCondition = (condition: FalseCondition, eventText = ""): string =>
-  formatCondition(condition, detailsOf(condition, eventText));
+  [formatCondition(condition, detailsOf(condition, eventText)), ...formatCalls([condition])].join(", ");
+
+/** Formats the calls that lead to a condition, innermost first. They may have several locations with the same text. */
+export const formatCalls = (conditions: readonly Pick<FalseCondition, "calls">[]): readonly string[] =>
+  (conditions[0]?.calls ?? [])
+    .map(({ expression }, depth) => {
+      const locations = conditions.flatMap(({ calls }) => calls?.[depth]?.at ?? []).map(formatSpecLocation);
+      return `in ${truncateConjunct(expression)} (${[...new Set(locations)].join(", ")})`;
+    })
+    .toReversed();
 
 /**
  * Formats a condition that is false in several states or instances. If they differ in one short value, its
@@ -29,7 +38,12 @@ export const formatFalseConditions = (
   conditions: readonly [FalseCondition, ...FalseCondition[]],
   eventText: string,
   maxAlternatives: number,
-): readonly string[] => {
+): readonly string[] => [
+  ...formatAlternatives(conditions, eventText, maxAlternatives),
+  ...formatCalls(conditions).map((call) => `  ${call}`),
+];
+
+const formatAlternatives: typeof formatFalseConditions = (conditions, eventText, maxAlternatives) => {
   const all = conditions.map((condition) => detailsOf(condition, eventText));
   const [first = []] = all;
   const { common, varying } = splitCommon(all, ({ name, text }) => JSON.stringify([name, text]));

@@ -1,6 +1,7 @@
 import { formatActionCall as formatAction } from "../../check/explain/corrections/correctionText.ts";
 import type {
   Divergence,
+  EarlierReasons,
   EnabledAction,
   IncompletePart,
   LikelyCause,
@@ -18,7 +19,7 @@ import { formatFalseCondition, formatFalseConditions } from "./conditionText.ts"
 import { formatSides } from "./sidesText.ts";
 import { formatEncodingHints } from "../encodingHints.ts";
 
-export { formatFalseCondition, type FalseCondition } from "./conditionText.ts";
+export { formatCalls, formatFalseCondition, type FalseCondition } from "./conditionText.ts";
 
 /** The maximum number of enabled steps listed. */
 const MAX_ENABLED = 12;
@@ -151,6 +152,7 @@ export const formatReasons = (
 ): readonly string[] => [
   ...formatSilentBound(divergence),
   ...formatReasonGroups(divergence.why, divergence, detail.verbose).map((line) => `    ${line}`),
+  ...formatEarlierReasons(divergence, detail, traceFile),
   ...(divergence.typeHint === undefined
     ? formatEncodingHints(divergence.why, "traceHint")
     : [`    try: ${divergence.typeHint}`]),
@@ -159,10 +161,34 @@ export const formatReasons = (
   ...formatLikelyCauses(divergence.looksLike ?? [], detail, traceFile),
 ];
 
-export const formatDivergenceSides = ({ sides, why }: Divergence): readonly string[] =>
+const formatEarlierReasons = (
+  divergence: Divergence,
+  { verbose }: DetailOptions,
+  traceFile?: string,
+): readonly string[] =>
+  divergence.earlier === undefined
+    ? []
+    : [
+        `    ${formatEarlierOrder(divergence.earlier, traceFile)}:`,
+        ...formatReasonGroups(divergence.earlier.why, divergence, verbose).map((line) => `      ${line}`),
+      ];
+
+export const formatEarlierOrder = ({ precedes }: EarlierReasons, traceFile?: string): string =>
+  `before ${formatEventStep(precedes)} (${formatLine(precedes, traceFile)}), the event is not allowed either`;
+
+const formatLine = (place: Pick<BlockedEvent, "file" | "line">, traceFile?: string): string => {
+  const { file = traceFile, line } = place;
+  return file === undefined ? `line ${line}` : `${file}:${line}`;
+};
+
+export const formatDivergenceSides = ({ sides, why, earlier }: Divergence): readonly string[] =>
   formatSides(
     sides,
-    why.map((reason) => (reason.kind === "law" ? reason.broken?.at : "at" in reason ? reason.at : undefined)),
+    [...why, ...(earlier?.why ?? [])].flatMap((reason) => {
+      if (reason.kind === "disabled") return reason.at;
+      const condition = reason.kind === "law" ? reason.broken : reason.kind === "guard" ? reason : undefined;
+      return condition ? [condition, ...(condition.calls ?? [])].map(({ at }) => at) : [];
+    }),
   );
 
 const formatConstantsHint = ({ limitingConstants: names }: Divergence): readonly string[] =>
@@ -296,10 +322,8 @@ const formatLikelyCauses = (
 };
 
 /** Formats a possible cause after the location of its event. */
-export const formatCause = (cause: LikelyCause, traceFile?: string): string => {
-  const { file = traceFile, line, text } = cause;
-  return `${file === undefined ? "line " : `${file}:`}${line}: ${text}`;
-};
+export const formatCause = (cause: LikelyCause, traceFile?: string): string =>
+  `${formatLine(cause, traceFile)}: ${cause.text}`;
 
 /** Describes how much of the trace supports a possible cause. */
 export const formatEvidence = ({ rest: matchedAfterCount, whole: reachesEnd }: LikelyCause): string => {

@@ -1,33 +1,41 @@
 import type { PathLeaf, PathReport, PathStep } from "../../replay/pathText.ts";
-import type { ReplayFailure } from "../../replay/replayReport.ts";
 import type { ViolationReport } from "../../replay/simulation/replayPathFile.ts";
 import { pluralize } from "../../text.ts";
 import { flattenLines, joinLines, type Lines } from "../lines.ts";
 import { formatReasons } from "./replayText.ts";
 import { displaying } from "../display.ts";
 
+type Report = PathReport & { readonly violation?: ViolationReport };
+
 /**
- * Formats the text report of `tla-conformance replay --path`: each step, with the states of the model and the
- * implementation after it.
+ * Formats the text report of `tla-conformance replay --path`: the first difference, and then each step, with the
+ * states of the model and the implementation after it.
  */
-export const formatPathReport = displaying(
-  ({
-    verdict,
-    steps,
-    left: remainingSteps,
-    violation,
-    failures: [failure],
-  }: PathReport & { readonly violation?: ViolationReport }): string =>
-    joinLines(
-      `${verdict}: a path of ${pluralize(steps.length - 1 + remainingSteps, "step")}`,
-      steps.flatMap((step, index) =>
-        formatPathStep(step, index, steps, index === failure?.step ? failure : undefined),
-      ),
-      remainingSteps > 0 &&
-        `${pluralize(remainingSteps, "more step")} could not be run after the divergence: the driver cannot load a state`,
-      violation && formatViolation(violation),
-    ),
-);
+export const formatPathReport = displaying((report: Report): string => {
+  const { steps, left: remainingSteps, violation } = report;
+  const failedIndex = report.failures[0]?.step;
+  return joinLines(
+    formatOutcome(report),
+    failedIndex !== undefined && "all steps:",
+    steps.flatMap((step, index) => formatPathStep(step, index, steps, index === failedIndex)),
+    remainingSteps > 0 &&
+      `${pluralize(remainingSteps, "more step")} could not be run after the divergence: the driver cannot load a state`,
+    violation && formatViolation(violation),
+  );
+});
+
+/** Formats the start of the report: the verdict and the first difference. */
+export const formatPathOutcome = displaying((report: Report): string => joinLines(formatOutcome(report)));
+
+const formatOutcome = ({ verdict, steps, left: remainingSteps, failures: [failure] }: Report): Lines => {
+  const heading = `${verdict}: a path of ${pluralize(steps.length - 1 + remainingSteps, "step")}`;
+  const step = steps[failure?.step ?? -1];
+  if (failure === undefined || step === undefined) return heading;
+  return flattenLines(heading, formatStepHeading(step, failure.step), formatReasons(step.why, failure));
+};
+
+const formatStepHeading = ({ label, outcome }: PathStep, index: number): string =>
+  `${label === null ? "initial state" : `${index}. ${label}`}  ${OUTCOME_LABELS[outcome]}`;
 
 /** Says whether the implementation has the bug that a counterexample shows in the spec. */
 export const formatViolation = ({
@@ -60,7 +68,7 @@ const formatPathStep = (
   step: PathStep,
   index: number,
   steps: readonly PathStep[],
-  failure: ReplayFailure | undefined,
+  isExplained: boolean,
 ): readonly string[] => {
   const previousValues = new Map(steps[index - 1]?.leaves.map(({ path, model }) => [path, model]));
   const isFirstOrLast = index === 0 || index === steps.length - 1;
@@ -70,9 +78,9 @@ const formatPathStep = (
       ? isFirstOrLast || previousValues.get(path) !== model
       : !reportedPaths.some((reported) => isWithin(path, reported) || isWithin(reported, path));
   return flattenLines(
-    `${step.label === null ? "initial state" : `${index}. ${step.label}`}  ${OUTCOME_LABELS[step.outcome]}`,
+    formatStepHeading(step, index) + (isExplained ? " (see above)" : ""),
     step.excuse !== null && `    ${step.excuse}`,
-    formatReasons(step.why, failure),
+    !isExplained && formatReasons(step.why, undefined),
     step.leaves.filter(isShown).map(formatLeaf),
   );
 };

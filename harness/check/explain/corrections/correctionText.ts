@@ -34,27 +34,27 @@ const formatArgument = (
       )
     : [`${path} = ${showLoggedValue(value, modelValues)}`];
 
-/** Formats where an event is, for a reader who already knows the file of the event `subject`. */
-const formatPlace = ({ file, line }: LocatedEvent, subject: LocatedEvent): string =>
-  file === subject.file || file === undefined ? `line ${line}` : `${file}:${line}`;
+/** Formats where an event is. An event without a file of its own is in the trace's file, which the report names. */
+const formatPlace = ({ file, line }: LocatedEvent): string =>
+  file === undefined ? `line ${line}` : `${file}:${line}`;
 
-/** Names an event in a sentence about the event `subject`, as in `event 13 (line 14)`. */
-export const formatOtherEvent = (other: LocatedEvent, subject: LocatedEvent): string =>
-  `event ${other.event.seq} (${formatPlace(other, subject)})`;
+/** Names an event in a sentence about another event, as in `event 13 (line 14)`. */
+export const formatOtherEvent = (other: LocatedEvent): string =>
+  `event ${other.event.seq} (${formatPlace(other)})`;
 
 /** Describes a move, such as `event 14 is swapped with event 13 (line 14)`. */
 export const formatMove = ({ at, to }: Move, eventAt: (index: number) => LocatedEvent): string => {
   const moved = eventAt(at);
-  const other = formatOtherEvent(eventAt(to < at ? to : to - 1), moved);
+  const other = formatOtherEvent(eventAt(to < at ? to : to - 1));
   if (to === at - 1 || to === at + 2) return `event ${moved.event.seq} is swapped with ${other}`;
   return to < at
     ? `event ${moved.event.seq} comes too late: it would match before ${other}`
     : `event ${moved.event.seq} comes too early: it would match after ${other}`;
 };
 
-/** Formats the other events before which the event that is missing before `subject` could be inserted. */
-export const formatOtherPositions = (others: readonly LocatedEvent[], subject: LocatedEvent): string => {
-  const places = others.slice(0, MAX_LISTED).map((other) => formatPlace(other, subject));
+/** Formats the other events before which a missing event could be inserted. */
+export const formatOtherPositions = (others: readonly LocatedEvent[]): string => {
+  const places = others.slice(0, MAX_LISTED).map(formatPlace);
   return others.length === 0
     ? ""
     : ` (or before ${places.join(", ")}${others.length > MAX_LISTED ? ", ..." : ""})`;

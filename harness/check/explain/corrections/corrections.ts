@@ -263,10 +263,9 @@ const isDuplicate = ({ events }: Segment, index: number): boolean =>
 const describeExtraEvent = (correction: Correction, context: CauseContext): RankedCause => {
   const { trace, hasUntriedArguments } = context;
   const { at } = correction.edit;
-  const extra = eventAt(trace, at);
-  const { seq, args = {} } = extra.event;
+  const { seq, args = {} } = eventAt(trace, at).event;
   if (isDuplicate(trace, at)) {
-    const text = `event ${seq} is a duplicate of ${formatOtherEvent(eventAt(trace, at - 1), extra)}`;
+    const text = `event ${seq} is a duplicate of ${formatOtherEvent(eventAt(trace, at - 1))}`;
     return createCause(correction, context, "duplicate", { kind: "extra", text });
   }
   const text =
@@ -425,7 +424,7 @@ const describeMissingEvents = (
       const { fields, alternativesText } = describeAlternatives(steps, context);
       const next = eventAt(context.trace, correction.edit.at);
       const others = otherPositions.map((position) => eventAt(context.trace, position));
-      const text = `an event is missing before event ${next.event.seq}${formatOtherPositions(others, next)}: ${alternativesText}`;
+      const text = `an event is missing before event ${next.event.seq}${formatOtherPositions(others)}: ${alternativesText}`;
       const cause = { ...fields, events: events.length === 0 ? undefined : events, text };
       return createCause(correction, context, "missing", { kind: "missing", ...cause });
     },

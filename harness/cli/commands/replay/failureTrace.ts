@@ -4,6 +4,7 @@ import { encodeTrace } from "../../../../traces/format/encode.ts";
 import { initialEventName } from "../../../check/input/runSetup.ts";
 import { DISABLED_MARK, type PathReport } from "../../../replay/pathText.ts";
 import { toBehaviour } from "../../../report/behaviour/behaviour.ts";
+import { formatPathOutcome } from "../../../report/text/pathText.ts";
 import { NO_DECLARATIONS } from "../../../spec/actions/actionContext.ts";
 import { orFail } from "../../session/command.ts";
 import { openProject, openSpecForTraces } from "../../session/openProject.ts";
@@ -43,6 +44,11 @@ export const traceFailingPath = async (givenOptions: ReplayCommandOptions, conte
     event: { action: initialEventName(spec.shape), ...event },
   }));
   await writeFile(file, encodeTrace({ header, events: named }));
+  // The debugger shows the states on request.
+  const text = formatPathOutcome(result.json as PathReport);
   // A verdict without the properties must not be cached for the cfg.
-  return { result, trace: { file, project: model, session: { ...session, cache: undefined }, spec } };
+  return {
+    result: { ...result, text },
+    trace: { file, project: model, session: { ...session, cache: undefined }, spec },
+  };
 };

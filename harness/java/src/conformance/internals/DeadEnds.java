@@ -34,6 +34,10 @@ public final class DeadEnds extends Observer {
     if (rank > furthestRank) furthest.clear();
     if (rank < furthestRank || furthest.size() == MAX_PARTS) return;
     furthestRank = rank;
-    furthest.add(new FalsePart(conjunct.in(from, to.copy()), true));
+    FalsePart part = new FalsePart(conjunct.in(from, to.copy()), true);
+    for (Frame frame = top.parent; frame != null; frame = frame.parent) {
+      part.addCaller(new Formula(definitions, frame.node, frame.context, from, to));
+    }
+    furthest.add(part);
   }
 }

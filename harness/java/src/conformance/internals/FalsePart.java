@@ -41,19 +41,28 @@ final class FalsePart {
   private final boolean required;
   /** The number of conjuncts that held before this one. */
   int held;
+  /** The locations of the calls that lead to the formula, outermost first. */
+  private final List<String> calls = new ArrayList<>();
 
   FalsePart(Formula formula, boolean required) {
     this.formula = formula;
     this.required = required;
   }
 
-  /** Returns the fields of an `EncodedPart` (whyNot.ts). */
+  /** Adds a formula around the known calls, if it applies an operator. A parameter only stands for its argument. */
+  void addCaller(Formula caller) {
+    boolean isCall = caller.callee() != null || caller.application().getOperator() instanceof OpDefNode;
+    if (isCall && caller.hasSource() && caller.expansion() != null) calls.add(0, caller.location());
+  }
+
+  /** Returns the fields of an `EncodedPart` (readFindings.ts). */
   Map<String, Object> describe() {
     Map<String, Object> part = new LinkedHashMap<>();
     part.put("at", formula.location());
     part.put("isNegated", !required);
     part.put("isStepLevel", formula.isOfStep());
     part.put("held", held);
+    part.put("calls", calls);
     Map<String, String> args = new LinkedHashMap<>(),
       values = new LinkedHashMap<>();
     for (SymbolNode symbol : boundSymbols(formula)) put(args, symbol.getName().toString(), formula, symbol);

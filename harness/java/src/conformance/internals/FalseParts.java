@@ -55,7 +55,7 @@ final class FalseParts {
     }
     if (formula.is(Formula.IMPLIES)) return formula.operand(0).holds() ? of(formula.operand(1), true) : List.of();
     Formula body = formula.finiteExpansion();
-    return body == null ? split(formula, true, false) : of(body, true);
+    return body == null ? split(formula, true, false) : calledBy(formula, of(body, true));
   }
 
   /** Returns the false parts of the first condition that has any. */
@@ -103,7 +103,7 @@ final class FalseParts {
     }
     if (required && formula.isConditional()) return ofBranch(formula);
     Formula body = divisibleBody(formula, required);
-    return body == null ? List.of() : of(body, required);
+    return body == null ? List.of() : calledBy(formula, of(body, required));
   }
 
   private List<FalsePart> ofDisjuncts(Formula action) {
@@ -180,6 +180,11 @@ final class FalseParts {
     if (!counts.isEmpty()) return formula.isConjunction() ? sum : Collections.min(counts);
     Formula body = divisibleBody(formula, true);
     return body != null ? conjunctCount(body) : formula.isEvaluable() ? 1 : 0;
+  }
+
+  private static List<FalsePart> calledBy(Formula call, List<FalsePart> parts) {
+    for (FalsePart part : parts) part.addCaller(call);
+    return parts;
   }
 
   private static List<FalsePart> after(int conjuncts, List<FalsePart> parts) {

@@ -1,0 +1,188 @@
+import path from "node:path";
+import { isOperation } from "../../../traces/ordering/times.ts";
+import { itemAt } from "../../evaluator/values.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { EarlierReasons } from "../checkReport.ts";
+import { countCompleteEvents, groupSteps, isSingleProcess, type Segment } from "../input/composition.ts";
+import { toRunEvents } from "../search/runEvents.ts";
+import { searchBatch } from "../search/searchBatch.ts";
+import type { SegmentResult } from "../search/segmentResult.ts";
+import type { TraceSession } from "../search/traceEvaluator.ts";
+import { toWaitingEvent } from "../search/waitingEvent.ts";
+
+// The longest matching order takes every event that it can, including those that may have happened after the unmatched
+// event. One of them, such as a crash, may falsify the action's first condition, and so hide the condition that was
+// false all along. A trial postpones the last of these concurrent events, and explains the unmatched event again.
+//
+// Each trial is an order that the logs allow: it keeps a prefix of the longest order, and everything that happens
+// before the unmatched event. Its reasons are therefore true, even if the bisection misses a better trial.
+
+/** The limits for one run. A trial searches the run from its start, so a long run gets fewer trials. */
+const MAX_TRIALS = 12;
+const MAX_SEARCHED_STEPS = 50_000;
+/** The time limit for all runs together. */
+const TIMEOUT_SECONDS = 20;
+
+interface Explained {
+  readonly explained: readonly SegmentResult[];
+  /** The number of TLC runs. */
+  readonly runs: number;
+}
+
+/** Adds `earlier` to the divergences whose event comes closer to matching before some events of other processes. */
+export const addEarlierReasons = async (
+  results: readonly SegmentResult[],
+  spec: LoadedSpec,
+  session: TraceSession,
+  explain: (rejected: readonly SegmentResult[], session: TraceSession) => Promise<Explained>,
+): Promise<Explained> => {
+  const bisections = new Map(
+    results.filter(mayHideReason).map((result) => [result, new Bisection(result, spec)]),
+  );
+  const deadline = performance.now() + 1000 * Math.min(session.timeoutSeconds ?? Infinity, TIMEOUT_SECONDS);
+  let runs = 0;
+  for (let round = 1; performance.now() < deadline; round += 1) {
+    const open = [...bisections.values()].filter(({ isDone }) => !isDone);
+    if (open.length === 0) break;
+    const trials = new Map(open.map((bisection) => [bisection.nextTrial(), bisection]));
+    const trialSession = {
+      ...session,
+      coverage: undefined,
+      progress: () => undefined,
+      runDir: path.join(session.runDir, `earlier-${round}`),
+      timeoutSeconds: Math.ceil((deadline - performance.now()) / 1000),
+    };
+    const searched = await searchBatch([...trials.keys()], spec, trialSession);
+    const rejected = await explain(searched.results.filter(isRejectedAtLastEvent), trialSession);
+    runs += searched.runs + rejected.runs;
+    if (searched.results.filter(({ doubt }) => doubt?.cause !== "timeout").length < trials.size) break;
+    const byTrial = new Map(rejected.explained.map((result) => [result.input, result]));
+    for (const [trial, bisection] of trials) bisection.record(byTrial.get(trial));
+  }
+  return { explained: results.map((result) => withEarlier(result, bisections.get(result))), runs };
+};
+
+/** The anomaly of a history already says how the operation fails after the operations that matter. */
+const mayHideReason = (result: SegmentResult): boolean =>
+  result.outcome === "rejected" &&
+  !isSingleProcess(result.input) &&
+  !result.hitSilentBound &&
+  result.hasMismatchingInterleaving !== true &&
+  result.explanation?.isComplete === true &&
+  result.explanation.divergence !== null &&
+  result.explanation.divergence.initial !== true &&
+  (conditionsHeld(result) < Infinity || result.trace.events[result.matched]?.hasNextStep === true) &&
+  !result.input.events.some(({ event, checkedEvent = event }) => isOperation(checkedEvent));
+
+const isRejectedAtLastEvent = ({ outcome, hitSilentBound, unmet, trace, matched }: SegmentResult): boolean =>
+  outcome === "rejected" &&
+  !hitSilentBound &&
+  unmet === undefined &&
+  matched >= 0 &&
+  countCompleteEvents(trace.events.slice(matched)) === 1;
+
+/** Returns how many conditions of the unmatched step hold: -1 without an instance, and Infinity if it is enabled. */
+const conditionsHeld = ({ explanation, trace, matched }: SegmentResult): number => {
+  const reason = explanation?.divergence?.why[0];
+  if (reason?.kind === "state" || reason?.kind === "law") return Infinity;
+  if (reason?.kind !== "guard") return -1;
+  const isPredicate = reason.action !== trace.events[matched]?.event.action;
+  return isPredicate ? Infinity : (reason.held ?? 0);
+};
+
+const stepsLeftInEvent = ({ trace, matched }: SegmentResult): number =>
+  trace.events.slice(matched).findIndex(({ hasNextStep }) => hasNextStep !== true);
+
+const isCloser = (result: SegmentResult, other: SegmentResult): boolean =>
+  stepsLeftInEvent(result) === stepsLeftInEvent(other)
+    ? conditionsHeld(result) > conditionsHeld(other)
+    : stepsLeftInEvent(result) < stepsLeftInEvent(other);
+
+/** Returns the positions of the matched events that need not precede the event at a position, last first. */
+const concurrentPositions = ({ input, order }: SegmentResult, position: number): readonly number[] => {
+  const events = toRunEvents(input, false);
+  const past = new Set([itemAt(order, position).index]);
+  for (const index of past)
+    for (const predecessor of itemAt(events, index).predecessors) past.add(predecessor);
+  return order
+    .slice(0, position)
+    .flatMap(({ index }, earlier) => (past.has(index) ? [] : earlier))
+    .toReversed();
+};
+
+interface Trial {
+  /** The number of postponed events. */
+  readonly count: number;
+  /** Absent if the unmatched event matches, or is not reached. */
+  readonly result?: SegmentResult;
+}
+
+/** Finds the fewest postponed events that make a difference. If the event then comes closer, it continues from there. */
+class Bisection {
+  readonly #spec: LoadedSpec;
+  readonly #trace: Segment;
+  /** The matched events, and then the unmatched event. */
+  readonly #events: ReturnType<typeof groupSteps>;
+  readonly #concurrent: readonly number[];
+  #trialsLeft: number;
+  #closest: Required<Trial>;
+  /** Postponing `low` events brings the event no closer. With `high`, it comes closer, or the trial ends elsewhere. */
+  #low = 0;
+  #high: Trial | undefined;
+
+  constructor(result: SegmentResult, spec: LoadedSpec) {
+    const { trace, matched } = result;
+    this.#spec = spec;
+    this.#trace = trace;
+    this.#events = groupSteps(trace.events).filter(({ offset }) => offset <= matched);
+    this.#concurrent = concurrentPositions(result, this.#events.length - 1);
+    this.#trialsLeft = Math.min(MAX_TRIALS, Math.floor(MAX_SEARCHED_STEPS / (matched + 1)));
+    this.#closest = { count: 0, result };
+  }
+
+  get isDone(): boolean {
+    return this.#trialsLeft === 0 || this.#nextCount() === this.#low;
+  }
+
+  get earlier(): EarlierReasons | undefined {
+    const { count, result } = this.#high?.result === undefined ? this.#closest : this.#high;
+    const reasons = result?.explanation?.divergence?.why;
+    if (count === 0 || reasons === undefined) return undefined;
+    const [step] = itemAt(this.#events, itemAt(this.#concurrent, count - 1)).steps;
+    const { why, ...precedes } = toWaitingEvent(step, { reasons }, this.#spec);
+    return { precedes, why };
+  }
+
+  nextTrial(): Segment {
+    const postponed = new Set(this.#concurrent.slice(0, this.#nextCount()));
+    const events = this.#events.flatMap(({ steps }, position) => (postponed.has(position) ? [] : steps));
+    return { ...this.#trace, events, hasNextSegment: false, isComplete: false };
+  }
+
+  /** Takes the result of `nextTrial`, or undefined unless that trial is rejected at the unmatched event. */
+  record(result: SegmentResult | undefined): void {
+    const count = this.#nextCount();
+    this.#trialsLeft -= 1;
+    if (result?.explanation?.divergence == null) this.#high = { count };
+    else if (isCloser(result, this.#closest.result)) this.#high = { count, result };
+    else this.#low = count;
+    if (this.#high?.result === undefined || this.#high.count > this.#low + 1) return;
+    this.#closest = { count: this.#high.count, result: this.#high.result };
+    this.#low = this.#high.count;
+    this.#high = undefined;
+  }
+
+  #nextCount(): number {
+    return this.#high === undefined
+      ? Math.min(2 * this.#low + 1, this.#concurrent.length)
+      : Math.floor((this.#low + this.#high.count) / 2);
+  }
+}
+
+const withEarlier = (result: SegmentResult, bisection: Bisection | undefined): SegmentResult => {
+  const { explanation } = result;
+  if (bisection === undefined || explanation?.divergence == null) return result;
+  const { earlier, isDone } = bisection;
+  const divergence = { ...explanation.divergence, ...(earlier && { earlier }) };
+  return { ...result, explanation: { ...explanation, divergence, isComplete: isDone } };
+};

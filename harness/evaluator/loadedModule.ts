@@ -5,6 +5,7 @@ import { digestOf } from "../tlc/cache/store.ts";
 import type { TlcSession } from "../tlc/job.ts";
 import { moduleKey, readJobModules } from "../tlc/outputCache.ts";
 import { Connection, type Load } from "./connection.ts";
+import { encodeFields } from "./fields.ts";
 import { encodeSettings, toGeneratedModule, type EvaluatorModule } from "./module.ts";
 
 /** Returns a text that is equal for two modules of a spec if one TLC run can serve both. */
@@ -36,7 +37,9 @@ export class LoadedModule {
   }
 
   private constructor(load: Load, spec: LoadedSpec, session: TlcSession, key: string | undefined) {
-    this.#load = load;
+    // With this key, TrueInvariants.java recognizes a module that its JVM has loaded before.
+    const keyField = encodeFields({ moduleKey: key === undefined ? [] : [digestOf(key, load.settings)] });
+    this.#load = { ...load, settings: `${load.settings} ${keyField}` };
     this.#spec = spec;
     this.#session = session;
     this.#key = key;

@@ -8,6 +8,7 @@ import {
 } from "../../spec/actions/branchPicks.ts";
 import { testedNamesIn } from "../../spec/actions/pickSymbols.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { memoizeBySpec } from "../../spec/load/memoizeBySpec.ts";
 import { isUnrelatedPick } from "../input/values/mappingPlan.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";
 
@@ -25,11 +26,11 @@ export interface UncheckedChoice {
   readonly cause?: "tests" | "guard" | "unrelated";
 }
 
-export const findUncheckedChoices = (spec: LoadedSpec): readonly UncheckedChoice[] => [
+export const findUncheckedChoices = memoizeBySpec((spec: LoadedSpec): readonly UncheckedChoice[] => [
   ...ambiguousChoices(spec),
   ...unrelatedChoices(spec),
   ...testedChoices(spec),
-];
+]);
 
 /** In `Deliver | Peek`, the `m` that `Deliver` takes says nothing about an `m` that `Peek` only tests. */
 const testedChoices = ({ shape: { occurrences } }: LoadedSpec): readonly UncheckedChoice[] =>

@@ -3,7 +3,7 @@ import { thresholds } from "../../../traces/thresholds.ts";
 import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { stringLiteral, tupleText } from "../../spec/generate/moduleText.ts";
-import { memoize } from "../../collections.ts";
+import { distinctItems, memoize, memoizeByIdentity } from "../../collections.ts";
 import {
   footprintsOf,
   footprintKey,
@@ -46,8 +46,9 @@ const argumentsKey = (constraints: ArgumentConstraints): string => JSON.stringif
 /** An access to the state, with its key. */
 type KeyedAccess = readonly [text: string, access: Access];
 
-const keyAccesses = (footprint: Footprint): readonly KeyedAccess[] =>
-  footprint.map((access) => [footprintKey([access]), access]);
+const keyAccess = memoizeByIdentity((access: Access): KeyedAccess => [footprintKey([access]), access]);
+
+const keyAccesses = (footprint: Footprint): readonly KeyedAccess[] => footprint.map(keyAccess);
 
 /** Returns the accesses of a silent step with the given arguments. */
 type SilentStepAccesses = (constraints: ArgumentConstraints) => readonly KeyedAccess[];
@@ -61,7 +62,8 @@ const createRowBuilder = ({ occurrences }: SilentPlan, spec: LoadedSpec) => {
     ),
   );
   const conflictsWith = memoize(
-    ([, access]: KeyedAccess) => findConflicts(steps, access),
+    ([, access]: KeyedAccess) =>
+      distinctItems(findConflicts(steps, access), ({ index, key }) => `${index} ${key}`),
     ([key]) => key,
   );
   const rowOf = memoize(

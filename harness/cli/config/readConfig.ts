@@ -285,9 +285,23 @@ const registerLogProgram = (program: SpawnOptions): FromLog => {
 export const logProgramOf = ({ declarations: { fromLog } }: Project): SpawnOptions | undefined =>
   fromLog && logPrograms.get(fromLog);
 
+/** The default exports that replace those in Node's cache of modules, by absolute path. */
+const reloadedModules = new Map<string, Result<unknown>>();
+
+/** Makes `readConfig` use the current text of a config file and its imports. Returns false if they cannot be loaded. */
+export const reloadConfig = async (file: string): Promise<boolean> => {
+  if (file.endsWith(".json")) return true;
+  const content = await loadModule(file, { code: "CFG060", repair: CONFIG_HINT, isCopy: true });
+  reloadedModules.set(path.resolve(file), content);
+  return content.ok;
+};
+
 const load = async (file: string): Promise<Result<unknown>> => {
   if (file.endsWith(".json")) return loadJson(file);
-  if (/\.(js|mjs|cjs|ts|mts)$/.test(file)) return loadModule(file, { code: "CFG060", repair: CONFIG_HINT });
+  if (/\.(js|mjs|cjs|ts|mts)$/.test(file))
+    return (
+      reloadedModules.get(path.resolve(file)) ?? loadModule(file, { code: "CFG060", repair: CONFIG_HINT })
+    );
   return invalid(file, "the name of a config file must end in .json, .js, .mjs, .cjs or .ts");
 };
 

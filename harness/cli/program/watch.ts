@@ -8,12 +8,21 @@ import { escapeCiCommands } from "../../text.ts";
 import { findConfig } from "../config/project.ts";
 import { interruptSignal } from "./interrupt.ts";
 import { type CommonOptions } from "../session/options.ts";
+import { createConfigReloader } from "../watch/configReloader.ts";
 import { createDataFileTracker } from "../watch/dataFiles.ts";
 import { findWatchInputs, matchesInput, type WatchInput } from "../watch/inputs.ts";
 
 // `--watch` uses two processes. A supervisor watches the files, and a worker reruns the command, which keeps
 // its modules and its JVM warm. The worker is restarted only when code or its data has changed, because Node
-// never reloads a module.
+// never reloads a module. If only the config file of `check` has changed, the worker tries to load a copy.
+
+/** Asks the worker to run the command again, after it has reloaded `config` if that is given. */
+interface RerunRequest {
+  readonly config?: string;
+}
+
+/** The inputs of a finished run, or the refusal to reload the config file. */
+type WorkerMessage = readonly WatchInput[] | "restart";
 
 const WORKER_ENV_VAR = "TLA_CONFORMANCE_WORKER";
 
@@ -51,9 +60,15 @@ export const superviseCommand = async (options: CommonOptions): Promise<never> =
   let inputs: readonly WatchInput[] = [];
   const isChanged = createChangeCheck();
   const dataFiles = createDataFileTracker();
-  const onChange = createChangeDebouncer((files) =>
-    worker.rerun(files.some((file) => MODULE_FILES.test(file) || dataFiles.has(file))),
-  );
+  // The other commands load drivers and recorders, which may share modules with the config file.
+  const reloadable = config !== null && process.argv[2] === "check" ? path.resolve(config) : undefined;
+  const onChange = createChangeDebouncer((files) => {
+    const code = files.filter((file) => MODULE_FILES.test(file) || dataFiles.has(file));
+    if (code.length === 0) worker.rerun({});
+    else if (code.length === 1 && code[0] === reloadable && !worker.isBusy())
+      worker.rerun({ config: reloadable });
+    else worker.restart();
+  });
   const worker = createWorker((newInputs) => {
     inputs = newInputs;
     const externalPaths = newInputs
@@ -131,11 +146,15 @@ const createWorker = (onDone: (inputs: readonly WatchInput[]) => void) => {
     });
     isBusy = true;
     isRerunPending = false;
-    child.on("message", (inputs: readonly WatchInput[]) => {
+    child.on("message", (message: WorkerMessage) => {
+      if (message === "restart") {
+        restart();
+        return;
+      }
       isBusy = false;
-      onDone(inputs);
+      onDone(message);
       process.stderr.write("watching for changes; press Ctrl-C to stop\n");
-      if (isRerunPending) rerun(false);
+      if (isRerunPending) rerun({});
     });
     child.on("exit", (code) => {
       // The current worker exits only if it is interrupted or the command cannot continue.
@@ -143,32 +162,40 @@ const createWorker = (onDone: (inputs: readonly WatchInput[]) => void) => {
     });
     return child;
   };
-  const rerun = (shouldRestart: boolean): void => {
-    if (shouldRestart) {
-      const previous = current;
-      current = start();
-      // Disconnecting makes the worker exit, which also stops its JVM. It is killed only if user code is
-      // stuck in a loop.
-      previous.disconnect();
-      setTimeout(() => previous.kill("SIGKILL"), KILL_DELAY_MS).unref();
-    } else if (isBusy) isRerunPending = true;
+  const restart = (): void => {
+    const previous = current;
+    current = start();
+    // Disconnecting makes the worker exit, which also stops its JVM. It is killed only if user code is
+    // stuck in a loop.
+    previous.disconnect();
+    setTimeout(() => previous.kill("SIGKILL"), KILL_DELAY_MS).unref();
+  };
+  const rerun = (request: RerunRequest): void => {
+    if (isBusy) isRerunPending = true;
     else {
       [isBusy, isRerunPending] = [true, false];
-      current.send("rerun");
+      current.send(request);
     }
   };
   let current = start();
-  return { rerun, isBusy: () => isBusy };
+  return { rerun, restart, isBusy: () => isBusy };
 };
 
 /** Runs the command in the worker process, first immediately and then whenever the supervisor requests it. */
 export const repeatCommand = async (options: CommonOptions, run: () => Promise<void>): Promise<never> => {
   process.once("disconnect", () => process.exit(0));
+  (await import("../../spec/load/modelCache.ts")).keepModelsInMemory();
+  const reloadConfig = createConfigReloader();
   for (;;) {
     await run();
     const inputs = await findWatchInputs(options, process.argv.slice(2));
-    const rerunRequest = new Promise((resolve) => process.once("message", resolve));
-    process.send?.(inputs);
-    await rerunRequest;
+    const { config } = await askSupervisor(inputs);
+    if (config !== undefined && !(await reloadConfig(config))) await askSupervisor("restart");
   }
 };
+
+const askSupervisor = (message: WorkerMessage): Promise<RerunRequest> =>
+  new Promise((resolve) => {
+    process.once("message", resolve);
+    process.send?.(message);
+  });

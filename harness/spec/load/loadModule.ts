@@ -24,6 +24,9 @@ const MAX_BYTES = 1024 * 1024;
 /** The time limit for loading. It is generous because the module may connect to a service while it loads. */
 const LOAD_TIMEOUT_MS = 30_000;
 
+/** The modules that the loaders will not execute again. They need no time limit, which costs a thread. */
+const cachedFiles = new Set<string>();
+
 /** Loads and executes a JavaScript or TypeScript module, and returns its default export. */
 export const loadModule = async (
   file: string,
@@ -36,9 +39,11 @@ export const loadModule = async (
   if (!source.ok) return source;
   try {
     provideOwnPackage(file, source.value);
-    const namespace: unknown = await withTimeLimit(limitMs, () =>
-      importModule(path.resolve(file), kind.isCopy === true ? prepareCopy() : ""),
-    );
+    const location = path.resolve(file);
+    const load = () => importModule(location, kind.isCopy === true ? prepareCopy() : "");
+    if (kind.isCopy === true) cachedFiles.clear();
+    const namespace = await (cachedFiles.has(location) ? load() : withTimeLimit(limitMs, load));
+    if (kind.isCopy !== true) cachedFiles.add(location);
     const hasDefaultExport = typeof namespace === "object" && namespace !== null && "default" in namespace;
     return hasDefaultExport
       ? success(namespace.default)

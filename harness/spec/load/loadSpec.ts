@@ -1,4 +1,5 @@
 import path from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { unfoldNamed, type ActionNames } from "../actions/actionNames.ts";
 import {
@@ -78,7 +79,18 @@ export interface SpecSource extends SpecFiles, ParseOptions {
  * with file and line, never thrown.
  */
 export const loadSpec = (source: SpecSource): Promise<Result<LoadedSpec>> =>
-  withParsedSpec(source, (parsed) => analyzeSpec(parsed, source));
+  withParsedSpec(source, async (parsed) => {
+    const latest = latestByModel.get(parsed.model);
+    // The model cache knows the modules of the current command by their identity.
+    if (latest !== undefined && isDeepStrictEqual(latest.parsed, parsed))
+      return success({ ...latest.spec, modules: parsed.modules });
+    const spec = await analyzeSpec(parsed, source);
+    if (spec.ok) latestByModel.set(parsed.model, { parsed, spec: spec.value });
+    return spec;
+  });
+
+/** A model is loaded twice only after `keepModelsInMemory`. */
+const latestByModel = new WeakMap<SpecModel, { readonly parsed: ParsedSpec; readonly spec: LoadedSpec }>();
 
 /**
  * Returns warnings about cfg errors that TLC silently accepts: values for constants that the spec does not

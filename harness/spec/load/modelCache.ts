@@ -39,6 +39,12 @@ interface ModuleFile {
   readonly digest: string | null;
 }
 
+/** The latest model of each spec file, if this process keeps them. */
+let keptModels: Map<string, { readonly key: string; readonly model: Result<SpecModel> }> | undefined;
+
+/** Makes later commands of this process get the same object for an unchanged model, and so share its analyses. */
+export const keepModelsInMemory = (): void => void (keptModels ??= new Map());
+
 /**
  * Creates the model cache. `toolId` identifies everything besides the modules that a model depends on. By
  * default, `parse` runs SANY.
@@ -49,11 +55,15 @@ export const createModelCache = (store: Store, toolId: string, parse = loadModel
   const load = async (source: ModelSource): Promise<Result<SpecModel>> => {
     const { root, byName } = source.modules;
     // SANY reads only these modules and those in TLC's jars. It evaluates nothing, so their effects do not matter.
-    const key = digestOf(root, moduleFiles([...byName.keys()], source));
+    const key = digestOf(toolId, root, moduleFiles([...byName.keys()], source));
+    const kept = keptModels?.get(source.specFile);
     const model = await (addsModuleDirectory(process.env)
       ? parse(source)
-      : parseCache(key, () => parse(source)));
+      : kept?.key === key
+        ? kept.model
+        : parseCache(key, () => parse(source)));
     if (!model.ok) return model;
+    keptModels?.set(source.specFile, { key, model });
     // Exclude the modules that were generated in order to parse the spec.
     const specModules = model.value.modules.filter((name) => !name.startsWith(RESERVED_PREFIX));
     const files = moduleFiles(specModules, source);

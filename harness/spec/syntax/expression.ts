@@ -189,7 +189,9 @@ export interface SpecModel {
 /** Returns the direct subexpressions of an expression, in source order. */
 export const subexpressionsOf = (expression: Expression): readonly Expression[] => {
   if (expression.kind === "apply")
-    return [...expression.bound.flatMap(({ domain }) => domain ?? []), ...expression.operands];
+    return expression.bound.length === 0
+      ? expression.operands
+      : [...expression.bound.flatMap(({ domain }) => domain ?? []), ...expression.operands];
   if (expression.kind === "substitution")
     return [...expression.substitutions.map(({ value }) => value), expression.body];
   return expression.kind === "let" ? [expression.body] : [];

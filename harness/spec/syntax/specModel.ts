@@ -31,7 +31,7 @@ export const parseSpecModel = async (
   rootModule: string,
   signal?: AbortSignal,
 ): Promise<SpecModel> => {
-  const root = await parseXml(xml, signal);
+  const root = await parseXml(withShortLocations(xml), signal);
   const symbols = symbolsOf(root);
   const symbolsOfKind = (kind: string) => [...symbols.values()].filter(({ node }) => node.name === kind);
   // A module lists only what it declares, defines, extends or instantiates (`Inst!Op`).
@@ -245,9 +245,29 @@ const markOtherArm = (arm: Expression): Expression => {
     : arm;
 };
 
+const BOUNDS = String.raw`<begin>(\d+)</begin><end>(\d+)</end>`;
+const LOCATION = new RegExp(
+  String.raw`<location><column>${BOUNDS}</column><line>${BOUNDS}</line><filename>(\w+)</filename></location>`,
+  "g",
+);
+
+/** Locations are more than half of the XML. Those in the usual form become one element in place of eight. */
+const withShortLocations = (xml: string): string =>
+  xml.replaceAll(LOCATION, "<location>$5 $3 $1 $4 $2</location>");
+
 /** Returns the source range of a node. Built-in operators are at line 0. */
 const rangeOf = (node: XmlNode): SourceRange => {
   const location = child(node, "location");
+  if (location?.children.length === 0) {
+    const [module = "", line, column, endLine, endColumn] = location.text.split(" ");
+    return {
+      module,
+      line: Number(line),
+      column: Number(column),
+      endLine: Number(endLine),
+      endColumn: Number(endColumn),
+    };
+  }
   const coordinate = (name: string, end: string): number => {
     const bounds = location && child(location, name);
     return Number((bounds && child(bounds, end)?.text) ?? "0");

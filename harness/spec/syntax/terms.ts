@@ -49,6 +49,8 @@ export interface Analysis {
   readonly facts: SpecFacts;
   /** The number of scopes created so far. */
   scopeCount: number;
+  /** The scalars that have selected a part of an abstract value. The analysis only copies all other scalars. */
+  readonly selectors: Set<string>;
 }
 
 /** Thrown when the analysis encounters a construct that it cannot interpret, or exceeds one of its limits. */
@@ -103,15 +105,17 @@ export const createSpecFacts = (spec: LoadedSpec) => {
     mayBeOverridden,
     /** Returns whether TLC evaluates the body of a definition, and that body is not recursive. */
     hasOwnBody,
-    canUnfold: (definition: Definition): boolean =>
-      definition.parameters.every(({ arity }) => arity === 0) && hasOwnBody(definition),
+    canUnfold: memoizeByIdentity(
+      (definition: Definition): boolean =>
+        definition.parameters.every(({ arity }) => arity === 0) && hasOwnBody(definition),
+    ),
   };
 };
 
 export const emptyScope = (facts: SpecFacts): Scope => ({
   symbols: new Map(),
   depth: 0,
-  analysis: { facts, scopeCount: 0 },
+  analysis: { facts, scopeCount: 0, selectors: new Set() },
 });
 
 export const extendScope = (outer: Scope, symbols: Iterable<readonly [string, Term | BoundValue]>): Scope => {
@@ -314,7 +318,9 @@ export const abstractValueOf = (value: Term): AbstractValue => {
   const selection = asSelection(term);
   if (selection === undefined) return boundValueOf(term)?.abstractValue ?? null;
   const [base, key] = selection.map(abstractValueOf);
-  return typeof base === "object" && typeof key === "string" ? (base?.get(key) ?? null) : null;
+  if (base === null || typeof base !== "object" || typeof key !== "string") return null;
+  term.scope.analysis.selectors.add(key);
+  return base.get(key) ?? null;
 };
 
 /**
@@ -328,8 +334,9 @@ export const refineBoundValue = (value: BoundValue, formulas: readonly Term[]): 
     const [base, key] = asSelection(resolveTerm(side)) ?? [];
     if (!base || !key || boundValueOf(base) !== value || typeof value.abstractValue === "string") return;
     const [name, field] = [abstractValueOf(key), abstractValueOf(otherSide)];
-    if (typeof name === "string" && field !== null)
-      value.abstractValue = new Map([[name, field], ...(value.abstractValue ?? [])]);
+    if (typeof name !== "string" || field === null) return;
+    side.scope.analysis.selectors.add(name);
+    value.abstractValue = new Map([[name, field], ...(value.abstractValue ?? [])]);
   };
   for (const [left, right] of formulas.flatMap(conjunctsOf).map((conjunct) => operandsOf(conjunct, "="))) {
     if (left === undefined || right === undefined) continue;

@@ -16,6 +16,7 @@ import {
 import { restrictionExpressions } from "../../../spec/actions/behaviour.ts";
 import type { Definition } from "../../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { memoizeBySpec } from "../../../spec/load/memoizeBySpec.ts";
 import {
   identifierOf,
   predicatesOf,
@@ -65,6 +66,8 @@ export const planMappings = (
   const constants = Object.entries(header.constants ?? {}).flatMap(([name, value]) =>
     typeof value === "string" && spec.modelValues.has(value) ? [] : [name],
   );
+  // Every plan has the classes of all variables. Only the types of Quint add to them.
+  if (spec.modules.quint === undefined) for (const { name } of spec.model.variables) names.delete(name);
   return plannerFor(spec)({
     constants,
     names: [...names].sort(),
@@ -121,7 +124,7 @@ export const isUnrelatedPick = (
 };
 
 /** A composed event would join the classes of its steps. */
-const planOfSeparateActions = memoizeByIdentity((spec: LoadedSpec) =>
+const planOfSeparateActions = memoizeBySpec((spec: LoadedSpec) =>
   createPlan(
     { constants: [], names: [], actions: [], predicates: [], hasPicks: true },
     { ...spec, declarations: NO_DECLARATIONS },
@@ -143,7 +146,7 @@ type LoggedNames = Readonly<Record<"constants" | "names" | "actions" | "predicat
   readonly hasPicks: boolean;
 };
 
-const plannerFor = memoizeByIdentity((spec: LoadedSpec) =>
+const plannerFor = memoizeBySpec((spec: LoadedSpec) =>
   memoize((logged: LoggedNames) => createPlan(logged, spec)),
 );
 

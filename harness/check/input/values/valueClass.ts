@@ -40,30 +40,33 @@ interface Facts {
  */
 export class ValueClass {
   #parent: ValueClass | undefined;
-  readonly #facts: Facts = {
-    uses: new Map(),
-    literals: new Set(),
-    modelValues: new Set(),
-    elementOf: new Set(),
-    fields: new Map(),
-  };
+  /** Created on demand, because most classes are joined to another before anything is known about them. */
+  #facts: Facts | undefined;
   /** The value of this particular expression, if it is a known number or string. Unification does not share it. */
   readonly constant: Literal | undefined;
 
   constructor(constant?: Literal) {
     this.constant = constant;
-    if (constant !== undefined) this.#facts.literals.add(constant);
+    if (constant !== undefined) this.facts.literals.add(constant);
   }
 
   /** The representative, which is identical for all members of the class. */
   get root(): ValueClass {
-    while (this.#parent !== undefined && this.#parent.#parent !== undefined)
-      this.#parent = this.#parent.#parent;
-    return this.#parent ?? this;
+    let root = this.#parent;
+    if (root === undefined) return this;
+    // Halving the path also shortens it for the other members.
+    while (root.#parent !== undefined) root = root.#parent = root.#parent.#parent ?? root.#parent;
+    return (this.#parent = root);
   }
 
   get facts(): Facts {
-    return this.root.#facts;
+    return (this.root.#facts ??= {
+      uses: new Map(),
+      literals: new Set(),
+      modelValues: new Set(),
+      elementOf: new Set(),
+      fields: new Map(),
+    });
   }
 
   get parts(): readonly ValueClass[] {
@@ -103,7 +106,10 @@ export class ValueClass {
     for (const [{ root }, { root: other }] of pairs) {
       if (root === other) continue;
       other.#parent = root;
-      pairs.push(...mergeFacts(root.#facts, other.#facts));
+      if (root.#facts !== undefined && other.#facts !== undefined)
+        pairs.push(...mergeFacts(root.#facts, other.#facts));
+      root.#facts ??= other.#facts;
+      other.#facts = undefined;
     }
     return this;
   }

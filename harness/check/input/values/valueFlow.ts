@@ -72,6 +72,8 @@ export class ValueFlow {
   readonly #parameters: ReadonlySet<string>;
   /** The particular expressions that denote a variable, to which TLC can assign a value. */
   readonly #variables = new WeakMap<ValueClass, VariableReference>();
+  /** The values that the cfg gives to constants and definitions. */
+  readonly #assigned = new Map<string, TlaValue | null>();
   #calls = 0;
 
   /** `loggedConstants` are set by the trace instead of the cfg. `parameters` are the UIDs of those of the actions. */
@@ -84,6 +86,8 @@ export class ValueFlow {
     this.#spec = spec;
     this.#loggedConstants = loggedConstants;
     this.#parameters = parameters;
+    for (const { name, kind, text } of spec.cfg.constants)
+      if (kind === "value" && !this.#assigned.has(name)) this.#assigned.set(name, tryParseTlaValue(text));
     for (const { uid, name } of spec.model.variables)
       this.#variables.set(this.symbol(uid), { name, isPrimed: false });
     this.formulas.push(...formulas);
@@ -292,14 +296,16 @@ export class ValueFlow {
     scope: Scope,
     at: SourceRange,
   ): ValueClass {
+    if (kind === "builtin" && !this.#assigned.has(name) && !this.#spec.model.definitions.has(uid))
+      return this.#callStandard(name, operands, at);
     const bound = scope(uid);
     if (bound !== undefined) return bound(operands);
     if (kind === "declared" && this.#loggedConstants.includes(name)) return this.symbol(uid);
-    const { model, cfg } = this.#spec;
+    const { model } = this.#spec;
     const definition = model.definitions.get(uid);
-    const assigned = cfg.constants.find((constant) => constant.name === name && constant.kind === "value");
+    const assigned = this.#assigned.get(name);
     if (assigned !== undefined && (definition === undefined || definition.body.kind === "opaque"))
-      return asConstant(name, classOfValue(tryParseTlaValue(assigned.text)));
+      return asConstant(name, classOfValue(assigned));
     if (definition === undefined && kind !== "builtin") return this.symbol(uid);
     if (definition !== undefined && definition.body.kind !== "opaque") {
       const result = this.#expand(definition, operands, scope);

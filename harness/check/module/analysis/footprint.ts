@@ -1,9 +1,10 @@
 import { isPartialFunction, type ItfValue, type LoggedValue } from "../../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
-import { memoizeByValue, memoizeByIdentity, memoize } from "../../../collections.ts";
+import { distinctItems, memoizeByValue, memoizeByIdentity, memoize } from "../../../collections.ts";
 import { occurrencesOf, type ActionOccurrence } from "../../../spec/actions/actionContext.ts";
 import { makeCall, collectReachable } from "../../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { memoizeBySpec } from "../../../spec/load/memoizeBySpec.ts";
 import { globalDefinition } from "../../../spec/syntax/specModel.ts";
 import { STATE_CHECK } from "../../input/composition.ts";
 import { hasFixedDomain } from "./fixedDomain.ts";
@@ -79,7 +80,74 @@ const areDifferent = (left: AbstractValue, right: AbstractValue): boolean => {
 
 export const canAnalyzeSteps = (spec: LoadedSpec): boolean => !isImpure(spec) && !hasAmbiguousInstance(spec);
 
-const PLACEHOLDER = "Conf_placeholder";
+type Arguments = NonNullable<TraceEvent["args"]>;
+
+/** No string of the spec has this abstract value, because it is not printable. */
+const placeholderOf = (name: string): string => `\u0001${name}`;
+
+const withPlaceholders = (names: readonly string[]): Arguments =>
+  Object.fromEntries(names.map((name) => [name, placeholderOf(name)]));
+
+const replaceScalars = (value: AbstractValue, scalars: ReadonlyMap<string, AbstractValue>): AbstractValue => {
+  if (typeof value === "string") return scalars.has(value) ? (scalars.get(value) ?? null) : value;
+  return value && new Map([...value].map(([name, part]) => [name, replaceScalars(part, scalars)]));
+};
+
+const distinctAccesses = (accesses: Footprint): Footprint =>
+  distinctItems(
+    accesses,
+    ({ variable, part, mode, limit }) =>
+      `${variable} ${mode} ${limit ?? ""} ${part instanceof Map ? serialize(part) : JSON.stringify(part)}`,
+  );
+
+/**
+ * Returns a function that computes the footprint of an action with its logged arguments. The analysis only copies a
+ * scalar that is not among its `selectors`, so one analysis with a placeholder serves all values of such an argument.
+ */
+const createActionFootprints = (spec: LoadedSpec, writesAll: Footprint) => {
+  type Call = readonly [action: string | undefined, args: Arguments];
+  const context = createContext(spec);
+  const analyze = memoize(([action, args]: Call): StepAnalysis => {
+    if (action === STATE_CHECK) return { accesses: [], selectors: [] };
+    try {
+      const steps = occurrencesOf(action, spec.shape).map((step) => analyzeOccurrence(step, args, context));
+      return {
+        accesses:
+          steps.length === 0 ? writesAll : distinctAccesses(steps.flatMap(({ accesses }) => accesses)),
+        selectors: steps.flatMap(({ selectors }) => selectors),
+      };
+    } catch (error) {
+      if (error instanceof AnalysisError) return { accesses: writesAll, selectors: [] };
+      throw error;
+    }
+  });
+  const footprintOf = memoize(([action, args]: Call): Footprint => {
+    const entries = Object.entries(args);
+    if (entries.some(([, value]) => typeof value === "object")) return analyze([action, args]).accesses;
+    const scalars = new Map(entries.map(([name, value]) => [placeholderOf(name), toAbstractValue(value)]));
+    const { accesses, selectors } = analyze([action, withPlaceholders(Object.keys(args))]);
+    if (selectors.some((selector) => scalars.has(selector))) return analyze([action, args]).accesses;
+    if (accesses === writesAll) return writesAll;
+    return distinctAccesses(
+      accesses.map((access) => ({ ...access, part: replaceScalars(access.part, scalars) })),
+    );
+  });
+  // Histories contain many distinct values that do not identify any cell. Omitting an argument can only
+  // enlarge a footprint, so it is sound to guess from the placeholders which scalar arguments matter.
+  const relevantNamesOf = memoizeByValue((action: string | undefined) =>
+    memoize((names: readonly string[]) => {
+      const text = serialize(analyze([action, withPlaceholders(names)]).accesses);
+      return names.filter((name) => text.includes(JSON.stringify(placeholderOf(name))));
+    }, String),
+  );
+  return (action: string | undefined, args: Arguments): Footprint => {
+    const relevant = relevantNamesOf(action)(Object.keys(args));
+    const entries = Object.entries(args).filter(
+      ([name, value]) => typeof value === "object" || relevant.includes(name),
+    );
+    return footprintOf([action, Object.fromEntries(entries)]);
+  };
+};
 
 /**
  * Returns a function that computes the footprint of an event. A step that cannot be analyzed is assumed to
@@ -89,35 +157,7 @@ export const createFootprints = (spec: LoadedSpec): ((event: TraceEvent) => Foot
   const variables = spec.model.variables.map(({ name }) => name);
   const writesAll: Footprint = variables.map((variable) => ({ variable, part: null, mode: "write" }));
   if (!canAnalyzeSteps(spec)) return () => writesAll;
-  const context = createContext(spec);
-  const actionFootprint = memoize(({ action, args = {} }: Pick<TraceEvent, "action" | "args">): Footprint => {
-    if (action === STATE_CHECK) return [];
-    const occurrences = occurrencesOf(action, spec.shape);
-    if (occurrences.length === 0) return writesAll;
-    try {
-      const accesses = occurrences.flatMap((occurrence) => occurrenceAccesses(occurrence, args, context));
-      return [...new Map(accesses.map((access) => [serialize(access), access])).values()];
-    } catch (error) {
-      if (error instanceof AnalysisError) return writesAll;
-      throw error;
-    }
-  });
-  // Histories contain many distinct values that do not identify any cell. Omitting an argument can only
-  // enlarge a footprint, so it is sound to use a placeholder value to guess which scalar arguments matter.
-  const argumentTestOf = memoizeByValue((action: string | undefined) =>
-    memoizeByValue((name: string) =>
-      serialize(actionFootprint({ action, args: { [name]: PLACEHOLDER } })).includes(PLACEHOLDER),
-    ),
-  );
-  const relevantArguments = (
-    action: string | undefined,
-    args: TraceEvent["args"] = {},
-  ): TraceEvent["args"] => {
-    const matters = argumentTestOf(action);
-    return Object.fromEntries(
-      Object.entries(args).filter(([name, value]) => typeof value === "object" || matters(name)),
-    );
-  };
+  const actionFootprint = createActionFootprints(spec, writesAll);
   const readByDefinition = memoize((name: string): readonly string[] => {
     const definition = globalDefinition(name, spec.model);
     return definition === undefined ? variables : variablesRead(makeCall(definition), spec);
@@ -132,7 +172,7 @@ export const createFootprints = (spec: LoadedSpec): ((event: TraceEvent) => Foot
       ? loggedCells(logged).map((part) => ({ variable: name, part, mode: "read" }))
       : definitionReads(name);
   return ({ action, args, state, before, where }) => {
-    const footprint = actionFootprint({ action, args: relevantArguments(action, args) });
+    const footprint = actionFootprint(action, args ?? {});
     if ((state ?? before ?? where) === undefined) return footprint;
     const reads = [...Object.entries(before ?? {}), ...Object.entries(state ?? {})].flatMap(loggedReads);
     // A predicate assigns nothing, so it only reads the variables that it mentions, primed or not.
@@ -143,7 +183,7 @@ export const createFootprints = (spec: LoadedSpec): ((event: TraceEvent) => Foot
 };
 
 /** Like `createFootprints`, but cached for the lifetime of the spec. */
-export const footprintsOf = memoizeByIdentity(createFootprints);
+export const footprintsOf = memoizeBySpec(createFootprints);
 
 const loggedCells = (logged: LoggedValue): readonly AbstractValue[] =>
   isPartialFunction(logged) && logged["#at"].length > 0 && Object.keys(logged).length === 1
@@ -187,15 +227,21 @@ const createContext = (spec: LoadedSpec): Context => {
   };
 };
 
+interface StepAnalysis {
+  readonly accesses: Footprint;
+  /** See `Analysis`. */
+  readonly selectors: readonly string[];
+}
+
 /**
  * Returns the accesses of `\E binders : conditions /\ Action(args)`, with the arguments bound to their logged
  * values.
  */
-const occurrenceAccesses = (
+const analyzeOccurrence = (
   occurrence: ActionOccurrence,
   loggedArgs: Readonly<Record<string, LoggedValue>>,
   context: Context,
-): readonly Access[] => {
+): StepAnalysis => {
   const { facts, hasStateOverrides } = context;
   const { groups, conditions, boundArguments, bodyWith } = occurrenceTerms(occurrence, facts);
   const values = occurrence.args.map(({ parameter, text, constant }, index) => {
@@ -207,7 +253,8 @@ const occurrenceAccesses = (
     );
     return value;
   });
-  const formulas = [...conditions, bodyWith(values)];
+  const body = bodyWith(values);
+  const formulas = [...conditions, body];
   const collector: AccessCollector = {
     ...context,
     accesses: [],
@@ -215,7 +262,8 @@ const occurrenceAccesses = (
     assignedTwice: new Set(),
   };
   readDomains(groups, formulas, collector);
-  return collectStepAccesses(formulas, collector);
+  const accesses = collectStepAccesses(formulas, collector);
+  return { accesses, selectors: [...body.scope.analysis.selectors] };
 };
 
 /**

@@ -5,6 +5,7 @@ import java.util.List;
 import tla2sany.semantic.ExprOrOpArgNode;
 import tlc2.tool.TLCState;
 import tlc2.tool.coverage.CostModel;
+import tlc2.tool.impl.Guards;
 import tlc2.tool.impl.Tool;
 import tlc2.util.Context;
 import tlc2.value.impl.BoolValue;
@@ -36,6 +37,7 @@ public final class ArgumentLog extends OpRcdValue {
     int control,
     CostModel costs
   ) {
+    Guards.noteEffect(tool);
     tuples.add(((TupleValue) tool.eval(args[0], context, from, to, control, costs)).elems);
     return BoolValue.ValTrue;
   }

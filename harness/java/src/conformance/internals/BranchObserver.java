@@ -14,6 +14,7 @@ import tla2sany.semantic.SubstInNode;
 import tlc2.tool.Action;
 import tlc2.tool.StateVec;
 import tlc2.tool.TLCState;
+import tlc2.tool.impl.Guards;
 
 /**
  * Finds the branches that lead to each successor, by following TLC through the formulas of a coverage plan
@@ -92,6 +93,8 @@ public class BranchObserver extends Observer {
     if (frame.depth == formulas.length) formulas = Arrays.copyOf(formulas, 2 * frame.depth);
     Formula outer = frame.parent == null ? null : formulas[frame.parent.depth];
     formulas[frame.depth] = outer == null ? actionAt(frame.node) : partAt(frame.node, frame.parent.node, outer);
+    Formula begun = formulaBegunBy(frame);
+    if (begun != null && begun.branch > 0) Guards.noteEffect(this);
   }
 
   @Override

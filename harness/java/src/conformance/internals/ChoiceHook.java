@@ -98,6 +98,8 @@ final class ChoiceHook extends OpRcdValue {
     CostModel costs
   ) {
     Call call = new Call(tool, context, from, to, control, costs);
+    // `choose` counts its own doubts. An irrelevant fold is counted needlessly.
+    if (kind != Kind.CHOOSE || !choices.areMade()) choices.doubts++;
     if (!choices.areMade()) return call.evaluate();
     if (kind == Kind.OPEN_RESULT || kind == Kind.OPEN_ELEMENT || kind == Kind.CONSTANT) {
       if (choices.results.isSuspended || context.lookup(IN_CONSTANT) == IN_CONSTANT) return call.evaluate();
@@ -275,6 +277,7 @@ final class ChoiceHook extends OpRcdValue {
   private Value choose(Call call) {
     Value first = call.evaluate();
     if (!sites.hasLoggedName(first)) return first;
+    choices.doubts++;
     Value domain = call.valueOf(original.getBdedQuantBounds()[0], call.context);
     domain.normalize();
     ValueEnumeration elements = ((Enumerable) domain).elements(Enumerable.Ordering.NORMALIZED);

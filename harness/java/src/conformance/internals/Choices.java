@@ -66,6 +66,8 @@ public final class Choices {
   private long[] stringHashes = new long[0];
   /** Whether any evaluation has had several outcomes. */
   public boolean haveMattered;
+  /** Grows whenever a result may have depended on the order of logged names. */
+  public long doubts;
 
   public static RuntimeException tooMany() {
     return new IllegalStateException(

@@ -29,7 +29,7 @@ public final class DeadEnds extends Observer {
   void onDeadEnd(TLCState from, TLCState to) {
     Frame top = stack.get(stack.size() - 1);
     Formula conjunct = new Formula(definitions, top.node, top.context, from, to);
-    if (!conjunct.hasSource()) return;
+    if (!conjunct.hasSource() || isInTrueGuard(to)) return;
     long rank = stack.size() + (conjunct.level() < 2 ? 0L : Integer.MAX_VALUE);
     if (rank > furthestRank) furthest.clear();
     if (rank < furthestRank || furthest.size() == MAX_PARTS) return;

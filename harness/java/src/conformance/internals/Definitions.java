@@ -22,7 +22,7 @@ public final class Definitions {
   private ToolCopy symbolicTool;
 
   public Definitions(Spec spec, Collection<String> modules) {
-    tool = spec.tool;
+    tool = spec.plainTool();
     this.modules = new HashSet<>(modules);
     keepsValues = false;
   }
@@ -34,7 +34,7 @@ public final class Definitions {
   }
 
   ToolCopy symbolicTool() {
-    if (symbolicTool == null) symbolicTool = new ToolCopy(tool, false);
+    if (symbolicTool == null) symbolicTool = new ToolCopy(tool, false, false);
     return symbolicTool;
   }
 

@@ -77,7 +77,7 @@ public class Observer extends ToolCopy {
 
   /** The limits apply to each evaluation of an action. */
   public Observer(Spec spec, int maxSuccessors, long maxFormulas) {
-    super(spec.tool, true);
+    super(spec.tool, spec.isPure, true);
     this.maxSuccessors = maxSuccessors;
     this.maxFormulas = maxFormulas;
   }
@@ -127,6 +127,12 @@ public class Observer extends ToolCopy {
     Frame frame = new Frame(node, context, parent, stack.size(), pending, formulas, reportedSuccessors);
     stack.add(frame);
     onEnter(frame);
+  }
+
+  /** The skipped conjuncts count as a formula, so that the one before them is no dead end. */
+  @Override
+  protected final void skipRest() {
+    formulas++;
   }
 
   @Override

@@ -6,6 +6,7 @@ import tla2sany.semantic.ExprOrOpArgNode;
 import tla2sany.semantic.StringNode;
 import tlc2.tool.TLCState;
 import tlc2.tool.coverage.CostModel;
+import tlc2.tool.impl.Guards;
 import tlc2.tool.impl.Tool;
 import tlc2.util.Context;
 import tlc2.value.impl.BoolValue;
@@ -45,6 +46,7 @@ public final class PickLog extends OpRcdValue {
   ) {
     String name = ((StringNode) args[0]).getRep().toString();
     if (args.length == 1) return picks.get().get(name);
+    Guards.noteEffect(tool);
     picks.get().put(name, tool.eval(args[1], context, from, to, control, costs));
     return BoolValue.ValTrue;
   }

@@ -45,7 +45,7 @@ final class PickTool extends ToolCopy {
   private long openReads;
 
   PickTool(Spec spec) {
-    super(spec.tool, false);
+    super(spec.tool, spec.isPure, false);
   }
 
   /** In the initial predicate, `from` has the variables that are assigned so far, and `to` is null. */

@@ -40,6 +40,8 @@ public final class Spec {
     final Value given;
     /** The combinations of choices that the evaluation has narrowed, which a repetition has to enumerate. */
     double narrowed;
+    /** The passes through guards that the evaluation has skipped, which a repetition has to make. */
+    double skipped;
     /** Whether the evaluation has gone on after a failed Assert, at which a repetition ends. */
     boolean hasFailedAssert;
 
@@ -62,6 +64,8 @@ public final class Spec {
   final UniqueString label = UniqueString.uniqueStringOf("Conf_label");
   /** Whether the spec may read the length of the behaviour with TLCGet("level"). */
   final boolean countsLevels;
+  /** Whether an evaluation has the same result each time. */
+  public final boolean isPure;
   private final Map<String, Action> actions = new ConcurrentHashMap<>();
   private final ThreadLocal<ToolCopy> plainTools = new ThreadLocal<>();
   private ToolCopy narrowingTool;
@@ -69,10 +73,11 @@ public final class Spec {
   /** Those of the evaluation for a trace that is in progress, or null. */
   private volatile Quantifiers quantifiers;
 
-  public Spec(int seed, boolean countsLevels, List<String> variables) {
+  public Spec(int seed, boolean countsLevels, List<String> variables, boolean isPure) {
     // By default, TLC chooses its fingerprint function and its seed at random.
     FP64.Init(0);
     RandomEnumerableValues.setSeed(seed);
+    this.isPure = isPure;
     this.countsLevels = countsLevels;
     this.variables = intern(variables);
   }
@@ -120,6 +125,17 @@ public final class Spec {
   public List<SpecState> successors(String name, SpecState from, Value given, Observer observer) {
     Query query = new Query(name, true, from, null, given);
     return statesOf((StateVec) evaluate(query, observer == null ? plainTool() : observer), from);
+  }
+
+  /** Returns each successor as often as TLC generates it, so that a graph has TLC's number of edges. */
+  public List<SpecState> edges(String name, SpecState from, Observer observer) {
+    ToolCopy evaluator = observer == null ? plainTool() : observer;
+    evaluator.guards.keepsDuplicates = true;
+    try {
+      return successors(name, from, null, observer);
+    } finally {
+      evaluator.guards.keepsDuplicates = false;
+    }
   }
 
   /**
@@ -173,10 +189,10 @@ public final class Spec {
   }
 
   /** Evaluates like TLC's own tool, but can tell where it is. */
-  private ToolCopy plainTool() {
+  ToolCopy plainTool() {
     ToolCopy plain = plainTools.get();
     if (plain != null) return plain;
-    plainTools.set((plain = new ToolCopy(tool, false)));
+    plainTools.set((plain = new ToolCopy(tool, isPure, false)));
     plain.listsIntervals = true;
     return plain;
   }
@@ -200,7 +216,7 @@ public final class Spec {
   }
 
   private List<SpecState> narrowedStates(Query query, Observer observer, Quantifiers enumerator) {
-    if (narrowingTool == null) narrowingTool = new ToolCopy(tool, false);
+    if (narrowingTool == null) narrowingTool = new ToolCopy(tool, isPure, false);
     ToolCopy evaluator = observer == null ? narrowingTool : observer;
     enumerator.observer = observer;
     evaluator.resetUnlisted();
@@ -253,7 +269,8 @@ public final class Spec {
   /** Returns TLC's list of the nested expressions in which an evaluation failed. Only a slower evaluator records it. */
   public String locationsOf(Failure failure) {
     Query query = failure.query;
-    if (query == null || query.narrowed > MOST_REPEATED || failure.getCause() instanceof StackOverflowError) return "";
+    if (query == null || failure.getCause() instanceof StackOverflowError) return "";
+    if (Math.max(query.narrowed, query.skipped) > MOST_REPEATED) return "";
     CallStackTool recording = new CallStackTool(tool);
     try {
       evaluate(query, recording);
@@ -277,6 +294,7 @@ public final class Spec {
     } catch (RuntimeException | StackOverflowError error) {
       throw Failure.of(error, query);
     } finally {
+      if (evaluator instanceof ToolCopy) query.skipped = ((ToolCopy) evaluator).guards.takeSkippedWork();
       IdThread.resetCurrentState();
     }
   }

@@ -6,6 +6,7 @@ import conformance.internals.EventGuard;
 import conformance.internals.Failure;
 import conformance.internals.PickLog;
 import conformance.internals.Spec;
+import conformance.internals.SpecState;
 import conformance.internals.Thresholds;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ public final class Model {
   public final int[] weightedArguments;
   /** Whether the spec has expressions that may make open choices. */
   public final boolean mayChoose;
+  private final TrueInvariants trueInvariants;
 
   public Model(Input in) {
     Thresholds.leapTicks = in.number("leapTicks");
@@ -41,8 +43,8 @@ public final class Model {
     Thresholds.graphPartSize = in.number("graphPartSize");
     Thresholds.queueFileStates = in.number("queueFileStates");
     Thresholds.queueStatesPerMiB = in.number("queueStatesPerMiB");
-    spec = new Spec(in.number("seed"), in.flag("countsLevels"), in.words("variables"));
-    isPure = in.flag("isPure");
+    spec = new Spec(in.number("seed"), in.flag("countsLevels"), in.words("variables"), in.flag("isPure"));
+    isPure = spec.isPure;
     for (int i = 0, count = in.number("properties"); i < count; i++) properties.add(new Property(i, in));
     actions = in.numbers("actions");
     weightedArguments = in.numbers("weightedArguments");
@@ -51,8 +53,18 @@ public final class Model {
     if (mayChoose) {
       spec.observeChoices(choices, Cells.namesIn(in.value("cfgNames")), Cells.namesIn(in.value("assignedNames")));
     }
+    trueInvariants = TrueInvariants.of(String.join("", in.words("moduleKey")));
     EventGuard.install(spec);
     PickLog.install(spec);
+  }
+
+  /** Evaluates a property of a single state, unless it is known to hold for these values of its variables. */
+  public boolean holds(Property property, SpecState state) {
+    if (trueInvariants.contains(property, state.fingerprints())) return true;
+    long doubts = choices.doubts;
+    boolean isTrue = spec.holds(property.definition, state, null);
+    if (isTrue && isPure && choices.doubts == doubts) trueInvariants.add(property, state.fingerprints());
+    return isTrue;
   }
 
   /** Returns the fields of an `EvaluationFailure` (runModule.ts). */

@@ -443,7 +443,7 @@ final class Evaluator extends Choices.Policy {
     for (int variable : property.variables) {
       isUnchanged = isUnchanged && from.fingerprints[variable] == to.fingerprints[variable];
     }
-    return isUnchanged || spec.holds(property.definition, to.source, null);
+    return isUnchanged || batch.model.holds(property, to.source);
   }
 
   /** Computes the next value of a monitor (monitors.ts). The empty set means that the property is violated. */

@@ -104,6 +104,9 @@ public class ToolCopy extends Tool {
   /** The nested expressions that are being evaluated, up to `depth`. */
   private final OpApplNode[] nested = new OpApplNode[MOST_NESTED];
   private int depth;
+  /** The conjuncts after the formula for which `leave` was last called. */
+  private ActionItemList restAfterLeft;
+  public final Guards guards;
   /** Whether sets are evaluated exactly as TLC does. */
   public boolean listsIntervals;
   /** May be null. */
@@ -133,9 +136,10 @@ public class ToolCopy extends Tool {
   private final UniqueString assertion = UniqueString.uniqueStringOf("Assert");
   private final UniqueString choose = UniqueString.uniqueStringOf("Conf_Choose");
 
-  /** `enter` and `leave` are only called if `isObserved` is set. */
-  public ToolCopy(Tool original, boolean isObserved) {
+  /** `enter` and `leave` are only called if `isObserved` is set. An impure spec repeats evaluations as TLC does. */
+  public ToolCopy(Tool original, boolean isPure, boolean isObserved) {
     super(original);
+    guards = new Guards(original, isPure);
     this.isObserved = isObserved;
     ALL.add(this);
   }
@@ -167,6 +171,14 @@ public class ToolCopy extends Tool {
   /** Not called if the evaluation fails. `to` has the variables that were assigned before the formula. */
   protected void leave(TLCState from, TLCState to) {}
 
+  /** During `leave`, returns whether the formula is part of a guard that is already known to hold. */
+  protected final boolean isInTrueGuard(TLCState to) {
+    return guards.endsTrueGuard(restAfterLeft, to);
+  }
+
+  /** Called if a path ends because it has passed a guard that has held before. */
+  protected void skipRest() {}
+
   /** Called before TLC generates states from a formula. Returns what to do after it has done so, or null. */
   protected Runnable prepare(SemanticNode node, Context context, TLCState assigned, Object out) {
     return null;
@@ -181,6 +193,13 @@ public class ToolCopy extends Tool {
     IStateFunctor out,
     CostModel costs
   ) {
+    if (node == guards.end) {
+      Guards.Fork guard = guards.guardAt(context, null, state, out);
+      if (guard != null && !guard.beginRest()) return;
+      super.getInitStatesAppl(guards.end, rest, context, state, out, costs);
+      if (guard != null) guard.endRest();
+      return;
+    }
     Runnable finish = prepare(node, context, state, out);
     super.getInitStates(node, rest, context, state, out, costs);
     if (finish != null) finish.run();
@@ -197,6 +216,7 @@ public class ToolCopy extends Tool {
   ) {
     int outer = push(node);
     try {
+      rest = guards.after(node, rest, null, state, out);
       if (enumerator != null && node.getOperator().getName() == exists && out instanceof StateVec) {
         Exists quantifier = new Exists(node, context, state, (StateVec) out);
         quantifier.rest = rest;
@@ -220,6 +240,16 @@ public class ToolCopy extends Tool {
     INextStateFunctor out,
     CostModel costs
   ) {
+    if (node == guards.end) {
+      Guards.Fork guard = guards.guardAt(context, from, to, out);
+      if (guard != null && !guard.beginRest()) {
+        skipRest();
+        return to;
+      }
+      TLCState result = getNextStatesApplImpl(action, guards.end, rest, context, from, to, out, costs);
+      if (guard != null) guard.endRest();
+      return result;
+    }
     Runnable finish = prepare(node, context, to, out);
     TLCState result = getNextStatesImpl(action, node, rest, context, from, to, out, costs);
     if (finish != null) finish.run();
@@ -244,6 +274,7 @@ public class ToolCopy extends Tool {
       for (ActionItemList item = rest; !item.isEmpty(); item = item.cdr()) pending++;
       enter(node, context, pending, out);
       TLCState result = successors(action, node, rest, context, from, to, out, costs);
+      restAfterLeft = rest;
       leave(from, to);
       return result;
     } finally {
@@ -271,6 +302,7 @@ public class ToolCopy extends Tool {
         return to;
       }
     }
+    rest = guards.after(node, rest, from, to, out);
     Exists quantifier =
       enumerator != null && out instanceof StateVec ? choiceOf(node, context, from, to, (StateVec) out, costs) : null;
     if (quantifier == null) return getNextStatesApplImpl(action, node, rest, context, from, to, out, costs);
@@ -425,7 +457,12 @@ public class ToolCopy extends Tool {
     TLCState to,
     CostModel costs
   ) {
-    return enabledImpl(node, (ActionItemList) rest, context, from, to, costs);
+    Guards.Fork guard = node == guards.end ? guards.guardAt(context, from, to, null) : null;
+    // ENABLED ends at its first success, so the conjuncts after the guard have failed.
+    if (guard != null && !guard.beginRest()) return null;
+    TLCState result = enabledImpl(node, (ActionItemList) rest, context, from, to, costs);
+    if (guard != null) guard.endRest();
+    return result;
   }
 
   @Override
@@ -437,7 +474,7 @@ public class ToolCopy extends Tool {
     TLCState to,
     CostModel costs
   ) {
-    return enabledApplImpl(node, rest, context, from, to, costs);
+    return enabledApplImpl(node, guards.after(node, rest, from, to, null), context, from, to, costs);
   }
 
   @Override

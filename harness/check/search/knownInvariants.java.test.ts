@@ -1,0 +1,42 @@
+// @module-tag nightly
+import { describe, expect, test } from "vitest";
+import { checkRuns, log, wrongVerdicts } from "../fixtures/runs.ts";
+import { toolchain } from "../fixtures/validate.ts";
+
+describe.skipIf(!toolchain.ok)("an invariant that has held for the same values", () => {
+  test("is evaluated again for other constants", async () => {
+    const module = String.raw`EXTENDS Naturals
+CONSTANT Max
+VARIABLE x
+Init == x = 0
+Inc == x' = x + 1
+Next == Inc
+Positive == x >= 0
+Small == x <= Max`;
+    for (const [Max, verdict] of [
+      [2, "conforms"],
+      [1, "diverges"],
+    ] as const) {
+      const options = {
+        module,
+        cfg: "CONSTANT Max = 9\nINVARIANTS Positive Small",
+        header: { constants: { Max } },
+      };
+      expect((await checkRuns({ run: [log("Inc", "Inc")] }, options))["run"]?.verdict).toBe(verdict);
+    }
+  });
+
+  test("is evaluated again for another open choice", async () => {
+    const module = String.raw`VARIABLES names, first
+Init == names = {} /\ first = ""
+Chosen == CHOOSE name \in names : TRUE
+Add(name) == names' = names \cup {name} /\ first' = IF names = {} THEN name ELSE first
+Read(name) == name = Chosen /\ UNCHANGED <<names, first>>
+Next == \E name \in STRING : Add(name) \/ Read(name)
+FirstIsChosen == names = {} \/ Chosen = first`;
+    const step = (action: string, name: string) => ({ action, args: { name } });
+    const reading = (name: string) => [log(step("Add", "ann"), step("Add", "bob"), step("Read", name))];
+    const runs = { "conforms: the first": reading("ann"), "diverges: the second": reading("bob") };
+    expect(wrongVerdicts(await checkRuns(runs, { module, cfg: "INVARIANT FirstIsChosen" }))).toEqual([]);
+  });
+});

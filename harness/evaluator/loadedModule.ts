@@ -38,7 +38,11 @@ export class LoadedModule {
 
   private constructor(load: Load, spec: LoadedSpec, session: TlcSession, key: string | undefined) {
     // With this key, TrueInvariants.java recognizes a module that its JVM has loaded before.
-    const keyField = encodeFields({ moduleKey: key === undefined ? [] : [digestOf(key, load.settings)] });
+    // The fingerprint of a model value from TLCExt depends on when the run has created it.
+    const keyField = encodeFields({
+      moduleKey:
+        key === undefined || spec.model.modules.includes("TLCExt") ? [] : [digestOf(key, load.settings)],
+    });
     this.#load = { ...load, settings: `${load.settings} ${keyField}` };
     this.#spec = spec;
     this.#session = session;

@@ -122,7 +122,7 @@ const NO_COMMON_POOL = "-Djava.util.concurrent.ForkJoinPool.common.parallelism=0
 const COMPILE_HUGE_METHODS = "-XX:-DontCompileHugeMethods";
 
 /** TLC and SANY recurse over operators and long conjunctions, and the default stack overflows at a depth of about 500. */
-const LARGE_STACK = "-Xss32m";
+const LARGE_STACK = "-Xss64m";
 
 /** The options for SANY in a JVM of its own. Its XML export needs up to 800 times the size of the modules. */
 export const SANY_JAVA_OPTIONS: readonly string[] = [

@@ -171,20 +171,32 @@ const PERIOD_BYTES = 4 * 1024 * 1024;
  * parts of one log. Late lines make such parts overlap a little, which does not count.
  */
 export const areWrittenConcurrently = async (files: readonly string[]): Promise<boolean> => {
-  const periods: { readonly start: number; readonly end: number }[] = [];
+  const logs: (readonly number[])[] = [];
   for (const file of files) {
-    const lines = ((await readTextPrefix(file, { bytes: PERIOD_BYTES })) ?? "").split("\n");
     // The last line may be cut off within its time.
-    const [start, end] = [timesOf(lines.slice(0, 100))[0], timesOf(lines.slice(-100, -1)).at(-1)];
-    if (start === undefined || end === undefined) return false;
-    for (const other of periods) {
-      const overlap = Math.min(end, other.end) - Math.max(start, other.start);
-      const shorter = Math.min(end - start, other.end - other.start);
-      if (overlap <= 0 || overlap < Math.min(TOLERANCE_MS, shorter / 2)) return false;
-    }
-    periods.push({ start, end });
+    const times = timesOf(
+      ((await readTextPrefix(file, { bytes: PERIOD_BYTES })) ?? "").split("\n").slice(0, -1),
+    );
+    if (!logs.every((other) => areInterleaved(times, other))) return false;
+    logs.push(times);
   }
   return true;
+};
+
+const [MIN_TURNS, MIN_OVERLAP_MS] = [10, 1000];
+
+/** Late lines take turns only briefly, and a banner with an old time takes only one turn. */
+const areInterleaved = (left: readonly number[], right: readonly number[]): boolean => {
+  const [inLeft, inRight] = [new Set(left), new Set(right)];
+  const times = [...new Set([...left, ...right])].toSorted((first, second) => first - second);
+  const ownerOf = (time = NaN): string => `${inLeft.has(time)} ${inRight.has(time)}`;
+  const isShared = (time: number): boolean => inLeft.has(time) && inRight.has(time);
+  const turns = times
+    .slice(1)
+    .filter((time, index) => isShared(time) || ownerOf(time) !== ownerOf(times[index]));
+  const needed = Math.min(MIN_TURNS, left.length + right.length - 1);
+  const span = (turns.at(-1) ?? 0) - (turns[0] ?? 0);
+  return turns.length >= Math.max(3, needed) && span >= MIN_OVERLAP_MS;
 };
 
 const wasModifiedLater = (earlier: string, later: string): boolean => {

@@ -93,9 +93,11 @@ it("fails --strict for similar names only if one of them is the bare name", asyn
 
 it.each([
   ["overlap", ["10 30", "20 40"], 0],
-  ["include a short-lived node", ["10 50", "11 51", "20 22"], 0],
+  ["take ten turns", ["10 12 14 16 18 20 30", "11 13 15 17 19"], 0],
+  ["take nine turns", ["10 12 14 16 18", "11 13 15 17 19 30"], 1],
+  ["start with a banner", ["10 20 30", "10 31 32"], 1],
   ["follow each other", ["10 20", "20 40"], 1],
-  ["overlap only by a late line", ["10 30", "29 50"], 1],
+  ["overlap only by a late line", ["10 20 30", "29 31"], 1],
   ["include two that follow each other", ["10 50", "10 20", "30 50"], 1],
   ["have a single time", ["10 10", "10 10"], 1],
 ])("tells nodes from parts of a log if numbered files %s", async (_, logs, warningCount) => {

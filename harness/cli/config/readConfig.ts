@@ -291,7 +291,12 @@ const reloadedModules = new Map<string, Result<unknown>>();
 /** Makes `readConfig` use the current text of a config file and its imports. Returns false if they cannot be loaded. */
 export const reloadConfig = async (file: string): Promise<boolean> => {
   if (file.endsWith(".json")) return true;
-  const content = await loadModule(file, { code: "CFG060", repair: CONFIG_HINT, isCopy: true });
+  const content = await loadModule(file, {
+    code: "CFG060",
+    repair: CONFIG_HINT,
+    isCopy: true,
+    requiresCopy: true,
+  });
   reloadedModules.set(path.resolve(file), content);
   return content.ok;
 };

@@ -116,3 +116,20 @@ it.each(["mjs", "cjs", "ts"])(
     });
   },
 );
+
+it.each([
+  ["cjs", 'module.exports = Object.assign(require("./base.mjs").base'],
+  ["ts", 'import { base } from "./base.mjs"; await 0; export default Object.assign(base'],
+])("keeps no state of a module that a .%s config file imports", async (type, start) => {
+  const put = (name: string, text: string): void => write(`state-${type}/${name}`, text);
+  put("Door.tla", SPEC);
+  put("Door.cfg", "INIT Init\nNEXT Next\n");
+  put("a.ndjson", '{"action":"Close"}\n');
+  put("base.mjs", 'export const base = { spec: "Door.tla", cfg: "Door.cfg", traces: ["a.ndjson"] };');
+  put(`conformance.config.${type}`, `${start}, { silent: ["Open"] });`);
+  await whileWatching(`state-${type}`, async (waitForVerdict) => {
+    await waitForVerdict("1 conform");
+    put(`conformance.config.${type}`, `${start}, {});`);
+    await waitForVerdict("1 diverge");
+  });
+});

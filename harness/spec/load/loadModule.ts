@@ -17,6 +17,8 @@ export interface ModuleKind {
   readonly repair: string;
   /** Set to execute the module and everything that it imports again, even if they are loaded. */
   readonly isCopy?: boolean;
+  /** With `isCopy`, whether to fail if the module cannot be executed again, in place of using Node's cache. */
+  readonly requiresCopy?: true;
 }
 
 const MAX_BYTES = 1024 * 1024;
@@ -40,7 +42,7 @@ export const loadModule = async (
   try {
     provideOwnPackage(file, source.value);
     const location = path.resolve(file);
-    const load = () => importModule(location, kind.isCopy === true ? prepareCopy() : "");
+    const load = () => importModule(location, kind);
     if (kind.isCopy === true) cachedFiles.clear();
     const namespace = await (cachedFiles.has(location) ? load() : withTimeLimit(limitMs, load));
     if (kind.isCopy !== true) cachedFiles.add(location);
@@ -57,12 +59,13 @@ export const loadModule = async (
 /**
  * Imports a module in the same way on every Node version, whether or not that version supports TypeScript.
  */
-const importModule = async (file: string, query: string): Promise<unknown> => {
-  if (/\.[cm]?ts$/.test(file)) return importTypeScript(file, query !== "");
+const importModule = async (file: string, kind: ModuleKind): Promise<unknown> => {
+  const query = kind.isCopy === true ? prepareCopy() : "";
+  if (/\.[cm]?ts$/.test(file)) return importTypeScript(file, kind);
   try {
     return await import(pathToFileURL(file).href + query);
   } catch (error) {
-    if (isTypeScriptImportError(error)) return importTypeScript(file, query !== "");
+    if (isTypeScriptImportError(error)) return importTypeScript(file, kind);
     throw error;
   }
 };
@@ -72,7 +75,7 @@ const importModule = async (file: string, query: string): Promise<unknown> => {
  * `./lock.js` as a name for lock.ts, imports without an extension and the path aliases of a tsconfig.json.
  * All of these are common in code written for a compiler or a bundler.
  */
-const importTypeScript = async (file: string, isCopy: boolean): Promise<unknown> => {
+const importTypeScript = async (file: string, { isCopy, requiresCopy }: ModuleKind): Promise<unknown> => {
   const { createJiti } = await import("jiti");
   // By default, jiti runs what it finds in /tmp/jiti, and follows the aliases of any tsconfig.json in a parent.
   const fsCache = path.join(cacheDirectory(process.env), "jiti");
@@ -81,7 +84,8 @@ const importTypeScript = async (file: string, isCopy: boolean): Promise<unknown>
     const jiti = createJiti(pathToFileURL(file).href, { tsconfigPaths, fsCache });
     // `import` leaves ES modules to Node, whose cache cannot be cleared. Only it supports a top-level await.
     // oxlint-disable-next-line typescript/no-deprecated -- No other call also compiles those modules.
-    return (isCopy ? tryOrNull((): unknown => jiti(file)) : null) ?? jiti.import(file);
+    const copy = (): unknown => jiti(file);
+    return requiresCopy ? copy() : ((isCopy === true ? tryOrNull(copy) : null) ?? jiti.import(file));
   };
   try {
     return await load(tsconfig ?? false);

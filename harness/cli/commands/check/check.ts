@@ -13,7 +13,6 @@ import { specDigests } from "../../../spec/load/modelCache.ts";
 import { commandLine } from "../../../text.ts";
 import { exitCode, strictVerdicts } from "../../../verdict.ts";
 import { defineCommand, usageError } from "../../session/command.ts";
-import type { Project } from "../../config/project.ts";
 import { prepareBlob } from "../../session/blob.ts";
 import { copyStreams, findStreams } from "../../session/copyStreams.ts";
 import { hashFiles } from "../../session/shardPlan.ts";
@@ -22,7 +21,13 @@ import { resolveGroup, openProject, type OpenedProject } from "../../session/ope
 import { pickFlags, type CommandContext, type CommandResult } from "../../session/options.ts";
 import { findCheckedRun } from "../../session/checkedRuns.ts";
 import { addTraceSides } from "../../sides/addSides.ts";
-import { findConfiguredTraces, findInput, type CheckInput, type InputOptions } from "./findInput.ts";
+import {
+  findConfiguredTraces,
+  findInput,
+  warnUncheckedGroup,
+  type CheckInput,
+  type InputOptions,
+} from "./findInput.ts";
 import { annotate } from "./annotate.ts";
 import { markNegativeRuns, withProjectWarnings } from "./evidence.ts";
 import type { LogScan } from "./repeatCheck.ts";
@@ -95,19 +100,6 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
     ...(await warnUncheckedGroup(opened.project, options)),
   ];
   return checkOpened({ ...opened, input: { ...opened.input, warnings } }, options, blobRequest);
-};
-
-/** Without `--project`, only the first system is used, even if the others of its group describe the same logs. */
-export const warnUncheckedGroup = async (
-  { name }: Project,
-  options: CheckOptions,
-): Promise<readonly Problem[]> => {
-  const [group = name] = name.split("/");
-  if (options.project !== undefined || group === name) return [];
-  const others = (await resolveGroup({ ...options, project: group })).filter((other) => other !== name);
-  if (others.length === 0) return [];
-  const message = `only ${name} was checked, and not ${others.join(", ")}`;
-  return [{ code: "CFG112", message, repair: `Pass --project ${group}.`, advisory: true }];
 };
 
 /** Any option that names a coverage output file implies `--coverage`. */

@@ -24,7 +24,7 @@ import {
 import type { Project } from "../../config/project.ts";
 import { copyStreams } from "../../session/copyStreams.ts";
 import { planShard, type ShardPlan } from "../../session/shardPlan.ts";
-import { openProject, type OpenedProject } from "../../session/openProject.ts";
+import { openProject, resolveGroup, type OpenedProject } from "../../session/openProject.ts";
 import type { CommandContext, CommonOptions } from "../../session/options.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
 import { withProjectWarnings, withTruncationWarnings } from "./evidence.ts";
@@ -123,9 +123,23 @@ export const openInput = async (
     resolveInput: (project) => findInput(copies?.paths ?? paths, project, { ...options, opensTraces: true }),
   });
   const { input, project } = opened;
+  const warnings = [...input.warnings, ...(await warnUncheckedGroup(project, options))];
   const addProblems = async (result: ValidationResult): Promise<ValidationResult> =>
-    withProjectWarnings(await input.addProblems(result), project, input.warnings);
+    withProjectWarnings(await input.addProblems(result), project, warnings);
   return { ...opened, input: { ...input, addProblems } };
+};
+
+/** Without `--project`, only the first system is used, even if the others of its group describe the same logs. */
+export const warnUncheckedGroup = async (
+  { name }: Project,
+  options: CommonOptions,
+): Promise<readonly Problem[]> => {
+  const [group = name] = name.split("/");
+  if (options.project !== undefined || group === name) return [];
+  const others = (await resolveGroup({ ...options, project: group })).filter((other) => other !== name);
+  if (others.length === 0) return [];
+  const message = `only ${name} was checked, and not ${others.join(", ")}`;
+  return [{ code: "CFG112", message, repair: `Pass --project ${group}.`, advisory: true }];
 };
 
 const findFiles = async (

@@ -14,8 +14,8 @@ import {
 } from "../../../session/openProject.ts";
 import type { CommandContext, CommandResult } from "../../../session/options.ts";
 import { findReferencedFiles, SCANNED_SOURCE } from "../../../watch/referencedFiles.ts";
-import { checkOpened, warnUncheckedGroup } from "../check.ts";
-import { findInput } from "../findInput.ts";
+import { checkOpened } from "../check.ts";
+import { findInput, warnUncheckedGroup } from "../findInput.ts";
 import type { MergeSettings } from "./readings.ts";
 import type { TestOptions } from "./testTrace.ts";
 import type { Problem } from "../../../../../traces/problem.ts";

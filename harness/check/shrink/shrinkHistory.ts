@@ -12,10 +12,10 @@ import { searchBatch } from "../search/searchBatch.ts";
 import type { ShrinkSession } from "./candidates.ts";
 
 /** Returns whether a run has operations, and only their times order them, which would mean the same in a single file. */
-export const isShrunkAsHistory = ({ events }: Trace, { declarations }: LoadedSpec): boolean =>
+export const isShrunkAsHistory = ({ file: run, events }: Trace, { declarations }: LoadedSpec): boolean =>
   hasOperations(events) &&
   events.every(({ event }) => (event.after ?? event.received) === undefined) &&
-  (declarations?.skew === 0 || latestFiles([...new Set(events.map(({ file = "" }) => file))]).length === 1);
+  (declarations?.skew === 0 || latestFiles([...new Set(events.map(({ file = run }) => file))]).length === 1);
 
 /** Ids and clocks are omitted, because they would refer to operations that have been removed. */
 const KEPT_FIELDS = new Set([

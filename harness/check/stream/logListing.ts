@@ -6,7 +6,7 @@ import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
 import { traceProblem } from "../../../traces/format/codes.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import { memoize } from "../../collections.ts";
+import { distinctItems, memoize } from "../../collections.ts";
 
 export interface FileInfo {
   readonly file: string;
@@ -24,7 +24,7 @@ export const versionOf = (id: string, { size, mtimeNs }: BigIntStats): string =>
 
 /** Returns the identity and version of each file that exists. A file with several names is listed once. */
 export const statFiles = async (names: readonly string[]): Promise<readonly FileInfo[]> =>
-  firstOfEach(await statEach(names), ({ id }) => id);
+  distinctItems(await statEach(names), ({ id }) => id);
 
 const statEach = async (names: readonly string[]): Promise<readonly FileInfo[]> => {
   const describe = async (file: string): Promise<FileInfo | []> => {
@@ -44,16 +44,13 @@ const statEach = async (names: readonly string[]): Promise<readonly FileInfo[]> 
   return (await Promise.all(names.map(describe))).flat();
 };
 
-const firstOfEach = <Item>(items: readonly Item[], keyOf: (item: Item) => string): readonly Item[] =>
-  [...groupBy(items, keyOf).values()].flatMap((group) => group.slice(0, 1));
-
 /** While a file is being compressed, both forms exist, and only the plain one is complete. */
 const distinctFiles = (files: readonly FileInfo[]): readonly FileInfo[] => {
   const forms = groupBy(files, ({ file }) => uncompressedName(file));
   const complete = [...forms].flatMap(
     ([name, all]) => all.find(({ file }) => file === name) ?? all.slice(0, 1),
   );
-  return firstOfEach(complete, ({ id }) => id);
+  return distinctItems(complete, ({ id }) => id);
 };
 
 const listDirectory = async (directory: string): Promise<readonly string[] | undefined> =>

@@ -1,5 +1,5 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
-import { formatActionCall } from "../../check/explain/corrections/correctionText.ts";
+import { formatActionCall, formatPlace } from "../../check/explain/corrections/correctionText.ts";
 import { formatReasons } from "../../report/text/divergenceText.ts";
 import { formatTable, pluralize, truncateText } from "../../text.ts";
 import type { Debugger } from "../debugger.ts";
@@ -28,9 +28,6 @@ export const formatLogLine = (
   const text = traceDebugger.logLineOf(located, trace);
   return text === undefined ? [] : [`  log: ${truncateText(text, MAX_LOG_LINE_LENGTH)}`];
 };
-
-const formatPlace = ({ file, line }: LocatedEvent): string =>
-  file === undefined ? `line ${line}` : `${file}:${line}`;
 
 const [EVENTS_BEFORE, EVENTS_AFTER] = [12, 4];
 

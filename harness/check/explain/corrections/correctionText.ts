@@ -35,7 +35,7 @@ const formatArgument = (
     : [`${path} = ${showLoggedValue(value, modelValues)}`];
 
 /** Formats where an event is. An event without a file of its own is in the trace's file, which the report names. */
-const formatPlace = ({ file, line }: LocatedEvent): string =>
+export const formatPlace = ({ file, line }: LocatedEvent): string =>
   file === undefined ? `line ${line}` : `${file}:${line}`;
 
 /** Names an event in a sentence about another event, as in `event 13 (line 14)`. */

@@ -443,7 +443,9 @@ final class Evaluator extends Choices.Policy {
     for (int variable : property.variables) {
       isUnchanged = isUnchanged && from.fingerprints[variable] == to.fingerprints[variable];
     }
-    return isUnchanged || batch.model.holds(property, to.source);
+    if (isUnchanged) return true;
+    // The exhaustive search, which does not narrow, is the reference for the table of known invariants.
+    return batch.narrows ? batch.model.holds(property, to.source) : spec.holds(property.definition, to.source, null);
   }
 
   /** Computes the next value of a monitor (monitors.ts). The empty set means that the property is violated. */

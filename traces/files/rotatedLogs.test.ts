@@ -141,3 +141,7 @@ test("represents each log by its latest file", () => {
     ...["a.log", "b-20261221.log", "c"],
   ]);
 });
+
+test("a file without a name is not the current file of other logs", () => {
+  expect(groupedLogs("", "app.log")).toEqual(["", "app.log"]);
+});

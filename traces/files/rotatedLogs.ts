@@ -213,6 +213,7 @@ const parseNumberSuffix = (name: string, names: ReadonlySet<string>): Rotation |
   // `node-1.log` and `node-2.log` are the logs of two nodes, and `server1.log` is the log of one server.
   const [, stem = "", separator, number = "", extension = ""] =
     /^(.+)([-_.])(\d{1,3})(\.[a-z]\w*)$/iu.exec(name) ?? [];
+  if (stem === "") return undefined;
   // Serilog counts upwards after a date: `log20261221.txt`, `log20261221_001.txt`.
   if (separator === "_" && number.length === 3 && ENDS_WITH_DATE.test(stem)) return undefined;
   const log = [stem + extension, stem].find((candidate) => names.has(candidate));

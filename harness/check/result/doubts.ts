@@ -1,3 +1,4 @@
+import { formatPlace } from "../../../traces/formatPlace.ts";
 import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
 import { isUnsuccessfulHistory } from "../../../traces/histories/failedOperations.ts";
 import { isRejectedValue, withClientAdvice } from "../../../traces/recorder/rejectedValue.ts";
@@ -27,25 +28,22 @@ export const doubtOfGaps = (gaps: Gaps): Doubt | undefined => {
 const describeGaps = ({ gap, midRunStart }: Gaps): string | null => {
   if (gap !== undefined && isUnsuccessfulHistory({ gap })) return gap.reason;
   if (midRunStart === undefined && gap !== undefined && isRejectedValue(gap.reason))
-    return `the recorder could not write a value at ${formatGapLocation(gap)}, and all events before it match: ${gap.reason}`;
+    return `the recorder could not write a value at ${formatPlace(gap)}, and all events before it match: ${gap.reason}`;
   if (midRunStart === undefined)
     return gap
-      ? `the log has a gap at ${formatGapLocation(gap)}, and all events before the gap match: ${gap.reason}`
+      ? `the log has a gap at ${formatPlace(gap)}, and all events before the gap match: ${gap.reason}`
       : null;
-  const end = gap === undefined ? "" : ` up to the gap at ${formatGapLocation(gap)} (${gap.reason})`;
-  return `the log starts mid-run (${formatGapLocation(midRunStart.gap)}: ${midRunStart.gap.reason}); all events match from the state at ${formatGapLocation(midRunStart)}${end}`;
+  const end = gap === undefined ? "" : ` up to the gap at ${formatPlace(gap)} (${gap.reason})`;
+  return `the log starts mid-run (${formatPlace(midRunStart.gap)}: ${midRunStart.gap.reason}); all events match from the state at ${formatPlace(midRunStart)}${end}`;
 };
 
 /** A mismatch above a gap is a divergence only if the lost steps came after it. */
 export const assumptionAtGap = ({ gap }: Gaps): Pick<TraceReport, "assumption"> =>
   gap?.isAssumedInOrder === true
     ? {
-        assumption: `no line lost at ${formatGapLocation(gap)} was late; declare that with lateEvents: false, or else lateEvents: true`,
+        assumption: `no line lost at ${formatPlace(gap)} was late; declare that with lateEvents: false, or else lateEvents: true`,
       }
     : {};
-
-const formatGapLocation = ({ file, line }: Pick<NonNullable<Gaps["gap"]>, "file" | "line">): string =>
-  file === undefined ? `line ${line}` : `${file}:${line}`;
 
 /** If events are missing or may be out of order, the real run might have matched. */
 export const doubtOfLostEvents = (

@@ -1,5 +1,6 @@
+import { formatPlace } from "../../../traces/formatPlace.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
-import { formatActionCall, formatPlace } from "../../check/explain/corrections/correctionText.ts";
+import { formatActionCall } from "../../check/explain/corrections/correctionText.ts";
 import { formatReasons } from "../../report/text/divergenceText.ts";
 import { formatTable, pluralize, truncateText } from "../../text.ts";
 import type { Debugger } from "../debugger.ts";

@@ -1,3 +1,4 @@
+import { formatPlace } from "../../../traces/formatPlace.ts";
 import { showLoggedValue } from "../../check/explain/differenceText.ts";
 import type {
   CauseReport,
@@ -364,7 +365,7 @@ const formatSilentStep = ({ action, args, before, line, file }: SilentReport["ta
   const values = Object.entries(args).map(
     ([name, value]) => `${name} = ${showLoggedValue(value, new Set())}`,
   );
-  const location = file === undefined ? `line ${line}` : `${file}:${line}`;
+  const location = formatPlace({ file, line });
   return `${action}${values.length === 0 ? "" : `(${values.join(", ")})`} before event ${before} (${location})`;
 };
 

@@ -1,3 +1,4 @@
+import { formatPlace } from "../../../traces/formatPlace.ts";
 import { formatActionCall as formatAction } from "../../check/explain/corrections/correctionText.ts";
 import type {
   Divergence,
@@ -178,7 +179,7 @@ export const formatEarlierOrder = ({ precedes }: EarlierReasons, traceFile?: str
 
 const formatLine = (place: Pick<BlockedEvent, "file" | "line">, traceFile?: string): string => {
   const { file = traceFile, line } = place;
-  return file === undefined ? `line ${line}` : `${file}:${line}`;
+  return formatPlace({ file, line });
 };
 
 export const formatDivergenceSides = ({ sides, why, earlier }: Divergence): readonly string[] =>

@@ -1,3 +1,4 @@
+import { formatPlace } from "../../../../traces/formatPlace.ts";
 import { isPartialFunction, type LoggedValue } from "../../../../traces/format/itf.ts";
 import type { LocatedEvent } from "../../../../traces/format/trace.ts";
 import { inNumericOrder } from "../../../numericOrder.ts";
@@ -33,10 +34,6 @@ const formatArgument = (
         formatArgument(path + pathSegment(fromItf(key, modelValues)), part, modelValues),
       )
     : [`${path} = ${showLoggedValue(value, modelValues)}`];
-
-/** Formats where an event is. An event without a file of its own is in the trace's file, which the report names. */
-export const formatPlace = ({ file, line }: LocatedEvent): string =>
-  file === undefined ? `line ${line}` : `${file}:${line}`;
 
 /** Names an event in a sentence about another event, as in `event 13 (line 14)`. */
 export const formatOtherEvent = (other: LocatedEvent): string =>

@@ -1,14 +1,20 @@
 // @ts-check
 import path from "node:path";
 import { defineConfig } from "tla-conformance";
-import { ledgerMutants, statusMutants } from "./dist/systems/ledger/mutants.js";
-import brokers from "./dist/known/broker/conformance.config.js";
-import { everyMutant } from "./dist/systems/election/mutants.js";
+import { buildSystems } from "./scripts/buildSystems.js";
 
-// The drivers and recorders are written in TypeScript. `npm run build` compiles them into this directory.
+// The drivers and recorders are written in TypeScript, and are compiled into this directory if they have changed.
 const SYSTEMS = "dist/systems";
+await buildSystems();
 
-/** Expects every property of a model to hold, with these numbers of states and this search depth. */
+const { default: brokers } = await import("./dist/systems/broker/logs.js");
+const { everyMutant } = await import("./dist/systems/election/mutants.js");
+const { ledgerMutants, statusMutants } = await import("./dist/systems/ledger/mutants.js");
+
+/**
+ * Expects every property of a model to hold, with these numbers of states and this search depth.
+ * `npm run conformance:update` rewrites the numbers.
+ */
 const holds = (generated, distinct, depth) => ({
   figures: { generated, distinct, ...(depth && { depth }) },
 });

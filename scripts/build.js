@@ -14,6 +14,7 @@ import {
 } from "node:fs";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
+import { buildSystems } from "./buildSystems.js";
 
 const ROOT = path.resolve(import.meta.dirname, "..");
 
@@ -58,23 +59,6 @@ const TLA_FILES = [
 
 /** Our Java classes are precompiled, because a JRE has no compiler. */
 const OWN_JAR = "harness/java/own.jar";
-
-/** The modules that this repository's config file imports. They import the package by its name, as in a user's project. */
-const SYSTEMS = {
-  "election/processes": "impl/systems/election/processes.ts",
-  "election/recorder": "impl/systems/election/recorder.ts",
-  "election/replayDriver": "impl/systems/election/replayDriver.ts",
-  "election/tcpNode": "impl/systems/election/tcpNode.ts",
-  "election/mutants": "impl/mutants/mutants.ts",
-  "published/recorder": "impl/systems/published/recorder.ts",
-  "published/replayDriver": "impl/systems/published/replayDriver.ts",
-  "ledger/processes": "impl/systems/ledger/processes.ts",
-  "ledger/tcpNode": "impl/systems/ledger/tcpNode.ts",
-  "ledger/repairedDriver": "impl/systems/ledger/repairedDriver.ts",
-  "ledger/recorder": "impl/systems/ledger/recorder.ts",
-  "ledger/replayDriver": "impl/systems/ledger/replayDriver.ts",
-  "ledger/mutants": "impl/mutants/ledger.ts",
-};
 
 /** The config files that ship with the package, keyed by their `--project` name, with their exports and their specs. */
 const BUNDLED_CONFIGS = {
@@ -126,7 +110,7 @@ const main = async () => {
     banner: { js: REQUIRE_BANNER },
   };
   const recorder = { ...common, entryPoints: { record: RECORDER }, outdir: "dist", banner: {}, minify: true };
-  const [{ metafile }, , { metafile: known }] = await Promise.all([
+  const [{ metafile }, { metafile: known }] = await Promise.all([
     build({
       ...common,
       entryPoints: PACKAGE,
@@ -135,17 +119,6 @@ const main = async () => {
       plugins: [OMIT_UNUSED_EXPORTS, OMIT_SCHEMA_DESCRIPTIONS, COMPRESS_WASM],
       // The chunks import each other thousands of times, so their names count toward the size of the package.
       chunkNames: isPackage ? "chunks/[hash]" : "chunks/[name]-[hash]",
-    }),
-    build({
-      ...common,
-      entryPoints: SYSTEMS,
-      outdir: "dist/systems",
-      // These files are not published, and their stack traces must lead to impl/.
-      sourcemap: true,
-      sourcesContent: false,
-      minifyWhitespace: false,
-      minifySyntax: false,
-      external: [...(common.external ?? []), "tla-conformance"],
     }),
     build({
       ...common,
@@ -161,6 +134,7 @@ const main = async () => {
     build(recorder),
     build({ ...recorder, format: "cjs", outExtension: { ".js": ".cjs" } }),
   ]);
+  await buildSystems();
   mkdirSync("dist/tla", { recursive: true });
   for (const file of TLA_FILES) copyFileSync(file, path.join("dist/tla", path.basename(file)));
   copyFileSync(OWN_JAR, "dist/own.jar");

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { watch } from "chokidar";
@@ -11,6 +12,7 @@ import { type CommonOptions } from "../session/options.ts";
 import { createConfigReloader } from "../watch/configReloader.ts";
 import { createDataFileTracker } from "../watch/dataFiles.ts";
 import { findWatchInputs, matchesInput, type WatchInput } from "../watch/inputs.ts";
+import { mayLoadAny } from "../watch/unloadedFiles.ts";
 
 // `--watch` uses two processes. A supervisor watches the files, and a worker reruns the command, which keeps
 // its modules and its JVM warm. The worker is restarted only when code or its data has changed, because Node
@@ -19,6 +21,8 @@ import { findWatchInputs, matchesInput, type WatchInput } from "../watch/inputs.
 /** Asks the worker to run the command again, after it has reloaded `config` if that is given. */
 interface RerunRequest {
   readonly config?: string;
+  /** The files that have changed since the last finished run. */
+  readonly changes?: readonly string[];
 }
 
 /** The inputs of a finished run, or the refusal to reload the config file. */
@@ -63,6 +67,7 @@ export const superviseCommand = async (options: CommonOptions): Promise<never> =
   // The other commands load drivers and recorders, which may share modules with the config file.
   const reloadable = config !== null && process.argv[2] === "check" ? path.resolve(config) : undefined;
   const onChange = createChangeDebouncer((files) => {
+    worker.addChanges(files);
     const code = files.filter((file) => MODULE_FILES.test(file) || dataFiles.has(file));
     if (code.length === 0) worker.rerun({});
     else if (code.length === 1 && code[0] === reloadable && !worker.isBusy())
@@ -108,13 +113,15 @@ const createChangeDebouncer = (onSettled: (files: readonly string[]) => void): (
     timer = setTimeout(() => {
       const files = [...changes];
       changes.clear();
-      const names = files.slice(0, 3).map((changedFile) => path.relative(process.cwd(), changedFile));
-      process.stdout.write(
-        `\n${new Date().toLocaleTimeString()}  ${escapeCiCommands(names.join(", "))}${files.length > 3 ? " ..." : ""}\n`,
-      );
+      process.stdout.write(`\n${new Date().toLocaleTimeString()}  ${formatFiles(files)}\n`);
       onSettled(files);
     }, DEBOUNCE_MS);
   };
+};
+
+const formatFiles = (files: readonly string[]): string => {
+  const names = files.slice(0, 3).map((file) => path.relative(process.cwd(), file));
+  return `${escapeCiCommands(names.join(", "))}${files.length > 3 ? " ..." : ""}`;
 };
 
 /**
@@ -134,6 +141,7 @@ const createChangeCheck = (): ((file: string) => boolean) => {
 const createWorker = (onDone: (inputs: readonly WatchInput[]) => void) => {
   let isBusy = true;
   let isRerunPending = false;
+  const changes = new Set<string>();
   const start = () => {
     const child = execaNode(process.argv[1] ?? "", process.argv.slice(2), {
       env: { [WORKER_ENV_VAR]: "1" },
@@ -146,12 +154,14 @@ const createWorker = (onDone: (inputs: readonly WatchInput[]) => void) => {
     });
     isBusy = true;
     isRerunPending = false;
+    child.send({ changes: [...changes] } satisfies RerunRequest);
     child.on("message", (message: WorkerMessage) => {
       if (message === "restart") {
         restart();
         return;
       }
       isBusy = false;
+      if (!isRerunPending) changes.clear();
       onDone(message);
       process.stderr.write("watching for changes; press Ctrl-C to stop\n");
       if (isRerunPending) rerun({});
@@ -174,22 +184,32 @@ const createWorker = (onDone: (inputs: readonly WatchInput[]) => void) => {
     if (isBusy) isRerunPending = true;
     else {
       [isBusy, isRerunPending] = [true, false];
-      current.send(request);
+      current.send({ ...request, changes: [...changes] });
     }
   };
   let current = start();
-  return { rerun, restart, isBusy: () => isBusy };
+  const addChanges = (files: readonly string[]): void => files.forEach((file) => changes.add(file));
+  return { addChanges, rerun, restart, isBusy: () => isBusy };
 };
 
 /** Runs the command in the worker process, first immediately and then whenever the supervisor requests it. */
 export const repeatCommand = async (options: CommonOptions, run: () => Promise<void>): Promise<never> => {
   process.once("disconnect", () => process.exit(0));
+  // The supervisor may have replaced this worker while it was starting.
+  if (!process.connected) process.exit(0);
+  let [request] = (await once(process, "message")) as [RerunRequest];
   (await import("../../spec/load/modelCache.ts")).keepModelsInMemory();
   const reloadConfig = createConfigReloader();
   for (;;) {
     await run();
     const inputs = await findWatchInputs(options, process.argv.slice(2));
-    const { config } = await askSupervisor(inputs);
+    const { changes = [] } = request;
+    if (changes.length > 0 && !(await mayLoadAny(changes, inputs, options, process.argv[2])))
+      process.stderr.write(
+        `note: found no check that loads ${formatFiles(changes)}, so this result may not reflect the change. If the checks use a build or recorded traces, update those.\n`,
+      );
+    request = await askSupervisor(inputs);
+    const { config } = request;
     if (config !== undefined && !(await reloadConfig(config))) await askSupervisor("restart");
   }
 };

@@ -33,18 +33,25 @@ export interface WatchInput {
   readonly isOutput?: true;
 }
 
-/** Returns the inputs of a command. `args` is its command line. */
-export const findWatchInputs = async (
-  options: CommonOptions & { readonly driver?: string },
-  args: readonly string[],
-): Promise<readonly WatchInput[]> => {
+export type WatchOptions = CommonOptions & { readonly driver?: string };
+
+/** Returns the projects of a command, or none if the config file is invalid. */
+export const selectWatchedProjects = async (options: WatchOptions): Promise<readonly Project[]> => {
   const { selectProjects } = await import("../session/openProject.ts");
   const projects = await catchProblems(() => selectProjects(options));
-  const argumentPaths = args.filter((arg) => existsSync(arg) || GLOB_CHARACTERS.test(arg));
   const driverOption = options.driver === undefined ? null : parseDriverOption(options.driver);
-  const selectedProjects = (projects.ok ? projects.value : []).map((project) =>
+  return (projects.ok ? projects.value : []).map((project) =>
     driverOption?.ok === true ? { ...project, driver: driverOption.value } : project,
   );
+};
+
+/** Returns the inputs of a command. `args` is its command line. */
+export const findWatchInputs = async (
+  options: WatchOptions,
+  args: readonly string[],
+): Promise<readonly WatchInput[]> => {
+  const selectedProjects = await selectWatchedProjects(options);
+  const argumentPaths = args.filter((arg) => existsSync(arg) || GLOB_CHARACTERS.test(arg));
   const traces = args[0] === "replay" ? [] : selectedProjects.flatMap(tracesOf);
   const { logProgramOf } = await import("../config/readConfig.ts");
   const programs = selectedProjects

@@ -6,7 +6,7 @@ import { isRegularFile, tryOrNull } from "../../files.ts";
 // Finds the files that user code imports or reads, by scanning its source text. They cannot be determined at
 // run time, because the code may run in another thread or process, or may fail to load.
 
-const JAVASCRIPT = /\.[cm]?[jt]sx?$/;
+export const JAVASCRIPT = /\.[cm]?[jt]sx?$/;
 
 /** Matches the source files that are scanned. */
 export const SCANNED_SOURCE = /\.(?:[cm]?[jt]sx?|py|sh)$/;
@@ -16,9 +16,14 @@ const MAX_FILE_BYTES = 1024 * 1024;
 
 /**
  * Returns the entry files and all files that they reference, transitively. `directory` is the working
- * directory of the code.
+ * directory of the code. The files in `onlyNamed` count only if they are imported.
  */
-export const findReferencedFiles = (entryPaths: readonly string[], directory: string): readonly string[] => {
+export const findReferencedFiles = (
+  entryPaths: readonly string[],
+  directory: string,
+  onlyNamed: readonly string[] = [],
+): readonly string[] => {
+  const ignored = new Set(onlyNamed.map((file) => path.resolve(file)));
   const entryFiles = entryPaths.map((file) => path.resolve(file)).filter(isRegularFile);
   const files = new Set(entryFiles);
   const roots = [...new Set([directory, ...entryFiles.map((file) => path.dirname(file))])];
@@ -27,14 +32,25 @@ export const findReferencedFiles = (entryPaths: readonly string[], directory: st
     if (!SCANNED_SOURCE.test(file) && !entryFiles.includes(file)) continue;
     const text =
       tryOrNull(() => (statSync(file).size > MAX_FILE_BYTES ? "" : readFileSync(file, "utf8"))) ?? "";
-    for (const candidate of candidatePaths(file, text, roots))
+    for (const candidate of candidatePaths(file, text, roots, ignored))
       if (!candidate.split(path.sep).includes("node_modules") && isRegularFile(candidate))
         files.add(candidate);
   }
   return [...files];
 };
 
-const candidatePaths = (file: string, text: string, roots: readonly string[]): readonly string[] => {
+/** Returns the user's modules that CommonJS or jiti has loaded in this thread, also through aliases. */
+export const listRequiredFiles = (): readonly string[] =>
+  Object.keys(createRequire(process.execPath).cache).filter(
+    (file) => !file.split(path.sep).includes("node_modules"),
+  );
+
+const candidatePaths = (
+  file: string,
+  text: string,
+  roots: readonly string[],
+  ignored: ReadonlySet<string>,
+): readonly string[] => {
   if (text.includes("\0")) return [];
   // Imports are resolved relative to the target of a symbolic link.
   const directories = [...new Set([path.dirname(tryOrNull(() => realpathSync(file)) ?? file), ...roots])];
@@ -48,7 +64,9 @@ const candidatePaths = (file: string, text: string, roots: readonly string[]): r
       .filter((literal) => PATH_LIKE.test(literal)),
   );
   return [
-    ...[...names].flatMap((name) => directories.map((directory) => path.join(directory, name))),
+    ...[...names]
+      .flatMap((name) => directories.map((directory) => path.join(directory, name)))
+      .filter((candidate) => !ignored.has(candidate)),
     ...(JAVASCRIPT.test(file) ? javaScriptImports(file, text) : []),
     ...(isPython ? pythonImports(file, text, directories) : []),
   ];

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { Client } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
@@ -135,6 +135,48 @@ describe.skipIf(!toolchain.ok)("the MCP server", () => {
     const writingTools = tools.filter(({ annotations }) => annotations?.readOnlyHint !== true);
     expect(writingTools.map(({ name }) => name)).toEqual(["replay"]);
   }, 200_000);
+
+  it("tests the code as it is at each call", { tags: "nightly", timeout: 400_000 }, async () => {
+    const directory = createProject("desk", DESK);
+    const client = await connect(directory);
+    const code = readFileSync(path.join(directory, "desk.mjs"), "utf8");
+    const replayWith = async (file: string, text: string): Promise<unknown> => {
+      writeFileSync(path.join(directory, file), text);
+      const { data, isError } = await callTool(client, "replay");
+      return isError ? "error" : data["verdict"];
+    };
+    expect(await replayWith("desk.mjs", code)).toBe("conforms");
+    expect(await replayWith("desk.mjs", code.replace("shift", "pop"))).toBe("diverges");
+    expect(await replayWith("desk.mjs", "process.exit(0);\nexport class Desk {}")).toBe("error");
+    expect(await replayWith("desk.mjs", "export const { Desk } = await import(`./v${2}.mjs`);")).toBe(
+      "error",
+    );
+    expect(await replayWith("v2.mjs", code)).toBe("conforms");
+    expect(await replayWith("v2.mjs", code.replace("shift", "pop"))).toBe("diverges");
+  });
+
+  it("reloads the config file only if its code has changed", { tags: "nightly" }, async () => {
+    const directory = path.join(root, "reloaded");
+    cpSync(packageFile("docs", "example", "desk"), directory, { recursive: true });
+    const write = (file: string, text: string): void => writeFileSync(path.join(directory, file), text);
+    write(
+      "conformance.config.mjs",
+      `import fs from "node:fs";
+      import action from "./action.mjs";
+      fs.appendFileSync("loads", "x");
+      export default { spec: "Desk.tla", cfg: "Desk.cfg", traces: ["a.log"], fromLog: () => ({ action }) };`,
+    );
+    write("a.log", "one\n");
+    const client = await connect(directory);
+    const checkWith = async (file: string, text: string): Promise<readonly unknown[]> => {
+      write(file, text);
+      const { data } = await callTool(client, "check");
+      return [data["verdict"], readFileSync(path.join(directory, "loads"), "utf8").length];
+    };
+    expect(await checkWith("action.mjs", 'export default "Close";')).toEqual(["conforms", 1]);
+    expect(await checkWith("a.log", "two\n")).toEqual(["conforms", 1]);
+    expect(await checkWith("action.mjs", 'export default "Serve";')).toContain("diverges");
+  });
 
   it("explains what is wrong with an invalid call", async () => {
     const directory = createProject("desk", DESK);

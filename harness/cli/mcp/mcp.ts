@@ -16,6 +16,8 @@ import { reserveStdout } from "../session/reserveStdout.ts";
 import { createPaginator, type ToolResponse } from "./responses.ts";
 import { createRequestHandler, type RequestHandler } from "./requests.ts";
 import { createTools, type Tool } from "./tools.ts";
+import { serveTools, WORKER_ENV_VAR } from "./toolWorker.ts";
+import { createWorkers } from "./workers.ts";
 import { removeTemporary } from "../../tlc/removeTemporary.ts";
 
 /**
@@ -23,9 +25,23 @@ import { removeTemporary } from "../../tlc/removeTemporary.ts";
  * The project is fixed at startup, and no request can select another one.
  */
 export const mcp = async (options: CommonOptions, context: CommandContext): Promise<CommandResult> => {
-  const file = options.config ?? findConfig(process.cwd());
+  const startDirectory = process.cwd();
+  const file = options.config ?? findConfig(startDirectory);
   const resolvedOptions = { ...options, ...(file !== null && { config: path.resolve(file) }) };
   if (options.spec === undefined && file !== null) process.chdir(path.dirname(path.resolve(file)));
+  const serverDirectory = process.env[WORKER_ENV_VAR];
+  Reflect.deleteProperty(process.env, WORKER_ENV_VAR);
+  await (serverDirectory === undefined
+    ? serveClient(resolvedOptions, context, startDirectory)
+    : serveTools(resolvedOptions, context, serverDirectory));
+  return { json: { command: "mcp", verdict: null, errors: [], warnings: [] }, text: "", exitCode: 0 };
+};
+
+const serveClient = async (
+  options: CommonOptions,
+  context: CommandContext,
+  startDirectory: string,
+): Promise<void> => {
   const { write, restore: restoreStdout } = reserveStdout();
   const output = new Writable({ write: (chunk: Buffer, _, done) => void write(chunk, () => done()) });
   const shutdown = new AbortController();
@@ -34,7 +50,8 @@ export const mcp = async (options: CommonOptions, context: CommandContext): Prom
   // Use a temporary directory, so that requests leave no files in the project.
   const tempDirectory = mkdtempSync(path.join(os.tmpdir(), "tla-conformance-mcp-"));
   const root = process.cwd();
-  const tools = createTools(resolvedOptions, root, tempDirectory);
+  const workers = createWorkers(startDirectory, tempDirectory);
+  const tools = createTools(options, root, tempDirectory, workers.execute);
   const handleRequest = createRequestHandler({
     context: { env: context.env, signal },
     changedSince: async (time) =>
@@ -63,10 +80,9 @@ export const mcp = async (options: CommonOptions, context: CommandContext): Prom
   );
   if (!signal.aborted) await once(signal, "abort");
   await connection.close();
-  await tools.close();
+  await workers.close();
   restoreStdout();
   await removeTemporary(tempDirectory);
-  return { json: { command: "mcp", verdict: null, errors: [], warnings: [] }, text: "", exitCode: 0 };
 };
 
 const INSTRUCTIONS =

@@ -1,4 +1,4 @@
-import { statSync } from "node:fs";
+import { mkdirSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import * as z from "zod";
 import { findTraces } from "../../../traces/files/traceFile.ts";
@@ -27,6 +27,12 @@ export interface Tool {
   readonly runsProgram?: boolean;
   readonly handle: (args: ToolArguments, context: CommandContext) => Promise<ToolResponse>;
 }
+
+export type ToolExecutor = (
+  tool: Tool,
+  args: ToolArguments,
+  context: CommandContext,
+) => Promise<ToolResponse>;
 
 const INPUTS = {
   paths: z
@@ -80,14 +86,19 @@ const MAX_RETAINED_RUNS = 10;
 
 /**
  * Creates the tools for the project in `root`. They write to `tempDirectory`, unless the user has passed
- * `--out-dir`.
+ * `--out-dir`. `execute` runs a call when its turn has come, by default in this process.
  */
-export const createTools = (options: CommonOptions, root: string, tempDirectory: string) => {
-  const debuggerCache = createDebuggerCache(options, root, path.join(tempDirectory, "debug"));
+export const createTools = (
+  options: CommonOptions,
+  root: string,
+  tempDirectory: string,
+  execute: ToolExecutor = (tool, args, context) => tool.handle(args, context),
+) => {
+  const debuggerCache = createDebuggerCache(options, root, path.join(tempDirectory, `debug-${process.pid}`));
   const runCommand = createCommandRunner(options, root, tempDirectory);
   const traceTools = createTraceTools(runCommand, createEventInspector(debuggerCache, root));
   return {
-    all: [...serializeTools(traceTools), ...serializeTools(createModelTools(runCommand))],
+    all: [traceTools, createModelTools(runCommand)].flatMap((group) => serializeTools(group, execute)),
     close: debuggerCache.close,
   };
 };
@@ -100,7 +111,6 @@ type CommandRunner = ReturnType<typeof createCommandRunner>;
  */
 const createCommandRunner = (options: CommonOptions, root: string, tempDirectory: string) => {
   const onFiles = (files: readonly string[]): void => requireRealPathsInside(root, files);
-  let requestCount = 0;
   return async (
     { paths = [], cfg, merge, path: pathText }: ToolArguments,
     command: (paths: readonly string[], options: InputOptions) => Promise<CommandResult>,
@@ -111,11 +121,19 @@ const createCommandRunner = (options: CommonOptions, root: string, tempDirectory
       (file) => !isInside(tempDirectory, path.resolve(file)),
     );
     await requireInsideProject(root, paths.concat(cfg ?? [], pathFiles));
-    requestCount += 1;
+    const requestCount = claimRequestNumber(tempDirectory);
     const outDir = options.outDir ?? path.join(tempDirectory, String(requestCount));
     await removeTemporary(path.join(tempDirectory, String(requestCount - MAX_RETAINED_RUNS)));
     return toResponse(await command(paths, { ...options, outDir, cfg: cfg ?? options.cfg, merge, onFiles }));
   };
+};
+
+/** The numbers are kept as directories, so that they continue when a worker is replaced. */
+const claimRequestNumber = (tempDirectory: string): number => {
+  const names = tryOrNull(() => readdirSync(tempDirectory)) ?? [];
+  let number = Math.max(0, ...names.map(Number).filter(Number.isInteger)) + 1;
+  while (mkdirSync(path.join(tempDirectory, String(number)), { recursive: true }) === undefined) number += 1;
+  return number;
 };
 
 /** Returns a function that handles a request by opening the debugger at an event of a trace. */
@@ -174,12 +192,12 @@ const outsideProjectError = (file: string): Error =>
  * Serializes the calls to a group of tools, because TLC uses all the memory that it is allowed. Trace tools
  * and model tools are separate groups, so that validation does not wait for a slow model check.
  */
-const serializeTools = (tools: readonly Tool[]): readonly Tool[] => {
+const serializeTools = (tools: readonly Tool[], execute: ToolExecutor): readonly Tool[] => {
   const enqueue = createConcurrencyLimiter(1);
   return tools.map((tool) => ({
     ...tool,
     handle: async (args, context) => {
-      const result = await catchProblems(() => enqueue(() => tool.handle(args, context)));
+      const result = await catchProblems(() => enqueue(() => execute(tool, args, context)));
       return result.ok ? result.value : problemsToResponse(result.problems);
     },
   }));

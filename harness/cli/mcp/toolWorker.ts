@@ -1,0 +1,70 @@
+import { once } from "node:events";
+import { errorToString } from "../../text.ts";
+import type { CommandContext, CommonOptions } from "../session/options.ts";
+import { findWatchInputs } from "../watch/inputs.ts";
+import { listRequiredFiles, SCANNED_SOURCE } from "../watch/referencedFiles.ts";
+import type { ToolResponse } from "./responses.ts";
+import { createTools, type ToolArguments } from "./tools.ts";
+
+/** Marks a process as a worker of the server. Its value is the server's temporary directory. */
+export const WORKER_ENV_VAR = "TLA_CONFORMANCE_MCP_WORKER";
+
+export type ServerMessage =
+  | { readonly kind: "call"; readonly id: number; readonly name: string; readonly args: ToolArguments }
+  | { readonly kind: "cancel"; readonly id: number };
+
+export type WorkerMessage =
+  | { readonly kind: "loaded"; readonly files: readonly string[] }
+  | { readonly kind: "progress"; readonly id: number; readonly text: string }
+  | { readonly kind: "response"; readonly id: number; readonly response: ToolResponse };
+
+/** Executes the calls that the server forwards, until it disconnects. */
+export const serveTools = async (
+  options: CommonOptions,
+  { env }: CommandContext,
+  tempDirectory: string,
+): Promise<void> => {
+  const tools = createTools(options, process.cwd(), tempDirectory);
+  const shutdown = new AbortController();
+  const calls = new Map<number, { readonly controller: AbortController; readonly done: Promise<void> }>();
+  let scan: Promise<void> | undefined;
+  const execute = async (
+    { id, name, args }: Extract<ServerMessage, { kind: "call" }>,
+    signal: AbortSignal,
+  ): Promise<ToolResponse> => {
+    await (scan ??= reportUserCode(options));
+    const tool = tools.all.find((candidate) => candidate.name === name);
+    if (tool === undefined) throw new Error(`there is no tool ${name}`);
+    return tool.handle(args, { env, signal, progress: (text) => send({ kind: "progress", id, text }) });
+  };
+  process.on("message", (message: ServerMessage) => {
+    const { id } = message;
+    if (message.kind === "cancel") {
+      calls.get(id)?.controller.abort();
+      return;
+    }
+    const controller = new AbortController();
+    const done = execute(message, AbortSignal.any([controller.signal, shutdown.signal]))
+      .catch((error: unknown) => ({ text: errorToString(error), data: {}, isError: true }))
+      .then((response) => {
+        calls.delete(id);
+        send({ kind: "loaded", files: listRequiredFiles() });
+        send({ kind: "response", id, response });
+      });
+    calls.set(id, { controller, done });
+  });
+  if (process.connected) await once(process, "disconnect");
+  shutdown.abort();
+  await Promise.all([...calls.values()].map(({ done }) => done));
+  await tools.close();
+};
+
+/** Specs and traces are left out, because each call reads them again. */
+const reportUserCode = async (options: CommonOptions): Promise<void> => {
+  const inputs = await findWatchInputs(options, []);
+  const code = inputs.filter(({ location, isData }) => isData === true || SCANNED_SOURCE.test(location));
+  send({ kind: "loaded", files: code.map(({ location }) => location) });
+};
+
+/** The callback ignores the error of sending to a server that has disconnected. */
+const send = (message: WorkerMessage): void => void process.send?.(message, () => undefined);

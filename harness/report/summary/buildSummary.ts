@@ -7,7 +7,7 @@ import { untakenActionNames } from "../projectCoverage.ts";
 import { declaresNoTraces, type ProjectReport, type RunReport } from "../report.ts";
 import { describeMissingChecks } from "../text/modelText.ts";
 import { describeUnusedPatterns } from "../text/recordsText.ts";
-import { listCheckOutcomes, listUnreached, type CheckOutcome } from "./checkOutcomes.ts";
+import { isOnlyOutdated, listCheckOutcomes, listUnreached, type CheckOutcome } from "./checkOutcomes.ts";
 import type { SummaryLine, SummaryRow, SummaryTable } from "./summaryTable.ts";
 
 /** Summarizes a run, with a row for each system that says what was compared with its code, or which checks failed. */
@@ -63,6 +63,7 @@ const decideResult = (
   { stopped, hasErrors, selfTest }: ProjectReport,
   { errors, targets }: RunReport,
 ): SummaryRow["result"] => {
+  if (isOnlyOutdated(outcomes) && !hasErrors && !stopped) return "outdated";
   const verdict = overallVerdict(outcomes.map((outcome) => outcome.verdict ?? "inconclusive"));
   if (verdict !== null && verdict !== "conforms") return verdict;
   if (hasErrors) return "inconclusive";

@@ -1,20 +1,35 @@
 import { joinNames, pluralize } from "../../text.ts";
 import type { Verdict } from "../../verdict.ts";
-import { declaresNoTraces, survivingMutants, type ProjectReport } from "../report.ts";
+import { declaresNoTraces, survivingMutants, type ProjectReport, type RunReport } from "../report.ts";
 
 export interface CheckOutcome {
   /** Names the check, and for a failure also its extent. */
   readonly check: string;
   /** Null if the check ended with an error, which then determines the exit code. */
   readonly verdict: Verdict | null;
+  readonly outdated?: true | undefined;
 }
+
+/** Returns whether state counts are outdated, and every other check has passed. */
+export const isOnlyOutdated = (outcomes: readonly CheckOutcome[]): boolean =>
+  outcomes.some(({ outdated }) => outdated) &&
+  outcomes.every(({ verdict, outdated }) => outdated ?? verdict === "conforms");
+
+export const isOutdatedRun = ({ targets, errors, shard }: RunReport): boolean =>
+  errors.length === 0 &&
+  targets.every(({ stopped }) => !stopped) &&
+  isOnlyOutdated(targets.flatMap((project) => listCheckOutcomes(project, shard !== undefined)));
 
 /** Lists the outcomes that decide the verdict of a system. Its self-tests count only if they fail. */
 export const listCheckOutcomes = (project: ProjectReport, isShard: boolean): readonly CheckOutcome[] => {
   const { model, replays, simulations = [], regressions = [], failures } = project;
   const unreached = isShard ? [] : listUnreached(project);
   return [
-    ...model.models.map(({ name, verdict }) => ({ check: `model ${name}`, verdict })),
+    ...model.models.map(({ name, verdict, outdated }) => ({
+      check: `${outdated ? "state counts of " : ""}model ${name}`,
+      verdict,
+      outdated,
+    })),
     ...outcomeIf(failures.length > 0, "recording", "diverges"),
     ...traceOutcomes(project, isShard),
     ...outcomeIf(unreached.length > 0, `mustReach (${joinNames(unreached)})`, null),

@@ -12,7 +12,7 @@ export const SUMMARY_HEADINGS = ["project", "result", "actions", "compared with 
 export interface SummaryRow {
   readonly name: string;
   /** `no failure` replaces `conforms` in a run with errors, which may have prevented a check of this system. */
-  readonly result: Verdict | "no failure" | "stopped" | "not run";
+  readonly result: Verdict | "outdated" | "no failure" | "stopped" | "not run";
   /** How many actions were compared, such as `3 of 4`. */
   readonly actions: string;
   readonly lines: readonly SummaryLine[];

@@ -14,7 +14,7 @@ export const formatModelReport = displaying((report: ModelReport, verbose: boole
       ["model", "verdict", "generated", "distinct", "depth", "time"],
       ...report.models.map((model) => [
         model.name,
-        model.verdict ?? "not checked",
+        model.outdated ? "outdated" : (model.verdict ?? "not checked"),
         // In distributed mode, TLC does not report every statistic.
         model.generated || "-",
         model.distinct,

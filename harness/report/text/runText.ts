@@ -6,6 +6,7 @@ import { flattenLines, formatErrors } from "../lines.ts";
 import type { ProjectReport, RunReport } from "../report.ts";
 import { formatPassedTimelines } from "../runTimelines.ts";
 import { buildSummary } from "../summary/buildSummary.ts";
+import { isOutdatedRun } from "../summary/checkOutcomes.ts";
 import { describeUncheckedCode } from "../uncheckedCode.ts";
 import { formatRunDetails } from "./runDetailsText.ts";
 import { formatRunErrors } from "./runErrorText.ts";
@@ -92,7 +93,7 @@ const verdictLine = (report: RunReport, verbose: boolean): string => {
   const hidden = length === 0 ? "" : ` and ${pluralize(length, "acknowledged warning")}`;
   const showsHint = !verbose && (caveats.length === 0 || (length > 0 && verdict === "conforms"));
   return flattenLines(
-    `${result} in ${formatSeconds(durationMs)} (seed ${seed}, ${runDir})`,
+    `${isOutdatedRun(report) ? "outdated" : result} in ${formatSeconds(durationMs)} (seed ${seed}, ${runDir})`,
     caveats,
     showsHint && `--verbose adds details${hidden}`,
   ).join("; ");

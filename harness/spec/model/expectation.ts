@@ -28,6 +28,7 @@ interface ModelVerdict {
   /** Null if the model could not be checked. */
   readonly verdict: Verdict | null;
   readonly reason?: string;
+  readonly outdated?: true;
 }
 
 const divergesVerdict = (reason: string): ModelVerdict => ({ verdict: "diverges", reason });
@@ -81,5 +82,6 @@ const compareCompletedRun = (
   const isSame = (counts.generated ?? generated) === generated && counts.distinct === distinct;
   if (isSame && (counts.depth ?? Infinity) >= (depth ?? 0)) return { verdict: "conforms" };
   const minDepthText = depth === undefined ? "" : `, depth at least ${depth}`;
-  return divergesVerdict(`expected ${generated} generated, ${distinct} distinct${minDepthText}`);
+  const reason = `expected ${generated} generated, ${distinct} distinct${minDepthText}. No property is violated; if the spec was changed on purpose, update the outdated \`figures\` in the config file`;
+  return { ...divergesVerdict(reason), outdated: true };
 };

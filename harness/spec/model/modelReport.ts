@@ -8,6 +8,8 @@ export interface ModelResult {
   readonly spec: string;
   readonly cfg: string;
   readonly verdict: Verdict | null;
+  /** Set if the model diverges only because its state counts differ from `figures`. */
+  readonly outdated?: true | undefined;
   readonly generated: number;
   readonly distinct: number;
   readonly depth: number;

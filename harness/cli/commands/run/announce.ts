@@ -37,7 +37,8 @@ const describeFailure = (name: string, results: Results): string | undefined => 
     const example = groupByAction(cases)[0]?.cases[0] ?? cases.find(({ verdict }) => verdict === "diverges");
     return example && formatBriefly(example);
   }
-  const failedModel = model?.models.find(({ verdict }) => verdict === "diverges");
+  // Outdated state counts would take the place of a later, real failure.
+  const failedModel = model?.models.find(({ verdict, outdated }) => verdict === "diverges" && !outdated);
   if (failedModel !== undefined) return `model ${failedModel.name} does not have the expected result`;
   // The codes of limits begin with INC, and a limit is no failure.
   const error = problems.find(({ code }) => !code.startsWith("INC"));

@@ -1,8 +1,9 @@
 import { encodeTrace } from "../../traces/format/encode.ts";
 import type { TraceEvent, TraceHeader } from "../../traces/format/traceTypes.ts";
+import { editedExamples } from "./editedExamples.ts";
 import { eventAt, renumber, type Edit } from "./edits.ts";
 import type { InvalidExample } from "./invalidExample.ts";
-import { INVALID_EXAMPLES } from "./invalidExamples.ts";
+import { mutantExamples } from "./mutantExamples.ts";
 import { recordSource } from "./source.ts";
 import { VALID_EXAMPLES, type ValidExample } from "./validExamples.ts";
 
@@ -19,7 +20,7 @@ export interface ExampleFile {
  */
 export const exampleFiles = (): readonly ExampleFile[] => [
   ...VALID_EXAMPLES.map(validFile),
-  ...INVALID_EXAMPLES.map(invalidFile),
+  ...[...mutantExamples(), ...editedExamples].map(invalidFile),
 ];
 
 const validFile = ({ name, purpose, source, edit }: ValidExample): ExampleFile => {

@@ -2,8 +2,8 @@ import type { Edit } from "./edits.ts";
 import type { Source } from "./source.ts";
 
 /**
- * A negative trace, which must be rejected because of one error. The error's location is written down in
- * advance and confirmed by TLC, not computed. All examples have three nodes, because each other cluster size
+ * A negative trace, which must be rejected because of one error. The error's location is determined without
+ * the tool, and confirmed by TLC. All examples have three nodes, because each other cluster size
  * would add a TLC run to every check of the directory.
  */
 export interface InvalidExample {

@@ -23,12 +23,9 @@ describe("the traces in traces/deviations", () => {
     expect(committedFiles.toSorted()).toEqual(files.map(({ path }) => path).toSorted());
   });
 
-  test.each(files)(
-    "$path is up to date (regenerate with npx tsx scripts/examples/recordDeviations.ts)",
-    ({ path, text }) => {
-      expect(readFileSync(packageFile(...path.split("/")), "utf8")).toBe(text);
-    },
-  );
+  test.each(files)("$path is not outdated (regenerate with npm run conformance:update)", ({ path, text }) => {
+    expect(readFileSync(packageFile(...path.split("/")), "utf8")).toBe(text);
+  });
 
   test("cover every topic of the comparison and every scenario file, and have unique ids", () => {
     expect([...new Set(DIFFERENCE_ROWS.map(({ topic }) => topic))].toSorted()).toEqual(

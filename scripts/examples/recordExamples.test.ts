@@ -28,7 +28,7 @@ describe("the example traces", () => {
   });
 
   test.each(files)(
-    "$path is up to date (regenerate with npx tsx scripts/examples/recordExamples.ts)",
+    "$path is not outdated (regenerate with npm run conformance:update)",
     ({ path: name, text }) => {
       expect(readFileSync(packageFile(...name.split("/")), "utf8")).toBe(text);
     },

@@ -1,0 +1,64 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import type { RunReport } from "../../harness/report/report.ts";
+
+export const CLI = path.resolve(import.meta.dirname, "../../dist/cli.js");
+
+const SIGNALS = ["SIGINT", "SIGTERM"] as const;
+
+interface NodeOptions {
+  readonly capturesOutput?: boolean;
+  readonly cwd?: string;
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+/** Runs Node and forwards interrupts to it, so that it can report its results so far. */
+export const runNode = async (
+  args: readonly string[],
+  { capturesOutput = false, cwd, env }: NodeOptions = {},
+): Promise<{ readonly exitCode: number; readonly output: string }> => {
+  const child = spawn(process.execPath, args, {
+    cwd,
+    env: { ...process.env, ...env },
+    stdio: ["inherit", capturesOutput ? "pipe" : "inherit", "inherit"],
+  });
+  let output = "";
+  child.stdout?.setEncoding("utf8").on("data", (text: string) => (output += text));
+  // On Windows, the console interrupts the child too, and `kill` would end it at once.
+  const forward = (signal: NodeJS.Signals): boolean => process.platform !== "win32" && child.kill(signal);
+  for (const signal of SIGNALS) process.on(signal, forward);
+  await once(child, "close");
+  for (const signal of SIGNALS) process.off(signal, forward);
+  return { exitCode: child.exitCode ?? 128 + os.constants.signals[child.signalCode ?? "SIGKILL"], output };
+};
+
+export const withTemporaryDirectory = async <T>(use: (directory: string) => Promise<T>): Promise<T> => {
+  const directory = mkdtempSync(path.join(os.tmpdir(), "conformance-job-"));
+  return use(directory).finally(() => rmSync(directory, { recursive: true, force: true }));
+};
+
+export interface Job {
+  readonly exitCode: number;
+  /** Absent if the job could not start. */
+  readonly report: RunReport | undefined;
+  /** What `run` would have printed. */
+  readonly text: string;
+}
+
+/** Runs `tla-conformance run`, and shows only its progress. */
+export const runJob = (args: readonly string[]): Promise<Job> =>
+  withTemporaryDirectory(async (directory) => {
+    const file = path.join(directory, "report.txt");
+    const { exitCode, output } = await runNode([CLI, "run", "--json", `--reporter=text=${file}`, ...args], {
+      capturesOutput: true,
+    });
+    if (!existsSync(file) || output === "") return { exitCode, report: undefined, text: "" };
+    const json = JSON.parse(output) as Partial<RunReport>;
+    const page = json.runDir === undefined ? "" : path.join(json.runDir, "report.html");
+    const link = existsSync(page) ? `report: ${page} (open it with npx tla-conformance show)\n` : "";
+    const report = json.targets === undefined ? undefined : (json as RunReport);
+    return { exitCode, report, text: readFileSync(file, "utf8") + link };
+  });

@@ -1,0 +1,89 @@
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { Command } from "commander";
+import { packageFile } from "../../harness/files.ts";
+import { isOutdatedRun } from "../../harness/report/summary/checkOutcomes.ts";
+import { CLI, runJob, runNode } from "./cli.ts";
+import { formatChanges, formatRecordingError, outdatedModels } from "./diagnose.ts";
+import { withStateCounts } from "./stateCounts.ts";
+import { findChangedTraces, readTraces, recordValidTraces, writeTraces } from "./storedTraces.ts";
+
+const CONFIG = packageFile("conformance.config.js");
+const SUITES = packageFile("impl", "systems", "suites");
+
+/** These tests write the expected outputs. The others show which handwritten expectations the change affects. */
+const TESTS = [
+  packageFile("node_modules", "vitest", "vitest.mjs"),
+  "run",
+  "--project=unit",
+  "impl/",
+  "scripts/examples/",
+];
+
+const update = async ({ all = false }: { readonly all?: boolean }): Promise<number> => {
+  const changes = await updateTracesAndCounts(all);
+  if (changes === undefined) {
+    console.log("Nothing was rewritten, because outdated files do not explain the failure above.");
+    return 1;
+  }
+  const suitesCode = await regenerateSuites();
+  if (suitesCode !== 0) return suitesCode;
+  const tests = await runNode(TESTS, { env: { UPDATE_GOLDEN: "1" } });
+  console.log("The specs and the code agree. Review these results with `git diff`:");
+  console.log(
+    [...changes, "  the generated suites and the expected outputs, if they have changed"].join("\n"),
+  );
+  if (!all)
+    console.log("The slow models were not checked. To include them: npm run conformance:update -- --all");
+  if (tests.exitCode !== 0)
+    console.log("Some tests above fail. Their expectations are not generated, so fix the code or edit them.");
+  return tests.exitCode;
+};
+
+/** Returns the changes. Makes none unless the job passes with the new traces, apart from its state counts. */
+const updateTracesAndCounts = async (all: boolean): Promise<readonly string[] | undefined> => {
+  const traces = await recordValidTraces().catch((error: unknown) =>
+    console.log(formatRecordingError(error)),
+  );
+  if (traces === undefined) return undefined;
+  const changed = findChangedTraces(traces);
+  let tracesToKeep = readTraces();
+  try {
+    // The old traces may use names that the spec no longer has, which would prevent other checks.
+    writeTraces(traces);
+    // With several workers, TLC may report too great a depth.
+    const { exitCode, report, text } = await runJob(["--jobs=1", ...(all ? ["--all"] : [])]);
+    if (report === undefined || (exitCode !== 0 && !isOutdatedRun(report))) {
+      console.log(text);
+      return undefined;
+    }
+    const models = outdatedModels(report);
+    writeFileSync(CONFIG, models.reduce(withStateCounts, readFileSync(CONFIG, "utf8")));
+    tracesToKeep = traces;
+    return formatChanges(models, changed);
+  } finally {
+    writeTraces(tracesToKeep);
+  }
+};
+
+/** Runs the command in the header of each suite. */
+const regenerateSuites = async (): Promise<number> => {
+  for (const name of readdirSync(SUITES).filter((file) => file.endsWith(".suite.txt"))) {
+    const args = /^command "npx tla-conformance (.*)"$/mu.exec(
+      readFileSync(path.join(SUITES, name), "utf8"),
+    )?.[1];
+    if (args === undefined) throw new Error(`${name} has no command in its header`);
+    const { exitCode } = await runNode([CLI, ...args.split(" "), "--out-dir", packageFile("runs")], {
+      cwd: SUITES,
+    });
+    if (exitCode !== 0) return exitCode;
+  }
+  return 0;
+};
+
+const command = new Command("npm run conformance:update --")
+  .description(
+    "If the specs and the code agree, rewrites state counts, stored traces, suites and expected outputs.",
+  )
+  .option("--all", "also check the slow models and projects");
+process.exitCode = await update(command.parse().opts());

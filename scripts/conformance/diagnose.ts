@@ -13,7 +13,10 @@ import { findChangedTraces, recordValidTraces, TRACE_DIRECTORIES } from "./store
 export const diagnose = async (report: RunReport, text: string, update: string): Promise<string> => {
   if (report.errors.some(({ file }) => file !== undefined && isStored(file)))
     return `${text}If the stored traces are outdated, run: ${update}\n`;
-  if (!failsOnlyOnStoredResults(report)) return text;
+  if (!failsOnlyOnStoredResults(report))
+    return outdatedModels(report).length === 0
+      ? text
+      : `${text}Fix the other failures first. Then rewrite the outdated results with: ${update}\n`;
   try {
     const changes = formatChanges(outdatedModels(report), findChangedTraces(await recordValidTraces()));
     if (changes.length === 0) return text;

@@ -25,6 +25,12 @@ const SPEC_RULE: Edit = [
   "WouldVote(i, j) ==\n    /\\ state[i] # Candidate\n",
 ];
 
+const PUBLISHED_RULE: Edit = [
+  "spec/published/BlazingMQLeaderElection.tla",
+  "/\\ Reply(Message(ScoutingResponse",
+  "/\\ state[i] # Candidate\n        /\\ Reply(Message(ScoutingResponse",
+];
+
 const copyRepository = (name: string) => {
   const cwd = path.join(root, name);
   const directories = ["dist", "docs", "harness", "impl", "languages", "scripts", "spec", "traces"];
@@ -90,7 +96,7 @@ it("any command rebuilds the recorders, the node programs and the broker config"
   expect(await record()).toContain('"mterm":4321');
 });
 
-it("a new rule is accepted only if both the spec and the code have it", { timeout: TIMEOUT_MS }, async () => {
+it("a new rule is accepted only if both specs and the code have it", { timeout: TIMEOUT_MS }, async () => {
   const { cwd, read, edit, start } = copyRepository("update");
   const stored = (): readonly string[] =>
     globSync(["conformance.config.js", "{impl,traces}/**/*.{ndjson,expected,txt}"], { cwd }).sort().map(read);
@@ -98,9 +104,10 @@ it("a new rule is accepted only if both the spec and the code have it", { timeou
   const before = stored();
   edit(SPEC_RULE);
   expect((await runJob()).stdout).toMatch(/^diverges in/mu);
+  edit(CODE_RULE);
   expect((await start("scripts/conformance/update.ts")).stdout).toContain("Nothing was rewritten");
   expect(stored()).toEqual(before);
-  edit(CODE_RULE);
+  edit(PUBLISHED_RULE);
   const outdated = await runJob();
   expect(outdated.stdout).toMatch(/^outdated:[^]*npm run conformance:update/u);
   expect(outdated.exitCode).toBe(1);

@@ -1,9 +1,10 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { globSync } from "tinyglobby";
-import { packageRoot } from "../../harness/files.ts";
+import type { SystemConfig } from "tla-conformance";
+import { packageFile, packageRoot } from "../../harness/files.ts";
 import type { ExampleFile } from "../examples/exampleFiles.ts";
-import { CLI, runNode } from "./cli.ts";
+import { runJob } from "./cli.ts";
 
 /** The directories that contain only generated traces, each with the project that validates them. */
 export const TRACE_DIRECTORIES = {
@@ -21,17 +22,28 @@ export const recordValidTraces = async (): Promise<readonly ExampleFile[]> => {
   // The files are kept, because a failure refers to them.
   const root = path.join("runs", "recorded-again");
   writeTraces(traces, root);
-  for (const project of new Set(Object.values(TRACE_DIRECTORIES))) {
-    const directories = Object.entries(TRACE_DIRECTORIES).flatMap(([directory, owner]) =>
-      owner === project ? path.join(root, directory) : [],
-    );
-    const { exitCode, output } = await runNode([CLI, "check", ...directories, "--project", project], {
-      capturesOutput: true,
-    });
-    if (exitCode !== 0) throw new Error(output);
-  }
+  const config = path.join(root, "conformance.config.json");
+  writeFileSync(config, JSON.stringify({ projects: ["election", "published"].map(toProject) }));
+  // Unlike `check`, `run` passes if the negative traces are rejected as their headers expect.
+  const { exitCode, text } = await runJob(["--config", config, "--no-mutation"]);
+  if (exitCode !== 0) throw new Error(text);
   return traces;
 };
+
+const toProject = (name: string): SystemConfig & { readonly name: string } => ({
+  name: `${name}/examples`,
+  spec: packageFile("spec", name, "BlazingMQLeaderElection.tla"),
+  cfg: packageFile("spec", name, "trace.cfg"),
+  traces: Object.entries(TRACE_DIRECTORIES).flatMap(([directory, owner]) =>
+    owner === name ? directory : [],
+  ),
+  models: {},
+  code: [],
+  acknowledge: ["VAC002", "VAC003", "VAC004", "VAC005"].map((code) => ({
+    code,
+    reason: "These are only examples.",
+  })),
+});
 
 export const readTraces = (root = packageRoot()): readonly ExampleFile[] =>
   globSync(Object.keys(TRACE_DIRECTORIES), { cwd: root }).map((name) => ({

@@ -107,11 +107,11 @@ module.exports = {
     {
       name: "child-processes-are-restricted",
       comment:
-        "Only these modules start processes: Java, drivers and their builds, record commands, --watch, Git, lsof, the search for an installed client, the gateways of clusters, and the build, test and benchmark scripts.",
+        "Only these modules start processes: Java, drivers and their builds, record commands, --watch, mcp, Git, lsof, the search for an installed client, the gateways of clusters, and the build, test and benchmark scripts.",
       severity: "error",
       from: {
         pathNot:
-          "^(harness/tlc/|harness/cli/(program/watch|drift/git|session/runShellCommand)\\.ts|traces/recorder/openFiles\\.ts|harness/replay/driverFile/spawnGuarded\\.ts|harness/cluster/(gateway|fixtures/namespaces)\\.ts|languages/java/buildDriver\\.ts|languages/(go|python)/existingClient\\.ts|impl/systems/fixtures/|harness/oracles/metamorphic/fixtures/roundTrip/readers\\.ts|scripts/(bench/bugs/search\\.ts|bench/mutants/workspace\\.ts|build\\.js|executable\\.js|testSetup/build\\.ts|ownJar\\.ts|(e2e|windows)/fixtures/|compatibility/workspace\\.ts)|.*\\.test\\.ts)",
+          "^(harness/tlc/|harness/cli/(program/watch|mcp/workers|drift/git|session/runShellCommand)\\.ts|traces/recorder/openFiles\\.ts|harness/replay/driverFile/spawnGuarded\\.ts|harness/cluster/(gateway|fixtures/namespaces)\\.ts|languages/java/buildDriver\\.ts|languages/(go|python)/existingClient\\.ts|impl/systems/fixtures/|harness/oracles/metamorphic/fixtures/roundTrip/readers\\.ts|scripts/(bench/bugs/search\\.ts|bench/mutants/workspace\\.ts|build\\.js|executable\\.js|testSetup/build\\.ts|ownJar\\.ts|(e2e|windows)/fixtures/|conformance/cli\\.ts|compatibility/workspace\\.ts)|.*\\.test\\.ts)",
       },
       to: { path: "(^|/)execa|^(node:)?child_process$", dependencyTypesNot: ["type-only"] },
     },

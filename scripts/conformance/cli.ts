@@ -1,8 +1,7 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
+import { execa } from "execa";
 import type { RunReport } from "../../harness/report/report.ts";
 
 export const CLI = path.resolve(import.meta.dirname, "../../dist/cli.js");
@@ -20,19 +19,20 @@ export const runNode = async (
   args: readonly string[],
   { capturesOutput = false, cwd, env }: NodeOptions = {},
 ): Promise<{ readonly exitCode: number; readonly output: string }> => {
-  const child = spawn(process.execPath, args, {
+  const child = execa(process.execPath, args, {
     cwd,
-    env: { ...process.env, ...env },
+    env,
+    reject: false,
+    forceKillAfterDelay: false,
+    maxBuffer: Infinity,
     stdio: ["inherit", capturesOutput ? "pipe" : "inherit", "inherit"],
   });
-  let output = "";
-  child.stdout?.setEncoding("utf8").on("data", (text: string) => (output += text));
   // On Windows, the console interrupts the child too, and `kill` would end it at once.
   const forward = (signal: NodeJS.Signals): boolean => process.platform !== "win32" && child.kill(signal);
   for (const signal of SIGNALS) process.on(signal, forward);
-  await once(child, "close");
+  const { exitCode, signal: fatalSignal = "SIGKILL", stdout = "" } = await child;
   for (const signal of SIGNALS) process.off(signal, forward);
-  return { exitCode: child.exitCode ?? 128 + os.constants.signals[child.signalCode ?? "SIGKILL"], output };
+  return { exitCode: exitCode ?? 128 + os.constants.signals[fatalSignal], output: stdout };
 };
 
 export const withTemporaryDirectory = async <T>(use: (directory: string) => Promise<T>): Promise<T> => {

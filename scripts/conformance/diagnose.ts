@@ -21,7 +21,7 @@ export const diagnose = async (report: RunReport, text: string, update: string):
     const changes = formatChanges(outdatedModels(report), findChangedTraces(await recordValidTraces()));
     if (changes.length === 0) return text;
     return [
-      "outdated: the specs and the code agree, but these stored results no longer match them:",
+      "outdated: the specs and the code agree in the checks that ran, but these stored results no longer match:",
       ...changes,
       `If the change is intended, run \`${update}\` and review the diff.\n`,
     ].join("\n");

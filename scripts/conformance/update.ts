@@ -11,14 +11,13 @@ import { findChangedTraces, readTraces, recordValidTraces, writeTraces } from ".
 const CONFIG = packageFile("conformance.config.js");
 const SUITES = packageFile("impl", "systems", "suites");
 
-/** These tests write the expected outputs. The others show which handwritten expectations the change affects. */
-const TESTS = [
-  packageFile("node_modules", "vitest", "vitest.mjs"),
-  "run",
-  "--project=unit",
-  "impl/",
-  "scripts/examples/",
-];
+const BROKER_LOGS = packageFile("docs", "example", "brokers");
+
+/** Some tests write expected outputs. The others show which stated expectations the change contradicts. */
+const runUpdatingTests = (...filters: readonly string[]): ReturnType<typeof runNode> =>
+  runNode([packageFile("node_modules", "vitest", "vitest.mjs"), "run", "--project=unit", ...filters], {
+    env: { UPDATE_GOLDEN: "1" },
+  });
 
 const update = async ({ all = false }: { readonly all?: boolean }): Promise<number> => {
   const changes = await updateTracesAndCounts(all);
@@ -28,7 +27,7 @@ const update = async ({ all = false }: { readonly all?: boolean }): Promise<numb
   }
   const suitesCode = await regenerateSuites();
   if (suitesCode !== 0) return suitesCode;
-  const tests = await runNode(TESTS, { env: { UPDATE_GOLDEN: "1" } });
+  const tests = await runUpdatingTests("impl/", "scripts/examples/");
   console.log("The specs and the code agree. Review these results with `git diff`:");
   console.log(
     [...changes, "  the generated suites and the expected outputs, if they have changed"].join("\n"),
@@ -47,10 +46,17 @@ const updateTracesAndCounts = async (all: boolean): Promise<readonly string[] | 
   );
   if (traces === undefined) return undefined;
   const changed = findChangedTraces(traces);
-  let tracesToKeep = readTraces();
+  const oldTraces = readTraces();
+  const oldLogs = readdirSync(BROKER_LOGS)
+    .map((name) => path.join(BROKER_LOGS, name))
+    .map((file) => ({ file, bytes: readFileSync(file) }));
+  let isAccepted = false;
   try {
     // The old traces may use names that the spec no longer has, which would prevent other checks.
     writeTraces(traces);
+    // The slow projects validate the logs that this test writes.
+    if (all && (await runUpdatingTests("broker/renderLogs", "-t", "docs/example/brokers")).exitCode !== 0)
+      return undefined;
     // With several workers, TLC may report too great a depth.
     const { exitCode, report, text } = await runJob(["--jobs=1", ...(all ? ["--all"] : [])]);
     if (report === undefined || (exitCode !== 0 && !isOutdatedRun(report))) {
@@ -59,10 +65,13 @@ const updateTracesAndCounts = async (all: boolean): Promise<readonly string[] | 
     }
     const models = outdatedModels(report);
     writeFileSync(CONFIG, models.reduce(withStateCounts, readFileSync(CONFIG, "utf8")));
-    tracesToKeep = traces;
+    isAccepted = true;
     return formatChanges(models, changed);
   } finally {
-    writeTraces(tracesToKeep);
+    if (!isAccepted) {
+      writeTraces(oldTraces);
+      for (const { file, bytes } of oldLogs) writeFileSync(file, bytes);
+    }
   }
 };
 

@@ -59,7 +59,9 @@ class Worker {
   #callCount = 0;
 
   constructor(cwd: string, tempDirectory: string) {
-    this.#child = execaNode(process.argv[1] ?? "", process.argv.slice(2), {
+    // oxlint-disable-next-line no-restricted-properties -- The command line is repeated, not parsed.
+    const [, script = "", ...args] = process.argv;
+    this.#child = execaNode(script, args, {
       cwd,
       env: { [WORKER_ENV_VAR]: tempDirectory },
       // The server's stdin and stdout carry the protocol.

@@ -100,7 +100,13 @@ it("a new rule is accepted only if both specs and the code have it", { timeout: 
   const { cwd, read, edit, start } = copyRepository("update");
   const stored = (): readonly string[] =>
     globSync(["conformance.config.js", "{impl,traces}/**/*.{ndjson,expected,txt}"], { cwd }).sort().map(read);
-  const runJob = () => start("scripts/conformance/run.ts", "--project=election", "--no-mutation");
+  const runJob = () =>
+    start(
+      "node_modules/jiti/lib/jiti-cli.mjs",
+      "scripts/conformance/run.ts",
+      "--project=election",
+      "--no-mutation",
+    );
   const before = stored();
   edit(SPEC_RULE);
   expect((await runJob()).stdout).toMatch(/^diverges in/mu);

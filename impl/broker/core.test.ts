@@ -1,7 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { MAX_TERM } from "../election/core.ts";
-import { appendRecord } from "../ledger/log.ts";
-import { broker, decodeLedgerMessage } from "./core.ts";
+import { appendRecord, toRecord } from "../ledger/log.ts";
+import { toQueues } from "../ledger/queues.ts";
+import { decodeLedgerMessage } from "./codec.ts";
+import { broker } from "./core.ts";
 import { createBrokerDisk } from "./simulate.ts";
 
 // Tests what no run of correct nodes shows: the rejection of malformed messages, the limits, and the defaults.
@@ -11,9 +13,15 @@ const partitions = [
   { primary: "S1", lease: 1 },
   { primary: null, lease: 0 },
 ];
-const state = { queues: { orders: apps, mails: [] }, partitions };
+const state = {
+  queues: [
+    ["mails", []],
+    ["orders", apps],
+  ],
+  partitions,
+};
 const update = (advisory: object) => ({ kind: "Update", lsn, advisory });
-const snapshot = (queues: object) => ({
+const snapshot = (queues: unknown) => ({
   kind: "Snapshot",
   lsn,
   advisory: { kind: "snapshot", state: { queues, partitions } },
@@ -68,15 +76,13 @@ describe("decoding a ledger message", () => {
     expect(decodeLedgerMessage(message)).toBe(error);
   });
 
-  const names = (length: number) => Array.from({ length }, (_, index) => `n${index}`);
+  test("accepts names of at most 256 characters", () => {
+    expect(decodeLedgerMessage(snapshot([["q".repeat(256), []]]))).toMatchObject({ kind: "Snapshot" });
+    expect(decodeLedgerMessage(snapshot([["q".repeat(257), []]]))).toBe("badValue");
+  });
 
-  test.each<[number, string, (size: number) => object]>([
-    [256, "characters", (size) => snapshot({ ["q".repeat(size)]: [] })],
-    [10_000, "apps", (size) => snapshot({ orders: names(size) })],
-    [10_000, "queues", (size) => snapshot(Object.fromEntries(names(size).map((name) => [name, []])))],
-  ])("accepts at most %i %s", (limit, _, create) => {
-    expect(decodeLedgerMessage(create(limit))).toMatchObject({ kind: "Snapshot" });
-    expect(decodeLedgerMessage(create(limit + 1))).toBe("badValue");
+  test.each(["b a", "a a"])("rejects the queues %s, which a binary search would miss", (names) => {
+    expect(decodeLedgerMessage(snapshot(names.split(" ").map((name) => [name, []])))).toBe("badValue");
   });
 });
 
@@ -87,9 +93,15 @@ test("the ledger's timeouts are BlazingMQ's by default", () => {
   expect(broker.timer("WATCHDOG", disk).delay).toEqual({ min: 300_000, max: 300_000 });
 });
 
-test("the summary of a node omits only its earlier records", () => {
-  const log = appendRecord(disk.log, { kind: "Commit", lsn: [1, 2], committed: [1, 1] });
-  const create = (own: typeof log) =>
-    broker.create({ self: "S1", nodes: ["S1"], peers: [] }, { ...disk, log: own });
-  expect(broker.summary?.(create(log))).toEqual(create({ ...log, previous: null }));
+test.each([
+  [20, 0],
+  [21, 1],
+  [1000, 980],
+])("the summary of a node with %i queues omits %i", (length, omittedQueues) => {
+  const memory = { queues: toQueues(Array.from({ length }, (_, index) => [`q${index}`, []])), partitions };
+  const log = appendRecord(disk.log, toRecord([1, 2], { kind: "snapshot", state: memory }));
+  const { elector, ledger } = broker.create({ self: "S1", nodes: ["S1"], peers: [] }, { ...disk, log });
+  const summary = broker.summary?.({ elector, ledger: { ...ledger, memory } });
+  expect(summary).toMatchObject({ elector, omittedQueues, ledger: { log: { lsn: [1, 2] } } });
+  expect(JSON.stringify(summary).match(/"q\d+"/gu)).toHaveLength(20);
 });

@@ -1,12 +1,10 @@
 import type { Core, CoreEvent, CoreTypes, DecodeError, OutgoingMessage, Tasks } from "../cluster/core.ts";
-import { hasOnlyKeys, isObject } from "../cluster/tcp/channel.ts";
 import type * as cluster from "../cluster/world.ts";
 import type { InFlight as AnyInFlight, Transition } from "../cluster/world.ts";
 import {
   decodeMessage,
   election,
   type InFlight,
-  MAX_TERM,
   type Transition as ElectionTransition,
   type World,
 } from "../election/core.ts";
@@ -34,6 +32,8 @@ import type {
   LedgerTimer,
   Log,
 } from "../ledger/types.ts";
+import { decodeLedgerMessage } from "./codec.ts";
+import { admitRequest, isFileFull } from "./limits.ts";
 
 /** The types of a complete node: an elector, and a ledger that the elector notifies of leader changes. */
 export interface Broker extends CoreTypes {
@@ -49,6 +49,8 @@ export interface Broker extends CoreTypes {
 export interface BrokerState {
   readonly elector: ElectorState;
   readonly ledger: LedgerState;
+  /** In a summary, the number of committed queues that are not listed. */
+  readonly omittedQueues?: number;
 }
 
 /** One step of a node, as actions of the election spec and the ledger spec. */
@@ -87,7 +89,7 @@ export const createBrokerCore = (ledgerStep: LedgerStepFunction): Core<Broker> =
   step: ({ elector, ledger }, { event, now }) => {
     const { elector: electorEvent, ledger: ledgerEvents } = splitEvent(event);
     const ledgerRunner = createLedgerRunner(ledger, ledgerStep);
-    if (ledger.log.records >= MAX_RECORDS_PER_FILE) ledgerRunner.handle({ kind: "rollover" });
+    if (isFileFull(ledger.log)) ledgerRunner.handle({ kind: "rollover" });
     for (const ledgerEvent of ledgerEvents) ledgerRunner.handle(ledgerEvent);
     // Setting the quorum to its current value is a no-op.
     const isSameQuorum = event.kind === "setQuorum" && event.quorum === elector.quorum;
@@ -137,19 +139,31 @@ export const createBrokerCore = (ledgerStep: LedgerStepFunction): Core<Broker> =
     isLedgerTimer(timer)
       ? { delay: { min: timeouts[timer], max: timeouts[timer] }, isRecurring: false }
       : election.timer(timer, { config, term: 0, memory: "ledger" }),
-  // Earlier records are already in the ledger file, so the summary omits them.
-  summary: ({ elector, ledger }) => ({
-    elector,
-    ledger: { ...ledger, log: { ...ledger.log, previous: null } },
-  }),
+  admit: ({ ledger }, request) => admitRequest(ledger, request),
+  summary: summarize,
   decode: (message): Broker["message"] | DecodeError => {
     const decoded = decodeLedgerMessage(message);
     return decoded === "unknownKind" ? decodeMessage(message) : decoded;
   },
 });
 
-/** The number of records at which the ledger rolls over to a new file. BlazingMQ's limit is 64 MiB. */
-export const MAX_RECORDS_PER_FILE = 50_000;
+const SUMMARY_QUEUES = 20;
+
+/** Omits everything that grows with the ledger, except the first committed queues. */
+const summarize = ({ elector, ledger }: BrokerState): BrokerState => {
+  const { log, memory } = ledger;
+  return {
+    elector,
+    ledger: {
+      ...ledger,
+      uncommitted: [],
+      gated: [],
+      memory: { ...memory, queues: memory.queues.slice(0, SUMMARY_QUEUES) },
+      log: { ...log, last: null, state: { ...log.state, queues: [] } },
+    },
+    omittedQueues: Math.max(0, memory.queues.length - SUMMARY_QUEUES),
+  };
+};
 
 export const broker: Core<Broker> = createBrokerCore(stepLedger);
 
@@ -238,82 +252,6 @@ const toBrokerAction = (
   const first = elector ?? ledger[0]?.action;
   return first === undefined ? null : { name: first.name, args: first.args, elector, ledger };
 };
-
-/**
- * Decodes a ledger message from the network, or returns the reason it is invalid. Unknown fields are errors.
- */
-export const decodeLedgerMessage = (message: unknown): LedgerMessage | DecodeError => {
-  if (!isObject(message) || typeof message["kind"] !== "string") return "malformed";
-  const { kind } = message;
-  if (!isKind(kind)) return "unknownKind";
-  const fields = Object.entries(FIELD_VALIDATORS[kind]);
-  if (!hasOnlyKeys(message, ["kind", ...fields.map(([name]) => name)])) return "malformed";
-  // The cast is safe because every field of this message kind has been validated.
-  return fields.every(([name, isValid]) => isValid(message[name])) ? (message as LedgerMessage) : "badValue";
-};
-
-type Validator = (value: unknown) => boolean;
-
-/** Longer lists and names are rejected, so that a single message cannot exhaust memory. */
-const MAX_LIST_LENGTH = 10_000;
-const MAX_NAME_LENGTH = 256;
-
-const isCount: Validator = (value) =>
-  Number.isInteger(value) && Number(value) >= 0 && Number(value) <= MAX_TERM;
-const isFlag: Validator = (value) => typeof value === "boolean";
-const isName: Validator = (value) => typeof value === "string" && value.length <= MAX_NAME_LENGTH;
-
-const isList =
-  (isValid: Validator): Validator =>
-  (value) =>
-    Array.isArray(value) && value.length <= MAX_LIST_LENGTH && value.every(isValid);
-
-const isRecordOf =
-  (fields: Readonly<Record<string, Validator>>): Validator =>
-  (value) =>
-    isObject(value) &&
-    hasOnlyKeys(value, Object.keys(fields)) &&
-    Object.entries(fields).every(([name, isValid]) => isValid(value[name]));
-
-const isLsn: Validator = (value) => Array.isArray(value) && value.length === 2 && value.every(isCount);
-
-const isApps = isList(isName);
-
-const isQueues: Validator = (value) =>
-  isObject(value) &&
-  Object.keys(value).length <= MAX_LIST_LENGTH &&
-  Object.entries(value).every(([name, apps]) => isName(name) && isApps(apps));
-
-const isPartitions = isList(
-  isRecordOf({ primary: (value) => value === null || isName(value), lease: isCount }),
-);
-
-const isState = isRecordOf({ queues: isQueues, partitions: isPartitions });
-
-const isSnapshot = isRecordOf({ kind: (value) => value === "snapshot", state: isState });
-
-const UPDATE_VALIDATORS: readonly Validator[] = [
-  isRecordOf({ kind: (value) => value === "queue", queue: isName, apps: isApps }),
-  isRecordOf({ kind: (value) => value === "unassign", queue: isName }),
-  isRecordOf({ kind: (value) => value === "primaries", partitions: isPartitions }),
-];
-
-const isUpdate: Validator = (value) => UPDATE_VALIDATORS.some((isValid) => isValid(value));
-
-const FIELD_VALIDATORS: Readonly<Record<LedgerMessage["kind"], Readonly<Record<string, Validator>>>> = {
-  LsnRequest: { session: isCount },
-  StateRequest: { session: isCount },
-  RegistrationResponse: { session: isCount },
-  RegistrationRequest: { session: isCount, lsn: isLsn },
-  LsnResponse: { session: isCount, ok: isFlag, lsn: isLsn },
-  StateResponse: { session: isCount, ok: isFlag, lsn: isLsn, state: isState },
-  Snapshot: { lsn: isLsn, advisory: isSnapshot },
-  Update: { lsn: isLsn, advisory: isUpdate },
-  Commit: { lsn: isLsn, committed: isLsn },
-  Ack: { lsn: isLsn },
-};
-
-const isKind = (name: string): name is LedgerMessage["kind"] => Object.hasOwn(FIELD_VALIDATORS, name);
 
 /** Projects a broker transition onto the electors. Returns null if the elector took no action. */
 export const toElectionTransition = (transition: Transition<Broker>): ElectionTransition | null => {

@@ -12,19 +12,22 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 const options = { cluster: "test", partitions: 1 };
 const queue = (name: string) => ({ kind: "queue", queue: name, apps: ["a"] }) as const;
 
+const firstStep = appendRecord(emptyLog(1), toRecord([1, 1], queue("q")));
+
 /** A log with three records: two assignments and a commit. */
 const example: Log = [
-  toRecord([1, 1], queue("q")),
   toRecord([1, 2], queue("r")),
   { kind: "Commit", lsn: [1, 3], committed: [1, 1] } as const,
-].reduce(appendRecord, emptyLog(1));
+].reduce(appendRecord, firstStep);
 
 let fileCount = 0;
-/** Writes the example log to a new file, and returns its path. */
+/** Writes the example log to a new file in two steps, followed by a vote, and returns its path. */
 const writeExample = (): string => {
   const file = path.join(directory, `${++fileCount}.ledger`);
   const ledger = openLedgerFile(file, options);
-  ledger.write(example);
+  ledger.write(firstStep);
+  ledger.write(example, 1);
+  ledger.write(example, 2);
   ledger.close();
   return file;
 };
@@ -68,9 +71,19 @@ describe("a ledger file", () => {
     ledger.write(extendedLog);
     ledger.close();
     expect(reopen(file).log).toEqual(extendedLog);
+    expect(reopen(file).votedIn).toBe(2);
   });
 
-  test("keeps every complete record and is repaired after truncation at any offset", () => {
+  test("is rejected, and not truncated, if a damaged length reaches beyond its end", () => {
+    const file = writeExample();
+    const bytes = readFileSync(file);
+    bytes.writeUInt32BE(70_000, bytes.indexOf('{"records"') - 12);
+    writeFileSync(file, bytes);
+    expect(openError(file).message).toContain("has a damaged length");
+    expect(readFileSync(file)).toEqual(bytes);
+  });
+
+  test("keeps every complete step and is repaired after truncation at any offset", () => {
     const length = readFileSync(writeExample()).length;
     const recordCounts = new Set<number>();
     for (let size = 0; size < length; size += 7) {
@@ -81,7 +94,7 @@ describe("a ledger file", () => {
       expect(reopen(file).tornBytes).toBe(0);
       expect(reopen(file).log).toEqual(log);
     }
-    expect([...recordCounts].sort()).toEqual([0, 1, 2]);
+    expect([...recordCounts].sort()).toEqual([0, 1, 3]);
   });
 
   test("is rejected for a wrong checksum in the middle, with an error that reports the intact records", () => {
@@ -92,15 +105,15 @@ describe("a ledger file", () => {
     writeFileSync(file, bytes);
     const error = openError(file);
     expect(error.message).toMatch(
-      /record at byte \d+ has a wrong checksum.*the 1 records before it are intact/,
+      /entry at byte \d+ has a wrong checksum.*the 1 records before it are intact/,
     );
-    expect(error.intactLog.state.queues).toEqual({ q: ["a"] });
+    expect(error.intactLog.state.queues).toEqual([["q", ["a"]]]);
     expect(readFileSync(file)).toEqual(bytes);
   });
 
   test("is rejected for a 1 GiB record before the record is read", () => {
     const file = writeExample();
-    appendFileSync(file, Buffer.from([0x40, 0, 0, 0, 0, 0, 0, 0, 1]));
+    appendFileSync(file, Buffer.from([0x40, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1]));
     expect(openError(file).message).toMatch(/declares a length of 1073741824 bytes/);
     expect(openError(file).intactLog).toEqual(example);
   });

@@ -16,6 +16,7 @@ import { executeScenario, type ScenarioRun } from "../cluster/scenario/run.ts";
 import type { RequestCommand } from "../cluster/script.ts";
 import { type ClusterAction, isCrashed, serverNames, stateOf } from "../cluster/world.ts";
 import { waitSetting } from "../election/scenario.ts";
+import { namesOf } from "../ledger/queues.ts";
 import type { LedgerRequest, Lsn } from "../ledger/types.ts";
 import type { Broker, BrokerDisk, BrokerWorld } from "./core.ts";
 import {
@@ -149,7 +150,7 @@ export const nodeFields = (world: BrokerWorld, node: string): Readonly<Record<Pr
     leader: elector.leaderId ?? "none",
     ledger: ledger.fsm,
     written: formatLsn(ledger.log.lsn),
-    queues: formatList(Object.keys(ledger.memory.queues).toSorted()),
+    queues: formatList(namesOf(ledger.memory.queues)),
     pending: formatList(ledger.uncommitted.map(({ lsn }) => formatLsn(lsn))),
     primary: formatList(ledger.memory.partitions.map(({ primary }) => primary ?? "nobody")),
   };

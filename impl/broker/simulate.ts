@@ -9,14 +9,7 @@ import { noSink, type TransitionSink } from "../cluster/world.ts";
 import { configFor, defaultConfig } from "../elector/create.ts";
 import { emptyLog } from "../ledger/log.ts";
 import type { LedgerRequest, LedgerStepFunction } from "../ledger/types.ts";
-import {
-  broker,
-  type Broker,
-  createBrokerCore,
-  type BrokerDisk,
-  MAX_RECORDS_PER_FILE,
-  selectLedgerStep,
-} from "./core.ts";
+import { broker, type Broker, createBrokerCore, type BrokerDisk, selectLedgerStep } from "./core.ts";
 
 export interface BrokerOptions extends RandomOptions {
   /** The number of partitions. Defaults to 1. */
@@ -25,8 +18,6 @@ export interface BrokerOptions extends RandomOptions {
   readonly losesPower?: boolean;
   /** Whether the nodes run with all protocol repairs. */
   readonly repaired?: boolean;
-  /** The number of records for which the first ledger file has room. By default, it is empty. */
-  readonly room?: number;
 }
 
 export const requestCommand = (request: LedgerRequest, node?: NodeId): RequestCommand<Broker> => ({
@@ -70,12 +61,11 @@ export const createBrokerDisk = (
     partitions = 1,
     losesPower = false,
     repaired = false,
-    room = MAX_RECORDS_PER_FILE,
-  }: Pick<BrokerOptions, "nodes" | "partitions" | "losesPower" | "repaired" | "room">,
+  }: Pick<BrokerOptions, "nodes" | "partitions" | "losesPower" | "repaired">,
   initialWaitTimeoutMs = defaultConfig.initialWaitTimeoutMs,
 ): BrokerDisk => ({
   config: configFor(nodes.length, { ...defaultConfig, initialWaitTimeoutMs }),
-  log: { ...emptyLog(partitions), records: MAX_RECORDS_PER_FILE - room },
+  log: emptyLog(partitions),
   losesPower,
   ...(repaired ? { repaired: { votedIn: 0 } } : {}),
 });

@@ -78,6 +78,9 @@ export interface TimerConfig {
 /** The reason why a message from the network cannot be decoded. */
 export type DecodeError = "malformed" | "unknownKind" | "badValue";
 
+/** Whether a server passes a request to its core now, keeps it until the core has room, or refuses it. */
+export type Admission = "now" | "later" | { readonly refusal: string };
+
 /** A node's identity and connections when its process starts. */
 export interface NodeContext {
   readonly self: NodeId;
@@ -108,6 +111,8 @@ export interface Core<T extends CoreTypes> {
    * reported.
    */
   readonly summary?: (state: T["state"]) => T["state"];
+  /** Applies the limits of a server to a request. By default, every request is handled at once. */
+  readonly admit?: (state: T["state"], request: T["request"]) => Admission;
   /** Decodes a JSON message from the network. Never throws. */
   readonly decode: (message: unknown) => T["message"] | DecodeError;
 }

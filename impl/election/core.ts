@@ -141,11 +141,8 @@ export const decodeMessage = (message: unknown): ElectorMessage | DecodeError =>
   return { kind, term, [flag]: flagValue };
 };
 
-/**
- * Terms are signed 32-bit integers, as in TLC. The largest integer is excluded so that a candidate can still
- * increment its term.
- */
-export const MAX_TERM = 2 ** 31 - 2;
+/** The largest exact integer is excluded, so that a candidate can still increment its term. */
+export const MAX_TERM = Number.MAX_SAFE_INTEGER - 1;
 
 interface MessageSchema {
   readonly minTerm: number;

@@ -92,7 +92,7 @@ describe("the payload of a frame", () => {
     [{ kind: "LeaderHeartbeat", term: 0 }, "badValue"],
     [{ kind: "LeaderHeartbeat", term: -1 }, "badValue"],
     [{ kind: "LeaderHeartbeat", term: 1.5 }, "badValue"],
-    [{ kind: "LeaderHeartbeat", term: 2 ** 31 }, "badValue"],
+    [{ kind: "LeaderHeartbeat", term: MAX_TERM + 1 }, "badValue"],
     [{ kind: "LeaderHeartbeat", term: "1" }, "malformed"],
     [{ kind: "LeaderHeartbeat", term: 1, willVote: true }, "malformed"],
     [{ kind: "LeaderHearbeat", term: 1 }, "unknownKind"],

@@ -10,6 +10,7 @@ import {
 } from "../cluster/tcp/channel.ts";
 import { createTcpNode, type NodeTransition, type TcpNode } from "../cluster/tcp/node.ts";
 import { helloProof } from "../cluster/tcp/handshake.ts";
+import { realPlatform } from "../cluster/tcp/platform.ts";
 import { configFor, defaultConfig } from "../elector/create.ts";
 import { election, type Election, type ElectionDisk } from "./core.ts";
 
@@ -47,7 +48,7 @@ const disk: ElectionDisk = { config, term: 0, memory: "durable" };
 const start = async (self: string, port = 0, maxEvents = 10_000): Promise<RunningNode> => {
   const transitions: NodeTransition<Election>[] = [];
   const identity = { self, nodes, token, incarnation: 1, disk, seed: nodes.indexOf(self), port };
-  const node = createTcpNode(election, { ...identity, maxEvents }, (transition) => {
+  const node = createTcpNode(election, { ...identity, platform: realPlatform, maxEvents }, (transition) => {
     if (!failingRecorders.has(self)) return `${self}.${transitions.push(transition)}`;
     node.close();
     return "";
@@ -124,7 +125,7 @@ const invalidInputs: readonly (readonly [string, Buffer | ((port: number) => Buf
   [
     "a term out of range",
     textFrame(
-      '{"kind":"message","from":"S1","id":"x","message":{"kind":"LeaderHeartbeat","term":4294967296}}',
+      '{"kind":"message","from":"S1","id":"x","message":{"kind":"LeaderHeartbeat","term":9007199254740992}}',
     ),
     "badValue",
   ],

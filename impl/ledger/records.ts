@@ -96,9 +96,9 @@ const writeRecord = (context: LedgerContext, record: LedgerRecord): LedgerContex
 // tla: Rollover
 export const rollOver = (context: LedgerContext): LedgerContext => {
   const empty = emptyLog(context.state.log.state.partitions.length);
-  return updateState(context, {
-    log: context.rules.rolloverRecords(context.state).reduce(appendRecord, empty),
-  });
+  const log = context.rules.rolloverRecords(context.state).reduce(appendRecord, empty);
+  // If the copied snapshots counted, the new file could be full at once.
+  return updateState(context, { log: { ...log, snapshotQueues: 0 } });
 };
 
 /** Makes an active leader assign new primaries to the partitions of an unavailable node. */

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { namesOf } from "./queues.ts";
 import { createLedger, step as originalStep, timerChange } from "./step.ts";
 import { emptyLog } from "./log.ts";
 import { repairedStep } from "./repairs.ts";
@@ -64,18 +65,15 @@ describe("the ledger fixes", () => {
       assign("mails"),
     ];
     const { original, repaired } = runBoth(...pendingEvents, ack(4));
-    expect([original, repaired].map(({ state }) => Object.keys(state.memory.queues))).toEqual([
-      ["mails"],
-      [],
-    ]);
+    expect([original, repaired].map(({ state }) => namesOf(state.memory.queues))).toEqual([["mails"], []]);
     const afterBothAcks = runBoth(...pendingEvents, ack(4), ack(3)).repaired.state;
-    expect(Object.keys(afterBothAcks.memory.queues)).toEqual(["orders", "mails"]);
+    expect(namesOf(afterBothAcks.memory.queues)).toEqual(["mails", "orders"]);
     expect(afterBothAcks.uncommitted).toEqual([]);
   });
 
   test("order: a snapshot includes the records that were written before it", () => {
     const { state, sent } = runBoth(...healingEvents, assign("orders"), registration, ack(4)).repaired;
-    expect(Object.keys(state.memory.queues)).toEqual(["orders"]);
+    expect(namesOf(state.memory.queues)).toEqual(["orders"]);
     expect(state.uncommitted).toEqual([]);
     expect(sent.filter(({ kind }) => kind === "Commit")).toHaveLength(3);
   });
@@ -100,7 +98,7 @@ describe("the ledger fixes", () => {
     });
     expect(original.state.log.lsn).toEqual([1, 3]);
     expect(repaired.state.log.lsn).toEqual([1, 4]);
-    expect(Object.keys(repaired.state.log.state.queues)).toEqual(["orders", "mails"]);
+    expect(namesOf(repaired.state.log.state.queues)).toEqual(["mails", "orders"]);
   });
 
   test("quorum: the ledger requires a majority, whatever quorum an operator sets", () => {

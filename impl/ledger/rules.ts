@@ -1,6 +1,7 @@
 import { majorityOf } from "../elector/state.ts";
 import type { NodeId } from "../elector/types.ts";
 import { applyAdvisory, isLsnBefore, isSameLsn, toRecord } from "./log.ts";
+import { toQueues } from "./queues.ts";
 import { isAvailable, servesPartition } from "./statuses.ts";
 import type { Advisory, ClusterState, LedgerRecord, LedgerState, Lsn, Partition } from "./types.ts";
 
@@ -111,7 +112,7 @@ export const rules: Rules = {
     ),
   applyCommitted: (memory, advisory) =>
     advisory.kind === "snapshot"
-      ? { ...advisory.state, queues: { ...memory.queues, ...advisory.state.queues } }
+      ? { ...advisory.state, queues: toQueues([...memory.queues, ...advisory.state.queues]) }
       : applyAdvisory(memory, advisory),
   localState: ({ log }) => log.state,
   assignPrimaries: (partitions, state) =>

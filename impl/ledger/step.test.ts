@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { toQueues } from "./queues.ts";
 import { createLedger, step } from "./step.ts";
 import { appendRecord, emptyLog, toRecord } from "./log.ts";
 import type { Advisory, LedgerEvent, LedgerMessage, LedgerState, Log } from "./types.ts";
@@ -36,7 +37,7 @@ const ack = (node: string, sequence: number): LedgerEvent => from(node, { kind: 
 const assign = (queue: string): LedgerEvent => ({ kind: "assign", queue, apps: ["b", "a"] });
 
 const clusterState = (queues: Readonly<Record<string, readonly string[]>>) => ({
-  queues,
+  queues: toQueues(Object.entries(queues)),
   partitions: [{ primary: "S2", lease: 1 }],
 });
 const snapshot = (sequence: number): LedgerEvent =>
@@ -67,10 +68,10 @@ describe("a leader", () => {
 
   test("commits a record exactly once, when a quorum acknowledges it", () => {
     const issued = applyEvents(healed, assign("q"));
-    expect(issued.state.memory.queues).toEqual({});
+    expect(Object.fromEntries(issued.state.memory.queues)).toEqual({});
     const committed = applyEvents(issued.state, ack("S3", 3));
     expect(committed.kinds).toEqual(["Commit"]);
-    expect(committed.state.memory.queues).toEqual({ q: ["a", "b"] });
+    expect(Object.fromEntries(committed.state.memory.queues)).toEqual({ q: ["a", "b"] });
     expect(applyEvents(committed.state, ack("S2", 3)).sent).toEqual([]);
   });
 
@@ -121,7 +122,10 @@ describe("a follower", () => {
     expect(following.kinds).toEqual(["RegistrationRequest"]);
     const healed = applyEvents(following.state, snapshot(1), commit(2, 1));
     expect(healed.kinds).toEqual(["Ack"]);
-    expect([healed.state.fsm, healed.state.memory.queues]).toEqual(["FOL_HEALED", { old: [] }]);
+    expect([healed.state.fsm, Object.fromEntries(healed.state.memory.queues)]).toEqual([
+      "FOL_HEALED",
+      { old: [] },
+    ]);
   });
 
   test("accepts no update before the snapshot for its term", () => {
@@ -146,13 +150,21 @@ describe("a follower", () => {
   test("starts a new file with the committed state, followed by the uncommitted records", () => {
     const pending = applyEvents(startLedger(), followS2, snapshot(1), commit(2, 1), update(3)).state;
     const { log } = applyEvents(pending, { kind: "rollover" }).state;
-    expect([log.lsn, log.records, log.state.queues]).toEqual([[1, 3], 2, { old: [], new: [] }]);
+    expect([log.lsn, log.records, Object.fromEntries(log.state.queues)]).toEqual([
+      [1, 3],
+      2,
+      { old: [], new: [] },
+    ]);
   });
 
   test("recovers only its log after a restart", () => {
     const { log } = applyEvents(startLedger(), followS2, snapshot(1), commit(2, 1)).state;
     const restarted = startLedger(log);
-    expect([restarted.term, restarted.lsn, restarted.memory.queues]).toEqual([1, [1, 0], {}]);
+    expect([restarted.term, restarted.lsn, Object.fromEntries(restarted.memory.queues)]).toEqual([
+      1,
+      [1, 0],
+      {},
+    ]);
   });
 });
 
@@ -169,7 +181,7 @@ describe("statuses", () => {
   });
   const withPrimary = (primary: string, lease: number): Advisory => ({
     kind: "snapshot",
-    state: { queues: {}, partitions: [{ primary, lease }] },
+    state: { queues: [], partitions: [{ primary, lease }] },
   });
   const reconnect = (["nodeUnavailable", "nodeAvailable"] as const).map((kind) => ({ kind, node: "S2" }));
 
@@ -209,7 +221,7 @@ describe("a snapshot that cannot be acknowledged", () => {
     const following = applyEvents(startLedger(), followS2).state;
     expect(step(following, event).action?.name).toBe("FailsToAcknowledge");
     const { state, sent } = applyEvents(following, event, commit(2, 1), update(3));
-    expect([sent, state.memory.queues, state.gated]).toEqual([[], { old: [] }, [[1, 3]]]);
+    expect([sent, Object.fromEntries(state.memory.queues), state.gated]).toEqual([[], { old: [] }, [[1, 3]]]);
   });
 
   test("is dropped as usual if it is not from the leader", () => {

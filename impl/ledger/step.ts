@@ -1,5 +1,6 @@
 import type { NodeId } from "../elector/types.ts";
 import { hasQueue, emptyState } from "./log.ts";
+import { appsOf } from "./queues.ts";
 import {
   handleAck,
   updateState,
@@ -278,7 +279,7 @@ const handleClientRequest = (
         }
       : undefined;
   const apps = [...new Set(request.apps)].sort();
-  if (queueExists && JSON.stringify(memory.queues[queue]) === JSON.stringify(apps)) return undefined;
+  if (queueExists && JSON.stringify(appsOf(memory.queues, queue)) === JSON.stringify(apps)) return undefined;
   const name = queueExists ? "UpdateQueue" : "AssignQueue";
   return { name, args: { queue, apps }, context: issueAdvisory(context, { kind: "queue", queue, apps }) };
 };

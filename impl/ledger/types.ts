@@ -10,11 +10,16 @@ export type Lsn = readonly [term: number, sequence: number];
 
 /** The replicated state: the queues with the apps that consume them, and the primary of each partition. */
 export interface ClusterState {
-  /** The sorted apps of each queue. */
-  readonly queues: Readonly<Record<string, readonly string[]>>;
+  readonly queues: Queues;
   /** The partitions, indexed by partition number. */
   readonly partitions: readonly Partition[];
 }
+
+/** A queue and its sorted apps. */
+export type Queue = readonly [name: string, apps: readonly string[]];
+
+/** Queues with distinct names, sorted by name. */
+export type Queues = readonly Queue[];
 
 export interface Partition {
   readonly primary: NodeId | null;
@@ -80,15 +85,22 @@ export interface UncommittedEntry {
 /** A record in a ledger file, which has the same form as on the wire. */
 export type LedgerRecord = Extract<LedgerMessage, { kind: "Snapshot" | "Update" | "Commit" }>;
 
-/** A log as a persistent linked list: the last record, the state after that record, and the log before it. */
+/** The records of one ledger file, with the LSN and the state after the last one. */
 export interface Log {
   readonly lsn: Lsn;
   readonly state: ClusterState;
   /** The last record, or null if the log is empty. */
-  readonly record: LedgerRecord | null;
-  readonly previous: Log | null;
+  readonly last: LogEntry | null;
   /** The number of records in the log. */
   readonly records: number;
+  /** The total number of queues in the snapshots that were appended since the rollover. */
+  readonly snapshotQueues: number;
+}
+
+/** A persistent linked list. It has no earlier states, which would need quadratic memory. */
+export interface LogEntry {
+  readonly record: LedgerRecord;
+  readonly previous: LogEntry | null;
 }
 
 /** The results of partition healing that decide who stays primary (3.6). */

@@ -1,5 +1,5 @@
 import { type Broker, createBrokerCore } from "../../impl/broker/core.ts";
-import { openLedgerFile } from "../../impl/broker/ledgerFile.ts";
+import { openBroker } from "../../impl/broker/openBroker.ts";
 import { serveNode } from "../../impl/cluster/tcp/nodeProcess.ts";
 import { step } from "../../impl/ledger/step.ts";
 import type { LedgerStepFunction } from "../../impl/ledger/types.ts";
@@ -34,13 +34,6 @@ await serveNode<Broker>(({ config, token }) => {
   // The cast is safe because cluster.ts wrote the config.
   const { disk, ...load } = config as Load & { readonly disk: Broker["disk"] };
   ({ inFlight } = load);
-  const file = openLedgerFile("ledger", { cluster: token, partitions: 1, flushes: load.flushes });
-  return {
-    core: createBrokerCore(stepWithLoad),
-    disk,
-    sink: ({ state }) => {
-      file.write(state.ledger.log);
-      return "";
-    },
-  };
+  const program = openBroker(disk, { cluster: token, flushes: load.flushes });
+  return { ...program, core: createBrokerCore(stepWithLoad), sink: () => "" };
 });

@@ -72,9 +72,16 @@ describe("the frame reader", () => {
     }
   });
 
+  test("applies a lower limit to the first frame", () => {
+    const errorOf = (...sizes: number[]) =>
+      createFrameReader(64, 8).push(Buffer.concat(sizes.map((size) => encodeFrame(Buffer.alloc(size)))))
+        .error;
+    expect([errorOf(8, 64), errorOf(9), errorOf(8, 65)]).toEqual([null, "oversized", "oversized"]);
+  });
+
   test("reads a frame of the maximum length, while longer or empty frames cannot be encoded", () => {
     const longest = Buffer.alloc(MAX_FRAME_BYTES, 1);
-    expect(readAll([encodeFrame(longest)]).frames).toEqual([longest.toString("hex")]);
+    expect(createFrameReader().push(encodeFrame(longest)).frames[0]?.equals(longest)).toBe(true);
     expect(() => encodeFrame(Buffer.alloc(MAX_FRAME_BYTES + 1))).toThrow("cannot send a frame");
     expect(() => encodeFrame(Buffer.alloc(0))).toThrow("cannot send a frame");
   });

@@ -1,5 +1,5 @@
-import type { Socket } from "node:net";
 import type { Core, CoreTypes, DecodeError, NodeId } from "../core.ts";
+import type { Socket } from "./platform.ts";
 
 /** Receives the events of a connection. It is never called after `close` or `reject`. */
 interface ChannelListener<T extends CoreTypes> {
@@ -19,8 +19,11 @@ export interface Channel<T extends CoreTypes> {
   readonly reject: (kind: RejectionKind) => void;
 }
 
-/** A paused peer does not read, so the send buffer must be bounded. */
-const MAX_UNSENT_BYTES = 1024 * 1024;
+/**
+ * A paused peer does not read, so the send buffer must be bounded. A new leader may send two snapshots for each of its
+ * followers to all of them.
+ */
+const MAX_UNSENT_BYTES = 256 * 1024 * 1024;
 
 /** The options shared by all connections of a process. */
 export interface ChannelOptions<T extends CoreTypes> {
@@ -82,8 +85,7 @@ const attachHandlers = <T extends CoreTypes>(
   socket: Socket,
   { decode, listener, onEnd }: SocketHandlers<T>,
 ): void => {
-  const reader = createFrameReader();
-  socket.setNoDelay(true);
+  const reader = createFrameReader(MAX_FRAME_BYTES, MAX_HANDSHAKE_BYTES);
   // Every error is followed by a close event, which handles it.
   socket.on("error", () => undefined);
   socket.on("data", (chunk) => {
@@ -214,8 +216,11 @@ const isId = (value: unknown): value is string => value === "" || isName(value);
 
 const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && Number(value) >= 1;
 
-/** The maximum payload size in bytes. The longest message of this protocol is less than a tenth of this. */
-export const MAX_FRAME_BYTES = 4096;
+/** The maximum payload size in bytes. A core must limit its state so that every message fits. */
+export const MAX_FRAME_BYTES = 32 * 1024 * 1024;
+
+/** The maximum size of the first payload, whose sender is not authenticated yet. */
+const MAX_HANDSHAKE_BYTES = 4096;
 
 const LENGTH_BYTES = 4;
 
@@ -249,24 +254,36 @@ export const encodeFrame = (payload: Buffer): Buffer => {
  * Creates a frame reader. A length outside 1..`maxBytes` is an error that is detected before the payload is
  * buffered.
  */
-export const createFrameReader = (maxBytes = MAX_FRAME_BYTES): FrameReader => {
-  let buffered: Buffer = Buffer.alloc(0);
+export const createFrameReader = (maxBytes = MAX_FRAME_BYTES, maxFirstBytes = maxBytes): FrameReader => {
+  let chunks: Buffer[] = [];
+  let bufferedBytes = 0;
+  /** Chunks are joined only when they complete a length or a frame, so that a large frame takes linear time. */
+  let neededBytes = LENGTH_BYTES;
+  let limit = maxFirstBytes;
   let error: FramingError | null = null;
   return {
     push: (chunk) => {
       const frames: Buffer[] = [];
-      if (error === null) buffered = buffered.length === 0 ? chunk : Buffer.concat([buffered, chunk]);
-      while (error === null && buffered.length >= LENGTH_BYTES) {
+      if (error !== null) return { frames, error };
+      chunks.push(chunk);
+      bufferedBytes += chunk.length;
+      if (bufferedBytes < neededBytes) return { frames, error };
+      let buffered = chunks.length === 1 ? chunk : Buffer.concat(chunks);
+      while (buffered.length >= LENGTH_BYTES) {
         const length = buffered.readUInt32BE();
-        error = checkLength(length, maxBytes);
-        if (error !== null || buffered.length < LENGTH_BYTES + length) break;
-        frames.push(buffered.subarray(LENGTH_BYTES, LENGTH_BYTES + length));
-        buffered = buffered.subarray(LENGTH_BYTES + length);
+        error = checkLength(length, limit);
+        neededBytes = LENGTH_BYTES + length;
+        if (error !== null || buffered.length < neededBytes) break;
+        frames.push(buffered.subarray(LENGTH_BYTES, neededBytes));
+        buffered = buffered.subarray(neededBytes);
+        neededBytes = LENGTH_BYTES;
+        limit = maxBytes;
       }
-      if (error !== null) buffered = Buffer.alloc(0);
+      bufferedBytes = error === null ? buffered.length : 0;
+      chunks = bufferedBytes === 0 ? [] : [buffered];
       return { frames, error };
     },
-    bufferedBytes: () => buffered.length,
+    bufferedBytes: () => bufferedBytes,
   };
 };
 

@@ -4,10 +4,10 @@ import {
   helloProof,
   isSameProof,
   listen,
-  machineTime,
   WELCOME_TIMEOUT_MS,
   welcomeProof,
 } from "./handshake.ts";
+import { realPlatform } from "./platform.ts";
 
 const hello = { from: "S1", to: "S2", incarnation: 1, attempt: 1, id: "S1.1.1" };
 const welcome = { from: "S2", to: "S1", id: "S2.1.1", sentAt: 7 };
@@ -38,6 +38,7 @@ test("isSameProof accepts only identical proofs", () => {
 test("a dialer rejects an old welcome, dials again, and accepts a recent one", async () => {
   const rejections: string[] = [];
   const shared = {
+    platform: realPlatform,
     nodes: ["S1", "S2"],
     token: "token",
     decode: () => "malformed" as const,
@@ -49,11 +50,15 @@ test("a dialer rejects an old welcome, dials again, and accepts a recent one", a
     port: 0,
     onPeer: (channel, received) => {
       const age = received.attempt === 1 ? WELCOME_TIMEOUT_MS + 1 : 0;
-      const fields = { ...welcome, id: `attempt ${received.attempt}`, sentAt: machineTime() - age };
+      const fields = {
+        ...welcome,
+        id: `attempt ${received.attempt}`,
+        sentAt: realPlatform.machineTime() - age,
+      };
       channel.send({ kind: "welcome", proof: welcomeProof("token", fields, received), ...fields });
     },
   });
-  if (!listening.ok) throw new Error(listening.reason);
+  if ("reason" in listening) throw new Error(listening.reason);
   const id = await new Promise((resolve) => {
     const dialer = createDialer({
       ...shared,
@@ -69,7 +74,7 @@ test("a dialer rejects an old welcome, dials again, and accepts a recent one", a
     });
     dialer.dial();
   });
-  listening.acceptor.close();
+  listening.close();
   expect(id).not.toBe("attempt 1");
   expect(rejections[0]).toBe("welcomeTimeout");
 });

@@ -1,5 +1,4 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
-import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import type { CoreTypes, NodeId } from "../core.ts";
 import {
   type Channel,
@@ -10,6 +9,7 @@ import {
   type Welcome,
   type WireFrame,
 } from "./channel.ts";
+import type { Listener, Platform, Socket } from "./platform.ts";
 
 /**
  * A welcome that is older than this is rejected, because its sender may have exited and been replaced by
@@ -17,13 +17,11 @@ import {
  */
 export const WELCOME_TIMEOUT_MS = 400;
 
-/** Returns the milliseconds on a monotonic clock that all processes of the machine share. */
-export const machineTime = (): number => Number(process.hrtime.bigint() / 1_000_000n);
-
 /** The delay between attempts to connect to an unresponsive peer, in milliseconds. */
 const REDIAL_DELAY_MS = 150;
 
 interface DialerOptions<T extends CoreTypes> extends Membership, ChannelOptions<T> {
+  readonly platform: Platform;
   readonly peer: NodeId;
   readonly incarnation: number;
   /** The peer's port. */
@@ -43,13 +41,13 @@ export interface Dialer {
 
 /** Creates a dialer, which is idle until `dial` is called. */
 export const createDialer = <T extends CoreTypes>(options: DialerOptions<T>): Dialer => {
-  let timer: NodeJS.Timeout | undefined;
+  let cancelRetry: (() => void) | undefined;
   let current: Channel<T> | undefined;
   let attempt = 0;
   let isClosed = false;
   const retry = (): void => {
     current = undefined;
-    if (!isClosed) timer = setTimeout(dial, REDIAL_DELAY_MS);
+    if (!isClosed) cancelRetry = options.platform.setTimer(dial, REDIAL_DELAY_MS);
   };
   const dial = (): void => {
     if (isClosed) return;
@@ -60,7 +58,7 @@ export const createDialer = <T extends CoreTypes>(options: DialerOptions<T>): Di
     dial,
     close: () => {
       isClosed = true;
-      clearTimeout(timer);
+      cancelRetry?.();
       current?.close();
     },
   };
@@ -87,26 +85,23 @@ const dialOnce = <T extends CoreTypes>(
     channel.reject(rejection);
     retry();
   };
-  const socket = connect({ host: LOOPBACK, port });
+  const socket = options.platform.connect(port);
   const channel: Channel<T> = createChannel(socket, options, { onFrame, onClosed: retry });
-  socket.once("connect", () => channel.send({ kind: "hello", proof, ...fields }));
+  socket.on("connect", () => channel.send({ kind: "hello", proof, ...fields }));
   return channel;
 };
 
 const checkWelcome = (
   frame: WireFrame,
-  { self, peer, token }: Pick<DialerOptions<CoreTypes>, "self" | "peer" | "token">,
+  { self, peer, token, platform }: Pick<DialerOptions<CoreTypes>, "self" | "peer" | "token" | "platform">,
   sentProof: string,
 ): RejectionKind | null => {
   if (frame.kind !== "welcome") return "unexpected";
   if (!isSameProof(frame.proof, welcomeProof(token, frame, { proof: sentProof }))) return "wrongToken";
   if (frame.from !== peer) return "wrongNode";
   if (frame.to !== self) return "wrongTarget";
-  return machineTime() - frame.sentAt > WELCOME_TIMEOUT_MS ? "welcomeTimeout" : null;
+  return platform.machineTime() - frame.sentAt > WELCOME_TIMEOUT_MS ? "welcomeTimeout" : null;
 };
-
-/** The only address that nodes listen on or connect to. */
-const LOOPBACK = "127.0.0.1";
 
 /** The time within which a new connection must send its hello, in milliseconds. */
 const HELLO_TIMEOUT_MS = 2000;
@@ -115,6 +110,7 @@ const HELLO_TIMEOUT_MS = 2000;
 const MAX_PENDING_HANDSHAKES = 64;
 
 interface AcceptorOptions<T extends CoreTypes> extends Membership, ChannelOptions<T> {
+  readonly platform: Platform;
   /** The port to listen on, or 0 for any free port. */
   readonly port: number;
   /** The port that peers dial, if it is not `port`. */
@@ -123,47 +119,29 @@ interface AcceptorOptions<T extends CoreTypes> extends Membership, ChannelOption
   readonly onPeer: (channel: Channel<T>, hello: Hello) => void;
 }
 
-export interface Acceptor {
-  /** Stops accepting connections and closes those that have not yet sent a hello. */
-  readonly close: () => void;
-}
-
-/** The bound port, or the system error (EADDRINUSE, EACCES). */
-type ListenResult =
-  | { readonly ok: true; readonly port: number; readonly acceptor: Acceptor }
-  | { readonly ok: false; readonly reason: string };
-
-/** Listens on the loopback address and accepts configured peers that know the token of the run. */
-export const listen = <T extends CoreTypes>(options: AcceptorOptions<T>): Promise<ListenResult> =>
-  new Promise((resolve) => {
-    const pendingChannels = new Set<Channel<T>>();
-    const handleSocket = createSocketHandler(options, pendingChannels);
-    const server = createServer((socket) => {
-      if (pendingChannels.size < MAX_PENDING_HANDSHAKES) {
-        handleSocket(socket);
-        return;
-      }
-      options.countRejection("tooManyPendingHandshakes");
-      socket.destroy();
-    });
-    // Errors after a successful bind affect only individual connections and are ignored.
-    server.on("error", (error: NodeJS.ErrnoException) =>
-      resolve({ ok: false, reason: error.code ?? error.message }),
-    );
-    server.listen({ host: LOOPBACK, port: options.port }, () =>
-      resolve({
-        ok: true,
-        port: portOf(server),
-        acceptor: { close: () => closeAll(server, pendingChannels) },
-      }),
-    );
+/**
+ * Listens on the loopback address and accepts configured peers that know the token of the run. Closing the listener
+ * also closes the connections that have not yet sent a hello.
+ */
+export const listen = async <T extends CoreTypes>(
+  options: AcceptorOptions<T>,
+): Promise<Listener | { readonly reason: string }> => {
+  const pendingChannels = new Set<Channel<T>>();
+  const handleSocket = createSocketHandler(options, pendingChannels);
+  const listener = await options.platform.listen(options.port, (socket) => {
+    if (pendingChannels.size < MAX_PENDING_HANDSHAKES) {
+      handleSocket(socket);
+      return;
+    }
+    options.countRejection("tooManyPendingHandshakes");
+    socket.destroy();
   });
-
-const portOf = (server: Server): number => (server.address() as AddressInfo).port;
-
-const closeAll = <T extends CoreTypes>(server: Server, pendingChannels: ReadonlySet<Channel<T>>): void => {
-  server.close();
-  for (const channel of pendingChannels) channel.close();
+  if ("reason" in listener) return listener;
+  const close = (): void => {
+    listener.close();
+    for (const channel of pendingChannels) channel.close();
+  };
+  return { port: listener.port, close };
 };
 
 /** The newest incarnation and attempt received from each peer. An older hello is stale. */
@@ -176,7 +154,7 @@ const createSocketHandler = <T extends CoreTypes>(
   const latestHellos: LatestHellos = new Map();
   return (socket: Socket): void => {
     const clearPending = (): void => {
-      clearTimeout(deadline);
+      cancelDeadline();
       pendingChannels.delete(channel);
     };
     const onFrame = (frame: WireFrame): void => {
@@ -194,7 +172,7 @@ const createSocketHandler = <T extends CoreTypes>(
     };
     const channel: Channel<T> = createChannel(socket, options, { onFrame, onClosed: clearPending });
     pendingChannels.add(channel);
-    const deadline = setTimeout(() => {
+    const cancelDeadline = options.platform.setTimer(() => {
       pendingChannels.delete(channel);
       channel.reject("helloTimeout");
     }, HELLO_TIMEOUT_MS);

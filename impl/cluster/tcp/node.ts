@@ -1,4 +1,4 @@
-import type { Core, CoreEvent, CoreStep, CoreTypes, NodeId } from "../core.ts";
+import type { Admission, Core, CoreEvent, CoreStep, CoreTypes, NodeId } from "../core.ts";
 import { drawInteger, type Prng, createPrng } from "../prng.ts";
 import {
   type MessageFrame,
@@ -10,16 +10,8 @@ import {
   type RejectionCounter,
   type Welcome,
 } from "./channel.ts";
-import {
-  type Acceptor,
-  createDialer,
-  type Dialer,
-  isDialer,
-  listen,
-  machineTime,
-  type Membership,
-  welcomeProof,
-} from "./handshake.ts";
+import { createDialer, type Dialer, isDialer, listen, type Membership, welcomeProof } from "./handshake.ts";
+import type { Listener, Platform } from "./platform.ts";
 
 /** A request that an operator can send to a process. */
 export type NodeRequest<T extends CoreTypes = CoreTypes> = { readonly kind: "start" | "stop" } | T["request"];
@@ -33,6 +25,7 @@ export interface TcpNode<T extends CoreTypes> {
   readonly listen: () => Promise<{ readonly port: number } | { readonly reason: string }>;
   /** Calls start() as the first step, then dials the peers. */
   readonly begin: (ports: Ports) => void;
+  readonly admit: (request: NodeRequest<T>) => Admission;
   readonly handleRequest: (request: NodeRequest<T>) => void;
   readonly close: () => void;
   /** Returns the core's state as it is reported in the status. */
@@ -51,7 +44,7 @@ export const createTcpNode = <T extends CoreTypes>(
 ): TcpNode<T> => {
   const components = createComponents(core, setup, sink);
   const { stepper, connections, dialers, rejections } = components;
-  let acceptor: Acceptor | undefined;
+  let acceptor: Listener | undefined;
   return {
     listen: async () => {
       const onPeer = (channel: Channel<T>, hello: Hello): void => handleHello(components, channel, hello);
@@ -61,8 +54,8 @@ export const createTcpNode = <T extends CoreTypes>(
         countRejection: rejections.count,
         onPeer,
       });
-      if (!result.ok) return { reason: result.reason };
-      acceptor = result.acceptor;
+      if ("reason" in result) return result;
+      acceptor = result;
       return { port: result.port };
     },
     begin: (ports) => {
@@ -71,6 +64,7 @@ export const createTcpNode = <T extends CoreTypes>(
         if (isDialer(setup.self, peer)) dialers.set(peer, createPeerDialer(peer, port, components));
       for (const dialer of dialers.values()) dialer.dial();
     },
+    admit: (request) => core.admit?.(stepper.state(), request) ?? "now",
     handleRequest: (request) => stepper.handle(request),
     close: () => {
       stepper.freeze();
@@ -177,7 +171,12 @@ const handleHello = <T extends CoreTypes>(
   }
   connections.add(from, channel);
   const sendWelcome = (): void => {
-    const fields = { from: setup.self, to: from, id: stepper.latestId(), sentAt: machineTime() };
+    const fields = {
+      from: setup.self,
+      to: from,
+      id: stepper.latestId(),
+      sentAt: setup.platform.machineTime(),
+    };
     channel.send({ kind: "welcome", proof: welcomeProof(setup.token, fields, hello), ...fields });
   };
   stepper.handle({ kind: "nodeAvailable", node: from }, { received, beforeSend: sendWelcome });
@@ -189,6 +188,9 @@ export interface NodeSetup<T extends CoreTypes = CoreTypes> extends Membership {
   readonly incarnation: number;
   /** The node's configuration and the data that its earlier processes persisted. */
   readonly disk: T["disk"];
+  /** Writes a step to the disk. It is called after the step is recorded, and before its messages are sent. */
+  readonly persist?: ((state: T["state"]) => void) | undefined;
+  readonly platform: Platform;
   readonly seed: number;
   /** The port to listen on, or 0 for any free port. */
   readonly port: number;
@@ -250,7 +252,7 @@ interface StepperOptions<T extends CoreTypes> {
 /** Creates a stepper whose core has not started yet. */
 const createStepper = <T extends CoreTypes>(options: StepperOptions<T>): Stepper<T> => {
   const { core, setup, sink, connections } = options;
-  const { self, nodes, disk } = setup;
+  const { self, nodes, disk, platform } = setup;
   let state = core.create({ self, nodes, peers: [] }, disk);
   let events = 0;
   let latestId = "";
@@ -266,16 +268,17 @@ const createStepper = <T extends CoreTypes>(options: StepperOptions<T>): Stepper
     events++;
     latestId = sink({ action, state, connected: connections.peers(), received, at: Date.now() });
   };
-  /** Steps the core, then cancels timers, records the step, arms timers and sends messages, in that order. */
+  /** Steps the core, then cancels timers, records and persists the step, arms timers and sends messages, in that order. */
   const handle = (event: CoreEvent<T>, { received, beforeSend }: EventContext = {}): void => {
     if (isFrozen()) return;
-    const result = core.step(state, { event, now: Math.trunc(performance.now()) });
+    const result = core.step(state, { event, now: platform.now() });
     const tasks = core.tasks(result.output);
     state = result.state;
     for (const timer of tasks.cancelledTimers) timers.cancel(timer);
     record(result, received);
     // If recording failed, the process is frozen and the step must have no visible effect.
     if (isFrozen()) return;
+    setup.persist?.(state);
     for (const timer of tasks.timers) timers.arm(timer);
     beforeSend?.();
     for (const { to, message } of tasks.messages)
@@ -286,7 +289,7 @@ const createStepper = <T extends CoreTypes>(options: StepperOptions<T>): Stepper
     if (ended || events >= setup.maxEvents) freeze();
   };
   const onTimer = (timer: T["timer"]): void => handle({ kind: "timer", timer });
-  const timers = createNodeTimers({ core, disk, random: createPrng(setup.seed), onTimer });
+  const timers = createNodeTimers({ core, disk, platform, random: createPrng(setup.seed), onTimer });
   return {
     handle,
     freeze,
@@ -301,11 +304,12 @@ const createStepper = <T extends CoreTypes>(options: StepperOptions<T>): Stepper
 interface NodeTimersOptions<T extends CoreTypes> {
   readonly core: Core<T>;
   readonly disk: T["disk"];
+  readonly platform: Platform;
   readonly random: Prng;
   readonly onTimer: (timer: T["timer"]) => void;
 }
 
-/** Real-time timers. Arming a timer that is already armed reschedules it. */
+/** The timers of a core. Arming a timer that is already armed reschedules it. */
 interface NodeTimers<T extends CoreTypes> {
   readonly arm: (timer: T["timer"]) => void;
   readonly cancel: (timer: T["timer"]) => void;
@@ -314,31 +318,31 @@ interface NodeTimers<T extends CoreTypes> {
 
 /** Creates the timers of one process, none of which is armed. */
 const createNodeTimers = <T extends CoreTypes>(options: NodeTimersOptions<T>): NodeTimers<T> => {
-  const { core, disk, onTimer } = options;
-  const handles = new Map<T["timer"], NodeJS.Timeout>();
+  const { core, disk, platform, onTimer } = options;
+  const cancellers = new Map<T["timer"], () => void>();
   let random = options.random;
   const arm = (timer: T["timer"]): void => {
     const { delay, isRecurring } = core.timer(timer, disk);
     const delayMs = drawInteger(random, delay);
     random = delayMs.random;
-    clearTimeout(handles.get(timer));
+    cancellers.get(timer)?.();
     const fire = (): void => {
-      handles.delete(timer);
+      cancellers.delete(timer);
       // A recurring timer is re-armed before the core runs, because the core may cancel it.
       if (isRecurring) arm(timer);
       onTimer(timer);
     };
-    handles.set(timer, setTimeout(fire, delayMs.value));
+    cancellers.set(timer, platform.setTimer(fire, delayMs.value));
   };
   return {
     arm,
     cancel: (timer) => {
-      clearTimeout(handles.get(timer));
-      handles.delete(timer);
+      cancellers.get(timer)?.();
+      cancellers.delete(timer);
     },
     cancelAll: () => {
-      for (const handle of handles.values()) clearTimeout(handle);
-      handles.clear();
+      for (const cancel of cancellers.values()) cancel();
+      cancellers.clear();
     },
   };
 };

@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { DurableMaximum, dropUnwrittenEvents, NodeFiles } from "./nodeFiles.ts";
+import { DurableMaximum, NodeFiles } from "./nodeFiles.ts";
 
 const directory = mkdtempSync(path.join(tmpdir(), "node-files-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -12,8 +12,12 @@ test("a process reads each request once, and none that was meant for its predece
   files.addRequest({ kind: "old" });
   files.reset({});
   for (const kind of ["stop", "start"]) files.addRequest({ kind });
-  expect(files.readRequests(0)).toEqual([{ kind: "stop" }, { kind: "start" }]);
-  expect(files.readRequests(1)).toEqual([{ kind: "start" }]);
+  expect(files.readNewRequests()).toEqual([{ kind: "stop" }, { kind: "start" }]);
+  const requests = path.join(directory, "requests.ndjson");
+  appendFileSync(requests, '{"kind":"é"}\n{"kind":');
+  expect(files.readNewRequests()).toEqual([{ kind: "é" }]);
+  appendFileSync(requests, '"last"}\n');
+  expect(files.readNewRequests()).toEqual([{ kind: "last" }]);
 });
 
 test("a durable maximum starts at 0 and never decreases", () => {
@@ -22,15 +26,4 @@ test("a durable maximum starts at 0 and never decreases", () => {
   expect(term.value).toBe(0);
   for (const value of [3, 0]) term.raiseTo(value);
   expect(new DurableMaximum(file).value).toBe(3);
-});
-
-test.each([
-  ["header\nlost\né\nlost\nlost\n", "header\nlost\né\n"],
-  ["lost\nlost\n", "lost\n"],
-  ["header\nkept\ntor", "header\nkept\ntor"],
-])("only unwritten events at the end of a trace are removed: %j", (text, expected) => {
-  const file = path.join(directory, "trace");
-  writeFileSync(file, text);
-  dropUnwrittenEvents(file, (line) => line === "lost");
-  expect(readFileSync(file, "utf8")).toBe(expected);
 });

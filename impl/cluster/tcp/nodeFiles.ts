@@ -1,16 +1,8 @@
-import {
-  appendFileSync,
-  existsSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  truncateSync,
-  writeFileSync,
-} from "node:fs";
 import path from "node:path";
 import type { CoreTypes } from "../core.ts";
 import type { RejectionCounts } from "./channel.ts";
 import type { NodeRequest } from "./node.ts";
+import { type FileSystem, realPlatform } from "./platform.ts";
 
 export interface NodeStatus<T extends CoreTypes> {
   readonly pid: number;
@@ -18,6 +10,10 @@ export interface NodeStatus<T extends CoreTypes> {
   readonly events: number;
   readonly state: T["state"];
   readonly rejections: RejectionCounts;
+  /** The number of requests that wait until the core has room. */
+  readonly waitingRequests: number;
+  /** The number of requests that exceeded a limit, and the reason for the last one. */
+  readonly refusals: { readonly count: number; readonly last?: string };
   /** Whether the core has requested an exit. The process is then idle until it is restarted. */
   readonly hasEnded: boolean;
 }
@@ -30,8 +26,11 @@ export class NodeFiles<T extends CoreTypes> {
   readonly #config: string;
   readonly #requests: string;
   readonly #status: string;
+  readonly #files: FileSystem;
+  #requestsOffset = 0;
 
-  constructor(directory: string) {
+  constructor(directory: string, files: FileSystem = realPlatform.files) {
+    this.#files = files;
     this.#config = path.join(directory, "config.json");
     this.#requests = path.join(directory, "requests.ndjson");
     this.#status = path.join(directory, "status.json");
@@ -39,46 +38,48 @@ export class NodeFiles<T extends CoreTypes> {
 
   /** Prepares for a new process, which must not see the requests to its predecessor. */
   reset(config: object): void {
-    writeFileSync(this.#config, JSON.stringify(config));
-    for (const file of [this.#requests, this.#status]) rmSync(file, { force: true });
+    this.#files.writeFileSync(this.#config, JSON.stringify(config));
+    for (const file of [this.#requests, this.#status]) this.#files.rmSync(file, { force: true });
   }
 
   readConfig(): unknown {
-    return JSON.parse(readFileSync(this.#config, "utf8"));
+    return JSON.parse(this.#files.readFileSync(this.#config).toString());
   }
 
   addRequest(request: NodeRequest<T>): void {
-    appendFileSync(this.#requests, `${JSON.stringify(request)}\n`);
+    this.#files.appendFileSync(this.#requests, `${JSON.stringify(request)}\n`);
   }
 
-  /** Returns the requests after the first `skipped` ones. */
-  readRequests(skipped: number): readonly NodeRequest<T>[] {
-    return completeLines(this.#requests)
-      .slice(skipped)
-      .map((line) => JSON.parse(line) as NodeRequest<T>);
+  /** Returns the requests whose lines have been completed since the last call. */
+  readNewRequests(): readonly NodeRequest<T>[] {
+    const bytes = readOrEmpty(this.#files, this.#requests);
+    const end = bytes.lastIndexOf("\n") + 1;
+    const lines = bytes.toString("utf8", this.#requestsOffset, end).split("\n").slice(0, -1);
+    this.#requestsOffset = end;
+    return lines.map((line) => JSON.parse(line) as NodeRequest<T>);
   }
 
   writeStatus(status: NodeStatus<T>): void {
-    writeFileSync(`${this.#status}.new`, JSON.stringify(status));
-    renameSync(`${this.#status}.new`, this.#status);
+    replaceFile(this.#files, this.#status, JSON.stringify(status));
   }
 
   /** Returns the latest status, or undefined if the process has not taken its first step. */
   readStatus(): NodeStatus<T> | undefined {
-    return existsSync(this.#status)
-      ? (JSON.parse(readFileSync(this.#status, "utf8")) as NodeStatus<T>)
-      : undefined;
+    const text = readOrEmpty(this.#files, this.#status).toString();
+    return text === "" ? undefined : (JSON.parse(text) as NodeStatus<T>);
   }
 }
 
 /** A number that starts at 0, only increases, and survives SIGKILL at any moment. */
 export class DurableMaximum {
-  readonly #file: string;
+  readonly #path: string;
+  readonly #files: FileSystem;
   #value: number;
 
-  constructor(file: string) {
-    this.#file = file;
-    this.#value = Number(completeLines(file).at(-1) ?? 0);
+  constructor(file: string, files: FileSystem = realPlatform.files) {
+    this.#path = file;
+    this.#files = files;
+    this.#value = Number(readOrEmpty(files, file).toString());
   }
 
   get value(): number {
@@ -87,21 +88,16 @@ export class DurableMaximum {
 
   raiseTo(value: number): void {
     if (value <= this.#value) return;
-    appendFileSync(this.#file, `${value}\n`);
+    replaceFile(this.#files, this.#path, String(value));
     this.#value = value;
   }
 }
 
-/** Returns the lines of a file that may be missing, without a last line that has no end. */
-export const completeLines = (file: string): readonly string[] =>
-  existsSync(file) ? readFileSync(file, "utf8").split("\n").slice(0, -1) : [];
+export const readOrEmpty = (files: FileSystem, file: string): Buffer =>
+  files.existsSync(file) ? files.readFileSync(file) : Buffer.alloc(0);
 
-/**
- * Removes the trailing events of a trace whose effects are not on the disk. A process records a step, then writes to
- * its disk, and then sends the messages. If it was killed in between, no peer saw the step, so it never took effect.
- */
-export const dropUnwrittenEvents = (trace: string, isUnwritten: (line: string) => boolean): void => {
-  const lines = completeLines(trace);
-  const kept = lines.findLastIndex((line, index) => index === 0 || !isUnwritten(line)) + 1;
-  if (kept < lines.length) truncateSync(trace, Buffer.byteLength(lines.slice(0, kept).join("\n")) + 1);
+/** Replaces the content of a file atomically. */
+export const replaceFile = (files: FileSystem, file: string, text: string): void => {
+  files.writeFileSync(`${file}.new`, text);
+  files.renameSync(`${file}.new`, file);
 };

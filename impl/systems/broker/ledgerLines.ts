@@ -1,3 +1,4 @@
+import { recordsAfter } from "../../ledger/log.ts";
 import type { NodeId } from "../../cluster/core.ts";
 import type {
   Advisory,
@@ -6,7 +7,6 @@ import type {
   LedgerMessage,
   LedgerRecord,
   LedgerState,
-  Log,
   Lsn,
 } from "../../ledger/types.ts";
 import { ackText, advisoryText, commitText, lsnText, peerText, pendingAdvisory } from "./notation.ts";
@@ -175,7 +175,7 @@ const sourceSelectionLines = (step: LedgerStep, from: string): readonly string[]
 const broadcastLines = (step: LedgerStep, from: string): readonly string[] => {
   const { before, after } = step;
   let fsm = from;
-  return newRecords(before.log, after.log).flatMap((record) => {
+  return recordsAfter(before.log, after.log).records.flatMap((record) => {
     if (record.kind !== "Commit")
       return [
         ledgerLine(
@@ -192,14 +192,6 @@ const broadcastLines = (step: LedgerStep, from: string): readonly string[] => {
     fsm = next;
     return lines;
   });
-};
-
-/** Returns the records that were appended after `previous`, oldest first. */
-const newRecords = (previous: Log, log: Log): readonly LedgerRecord[] => {
-  const records: LedgerRecord[] = [];
-  for (let current: Log | null = log; current !== null && current !== previous; current = current.previous)
-    if (current.record !== null) records.unshift(current.record);
-  return records;
 };
 
 /** Returns the lines of the commit callback. */
@@ -225,7 +217,7 @@ const commitLines = (
  * it.
  */
 const findNewAdvisory = ({ before, after }: LedgerStep, lsn: Lsn): Advisory | undefined => {
-  const record = newRecords(before.log, after.log).find((candidate) => candidate.lsn === lsn);
+  const record = recordsAfter(before.log, after.log).records.find((candidate) => candidate.lsn === lsn);
   return record === undefined || record.kind === "Commit" ? undefined : record.advisory;
 };
 

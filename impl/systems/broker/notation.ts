@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { isSameLsn } from "../../ledger/log.ts";
+import { hasQueue } from "../../ledger/log.ts";
 import type { Advisory, ClusterState, LedgerState, Lsn, Partition } from "../../ledger/types.ts";
 import type { NodeId } from "../../cluster/core.ts";
 
@@ -56,7 +57,7 @@ const queueText = (queue: string, apps: readonly string[]): string =>
   `[ ${queueFields(queue)} appIds = ${appsText(apps.length === 0 ? DEFAULT_APPS : apps)} ]`;
 
 const queuesText = ({ queues }: ClusterState): string =>
-  listText(Object.entries(queues).map(([queue, apps]) => queueText(queue, apps)));
+  listText(queues.map(([queue, apps]) => queueText(queue, apps)));
 
 /**
  * Formats a ledger record. Whether a queue record is an assignment or an update depends on the committed
@@ -84,7 +85,7 @@ export const advisoryText = (
       );
     case "queue": {
       const { queue, apps } = advisory;
-      return Object.hasOwn(memory.queues, queue)
+      return hasQueue(memory, queue)
         ? choiceText("queueUpdateAdvisory", `${lsnField} queueUpdates = [ ${queueText(queue, apps)} ]`)
         : choiceText("queueAssignmentAdvisory", `${lsnField} queues = [ ${queueText(queue, apps)} ]`);
     }

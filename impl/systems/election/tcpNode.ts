@@ -1,9 +1,10 @@
 import path from "node:path";
 import { recordTrace, type TraceOptions } from "tla-conformance/record";
-import { DurableMaximum, dropUnwrittenEvents } from "../../cluster/tcp/nodeFiles.ts";
+import { DurableMaximum } from "../../cluster/tcp/nodeFiles.ts";
 import { serveNode } from "../../cluster/tcp/nodeProcess.ts";
 import { election, type Election, type TermPersistence } from "../../election/core.ts";
 import type { ElectorConfig } from "../../elector/create.ts";
+import { StepJournal } from "../stepJournal.ts";
 import { nodeEvent } from "./projection.ts";
 
 // The server program of one elector. It keeps its term in its working directory, and records a trace.
@@ -14,30 +15,26 @@ export interface ElectorProcessConfig {
   readonly header: TraceOptions;
 }
 
-/** The part of an event from `nodeEvent` that is read here. */
-interface LoggedEvent {
-  readonly state?: { readonly currentTerm: { readonly "#at": readonly [readonly [string, number]] } };
-}
-
-const termOf = (line: string): number =>
-  (JSON.parse(line) as LoggedEvent).state?.currentTerm["#at"][0][1] ?? 0;
-
 await serveNode<Election>(({ self, folder, config }) => {
   // The cast is safe because runProcesses.ts wrote the config.
   const { elector, memory, header } = config as ElectorProcessConfig;
   const file = path.join(folder, `${self}.ndjson`);
   // The highest term is also a valid result of recovering the term from the ledger.
   const term = memory === "volatile" ? undefined : new DurableMaximum("term");
-  if (term !== undefined) dropUnwrittenEvents(file, (line) => termOf(line) > term.value);
+  const journal = new StepJournal("journal", [file], String(term?.value));
   const trace = recordTrace({ ...header, file, node: self });
   let wasLeader = false;
   return {
     core: election,
     disk: { config: elector, memory, term: term?.value ?? 0 },
+    persist: (state) => {
+      term?.raiseTo(state.term);
+      journal.end();
+    },
     sink: (transition) => {
+      if (term !== undefined) journal.begin(String(Math.max(term.value, transition.state.term)));
       const { action, args, state } = nodeEvent(transition);
       const id = trace.step(action, args, state, { received: transition.received });
-      term?.raiseTo(transition.state.term);
       const isLeader = transition.state.role === "Leader";
       if (isLeader && !wasLeader)
         process.stdout.write(`${self} became leader in term ${transition.state.term}\n`);

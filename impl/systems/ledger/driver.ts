@@ -19,6 +19,7 @@ import {
   type World,
 } from "../../cluster/world.ts";
 import { appendRecord, truncateLog, emptyLog, toRecord } from "../../ledger/log.ts";
+import { toQueues } from "../../ledger/queues.ts";
 import { createLedger, isRunning, timerChange } from "../../ledger/step.ts";
 import type {
   LedgerAction,
@@ -135,7 +136,7 @@ const toLog = (record: Value | undefined, nodes: readonly NodeId[]): Log => {
   const empty = emptyLog(partitions.length);
   const [term = 0, sequence = 0] = elementsOf(valueAt(record, "lsn")).map(Number);
   if (term === 0) return empty;
-  const snapshot = { queues: Object.fromEntries(queues), partitions };
+  const snapshot = { queues: toQueues(queues), partitions };
   return appendRecord(empty, toRecord([term, sequence], { kind: "snapshot", state: snapshot }));
 };
 

@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
-import type { Broker } from "../../broker/core.ts";
+import { broker, type Broker } from "../../broker/core.ts";
+import { MAX_RECORDS_PER_FILE } from "../../broker/limits.ts";
 import { runBrokerScenario } from "../../broker/scenario.ts";
+import { createBrokerDisk } from "../../broker/simulate.ts";
 import type { Core, Tasks } from "../../cluster/core.ts";
 import { TIMER_KINDS } from "../../elector/types.ts";
 import { createNodeMonitor } from "./nodeMonitor.ts";
-import { recordBrokers } from "./record.ts";
 
 const SCENARIO =
   "nodes 3\nwait S1 1000\nrun 1100\nrollover S1\nquorum S1 2\nstop S3\nrun 100\nexpect S1 term 1\n";
@@ -39,8 +40,16 @@ test("correct nodes violate nothing", () => {
 });
 
 test("a running node may roll over a full file on any event, even a redundant start", () => {
-  const options = { nodes: ["S1"], seed: 400, steps: 250, faults: true, repaired: true, room: 6 };
-  expect(recordBrokers(options).failures).toEqual([]);
+  const violations: string[] = [];
+  const core = createNodeMonitor((text) => violations.push(text))(broker);
+  const start = { event: { kind: "start" }, now: 0 } as const;
+  const disk = createBrokerDisk({ nodes: ["S1"] });
+  const created = core.create(
+    { self: "S1", nodes: ["S1"], peers: [] },
+    { ...disk, log: { ...disk.log, records: MAX_RECORDS_PER_FILE } },
+  );
+  expect(core.step(core.step(created, start).state, start).action?.name).toBe("Rollover");
+  expect(violations).toEqual([]);
 });
 
 test.each<[string, Fault]>([

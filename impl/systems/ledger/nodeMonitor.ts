@@ -1,11 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import {
-  type Broker,
-  type BrokerDisk,
-  type BrokerState,
-  LEDGER_TIMEOUTS_MS,
-  MAX_RECORDS_PER_FILE,
-} from "../../broker/core.ts";
+import { type Broker, type BrokerDisk, type BrokerState, LEDGER_TIMEOUTS_MS } from "../../broker/core.ts";
+import { MAX_RECORDS_PER_FILE, MAX_SNAPSHOT_QUEUES_PER_FILE } from "../../broker/limits.ts";
 import type { Core, CoreEvent, CoreStep, NodeId, Tasks } from "../../cluster/core.ts";
 import { election } from "../../election/core.ts";
 import { TIMER_KINDS } from "../../elector/types.ts";
@@ -39,7 +34,8 @@ export const createNodeMonitor = (
     ...core,
     create: (context, disk) => {
       const state = core.create(context, disk);
-      const { disk: first = disk, highestTerm = 0 } = histories.get(context.self) ?? {};
+      const { disk: first = disk, highestTerm = disk.repaired?.votedIn ?? 0 } =
+        histories.get(context.self) ?? {};
       // The settings come from the first disk, because the code under test has saved the later ones.
       const history = { disk: { ...first, log: disk.log }, running: [], highestTerm };
       histories.set(context.self, history);
@@ -129,7 +125,10 @@ function* inputViolations({
   if (event.kind === "setQuorum" && (elector.quorum !== event.quorum || ledger.quorum !== event.quorum))
     yield "does not set the quorum of both its elector and its ledger (protocol 1.8)";
   if (event.kind === "stop") yield "ignores a request to stop";
-  const isFull = before.ledger.fsm !== "CRASHED" && before.ledger.log.records >= MAX_RECORDS_PER_FILE;
+  const { records, snapshotQueues } = before.ledger.log;
+  const isFull =
+    before.ledger.fsm !== "CRASHED" &&
+    (records >= MAX_RECORDS_PER_FILE || snapshotQueues >= MAX_SNAPSHOT_QUEUES_PER_FILE);
   if (took("Rollover") !== (isFull || event.kind === "rollover"))
     yield "does not start a new ledger file exactly when the old one is full, or on request (protocol 3.7)";
 }

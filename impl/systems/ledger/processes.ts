@@ -2,6 +2,7 @@ import path from "node:path";
 import type { RecordRequest } from "tla-conformance";
 import type { Broker, BrokerState } from "../../broker/core.ts";
 import { serverNames } from "../../cluster/world.ts";
+import { appsOf } from "../../ledger/queues.ts";
 import type { LiveCluster } from "../coreCluster.ts";
 import { runProcesses } from "./runProcesses.ts";
 
@@ -21,7 +22,7 @@ export const recordRuns = async ({ folder, seed, signal, progress }: RecordReque
   return { ...remarks, tracePaths: [path.join(directory, "ledger")] };
 };
 
-const hasQueue = ({ ledger }: BrokerState): boolean => Object.hasOwn(ledger.memory.queues, QUEUE);
+const hasQueue = ({ ledger }: BrokerState): boolean => appsOf(ledger.memory.queues, QUEUE) !== undefined;
 
 /**
  * Commits a queue, kills the leader, and restarts it under its successor. If the cluster gets stuck, the run just

@@ -3,6 +3,7 @@ import { type Broker, type BrokerWorld, isElectorMessage } from "../../broker/co
 import type { NodeId } from "../../cluster/core.ts";
 import type { NodeTransition } from "../../cluster/tcp/node.ts";
 import { channelKey, isUp, peersOf, stateOf, type Transition } from "../../cluster/world.ts";
+import { emptyLog, emptyState } from "../../ledger/log.ts";
 import type {
   Advisory,
   ClusterState,
@@ -35,7 +36,7 @@ const partitionsValue = (partitions: readonly Partition[], toNumber: NodeNumberi
 });
 
 const stateValue = ({ queues, partitions }: ClusterState, toNumber: NodeNumbering): Value => ({
-  queues: { "#set": Object.entries(queues).map(([queue, apps]) => ({ queue, apps: { "#set": apps } })) },
+  queues: { "#set": queues.map(([queue, apps]) => ({ queue, apps: { "#set": apps } })) },
   partitions: partitionsValue(partitions, toNumber),
 });
 
@@ -80,7 +81,7 @@ export const messageValue = (message: LedgerMessage, toNumber: NodeNumbering): V
 };
 
 /** Returns the spec's record for one server. */
-export const nodeValue = (ledger: LedgerState, toNumber: NodeNumbering): Value => {
+export const nodeValue = (ledger: LedgerState, toNumber: NodeNumbering): Readonly<Record<string, Value>> => {
   const { fsm, term, status, session, retries, quorum, snapshotTerm, log, statuses } = ledger;
   return {
     fsm,
@@ -114,7 +115,7 @@ export const nodeValue = (ledger: LedgerState, toNumber: NodeNumbering): Value =
 };
 
 /** Returns the spec's value for a server's log. */
-export const logValue = ({ lsn, state }: Log, toNumber: NodeNumbering): Value => ({
+const logValue = ({ lsn, state }: Log, toNumber: NodeNumbering): Value => ({
   lsn: tuple(lsn),
   state: stateValue(state, toNumber),
 });
@@ -219,6 +220,33 @@ const inFlight = (
     isElectorMessage(message) ? [] : [messageValue(message, toNumber)],
   );
 
+/** Of more queues than this, a process logs only the number, so that its events do not grow with the cluster. */
+export const MAX_LOGGED_QUEUES = 100;
+
+const isLarge = ({ queues }: ClusterState): boolean => queues.length > MAX_LOGGED_QUEUES;
+
+const someFields = (fields: Readonly<Record<string, Value>>): Value => ({ "#at": Object.entries(fields) });
+
+const abridgedState = ({ queues, partitions }: ClusterState, toNumber: NodeNumbering): Value =>
+  someFields({ queues: { "#size": queues.length }, partitions: partitionsValue(partitions, toNumber) });
+
+export const processLogValue = (log: Log, toNumber: NodeNumbering): Value =>
+  isLarge(log.state)
+    ? someFields({ lsn: tuple(log.lsn), state: abridgedState(log.state, toNumber) })
+    : logValue(log, toNumber);
+
+/** Returns what a process logs of the spec's record for its server. */
+export const processNodeValue = (ledger: LedgerState, toNumber: NodeNumbering): Value => {
+  const { memory, log, uncommitted } = ledger;
+  if (!isLarge(memory) && !isLarge(log.state)) return nodeValue(ledger, toNumber);
+  return someFields({
+    ...nodeValue({ ...ledger, memory: emptyState(0), log: emptyLog(0), uncommitted: [] }, toNumber),
+    memory: abridgedState(memory, toNumber),
+    log: processLogValue(log, toNumber),
+    uncommitted: { "#size": uncommitted.length },
+  });
+};
+
 /**
  * Returns the events that a process records for its own step, for each spec. They omit channels and links,
  * which no process can observe.
@@ -233,7 +261,7 @@ export const processEvents = (
     action: ledgerAction.name,
     args: actionArguments(ledgerAction, toNumber),
     state: {
-      ...partialNodeState(after, toNumber),
+      node: { "#at": [[toNumber(after.self), processNodeValue(after, toNumber)]] },
       ...(index === last && {
         connected: { "#at": [[toNumber(after.self), { "#set": connected.map(toNumber) }]] },
       }),

@@ -1,10 +1,13 @@
-import type { BrokerState } from "../../broker/core.ts";
+import type { Broker, BrokerState } from "../../broker/core.ts";
 import type { NodeId } from "../../cluster/core.ts";
+import { MAX_QUORUM } from "../../cluster/quorums.ts";
+import type { NodeStatus } from "../../cluster/tcp/nodeFiles.ts";
 
 /** A node of a running cluster. The state is undefined if the node has no process. */
 export interface NodeView {
   readonly node: NodeId;
   readonly state: BrokerState | undefined;
+  readonly status?: Pick<NodeStatus<Broker>, "refusals" | "waitingRequests"> | undefined;
 }
 
 /** A parsed line of input at the prompt. */
@@ -89,7 +92,11 @@ const COMMANDS: Readonly<Record<string, CommandDefinition>> = {
     description: "set the quorum of one node, or of all nodes; 0 means a majority",
     parse: ([number = "", name, ...extraWords], cluster) => {
       const targets = name === undefined ? cluster.map(({ node }) => node) : [findNode(name, cluster)];
-      const isInvalid = !/^\d{1,3}$/u.test(number) || extraWords.length > 0 || targets.includes(undefined);
+      const isInvalid =
+        !/^\d+$/u.test(number) ||
+        Number(number) > MAX_QUORUM ||
+        extraWords.length > 0 ||
+        targets.includes(undefined);
       return isInvalid ? undefined : stepsCommand(...targets.map((node = "") => `quorum ${node} ${number}`));
     },
   },
@@ -151,11 +158,19 @@ export const statusText = (cluster: readonly NodeView[]): string => {
         .join("  ")
         .trimEnd(),
     )
+    .concat(cluster.flatMap(requestNotes))
     .join("\n");
 };
 
-const statusRow = (node: NodeId, { elector, ledger }: BrokerState): readonly string[] => {
-  const queues = Object.entries(ledger.memory.queues).map(([queue, apps]) =>
+const requestNotes = ({ node, status }: NodeView): readonly string[] => [
+  ...(status?.waitingRequests ? [`${node}: waiting requests: ${status.waitingRequests}`] : []),
+  ...(status?.refusals.last
+    ? [`${node}: refused requests: ${status.refusals.count}; the last: ${status.refusals.last}`]
+    : []),
+];
+
+const statusRow = (node: NodeId, { elector, ledger, omittedQueues = 0 }: BrokerState): readonly string[] => {
+  const queues = ledger.memory.queues.map(([queue, apps]) =>
     apps.length === 0 ? queue : `${queue} (${apps.join(", ")})`,
   );
   const role =
@@ -166,6 +181,6 @@ const statusRow = (node: NodeId, { elector, ledger }: BrokerState): readonly str
     String(elector.term),
     ledger.fsm,
     ledger.log.lsn.join("."),
-    queues.join(", ") || "none",
+    (queues.join(", ") || "none") + (omittedQueues > 0 ? ` and ${omittedQueues} more` : ""),
   ];
 };

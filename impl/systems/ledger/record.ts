@@ -111,6 +111,7 @@ export const traceHeaders = (
 ) => {
   const queues = events.flatMap(({ args }) => args?.["queue"] ?? []);
   const apps = events.flatMap(({ args }) => elementsOf(args?.["apps"] as Value | undefined));
+  const terms = events.flatMap(({ args }) => args?.["term"] ?? []);
   return {
     ledger: {
       spec: "BlazingMQLedger",
@@ -119,6 +120,7 @@ export const traceHeaders = (
         Queue: setOf([...QUEUES, ...queues]),
         App: setOf([...APPS.flat(), ...apps]),
         Partition: setOf(Array.from({ length: partitions }, (_, index) => index)),
+        ...(terms.some((term) => Number(term) > MAX_TERM_OF_CFG) && { Terms: setOf(terms) }),
         ...(losesPower && { Losses: setOf(Array.from({ length: 1000 }, (_, index) => index + 1)) }),
         ...(repaired && { Repairs: setOf(REPAIRS) }),
       },
@@ -129,5 +131,8 @@ export const traceHeaders = (
     },
   };
 };
+
+/** `UpToAHundred` in trace.cfg. */
+const MAX_TERM_OF_CFG = 100;
 
 const setOf = (elements: readonly unknown[]) => ({ "#set": [...new Set(elements)] });

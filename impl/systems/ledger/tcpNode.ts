@@ -2,14 +2,14 @@ import path from "node:path";
 import { appendFileSync, mkdirSync } from "node:fs";
 import type { LogEvent } from "tla-conformance";
 import { recordTrace, type TraceRecorder } from "tla-conformance/record";
-import { type Broker, createBrokerCore, isRepaired, selectLedgerStep } from "../../broker/core.ts";
-import { openLedgerFile } from "../../broker/ledgerFile.ts";
-import { DurableMaximum, dropUnwrittenEvents } from "../../cluster/tcp/nodeFiles.ts";
+import { type Broker, isRepaired } from "../../broker/core.ts";
+import { openBroker } from "../../broker/openBroker.ts";
 import { type ProcessContext, serveNode } from "../../cluster/tcp/nodeProcess.ts";
 import type { Log } from "../../ledger/types.ts";
 import { brokerName } from "../broker/notation.ts";
 import { type BrokerStep, createBrokerLog, createTimestamper } from "../broker/brokerLog.ts";
-import { logValue, numbering, processEvents } from "./projection.ts";
+import { StepJournal } from "../stepJournal.ts";
+import { numbering, processEvents, processLogValue } from "./projection.ts";
 import { traceHeaders } from "./record.ts";
 
 // The entry point of one broker process. It runs the elector and the ledger with their sockets, and writes
@@ -21,11 +21,21 @@ export interface BrokerProcessConfig {
   readonly purpose: string;
 }
 
-/** Opens the broker log, which all incarnations of a node share. */
-const openBrokerLog = ({ folder, nodes, self }: ProcessContext) => {
-  const directory = path.join(folder, "brokers");
-  mkdirSync(directory, { recursive: true });
-  const filePath = path.join(directory, `${brokerName({ nodes }, self)}.log`);
+/** Returns the files that all incarnations of a node append to. */
+const outputFiles = ({
+  folder,
+  nodes,
+  self,
+}: ProcessContext): Readonly<Record<"ledger" | "election" | "log", string>> => ({
+  ledger: path.join(folder, "ledger", `${self}.ndjson`),
+  election: path.join(folder, "election", `${self}.ndjson`),
+  log: path.join(folder, "brokers", `${brokerName({ nodes }, self)}.log`),
+});
+
+const openBrokerLog = (context: ProcessContext) => {
+  const { nodes, self } = context;
+  const filePath = outputFiles(context).log;
+  mkdirSync(path.dirname(filePath), { recursive: true });
   return createBrokerLog({
     nodes,
     self,
@@ -36,17 +46,11 @@ const openBrokerLog = ({ folder, nodes, self }: ProcessContext) => {
 };
 
 /** Opens a trace for each spec. A step's id combines the ids of the latest event in both traces. */
-const openTraces = (
-  { folder, nodes, self }: ProcessContext,
-  { disk, purpose }: BrokerProcessConfig,
-  log: Log,
-) => {
-  const fileFor = (spec: string): string => path.join(folder, spec, `${self}.ndjson`);
-  const written = `"log":${JSON.stringify(logValue(log, numbering(nodes)))}`;
-  dropUnwrittenEvents(fileFor("ledger"), (line) => !line.includes(written));
+const openTraces = (context: ProcessContext, { disk, purpose }: BrokerProcessConfig) => {
+  const { nodes, self } = context;
   const header = traceHeaders({ nodes, repaired: isRepaired(disk) });
   const open = (spec: keyof typeof header): TraceRecorder =>
-    recordTrace({ ...header[spec], purpose, file: fileFor(spec), node: self });
+    recordTrace({ ...header[spec], purpose, file: outputFiles(context)[spec], node: self });
   const traces = { ledger: open("ledger"), election: open("election") };
   const latest = { ledger: "", election: "" };
   return {
@@ -76,10 +80,13 @@ await serveNode<Broker>((context) => {
   // The cast is safe because runProcesses.ts wrote the config.
   const config = context.config as BrokerProcessConfig;
   const { disk } = config;
-  const ledger = openLedgerFile("ledger", { cluster: token, partitions: disk.log.state.partitions.length });
-  const votes = isRepaired(disk) ? new DurableMaximum("votes") : undefined;
-  const core = createBrokerCore(selectLedgerStep([disk]));
-  const traces = openTraces(context, config, ledger.log);
+  const { core, persist, disk: recovered } = openBroker(disk, { cluster: token });
+  let votedIn = recovered.repaired?.votedIn ?? 0;
+  /** A rollover may change the state without changing the LSN. */
+  const versionOf = (written: Log): string =>
+    JSON.stringify([votedIn, processLogValue(written, numbering(nodes))]);
+  const journal = new StepJournal("journal", Object.values(outputFiles(context)), versionOf(recovered.log));
+  const traces = openTraces(context, config);
   const log = openBrokerLog(context);
   /** The state and the message with which the next recorded step began. */
   let lastInput: Pick<BrokerStep, "before" | "message"> | undefined;
@@ -92,16 +99,18 @@ await serveNode<Broker>((context) => {
         return core.step(state, input);
       },
     },
-    disk: { ...disk, log: ledger.log, ...(disk.repaired && { repaired: { votedIn: votes?.value ?? 0 } }) },
+    disk: recovered,
+    persist: (state) => {
+      persist(state);
+      journal.end();
+    },
     sink: (transition) => {
       const { action, state, at } = transition;
+      if (isRepaired(disk)) votedIn = Math.max(votedIn, state.elector.term);
+      journal.begin(versionOf(state.ledger.log));
       if (lastInput !== undefined)
         log.logStep({ ...lastInput, action, after: state, config: disk.config, at });
-      // The traces are written first, so that every step that is in the ledger file or visible to peers is
-      // also in the trace.
       const id = traces.record(processEvents(transition, nodes), transition.received);
-      ledger.write(state.ledger.log);
-      votes?.raiseTo(state.elector.term);
       if (lastInput?.before.elector.role !== "Leader" && state.elector.role === "Leader")
         process.stdout.write(`${self} became leader in term ${state.elector.term}\n`);
       return id;

@@ -209,6 +209,21 @@ const ledgerAuxiliaries = notObservable(
   "These are auxiliary variables of the spec, for its invariants, its fault budgets and its abstract election.",
 );
 
+/** The simulator of servers implements their faults, and the steps that stand for their past. */
+const SERVERS = ["impl/systems/servers/brokerServers.ts", "impl/cluster/virtual/network.ts"];
+
+const ofServers = (unlogged) => [
+  {
+    code: "VAC002",
+    about: unlogged,
+    reason: "The network carries only bytes, and the other variables exist only in the spec.",
+  },
+  ...["VAC003", "VAC004", "VAC005"].map((code) => ({
+    code,
+    reason: "Rare actions depend on the seed. The projects election and ledger take every action.",
+  })),
+];
+
 export default defineConfig({
   edition: 2027,
   projects: [
@@ -275,6 +290,26 @@ export default defineConfig({
       driver: `${SYSTEMS}/ledger/replayDriver.js`,
       mutants: describe(ledgerMutants),
       acknowledge: ledgerAuxiliaries,
+    },
+    {
+      name: "ledger/servers",
+      description: "our complete nodes as servers with simulated sockets and disks, in clusters of 1 to 7",
+      spec: "spec/ledger/SimulatedLedger.tla",
+      cfg: "spec/ledger/servers.cfg",
+      code: ["impl/ledger", ...SERVERS],
+      models: {},
+      record: async (request) => (await import("./dist/systems/servers/recorder.js")).recordLedgers(request),
+      acknowledge: ofServers(["committed", "left", "links", "messages", "older", "vote"]),
+    },
+    {
+      name: "election/servers",
+      description: "the electors of the same servers",
+      spec: "spec/election/SimulatedElection.tla",
+      cfg: "spec/election/servers.cfg",
+      code: ["impl/elector", ...SERVERS],
+      models: {},
+      record: async (request) => (await import("./dist/systems/servers/recorder.js")).recordElectors(request),
+      acknowledge: ofServers(["links", "messages", "spent"]),
     },
     {
       name: "ledger/repaired",

@@ -17,6 +17,7 @@ const SYSTEMS = {
   "election/mutants": "impl/mutants/mutants.ts",
   "published/recorder": "impl/systems/published/recorder.ts",
   "published/replayDriver": "impl/systems/published/replayDriver.ts",
+  "servers/recorder": "impl/systems/servers/recorder.ts",
   "ledger/processes": "impl/systems/ledger/processes.ts",
   "ledger/tcpNode": "impl/systems/ledger/tcpNode.ts",
   "ledger/repairedDriver": "impl/systems/ledger/repairedDriver.ts",

@@ -326,7 +326,7 @@ export interface DelayConfig {
 /** The delays of a local network. */
 export const defaultDelays: DelayConfig = { defaultRange: { min: 1, max: 5 }, links: {} };
 
-const delayOf = (delays: DelayConfig, { from, to }: Link): Range =>
+export const delayOf = (delays: DelayConfig, { from, to }: Link): Range =>
   delays.links[channelKey(from, to)] ?? delays.defaultRange;
 
 /** Sets the delay of one link, or the default delay if no link is given. */

@@ -57,3 +57,30 @@ const mix = (word: number): number => {
   const secondRound = Math.imul(firstRound ^ (firstRound >>> 15), 0x735a2d97);
   return secondRound ^ (secondRound >>> 15);
 };
+
+/** A generator that keeps its own state, for code that is not pure. */
+export class Random {
+  #state: Prng;
+
+  constructor(seed: number) {
+    this.#state = createPrng(seed);
+  }
+
+  integer(min: number, max: number): number {
+    return this.#take(drawInteger(this.#state, { min, max }));
+  }
+
+  oneOf<T>(choices: readonly T[]): T {
+    return this.#take(drawOne(this.#state, choices));
+  }
+
+  /** Returns true once in `count` calls, on average. */
+  oneIn(count: number): boolean {
+    return this.integer(1, count) === 1;
+  }
+
+  #take<T>({ value, random }: Drawn<T>): T {
+    this.#state = random;
+    return value;
+  }
+}

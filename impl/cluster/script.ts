@@ -17,7 +17,7 @@ export interface Macro<T extends CoreTypes = CoreTypes> {
   readonly kind: "macro";
   readonly name: string;
   readonly node: NodeId;
-  readonly commands: (world: World<T>) => readonly ScriptCommand<T>[];
+  readonly commands: (world: Pick<World<T>, "nodes" | "crashed" | "states">) => readonly ScriptCommand<T>[];
 }
 
 /** The fields of one kind of fault. */

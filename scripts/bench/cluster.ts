@@ -131,7 +131,10 @@ const measureDisruption = (seeds: readonly number[], step: StepFunction): number
 };
 
 const macro = (
-  commands: (world: World, leader: NodeId) => readonly ScriptCommand<Election>[],
+  commands: (
+    world: Pick<World, "nodes" | "crashed" | "states">,
+    leader: NodeId,
+  ) => readonly ScriptCommand<Election>[],
 ): Macro<Election> => ({
   kind: "macro",
   name: "bench",

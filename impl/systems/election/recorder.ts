@@ -1,15 +1,13 @@
 import type { RecordRequest } from "tla-conformance";
 import { step as correctStep } from "../../elector/step.ts";
-import { recordBrokers } from "../ledger/record.ts";
-import { runs } from "../ledger/recorder.ts";
 import { firstViolation, writeRun } from "../runs.ts";
 import { monitoredStep } from "./monitoredStep.ts";
 import { electionRun, runSimulation, recordMutant, selectElectorStep, unwrapParsed } from "./record.ts";
 import { parseSimulationRequest, scenarioRequests, scheduleRequests } from "./requests.ts";
 
 /**
- * Records the run given on the command line, or a default set for `tla-conformance run`: random schedules,
- * scenarios and runs of complete brokers.
+ * Records the run given on the command line, or a default set for `tla-conformance run`: random schedules
+ * and scenarios.
  */
 export const recordRuns = ({ args, mutant, folder: directory, seed, all }: RecordRequest) => {
   const hasArgs = args.length > 0;
@@ -32,11 +30,5 @@ export const recordRuns = ({ args, mutant, folder: directory, seed, all }: Recor
     writeRun(directory, electionRun(simulation));
     return [...firstViolation(simulation.name, violations), ...simulation.unmetExpectations];
   });
-  // The "ledger" project validates the same broker runs against its own spec, and reports their violations.
-  for (const options of hasArgs ? [] : runs(all, seed)) {
-    const { election } = recordBrokers(options);
-    writeRun(directory, election);
-    if (election.events.length === 0) failures.push(`${election.file}: no elector took a step`);
-  }
   return { failures };
 };

@@ -10,16 +10,16 @@ import { eventTexts, writeRun } from "../runs.ts";
 import { recordBrokers, recordScenario } from "./record.ts";
 
 /**
- * Records the run given on the command line, or a default set for `tla-conformance run`: brokers with faults
- * and clients.
+ * Records the run given on the command line, or all scenarios for `tla-conformance run`, whose random
+ * schedules are in ../servers.
  */
-export const recordRuns = ({ args, mutant, folder: directory, seed, all }: RecordRequest) => {
+export const recordRuns = ({ args, mutant, folder: directory, seed }: RecordRequest) => {
   const hasArgs = args.length > 0;
   if (!hasArgs && mutant !== undefined) {
     recordMutant(mutant, directory);
     return {};
   }
-  const requests = hasArgs ? [parseRequest(args, seed)] : [...runs(all, seed), ...readScenarios()];
+  const requests = hasArgs ? [parseRequest(args, seed)] : readScenarios();
   const failures = requests.flatMap((request) => {
     const run =
       "file" in request ? unwrapParsed(recordScenario(request, mutant)) : recordBrokers(request, mutant);
@@ -31,27 +31,6 @@ export const recordRuns = ({ args, mutant, folder: directory, seed, all }: Recor
 
 const readScenarios = (): readonly ScenarioSource[] =>
   listScenarios("impl", "broker", "scenarios").map((file) => readScenario(file));
-
-/** Returns the default runs, which impl/systems/election also validates against the election spec. */
-export const runs = (all: boolean, seed: number): readonly BrokerOptions[] => {
-  const sizes = all ? [2, 3, 3, 3, 5] : [3];
-  const originalRuns = sizes.flatMap((nodes, round) =>
-    Array.from({ length: all ? 44 : 12 }, (_, index) => ({
-      nodes: serverNames(nodes),
-      seed: seed + 100 * round + index,
-      steps: 120,
-      faults: index % 4 !== 0,
-      ...(index % 8 === 0 && { room: 6 }),
-    })),
-  );
-  // With the same seed, a repaired run would usually have the same election trace as the original.
-  const repairedRuns = (all ? originalRuns.slice(44, 64) : originalRuns.slice(1, 4)).map((run) => ({
-    ...run,
-    seed: run.seed + 1000,
-    repaired: true,
-  }));
-  return [...originalRuns, ...repairedRuns];
-};
 
 const OPTIONS = {
   random: { type: "boolean" },

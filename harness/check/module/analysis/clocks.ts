@@ -161,7 +161,15 @@ class TrendAnalysis {
     return {
       ofLeaf: (conjunct) => this.#ofConjunct(conjunct, premises),
       best: (conjuncts, trendOf) => Math.min(this.#ofComparisons(premises), ...conjuncts.map(trendOf)),
-      worst: (branches, trendOf) => worstOf(branches.map(trendOf)),
+      worst: (branches, trendOf) =>
+        branches.reduce<number>(
+          // No trend is worse than `unknown`, but the other branches may still have inner places.
+          (worst, branch, index) =>
+            worst === TREND.unknown && this.#onInnerPlace === undefined
+              ? worst
+              : Math.max(worst, trendOf(branch, index)),
+          TREND.unchanged,
+        ),
       inConjunction: (conjuncts) => this.#rules(withComparisons(premises, conjuncts)),
       inQuantifier: (groups) => this.#rules(withDomains(premises, groups)),
       inBranch: (branching, index) => this.#rules(withCondition(premises, branching, index)),

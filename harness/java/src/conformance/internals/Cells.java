@@ -9,9 +9,12 @@ import java.util.Set;
 import tlc2.util.FP64;
 import tlc2.value.impl.Enumerable;
 import tlc2.value.impl.FcnRcdValue;
+import tlc2.value.impl.IntValue;
 import tlc2.value.impl.ModelValue;
+import tlc2.value.impl.RecordValue;
 import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.StringValue;
+import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
 
 /** The cells of a value, as stepAccesses.ts defines them: the elements of a set, or the entries of a function. */
@@ -44,6 +47,19 @@ public final class Cells {
 
   /** Returns null if the value is no function, or the key is not in its domain. */
   public static Value imageOf(Value function, Value key) {
+    // The search reads each clock of each state, and converting these two forms would take most of that time.
+    if (function instanceof RecordValue && key instanceof StringValue) {
+      RecordValue record = (RecordValue) function;
+      for (int i = 0; i < record.names.length; i++) {
+        if (record.names[i].equals(((StringValue) key).val)) return record.values[i];
+      }
+      return null;
+    }
+    if (function instanceof TupleValue && key instanceof IntValue) {
+      Value[] elements = ((TupleValue) function).elems;
+      int position = ((IntValue) key).val;
+      return position >= 1 && position <= elements.length ? elements[position - 1] : null;
+    }
     return function == null || Equality.typeOf(function) != Equality.Type.FUNCTION ? null : of(function).imageOf(key);
   }
 

@@ -12,8 +12,10 @@ export const THRESHOLD_TABLE = {
   chunkBytes: [256 * KIB, 16],
   /** The bytes that are read at once when a trace is read again, or a log has grown. */
   blockBytes: [MIB, 16],
-  /** A trace up to this size keeps its decoded events. A larger one decodes a line on each access. */
+  /** A trace up to this size keeps its decoded events. A larger one decodes a line when it is accessed. */
   decodedTraceBytes: [16 * KIB, 0],
+  /** The lines of larger traces that stay decoded after an access, in total. */
+  recentEventBytes: [4 * MIB, 0],
   /** A trace up to this size keeps its text. A larger one is read again from its file. */
   keptTextBytes: [256 * KIB, 0],
   /** A trace whose first events are in order is probably streamed, so it keeps no more events than these for a merge. */
@@ -130,6 +132,8 @@ export const THRESHOLD_TABLE = {
   prefetchStates: [64, 1],
   /** The steps of a simulated behaviour that Java generates at once. */
   simulationPartSteps: [500, 1],
+  /** The behaviours of a simulation are cached if there are at most this many. More would evict other answers. */
+  cachedBehaviours: [100, 0],
 } as const;
 
 export type Thresholds = Readonly<Record<keyof typeof THRESHOLD_TABLE, number>>;

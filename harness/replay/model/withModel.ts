@@ -26,11 +26,10 @@ export const withModel = async <R>(
   const parts = modelPartsOf(spec);
   const module = { ...createModelModule(parts, session), isLongRun: session.isLongRun };
   return withEvaluator(module, spec, session, async (evaluator) => {
-    const stop = await evaluator.load();
-    if (stop !== undefined) return failure(...problemsOfStop(stop, spec, session.runDir));
+    // TLC starts only for an answer that is not cached, and no answer is cached after an error in an assumption.
+    const instances = await evaluator.request<EncodedInstances>("instances", { maxCount: MAX_INSTANCES + 1 });
     if (evaluator.assumptionError !== undefined)
       return failure(evaluationProblem(evaluator.assumptionError, spec));
-    const instances = await evaluator.request<EncodedInstances>("instances", { maxCount: MAX_INSTANCES + 1 });
     if (!instances.ok) return failure(...problemsOfStop(instances.stop, spec, session.runDir));
     return use(createNumberedModel(parts, instances.value), evaluator);
   });

@@ -64,6 +64,8 @@ export interface BehaviourGenerator {
 
 export interface GeneratorSession extends ModelSession {
   readonly seed: number;
+  /** Whether to cache the walks from initial states, which do not depend on the implementation. */
+  readonly cachesWalks?: boolean;
 }
 
 /** Runs TLC for the duration of a callback. Problems: SPC and CFG for invalid input, INC050 and INC090. */
@@ -75,7 +77,7 @@ export const withGenerator = <R>(
   const runDir = path.join(session.runDir, "simulate");
   return withModel(spec, { ...session, runDir }, async (model, evaluator) => {
     try {
-      return success(await use(createGenerator(model, evaluator, { seed: session.seed, runDir })));
+      return success(await use(createGenerator(model, evaluator, { ...session, runDir })));
     } catch (error) {
       if (error instanceof GeneratorError) return failure(error.problem);
       throw error;
@@ -87,7 +89,7 @@ export const withGenerator = <R>(
 const createGenerator = (
   model: NumberedModel,
   evaluator: Evaluator,
-  { seed, runDir }: Pick<GeneratorSession, "seed" | "runDir">,
+  { seed, runDir, cachesWalks = false }: GeneratorSession,
 ): BehaviourGenerator => {
   const { actions } = model;
   const send = async (
@@ -97,7 +99,8 @@ const createGenerator = (
   ): Promise<Behaviour> => {
     const open = actions.flatMap((action, index) => (openActions.includes(action) ? [index] : []));
     const request = { expansionRate: `"${expansionRate}"`, seed, number, openActions: open, ...fields };
-    const answer = await evaluator.request<EncodedBehaviour>(method, request, { isTransient: true });
+    const isTransient = !(cachesWalks && method === "walk" && fields["hasStart"] === false);
+    const answer = await evaluator.request<EncodedBehaviour>(method, request, { isTransient });
     if (answer.ok) return readBehaviour(answer.value, model);
     const [problem] = problemsOfStop(answer.stop, model.spec, runDir);
     throw new GeneratorError({

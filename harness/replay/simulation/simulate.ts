@@ -1,5 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import type { Problem, Result } from "../../../traces/problem.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 import { SINGLE_SHARD, type Shard } from "../../shard.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { pluralize } from "../../text.ts";
@@ -52,7 +53,8 @@ export const withSimulator = <R>(
   const isLongRun = seconds >= LONG_RUN.seconds || behaviours * depth >= LONG_RUN.steps;
   const timeoutSeconds =
     session.timeoutSeconds && session.timeoutSeconds + WARM_UP_SECONDS + seconds + SHRINK_SECONDS;
-  return withGenerator(spec, { ...session, isLongRun, timeoutSeconds }, use);
+  const cachesWalks = seconds === 0 && behaviours <= thresholds.cachedBehaviours;
+  return withGenerator(spec, { ...session, isLongRun, cachesWalks, timeoutSeconds }, use);
 };
 
 export interface BehaviourConsumer extends Detail {

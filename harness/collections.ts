@@ -57,6 +57,19 @@ export const memoizeByIdentity = <Key extends object, Value>(compute: (key: Key)
   };
 };
 
+/** Like `Object.fromEntries` of converted values, but several times as fast. */
+export const toObject = <From, To>(
+  entries: Iterable<readonly [string, From]>,
+  convert: (value: From) => To,
+): Record<string, To> => {
+  let object: Record<string, To> = {};
+  for (const entry of entries)
+    // An assignment to this name would set the prototype.
+    if (entry[0] === "__proto__") object = { ...object, [entry[0]]: convert(entry[1]) };
+    else object[entry[0]] = convert(entry[1]);
+  return object;
+};
+
 /** Groups items by key, in order of first appearance. No group is empty. */
 export const groupItems = <T>(items: readonly T[], keyOf: (item: T) => unknown): readonly [T, ...T[]][] => [
   ...groupBy(items, keyOf).values(),

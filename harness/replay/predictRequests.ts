@@ -18,7 +18,10 @@ export const edgeStep = (
   graph: StateGraph,
   edge: number,
   before = graph.stateOf(atEdge(graph.from, edge)),
-): EdgeStep => ({ ...requestedStep(graph, edge), before, after: graph.stateOf(atEdge(graph.to, edge)) });
+): EdgeStep => {
+  const { action, args, chosen, own } = requestedStep(graph, edge);
+  return { action, args, chosen, own, before, after: graph.stateOf(atEdge(graph.to, edge)) };
+};
 
 /** A position on a path. `move` is what remains of its move, and is absent if the path has yet to start. */
 interface PathPosition {

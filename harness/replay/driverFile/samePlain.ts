@@ -1,6 +1,6 @@
 import { isObject } from "../../../traces/format/jsonValue.ts";
 import type { ModelValues, TlaValue } from "../../spec/values/value.ts";
-import type { SpecState } from "../driver.ts";
+import type { SpecAction, SpecState } from "../driver.ts";
 
 // Compares the result of a driver's `project` with a state of the spec, without converting it. Only `true` is
 // trusted: it means that `fromPlain` would accept each value and return the spec's. After `false`, the caller
@@ -11,6 +11,18 @@ export const isSurelySameState = (plain: unknown, state: SpecState, names: Model
   const variables = Object.keys(plain);
   for (const name of variables) if (!isSurelySame(plain[name], state.get(name), names)) return false;
   return variables.length > 0;
+};
+
+export const areSurelySameArguments = (
+  plain: Readonly<Record<string, unknown>>,
+  args: SpecAction["args"],
+  names: ModelValues,
+): boolean => {
+  const [reported, expected] = [Object.keys(plain), Object.keys(args)];
+  return (
+    reported.length === expected.length &&
+    reported.every((name, index) => name === expected[index] && isSurelySame(plain[name], args[name], names))
+  );
 };
 
 export const isSurelySame = (plain: unknown, value: TlaValue | undefined, names: ModelValues): boolean => {

@@ -45,13 +45,15 @@ export const nativeEncodingFor = (signature: SpecSignature | undefined): NativeE
   return {
     state,
     args,
-    step: (step) => ({
-      action: step.action,
-      args: args(step),
-      ...choicesField(step, args),
-      before: state(step.before),
-      after: step.after === undefined ? null : state(step.after),
-    }),
+    step: (step) => {
+      const plain = {
+        action: step.action,
+        args: args(step),
+        before: state(step.before),
+        after: step.after === undefined ? null : state(step.after),
+      };
+      return step.own === undefined ? plain : Object.assign(plain, choicesField(step, args));
+    },
   };
 };
 

@@ -2,6 +2,7 @@ import { isExactInteger, isInt32, type ItfValue } from "../../../traces/format/i
 import { isBigInt, isList, isMap, isSet, isTuple } from "../../../traces/format/jsonValue.ts";
 import { isTag } from "../../../traces/format/jsonSchemaValidator.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
+import { toObject } from "../../collections.ts";
 
 /**
  * A TLA+ value, in the normal form in which TLC compares values: a function with domain 1..n is a sequence, a
@@ -472,7 +473,7 @@ export const toItf = (value: TlaValue): ItfValue => {
       // In a plain object, such a field name would be parsed as an ITF tag.
       if (value.fields.some(([name]) => isTag(name)))
         return { "#map": value.fields.map(([name, field]) => [name, toItf(field)]) };
-      return Object.fromEntries(value.fields.map(([name, field]) => [name, toItf(field)]));
+      return toObject(value.fields, toItf);
     case "function":
       return { "#map": value.entries.map(([key, image]) => [toItf(key), toItf(image)]) };
   }

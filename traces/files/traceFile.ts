@@ -134,8 +134,11 @@ async function* readEvents(
     throw new Error(`a trace of ${events} events had ${seq - 1} when it was read again`);
 }
 
+/** The latest decoded events. Preparing a search reads each event of its batch about ten times. */
+let recent = { events: new WeakMap<RawEvent, TraceEvent>(), bytes: 0 };
+
 /**
- * An event stored as the bytes of its line and parsed on each access, which takes a fraction of the memory.
+ * An event stored as the bytes of its line and parsed on demand, which takes a fraction of the memory.
  * It holds an offset and a length, because a separate Buffer would be larger than most lines.
  */
 class RawEvent implements LocatedEvent {
@@ -158,7 +161,7 @@ class RawEvent implements LocatedEvent {
   static readonly #EVENT = {
     enumerable: true,
     get(this: RawEvent): TraceEvent {
-      return this.#decode();
+      return recent.events.get(this) ?? this.#decode();
     },
   };
 
@@ -166,6 +169,9 @@ class RawEvent implements LocatedEvent {
     const bytes = Buffer.from(this.#memory, this.#start, this.#length);
     const value = withSeq(parseTraceLine(bytes.toString("utf8")), this.#seq);
     if (!isTraceEvent(value)) throw new Error("a previously validated event is no longer valid");
+    recent.events.set(this, value);
+    recent.bytes += this.#length;
+    if (recent.bytes > thresholds.recentEventBytes) recent = { events: new WeakMap(), bytes: 0 };
     return value;
   }
 }

@@ -1,5 +1,5 @@
-import { readTrace } from "../../../traces/format/decode.ts";
-import type { Trace } from "../../../traces/format/trace.ts";
+import { MAX_EVENTS, readTrace } from "../../../traces/format/decode.ts";
+import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import { success, type Problem, type Result } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import { createYielder } from "../../createYielder.ts";
@@ -11,6 +11,7 @@ import { inputOf, isTrace, type ReadLogs, isFile, type Run } from "./run.ts";
 import {
   EVENT_BYTES,
   openFileSource,
+  type OpenOptions,
   toTraceSource,
   type TraceSource,
   withHeader,
@@ -31,7 +32,7 @@ export interface Origin {
   readonly position?: number | undefined;
 }
 
-export interface ReadOptions {
+export interface ReadOptions extends Pick<OpenOptions, "onEvent"> {
   readonly signal?: AbortSignal | undefined;
   /** Returns the scan of a file that was read while the spec was loading. */
   readonly takeScan?: (file: string) => Promise<Result<TraceSource>> | undefined;
@@ -82,7 +83,7 @@ export class RunReader {
     const hasItf = [...kinds.values()].some((kind) => kind.ok && kind.value === "itf");
     const spec = hasItf ? withItfChoices(loadedSpec) : loadedSpec;
     const bytes = files.reduce((sum, file) => sum + fileSize(file), 0);
-    const { signal, takeScan, ownsRun, onRead } = this.#options;
+    const { signal, takeScan, ownsRun, onRead, onEvent } = this.#options;
     const mayKeepEvents = files.length === 1 || bytes <= thresholds.keptTraceBytes;
     const open = async (file: string): Promise<Result<TraceSource | undefined>> => {
       const opened = await openFileSource(file, spec, {
@@ -90,6 +91,7 @@ export class RunReader {
         prefetched: takeScan?.(file),
         signal,
         mayKeepEvents,
+        onEvent,
       });
       if (!opened.ok) return opened;
       if ("read" in opened.value) {
@@ -172,10 +174,17 @@ export const readRuns = async (
   spec: LoadedSpec,
 ): Promise<{ readonly traces: readonly Trace[]; readonly problems: readonly Problem[] }> => {
   const traces: Trace[] = [];
-  const reader = new RunReader(runs, { onRead: (trace) => traces.push(trace) });
-  for await (const [{ file, logged }] of (await reader.readFiles(spec)).entries) {
+  let scanned = { file: "", events: [] as LocatedEvent[] };
+  const onEvent = (file: string, located: LocatedEvent): void => {
+    if (scanned.file !== file) scanned = { file, events: [] };
+    if (scanned.events.length < MAX_EVENTS) scanned.events.push(located);
+  };
+  const reader = new RunReader(runs, { onRead: (trace) => traces.push(trace), onEvent });
+  for await (const [{ file, header, gap, events, logged }] of (await reader.readFiles(spec)).entries) {
     if (logged !== undefined) continue;
-    const trace = await readTrace(file);
+    // The scan omits the events after a gap.
+    const isComplete = gap === undefined && scanned.file === file && scanned.events.length === events;
+    const trace = isComplete ? success({ file, header, events: [...scanned.events] }) : await readTrace(file);
     if (trace.ok) traces.push(withHeader(trace.value, spec));
     else reader.errors.push(...trace.problems);
   }

@@ -85,12 +85,14 @@ export const scanSource = async (
   return scanned.ok ? success({ ...scanned.value, stats: collector.stats() }) : scanned;
 };
 
-interface OpenOptions {
+export interface OpenOptions {
   readonly kind?: Result<FileKind> | undefined;
   readonly prefetched?: Promise<Result<TraceSource>>;
   readonly signal?: AbortSignal;
   /** Whether the events of a run to merge may stay in memory, so that its file is decoded only once. */
   readonly mayKeepEvents?: boolean;
+  /** Receives the events of a trace file that is read but not validated. Its statistics are then incomplete. */
+  readonly onEvent?: ((file: string, located: LocatedEvent) => void) | undefined;
 }
 
 /**
@@ -101,7 +103,7 @@ interface OpenOptions {
 export const openFileSource = async (
   file: string,
   spec: LoadedSpec,
-  { kind, prefetched, signal, mayKeepEvents = false }: OpenOptions = {},
+  { kind, prefetched, signal, mayKeepEvents = false, onEvent }: OpenOptions = {},
 ): Promise<Result<TraceSource | MergedRun | ReadLogs>> => {
   const records = collectRecordsFor(spec);
   const logRuns = await readAsLog(file, kind ?? (await classifyFile(file, spec)), spec, records?.addLog());
@@ -115,10 +117,11 @@ export const openFileSource = async (
   const inspectEvent = (located: LocatedEvent): void => {
     signal?.throwIfAborted();
     inspector.add(located);
+    onEvent?.(file, located);
   };
   // The statistics of a run to merge are collected after the merge.
   const scanned = await (earlyScan ??
-    scanSource(file, spec.declarations, inspectEvent, () => !order.needsMerge));
+    scanSource(file, spec.declarations, inspectEvent, () => !order.needsMerge && onEvent === undefined));
   if (!scanned.ok) return scanned;
   if (earlyScan !== undefined) await forEachEvent(scanned.value, inspectEvent);
   const { header, gap, events, digest } = scanned.value;

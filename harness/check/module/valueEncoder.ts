@@ -10,6 +10,8 @@ import { modelValuesAt, type Place } from "./modelValuesAt.ts";
 import { containsValue, PatternEncoder } from "./patterns.ts";
 import { tlaSet, tuple } from "./tlaText.ts";
 
+const infiniteChoicesOf = memoizeByIdentity(findInfiniteChoices);
+
 /** Converts logged values to TLA+ text for a request. */
 export class ValueEncoder {
   /** Whether a variable is chosen from an infinite set, so that it must be assigned before the action. */
@@ -22,7 +24,7 @@ export class ValueEncoder {
 
   constructor(spec: LoadedSpec, constants: TraceHeader["constants"] = {}) {
     const { order, modelValues } = spec;
-    this.hasInfiniteChoice = findInfiniteChoices(spec);
+    this.hasInfiniteChoice = infiniteChoicesOf(spec);
     const patternsFor = memoizeByIdentity(
       (names: ModelValues) => new PatternEncoder(names, order, this.print),
     );

@@ -216,7 +216,7 @@ const atEachEvent = (mutationsAt: (pair: EventPair, context: OperatorContext) =>
       for (const [number, mutation] of mutationsAt({ event, next }, context).entries()) {
         const { change, means, removed = 1 } = descriptions[number] ?? mutation;
         const before = removed === 0 ? index + 1 : index;
-        yield { ...mutation, change: `${text}${change}`, means, removed, before };
+        yield { added: mutation.added, change: `${text}${change}`, means, removed, before };
       }
     }
   };

@@ -4,6 +4,7 @@ import { formatLoggedValue } from "../../spec/values/valueDisplay.ts";
 import { type ItfRecord, type ItfValue, isCompleteValue } from "../../../traces/format/itf.ts";
 import { truncateText } from "../../text.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
+import { memoizeByIdentity } from "../../collections.ts";
 
 /** A change to one position inside a value. */
 export interface ValueChange {
@@ -24,6 +25,14 @@ export interface ChangeContext {
   /** Returns the other model values that the cfg groups with this one. Any of them can replace it. */
   readonly siblings: (name: string) => readonly string[];
 }
+
+/** The same observed values are candidates at every event. */
+const memoizeCollections = (toText: (value: ItfValue) => string): ((value: ItfValue) => string) => {
+  const memoized = memoizeByIdentity<Extract<ItfValue, object>, string>(toText);
+  return (value) => (typeof value === "object" ? memoized(value) : toText(value));
+};
+
+const keyOf = memoizeCollections(canonicalText);
 
 /** Returns every change to a single leaf or element of a value. Each change yields a different value. */
 export const valueChanges = (
@@ -52,14 +61,12 @@ export const changesWithin = (
   ...childValues(value).flatMap((child) =>
     changesWithin(child.value, pathPattern + child.pathPattern, changesOf)
       .map((change) => ({
-        ...change,
+        text: change.text,
         path: child.path + change.path,
         value: () => child.replaceWith(change.value()),
       }))
       // Skip changes that leave a set unchanged, which can happen if the new element equals another element.
-      .filter(
-        (change) => child.pathPattern !== "{}" || canonicalText(change.value()) !== canonicalText(value),
-      ),
+      .filter((change) => child.pathPattern !== "{}" || canonicalText(change.value()) !== keyOf(value)),
   ),
 ];
 
@@ -99,14 +106,14 @@ const elementChanges = (
   const list = asList(value);
   if (list === null) return [];
   const { kind, items, rebuild } = list;
-  const itemKeys = new Set(items.map(canonicalText));
+  const itemKeys = new Set(items.map(keyOf));
   const hasDuplicates = kind === "set" && itemKeys.size < items.length;
   const [last] = items.slice(-1);
   const observed = observedValues(`${pathPattern}${kind === "set" ? "{}" : "[]"}`);
   // In a sequence, the last element may also be repeated.
   const sequenceAdditions = last === undefined ? observed : [last, ...excludeValue(last, observed)];
   const additions =
-    kind === "set" ? observed.filter((item) => !itemKeys.has(canonicalText(item))) : sequenceAdditions;
+    kind === "set" ? observed.filter((item) => !itemKeys.has(keyOf(item))) : sequenceAdditions;
   return [
     ...(hasDuplicates ? [] : items).map((item, index) => ({
       path: "",
@@ -147,8 +154,8 @@ export const collectValues = (traces: readonly Trace[]): ChangeContext["observed
 
 /** Returns the values that are not equal to `value`. */
 export const excludeValue = (value: ItfValue, values: readonly ItfValue[]): readonly ItfValue[] => {
-  const key = canonicalText(value);
-  return values.filter((candidate) => canonicalText(candidate) !== key);
+  const key = keyOf(value);
+  return values.filter((candidate) => keyOf(candidate) !== key);
 };
 
 /** A value nested directly inside another value. */
@@ -227,10 +234,9 @@ export const asList = (value: ItfValue): ListValue | null => {
  * Formats a value for messages, truncating it if it is long. Strings have no quotes, and collections are in
  * TLA+ syntax.
  */
-export const formatShortValue = (value: ItfValue): string => {
-  const isScalar = typeof value !== "object";
-  return truncateText(isScalar ? String(value) : formatLoggedValue(value, new Set()), 60);
-};
+export const formatShortValue = memoizeCollections((value) =>
+  truncateText(typeof value === "object" ? formatLoggedValue(value, new Set()) : String(value), 60),
+);
 
 /** Returns the path pattern of an argument. */
 export const argumentLocation = (action: string, parameter: string): string => `${action}(${parameter})`;

@@ -23,6 +23,7 @@ import { findUncheckedChoices, type UncheckedChoice } from "./uncheckedChoices.t
 import type { SpecShape } from "./vacuity.ts";
 import { withEditionAdvice, type Edition } from "../../edition.ts";
 import { applyEdition, listWarnings } from "./checkWarnings.ts";
+import { memoizeByIdentity } from "../../collections.ts";
 
 /** Returns whether a trace diverges. */
 export const isDiverging = ({ outcome }: ValidatedTrace): boolean => outcome.report.verdict === "diverges";
@@ -97,9 +98,14 @@ export interface SpecSummary extends SpecShape {
 }
 
 export const summarizeSpec = (spec: LoadedSpec, coverage?: CoveragePlan): SpecSummary => ({
+  ...analyzeSpec(spec),
+  edition: spec.declarations?.edition?.(),
+  ...(coverage && { coverage: createEmptyCoverage(coverage, spec) }),
+});
+
+const analyzeSpec = memoizeByIdentity((spec: LoadedSpec): SpecSummary => ({
   specFile: spec.specFile,
   warnings: collectSpecWarnings(spec),
-  edition: spec.declarations?.edition?.(),
   isSilent: planSilentSteps(spec) !== undefined,
   times: timeSettingsOf(spec.declarations),
   uncheckedChoices: findUncheckedChoices(spec),
@@ -116,8 +122,7 @@ export const summarizeSpec = (spec: LoadedSpec, coverage?: CoveragePlan): SpecSu
     })),
   },
   model: { variables: summarizeVariables(spec) },
-  ...(coverage && { coverage: createEmptyCoverage(coverage, spec) }),
-});
+}));
 
 const summarizeVariables = (spec: LoadedSpec): SpecSummary["model"]["variables"] => {
   const dependencies = [...loggableOperators(spec.model)].map(([name, { body }]) => ({

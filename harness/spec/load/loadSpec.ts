@@ -89,7 +89,7 @@ export const loadSpec = (source: SpecSource): Promise<Result<LoadedSpec>> =>
     return spec;
   });
 
-/** A model is loaded twice only after `keepModelsInMemory`. */
+/** The model cache returns the same object for unchanged modules. */
 const latestByModel = new WeakMap<SpecModel, { readonly parsed: ParsedSpec; readonly spec: LoadedSpec }>();
 
 /**

@@ -52,18 +52,20 @@ export const keepModelsInMemory = (): void => void (keptModels ??= new Map());
 export const createModelCache = (store: Store, toolId: string, parse = loadModel): ModelCache => {
   const versions = new WeakMap<object, SpecVersion>();
   const parseCache = createParseCache(store, toolId);
+  // The cfgs of a system usually share their modules.
+  const models: NonNullable<typeof keptModels> = keptModels ?? new Map();
   const load = async (source: ModelSource): Promise<Result<SpecModel>> => {
     const { root, byName } = source.modules;
     // SANY reads only these modules and those in TLC's jars. It evaluates nothing, so their effects do not matter.
     const key = digestOf(toolId, root, moduleFiles([...byName.keys()], source));
-    const kept = keptModels?.get(source.specFile);
+    const kept = models.get(source.specFile);
     const model = await (addsModuleDirectory(process.env)
       ? parse(source)
       : kept?.key === key
         ? kept.model
         : parseCache(key, () => parse(source)));
     if (!model.ok) return model;
-    keptModels?.set(source.specFile, { key, model });
+    models.set(source.specFile, { key, model });
     // Exclude the modules that were generated in order to parse the spec.
     const specModules = model.value.modules.filter((name) => !name.startsWith(RESERVED_PREFIX));
     const files = moduleFiles(specModules, source);

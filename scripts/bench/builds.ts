@@ -2,6 +2,7 @@ import path from "node:path";
 import { groupItems } from "../../harness/collections.ts";
 import { packageFile } from "../../harness/files.ts";
 import { runProgram } from "../../harness/tlc/program.ts";
+import { compareCheckouts } from "./checkouts.ts";
 import { openWatchSession, timeSaves } from "./latency.ts";
 import { withProcessUsage } from "./processUsage.ts";
 import { median, timeCommand, type Bench, type Benchmark } from "./runner.ts";
@@ -12,12 +13,18 @@ interface Sample {
   readonly seconds: number;
 }
 
-/** Compares the builds of TLC in TLC_JARS, which is a list of paths like PATH. The builds take turns. */
+/**
+ * Compares this checkout with the one in BASELINE_CHECKOUT, or else the builds of TLC in TLC_JARS, which is a list of
+ * paths like PATH. The builds take turns.
+ */
 export const buildsBenchmark: Benchmark<"runs" | "sessions"> = {
   sizes: { runs: 1, sessions: 3 },
   run: async (bench, { runs, sessions }) => {
+    const baseline = process.env["BASELINE_CHECKOUT"];
+    if (baseline !== undefined) return compareCheckouts(bench, baseline, runs);
     const jars = process.env["TLC_JARS"]?.split(path.delimiter) ?? [];
-    if (jars.length < 2) throw new Error("set TLC_JARS to the paths of at least two jars");
+    if (jars.length < 2)
+      throw new Error("set TLC_JARS to the paths of at least two jars, or BASELINE_CHECKOUT");
     const samples: Sample[] = [];
     for (let round = 0; round < Math.max(runs, sessions); round++)
       for (const [index, jar] of jars.entries()) {

@@ -17,6 +17,7 @@ const TICKS_PER_SECOND = 100;
  */
 export const withProcessUsage = async <Result>(
   run: (cpuSeconds: () => number) => Promise<Result>,
+  sampleMilliseconds: number = SAMPLE_MILLISECONDS,
 ): Promise<{ readonly result: Result; readonly usage?: Usage }> => {
   if (process.platform !== "linux") return { result: await run(() => NaN) };
   const existingPids = new Set(processIds());
@@ -32,7 +33,7 @@ export const withProcessUsage = async <Result>(
       residentKiB += sample.residentKiB;
     }
     peakKiB = Math.max(peakKiB, residentKiB);
-  }, SAMPLE_MILLISECONDS);
+  }, sampleMilliseconds);
   const cpuSeconds = (): number =>
     [...ticks.values()].reduce((sum, count) => sum + count, 0) / TICKS_PER_SECOND;
   const result = await run(cpuSeconds).finally(() => clearInterval(timer));

@@ -8,9 +8,15 @@ import "./cli/program/interrupt.ts";
 // Node 20 optimizes code so eagerly that a command of a few seconds spends a third of its CPU time on the
 // JIT, competing with TLC for the core. Later versions do not have this flag. It is set after a delay because
 // it slows down module loading.
-const deferOptimization = async () =>
-  (await import("node:v8")).setFlagsFromString("--interrupt-budget=1000000");
-if (process.versions.node.startsWith("20.")) setTimeout(() => void deferOptimization(), 300).unref();
+const setFlagsAfter = (milliseconds: number, flags: string): void => {
+  const setFlags = async () => (await import("node:v8")).setFlagsFromString(flags);
+  if (process.versions.node.startsWith("20.")) setTimeout(() => void setFlags(), milliseconds).unref();
+};
+setFlagsAfter(300, "--interrupt-budget=1000000");
+// A long `run` spreads its time over thousands of functions. It is faster to optimize them early, but cheaply.
+// oxlint-disable-next-line no-restricted-properties -- The parser of the command line is not loaded yet.
+if ((process.argv[2] ?? "run") === "run")
+  setFlagsAfter(2000, "--interrupt-budget=132000 --max-inlined-bytecode-size-cumulative=100");
 
 // Loading the remaining modules takes time, so do it only after the interrupt handler is installed.
 const { runCommandLine } = await import("./cli/program/program.ts");

@@ -2,7 +2,7 @@ import type { EdgeCover, StateGraph } from "./graph/stateGraph.ts";
 import type { ReplayDriver } from "./driver.ts";
 import { labelOfFinding } from "./failureGroups.ts";
 import { NegativeTester } from "./negativeTests.ts";
-import { runToCompletion } from "./pausableTask.ts";
+import type { PausableTask } from "./pausableTask.ts";
 import { findFailingWalk } from "./random/walksAfterCover.ts";
 import { runTestPathsTask } from "./runTestPaths.ts";
 import { createSample } from "./sample.ts";
@@ -21,11 +21,11 @@ export interface DifferenceSearch {
  * Replays a graph until the implementation differs from the spec, and returns the step, or null if it finds
  * no difference. `step` is null for a difference in an initial state.
  */
-export const firstDifference = <World>(
+export function* firstDifference<World>(
   { graph, cover }: { readonly graph: StateGraph; readonly cover: EdgeCover },
   driver: ReplayDriver<World>,
   { negativeTests = false, walks, maxSteps = Infinity }: DifferenceSearch = {},
-): { readonly step: string | null; readonly isInWalk?: true } | null => {
+): PausableTask<{ readonly step: string | null; readonly isInWalk?: true } | null> {
   const engine = { graph, driver };
   let first: Finding | undefined;
   const onFinding = (finding: Finding): never => {
@@ -43,13 +43,16 @@ export const firstDifference = <World>(
       predictDisabled: () => negativeTester.predict(),
     });
     let next = task.next();
-    for (let steps = 1; steps < maxSteps && next.done !== true; steps += 1) next = task.next();
+    for (let steps = 1; steps < maxSteps && next.done !== true; steps += 1) {
+      yield;
+      next = task.next();
+    }
     if (walks === undefined || next.done !== true) return null;
     const request = { ...walks, seed: 1, sample, isUncertain: next.value.isUncertain };
-    const { finding } = runToCompletion(findFailingWalk(engine, request));
+    const { finding } = yield* findFailingWalk(engine, request);
     return finding && { step: labelOfFinding(graph, finding)?.text ?? null, isInWalk: true };
   } catch (error) {
     if (first === undefined) throw error;
     return { step: labelOfFinding(graph, first)?.text ?? null };
   }
-};
+}

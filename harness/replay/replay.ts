@@ -57,14 +57,14 @@ export const replayWith = <World>(request: ReplayRequest, driver: ReplayDriver<W
   finishReport(request, runToCompletion(replayTask(request, driver)));
 
 /**
- * Replays a graph until it finishes or is aborted, and reports the results so far. The driver must have a
- * timeout.
+ * Replays a graph until it finishes or is aborted, and reports the results so far. With the default
+ * `runTask`, the driver must have a timeout.
  */
 export const replayUntilStopped = async <World>(
   request: ReplayRequest & { readonly signal: AbortSignal },
   driver: ReplayDriver<World>,
-): Promise<ReplayReport> =>
-  finishReport(request, await runUntilAborted(replayTask(request, driver), request.signal));
+  runTask = runUntilAborted,
+): Promise<ReplayReport> => finishReport(request, await runTask(replayTask(request, driver), request.signal));
 
 const finishReport = (request: ReplayRequest, result: ReplayShardResult): ReplayReport => {
   request.onShardResult?.(result);

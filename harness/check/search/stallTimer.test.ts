@@ -38,3 +38,14 @@ test("the work on earlier runs is not lost, and does not count", () =>
 
 test("a search is not stopped if too little time remains to repeat it", () =>
   expect(stopTime(POLICY, (second) => [0, Math.min(second, 21)])).toBeUndefined());
+
+test("after this thread was blocked, the waiting progress is read first", () => {
+  const timer = new StallTimer(POLICY, () => undefined);
+  timer.update({ run: 0, advances: 0, matched: 0, moves: 0 });
+  const clock = vi.spyOn(performance, "now").mockReturnValue(performance.now() + 9000);
+  vi.advanceTimersToNextTimer();
+  expect(timer.isStalled).toBe(false);
+  vi.advanceTimersToNextTimer();
+  expect(timer.isStalled).toBe(true);
+  clock.mockRestore();
+});

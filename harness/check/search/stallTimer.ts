@@ -3,6 +3,8 @@ import type { SearchProgress } from "./searchOutput.ts";
 /** A search that is stopped loses its work, so it may stall for this many times as long as it has advanced. */
 const PATIENCE = 2;
 
+const LATE_MS = 100;
+
 export interface StallPolicy {
   /** The least time without progress after which a search is stopped. */
   readonly timeoutMs: number;
@@ -35,9 +37,18 @@ export class StallTimer {
     const elapsedMs = performance.now() - this.#startTime;
     const delayMs = Math.max(this.#policy.timeoutMs, PATIENCE * elapsedMs);
     if (elapsedMs + delayMs > this.#policy.latestMs) return;
+    this.#wait(delayMs);
+  }
+
+  #wait(delayMs: number): void {
+    const dueTime = performance.now() + delayMs;
     this.#timer = setTimeout(() => {
-      this.isStalled = true;
-      this.#onStall();
+      // If a recorder or a driver has blocked this thread, the latest progress is still unread.
+      if (performance.now() - dueTime > LATE_MS) this.#wait(LATE_MS);
+      else {
+        this.isStalled = true;
+        this.#onStall();
+      }
     }, delayMs);
   }
 

@@ -36,6 +36,8 @@ export interface BatchSession
   readonly reasons?: ExplanationDetail;
   /** If present, counts and mismatches are reported as progress. See `showProgress` in validateTraces.ts. */
   readonly counter?: TraceCounter | undefined;
+  /** Once this returns true, no further batch begins, and the remaining traces get no verdict. */
+  readonly hasEnded?: (() => boolean) | undefined;
 }
 
 /** The progress of a whole check, which may consist of several passes over different traces. */
@@ -104,7 +106,8 @@ export const validateBatches = async (
     if (session.counter !== undefined)
       session.progress(formatProgress(session.counter, accumulators, result.deferred));
   };
-  await forEachBatch(batcher, Math.max(1, session.jobs), validate);
+  const take = async () => (session.hasEnded?.() === true ? null : batcher.take());
+  await forEachBatch(take, Math.max(1, session.jobs), validate);
   const warnings = (session.reasons ?? "all") === "all" ? slowWarnings.slice(0, MAX_SLOW_WARNINGS) : [];
   return { problems: [...batcher.changedFiles, ...problems], warnings };
 };
@@ -137,7 +140,11 @@ const batchLimits = (bytes: number, { jobs, memoryMiB, onWitness }: BatchSession
  * Validates up to `jobs` batches concurrently. If no batch is available, waits for the running ones, which
  * may queue more segments.
  */
-const forEachBatch = async ({ take }: Batcher, jobs: number, validate: (batch: Batch) => Promise<void>) => {
+const forEachBatch = async (
+  take: Batcher["take"],
+  jobs: number,
+  validate: (batch: Batch) => Promise<void>,
+) => {
   const running = new Set<Promise<unknown>>();
   for (;;) {
     // Take a snapshot, because a batch may finish and queue more work while `take` is reading.

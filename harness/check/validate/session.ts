@@ -1,6 +1,6 @@
 import type { ReadOptions } from "../input/runReader.ts";
 import type { RunFilter } from "../../shard.ts";
-import type { VerdictStore } from "../result/traceOutcome.ts";
+import type { TraceOutcome, VerdictStore } from "../result/traceOutcome.ts";
 import type { CostMeter } from "../result/validationResult.ts";
 import type { BatchSession } from "./batches.ts";
 import type { Prefetcher, RunPrefetcher } from "./prefetch.ts";
@@ -14,6 +14,8 @@ export interface ValidationSession extends Omit<BatchSession, "coverage">, Pick<
   readonly prefetcher?: Pick<Prefetcher, "take"> | undefined;
   /** Likewise for the runs that `fromRun` converts. */
   readonly runPrefetcher?: Pick<RunPrefetcher, "take"> | undefined;
+  /** Receives each outcome. After it has returned true, the runs whose search has not begun may be left out. */
+  readonly endsAt?: ((outcome: TraceOutcome) => boolean) | undefined;
   /** Selects the runs of this shard. */
   readonly ownsRun?: RunFilter | undefined;
 }

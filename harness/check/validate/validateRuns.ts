@@ -31,12 +31,15 @@ export interface ValidatedRuns extends ValidationResult {
 export const validateRuns = async (
   runs: readonly Run[],
   loadedSpec: LoadedSpec,
-  options: ValidationSession,
+  { endsAt, ...options }: ValidationSession,
 ): Promise<ValidatedRuns> => {
   const session = { ...options, meter: createCostMeter() };
   await makeDirectory(session.runDir);
   const decided: DecidedTrace[] = [];
+  let isEnded = false;
+  const hasEnded = (): boolean => isEnded;
   const record = (trace: DecidedTrace): void => {
+    isEnded ||= endsAt?.(trace.outcome) === true;
     decided.push(trace);
     if (session.counter !== undefined) session.counter.validated += 1;
     // Write each verdict as soon as it is known, so that an interrupted check keeps its results.
@@ -47,9 +50,9 @@ export const validateRuns = async (
   const cached = new Set(decided.map(({ run }) => run));
   const uncached = runs.filter((run) => !cached.has(run));
   const { spec, count, errors, warnings } =
-    uncached.length === 0
+    uncached.length === 0 || hasEnded()
       ? { spec: loadedSpec, count: 0, errors: [], warnings: [] }
-      : await readAndSearch(uncached, loadedSpec, session, record);
+      : await readAndSearch(uncached, loadedSpec, { ...session, hasEnded }, record);
   const { traces, reordered, runWarnings } = await completeReports(
     inInputOrder(decided, runs),
     loadedSpec,
@@ -90,7 +93,7 @@ const isStillTrace = async (file: string, spec: LoadedSpec): Promise<boolean> =>
 const readAndSearch = async (
   runs: readonly Run[],
   loadedSpec: LoadedSpec,
-  session: MeteredSession,
+  { hasEnded, ...session }: MeteredSession,
   record: (trace: DecidedTrace) => void,
 ) => {
   const [{ RunReader }, validateSources] = await Promise.all([
@@ -107,8 +110,10 @@ const readAndSearch = async (
   });
   const files = runs.filter(isFile);
   const { spec, ...sources } = await reader.readFiles(loadedSpec);
-  const results = files.length === 0 ? [] : [await validateSources(sources, spec, session, record)];
-  const merged = await reader.readMerged(loadedSpec);
+  // A verdict that takes several searches needs all of them.
+  const fileSession = spec.declarations?.idConstants === undefined ? { ...session, hasEnded } : session;
+  const results = files.length === 0 ? [] : [await validateSources(sources, spec, fileSession, record)];
+  const merged = hasEnded?.() === true ? undefined : await reader.readMerged(loadedSpec);
   if (merged !== undefined) {
     if (counter !== undefined) counter.total += reader.count - runs.length;
     const runDir = files.length === 0 ? session.runDir : path.join(session.runDir, "any-order");

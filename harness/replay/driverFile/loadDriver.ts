@@ -56,6 +56,8 @@ export interface LoadedDriver {
   /** The actions whose outcome the implementation picks, if they are known before the driver is used. */
   readonly chooses?: readonly string[] | undefined;
   readonly isNative: boolean;
+  /** Set if the driver has no state of its own, which a timer could change while a test is paused. */
+  readonly isImmutable?: true;
   /**
    * Returns whether calls are subject to a timeout. Otherwise the driver can block this process indefinitely.
    */
@@ -182,6 +184,7 @@ const wrapCandidate = async (
     const replayDriver = wrapImmutable(driver, context);
     return success({
       ...SYNC_DEFAULTS,
+      isImmutable: true,
       chooses,
       use: (request, use) => use(withApplicableDeviations(replayDriver, request)),
     });

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { canonicalText, type ModelValues, type TlaValue } from "../../spec/values/value.ts";
 import { fromPlain } from "./plainValue.ts";
-import { isSurelySame, isSurelySameState } from "./samePlain.ts";
+import { areSurelySameArguments, isSurelySame, isSurelySameState } from "./samePlain.ts";
 
 const withKeys = (names: readonly string[], keys: readonly string[]): ModelValues =>
   Object.assign(new Set(names), { functionKeyNames: new Set(keys) });
@@ -97,4 +97,18 @@ it("needs at least one variable, and only variables of the spec", () => {
     false,
     false,
   ]);
+});
+
+it("trusts reported arguments only if none is changed, missing, added or renamed", () => {
+  const names = withKeys([], []);
+  const args = { i: fromPlain(1, names, "i"), j: fromPlain(2, names, "j") };
+  const reported = [
+    { i: 1, j: 2 },
+    { i: 1, j: 1 },
+    { i: 1 },
+    { i: 1, j: 2, k: 3 },
+    { i: 1, k: 2 },
+    { j: 1, i: 2 },
+  ];
+  expect(reported.filter((given) => areSurelySameArguments(given, args, names))).toEqual([{ i: 1, j: 2 }]);
 });

@@ -8,6 +8,7 @@ import { replayWith, type ReplayOptions } from "../replay.ts";
 import { replayPath } from "../replayPath.ts";
 import { buildReplayReport, combineReplayShards, type ReplayShardResult } from "../shardResult.ts";
 import { walkStepsFromEnvironment } from "./walkSteps.ts";
+import { runToCompletion } from "../pausableTask.ts";
 
 const TABLE = { Open: [1, -1], Close: [-1, 0], Wait: [0, 1] };
 const graph = toyGraph(2, TABLE);
@@ -80,7 +81,10 @@ describe("the random walks after the cover", () => {
 
   test("kill a mutant", () => {
     const search = { negativeTests: true, walks: { steps: undefined } };
-    expect(firstDifference({ graph, cover }, wearsOut, search)).toEqual({ step: "Open", isInWalk: true });
+    expect(runToCompletion(firstDifference({ graph, cover }, wearsOut, search))).toEqual({
+      step: "Open",
+      isInWalk: true,
+    });
   });
 
   test("take their number of steps from the environment", () => {

@@ -39,8 +39,13 @@ interface ModuleFile {
   readonly digest: string | null;
 }
 
+interface KeptModel {
+  readonly key: string;
+  readonly model: Result<SpecModel>;
+}
+
 /** The latest model of each spec file, if this process keeps them. */
-let keptModels: Map<string, { readonly key: string; readonly model: Result<SpecModel> }> | undefined;
+let keptModels: Map<string, KeptModel> | undefined;
 
 /** Makes later commands of this process get the same object for an unchanged model, and so share its analyses. */
 export const keepModelsInMemory = (): void => void (keptModels ??= new Map());
@@ -53,7 +58,7 @@ export const createModelCache = (store: Store, toolId: string, parse = loadModel
   const versions = new WeakMap<object, SpecVersion>();
   const parseCache = createParseCache(store, toolId);
   // The cfgs of a system usually share their modules.
-  const models: NonNullable<typeof keptModels> = keptModels ?? new Map();
+  const models = keptModels ?? new Map<string, KeptModel>();
   const load = async (source: ModelSource): Promise<Result<SpecModel>> => {
     const { root, byName } = source.modules;
     // SANY reads only these modules and those in TLC's jars. It evaluates nothing, so their effects do not matter.

@@ -158,7 +158,7 @@ interface Difference {
 
 /** Finds the first event at which a run differs from `events`. Returns null if there is none. */
 export const findDifference = (events: readonly string[], run: Run): Difference | null => {
-  const firstIndex = eventTexts(run).findIndex((event, index) => event !== events[index]);
+  const firstIndex = run.events.findIndex((event, index) => JSON.stringify(event) !== events[index]);
   return firstIndex < 0 ? null : { run, firstIndex };
 };
 

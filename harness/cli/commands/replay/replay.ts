@@ -42,9 +42,10 @@ import {
 import { openSavedPath, replaySavedPath } from "./savedPath.ts";
 import { formatSimulateCommand, replaySimulated } from "./simulate.ts";
 import { replayTypedPath } from "./typedPath.ts";
-import { createGraphRequest } from "../../session/session.ts";
+import { createGraphRequest, type Session } from "../../session/session.ts";
 import { specForDriver } from "../../session/specForDriver.ts";
 import { testDriver, type TestedDriver } from "../../session/testDriver.ts";
+import { runInSlices } from "../../../replay/pausableTask.ts";
 
 /**
  * Runs `tla-conformance replay`, which tests an implementation against a model's state graph, or against
@@ -235,7 +236,7 @@ const replayFullGraph = async (job: ReplayJob): Promise<CommandResult> => {
   };
 };
 
-type GraphDriver = Pick<LoadedDriver, "use" | "isNative" | "hasTimeout">;
+type GraphDriver = Pick<LoadedDriver, "use" | "isNative" | "isImmutable" | "hasTimeout">;
 
 /**
  * Drives an implementation through a whole graph and returns the report. It is shared by the `replay` and
@@ -244,12 +245,18 @@ type GraphDriver = Pick<LoadedDriver, "use" | "isNative" | "hasTimeout">;
 export const replayBuiltGraph = async (
   builtGraph: BuiltGraph,
   { spec, driver }: { readonly spec: LoadedSpec; readonly driver: GraphDriver },
-  { mutant, signal, ...replayOptions }: ReplayOptions & { readonly mutant?: string },
+  {
+    mutant,
+    signal,
+    sharesThread,
+    ...replayOptions
+  }: ReplayOptions & Pick<Session, "sharesThread"> & { readonly mutant?: string },
 ) => {
   const request = { ...builtGraph, ...replayOptions };
+  const isSliced = sharesThread === true && driver.isImmutable === true;
   const report = await driver.use(createDriveRequest(builtGraph.graph, mutant), (activeDriver) =>
-    signal !== undefined && driver.hasTimeout()
-      ? replayUntilStopped({ ...request, signal }, activeDriver)
+    signal !== undefined && (isSliced || driver.hasTimeout())
+      ? replayUntilStopped({ ...request, signal }, activeDriver, isSliced ? runInSlices : undefined)
       : replayWith(request, activeDriver),
   );
   // A native driver omits variables deliberately, so it gets no warning about them.

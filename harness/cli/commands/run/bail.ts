@@ -6,25 +6,39 @@ import { setMaxListeners } from "node:events";
  */
 export class Bail {
   readonly isEnabled: boolean;
-  readonly signal: AbortSignal;
-  readonly #controller = new AbortController();
+  readonly #interrupt: AbortSignal;
+  readonly #controllers: ReadonlyMap<string, AbortController>;
   #failedProject: string | undefined;
 
-  constructor(isEnabled: boolean, interrupt: AbortSignal) {
+  constructor(isEnabled: boolean, projects: readonly { readonly name: string }[], interrupt: AbortSignal) {
     this.isEnabled = isEnabled;
-    this.signal = isEnabled ? AbortSignal.any([this.#controller.signal, interrupt]) : interrupt;
-    setMaxListeners(0, this.signal);
+    this.#interrupt = interrupt;
+    this.#controllers = new Map(isEnabled ? projects.map(({ name }) => [name, new AbortController()]) : []);
   }
 
   get hasStopped(): boolean {
     return this.#failedProject !== undefined;
   }
 
+  /** Returns the signal for all work on a system. */
+  signalFor(project: string): AbortSignal {
+    const controller = this.#controllers.get(project);
+    const signal = controller ? AbortSignal.any([controller.signal, this.#interrupt]) : this.#interrupt;
+    setMaxListeners(0, signal);
+    return signal;
+  }
+
+  /** Call it as soon as a check is certain to fail. The check can then explain its failure without competition. */
+  stopOthers(project: string): void {
+    if (!this.isEnabled || this.hasStopped || this.#interrupt.aborted) return;
+    this.#failedProject = project;
+    for (const [name, controller] of this.#controllers) if (name !== project) controller.abort();
+  }
+
   /** Call it only when the failure is fully explained, and the system has no other work in progress. */
   reportFailure(project: string): void {
-    if (!this.isEnabled || this.signal.aborted) return;
-    this.#failedProject = project;
-    this.#controller.abort();
+    this.stopOthers(project);
+    this.#controllers.get(project)?.abort();
   }
 
   /** Runs a check of a system. Returns null if the run has stopped before its end, for another check's failure. */

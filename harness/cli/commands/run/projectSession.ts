@@ -10,6 +10,7 @@ import { modelFlags } from "../../session/quintOptions.ts";
 import type { Session } from "../../session/session.ts";
 import type { DriverNaming } from "../../session/specForDriver.ts";
 import { testDriver, type DriverTest, type TestedDriver } from "../../session/testDriver.ts";
+import type { Schedule } from "./schedule.ts";
 
 /** The options that every part of `run` receives. */
 export interface RunSettings {
@@ -18,6 +19,7 @@ export interface RunSettings {
   /** Whether to test the mutants and the trace mutations. */
   readonly mutation: boolean;
   readonly seed: number;
+  readonly schedule: Schedule;
 }
 
 /** Returns a session that writes its files to a subdirectory. */

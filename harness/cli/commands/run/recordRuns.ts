@@ -15,6 +15,7 @@ import { quoteCommand } from "../../../text.ts";
 import type { TlcSession } from "../../../tlc/job.ts";
 import type { RecordRequest } from "../../config/defineConfig.ts";
 import type { Project } from "../../config/project.ts";
+import { INTERRUPTED } from "../../session/command.ts";
 import { mergesLogs } from "../../session/groupRuns.ts";
 import { recordTraces, type Recording } from "../record.ts";
 import { commandForProject, runExclusively } from "./projectSession.ts";
@@ -44,8 +45,16 @@ export const recordRuns = async (
   project: Project,
   request: RecordRequest,
   spec: LoadedSpec,
+  onFailure?: () => void,
 ): Promise<Recording> => {
-  const recording = await runExclusively(() => recordTraces(project, request));
+  const recording = await runExclusively(async () => {
+    // The command may have been stopped while this recorder waited for its turn.
+    if (request.signal.aborted) return failure(INTERRUPTED);
+    const result = await recordTraces(project, request);
+    // The next recorder may block this thread.
+    if (!result.ok || result.value.failures.length + result.value.problems.length > 0) onFailure?.();
+    return result;
+  });
   if (!recording.ok) return { ...NOTHING_RECORDED, problems: recording.problems };
   if (mergesLogs(spec.declarations)) return recording.value;
   const { values, problems } = partitionResults(

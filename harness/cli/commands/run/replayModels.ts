@@ -121,6 +121,7 @@ const replayGraph = async (project: Project, given: ModelGraph, session: Session
     walkSteps: walkSteps.value,
     progress: session.progress,
     signal: session.signal,
+    sharesThread: session.sharesThread,
   };
   let graph = given;
   const run = async (attempt: Attempt) => {

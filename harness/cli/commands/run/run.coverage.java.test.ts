@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { inflateRawSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
@@ -123,6 +123,91 @@ describe.skipIf(!toolchain.ok)("what run compares with the code", () => {
   });
 });
 
+/** The recorders note their calls, and copy a trace. */
+const withRecorders = (projects: string, files: Readonly<Record<string, string>> = {}) => {
+  const config = `
+import { appendFileSync, copyFileSync } from "node:fs";
+const base = { spec: "Tank.tla", cfg: "Large.cfg", models: {} };
+const recorder = (file, failures) => ({ project, folder, mutant }) => {
+  appendFileSync("calls.txt", \`\${mutant ?? project} \`);
+  copyFileSync(mutant ? "wrong.ndjson" : file, \`\${folder}/run.ndjson\`);
+  return { failures };
+};
+export default { projects: ${projects} };`;
+  const { cwd, run } = project({}, { "config.mjs": config, "wrong.ndjson": trace(["Fill", 7]), ...files });
+  return async (...args: readonly string[]) => ({
+    ...(await run("run", "--config=config.mjs", ...args)),
+    calls: readFileSync(path.join(cwd, "calls.txt"), "utf8").trim().split(" "),
+  });
+};
+
+describe.skipIf(!toolchain.ok)("the order of the checks", () => {
+  it("starts no waiting recorder and validates nothing after a recorder has failed, with --bail", async () => {
+    const run = withRecorders(
+      `["a", "b", "c"].map((name) => ({ ...base, name, record: recorder("short.ndjson", ["lost"]) }))`,
+    );
+    const { status, report, calls } = await run("--bail", "--jobs=3");
+    expect([status, calls.length, report.errors]).toEqual([1, 1, []]);
+    expect(report.targets.map(({ check }) => check)).toEqual([null, null, null]);
+  });
+
+  it("ends another system's replay at a diverging trace, with --bail", { tags: "nightly" }, async () => {
+    // The trace is recorded first, and a complete replay would outlast its validation many times.
+    const driver = `import { appendFileSync } from "node:fs";${DRIVER}`.replace(
+      "{ action }) => {",
+      `$& Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+       if (level > 2000) { appendFileSync("calls.txt", "completed "); process.exit(9); }`,
+    );
+    const run = withRecorders(
+      `[{ ...base, name: "buggy", record: recorder("wrong.ndjson") },
+        { ...base, name: "slow", driver: "driver.mjs", models: { "Small.cfg": { replay: true } } }]`,
+      { "driver.mjs": driver, "Small.cfg": "INIT Init\nNEXT Next\nCONSTANT Max = 2000\n" },
+    );
+    const { status, report, calls } = await run("--bail", "--jobs=2");
+    expect([status, calls, report.errors]).toEqual([1, ["buggy"], []]);
+    expect(report.targets).toMatchObject([
+      { check: { verdict: "diverges" } },
+      { stopped: true, replays: [] },
+    ]);
+  });
+
+  it(
+    "skips the waiting traces after an unexpected divergence, with --bail",
+    { tags: "nightly" },
+    async () => {
+      const withMax = (text: string, max: number): string =>
+        text.replace('"Tank"', `$&,"constants":{"Max":${max}}`);
+      const run = withRecorders(
+        `[{ ...base, name: "a", traces: ["bad?.ndjson"], record: recorder("drains.ndjson"), mustReach: ["Drain"] }]`,
+        {
+          ...Object.fromEntries(
+            [0, 1, 2, 3, 4].map((length) => [
+              `bad${4 - length}.ndjson`,
+              trace(...FILLS.slice(0, length), ["Fill", 99]),
+            ]),
+          ),
+          "drains.ndjson": withMax(trace(...FILLS, ["Drain", 4]), 9),
+        },
+      );
+      const { status, report, target } = await run("--bail", "--jobs=1", "--no-cache");
+      expect(target?.check?.traces.map(({ matched }) => matched)).toEqual([2, 1, 0]);
+      expect([status, report.errors, report.warnings]).toEqual([1, [], []]);
+    },
+  );
+
+  it.each(["--jobs=1", "--jobs=2"])(
+    "runs the self-tests last, with %s",
+    { tags: "nightly" },
+    async (jobs) => {
+      const run = withRecorders(
+        `["a", "b"].map((name) => ({ ...base, name, record: recorder("short.ndjson"), mutants: { leaks: "leaks" } }))`,
+      );
+      const { status, calls } = await run(jobs);
+      expect([status, calls.slice(2)]).toEqual([0, ["leaks", "leaks"]]);
+    },
+  );
+});
+
 describe.skipIf(!toolchain.ok)("what run compares with the code, in detail", { tags: "nightly" }, () => {
   it("aborts another system's check with --bail, without reporting it", async () => {
     const projects = [
@@ -134,6 +219,22 @@ describe.skipIf(!toolchain.ok)("what run compares with the code, in detail", { t
     expect([status, report.errors, report.targets[1]?.model.models]).toEqual([1, [], []]);
     const [, args = ""] = target?.simulations?.[0]?.failures[0]?.command?.split("tla-conformance ") ?? [];
     expect((await command(...args.split(" "))).status).toBe(1);
+  });
+
+  it("tests the driver with cached behaviours as with new ones, without starting TLC", async () => {
+    const { cwd, run } = project({ ...TANK, models: LARGE });
+    const simulate = async (...args: readonly string[]) => {
+      const { status, report, target } = await run("run", ...args);
+      const files = readdirSync(path.resolve(cwd, report.runDir), { recursive: true, encoding: "utf8" });
+      const result = JSON.stringify(target?.simulations, (key, value: unknown) =>
+        ["durationMs", "runDir"].includes(key) ? 0 : value,
+      );
+      return { status, result, usesTlc: files.some((file) => file.endsWith("tlc.out")) };
+    };
+    await simulate();
+    expect(await simulate()).toEqual({ ...(await simulate("--no-cache")), usesTlc: false });
+    writeFileSync(path.join(cwd, "driver.mjs"), BUGGY["driver.mjs"]);
+    expect((await simulate()).status).toBe(1);
   });
 
   const SLOW = { "Large.cfg": { simulate: 8, slow: true } };

@@ -6,7 +6,7 @@ import { listCheckOutcomes } from "../../../report/summary/checkOutcomes.ts";
 import { formatRunReport, projectWarnings } from "../../../report/text/runText.ts";
 import { formatShard, selectShardItems, SINGLE_SHARD } from "../../../shard.ts";
 import { describeSetup } from "../../../tlc/doctor.ts";
-import { createConcurrencyLimiter, mapConcurrently } from "../../../tlc/job.ts";
+import { mapConcurrently } from "../../../tlc/job.ts";
 import { exitCode, overallVerdict, type Verdict } from "../../../verdict.ts";
 import type { Project } from "../../config/project.ts";
 import { compareWithBase, findBase } from "../../drift/baseline.ts";
@@ -20,6 +20,7 @@ import { Bail } from "./bail.ts";
 import { findOutdatedGraphs } from "./outdatedGraphs.ts";
 import { RunProgress } from "./runProgress.ts";
 import { runProject } from "./runProject.ts";
+import { createSchedule, runBoth } from "./schedule.ts";
 import { hashShardInput } from "./shardInput.ts";
 import { listSteps, listWorkUnits } from "./workUnits.ts";
 
@@ -38,21 +39,24 @@ export const run = defineCommand("run", async (options: RunOptions, context: Com
   const blobRequest = await prepareBlob("run", [], asFlags(options));
   const selected = await selectProjects(options);
   const projects = withoutSlowProjects(selected, options);
-  const bail = new Bail(options.bail === true, context.signal);
-  const session = await openRunSession(options, { ...context, signal: bail.signal });
+  const bail = new Bail(options.bail === true, projects, context.signal);
+  const schedule = createSchedule(await openSession("run", options, context), projects.length, options);
+  const { session } = schedule;
   const { seed, runDir, toolchain } = session;
-  const doctorChecks = await describeSetup(toolchain, context.env);
   const shard = blobRequest?.shard ?? SINGLE_SHARD;
   const units = listWorkUnits(projects, { all, mutation });
   const shardUnits = new Set(selectShardItems(units, shard).map(({ name }) => name));
   const isInShard = (unit: string): boolean => shardUnits.has(unit);
   const stepCount = projects.flatMap((project) => listSteps(project, all, isInShard)).length;
   const progress = new RunProgress(session, stepCount, verbose);
-  const settings = { all, mutation, seed, bail, isInShard, progress };
-  // A replay uses only one core, so TLC can work on another system at the same time.
-  const results = await mapConcurrently(projects, session.jobs, (project) =>
-    runProject(project, settings, session),
+  const settings = { all, mutation, seed, bail, isInShard, progress, schedule };
+  const [doctorChecks, checked] = await runBoth(
+    schedule,
+    () => describeSetup(toolchain, context.env),
+    () => mapConcurrently(projects, schedule.systems, (project) => runProject(project, settings)),
   );
+  // The self-tests test the checks, and must not delay a verdict on the user's code.
+  const results = await mapConcurrently(checked, schedule.systems, ({ runSelfTests }) => runSelfTests());
   const projectReports = results.map(({ report }) => report);
   const errors = [...new Set(results.flatMap(({ problems }) => problems))];
   if (shard.index === 1) errors.push(...(await findOutdatedGraphs(projects)));
@@ -78,7 +82,7 @@ export const run = defineCommand("run", async (options: RunOptions, context: Com
     tlc: { version: toolchain.jar.version ?? "unknown" },
     doctor: doctorChecks,
   };
-  const isComplete = shardName === undefined && !bail.signal.aborted;
+  const isComplete = shardName === undefined && !bail.hasStopped && !interrupted;
   const base = { since: options.since, env: context.env };
   const report = isComplete ? await withDriftAndChanges(checksReport, projects, session, base) : checksReport;
   const result: CommandResult = {
@@ -96,15 +100,6 @@ const asFlags = ({ mutation, ...options }: RunOptions): CommonOptions => ({
   ...options,
   ...(mutation === false && { noMutation: true }),
 });
-
-/** By default, allows fewer short TLC runs: replays keep one core busy, and each further JVM has to compile TLC again. */
-const openRunSession = async (options: RunOptions, context: CommandContext): Promise<Session> => {
-  const session = await openSession("run", options, context);
-  if (options.jobs !== undefined) return session;
-  const { jobs, limiter = (task) => task() } = session;
-  const limitShortRuns = createConcurrencyLimiter(jobs - 1);
-  return { ...session, shortRunLimiter: (task) => limitShortRuns(() => limiter(task)) };
-};
 
 /** A slow system also runs with `--all`, if it was selected by name, or if there is no other system. */
 const withoutSlowProjects = (

@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import type { Problem } from "../../../../traces/problem.ts";
+import { once } from "../../../collections.ts";
 import { addActionArguments } from "../../../debug/counterexampleSteps.ts";
 import { combineCoverage } from "../../../report/projectCoverage.ts";
 import { survivingMutants, type ProjectReport } from "../../../report/report.ts";
@@ -16,9 +17,10 @@ import { coverageOfReplay, emptyCoverage } from "./coverageParts.ts";
 import { inSubdirectory, isAborted, type RunSettings } from "./projectSession.ts";
 import { describeRecording } from "./recordRuns.ts";
 import type { RunProgress } from "./runProgress.ts";
+import { runBoth } from "./schedule.ts";
 import { testModels } from "./testModels.ts";
 import { NO_MUTANTS, testMutants } from "./testMutants.ts";
-import { NOT_VALIDATED, validateProject, type ProjectValidation } from "./validateProject.ts";
+import { collectTraces, NOT_VALIDATED, validateProject, type ProjectValidation } from "./validateProject.ts";
 import {
   hasRunsToValidate,
   listSteps,
@@ -43,63 +45,128 @@ interface ProjectResult extends Pick<ProjectValidation, "traceOf"> {
   readonly problems: readonly Problem[];
 }
 
-/** Runs every check that the config file declares for one system. */
+/** Compares one system with its spec. Returns the function that runs its self-tests and completes its report. */
 export const runProject = async (
   project: Project,
   options: ProjectOptions,
-  runSession: Session,
-): Promise<ProjectResult> => {
-  const { isInShard, progress, bail, ...settings } = options;
-  const { name } = project;
-  const { begin, sessionFor, announce } = trackProgress(project, options, runSession);
-  const runTask = async <T>(task: ProjectTask, run: () => Promise<T>, hasFailed: (result: T) => boolean) =>
-    isInShard(unitName.task(name, task)) ? bail.check(name, run, hasFailed) : null;
-  const models = selectModels(project, settings.all);
-  begin("model checking");
-  const model = await checkShardModels(project, models, options, sessionFor("model"));
-  announce({ model, problems: model.errors });
-  begin("model-based testing");
-  const tests = await testModels(project, models, { isInShard, bail, sessionFor, announce });
-  begin("trace validation");
-  const callbacks = {
-    recorderProgress: (text: string) => progress.message(name, text),
-    onFailure: () => bail.reportFailure(name),
-    announce,
+): Promise<{ readonly runSelfTests: () => Promise<ProjectResult> }> => {
+  const context = createContext(project, options);
+  const { begin, sessionFor, announce, runTask, bail, schedule } = context;
+  const models = selectModels(project, options.all);
+  const checkModelsOfShard = async (): Promise<ModelReport> => {
+    begin("model checking");
+    const model = await checkShardModels(project, models, options, sessionFor("model"));
+    announce({ model, problems: model.errors });
+    return model;
   };
-  const validate = () => validateProject(project, { ...settings, ...callbacks }, sessionFor("check"));
-  const validation = (await runTask("traces", validate, hasFailedValidation)) ?? NOT_VALIDATED;
-  const { spec, check, badTraces, mistakes, witnesses, failures } = validation;
+  const [model, [tests, validation]] = await runBoth(schedule, checkModelsOfShard, () =>
+    checkCode(project, models, context),
+  );
   const coverage = await measureCoverage(project, validation, tests, sessionFor("coverage"));
-  begin("mutation testing");
-  const mutantInput = { ...settings, graphs: tests.graphs, simulations: tests.simulations.passed, spec };
-  // A simulation that fails without a mutant cannot test one, which would then seem to survive.
-  const mutate = async () =>
-    tests.simulations.hasFailures
-      ? NO_MUTANTS
-      : testMutants(project, { ...mutantInput, session: sessionFor("mutants") });
-  const { problems: mutantProblems, ...mutationResults } =
-    (await runTask("mutants", mutate, ({ problems }) => problems.length > 0)) ?? NO_MUTANTS;
   const checkTypes = () => checkGeneratedTypes(project, sessionFor("types"));
   const typeProblems = (await runTask("types", checkTypes, ({ length }) => length > 0)) ?? [];
-  const report: ProjectReport = {
-    name,
-    description: project.description,
-    model,
-    check,
-    mustReach: validation.mustReach ?? listUnreached(project, options),
-    failures,
-    recording: describeRecording(project, validation.recording, check?.traces ?? []),
-    ...listTestReports(tests),
-    coverage,
-    selfTest: { badTraces, mistakes, ...mutationResults, ...(witnesses && { witnesses }) },
-    notDeclared: listUnsetKeys(project),
-    ...countSkippedModels(project, models),
-    ...(bail.hasStopped && { stopped: true }),
+  const { check, badTraces, failures } = validation;
+  const mustReach = validation.mustReach ?? listUnreached(project, options);
+  const hasSelfTests =
+    validation.selfTests !== undefined || options.isInShard(unitName.task(project.name, "mutants"));
+  const isFinished = !bail.hasStopped && !hasSelfTests;
+  const runSelfTests = async (): Promise<ProjectResult> => {
+    const { problems: selfTestProblems, ...selfTest } = await testChecks(project, tests, validation, context);
+    const problems = [
+      model.errors,
+      typeProblems,
+      tests.problems,
+      validation.problems,
+      selfTestProblems,
+    ].flat();
+    const report: ProjectReport = {
+      name: project.name,
+      description: project.description,
+      model,
+      check,
+      mustReach,
+      failures,
+      recording: describeRecording(project, validation.recording, check?.traces ?? []),
+      ...listTestReports(tests),
+      coverage,
+      selfTest: { badTraces, ...selfTest },
+      notDeclared: listUnsetKeys(project),
+      ...countSkippedModels(project, models),
+      ...(bail.hasStopped && !isFinished && { stopped: true }),
+      hasErrors: problems.length > 0 || undefined,
+    };
+    if (survivingMutants(report).length > 0) bail.reportFailure(project.name);
+    return { report, traceOf: validation.traceOf, problems };
   };
-  if (survivingMutants(report).length > 0) bail.reportFailure(name);
-  const problems = [model.errors, typeProblems, tests.problems, validation.problems, mutantProblems].flat();
-  const hasErrors = problems.length > 0 || undefined;
-  return { report: { ...report, hasErrors }, traceOf: validation.traceOf, problems };
+  return { runSelfTests };
+};
+
+type ProjectContext = ReturnType<typeof createContext>;
+
+const createContext = (project: Project, options: ProjectOptions) => {
+  const [{ name }, { isInShard, bail, schedule }] = [project, options];
+  return {
+    ...options,
+    ...trackProgress(project, options, { ...schedule.session, signal: bail.signalFor(name) }),
+    recorderProgress: (text: string) => options.progress.message(name, text),
+    runTask: async <T>(task: ProjectTask, run: () => Promise<T>, hasFailed: (result: T) => boolean) =>
+      isInShard(unitName.task(name, task)) ? bail.check(name, run, hasFailed) : null,
+  };
+};
+
+/** Runs the model-based tests, and validates the traces. */
+const checkCode = async (project: Project, models: readonly ProjectModel[], context: ProjectContext) => {
+  const { begin, sessionFor, runTask, schedule } = context;
+  const collect = once(() => {
+    begin("trace validation");
+    return collectTraces(project, context, sessionFor("check"));
+  });
+  // TLC can then validate while the driver is tested. The driver and the recorder may need the same resources.
+  if (schedule.overlapsChecks) await runTask("traces", collect, () => false);
+  const validate = async () => validateProject(project, await collect(), context, sessionFor("check"));
+  return runBoth(
+    schedule,
+    () => {
+      begin("model-based testing");
+      return testModels(project, models, context);
+    },
+    async () => (await runTask("traces", validate, hasFailedValidation)) ?? NOT_VALIDATED,
+  );
+};
+
+/** Runs the self-tests: the recheck of witnesses, the trace mutations and the mutants. */
+const testChecks = async (
+  project: Project,
+  { graphs, simulations }: ModelTests,
+  { spec, selfTests }: ProjectValidation,
+  { begin, sessionFor, runTask, ...settings }: ProjectContext,
+) => {
+  const mutate = async () => {
+    begin("mutation testing");
+    const input = {
+      ...settings,
+      graphs,
+      simulations: simulations.passed,
+      spec,
+      session: sessionFor("mutants"),
+    };
+    // A simulation that fails without a mutant cannot test one, which would then seem to survive.
+    return simulations.hasFailures ? NO_MUTANTS : testMutants(project, input);
+  };
+  const [traces, mutants] = await runBoth(
+    settings.schedule,
+    async () =>
+      selfTests &&
+      runTask("traces", selfTests, ({ problems, mistakes }) => problems.length > 0 || mistakes?.killed === 0),
+    async () => (await runTask("mutants", mutate, ({ problems }) => problems.length > 0)) ?? NO_MUTANTS,
+  );
+  const { mistakes = null, witnesses, problems = [] } = traces ?? {};
+  return {
+    mistakes,
+    ...mutants,
+    ...(witnesses && { witnesses }),
+    problems: [...problems, ...mutants.problems],
+  };
 };
 
 const countSkippedModels = ({ models, driver }: Project, selected: readonly ProjectModel[]) => {
@@ -117,18 +184,17 @@ const listTestReports = ({ replayed, regressions, simulations: { reported }, war
   regressions: regressions?.map(({ report }) => report),
 });
 
-/** Detects the failures for which `validateProject` does not call `onFailure`. */
 const hasFailedValidation = ({
   problems,
   failures,
   mustReach = [],
   badTraces,
-  mistakes,
+  check,
 }: ProjectValidation): boolean =>
   problems.length + failures.length > 0 ||
   mustReach.some(({ reachedBy }) => reachedBy === null) ||
   badTraces?.missed !== undefined ||
-  mistakes?.killed === 0;
+  (check?.verdict ?? "conforms") !== "conforms";
 
 /** Combines the coverage of all checks. An aborted run has none, because it would list what was merely skipped. */
 const measureCoverage = async (

@@ -11,6 +11,7 @@ import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
 import { driveAndStop, driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
 import { walkStepsFromEnvironment } from "../../../replay/random/walkSteps.ts";
 import { firstDifference, type DifferenceSearch } from "../../../replay/firstDifference.ts";
+import { runInSlices, runToCompletion } from "../../../replay/pausableTask.ts";
 import type { MutantReport, SelfTestReport } from "../../../report/report.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { pluralize } from "../../../text.ts";
@@ -82,14 +83,15 @@ const TECHNIQUES: readonly ((project: Project, progress: MutantProgress) => Prom
 const CHEAP_REPLAY_STEPS = 500;
 
 /**
- * Returns how many steps of the first graph a mutant gets before its traces are tried. A mutant that survives a tenth
- * of the steps usually survives them all.
+ * Returns how many steps of the first graph a mutant gets before its traces are tried. A mutant that survives a quarter
+ * of the edges usually survives them all. The cover has far more steps, but its common prefixes run only once.
  */
 const firstReplaySteps = ({ record }: Project, { graphs }: MutantInput): number => {
-  const steps = graphs[0]?.builtGraph.cover.steps ?? 0;
+  const { cover, graph } = graphs[0]?.builtGraph ?? {};
+  const [steps, edges] = [cover?.steps ?? 0, graph?.edges ?? 0];
   return record === null || steps <= 2 * CHEAP_REPLAY_STEPS
     ? Infinity
-    : Math.max(CHEAP_REPLAY_STEPS, steps / 10);
+    : Math.max(CHEAP_REPLAY_STEPS, edges / 4);
 };
 
 /**
@@ -155,11 +157,17 @@ const killByReplay = async (
   if (driver === null) return;
   for (const { name, spec, builtGraph, isFallback } of graphs) {
     const { graph } = builtGraph;
-    const drive = async <R>(mutant: string, callback: <World>(driver: ReplayDriver<World>) => R) => {
+    const drive = async <R>(
+      mutant: string,
+      callback: <World>(driver: ReplayDriver<World>, isSliced: boolean) => R | Promise<R>,
+    ) => {
       const loaded = await openDriver(driver, driverSpecInfo(spec), { ...session, mutant });
       if (!loaded.ok) return loaded;
+      const isSliced = session.sharesThread === true && loaded.value.isImmutable === true;
       return runExclusively(() =>
-        driveAndStop(loaded.value, () => loaded.value.use(createDriveRequest(graph), callback)),
+        driveAndStop(loaded.value, () =>
+          loaded.value.use(createDriveRequest(graph), (active) => callback(active, isSliced)),
+        ),
       );
     };
     const reachesInitialState = async (mutant: string): Promise<boolean> => {
@@ -174,7 +182,10 @@ const killByReplay = async (
     session.progress(`replaying ${name} against ${pluralize(mutants.length, "mutant")}`);
     for (const mutant of mutants) {
       if (await isInterrupted(session.signal)) return;
-      const result = await drive(mutant, (activeDriver) => firstDifference(builtGraph, activeDriver, search));
+      const result = await drive(mutant, (activeDriver, isSliced) => {
+        const task = firstDifference(builtGraph, activeDriver, search);
+        return isSliced ? runInSlices(task, session.signal) : runToCompletion(task);
+      });
       if (!result.ok) {
         const isCrash = result.problems.every(({ code }) => CRASH_CODES.has(code));
         if (isCrash && (await reachesInitialState(mutant)))
@@ -254,7 +265,9 @@ const killByTraces = async (project: Project, progress: MutantProgress): Promise
   }
   if (mutantByRun.size === 0) return;
   const { runs } = await groupIntoRuns(files, spec.declarations);
-  const result = await validateTraces(runs, spec, withCachedVerdicts(session, spec));
+  const result = await progress.schedule.validating(session, (queued) =>
+    validateTraces(runs, spec, withCachedVerdicts(queued, spec)),
+  );
   for (const { file, outcome } of applyEdition(result)) {
     const { verdict, divergence } = outcome.report;
     const mutant = mutantByRun.get(file);

@@ -6,6 +6,7 @@ import type { Trace } from "../../../../traces/format/trace.ts";
 import { distinctProblems, failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import type { CheckReport, TraceReport } from "../../../check/checkReport.ts";
 import { inputsOf } from "../../../check/input/mergedRuns.ts";
+import type { TraceOutcome } from "../../../check/result/traceOutcome.ts";
 import { countRuns } from "../../../check/result/causes.ts";
 import {
   buildCheckReport,
@@ -29,11 +30,11 @@ import { expandGlobs } from "../../session/userFiles.ts";
 import { findCheckedRun } from "../../session/checkedRuns.ts";
 import { annotate } from "../check/annotate.ts";
 import { markNegativeRuns, withProjectWarnings, withTruncationWarnings } from "../check/evidence.ts";
-import { checkWitnessSample } from "../check/witnesses.ts";
 import type { Recording } from "../record.ts";
 import type { Announce } from "./announce.ts";
+import type { Bail } from "./bail.ts";
 import { coverageOfTraces } from "./coverageParts.ts";
-import { mutateSample } from "./mutateSample.ts";
+import { prepareTraceSelfTests, type TraceSelfTests } from "./traceSelfTests.ts";
 import { commandForProject, inSubdirectory, isAborted, type RunSettings } from "./projectSession.ts";
 import {
   groupIntoRuns,
@@ -46,9 +47,9 @@ import { defaultRecordRequest, NOTHING_RECORDED, recordRuns } from "./recordRuns
 import { hasRunsToValidate } from "./workUnits.ts";
 
 export interface ProjectValidation
-  extends
-    Pick<ProjectReport, "check" | "failures" | "mustReach">,
-    Pick<SelfTestReport, "badTraces" | "mistakes" | "witnesses"> {
+  extends Pick<ProjectReport, "check" | "failures" | "mustReach">, Pick<SelfTestReport, "badTraces"> {
+  /** Tests the validation itself. Absent if there is nothing to test. */
+  readonly selfTests?: (() => Promise<TraceSelfTests>) | undefined;
   /** The loaded spec, or null if there was nothing to validate. */
   readonly spec: LoadedSpec | null;
   readonly coverage?: CoveragePart;
@@ -61,15 +62,13 @@ export interface ProjectValidation
 interface ValidationSettings extends RunSettings {
   /** Shows the messages of the user's recorder, which are not hidden like the details of a step. */
   readonly recorderProgress: (text: string) => void;
-  /** Called if the traces fail, before the self-tests, which it can prevent by aborting the session. */
-  readonly onFailure: () => void;
+  readonly bail: Bail;
   readonly announce: Announce;
 }
 
 export const NOT_VALIDATED: ProjectValidation = {
   check: null,
   badTraces: null,
-  mistakes: null,
   failures: [],
   recording: NOTHING_RECORDED,
   spec: null,
@@ -90,68 +89,120 @@ export const withCachedVerdicts = (
   return { ...session, ...options, verdicts: session.cache?.verdicts(spec, options) };
 };
 
+type CollectedTraces = Awaited<ReturnType<typeof collectTraceFiles>> & { readonly spec: LoadedSpec };
+
+/** Loads the spec for a system's traces, and records them. Fails without problems if there is nothing to do. */
+export const collectTraces = async (
+  project: Project,
+  settings: ValidationSettings,
+  session: Session,
+): Promise<Result<CollectedTraces>> => {
+  if (isAborted(session) || !hasRunsToValidate(project)) return failure();
+  const loaded = await openSpecForTraces(project, session);
+  if (!loaded.ok) return loaded;
+  const collected = await collectTraceFiles(project, loaded.value, settings, session);
+  const { failures, problems } = collected;
+  settings.announce({ failures, problems });
+  if (problems.length > 0) settings.bail.stopOthers(project.name);
+  return success({ ...collected, spec: loaded.value });
+};
+
 /**
  * Validates a system's stored and freshly recorded traces. Negative traces are validated together with the
  * others, so that they share TLC runs, and are reported separately.
  */
 export const validateProject = async (
   project: Project,
+  collected: Result<CollectedTraces>,
   settings: ValidationSettings,
   session: Session,
 ): Promise<ProjectValidation> => {
-  if (isAborted(session) || !hasRunsToValidate(project)) return NOT_VALIDATED;
-  const loaded = await openSpecForTraces(project, session);
-  if (!loaded.ok) return { ...NOT_VALIDATED, problems: loaded.problems };
-  const spec = loaded.value;
-  const { files, problems, unread, ...remarks } = await collectTraceFiles(project, spec, settings, session);
-  settings.announce({ failures: remarks.failures, problems });
-  if (files.length === 0) return { ...NOT_VALIDATED, ...remarks, spec, problems };
+  if (!collected.ok) return { ...NOT_VALIDATED, problems: collected.problems };
+  const { files, spec, failures, recording, problems } = collected.value;
+  const skipped = { ...NOT_VALIDATED, spec, failures, recording, problems };
+  if (files.length === 0 || (settings.bail.isEnabled && failures.length > 0)) return skipped;
+  return settings.schedule.validating(session, async (queued) =>
+    isAborted(session) ? skipped : validateFiles(project, collected.value, settings, queued),
+  );
+};
+
+const validateFiles = async (
+  project: Project,
+  { files, spec, problems, unread, ...remarks }: CollectedTraces,
+  settings: ValidationSettings,
+  session: Session,
+): Promise<ProjectValidation> => {
   const { runs, warnings } = await groupIntoRuns(files, spec.declarations);
   session.progress(`validating ${pluralize(files.length, "trace file")}`);
-  const quickSession = withCachedVerdicts(session, spec, { coverage: true });
-  const quickResult = await validateTraces(runs, spec, { ...quickSession, showProgress: true });
+  const { quickResult, isPartial } = await findVerdicts(runs, { project, spec }, settings.bail, session);
   const reasonsSession = inSubdirectory(session, "reasons");
   const { explained, reordered } = await explainDivergences(quickResult, runs, spec, reasonsSession);
   const marked = await markNegativeRuns(explained, project, runs);
-  const annotated = await annotate(marked, runs, { project, spec, session }, {});
+  const annotated = await annotate(marked, runs, { project, spec, session }, { isExplaining: isPartial });
   const warned = mayHaveLogs(files, spec.declarations) ? await withTruncationWarnings(annotated) : annotated;
   const validation = withProjectWarnings(warned, project, [...warnings, ...unread]);
   // `run` itself reports unmet requirements and accepted negative traces.
-  const { mustReach, ...report } = { ...buildCheckReport(validation), errors: validation.report.errors };
+  const { mustReach, ...report } = {
+    ...buildCheckReport(validation),
+    errors: validation.report.errors,
+    ...(isPartial && { warnings: validation.report.warnings }),
+  };
   const traces = report.traces.filter(({ expected }) => expected === undefined);
   const verdict = overallVerdict(traces.map((trace) => trace.verdict));
   settings.announce({ check: { ...report, traces, verdict } });
-  if ((verdict ?? "conforms") !== "conforms" || remarks.failures.length > 0) settings.onFailure();
   const checked = { runs, traces: validation.traces };
   const positive = validation.traces.filter(({ outcome }) => outcome.report.expected === undefined);
   const readInOrder = async (run: string): Promise<Trace | null> =>
     quickResult.reordered.get(run) ?? findCheckedRun(run, checked, { spec, maxBytes: Infinity });
-  const sample =
-    project.witnesses > 0 && traces.some((trace) => trace.verdict === "conforms") && !isAborted(session)
-      ? await checkWitnessSample(
-          { traces: positive, runs, size: project.witnesses, project, spec },
-          inSubdirectory(session, "witnesses"),
-        )
-      : undefined;
+  const sample = { traces: positive, runs, size: project.witnesses, project, spec };
   const explain = commandForProject("explain", project);
   const check = { ...report, ...summarize(traces, report), traces, verdict, explain };
   return {
-    witnesses: sample?.tally,
+    selfTests: prepareTraceSelfTests({ sample, traces, readInOrder }, settings, session),
     check: traces.length === 0 ? null : check,
     coverage: coverageOfTraces(spec, validation),
     mustReach,
     badTraces: tallyNegativeTraces(report.traces),
-    mistakes: settings.mutation
-      ? await mutateSample(traces, readInOrder, spec, inSubdirectory(session, "mistakes"))
-      : null,
     ...remarks,
     spec,
-    problems: distinctProblems([...problems, ...report.errors, ...(sample?.problems ?? [])]),
+    problems: distinctProblems([...problems, ...report.errors]),
     traceOf: async (name) =>
       reordered.get(name) ??
       quickResult.reordered.get(name) ??
       (await findCheckedRun(name, checked, { spec })),
   };
+};
+
+/** With `--bail`, only this many diverging traces are explained and reported. */
+const MAX_BAIL_DIVERGENCES = 3;
+
+/**
+ * Validates runs without explanations. With `--bail`, the first unexpected divergence ends the search. If runs are left
+ * out, the result is partial, and says nothing about vacuity or `mustReach`.
+ */
+const findVerdicts = async (
+  runs: Runs,
+  { project, spec }: { readonly project: Project; readonly spec: LoadedSpec },
+  bail: Bail,
+  session: Session,
+) => {
+  // Only the explanation shows whether a divergence is the one that `mustReject` expects.
+  const mayEnd = bail.isEnabled && project.mustReject === undefined;
+  const isFailure = ({ report, expected }: TraceOutcome): boolean =>
+    mayEnd && report.verdict === "diverges" && !expected;
+  const endsAt = (outcome: TraceOutcome): boolean => {
+    if (isFailure(outcome)) bail.stopOthers(project.name);
+    return isFailure(outcome);
+  };
+  const quickSession = withCachedVerdicts(session, spec, { coverage: true });
+  const result = await validateTraces(runs, spec, { ...quickSession, showProgress: true, endsAt });
+  const failed = result.traces
+    .filter(({ outcome }) => isFailure(outcome))
+    .toSorted((left, right) => left.outcome.report.matched - right.outcome.report.matched);
+  const omitted = new Set(failed.slice(MAX_BAIL_DIVERGENCES));
+  const traces = result.traces.filter((trace) => !omitted.has(trace));
+  const isPartial = failed.length > 0 && (omitted.size > 0 || inputsOf(traces, runs).length < runs.length);
+  return { quickResult: { ...result, traces }, isPartial };
 };
 
 /** Returns the counts and the causes for some of the traces of a report. */
@@ -182,7 +233,7 @@ const tallyNegativeTraces = (traces: readonly TraceReport[]): SelfTestReport["ba
 const collectTraceFiles = async (
   project: Project,
   spec: LoadedSpec,
-  { all, seed, recorderProgress }: ValidationSettings,
+  { all, seed, recorderProgress, bail }: ValidationSettings,
   session: Session,
 ) => {
   const stored = await findTraceFiles(project.traces);
@@ -192,7 +243,9 @@ const collectTraceFiles = async (
   const recorded =
     project.record === null
       ? NOTHING_RECORDED
-      : await recordRuns(project, { ...defaults, all, seed, folder: directory }, spec);
+      : await recordRuns(project, { ...defaults, all, seed, folder: directory }, spec, () =>
+          bail.stopOthers(project.name),
+        );
   const negative = await findNegativeLogs(project, stored.ok ? stored.value : [], spec);
   const clusterLogs = listClusterLogs(recorded.files);
   return {

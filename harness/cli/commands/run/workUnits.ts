@@ -53,7 +53,7 @@ export const listWorkUnits = (
   return [...new Map(units.map((unit) => [unit.name, unit])).values()];
 };
 
-/** The steps that `run` announces for a system, in the order in which it takes them. */
+/** The steps that `run` announces for a system. */
 const STEPS = ["model checking", "model-based testing", "trace validation", "mutation testing"] as const;
 
 export type Step = (typeof STEPS)[number];

@@ -29,6 +29,7 @@ export const createSchedule = (
   const [searches, limitValidations] = [createQueue(), createConcurrencyLimiter(shortRuns)];
   const limitParsers = createConcurrencyLimiter(shortRuns);
   const sharesThread = jobs > 1 && systemCount > 1;
+  const overlapsChecks = sharesThread && options.bail !== true;
   return {
     session: {
       ...session,
@@ -36,9 +37,9 @@ export const createSchedule = (
       loadModel: (source) => limitParsers(() => (session.loadModel ?? loadModel)(source)),
       sharesThread,
     },
-    // A system spends much of its time waiting for this thread or for TLC.
-    systems: sharesThread ? 2 * jobs : 1,
-    overlapsChecks: sharesThread && options.bail !== true,
+    // A system spends much of its time waiting for this thread or for TLC. With `--bail`, the first systems have priority.
+    systems: overlapsChecks ? 2 * jobs : jobs,
+    overlapsChecks,
     validating: (given, task) => limitValidations(() => task({ ...given, shortRunLimiter: searches })),
   };
 };

@@ -245,9 +245,19 @@ const clockOwnerOf = (acknowledge: Project["acknowledge"]): Declarations["clockO
   return byNode === true ? "node" : "file";
 };
 
+let usedConfig: string | undefined;
+
+/**
+ * Returns the config file whose functions have run since it was loaded. They may have kept state, such as the ids that
+ * they have seen, so a process must load the file again before its next command.
+ */
+export const findUsedConfig = (): string | undefined => usedConfig;
+
 const toFunctions = (file: string, system: PartialSystem): Partial<Declarations> => {
   const { fromLog, fromRun, constants, start, maySkip, lateEvents, patterns } = system;
   const exact = new ExactFunctions({ ...system }, () => reloadSystem(file, system.name));
+  const absolute = path.resolve(file);
+  exact.onCall = () => void (usedConfig = absolute);
   const converter =
     typeof fromLog === "object"
       ? registerLogProgram({ ...fromLog, directory: path.dirname(path.resolve(file)) })
@@ -290,6 +300,7 @@ const reloadedModules = new Map<string, Result<unknown>>();
 
 /** Makes `readConfig` use the current text of a config file and its imports. Returns false if they cannot be loaded. */
 export const reloadConfig = async (file: string): Promise<boolean> => {
+  usedConfig = undefined;
   if (file.endsWith(".json")) return true;
   const content = await loadModule(file, {
     code: "CFG060",

@@ -155,7 +155,7 @@ describe.skipIf(!toolchain.ok)("the MCP server", () => {
     expect(await replayWith("v2.mjs", code.replace("shift", "pop"))).toBe("diverges");
   });
 
-  it("reloads the config file only if its code has changed", { tags: "nightly" }, async () => {
+  it("starts a new worker only if the code of the config file has changed", { tags: "nightly" }, async () => {
     const directory = path.join(root, "reloaded");
     cpSync(packageFile("docs", "example", "desk"), directory, { recursive: true });
     const write = (file: string, text: string): void => writeFileSync(path.join(directory, file), text);
@@ -163,7 +163,7 @@ describe.skipIf(!toolchain.ok)("the MCP server", () => {
       "conformance.config.mjs",
       `import fs from "node:fs";
       import action from "./action.mjs";
-      fs.appendFileSync("loads", "x");
+      fs.appendFileSync("loads", process.pid + " ");
       export default { spec: "Desk.tla", cfg: "Desk.cfg", traces: ["a.log"], fromLog: () => ({ action }) };`,
     );
     write("a.log", "one\n");
@@ -171,12 +171,34 @@ describe.skipIf(!toolchain.ok)("the MCP server", () => {
     const checkWith = async (file: string, text: string): Promise<readonly unknown[]> => {
       write(file, text);
       const { data } = await callTool(client, "check");
-      return [data["verdict"], readFileSync(path.join(directory, "loads"), "utf8").length];
+      return [
+        data["verdict"],
+        new Set(readFileSync(path.join(directory, "loads"), "utf8").trim().split(" ")).size,
+      ];
     };
     expect(await checkWith("action.mjs", 'export default "Close";')).toEqual(["conforms", 1]);
     expect(await checkWith("a.log", "two\n")).toEqual(["conforms", 1]);
     expect(await checkWith("action.mjs", 'export default "Serve";')).toContain("diverges");
   });
+
+  it.each(["new Set()", "(globalThis.seen ??= new Set())"])(
+    "keeps no state of a converter in %s",
+    { tags: "nightly" },
+    async (state) => {
+      const directory = path.join(root, `stateful-${state.length}`);
+      cpSync(packageFile("docs", "example", "desk"), directory, { recursive: true });
+      writeFileSync(path.join(directory, "a.log"), "one\n");
+      writeFileSync(
+        path.join(directory, "conformance.config.mjs"),
+        `const seen = ${state};
+      const fromLog = (line) => ({ action: seen.has(line) ? "Close" : (seen.add(line), "Serve") });
+      export default { spec: "Desk.tla", cfg: "Desk.cfg", traces: ["a.log"], fromLog };`,
+      );
+      const client = await connect(directory);
+      for (const call of [1, 2, 3])
+        expect((await callTool(client, "check")).data["verdict"], `call ${call}`).toBe("diverges");
+    },
+  );
 
   it("explains what is wrong with an invalid call", async () => {
     const directory = createProject("desk", DESK);

@@ -51,7 +51,7 @@ const serveClient = async (
   const tempDirectory = mkdtempSync(path.join(os.tmpdir(), "tla-conformance-mcp-"));
   const root = process.cwd();
   const workers = createWorkers(startDirectory, tempDirectory);
-  const tools = createTools(options, root, tempDirectory, workers.execute);
+  const tools = createTools(options, root, tempDirectory, { execute: workers.execute });
   const handleRequest = createRequestHandler({
     context: { env: context.env, signal },
     changedSince: async (time) =>

@@ -1,6 +1,8 @@
 import { once } from "node:events";
 import { errorToString } from "../../text.ts";
+import { findUsedConfig } from "../config/readConfig.ts";
 import type { CommandContext, CommonOptions } from "../session/options.ts";
+import { createConfigReloader } from "../watch/configReloader.ts";
 import { findWatchInputs } from "../watch/inputs.ts";
 import { listRequiredFiles, SCANNED_SOURCE } from "../watch/referencedFiles.ts";
 import type { ToolResponse } from "./responses.ts";
@@ -16,7 +18,10 @@ export type ServerMessage =
 export type WorkerMessage =
   | { readonly kind: "loaded"; readonly files: readonly string[] }
   | { readonly kind: "progress"; readonly id: number; readonly text: string }
-  | { readonly kind: "response"; readonly id: number; readonly response: ToolResponse };
+  /** A call without a response has not started, and needs a new worker. */
+  | { readonly kind: "response"; readonly id: number; readonly response: ToolResponse | null };
+
+class NeedsNewWorker extends Error {}
 
 /** Executes the calls that the server forwards, until it disconnects. */
 export const serveTools = async (
@@ -24,7 +29,15 @@ export const serveTools = async (
   { env }: CommandContext,
   tempDirectory: string,
 ): Promise<void> => {
-  const tools = createTools(options, process.cwd(), tempDirectory);
+  const reloadConfig = createConfigReloader();
+  let hasReloaded = false;
+  const beforeLoad = async (): Promise<void> => {
+    const used = findUsedConfig();
+    if (used === undefined) return;
+    hasReloaded = true;
+    if (calls.size > 1 || !(await reloadConfig(used))) throw new NeedsNewWorker();
+  };
+  const tools = createTools(options, process.cwd(), tempDirectory, { beforeLoad });
   const shutdown = new AbortController();
   const calls = new Map<number, { readonly controller: AbortController; readonly done: Promise<void> }>();
   let scan: Promise<void> | undefined;
@@ -35,6 +48,9 @@ export const serveTools = async (
     await (scan ??= reportUserCode(options));
     const tool = tools.all.find((candidate) => candidate.name === name);
     if (tool === undefined) throw new Error(`there is no tool ${name}`);
+    // A driver may share modules with the config file, but not with a copy of it.
+    if (tool.runsProgram === true && (hasReloaded || findUsedConfig() !== undefined))
+      throw new NeedsNewWorker();
     return tool.handle(args, { env, signal, progress: (text) => send({ kind: "progress", id, text }) });
   };
   process.on("message", (message: ServerMessage) => {
@@ -45,7 +61,9 @@ export const serveTools = async (
     }
     const controller = new AbortController();
     const done = execute(message, AbortSignal.any([controller.signal, shutdown.signal]))
-      .catch((error: unknown) => ({ text: errorToString(error), data: {}, isError: true }))
+      .catch((error: unknown) =>
+        error instanceof NeedsNewWorker ? null : { text: errorToString(error), data: {}, isError: true },
+      )
       .then((response) => {
         calls.delete(id);
         send({ kind: "loaded", files: listRequiredFiles() });

@@ -34,6 +34,13 @@ export type ToolExecutor = (
   context: CommandContext,
 ) => Promise<ToolResponse>;
 
+interface ToolHooks {
+  /** Runs a call when its turn has come, by default in this process. */
+  readonly execute?: ToolExecutor;
+  /** Called before a tool loads the project. */
+  readonly beforeLoad?: () => Promise<void>;
+}
+
 const INPUTS = {
   paths: z
     .array(z.string())
@@ -86,16 +93,21 @@ const MAX_RETAINED_RUNS = 10;
 
 /**
  * Creates the tools for the project in `root`. They write to `tempDirectory`, unless the user has passed
- * `--out-dir`. `execute` runs a call when its turn has come, by default in this process.
+ * `--out-dir`.
  */
 export const createTools = (
   options: CommonOptions,
   root: string,
   tempDirectory: string,
-  execute: ToolExecutor = (tool, args, context) => tool.handle(args, context),
+  { execute = (tool, args, context) => tool.handle(args, context), beforeLoad }: ToolHooks = {},
 ) => {
-  const debuggerCache = createDebuggerCache(options, root, path.join(tempDirectory, `debug-${process.pid}`));
-  const runCommand = createCommandRunner(options, root, tempDirectory);
+  const debuggerCache = createDebuggerCache(
+    options,
+    root,
+    path.join(tempDirectory, `debug-${process.pid}`),
+    beforeLoad,
+  );
+  const runCommand = createCommandRunner(options, root, tempDirectory, beforeLoad);
   const traceTools = createTraceTools(runCommand, createEventInspector(debuggerCache, root));
   return {
     all: [traceTools, createModelTools(runCommand)].flatMap((group) => serializeTools(group, execute)),
@@ -109,7 +121,12 @@ type CommandRunner = ReturnType<typeof createCommandRunner>;
  * Returns a function that handles a request by running a command, after checking that all its files are
  * inside the project.
  */
-const createCommandRunner = (options: CommonOptions, root: string, tempDirectory: string) => {
+const createCommandRunner = (
+  options: CommonOptions,
+  root: string,
+  tempDirectory: string,
+  beforeLoad: ToolHooks["beforeLoad"],
+) => {
   const onFiles = (files: readonly string[]): void => requireRealPathsInside(root, files);
   return async (
     { paths = [], cfg, merge, path: pathText }: ToolArguments,
@@ -121,6 +138,7 @@ const createCommandRunner = (options: CommonOptions, root: string, tempDirectory
       (file) => !isInside(tempDirectory, path.resolve(file)),
     );
     await requireInsideProject(root, paths.concat(cfg ?? [], pathFiles));
+    await beforeLoad?.();
     const requestCount = claimRequestNumber(tempDirectory);
     const outDir = options.outDir ?? path.join(tempDirectory, String(requestCount));
     await removeTemporary(path.join(tempDirectory, String(requestCount - MAX_RETAINED_RUNS)));
@@ -390,7 +408,12 @@ const versionOf = (files: readonly string[]): string =>
  * Keeps the debugger for the most recent trace open, because the next request is usually about the same
  * trace. It is opened again if the trace or the spec has changed.
  */
-const createDebuggerCache = (options: CommonOptions, root: string, directory: string) => {
+const createDebuggerCache = (
+  options: CommonOptions,
+  root: string,
+  directory: string,
+  beforeLoad: ToolHooks["beforeLoad"],
+) => {
   let cached: {
     readonly key: string;
     readonly files: readonly string[];
@@ -409,7 +432,8 @@ const createDebuggerCache = (options: CommonOptions, root: string, directory: st
   ): Promise<Debugger> => {
     // The time of a directory changes when it gets a new file.
     let key =
-      JSON.stringify([name, merge]) + versionOf(await expandGlobs((await splitRunName([name])).paths));
+      JSON.stringify([name, merge]) +
+      versionOf((await expandGlobs((await splitRunName([name])).paths)).concat(options.config ?? []));
     if (cached !== null && cached.key === key + versionOf(cached.files)) return cached.traceDebugger;
     let logs: readonly string[] = [];
     const onFiles = (files: readonly string[]): void => {
@@ -418,6 +442,7 @@ const createDebuggerCache = (options: CommonOptions, root: string, directory: st
       key += versionOf(logs);
     };
     await close();
+    await beforeLoad?.();
     const { openDebugger } = await import("../commands/debug.ts");
     // The debugger outlives this request, so it must not report progress to it.
     const quietContext = { ...context, progress: () => undefined };

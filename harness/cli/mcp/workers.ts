@@ -34,9 +34,10 @@ export const createWorkers = (startDirectory: string, tempDirectory: string) => 
     }
     const worker = current;
     const response = await worker.execute(tool, args, context);
-    hasFailed = response.isError === true;
+    if (response === null && worker === current) current = undefined;
+    hasFailed = response?.isError === true;
     if (worker !== current && worker.isIdle) void worker.stop();
-    return response;
+    return response ?? execute(tool, args, context);
   };
   return { execute, close: () => Promise.all([...running].map((worker) => worker.stop())) };
 };
@@ -47,7 +48,7 @@ const listProjectModules = (): Promise<readonly string[]> =>
 const errorResponse = (text: string): ToolResponse => ({ text, data: {}, isError: true });
 
 interface PendingCall extends Pick<CommandContext, "progress"> {
-  readonly resolve: (response: ToolResponse) => void;
+  readonly resolve: (response: ToolResponse | null) => void;
 }
 
 class Worker {
@@ -93,12 +94,16 @@ class Worker {
     );
   }
 
-  readonly execute: ToolExecutor = async ({ name }, args, { signal, progress }) => {
+  readonly execute = async (
+    ...[{ name }, args, { signal, progress }]: Parameters<ToolExecutor>
+  ): Promise<ToolResponse | null> => {
     const id = (this.#callCount += 1);
     const cancel = (): void => this.#send({ kind: "cancel", id });
     signal.addEventListener("abort", cancel);
     this.#send({ kind: "call", id, name, args });
-    const response = await new Promise<ToolResponse>((resolve) => this.#calls.set(id, { resolve, progress }));
+    const response = await new Promise<ToolResponse | null>((resolve) =>
+      this.#calls.set(id, { resolve, progress }),
+    );
     this.#calls.delete(id);
     signal.removeEventListener("abort", cancel);
     return response;

@@ -133,3 +133,24 @@ it.each([
     await waitForVerdict("1 diverge");
   });
 });
+
+it.each(["{ count: 0 }", "(globalThis.lines ??= { count: 0 })"])(
+  "keeps no state of a converter in %s",
+  async (state) => {
+    const put = (name: string, text: string): void => write(`converter-${state.length}/${name}`, text);
+    put("Door.tla", SPEC);
+    put("Door.cfg", "INIT Init\nNEXT Next\n");
+    put("a.log", "one\n");
+    put(
+      "conformance.config.mjs",
+      `const lines = ${state};
+    const fromLog = () => ({ action: lines.count++ % 2 === 0 ? "Open" : "Close" });
+    export default { spec: "Door.tla", cfg: "Door.cfg", traces: ["a.log"], fromLog };`,
+    );
+    await whileWatching(`converter-${state.length}`, async (waitForVerdict) => {
+      await waitForVerdict("1 of 1 event");
+      put("a.log", "one\ntwo\n");
+      await waitForVerdict("2 of 2 events");
+    });
+  },
+);

@@ -64,8 +64,7 @@ export const superviseCommand = async (options: CommonOptions): Promise<never> =
   let inputs: readonly WatchInput[] = [];
   const isChanged = createChangeCheck();
   const dataFiles = createDataFileTracker();
-  // The other commands load drivers and recorders, which may share modules with the config file.
-  const reloadable = config !== null && process.argv[2] === "check" ? path.resolve(config) : undefined;
+  const reloadable = config !== null && mayReloadConfig() ? path.resolve(config) : undefined;
   const onChange = createChangeDebouncer((files) => {
     worker.addChanges(files);
     const code = files.filter((file) => MODULE_FILES.test(file) || dataFiles.has(file));
@@ -209,10 +208,14 @@ export const repeatCommand = async (options: CommonOptions, run: () => Promise<v
         `note: found no check that loads ${formatFiles(changes)}, so this result may not reflect the change. If the checks use a build or recorded traces, update those.\n`,
       );
     request = await askSupervisor(inputs);
-    const { config } = request;
-    if (config !== undefined && !(await reloadConfig(config))) await askSupervisor("restart");
+    const { config = (await import("../config/readConfig.ts")).findUsedConfig() } = request;
+    if (config !== undefined && !(mayReloadConfig() && (await reloadConfig(config))))
+      await askSupervisor("restart");
   }
 };
+
+/** The other commands load drivers and recorders, which may share modules with the config file. */
+const mayReloadConfig = (): boolean => process.argv[2] === "check";
 
 const askSupervisor = (message: WorkerMessage): Promise<RerunRequest> =>
   new Promise((resolve) => {

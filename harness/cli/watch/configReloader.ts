@@ -23,7 +23,7 @@ const hasRequiredEsModule = (file: string): boolean =>
   );
 
 /**
- * Returns a function that loads an edited config file between two runs, or returns false if that takes a new process.
+ * Returns a function that loads a config file again between two runs, or returns false if that takes a new process.
  * Call this before any code of the user has run.
  */
 export const createConfigReloader = (): ((file: string) => Promise<boolean>) => {

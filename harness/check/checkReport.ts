@@ -460,7 +460,7 @@ export interface AnomalyOperation extends EventLocation, Pick<Divergence, "also"
   readonly state?: Readonly<Record<string, LoggedValue>>;
   /** Whether the operation is part of the conflict: without it, the other conflicting operations have a valid order. */
   readonly conflicts: boolean;
-  /** The operations that ended before this one began. */
+  /** The operations that happen before this one, as their times, their process or their references show. */
   readonly after: readonly number[];
   /** The conflicting operations that need the state which this operation produces. */
   readonly enables: readonly number[];

@@ -48,9 +48,9 @@ describe.skipIf(!toolchain.ok)("the anomaly of a history", () => {
     expect(stale && formatTrace({ ...stale, file: "h" }, { verbose: false }).slice(1, 10)).toEqual([
       "  not linearizable: no valid order includes both of these operations",
       "    h:3: SetX(v = 2)",
-      "      began after line 2 had ended",
+      "      happened after line 2",
       "    h:7: GetX(v = 1)",
-      "      began after line 3 had ended",
+      "      happened after line 3",
       expect.stringContaining("after line 3, this condition is false: x = v, where x = 2"),
       "  related operations:",
       "    h:2: SetX(v = 1)",

@@ -92,9 +92,9 @@ describe.skipIf(!toolchain.ok)("value merging", () => {
     expect(lines?.slice(1)).toEqual([
       "  not linearizable: no valid order includes both of these operations",
       "    h:11: Write(v = 10)",
-      "      began after line 10 had ended",
+      "      happened after line 10",
       "    h:12: Read(v = 9)",
-      "      began after line 11 had ended",
+      "      happened after line 11",
       expect.stringContaining("after line 11, this condition is false: x = v, where x = 10 and v = 9"),
       "  related operations:",
       "    h:10: Write(v = 9)",

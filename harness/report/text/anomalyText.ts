@@ -137,7 +137,7 @@ export const describeOperation = (
     values &&
       enabled + disabled === "" &&
       `has ${joinNames(values)}, about which the spec and the history disagree`,
-    previous !== "" && `began after ${previous} had ended`,
+    previous !== "" && `happened after ${previous}`,
     concurrent !== "" && `concurrent with ${concurrent}`,
     indeterminate && "had no response",
   );

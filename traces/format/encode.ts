@@ -25,13 +25,16 @@ export const encodeEvent = (event: TraceEvent): string => {
 };
 
 /** Encodes a complete trace file. Every line ends with a newline. */
-export const encodeTrace = ({ header, events, gap }: Pick<Trace, "header" | "events" | "gap">): string =>
-  [
-    encodeHeader(header),
-    ...events.map(({ event }) => encodeEvent(event)),
-    ...(gap === undefined ? [] : [gapLine((events.at(-1)?.event.seq ?? 0) + 1, gap.reason)]),
-    "",
-  ].join("\n");
+export const encodeTrace = (trace: Pick<Trace, "header"> & TraceBody): string =>
+  [encodeHeader(trace.header), ...encodeBody(trace), ""].join("\n");
+
+type TraceBody = Pick<Trace, "events" | "gap" | "afterLeadingGap">;
+
+const encodeBody = ({ events, gap, afterLeadingGap }: TraceBody): readonly string[] => [
+  ...events.map(({ event }) => encodeEvent(event)),
+  ...(gap === undefined ? [] : [gapLine((events.at(-1)?.event.seq ?? 0) + 1, gap.reason)]),
+  ...(afterLeadingGap === undefined ? [] : encodeBody(afterLeadingGap)),
+];
 
 const HEADER_KEYS = Object.keys(jsonSchema.$defs.TraceHeader.properties);
 const EVENT_KEYS = Object.keys(jsonSchema.$defs.TraceEvent.properties);

@@ -11,6 +11,8 @@ import type { RunSession } from "./validateTraces.ts";
 /** The runs that the user has named. */
 export interface RunInput {
   readonly runs: readonly Run[];
+  /** The trace files among `runs` that are opened without `fromRun` if `check` gets no run from that function. */
+  readonly plainTraces?: readonly string[];
   /** Reduces the report to the run that the user has named. All runs are validated, because they share doubts. */
   readonly select?: (report: CheckReport) => CheckReport;
   /** Adds the problems that concern the choice of files. Some of them are doubts, and so affect verdicts. */
@@ -28,7 +30,7 @@ export interface OpenedRun {
 
 /** Reads runs into memory and validates them, for the commands that go on to work with their events. */
 export const openRuns = async (
-  { runs, select, addProblems }: RunInput,
+  { runs, plainTraces = [], select, addProblems }: RunInput,
   loadedSpec: LoadedSpec,
   session: RunSession,
 ): Promise<{
@@ -43,6 +45,11 @@ export const openRuns = async (
     if (needed !== loadedSpec) spec = needed;
   };
   const { reordered, ...result } = await validateRuns(runs, loadedSpec, { ...session, onRead });
+  if (result.traces.length === 0 && plainTraces.length > 0 && session.signal?.aborted !== true) {
+    const reason = result.report.errors[0]?.message ?? "fromRun returned no event";
+    session.progress(`opening the trace files without fromRun, because check finds no run: ${reason}\n`);
+    return openRuns({ runs: plainTraces, select, addProblems }, loadedSpec, session);
+  }
   const whole = buildCheckReport((await addProblems?.(result)) ?? result);
   const report = select?.(whole) ?? whole;
   // These trace files were streamed, or had a cached verdict.

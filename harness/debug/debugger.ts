@@ -1,11 +1,12 @@
 import path from "node:path";
 import { failure, success, type Result } from "../../traces/problem.ts";
-import type { LocatedEvent, RunOrder, Trace } from "../../traces/format/trace.ts";
+import type { LocatedEvent, Trace } from "../../traces/format/trace.ts";
 import type { Divergence, TraceReport } from "../check/checkReport.ts";
 import { formatActionCall } from "../check/explain/corrections/correctionText.ts";
 import type { Segment } from "../check/input/composition.ts";
 import { fromAuthoredEvent } from "../check/input/authoredForms.ts";
-import { withAuthoredNames } from "../check/input/authoredNames.ts";
+import { firstSeqAfter, joinLeadIn, validatedPartOf } from "../check/input/leadIn.ts";
+import { validateBeforeSaving } from "../check/storedTrace.ts";
 import { findMatchingStates, findPath, withVocabularyOf, type Match } from "../check/search/matches.ts";
 import { validateBatch } from "../check/validate/batches.ts";
 import { validateTraces } from "../check/validateTraces.ts";
@@ -33,20 +34,13 @@ import { segmentOf, TraceNavigator } from "./traceNavigator.ts";
 import { formatTestPath, saveTrace, type SystemSettings } from "./save.ts";
 import { diffStates, formatState, parseState, type QueryContext, type StateValues } from "./state.ts";
 import { projectOrder, sequentialOrder, withFixedPrefix } from "../../traces/ordering/editOrder.ts";
-import { toSequentialTrace } from "../../traces/ordering/sequentialTrace.ts";
-import { parseDraftTrace, parseMergedDraft } from "./drafts.ts";
+import { findStoredForm, type TraceWithReport } from "./storedForm.ts";
+import { parseDraftTrace, parseEdit } from "./drafts.ts";
 import { findNextEvents } from "./nextEvents.ts";
-import { hasOperations, isIndeterminate } from "../../traces/ordering/times.ts";
+import { isIndeterminate } from "../../traces/ordering/times.ts";
 import { toInconclusive } from "../check/result/doubtedRuns.ts";
 import type { TraceOutcome, ValidatedTrace } from "../check/result/traceOutcome.ts";
 import { toDisplayed } from "../report/display.ts";
-
-interface TraceWithReport {
-  readonly trace: Trace;
-  readonly report: TraceReport;
-  /** For a merged run, the happens-before relation between the events of `trace`. */
-  readonly order?: RunOrder | undefined;
-}
 
 interface LoadedTrace extends TraceWithReport {
   /** Computes the states along the trace. */
@@ -60,6 +54,11 @@ const TIMEOUT_SECONDS = 60;
 const MAX_NEXT_EVENTS = 20;
 
 const STATE_VIOLATES_PROPERTY = "this state violates a property, so no trace can continue from it";
+
+interface EditOptions extends Pick<TraceWithReport, "isReordered"> {
+  /** Set if the events are a path that leaves out the rest of the trace, and so ends before its gap. */
+  readonly endsEarly?: boolean | undefined;
+}
 
 interface DebuggerOptions {
   /** If it has a pool, the debugger takes it over and closes it. */
@@ -78,6 +77,8 @@ interface DebuggerOptions {
 export class Debugger {
   /** The trace that was opened. Its number is 0. */
   readonly openedTrace: DebuggedTrace;
+  /** The number of the event at position 0. It is above 1 if the log starts mid-run. */
+  readonly firstSeq: number;
   readonly specNames: SpecNames;
   /** The paths of the files from which the spec was loaded. */
   readonly specFiles: readonly string[];
@@ -85,6 +86,8 @@ export class Debugger {
   readonly #spec: LoadedSpec;
   readonly #system: SystemSettings;
   readonly #linesOf: DebuggerOptions["linesOf"];
+  /** The time limit of `check`. */
+  readonly #timeoutSeconds: number | undefined;
   readonly #evaluators: EvaluatorPool;
   /** All traces, indexed by number. */
   readonly #traces: LoadedTrace[] = [];
@@ -102,6 +105,7 @@ export class Debugger {
     this.#originalTrace = opened.trace;
     this.#spec = spec;
     this.#system = system;
+    this.#timeoutSeconds = session.timeoutSeconds;
     this.#linesOf = options.linesOf;
     this.#evaluators = session.evaluators ?? new EvaluatorPool();
     this.#idleTimer = setTimeout(() => this.#unload(), idleMilliseconds).unref();
@@ -111,7 +115,9 @@ export class Debugger {
       signal: AbortSignal.any([this.#closing.signal, ...(session.signal ? [session.signal] : [])]),
       timeoutSeconds: Math.min(session.timeoutSeconds ?? Infinity, TIMEOUT_SECONDS),
     });
-    this.openedTrace = this.#addTrace(opened);
+    const trace = validatedPartOf(opened.trace, spec);
+    this.firstSeq = firstSeqAfter(trace.leadIn);
+    this.openedTrace = this.#addTrace({ ...opened, trace });
     this.specNames = { names: listSpecNames(spec), modelValues: [...spec.modelValues] };
     const sources = spec.modules.notation?.files ?? [...spec.modules.byName.values()];
     this.specFiles = [spec.cfgFile, ...sources.map(({ file }) => file)];
@@ -260,14 +266,14 @@ export class Debugger {
     )
       return failure({
         code: "USE062",
-        message: `the logs do not allow event ${index + 1} at this position`,
+        message: `the logs do not allow event ${index + this.firstSeq} at this position`,
       });
     const events = loaded.value.trace.events.map(
       (located, other) => (other === index ? toRequired(located) : located).event,
     );
     const fixed = [...(prefix ?? events.slice(0, at.position)), ...events.slice(index, index + 1)];
     const rest = events.toSpliced(index, 1).slice(at.position);
-    return this.validate([...fixed, ...rest], { ...at, position: fixed.length });
+    return this.validate([...fixed, ...rest], { ...at, position: fixed.length }, { isReordered: true });
   }
 
   /**
@@ -277,21 +283,21 @@ export class Debugger {
   async validate(
     events: readonly EventOrStep[],
     from: Position = { trace: 0, position: events.length },
+    { endsEarly = false, isReordered }: EditOptions = {},
   ): Promise<Result<DebuggedTrace>> {
     const source = this.#traceAt({ ...from, position: 0 });
     if (!source.ok) return source;
-    // Keep the trailing gap only if the edited trace is at least as long as the original.
     // In a merged run, the gap may precede any of the events.
-    const isShorter = source.value.order === undefined && events.length < this.#originalTrace.events.length;
-    const gap = isShorter ? undefined : this.#originalTrace.gap;
-    const base = { ...source.value.trace, gap };
-    const draft = await (source.value.order
-      ? parseMergedDraft({ ...base, order: source.value.order }, events, this.#spec)
-      : parseDraftTrace(base, events, this.#spec));
+    const gap = endsEarly && source.value.order === undefined ? undefined : source.value.trace.gap;
+    const draft = await parseEdit(
+      { ...source.value.trace, gap, order: source.value.order },
+      events,
+      this.#spec,
+    );
     if (!draft.ok) return draft;
     const { order, ...edited } = draft.value;
     const fixedCount = Math.min(from.position, edited.events.length);
-    const runs = [{ ...edited, order: order && withFixedPrefix(order, fixedCount) }];
+    const runs = [{ ...joinLeadIn(edited), order: order && withFixedPrefix(order, fixedCount) }];
     const result = await this.#run(({ session }) => validateTraces(runs, this.#spec, session));
     const [validatedTrace] = result.traces;
     if (validatedTrace === undefined) return failure(...result.report.errors);
@@ -302,7 +308,12 @@ export class Debugger {
     const trace = result.reordered.get(edited.file) ?? edited;
     const indexes = trace.interleaving?.indexes;
     return success(
-      this.#addTrace({ trace, report, order: order && indexes && projectOrder(order, indexes) }),
+      this.#addTrace({
+        trace,
+        report,
+        order: order && indexes && projectOrder(order, indexes),
+        isReordered: isReordered ?? source.value.isReordered,
+      }),
     );
   }
 
@@ -319,42 +330,31 @@ export class Debugger {
   async save(number: number, file: string): Promise<Result<readonly string[]>> {
     const loadedTrace = this.#traceAt({ trace: number, position: 0 });
     if (!loadedTrace.ok) return loadedTrace;
-    const stored = await this.#toStored(loadedTrace.value);
+    const stored = await findStoredForm(loadedTrace.value, this.#spec, (text) =>
+      this.#run(({ spec, session }) =>
+        validateBeforeSaving({ file, text }, spec, { ...session, timeoutSeconds: this.#timeoutSeconds }),
+      ),
+    );
     if (!stored.ok) return stored;
-    const { trace, report } = stored.value;
+    const { trace, report, text } = stored.value;
+    // The search may find another order in the file than the one that is shown.
+    const { matched } = trace === loadedTrace.value.trace ? loadedTrace.value.report : report;
     const { hasDriver, options } = this.#system;
     // A trace that sets its own constants may not match the model used for model-based testing.
-    const canReplay = hasDriver && trace.header.constants === undefined;
-    const prefix = segmentOf(trace, this.#spec, 0, report.matched);
+    const canReplay = hasDriver && trace.header.constants === undefined && trace.leadIn === undefined;
+    const prefix = segmentOf(trace, this.#spec, 0, matched);
     const matches = canReplay
       ? await this.#run(({ spec, session }) => findPath(prefix, spec, session))
       : null;
     const steps = matches?.flatMap((match) => match.steps);
-    const path = steps ? formatTestPath(steps, trace.events[report.matched]?.event, this.#spec) : null;
+    const path = steps ? formatTestPath(steps, trace.events[matched]?.event, this.#spec) : null;
     return saveTrace({
       file,
-      trace: withAuthoredNames(trace, this.#spec),
+      text,
       report: this.display(report),
       options,
       path: path && (this.#spec.modules.notation?.printer.sentence(path) ?? path),
     });
-  }
-
-  /** One file cannot hold the happens-before relation of several logs, so it gets one order with the same verdict. */
-  async #toStored(loaded: TraceWithReport): Promise<Result<TraceWithReport>> {
-    const { trace, report, order } = loaded;
-    const isOneFile = trace.events.every(({ file = trace.file }) => file === trace.file);
-    if (order === undefined || (isOneFile && hasOperations(trace.events))) return success(loaded);
-    if (report.verdict !== "inconclusive") {
-      const sequential = toSequentialTrace(trace, this.#spec.declarations?.skew);
-      const { traces } = await this.#run(({ session }) => validateTraces([sequential], this.#spec, session));
-      const again = traces[0]?.outcome.report;
-      if (again?.verdict === report.verdict)
-        return success({ trace: sequential, report: { file: trace.file, ...again } });
-    }
-    if (isOneFile) return success(loaded);
-    const message = "this run cannot be saved as one trace, which would not have the same verdict";
-    return failure({ code: "USE063", message, repair: "Keep its logs instead." });
   }
 
   /** Stops all queries, and waits until TLC has ended. */
@@ -382,10 +382,11 @@ export class Debugger {
     );
   }
 
-  #addTrace({ trace, report, order }: TraceWithReport): DebuggedTrace {
+  #addTrace(added: TraceWithReport): DebuggedTrace {
+    const { trace, report, order } = added;
     this.#session = withVocabularyOf([segmentOf(trace, this.#spec, 0, Infinity)], this.#spec, this.#session);
     const navigator = this.#navigate(trace, report.stuck && report.matched);
-    const number = this.#traces.push({ trace, report, order, navigator }) - 1;
+    const number = this.#traces.push({ ...added, navigator }) - 1;
     return {
       number,
       file: trace.file,

@@ -1,6 +1,7 @@
 import { decodeTrace } from "../../traces/format/decode.ts";
 import { allOf, failure, success, type Result } from "../../traces/problem.ts";
-import type { RunOrder, Trace } from "../../traces/format/trace.ts";
+import type { TraceEvent } from "../../traces/format/traceTypes.ts";
+import { firstSeqAfter, splitLeadIn, type ValidatedPart } from "../check/input/leadIn.ts";
 import { fromAuthoredTrace } from "../check/input/authoredForms.ts";
 import { checkTraceNames } from "../check/input/checkNames.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
@@ -16,24 +17,28 @@ import { withoutReferences } from "../../traces/ordering/sequentialTrace.ts";
  * lines would have, or if the events use names that the spec does not define.
  */
 export const parseDraftTrace = async (
-  { file, header, gap }: Pick<Trace, "file" | "header" | "gap">,
+  { file, header, gap, leadIn }: Omit<ValidatedPart, "events">,
   drafts: readonly EventOrStep[],
   spec: LoadedSpec,
-): Promise<Result<Trace>> => {
+): Promise<Result<ValidatedPart>> => {
   const events = allOf(drafts.map((draft) => toEvent(draft, spec)));
   if (!events.ok) return events;
+  const firstSeq = firstSeqAfter(leadIn);
   const lines = [
     // Drop `expect`, which refers to an event of the original trace.
     { ...header, expect: undefined },
-    ...events.value.map((event, index) => ({ ...event, seq: index + 1 })),
-    ...(gap === undefined ? [] : [{ seq: drafts.length + 1, gap: gap.reason }]),
+    ...(leadIn === undefined ? [] : [{ seq: 1, gap: leadIn.gap.reason }, leadIn.start.event]),
+    ...events.value.map((event, index) => ({ ...event, seq: firstSeq + index })),
+    ...(gap === undefined ? [] : [{ seq: firstSeq + drafts.length, gap: gap.reason }]),
   ];
   const text = lines.map((line) => `${JSON.stringify(line)}\n`).join("");
   const trace = await decodeTrace(file, text);
   if (!trace.ok) return trace;
   const converted = fromAuthoredTrace(trace.value, spec);
-  const nameProblems = checkTraceNames(converted, spec);
-  return nameProblems.length > 0 ? failure(...nameProblems) : mapKeepingDigits(converted, spec, "debug");
+  const nameProblems = checkTraceNames(splitLeadIn(converted), spec);
+  if (nameProblems.length > 0) return failure(...nameProblems);
+  const mapped = mapKeepingDigits(converted, spec, "debug");
+  return mapped.ok ? success(splitLeadIn(mapped.value)) : mapped;
 };
 
 /**
@@ -56,28 +61,36 @@ const toEvent = (draft: EventOrStep, spec: LoadedSpec): Result<object> => {
 };
 
 /**
- * Like `parseDraftTrace`, for an edit of a merged run. A draft with the `seq` of one of the run's events keeps the log
- * line of that event, and its place in the happens-before relation.
+ * Like `parseDraftTrace`, for an edit of a run. A draft with the `seq` of one of the run's events keeps what is known
+ * about lost events before it. In a merged run, it also keeps its log line and its place in the happens-before relation.
  */
-export const parseMergedDraft = async (
-  run: Trace & { readonly order: RunOrder },
+export const parseEdit = async (
+  run: ValidatedPart,
   drafts: readonly EventOrStep[],
   spec: LoadedSpec,
-): Promise<Result<Trace>> => {
+): Promise<Result<ValidatedPart>> => {
+  const { order, gap, leadIn } = run;
   const parsed = await parseDraftTrace(
     run,
-    drafts.map((draft) => (isTakenStep(draft) ? draft : withoutReferences(draft))),
+    drafts.map((draft) => (order === undefined || isTakenStep(draft) ? draft : withoutReferences(draft))),
     spec,
   );
   if (!parsed.ok) return parsed;
   const sources = drafts.map((draft) =>
-    "seq" in draft && typeof draft.seq === "number" ? draft.seq - 1 : undefined,
+    "seq" in draft && typeof draft.seq === "number" ? draft.seq - firstSeqAfter(leadIn) : undefined,
   );
-  const events = parsed.value.events.map(({ line, event }, index) => ({
-    line,
-    ...run.events[sources[index] ?? -1],
-    tookEffect: undefined,
-    event,
-  }));
-  return success({ ...parsed.value, events, order: projectOrder(run.order, sources) });
+  const events = parsed.value.events.map((located, index) => {
+    const source = run.events[sources[index] ?? -1];
+    if (source === undefined) return located;
+    return order === undefined
+      ? { ...located, missingPredecessor: source.missingPredecessor }
+      : { ...source, tookEffect: undefined, event: { ...idFieldsOf(source.event), ...located.event } };
+  });
+  return success({ ...parsed.value, events, gap, order: order && projectOrder(order, sources) });
 };
+
+/** A saved history needs these references. Unlike counters, they keep their meaning if events are moved or removed. */
+const idFieldsOf = (event: TraceEvent): Partial<TraceEvent> =>
+  Object.fromEntries(
+    Object.entries(event).filter(([name]) => ["id", "after", "sent", "received"].includes(name)),
+  );

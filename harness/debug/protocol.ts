@@ -132,6 +132,7 @@ export const DebugRequest = Schema.Union([
     kind: Schema.Literal("validate"),
     events: Schema.Array(Event),
     at: Schema.optional(PositionSchema),
+    endsEarly: Schema.optional(Schema.Boolean),
   }),
   Schema.Struct({ kind: Schema.Literal("logs"), at: PositionSchema, state: StateText }),
   Schema.Struct({ kind: Schema.Literal("first"), at: PositionSchema, index: Count }),

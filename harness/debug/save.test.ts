@@ -3,6 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { readTrace } from "../../traces/format/decode.ts";
+import { encodeTrace } from "../../traces/format/encode.ts";
 import type { TraceReport } from "../check/checkReport.ts";
 import { saveTrace } from "./save.ts";
 
@@ -22,7 +23,7 @@ const report: TraceReport = { file: "run.ndjson", verdict: "conforms", events: 1
 const save = (name: string, overrides: Partial<TraceReport> = {}) =>
   saveTrace({
     file: path.join(directory, name),
-    trace,
+    text: encodeTrace(trace),
     report: { ...report, ...overrides },
     options: {
       files: { config: path.join(directory, "..", "conformance.config.json") },

@@ -1,10 +1,8 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { encodeTrace } from "../../traces/format/encode.ts";
 import { isCompleteValue } from "../../traces/format/itf.ts";
 import { failure, success, type Result } from "../../traces/problem.ts";
 import type { TraceEvent } from "../../traces/format/traceTypes.ts";
-import type { Trace } from "../../traces/format/trace.ts";
 import type { EnabledAction, TraceReport } from "../check/checkReport.ts";
 import { formatActionCall } from "../check/explain/corrections/correctionText.ts";
 import { createFile, errorCode, makeDirectory } from "../files.ts";
@@ -15,7 +13,8 @@ import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 interface SaveRequest {
   /** `NAME.ndjson` for a trace, or `NAME.test.ts` for a test with its trace next to it. */
   readonly file: string;
-  readonly trace: Trace;
+  /** The encoded trace. */
+  readonly text: string;
   readonly report: TraceReport;
   readonly options: TestOptions;
   /** The test path for `replay --path`, or null if the trace cannot be run against the implementation. */
@@ -27,7 +26,7 @@ interface SaveRequest {
  * rather than overwrite a file.
  */
 export const saveTrace = async (request: SaveRequest): Promise<Result<readonly string[]>> => {
-  const { file, trace, report } = request;
+  const { file, text, report } = request;
   const isTest = TEST_FILE.test(file);
   if (!isTest && !TRACE_FILE.test(file))
     return failure({
@@ -43,7 +42,7 @@ export const saveTrace = async (request: SaveRequest): Promise<Result<readonly s
       repair: "Save it as a trace (NAME.ndjson) instead.",
     });
   const traceFile = file.replace(TEST_FILE, ".ndjson");
-  const contents = new Map([[traceFile, encodeTrace(trace)]]);
+  const contents = new Map([[traceFile, text]]);
   if (isTest) contents.set(file, generateTest(request, traceFile));
   const files = [...contents.keys()];
   const existingFile = files.find((name) => existsSync(name));

@@ -1,5 +1,7 @@
 import type { Trace } from "../../traces/format/trace.ts";
 import { expandEvent, type Segment } from "../check/input/composition.ts";
+import { joinLeadIn, type ValidatedPart } from "../check/input/leadIn.ts";
+import { startAtCompleteState } from "../check/input/midRunStart.ts";
 import type { MatchLimits, MatchList } from "../check/search/matches.ts";
 import type { Answer } from "../evaluator/answer.ts";
 import { containsUnlistedSet } from "../evaluator/values.ts";
@@ -38,7 +40,7 @@ const TOO_MANY_STATES = "the trace is underspecified and may match more states t
 
 /** Returns the segment with the events between two positions. */
 export const segmentOf = (
-  { file, header, events }: Trace,
+  { file, header, events, leadIn }: ValidatedPart,
   spec: LoadedSpec,
   from: number,
   to: number,
@@ -46,6 +48,10 @@ export const segmentOf = (
   file,
   header,
   events: events.slice(from, to).flatMap((event) => expandEvent(event, spec)),
+  ...(from === 0 &&
+    leadIn && {
+      start: startAtCompleteState(joinLeadIn({ file, header, events: [], leadIn }), spec)?.midRunStart.start,
+    }),
 });
 
 /** Computes the states along a trace as they are requested. */
@@ -93,7 +99,7 @@ export class TraceNavigator {
   async #match(from: number, to: number, start: Segment["start"]): Promise<Matches> {
     // The first event may determine the initial states.
     const end = Math.max(1, to, Math.min(to + LOOK_AHEAD, this.#stuckAt));
-    const segment = { ...segmentOf(this.#trace, this.#spec, from, end), start };
+    const segment = { ...segmentOf(this.#trace, this.#spec, from, end), ...(start && { start }) };
     const answer = await this.#findStates(segment, to - from, {
       ...(this.#stuckAt < Infinity && { listingMilliseconds: STUCK_LISTING_MILLISECONDS }),
       ...(to > this.#stuckAt && { timeoutSeconds: STUCK_SECONDS }),

@@ -1,7 +1,7 @@
 import { QUOTED } from "../../../traces/format/jsonValue.ts";
 import path from "node:path";
 import type { TraceEvent, TraceHeader } from "../../../traces/format/traceTypes.ts";
-import type { Trace } from "../../../traces/format/trace.ts";
+import { firstSeqAfter, joinLeadIn, splitLeadIn, type LeadIn, type ValidatedPart } from "../input/leadIn.ts";
 import { buildCheckReport, type CostMeter } from "../result/validationResult.ts";
 import type { Run } from "../input/run.ts";
 import { validateTraces, type RunSession } from "../validateTraces.ts";
@@ -13,7 +13,7 @@ import { isTraceEvent } from "../../../traces/format/validateLine.ts";
 
 /** A trace that diverges at its last event for the same reason as the original. */
 export interface DivergingTrace {
-  readonly trace: Trace;
+  readonly trace: ValidatedPart;
   readonly divergence: Divergence;
 }
 
@@ -69,14 +69,15 @@ export const createCandidateValidator = (
   target: Divergence,
   spec: LoadedSpec,
   session: ShrinkSession,
+  leadIn?: LeadIn,
 ): CandidateValidator => {
   let rounds = 0;
   const maxStates = Math.max(MAX_FRONTIER_STATES, target.frontierStates);
   return async (candidates, limits) => {
     const traces = await Promise.all(
-      candidates.map((candidate, index) => toTrace(`candidate-${index + 1}`, candidate)),
+      candidates.map((candidate, index) => toTrace(`candidate-${index + 1}`, candidate, leadIn)),
     );
-    const validTraces = traces.filter((trace) => trace !== null);
+    const validTraces = traces.filter((trace) => trace !== null).map(joinLeadIn);
     if (validTraces.length === 0) return candidates.map(() => "notReproduced");
     rounds += 1;
     const report = await validateInDirectory(`round-${rounds}`, validTraces, spec, {
@@ -87,10 +88,11 @@ export const createCandidateValidator = (
     const reports = new Map(report.traces.map((traceReport) => [traceReport.file, traceReport]));
     return traces.map((trace): CandidateResult => {
       if (trace === null) return "notReproduced";
-      const { verdict = "inconclusive", divergence } = reports.get(trace.file) ?? {};
+      const { verdict = "inconclusive", divergence, matched } = reports.get(trace.file) ?? {};
+      // A trace that starts mid-run is inconclusive even if all its events match.
+      if (leadIn !== undefined && matched === trace.events.length) return "notReproduced";
       if (divergence === undefined) return verdict === "inconclusive" ? "unknown" : "notReproduced";
-      // Event 0 means that no initial state matches.
-      const isLast = Math.max(1, divergence.event) === trace.events.length;
+      const isLast = lengthUpTo({ trace, divergence }) === trace.events.length;
       const hasTooManyStates = divergence.frontierStates > maxStates;
       return isLast && !hasTooManyStates && hasSameReason(divergence, target)
         ? { trace, divergence }
@@ -144,19 +146,29 @@ export const pathPattern = (path: string): string => {
  * Converts a candidate to a trace with renumbered events. Returns null if the result is not valid in the
  * trace format.
  */
-const toTrace = async (file: string, { header, events }: Candidate): Promise<Trace | null> => {
+const toTrace = async (
+  file: string,
+  { header, events }: Candidate,
+  leadIn: LeadIn | undefined,
+): Promise<ValidatedPart | null> => {
   const { length } = events;
   const numberedEvents = events.map((event, index) => ({
     line: index + 2,
-    event: { ...event, seq: index + 1 },
+    event: { ...event, seq: firstSeqAfter(leadIn) + index },
   }));
   if (length === 0 || !numberedEvents.every(({ event }) => isTraceEvent(event))) return null;
   // A negative trace names the event that must be rejected, which is now the last event.
   const expectation = header.expect && { expect: { ...header.expect, line: length + 1, seq: length } };
-  const text = encodeTrace({ header: { ...header, ...expectation }, events: numberedEvents });
+  const text = encodeTrace(
+    joinLeadIn({ file, header: { ...header, ...expectation }, events: numberedEvents, leadIn }),
+  );
   const decoded = await decodeTrace(file, text, { ignoresTimes: true });
-  return decoded.ok ? decoded.value : null;
+  return decoded.ok ? splitLeadIn(decoded.value) : null;
 };
+
+/** Counts the events up to the diverging one. Event 0 means that no initial state matches. */
+const lengthUpTo = ({ trace, divergence }: DivergingTrace): number =>
+  Math.max(0, divergence.event - firstSeqAfter(trace.leadIn)) + 1;
 
 /** Drops the events after the divergence. They cannot contribute to it, because TLC never evaluated them. */
 export const truncateAtDivergence = async ({
@@ -164,10 +176,14 @@ export const truncateAtDivergence = async ({
   divergence,
 }: DivergingTrace): Promise<DivergingTrace> => {
   const { header, events } = toCandidate({ trace });
-  const prefix = await toTrace(trace.file, {
-    header,
-    events: events.slice(0, Math.max(1, divergence.event)),
-  });
+  const prefix = await toTrace(
+    trace.file,
+    {
+      header,
+      events: events.slice(0, lengthUpTo({ trace, divergence })),
+    },
+    trace.leadIn,
+  );
   if (prefix === null) throw new Error("a prefix of a valid trace is not a valid trace");
   return { trace: prefix, divergence };
 };

@@ -171,6 +171,8 @@ export const loopCandidates = async (
   spec: LoadedSpec,
   session: ShrinkSession,
 ): Promise<readonly Candidate[]> => {
+  // The states are computed from Init.
+  if (trace.leadIn !== undefined) return [];
   const prefix = { ...trace, events: trace.events.slice(0, -1) };
   const task = { trace: prefix, from: 0, limit: MAX_SIZE_PER_EVENT * trace.events.length };
   const { semanticsByTrace, runs } = await computeSemantics([task], spec, session);

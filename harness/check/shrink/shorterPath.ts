@@ -45,7 +45,7 @@ export const findShorterPath = async (
   // The frontier has the logged values, which may differ from those that the spec sees.
   if (!mapKeepingDigits(trace, spec, "shrink").ok) return "unknown";
   // The search starts in Init.
-  if (startEvents(trace.events, spec).length > 0) return "unknown";
+  if (trace.leadIn !== undefined || startEvents(trace.events, spec).length > 0) return "unknown";
   const lastEvent = trace.events.at(-1)?.event;
   const targets = divergence.frontier
     .map((state) => parseState(state, spec))

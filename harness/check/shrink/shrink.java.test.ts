@@ -24,12 +24,9 @@ const shrinkEvents = (
     const out = path.join(directory, "short.ndjson");
     await writeFile(file, encodeTrace(makeTrace(events)));
     const spec = await loadValve(directory);
-    const write = async (trace: Parameters<typeof encodeTrace>[0]): Promise<string> => {
-      await writeFile(out, encodeTrace(trace));
-      return out;
-    };
+    const write = (text: string) => writeFile(out, text).then(() => null);
     const session = createTestSession(path.join(directory, "run"), overrides);
-    const report = await shrink({ runs: [file] }, spec, { session, write });
+    const report = await shrink({ runs: [file] }, spec, { session, output: { file: out, write } });
     const text = report.shrunk === null ? "" : await readFile(out, "utf8");
     return { report, lines: text.trimEnd().split("\n").slice(1) };
   });

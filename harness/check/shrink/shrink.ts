@@ -1,6 +1,8 @@
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
-import type { Trace } from "../../../traces/format/trace.ts";
+import type { Divergence } from "../checkReport.ts";
+import { validatedPartOf, type ValidatedPart } from "../input/leadIn.ts";
+import { encodeForSaving, validateBeforeSaving } from "../storedTrace.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import { expandTrace } from "../input/composition.ts";
 import { completeVocabulary, loggedVocabulary, type Vocabulary } from "../module/vocabulary.ts";
@@ -35,8 +37,8 @@ import { hasOperations } from "../../../traces/ordering/times.ts";
 
 export interface ShrinkOptions {
   readonly session: RunSession;
-  /** Writes the shrunk trace and returns its path. */
-  readonly write: (trace: Trace) => Promise<string | Problem>;
+  /** The file for the shrunk trace, and the function that writes it. */
+  readonly output: { readonly file: string; readonly write: (text: string) => Promise<Problem | null> };
 }
 
 /** Searches for the shortest trace that diverges for the same reason as the first diverging run of the input. */
@@ -55,21 +57,27 @@ const shrinkInPool: typeof shrink = async (input, loadedSpec, options) => {
   total.runs += report.tlc.runs;
   const run = runs.find((candidate) => candidate.report.verdict === "diverges");
   const { file = "", divergence } = run?.report ?? {};
+  const trace = run && validatedPartOf(run.trace, spec);
   let result = EMPTY_RESULT;
   if (divergence?.unmet) result = notShrunk(file, "removing an event could itself leave an obligation unmet");
-  else if (run && divergence) {
+  else if (trace?.events.length === 0) result = notShrunk(file, "it has no events after its start");
+  else if (run && trace && divergence) {
     // With the names of the original, the module that has validated it also serves all candidates.
-    const segment = expandTrace(run.logged, spec);
+    const segment = expandTrace(trace.leadIn ? trace : run.logged, spec);
     const vocabulary = completeVocabulary([segment], spec, session.vocabulary);
     const isHistory = isShrunkAsHistory(run.logged, spec);
-    const shrinkRun = isHistory ? shrinkOperations : run.logged.order ? shrinkInterleaving : shrinkDiverging;
-    const original = { trace: isHistory ? run.logged : run.trace, divergence };
-    result = await shrinkRun(original, spec, { ...session, vocabulary }, options.write);
+    const shrinkRun = isHistory
+      ? shrinkOperations
+      : run.logged.order && !trace.leadIn
+        ? shrinkInterleaving
+        : shrinkDiverging;
+    const original = { trace: isHistory ? run.logged : trace, divergence };
+    result = await shrinkRun(original, spec, { ...session, vocabulary }, options.output);
   }
   return {
     command: "shrink",
     verdict: report.verdict,
-    original: run && divergence ? { file, ...sizeOfTrace(run), divergence } : null,
+    original: trace && divergence ? { file, ...sizeOfTrace({ trace }), divergence } : null,
     shrunk: result.shrunk,
     steps: result.steps,
     errors: [...report.errors, ...result.errors],
@@ -98,33 +106,65 @@ const notShrunk = (file: string, reason: string): ShrinkResult => ({
   warnings: [{ code: "INC072", file, message: `the trace was not shrunk: ${reason}` }],
 });
 
-const shrinkOperations: typeof shrinkDiverging = async (original, spec, session, write) => {
+const shrinkOperations: typeof shrinkDiverging = async (original, spec, session, output) => {
   const history = withOrder(original.trace, spec, hasOperations);
   if (!history.ok) return { ...EMPTY_RESULT, errors: history.problems };
   const trace = await shrinkHistory(history.value, spec, session);
   if (trace === null)
     return notShrunk(original.trace.file, "the conflicting operations were not found within the limits");
-  const file = await write(trace);
-  if (typeof file !== "string") return { ...EMPTY_RESULT, errors: [file] };
-  const { traces, errors } = await validateInDirectory("proof", [file], spec, session);
-  const divergence = traces[0]?.divergence;
+  const claims = { minimalEvents: false, minimalFacts: false, shortestWay: null };
+  const saved = await saveShrunk({ source: original.trace.file, trace, claims }, spec, session, output);
+  return { ...saved, steps: saved.shrunk ? [{ step: "operations", ...sizeOfTrace({ trace }) }] : [] };
+};
+
+type Minimality = Pick<ShrunkTraceSummary, "minimalEvents" | "minimalFacts" | "shortestWay">;
+
+interface Shrunk {
+  /** The name of the original run. */
+  readonly source: string;
+  readonly trace: ValidatedPart;
+  readonly claims: Minimality;
+  /** Its divergence in memory, if it has been validated. */
+  readonly divergence?: Divergence;
+}
+
+/** Writes a trace if its file diverges for the same reason. After an interruption, it is written unconfirmed. */
+const saveShrunk = async (
+  { source, trace, claims, divergence: expected }: Shrunk,
+  spec: LoadedSpec,
+  session: ShrinkContext["session"],
+  { file, write }: ShrinkOptions["output"],
+): Promise<ShrinkResult> => {
+  const text = encodeForSaving(trace, spec);
+  const runDir = path.join(session.runDir, "proof");
+  const report = isAborted(session)
+    ? null
+    : await validateBeforeSaving({ file, text }, spec, { ...session, runDir });
+  const { traces = [], errors = [], tlc } = report ?? {};
+  session.total.runs += tlc?.runs ?? 0;
+  const actual = traces[0]?.divergence;
+  const checkedAgain = actual !== undefined && hasSameReason(actual, expected ?? actual);
+  const divergence = checkedAgain ? actual : isAborted(session) ? expected : undefined;
   if (divergence === undefined)
-    return { ...notShrunk(original.trace.file, `${file} was not confirmed to diverge`), errors };
-  const size = sizeOfTrace({ trace });
-  const claims = { checkedAgain: true, minimalEvents: false, minimalFacts: false, shortestWay: null };
+    return {
+      ...notShrunk(source, "as a file, the result was not confirmed to diverge in the same way"),
+      errors,
+    };
+  const problem = await write(text);
+  if (problem !== null) return { ...EMPTY_RESULT, errors: [problem] };
   return {
-    shrunk: { file, ...size, ...claims, divergence },
-    steps: [{ step: "operations", ...size }],
+    shrunk: { file, ...sizeOfTrace({ trace }), ...claims, divergence, checkedAgain },
+    steps: [],
     errors,
   };
 };
 
 /** Fixes the order with the longest matching prefix. Otherwise removing an event would change how far others can move. */
-const shrinkInterleaving: typeof shrinkDiverging = async (original, spec, session, write) => {
+const shrinkInterleaving: typeof shrinkDiverging = async (original, spec, session, output) => {
   const trace = toSequentialTrace(original.trace, spec.declarations?.skew);
   const { traces, errors } = await validateInDirectory("order", [trace], spec, session);
   const divergence = traces[0]?.divergence;
-  if (divergence !== undefined) return shrinkDiverging({ trace, divergence }, spec, session, write);
+  if (divergence !== undefined) return shrinkDiverging({ trace, divergence }, spec, session, output);
   return { ...notShrunk(trace.file, "its longest matching order was not confirmed to diverge"), errors };
 };
 
@@ -132,25 +172,20 @@ const shrinkDiverging = async (
   original: DivergingTrace,
   spec: LoadedSpec,
   session: ShrinkContext["session"],
-  write: ShrinkOptions["write"],
+  output: ShrinkOptions["output"],
 ): Promise<ShrinkResult> => {
-  const validate = createCandidateValidator(original.divergence, spec, session);
+  const validate = createCandidateValidator(original.divergence, spec, session, original.trace.leadIn);
   const best = createBestTrace(original, await truncateAtDivergence(original), session.progress);
   const context: ShrinkContext = { best, validate, spec, session };
   await dropNodes(context);
-  const minimality = await shrinkToFixedPoint(context);
-  const smallest = best.get();
-  const file = await write(smallest.trace);
-  if (typeof file !== "string") return { shrunk: null, steps: best.steps, errors: [file] };
-  // Confirm the result by reading the written file and validating it on its own.
-  const confirmation = isAborted(session) ? null : await validateInDirectory("proof", [file], spec, session);
-  const divergence = confirmation?.traces[0]?.divergence;
-  const isSame = divergence !== undefined && hasSameReason(divergence, original.divergence);
-  if (!isSame && !isAborted(session))
-    throw new Error(`the shrunk trace ${file} did not reproduce the divergence when it was checked again`);
-  const confirmedFields = { divergence: isSame ? divergence : smallest.divergence, checkedAgain: isSame };
-  const shrunk = { file, ...sizeOfTrace(smallest), ...minimality, ...confirmedFields };
-  return { shrunk, steps: best.steps, errors: confirmation?.errors ?? [] };
+  const claims = await shrinkToFixedPoint(context);
+  const saved = await saveShrunk(
+    { ...best.get(), source: original.trace.file, claims },
+    spec,
+    session,
+    output,
+  );
+  return { ...saved, steps: best.steps };
 };
 
 /**
@@ -158,9 +193,7 @@ const shrinkDiverging = async (
  * other events may become unnecessary and shorter paths may appear. The loop terminates because each
  * iteration removes events.
  */
-const shrinkToFixedPoint = async (
-  context: ShrinkContext,
-): Promise<Pick<ShrunkTraceSummary, "minimalEvents" | "minimalFacts" | "shortestWay">> => {
+const shrinkToFixedPoint = async (context: ShrinkContext): Promise<Minimality> => {
   const { best, session } = context;
   for (;;) {
     await dropLoops(context);

@@ -1,8 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { encodeTrace } from "../../../traces/format/encode.ts";
-import type { Trace } from "../../../traces/format/trace.ts";
+import { decodeTrace } from "../../../traces/format/decode.ts";
 import {
   loadTestSpec,
   log,
@@ -23,12 +22,16 @@ const shrinkLog = (lines: Log, options: Options = {}) =>
     const [input, output] = [path.join(root, "in.ndjson"), path.join(root, "out.ndjson")];
     await writeFile(input, traceText(lines, spec.model.rootModule));
     let kept: readonly string[] = [];
-    const write = async (trace: Trace) => {
-      kept = trace.events.map(({ event }) => `${event.action} ${JSON.stringify(event.args?.["v"])}`);
-      await writeFile(output, encodeTrace(trace));
-      return output;
+    const write = async (text: string) => {
+      const trace = await decodeTrace(output, text);
+      if (trace.ok)
+        kept = trace.value.events.map(({ event }) => `${event.action} ${JSON.stringify(event.args?.["v"])}`);
+      return null;
     };
-    const report = await shrink({ runs: [input] }, spec, { session: createTestSession(root), write });
+    const report = await shrink({ runs: [input] }, spec, {
+      session: createTestSession(root),
+      output: { file: output, write },
+    });
     return { report, kept };
   });
 

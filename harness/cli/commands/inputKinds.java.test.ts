@@ -76,6 +76,7 @@ const compareCommands = (form: Parameters<typeof writeInput>[1], verdict: string
     expect(shrunk).toMatchObject({ verdict, errors: [] });
     expect(shrunk.original?.divergence.line).toBe(divergence?.line);
     if (verdict === "diverges") await expectStored(shrunk.shrunk?.file);
+    if (form.startsMidRun) expect(shrunk.shrunk?.minimalFacts).not.toBe(false);
 
     const out = path.join(directory, "survivors");
     const mutated = (await mutate([input], { ...options, limit: "3", out }, context)).json as MutateReport;
@@ -84,7 +85,7 @@ const compareCommands = (form: Parameters<typeof writeInput>[1], verdict: string
       errors: [],
       total: { inconclusive: 0 },
     });
-    if (verdict === "diverges") return;
+    if (verdict !== "conforms") return;
     const tallies = Object.fromEntries(mutated.operators.map((tally) => [tally.operator, tally]));
     expect(tallies).toMatchObject({
       truncate: { mutants: 3, killed: 0 },
@@ -101,7 +102,8 @@ test.each(Object.entries(INPUT_KINDS))(
   (_, toInput) =>
     fc.assert(
       fc.asyncProperty(runs, fc.nat(), async (steps, position) => {
-        await compareCommands(toInput(steps), "conforms");
+        const correct = toInput(steps);
+        await compareCommands(correct, "startsMidRun" in correct ? "inconclusive" : "conforms");
         const wrong = steps.map((step, index) =>
           index === position % steps.length ? { ...step, args: { n: 19 } } : step,
         );
@@ -156,6 +158,27 @@ test("the debugger shows the next event of each log, and takes another one first
       "
     `);
   }));
+
+test(
+  "a trace that fromRun cannot read is opened without it, and is saved so that check reads it",
+  NIGHTLY,
+  () =>
+    withTempDir(async (directory) => {
+      const { input, options } = writeInput(directory, {
+        ...INPUT_KINDS["a trace"](parseSteps("a Add 1, a See 2")),
+        config: "fromLog: () => null, fromRun: (records) => records",
+      });
+      expect((await check([input], options, context)).json).toMatchObject({ verdict: null });
+      expect((await mutate([input], options, context)).json).toMatchObject({
+        verdict: "diverges",
+        errors: [],
+      });
+      const { shrunk } = (await shrink([input], options, context)).json as ShrinkReport;
+      expect((await check([shrunk?.file ?? ""], options, context)).json).toMatchObject({
+        verdict: "diverges",
+      });
+    }),
+);
 
 test("a mutant survives if another order of the logs matches it", NIGHTLY, () =>
   withTempDir(async (directory) => {

@@ -1,7 +1,4 @@
 import path from "node:path";
-import { encodeTrace } from "../../../traces/format/encode.ts";
-import type { Trace } from "../../../traces/format/trace.ts";
-import { withAuthoredNames } from "../../check/input/authoredNames.ts";
 import { shrink as shrinkTrace } from "../../check/shrink/shrink.ts";
 import { SCHEDULE_SUFFIX } from "../../cluster/schedule.ts";
 import { formatShrinkReport } from "../../report/text/shrinkText.ts";
@@ -33,9 +30,8 @@ export const shrink = defineCommand(
     failOn(options.out === undefined ? null : checkOverwrite(options.out, force));
     const { session, spec, input } = await openInput("shrink", paths, options, context);
     const out = options.out ?? path.join(session.runDir, defaultOutputName(file));
-    const write = async (trace: Trace) =>
-      (await writeText(out, encodeTrace(withAuthoredNames(trace, spec)), force)) ?? out;
-    const report = await shrinkTrace(input, spec, { session, write });
+    const output = { file: out, write: (text: string) => writeText(out, text, force) };
+    const report = await shrinkTrace(input, spec, { session, output });
     const verdicts = report.verdict === null ? [] : [report.verdict];
     return {
       json: report,

@@ -98,7 +98,7 @@ const executeRequest = async (text: string, debuggerSession: Debugger): Promise<
     case "evaluate":
       return debuggerSession.evaluate(request.state, request.expression);
     case "validate":
-      return debuggerSession.validate(request.events, request.at);
+      return debuggerSession.validate(request.events, request.at, { endsEarly: request.endsEarly });
     case "logs":
       return debuggerSession.nextEvents(request.state, request.at);
     case "first":

@@ -79,7 +79,7 @@ export const formatNextEvents = (
             ? "could not be matched"
             : "is not allowed by the spec";
     return [
-      `event ${index + 1}, ${formatPlace(located)}: ${formatStep(located.event, traceDebugger)} ${status}`,
+      `event ${located.event.seq}, ${formatPlace(located)}: ${formatStep(located.event, traceDebugger)} ${status}`,
       ...(next === undefined ? [] : formatMismatch(traceDebugger.display(next))),
       ...formatLogLine(located, trace, traceDebugger),
     ];

@@ -163,10 +163,13 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map(
       syntax: ["N", NUMBER],
       description: "go to event N of the trace",
       run: (cursor, traceDebugger, number) => {
-        const { length } = cursor.trace.events;
+        const { firstSeq } = traceDebugger;
+        if (firstSeq > 1 && Number(number) < firstSeq)
+          return [`the log starts mid-run, and is validated from event ${firstSeq}`];
+        const length = firstSeq - 1 + cursor.trace.events.length;
         return Number(number) > length
           ? [`the trace has only ${pluralize(length, "event")}`]
-          : goTo(cursor, Number(number) - 1, traceDebugger);
+          : goTo(cursor, Number(number) - firstSeq, traceDebugger);
       },
     },
     events: {
@@ -183,7 +186,7 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map(
       run: async (cursor, traceDebugger, number) => {
         const at = { trace: cursor.trace.number, position: cursor.position };
         return switchTo(
-          await traceDebugger.takeFirst(at, Number(number) - 1, eventsBefore(cursor)),
+          await traceDebugger.takeFirst(at, Number(number) - traceDebugger.firstSeq, eventsBefore(cursor)),
           cursor,
           traceDebugger,
         );
@@ -401,7 +404,11 @@ const save = async (cursor: Cursor, traceDebugger: Debugger, file = ""): Promise
   const result =
     cursor.customEvents === null
       ? success(cursor.trace)
-      : await traceDebugger.validate(cursor.customEvents, { trace: cursor.trace.number, position: Infinity });
+      : await traceDebugger.validate(
+          cursor.customEvents,
+          { trace: cursor.trace.number, position: Infinity },
+          { endsEarly: eventsAfter(cursor).length > 0 },
+        );
   const saveResult = result.ok ? await traceDebugger.save(result.value.number, file) : result;
   return saveResult.ok
     ? saveResult.value.map((name) => `wrote ${name}`)
@@ -494,7 +501,10 @@ const goTo = async (from: Cursor, position: number, traceDebugger: Debugger): Pr
   if (states.length > 0)
     return describeCursor({ ...INITIAL_CURSOR, trace, position, states }, traceDebugger, incompleteReason);
   const { divergence, matched } = traceDebugger.display(trace.report);
-  const location = divergence?.event === 0 ? "before its first event" : `at event ${matched + 1}`;
+  const location =
+    divergence?.event === 0
+      ? "before its first event"
+      : `at event ${trace.events[matched]?.event.seq ?? matched + 1}`;
   const reasons =
     divergence === undefined || position > 0 ? [] : formatReasons(divergence, { verbose: false });
   return { cursor: from, lines: [incompleteReason ?? `the trace diverges ${location}`, ...reasons] };
@@ -529,7 +539,7 @@ const describeEvent = async (cursor: Cursor, traceDebugger: Debugger): Promise<r
   const successors = traceDebugger.display(next.value);
   const step = formatStep(event, traceDebugger);
   const logLine = formatLogLine(traceEvent, trace, traceDebugger);
-  const heading = `event ${seq} of ${length}, ${[node ?? [], file ?? [], `line ${line}`].flat().join(", ")}`;
+  const heading = `event ${seq} of ${traceDebugger.firstSeq - 1 + length}, ${[node ?? [], file ?? [], `line ${line}`].flat().join(", ")}`;
   const [first, ...otherStates] = successors.states;
   const failure =
     successors.incompleteReason === undefined ? "is not allowed by the spec" : "could not be matched";

@@ -37,7 +37,8 @@ export const Explorer = (props: ExplorerProps) => {
           Next
         </button>
         <span class="note">
-          event {Math.min(index + 1, run.events.length)} of {run.events.length}
+          event {(run.events[index] ?? run.events.at(-1))?.event.seq ?? 0} of{" "}
+          {run.events.at(-1)?.event.seq ?? 0}
         </span>
       </p>
       <StateExplorer key={index} {...props} expression={expression} onExpressionInput={setExpression} />
@@ -158,7 +159,14 @@ const PathExplorer = ({ state, path, run, trace, index, onPathChange, onValidate
     const earlierEvents = run.events.slice(0, index).map(({ event }) => event);
     const takenSteps = path.map(({ action, args, after }) => ({ action, args, after }));
     const events = [...earlierEvents, ...takenSteps];
-    onValidated(await sendRequest({ kind: "validate", events, at: { trace, position: events.length } }));
+    onValidated(
+      await sendRequest({
+        kind: "validate",
+        events,
+        at: { trace, position: events.length },
+        endsEarly: events.length < run.events.length,
+      }),
+    );
   };
   return (
     <>
@@ -287,7 +295,7 @@ const EventEditor = ({ run, trace, index, onValidated }: ExplorerProps) => {
   const eventJson = JSON.stringify({ ...events[index], seq: undefined }, null, 1);
   const validate = async (text: string): Promise<void> => {
     const editedEvent = parseExactJson(text, toItfNumber) as (typeof events)[number];
-    const edited = events.with(index, { ...editedEvent, seq: index + 1 });
+    const edited = events.with(index, { ...editedEvent, seq: run.events[index]?.event.seq });
     onValidated(await sendRequest({ kind: "validate", events: edited, at: { trace, position: index + 1 } }));
   };
   return (

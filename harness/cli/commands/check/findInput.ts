@@ -41,8 +41,6 @@ export interface InputOptions extends CommonOptions {
   readonly everyOrder?: boolean;
   /** The runs that the files form if they are merged, for a caller that knows them. */
   readonly mergedRuns?: readonly MergedRun[];
-  /** Whether a single trace file bypasses `fromRun`, as it does in the released versions of `debug`, `mutate` and `shrink`. */
-  readonly opensTraces?: true;
   /** Receives the files that explicit paths resolve to, before they are parsed. It may throw to refuse them. */
   readonly onFiles?: (files: readonly string[]) => void;
 }
@@ -73,7 +71,7 @@ interface FoundFiles {
   readonly warnings: readonly Problem[];
 }
 
-export type CheckInput = FoundFiles & Required<Omit<RunInput, "runs">>;
+export type CheckInput = FoundFiles & Required<Pick<RunInput, "select" | "addProblems">>;
 
 /** Resolves paths to runs, for every command that takes traces or logs. Those in `previouslyFailed` come first. */
 export const findInput = async (
@@ -120,13 +118,24 @@ export const openInput = async (
   const copies = await copyStreams(paths, options, context);
   const opened = await openProject(command, { ...options, copyDirectory: copies?.copyDirectory }, context, {
     purpose: "traces",
-    resolveInput: (project) => findInput(copies?.paths ?? paths, project, { ...options, opensTraces: true }),
+    resolveInput: (project) => findInput(copies?.paths ?? paths, project, options),
   });
   const { input, project } = opened;
   const warnings = [...input.warnings, ...(await warnUncheckedGroup(project, options))];
   const addProblems = async (result: ValidationResult): Promise<ValidationResult> =>
     withProjectWarnings(await input.addProblems(result), project, warnings);
-  return { ...opened, input: { ...input, addProblems } };
+  const mayBypass = project.declarations.fromRun !== undefined && options.merge !== true;
+  const plainTraces = mayBypass ? await findPlainTraces(input.files) : [];
+  return { ...opened, input: { ...input, addProblems, plainTraces } };
+};
+
+/** Returns the trace files and ITF files that `fromRun` has not produced. */
+const findPlainTraces = async (files: readonly string[]): Promise<readonly string[]> => {
+  const { areLogs, areFromRunResults } = await import("../../../check/input/fileKind.ts");
+  const traces: string[] = [];
+  for (const file of files)
+    if (!(await areLogs([file])) && !(await areFromRunResults([file]))) traces.push(file);
+  return traces;
 };
 
 /** Without `--project`, only the first system is used, even if the others of its group describe the same logs. */
@@ -207,14 +216,13 @@ const findFiles = async (
 const chooseGrouping = async (
   paths: readonly string[],
   { declarations }: Project,
-  { merge, everyOrder = false, opensTraces }: InputOptions,
+  { merge, everyOrder = false }: InputOptions,
 ): Promise<Project["declarations"]> => {
   const grouping = { ...declarations, merge: merge ?? (everyOrder || declarations.merge) };
   if (declarations.fromRun === undefined || merge === true) return grouping;
   const { findRunsForFromRun } = await import("../../../check/input/mergedRuns.ts");
-  const { areLogs, areFromRunResults } = await import("../../../check/input/fileKind.ts");
+  const { areFromRunResults } = await import("../../../check/input/fileKind.ts");
   const asTraces = { ...grouping, fromRun: undefined, merge: false };
-  if (opensTraces && paths.length === 1 && !(await areLogs(paths))) return asTraces;
   const traces = await findTraces(paths);
   if (!traces.ok || !(await areFromRunResults(traces.value))) return grouping;
   // A trace that was saved among the logs must not hide them.

@@ -173,10 +173,14 @@ const createRereaders = (
   { spec, session }: Pick<OpenedProject<unknown>, "spec" | "session">,
 ): Pick<CommandResult, "traceOf" | "specStates"> => {
   const limit = traces.length > MANY_RUNS ? { maxBytes: MAX_BYTES_AMONG_MANY_RUNS } : {};
-  const traceOf = async (file: string): Promise<Trace | null> =>
+  const findRun = async (file: string): Promise<Trace | null> =>
     reordered.get(file) ?? findCheckedRun(file, { runs, traces }, { spec, ...limit });
+  const traceOf = async (file: string): Promise<Trace | null> => {
+    const trace = await findRun(file);
+    return trace && (await import("../../../check/input/leadIn.ts")).validatedPartOf(trace, spec);
+  };
   const specStates = async ({ file, matched }: TraceReport): Promise<DisplayedRun | null> => {
-    const trace = await traceOf(file);
+    const trace = await findRun(file);
     const { computeSpecStates } = await import("../../../debug/counterexampleSteps.ts");
     return trace && computeSpecStates(trace, { spec, session, matched });
   };

@@ -69,7 +69,7 @@ const compareCommands = (form: Parameters<typeof writeInput>[1], verdict: string
     );
     await expectStored(orFail(saved)[0]);
     expect(await callTool("possible_steps", { trace: input, merge: options.merge }, options)).toMatchObject({
-      data: { event: (matched ?? 0) + 1 },
+      data: { event: divergence?.event ?? (matched ?? 0) + traceDebugger.firstSeq },
     });
 
     const shrunk = (await shrink([input], options, context)).json as ShrinkReport;

@@ -339,19 +339,22 @@ interface EventState {
 
 const findEventState = async (traceDebugger: Debugger, event?: number): Promise<EventState> => {
   const { report, events, number: trace } = traceDebugger.openedTrace;
-  const position = (event ?? report.matched + 1) - 1;
+  const { firstSeq } = traceDebugger;
+  const position = event === undefined ? report.matched : event - firstSeq;
+  if (position < 0)
+    throw usageError("USE073", `the log starts mid-run, and is validated from event ${firstSeq}`);
   if (position > events.length)
-    throw usageError("USE073", `the trace has only ${pluralize(events.length, "event")}`);
+    throw usageError("USE073", `the trace has only ${pluralize(firstSeq - 1 + events.length, "event")}`);
   const { states, incompleteReason: truncationNote } = orFail(
     await traceDebugger.states({ trace, position }),
   );
   const [state] = states;
   if (state !== undefined)
-    return { traceDebugger, event: position + 1, state, otherStateCount: states.length - 1 };
+    return { traceDebugger, event: position + firstSeq, state, otherStateCount: states.length - 1 };
   throw usageError(
     "USE073",
-    `no state matches the trace up to event ${position}${truncationNote === undefined ? "" : `: ${truncationNote}`}`,
-    `Use event ${report.matched + 1}, the first one that does not match the spec.`,
+    `no state matches the trace up to event ${position + firstSeq - 1}${truncationNote === undefined ? "" : `: ${truncationNote}`}`,
+    `Use event ${report.matched + firstSeq}, the first one that does not match the spec.`,
   );
 };
 
@@ -364,7 +367,7 @@ const listEnabledSteps = async ({
   const { steps, incompleteReason: truncationNote } = traceDebugger.display(
     orFail(await traceDebugger.steps(state)),
   );
-  const locatedEvent = traceDebugger.openedTrace.events[event - 1];
+  const locatedEvent = traceDebugger.openedTrace.events[event - traceDebugger.firstSeq];
   const location =
     locatedEvent === undefined
       ? "at the end"

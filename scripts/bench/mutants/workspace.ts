@@ -9,7 +9,12 @@ import { cacheDirectory, packageFile, packageRoot } from "../../../harness/files
 /** It is installed on first use, because it would add 25 MB to `npm ci`. Another version numbers mutants differently. */
 const INSTRUMENTER = { name: "@stryker-mutator/instrumenter", version: "9.6.1" };
 
-const MUTATED_FILES = ["impl/elector/*.ts", "impl/ledger/*.ts", "impl/broker/core.ts", "!**/*.test.ts"];
+const MUTATED_FILES = [
+  "impl/elector/*.ts",
+  "impl/ledger/*.ts",
+  "impl/broker/{core,codec}.ts",
+  "!**/*.test.ts",
+];
 
 /** The limit for one command, because a mutant may loop forever. */
 const TIMEOUT_MS = 300_000;

@@ -22,8 +22,6 @@ SkipTo(i, sequence) ==
     /\ node' = [node EXCEPT ![i].lsn = <<@[1], sequence>>]
     /\ UNCHANGED <<older, messages, linkVars, vote, committed, left>>
 
-AnyTerm == Nat
-
 SimulatedNext ==
     \/ Next
     \/ \E i \in Server, term, sequence, lease \in Nat, queues \in SUBSET Queue : Restore(i, term, sequence, lease, queues)

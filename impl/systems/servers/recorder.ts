@@ -4,7 +4,7 @@ import { traceHeaders } from "../ledger/record.ts";
 import { firstViolation, type Run, writeRun } from "../runs.ts";
 import type { BrokerServers } from "./brokerServers.ts";
 import { CALM_QUEUE } from "./calmPeriod.ts";
-import { APPS, type Dimensions, drawDimensions, MAX_NODES, QUEUES } from "./dimensions.ts";
+import { APPS, BOUNDARIES, type Dimensions, drawDimensions, MAX_NODES, QUEUES } from "./dimensions.ts";
 import { FULL_SIZE, simulateFullSize } from "./fullSize.ts";
 import { simulateOverload } from "./overload.ts";
 import { simulateServers } from "./simulateServers.ts";
@@ -74,10 +74,21 @@ const simulateOnce = (seed: number): Promise<BrokerServers> => {
   return run;
 };
 
+/** A run starts at most three terms before a boundary, and has far fewer than 50. */
+const TERMS = [
+  ...new Set(
+    [3, ...BOUNDARIES].flatMap((boundary) => Array.from({ length: 50 }, (_, index) => boundary - 3 + index)),
+  ),
+];
+
 const headerOf = (dimensions: Dimensions, spec: Spec): Pick<Run, "spec" | "constants"> => {
   const { constants } = traceHeaders(dimensions)[spec];
-  const names = { Queue: { "#set": [...QUEUES, CALM_QUEUE] }, App: { "#set": APPS } };
+  const sets = {
+    Queue: { "#set": [...QUEUES, CALM_QUEUE] },
+    App: { "#set": APPS },
+    Terms: { "#set": TERMS },
+  };
   return spec === "ledger"
-    ? { spec: "SimulatedLedger", constants: { ...constants, ...names } }
+    ? { spec: "SimulatedLedger", constants: { ...constants, ...sets } }
     : { spec: "SimulatedElection", constants };
 };

@@ -5,7 +5,13 @@ import type { Membership } from "./handshake.ts";
 import type { Ports } from "./node.ts";
 import { NodeFiles } from "./nodeFiles.ts";
 import { realPlatform } from "./platform.ts";
-import { type NodeProgram, openServer, POLL_INTERVAL_MS, type ServerOptions } from "./server.ts";
+import {
+  countIncarnation,
+  type NodeProgram,
+  openServer,
+  POLL_INTERVAL_MS,
+  type ServerOptions,
+} from "./server.ts";
 
 export interface ProcessContext extends Membership {
   /** The content of config.json in the working directory. */
@@ -21,11 +27,12 @@ export const serveNode = async <T extends CoreTypes>(
   open: (context: ProcessContext) => NodeProgram<T>,
 ): Promise<void> => {
   const options = readCommandLine();
+  const { incarnation, minAgeMs } = countIncarnation(realPlatform.files);
+  await sleep(Math.max(0, minAgeMs - performance.now()));
   const files = new NodeFiles<T>(".");
   const folder = process.env["CONFORMANCE_FOLDER"] ?? ".";
   const program = open({ ...options, config: files.readConfig(), folder });
-  const server = await openServer({ ...options, platform: realPlatform }, program);
-  await sleep(Math.max(0, server.minAgeMs - performance.now()));
+  const server = await openServer({ ...options, incarnation, platform: realPlatform }, program);
   server.begin();
   for (let isFirst = true; ; isFirst = false) {
     files.writeStatus({ pid: process.pid, ...server.poll() });

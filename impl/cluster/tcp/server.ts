@@ -9,7 +9,7 @@ import {
   type TcpNode,
 } from "./node.ts";
 import { DurableMaximum, NodeFiles, type NodeStatus } from "./nodeFiles.ts";
-import type { Platform } from "./platform.ts";
+import type { FileSystem, Platform } from "./platform.ts";
 
 export interface ServerOptions extends Membership {
   readonly platform: Platform;
@@ -27,8 +27,6 @@ export interface NodeProgram<T extends CoreTypes> extends Pick<NodeSetup<T>, "di
 
 export interface Server<T extends CoreTypes> {
   readonly port: number;
-  /** The age that the process must have before it begins, so that every welcome of its predecessor has expired. */
-  readonly minAgeMs: number;
   /** Takes the first step, and dials the peers. */
   readonly begin: () => void;
   /** Handles the requests in the working directory. */
@@ -39,27 +37,32 @@ export interface Server<T extends CoreTypes> {
 /** The interval at which a process polls its server. */
 export const POLL_INTERVAL_MS = 50;
 
-/** Opens the files and binds the port of one process, on a real or a virtual platform. */
-export const openServer = async <T extends CoreTypes>(
-  options: ServerOptions,
-  { core, sink, ...storage }: NodeProgram<T>,
-): Promise<Server<T>> => {
-  const { self, nodes, ports, platform } = options;
-  const starts = new DurableMaximum("incarnations", platform.files);
+/**
+ * Counts a new process. It must have the age `minAgeMs` before its first step, so that every welcome of its predecessor
+ * has expired.
+ */
+export const countIncarnation = (
+  files: FileSystem,
+): { readonly incarnation: number; readonly minAgeMs: number } => {
+  const starts = new DurableMaximum("incarnations", files);
   const incarnation = starts.value + 1;
   starts.raiseTo(incarnation);
+  return { incarnation, minAgeMs: incarnation > 1 ? 2 * WELCOME_TIMEOUT_MS : 0 };
+};
+
+/** Binds the port of one process, on a real or a virtual platform. */
+export const openServer = async <T extends CoreTypes>(
+  options: ServerOptions & Pick<NodeSetup, "incarnation">,
+  { core, sink, ...storage }: NodeProgram<T>,
+): Promise<Server<T>> => {
+  const { self, nodes, ports, platform, incarnation } = options;
   // Each process has its own seed, so that their random waits differ.
   const seed = options.seed * 10_000 + nodes.indexOf(self) * 1000 + incarnation;
-  const node = createTcpNode(
-    core,
-    { ...options, ...storage, incarnation, seed, advertisedPort: ports[self] },
-    sink,
-  );
+  const node = createTcpNode(core, { ...options, ...storage, seed, advertisedPort: ports[self] }, sink);
   const listening = await node.listen();
   if ("reason" in listening) throw new Error(`cannot listen on port ${options.port}: ${listening.reason}`);
   return {
     port: listening.port,
-    minAgeMs: incarnation > 1 ? 2 * WELCOME_TIMEOUT_MS : 0,
     begin: () => node.begin(ports),
     poll: createPoller(node, new NodeFiles<T>(".", platform.files)),
     hasEnded: node.hasEnded,

@@ -3,6 +3,7 @@ import type { NodeTransition } from "../tcp/node.ts";
 import type { NodeStatus } from "../tcp/nodeFiles.ts";
 import type { Platform } from "../tcp/platform.ts";
 import {
+  countIncarnation,
   type NodeProgram,
   openServer,
   POLL_INTERVAL_MS,
@@ -65,12 +66,13 @@ export class VirtualProcess<T extends CoreTypes> implements SocketOwner {
   ): Promise<void> {
     try {
       const { core, disk, persist } = open();
+      const { incarnation, minAgeMs } = countIncarnation(this.#host.disk);
       const sink = (transition: NodeTransition<T>): string => {
         this.#step &&= { ...this.#step, transition };
         return "";
       };
       const server = await openServer(
-        { ...options, platform: this.#platform() },
+        { ...options, incarnation, platform: this.#platform() },
         { core: this.#observe(core, disk), disk, persist, sink },
       );
       const begin = (): void => {
@@ -78,7 +80,7 @@ export class VirtualProcess<T extends CoreTypes> implements SocketOwner {
         server.begin();
         this.pollAfter(0);
       };
-      this.#host.network.scheduler.after(server.minAgeMs, begin, this);
+      this.#host.network.scheduler.after(minAgeMs, begin, this);
     } catch (error) {
       this.#handleError(error);
     }

@@ -177,6 +177,14 @@ export class BrokerServers implements VirtualProgram<Broker> {
         node,
         `ends or sends in ${action.name} with term ${state.elector.term}, but ${votedIn} on its disk`,
       );
+    if (
+      action.ledger.some((result) => result.action.name === "Rollover") &&
+      log.records !== state.ledger.log.records
+    )
+      this.cluster.report(
+        node,
+        `has ${state.ledger.log.records} records after a rollover, but ${log.records} on its disk`,
+      );
     if (diskOf(this.cluster, node).openFiles > 1) this.cluster.report(node, "leaves an old ledger file open");
     return log;
   }

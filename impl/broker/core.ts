@@ -89,7 +89,8 @@ export const createBrokerCore = (ledgerStep: LedgerStepFunction): Core<Broker> =
   step: ({ elector, ledger }, { event, now }) => {
     const { elector: electorEvent, ledger: ledgerEvents } = splitEvent(event);
     const ledgerRunner = createLedgerRunner(ledger, ledgerStep);
-    if (isFileFull(ledger.log)) ledgerRunner.handle({ kind: "rollover" });
+    // The new file starts with the state in memory, which is empty until the node has healed.
+    if (isFileFull(ledger.log) && ledger.status === "ACTIVE") ledgerRunner.handle({ kind: "rollover" });
     for (const ledgerEvent of ledgerEvents) ledgerRunner.handle(ledgerEvent);
     // Setting the quorum to its current value is a no-op.
     const isSameQuorum = event.kind === "setQuorum" && event.quorum === elector.quorum;

@@ -49,3 +49,15 @@ test("a torn journal removes nothing", () => {
   truncateSync(file, 20);
   expect(restartWith("ä")).toEqual(WHOLE);
 });
+
+test("a step whose write throws is kept", () => {
+  const { file, journal, restartWith } = recordTwoSteps();
+  expect(() => journal.end(() => truncateSync(`${file}.missing`))).toThrow("ENOENT");
+  expect(restartWith("ä")).toEqual(WHOLE);
+});
+
+test("a trace that has lost its end is not padded", () => {
+  const { file, restartWith } = recordTwoSteps();
+  truncateSync(path.join(file, "..", "ledger"), 3);
+  expect(restartWith("ä")).toEqual(["ä1", "ä1 ä2 "]);
+});

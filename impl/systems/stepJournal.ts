@@ -1,5 +1,7 @@
 import { existsSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 
+const sizeOf = (file: string): number => statSync(file, { throwIfNoEntry: false })?.size ?? 0;
+
 interface OpenStep {
   /** The version of the disk before the step. */
   readonly version: string;
@@ -29,22 +31,26 @@ export class StepJournal {
     const step = text.endsWith("\n") ? (JSON.parse(text) as OpenStep) : undefined;
     if (step?.version === version)
       for (const [index, trace] of traces.entries())
-        if (existsSync(trace)) truncateSync(trace, step.sizes[index]);
+        if (sizeOf(trace) > (step.sizes[index] ?? Infinity)) truncateSync(trace, step.sizes[index]);
     rmSync(file, { force: true });
   }
 
   /** Call this before a step is recorded, with the version that the disk will have after it. */
   begin(version: string): void {
     if (version === this.#version) return;
-    const sizes = this.#traces.map((trace) => statSync(trace, { throwIfNoEntry: false })?.size ?? 0);
+    const sizes = this.#traces.map(sizeOf);
     writeFileSync(this.#file, `${JSON.stringify({ version: this.#version, sizes } satisfies OpenStep)}\n`);
     this.#version = version;
     this.#isOpen = true;
   }
 
-  /** Call this after the write, and before the messages are sent. */
-  end(): void {
-    if (this.#isOpen) rmSync(this.#file);
-    this.#isOpen = false;
+  /** Writes the step. A write that throws is no interruption, so its step stays in the traces. */
+  end(write?: () => void): void {
+    try {
+      write?.();
+    } finally {
+      if (this.#isOpen) rmSync(this.#file);
+      this.#isOpen = false;
+    }
   }
 }

@@ -27,10 +27,7 @@ await serveNode<Election>(({ self, folder, config }) => {
   return {
     core: election,
     disk: { config: elector, memory, term: term?.value ?? 0 },
-    persist: (state) => {
-      term?.raiseTo(state.term);
-      journal.end();
-    },
+    persist: (state) => journal.end(() => term?.raiseTo(state.term)),
     sink: (transition) => {
       if (term !== undefined) journal.begin(String(Math.max(term.value, transition.state.term)));
       const { action, args, state } = nodeEvent(transition);

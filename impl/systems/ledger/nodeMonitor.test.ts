@@ -39,7 +39,7 @@ test("correct nodes violate nothing", () => {
   expect(firstViolation(() => ({}))).toBeUndefined();
 });
 
-test("a running node may roll over a full file on any event, even a redundant start", () => {
+test("a node rolls over a full file only after it has healed, because its memory is empty before", () => {
   const violations: string[] = [];
   const core = createNodeMonitor((text) => violations.push(text))(broker);
   const start = { event: { kind: "start" }, now: 0 } as const;
@@ -48,7 +48,10 @@ test("a running node may roll over a full file on any event, even a redundant st
     { self: "S1", nodes: ["S1"], peers: [] },
     { ...disk, log: { ...disk.log, records: MAX_RECORDS_PER_FILE } },
   );
-  expect(core.step(core.step(created, start).state, start).action?.name).toBe("Rollover");
+  const { state } = core.step(created, start);
+  expect(core.step(state, start).action).toBeNull();
+  const healed = { ...state, ledger: { ...state.ledger, fsm: "FOL_HEALED", status: "ACTIVE" } } as const;
+  expect(core.step(healed, start).action?.name).toBe("Rollover");
   expect(violations).toEqual([]);
 });
 

@@ -127,8 +127,8 @@ function* inputViolations({
   if (event.kind === "stop") yield "ignores a request to stop";
   const { records, snapshotQueues } = before.ledger.log;
   const isFull =
-    before.ledger.fsm !== "CRASHED" &&
+    before.ledger.status === "ACTIVE" &&
     (records >= MAX_RECORDS_PER_FILE || snapshotQueues >= MAX_SNAPSHOT_QUEUES_PER_FILE);
   if (took("Rollover") !== (isFull || event.kind === "rollover"))
-    yield "does not start a new ledger file exactly when the old one is full, or on request (protocol 3.7)";
+    yield "does not start a new ledger file exactly when it has healed and the old one is full, or on request (protocol 3.7)";
 }

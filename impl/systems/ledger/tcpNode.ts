@@ -100,10 +100,7 @@ await serveNode<Broker>((context) => {
       },
     },
     disk: recovered,
-    persist: (state) => {
-      persist(state);
-      journal.end();
-    },
+    persist: (state) => journal.end(() => persist(state)),
     sink: (transition) => {
       const { action, state, at } = transition;
       if (isRepaired(disk)) votedIn = Math.max(votedIn, state.elector.term);

@@ -71,7 +71,7 @@ export const drawDimensions = (seed: number): Dimensions => {
     queues: queues.length === 0 ? QUEUES : queues,
     histories: term === undefined ? {} : drawHistories(random, nodes, [term, sequence], queues),
     sequence: sequence - random.integer(2, 5),
-    room: random.oneIn(3) ? random.integer(2, 12) : undefined,
+    room: random.oneIn(3) ? random.oneOf([0, 3, 10]) : undefined,
     timeouts: random.oneOf([
       LEDGER_TIMEOUTS_MS,
       { REQUEST: 1000, WATCHDOG: 2500 },

@@ -31,7 +31,7 @@ export const diagnose = async (report: RunReport, text: string, update: string):
 };
 
 export const formatRecordingError = (error: unknown): string =>
-  `${errorToString(error)}\nThe stored traces also fail if they are recorded again. Fix the spec or the code, or adapt the example in scripts/examples or impl/systems/published/differences.ts.`;
+  `${errorToString(error)}\nNew recordings cannot replace the stored traces. Fix the spec or the code, or adapt the example in scripts/examples or impl/systems/published/differences.ts.`;
 
 export const outdatedModels = ({ targets }: RunReport): readonly ModelResult[] =>
   targets.flatMap(({ model }) => model.models.filter(({ outdated }) => outdated));

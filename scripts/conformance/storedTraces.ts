@@ -19,6 +19,11 @@ export const recordValidTraces = async (): Promise<readonly ExampleFile[]> => {
   const { exampleFiles } = await import("../examples/exampleFiles.ts");
   const { deviationFiles } = await import("../examples/deviationFiles.ts");
   const traces = [...exampleFiles(), ...deviationFiles()];
+  const others = readTraces().filter((stored) => textOf(stored.path, traces) === undefined);
+  if (others.length > 0)
+    throw new Error(
+      `No example generates these files. Move or delete them: ${others.map((other) => other.path).join(", ")}`,
+    );
   // The files are kept, because a failure refers to them.
   const root = path.join("runs", "recorded-again");
   writeTraces(traces, root);

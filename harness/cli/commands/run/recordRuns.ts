@@ -8,7 +8,7 @@ import type { TraceReport } from "../../../check/checkReport.ts";
 import { findEarlierIncarnations } from "../../../check/input/mergedRuns.ts";
 import { readRuns } from "../../../check/input/runReader.ts";
 import type { ClusterOptions } from "../../../cluster/options.ts";
-import { tryOrNull } from "../../../files.ts";
+import { isInside, tryOrNull } from "../../../files.ts";
 import type { ProjectReport } from "../../../report/report.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { quoteCommand } from "../../../text.ts";
@@ -37,6 +37,15 @@ export const NOTHING_RECORDED: Recording = {
   problems: [],
 };
 
+export interface RecordingHooks {
+  readonly onFailure?: () => void;
+  /**
+   * Called if the traces are outside the new directory, where the next recorder or driver could overwrite them. None
+   * runs until the promise resolves.
+   */
+  readonly whileReading?: (() => Promise<void>) | undefined;
+}
+
 /**
  * Calls the system's recorder, and concatenates the incarnations of each restarted process into one trace. This
  * is safe because the output directory is new, so all its files belong to this recording.
@@ -45,15 +54,22 @@ export const recordRuns = async (
   project: Project,
   request: RecordRequest,
   spec: LoadedSpec,
-  onFailure?: () => void,
+  { onFailure, whileReading }: RecordingHooks = {},
 ): Promise<Recording> => {
-  const recording = await runExclusively(async () => {
-    // The command may have been stopped while this recorder waited for its turn.
-    if (request.signal.aborted) return failure(INTERRUPTED);
-    const result = await recordTraces(project, request);
-    // The next recorder may block this thread.
-    if (!result.ok || result.value.failures.length + result.value.problems.length > 0) onFailure?.();
-    return result;
+  const recording = await new Promise<Result<Recording>>((resolve, reject) => {
+    runExclusively(async () => {
+      // The command may have been stopped while this recorder waited for its turn.
+      const result = request.signal.aborted ? undefined : await recordTraces(project, request);
+      // The next recorder may block this thread.
+      if (result && (!result.ok || result.value.failures.length + result.value.problems.length > 0))
+        onFailure?.();
+      const isOutside = (file: string): boolean =>
+        !isInside(path.resolve(request.folder), path.resolve(file));
+      const reading =
+        result?.ok === true && result.value.files.some(isOutside) ? whileReading?.() : undefined;
+      resolve(result ?? failure(INTERRUPTED));
+      await reading;
+    }).catch(reject);
   });
   if (!recording.ok) return { ...NOTHING_RECORDED, problems: recording.problems };
   if (mergesLogs(spec.declarations)) return recording.value;

@@ -414,3 +414,36 @@ describe.skipIf(!toolchain.ok)("what run compares with the code, in detail", { t
     expect([status, stdout + stderr]).toEqual([65, expect.stringContaining(message)]);
   });
 });
+
+describe("systems that share files or modules", { tags: "nightly" }, () => {
+  it("validates a trace outside the recorder's directory before anything overwrites it", async () => {
+    const overwrite = 'import fs from "node:fs"; fs.copyFileSync("short.ndjson", "a.ndjson");';
+    const run = withRecorders(
+      `[["wrong", "a"], ["wrong", "b"], ["short", "b"]].map(([source, log]) => ({
+        ...base, name: source + log, ...(log === "a" && { driver: "driver.mjs", models: { "Small.cfg": { replay: true } } }),
+        record: () => (copyFileSync(source + ".ndjson", log + ".ndjson"), { tracePaths: [log + ".ndjson"] }),
+      }))`,
+      { "driver.mjs": overwrite + DRIVER, "calls.txt": "" },
+    );
+    const { report } = await run("--jobs=2");
+    expect(report.targets.map(({ check }) => check?.verdict)).toEqual(["diverges", "diverges", "conforms"]);
+  });
+
+  it("opens a mutant only after the test of another system's mutant", async () => {
+    const driver = `import correct from "./driver.mjs";
+      let active;
+      export default ({ mutant }) => {
+        active = mutant;
+        return { ...correct({}), project: (level) => ({ level: active === "real" ? 2 * level : level }) };
+      };`;
+    const projects = ["real", "harmless"].map((name) => ({
+      ...TANK,
+      name,
+      driver: "shared.mjs",
+      models: SMALL,
+      mutants: { [name]: name },
+    }));
+    const { report } = await project({ projects }, { "shared.mjs": driver }).run("run", "--jobs=2");
+    expect(report.targets.map(({ selfTest }) => selfTest.mutants?.[0]?.caughtBy)).toEqual(["replay", null]);
+  });
+});

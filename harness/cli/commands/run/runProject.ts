@@ -117,21 +117,34 @@ const createContext = (project: Project, options: ProjectOptions) => {
 /** Runs the model-based tests, and validates the traces. */
 const checkCode = async (project: Project, models: readonly ProjectModel[], context: ProjectContext) => {
   const { begin, sessionFor, runTask, schedule } = context;
+  let release: (() => void) | undefined;
+  const whileReading = (): Promise<void> => new Promise((resolve) => (release = resolve));
   const collect = once(() => {
     begin("trace validation");
-    return collectTraces(project, context, sessionFor("check"));
+    return collectTraces(project, { ...context, whileReading }, sessionFor("check"));
   });
-  // TLC can then validate while the driver is tested. The driver and the recorder may need the same resources.
-  if (schedule.overlapsChecks) await runTask("traces", collect, () => false);
-  const validate = async () => validateProject(project, await collect(), context, sessionFor("check"));
-  return runBoth(
-    schedule,
-    () => {
-      begin("model-based testing");
-      return testModels(project, models, context);
-    },
+  const validate = async (): Promise<ProjectValidation> => {
+    const validation = await validateProject(project, await collect(), context, sessionFor("check"));
+    if (release === undefined || validation.selfTests === undefined) return validation;
+    // The self-tests also read the traces, which may be gone later.
+    const result = await validation.selfTests();
+    return { ...validation, selfTests: () => Promise.resolve(result) };
+  };
+  const checkTraces = once(
     async () => (await runTask("traces", validate, hasFailedValidation)) ?? NOT_VALIDATED,
   );
+  try {
+    // TLC can then validate while the driver is tested. The driver and the recorder may need the same resources.
+    if (schedule.overlapsChecks) await runTask("traces", collect, () => false);
+    if (release !== undefined) await checkTraces().then(release);
+    const checkDriver = (): Promise<ModelTests> => {
+      begin("model-based testing");
+      return testModels(project, models, context);
+    };
+    return await runBoth(schedule, checkDriver, checkTraces);
+  } finally {
+    release?.();
+  }
 };
 
 /** Runs the self-tests: the recheck of witnesses, the trace mutations and the mutants. */

@@ -18,13 +18,7 @@ import type { Attempt } from "../../session/testDriver.ts";
 import { addReplaySides } from "../../sides/addSides.ts";
 import { createSimulationRequest, simulateDriver } from "../replay/simulate.ts";
 import { coverageOfBehaviours } from "./coverageParts.ts";
-import {
-  commandForProject,
-  isAborted,
-  replayCommand,
-  runExclusively,
-  testDriverExclusively,
-} from "./projectSession.ts";
+import { commandForProject, isAborted, replayCommand, testDriverExclusively } from "./projectSession.ts";
 
 /** A simulation that has run, with the spec under the driver's names. */
 export interface SimulatedModel {
@@ -95,7 +89,7 @@ export const simulateMutant = async (
         return replaySimulation(generator, driver, { ...request, endsAtFailure: true }, session);
       }),
     );
-  const driven = await runExclusively(() => driveAndStop(opened.value, simulate));
+  const driven = await driveAndStop(opened.value, simulate);
   const outcome = driven.ok ? driven.value : driven;
   if (!outcome.ok) return { result: outcome, hasStarted };
   const { findings, replayed } = outcome.value;

@@ -160,16 +160,16 @@ const killByReplay = async (
     const drive = async <R>(
       mutant: string,
       callback: <World>(driver: ReplayDriver<World>, isSliced: boolean) => R | Promise<R>,
-    ) => {
-      const loaded = await openDriver(driver, driverSpecInfo(spec), { ...session, mutant });
-      if (!loaded.ok) return loaded;
-      const isSliced = session.sharesThread === true && loaded.value.isImmutable === true;
-      return runExclusively(() =>
-        driveAndStop(loaded.value, () =>
+    ) =>
+      // Opening a driver may switch its mutant on in a module that another system shares.
+      runExclusively(async () => {
+        const loaded = await openDriver(driver, driverSpecInfo(spec), { ...session, mutant });
+        if (!loaded.ok) return loaded;
+        const isSliced = session.sharesThread === true && loaded.value.isImmutable === true;
+        return driveAndStop(loaded.value, () =>
           loaded.value.use(createDriveRequest(graph), (active) => callback(active, isSliced)),
-        ),
-      );
-    };
+        );
+      });
     const reachesInitialState = async (mutant: string): Promise<boolean> => {
       let hasState = false;
       await drive(mutant, (activeDriver) => {
@@ -215,7 +215,9 @@ const killBySimulation = async (project: Project, progress: MutantProgress): Pro
       const { name } = simulation.report;
       session.progress(`simulating ${name} against mutant ${mutant}`);
       const mutantSession = inSubdirectory(session, path.join("simulation", name, mutant));
-      const { result, hasStarted } = await simulateMutant(driver, mutant, simulation, mutantSession);
+      const { result, hasStarted } = await runExclusively(() =>
+        simulateMutant(driver, mutant, simulation, mutantSession),
+      );
       const kill = (where: string) =>
         killed.set(mutant, { caughtBy: "simulation", where: `${name}: ${where}` });
       if (result.ok) {

@@ -43,7 +43,7 @@ import {
   warnUnreadFiles,
   type Runs,
 } from "../../session/groupRuns.ts";
-import { defaultRecordRequest, NOTHING_RECORDED, recordRuns } from "./recordRuns.ts";
+import { defaultRecordRequest, NOTHING_RECORDED, recordRuns, type RecordingHooks } from "./recordRuns.ts";
 import { hasRunsToValidate } from "./workUnits.ts";
 
 export interface ProjectValidation
@@ -63,6 +63,7 @@ interface ValidationSettings extends RunSettings {
   /** Shows the messages of the user's recorder, which are not hidden like the details of a step. */
   readonly recorderProgress: (text: string) => void;
   readonly bail: Bail;
+  readonly whileReading?: RecordingHooks["whileReading"];
   readonly announce: Announce;
 }
 
@@ -233,7 +234,7 @@ const tallyNegativeTraces = (traces: readonly TraceReport[]): SelfTestReport["ba
 const collectTraceFiles = async (
   project: Project,
   spec: LoadedSpec,
-  { all, seed, recorderProgress, bail }: ValidationSettings,
+  { all, seed, recorderProgress, bail, whileReading }: ValidationSettings,
   session: Session,
 ) => {
   const stored = await findTraceFiles(project.traces);
@@ -243,9 +244,10 @@ const collectTraceFiles = async (
   const recorded =
     project.record === null
       ? NOTHING_RECORDED
-      : await recordRuns(project, { ...defaults, all, seed, folder: directory }, spec, () =>
-          bail.stopOthers(project.name),
-        );
+      : await recordRuns(project, { ...defaults, all, seed, folder: directory }, spec, {
+          onFailure: () => bail.stopOthers(project.name),
+          whileReading,
+        });
   const negative = await findNegativeLogs(project, stored.ok ? stored.value : [], spec);
   const clusterLogs = listClusterLogs(recorded.files);
   return {

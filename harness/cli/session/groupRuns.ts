@@ -28,7 +28,7 @@ export const groupIntoRuns = async (
 ): Promise<{ readonly runs: Runs; readonly warnings: readonly Problem[] }> => {
   if (mergesLogs(grouping)) {
     const { groupByDirectory } = await import("../../check/input/mergedRuns.ts");
-    const runs = await groupByDirectory(files);
+    const runs = await separateSavedTraces(await groupByDirectory(files), grouping);
     return { runs, warnings: await checkMergedFiles(runs, grouping) };
   }
   if (grouping.merge === false || !mayHaveLogs(files, grouping)) return { runs: files, warnings: [] };
@@ -36,6 +36,24 @@ export const groupIntoRuns = async (
   const { runs, warnings } = await groupRotatedLogs(files);
   const rotationWarnings = await requireWholeLogs(runs.filter((run) => typeof run !== "string"));
   return { runs, warnings: [...warnings, ...rotationWarnings, ...(await unreadRotationWarnings(files))] };
+};
+
+/** A trace that was saved from a result of `fromRun` is a whole run, whichever files are next to it. */
+export const separateSavedTraces = async (
+  runs: readonly MergedRun[],
+  { fromRun }: Grouping,
+): Promise<readonly MergedRun[]> => {
+  if (fromRun === undefined) return runs;
+  const { areFromRunResults } = await import("../../check/input/fileKind.ts");
+  const separated: MergedRun[] = [];
+  for (const run of runs) {
+    const saved: string[] = [];
+    for (const file of run.files) if (await areFromRunResults([file])) saved.push(file);
+    const logs = run.files.filter((file) => !saved.includes(file));
+    if (logs.length > 0 || saved.length === 0) separated.push({ ...run, files: logs });
+    separated.push(...saved.map((file) => ({ files: [file] })));
+  }
+  return separated;
 };
 
 /** Returns the warnings about the files of merged runs. Fails like `requireWholeLogs`. */

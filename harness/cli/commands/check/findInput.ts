@@ -17,6 +17,7 @@ import { failOn, usageError, orFail } from "../../session/command.ts";
 import {
   checkMergedFiles,
   groupIntoRuns,
+  separateSavedTraces,
   mayHaveLogs,
   mergesLogs,
   warnUnreadFiles,
@@ -170,9 +171,9 @@ const findFiles = async (
     const { findRuns, findRunsForFromRun, runName, groupByDirectory } =
       await import("../../../check/input/mergedRuns.ts");
     const discoverRuns = grouping.fromRun === undefined ? findRuns : findRunsForFromRun;
-    const allRuns =
-      options.mergedRuns ??
-      (explicitPaths.length > 0 ? orFail(await discoverRuns(paths)) : await groupByDirectory(paths));
+    const find = async () =>
+      explicitPaths.length > 0 ? orFail(await discoverRuns(paths)) : groupByDirectory(paths);
+    const allRuns = options.mergedRuns ?? (await separateSavedTraces(await find(), grouping));
     const files = allRuns.flatMap((run) => run.files);
     if (explicitPaths.length > 0) options.onFiles?.(files);
     const hasLogs = mayHaveLogs(files, declarations);

@@ -248,16 +248,14 @@ const clockOwnerOf = (acknowledge: Project["acknowledge"]): Declarations["clockO
 let usedConfig: string | undefined;
 
 /**
- * Returns the config file whose functions have run since it was loaded. They may have kept state, such as the ids that
- * they have seen, so a process must load the file again before its next command.
+ * Returns the config file that has been used since it was executed. It may have kept state, such as the ids that
+ * `fromLog` has seen or a list of files, so a process must execute it again before its next command.
  */
 export const findUsedConfig = (): string | undefined => usedConfig;
 
 const toFunctions = (file: string, system: PartialSystem): Partial<Declarations> => {
   const { fromLog, fromRun, constants, start, maySkip, lateEvents, patterns } = system;
   const exact = new ExactFunctions({ ...system }, () => reloadSystem(file, system.name));
-  const absolute = path.resolve(file);
-  exact.onCall = () => void (usedConfig = absolute);
   const converter =
     typeof fromLog === "object"
       ? registerLogProgram({ ...fromLog, directory: path.dirname(path.resolve(file)) })
@@ -314,10 +312,10 @@ export const reloadConfig = async (file: string): Promise<boolean> => {
 
 const load = async (file: string): Promise<Result<unknown>> => {
   if (file.endsWith(".json")) return loadJson(file);
-  if (/\.(js|mjs|cjs|ts|mts)$/.test(file))
-    return (
-      reloadedModules.get(path.resolve(file)) ?? loadModule(file, { code: "CFG060", repair: CONFIG_HINT })
-    );
+  if (/\.(js|mjs|cjs|ts|mts)$/.test(file)) {
+    usedConfig = path.resolve(file);
+    return reloadedModules.get(usedConfig) ?? loadModule(file, { code: "CFG060", repair: CONFIG_HINT });
+  }
   return invalid(file, "the name of a config file must end in .json, .js, .mjs, .cjs or .ts");
 };
 

@@ -30,12 +30,11 @@ export const serveTools = async (
   tempDirectory: string,
 ): Promise<void> => {
   const reloadConfig = createConfigReloader();
-  let hasReloaded = false;
+  let isFirstLoad = true;
   const beforeLoad = async (): Promise<void> => {
-    const used = findUsedConfig();
-    if (used === undefined) return;
-    hasReloaded = true;
-    if (calls.size > 1 || !(await reloadConfig(used))) throw new NeedsNewWorker();
+    const used = isFirstLoad ? undefined : findUsedConfig();
+    isFirstLoad = false;
+    if (used !== undefined && (calls.size > 1 || !(await reloadConfig(used)))) throw new NeedsNewWorker();
   };
   const tools = createTools(options, process.cwd(), tempDirectory, { beforeLoad });
   const shutdown = new AbortController();
@@ -48,9 +47,6 @@ export const serveTools = async (
     await (scan ??= reportUserCode(options));
     const tool = tools.all.find((candidate) => candidate.name === name);
     if (tool === undefined) throw new Error(`there is no tool ${name}`);
-    // A driver may share modules with the config file, but not with a copy of it.
-    if (tool.runsProgram === true && (hasReloaded || findUsedConfig() !== undefined))
-      throw new NeedsNewWorker();
     return tool.handle(args, { env, signal, progress: (text) => send({ kind: "progress", id, text }) });
   };
   process.on("message", (message: ServerMessage) => {

@@ -17,7 +17,6 @@ const KILL_DELAY_MS = 1500;
 export const createWorkers = (startDirectory: string, tempDirectory: string) => {
   const running = new Set<Worker>();
   let current: Worker | undefined;
-  let hasFailed = false;
   const start = (): Worker => {
     const worker = new Worker(startDirectory, tempDirectory);
     running.add(worker);
@@ -26,16 +25,21 @@ export const createWorkers = (startDirectory: string, tempDirectory: string) => 
   };
   const execute: ToolExecutor = async (tool, args, context) => {
     // The worker does not know the modules with computed names, or those that were missing.
-    const otherFiles = tool.runsProgram === true || hasFailed ? await listProjectModules() : [];
+    const otherFiles = await listProjectModules();
     if (context.signal.aborted) return errorResponse("cancelled");
-    if (current === undefined || !running.has(current) || current.isStale(otherFiles)) {
+    // An implementation can keep state and load any file, so each test of it gets a new process.
+    if (
+      tool.runsProgram === true ||
+      current === undefined ||
+      !running.has(current) ||
+      current.isStale(otherFiles)
+    ) {
       if (current?.isIdle === true) void current.stop();
       current = start();
     }
     const worker = current;
     const response = await worker.execute(tool, args, context);
     if (response === null && worker === current) current = undefined;
-    hasFailed = response?.isError === true;
     if (worker !== current && worker.isIdle) void worker.stop();
     return response ?? execute(tool, args, context);
   };

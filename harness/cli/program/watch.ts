@@ -15,8 +15,8 @@ import { findWatchInputs, matchesInput, type WatchInput } from "../watch/inputs.
 import { mayLoadAny } from "../watch/unloadedFiles.ts";
 
 // `--watch` uses two processes. A supervisor watches the files, and a worker reruns the command, which keeps
-// its modules and its JVM warm. The worker is restarted only when code or its data has changed, because Node
-// never reloads a module. If only the config file of `check` has changed, the worker tries to load a copy.
+// its modules and its JVM warm. Node never reloads a module, so the worker is restarted if it has executed the user's
+// code. Only `check`, which executes nothing but the config file, tries to load a copy instead.
 
 /** Asks the worker to run the command again, after it has reloaded `config` if that is given. */
 interface RerunRequest {
@@ -208,9 +208,10 @@ export const repeatCommand = async (options: CommonOptions, run: () => Promise<v
         `note: found no check that loads ${formatFiles(changes)}, so this result may not reflect the change. If the checks use a build or recorded traces, update those.\n`,
       );
     request = await askSupervisor(inputs);
+    const { userCode } = await import("../../spec/load/loadModule.ts");
+    if (userCode.hasRun && !mayReloadConfig()) await askSupervisor("restart");
     const { config = (await import("../config/readConfig.ts")).findUsedConfig() } = request;
-    if (config !== undefined && !(mayReloadConfig() && (await reloadConfig(config))))
-      await askSupervisor("restart");
+    if (config !== undefined && !(await reloadConfig(config))) await askSupervisor("restart");
   }
 };
 

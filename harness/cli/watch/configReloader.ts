@@ -12,7 +12,9 @@ const processState = (): string =>
   JSON.stringify([
     process.cwd(),
     process.env,
-    Object.keys(globalThis),
+    Reflect.ownKeys(globalThis)
+      .filter((key) => Object.prototype.propertyIsEnumerable.call(globalThis, key))
+      .map(String),
     process.getActiveResourcesInfo().filter((resource) => !HARMLESS_RESOURCE.test(resource)),
   ]);
 

@@ -40,6 +40,7 @@ export const loadModule = async (
   const source = await readInput(file, input);
   if (!source.ok) return source;
   try {
+    userCode.hasRun = true;
     provideOwnPackage(file, source.value);
     const location = path.resolve(file);
     const load = () => importModule(location, kind);
@@ -153,3 +154,6 @@ const withTimeLimit = async <T>(limitMs: number, load: () => Promise<T>): Promis
     await watchdog.terminate();
   }
 };
+
+/** Whether this process has executed a module of the user, which may have kept state. */
+export const userCode: { hasRun: boolean } = { hasRun: false };

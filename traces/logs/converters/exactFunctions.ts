@@ -20,8 +20,6 @@ const END_OF_REPLAY = new Error("the replay has ended");
  * `fromLog` may keep state, so each trial and probe loads the config file again, and gives it all records so far.
  */
 export class ExactFunctions {
-  /** Called before a function of the config file runs. */
-  onCall: (() => void) | undefined;
   #functions: Functions;
   readonly #reload: () => Promise<Functions | undefined>;
   /** For each log, how to read it again, and the number of calls that it has made. */
@@ -44,7 +42,6 @@ export class ExactFunctions {
 
   fromLog(): LogConverter {
     const convert = (record: unknown, place: LogPlace): unknown => {
-      this.onCall?.();
       const log = this.#logs.get(place.file);
       if (log !== undefined) log.calls += 1;
       const call =
@@ -71,7 +68,6 @@ export class ExactFunctions {
   ofRecords(name: "fromRun" | "constants" | "start"): FromRun & FromRecords {
     const [output, labels] = name === "fromRun" ? (["events", LABELS] as const) : (["values", []] as const);
     return ((records: unknown): unknown => {
-      this.onCall?.();
       const callWith = (rounding?: Rounding): Call => {
         // A call may change its input, and the objects that an earlier call has returned.
         const callback = this.#functions[name] as AnyFunction;
@@ -97,12 +93,10 @@ export class ExactFunctions {
   }
 
   /** Calls the `maySkip` of the copy that shares its state with `fromLog`. */
-  readonly maySkip = (record: unknown): unknown => {
-    this.onCall?.();
-    return (this.#functions["maySkip"] as AnyFunction)(
+  readonly maySkip = (record: unknown): unknown =>
+    (this.#functions["maySkip"] as AnyFunction)(
       this.#copies.length === 0 ? record : snapshotRecords(record, toNumbers(this.#timestamps)),
     );
-  };
 
   get #output(): Output {
     return this.#functions["fromRun"] === undefined ? "events" : "records";

@@ -230,7 +230,7 @@ const someFields = (fields: Readonly<Record<string, Value>>): Value => ({ "#at":
 const abridgedState = ({ queues, partitions }: ClusterState, toNumber: NodeNumbering): Value =>
   someFields({ queues: { "#size": queues.length }, partitions: partitionsValue(partitions, toNumber) });
 
-export const processLogValue = (log: Log, toNumber: NodeNumbering): Value =>
+const processLogValue = (log: Log, toNumber: NodeNumbering): Value =>
   isLarge(log.state)
     ? someFields({ lsn: tuple(log.lsn), state: abridgedState(log.state, toNumber) })
     : logValue(log, toNumber);

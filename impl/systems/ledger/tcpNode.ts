@@ -9,7 +9,8 @@ import type { Log } from "../../ledger/types.ts";
 import { brokerName } from "../broker/notation.ts";
 import { type BrokerStep, createBrokerLog, createTimestamper } from "../broker/brokerLog.ts";
 import { StepJournal } from "../stepJournal.ts";
-import { numbering, processEvents, processLogValue } from "./projection.ts";
+import { createLogDigester } from "./logDigest.ts";
+import { processEvents } from "./projection.ts";
 import { traceHeaders } from "./record.ts";
 
 // The entry point of one broker process. It runs the elector and the ledger with their sockets, and writes
@@ -82,9 +83,8 @@ await serveNode<Broker>((context) => {
   const { disk } = config;
   const { core, persist, disk: recovered } = openBroker(disk, { cluster: token });
   let votedIn = recovered.repaired?.votedIn ?? 0;
-  /** A rollover may change the state without changing the LSN. */
-  const versionOf = (written: Log): string =>
-    JSON.stringify([votedIn, processLogValue(written, numbering(nodes))]);
+  const digestOf = createLogDigester();
+  const versionOf = (written: Log): string => `${votedIn} ${digestOf(written)}`;
   const journal = new StepJournal("journal", Object.values(outputFiles(context)), versionOf(recovered.log));
   const traces = openTraces(context, config);
   const log = openBrokerLog(context);

@@ -1,13 +1,6 @@
 import type { Core, CoreEvent, CoreTypes, DecodeError, OutgoingMessage, Tasks } from "../cluster/core.ts";
 import type * as cluster from "../cluster/world.ts";
-import type { InFlight as AnyInFlight, Transition } from "../cluster/world.ts";
-import {
-  decodeMessage,
-  election,
-  type InFlight,
-  type Transition as ElectionTransition,
-  type World,
-} from "../election/core.ts";
+import { decodeMessage, election } from "../election/core.ts";
 import { createElector, type ElectorConfig } from "../elector/create.ts";
 import { noOutput } from "../elector/effect.ts";
 import { step as stepElector } from "../elector/step.ts";
@@ -253,56 +246,3 @@ const toBrokerAction = (
   const first = elector ?? ledger[0]?.action;
   return first === undefined ? null : { name: first.name, args: first.args, elector, ledger };
 };
-
-/** Projects a broker transition onto the electors. Returns null if the elector took no action. */
-export const toElectionTransition = (transition: Transition<Broker>): ElectionTransition | null => {
-  const { node, action, before, after, at } = transition;
-  const electorAction = "ledger" in action ? action.elector : { name: action.name, args: action.args };
-  if (electorAction === null) return null;
-  return {
-    node,
-    action: electorAction,
-    before: toElectionWorld(before),
-    after: toElectionWorld(after),
-    sent: [],
-    at,
-  };
-};
-
-const toElectionWorld = (world: BrokerWorld): World => {
-  const { nodes, sentCount, connected, links, crashed } = world;
-  return {
-    nodes,
-    sentCount,
-    connected,
-    links,
-    crashed,
-    states: mapValues(world.states, ({ elector }) => elector),
-    channels: mapValues(world.channels, filterElectorMessages),
-    disks: mapValues(world.disks, (disk) => ({
-      config: disk.config,
-      term: initialTerm(disk),
-      memory: "ledger",
-    })),
-  };
-};
-
-const electorMessageCache = new WeakMap<readonly AnyInFlight<Broker>[], readonly InFlight[]>();
-
-/**
- * Returns the elector messages in a channel. The result is cached so that two worlds can be compared by
- * identity.
- */
-const filterElectorMessages = (channel: readonly AnyInFlight<Broker>[]): readonly InFlight[] => {
-  const cached = electorMessageCache.get(channel);
-  if (cached !== undefined) return cached;
-  const messages = channel.flatMap(({ id, message }) => (isElectorMessage(message) ? [{ id, message }] : []));
-  electorMessageCache.set(channel, messages);
-  return messages;
-};
-
-const mapValues = <From, To>(
-  values: Readonly<Record<string, From>>,
-  convert: (value: From) => To,
-): Readonly<Record<string, To>> =>
-  Object.fromEntries(Object.entries(values).map(([name, value]) => [name, convert(value)]));

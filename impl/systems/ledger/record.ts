@@ -1,7 +1,7 @@
 import path from "node:path";
 import type { LogEvent } from "tla-conformance";
 import type { Parsed, ScenarioSource } from "../../../traces/scenario/syntax.ts";
-import { type Broker, toElectionTransition, isRepaired } from "../../broker/core.ts";
+import { type Broker, isRepaired } from "../../broker/core.ts";
 import { runBrokerScenario } from "../../broker/scenario.ts";
 import {
   APPS,
@@ -16,16 +16,14 @@ import { REPAIRS } from "../../ledger/repairs.ts";
 import { step as correctStep } from "../../ledger/step.ts";
 import type { LedgerStepFunction } from "../../ledger/types.ts";
 import { ledgerMutants, statusMutants } from "../../mutants/ledger.ts";
-import { transitionEvent } from "../election/projection.ts";
 import { firstViolation, type Run } from "../runs.ts";
 import { elementsOf, type Value } from "../values.ts";
 import { createNodeMonitor } from "./nodeMonitor.ts";
 import { ledgerTransitionEvents } from "./projection.ts";
 
-/** One run of complete brokers, projected onto each of the two specs. */
-export interface BrokerRuns {
+/** One run of complete brokers, projected onto the ledger's spec. */
+export interface BrokerRun {
   readonly ledger: Run;
-  readonly election: Run;
   /** The violations of the monitor, and the expectations of a scenario that were not met. */
   readonly failures: readonly string[];
 }
@@ -45,7 +43,7 @@ const runtimeFor = (mutant: string | undefined, violations: string[]): BrokerRun
     : { step: selectLedgerStep(mutant) };
 
 /** Simulates a cluster of brokers in virtual time. */
-export const recordBrokers = (options: BrokerOptions, mutant?: string): BrokerRuns => {
+export const recordBrokers = (options: BrokerOptions, mutant?: string): BrokerRun => {
   const transitions: Transition<Broker>[] = [];
   const sink = (transition: Transition<Broker>): void => void transitions.push(transition);
   const violations: string[] = [];
@@ -53,17 +51,17 @@ export const recordBrokers = (options: BrokerOptions, mutant?: string): BrokerRu
   const { nodes, seed, faults = false, losesPower = false, repaired = false } = options;
   const nameParts = [repaired ? "repaired" : "", losesPower ? "power" : faults ? "faults" : "random"];
   const name = [...nameParts.filter((part) => part !== ""), nodes.length, seed].join("-");
-  return { ...toBrokerRuns(transitions, { ...options, name }), failures: firstViolation(name, violations) };
+  return { ledger: toRun(transitions, { ...options, name }), failures: firstViolation(name, violations) };
 };
 
 /** Simulates a broker scenario. */
-export const recordScenario = (source: ScenarioSource, mutant?: string): Parsed<BrokerRuns> => {
+export const recordScenario = (source: ScenarioSource, mutant?: string): Parsed<BrokerRun> => {
   const violations: string[] = [];
   const run = runBrokerScenario(source, runtimeFor(mutant, violations));
   if (!run.ok) return run;
   const { scenario, transitions, expectations } = run.value;
   const disks = Object.values(scenario.disks);
-  const runs = toBrokerRuns(transitions, {
+  const ledger = toRun(transitions, {
     nodes: scenario.nodes,
     seed: scenario.seed,
     losesPower: disks.some(({ losesPower }) => losesPower),
@@ -75,31 +73,19 @@ export const recordScenario = (source: ScenarioSource, mutant?: string): Parsed<
   );
   return {
     ok: true,
-    value: { ...runs, failures: [...firstViolation(source.file, violations), ...unmetExpectations] },
+    value: { ledger, failures: [...firstViolation(source.file, violations), ...unmetExpectations] },
   };
 };
 
 type ClusterSettings = Pick<BrokerOptions, "nodes" | "partitions" | "losesPower" | "repaired">;
 
-const toBrokerRuns = (
+const toRun = (
   transitions: readonly Transition<Broker>[],
   { name, seed, ...settings }: ClusterSettings & { readonly name: string; readonly seed: number },
-): Omit<BrokerRuns, "failures"> => {
+): Run => {
   const events = transitions.flatMap(ledgerTransitionEvents);
-  const { ledger, election } = traceHeaders(settings, events);
-  const shared = { purpose: `simulated brokers, ${name}`, seed };
-  return {
-    ledger: { ...shared, ...ledger, file: `${name}.ndjson`, events },
-    election: {
-      ...shared,
-      ...election,
-      file: `nodes-${name}.ndjson`,
-      events: transitions.flatMap((transition) => {
-        const electionTransition = toElectionTransition(transition);
-        return electionTransition === null ? [] : [transitionEvent(electionTransition)];
-      }),
-    },
-  };
+  const header = traceHeaders(settings, events).ledger;
+  return { purpose: `simulated brokers, ${name}`, seed, ...header, file: `${name}.ndjson`, events };
 };
 
 /**

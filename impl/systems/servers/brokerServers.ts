@@ -14,6 +14,7 @@ import type { NodeTransition } from "../../cluster/tcp/node.ts";
 import { TOKEN, VirtualCluster, type VirtualProgram } from "../../cluster/virtual/cluster.ts";
 import type { CompletedStep } from "../../cluster/virtual/process.ts";
 import { diskOf } from "../../cluster/world.ts";
+import { formatLsn } from "../../broker/scenario.ts";
 import { appendRecord, toRecord } from "../../ledger/log.ts";
 import { toQueues } from "../../ledger/queues.ts";
 import type { Log } from "../../ledger/types.ts";
@@ -166,7 +167,7 @@ export class BrokerServers implements VirtualProgram<Broker> {
   /** Requires that a step is on the disk, and returns the log that is there. */
   #checkDisk(node: NodeId, { action, state }: NodeTransition<Broker>): Log {
     const { log, votedIn } = this.readBack(node);
-    const [written, expected] = [log.lsn.join("."), state.ledger.log.lsn.join(".")];
+    const [written, expected] = [formatLsn(log.lsn), formatLsn(state.ledger.log.lsn)];
     if (written !== expected)
       this.cluster.report(
         node,

@@ -3,6 +3,7 @@ import type { Broker, BrokerState } from "../../broker/core.ts";
 import { quorumControl, requestCommand } from "../../broker/simulate.ts";
 import type { NodeId } from "../../cluster/core.ts";
 import type { VirtualCluster } from "../../cluster/virtual/cluster.ts";
+import { formatLsn } from "../../broker/scenario.ts";
 import type { ClusterState } from "../../ledger/types.ts";
 import type { BrokerServers } from "./brokerServers.ts";
 
@@ -103,5 +104,5 @@ const describeNode = ({ processes }: VirtualCluster<Broker>, node: NodeId): stri
   const state = processes.get(node)?.latest?.state;
   if (state === undefined) return `${node} has no process`;
   const { elector, ledger } = state;
-  return `${node} is ${elector.role} in term ${elector.term} and ${ledger.fsm}, with LSN ${ledger.log.lsn.join(".")} and ${ledger.peers.length} connections`;
+  return `${node} is ${elector.role} in term ${elector.term} and ${ledger.fsm}, with LSN ${formatLsn(ledger.log.lsn)} and ${ledger.peers.length} connections`;
 };

@@ -1,11 +1,12 @@
 import path from "node:path";
+import { failure } from "../../../../traces/problem.ts";
 import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
 import { driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { commandLine, type Flags } from "../../../text.ts";
 import { createConcurrencyLimiter, type TlcSession } from "../../../tlc/job.ts";
 import { findConfig, type DriverReference, type Project } from "../../config/project.ts";
-import { commandError, INTERRUPTED, isInterrupted } from "../../session/command.ts";
+import { INTERRUPTED, isInterrupted } from "../../session/command.ts";
 import { modelFlags } from "../../session/quintOptions.ts";
 import type { Session } from "../../session/session.ts";
 import type { DriverNaming } from "../../session/specForDriver.ts";
@@ -37,28 +38,23 @@ export const isAborted = ({ signal }: TlcSession): boolean => signal?.aborted ==
  */
 export const runExclusively = createConcurrencyLimiter(1);
 
-/** Starts a driver, which can take minutes during which other systems may be tested, and then tests it exclusively. */
-export const testDriverExclusively = async <R>(
+/** Starts a driver and tests it. The start is exclusive too, because the program may overwrite a recorder's log. */
+export const testDriverExclusively = <R>(
   driver: DriverReference,
   naming: DriverNaming,
   session: Session,
   test: Omit<DriverTest<R>, "open">,
-): Promise<TestedDriver<R> & { readonly wasOpened: boolean }> => {
-  const open = (spec: LoadedSpec) => openDriver(driver, driverSpecInfo(spec), session);
-  const opened = await open(naming.spec);
-  const tested = await runExclusively(() =>
-    testDriver(naming, session, {
+): Promise<TestedDriver<R> & { readonly wasOpened: boolean }> =>
+  runExclusively(async () => {
+    const open = (spec: LoadedSpec) => openDriver(driver, driverSpecInfo(spec), session);
+    // The run may have been stopped while this test waited for its turn.
+    const opened = (await isInterrupted(session.signal)) ? failure(INTERRUPTED) : await open(naming.spec);
+    const tested = await testDriver(naming, session, {
       ...test,
-      run: async (attempt) => {
-        // The run may have been stopped while this test waited for its turn.
-        if (await isInterrupted(session.signal)) throw commandError(INTERRUPTED);
-        return test.run(attempt);
-      },
       open: async (spec) => (spec === naming.spec ? opened : open(spec)),
-    }),
-  );
-  return { ...tested, wasOpened: opened.ok };
-};
+    });
+    return { ...tested, wasOpened: opened.ok };
+  });
 
 /** Formats a `replay` command for one model of a system. */
 export const replayCommand = (project: Project, spec: LoadedSpec, flags: Flags): string =>

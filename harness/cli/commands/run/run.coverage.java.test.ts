@@ -429,6 +429,23 @@ describe("systems that share files or modules", { tags: "nightly" }, () => {
     expect(report.targets.map(({ check }) => check?.verdict)).toEqual(["diverges", "diverges", "conforms"]);
   });
 
+  it("starts no driver while another system records", async () => {
+    const overwrite = `import fs from "node:fs";
+      if (globalThis.isRecording) fs.copyFileSync("short.ndjson", "a.ndjson");`;
+    const run = withRecorders(
+      `[{ ...base, name: "recorded", record: async () => {
+          globalThis.isRecording = true;
+          copyFileSync("wrong.ndjson", "a.ndjson");
+          await new Promise((resolve) => setTimeout(resolve, 8000));
+          globalThis.isRecording = false;
+          return { tracePaths: ["a.ndjson"] };
+        } },
+        { ...base, name: "driven", driver: "driver.mjs", models: { "Small.cfg": { replay: true } } }]`,
+      { "driver.mjs": overwrite + DRIVER, "calls.txt": "" },
+    );
+    expect((await run("--jobs=2")).report.targets[0]?.check?.verdict).toBe("diverges");
+  });
+
   it("opens a mutant only after the test of another system's mutant", async () => {
     const driver = `import correct from "./driver.mjs";
       let active;

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { Client } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
@@ -180,6 +180,30 @@ describe.skipIf(!toolchain.ok)("the MCP server", () => {
     expect(await checkWith("a.log", "two\n")).toEqual(["conforms", 1]);
     expect(await checkWith("action.mjs", 'export default "Serve";')).toContain("diverges");
   });
+
+  it(
+    "opens a trace again after a converter with a computed name is rebuilt",
+    { tags: "nightly" },
+    async () => {
+      const directory = path.join(root, "computed");
+      cpSync(packageFile("docs", "example", "desk"), directory, { recursive: true });
+      mkdirSync(path.join(directory, "dist"));
+      const write = (file: string, text: string): void => writeFileSync(path.join(directory, file), text);
+      write("a.log", "one\n");
+      write(
+        "conformance.config.mjs",
+        `const { action } = await import([".", "dist", "action.mjs"].join("/"));
+      export default { spec: "Desk.tla", cfg: "Desk.cfg", fromLog: () => ({ action }) };`,
+      );
+      const client = await connect(directory);
+      const stepsWith = async (action: string): Promise<string> => {
+        write("dist/action.mjs", `export const action = "${action}";`);
+        return (await callTool(client, "possible_steps", { trace: "a.log" })).text;
+      };
+      expect(await stepsWith("Close")).toContain("at the end");
+      expect(await stepsWith("Serve")).toContain("before event 1");
+    },
+  );
 
   it.each(["new Set()", "(globalThis.seen ??= new Set())"])(
     "keeps no state of a converter in %s",

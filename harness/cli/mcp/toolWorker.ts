@@ -4,7 +4,8 @@ import { findUsedConfig } from "../config/readConfig.ts";
 import type { CommandContext, CommonOptions } from "../session/options.ts";
 import { createConfigReloader } from "../watch/configReloader.ts";
 import { findWatchInputs } from "../watch/inputs.ts";
-import { listRequiredFiles, SCANNED_SOURCE } from "../watch/referencedFiles.ts";
+import { listLoadedModules } from "../watch/loadedModules.ts";
+import { SCANNED_SOURCE } from "../watch/referencedFiles.ts";
 import type { ToolResponse } from "./responses.ts";
 import { createTools, type ToolArguments } from "./tools.ts";
 
@@ -62,7 +63,7 @@ export const serveTools = async (
       )
       .then((response) => {
         calls.delete(id);
-        send({ kind: "loaded", files: listRequiredFiles() });
+        send({ kind: "loaded", files: listLoadedModules() });
         send({ kind: "response", id, response });
       });
     calls.set(id, { controller, done });

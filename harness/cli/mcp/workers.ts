@@ -24,7 +24,7 @@ export const createWorkers = (startDirectory: string, tempDirectory: string) => 
     return worker;
   };
   const execute: ToolExecutor = async (tool, args, context) => {
-    // The worker does not know the modules with computed names, or those that were missing.
+    // The worker does not know the modules that another thread has loaded, or those that were missing.
     const otherFiles = await listProjectModules();
     if (context.signal.aborted) return errorResponse("cancelled");
     // An implementation can keep state and load any file, so each test of it gets a new process.

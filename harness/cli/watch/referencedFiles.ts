@@ -39,12 +39,6 @@ export const findReferencedFiles = (
   return [...files];
 };
 
-/** Returns the user's modules that CommonJS or jiti has loaded in this thread, also through aliases. */
-export const listRequiredFiles = (): readonly string[] =>
-  Object.keys(createRequire(process.execPath).cache).filter(
-    (file) => !file.split(path.sep).includes("node_modules"),
-  );
-
 const candidatePaths = (
   file: string,
   text: string,

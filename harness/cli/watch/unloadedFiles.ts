@@ -10,7 +10,8 @@ import {
   type WatchInput,
   type WatchOptions,
 } from "./inputs.ts";
-import { findReferencedFiles, listRequiredFiles, JAVASCRIPT } from "./referencedFiles.ts";
+import { listLoadedModules } from "./loadedModules.ts";
+import { findReferencedFiles, JAVASCRIPT } from "./referencedFiles.ts";
 
 /** The files that the tool itself reads, from the locations that the inputs give. */
 const TOOL_INPUT = /\.(?:tla|qnt|cfg|ndjson)$/;
@@ -54,7 +55,7 @@ export const mayLoadAny = async (
       onlyNamed,
     ),
     ...programs.flatMap((program) => findReferencedFiles(referencedPaths(program), program.directory)),
-    ...listRequiredFiles(),
+    ...listLoadedModules(),
     ...projects.flatMap(({ types, libraries }) => libraries.concat(types ?? [])),
   ].map((file) => realPath(path.resolve(file)));
   return files.some((file) => loaded.some((location) => isInside(location, realPath(file))));

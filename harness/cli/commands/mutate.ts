@@ -6,13 +6,13 @@ import { mutate as mutateTraces, type MutateReport } from "../../check/mutate/mu
 import { OPERATORS, type Mutant, type OperatorName } from "../../check/mutate/mutant.ts";
 import { EXIT_CODES, exitCode } from "../../verdict.ts";
 import { formatMutateReport } from "../../report/text/mutateText.ts";
-import { encodeTrace } from "../../../traces/format/encode.ts";
 import { allOrFail, catchProblems, defineCommand } from "../session/command.ts";
 import { openInput, type InputOptions } from "./check/findInput.ts";
 import { parsePositiveInteger, usageProblem, type CommandContext } from "../session/options.ts";
 import { parseLimits } from "../session/session.ts";
 import { writeText } from "../session/userFiles.ts";
-import { withAuthoredNames } from "../../check/input/authoredNames.ts";
+import { splitLeadIn } from "../../check/input/leadIn.ts";
+import { encodeForSaving } from "../../check/storedTrace.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { toDisplayed } from "../../report/display.ts";
 
@@ -117,10 +117,10 @@ const createSurvivorWriter =
       .replace(/\.ndjson#/u, ".")
       .replace("#", ".");
     const purpose = `a mutant: ${toDisplayed({ change }, { specFile: spec.specFile }).change}`;
-    const labeledTrace = { ...withAuthoredNames(trace, spec), header: { ...trace.header, purpose } };
+    const text = encodeForSaving(splitLeadIn({ ...trace, header: { ...trace.header, purpose } }), spec);
     for (let copy = 1; ; copy += 1) {
       const file = path.join(directory, copy === 1 ? `${base}.ndjson` : `${base}.${copy}.ndjson`);
-      const problem = await writeText(file, encodeTrace(labeledTrace), false);
+      const problem = await writeText(file, text, false);
       if (problem === null) return file;
       if (problem.code !== "USE023") return problem;
     }

@@ -287,3 +287,16 @@ describe.skipIf(!toolchain.ok)("sampled choices", () => {
     expect(error).toMatchObject({ operator: "Bad", expression: "1 \\div (k - k)" });
   });
 });
+
+test("cached walks equal new ones, for each seed and after other walks", NIGHTLY, async () => {
+  const { use } = await openCounter(
+    "Up == \\E k \\in 1..9 : n' = n + k\nDown == n' = n - 1\nNext == Up \\/ Down",
+  );
+  const edges = async (count: number, settings: object) =>
+    (await use(walks(count, 12), settings)).map(edgesOf);
+  for (const seed of [1, 2]) {
+    const expected = await edges(6, { seed });
+    for (const count of [3, 6, 6])
+      expect(await edges(count, { seed, cachesWalks: true })).toEqual(expected.slice(0, count));
+  }
+});

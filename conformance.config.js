@@ -174,6 +174,17 @@ const ledgerModels = modelsIn("spec/ledger", {
     "late-commit-undoes-newer": violates("MemoryFitsLog", "AssignQueue", "UnassignQueue", "ApplyAck"),
     "late-acknowledgement-ends-process": violates("NoUnexpectedCommit", "WatchdogTimeout", "ApplyAck"),
     "power-failure-loses-queue": violates("NothingLost", "AssignQueue", "PowerFailure", "Lead"),
+    "older-three-servers": { ...holds(30328, 10348, 32), spec: "OlderProtocol" },
+    "older-follower-waits": {
+      ...violates("NobodyWaitsInVain", "Lead", "ApplyNodeAvailable", "Follow", "ApplyAck"),
+      spec: "OlderProtocol",
+    },
+    "older-late-join-loses-queue": {
+      ...violates("NothingLost", "AssignQueue", "Follow", "ApplyUpdate", "Crash", "Lead"),
+      spec: "OlderProtocol",
+    },
+    "older-late-join-gated": { ...holds(80604, 20678, 46), spec: "OlderProtocol" },
+    "late-join": { ...holds(48380, 13018, 45), spec: "OlderProtocol" },
     "eventually-served": { ...holds(34673, 23670, 53), spec: "Liveness" },
     "s1-never-served": { ...violates("EventuallyServed", "SetQuorum", "Lead", "Follow"), spec: "Liveness" },
     "repaired-connections": holds(1967, 1443, 32),

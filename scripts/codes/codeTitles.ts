@@ -252,6 +252,7 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   VAC016: ["no conforming run lasts longer than the shortest deadline, or than `skew`", "If the runs took longer, convert their times to milliseconds. `--strict` ignores this warning."],
   VAC017: ["a run conforms only if events of one node, which have equal times or no time, are reordered", "If each node is one thread, give every event a time from a finer clock, or list the previous operation in `after`. Otherwise acknowledge the warning."],
   VAC018: ["a fault in the schedule of a cluster had no effect", "Aim it at a node or link with traffic in `timeline.txt`, or let it last longer."],
+  VAC019: ["a run was not validated, because `fromRun` returned a timeline and no event", "The message quotes the first entry of the timeline. `--strict` ignores this warning."],
   VAC020: ["only a sample of the disabled actions was tested", "Pass `--negative all` to test all of them."],
   VAC021: ["the implementation never chose some outcomes of the actions in `chooses`", "This may be intended, but the steps beyond those outcomes are untested."],
   VAC023: ["the driver does not report some variables", "Report those that the implementation has. The others are not compared."],

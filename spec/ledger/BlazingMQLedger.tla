@@ -41,6 +41,7 @@ CONSTANTS
     AnyElection,
     QuorumChoices,                      \* the quorums that an operator can set, 0 = majority
     Losses,                             \* the numbers of records that a power failure can lose; {} = no power failures
+    Protocol,                           \* "main", or "0.95" for the older protocol with the differences R1 to R6 (3.11)
     Repairs                             \* the names of the enabled protocol fixes; {} = the unmodified protocol
 
 VARIABLES
@@ -59,6 +60,10 @@ vars == <<node, messages, connected, links, vote, older, committed, left>>
 Nobody == IF 0 \in Server THEN -1 ELSE 0
 
 Channels == {pair \in Server \X Server : pair[1] /= pair[2]}
+
+ASSUME Protocol \in {"main", "0.95"}
+
+IsOlder == Protocol = "0.95"
 
 ----------------------------------------------------------------------------
 \* LSNs, states and logs (3.1, 3.5)
@@ -129,6 +134,12 @@ HasStatuses(n) == "statuses" \in DOMAIN n
 Statuses(n) == IF HasStatuses(n) THEN n.statuses ELSE [available |-> {}, passive |-> {}]
 
 WithoutStatusOf(n, j) == IF HasStatuses(n) THEN [n EXCEPT !.statuses.available = @ \ {j}] ELSE n
+
+\* R4: peer -> its LSN responses that have not reached the state machine, oldest first. A server's record has this field
+\* only after the first such response.
+Held(i) == IF "held" \in DOMAIN node[i] THEN node[i].held ELSE [j \in Server \ {i} |-> << >>]
+
+WithHeld(w, held) == [w EXCEPT !.n = [held |-> held] @@ @]
 
 Idle(i) ==
     [n |-> node[i], older |-> older[i], peers |-> connected[i], out |-> << >>, raised |-> << >>, done |-> {}]
@@ -217,14 +228,21 @@ Assigned(i, w, partitions) ==
 \* 3.6, step 3: the leader has already assigned primaries in this term.
 HasAssigned(n) ==
     \/ n.fsm = "LDR_HEALED"
-    \/ \E x \in DOMAIN n.uncommitted :
+    \/ ~IsOlder /\ \E x \in DOMAIN n.uncommitted :
            /\ n.uncommitted[x].advisory.kind = "snapshot"
            /\ n.uncommitted[x].lsn[1] = n.term
+
+\* The state in which a healing leader waits for the commit of its snapshot (R2).
+LastStage == IF IsOlder THEN "LDR_HEALING_STG2" ELSE "LDR_HEALING_STG3"
+
+AwaitsState(n) == n.fsm = "LDR_HEALING_STG2" /\ n.source /= Nobody
+
+AwaitsCommit(n) == n.fsm = LastStage /\ ~AwaitsState(n)
 
 \* 3.6. The state machine changes state before it handles the commit.
 IssueSnapshot(i, w, state) ==
     LET partitions == IF HasAssigned(w.n) THEN state.partitions ELSE Assigned(i, w, state.partitions)
-        changed == IF w.n.fsm = "LDR_HEALED" THEN w ELSE [w EXCEPT !.n.fsm = "LDR_HEALING_STG3"]
+        changed == IF w.n.fsm = "LDR_HEALED" THEN w ELSE [w EXCEPT !.n.fsm = LastStage]
     IN  Issue(changed, [kind |-> "snapshot", state |-> [state EXCEPT !.partitions = partitions]])
 
 \* The collected LSNs. The fix for S6 excludes those of disconnected servers.
@@ -262,7 +280,7 @@ CollectLsns(i, w) ==
 
 Store(w, j, lsn) == [w EXCEPT !.n.lsns = {one \in @ : one[1] /= j} \cup {<<j, lsn>>}]
 
-\* The leader receives a follower's LSN. In STG1 and STG2 it stores the LSN; later it broadcasts a new snapshot.
+\* The leader receives a follower's LSN. In STG1 and STG2 it stores the LSN; later it broadcasts a new snapshot (R3).
 Learn(i, w, j, lsn) ==
     CASE w.n.fsm = "LDR_HEALING_STG1" -> CheckLsns(i, Store(w, j, lsn))
       [] w.n.fsm = "LDR_HEALING_STG2" -> Store(w, j, lsn)
@@ -293,8 +311,9 @@ Reset(w) ==
         !.n.fsm = "UNKNOWN", !.n.lsns = {}, !.n.source = Nobody, !.n.retries = 0,
         !.n.session = IF w.n.fsm \in Healed \cup {"UNKNOWN"} THEN @ ELSE @ + 1]
 
+\* R1
 Register(w) ==
-    Send([w EXCEPT !.n.fsm = "FOL_WAITING"], w.n.leader,
+    Send([w EXCEPT !.n.fsm = IF IsOlder THEN "FOL_HEALING" ELSE "FOL_WAITING"], w.n.leader,
          [kind |-> "RegistrationRequest", session |-> w.n.session, lsn |-> w.n.log.lsn])
 
 \* Clears nothing (1.9, S2, S4), unless the "gate" or "forget" fix is enabled.
@@ -318,12 +337,12 @@ Heal(w, fsm) ==
 
 CommitSucceeded(w) ==
     CASE w.n.fsm \in Following -> Heal(w, "FOL_HEALED")
-      [] w.n.fsm \in {"LDR_HEALING_STG3", "LDR_HEALED"} -> Heal(w, "LDR_HEALED")
+      [] w.n.fsm \in {LastStage, "LDR_HEALED"} -> Heal(w, "LDR_HEALED")
       [] OTHER -> End(w, "UNEXPECTED_COMMIT")
 
 React(i, w, event) ==
     CASE event = "CSL_CMT_SUCCESS" -> CommitSucceeded(w)
-      [] event = "CSL_CMT_FAIL" -> IF w.n.fsm = "LDR_HEALING_STG3" THEN Restart(i, w) ELSE w
+      [] event = "CSL_CMT_FAIL" -> IF w.n.fsm = LastStage THEN Restart(i, w) ELSE w
       [] event = "RST_UNKNOWN" -> Reset(w)
       [] event = "SLCT" -> Select(i, w)
 
@@ -522,9 +541,34 @@ IsAwaited(i, j) == Heard(i, j).session = node[i].session
 
 ApplyLsnResponse(i, j) ==
     /\ Arriving(i, j, "LsnResponse")
-    /\ Handles(i, j, IF IsAwaited(i, j) /\ Heard(i, j).ok
-                     THEN Learn(i, Idle(i), j, Heard(i, j).lsn)
+    /\ Handles(i, j, IF ~IsAwaited(i, j) THEN Idle(i)
+                     ELSE IF IsOlder THEN WithHeld(Idle(i), [Held(i) EXCEPT ![j] = Append(@, Heard(i, j))])
+                     ELSE IF Heard(i, j).ok THEN Learn(i, Idle(i), j, Heard(i, j).lsn)
                      ELSE Idle(i))
+
+\* A request has "failed" if it could not be sent, was canceled or timed out.
+LsnOutcomes(i) == IF IsOlder THEN [DOMAIN Held(i) -> {"answered", "refused", "failed"}] ELSE {}
+
+\* R4: the LSN request to every peer has ended, and the state machine gets the responses together. If several rounds of
+\* requests overlap, it gets each peer's oldest response of the given kind. A healed leader ignores them.
+ApplyLsnBatch(i, outcomes) ==
+    LET held == Held(i)
+        responders == {j \in DOMAIN held : outcomes[j] /= "failed"}
+        matching(j) == {x \in DOMAIN held[j] : held[j][x].ok = (outcomes[j] = "answered")}
+        oldest(j) == CHOOSE x \in matching(j) : \A y \in matching(j) : x <= y
+        rest(j) == SubSeq(held[j], 1, oldest(j) - 1) \o SubSeq(held[j], oldest(j) + 1, Len(held[j]))
+        taken == WithHeld(Idle(i), [j \in DOMAIN held |-> IF j \in responders THEN rest(j) ELSE held[j]])
+        answered == {j \in responders : outcomes[j] = "answered"}
+        stored == [taken EXCEPT !.n.lsns =
+            {one \in @ : one[1] \notin answered} \cup {<<j, held[j][oldest(j)].lsn>> : j \in answered}]
+        isRunning == HasProcess(node[i]) /\ node[i].fsm /= "STOPPED"
+    IN  /\ responders /= {}
+        /\ isRunning => \A j \in responders : matching(j) /= {}
+        /\ Does(i, IF ~isRunning THEN Idle(i)
+                   ELSE IF answered /= {} /\ node[i].fsm = "LDR_HEALING_STG1" THEN CheckLsns(i, stored)
+                   ELSE IF node[i].fsm = "LDR_HEALING_STG2" THEN stored
+                   ELSE taken, messages)
+        /\ UNCHANGED <<linkVars, vote, left>>
 
 \* A rejected registration has the same effect on the follower as an accepted one (S9).
 ApplyRegistrationRequest(i, j) ==
@@ -532,6 +576,7 @@ ApplyRegistrationRequest(i, j) ==
     /\ LET answered == Send(Idle(i), j, [kind |-> "RegistrationResponse", session |-> Heard(i, j).session])
        IN  Handles(i, j, CASE node[i].fsm \in Leading -> Learn(i, answered, j, Heard(i, j).lsn)
                            [] node[i].fsm \in {"UNKNOWN", "FOL_WAITING"} -> answered
+                           [] IsOlder /\ node[i].fsm \in Following -> answered
                            [] OTHER -> Idle(i))
 
 \* i now waits for a snapshot.
@@ -550,7 +595,7 @@ ApplyStateRequest(i, j) ==
 
 ApplyStateResponse(i, j) ==
     /\ Arriving(i, j, "StateResponse")
-    /\ Handles(i, j, IF ~IsAwaited(i, j) \/ node[i].source /= j THEN Idle(i)
+    /\ Handles(i, j, IF ~IsAwaited(i, j) \/ ~AwaitsState(node[i]) \/ node[i].source /= j THEN Idle(i)
                      ELSE IF Heard(i, j).ok THEN TakeState(i, Idle(i), Heard(i, j))
                      ELSE ForgetSource(i, Idle(i)))
 
@@ -600,21 +645,26 @@ ApplySnapshot(i, j) ==
     /\ Arriving(i, j, "Snapshot")
     /\ Handles(i, j, IF IsNews(i, j) THEN Accept(i, j) ELSE Idle(i))
 
-\* F3: no update is accepted before the first snapshot of its term.
+\* F3: no update is accepted before the first snapshot of its term, except in the older protocol (R5).
+GatesUpdates == ~IsOlder
+
+IsGated(i, lsn) == GatesUpdates /\ node[i].snapshotTerm /= lsn[1]
+
 ApplyUpdate(i, j) ==
     /\ Arriving(i, j, "Update")
     /\ LET lsn == Heard(i, j).lsn
        IN  Handles(i, j, IF ~IsNews(i, j) THEN Idle(i)
-                         ELSE IF node[i].snapshotTerm /= lsn[1] THEN [Idle(i) EXCEPT !.n.gated = @ \cup {lsn}]
+                         ELSE IF IsGated(i, lsn) THEN [Idle(i) EXCEPT !.n.gated = @ \cup {lsn}]
                          ELSE Accept(i, j))
 
-\* F6. A commit of an update that F3 ignored is skipped. A commit of an unknown record is an error with no effect.
+\* F6. A commit of an update that F3 ignored is skipped. A commit of an unknown record is an error with no effect (R6).
 ApplyCommit(i, j) ==
     /\ Arriving(i, j, "Commit")
     /\ LET m == Heard(i, j)
        IN  Handles(i, j, IF ~IsNews(i, j) THEN Idle(i)
                          ELSE IF IsPending(node[i], m.committed)
                          THEN CommitCallback(Write(Idle(i), m.lsn, node[i].log.state), EntryAt(node[i], m.committed))
+                         ELSE IF IsOlder THEN [Idle(i) EXCEPT !.n.lsn = m.lsn]
                          ELSE [Idle(i) EXCEPT !.n.gated = @ \ {m.committed}])
 
 \* L5, L6: an acknowledgement is counted regardless of its sender and of the leader's state. An older advisory can
@@ -635,7 +685,7 @@ ApplyAck(i, j) ==
 
 \* A request gets no response within 10 s.
 RequestTimeout(i) ==
-    /\ node[i].fsm \in {"FOL_WAITING", "LDR_HEALING_STG2"}
+    /\ node[i].fsm = "FOL_WAITING" \/ AwaitsState(node[i])
     /\ Spend("timeouts")
     /\ Does(i, IF node[i].fsm = "FOL_WAITING" THEN [Idle(i) EXCEPT !.n.fsm = "FOL_HEALING"]
                ELSE ForgetSource(i, Idle(i)), messages)
@@ -923,7 +973,7 @@ DropsRecord(i, j) ==
 FailsToAcknowledge(i, j) ==
     /\ \E kind \in {"Snapshot", "Update"} : Arriving(i, j, kind)
     /\ IsNews(i, j)
-    /\ Heard(i, j).kind = "Update" => node[i].snapshotTerm = Heard(i, j).lsn[1]
+    /\ Heard(i, j).kind = "Update" => ~IsGated(i, Heard(i, j).lsn)
     /\ Accept(i, j).out /= << >>
     /\ Handles(i, j, [Accept(i, j) EXCEPT
            !.out = << >>, !.n.snapshotTerm = node[i].snapshotTerm, !.n.gated = node[i].gated])
@@ -941,6 +991,7 @@ ChangesPrimaryStatus(i, p, isActive) ==
 
 LoggedNext ==
     \/ Next
+    \/ \E i \in Server : \E outcomes \in LsnOutcomes(i) : ApplyLsnBatch(i, outcomes)
     \/ \E i, j \in Server : HearsOfStop(i, j)
     \/ \E i, j \in Server : DropsRecord(i, j)
     \/ \E i, j \in Server : FailsToAcknowledge(i, j)
@@ -959,7 +1010,7 @@ IsActive(i) ==
 NothingLost ==
     \A i \in Server, one \in committed :
         /\ node[i].leader = i
-        /\ node[i].fsm \in {"LDR_HEALING_STG3", "LDR_HEALED"}
+        /\ AwaitsCommit(node[i]) \/ node[i].fsm = "LDR_HEALED"
         /\ node[i].term >= one.term
         =>
             /\ one.queue \in Names(node[i].log.state.queues)

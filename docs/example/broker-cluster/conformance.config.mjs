@@ -1,4 +1,4 @@
-// Starts BlazingMQ's brokers under faults. This file has only run against a stand-in, not against real brokers.
+// Starts BlazingMQ's brokers under faults, and validates their logs.
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { cluster } from "tla-conformance";
 import { brokerProjects } from "tla-conformance/blazingmq";

@@ -10,7 +10,14 @@ import { readTextPrefix } from "../../../traces/files/regularFile.ts";
 import { findTraces } from "../../../traces/files/traceFile.ts";
 import { incarnationOf } from "../../../traces/ordering/processes.ts";
 import { mergeTraces, type MergeOptions } from "../../../traces/ordering/merge.ts";
-import { allOf, failure, partitionResults, success, type Result } from "../../../traces/problem.ts";
+import {
+  allOf,
+  failure,
+  partitionResults,
+  success,
+  type Problem,
+  type Result,
+} from "../../../traces/problem.ts";
 import { gapLine } from "../../../traces/recorder/recordLine.ts";
 import { latestFiles, groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
@@ -208,7 +215,17 @@ export const mergeInput = async (
   const positions = new Map(
     names.size > 1 ? [...names].map((name, index) => [nameInInput(baseName, name), index]) : [],
   );
-  return { traces: values.flat(), problems, positions };
+  const warnings = read.logs.ok ? warnNotValidated(baseName, read.logs.value) : [];
+  return { traces: values.flat(), problems, warnings, positions };
+};
+
+/** Logs for which `fromRun` returns only a timeline have no verdict, so nothing else in the report names them. */
+const warnNotValidated = (file: string, { traces, story: timeline }: RunTraces): readonly Problem[] => {
+  if (traces.length > 0 || timeline === undefined) return [];
+  const message = `this run was not validated: ${timeline[0]?.text ?? "fromRun returned no event"}`;
+  return [
+    { code: "VAC019", file, message, repair: "The verdict covers only the other runs.", advisory: true },
+  ];
 };
 
 /** Merges the logs of a run. The result has several traces if the logs name several runs. */

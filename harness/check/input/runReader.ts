@@ -62,6 +62,7 @@ type MergedOrigin = Origin & { readonly trace: Trace };
 export class RunReader {
   /** The problems of the runs that have no source. */
   readonly errors: Problem[] = [];
+  readonly warnings: Problem[] = [];
   /** The number of traces. It changes when logs are merged, because they can have any number of runs. */
   count: number;
   /** The number of traces that were not read because of an interruption. */
@@ -122,10 +123,11 @@ export class RunReader {
         continue;
       }
       const logs = await this.#take(run);
-      const { traces, problems, positions } = await mergeInput(logs, spec, this.#options.ownsRun);
+      const { traces, problems, warnings, positions } = await mergeInput(logs, spec, this.#options.ownsRun);
       for (const trace of traces)
         origins.push({ run, trace, logs: inputOf(logs), position: positions.get(trace.file) });
       this.errors.push(...problems);
+      this.warnings.push(...warnings);
     }
     for (const { trace } of origins) this.#options.onRead?.(trace, spec);
     this.count += origins.length - runs.length;

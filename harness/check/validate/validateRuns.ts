@@ -128,7 +128,7 @@ const readAndSearch = async (
     ...results.flatMap((result) => result.errors),
     ...(unreadCount > 0 ? [interruptedProblem(unreadCount, count)] : []),
   ];
-  const warnings = results.flatMap((result) => result.warnings);
+  const warnings = [reader, ...results].flatMap((result) => result.warnings);
   return { spec, count, errors: distinctProblems(errors), warnings: distinctProblems(warnings) };
 };
 

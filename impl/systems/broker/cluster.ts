@@ -339,10 +339,3 @@ export const isLegacy = ({ brokers }: Cluster): boolean =>
   !brokers.some(({ incarnations }) =>
     incarnations.some(({ lines }) => lines.some(({ entry }) => entry.kind === "fsm")),
   );
-
-/**
- * Returns whether the logs suffice to validate the cluster state. Every log is needed, because no broker logs
- * what another has written.
- */
-export const canValidateState = (cluster: Cluster): boolean =>
-  !isLegacy(cluster) && unloggedNodeIds(cluster).size === 0;

@@ -1,10 +1,7 @@
 // @module-tag nightly
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import os from "node:os";
-import path from "node:path";
-import type { CheckReport } from "tla-conformance";
-import { expect, onTestFinished, test } from "vitest";
-import { hasTlc, runConformance } from "../fixtures/conformance.ts";
+import { expect, test } from "vitest";
+import { hasTlc } from "../fixtures/conformance.ts";
+import { type Cases, checkScripts } from "./fixtures/checkScripts.ts";
 import {
   ack,
   applies,
@@ -20,15 +17,11 @@ import {
   notApplied,
   on,
   registration,
-  renderScript,
   type Script,
   snapshot,
   stateChange,
   update,
 } from "./fixtures/scriptedLogs.ts";
-
-/** What happens after `HEALED`, and the verdict or the violated property. A wrong log follows its correct variant. */
-type Cases = Readonly<Record<string, readonly [result: string, ...parts: Script[]]>>;
 
 const TIMES_OUT = on(1, stateChange(["FOLLOWER", 0, 1], ["FOLLOWER", -1, 1], "LEADER_NO_HEARTBEAT"));
 const STEPS_DOWN = on(
@@ -204,25 +197,7 @@ test.skipIf(!hasTlc).each([
   "%s accepts what brokers do under faults, and rejects similar wrong logs",
   { timeout: 300_000 },
   (project, cases) => {
-    const root = mkdtempSync(path.join(os.tmpdir(), "broker-faults-"));
-    onTestFinished(() => rmSync(root, { recursive: true, force: true }));
-    const directories = Object.entries(cases).map(([name, [, ...parts]]) => {
-      const directory = path.join(root, name);
-      mkdirSync(directory);
-      for (const [file, lines] of renderScript([HEALED, ...parts].flat()))
-        writeFileSync(path.join(directory, file), `${lines.join("\n")}\n`);
-      return directory;
-    });
-    const { traces, errors } = JSON.parse(
-      runConformance("check", "--project", project, "--json", ...directories).out,
-    ) as CheckReport;
-    expect(errors).toEqual([]);
-    const results = traces.map(({ file, verdict, broken }) => [
-      path.basename(file),
-      broken?.[0]?.name ?? verdict,
-    ]);
-    expect(Object.fromEntries(results)).toEqual(
-      Object.fromEntries(Object.entries(cases).map(([name, [result]]) => [name, result])),
-    );
+    const { actual, expected } = checkScripts(project, HEALED, cases);
+    expect(actual).toEqual(expected);
   },
 );

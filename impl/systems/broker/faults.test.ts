@@ -1,6 +1,6 @@
 // The events for lines that only real brokers log. faults.java.test.ts validates such events against the specs.
 import { expect, test } from "vitest";
-import { buildCluster } from "./cluster.ts";
+import { buildCluster, type Cluster } from "./cluster.ts";
 import { electionEvents } from "./electionEvents.ts";
 import {
   applies,
@@ -11,6 +11,8 @@ import {
   fsm,
   HEALED,
   heardStatus,
+  lsnFailure,
+  lsnResponse,
   notApplied,
   on,
   renderScript,
@@ -19,10 +21,14 @@ import {
   STARTED,
   update,
 } from "./fixtures/scriptedLogs.ts";
-import { ledgerEvents } from "./ledgerEvents.ts";
+import { ledgerEvents as eventsForProtocol } from "./ledgerEvents.ts";
 import { type BrokerLine, parseLogLine } from "./logLine.ts";
+import type { LsnBatch } from "./lsnBatches.ts";
+import { chooseProtocol } from "./protocolVersion.ts";
 import { at } from "./steps.ts";
 import { buildTimeline } from "./timeline.ts";
+
+const ledgerEvents = (cluster: Cluster) => eventsForProtocol(cluster, "main");
 
 const parseLog = (file: string, lines: readonly string[]): readonly BrokerLine[] =>
   lines.flatMap((text, index) => {
@@ -128,4 +134,52 @@ test("the timeline counts and quotes unknown warnings of the elector and the led
     expect.stringMatching(/^skipped 2 lines .* mqbnet_elector.cpp:7, .*: surprise 1$/),
     expect.stringMatching(/^skipped 1 line .*: another$/),
   ]);
+});
+
+const [OLDER, MAIN] = [fsm("SLCT_FOL", "UNKNOWN", "FOL_HEALING"), fsm("SLCT_FOL", "UNKNOWN", "FOL_WAITING")];
+
+test.each([
+  [[OLDER], "0.95", "checked against the older protocol"],
+  [
+    [fsm("SELF_HIGHEST_LSN", "LDR_HEALING_STG1", "LDR_HEALING_STG2"), lsnFailure(1)],
+    "0.95",
+    "checked against the older protocol",
+  ],
+  [[MAIN], "main", "checked against the protocol of the main branch"],
+  [
+    [fsm("FOL_CSL_RSPN", "LDR_HEALING_STG2", "LDR_HEALING_STG3")],
+    "main",
+    "checked against the protocol of the main",
+  ],
+  [[fsm("FOL_HIGHEST_LSN", "LDR_HEALING_STG1", "LDR_HEALING_STG2")], undefined, "because no transition"],
+  [[OLDER, MAIN], undefined, "because the logs mix"],
+  [
+    [OLDER, lsnFailure(1).replace("[ category", "[ rId = 1 choice = [ status = [ category")],
+    undefined,
+    "because the logs mix",
+  ],
+])("the lines %j show the protocol %s", (lines, protocol, text) => {
+  const cluster = buildCluster(parseScript([...STARTED, ...on(0, ...lines)]));
+  expect(chooseProtocol(cluster)).toBe(protocol);
+  expect(buildTimeline(cluster)[0]?.text).toContain(text);
+});
+
+const [FAILURES, LSNS] = [fsm("FAIL_FOL_LSN_RSPN", "UNKNOWN"), fsm("FOL_LSN_RSPN", "UNKNOWN")];
+const CANCELED = lsnFailure(2, "E_CANCELED");
+
+test.each([
+  [[lsnFailure(1), CANCELED, FAILURES], ["1,refused 2,failed"]],
+  [[lsnResponse(1), CANCELED, FAILURES, LSNS], ["1,answered 2,failed"]],
+  [[lsnResponse(2), lsnResponse(1), LSNS], ["2,answered 1,answered"]],
+  [[lsnFailure(1, "E_TIMEOUT"), CANCELED, FAILURES], []],
+  [
+    [lsnFailure(1), CANCELED, lsnFailure(1), lsnFailure(2), FAILURES, FAILURES],
+    ["1,refused 2,failed", "1,refused 2,refused"],
+  ],
+  [[lsnFailure(1), CANCELED, LSNS], [""]],
+  [[FAILURES], [""]],
+])("the older protocol handles %j in the batches %j", (lines, batches) => {
+  const events = eventsForProtocol(buildCluster(parseScript([...STARTED, ...on(0, ...lines)])), "0.95");
+  const outcomes = events.flatMap(({ args }) => (args?.["outcomes"] as LsnBatch | undefined) ?? []);
+  expect(outcomes.map((batch) => [...batch].join(" "))).toEqual(batches);
 });

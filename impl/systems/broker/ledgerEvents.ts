@@ -2,6 +2,8 @@ import type { LogEvent, RunEvent } from "tla-conformance";
 import type { Cluster, Incarnation, TimedLine } from "./cluster.ts";
 import { markLateConnections } from "./lateConnections.ts";
 import type { Advisory, Lsn, LogEntry } from "./logEntry.ts";
+import { findLsnBatches, isLsnResponseTransition, type LsnBatch } from "./lsnBatches.ts";
+import type { Protocol } from "./protocolVersion.ts";
 import {
   at,
   terminationSteps,
@@ -29,7 +31,7 @@ type LocatedStep = PartialStep & { readonly source: TimedLine };
 type Message = Extract<LogEntry, { kind: "message" }>;
 
 /** Converts the cluster state entries in the brokers' logs to events of `spec/ledger`. */
-export const ledgerEvents = (cluster: Cluster): readonly RunEvent[] => {
+export const ledgerEvents = (cluster: Cluster, protocol: Protocol): readonly RunEvent[] => {
   const lines = cluster.brokers.flatMap(({ incarnations }) =>
     incarnations.flatMap((incarnation) => incarnation.lines),
   );
@@ -37,6 +39,7 @@ export const ledgerEvents = (cluster: Cluster): readonly RunEvent[] => {
   // Apps are included only if a queue's apps change, because TLC would otherwise enumerate all sets of apps.
   const hasQueueUpdates = advisories.some(({ type }) => type === "queueUpdateAdvisory");
   const constants = {
+    Protocol: protocol,
     App: new Set(
       hasQueueUpdates ? advisories.flatMap(({ queues }) => queues.flatMap(({ apps }) => apps)) : [],
     ),
@@ -53,7 +56,7 @@ export const ledgerEvents = (cluster: Cluster): readonly RunEvent[] => {
     const ownLines = monotonicLines(markUnwrittenRecords(dropRedundantQuorums(incarnation, 0)));
     const steps = insertStatusSteps(
       i,
-      toSteps(i, ownLines, nobody),
+      toSteps(i, ownLines, nobody, protocol === "0.95" ? findLsnBatches(ownLines) : undefined),
       { ...incarnation, lines: ownLines },
       primaries,
     );
@@ -61,8 +64,16 @@ export const ledgerEvents = (cluster: Cluster): readonly RunEvent[] => {
   });
 };
 
-const toSteps = (i: number, lines: readonly TimedLine[], nobody: number): readonly Step[] => {
+/** `batches` is undefined if the protocol handles LSN responses one by one. */
+const toSteps = (
+  i: number,
+  lines: readonly TimedLine[],
+  nobody: number,
+  batches: ReadonlyMap<TimedLine, LsnBatch> | undefined,
+): readonly Step[] => {
   const steps: LocatedStep[] = [];
+  /** Steps without effects that are logged in the middle of another step, and follow it. */
+  const deferred: LocatedStep[] = [];
   let message: Message | undefined;
   let log: Lsn | undefined;
   let rolloverLine: TimedLine | undefined;
@@ -76,7 +87,12 @@ const toSteps = (i: number, lines: readonly TimedLine[], nobody: number): readon
       continue;
     }
     const context = { message, log, last: steps.at(-1), nobody };
-    const step = toStep(i, entry, context);
+    const { step, passiveStep } =
+      batches !== undefined && isLsnResponseTransition(entry)
+        ? lsnBatchSteps(i, entry, batches.get(line))
+        : { step: toStep(i, entry, context), passiveStep: undefined };
+    if (passiveStep !== undefined) deferred.push({ ...passiveStep, source: line });
+    if (step !== undefined) steps.push(...deferred.splice(0));
     // The rollover precedes the step that writes to the new file: either the previous step or the one this
     // line starts.
     if (rolloverLine !== undefined && steps.length > 0) {
@@ -92,7 +108,22 @@ const toSteps = (i: number, lines: readonly TimedLine[], nobody: number): readon
     }
     if (entry.kind === "fsm") message = undefined;
   }
-  return steps;
+  return [...steps, ...deferred];
+};
+
+/**
+ * A batch has effects only if it brings LSNs to a leader that collects them. Any other batch must not take the effects
+ * of the step that has completed it, such as the new primaries after a disconnect.
+ */
+const lsnBatchSteps = (
+  i: number,
+  { event, from, to }: Extract<LogEntry, { kind: "fsm" }>,
+  outcomes: LsnBatch | undefined,
+): { readonly step?: PartialStep; readonly passiveStep?: PartialStep } => {
+  if (outcomes === undefined) return {};
+  return event === "FOL_LSN_RSPN" && from === "LDR_HEALING_STG1"
+    ? { step: createStep(i, "ApplyLsnBatch", { outcomes }, { fsm: to }) }
+    : { passiveStep: createStep(i, "ApplyLsnBatch", { outcomes }) };
 };
 
 /**

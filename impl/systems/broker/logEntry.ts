@@ -102,7 +102,15 @@ export type LogEntry =
   /** A transition of the cluster state machine. */
   | { readonly kind: "fsm"; readonly event: string; readonly from: string; readonly to: string }
   /** The message that the state machine handles next, or the failure of its own request to get a response. */
-  | { readonly kind: "message"; readonly from: number; readonly isResponse: boolean }
+  | {
+      readonly kind: "message";
+      readonly from: number;
+      readonly isResponse: boolean;
+      /** How an LSN request of this node ended. */
+      readonly lsnOutcome?: LsnOutcome;
+      /** Only a broker that handles LSN responses one by one logs the request's id with a failure. */
+      readonly hasRequestId?: boolean;
+    }
   /** Entries about the ledger. */
   | { readonly kind: "latestLsn"; readonly lsn: Lsn }
   | { readonly kind: "advisoryBroadcast"; readonly advisory: Advisory }
@@ -123,6 +131,9 @@ export type LogEntry =
   /** The record in the previous line was rejected, had no effect or could not be acknowledged. */
   | { readonly kind: "recordNotApplied" }
   | { readonly kind: "advisoryCommitted"; readonly advisory: Advisory };
+
+/** A request has "failed" if it could not be sent, was canceled or timed out. */
+export type LsnOutcome = "answered" | "refused" | "failed";
 
 export type Role = "FOLLOWER" | "CANDIDATE" | "LEADER" | "DORMANT";
 
@@ -300,6 +311,20 @@ const PATTERNS: readonly (readonly [pattern: RegExp, parse: (groups: Groups, tex
   [
     /^Cluster FSM on Event '(?<event>\w+)', transition: State '(?<from>\w+)' =>\s+State '(?<to>\w+)'/,
     ({ event = "", from = "", to = "" }) => ({ kind: "fsm", event, from, to }),
+  ],
+  [
+    /: Received failed follower LSN response (?<requestId>\[ rId )?.*?category = (?<category>\w+).*from \[.*?, (?<by>\d+)\]/,
+    ({ by, category, requestId }) => ({
+      kind: "message",
+      from: parseNumber(by),
+      isResponse: category === "E_REFUSED",
+      lsnOutcome: category === "E_REFUSED" ? "refused" : "failed",
+      hasRequestId: requestId !== undefined,
+    }),
+  ],
+  [
+    /: Received follower LSN response.*from (?:node )?\[.*?, (?<by>\d+)\]/,
+    ({ by }) => ({ kind: "message", from: parseNumber(by), isResponse: true, lsnOutcome: "answered" }),
   ],
   [
     /: Received (?:failed )?(?:[Ff]ollower|[Rr]egistration|cluster) .*?(?:category = (?<category>\w+).*)?from (?:node )?\[.*?, (?<by>\d+)\](?:.*, rc = (?<code>\w+))?/,

@@ -4,7 +4,8 @@ import type { SystemConfig } from "tla-conformance";
 import { electionEvents } from "./electionEvents.ts";
 import { ledgerEvents } from "./ledgerEvents.ts";
 import { parseLogLine, type BrokerLine } from "./logLine.ts";
-import { buildCluster, canValidateState } from "./cluster.ts";
+import { buildCluster, unloggedNodeIds } from "./cluster.ts";
+import { chooseProtocol } from "./protocolVersion.ts";
 import { buildTimeline } from "./timeline.ts";
 
 const commonConfig = {
@@ -73,12 +74,10 @@ const clusterStateConfig = {
   },
   fromRun: ((lines) => {
     const cluster = buildCluster(lines as readonly BrokerLine[]);
-    if (!canValidateState(cluster)) return { events: [], timeline: [] };
-    // The timeline belongs to the election's report, but skipped warnings also qualify this verdict.
-    return {
-      events: ledgerEvents(cluster),
-      ...(cluster.unknownWarnings.length > 0 && { timeline: buildTimeline(cluster) }),
-    };
+    const protocol = chooseProtocol(cluster);
+    // Every log is needed, because no broker logs what another has written.
+    const canValidate = protocol !== undefined && unloggedNodeIds(cluster).size === 0;
+    return { events: canValidate ? ledgerEvents(cluster, protocol) : [], timeline: buildTimeline(cluster) };
   }) satisfies SystemConfig["fromRun"],
   lateEvents: true,
   silent: ["ApplyRegistrationResponse", "ApplyLsnResponse"],
@@ -119,6 +118,8 @@ const notLogged = (variables: readonly string[]) => [
       "DropsRecord.j",
       "FailsToAcknowledge.i",
       "FailsToAcknowledge.j",
+      "ApplyLsnBatch.i",
+      "ApplyLsnBatch.outcomes",
     ],
     reason: "A run often has a single leader, partition or faulty connection.",
   },
@@ -149,7 +150,10 @@ export default {
       spec: "spec/ledger/BlazingMQLedger.tla",
       cfg: "spec/ledger/logs.cfg",
       models: {},
-      acknowledge: notLogged(["committed", "connected", "left", "links", "messages", "older", "vote"]),
+      acknowledge: [
+        ...notLogged(["committed", "connected", "left", "links", "messages", "older", "vote"]),
+        { code: "VAC003", about: ["ApplyLsnBatch"], reason: "Only the older protocol has this step." },
+      ],
       ...clusterStateConfig,
     },
   ],

@@ -8,6 +8,7 @@ import {
   type TimedLine,
 } from "./cluster.ts";
 import type { LogEntry } from "./logEntry.ts";
+import { findProtocols, PROTOCOL_NAMES } from "./protocolVersion.ts";
 import { describeUnknownWarnings } from "./unknownWarnings.ts";
 
 /** A period during which a broker was leader, on its own clock. */
@@ -73,7 +74,13 @@ const describeCluster = (cluster: Cluster): TimelineEntry => {
   const [first, last] = [Math.min(...times), Math.max(...times)];
   const unlogged = [...unloggedNodeIds(cluster)].flatMap((id) => nodes.get(id) ?? []);
   const missing = unlogged.filter((name) => !truncated.includes(name));
+  const evidence = findProtocols(cluster);
+  const protocols = formatList([...evidence.keys()].map((protocol) => PROTOCOL_NAMES[protocol]));
+  const isUndecided = evidence.size === 0 && !isLegacy(cluster);
+  const isMixed = evidence.size > 1;
   const reasons = [
+    ...(isUndecided ? ["no transition in the logs shows the version of the protocol"] : []),
+    ...(isMixed ? [`the logs mix ${protocols}`] : []),
     ...(isLegacy(cluster)
       ? ["the cluster runs in legacy mode (set isFSMWorkflow and isCSLModeEnabled to true in clusters.json)"]
       : []),
@@ -81,8 +88,10 @@ const describeCluster = (cluster: Cluster): TimelineEntry => {
     ...(truncated.length === 0 ? [] : [`the log of ${formatList(truncated)} begins late or ends early`]),
   ];
   return {
-    text: `${nodes.size} brokers, ${new Date(first).toISOString().slice(0, 10)} ${formatTime(first)} to ${formatTime(last)} UTC${reasons.length === 0 ? "" : `; only elections are checked, because ${formatList(reasons)}`}`,
-    at: [],
+    text: `${nodes.size} brokers, ${new Date(first).toISOString().slice(0, 10)} ${formatTime(first)} to ${formatTime(last)} UTC; ${reasons.length === 0 ? `the state is checked against ${protocols}` : `only elections are checked, because ${formatList(reasons)}`}`,
+    at: [...evidence.values()].map(toLocation),
+    // Unless the cluster is being upgraded, one of these transitions may be a bug.
+    ...(isMixed && { isWrong: true }),
   };
 };
 

@@ -121,7 +121,7 @@ describe("readRunLogs", () => {
     expect(await read([file], { fromRun: () => [] })).toMatchObject({ problems: [{ code: "CFG074" }] });
     expect(await read([file], { fromRun: () => ({ events: [], story: [] }) })).toEqual({
       ok: true,
-      value: { traces: [] },
+      value: { traces: [], story: [] },
     });
   });
 });

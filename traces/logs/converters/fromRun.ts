@@ -59,7 +59,7 @@ export const readRunLogs = async (
   const skipProblems = extractor.count(events.map(normalizeEvent));
   if (skipProblems.length > 0) return failure(...skipProblems);
   // A timeline without events means that `fromRun` recognized the logs but found nothing to validate.
-  if (events.length === 0 && timeline !== undefined) return success({ traces: [] });
+  if (events.length === 0 && timeline !== undefined) return success({ traces: [], story: timeline });
   if (events.length === 0)
     return failure({
       code: "CFG074",

@@ -481,3 +481,25 @@ dependencies { implementation(project(":api")); testImplementation("junit:junit:
     },
   );
 });
+
+test("init writes a cfg whose constants are open", { tags: "nightly", timeout: TIMEOUT_MS }, () => {
+  const spec = DOOR.replace(
+    "VARIABLE open\nInit ==",
+    "CONSTANTS Key, Fits(_)\nVARIABLE open\nNone == CHOOSE k : k \\notin Key\nOne == CHOOSE k : k = 1\nAll(k) == TRUE\nInit == Fits(None) /\\ None \\notin Key /\\",
+  );
+  const directory = createProject("no-cfg", { "door.tla": spec });
+  const cfgFile = path.join(directory, "door.cfg");
+  expect(runSuccessfully(`${CLI} init --language python`, directory)).toMatch(
+    /wrote {2}door.cfg[^]*values to Key/,
+  );
+  const cfg = readFileSync(cfgFile, "utf8");
+  expect(cfg).toContain("\\* CONSTANT One = ?");
+  expect(shell(`${CLI} model`, directory).text).toContain("CFG033");
+  writeFileSync(
+    cfgFile,
+    cfg
+      .replace("\\* CONSTANT Key = ?", "CONSTANT Key = {k}")
+      .replace("\\* CONSTANT Fits <- ?", "CONSTANT Fits <- All"),
+  );
+  expect(runSuccessfully(`${CLI} init --language python`, directory)).toMatch(/wrote .*door.graph.json/);
+});

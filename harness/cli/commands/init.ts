@@ -44,6 +44,7 @@ import { isQuintFile } from "../../quint/origin.ts";
 import { parseQuintOptions, requireQuintSpec } from "../session/quintOptions.ts";
 import { chooseQuintModel, describeQuintChoices, openWithMainModule } from "../init/quintChoices.ts";
 import { chooseSpec, describeOtherCfgs, type SpecChoice } from "../init/chooseSpec.ts";
+import { describeNewCfg, renderCfg, writeDraftCfg } from "../init/newCfg.ts";
 import { findDriverObstacle } from "../init/driverObstacle.ts";
 import { toRelativePath, type InitOptions, type SpecPaths } from "../init/initCommand.ts";
 
@@ -67,6 +68,7 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
   // `--language` asks for a driver, whereas checking a log needs none.
   if (options.language !== undefined && options.log === undefined) failOn(findObstacle(choice));
   const session = await openSession("init", options, context);
+  const newCfgs = await writeNewCfg(choice, session);
   const { spec, specFiles } = await openChosenSpec(choice, session);
   const obstacle = findObstacle(specFiles);
   // The choices go into the config file, and an existing one is kept.
@@ -82,6 +84,7 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
     cfgFile: toRelativePath(specFiles.cfgFile),
     libraries: specFiles.libraries.map((library) => toRelativePath(library)),
     otherModels: choice.otherModels,
+    hasOpenConstants: newCfgs.length > 0 && spec.model.constants.length > 0,
     ...choices,
     language,
     scaffold,
@@ -104,9 +107,17 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
     config === null ? [specFiles] : selectProjects({}),
   );
   const editorSteps = options.vscode === true ? tools.advice : [EDITOR_STEP];
-  const next = ["", "Next:", ...installSteps, ...logSteps(proposal), ...nextSteps, ...editorSteps];
+  const next = [
+    "",
+    "Next:",
+    ...installSteps,
+    ...newCfgs.map((file) => describeNewCfg(file, spec.model)),
+    ...logSteps(proposal),
+    ...nextSteps,
+    ...editorSteps,
+  ];
   return toInitResult(
-    { written: [...written, ...tools.written], kept: [...kept, ...tools.kept] },
+    { written: [...newCfgs, ...written, ...tools.written], kept: [...kept, ...tools.kept] },
     [...spec.modules.warnings, ...warnings, ...describeObstacle(obstacle)],
     [...proposalLines(proposal, config), ...next],
     proposal,
@@ -145,6 +156,18 @@ const chooseFiles = async (
   };
 };
 
+/** Writes the cfg if the spec has none, and returns the written files. A spec that cannot be loaded gets none. */
+const writeNewCfg = async (choice: SpecChoice & SpecPaths, session: Session): Promise<readonly string[]> => {
+  const { newCfgBehaviour: behaviour, cfgFile } = choice;
+  if (behaviour === undefined) return [];
+  const { spec } = await openChosenSpec(
+    { ...choice, cfgFile: await writeDraftCfg(behaviour, session.runDir) },
+    session,
+  );
+  failOn(await writeText(cfgFile, renderCfg(behaviour, spec.model), false));
+  return [cfgFile];
+};
+
 /** Adds libraries only if the spec needs them, because they may have copies of modules that come with TLC. */
 const openChosenSpec = async (
   { specFile, cfgFile, quint, libraries, importDirectories = [] }: SpecChoice & SpecPaths,
@@ -173,7 +196,7 @@ const writeProject = async (
   if (scaffold.program !== undefined) {
     const file = graphFile(spec, scaffold.program);
     if (existsSync(file)) kept.push(file);
-    else {
+    else if (project.hasOpenConstants !== true) {
       warnings.push(...(await writeSmallGraph(file, project, session)));
       if (warnings.length === 0) written.push(file);
     }
@@ -271,11 +294,16 @@ const writeMissingFiles = async (files: readonly NewFile[]) => {
 };
 
 const formatNextSteps = (
-  { spec, cfgFile, scaffold }: NewProject,
+  { spec, cfgFile, scaffold, hasOpenConstants }: NewProject,
   existing: Project | null,
 ): readonly string[] => {
   const { program, nextSteps = [] } = scaffold;
   if (program === undefined) return nextSteps;
+  const graph = graphFile(spec, program);
+  const graphSteps =
+    hasOpenConstants === true
+      ? [`  npx tla-conformance graph --out ${graph}    # once ${cfgFile} has small constants`]
+      : formatSmallModelSteps(cfgFile, graph);
   return [
     ...(existing?.driver === null
       ? [
@@ -283,7 +311,7 @@ const formatNextSteps = (
           "    If the workflow does not run the driver's test, delete the workflow and run init again.",
         ]
       : []),
-    ...(existsSync(graphFile(spec, program)) ? [] : formatSmallModelSteps(cfgFile, graphFile(spec, program))),
+    ...(existsSync(graph) ? [] : graphSteps),
     ...(program.hints ?? []).map((line) => `  ${line}`),
     `  ${program.testCommand}    # fails at first, and reports what is missing`,
     `  Implement the driver in ${program.driverFile} until the test passes.`,

@@ -60,13 +60,10 @@ test.each<[string, Files, InitOptions?]>([
   ["--spec MC.tla --cfg MC.cfg\n", { ...PAIR, "MC.tla": MC, "MC.cfg": CFG }],
   ["--spec MC.tla --cfg MC.cfg", { ...TANK, "MC.tla": MC, "MC.cfg": CFG }, { spec: "Tank.tla" }],
   ["--spec a.qnt\n", { "a.qnt": "", "b.qnt": "" }],
+  ["--spec Pump.tla\n", { ...TANK, "Pump.tla": SPEC }],
   [
-    "Create Tank.cfg (for example with the line INIT Init NEXT Next)",
-    { ...TANK, "A.tla": "", "B.tla": "VARIABLE y" },
-  ],
-  [
-    "TSpec, and CONSTANTS with values for M, N",
-    { "T.tla": `CONSTANTS M, \\* a\n N\n${SPEC}\nTSpec == Init` },
+    "Spec, and CONSTANTS with values for M, N",
+    { "T.tla": "CONSTANTS M, \\* a\n N\nVARIABLE x\nASpec == 1\nBSpec == 2" },
   ],
   ["Pass the module", { "a.qnt": "", "a.cfg": CFG }, { cfg: "a.cfg" }],
   ["Add a TLA+ module", { "setup.cfg": "" }],
@@ -95,4 +92,17 @@ test.each<[Files, string[]]>([
   expect(await choose({ ...files, "models/MC.tla": MC, "models/MC.cfg": CFG })).toMatchObject({
     value: { importDirectories: directories.map((directory) => path.resolve(directory)) },
   });
+});
+
+test.each<[string, string, Files, InitOptions?]>([
+  ["Tank.cfg", "INIT Init NEXT Next", { ...TANK, "A.tla": "", "B.tla": "VARIABLE y" }],
+  ["s/T.cfg", "SPECIFICATION Spec", { "s/T.tla": `${SPEC}\nSpec == 1\nFairSpec == 2` }],
+  ["T.cfg", "INIT Init NEXT Next", { "T.tla": `${SPEC}\nBuggySpec == 1` }],
+  ["T.cfg", "INIT TInit NEXT TNext", { "T.tla": "VARIABLE x\nTInit == 1\nTNext == 2" }],
+  ["Pump.cfg", "INIT Init NEXT Next", { ...PAIR, "Pump.tla": SPEC }, { spec: "Pump.tla" }],
+  ["T.cfg", "INIT Init NEXT Next", { "../other/T.tla": SPEC }, { spec: "../other/T.tla" }],
+  ["T.cfg", "INIT Init NEXT Next", { "vendor/T.tla": SPEC }],
+  ["T.cfg", "INIT Init NEXT Next", { "upstream/s/T.tla": SPEC, "upstream/.git": "" }],
+])("init plans the new cfg %s with %s (%#)", async (cfgFile, newCfgBehaviour, files, options) => {
+  expect(await choose(files, options)).toMatchObject({ value: { cfgFile, newCfgBehaviour } });
 });

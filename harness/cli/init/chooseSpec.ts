@@ -31,6 +31,8 @@ export interface ModelFiles {
 export interface SpecChoice extends ModelFiles {
   /** The other directories that have modules which the spec imports. */
   readonly importDirectories?: readonly string[];
+  /** If the cfg does not exist yet, its line that names the behaviour. */
+  readonly newCfgBehaviour?: string;
   /** The other cfgs of this spec. */
   readonly otherModels?: readonly ModelFiles[];
   /** The cfgs of other specs, and those that cannot be listed in `models`. */
@@ -47,8 +49,7 @@ export const chooseSpec = async (options: InitOptions): Promise<SpecChoice> => {
   }
   const { modules, models } = search(options);
   const choice = chooseBoth(models, USUAL_DEPTH, options) ?? chooseBoth(models, MAX_DEPTH, options);
-  if (choice !== undefined) return choice;
-  throw missingCfgError(modules);
+  return choice ?? chooseWithoutCfg(modules, options);
 };
 
 /** Deeper specs are often test data, so they count only if there is no other. */
@@ -109,7 +110,7 @@ const chooseCfg = (spec: string, options: InitOptions): SpecChoice => {
     options,
   );
   if (choice !== undefined) return choice;
-  if (related.length === 0) throw missingCfgError([module]);
+  if (related.length === 0) return chooseWithoutCfg([module], options);
   throw choiceError(
     `${spec} has no cfg, but a module with the same variables has`,
     related.map(toFiles),
@@ -163,12 +164,16 @@ const withoutHelpers = (modules: readonly ModuleOutline[]): readonly ModuleOutli
   return prefer(prefer(withVariables, isOwnSpec), (module) => suggestBehaviour(module) !== undefined);
 };
 
-/** Returns the line of a cfg that names the behaviour, if the module uses the usual names. */
+/** Returns the line of a cfg that names the behaviour: the usual names, or else the only ones that end like them. */
 const suggestBehaviour = ({ definitions }: ModuleOutline): string | undefined => {
-  const [spec, init, next] = ["Spec", "Init", "Next"].map((usual) =>
-    definitions.has(usual) ? usual : [...definitions].find((name) => name.endsWith(usual)),
-  );
-  return spec === undefined ? init && next && `INIT ${init} NEXT ${next}` : `SPECIFICATION ${spec}`;
+  const suggest = (matches: (name: string, usual: string) => boolean): string | undefined => {
+    const [spec, init, next] = ["Spec", "Init", "Next"].map((usual) => {
+      const [name, other] = [...definitions].filter((candidate) => matches(candidate, usual));
+      return other === undefined ? name : undefined;
+    });
+    return spec === undefined ? init && next && `INIT ${init} NEXT ${next}` : `SPECIFICATION ${spec}`;
+  };
+  return suggest((name, usual) => name === usual) ?? suggest((name, usual) => name.endsWith(usual));
 };
 
 type Model = Pick<FoundModel, "module" | "cfgFile">;
@@ -214,27 +219,49 @@ const requireAtMostOne = (choices: readonly SpecChoice[], options: InitOptions):
   throw choiceError(message, choices, options);
 };
 
-const choiceError = (message: string, choices: readonly ModelFiles[], options: InitOptions) => {
+const choiceError = (message: string, choices: readonly SpecChoice[], options: InitOptions) => {
   const given = { quint: parseQuintOptions(options), libraries: parseLibraries(options) ?? [] };
   const commands = choices.map((files) => initCommand({ ...files, ...given }, options));
   return usageError("USE040", message, formatChoices(commands.length > 1 ? "Choose one" : "Run", commands));
 };
 
-const missingCfgError = (modules: readonly ModuleOutline[]) => {
+const chooseWithoutCfg = (modules: readonly ModuleOutline[], options: InitOptions): SpecChoice => {
   const specs = withoutHelpers(modules);
+  const choices = specs.flatMap((module) => {
+    const [newCfgBehaviour, cfgFile] = [suggestBehaviour(module), newCfgFile(module)];
+    return newCfgBehaviour === undefined || existsSync(cfgFile)
+      ? []
+      : { ...toChoice({ module, cfgFile }, []), newCfgBehaviour };
+  });
+  const choice = requireAtMostOne(choices, options);
+  if (choice !== undefined) return choice;
+  throw missingCfgError(specs);
+};
+
+/** A new cfg is next to its module, unless the module is vendored or in another checkout. */
+const newCfgFile = (module: ModuleOutline): string => {
+  const directories = toRelativePath(module.file).split("/").slice(0, -1);
+  const isForeign =
+    !isInside(process.cwd(), module.file) ||
+    isCopy(module) ||
+    directories.some((_, index) => existsSync(path.join(...directories.slice(0, index + 1), ".git")));
+  return siblingCfg(isForeign ? path.resolve(path.basename(module.file)) : module.file);
+};
+
+const missingCfgError = (specs: readonly ModuleOutline[]) => {
   const [first] = specs;
   if (first === undefined) {
     const advice =
       "Add a TLA+ module and its cfg file, or a Quint file, to this directory, or pass them with --spec and --cfg.";
     return usageError("USE040", "no spec found in this directory", advice);
   }
-  const { file, constants } = first;
+  const { constants } = first;
   const behaviour = suggestBehaviour(first) ?? "SPECIFICATION Spec";
   const values = constants.length === 0 ? "" : `, and CONSTANTS with values for ${joinNames(constants)}`;
   return usageError(
     "USE040",
-    `found no cfg file for ${joinNames(specs.map((spec) => toRelativePath(spec.file)))}`,
-    `Create ${specs.length > 1 ? "one, such as " : ""}${toRelativePath(siblingCfg(file))} (for example with the line ${behaviour}${values}), or choose other files with --spec and --cfg.`,
+    `found no cfg file for ${joinNames(specs.map((spec) => toRelativePath(spec.file)))}${suggestBehaviour(first) === undefined ? ", and cannot tell which definitions are the behaviour" : ""}`,
+    `Create ${specs.length > 1 ? "one, such as " : ""}${toRelativePath(newCfgFile(first))} (for example with the line ${behaviour}${values}), or choose other files with --spec and --cfg.`,
   );
 };
 

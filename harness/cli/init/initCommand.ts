@@ -23,14 +23,14 @@ export const toRelativePath = (file: string, directory = "."): string =>
 
 /** Returns the shell command that sets up a spec in a directory. */
 export const initCommand = (
-  files: SpecPaths,
+  files: SpecPaths & { readonly newCfgBehaviour?: string },
   { language, log, agents, vscode }: InitOptions,
   directory = ".",
 ): string => {
   const relativePath = (file: string): string => toRelativePath(file, directory);
   const command = quoteCommand([
     ...["npx", "tla-conformance", "init", "--spec", relativePath(files.specFile)],
-    ...flagWords(modelFlags(files, relativePath)),
+    ...(files.newCfgBehaviour === undefined ? flagWords(modelFlags(files, relativePath)) : []),
     ...files.libraries.flatMap((library) => ["--library", relativePath(library)]),
     ...(language === undefined ? [] : ["--language", language]),
     ...(log === undefined ? [] : ["--log", relativePath(log)]),

@@ -34,6 +34,8 @@ export interface NewProject extends QuintChoices {
   readonly specFile: string;
   readonly cfgFile: string;
   readonly libraries: readonly string[];
+  /** Set if the cfg is new, and TLC cannot run until the user has completed it. */
+  readonly hasOpenConstants?: boolean;
   /** The other cfgs of the spec. */
   readonly otherModels?: readonly ModelFiles[] | undefined;
   readonly language: Language;

@@ -7,7 +7,8 @@ import type { TlcJob, TlcSession } from "../../tlc/job.ts";
 import { runTlc, type TlcRun } from "../../tlc/run.ts";
 import { withoutChecksums, writeModules } from "../load/modules.ts";
 import { mapToUserFiles } from "../load/loadModel.ts";
-import { locationKey, type Definition } from "../syntax/expression.ts";
+import { locationKey } from "../syntax/expression.ts";
+import { findUnboundedChoices } from "../syntax/unboundedChoices.ts";
 import { isStandardModule } from "../syntax/specModel.ts";
 import { CODE, findLocation, type SourceRange } from "../../tlc/messages.ts";
 import type { Problem } from "../../../traces/problem.ts";
@@ -90,20 +91,9 @@ export const toEvaluationError = (
 
 /** TLC advises rewriting a definition such as `None == CHOOSE v : v \notin S`, although the cfg can replace it. */
 const modelValueAdvice = (location: SourceRange, model: LoadedSpec["model"]): string | undefined => {
-  const isFailedChoice = ({ parameters, level, body }: Definition): boolean =>
-    parameters.length === 0 &&
-    level === 0 &&
-    body.kind === "apply" &&
-    body.operator.name === "$UnboundedChoose" &&
-    locationKey(body.at) === locationKey(location);
-  const definition = (model.visibleByModule.get(location.module) ?? [])
-    .flatMap((uid) => model.definitions.get(uid) ?? [])
-    .find(isFailedChoice);
-  if (definition === undefined) return undefined;
-  const { name, uid } = definition;
-  const isInRoot = (model.exported.get(name) ?? model.local.get(name))?.uid === uid;
-  const scope = isInRoot ? "" : `[${location.module}]`;
-  return `TLC cannot choose without a set. To make ${name} a model value, add this line to the cfg: CONSTANT ${name} = ${scope}${name}`;
+  const choice = findUnboundedChoices(model).find(({ at }) => locationKey(at) === locationKey(location));
+  if (choice === undefined) return undefined;
+  return `TLC cannot choose without a set. To make ${choice.name} a model value, add this line to the cfg: CONSTANT ${choice.assignment}`;
 };
 
 /** An evaluation error as Model.java reports it. */

@@ -1,0 +1,58 @@
+import path from "node:path";
+import type { SpecModel } from "../../spec/syntax/expression.ts";
+import { isStandardModule } from "../../spec/syntax/specModel.ts";
+import { findUnboundedChoices } from "../../spec/syntax/unboundedChoices.ts";
+import { joinNames } from "../../text.ts";
+import { failOn } from "../session/command.ts";
+import { writeText } from "../session/userFiles.ts";
+
+// Writes a cfg for a spec that has none. Only the user knows the values of the constants, so they stay open.
+
+/** Writes a cfg that has only the behaviour, with which the spec can be parsed. Returns its path. */
+export const writeDraftCfg = async (behaviour: string, runDir: string): Promise<string> => {
+  const file = path.join(runDir, "draft.cfg");
+  failOn(await writeText(file, `${behaviour}\n`, true));
+  return file;
+};
+
+export const renderCfg = (behaviour: string, model: SpecModel): string => {
+  const choices = findUnboundedChoices(model).filter(({ at }) => !isStandardModule(at.module));
+  const section = (comments: readonly string[], lines: readonly string[]): readonly string[] =>
+    lines.length === 0 ? [] : ["", ...comments.map((comment) => `\\* ${comment}`), ...lines];
+  return [
+    behaviour,
+    ...section(
+      [
+        "open: give each constant a value, such as 3 or {s1, s2}, and remove the \\* before it.",
+        "Name = Name makes it a model value. A constant that `constants` in the config file gives can stay open.",
+      ],
+      declaredConstants(model).map(({ name, arity }) => `\\* CONSTANT ${name} ${arity === 0 ? "=" : "<-"} ?`),
+    ),
+    ...section(
+      ["TLC cannot evaluate a CHOOSE without a set, so the cfg must give its value."],
+      choices.map(({ name, assignment, isFreshValue }) =>
+        isFreshValue ? `CONSTANT ${assignment}` : `\\* CONSTANT ${assignment.slice(0, -name.length)}?`,
+      ),
+    ),
+    ...section(
+      ["No invariant is checked until you list it."],
+      (model.theoremInvariants.length > 0 ? model.theoremInvariants : ["?"]).map(
+        (name) => `\\* INVARIANT ${name}`,
+      ),
+    ),
+    "",
+  ].join("\n");
+};
+
+/** SANY lists the constants in no particular order. */
+const declaredConstants = ({ constants }: SpecModel): SpecModel["constants"] =>
+  constants.toSorted(
+    ({ at: left }, { at: right }) =>
+      left.module.localeCompare(right.module, "en") || left.line - right.line || left.column - right.column,
+  );
+
+export const describeNewCfg = (cfgFile: string, model: SpecModel): string => {
+  const names = declaredConstants(model).map(({ name }) => name);
+  const values = names.length === 0 ? "" : `give values to ${joinNames(names)}, and `;
+  return `  Complete ${cfgFile}: ${values}list the invariants.`;
+};

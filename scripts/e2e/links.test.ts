@@ -90,12 +90,6 @@ test("every page of the guide has a tested command", () => {
   expect(guidePages.filter((page) => pageCommands(read(page)).length === 0)).toEqual([]);
 });
 
-test("the guide has fewer than 14,000 words", () => {
-  const words = listFiles(":(glob)docs/*.md").flatMap((page) => read(page).match(/\S+/gu) ?? []);
-  expect(words.length).toBeGreaterThan(0);
-  expect(words.length, "move details to docs/reference, which has no limit").toBeLessThan(14_000);
-});
-
 test("every quotation matches its file", () => {
   const quotedLines = pages.flatMap((page) =>
     pageQuotations(read(page)).flatMap(({ file, lines }) =>

@@ -1,0 +1,133 @@
+------------------------------ MODULE Amended ------------------------------
+(* ZooKeeper's system spec, amended where the servers differ from it.      *)
+(* Amended.cfg installs the overrides, and README.md lists the reasons.    *)
+EXTENDS ZkV3_7_0
+
+NoLimits == [none |-> 0]
+ManyEpochs == 30
+
+\* Without the name of the last action, different orders of the same steps lead to the same state.
+RecordNothing(pc) == recorder' = [recorder EXCEPT !.pc = <<"">>]
+
+Elements(sequence) == {sequence[n] : n \in DOMAIN sequence}
+Position(i, n) == [index |-> n, zxid |-> IF n = 0 THEN <<0, 0>> ELSE history[i][n].zxid]
+
+\* Groups of variables for UNCHANGED.
+roleVars == <<state, zabState, currentEpoch, acceptedEpoch, initialHistory>>
+tallyVars == <<receiveVotes, outOfElection, recvQueue>>
+otherVars == <<verifyVars, envVars, packetsSync>>
+nonElectionVars == <<serverVars, leaderVars, connectInfo, msgs, otherVars>>
+
+-----------------------------------------------------------------------------
+\* Elections
+
+\* A server sends its votes to itself too.
+Sent(j, i) ==
+  IF i # j THEN Elements(electionMsgs[j][i])
+  ELSE {note \in UNION {Elements(electionMsgs[j][s]) : s \in Server} : note.mstate = LOOKING}
+
+\* Puts a copy of a sent notification first, so notifications can be lost, repeated and reordered.
+Deliver(i, j, note) ==
+  /\ electionMsgs' = [electionMsgs EXCEPT ![j][i] = <<note>> \o @]
+  /\ UNCHANGED <<electionVars, nonElectionVars, recorder>>
+
+\* A server's own vote counts only when it has arrived.
+HasReceivedQuorum(i, source, votes, vote, round) ==
+  {s \in Server : VoteEqual(votes[s].vote, votes[s].round, vote, round)} \in Quorums
+
+\* The word of a leader in the same round is counted, but does not end the election by itself.
+KeepLooking(i) ==
+  /\ IsLooking(i) /\ ~waitNotmsg[i] /\ recvQueue[i] # << >>
+  /\ LET note == Head(recvQueue[i]) IN
+       /\ note.mstate = LEADING /\ note.mround = logicalClock[i]
+       /\ RvPut(i, note.msource, note.mvote, note.mround, LEADING)
+       /\ OoePut(i, note.msource, note.mvote, note.mround, LEADING)
+  /\ recvQueue' = [recvQueue EXCEPT ![i] = Tail(@)]
+  /\ UNCHANGED <<currentVote, logicalClock, waitNotmsg, electionMsgs, nonElectionVars, recorder>>
+
+\* The round is not stored on disk.
+ForgetRound(i) ==
+  /\ logicalClock' = [logicalClock EXCEPT ![i] = 0]
+  /\ UNCHANGED <<currentVote, tallyVars, waitNotmsg, electionMsgs, nonElectionVars, recorder>>
+
+-----------------------------------------------------------------------------
+\* Failures
+
+\* A server returns to the election alone. Its peers notice that later.
+Leave(i) ==
+  /\ ZabTimeoutInCluster({i})
+  /\ UNCHANGED <<acceptedEpoch, lastCommitted, lastSnapshot, initialHistory, learners, connecting,
+                 electing, ackldRecv, forwarding, tempMaxEpoch, otherVars, recorder>>
+
+\* A follower's new connection replaces its previous one to that server.
+Dial(j) ==
+  /\ IsFollower(j) /\ HasNoLeader(j)
+  /\ RemoveLearner(MyVote(j), j)
+  /\ Clean(MyVote(j), j)
+  /\ UNCHANGED <<serverVars, electionVars, leadingVoteSet, tempMaxEpoch, connectInfo, electionMsgs,
+                 otherVars, recorder>>
+
+\* A transaction that was not yet on disk: no leader counts this copy, and no commit depends on it.
+MayLose(i, n) ==
+  LET holders == {s \in Server : n <= Len(history[s]) /\ TxnEqual(history[s][n], history[i][n])} IN
+  /\ \A s \in holders \ {i} : i \notin history[s][n].ackSid
+  /\ (\E s \in holders : lastCommitted[s].index >= n) => holders \ {i} \in Quorums
+
+\* In an epoch without transactions, a server's last zxid can be <<epoch, 0>>.
+LastZxids(i) ==
+  {Position(i, n).zxid : n \in 0..Len(history[i])}
+    \cup {<<e, 0>> : e \in (LastProposed(i).zxid[1] + 1)..currentEpoch[i]}
+
+\* Before an election, a server finds that its data ends at zxid.
+Reload(i, zxid) ==
+  LET kept == IndexOfZxid(history[i], zxid)
+      Limit(position) == IF position.index > kept THEN Position(i, kept) ELSE position IN
+  /\ \A n \in (kept + 1)..Len(history[i]) : MayLose(i, n)
+  /\ history' = [history EXCEPT ![i] = TruncateLog(@, kept)]
+  /\ lastProcessed' = [lastProcessed EXCEPT ![i] = [index |-> kept, zxid |-> zxid]]
+  /\ lastCommitted' = [lastCommitted EXCEPT ![i] = Limit(@)]
+  /\ lastSnapshot' = [lastSnapshot EXCEPT ![i] = Limit(@)]
+  /\ UNCHANGED <<roleVars, electionVars, leaderVars, connectInfo, msgVars, otherVars, recorder>>
+
+Reloaded(i) == lastProcessed[i]
+
+-----------------------------------------------------------------------------
+\* Synchronization and broadcast
+
+\* The published spec, for servers without snapshots. The cfg does not override an instance's definitions,
+\* so an override can call the original.
+Published == INSTANCE ZkV3_7_0 WITH lastSnapshot <- [s \in Server |-> Position(s, 0)]
+
+\* Replaces only the cases that TLC cannot evaluate (findings/EmptyDiff.tla).
+EvaluableLastCommitted(i) ==
+  LET initial == Len(initialHistory[i]) IN
+  IF /\ IsFollower(i) /\ zabState[i] # BROADCAST
+     /\ packetsSync[i].committed = << >>
+     /\ lastCommitted[i].index <= initial
+  THEN Position(i, initial)
+  ELSE Published!LastCommitted(i)
+
+\* The spec's snapshots do not say which transactions a leader can still send, so SNAP is always allowed
+\* and never forced. A follower at <<epoch, 0>> has the transactions of the earlier epochs.
+SyncFromLogOrSnapshot(i, j, zxid, discard) ==
+  \/ Published!SyncFollower(i, j, zxid, discard)
+  \/ /\ zxid[2] = 0
+     /\ Published!SyncFollower(i, j, Position(i, IndexOfZxid(history[i], zxid)).zxid, discard)
+  \/ SendSyncMsgs(i, j, LastCommitted(i).zxid, LastCommitted(i).index, SNAP, discard)
+
+\* A leader proposes without knowing the state of its followers (see also findings/TwoOfThree.tla).
+\* The mapping takes this step only directly before LeaderProcessRequest, so commits still need a quorum.
+AcceptRequest(i) ==
+  /\ recorder' = [recorder EXCEPT !.pc = <<"AcceptRequest">>, !.nClientRequest = @ + 1]
+  /\ UNCHANGED <<electionVars, electionMsgs, nonElectionVars>>
+
+IsQuorumOrRequest(servers) == recorder.pc[1] = "AcceptRequest" \/ servers \in Quorums
+
+-----------------------------------------------------------------------------
+TraceNext ==
+  \/ Next
+  \/ \E i \in Server : KeepLooking(i) \/ ForgetRound(i) \/ Leave(i) \/ AcceptRequest(i)
+  \/ \E j \in Server : Dial(j)
+  \/ \E i \in Server : \E zxid \in LastZxids(i) : Reload(i, zxid)
+  \/ \E i, j \in Server : \E note \in Sent(j, i) : Deliver(i, j, note)
+=============================================================================

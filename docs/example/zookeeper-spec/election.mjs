@@ -1,0 +1,161 @@
+// Maps the lines of a leader election. One thread queues the notifications, and another handles them.
+import { atKey, withFields } from "tla-conformance";
+import { is, isRoleChange, refuse, sameZxid } from "./context.mjs";
+
+/** @typedef {import("./context.mjs").Rule} Rule */
+
+export const compose = {
+  // FLEHandleNotmsg sends the first vote.
+  Look: ["Reload", "Leave", "FLEHandleNotmsg"],
+  Restart: ["Reload", "ForgetRound", "Leave", "NodeCrash", "NodeStart", "FLEHandleNotmsg"],
+  Receive: ["Deliver", "FLEReceiveNotmsg"],
+};
+
+const candidate = ({ leader, zxid }) => ({ proposedLeader: leader, proposedZxid: zxid });
+const voteOf = (line) => ({ ...candidate(line), proposedEpoch: line.epoch });
+const isElectionStep = is("election", "compare", "oldRound", "notFollowing");
+const startsServing = ({ kind, packet }) => kind === "syncAck" || (kind === "read" && packet === "UPTODATE");
+const changesReply = (line) => isRoleChange(line) || startsServing(line);
+
+/** A step that takes a notification from the queue. Those of followers are taken without a line. */
+const take = (i, action, fields) => ({
+  action,
+  args: { i },
+  state: atKey(i, { state: "LOOKING" }),
+  silent: [
+    {
+      action: "FLEHandleNotmsg",
+      args: { i },
+      where: { TakesState: { i, sender: "FOLLOWING" } },
+      times: [0, 50],
+    },
+  ],
+  ...fields,
+});
+
+/** The zxid is unknown only if the server was killed before it voted. */
+const beginElection = (action, { i, next }) => {
+  const election = next(is("election"));
+  return { action, args: { i, zxid: election?.zxid }, uses: election ? [election] : [] };
+};
+
+/** @type {Rule} */
+function changeRole(line, context) {
+  const { i, previous, inThread, race } = context;
+  const { state } = line;
+  const isSeenEarly = (other) => other.kind === "notification" && other.state === state;
+  if (state === "LOOKING")
+    return {
+      ...beginElection("Look", context),
+      before: atKey(i, { IsLooking: false }),
+      ...race(previous(inThread) ?? line, line, isSeenEarly),
+    };
+  return take(i, "FLEWaitNewNotmsg | FLEHandleNotmsg", {
+    state: atKey(i, { state }),
+    ...race(previous(isElectionStep) ?? line, line, is("notification")),
+  });
+}
+
+/**
+ * Whether the election ended while this notification arrived. The server then logs LOOKING, although it
+ * no longer reads its queue.
+ * @param {import("./context.mjs").Context} context
+ */
+function overlapsDecision({ previous, next, inThread }) {
+  const before = previous((line) => inThread(line) || is("elected")(line) || isRoleChange(line));
+  const after = next((line) => isElectionStep(line) || line.kind === "elected");
+  return (before !== undefined && !inThread(before)) || after?.kind === "elected";
+}
+
+/**
+ * The line since which the server is starting to serve, if it is. The epoch in its replies changes at some
+ * point after that line, but in the spec at once.
+ * @param {import("./context.mjs").Context} context
+ */
+function startOfServing({ previous }, arrival) {
+  let start;
+  const boundary = previous((line) => {
+    if (startsServing(line)) start = line;
+    return isRoleChange(line) || (line.phase === "broadcast" && line.index < arrival.index);
+  });
+  return isRoleChange(boundary) && start?.index < arrival.index ? start : undefined;
+}
+
+/** @type {Record<string, Rule>} */
+export const rules = {
+  start: (_, context) => beginElection(context.previous(is("start")) ? "Restart" : "Look", context),
+
+  state(line, context) {
+    if (isRoleChange(line)) return changeRole(line, context);
+    const phase = line.phase === "broadcast" ? { zabState: "BROADCAST" } : {};
+    return { before: atKey(context.i, { state: line.state, ...phase }) };
+  },
+
+  election(line, { previous }) {
+    const { kind, state } = previous(is("start", "state", "election"));
+    return kind === "start" || state === "LOOKING"
+      ? null
+      : refuse(line, "an election without a change of state");
+  },
+
+  // The same vote goes to every server, and is repeated after a timeout.
+  vote(line, { i, previous }) {
+    const stateOf = (sent) => ({ state: "LOOKING", logicalClock: sent.round, currentVote: voteOf(sent) });
+    const last = previous(is("vote", "state", "compare"));
+    const isRepeated = last && JSON.stringify(stateOf(last)) === JSON.stringify(stateOf(line));
+    return isRepeated ? null : { before: atKey(i, stateOf(line)) };
+  },
+
+  notification(line, context) {
+    const { i, previous, next, inThread, nextInThread, race } = context;
+    const { peer: j, peerState, round, state } = line;
+    const note = { mtype: "NOTIFICATION", msource: j, mstate: peerState, mround: round, mvote: voteOf(line) };
+    const receive = { action: "Receive", args: { i, j, note } };
+    const before = state === "LOOKING" && overlapsDecision(context) ? undefined : atKey(i, { state });
+    const arrival = previous(inThread) ?? line;
+    const reply = nextInThread();
+    if (reply?.kind === "reply") {
+      if (reply.peer !== j) refuse(reply, `a reply to ${reply.peer} for a notification of ${j}`);
+      const after = atKey(i, { IsLooking: false, currentVote: withFields(candidate(reply)) });
+      const since = startOfServing(context, arrival) ?? arrival;
+      return { ...receive, before, state: after, ...race(since, reply, changesReply), uses: [reply] };
+    }
+    if (state === "LOOKING") return { ...receive, before };
+    // Without a reply, the role ended just after this line, and the notification was queued.
+    const change = next((other) => inThread(other) || isRoleChange(other));
+    if (peerState === "LOOKING" && change?.state === "LOOKING")
+      return { ...receive, until: next((other) => other.index > change.index) };
+    return { ...receive, before, ...race(arrival, line, isRoleChange) };
+  },
+
+  reply: (line, { previous, inThread }) =>
+    previous(inThread)?.kind === "notification" ? null : refuse(line, "a reply without a notification"),
+
+  compare(line, { i, previous, next, inThread, race }) {
+    const TakesVote = { i, leader: line.leader, zxid: line.zxid };
+    const count = next((other) => inThread(other) && !is("vote", "other")(other));
+    if (!count) return take(i, "FLEHandleNotmsg | FLEWaitNewNotmsg", { where: { TakesVote } });
+    if (count.kind !== "count") {
+      // A server that has a quorum puts a better vote back, while the other thread adds to the queue.
+      const resumes = next(is("count", "oldRound", "notFollowing", "state"));
+      const isPutBack = resumes && resumes.kind !== "state";
+      const interval = isPutBack ? race(line, next(inThread), is("notification")) : {};
+      return take(i, "FLEWaitNewNotmsg", { where: { TakesVote }, ...interval });
+    }
+    if (count.leader !== line.leader || !sameZxid(count, line)) refuse(count, "another vote was compared");
+    const TakesFrom = { i, j: count.peer, round: count.round };
+    return take(i, "FLEHandleNotmsg", { where: { TakesVote, TakesFrom }, uses: [count] });
+  },
+
+  count: (line, { previous }) =>
+    previous(is("compare", "count"))?.kind === "compare" ? null : refuse(line, "this vote was not compared"),
+
+  oldRound: ({ round }, { i }) => take(i, "FLEHandleNotmsg", { where: { TakesOldRound: { i, round } } }),
+
+  notFollowing: (_, { i }) =>
+    take(i, "FLEHandleNotmsg | KeepLooking", { where: { TakesState: { i, sender: "LEADING" } } }),
+
+  elected: (line, { i }) => ({
+    before: atKey(i, { state: line.state, currentVote: withFields(candidate(line)) }),
+  }),
+};

@@ -21,14 +21,30 @@ nonElectionVars == <<serverVars, leaderVars, connectInfo, msgs, otherVars>>
 -----------------------------------------------------------------------------
 \* Elections
 
+Outbox(i) == UNION {Elements(electionMsgs[i][s]) : s \in Server}
+Answer(i, round, vote) == [mtype |-> NOTIFICATION, msource |-> i, mstate |-> state[i], mround |-> round, mvote |-> vote]
+
 \* A server sends its votes to itself too.
-Sent(j, i) ==
-  IF i # j THEN Elements(electionMsgs[j][i])
-  ELSE {note \in UNION {Elements(electionMsgs[j][s]) : s \in Server} : note.mstate = LOOKING}
+Sent(j, i) == Elements(electionMsgs[j][i]) \cup {note \in Outbox(j) : i = j /\ note.mstate = LOOKING}
 
 \* Puts a copy of a sent notification first, so notifications can be lost, repeated and reordered.
+\* It also adds a server's reply to itself, which ReplyNotmsg would overwrite.
 Deliver(i, j, note) ==
-  /\ electionMsgs' = [electionMsgs EXCEPT ![j][i] = <<note>> \o @]
+  LET answersItself == i = j /\ ~IsLooking(i) /\ note.mstate = LOOKING
+      reply == IF answersItself THEN <<Answer(i, logicalClock[i], currentVote[i])>> ELSE << >> IN
+  /\ electionMsgs' = [electionMsgs EXCEPT ![j][i] = <<note>> \o @ \o reply]
+  /\ UNCHANGED <<electionVars, nonElectionVars, recorder>>
+
+RECURSIVE AsSequence(_)
+AsSequence(set) == IF set = {} THEN << >> ELSE LET x == CHOOSE x \in set : TRUE IN <<x>> \o AsSequence(set \ {x})
+
+\* Just after an election, a server can reply with its new state and its previous vote, which has round -1
+\* after a start. The spec has forgotten that vote, so the mapping compares its leader and zxid.
+ReplyWithOldVote(i, j, leader, zxid) ==
+  LET votes == [proposedLeader : {leader}, proposedZxid : {zxid}, proposedEpoch : 0..acceptedEpoch[i]]
+      notes == {Answer(i, round, vote) : round \in -1..logicalClock[i], vote \in votes} IN
+  /\ zabState[i] = DISCOVERY
+  /\ electionMsgs' = [electionMsgs EXCEPT ![i][j] = @ \o AsSequence(notes)]
   /\ UNCHANGED <<electionVars, nonElectionVars, recorder>>
 
 \* A server's own vote counts only when it has arrived.
@@ -130,4 +146,6 @@ TraceNext ==
   \/ \E j \in Server : Dial(j)
   \/ \E i \in Server : \E zxid \in LastZxids(i) : Reload(i, zxid)
   \/ \E i, j \in Server : \E note \in Sent(j, i) : Deliver(i, j, note)
+  \/ \E i, j, leader \in Server : \E zxid \in {note.mvote.proposedZxid : note \in Outbox(leader)} :
+       ReplyWithOldVote(i, j, leader, zxid)
 =============================================================================

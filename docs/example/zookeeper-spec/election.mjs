@@ -9,6 +9,7 @@ export const compose = {
   Look: ["Reload", "Leave", "FLEHandleNotmsg"],
   Restart: ["Reload", "ForgetRound", "Leave", "NodeCrash", "NodeStart", "FLEHandleNotmsg"],
   Receive: ["Deliver", "FLEReceiveNotmsg"],
+  ReceiveWithOldVote: ["Deliver", "FLEReceiveNotmsg", "ReplyWithOldVote"],
 };
 
 const candidate = ({ leader, zxid }) => ({ proposedLeader: leader, proposedZxid: zxid });
@@ -81,6 +82,20 @@ function startOfServing({ previous }, arrival) {
   return isRoleChange(boundary) && start?.index < arrival.index ? start : undefined;
 }
 
+/**
+ * Whether a reply before the discovery phase has the result of the previous election, or the first vote.
+ * @param {import("./context.mjs").Context} context
+ */
+function hasOldVote({ i, previous }, reply) {
+  const election = previous(is("election"));
+  if (!election || previous(is("state"))?.phase) return false;
+  const old = previous((line) => line.kind === "elected" && line.index < election.index) ?? {
+    ...election,
+    leader: i,
+  };
+  return reply.leader === old.leader && sameZxid(reply, old);
+}
+
 /** @type {Record<string, Rule>} */
 export const rules = {
   start: (_, context) => beginElection(context.previous(is("start")) ? "Restart" : "Look", context),
@@ -118,7 +133,10 @@ export const rules = {
       if (reply.peer !== j) refuse(reply, `a reply to ${reply.peer} for a notification of ${j}`);
       const after = atKey(i, { IsLooking: false, currentVote: withFields(candidate(reply)) });
       const since = startOfServing(context, arrival) ?? arrival;
-      return { ...receive, before, state: after, ...race(since, reply, changesReply), uses: [reply] };
+      const step = hasOldVote(context, reply)
+        ? { action: "ReceiveWithOldVote", args: { ...receive.args, leader: reply.leader, zxid: reply.zxid } }
+        : { ...receive, state: after };
+      return { ...step, before, ...race(since, reply, changesReply), uses: [reply] };
     }
     if (state === "LOOKING") return { ...receive, before };
     // Without a reply, the role ended just after this line, and the notification was queued.

@@ -15,7 +15,6 @@ const LAYOUTS = [
 
 const hex = (text) => Number.parseInt(text, 16);
 const SERVER = ["\\d+", (id) => `s${id}`];
-const NUMBER = ["[0-9a-f]{1,8}", hex];
 const STATE = ["LOOKING|FOLLOWING|LEADING|looking|following|leading", (text) => text.toUpperCase()];
 
 /** The pattern and the conversion of each field. A zxid becomes [epoch, counter]. */
@@ -23,8 +22,8 @@ const FIELDS = {
   self: SERVER,
   peer: SERVER,
   leader: SERVER,
-  round: NUMBER,
-  epoch: NUMBER,
+  round: ["[0-9a-f]{1,8}|f{16}", (text) => Number(BigInt.asIntN(64, BigInt(`0x${text}`)))],
+  epoch: ["[0-9a-f]{1,8}", hex],
   state: STATE,
   peerState: STATE,
   zxid: ["[0-9a-f]{1,16}", (text) => [hex(text.slice(0, -8) || "0"), hex(text.slice(-8))]],

@@ -139,10 +139,13 @@ export const rules = {
       return { ...step, before, ...race(since, reply, changesReply), uses: [reply] };
     }
     if (state === "LOOKING") return { ...receive, before };
-    // Without a reply, the role ended just after this line, and the notification was queued.
-    const change = next((other) => inThread(other) || isRoleChange(other));
+    // A vote gets no reply if the role ends while this line is written. It is queued instead.
+    const isBoundary = (other) => inThread(other) || isRoleChange(other);
+    const change = [previous(isBoundary), next(isBoundary)].find((other) => other?.kind === "state");
     if (peerState === "LOOKING" && change?.state === "LOOKING")
-      return { ...receive, until: next((other) => other.index > change.index) };
+      return change.index < line.index
+        ? receive
+        : { ...receive, until: next(({ index }) => index > change.index) };
     return { ...receive, before, ...race(arrival, line, isRoleChange) };
   },
 

@@ -1,6 +1,7 @@
 import { hasNamespaces } from "../../harness/cluster/fixtures/namespaces.ts";
 import { findChromium, findProgram, succeeds } from "../../harness/tlc/fixtures/installedPrograms.ts";
 import { LANGUAGE_SETUPS } from "../e2e/fixtures/languageSetups.ts";
+import { hasZooKeeperServer, ZOOKEEPER_DIR } from "../e2e/fixtures/zookeeper.ts";
 
 // Vitest only counts skipped tests, so a missing tool would look like a nightly test.
 
@@ -35,6 +36,8 @@ const nightlyReasons = (): readonly string[] => [
   ),
   ...unless(Boolean(process.env["BROKER_LOGS"]), "tests of real BlazingMQ logs, which need BROKER_LOGS"),
   ...unless(Boolean(process.env["WINDOWS_RUNTIMES"]), "tests under Wine, which `.ci/run windows` sets up"),
+  ...unless(ZOOKEEPER_DIR !== "", "tests against ZooKeeper's spec, which need a checkout in ZOOKEEPER_DIR"),
+  ...unless(hasZooKeeperServer, "tests against ZooKeeper's spec, which need Debian's package zookeeper"),
 ];
 
 /** Prints a line below vitest's summary for each kind of test that cannot run in this environment. */

@@ -88,7 +88,7 @@ const READERS = {
   23980: voteGranted,
   51799: voteReceived,
   21450: (attr) => ({ kind: "elected", term: integer(attr.term) }),
-  21827: (attr) => ({ kind: "termChanged", term: integer(attr.newTerm) }),
+  21827: (attr) => ({ kind: "termChanged", oldTerm: integer(attr.oldTerm), term: integer(attr.newTerm) }),
   21358: (attr) => ({
     kind: "stateChanged",
     from: memberState(attr.oldState),

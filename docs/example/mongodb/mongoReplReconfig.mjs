@@ -122,6 +122,7 @@ const mapping = {
   }),
   // The spec has no commit points.
   learnCommitPoint: () => [],
+  hasCommitPoint: () => [],
   hasConfig: (i, { config }) => ({ before: atKey(i, valuesOf(config)) }),
   createConfig(i, { config, previous }) {
     if (config.version === previous.version) return stepOf(i, "RaiseConfigTerm", valuesOf(config));

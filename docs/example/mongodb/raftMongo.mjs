@@ -69,6 +69,7 @@ const mapping = {
     state: atKey(i, { commitPoint: entry }),
   }),
   learnCommitPoint: (i, { entry }) => stepOf(i, LEARN_COMMIT_POINT, { commitPoint: entry }),
+  hasCommitPoint: (i, { entry }) => ({ before: atKey(i, { commitPoint: entry }) }),
   hasConfig: requireFixedVoters,
   createConfig: requireFixedVoters,
   receiveConfig: requireFixedVoters,

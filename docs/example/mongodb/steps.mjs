@@ -64,8 +64,9 @@ const HANDLERS = {
     return term > fact.term ? [restart, { kind: "learnTerm", term }] : restart;
   },
 
-  termChanged({ term }, server, run) {
-    if (term === 0 || server.isRestarting) return;
+  termChanged({ oldTerm, term }, server, run) {
+    // A server without a config has term -1.
+    if ((oldTerm === -1 && term === 0) || server.isRestarting) return;
     if (server.latest.candidate?.term === term) {
       return electionWon(server, term, run) ? [] : { kind: "loseElection", term };
     }
@@ -103,6 +104,8 @@ const HANDLERS = {
     return { kind: "fetch", source, entry, count, since: preceding(server, "batchReceived", fact).at };
   },
   progressSent(fact, server, { entryOf }) {
+    // Until its rollback is complete, a server repeats its old position, even after removing that entry.
+    if (server.latest.stateChanged?.to === "ROLLBACK") return;
     const report =
       fact.durable.find(({ id }) => id === server.id) ?? refuse(fact, "The report lacks its sender.");
     const entry = entryOf(report.op);
@@ -112,7 +115,7 @@ const HANDLERS = {
   },
   committed({ op }, server, { entryOf, facts }) {
     const entry = entryOf(op);
-    if (entry === NO_ENTRY) return;
+    if (entry === NO_ENTRY) return { kind: "hasCommitPoint", entry };
     if (!server.isPrimary) return { kind: "learnCommitPoint", entry };
     // The specs read the terms of the other servers at the commit, but these may have voted since they acknowledged.
     return { kind: "commit", entry, since: startOfTerm(facts, entry.term + 1) };

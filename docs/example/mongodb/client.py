@@ -62,6 +62,7 @@ def initiate():
     # A fault lasts at most three seconds, in which a new primary should begin to write.
     timeouts = {"electionTimeoutMillis": 1000, "catchUpTimeoutMillis": 300}
     reconfigure(first, lambda config: config["settings"].update(timeouts))
+    wait_until(lambda: all(server.admin.command("hello")["setVersion"] == 2 for server in servers))
 
 
 def work(host, server):

@@ -1,4 +1,4 @@
-// The amendments and events that both specs need. Each spec's own definitions supply the operators named below.
+// The amendments and events that both specs need.
 import { atKey } from "tla-conformance";
 
 /** Expects Leader, Follower, and otherVars for all variables except currentTerm, state and log. */

@@ -28,7 +28,7 @@ const requireCompleteLog = (log, facts) => {
     .map(({ op }) => op)
     .toSorted(compareOpTimes)
     .at(-1);
-  const ownTerms = ofKind(log, "candidate").map(({ term }) => term);
+  const ownTerms = ofKind(log, "elected").map(({ term }) => term);
   for (const report of ofKind(facts, "progressReceived")) {
     const { member, op } = report;
     if (member !== first.server || op.term <= 0 || ownTerms.includes(op.term)) continue;

@@ -38,6 +38,7 @@ UpTo(index) == INSTANCE MongoReplReconfig WITH
     log <- [s \in Server |-> SubSeq(log[s], 1, Min({index, Len(log[s])}))]
 CommitOlderEntry(i, index) == UNCHANGED log /\ UpTo(index)!CommitEntry(i)
 IsRecordedAsCommitted(e) == \E c \in immediatelyCommitted : c.term = e.term /\ c.index = e.index
+IsCoveredByCommit(e) == \E c \in immediatelyCommitted : c.term >= e.term /\ c.index >= e.index
 
 \* BecomeLeader also sets the term of the config. A real primary does that after catching up, if it lasts so long.
 SetConfigTerm(i, term) ==
@@ -120,8 +121,8 @@ const mapping = {
       : { action: "CommitEntry", args: { i } }),
     state: atKey(entry, { IsRecordedAsCommitted: true }),
   }),
-  // The spec has no commit points.
-  learnCommitPoint: () => [],
+  // The spec has no commit points, but a primary must have committed this entry or a later one.
+  learnCommitPoint: (_, { entry }) => ({ before: atKey(entry, { IsCoveredByCommit: true }) }),
   hasCommitPoint: () => [],
   hasConfig: (i, { config }) => ({ before: atKey(i, valuesOf(config)) }),
   createConfig(i, { config, previous }) {

@@ -46,8 +46,9 @@ const dateWrites = ({ server, at: start }, mentions, facts) => {
     return { kind: "written", server, op, file, line, at: Math.max(latest, earliest) };
   });
   // Concurrent writes may finish in another order than that of the oplog.
-  let previous = start;
-  return writes.toReversed().map((write) => ({ ...write, at: (previous = Math.max(previous, write.at)) }));
+  writes.reverse();
+  for (const [k, write] of writes.entries()) write.at = Math.max(write.at, writes[k - 1]?.at ?? start);
+  return writes;
 };
 
 /**

@@ -2,6 +2,7 @@ import { hasNamespaces } from "../../harness/cluster/fixtures/namespaces.ts";
 import { findChromium, findProgram, succeeds } from "../../harness/tlc/fixtures/installedPrograms.ts";
 import { LANGUAGE_SETUPS } from "../e2e/fixtures/languageSetups.ts";
 import { hasZooKeeperServer, ZOOKEEPER_DIR } from "../e2e/fixtures/zookeeper.ts";
+import { missingForMongodb } from "../e2e/fixtures/mongodbSetup.ts";
 
 // Vitest only counts skipped tests, so a missing tool would look like a nightly test.
 
@@ -24,6 +25,7 @@ const quickReasons = (): readonly string[] => [
 
 const nightlyReasons = (): readonly string[] => [
   ...missingPrograms("gradle"),
+  ...missingForMongodb().map((missing) => `the MongoDB example, which needs ${missing}`),
   ...LANGUAGE_SETUPS.flatMap(({ name, example }) =>
     example === undefined
       ? []

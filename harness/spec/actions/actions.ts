@@ -26,6 +26,7 @@ import {
   type Let,
   type SpecModel,
 } from "../syntax/expression.ts";
+import { DEFINITIONS_MODULE } from "../load/configDefinitions.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import {
   resolveCall,
@@ -228,7 +229,7 @@ const unfoldNamedAction = (expression: Application, context: Context): Unfolding
     ...expression.operands,
   ];
   const bodyContext = enterCall(call, operands, context);
-  const children = bodyContext === null ? NOT_UNFOLDED : unfoldBody(definition.body, bodyContext);
+  const children = bodyContext === null ? NOT_UNFOLDED : unfoldCalled(definition, expression, bodyContext);
   const actionArgument = bodyContext === null ? null : findActionArgument(definition, operands, bodyContext);
   const callContext = {
     ...context,
@@ -395,6 +396,19 @@ const findParameterConjunct = (
     return { ...inner, before: [...before, ...inner.before], after: [...inner.after, ...after] };
   }
   return null;
+};
+
+/**
+ * Unfolds the operator that `call` applies. If the config file extends the spec with `TraceNext == Next \/ Restart`,
+ * events can name the same actions of Next as without that extension, also for `Next == (A \/ B) /\ history' = ...`.
+ */
+const unfoldCalled = ({ name, body }: Definition, call: Application, context: Context): Unfolding => {
+  const unfolding = unfoldBody(body, context);
+  if (unfolding.isComplete || name !== "Next" || call.at.module !== DEFINITIONS_MODULE) return unfolding;
+  const { occurrences, isComplete } = unfold(body, { ...context, isInNext: true, isEntireNext: true });
+  if (occurrences.every(({ isAnonymous }) => isAnonymous)) return unfolding;
+  // Stored coverage and acknowledgements count the steps under Next if events could name only some of its actions.
+  return { occurrences, isComplete: isComplete && unfolding.occurrences.length === 0 };
 };
 
 /** Unfolds the body of an operator. A conjunction is an action, whatever it calls, except in Next itself. */

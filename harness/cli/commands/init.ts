@@ -97,25 +97,17 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
   // Remove the run directory, because its mere presence can keep pip from installing the project.
   if (warnings.length === 0) await removeRunDir(session);
   const nextSteps = [
+    ...logSteps(proposal),
     ...(choices === null ? [] : describeQuintChoices(spec, choices)),
     ...formatNextSteps(project, existing),
     ...(config === null ? describeOtherCfgs(choice) : []),
   ];
-  const installSteps = project.wheel?.advice ?? (isToolDeclared() ? [] : INSTALL_STEPS);
   // A new config file may import the package, which need not be installed yet.
   const tools = await writeToolFiles(options, async () =>
     config === null ? [specFiles] : selectProjects({}),
   );
   const editorSteps = options.vscode === true ? tools.advice : [EDITOR_STEP];
-  const next = [
-    "",
-    "Next:",
-    ...installSteps,
-    ...newCfgs.map((file) => describeNewCfg(file, spec.model)),
-    ...logSteps(proposal),
-    ...nextSteps,
-    ...editorSteps,
-  ];
+  const next = ["", "Next:", ...setupSteps(project, newCfgs), ...nextSteps, ...editorSteps];
   return toInitResult(
     { written: [...newCfgs, ...written, ...tools.written], kept: [...kept, ...tools.kept] },
     [...spec.modules.warnings, ...warnings, ...describeObstacle(obstacle)],
@@ -251,6 +243,11 @@ const specForNewDriver = (spec: LoadedSpec): LoadedSpec => {
   );
   return isTyped ? outer : spec;
 };
+
+const setupSteps = ({ wheel, spec }: NewProject, newCfgs: readonly string[]): readonly string[] => [
+  ...(wheel?.advice ?? (isToolDeclared() ? [] : INSTALL_STEPS)),
+  ...newCfgs.map((file) => describeNewCfg(file, spec.model)),
+];
 
 const INSTALL_STEPS = [
   '  Install tla-conformance as a dev dependency: see "Install and run" in its README.',

@@ -1,11 +1,20 @@
 import type { LogEvent, RunEvent } from "tla-conformance";
 import type { Cluster, Incarnation, TimedLine } from "./cluster.ts";
 import { markLateConnections } from "./lateConnections.ts";
-import type { Advisory, Lsn, LogEntry } from "./logEntry.ts";
+import {
+  isSnapshot,
+  logAfter,
+  lsnKey,
+  nextMessage,
+  nodeState,
+  partial,
+  tuple,
+  type ValueSettings,
+} from "./ledgerValues.ts";
+import type { Lsn, LogEntry } from "./logEntry.ts";
 import { findLsnBatches, isLsnResponseTransition, type LsnBatch } from "./lsnBatches.ts";
 import type { Protocol } from "./protocolVersion.ts";
 import {
-  at,
   terminationSteps,
   toRunEvents,
   monotonicLines,
@@ -51,12 +60,15 @@ export const ledgerEvents = (cluster: Cluster, protocol: Protocol): readonly Run
     Partition: new Set(advisories.flatMap(({ partitions }) => partitions.map(({ id }) => id))),
   };
   const primaries = new Set(advisories.flatMap(({ partitions }) => partitions.map(({ primary }) => primary)));
-  const nobody = cluster.nodes.has(0) ? -1 : 0;
+  const settings = {
+    nobody: cluster.nodes.has(0) ? -1 : 0,
+    knowsAllQueues: advisories.every((advisory) => isSnapshot(advisory) || advisory.queues.length < 2),
+  };
   return toRunEvents(cluster.brokers, constants, (i, incarnation, next) => {
     const ownLines = monotonicLines(markUnwrittenRecords(dropRedundantQuorums(incarnation, 0)));
     const steps = insertStatusSteps(
       i,
-      toSteps(i, ownLines, nobody, protocol === "0.95" ? findLsnBatches(ownLines) : undefined),
+      toSteps(i, ownLines, settings, protocol === "0.95" ? findLsnBatches(ownLines) : undefined),
       { ...incarnation, lines: ownLines },
       primaries,
     );
@@ -68,13 +80,15 @@ export const ledgerEvents = (cluster: Cluster, protocol: Protocol): readonly Run
 const toSteps = (
   i: number,
   lines: readonly TimedLine[],
-  nobody: number,
+  settings: ValueSettings,
   batches: ReadonlyMap<TimedLine, LsnBatch> | undefined,
 ): readonly Step[] => {
   const steps: LocatedStep[] = [];
   /** Steps without effects that are logged in the middle of another step, and follow it. */
   const deferred: LocatedStep[] = [];
   let message: Message | undefined;
+  let fsm = "UNKNOWN";
+  let committed: Lsn | undefined;
   let log: Lsn | undefined;
   let rolloverLine: TimedLine | undefined;
   for (const line of lines) {
@@ -86,7 +100,9 @@ const toSteps = (
       rolloverLine = line;
       continue;
     }
-    const context = { message, log, last: steps.at(-1), nobody };
+    if ("advisory" in entry && entry.kind !== "advisoryCommitted")
+      committed = entry.kind === "record" && entry.isIgnored ? undefined : entry.advisory?.committed;
+    const context = { message, log, committed, last: steps.at(-1), settings };
     const { step, passiveStep } =
       batches !== undefined && isLsnResponseTransition(entry)
         ? lsnBatchSteps(i, entry, batches.get(line))
@@ -106,7 +122,13 @@ const toSteps = (
       const conflict = mergeEffect(i, entry, context);
       if (conflict !== undefined) steps.splice(-1, 0, { event: conflict, sends: [], source: line });
     }
-    if (entry.kind === "fsm") message = undefined;
+    if (entry.kind !== "fsm") continue;
+    // A transition that does not start where the previous one has ended is compared with the state of the spec.
+    const owner = steps.at(-1)?.event;
+    if (entry.from !== fsm && owner !== undefined)
+      owner.before = { ...owner.before, ...nodeState(i, { fsm: entry.from }) };
+    fsm = entry.to;
+    message = undefined;
   }
   return [...steps, ...deferred];
 };
@@ -224,34 +246,6 @@ const possibleLosses = ({ brokers }: Cluster): ReadonlySet<number> => {
 
 const MAX_LOST_RECORDS = 20;
 
-/** Returns a partial value that contains only the given record fields or function entries. */
-const partial = (fields: Readonly<Record<string, unknown>>) => ({ "#at": Object.entries(fields) });
-
-const lsnKey = (lsn: Lsn): string => lsn.join(".");
-
-const tuple = (lsn: Lsn) => ({ "#tup": [...lsn] });
-
-/** Returns the partial state of a ledger whose last record is the given one. */
-const logAfter = ({ lsn, partitions }: Pick<Advisory, "lsn" | "partitions">, nobody: number) => ({
-  log: partial({
-    lsn: tuple(lsn),
-    ...(partitions.length > 0 && {
-      state: partial({
-        partitions: {
-          "#at": partitions.map(({ id, primary, lease }) => [
-            id,
-            { primary: primary < 0 ? nobody : primary, lease },
-          ]),
-        },
-      }),
-    }),
-  }),
-});
-
-const nodeState = (i: number, fields: Readonly<Record<string, unknown>>) => ({
-  node: at(i, partial(fields)),
-});
-
 const EFFECT_KINDS: ReadonlySet<string> = new Set([
   "recordNotApplied",
   "ackNotSent",
@@ -263,7 +257,7 @@ const EFFECT_KINDS: ReadonlySet<string> = new Set([
  * Merges a later log entry into the previous step. Returns a separate event if the entry contradicts that
  * step.
  */
-const mergeEffect = (i: number, entry: LogEntry, { last, nobody }: LineContext): LogEvent | undefined => {
+const mergeEffect = (i: number, entry: LogEntry, { last, settings }: LineContext): LogEvent | undefined => {
   if (last === undefined) return undefined;
   if (entry.kind === "ackNotSent" && last.source.entry.kind === "record") {
     last.event.action = "FailsToAcknowledge";
@@ -273,7 +267,7 @@ const mergeEffect = (i: number, entry: LogEntry, { last, nobody }: LineContext):
   if (entry.kind !== "advisoryBroadcast") return undefined;
   const { type, lsn, committed } = entry.advisory;
   last.sends.push(`${type === "leaderAdvisoryCommit" ? "commit" : "advisory"} ${lsnKey(lsn)}`);
-  addNodeState(i, last, logAfter(entry.advisory, nobody));
+  addNodeState(i, last, logAfter(entry.advisory, settings));
   if (committed === undefined || last.event.action !== "ApplyAck") return undefined;
   // The committed LSN must be the acknowledged one. Otherwise this line contradicts the previous line.
   const acked = nextMessage(i, last.event.args?.["j"], { lsn: committed });
@@ -296,9 +290,10 @@ const addNodeState = (i: number, { event }: PartialStep, fields: Readonly<Record
 interface LineContext {
   readonly message: Message | undefined;
   readonly log: Lsn | undefined;
+  /** What the last record has committed, if it is a COMMIT. */
+  readonly committed: Lsn | undefined;
   readonly last: LocatedStep | undefined;
-  /** The value of `Nobody` in the spec. */
-  readonly nobody: number;
+  readonly settings: ValueSettings;
 }
 
 const createStep = (i: number, action: string, args: Fields = {}, fields: Fields = {}): PartialStep => ({
@@ -326,12 +321,12 @@ const STEP_BY_ENTRY_KIND: {
   connection: (i, { isUp, node }) =>
     createStep(i, isUp ? "ApplyNodeAvailable" : "ApplyNodeUnavailable", { j: node }),
   quorum: (i, { quorum }) => createStep(i, "SetQuorum", { quorum }),
-  state: (i, { role, code, leader, term }, { log, nobody }) => {
+  state: (i, { role, code, leader, term }, { log, settings }) => {
     // The state machine has already stopped.
     if (role === "DORMANT") return undefined;
     if (code === "STARTED")
       return createStep(i, "Start", {}, { term, ...(log && { log: partial({ lsn: tuple(log) }) }) });
-    if (leader === null) return createStep(i, "NoLeader", { term }, { leader: nobody, term });
+    if (leader === null) return createStep(i, "NoLeader", { term }, { leader: settings.nobody, term });
     return leader === i
       ? { ...createStep(i, "Lead", { term }, { leader, term }), sends: [`lead ${i}`] }
       : {
@@ -339,28 +334,34 @@ const STEP_BY_ENTRY_KIND: {
           sends: [`register ${i} ${leader}`],
         };
   },
-  advisoryBroadcast: (i, { advisory }, { last, nobody }) => {
+  advisoryBroadcast: (i, { advisory }, { last, settings }) => {
     const { type, queues, lsn } = advisory;
     const sends = [`advisory ${lsnKey(lsn)}`];
     // After ApplyNodeUnavailable, the leader is instead assigning new primaries because it has lost the old
     // one.
     if (type === "partitionPrimaryAdvisory" && last?.event.action !== "ApplyNodeUnavailable")
-      return { ...createStep(i, "HearsOfStop", {}, logAfter(advisory, nobody)), sends };
+      return { ...createStep(i, "HearsOfStop", {}, logAfter(advisory, settings)), sends };
     const action = ACTION_BY_ADVISORY[type];
     return action === undefined
       ? undefined
-      : { ...createStep(i, action, { queue: queues[0]?.uri }, logAfter(advisory, nobody)), sends };
+      : { ...createStep(i, action, { queue: queues[0]?.uri }, logAfter(advisory, settings)), sends };
   },
+  // The callback is an effect of its COMMIT. Without one, it claims a commit that writes no record, which the spec rejects.
+  advisoryCommitted: (i, { advisory }, { committed }) =>
+    committed !== undefined && lsnKey(committed) === lsnKey(advisory.lsn)
+      ? undefined
+      : createStep(i, "ApplyCommit", {}, { log: partial({ lsn: tuple(advisory.lsn) }) }),
   recordDropped: (i, { from }) => createStep(i, "DropsRecord", { j: from }),
-  record: (i, { type, from, lsn, advisory, isIgnored }, { nobody }) => {
+  record: (i, { type, from, lsn, advisory, isIgnored }, { settings }) => {
     const isAck = type === "ACK";
-    const fields = isAck || isIgnored || advisory === null ? {} : logAfter(advisory, nobody);
+    const fields = isAck || isIgnored || advisory === null ? {} : logAfter(advisory, settings);
     const kind = isAck ? `ack ${from}` : type === "COMMIT" ? "commit" : "advisory";
     const committed = isAck ? undefined : advisory?.committed;
+    const queue = type === "UPDATE" ? advisory?.queues[0]?.uri : undefined;
     return {
       event: {
         ...createStep(i, ACTION_BY_RECORD_TYPE[type], { j: from }, fields).event,
-        before: nextMessage(i, from, { lsn, ...(committed && { committed }) }),
+        before: nextMessage(i, from, { lsn, committed, queue }),
       },
       receives: { key: `${kind} ${lsnKey(lsn)}` },
       sends: kind === "advisory" ? [`ack ${i} ${lsnKey(lsn)}`] : [],
@@ -376,10 +377,10 @@ const STEP_BY_ENTRY_KIND: {
     // A rejection counts as a response.
     if (event === "FAIL_FOL_CSL_RSPN")
       return createStep(i, "ApplyStateResponse", { j: lastMessage.from }, { fsm: to });
-    return {
-      ...createStep(i, action, { j: lastMessage.from }, { fsm: to }),
-      ...messageKeys(i, lastMessage.from, action),
-    };
+    const { from: j, lsn } = lastMessage;
+    const step = { ...createStep(i, action, { j }, { fsm: to }), ...messageKeys(i, j, action) };
+    if (lsn !== undefined) step.event.before = nextMessage(i, j, { lsn });
+    return step;
   },
 };
 
@@ -389,14 +390,6 @@ const toStep = (i: number, entry: LogEntry, context: LineContext): PartialStep |
     ((i: number, entry: LogEntry, context: LineContext) => PartialStep | undefined) | undefined;
   return handler?.(i, entry, context);
 };
-
-/** Returns a partial state that describes the next message from j to i. */
-const nextMessage = (i: number, j: unknown, { lsn, committed }: Pick<Advisory, "lsn" | "committed">) => ({
-  messages: at(
-    { "#tup": [j, i] },
-    at(1, partial({ lsn: tuple(lsn), ...(committed && { committed: tuple(committed) }) })),
-  ),
-});
 
 const ACTION_BY_RECORD_TYPE = {
   SNAPSHOT: "ApplySnapshot",

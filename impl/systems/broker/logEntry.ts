@@ -106,6 +106,8 @@ export type LogEntry =
       readonly kind: "message";
       readonly from: number;
       readonly isResponse: boolean;
+      /** The LSN in a registration. */
+      readonly lsn?: Lsn;
       /** How an LSN request of this node ended. */
       readonly lsnOutcome?: LsnOutcome;
       /** Only a broker that handles LSN responses one by one logs the request's id with a failure. */
@@ -320,6 +322,15 @@ const PATTERNS: readonly (readonly [pattern: RegExp, parse: (groups: Groups, tex
       isResponse: category === "E_REFUSED",
       lsnOutcome: category === "E_REFUSED" ? "refused" : "failed",
       hasRequestId: requestId !== undefined,
+    }),
+  ],
+  [
+    new RegExp(String.raw`: Received Registration Request: .*?${LSN}.* from \[.*?, (?<by>\d+)\]`),
+    (groups) => ({
+      kind: "message",
+      from: parseNumber(groups["by"]),
+      isResponse: true,
+      lsn: parseLsn(groups),
     }),
   ],
   [

@@ -24,11 +24,13 @@ import {
   stateChange,
   update,
 } from "./fixtures/scriptedLogs.ts";
+import type { Lsn } from "./logEntry.ts";
+import { lsnText } from "./notation.ts";
 
 const [STG1, STG2, STG3] = ["LDR_HEALING_STG1", "LDR_HEALING_STG2", "LDR_HEALING_STG3"];
 
 const leads = (node: number, term: number) =>
-  on(node, stateChange(["CANDIDATE", -1, term], ["LEADER", node, term]));
+  on(node, stateChange(["CANDIDATE", -1, term], ["LEADER", node, term]), fsm("SLCT_LDR", "UNKNOWN", STG1));
 const losesLeader = (node: number) => on(node, stateChange(["FOLLOWER", 0, 1], ["FOLLOWER", -1, 1]));
 const joins = (node: number, leader = 0, term = 1, state = "FOL_HEALING") =>
   on(node, follows(leader, term), fsm("SLCT_FOL", "UNKNOWN", state));
@@ -91,6 +93,16 @@ const SUCCEEDED = [
   ...on(0, applies(1, snapshot([2, 1], 0, 1))),
   ...on(1, applies(0, ack([2, 1])), broadcasts(commit([2, 2], [2, 1]))),
 ];
+
+const snapshotWith = (...queues: string[]) =>
+  on(
+    0,
+    ...registration(2, "LDR_HEALED"),
+    broadcasts(snapshot([1, 4], 0, 1)) + queues.map((uri) => `[ uri = "${uri}" ]`).join(""),
+  );
+const registersWith = (lsn: Lsn) =>
+  on(0, ...registration(1, STG1).map((line) => line.replace("Request", `Request: ${lsnText(lsn)}`)));
+const CALLS_BACK = on(1, `Cluster (c): Committed advisory: ${FIRST.text}`);
 
 const OLDER: Cases = {
   "R1 is healing before and after the response": [
@@ -194,6 +206,24 @@ const OLDER: Cases = {
   "R6 keeps its LSN": ["diverges", UNKNOWN_COMMIT, on(2, notApplied(0)), revealsLsn(0)],
   "R6 writes the commit": ["diverges", UNKNOWN_COMMIT],
   "R6 is healed by the commit": ["diverges", UNKNOWN_COMMIT, on(2, notApplied(0), HEALS)],
+  "has the queue in its snapshot": ["conforms", ESTABLISHED, ASSIGNS, THIRD_JOINS, snapshotWith("q")],
+  "lacks the queue in its snapshot": ["diverges", ESTABLISHED, ASSIGNS, THIRD_JOINS, snapshotWith()],
+  "has another queue in its snapshot": ["diverges", ESTABLISHED, ASSIGNS, THIRD_JOINS, snapshotWith("r")],
+  "writes another queue": [
+    "diverges",
+    ESTABLISHED,
+    ASSIGNS,
+    on(1, applies(0, update([1, 3])).replace('"q"', '"r"')),
+  ],
+  "registers with its LSN": ["conforms", ELECTED, registersWith([0, 0]), ISSUES],
+  "registers with another LSN": ["diverges", ELECTED, registersWith([5, 9]), ISSUES],
+  "applies an advisory after its commit": ["conforms", ESTABLISHED, CALLS_BACK],
+  "applies an advisory without a commit": ["diverges", HEALING, on(1, applies(0, FIRST)), CALLS_BACK],
+  "leaves a state that it is not in": [
+    "diverges",
+    ESTABLISHED,
+    on(1, fsm("CSL_CMT_SUCCESS", STG2, "FOL_HEALED")),
+  ],
   "mixes the versions": ["not validated", ESTABLISHED, THIRD_CONNECTS, joins(2, 0, 1, "FOL_WAITING")],
   "shows no version": ["not validated", on(0, fsm("RST_UNKNOWN", "UNKNOWN"))],
 };

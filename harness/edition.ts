@@ -19,7 +19,7 @@ export const DOUBTS: Readonly<Record<string, DoubtRow>> = {
   CFG041: ["pass", "A property that a trace cannot show holds, and so does fairness at the end of a complete run.", "A cfg for traces without that formula"],
   CFG098: ["both", "A rounded integer was only used as a time.", "`Number(ts) / 1e6`"],
   CFG100: ["both", "A step without `run` continues the run above.", "`run` on every step"],
-  CFG101: ["both", "`fromLog` has dropped no step from a list.", "`acknowledge`"],
+  CFG101: ["both", "`fromLog` has dropped no step from a list.", "`compose`, or `acknowledge`"],
   CFG102: ["both", "A line whose event has only undefined values is a banner.", "`null` for a banner, `{ action }` for a step"],
   CFG112: ["pass", "Only the first system of a group was meant.", "`--project`"],
   CFG122: ["both", "A skipped line with all the words of a pattern is not a step.", "A row for that line"],

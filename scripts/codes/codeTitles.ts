@@ -61,7 +61,7 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   CFG098: ["a timestamp was rounded, because the config file uses it as a number (warning)", "Convert it explicitly, as in `Number(ts) / 1e6`."],
   CFG099: ["the converter returns `late`, but `lateEvents` is not set (warning)", "Add `lateEvents: true` to the config file."],
   CFG100: ["a step names no run, and only an ordinary step has named the run above (warning)", "Return the key of every step as `run`, or start each run with `[{ run: key }, event]`."],
-  CFG101: ["`maySkip` cannot see the parts of a record for which `fromLog` returns a list (warning)", "Make sure that `fromLog` drops no part silently, and acknowledge the warning."],
+  CFG101: ["`maySkip` cannot see the parts of a record for which `fromLog` returns a list (warning)", "If the line stands for several steps, use `compose`. Or make sure that `fromLog` drops no part silently, and acknowledge the warning."],
   CFG102: ["a line whose event has only undefined values is skipped as a banner (warning)", "In `fromLog`, leave out the undefined values of a step, and return `null` for a banner."],
   CFG110: ["a run violates or may violate a property whose violations the config file accepts (warning)", "Fix the known weakness, and remove the property from `acknowledge`."],
   CFG111: ["an acknowledgement of CFG110 names no property, or one that is not checked", "List invariants or properties of the cfg in `about`."],

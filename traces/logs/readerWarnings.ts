@@ -25,7 +25,7 @@ export const UNSEEN_PARTS: Problem = {
   message:
     "fromLog returned a list that matches no list in this record, so maySkip cannot notice a part that it left out",
   repair:
-    'For a part that is no step, return { action: undefined }, or throw if it is unknown. Then add acknowledge: [{ code: "CFG101", reason: "..." }] to the config file.',
+    "If the line stands for several steps, return one event and list its steps in `compose` (docs/unlogged-actions.md#map-one-event-to-several-steps), or acknowledge this warning. If fromLog splits the line into parts, first make it return { action: undefined } for a part that is no step, and throw for an unknown part.",
   advisory: true,
 };
 

@@ -15,5 +15,5 @@ export const firstAuthoredLine = (
   const range = ranges.find(isAuthored);
   if (range === undefined) return undefined;
   const { file, line } = authoredLocation(modules, range);
-  return `${file}:${line}`;
+  return line === undefined ? file : `${file}:${line}`;
 };

@@ -3,7 +3,7 @@ import { groupItems } from "../collections.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { BranchLocation } from "../check/result/coverageReport.ts";
 import { truncateText, problemLines } from "../text.ts";
-import { moduleFileName } from "../notation.ts";
+import { formatModulePlace } from "../definitionsPlace.ts";
 
 /** Zero or more lines. Allowing `false` lets a caller write a conditional line as `count > 0 && "..."`. */
 export type Lines = string | readonly string[] | false | undefined;
@@ -40,7 +40,7 @@ export const formatBindings = (values: Readonly<Record<string, string>>): readon
   Object.entries(values).map(([name, value]) => `${name} = ${truncateText(value)}`);
 
 export const formatSpecLocation = ({ module, line, column }: BranchLocation): string =>
-  `${moduleFileName(module)}:${line}:${column}`;
+  formatModulePlace(module, line, column);
 
 /** Joins items as `a, b and c`. */
 export const joinWithAnd = (parts: readonly string[]): string =>

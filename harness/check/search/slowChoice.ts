@@ -34,7 +34,7 @@ export const slowChoiceAdvice = (
   const remedy =
     search === "exhaustive" ? "Omit --search exhaustive, which tries every value" : whatToLog(choice);
   const advice = remedy === undefined ? "Make the set smaller" : `${remedy}, or make the set smaller`;
-  return `it was trying the values of ${subject} at ${file}:${line}, which chooses from ${set} (${sizeText(choice)}). ${advice}`;
+  return `it was trying the values of ${subject} at ${line === undefined ? file : `${file}:${line}`}, which chooses from ${set} (${sizeText(choice)}). ${advice}`;
 };
 
 /** Returns undefined if the log cannot say more. */

@@ -9,18 +9,16 @@ import { joinWithAnd } from "../../report/lines.ts";
 import { describeFalseCondition } from "../../report/text/conditionText.ts";
 import { splitActionNames } from "../../spec/actions/actionContext.ts";
 import { findAssignments } from "../../spec/actions/assignments.ts";
-import { authoredFile } from "../../spec/load/authoredSource.ts";
+import { fileLocation } from "../../spec/load/authoredSource.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { truncateText } from "../../text.ts";
 
 // Finds the lines of the spec that a failure points to. Their notes are in the author's notation.
 
-const toLine = ({ module, line, column }: Assignment["at"], note: string, spec: LoadedSpec): SourceLine => ({
-  file: toDisplayPath(authoredFile(spec.modules, module)),
-  line,
-  column,
-  note,
-});
+const toLines = (at: Assignment["at"], note: string, spec: LoadedSpec): readonly SourceLine[] => {
+  const location = fileLocation(spec.modules, at);
+  return location.line === undefined ? [] : [{ ...location, file: toDisplayPath(location.file), note }];
+};
 
 const displayName = (name: string, { modules }: LoadedSpec): string =>
   modules.notation?.printer.names(name) ?? name;
@@ -42,11 +40,11 @@ export const assignmentLines = (
   );
   return groupItems(places, ({ at, operator, unchanged }) =>
     JSON.stringify([at.module, at.line, operator, unchanged]),
-  ).map((same) => {
+  ).flatMap((same) => {
     const [{ at, operator, unchanged }] = same;
     const names = joinWithAnd([...new Set(same.map(({ variable }) => displayName(variable, spec)))]);
     const effect = unchanged ? `leaves ${names} unchanged` : `assigns ${names}`;
-    return toLine(
+    return toLines(
       at,
       operator === undefined ? effect : `${effect} through ${displayName(operator, spec)}`,
       spec,
@@ -63,13 +61,13 @@ export const conditionLines = (
     if (original.kind === "state" || original.kind === "evaluation") return [];
     if (original.kind === "law" && original.broken === undefined) return definitionLines(original.name, spec);
     const reason = toDisplayed(original, { specFile: spec.specFile });
-    if (reason.kind === "disabled") return reason.at ? toLine(reason.at, reason.message, spec) : [];
+    if (reason.kind === "disabled") return reason.at ? toLines(reason.at, reason.message, spec) : [];
     const condition = reason.kind === "law" ? reason.broken : reason;
     if (condition === undefined) return [];
-    const calls = (condition.calls ?? []).map(({ at, expression }) =>
-      toLine(at, `reaches the false condition through ${truncateText(expression)}`, spec),
+    const calls = (condition.calls ?? []).flatMap(({ at, expression }) =>
+      toLines(at, `reaches the false condition through ${truncateText(expression)}`, spec),
     );
-    return [toLine(condition.at, describeFalseCondition(condition), spec), ...calls];
+    return [...toLines(condition.at, describeFalseCondition(condition), spec), ...calls];
   });
   return distinctItems(lines, ({ file, line, column }) => `${file}:${line}:${column}`);
 };

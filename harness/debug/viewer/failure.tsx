@@ -37,6 +37,7 @@ import { formatDifferences, showLoggedValue } from "../../check/explain/differen
 import type { LeafDifference } from "../../spec/values/value.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { ItfValue } from "../../../traces/format/itf.ts";
+import { formatModulePlace } from "../../definitionsPlace.ts";
 import { moduleFileName } from "../../notation.ts";
 
 /** The source text of the spec's modules. */
@@ -150,8 +151,7 @@ const ViolationDetails = ({
 /** Shows the source of a definition, up to the next blank line or the next definition. */
 const Definition = ({ at }: Pick<ExcerptProps, "at">) => {
   const source = useContext(ModulesContext)[at.module];
-  if (source === undefined)
-    return <p class="note">Defined at {`${moduleFileName(at.module)}:${at.line}`}.</p>;
+  if (source === undefined) return <p class="note">Defined at {formatModulePlace(at.module, at.line)}.</p>;
   const [first, ...laterLines] = source.split("\n").slice(at.line - 1);
   const end = laterLines.findIndex((line) => /^\s*$|^={4}/.test(line) || definedName(line) !== undefined);
   return <SpecText at={at}>{[first, ...laterLines.slice(0, end < 0 ? undefined : end)].join("\n")}</SpecText>;
@@ -469,7 +469,7 @@ const Excerpt = ({ at, text }: ExcerptProps) => {
 
 const SpecText = ({ at, children }: Pick<ExcerptProps, "at"> & { readonly children: ComponentChildren }) => (
   <figure class="source">
-    <figcaption>{`${moduleFileName(at.module)}:${at.line}`}</figcaption>
+    <figcaption>{formatModulePlace(at.module, at.line)}</figcaption>
     <pre>{children}</pre>
   </figure>
 );

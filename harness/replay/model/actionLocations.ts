@@ -10,7 +10,8 @@ export const createActionLocator =
   (spec: LoadedSpec): ActionLocator =>
   (action) => {
     const range = action === null ? findInitialPredicate(spec) : findAction(action, spec);
-    return range && authoredLocation(spec.modules, range);
+    const location = range && authoredLocation(spec.modules, range);
+    return location?.line === undefined ? undefined : location;
   };
 
 const findAction = (action: string, spec: LoadedSpec): SourceRange | undefined => {

@@ -1,3 +1,4 @@
+import { formatModulePlace } from "../../definitionsPlace.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import { conditionalBranches } from "./actionContext.ts";
 import {
@@ -165,7 +166,7 @@ const splitCall = (call: Application, context: Context): Formula | null => {
     if (!(error instanceof UnprintableError)) throw error;
     const { module, line, column } = call.at;
     state.notes.push(
-      `${definition.name} at ${module}.tla:${line}:${column} is not expanded: ${error.message}`,
+      `${definition.name} at ${formatModulePlace(module, line, column)} is not expanded: ${error.message}`,
     );
     return null;
   }

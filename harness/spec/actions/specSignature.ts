@@ -3,7 +3,7 @@ import { eitherType, own } from "../../quint/plainValues.ts";
 import type { QuintParameter, QuintSourceMap, QuintType } from "../../quint/translation.ts";
 import { splitActionNames, type Binder } from "./actionContext.ts";
 import { splitAtExposedPicks } from "./branchPicks.ts";
-import { DEFINITIONS_MODULE } from "../load/configDefinitions.ts";
+import { DEFINITIONS_MODULE } from "../../definitionsPlace.ts";
 import type { LoadedSpec } from "../load/loadSpec.ts";
 
 /** A variable, action or parameter of a module that was generated from Quint. */

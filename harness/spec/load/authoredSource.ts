@@ -1,3 +1,4 @@
+import { configLineOf } from "../../definitionsPlace.ts";
 import type { AuthoredExpression } from "../../notation.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import { fileOfModule, type SpecModules } from "./modules.ts";
@@ -21,11 +22,27 @@ export const authoredRange = ({ modules }: Pick<SpecText, "modules">, range: Sou
 export const authoredFile = (modules: SpecModules, module: string): string =>
   modules.notation?.files.find((file) => file.module === module)?.file ?? fileOfModule(modules, module);
 
-/** Returns the location of a range in the form that problems have. */
-export const authoredLocation = (modules: SpecModules, range: SourceRange) => {
-  const { module, line, column } = authoredRange({ modules }, range);
-  return { file: authoredFile(modules, module), line, column };
+/** The line is unknown only for `definitions` that the config file has taken from elsewhere. */
+type FileLocation = { readonly file: string } & (
+  Pick<SourceRange, "line" | "column"> | { readonly line?: never; readonly column?: never }
+);
+
+/** Returns the place in the user's files of a range that one of these functions has returned. */
+export const fileLocation = (
+  modules: SpecModules,
+  { module, line, column }: Pick<SourceRange, "module" | "line" | "column">,
+): FileLocation => {
+  const file = authoredFile(modules, module);
+  const place = module === modules.extension ? modules.definitionsPlace : undefined;
+  if (place === undefined) return { file, line, column };
+  const configLine = configLineOf(place, line);
+  if (configLine === undefined) return { file };
+  return { file, line: configLine, column: place.lines[line]?.hasSameColumns === true ? column : 1 };
 };
+
+/** Returns the location of a range in the form that problems have. */
+export const authoredLocation = (modules: SpecModules, range: SourceRange): FileLocation =>
+  fileLocation(modules, authoredRange({ modules }, range));
 
 /** Returns the `spec` key for a report that otherwise has none. Formatters find the notation by this key. */
 export const translatedSpecKey = (spec: Record<"specFile" | "cfgFile", string> & Pick<SpecText, "modules">) =>

@@ -150,8 +150,8 @@ export const mapToUserFiles = (
     if (file === undefined) return problem;
     const { name, ext: extension } = path.parse(file);
     const userModule = extension === ".tla" ? modules.byName.get(name) : undefined;
-    if (userModule !== undefined && name === modules.extension)
-      return quoteDefinition({ ...problem, file: userModule.file }, String(userModule.bytes));
+    if (userModule !== undefined && name === modules.extension && modules.definitionsPlace)
+      return quoteDefinition(problem, String(userModule.bytes), modules.definitionsPlace);
     if (userModule !== undefined) return { ...problem, file: userModule.file };
     if (name + extension === CFG_COPY) return { ...problem, file: cfgFile };
     if (!name.startsWith(RESERVED_PREFIX)) return problem;

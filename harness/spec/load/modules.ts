@@ -14,7 +14,8 @@ import type { SourceRange } from "../../tlc/messages.ts";
 import { normalizeText } from "../../../traces/files/textEncoding.ts";
 import { JAR_MODULE_PATH } from "../../tlc/jar.ts";
 import { readZip } from "../../tlc/zip.ts";
-import { DEFINITIONS_MODULE, definitionsModuleText, type ConfigDefinitions } from "./configDefinitions.ts";
+import { DEFINITIONS_MODULE, registerDefinitions, type DefinitionsPlace } from "../../definitionsPlace.ts";
+import { createDefinitionsModule, type ConfigDefinitions } from "./configDefinitions.ts";
 import type { QuintOrigin } from "../../quint/origin.ts";
 
 /**
@@ -26,6 +27,7 @@ export interface SpecModules {
   readonly root: string;
   /** The module that extends the root with the definitions of the config file, if it has any. */
   readonly extension?: string;
+  readonly definitionsPlace?: DefinitionsPlace;
   readonly byName: ReadonlyMap<string, SpecModule>;
   readonly warnings: readonly Problem[];
   /** The user's libraries that may contain Java classes. TLC runs no other classes of the user. */
@@ -76,10 +78,12 @@ export const readModules = async (
   const byName = new Map<string, SpecModule>([
     [root, { file: specFile, bytes: Buffer.from(rootText.value) }],
   ]);
-  if (definitions !== undefined) {
-    const text = await definitionsModuleText(definitions, root);
-    if (!text.ok) return text;
-    byName.set(DEFINITIONS_MODULE, { file: definitions.file, bytes: Buffer.from(text.value) });
+  const extension = definitions && (await createDefinitionsModule(definitions, root));
+  if (extension?.ok === false) return extension;
+  if (extension !== undefined) {
+    const { text, place } = extension.value;
+    byName.set(DEFINITIONS_MODULE, { file: place.file, bytes: Buffer.from(text) });
+    registerDefinitions(place);
   }
   const tlcLibraries = (await Promise.all(tlcJars.map(openJar))).flatMap((library) => library ?? []);
   const reached = new Map(byName);
@@ -106,7 +110,7 @@ export const readModules = async (
     byName,
     warnings,
     classPath,
-    ...(definitions && { extension: DEFINITIONS_MODULE }),
+    ...(extension && { extension: DEFINITIONS_MODULE, definitionsPlace: extension.value.place }),
   });
 };
 

@@ -11,11 +11,13 @@ export const withSourceHints = (problems: readonly Problem[], modules: SpecModul
 /** Matches the blocks of Unicode in which TLA+ has symbols. */
 const UNICODE_SYMBOL = /[¬×÷‖‥…‼⁇⁺ℕℤℝ\u2190-\u22ff\u25a0-\u25ff\u27e8-\u27ff\u2a00-\u2aff〈〉]/u;
 
-const withUnicodeHint = (problem: Problem, { byName }: SpecModules): Problem => {
+const withUnicodeHint = (problem: Problem, { byName, definitionsPlace }: SpecModules): Problem => {
   if (problem.code !== "SPC033") return problem;
   const source = [...byName.values()].find(({ file }) => file === problem.file)?.bytes.toString() ?? "";
   const line = moduleCode(source).split("\n")[(problem.line ?? 0) - 1] ?? "";
-  const symbol = UNICODE_SYMBOL.exec(line.replaceAll(/"(?:[^"\\]|\\.)*"?/g, ""))?.[0];
+  // A problem in `definitions` has a line of the config file, and quotes that of the module.
+  const code = problem.file === definitionsPlace?.file ? problem.message : line;
+  const symbol = UNICODE_SYMBOL.exec(code.replaceAll(/"(?:[^"\\]|\\.)*"?/g, ""))?.[0];
   if (symbol === undefined) return problem;
   return {
     ...problem,

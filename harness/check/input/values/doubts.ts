@@ -1,5 +1,5 @@
 import type { Trace } from "../../../../traces/format/trace.ts";
-import { moduleFileName } from "../../../notation.ts";
+import { formatModulePlace } from "../../../definitionsPlace.ts";
 import { authoredRange } from "../../../spec/load/authoredSource.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { SourceRange } from "../../../tlc/messages.ts";
@@ -49,7 +49,7 @@ export const createDoubt =
 
 const describe = (at: SourceRange, spec: LoadedSpec): string => {
   const { module, line } = authoredRange(spec, at);
-  return `${sourceOf(at, spec)} (${moduleFileName(module)}:${line})`;
+  return `${sourceOf(at, spec)} (${formatModulePlace(module, line)})`;
 };
 
 /**

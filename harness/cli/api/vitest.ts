@@ -175,10 +175,11 @@ const summarize = async (files: readonly string[], options: CheckOptions): Promi
   );
   const withRuns = { ...options, mergedRuns };
   const report = await check(files, withRuns);
+  const { fewConforming, formatCheckReport } = await import("../../report/text/checkText.ts");
+  const namesConforming = fewConforming(report.traces).length > 0;
   const tests = new Map<string, string>();
   for (const { file, files: [first = file] = [], verdict } of report.traces)
-    if (verdict !== "conforms") tests.set(file, await readTestName(first));
-  const { formatCheckReport } = await import("../../report/text/checkText.ts");
+    if (verdict !== "conforms" || namesConforming) tests.set(file, await readTestName(first));
   const lines = formatCheckReport(report, false).split("\n");
   printLines(lines.map((line) => substituteTestNames(line, tests)));
   if (!hasPassed(report)) process.exitCode = 1;

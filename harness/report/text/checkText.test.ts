@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { SearchReport, TraceReport } from "../../check/checkReport.ts";
-import { formatTrace } from "./checkText.ts";
+import type { CheckReport, SearchReport, TraceReport } from "../../check/checkReport.ts";
+import { formatCheckReport, formatTrace } from "./checkText.ts";
 
 const traceOf = (verdict: TraceReport["verdict"], search: Partial<SearchReport>): TraceReport => ({
   file: "run.ndjson",
@@ -54,4 +54,23 @@ test("a run whose events all match leads with the property, and has no blocked e
     "  all 3 events match the spec, but a property is violated:",
     "  run.ndjson:4: Calm",
   ]);
+});
+
+test.for<readonly [readonly TraceReport["verdict"][], string | undefined]>([
+  [["diverges", "conforms", "diverges", "conforms", "diverges"], "conforming: run1, run3"],
+  [["diverges", "conforms", "inconclusive"], undefined],
+  [["diverges"], undefined],
+])("the conforming runs are named only if more runs diverge: %j", ([verdicts, line]) => {
+  const traces = verdicts.map((verdict, index) => ({ ...traceOf(verdict, {}), file: `run${index}` }));
+  const report = {
+    traces,
+    causes: [],
+    actions: {},
+    errors: [],
+    warnings: [],
+    tlc: { runs: 1 },
+    durationMs: 0,
+  } as unknown as CheckReport;
+  expect(/^conforming.*/m.exec(formatCheckReport(report, false))?.[0]).toBe(line);
+  expect(formatCheckReport(report, true)).not.toContain("conforming");
 });

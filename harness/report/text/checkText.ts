@@ -73,6 +73,17 @@ export const formatCheckReport = displaying((report: CheckReport, verbose: boole
   );
 });
 
+/** Returns the conforming runs if more runs diverge. In a batch of falsified logs, these are the undetected ones. */
+export const fewConforming = (traces: readonly TraceReport[]): readonly TraceReport[] => {
+  const conforming = traces.filter(({ verdict }) => verdict === "conforms");
+  return conforming.length < traces.filter(({ verdict }) => verdict === "diverges").length ? conforming : [];
+};
+
+const formatFewConforming = (traces: readonly TraceReport[]): Lines => {
+  const files = fewConforming(traces).map(({ file }) => file);
+  return files.length > 0 && `conforming: ${joinNames(files)}`;
+};
+
 /** A doubt that is the reason for a verdict is not repeated as a warning. */
 const isExplained = (warning: Problem, { causes = [] }: CheckReport): boolean =>
   isDoubt(warning) &&
@@ -301,6 +312,7 @@ const formatSummary = (report: CheckReport, verbose: boolean): readonly string[]
     `${pluralize(traces.length, "trace")}: ${count("conforms")} conform, ${count("diverges")} diverge${causeText}, ` +
       `${count("inconclusive")} inconclusive; ${sum("matched")} of ${pluralize(sum("events"), "event")} matched ` +
       `in ${pluralize(report.tlc.runs, "TLC run")}, ${formatSeconds(report.durationMs)}${cache.hits === 0 ? "" : cacheText}`,
+    !verbose && formatFewConforming(traces),
     formatListLine("events matched by", sortNumerically(actionCounts)),
     formatRecordCounts(traces),
     formatPatternCounts(traces, verbose),

@@ -236,7 +236,7 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   USE090: ["`--depth` was given without random behaviours", "Add `--simulate`. For the state graph, use `--max-depth`."],
   VAC001: ["stuttering steps alone match a trace", "A system that does nothing would also pass. Log each event's action and the resulting state."],
   VAC002: ["variables are never logged", "Log these variables, or constrain them with a `where` predicate. Otherwise any value that an action assigns is accepted."],
-  VAC003: ["actions never matched an event", "Record runs that take these actions. `--coverage` also counts unnamed events."],
+  VAC003: ["actions never matched an event", "Record runs that take these actions. `--coverage` also counts unnamed events, and tells the alternatives of an event apart."],
   VAC004: ["variables or definitions have the same value in every event that logs them", "Check that the recorder reads them after each step, and record runs in which they change."],
   VAC005: ["arguments have the same value in every event of their action", "Check that the recorder does not log a constant, and record runs with different values."],
   VAC006: ["no event logs any state", "Log variables after each event, or the results of operations as arguments."],

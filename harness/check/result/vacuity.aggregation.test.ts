@@ -106,3 +106,14 @@ test("counts silent steps and their actions", () => {
     "VAC009",
   ]);
 });
+
+test("says that alternatives were not told apart, unless coverage has done so", () => {
+  const repairFor = (action: string, actionCounts?: ReadonlyMap<string, number>): string | undefined => {
+    const input = collectVacuityInput([trace("a", action, { actions: { [action]: { matched: 1 } } })]);
+    return collectVacuityWarnings({ ...input, actionCounts }, spec).find(({ code }) => code === "VAC003")
+      ?.repair;
+  };
+  expect(repairFor("A | C")).toContain("--coverage tells them apart");
+  expect(repairFor("A | C", new Map([["A", 1]]))).toBe("Record runs that exercise these actions.");
+  expect(repairFor("A")).toBe("Record runs that exercise these actions.");
+});

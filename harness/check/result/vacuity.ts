@@ -1,6 +1,10 @@
 import type { Problem } from "../../../traces/problem.ts";
 import { joinNames } from "../../text.ts";
-import type { ActionArgument, ActionOccurrence } from "../../spec/actions/actionContext.ts";
+import {
+  splitActionNames,
+  type ActionArgument,
+  type ActionOccurrence,
+} from "../../spec/actions/actionContext.ts";
 import { countConstantEvents, mergeStats, EMPTY_STATS, type EventStats } from "../input/traceStats.ts";
 import type { CoverageReport } from "./coverageReport.ts";
 import { sumActions, type ValidatedTrace } from "./traceOutcome.ts";
@@ -34,6 +38,8 @@ export interface VacuityInput {
    * names are used.
    */
   readonly actionCounts?: ReadonlyMap<string, number> | undefined;
+  /** Whether some event names alternatives, as in `A | B`. */
+  readonly hasAlternatives?: boolean;
   /** The number of silent steps. */
   readonly silentSteps?: number;
   /** The actions of the silent steps. */
@@ -62,7 +68,7 @@ export const collectVacuityInput = (
   const counted = conformingTraces.concat(
     totals.filter(({ outcome }) => outcome.report.verdict === "conforms"),
   );
-  const silentCounts = Object.entries(sumActions(counted.map(({ outcome }) => outcome.actions)));
+  const loggedCounts = Object.entries(sumActions(counted.map(({ outcome }) => outcome.actions)));
   return {
     stats: counted.reduce(
       (stats, { outcome: { facts } }) => (facts.traces === 0 ? stats : mergeStats(stats, facts)),
@@ -87,10 +93,11 @@ export const collectVacuityInput = (
       coverage === undefined || coverage.unattributed > 0
         ? undefined
         : new Map(coverage.actions.map(({ action, taken }) => [action, taken])),
+    hasAlternatives: loggedCounts.some(([action]) => splitActionNames(action).length > 1),
     silentSteps: silent.reduce((sum, { steps }) => sum + steps, 0),
     silentActions: new Set([
       ...silent.flatMap(({ taken }) => taken.map(({ action }) => action)),
-      ...silentCounts.flatMap(([action, { silent: count = 0 }]) => (count > 0 ? action : [])),
+      ...loggedCounts.flatMap(([action, { silent: count = 0 }]) => (count > 0 ? action : [])),
     ]),
     unexpectedPasses: allConformingTraces
       .filter(({ outcome }) => outcome.expected && outcome.report.expected?.file === undefined)
@@ -264,11 +271,15 @@ const warnUnmatchedActions = (input: VacuityInput, spec: SpecShape): readonly Pr
   const unmatchedActions = actionNames.filter((name) => !mayHaveMatched(name, input, spec));
   if (unmatchedActions.length === 0) return [];
   const hasUnnamedEvents = actionCounts === undefined && stats.withoutAction > 0;
+  const alternativesNote =
+    actionCounts === undefined && input.hasAlternatives === true
+      ? " More actions may be unmatched, because all alternatives of an event `A | B` were counted as matched; --coverage tells them apart."
+      : "";
   return createWarning(
     "VAC003",
     `${formatFraction(unmatchedActions.length, actionNames.length, "action")} ${unmatchedActions.length === 1 ? "was" : "were"} never matched${hasUnnamedEvents ? " by name" : ""}` +
       `${input.validatedCount > input.conformingTraces.length ? " in a conforming trace" : ""}: ${joinNames(unmatchedActions)}`,
-    `Record runs that exercise these actions${hasUnnamedEvents ? "; --coverage shows which actions the unnamed events matched" : ""}.`,
+    `Record runs that exercise these actions${hasUnnamedEvents ? "; --coverage shows which actions the unnamed events matched" : ""}.${alternativesNote}`,
     unmatchedActions,
   );
 };

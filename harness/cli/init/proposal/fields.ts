@@ -77,7 +77,7 @@ export const groupOf = ({ path }: Field): "state" | "input" | undefined => {
   return group === undefined ? undefined : isStateName(group) ? "state" : "input";
 };
 
-const LOGGER_FIELD =
+export const LOGGER_FIELD: RegExp =
   /^[@_]*(?:t|ts|time|asctime|timestamp|date|level|levelname|lvl|severity|pid|host|hostname|logger|name|v|caller|file|line|func|module|service|app|env|version|stream|stack|stacktrace|err|error|\w*UnixNano)$/i;
 
 const isMeasurement = hasWordOf("duration elapsed latency took ms us ns millis micros uptime span");

@@ -35,6 +35,15 @@ const turn = (client: string, extra = ""): string =>
   `msg="lock acquired" client=${client} holder=${client}${extra}\nmsg="lock released" client=${client} holder=null${extra}\n`;
 
 describe.skipIf(!installedToolchain.ok)("init with a log", () => {
+  test("a table for JSON records calls them JSON, and shows the fields before the message", () => {
+    const record = { level: "info", index: 4, msg: "client c1 acquired it", node: "n1" };
+    const { run, directory } = createProject("messages", { "app.log": `${JSON.stringify(record)}\n` });
+    expect(run("init", "--log", "app.log").stdout).toContain("1 record (JSON, matched by message)");
+    expect(readFileSync(path.join(directory, "conformance.config.mjs"), "utf8")).toContain(
+      "acquired it index=4 node=n1 level=info",
+    );
+  });
+
   test("a text log gets open rows, which check refuses", () => {
     const { run, init, directory } = createProject("text", {
       "app.log": "client ann acquired it\nclient ann is done\nclient bob acquired it\n",

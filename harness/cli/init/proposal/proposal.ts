@@ -64,7 +64,11 @@ export const propose = async (draft: Draft, setup: TrialSetup): Promise<Proposal
   const caveat = unsure.length > 0 && verdict ? ["If the unsure lines are right, this is the verdict:"] : [];
   const lines =
     setup.config === undefined
-      ? [...formatFindings(report).slice(0, setup.isPrinted ? 1 : undefined), "", ...caveat]
+      ? [
+          ...formatFindings(report, describeFormat(draft)).slice(0, setup.isPrinted ? 1 : undefined),
+          "",
+          ...caveat,
+        ]
       : formatAdditions(draft, path.basename(setup.config));
   return { report, lines: [...lines, ...text.split("\n")], isAddition: setup.config !== undefined };
 };
@@ -108,7 +112,14 @@ const formatAdditions = ({ log, additions }: Draft, config: string): readonly st
   ];
 };
 
-const formatFindings = (report: ProposalReport): readonly string[] => {
+/** The format of a table is always `text`, even if its texts are the messages of JSON records. */
+const describeFormat = ({ format, samples }: Draft): string => {
+  const records = samples.flatMap((sample) => sample.records);
+  const isJson = 2 * records.filter(({ value }) => typeof value !== "string").length > records.length;
+  return format === "text" && isJson ? "JSON, matched by message" : format;
+};
+
+const formatFindings = (report: ProposalReport, formatName: string): readonly string[] => {
   const { log, format, records, isWhole, mapped, open, unsure, leftOut } = report;
   const section = (title: string, lines: readonly string[]): readonly string[] =>
     lines.length === 0 ? [] : [`${title}:`, ...lines.map((line) => `  ${line}`)];
@@ -120,7 +131,7 @@ const formatFindings = (report: ProposalReport): readonly string[] => {
       .flatMap((item) => (item.reason === reason ? [pathText(item.field?.split(".") ?? [])] : []))
       .join(", ");
   return [
-    `${log}: ${isWhole ? "" : "the first "}${pluralize(records, "record")} (${format})`,
+    `${log}: ${isWhole ? "" : "the first "}${pluralize(records, "record")} (${formatName})`,
     ...section("mapped", formatTable(mapped.map(({ from, to }) => [from, "->", to]))),
     ...section("open", open),
     ...section("unsure", doubts),

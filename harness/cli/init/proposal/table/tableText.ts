@@ -5,6 +5,7 @@ import { OPEN_ACTION } from "../../../../../traces/logs/patterns/patternTable.ts
 import { textsOf } from "../../../../../traces/logs/patterns/recordText.ts";
 import { joinNames, pluralize } from "../../../../text.ts";
 import { literal, objectCode, property } from "../code.ts";
+import { LOGGER_FIELD } from "../fields.ts";
 import type { Findings } from "../findings.ts";
 import type { Action, SpecOutline } from "../specOutline.ts";
 import { countLines, type Row, type Table } from "./rows.ts";
@@ -14,11 +15,14 @@ const signature = ({ name, parameters }: Action): string =>
 
 const MAX_EXAMPLE_LENGTH = 100;
 
-/** Formats the number of lines, and an example: its message if that has values, and the fields after the message. */
+/** Formats the number of lines, and an example: its message if that has values, and its other fields. */
 const describeKind = ({ count, example, pattern }: Row): string => {
   const line = textsOf(example).at(-1) ?? "";
   const entries = Object.entries(isObject(example) ? example : {});
-  const fields = entries.slice(entries.findLastIndex(([, value]) => value === line) + 1);
+  // The fields of the logger come last, because a long example is cut off.
+  const fields = entries
+    .filter(([, value]) => value !== line)
+    .toSorted(([left], [right]) => Number(LOGGER_FIELD.test(left)) - Number(LOGGER_FIELD.test(right)));
   const text = [
     withoutHeader(line).trim() || line,
     ...fields.map(([name, value]) => `${name}=${stringifyExactJson(value).replaceAll('"', "")}`),

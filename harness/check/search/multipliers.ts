@@ -66,7 +66,10 @@ const choiceRepair = (steps: Steps, spec: LoadedSpec): string => {
       ? ""
       : `the ${names.length === 1 ? "argument" : "arguments"} ${names.join(" and ")}, or `;
   const times = steps.some(({ optional }) => optional !== undefined) ? ", or narrow times in compose" : "";
-  return `Log ${args}the variables that such an event changes${times}.`;
+  const start = steps.some(({ event }) => event.action === undefined && event.state !== undefined)
+    ? "An event with `state` and no action matches a step of any action. To assert a state without taking a step, use `before` instead (docs/reference/logs.md#state-assertions). Otherwise log the action, or"
+    : "Log";
+  return `${start} ${args}the variables that such an event changes${times}.`;
 };
 
 const EVENT_REPAIRS = {

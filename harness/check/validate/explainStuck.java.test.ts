@@ -87,6 +87,18 @@ describe.skipIf(!toolchain.ok)("a stopped search blames only what multiplied its
   const notes = Array.from({ length: 14 }, (_, index) => `Note ${index + 1}`);
   const rule = event("Note", { times: [0, 12] });
 
+  test("events with only a state, which may be meant as assertions", async () => {
+    const states = notes.map(() => ({ state: { open: false } }));
+    const report = await check([log(states, "Enter"), log("Rest")], {
+      // An event without an action would also try Hang.
+      module: module.replace("\\/ Hang ", ""),
+      search: "exhaustive",
+    });
+    expect(report?.stuck?.multipliers.find(({ kind }) => kind === "choice")?.repair).toContain(
+      "use `before`",
+    );
+  });
+
   test.for<readonly [kind: string, advice: string, logs: readonly Log[]]>([
     ["choice", "the argument v", [log(...notes.map(() => "Note"), "Enter"), log("Open")]],
     ["silent", "silent rules", [log("Open", event("Enter", { silent: [rule] }))]],

@@ -1,9 +1,11 @@
 import type { LoggedValue } from "../../../traces/format/itf.ts";
 import { inNumericOrder, sortLeaves, sortValueText } from "../../numericOrder.ts";
-import type { ModelValues } from "../../spec/values/value.ts";
+import type { LeafDifference, ModelValues } from "../../spec/values/value.ts";
 import { formatLoggedValue } from "../../spec/values/valueDisplay.ts";
+import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import { truncateAroundDifference, truncateText } from "../../text.ts";
 import type { Difference, ElementDifference } from "../checkReport.ts";
+import { sizeOf } from "../module/requiredValue.ts";
 
 /** Formats a logged value for the reader, in numeric order. */
 export const showLoggedValue = (logged: LoggedValue, modelValues: ModelValues): string =>
@@ -47,6 +49,20 @@ export const formatElements = ({ missing, extra, moved = [], firstIndex }: Eleme
   );
 };
 
+/** If only a size was logged, formats the sizes of the spec's collections, such as `2 or 3 elements`. */
+export const formatExpectedSizes = (expected: readonly string[], logged: string): string | undefined => {
+  if (!/^\d+ elements$/.test(logged)) return undefined;
+  const sizes = expected.map(tryParseTlaValue).flatMap((value) => (value && sizeOf(value)) ?? []);
+  if (sizes.length < expected.length) return undefined;
+  const text = [...new Set(sizes)].toSorted((left, right) => left - right).join(" or ");
+  return `${text} ${text === "1" ? "element" : "elements"}`;
+};
+
+const formatLeaf = ({ path, logged, expected }: LeafDifference): string => {
+  const [loggedText, expectedText] = truncateAroundDifference(sortValueText(logged), sortValueText(expected));
+  return `${path} = ${loggedText} instead of ${formatExpectedSizes([expected], logged) ?? expectedText}`;
+};
+
 /** The maximum number of differences listed in one sentence. */
 const MAX_DIFFERENCES = 3;
 
@@ -55,9 +71,7 @@ export const formatDifferences = (differences: readonly Difference[]): string =>
   const texts = sortLeaves(differences)
     .slice(0, MAX_DIFFERENCES)
     .map((difference) =>
-      "missing" in difference
-        ? `${difference.path} ${formatElements(difference)}`
-        : `${difference.path} = ${truncateAroundDifference(sortValueText(difference.logged), sortValueText(difference.expected)).join(" instead of ")}`,
+      "missing" in difference ? `${difference.path} ${formatElements(difference)}` : formatLeaf(difference),
     );
   const omittedCount = differences.length - texts.length;
   return texts.join(", ") + (omittedCount > 0 ? ` and ${omittedCount} more` : "");

@@ -130,7 +130,7 @@ const isFunction = ({ kind }: TlaValue): boolean =>
 const isBag = (value: TlaValue): boolean =>
   isFunction(value) && entriesOf(value).every(([, count]) => count.kind === "int");
 
-const sizeOf = (value: TlaValue): number | undefined => {
+export const sizeOf = (value: TlaValue): number | undefined => {
   if (value.kind === "set") return value.elements.length;
   return isFunction(value) ? entriesOf(value).length : undefined;
 };

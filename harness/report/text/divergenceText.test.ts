@@ -151,6 +151,17 @@ describe("formatDivergence", () => {
     expect(causeLines({ verbose: true })).toHaveLength(6);
   });
 
+  test.for([
+    [["<<<<1, 2>>, 3>>"], "2 elements (<<<<1, 2>>, 3>>)"],
+    [["{1}", "{}", "{2}"], "0 or 1 elements ({1} or {} or {2})"],
+    [["7"], "7"],
+  ] as const)("compares a logged size with the sizes of %j", ([[expected, ...others], text]) => {
+    const [, reasonLine] = lines({
+      why: [{ kind: "state", path: "log", expected, others, logged: "6 elements" }],
+    });
+    expect(reasonLine).toBe(`    log: the spec expects ${text}, the trace has 6 elements`);
+  });
+
   test("truncates a long value", () => {
     const expected = "x".repeat(1000);
     const [, reasonLine] = lines({ why: [{ kind: "state", path: "log", expected, logged: "1" }] });

@@ -14,11 +14,12 @@ import { formatObligations } from "./obligationText.ts";
 import { groupItems } from "../../collections.ts";
 import { firstLine, pluralize, truncateText, truncateAroundDifference, joinNames } from "../../text.ts";
 import { flattenLines, joinWithAnd, type Lines, formatBindings, formatSpecLocation } from "../lines.ts";
-import { formatElements } from "../../check/explain/differenceText.ts";
+import { formatElements, formatExpectedSizes } from "../../check/explain/differenceText.ts";
 import { groupReasons } from "../../check/explain/reasonGroups.ts";
 import { formatFalseCondition, formatFalseConditions } from "./conditionText.ts";
 import { formatSides } from "./sidesText.ts";
 import { formatEncodingHints } from "../encodingHints.ts";
+import { originalOf } from "../display.ts";
 
 export { formatCalls, formatFalseCondition, type FalseCondition } from "./conditionText.ts";
 
@@ -285,13 +286,8 @@ export const formatReasonGroups = (
     );
   });
 
-const formatDifference = ({
-  path,
-  expected,
-  others = [],
-  logged,
-  elements,
-}: Extract<DivergenceReason, { kind: "state" }>): string => {
+const formatDifference = (reason: Extract<DivergenceReason, { kind: "state" }>): string => {
+  const { path, expected, others = [], logged, elements } = reason;
   if (elements !== undefined) {
     const suffix = others.length === 0 ? "" : ", compared with the closest value that the spec allows";
     return `${elements.path}: the trace ${formatElements(elements)}${suffix}`;
@@ -300,7 +296,9 @@ const formatDifference = ({
     others.length === 0
       ? truncateAroundDifference(expected, logged)
       : [truncateText([expected, ...others].join(" or ")), truncateText(logged)];
-  return `${path}: the spec expects ${specText}, the trace has ${traceText}`;
+  const original = originalOf(reason);
+  const sizes = formatExpectedSizes([original.expected, ...(original.others ?? [])], original.logged);
+  return `${path}: the spec expects ${sizes === undefined ? specText : `${sizes} (${specText})`}, the trace has ${traceText}`;
 };
 
 /** The maximum number of possible causes shown without `verbose`. */

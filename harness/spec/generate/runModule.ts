@@ -15,7 +15,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import type { GeneratedFiles } from "./writeModule.ts";
 import type { EvaluationError } from "./evaluationError.ts";
 import { authored, type SpecText } from "../load/authoredSource.ts";
-import { moduleFileName } from "../../notation.ts";
+import { formatModulePlace } from "../../definitionsPlace.ts";
 import { IN_CFG } from "../../../traces/specTerms.ts";
 
 /** A generated root module that extends the spec, with the options for running TLC on it. */
@@ -149,7 +149,7 @@ const isFailedAssertion = (
 export const formatEvaluationError = (error: EvaluationError): string => {
   const { at } = error;
   return (
-    (at === undefined ? "" : `${moduleFileName(at.module)}:${at.line}:${at.column}: `) +
+    (at === undefined ? "" : `${formatModulePlace(at.module, at.line, at.column)}: `) +
     describeEvaluationError(error)
   );
 };

@@ -65,6 +65,7 @@ test.each<[string, Files, InitOptions?]>([
     "Spec, and CONSTANTS with values for M, N",
     { "T.tla": "CONSTANTS M, \\* a\n N\nVARIABLE x\nASpec == 1\nBSpec == 2" },
   ],
+  ["the line INIT ReInit NEXT SendNext", { "T.tla": "VARIABLE x\nReInit == 1\nSendNext == 2" }],
   ["Pass the module", { "a.qnt": "", "a.cfg": CFG }, { cfg: "a.cfg" }],
   ["Add a TLA+ module", { "setup.cfg": "" }],
 ])("init asks: %j (%#)", async (expected, files, options) => {
@@ -98,7 +99,6 @@ test.each<[string, string, Files, InitOptions?]>([
   ["Tank.cfg", "INIT Init NEXT Next", { ...TANK, "A.tla": "", "B.tla": "VARIABLE y" }],
   ["s/T.cfg", "SPECIFICATION Spec", { "s/T.tla": `${SPEC}\nSpec == 1\nFairSpec == 2` }],
   ["T.cfg", "INIT Init NEXT Next", { "T.tla": `${SPEC}\nBuggySpec == 1` }],
-  ["T.cfg", "INIT TInit NEXT TNext", { "T.tla": "VARIABLE x\nTInit == 1\nTNext == 2" }],
   ["Pump.cfg", "INIT Init NEXT Next", { ...PAIR, "Pump.tla": SPEC }, { spec: "Pump.tla" }],
   ["T.cfg", "INIT Init NEXT Next", { "../other/T.tla": SPEC }, { spec: "../other/T.tla" }],
   ["T.cfg", "INIT Init NEXT Next", { "vendor/T.tla": SPEC }],

@@ -164,16 +164,18 @@ const withoutHelpers = (modules: readonly ModuleOutline[]): readonly ModuleOutli
   return prefer(prefer(withVariables, isOwnSpec), (module) => suggestBehaviour(module) !== undefined);
 };
 
-/** Returns the line of a cfg that names the behaviour: the usual names, or else the only ones that end like them. */
+/** Returns the line of a cfg that names the behaviour, if the module has the usual names. */
+const findBehaviour = ({ definitions }: ModuleOutline): string | undefined => {
+  if (definitions.has("Spec")) return "SPECIFICATION Spec";
+  return definitions.has("Init") && definitions.has("Next") ? "INIT Init NEXT Next" : undefined;
+};
+
+/** Also accepts names that end like the usual ones. That is a guess, so it is never written to a file. */
 const suggestBehaviour = ({ definitions }: ModuleOutline): string | undefined => {
-  const suggest = (matches: (name: string, usual: string) => boolean): string | undefined => {
-    const [spec, init, next] = ["Spec", "Init", "Next"].map((usual) => {
-      const [name, other] = [...definitions].filter((candidate) => matches(candidate, usual));
-      return other === undefined ? name : undefined;
-    });
-    return spec === undefined ? init && next && `INIT ${init} NEXT ${next}` : `SPECIFICATION ${spec}`;
-  };
-  return suggest((name, usual) => name === usual) ?? suggest((name, usual) => name.endsWith(usual));
+  const [spec, init, next] = ["Spec", "Init", "Next"].map((usual) =>
+    definitions.has(usual) ? usual : [...definitions].find((name) => name.endsWith(usual)),
+  );
+  return spec === undefined ? init && next && `INIT ${init} NEXT ${next}` : `SPECIFICATION ${spec}`;
 };
 
 type Model = Pick<FoundModel, "module" | "cfgFile">;
@@ -228,7 +230,7 @@ const choiceError = (message: string, choices: readonly SpecChoice[], options: I
 const chooseWithoutCfg = (modules: readonly ModuleOutline[], options: InitOptions): SpecChoice => {
   const specs = withoutHelpers(modules);
   const choices = specs.flatMap((module) => {
-    const [newCfgBehaviour, cfgFile] = [suggestBehaviour(module), newCfgFile(module)];
+    const [newCfgBehaviour, cfgFile] = [findBehaviour(module), newCfgFile(module)];
     return newCfgBehaviour === undefined || existsSync(cfgFile)
       ? []
       : { ...toChoice({ module, cfgFile }, []), newCfgBehaviour };
@@ -260,7 +262,7 @@ const missingCfgError = (specs: readonly ModuleOutline[]) => {
   const values = constants.length === 0 ? "" : `, and CONSTANTS with values for ${joinNames(constants)}`;
   return usageError(
     "USE040",
-    `found no cfg file for ${joinNames(specs.map((spec) => toRelativePath(spec.file)))}${suggestBehaviour(first) === undefined ? ", and cannot tell which definitions are the behaviour" : ""}`,
+    `found no cfg file for ${joinNames(specs.map((spec) => toRelativePath(spec.file)))}${findBehaviour(first) === undefined ? ", and cannot tell which definitions are the behaviour" : ""}`,
     `Create ${specs.length > 1 ? "one, such as " : ""}${toRelativePath(newCfgFile(first))} (for example with the line ${behaviour}${values}), or choose other files with --spec and --cfg.`,
   );
 };

@@ -94,13 +94,19 @@ const startsLate = ({ incarnations }: Broker): boolean =>
 
 /**
  * Returns whether a broker's log is truncated: after its last line, other brokers receive a message from it
- * in a later term, receive records or acknowledgements from it, or reconnect to it.
+ * in a later term, receive records or acknowledgements that its log lacks, or reconnect to it.
  */
 const endsEarly = (broker: Broker, brokers: readonly Broker[]): boolean => {
   const last = broker.incarnations.at(-1);
   if (last?.end.kind !== "running") return false;
   const highestTerm = Math.max(
     ...linesOf(broker).flatMap(({ entry }) => ("term" in entry ? entry.term : [])),
+  );
+  // The clocks are not aligned yet, so the time alone does not show that a record came after the last line.
+  const loggedLsns = new Set(
+    linesOf(broker).flatMap(({ entry }) =>
+      "advisory" in entry && entry.advisory ? String(entry.advisory.lsn) : [],
+    ),
   );
   const until = (last.lines.at(-1)?.at ?? 0) + MAX_LATENCY_MS;
   return brokers.some((peer) => {
@@ -112,7 +118,9 @@ const endsEarly = (broker: Broker, brokers: readonly Broker[]): boolean => {
         (line) =>
           line.at > until &&
           (("term" in line.entry && line.entry.term > highestTerm && senderOf(line.entry) === broker.id) ||
-            (line.entry.kind === "record" && line.entry.from === broker.id) ||
+            (line.entry.kind === "record" &&
+              line.entry.from === broker.id &&
+              !loggedLsns.has(String(line.entry.lsn))) ||
             (hasExtraConnection && line !== first && isConnectionTo(broker, line.entry))),
       );
     });

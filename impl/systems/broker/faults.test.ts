@@ -183,3 +183,12 @@ test.each([
   const outcomes = events.flatMap(({ args }) => (args?.["outcomes"] as LsnBatch | undefined) ?? []);
   expect(outcomes.map((batch) => [...batch].join(" "))).toEqual(batches);
 });
+
+test("a clock that is behind does not make a log incomplete, but a missing broadcast does", () => {
+  const lines = parseScript(HEALED).map((line) =>
+    line.file === "node0.log" ? { ...line, at: (line.at ?? 0) - 3000 } : line,
+  );
+  expect(buildCluster(lines).truncated).toEqual([]);
+  const last = lines.findLast(({ file }) => file === "node0.log");
+  expect(buildCluster(lines.filter((line) => line !== last)).truncated).toMatchObject([{ id: 0 }]);
+});

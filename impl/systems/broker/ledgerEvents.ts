@@ -1,6 +1,7 @@
 import type { LogEvent, RunEvent } from "tla-conformance";
-import type { Cluster, Incarnation, TimedLine } from "./cluster.ts";
+import type { Cluster, TimedLine } from "./cluster.ts";
 import { markLateConnections } from "./lateConnections.ts";
+import { finalSteps, possibleLosses } from "./ledgerEndings.ts";
 import {
   isSnapshot,
   logAfter,
@@ -15,7 +16,6 @@ import type { Lsn, LogEntry } from "./logEntry.ts";
 import { findLsnBatches, isLsnResponseTransition, type LsnBatch } from "./lsnBatches.ts";
 import type { Protocol } from "./protocolVersion.ts";
 import {
-  terminationSteps,
   toRunEvents,
   monotonicLines,
   loggedQuorums,
@@ -26,7 +26,7 @@ import {
   type Step,
 } from "./steps.ts";
 import { insertStatusSteps } from "./statusSteps.ts";
-import { DEPOSED_ALARM, markUnwrittenRecords } from "./unwrittenRecords.ts";
+import { markUnwrittenRecords } from "./unwrittenRecords.ts";
 
 /** A replication step to which later log lines may add information. */
 interface PartialStep {
@@ -87,7 +87,7 @@ const toSteps = (
   /** Steps without effects that are logged in the middle of another step, and follow it. */
   const deferred: LocatedStep[] = [];
   let message: Message | undefined;
-  let fsm = "UNKNOWN";
+  let previous: LastTransition = { fsm: "UNKNOWN" };
   let committed: Lsn | undefined;
   let log: Lsn | undefined;
   let rolloverLine: TimedLine | undefined;
@@ -123,14 +123,45 @@ const toSteps = (
       if (conflict !== undefined) steps.splice(-1, 0, { event: conflict, sends: [], source: line });
     }
     if (entry.kind !== "fsm") continue;
-    // A transition that does not start where the previous one has ended is compared with the state of the spec.
-    const owner = steps.at(-1)?.event;
-    if (entry.from !== fsm && owner !== undefined)
-      owner.before = { ...owner.before, ...nodeState(i, { fsm: entry.from }) };
-    fsm = entry.to;
+    checkContinuity(i, steps, previous, entry.from);
+    previous = { fsm: entry.to, owner: steps.at(-1) };
     message = undefined;
   }
-  return [...steps, ...deferred];
+  return [...withOpenEnd(i, steps, lines.at(-1)?.entry), ...deferred];
+};
+
+/** The state after a transition, and the step to which the transition belongs. */
+interface LastTransition {
+  readonly fsm: string;
+  readonly owner?: LocatedStep;
+}
+
+/**
+ * If a transition does not start where the previous one has ended, compares its start with the state of the spec. If
+ * both belong to one step, compares that end too, and at most one of the two can match.
+ */
+const checkContinuity = (i: number, steps: LocatedStep[], previous: LastTransition, from: string): void => {
+  const owner = steps.at(-1);
+  if (from === previous.fsm || owner === undefined) return;
+  owner.event.before = { ...owner.event.before, ...nodeState(i, { fsm: from }) };
+  if (owner === previous.owner)
+    steps.splice(-1, 0, {
+      event: { before: nodeState(i, { fsm: previous.fsm }) },
+      sends: [],
+      source: owner.source,
+    });
+};
+
+/** A log may end in the middle of the step in which a leader reaches its quorum of LSNs, and so leaves STG1. */
+const withOpenEnd = (
+  i: number,
+  steps: readonly LocatedStep[],
+  lastEntry: LogEntry | undefined,
+): readonly LocatedStep[] => {
+  const last = steps.at(-1);
+  if (last !== undefined && lastEntry?.kind === "fsm" && lastEntry.to === "LDR_HEALING_STG1")
+    addNodeState(i, last, { fsm: { "#noneOf": ["UNKNOWN", "FOL_WAITING", "FOL_HEALING", "FOL_HEALED"] } });
+  return steps;
 };
 
 /**
@@ -162,89 +193,6 @@ const lsnMismatchSteps = (i: number, entry: LogEntry, line: TimedLine): readonly
           source: line,
         },
       ];
-
-/**
- * Returns the final steps of an incarnation. A broker may exit before all of its lines reach the log, so
- * these steps are inferred from its exit message and from the last LSN in its ledger.
- */
-const finalSteps = (i: number, incarnation: Incarnation, next: Incarnation | undefined): readonly Step[] => {
-  const last = monotonicLines(incarnation).at(-1);
-  const [, fsm] = EXIT_REASONS.find(([pattern]) => pattern.test(incarnation.end.reason ?? "")) ?? [];
-  const [writtenLsn, recoveredLsn] = [lastLsn(incarnation), next && firstLsn(next)];
-  const hasUnloggedRecords =
-    writtenLsn !== undefined && recoveredLsn !== undefined && isLsnBefore(writtenLsn, recoveredLsn);
-  const hasLostRecords =
-    writtenLsn !== undefined && recoveredLsn !== undefined && isLsnBefore(recoveredLsn, writtenLsn);
-  const unloggedState = {
-    ...(fsm !== undefined && { fsm }),
-    ...(hasUnloggedRecords && { log: partial({ lsn: tuple(recoveredLsn) }) }),
-  };
-  const hasUnloggedSteps = Object.keys(unloggedState).length > 0;
-  const log = hasLostRecords ? { state: nodeState(i, { log: partial({ lsn: tuple(recoveredLsn) }) }) } : {};
-  return [
-    ...(hasUnloggedSteps
-      ? terminationSteps(
-          { action: "Unseen", args: { i }, state: nodeState(i, unloggedState) },
-          incarnation,
-          last,
-        )
-      : []),
-    // In the spec, a process that has terminated itself does not crash until it is restarted.
-    ...(fsm !== undefined && next === undefined
-      ? []
-      : terminationSteps(
-          { action: hasLostRecords ? "PowerFailure" : "Crash", args: { i }, ...log },
-          incarnation,
-          fsm === undefined ? last : (next?.lines[0] ?? last),
-        )),
-  ];
-};
-
-/**
- * The reasons why a broker terminates itself: a pattern for its log message, and the corresponding state in
- * the spec.
- */
-const EXIT_REASONS: readonly (readonly [pattern: RegExp, fsm: string])[] = [
-  [/unexpected event: CSL_CMT_SUCCESS/, "UNEXPECTED_COMMIT"],
-  [/Failed to send follower cluster state request/, "SOURCE_GONE"],
-  [DEPOSED_ALARM, "DEPOSED"],
-];
-
-const isLsnBefore = ([term, sequence]: Lsn, [otherTerm, otherSequence]: Lsn): boolean =>
-  term < otherTerm || (term === otherTerm && sequence < otherSequence);
-
-/** Returns the last LSN that an incarnation wrote to its ledger, according to its log. */
-const lastLsn = (incarnation: Incarnation): Lsn | undefined =>
-  markUnwrittenRecords(incarnation)
-    .lines.flatMap(({ entry }) =>
-      entry.kind === "advisoryBroadcast" ||
-      (entry.kind === "record" && entry.type !== "ACK" && !entry.isIgnored)
-        ? [entry.kind === "advisoryBroadcast" ? entry.advisory.lsn : entry.lsn]
-        : [],
-    )
-    .at(-1);
-
-const firstLsn = ({ lines }: Incarnation): Lsn | undefined =>
-  lines.flatMap(({ entry }) => (entry.kind === "latestLsn" ? [entry.lsn] : []))[0];
-
-/**
- * Returns the constant `Losses`. A ledger that is shorter after a restart lost records in a power failure. If
- * no ledger did, the set is empty, so that the spec does not keep older records.
- */
-const possibleLosses = ({ brokers }: Cluster): ReadonlySet<number> => {
-  const hasLostRecords = brokers.some(({ incarnations }) =>
-    incarnations.some((incarnation, index) => {
-      const [writtenLsn, recoveredLsn] = [
-        lastLsn(incarnation),
-        incarnations[index + 1] && firstLsn(incarnations[index + 1] ?? incarnation),
-      ];
-      return writtenLsn !== undefined && recoveredLsn !== undefined && isLsnBefore(recoveredLsn, writtenLsn);
-    }),
-  );
-  return new Set(hasLostRecords ? Array.from({ length: MAX_LOST_RECORDS }, (_, index) => index + 1) : []);
-};
-
-const MAX_LOST_RECORDS = 20;
 
 const EFFECT_KINDS: ReadonlySet<string> = new Set([
   "recordNotApplied",

@@ -166,6 +166,7 @@ const OLDER: Cases = {
     "conforms",
     HEALING,
     losesLeader(0),
+    on(0, fsm("RST_UNKNOWN", STG2, "UNKNOWN")),
     failures("UNKNOWN", lsnFailure(1), lsnFailure(2, "E_CANCELED")),
   ],
   "R4 logs a refusal while it replaces a primary": [
@@ -224,6 +225,14 @@ const OLDER: Cases = {
     ESTABLISHED,
     on(1, fsm("CSL_CMT_SUCCESS", STG2, "FOL_HEALED")),
   ],
+  "passes through a wrong state": [
+    "diverges",
+    ELECTED,
+    on(0, ...registration(1, STG1), fsm("QUORUM_LSN", STG1, "LDR_HEALED")),
+    ISSUES,
+  ],
+  "ends in the middle of a step": ["conforms", ELECTED, on(0, ...registration(1, STG1))],
+  "stays in STG1 with a quorum": ["diverges", ELECTED, on(0, ...registration(1, STG1)), THIRD_CONNECTS],
   "mixes the versions": ["not validated", ESTABLISHED, THIRD_CONNECTS, joins(2, 0, 1, "FOL_WAITING")],
   "shows no version": ["not validated", on(0, fsm("RST_UNKNOWN", "UNKNOWN"))],
 };

@@ -30,6 +30,9 @@ const FOLLOWER = "handler|Follower sid: 2 : info : 127.0.0.1:1:2:participant";
 const ACK = ["handler|i ACK 100000001 null", "handler|Ack zxid: 0x100000001"];
 const COMPARE = "peer|id: 3, proposed id: 1, zxid: 0x0, proposed zxid: 0x0";
 const COUNT = "peer|Adding vote: from=2, proposed leader=3, proposed zxid=0x0, proposed election epoch=0x1";
+const VOTE =
+  "receiver|Notification: my state:LEADING; n.sid:2, n.state:LOOKING, n.leader:2, n.round:0x2, n.peerEpoch:0x1, n.zxid:0x0, message format version:0x2";
+const REPLY = "receiver|Sending new notification. My id =1 recipient=2 zxid=0x0 leader=1 config version = 0";
 
 describe("lines", () => {
   test.each([
@@ -86,6 +89,18 @@ describe("events", () => {
       expect(events).toMatchObject([{ action: "Look" }, { action: "Receive" }]);
       expect(events[1]).not.toHaveProperty("before");
     }
+  });
+
+  test("a reply may have the old epoch only while its server starts to serve", () => {
+    const ack = "handler|Received NEWLEADER-ACK message from 2";
+    const replyAfter = (...entries: readonly string[]) =>
+      eventsAfterStart(...entries, "receiver|Receive new notification message.", VOTE, REPLY).at(-1);
+    expect(replyAfter()).toMatchObject({ action: "Receive" });
+    expect(replyAfter(ack)).toMatchObject({ action: "ReceiveWithOldEpoch" });
+    expect(replyAfter(ack)).not.toHaveProperty("late");
+    expect(replyAfter(ack, "peer|Peer state changed: leading - broadcast", ack)).toMatchObject({
+      action: "Receive",
+    });
   });
 
   test("a follower's ACK waits for the leader's own", () => {

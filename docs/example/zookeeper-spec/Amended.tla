@@ -47,6 +47,14 @@ ReplyWithOldVote(i, j, leader, zxid) ==
   /\ electionMsgs' = [electionMsgs EXCEPT ![i][j] = @ \o AsSequence(notes)]
   /\ UNCHANGED <<electionVars, nonElectionVars, recorder>>
 
+\* While a server starts to serve, its reply can still have the epoch with which its leader was a candidate.
+ReplyWithOldEpoch(i, j) ==
+  LET votes == {[currentVote[i] EXCEPT !.proposedEpoch = e] : e \in 0..acceptedEpoch[i]}
+                 \cap {note.mvote : note \in Outbox(MyVote(i))}
+      notes == {Answer(i, logicalClock[i], vote) : vote \in votes} IN
+  /\ electionMsgs' = [electionMsgs EXCEPT ![i][j] = @ \o AsSequence(notes)]
+  /\ UNCHANGED <<electionVars, nonElectionVars, recorder>>
+
 \* A server's own vote counts only when it has arrived.
 HasReceivedQuorum(i, source, votes, vote, round) ==
   {s \in Server : VoteEqual(votes[s].vote, votes[s].round, vote, round)} \in Quorums
@@ -146,6 +154,7 @@ TraceNext ==
   \/ \E j \in Server : Dial(j)
   \/ \E i \in Server : \E zxid \in LastZxids(i) : Reload(i, zxid)
   \/ \E i, j \in Server : \E note \in Sent(j, i) : Deliver(i, j, note)
+  \/ \E i, j \in Server : ReplyWithOldEpoch(i, j)
   \/ \E i, j, leader \in Server : \E zxid \in {note.mvote.proposedZxid : note \in Outbox(leader)} :
        ReplyWithOldVote(i, j, leader, zxid)
 =============================================================================

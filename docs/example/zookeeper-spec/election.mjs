@@ -10,6 +10,7 @@ export const compose = {
   Restart: ["Reload", "ForgetRound", "Leave", "NodeCrash", "NodeStart", "FLEHandleNotmsg"],
   Receive: ["Deliver", "FLEReceiveNotmsg"],
   ReceiveWithOldVote: ["Deliver", "FLEReceiveNotmsg", "ReplyWithOldVote"],
+  ReceiveWithOldEpoch: ["Deliver", "FLEReceiveNotmsg", "ReplyWithOldEpoch"],
 };
 
 const candidate = ({ leader, zxid }) => ({ proposedLeader: leader, proposedZxid: zxid });
@@ -69,17 +70,14 @@ function overlapsDecision({ previous, next, inThread }) {
 }
 
 /**
- * The line since which the server is starting to serve, if it is. The epoch in its replies changes at some
- * point after that line, but in the spec at once.
+ * Whether the server was starting to serve when a notification arrived. The epoch in its replies changes
+ * at some point before the broadcast phase, but in the spec at once.
  * @param {import("./context.mjs").Context} context
  */
-function startOfServing({ previous }, arrival) {
-  let start;
-  const boundary = previous((line) => {
-    if (startsServing(line)) start = line;
-    return isRoleChange(line) || (line.phase === "broadcast" && line.index < arrival.index);
-  });
-  return isRoleChange(boundary) && start?.index < arrival.index ? start : undefined;
+function isStartingToServe({ previous }, arrival) {
+  const last = (test) => previous((line) => line.index < arrival.index && test(line));
+  const state = last(is("state"));
+  return state?.phase !== "broadcast" && last(startsServing)?.index > last(isRoleChange).index;
 }
 
 /**
@@ -132,11 +130,11 @@ export const rules = {
     if (reply?.kind === "reply") {
       if (reply.peer !== j) refuse(reply, `a reply to ${reply.peer} for a notification of ${j}`);
       const after = atKey(i, { IsLooking: false, currentVote: withFields(candidate(reply)) });
-      const since = startOfServing(context, arrival) ?? arrival;
+      const action = isStartingToServe(context, arrival) ? "ReceiveWithOldEpoch" : "Receive";
       const step = hasOldVote(context, reply)
         ? { action: "ReceiveWithOldVote", args: { ...receive.args, leader: reply.leader, zxid: reply.zxid } }
-        : { ...receive, state: after };
-      return { ...step, before, ...race(since, reply, changesReply), uses: [reply] };
+        : { ...receive, action, state: after };
+      return { ...step, before, ...race(arrival, reply, changesReply), uses: [reply] };
     }
     if (state === "LOOKING") return { ...receive, before };
     // A vote gets no reply if the role ends while this line is written. It is queued instead.

@@ -29,6 +29,8 @@ const FALSIFICATIONS: Readonly<Record<string, readonly [RegExp, string]>> = {
   "commit-without-ack": [/^.*LearnerHandler.* - (?:i ACK|Ack zxid).*\n/gmu, ""],
   "lost-proposal": [/^.* - i PROPOSAL .*\n/mu, ""],
   "commit-twice": [/^.* - i COMMIT .*\n/mu, "$&$&"],
+  "commit-at-proposal": [/^(.* - )Proposing(.*\n)/mu, "$&$1Committing request$2"],
+  "phase-back": [/^(.* - )broadcast\n/mu, "$&$1discovery\n"],
 };
 
 test("a missing checkout or spec is named", async () => {

@@ -11,6 +11,9 @@ const load = (file: string): Promise<unknown> =>
   import(pathToFileURL(packageFile("docs", "example", "zookeeper-spec", file)).href);
 const { parseLine } = (await load("lines.mjs")) as { parseLine: (text: string) => Fields | null };
 const { eventsOf, fromRun } = (await load("mapping.mjs")) as { eventsOf: Convert; fromRun: Convert };
+const { inconsistenciesOf } = (await load("consistency.mjs")) as {
+  inconsistenciesOf: (logs: readonly (readonly Fields[])[]) => ReadonlyMap<Fields, readonly string[]>;
+};
 
 const start = (id: number): string => `main|Starting quorum peer, myid=${id}`;
 
@@ -25,7 +28,11 @@ const logOf = (id: number, ...entries: readonly string[]): readonly Fields[] =>
 const eventsAfterStart = (...entries: readonly string[]) => eventsOf(logOf(1, ...entries)).slice(1);
 const propose = (zxid: string): string =>
   `prep|Proposing:: sessionid:0x1 type:setData cxid:0x9 zxid:0x${zxid} txntype:5 reqpath:n/a`;
+const commit = (thread: string): string =>
+  propose("100000001").replace("prep|Proposing", `${thread}|Committing request`);
 
+const QUORUM =
+  "peer|Have quorum of supporters, sids: [[1, 2]]; starting up and setting last processed zxid: 0x100000000";
 const FOLLOWER = "handler|Follower sid: 2 : info : 127.0.0.1:1:2:participant";
 const ACK = ["handler|i ACK 100000001 null", "handler|Ack zxid: 0x100000001"];
 const COMPARE = "peer|id: 3, proposed id: 1, zxid: 0x0, proposed zxid: 0x0";
@@ -119,6 +126,19 @@ describe("events", () => {
     });
   });
 
+  test.each([
+    ["HasCommitted", commit("handler")],
+    ["HasCommitted", "sender|o DIFF 100000001 null"],
+    ["StartsEpoch", "sender|o NEWLEADER 100000000 null"],
+    ["StartsEpoch", QUORUM],
+  ])("%s is asserted for %s", (predicate, entry) => {
+    expect(eventsAfterStart(entry)[0]).toHaveProperty(["before", predicate]);
+  });
+
+  test("a client's sync request is no commit", () => {
+    expect(eventsAfterStart(commit("peer").replace("txntype:5", "txntype:unknown"))).toEqual([]);
+  });
+
   test("a proposal is late only if it races with another step", () => {
     const sent = "sender|o PROPOSAL 100000002 null";
     expect(eventsAfterStart(propose("100000002"), sent)[0]).not.toHaveProperty("late");
@@ -134,6 +154,86 @@ describe("events", () => {
     ["a line of s2 in the log of s1", [start(2)]],
   ])("contradictory lines are refused: %s", (message, entries) => {
     expect(() => eventsAfterStart(...entries)).toThrow(message);
+  });
+});
+
+const LEADER_LOG = `peer|Peer state changed: leading
+${VOTE}
+${REPLY}
+peer|Peer state changed: leading - discovery
+LearnerHandler-a|Follower sid: 2 : info : participant
+peer|Peer state changed: leading - synchronization
+LearnerHandler-a|Sending TRUNC to follower zxidToSend=0x0 for peer sid:2
+LearnerHandler-a|Sending NEWLEADER message to 2
+Sender-a|o TRUNC 0 null
+Sender-a|o NEWLEADER 100000000 null
+LearnerHandler-a|Received NEWLEADER-ACK message from 2
+${QUORUM}
+Sender-a|o UPTODATE ffffffffffffffff null
+LearnerHandler-a|i ACK 100000000 null
+${propose("100000001")}
+Sender-a|o PROPOSAL 100000001 null
+disk|Ack zxid: 0x100000001
+LearnerHandler-a|i ACK 100000001 null
+LearnerHandler-a|Ack zxid: 0x100000001
+Sender-a|o COMMIT 100000001 null`;
+
+const FOLLOWER_LOG = `receiver|Notification: my state:LOOKING; n.sid:1, n.state:LEADING, n.leader:1, n.round:0x1, n.peerEpoch:0x0, n.zxid:0x0, message format version:0x2
+peer|Peer state changed: following
+peer|Peer state changed: following - discovery
+peer|i UNKNOWN17 100000000 null
+peer|Peer state changed: following - synchronization
+peer|i TRUNC 0 null
+peer|Peer state changed: following - synchronization - trunc
+peer|Truncating log to get in sync with the leader 0x0
+peer|Snapshot loaded in 1 ms, highest zxid is 0x0, digest is 1
+peer|i NEWLEADER 100000000 null
+peer|i UPTODATE ffffffffffffffff null
+peer|Peer state changed: following - broadcast
+peer|i PROPOSAL 100000001 null
+peer|i COMMIT 100000001 null
+${commit("peer")}
+peer|i PING 100000001 null`;
+
+/** The requirements that the two logs break after a replacement. All lines have the same time. */
+function brokenAfter(pattern: string, replacement: string): string {
+  const logs = [LEADER_LOG, FOLLOWER_LOG].map((text, index) => {
+    const entries = text.replace(new RegExp(pattern, "u"), replacement).split("\n");
+    return logOf(index + 1, ...entries).map((line) => Object.assign(line, { at: 0 }));
+  });
+  return [...inconsistenciesOf(logs).values()].flat().join("\n");
+}
+
+describe("requirements", () => {
+  test("are met by consistent logs", () => expect(brokenAfter("", "")).toBe(""));
+
+  test.each([
+    ["while the role lasts", ".*my state:LEADING.*\n", "$&$&"],
+    ["only a vote", "n.state:LOOKING", "n.state:FOLLOWING"],
+    ["reply was sent", ".*Sending new notification.*\n", ""],
+    ["phases are in order", "(.*)broadcast\n", "$&$1discovery\n"],
+    ["message of discovery", ".*UNKNOWN17.*\n", ""],
+    ["in that phase", "(.*i UPTODATE.*\n)(.*\n)", "$2$1"],
+    ["broadcasts after", ".*broadcast\n", ""],
+    ["as it was told", "- trunc", "- diff"],
+    ["applies the packet", "the leader 0x0", "the leader 0x1"],
+    ["loaded data", "is 0x0", "is 0x1"],
+    ["supporters", "1, 2", "1, 3"],
+    ["serves one follower", "from 2", "from 3"],
+    ["as announced", "zxidToSend=0x0", "zxidToSend=0x1"],
+    ["NEWLEADER is written once", ".*o NEWLEADER.*\n", "$&$&"],
+    ["after the ACK of NEWLEADER", "(.*NEWLEADER-ACK.*\n.*\n)(.*\n)", "$2$1"],
+    ["as they were written", "o NEWLEADER 1", "o NEWLEADER 2"],
+    ["as they were written", "(.*o UPTODATE.*\n)", "$1Sender-a|o COMMIT 100000001 null\n"],
+    ["ACK of an epoch", "i ACK 100000000", "i ACK 900000000"],
+    ["its follower has read", ".*i PROPOSAL.*\n", ""],
+    ["has just read", "LearnerHandler-a.Ack zxid.*\n", "$&$&"],
+    ["own proposal once", "disk.*\n", "$&$&"],
+    ["the proposed one", "(Committing.*)cxid:0x9", "$1cxid:0x8"],
+    ["committed in order", ".*Committing.*\n", "$&$&"],
+    ["before it reads on", ".*Committing.*\n", ""],
+  ])("are broken by a falsified log: %s", (requirement, pattern, replacement) => {
+    expect(brokenAfter(pattern, replacement)).toContain(requirement);
   });
 });
 

@@ -19,6 +19,12 @@ export const is =
 /** @type {Test} */
 export const isRoleChange = ({ kind, phase }) => kind === "start" || (kind === "state" && !phase);
 
+/**
+ * A follower also "commits" a client's sync request, which is no transaction.
+ * @type {Test}
+ */
+export const isCommit = ({ kind, type }) => kind === "commit" && type !== "unknown";
+
 /** @type {(a: Line, b: Line) => boolean} */
 export const sameZxid = (a, b) => String(a.zxid) === String(b.zxid);
 

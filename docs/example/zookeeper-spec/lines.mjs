@@ -28,6 +28,10 @@ const FIELDS = {
   peerState: STATE,
   zxid: ["[0-9a-f]{1,16}", (text) => [hex(text.slice(0, -8) || "0"), hex(text.slice(-8))]],
   phase: ["discovery|synchronization(?: - (?:diff|trunc|snap))?|broadcast", String],
+  supporters: [String.raw`[\[\]\d, ]+`, (text) => [...new Set(text.match(/\d+/g))].map(SERVER[1])],
+  session: ["[0-9a-f]+", String],
+  cxid: ["[0-9a-f]+", String],
+  type: [String.raw`-?\d+|unknown`, String],
   packet: [
     "UNKNOWN17|DIFF|TRUNC|SNAP|NEWLEADER|UPTODATE|PROPOSAL|ACK|COMMIT|PING|REQUEST|REVALIDATE|SYNC",
     (name) => (name === "UNKNOWN17" ? "LEADERINFO" : name),
@@ -41,6 +45,8 @@ const compile = (shape) => {
     .replaceAll(/\{(\w+)\}/g, (_, name) => `(?<${name}>${FIELDS[name][0]})`);
   return new RegExp(`^${pattern}$`);
 };
+
+const REQUEST = ":: sessionid:0x{session} type:* cxid:0x{cxid} zxid:0x{zxid} txntype:{type} *";
 
 /** For each kind of line, how its message starts, and the shapes that the rest may have. */
 const KINDS = Object.entries({
@@ -76,7 +82,15 @@ const KINDS = Object.entries({
   sync: ["Synchronizing with Learner", " sid: {peer} maxCommittedLog=* peerLastZxid=0x{zxid}"],
   synced: ["Sending NEWLEADER", " message to {peer}"],
   syncAck: ["Received NEWLEADER-ACK", " message from {peer}"],
-  propose: ["Proposing", ":: sessionid:* zxid:0x{zxid} txntype:*"],
+  quorum: ["Have quorum of supporters", ", sids: {supporters}; starting up * zxid: 0x{zxid}"],
+  sendDIFF: ["Sending DIFF", " zxid=0x{zxid} *"],
+  sendTRUNC: ["Sending TRUNC", " zxid=0x{zxid} *", " to follower zxidToSend=0x{zxid} *"],
+  applyDIFF: ["Getting a diff", " from the leader 0x{zxid}"],
+  applyTRUNC: ["Truncating log", " to get in sync with the leader 0x{zxid}"],
+  applySNAP: ["Getting a snapshot", " from leader 0x{zxid}"],
+  loaded: ["Snapshot loaded", " in * highest zxid is 0x{zxid}, *"],
+  propose: ["Proposing", REQUEST],
+  commit: ["Committing request", REQUEST],
   countAck: ["Ack zxid", ": 0x{zxid}"],
   read: ["i ", "{packet} {zxid} *"],
   write: ["o ", "{packet} {zxid} *"],

@@ -1,11 +1,13 @@
 // Checks that the logs of a run are complete, and converts their lines to events.
+import { atKey } from "tla-conformance";
+import { inconsistenciesOf } from "./consistency.mjs";
 import { contextOf, is, refuse } from "./context.mjs";
 import * as election from "./election.mjs";
 import * as replication from "./replication.mjs";
 
 /** @typedef {import("./lines.mjs").Line} Line */
 
-const RULES = { ...election.rules, ...replication.rules, other: () => null };
+const RULES = { ...election.rules, ...replication.rules };
 export const compose = { ...election.compose, ...replication.compose };
 
 /** @param {Line[]} log */
@@ -19,16 +21,20 @@ function serverOf(log) {
 
 /**
  * @param {Line[]} log The lines of one server.
+ * @param {ReturnType<typeof inconsistenciesOf>} inconsistencies
  * @returns {import("tla-conformance").RunEvent[]}
  */
-export function eventsOf(log) {
+export function eventsOf(log, inconsistencies = new Map()) {
   const node = serverOf(log);
   // A thread reads the clock before it waits for the log, but writes no earlier than the lines above.
   let time = 0;
   const lines = log.map((line, index) => ({ ...line, index, at: (time = Math.max(time, line.at)) }));
   return lines
     .flatMap((line, index) =>
-      [RULES[line.kind](line, contextOf(node, lines, index)) ?? []]
+      [
+        RULES[line.kind]?.(line, contextOf(node, lines, index)) ?? [],
+        (inconsistencies.get(log[index]) ?? []).map((text) => ({ before: atKey(text, { IsMet: false }) })),
+      ]
         .flat()
         .map((step) => ({ ...step, source: line, until: step.until ?? line })),
     )
@@ -59,5 +65,6 @@ export function fromRun(lines) {
       );
   if (!lines.some(({ kind, packet }) => kind === "read" && packet === "COMMIT"))
     throw new Error("no transaction was committed in this run");
-  return logs.flatMap(eventsOf);
+  const inconsistencies = inconsistenciesOf(logs);
+  return logs.flatMap((log) => eventsOf(log, inconsistencies));
 }

@@ -1,6 +1,6 @@
 // Maps the lines of discovery, synchronization and broadcast. A leader has a handler thread for each follower.
 import { atKey, withFields } from "tla-conformance";
-import { is, isRoleChange, refuse, sameZxid } from "./context.mjs";
+import { is, isCommit, isRoleChange, refuse, sameZxid } from "./context.mjs";
 
 /** @typedef {import("./context.mjs").Rule} Rule */
 
@@ -13,6 +13,8 @@ export const compose = {
   InterruptedLEADERINFO: [{ action: "FollowerProcessLEADERINFO", times: [0, 1] }],
   InterruptedNEWLEADER: [{ action: "FollowerProcessNEWLEADER", times: [0, 1] }],
 };
+
+const holds = (predicate, i, zxid) => ({ before: atKey([i, zxid], { [predicate]: true }) });
 
 /** @type {Rule} */
 function readAck(line, { i, previous, next, inThread, nextInThread }) {
@@ -134,9 +136,15 @@ export const rules = {
 
   read: (line, context) => READ[line.packet]?.(line, context) ?? null,
 
-  // A packet is compared when it is read. These two are also checked if they never arrive.
+  quorum: ({ zxid }, { i }) => holds("StartsEpoch", i, zxid),
+
+  commit: (line, { i }) => (isCommit(line) ? holds("HasCommitted", i, line.zxid) : null),
+
+  // A packet is compared when it is read. These are also checked if they never arrive.
   write({ packet, zxid }, { i }) {
-    const predicate = { PROPOSAL: "HasProposed", COMMIT: "HasCommitted" }[packet];
-    return predicate ? { before: atKey([i, zxid], { [predicate]: true }) } : null;
+    if (packet === "NEWLEADER") return holds("StartsEpoch", i, zxid);
+    if (packet === "PROPOSAL") return holds("HasProposed", i, zxid);
+    const isCommitted = packet === "COMMIT" || (["DIFF", "TRUNC"].includes(packet) && zxid[1] > 0);
+    return isCommitted ? holds("HasCommitted", i, zxid) : null;
   },
 };

@@ -131,8 +131,9 @@ describe("events", () => {
     ["HasCommitted", "sender|o DIFF 100000001 null"],
     ["StartsEpoch", "sender|o NEWLEADER 100000000 null"],
     ["StartsEpoch", QUORUM],
+    ["EndsBeforeEpoch", "peer|i SNAP 200000000 null"],
   ])("%s is asserted for %s", (predicate, entry) => {
-    expect(eventsAfterStart(entry)[0]).toHaveProperty(["before", predicate]);
+    expect(eventsAfterStart(entry).at(-1)).toHaveProperty(["before", predicate]);
   });
 
   test("a client's sync request is no commit", () => {
@@ -228,6 +229,7 @@ describe("requirements", () => {
     ["ACK of an epoch", "i ACK 100000000", "i ACK 900000000"],
     ["its follower has read", ".*i PROPOSAL.*\n", ""],
     ["has just read", "LearnerHandler-a.Ack zxid.*\n", "$&$&"],
+    ["has just read", ".*i ACK 100000001.*\n", ""],
     ["own proposal once", "disk.*\n", "$&$&"],
     ["the proposed one", "(Committing.*)cxid:0x9", "$1cxid:0x8"],
     ["committed in order", ".*Committing.*\n", "$&$&"],

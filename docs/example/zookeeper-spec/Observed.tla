@@ -19,6 +19,8 @@ NextPacket(i) == IF HasLeader(i) /\ msgs[MyVote(i)][i] # << >> THEN Head(msgs[My
 IsConnectedIfPossible(j) == IsLeader(MyVote(j)) => HasLeader(j)
 HasProposed(i, zxid) == \E txn \in Elements(history[i]) : txn.zxid = zxid
 HasCommitted(i, zxid) == ZxidToIndex(history[i], zxid) \in 1..LastCommitted(i).index
+EndsBeforeEpoch(i, zxid) ==
+  zxid[1] <= acceptedEpoch[i] /\ \A txn \in Elements(history[i]) : txn.zxid[1] < zxid[1]
 StartsEpoch(i, zxid) == zxid = <<acceptedEpoch[i], 0>>
 
 \* A line that breaks a requirement of consistency.mjs becomes an event that contradicts this definition.

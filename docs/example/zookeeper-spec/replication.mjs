@@ -62,7 +62,8 @@ function readSyncMode({ packet, zxid }, { i }) {
   const isComparable = packet === "TRUNC" || (packet === "SNAP" && zxid[1] > 0);
   const position = isComparable ? { lastProcessed: withFields({ zxid }) } : {};
   const state = atKey(i, { connectInfo: withFields({ syncMode: packet }), ...position });
-  return { action: "FollowerProcessSyncMessage", args: { i }, state };
+  const step = { action: "FollowerProcessSyncMessage", args: { i }, state };
+  return packet === "SNAP" && !isComparable ? [step, holds("EndsBeforeEpoch", i, zxid)] : step;
 }
 
 /** @type {Rule} */

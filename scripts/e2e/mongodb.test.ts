@@ -10,7 +10,10 @@ import type { Line, OpTime } from "./fixtures/mongodbLines.ts";
 
 interface Project {
   readonly fromRun: (facts: readonly object[]) => {
-    readonly events: readonly { readonly action?: string }[];
+    readonly events: readonly {
+      readonly action?: string;
+      readonly before?: { readonly BrokenRule?: string };
+    }[];
   };
 }
 interface Exports {
@@ -45,12 +48,13 @@ const JOIN: Excerpt = SERVERS.map((id) => [
   ...lines.START,
   config(1, 0),
   { id: 21393, attr: { hostAndPort: `h${id}` } },
+  lines.SECONDARY,
 ]);
 const RUN: Excerpt = [
   ...JOIN,
   [1, ...lines.candidacy(1)],
   [2, lines.termChange(0, 1), lines.vote(1, 1)],
-  [1, ...lines.victory(1, "h2"), config(1, 1), lines.WRITABLE, lines.write(op(1, 1))],
+  [1, ...lines.victory(1, "h2"), lines.PRIMARY, config(1, 1), lines.WRITABLE, lines.write(op(1, 1))],
   [2, lines.fetcher("h1", lines.INITIATION), ...lines.batch(op(1, 5)), lines.progressSent(2, op(1, 5))],
   ...SERVERS.map((id) => [id, lines.commit(op(1, 5))] as const),
 ];
@@ -98,7 +102,7 @@ test("converts an election, the writes that any line names, and their replicatio
 });
 
 test.each([
-  ["in a dry run", lines.vote(2, 2, true)],
+  ["in a dry run", lines.vote(2, 2, { dryRun: true })],
   ["for another candidate", lines.vote(2, 1)],
   ["in another term", lines.vote(3, 2)],
 ])("does not count a vote %s", (_, vote) => {
@@ -107,7 +111,7 @@ test.each([
     [3, vote],
     [2, ...lines.victory(2, "h3")],
   ]);
-  expect(events).toHaveProperty("0.args.ayeVoters", new Set([2]));
+  expect(events.at(-1)).toHaveProperty("args.ayeVoters", new Set([2]));
 });
 
 test("a candidate that never wins only raises its term", () => {
@@ -125,7 +129,14 @@ test("dates a write before the step-down, unless its timestamp is later", () => 
 test("a new primary reuses the index of an entry that is rolled back", () => {
   const events = eventsAfterRun([
     [1, lines.write(op(1, 6)), STEP_DOWN],
-    [2, ...lines.candidacy(2), ...lines.victory(2, "h3"), lines.WRITABLE, lines.write(op(2, 7))],
+    [
+      2,
+      ...lines.candidacy(2),
+      { id: 21450, attr: { term: 2 } },
+      lines.PRIMARY,
+      lines.WRITABLE,
+      lines.write(op(2, 7)),
+    ],
     [
       1,
       lines.fetcher("h2", op(1, 6)),
@@ -133,10 +144,11 @@ test("a new primary reuses the index of an entry that is rolled back", () => {
       lines.progressSent(1, op(1, 6)),
     ],
   ]);
-  expect(events.slice(3)).toMatchObject([
+  expect(events.slice(4)).toMatchObject([
     { action: "ClientWrite", state: lastEntry(2, 2, 3) },
     { before: lastEntry(1, 1, 3) },
     { action: "RollbackOplog", args: { i: 1, j: 2 }, before: lastEntry(1, 1, 3) },
+    { before: lastEntry(1, 1, 2) },
     { before: lastEntry(1, 1, 2) },
   ]);
 });
@@ -145,6 +157,89 @@ test("a restart must keep the durable entries and the term of a vote", () => {
   expect(eventsAfterRun([[2, ...lines.restart(1, op(1, 1))]])).toMatchObject([
     { action: "Restart", state: lastEntry(2, 1, 1), where: { KeepsPromises: { durable: 2, votedIn: 1 } } },
   ]);
+});
+
+const brokenRules = (more: Excerpt) =>
+  convert([...RUN, ...more]).flatMap(({ before }) => before?.BrokenRule ?? []);
+const LAST = op(1, 5);
+const voteFor = (candidate: number) => lines.vote(2, candidate, { last: LAST });
+/** Servers 1 and 2 run for term 2, and server 3 has yet to vote. */
+const CONTEST: Excerpt = [
+  [1, STEP_DOWN, ...lines.candidacy(2)],
+  [2, ...lines.candidacy(2)],
+  [3, lines.termChange(0, 2), config(1, 1), lines.fetcher("h1", lines.INITIATION)],
+];
+const RECEIPT = lines.victory(2, "h3").slice(0, 1);
+
+test.each<readonly [string, Excerpt]>([
+  ["one vote in a term", [[3, voteFor(1), voteFor(2)]]],
+  ["one vote in a term", [[2, voteFor(1)]]],
+  [
+    "one vote in a term",
+    [
+      [3, voteFor(1)],
+      [1, ...RECEIPT],
+      [3, ...lines.restart(2, LAST), voteFor(2)],
+    ],
+  ],
+  ["a vote is for the current term", [[3, ...lines.candidacy(3), voteFor(2)]]],
+  [
+    "a vote is for the current term",
+    [
+      [2, ...lines.candidacy(3)],
+      [3, lines.vote(3, 2)],
+    ],
+  ],
+  ["a vote is for a candidate", [[3, lines.vote(2, 3)]]],
+  ["no vote for an older oplog", [[3, lines.progressSent(3, op(1, 6)), voteFor(2)]]],
+  ["no vote for an older oplog", [[3, lines.applied(op(1, 6)), voteFor(2)]]],
+  ["no vote for an older config", [[3, lines.vote(2, 2, { configTerm: 0 })]]],
+  ["a candidate has the entry that it claims", [[3, lines.vote(2, 2, { last: op(1, 6) })]]],
+  ["a received vote was granted", [[2, ...RECEIPT]]],
+  [
+    "a victory is in the current term",
+    [
+      [3, voteFor(2)],
+      [2, lines.termChange(2, 3), ...lines.victory(2, "h3")],
+    ],
+  ],
+  ["the old term is the last logged one", [[3, lines.termChange(1, 3)]]],
+  ["a term only rises", [[3, lines.termChange(2, 1)]]],
+  [
+    "a restart keeps the term of a vote",
+    [
+      [3, voteFor(2)],
+      [2, ...lines.restart(1, LAST)],
+    ],
+  ],
+  ["the old state is the last logged one", [[3, STEP_DOWN]]],
+  ["only a primary accepts writes", [[3, lines.WRITABLE]]],
+  [
+    "a secondary learns a term before its entries",
+    [
+      [2, ...lines.candidacy(3), lines.PRIMARY, lines.WRITABLE],
+      [3, ...lines.batch(op(3, 6))],
+    ],
+  ],
+  ["recovery applies only recovered entries", [[2, ...lines.restart(2, LAST), lines.applied(op(1, 6))]]],
+  ["a commit point never moves back", [[2, lines.commit(op(1, 1))]]],
+])("reports the broken rule: %s (%#)", (rule, more) => {
+  expect(brokenRules([...CONTEST, ...more])).toEqual([rule]);
+});
+
+test.each<readonly [string, ...Line[]]>([
+  ["a crash that loses a vote before it is sent", voteFor(1), ...lines.restart(2, LAST), voteFor(2)],
+  ["a vote before a fetched entry is written", ...lines.batch(op(1, 6)), voteFor(2)],
+  ["a vote after a rollback", lines.applied(op(1, 6)), ...lines.rollback(op(1, 6), LAST), voteFor(2)],
+  ["an older commit point after a restart", ...lines.restart(2, LAST), lines.commit(op(1, 1))],
+])("the rules allow %s", (_, ...more) => {
+  expect(brokenRules([...CONTEST, [3, ...more]])).toEqual([]);
+});
+
+test("refuses a fatal error", () => {
+  expect(() => fromLog({ id: 23079, s: "F", msg: "Invariant failure" }, { file: "n1.log" })).toThrow(
+    'fatal error: "Invariant failure"',
+  );
 });
 
 test("tells who has created a config, and who has received it", () => {

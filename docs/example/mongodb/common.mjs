@@ -6,6 +6,9 @@ export const definitions = String.raw`
 LastEntry(i) == [term |-> LastTerm(log[i]), index |-> Len(log[i])]
 HasEntry(i, e) == e.index <= Len(log[i]) /\ LogTerm(i, e.index) = e.term
 
+\* A line that breaks a rule of rules.mjs gives that rule as the value, so the run diverges there.
+BrokenRule == "none"
+
 FollowInTerm(i, term) ==
     /\ currentTerm' = [currentTerm EXCEPT ![i] = term]
     /\ state' = [state EXCEPT ![i] = Follower]
@@ -59,6 +62,7 @@ export const mapping = {
     where: { KeepsPromises: { i, durable, votedIn } },
   }),
 
+  breakRule: (_, { rule }) => ({ before: { BrokenRule: rule } }),
   isPrimary: (i) => ({ before: atKey(i, { state: "Leader" }) }),
   endsWith: (i, { entry }) => ({ before: atKey(i, { LastEntry: entry }) }),
   has: (i, { entry }) => ({ before: atKey([i, entry], { HasEntry: true }) }),

@@ -15,9 +15,7 @@ export const findElections = (facts) =>
     const earlier = facts.filter((fact) => fact.at <= at);
     const linesOf = (server, kind) => ofKind(earlier, kind).filter((fact) => fact.server === server);
     const inTerm = (server, kind) => linesOf(server, kind).filter((fact) => fact.term === term);
-    const members = linesOf(winner, "configInstalled").at(-1)?.config.members ?? [];
-    const hasGranted = (voter) =>
-      inTerm(voter, "voteGranted").some(({ candidateIndex }) => members[candidateIndex]?.id === winner);
+    const hasGranted = (voter) => inTerm(voter, "voteGranted").some(({ candidate }) => candidate === winner);
     const others = inTerm(winner, "voteReceived")
       .map(({ peer }) => peer)
       .filter(hasGranted);

@@ -69,7 +69,18 @@ const voteGranted = ({ request, response }) => {
   );
   const [granted] = groups(/voteGranted: (true|false)/, response);
   if (dryRun === "true" || granted === "false") return null;
-  return { kind: "voteGranted", term: Number(term), candidateIndex: Number(position) };
+  const [configVersion, configTerm, lastWritten] = groups(
+    /configVersion: (\d+), configTerm: (\d+), lastWrittenOpTime: (.*)/,
+    request,
+  );
+  return {
+    kind: "voteGranted",
+    term: Number(term),
+    candidateIndex: Number(position),
+    configVersion: Number(configVersion),
+    configTerm: Number(configTerm),
+    lastWritten: printedOpTime(lastWritten),
+  };
 };
 
 /** Maps the id of a line to a function of its `attr`. */
@@ -96,11 +107,11 @@ const READERS = {
   }),
   6015309: () => ({ kind: "writable" }),
 
-  // Lines that only show that an entry exists
+  // Entries that a client waits for, or that the server applies
   22549: (attr) => ({ kind: "entries", ops: [opTime(attr.replOpTime)] }),
-  21254: (attr) => ({ kind: "entries", ops: opTimesOfEntry(attr.op) }),
+  21254: (attr) => ({ kind: "applied", ops: opTimesOfEntry(attr.op) }),
   7360110: ({ oplogEntry }) => ({
-    kind: "entries",
+    kind: "applied",
     ops: opTimesOfEntry(oplogEntry.oplogEntry ?? oplogEntry),
   }),
 
@@ -140,6 +151,8 @@ const OTHER_FILES = /(schedule\.scenario|timeline\.txt|c1\.output\.log)$/;
 export const fromLog = (record, { file }) => {
   if (OTHER_FILES.test(file)) return null;
   if (!Number.isInteger(record?.id)) throw new Error("This is not a line of mongod's JSON log.");
+  if (record.s === "F")
+    throw new Error(`The server logged a fatal error: "${record.msg}" (id ${record.id}).`);
   try {
     const fact = READERS[record.id]?.(record.attr);
     return fact ? { ...fact, at: time(record.t.$date) } : null;

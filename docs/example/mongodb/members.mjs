@@ -39,7 +39,24 @@ const requireCompleteLog = (log, facts) => {
 };
 
 /**
+ * A vote names its candidate by position in the config. A candidate votes for itself.
+ * @type {(facts: Fact[]) => void}
+ */
+const addCandidates = (facts) => {
+  const members = new Map();
+  for (const fact of facts) {
+    if (fact.kind === "configInstalled") members.set(fact.server, fact.config.members);
+    if (fact.kind === "candidate") fact.candidate = fact.server;
+    if (fact.kind !== "voteGranted") continue;
+    fact.candidate =
+      members.get(fact.server)?.[fact.candidateIndex]?.id ??
+      refuse(fact, "The voter's config lacks the candidate.");
+  }
+};
+
+/**
  * Sorts the facts by time. Adds the member id of their log as `server`, and that of their `host` as `peer`.
+ * Adds `candidate` to each vote.
  * @param {Fact[]} lines
  * @returns {{ facts: Fact[], servers: number[] }}
  */
@@ -73,5 +90,6 @@ export const identifyMembers = (lines) => {
   const [firstWrite] = ofKind(facts, "writable");
   const lateSync = firstWrite && ofKind(facts, "initialSyncDone").find(({ at }) => at > firstWrite.at);
   if (lateSync) refuse(lateSync, "The specs have no initial sync, so it must end before the first election.");
+  addCandidates(facts);
   return { facts, servers: [...ids.values()] };
 };

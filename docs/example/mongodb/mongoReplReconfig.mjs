@@ -38,7 +38,11 @@ UpTo(index) == INSTANCE MongoReplReconfig WITH
     log <- [s \in Server |-> SubSeq(log[s], 1, Min({index, Len(log[s])}))]
 CommitOlderEntry(i, index) == UNCHANGED log /\ UpTo(index)!CommitEntry(i)
 IsRecordedAsCommitted(e) == \E c \in immediatelyCommitted : c.term = e.term /\ c.index = e.index
-IsCoveredByCommit(e) == \E c \in immediatelyCommitted : c.term >= e.term /\ c.index >= e.index
+
+\* The entry is committed or precedes a committed one, and server i is on the same branch of history.
+IsCoveredByCommit(i, e) ==
+    /\ \E c \in immediatelyCommitted, s \in Server : c.index >= e.index /\ HasEntry(s, c) /\ HasEntry(s, e)
+    /\ e.term = LastTerm(log[i]) \/ HasEntry(i, e)
 
 \* BecomeLeader also sets the term of the config. A real primary does that after catching up, if it lasts so long.
 SetConfigTerm(i, term) ==
@@ -122,7 +126,7 @@ const mapping = {
     state: atKey(entry, { IsRecordedAsCommitted: true }),
   }),
   // The spec has no commit points, but a primary must have committed this entry or a later one.
-  learnCommitPoint: (_, { entry }) => ({ before: atKey(entry, { IsCoveredByCommit: true }) }),
+  learnCommitPoint: (i, { entry }) => ({ before: atKey([i, entry], { IsCoveredByCommit: true }) }),
   hasCommitPoint: () => [],
   hasConfig: (i, { config }) => ({ before: atKey(i, valuesOf(config)) }),
   createConfig(i, { config, previous }) {

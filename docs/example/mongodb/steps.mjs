@@ -1,10 +1,11 @@
 // Follows each server through its log, and finds the steps of the protocol. A mapping turns them into the events of
-// one spec. Whether a step is allowed is left to the spec.
+// one spec. Whether a step is allowed is left to the spec and to rules.mjs.
 import { isDeepStrictEqual } from "node:util";
 import { findElections, startOfTerm } from "./elections.mjs";
 import { refuse } from "./logLines.mjs";
 import { identifyMembers } from "./members.mjs";
 import { NO_ENTRY, reconstructOplog } from "./oplog.mjs";
+import { createRuleChecker } from "./rules.mjs";
 
 /**
  * @typedef {import("./logLines.mjs").Fact} Fact
@@ -103,6 +104,7 @@ const HANDLERS = {
     const source = preceding(server, "fetcherStarted", fact).peer;
     return { kind: "fetch", source, entry, count, since: preceding(server, "batchReceived", fact).at };
   },
+  applied: ({ ops }, _, { entryOf }) => ops.map((op) => ({ kind: "has", entry: entryOf(op) })),
   progressSent(fact, server, { entryOf }) {
     // Until its rollback is complete, a server repeats its old position, even after removing that entry.
     if (server.latest.stateChanged?.to === "ROLLBACK") return;
@@ -139,6 +141,9 @@ const HANDLERS = {
       { kind: "endsWith", entry: server.last },
     ];
   },
+  oplogRecovered({ op }, server, { entryOf }) {
+    if (!server.isRestarting) return { kind: "endsWith", entry: entryOf(op) };
+  },
 
   configInstalled({ config }, server, { configs, servers }) {
     const isSame = (other) => isDeepStrictEqual(other, config);
@@ -171,13 +176,15 @@ export const convertWith = (mapping) => (/** @type {Fact[]} */ lines) => {
   }));
   const run = { facts, servers, entryOf, elections: findElections(facts), configs: [] };
 
+  const rulesBrokenBy = createRuleChecker(facts);
   const events = [];
   // The sort is stable, so a write precedes the line that dates it.
   for (const fact of [...writes, ...facts].toSorted((a, b) => a.at - b.at)) {
     const { kind, at, file } = fact;
     const server = servers.find(({ id }) => id === fact.server);
     server.latest[kind] = fact;
-    for (const step of [HANDLERS[kind]?.(fact, server, run) ?? []].flat()) {
+    const violations = rulesBrokenBy(fact).map((rule) => ({ kind: "breakRule", rule }));
+    for (const step of [HANDLERS[kind]?.(fact, server, run) ?? [], violations].flat()) {
       const { since = at, line = fact.line } = step;
       const place = {
         node: `n${server.id}`,

@@ -227,12 +227,12 @@ test.each<readonly [string, Excerpt]>([
   expect(brokenRules([...CONTEST, ...more])).toEqual([rule]);
 });
 
-test.each<readonly [string, ...Line[]]>([
+test.for<readonly [string, ...Line[]]>([
   ["a crash that loses a vote before it is sent", voteFor(1), ...lines.restart(2, LAST), voteFor(2)],
   ["a vote before a fetched entry is written", ...lines.batch(op(1, 6)), voteFor(2)],
   ["a vote after a rollback", lines.applied(op(1, 6)), ...lines.rollback(op(1, 6), LAST), voteFor(2)],
   ["an older commit point after a restart", ...lines.restart(2, LAST), lines.commit(op(1, 1))],
-])("the rules allow %s", (_, ...more) => {
+])("the rules allow %s", ([, ...more]) => {
   expect(brokenRules([...CONTEST, [3, ...more]])).toEqual([]);
 });
 

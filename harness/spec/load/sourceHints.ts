@@ -1,4 +1,5 @@
 import type { Problem } from "../../../traces/problem.ts";
+import { DEFINITIONS_MODULE } from "../../definitionsPlace.ts";
 import { NEWER_TLC_FIX } from "../../tlc/advice.ts";
 import type { SpecModules } from "./modules.ts";
 import { withOriginalLine } from "./plusCal.ts";
@@ -15,8 +16,11 @@ const withUnicodeHint = (problem: Problem, { byName, definitionsPlace }: SpecMod
   if (problem.code !== "SPC033") return problem;
   const source = [...byName.values()].find(({ file }) => file === problem.file)?.bytes.toString() ?? "";
   const line = moduleCode(source).split("\n")[(problem.line ?? 0) - 1] ?? "";
-  // A problem in `definitions` has a line of the config file, and quotes that of the module.
-  const code = problem.file === definitionsPlace?.file ? problem.message : line;
+  // A problem in `definitions` has a line of the config file, which may stand for any line of the module.
+  const code =
+    problem.file === definitionsPlace?.file
+      ? moduleCode(byName.get(DEFINITIONS_MODULE)?.bytes.toString() ?? "")
+      : line;
   const symbol = UNICODE_SYMBOL.exec(code.replaceAll(/"(?:[^"\\]|\\.)*"?/g, ""))?.[0];
   if (symbol === undefined) return problem;
   return {

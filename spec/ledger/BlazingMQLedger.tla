@@ -82,11 +82,14 @@ Names(queues) == {q.queue : q \in queues}
 
 Without(queues, names) == {q \in queues : q.queue \notin names}
 
+\* Only an advisory in a broker's log names several queues.
+QueuesIn(a) == IF "queues" \in DOMAIN a THEN a.queues ELSE {a.queue}
+
 \* Applies an advisory to the state in a log. A snapshot replaces the state.
 Applied(state, a) ==
     CASE a.kind = "snapshot" -> a.state
       [] a.kind = "queue" -> [state EXCEPT !.queues = Without(@, {a.queue}) \cup {[queue |-> a.queue, apps |-> a.apps]}]
-      [] a.kind = "unassign" -> [state EXCEPT !.queues = Without(@, {a.queue})]
+      [] a.kind = "unassign" -> [state EXCEPT !.queues = Without(@, QueuesIn(a))]
       [] a.kind = "primaries" -> [state EXCEPT !.partitions = a.partitions]
 
 \* A snapshot is merged into the in-memory state, so queues that are missing from the snapshot are kept (3.5).
@@ -374,7 +377,7 @@ Posted(flight, i, w) ==
 
 \* Only a leader's commits are tracked, and assignments only while all servers have the default quorum (S12).
 CommittedAfter(i, w) ==
-    LET named(kind) == {a.queue : a \in {b \in w.done : b.kind = kind}}
+    LET named(kind) == UNION {QueuesIn(a) : a \in {b \in w.done : b.kind = kind}}
         isDefault == \A j \in Server : node[j].quorum = 0
         known == named("queue") \cap Names(w.n.log.state.queues)
         assigned == {[queue |-> queue, term |-> node[i].term] : queue \in IF isDefault THEN known ELSE {}}
@@ -989,6 +992,26 @@ ChangesPrimaryStatus(i, p, isActive) ==
     /\ node' = WithStatuses(i, [Statuses(node[i]) EXCEPT !.passive = IF isActive THEN @ \ {p} ELSE @ \cup {p}])
     /\ UNCHANGED <<older, messages, linkVars, vote, committed, left>>
 
+\* A leader may remove several queues with one advisory. It selects them one by one, so that TLC enumerates no subsets. A
+\* server's record has this field only after the first such step.
+Selected(i) == IF "selected" \in DOMAIN node[i] THEN node[i].selected ELSE {}
+
+SelectsQueue(i, queue) ==
+    /\ node[i].leader = i
+    /\ queue \in Names(node[i].memory.queues)
+    /\ node' = [node EXCEPT ![i] = [selected |-> Selected(i) \cup {queue}] @@ @]
+    /\ UNCHANGED <<older, messages, linkVars, vote, committed, left>>
+
+UnassignsSelected(i) ==
+    /\ Selected(i) /= {}
+    /\ node[i].status = "ACTIVE"
+    /\ Does(i, Issue([Idle(i) EXCEPT !.n.selected = {}], [kind |-> "unassign", queues |-> Selected(i)]), messages)
+    /\ UNCHANGED <<linkVars, vote, left>>
+
+\* Never enabled. It stands for a line that is wrong in a detail which has no variable here, such as the key of a queue.
+\* The timeline of the report says what is wrong.
+ViolatesLineRule(i) == FALSE /\ UNCHANGED vars
+
 LoggedNext ==
     \/ Next
     \/ \E i \in Server : \E outcomes \in LsnOutcomes(i) : ApplyLsnBatch(i, outcomes)
@@ -997,6 +1020,9 @@ LoggedNext ==
     \/ \E i, j \in Server : FailsToAcknowledge(i, j)
     \/ \E i, j \in Server, isAvailable \in BOOLEAN : LearnsNodeStatus(i, j, isAvailable)
     \/ \E i \in Server, p \in Partition, isActive \in BOOLEAN : ChangesPrimaryStatus(i, p, isActive)
+    \/ \E i \in Server, queue \in Queue : SelectsQueue(i, queue)
+    \/ \E i \in Server : UnassignsSelected(i)
+    \/ \E i \in Server : ViolatesLineRule(i)
 
 ----------------------------------------------------------------------------
 \* Properties

@@ -1,6 +1,6 @@
 import path from "node:path";
 import type { BrokerLine } from "./logLine.ts";
-import { isFailedAssertion, type LogEntry } from "./logEntry.ts";
+import { isFailedAssertion, lsnKey, type LogEntry, type Lsn } from "./logEntry.ts";
 
 /** A log line that has a timestamp and belongs to a known process. */
 export interface TimedLine extends BrokerLine {
@@ -103,10 +103,11 @@ const endsEarly = (broker: Broker, brokers: readonly Broker[]): boolean => {
     ...linesOf(broker).flatMap(({ entry }) => ("term" in entry ? entry.term : [])),
   );
   // The clocks are not aligned yet, so the time alone does not show that a record came after the last line.
-  const loggedLsns = new Set(
-    linesOf(broker).flatMap(({ entry }) =>
-      "advisory" in entry && entry.advisory ? String(entry.advisory.lsn) : [],
-    ),
+  const sent = new Set(
+    linesOf(broker).flatMap(({ entry }) => {
+      if (entry.kind === "advisoryBroadcast") return lsnKey(entry.advisory.lsn);
+      return entry.kind === "record" && entry.type !== "ACK" ? ackKey(entry.lsn, entry.from) : [];
+    }),
   );
   const until = (last.lines.at(-1)?.at ?? 0) + MAX_LATENCY_MS;
   return brokers.some((peer) => {
@@ -120,14 +121,19 @@ const endsEarly = (broker: Broker, brokers: readonly Broker[]): boolean => {
           (("term" in line.entry && line.entry.term > highestTerm && senderOf(line.entry) === broker.id) ||
             (line.entry.kind === "record" &&
               line.entry.from === broker.id &&
-              !loggedLsns.has(String(line.entry.lsn))) ||
+              !sent.has(
+                line.entry.type === "ACK" ? ackKey(line.entry.lsn, peer.id) : lsnKey(line.entry.lsn),
+              )) ||
             (hasExtraConnection && line !== first && isConnectionTo(broker, line.entry))),
       );
     });
   });
 };
 
-const linesOf = ({ incarnations }: Broker): readonly TimedLine[] =>
+/** Two leaders of one term use the same LSNs. */
+const ackKey = (lsn: Lsn, leader: number): string => `${lsnKey(lsn)} to ${leader}`;
+
+export const linesOf = ({ incarnations }: Broker): readonly TimedLine[] =>
   incarnations.flatMap(({ lines }) => lines);
 
 const connections = (broker: Broker, peer: Broker): readonly TimedLine[] =>

@@ -6,6 +6,7 @@ import {
   ack,
   applies,
   broadcasts,
+  callback,
   commit,
   connection,
   dropped,
@@ -97,6 +98,7 @@ const PRIMARY_STOPS = [
   ...failover(0, AVAILABLE),
   ...on(0, applies(1, snapshot([2, 1], 0, 1))),
   ...on(1, applies(0, ack([2, 1])), broadcasts(commit([2, 2], [2, 1]))),
+  ...on(1, ...callback(snapshot([2, 1], 0, 1), "LDR_HEALING_STG3", "LDR_HEALED")),
   ...on(
     1,
     heardStatus(0, "E_UNAVAILABLE"),

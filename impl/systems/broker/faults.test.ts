@@ -5,6 +5,7 @@ import { electionEvents } from "./electionEvents.ts";
 import {
   applies,
   broadcasts,
+  callback,
   commit,
   connection,
   dropped,
@@ -15,6 +16,8 @@ import {
   lsnResponse,
   notApplied,
   on,
+  queue,
+  sendsAck,
   renderScript,
   type Script,
   snapshot,
@@ -22,9 +25,10 @@ import {
   update,
 } from "./fixtures/scriptedLogs.ts";
 import { ledgerEvents as eventsForProtocol } from "./ledgerEvents.ts";
+import { findRuleViolations } from "./lineRules.ts";
 import { type BrokerLine, parseLogLine } from "./logLine.ts";
 import type { LsnBatch } from "./lsnBatches.ts";
-import { chooseProtocol } from "./protocolVersion.ts";
+import { planStateCheck } from "./stateCheck.ts";
 import { at } from "./steps.ts";
 import { buildTimeline } from "./timeline.ts";
 
@@ -78,15 +82,17 @@ test("a status that is still current at the next snapshot follows the step durin
   const events = eventsOf(
     ledgerEvents,
     1,
+    applies(0, update([1, 3])),
     heardStatus(0, "E_STARTING"),
     heardStatus(0, "E_AVAILABLE"),
     applies(0, commit([1, 4], [1, 3])),
     ...primaries,
-    fsm("CSL_CMT_SUCCESS", "FOL_HEALED"),
+    ...callback(update([1, 3]), "FOL_HEALED"),
     broadcasts(snapshot([2, 1], 0, 1)),
     heardStatus(0, "E_STOPPING"),
   );
   expect(events).toMatchObject([
+    { action: "ApplyUpdate" },
     { action: "LearnsNodeStatus", args: { j: 0, isAvailable: true } },
     { action: "ApplyCommit", also: { length: 2 } },
     { action: "ChangesPrimaryStatus", args: { p: 0, isActive: false } },
@@ -152,7 +158,18 @@ test.each([
     "checked against the protocol of the main",
   ],
   [[fsm("FOL_HIGHEST_LSN", "LDR_HEALING_STG1", "LDR_HEALING_STG2")], undefined, "because no transition"],
-  [[OLDER, MAIN], undefined, "because the logs mix"],
+  [[fsm("STOP_NODE", "UNKNOWN", "STOPPED")], "main", "that both versions share"],
+  [[OLDER, MAIN], "main", "checked against the protocol of the main"],
+  [
+    [MAIN, fsm("SELF_HIGHEST_LSN", "LDR_HEALING_STG1", "LDR_HEALING_STG2")],
+    undefined,
+    "because the logs mix",
+  ],
+  [
+    [MAIN, broadcasts(update([1, 1], queue("q") + queue("r")))],
+    undefined,
+    "assigns or updates several queues",
+  ],
   [
     [OLDER, lsnFailure(1).replace("[ category", "[ rId = 1 choice = [ status = [ category")],
     undefined,
@@ -160,7 +177,7 @@ test.each([
   ],
 ])("the lines %j show the protocol %s", (lines, protocol, text) => {
   const cluster = buildCluster(parseScript([...STARTED, ...on(0, ...lines)]));
-  expect(chooseProtocol(cluster)).toBe(protocol);
+  expect(planStateCheck(cluster).protocol).toBe(protocol);
   expect(buildTimeline(cluster)[0]?.text).toContain(text);
 });
 
@@ -189,6 +206,48 @@ test("a clock that is behind does not make a log incomplete, but a missing broad
     line.file === "node0.log" ? { ...line, at: (line.at ?? 0) - 3000 } : line,
   );
   expect(buildCluster(lines).truncated).toEqual([]);
-  const last = lines.findLast(({ file }) => file === "node0.log");
+  const last = lines.findLast(({ entry }) => entry.kind === "advisoryBroadcast");
   expect(buildCluster(lines.filter((line) => line !== last)).truncated).toMatchObject([{ id: 0 }]);
+});
+
+const [UPDATE, COMMIT] = [update([1, 3]), commit([1, 4], [1, 3])];
+const [CALLS_BACK = "", NOTIFIES = ""] = callback(UPDATE, "FOL_HEALED");
+const WRITES = applies(0, UPDATE);
+const COMMITS = [WRITES, applies(0, COMMIT)];
+const CONTINUES = applies(0, update([1, 5], queue("r")));
+const REMOVES = broadcasts(update([1, 4], queue("q"), "queueUnAssignmentAdvisory"));
+const snapshotOf = (queues: string) => broadcasts(snapshot([1, 4], 0, 1)) + queues;
+
+test.each<[violation: string | null, node: number, lines: string[]]>([
+  [null, 1, [...COMMITS, CALLS_BACK, NOTIFIES, CONTINUES]],
+  [null, 1, COMMITS],
+  [null, 1, [...COMMITS, CALLS_BACK]],
+  [null, 1, [...COMMITS, notApplied(0), CONTINUES]],
+  [null, 1, [WRITES, CALLS_BACK.replace("SUCCESS", "CANCELED")]],
+  ["did not apply", 1, [...COMMITS, CONTINUES]],
+  ["did not apply", 1, [...COMMITS, CALLS_BACK.replace("SUCCESS", "CANCELED"), NOTIFIES]],
+  ["did not apply", 0, [broadcasts(COMMIT), broadcasts(update([1, 5]))]],
+  ["did not notify", 1, [...COMMITS, CALLS_BACK, CONTINUES]],
+  ["without its commit", 1, [WRITES, CALLS_BACK]],
+  ["without its commit", 0, [CALLS_BACK]],
+  ["the one that it wrote", 1, [...COMMITS, CALLS_BACK.replace("[ q ]", "[ r ]")]],
+  [null, 1, [WRITES, sendsAck([1, 3], 0)]],
+  ["acknowledged 1.4", 1, [WRITES, sendsAck([1, 4], 0)]],
+  ["acknowledged 1.3 to node 2", 1, [WRITES, sendsAck([1, 3], 2)]],
+  ["acknowledged", 1, [WRITES, sendsAck([1, 3], 0), sendsAck([1, 3], 0)]],
+  ["acknowledged", 1, [WRITES, notApplied(0), sendsAck([1, 3], 0)]],
+  ["that the leader broadcast", 1, [applies(0, update([1, 3], queue("q", "r")))]],
+  ["that the leader broadcast", 1, [applies(0, update([1, 3], queue("q", "q", 1)))]],
+  ["to both q and r", 0, [broadcasts(update([1, 4], queue("r", "q")))]],
+  [null, 0, [REMOVES, broadcasts(update([1, 5], queue("r", "q")))]],
+  [null, 0, [snapshotOf(queue("q"))]],
+  ["no leader has assigned", 0, [snapshotOf(queue("q", "r"))]],
+  ["no leader has assigned", 0, [snapshotOf(queue("q", "q", 1))]],
+])("the rules for lines find %j in case %#", (violation, node, lines) => {
+  const cluster = buildCluster(parseScript([...HEALED, ...on(0, broadcasts(UPDATE)), ...on(node, ...lines)]));
+  const expected = violation === null ? [] : [expect.stringContaining(violation)];
+  expect(findRuleViolations(cluster).map(({ text }) => text)).toEqual(expected);
+  expect(ledgerEvents(cluster).filter(({ action }) => action === "ViolatesLineRule")).toHaveLength(
+    expected.length,
+  );
 });

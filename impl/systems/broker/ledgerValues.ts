@@ -5,22 +5,12 @@ import { at } from "./steps.ts";
 /** Returns a partial value that contains only the given record fields or function entries. */
 export const partial = (fields: Readonly<Record<string, unknown>>) => ({ "#at": Object.entries(fields) });
 
-export const lsnKey = (lsn: Lsn): string => lsn.join(".");
-
 export const tuple = (lsn: Lsn) => ({ "#tup": [...lsn] });
-
-/** What the values depend on in a run. */
-export interface ValueSettings {
-  /** The value of `Nobody` in the spec. */
-  readonly nobody: number;
-  /** False if an update names several queues, because the spec then knows only the first. */
-  readonly knowsAllQueues: boolean;
-}
 
 export const isSnapshot = ({ type }: Advisory): boolean => type === "leaderAdvisory";
 
-/** Returns the partial state of a ledger whose last record is the given one. */
-export const logAfter = (advisory: Advisory, { nobody, knowsAllQueues }: ValueSettings) => {
+/** Returns the partial state of a ledger whose last record is the given one. `nobody` is the value of `Nobody`. */
+export const logAfter = (advisory: Advisory, nobody: number) => {
   const { lsn, partitions, queues } = advisory;
   const primaries = partitions.map(({ id, primary, lease }) => [
     id,
@@ -28,8 +18,7 @@ export const logAfter = (advisory: Advisory, { nobody, knowsAllQueues }: ValueSe
   ]);
   const state = {
     ...(partitions.length > 0 && { partitions: { "#at": primaries } }),
-    ...(isSnapshot(advisory) &&
-      knowsAllQueues && { queues: { "#set": queues.map(({ uri }) => partial({ queue: uri })) } }),
+    ...(isSnapshot(advisory) && { queues: { "#set": queues.map(({ uri }) => partial({ queue: uri })) } }),
   };
   return {
     log: partial({ lsn: tuple(lsn), ...(Object.keys(state).length > 0 && { state: partial(state) }) }),

@@ -3,6 +3,8 @@
 /** A log sequence number: the leader's term, and a sequence number within that term. */
 export type Lsn = readonly [term: number, sequence: number];
 
+export const lsnKey = (lsn: Lsn): string => lsn.join(".");
+
 /** A node id, or null for no node, which brokers log as -1. */
 type Node = number | null;
 
@@ -126,6 +128,7 @@ export type LogEntry =
     }
   /** A record or an acknowledgement of unknown type and LSN, whose sender is not this node's leader. */
   | { readonly kind: "recordDropped"; readonly from: number }
+  | { readonly kind: "ackSent"; readonly lsn: Lsn; readonly to: number }
   /** The record in the previous line was written, but the connection to the leader has closed. */
   | { readonly kind: "ackNotSent" }
   /** The ledger starts a new file while writing a record. */
@@ -151,6 +154,7 @@ export interface Advisory {
 
 export interface Queue {
   readonly uri: string;
+  readonly key: string | null;
   readonly partition: number | null;
   readonly apps: readonly string[];
 }
@@ -383,6 +387,10 @@ const PATTERNS: readonly (readonly [pattern: RegExp, parse: (groups: Groups, tex
     /Ignoring cluster state record event from '\[.*?, (?<from>\d+)\]'.* not the leader/,
     ({ from }) => ({ kind: "recordDropped", from: parseNumber(from) }),
   ],
+  [
+    new RegExp(String.raw`^Sent ack '.*?${LSN}.*' back to leader node \[.*?, (?<to>\d+)\]`),
+    (groups) => ({ kind: "ackSent", lsn: parseLsn(groups), to: parseNumber(groups["to"]) }),
+  ],
   [/^#CLUSTER_SEND_FAILURE Failed to send ack/, () => ({ kind: "ackNotSent" })],
   [
     /(?:received node status advisory from \[.*?, (?<by>\d+)\].*new status|onSelfNodeStatus: self node status): (?<status>\w+)/,
@@ -403,7 +411,10 @@ const PATTERNS: readonly (readonly [pattern: RegExp, parse: (groups: Groups, tex
     /^Broadcasted (?:commit )?message '/,
     (_, text) => ({ kind: "advisoryBroadcast", advisory: parseAdvisory(text) }),
   ],
-  [/: Committed advisory: /, (_, text) => ({ kind: "advisoryCommitted", advisory: parseAdvisory(text) })],
+  [
+    /: Committed advisory: (?!.*, with status '(?!SUCCESS'))/,
+    (_, text) => ({ kind: "advisoryCommitted", advisory: parseAdvisory(text) }),
+  ],
   [
     /^Creating new cluster '.*' \(selfNodeId: (?<self>\d+)\)/,
     ({ self }, text) => ({ kind: "clusterCreated", self: parseNumber(self), nodes: parseNodes(text) }),
@@ -440,7 +451,7 @@ export const isFailedAssertion = (entry: LogEntry): boolean =>
 
 /** A fast prefilter for all patterns, since nearly all log lines are irrelevant. */
 const PREFILTER =
-  /Elector|ELECTOR|^Connected|: Received |^Unable to send|Failed to apply|: Ignoring |Rolling over|Cluster FSM|node state change|node status|: Setting |quorum|cluster message|cluster state re|Broadcasted|Committed adv|Latest LSN|Creating new cluster|^#|Assertion|^ALARM|^ST|^Shutting/;
+  /Elector|ELECTOR|^Connected|^Sent ack|: Received |^Unable to send|Failed to apply|: Ignoring |Rolling over|Cluster FSM|node state change|node status|: Setting |quorum|cluster message|cluster state re|Broadcasted|Committed adv|Latest LSN|Creating new cluster|^#|Assertion|^ALARM|^ST|^Shutting/;
 
 const parseNodes = (text: string): ReadonlyMap<number, string> =>
   new Map(
@@ -472,6 +483,7 @@ const parseQueue = (text: string): Queue => {
   const partition = /partitionId = (\d+)/.exec(text)?.[1];
   return {
     uri: text.slice(0, text.indexOf('"')),
+    key: / key = \[ (\w+) \]/.exec(text)?.[1] ?? null,
     partition: partition === undefined ? null : Number(partition),
     apps: [...text.matchAll(/appId = "([^"]*)"/g)].map(([, app = ""]) => app),
   };

@@ -4,8 +4,8 @@ import type { SystemConfig } from "tla-conformance";
 import { electionEvents } from "./electionEvents.ts";
 import { ledgerEvents } from "./ledgerEvents.ts";
 import { parseLogLine, type BrokerLine } from "./logLine.ts";
-import { buildCluster, unloggedNodeIds } from "./cluster.ts";
-import { chooseProtocol } from "./protocolVersion.ts";
+import { buildCluster } from "./cluster.ts";
+import { planStateCheck } from "./stateCheck.ts";
 import { buildTimeline } from "./timeline.ts";
 
 const commonConfig = {
@@ -74,10 +74,11 @@ const clusterStateConfig = {
   },
   fromRun: ((lines) => {
     const cluster = buildCluster(lines as readonly BrokerLine[]);
-    const protocol = chooseProtocol(cluster);
-    // Every log is needed, because no broker logs what another has written.
-    const canValidate = protocol !== undefined && unloggedNodeIds(cluster).size === 0;
-    return { events: canValidate ? ledgerEvents(cluster, protocol) : [], timeline: buildTimeline(cluster) };
+    const { protocol } = planStateCheck(cluster);
+    return {
+      events: protocol === undefined ? [] : ledgerEvents(cluster, protocol),
+      timeline: buildTimeline(cluster),
+    };
   }) satisfies SystemConfig["fromRun"],
   lateEvents: true,
   silent: ["ApplyRegistrationResponse", "ApplyLsnResponse"],
@@ -118,6 +119,8 @@ const notLogged = (variables: readonly string[]) => [
       "DropsRecord.j",
       "FailsToAcknowledge.i",
       "FailsToAcknowledge.j",
+      "SelectsQueue.i",
+      "UnassignsSelected.i",
       "ApplyLsnBatch.i",
       "ApplyLsnBatch.outcomes",
     ],
@@ -153,6 +156,12 @@ export default {
       acknowledge: [
         ...notLogged(["committed", "connected", "left", "links", "messages", "older", "vote"]),
         { code: "VAC003", about: ["ApplyLsnBatch"], reason: "Only the older protocol has this step." },
+        {
+          code: "VAC003",
+          about: ["SelectsQueue", "UnassignsSelected"],
+          reason: "Few runs remove several queues at once.",
+        },
+        { code: "VAC003", about: ["ViolatesLineRule"], reason: "Only a wrong log has this event." },
       ],
       ...clusterStateConfig,
     },

@@ -6,6 +6,7 @@ import {
   ack,
   applies,
   broadcasts,
+  callback,
   commit,
   connection,
   follows,
@@ -17,6 +18,7 @@ import {
   newPrimary,
   notApplied,
   on,
+  queue,
   registration,
   type Script,
   snapshot,
@@ -48,9 +50,9 @@ const COMMITS = [
     0,
     applies(1, ack([1, 1])),
     broadcasts(commit([1, 2], [1, 1])),
-    fsm("CSL_CMT_SUCCESS", STG2, "LDR_HEALED"),
+    ...callback(FIRST, STG2, "LDR_HEALED"),
   ),
-  ...on(1, applies(0, commit([1, 2], [1, 1]))),
+  ...on(1, applies(0, commit([1, 2], [1, 1])), ...callback(FIRST, "FOL_HEALING", "FOL_HEALED")),
 ];
 const ESTABLISHED = [...HEALING, ...COMMITS];
 const THIRD_JOINS = [...THIRD_CONNECTS, ...joins(2)];
@@ -92,6 +94,7 @@ const SUCCEEDED = [
   ...on(1, ...registration(0, STG1, STG2), broadcasts(snapshot([2, 1], 0, 1))),
   ...on(0, applies(1, snapshot([2, 1], 0, 1))),
   ...on(1, applies(0, ack([2, 1])), broadcasts(commit([2, 2], [2, 1]))),
+  ...on(1, ...callback(snapshot([2, 1], 0, 1), STG2, "LDR_HEALED")),
 ];
 
 const snapshotWith = (...queues: string[]) =>
@@ -103,6 +106,24 @@ const snapshotWith = (...queues: string[]) =>
 const registersWith = (lsn: Lsn) =>
   on(0, ...registration(1, STG1).map((line) => line.replace("Request", `Request: ${lsnText(lsn)}`)));
 const CALLS_BACK = on(1, `Cluster (c): Committed advisory: ${FIRST.text}`);
+
+const replicates = (record: ReturnType<typeof update>): Script => {
+  const itsCommit = commit([1, record.lsn[1] + 1], record.lsn);
+  return [
+    ...on(0, broadcasts(record)),
+    ...on(1, applies(0, record)),
+    ...on(0, applies(1, ack(record.lsn)), broadcasts(itsCommit), ...callback(record, "LDR_HEALED")),
+    ...on(1, applies(0, itsCommit), ...callback(record, "FOL_HEALED")),
+  ];
+};
+const HAS_TWO_QUEUES = [
+  ...ESTABLISHED,
+  ...replicates(update([1, 3])),
+  ...replicates(update([1, 5], queue("r"))),
+];
+const removes = (...uris: string[]) =>
+  replicates(update([1, 7], uris.map((uri) => queue(uri)).join(""), "queueUnAssignmentAdvisory"));
+const ASSIGNS_AGAIN = on(0, broadcasts(update([1, 9], queue("r"))));
 
 const OLDER: Cases = {
   "R1 is healing before and after the response": [
@@ -199,7 +220,7 @@ const OLDER: Cases = {
     ACCEPTS,
     on(1, applies(0, update([1, 3]))),
     on(0, applies(1, ack([1, 3])), broadcasts(commit([1, 4], [1, 3]))),
-    on(2, applies(0, commit([1, 4], [1, 3])), HEALS),
+    on(2, applies(0, commit([1, 4], [1, 3])), ...callback(update([1, 3]), "FOL_HEALING", "FOL_HEALED")),
   ],
   "R5 is healed without a commit": ["diverges", ESTABLISHED, THIRD_JOINS, ASSIGNS, ACCEPTS, on(2, HEALS)],
   "R5 accepts an update without a leader": ["diverges", ESTABLISHED, THIRD_CONNECTS, ASSIGNS, ACCEPTS],
@@ -218,7 +239,20 @@ const OLDER: Cases = {
   ],
   "registers with its LSN": ["conforms", ELECTED, registersWith([0, 0]), ISSUES],
   "registers with another LSN": ["diverges", ELECTED, registersWith([5, 9]), ISSUES],
-  "applies an advisory after its commit": ["conforms", ESTABLISHED, CALLS_BACK],
+  "applies an advisory twice": ["diverges", ESTABLISHED, CALLS_BACK],
+  "assigns a queue again that it has removed with another": [
+    "conforms",
+    HAS_TWO_QUEUES,
+    removes("q", "r"),
+    ASSIGNS_AGAIN,
+  ],
+  "assigns a queue again that it has not removed": ["diverges", HAS_TWO_QUEUES, removes("q"), ASSIGNS_AGAIN],
+  "removes an unknown queue with another": ["diverges", HAS_TWO_QUEUES, removes("q", "s")],
+  "skips a state that it has": [
+    "diverges",
+    joins(1),
+    on(1, fsm("FAIL_REGISTRATION_RSPN", "FOL_WAITING", "FOL_HEALING")),
+  ],
   "applies an advisory without a commit": ["diverges", HEALING, on(1, applies(0, FIRST)), CALLS_BACK],
   "leaves a state that it is not in": [
     "diverges",
@@ -234,11 +268,12 @@ const OLDER: Cases = {
   "ends in the middle of a step": ["conforms", ELECTED, on(0, ...registration(1, STG1))],
   "stays in STG1 with a quorum": ["diverges", ELECTED, on(0, ...registration(1, STG1)), THIRD_CONNECTS],
   "mixes the versions": ["not validated", ESTABLISHED, THIRD_CONNECTS, joins(2, 0, 1, "FOL_WAITING")],
-  "shows no version": ["not validated", on(0, fsm("RST_UNKNOWN", "UNKNOWN"))],
+  "shows no version": ["not validated", leads(0, 1), failures(STG1, ABSENT)],
+  "ends before the versions differ": ["conforms", on(0, fsm("RST_UNKNOWN", "UNKNOWN"))],
 };
 
 const MAIN_HEALED = HEALED.slice(STARTED.length);
-const [MAIN_HEALING, MAIN_COMMITS] = [MAIN_HEALED.slice(0, -4), MAIN_HEALED.slice(-4)];
+const [MAIN_HEALING, MAIN_COMMITS] = [MAIN_HEALED.slice(0, -8), MAIN_HEALED.slice(-8)];
 const THIRD_WAITS = [...THIRD_CONNECTS, ...joins(2, 0, 1, "FOL_WAITING")];
 const MAIN_UNKNOWN_COMMIT = [
   ...MAIN_HEALING,

@@ -1,14 +1,16 @@
 import type { TimelineEntry } from "tla-conformance";
 import {
-  isLegacy,
+  linesOf,
   unloggedNodeIds,
   type Broker,
   type Cluster,
   type Incarnation,
   type TimedLine,
 } from "./cluster.ts";
+import { findRuleViolations } from "./lineRules.ts";
 import type { LogEntry } from "./logEntry.ts";
-import { findProtocols, PROTOCOL_NAMES } from "./protocolVersion.ts";
+import { findProtocols } from "./protocolVersion.ts";
+import { formatList, planStateCheck, type StateCheck } from "./stateCheck.ts";
 import { describeUnknownWarnings } from "./unknownWarnings.ts";
 
 /** A period during which a broker was leader, on its own clock. */
@@ -30,7 +32,10 @@ export const buildTimeline = (cluster: Cluster): readonly TimelineEntry[] => {
     ...cluster.brokers.flatMap((broker) => leaderPeriods(broker, last)),
     ...[...unloggedNodeIds(cluster)].flatMap((id) => inferLeaderPeriods(id, cluster)),
   ].toSorted((left, right) => left.from.at - right.from.at);
+  const stateCheck = planStateCheck(cluster);
+  const violations = stateCheck.protocol === undefined ? [] : findRuleViolations(cluster);
   const anomalies = [
+    ...violations.map(({ text, line }) => ({ text: `${text}.`, at: [toLocation(line)] })),
     ...findDuplicateLeaders(periods, cluster),
     ...findLostQueues(cluster),
     ...cluster.brokers.flatMap((broker) => [
@@ -40,7 +45,7 @@ export const buildTimeline = (cluster: Cluster): readonly TimelineEntry[] => {
     ...describeUnknownWarnings(cluster.unknownWarnings),
   ];
   return [
-    describeCluster(cluster),
+    describeCluster(cluster, stateCheck),
     ...anomalies.map((line) => ({ ...line, isWrong: true })),
     ...describeLeadership(periods, cluster),
   ];
@@ -55,43 +60,21 @@ const hasKind =
   (line: TimedLine): line is Line<Kind> =>
     line.entry.kind === kind;
 
-const linesOf = ({ incarnations }: Broker): readonly TimedLine[] =>
-  incarnations.flatMap(({ lines }) => lines);
-
 /** Formats a time of day as `12:48:05.8`. */
 const formatTime = (at: number): string => new Date(at).toISOString().slice(11, 21);
 
 const formatDuration = (milliseconds: number): string =>
   milliseconds < 9950 ? `${(milliseconds / 1000).toFixed(1)} s` : `${Math.round(milliseconds / 1000)} s`;
 
-const formatList = (names: readonly string[]): string =>
-  names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1) ?? ""}`;
-
-const describeCluster = (cluster: Cluster): TimelineEntry => {
-  const { nodes, brokers } = cluster;
-  const truncated = cluster.truncated.map(({ name }) => name);
-  const times = brokers.flatMap(linesOf).map(({ at }) => at);
+const describeCluster = (cluster: Cluster, { description }: StateCheck): TimelineEntry => {
+  const times = cluster.brokers.flatMap(linesOf).map(({ at }) => at);
   const [first, last] = [Math.min(...times), Math.max(...times)];
-  const unlogged = [...unloggedNodeIds(cluster)].flatMap((id) => nodes.get(id) ?? []);
-  const missing = unlogged.filter((name) => !truncated.includes(name));
   const evidence = findProtocols(cluster);
-  const protocols = formatList([...evidence.keys()].map((protocol) => PROTOCOL_NAMES[protocol]));
-  const isUndecided = evidence.size === 0 && !isLegacy(cluster);
-  const isMixed = evidence.size > 1;
-  const reasons = [
-    ...(isUndecided ? ["no transition in the logs shows the version of the protocol"] : []),
-    ...(isMixed ? [`the logs mix ${protocols}`] : []),
-    ...(isLegacy(cluster)
-      ? ["the cluster runs in legacy mode (set isFSMWorkflow and isCSLModeEnabled to true in clusters.json)"]
-      : []),
-    ...(missing.length === 0 ? [] : [`the log of ${formatList(missing)} is missing`]),
-    ...(truncated.length === 0 ? [] : [`the log of ${formatList(truncated)} begins late or ends early`]),
-  ];
   return {
-    text: `${nodes.size} brokers, ${new Date(first).toISOString().slice(0, 10)} ${formatTime(first)} to ${formatTime(last)} UTC; ${reasons.length === 0 ? `the state is checked against ${protocols}` : `only elections are checked, because ${formatList(reasons)}`}`,
+    text: `${cluster.nodes.size} brokers, ${new Date(first).toISOString().slice(0, 10)} ${formatTime(first)} to ${formatTime(last)} UTC; ${description}`,
     at: [...evidence.values()].map(toLocation),
     // Unless the cluster is being upgraded, one of these transitions may be a bug.
-    ...(isMixed && { isWrong: true }),
+    ...(evidence.size > 1 && { isWrong: true }),
   };
 };
 

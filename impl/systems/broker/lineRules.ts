@@ -1,0 +1,152 @@
+// The rules for what a broker logs about its ledger, but for which `spec/ledger` has no variable.
+import type { Cluster, TimedLine } from "./cluster.ts";
+import { isSnapshot } from "./ledgerValues.ts";
+import { lsnKey, type Advisory, type LogEntry } from "./logEntry.ts";
+import { markUnwrittenRecords } from "./unwrittenRecords.ts";
+
+export interface RuleViolation {
+  readonly line: TimedLine;
+  /** A sentence that starts with the name of the broker. */
+  readonly text: string;
+}
+
+/** Returns the first violation in the lines of one process. Its text lacks the name of the broker. */
+type Rule = (lines: readonly TimedLine[]) => RuleViolation | undefined;
+
+/** Returns the first violation of each rule by each process. */
+export const findRuleViolations = (cluster: Cluster): readonly RuleViolation[] => {
+  const rules = [appliesItsCommits, acknowledgesItsRecords, copiesRecords(cluster), keepsKeys(cluster)];
+  return cluster.brokers.flatMap(({ name, incarnations }) =>
+    incarnations
+      .map(markUnwrittenRecords)
+      .flatMap(({ lines }) => rules.flatMap((rule) => rule(lines) ?? []))
+      .map(({ line, text }) => ({ line, text: `${name} ${text}` })),
+  );
+};
+
+const writtenAdvisory = (entry: LogEntry): Advisory | undefined =>
+  entry.kind === "advisoryBroadcast" || (entry.kind === "record" && entry.type !== "ACK" && !entry.isIgnored)
+    ? (entry.advisory ?? undefined)
+    : undefined;
+
+const contentOf = ({ type, queues, partitions }: Advisory): string =>
+  JSON.stringify([type, queues, partitions]);
+
+/**
+ * Each COMMIT calls back with the advisory that it commits, and the callback notifies the state machine. Both happen
+ * before the same thread handles another record or a change of leader. A log may end before they do.
+ */
+const appliesItsCommits: Rule = (lines) => {
+  const contents = new Map<string, string>();
+  const awaited: RuleViolation[] = [];
+  let committed: string | undefined;
+  for (const line of lines) {
+    const { entry } = line;
+    if (entry.kind === "fsm" && entry.to === "STOPPED") break;
+    if (entry.kind === "fsm" && entry.event === "CSL_CMT_SUCCESS" && committed === undefined) awaited.shift();
+    else if (awaited.length > 0 && endsCommit(entry, committed === undefined)) return awaited[0];
+    const written = writtenAdvisory(entry);
+    if (written !== undefined) contents.set(lsnKey(written.lsn), contentOf(written));
+    if (written?.committed !== undefined) {
+      committed = lsnKey(written.committed);
+      awaited.push({ line, text: `wrote the commit of ${committed}, but did not apply that advisory` });
+    }
+    if (entry.kind !== "advisoryCommitted") continue;
+    const lsn = lsnKey(entry.advisory.lsn);
+    if (lsn !== committed) return { line, text: `applied the advisory ${lsn} without its commit` };
+    if (contents.get(lsn) !== contentOf(entry.advisory))
+      return { line, text: `applied an advisory ${lsn} that differs from the one that it wrote` };
+    committed = undefined;
+    awaited.splice(-1, 1, {
+      line,
+      text: `applied the advisory ${lsn}, but did not notify its state machine`,
+    });
+  }
+  return undefined;
+};
+
+/** The state machine queues its events, so other transitions and their records may precede the notification. */
+const endsCommit = (entry: LogEntry, hasCalledBack: boolean): boolean =>
+  entry.kind === "record" ||
+  entry.kind === "state" ||
+  (!hasCalledBack && (entry.kind === "fsm" || entry.kind === "advisoryBroadcast"));
+
+/** A follower acknowledges only the advisory that it has just written, once, and to its sender. */
+const acknowledgesItsRecords: Rule = (lines) => {
+  let expected: string | undefined;
+  for (const line of lines) {
+    const { entry } = line;
+    if (entry.kind === "record")
+      expected =
+        entry.type !== "COMMIT" && writtenAdvisory(entry)
+          ? `${lsnKey(entry.lsn)} to node ${entry.from}`
+          : undefined;
+    if (entry.kind !== "ackSent") continue;
+    const sent = `${lsnKey(entry.lsn)} to node ${entry.to}`;
+    if (sent !== expected)
+      return { line, text: `acknowledged ${sent}, which is not the record that it has just written` };
+    expected = undefined;
+  }
+  return undefined;
+};
+
+const listBroadcasts = ({ brokers }: Cluster): readonly (readonly [sender: number, advisory: Advisory])[] =>
+  brokers.flatMap(({ id, incarnations }) =>
+    incarnations
+      .flatMap(({ lines }) => lines)
+      .flatMap(({ entry }) => (entry.kind === "advisoryBroadcast" ? [[id, entry.advisory] as const] : [])),
+  );
+
+/** Returns a test for a value that differs from all those with its key. It is false for an unknown key. */
+const differsFromAll = (pairs: readonly (readonly [key: string, value: string])[]) => {
+  const values = new Map<string, Set<string>>();
+  for (const [key, value] of pairs) values.set(key, (values.get(key) ?? new Set<string>()).add(value));
+  return (key: string, value: string): boolean => values.get(key)?.has(value) === false;
+};
+
+/** A record arrives as it was broadcast. A leader that uses a term twice may have several with one LSN. */
+const copiesRecords = (cluster: Cluster): Rule => {
+  const differs = differsFromAll(
+    listBroadcasts(cluster).map(([sender, advisory]) => [
+      `${sender} ${lsnKey(advisory.lsn)}`,
+      contentOf(advisory),
+    ]),
+  );
+  return (lines) => {
+    const line = lines.find(
+      ({ entry }) =>
+        entry.kind === "record" &&
+        entry.type !== "ACK" &&
+        entry.advisory !== null &&
+        differs(`${entry.from} ${lsnKey(entry.lsn)}`, contentOf(entry.advisory)),
+    );
+    return line && { line, text: "received a record that differs from the one that the leader broadcast" };
+  };
+};
+
+/** A leader gives no key to two queues, and names each queue with a key and partition that it was assigned. */
+const keepsKeys = (cluster: Cluster): Rule => {
+  const differs = differsFromAll(
+    listBroadcasts(cluster)
+      .flatMap(([, { type, queues }]) => (type === "queueAssignmentAdvisory" ? queues : []))
+      .map(({ uri, key, partition }) => [uri, `${key} ${partition}`]),
+  );
+  return (lines) => {
+    const owners = new Map<string, string>();
+    for (const line of lines) {
+      if (line.entry.kind !== "advisoryBroadcast") continue;
+      const { advisory } = line.entry;
+      if (isSnapshot(advisory)) owners.clear();
+      for (const { uri, key, partition } of advisory.queues) {
+        if (key === null) continue;
+        const owner = owners.get(key) ?? uri;
+        if (owner !== uri) return { line, text: `gave the key ${key} to both ${owner} and ${uri}` };
+        if (differs(uri, `${key} ${partition}`))
+          return { line, text: `names ${uri} with a key or partition that no leader has assigned to it` };
+        if (advisory.type === "queueUnAssignmentAdvisory") owners.delete(key);
+        else owners.set(key, uri);
+      }
+    }
+    return undefined;
+  };
+};

@@ -407,6 +407,10 @@ export default defineConfig({
       acknowledge: [
         ...project.acknowledge,
         {
+          code: "VAC019",
+          reason: "As in the installed package, incomplete logs get a verdict on their elections.",
+        },
+        {
           code: "VAC003",
           reason: "The example logs are one short simulated run. They only show that the converter works.",
         },

@@ -53,6 +53,7 @@ export const DOUBTS: Readonly<Record<string, DoubtRow>> = {
   VAC015: ["both", "Implausible times are correct.", "The right field, in milliseconds and as precise as the deadlines"],
   VAC016: ["pass", "Times that are not dates, and too close to exceed any deadline or `skew`, are in milliseconds.", "Dates, or `acknowledge`"],
   VAC017: ["pass", "Events of one node with equal times, or without a time, may have overlapped.", "A finer clock, `at` on every step, or `after`"],
+  VAC019: ["pass", "A run for which `fromRun` returns no event needs no verdict.", "Logs that can be validated, or `acknowledge`"],
 };
 
 export const isDoubt = ({ code, hint }: Problem): boolean => hint !== true && Object.hasOwn(DOUBTS, code);

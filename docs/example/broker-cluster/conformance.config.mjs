@@ -44,8 +44,12 @@ const known = [
   { code: "CFG110", about: ["NobodyDeposed"], reason: "A replaced primary exits on purpose." },
 ];
 const [election, state] = brokerProjects.map((project) => ({ ...project, record: brokers.logs }));
+const knownState = { ...state, acknowledge: [...state.acknowledge, ...known] };
 
 export default {
   edition: 2027,
-  projects: [election, { ...state, acknowledge: [...state.acknowledge, ...known] }],
+  // Legacy mode has no state machine.
+  projects: read("clusters.json").myClusters[0].clusterAttributes?.isFSMWorkflow
+    ? [election, knownState]
+    : [election],
 };

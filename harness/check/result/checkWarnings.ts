@@ -1,6 +1,6 @@
 import type { Problem } from "../../../traces/problem.ts";
 import { distinctItems } from "../../collections.ts";
-import { openDoubts, type Edition } from "../../edition.ts";
+import { doubtProblems, openDoubts, type Edition } from "../../edition.ts";
 import { cycleWarnings } from "../module/silentSteps.ts";
 import type { CoverageReport } from "./coverageReport.ts";
 import { withDoubts } from "./doubtedRuns.ts";
@@ -67,7 +67,7 @@ export const applyEdition = ({
     ...totals.flatMap(timeWarningsOf),
     ...uncheckedChoiceWarnings(totals, uncheckedChoices),
     ...ofTimes.filter((warning) => !isLocated(warning)),
-    ...report.warnings,
+    ...report.warnings.filter((warning) => !isAboutUnvalidatedRun(warning)),
   ];
   return withDoubts(traces, {
     ofFiles: openDoubts(ofFiles, edition),
@@ -83,6 +83,13 @@ export const applyEdition = ({
       ),
   });
 };
+
+/** Such a doubt concerns the verdict of the check, and not that of any other run. */
+const isAboutUnvalidatedRun = ({ code }: Problem): boolean => code === "VAC019";
+
+/** With the edition, a check does not pass if one of its runs has no verdict. */
+export const unvalidatedRunProblems = ({ report, spec }: WarningSources): readonly Problem[] =>
+  doubtProblems(report.warnings.filter(isAboutUnvalidatedRun), spec.edition);
 
 const readerWarnings = ({ outcome }: ValidatedTrace): readonly Problem[] =>
   outcome.facts.records?.warnings ?? [];

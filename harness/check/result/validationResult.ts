@@ -22,7 +22,7 @@ import { findCheckedArguments, findStoredArguments } from "../module/analysis/ch
 import { findUncheckedChoices, type UncheckedChoice } from "./uncheckedChoices.ts";
 import type { SpecShape } from "./vacuity.ts";
 import { withEditionAdvice, type Edition } from "../../edition.ts";
-import { applyEdition, listWarnings } from "./checkWarnings.ts";
+import { applyEdition, listWarnings, unvalidatedRunProblems } from "./checkWarnings.ts";
 import { memoizeByIdentity } from "../../collections.ts";
 
 /** Returns whether a trace diverges. */
@@ -153,8 +153,10 @@ export const buildCheckReport = (result: ValidationResult, { isShard = false } =
   const verdict = overallVerdict(traces.map(({ outcome }) => outcome.report.verdict));
   const unmet = isShard || verdict === null ? [] : unmetRequirementProblems(report.mustReach);
   const acceptedNegatives = traces.flatMap(acceptedNegativeProblems);
+  const unvalidated = unvalidatedRunProblems(result);
   // An interrupted check has not validated every trace.
-  const isIncomplete = unmet.length > 0 || report.errors.some(({ code }) => code === "INC061");
+  const isIncomplete =
+    unmet.length > 0 || unvalidated.length > 0 || report.errors.some(({ code }) => code === "INC061");
   const traceReports = traces.map(toTraceReport);
   const streaming = withRunsReadWhole(report.streaming, traces, spec.usesFromRun ? "fromRun" : "smallLog");
   return {
@@ -173,7 +175,7 @@ export const buildCheckReport = (result: ValidationResult, { isShard = false } =
     ...(coverage && { coverage }),
     ...report,
     ...(streaming && { streaming }),
-    errors: [...report.errors, ...unmet, ...acceptedNegatives],
+    errors: [...report.errors, ...unmet, ...unvalidated, ...acceptedNegatives],
     warnings: applyAcknowledgements(
       withEditionAdvice(listWarnings(result, coverage), spec.edition),
       spec.edition?.acknowledge ?? spec.acknowledge,

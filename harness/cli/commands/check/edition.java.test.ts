@@ -219,6 +219,27 @@ describe("the edition", { tags: "nightly" }, () => {
     expect([results, warnings.find((warning) => warning.code === code)?.hint]).toEqual([["conforms"], true]);
   });
 
+  test("does not pass if a run has only a timeline, but keeps the verdicts of the others", async () => {
+    const fromRun = `fromRun: (events) => ({ events: events.filter(({ skip }) => !skip), timeline: [{ text: "t", at: [] }] })`;
+    const keys = `models: {}, traces: ["logs", "other"], ${EVENTS}, ${fromRun}`;
+    const exitCodesWith = async (more: string) => {
+      const { directory } = await check(
+        `${keys}, ${more}`,
+        { "a.log": lines({}) },
+        {},
+        { "other/a.log": lines({ skip: true }) },
+      );
+      return Promise.all(
+        ["check logs", "check logs other", "run"].map((command) => exitCodeIn(directory, command)),
+      );
+    };
+    expect(await exitCodesWith("")).toEqual([0, 0, 0]);
+    expect(await exitCodesWith("edition: 2027")).toEqual([0, 2, 2]);
+    expect(await exitCodesWith(`edition: 2027, acknowledge: [{ code: "VAC019", reason: "Known." }]`)).toEqual(
+      [0, 0, 0],
+    );
+  });
+
   test("doubts the unit of a short run next to a long one with dates", async () => {
     const run = (start: number, count: number) =>
       lines(

@@ -13,6 +13,7 @@ import {
   isDiverging,
   type ValidationResult,
 } from "../../../check/result/validationResult.ts";
+import { unvalidatedRunProblems } from "../../../check/result/checkWarnings.ts";
 import { listRotatedFiles, unlistedRotationProblem } from "../../../check/stream/logListing.ts";
 import { missingLogProblems } from "../../../check/validate/negativeRuns.ts";
 import { toDisplayPath } from "../../../report/cases/displayPath.ts";
@@ -145,7 +146,7 @@ const validateFiles = async (
   // `run` itself reports unmet requirements and accepted negative traces.
   const { mustReach, ...report } = {
     ...buildCheckReport(validation),
-    errors: validation.report.errors,
+    errors: [...validation.report.errors, ...unvalidatedRunProblems(validation)],
     ...(isPartial && { warnings: validation.report.warnings }),
   };
   const traces = report.traces.filter(({ expected }) => expected === undefined);

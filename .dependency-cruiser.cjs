@@ -1,5 +1,17 @@
 /** The layers of harness/, from top to bottom. A layer may import only the layers below it. */
-const LAYERS = ["cli", "debug", "report", "cluster", "replay", "check", "evaluator", "spec", "quint", "tlc"];
+const LAYERS = [
+  "cli",
+  "debug",
+  "report",
+  "cluster",
+  "replay",
+  "check",
+  "evaluator",
+  "spec",
+  "quint",
+  "tlc",
+  "common",
+];
 
 /** Tests are exempt, because they import higher layers to check formatted output. */
 const layerRules = LAYERS.map((layer, index) => ({
@@ -71,8 +83,16 @@ module.exports = {
       name: "impl-is-bottom-layer",
       comment: "Only impl/systems connects the implementations in this repository to the tool.",
       severity: "error",
-      from: { path: "^impl/(?!systems/)" },
+      from: { path: "^impl/(?!systems/|blazingmqLogs/)" },
       to: { path: "^(traces|harness|scripts|impl/systems)/", pathNot: "^traces/scenario/" },
+    },
+    {
+      name: "log-reader-is-independent",
+      comment:
+        "The reader of BlazingMQ's own logs ships with the package, and must not depend on our implementation.",
+      severity: "error",
+      from: { path: "^impl/blazingmqLogs/", pathNot: "\\.test\\.ts$|/fixtures/" },
+      to: { path: "^impl/(?!blazingmqLogs/)" },
     },
     {
       name: "traces-below-harness",

@@ -1,6 +1,6 @@
 import path from "node:path";
-import { isInside } from "../harness/files.ts";
-import { trustedFiles } from "../harness/searchUpwards.ts";
+import { isInside } from "../harness/common/files.ts";
+import { trustedFiles } from "../harness/common/searchUpwards.ts";
 
 const findRepository = (directory: string): string | undefined =>
   trustedFiles(directory, [".git"]).map((file) => path.dirname(file))[0];

@@ -63,8 +63,8 @@ const OWN_JAR = "harness/java/own.jar";
 /** The config files that ship with the package, keyed by their `--project` name, with their exports and their specs. */
 const BUNDLED_CONFIGS = {
   broker: {
-    config: "impl/systems/broker/logs.ts",
-    projects: "impl/systems/broker/projects.ts",
+    config: "impl/blazingmqLogs/logs.ts",
+    projects: "impl/blazingmqLogs/projects.ts",
     files: [
       ...["BlazingMQLeaderElection.tla", "Logged.tla", "logs.cfg"].map((name) => `spec/election/${name}`),
       ...["BlazingMQLedger.tla", "logs.cfg"].map((name) => `spec/ledger/${name}`),

@@ -9,7 +9,7 @@ const ROOT = path.resolve(import.meta.dirname, "..");
 
 /** The modules that this repository's config file imports. They import the package by its name, as in a user's project. */
 const SYSTEMS = {
-  "broker/logs": "impl/systems/broker/logs.ts",
+  "broker/logs": "impl/blazingmqLogs/logs.ts",
   "election/processes": "impl/systems/election/processes.ts",
   "election/recorder": "impl/systems/election/recorder.ts",
   "election/replayDriver": "impl/systems/election/replayDriver.ts",

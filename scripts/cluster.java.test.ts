@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { execa } from "execa";
 import { expect, test } from "vitest";
 import { toolchain } from "../harness/check/fixtures/validate.ts";
-import { packageFile, packageRoot, tryOrNull } from "../harness/files.ts";
+import { packageFile, packageRoot, tryOrNull } from "../harness/common/files.ts";
 
 test.skipIf(!toolchain.ok)(
   "an interactive session of npm run cluster conforms to both specs",

@@ -3,7 +3,7 @@ import { createInterface } from "node:readline";
 import type { CheckReport } from "../harness/check/checkReport.ts";
 import { check } from "../harness/cli/commands/check/check.ts";
 import { interruptSignal } from "../harness/cli/program/interrupt.ts";
-import { EXIT_CODES } from "../harness/verdict.ts";
+import { EXIT_CODES } from "../harness/common/verdict.ts";
 import { helpText, type NodeView, parseCommand, statusText } from "../impl/systems/ledger/prompt.ts";
 import { runProcesses } from "../impl/systems/ledger/runProcesses.ts";
 import type { Broker } from "../impl/broker/core.ts";

@@ -1,4 +1,4 @@
-import { cacheDirectory } from "../harness/files.ts";
+import { cacheDirectory } from "../harness/common/files.ts";
 import { DOWNLOADS, findRelease } from "../harness/tlc/install/releases.ts";
 
 /**

@@ -1,6 +1,6 @@
 import os from "node:os";
 import { expect, test } from "vitest";
-import { packageRoot } from "../harness/files.ts";
+import { packageRoot } from "../harness/common/files.ts";
 import { isCheckoutSetup } from "./forwardingPages.ts";
 
 test.each([

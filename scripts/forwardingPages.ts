@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { packageFile, packageRoot, realPath, tryOrNull } from "../harness/files.ts";
+import { packageFile, packageRoot, realPath, tryOrNull } from "../harness/common/files.ts";
 
 // Released versions name pages of the manual in their messages and in generated files, so the package keeps a
 // forwarding page at the old path of each page that has moved.

@@ -3,7 +3,7 @@ import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { execa } from "execa";
-import { cacheDirectory } from "../harness/files.ts";
+import { cacheDirectory } from "../harness/common/files.ts";
 import { DOWNLOADS, downloadToCache, findCachedJar, MAVEN_RELEASE } from "../harness/tlc/install/releases.ts";
 import { withScratch } from "../harness/tlc/shutdown.ts";
 import { writeZip } from "../harness/tlc/zip.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { packageFile, packageVersion } from "../harness/files.ts";
+import { packageFile, packageVersion } from "../harness/common/files.ts";
 import { RELEASES } from "../harness/tlc/install/releases.ts";
 import { releaseNotes } from "./releaseNotes.ts";
 

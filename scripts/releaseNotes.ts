@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { packageFile, packageVersion } from "../harness/files.ts";
+import { packageFile, packageVersion } from "../harness/common/files.ts";
 
 // `npx tsx scripts/releaseNotes.ts TAG` prints the changelog's section for a tag. The release workflow relies on it to
 // refuse a tag that is not the version in package.json, or that has no section.

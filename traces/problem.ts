@@ -1,7 +1,7 @@
 /**
  * A user error, represented as a value: a stable code, a message, a location and a suggested fix.
  *
- * The code's prefix determines the exit code (harness/verdict.ts):
+ * The code's prefix determines the exit code (harness/common/verdict.ts):
  * - 65: TRC (trace), SPC (spec), CFG (configuration), SCN (scenario), MRG (shard results)
  * - 64: USE (command line)
  * - 2: INC (not finished)
@@ -25,7 +25,7 @@ export interface Problem {
   readonly acknowledged?: string;
   /** Set for a warning about a setup that may be intended. It does not fail `--strict`. */
   readonly advisory?: true;
-  /** Set if no verdict rests on this warning, although others with its code are doubts (harness/edition.ts). */
+  /** Set if no verdict rests on this warning, although others with its code are doubts (harness/common/edition.ts). */
   readonly hint?: true;
   /** For a warning about several input files: all of them. */
   readonly files?: readonly string[];

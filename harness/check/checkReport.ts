@@ -3,8 +3,8 @@ import type { RecordCounts, SkippedKind, TimelineEntry } from "../../traces/logs
 import type { SplitReason } from "../../traces/logs/grouping/splitReason.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { Deadline } from "../spec/properties/deadline.ts";
-import type { Assignment, FailureSides } from "../failureSides.ts";
-import type { Verdict } from "../verdict.ts";
+import type { Assignment, FailureSides } from "../common/failureSides.ts";
+import type { Verdict } from "../common/verdict.ts";
 import type { EvaluationError } from "../spec/generate/evaluationError.ts";
 import type { CoverageReport } from "./result/coverageReport.ts";
 

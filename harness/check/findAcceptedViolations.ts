@@ -2,8 +2,8 @@ import path from "node:path";
 import { groupBy } from "../../traces/groupBy.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
-import { joinNames, pluralize } from "../text.ts";
-import { ACCEPTED_VIOLATION } from "../warnings.ts";
+import { joinNames, pluralize } from "../common/text.ts";
+import { ACCEPTED_VIOLATION } from "../common/warnings.ts";
 import { inputsOf, type MergedRun } from "./input/mergedRuns.ts";
 import {
   authoredName,

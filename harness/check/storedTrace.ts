@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { encodeTrace } from "../../traces/format/encode.ts";
 import type { Trace } from "../../traces/format/trace.ts";
-import { makeDirectory } from "../files.ts";
+import { makeDirectory } from "../common/files.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { CheckReport } from "./checkReport.ts";
 import { withAuthoredNames } from "./input/authoredNames.ts";

@@ -2,7 +2,7 @@ import path from "node:path";
 import { uncompressedName } from "../../traces/files/compression.ts";
 import { thresholds } from "../../traces/thresholds.ts";
 import { withEvaluatorPool } from "../evaluator/pool.ts";
-import { fileSize } from "../files.ts";
+import { fileSize } from "../common/files.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { MergedRun } from "./input/mergedRuns.ts";
 import { inputOf, isTrace, inReportOrder, isFile, type Run } from "./input/run.ts";

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import type { Thresholds } from "../../traces/thresholds.ts";
 import { toolchain } from "../check/fixtures/validate.ts";
-import { packageFile, tryOrNull } from "../files.ts";
+import { packageFile, tryOrNull } from "../common/files.ts";
 import { buildWithFaults, type Stage } from "./fixtures/faultyBuild.ts";
 
 // An exception in any stage ends the command and its JVMs, while other traces are under way.

@@ -1,6 +1,6 @@
 import { groupBy } from "../../traces/groupBy.ts";
 import type { Problem } from "../../traces/problem.ts";
-import { pluralize } from "../text.ts";
+import { pluralize } from "../common/text.ts";
 
 // What the network delivered in a run, and what each fault did. A run can only test what its faults touched.
 

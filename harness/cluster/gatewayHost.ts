@@ -1,7 +1,7 @@
 import { createSocket, type RemoteInfo, type Socket as UdpSocket } from "node:dgram";
 import { readFileSync } from "node:fs";
 import { connect, createServer, isIPv4, type Server, type Socket } from "node:net";
-import { tryOrNull } from "../files.ts";
+import { tryOrNull } from "../common/files.ts";
 import { HOST, isAnyAddress } from "./ports.ts";
 
 // The process in a node's network namespace. A socket stays in the namespace in which it was created, so this process

@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import { pluralize, truncateText } from "../text.ts";
+import { pluralize, truncateText } from "../common/text.ts";
 import { classifyError, describePlace } from "./clientErrors.ts";
 import type { History, Tally } from "./history.ts";
 import { describeError } from "./timeline.ts";

@@ -1,4 +1,4 @@
-import { pluralize } from "../text.ts";
+import { pluralize } from "../common/text.ts";
 import { hadNoEffect, type FaultEvidence } from "./evidence.ts";
 import type { NetworkReport } from "./links.ts";
 import type { Settings } from "./settings.ts";

@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { fileSize } from "../files.ts";
+import { fileSize } from "../common/files.ts";
 import { isPathFileName, readPathFile } from "../replay/simulation/pathFile.ts";
 import { tryParseTlaValue } from "../spec/values/valueParser.ts";
-import { errorToString } from "../text.ts";
+import { errorToString } from "../common/text.ts";
 import type { ScheduleSource } from "./options.ts";
 import { scheduleOrThrow, type RunRequest } from "./runCluster.ts";
 import { MAX_RUNS, parseSchedule, randomSchedule, SCHEDULE_SUFFIX, type Schedule } from "./schedule.ts";

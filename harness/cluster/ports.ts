@@ -2,7 +2,7 @@ import { randomInt } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import type { Server } from "node:net";
-import { errorCode } from "../files.ts";
+import { errorCode } from "../common/files.ts";
 
 export const HOST = "127.0.0.1";
 

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 import { linksAmong } from "../../traces/scenario/faults.ts";
-import { packageFile, tryOrNull } from "../files.ts";
+import { packageFile, tryOrNull } from "../common/files.ts";
 import { hasNamespaces, hasOwnSocketTables } from "./fixtures/namespaces.ts";
 import { machineAddresses } from "./gateway.ts";
 import type { ClusterNode, ClusterOptions } from "./options.ts";

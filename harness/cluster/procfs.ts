@@ -1,6 +1,6 @@
 import { closeSync, openSync, readdirSync, readFileSync, readlinkSync, readSync } from "node:fs";
 import { endianness } from "node:os";
-import { tryOrNull } from "../files.ts";
+import { tryOrNull } from "../common/files.ts";
 
 // Reads Linux's /proc. On other systems, these functions find nothing.
 

@@ -2,7 +2,7 @@ import { cpSync } from "node:fs";
 import path from "node:path";
 import { SCHEDULE_FILE } from "../../traces/files/clusterRun.ts";
 import { isObject } from "../../traces/format/jsonValue.ts";
-import { errorToString } from "../text.ts";
+import { errorToString } from "../common/text.ts";
 import { describePlace } from "./clientErrors.ts";
 import { hadNoEffect, type RunEvidence } from "./evidence.ts";
 import { endWithGap, rewriteHistory } from "./history.ts";

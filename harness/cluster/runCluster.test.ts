@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { readTrace } from "../../traces/format/decode.ts";
 import { withTempDir } from "../check/fixtures/validate.ts";
-import { packageFile } from "../files.ts";
+import { packageFile } from "../common/files.ts";
 import { hasPython } from "../tlc/fixtures/installedPrograms.ts";
 import { listeningAddresses } from "../tlc/fixtures/sockets.ts";
 import { REGISTER, registerCluster, request } from "./fixtures/registerCluster.ts";

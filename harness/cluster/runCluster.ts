@@ -5,9 +5,9 @@ import { LOGS_DIRECTORY, SCHEDULE_FILE, TIMELINE_FILE } from "../../traces/files
 import { encodeTrace } from "../../traces/format/encode.ts";
 import { TRACE_FORMAT, TRACE_VERSION } from "../../traces/format/itf.ts";
 import type { Result } from "../../traces/problem.ts";
-import { errorCode } from "../files.ts";
-import { mutantVariable } from "../mutantVariable.ts";
-import { formatSeconds, pluralize, problemLines } from "../text.ts";
+import { errorCode } from "../common/files.ts";
+import { mutantVariable } from "../common/mutantVariable.ts";
+import { formatSeconds, pluralize, problemLines } from "../common/text.ts";
 import { classifyError, describePlace } from "./clientErrors.ts";
 import { Clients } from "./clients.ts";
 import { describeTraffic, linkName, type RunEvidence } from "./evidence.ts";

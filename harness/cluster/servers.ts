@@ -3,7 +3,7 @@ import { createServer } from "node:net";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { LOGS_DIRECTORY } from "../../traces/files/clusterRun.ts";
-import type { Environment } from "../files.ts";
+import type { Environment } from "../common/files.ts";
 import { spawnGuarded } from "../replay/driverFile/spawnGuarded.ts";
 import type { Namespace } from "./gateway.ts";
 import type { Network } from "./network.ts";

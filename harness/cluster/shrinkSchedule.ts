@@ -1,4 +1,4 @@
-import type { Verdict } from "../verdict.ts";
+import type { Verdict } from "../common/verdict.ts";
 import type { Step } from "./schedule.ts";
 
 export interface RunOutcome {

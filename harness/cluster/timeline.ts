@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { errorToString } from "../text.ts";
+import { errorToString } from "../common/text.ts";
 import { classifyError, describePlace } from "./clientErrors.ts";
 import type { Settings } from "./settings.ts";
 

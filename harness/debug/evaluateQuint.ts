@@ -1,9 +1,9 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { firstLine } from "../text.ts";
+import { firstLine } from "../common/text.ts";
 import { failure, success, type Result } from "../../traces/problem.ts";
-import { makeDirectory } from "../files.ts";
+import { makeDirectory } from "../common/files.ts";
 import { compileExpression } from "../quint/compile.ts";
 import type { QuintOrigin } from "../quint/origin.ts";
 import { printValue } from "../quint/report/valueText.ts";

@@ -5,7 +5,7 @@ import { failure, success, type Result } from "../../traces/problem.ts";
 import type { TraceEvent } from "../../traces/format/traceTypes.ts";
 import type { EnabledAction, TraceReport } from "../check/checkReport.ts";
 import { formatActionCall } from "../check/explain/corrections/correctionText.ts";
-import { createFile, errorCode, makeDirectory } from "../files.ts";
+import { createFile, errorCode, makeDirectory } from "../common/files.ts";
 import { relativeImport } from "../replay/emit/writeSuite.ts";
 import { parametersOf } from "../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";

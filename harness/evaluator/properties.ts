@@ -1,4 +1,4 @@
-import { memoizeByIdentity } from "../collections.ts";
+import { memoizeByIdentity } from "../common/collections.ts";
 import type { Expression } from "../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import { monitorsOf } from "../spec/properties/monitors.ts";

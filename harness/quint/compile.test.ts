@@ -4,7 +4,7 @@ import os from "node:os";
 import path from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { startHost } from "../threads.ts";
+import { startHost } from "../common/threads.ts";
 import { createParseCache } from "../tlc/cache/parseCache.ts";
 import { openStore, type Store } from "../tlc/cache/store.ts";
 import type { ParseLimits } from "../tlc/parseLimits.ts";

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
 import { failure, success, type Result } from "../../traces/problem.ts";
-import { packageRoot, pathDirectories, realPath, tryOrNull, type Environment } from "../files.ts";
+import { packageRoot, pathDirectories, realPath, tryOrNull, type Environment } from "../common/files.ts";
 
 export interface QuintPackage {
   readonly directory: string;

@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 import path from "node:path";
 import { parentPort, workerData } from "node:worker_threads";
 import { distinctProblems, failure, success, type Problem, type Result } from "../../traces/problem.ts";
-import { errorToString } from "../text.ts";
+import { errorToString } from "../common/text.ts";
 import type { CompileRequest, CompiledSpec, CompileStage } from "./compile.ts";
 import { toCompiledQuint, type AliasInliner, type CheckedSpec } from "./compiledTree.ts";
 import { findUncheckedVals, suggestMainModules } from "./outline.ts";

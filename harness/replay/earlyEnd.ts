@@ -1,5 +1,5 @@
 import type { Problem } from "../../traces/problem.ts";
-import { outcomeOfProblem } from "../verdict.ts";
+import { outcomeOfProblem } from "../common/verdict.ts";
 import { ReplayAborted } from "./driver.ts";
 import { DriverError, driverProblem, PromiseError } from "./driverFile/driverContext.ts";
 

@@ -11,7 +11,7 @@ import {
   stepDifferences,
   leafToReason,
 } from "./checkStep.ts";
-import { pluralize } from "../text.ts";
+import { pluralize } from "../common/text.ts";
 import type { EdgeStep, SpecState, StepResult, TakenStep } from "./driver.ts";
 import { isAllowedInAlternative, isOpenAction, type Exchange } from "./hiddenChoices.ts";
 import { edgeStep } from "./predictRequests.ts";

@@ -1,4 +1,4 @@
-import { firstLine } from "../text.ts";
+import { firstLine } from "../common/text.ts";
 import { intAt } from "./graph/intTables.ts";
 import { atEdge, labelOf, breadthFirstSearch, type GraphLabel, type StateGraph } from "./graph/stateGraph.ts";
 import type { Finding } from "./testPath.ts";

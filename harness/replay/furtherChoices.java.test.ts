@@ -5,7 +5,7 @@ import path from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { fixtureFile, toolchain } from "../check/fixtures/validate.ts";
-import { packageFile } from "../files.ts";
+import { packageFile } from "../common/files.ts";
 
 const root = directoryForSuite();
 

@@ -1,4 +1,4 @@
-import { memoizeByIdentity } from "../collections.ts";
+import { memoizeByIdentity } from "../common/collections.ts";
 import type { SpecAction } from "./driver.ts";
 
 // Drivers rely on `args` having only the choices of an action's first quantifiers. The engine keeps the further choices

@@ -5,7 +5,7 @@ import type { Deviation } from "./driver.ts";
 import { disabledRequests } from "./predictRequests.ts";
 import { testDisabledStep } from "./runPath.ts";
 import type { Sample } from "./sample.ts";
-import { SINGLE_SHARD, type Shard } from "../shard.ts";
+import { SINGLE_SHARD, type Shard } from "../common/shard.ts";
 import { incrementCount, type Finding } from "./testPath.ts";
 
 /** Counts negative tests by their outcomes. */

@@ -9,7 +9,7 @@ import {
   stepOf,
   withoutChosenArgs,
 } from "./graph/stateGraph.ts";
-import { groupItems, memoizeByIdentity } from "../collections.ts";
+import { groupItems, memoizeByIdentity } from "../common/collections.ts";
 import { failure, success, type Result } from "../../traces/problem.ts";
 import { pathOfTrail, stepsAlong, type FailedPath, type TestPath, type Trail } from "./testPath.ts";
 import type { CounterexampleStep } from "../spec/model/modelReport.ts";

@@ -1,5 +1,5 @@
 import { type EdgeCover, atEdge, type StateGraph, labelOf } from "./graph/stateGraph.ts";
-import type { Shard } from "../shard.ts";
+import type { Shard } from "../common/shard.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { ReplayDriver } from "./driver.ts";
 import { earlyEndProblem } from "./earlyEnd.ts";
@@ -15,8 +15,8 @@ import type { ReplayReport, UnobservedReport } from "./replayReport.ts";
 import { createSample, type Sample } from "./sample.ts";
 import { runToCompletion, runUntilAborted, type PausableTask } from "./pausableTask.ts";
 import { incrementCount, type Finding } from "./testPath.ts";
-import { throttleProgress } from "../throttleProgress.ts";
-import { pluralize } from "../text.ts";
+import { throttleProgress } from "../common/throttleProgress.ts";
+import { pluralize } from "../common/text.ts";
 
 export interface ReplayOptions {
   /** The seed that determines the random walks and the sample of disabled steps (default: 1). */

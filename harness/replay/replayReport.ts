@@ -1,5 +1,5 @@
-import type { FailureSides } from "../failureSides.ts";
-import type { Verdict } from "../verdict.ts";
+import type { FailureSides } from "../common/failureSides.ts";
+import type { Verdict } from "../common/verdict.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { SpecFiles } from "../check/checkReport.ts";
 import type { CounterexampleStep } from "../spec/model/modelReport.ts";

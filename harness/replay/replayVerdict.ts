@@ -1,6 +1,6 @@
-import { pluralize } from "../text.ts";
+import { pluralize } from "../common/text.ts";
 import type { Problem } from "../../traces/problem.ts";
-import type { Verdict } from "../verdict.ts";
+import type { Verdict } from "../common/verdict.ts";
 import type { ReplayReport } from "./replayReport.ts";
 import { IN_CFG } from "../../traces/specTerms.ts";
 

@@ -1,4 +1,4 @@
-import { once } from "../collections.ts";
+import { once } from "../common/collections.ts";
 import { checkDisabledStep, type NegativeOutcome } from "./checkDisabledStep.ts";
 import {
   checkInitialState,

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { counterWith, counterGraph, type Counter } from "./fixtures/counter.ts";
 import { coverGraph } from "./graph/stateGraph.ts";
-import type { Shard } from "../shard.ts";
+import type { Shard } from "../common/shard.ts";
 import type { ReplayDriver } from "./driver.ts";
 import { toyDriver, toyGraph, toyStep, type Toy } from "./fixtures/toyMachine.ts";
 import { replayWith, type ReplayRequest } from "./replay.ts";

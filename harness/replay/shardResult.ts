@@ -6,7 +6,7 @@ import {
   type ReportedGroup,
 } from "./failures.ts";
 import { compareGroups, compareRanks, MAX_EXAMPLES } from "./failureGroups.ts";
-import { formatShard, SINGLE_SHARD, type Shard } from "../shard.ts";
+import { formatShard, SINGLE_SHARD, type Shard } from "../common/shard.ts";
 import type { Problem } from "../../traces/problem.ts";
 import { classifyEarlyEnd } from "./earlyEnd.ts";
 import type { WalksResult } from "./random/walksAfterCover.ts";

@@ -1,5 +1,5 @@
-import { groupItems } from "../collections.ts";
-import { firstLine } from "../text.ts";
+import { groupItems } from "../common/collections.ts";
+import { firstLine } from "../common/text.ts";
 import { performedAction, substituteOf } from "../replay/performedStep.ts";
 import type { ReplayFailure, ReplayResult } from "../replay/replayReport.ts";
 import { shownPathOf, unusedDeviationOf } from "./failedStep.ts";

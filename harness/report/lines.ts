@@ -1,9 +1,9 @@
 import { mistakeOf } from "../../traces/format/repeatedProblems.ts";
-import { groupItems } from "../collections.ts";
+import { groupItems } from "../common/collections.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { BranchLocation } from "../check/result/coverageReport.ts";
-import { truncateText, problemLines } from "../text.ts";
-import { formatModulePlace } from "../definitionsPlace.ts";
+import { truncateText, problemLines } from "../common/text.ts";
+import { formatModulePlace } from "../common/definitionsPlace.ts";
 
 /** Zero or more lines. Allowing `false` lets a caller write a conditional line as `count > 0 && "..."`. */
 export type Lines = string | readonly string[] | false | undefined;

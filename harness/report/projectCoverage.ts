@@ -5,7 +5,7 @@ import type {
   CoveredAction,
   CoveredBranch,
 } from "../check/result/coverageReport.ts";
-import { groupItems } from "../collections.ts";
+import { groupItems } from "../common/collections.ts";
 
 /** The checks that compare code with a spec, in report order. */
 const TECHNIQUES = ["traces", "replay", "simulation", "regressions"] as const;

@@ -15,7 +15,7 @@ import type { SimulateReport, SimulationReplayReport } from "../replay/simulatio
 import type { ReplayReport } from "../replay/replayReport.ts";
 import type { ModelReport } from "../spec/model/modelReport.ts";
 import type { DoctorCheck } from "../tlc/doctor.ts";
-import type { Verdict } from "../verdict.ts";
+import type { Verdict } from "../common/verdict.ts";
 import type { ProjectCoverage } from "./projectCoverage.ts";
 
 /** The result of a command. It is printed by `--json`, and every other report format is derived from it. */

@@ -1,5 +1,5 @@
 import { isObject } from "../../traces/format/jsonValue.ts";
-import { inNumericOrder, sortLeaves, sortValueText } from "../numericOrder.ts";
+import { inNumericOrder, sortLeaves, sortValueText } from "../common/numericOrder.ts";
 import {
   BINDING_KEYS,
   ELEMENT_KEYS,

@@ -1,4 +1,4 @@
-import { joinNames } from "../text.ts";
+import { joinNames } from "../common/text.ts";
 import type { ProjectReport, RunReport } from "./report.ts";
 
 /** Says for which systems a run has checked no code, because its verdict alone would suggest otherwise. */

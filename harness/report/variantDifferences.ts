@@ -1,4 +1,4 @@
-import type { Printer } from "../notation.ts";
+import type { Printer } from "../common/notation.ts";
 
 type Leaf = Readonly<Record<string, unknown>> & { readonly path: string };
 

@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { lstatSync } from "node:fs";
 import path from "node:path";
-import { memoize } from "../collections.ts";
-import { tryOrNull } from "../files.ts";
+import { memoize } from "../common/collections.ts";
+import { tryOrNull } from "../common/files.ts";
 
 // On Windows, java.exe reads its command line in the system code page, and loses all other characters (JDK-8368853).
 // Its working directory and its standard input are not affected.

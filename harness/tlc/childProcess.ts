@@ -1,6 +1,6 @@
 import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream";
 import { execa } from "execa";
-import type { Environment } from "../files.ts";
+import type { Environment } from "../common/files.ts";
 import { killGroup } from "./killGroup.ts";
 import { supervise, type Child, type ChildExit, type ChildLimits } from "./supervise.ts";
 import { withAsciiPaths } from "./asciiPaths.ts";

@@ -1,8 +1,8 @@
 import { access, constants, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { crc32 } from "node:zlib";
-import { once } from "../collections.ts";
-import { makeDirectory, replaceFile, type Environment } from "../files.ts";
+import { once } from "../common/collections.ts";
+import { makeDirectory, replaceFile, type Environment } from "../common/files.ts";
 import { digestOf } from "./cache/store.ts";
 import type { TlcBuild } from "./probe.ts";
 import { type Java, writeCachedJson, readCachedJson } from "./java.ts";

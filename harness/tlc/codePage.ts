@@ -1,6 +1,6 @@
 import os from "node:os";
 import type { Problem } from "../../traces/problem.ts";
-import { isInside, makeDirectory, packageRoot } from "../files.ts";
+import { isInside, makeDirectory, packageRoot } from "../common/files.ts";
 import { isAscii, withShortPaths } from "./asciiPaths.ts";
 import { propertyIn, showProperties } from "./java.ts";
 import type { Host } from "./probe.ts";

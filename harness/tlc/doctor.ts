@@ -1,12 +1,12 @@
 import { access, constants } from "node:fs/promises";
 import os from "node:os";
-import { makeDirectory, cacheDirectory, type Environment, cacheAdvice } from "../files.ts";
+import { makeDirectory, cacheDirectory, type Environment, cacheAdvice } from "../common/files.ts";
 import { findToolchain, type Toolchain, type ToolchainRequest } from "./toolchain.ts";
 import { jarFiles, type Jar } from "./jar.ts";
 import { formatIssues, probeUnpatched } from "./probe.ts";
 import { zipEntries } from "./zip.ts";
 import type { Problem } from "../../traces/problem.ts";
-import { errorToString } from "../text.ts";
+import { errorToString } from "../common/text.ts";
 
 /**
  * The result of one check of the `doctor` command. The state `note` means that something optional is missing.

@@ -1,7 +1,7 @@
 import { realpath } from "node:fs/promises";
 import path from "node:path";
 import { failure, success, type Result } from "../../traces/problem.ts";
-import { sha256OfFile } from "../files.ts";
+import { sha256OfFile } from "../common/files.ts";
 import { readZip, zipEntries } from "./zip.ts";
 
 interface JarFile {

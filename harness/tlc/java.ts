@@ -2,7 +2,13 @@ import { access, constants, stat, readFile, realpath } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
-import { pathDirectories, type Environment, readFileStart, makeDirectory, replaceFile } from "../files.ts";
+import {
+  pathDirectories,
+  type Environment,
+  readFileStart,
+  makeDirectory,
+  replaceFile,
+} from "../common/files.ts";
 import { digestOf } from "./cache/store.ts";
 import { runProgram, type ProgramRun } from "./program.ts";
 import { installedJavaPaths } from "./install/installJava.ts";

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { errorCode } from "../files.ts";
+import { errorCode } from "../common/files.ts";
 
 /** The error codes which mean that the process group no longer exists. macOS returns EPERM for a zombie. */
 const NO_SUCH_GROUP_CODES: readonly unknown[] = ["ESRCH", "EPERM"];

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { exitCode } from "../verdict.ts";
+import { exitCode } from "../common/verdict.ts";
 import { parseStatistics } from "./statistics.ts";
 import { classifyRun, type TlcOutcome } from "./outcome.ts";
 import { createOutputRouter } from "./output.ts";

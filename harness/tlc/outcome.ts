@@ -1,5 +1,5 @@
 import type { Problem } from "../../traces/problem.ts";
-import { formatSeconds } from "../text.ts";
+import { formatSeconds } from "../common/text.ts";
 import { withCauses, inputProblems } from "./inputProblems.ts";
 import { CODE, findLocation, isError, parseHeading, type SourceRange, type ToolMessage } from "./messages.ts";
 import { detectMemoryShortage } from "./java.ts";

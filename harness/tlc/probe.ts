@@ -1,8 +1,8 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { failure, success, type Problem, type Result } from "../../traces/problem.ts";
-import { packageFile, type Environment } from "../files.ts";
-import { joinNames } from "../text.ts";
+import { packageFile, type Environment } from "../common/files.ts";
+import { joinNames } from "../common/text.ts";
 import { NEWER_TLC_FIX } from "./advice.ts";
 import { RELEASES } from "./install/releases.ts";
 import { describeError, readJarEntry, TLC_CLASS, type Jar } from "./jar.ts";

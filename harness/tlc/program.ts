@@ -1,5 +1,5 @@
 import path from "node:path";
-import { packageFile } from "../files.ts";
+import { packageFile } from "../common/files.ts";
 import type { ChildRequest } from "./childProcess.ts";
 import type { Child, ChildExit } from "./supervise.ts";
 

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { rm } from "node:fs/promises";
-import { tryOrNull } from "../files.ts";
+import { tryOrNull } from "../common/files.ts";
 
 // Windows cannot delete a file that a JVM or a virus scanner has open, or the working directory of a process. That must
 // never cost the user a result, so these functions do not throw.

@@ -19,7 +19,7 @@ import { startProcess, tlcJavaArguments } from "./program.ts";
 import { canUseResidentJvm, startInResidentJvm } from "./resident/residents.ts";
 import { detectMemoryShortage } from "./java.ts";
 import { withScratch } from "./shutdown.ts";
-import { quoteCommand } from "../text.ts";
+import { quoteCommand } from "../common/text.ts";
 
 /** The raw result of a TLC run, which `classifyRun` interprets. */
 export interface TlcRun extends Omit<TlcOutput, "end"> {

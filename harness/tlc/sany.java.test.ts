@@ -4,7 +4,7 @@ import path from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
 import { installedToolchain as toolchain } from "./fixtures/installedToolchain.ts";
 import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
-import { EXIT_CODES, exitCode } from "../verdict.ts";
+import { EXIT_CODES, exitCode } from "../common/verdict.ts";
 import { exportXml } from "./sany.ts";
 import { doctor } from "./doctor.ts";
 

@@ -18,7 +18,7 @@ import { sanyProblems, sanyWarnings } from "./sanyText.ts";
 import { withScratch } from "./shutdown.ts";
 import type { StopReason } from "./supervise.ts";
 import type { Toolchain } from "./toolchain.ts";
-import { tempVariable } from "../files.ts";
+import { tempVariable } from "../common/files.ts";
 
 export interface SanyRequest extends Omit<ParseLimits, "progress"> {
   readonly toolchain: Toolchain;

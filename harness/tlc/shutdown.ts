@@ -2,9 +2,9 @@ import { mkdtemp } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import type { Problem } from "../../traces/problem.ts";
-import { errorToString } from "../text.ts";
+import { errorToString } from "../common/text.ts";
 import { removeTemporary, removeTemporarySync } from "./removeTemporary.ts";
-import { tempVariable } from "../files.ts";
+import { tempVariable } from "../common/files.ts";
 
 /**
  * A cleanup hook that runs when this process ends, so that no orphaned JVM or scratch directory is left

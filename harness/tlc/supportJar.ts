@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
-import { makeDirectory, packageVersion, realPath, replaceFile } from "../files.ts";
+import { makeDirectory, packageVersion, realPath, replaceFile } from "../common/files.ts";
 import { digestOf, sha256 } from "./cache/store.ts";
 import {
   INTEGER_CLASSES,

@@ -4,7 +4,7 @@ import { appendFile, copyFile, mkdir, readdir, readFile, writeFile } from "node:
 import path from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
 import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
-import { exitCode } from "../verdict.ts";
+import { exitCode } from "../common/verdict.ts";
 import { type Downloads, downloadToCache, findCachedJar, type Release } from "./install/releases.ts";
 import { doctor } from "./doctor.ts";
 import { fakeJava, writeScript, buildZip } from "./fixtures/fakes.ts";

@@ -2,7 +2,7 @@ import { failure, success, type Result } from "../../traces/problem.ts";
 import { createClassArchive, type ClassArchive } from "./classArchive.ts";
 import { findJar } from "./install/findJar.ts";
 import { DOWNLOADS, type Downloads } from "./install/releases.ts";
-import { cacheDirectory, packageFile, type Environment } from "../files.ts";
+import { cacheDirectory, packageFile, type Environment } from "../common/files.ts";
 import { findJava, type Java } from "./java.ts";
 import { prepareBuild, type TlcBuild } from "./probe.ts";
 import { scratchProblem } from "./shutdown.ts";

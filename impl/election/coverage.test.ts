@@ -12,7 +12,7 @@ vi.setConfig({ testTimeout: 60_000 });
 // (docs/blazingmq/protocol.md, section 2), to a scenario and to the rows of the transition tables that the
 // scenario must cover.
 
-const directory = new URL("../cluster/scenarios/", import.meta.url);
+const directory = new URL("scenarios/", import.meta.url);
 
 const play = (name: string): ScenarioRun => {
   const file = `${name}.scenario`;

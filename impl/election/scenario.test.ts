@@ -5,7 +5,7 @@ import type { Transition } from "./core.ts";
 import { describeRun } from "./fixtures/eventLog.ts";
 import { runScenario, type ScenarioOptions, type ScenarioRun } from "./scenario.ts";
 
-const directory = new URL("../cluster/scenarios/", import.meta.url);
+const directory = new URL("scenarios/", import.meta.url);
 
 const play = (text: string, options?: ScenarioOptions): ScenarioRun => {
   const run = runScenario({ text, file: "test.scenario" }, options);

@@ -49,7 +49,7 @@ const heartbeatCheckTimes = ({
 }: ElectorState): readonly number[] =>
   [0.5, 1, 1.5, 3].map((factor) => lastLeaderHeartbeat + factor * leaderInactivityInterval);
 
-const SCENARIOS = path.join(import.meta.dirname, "..", "cluster", "scenarios");
+const SCENARIOS = path.join(import.meta.dirname, "..", "election", "scenarios");
 
 /**
  * Collects the inputs that correct electors receive in scenarios and random schedules, plus the inputs for

@@ -4,7 +4,7 @@ import { rm } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { execa } from "execa";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { readFileOrEmpty } from "../language.ts";
 import { gradleCommand, mavenCommand, usesGradle } from "./buildCommands.ts";
 import { readMavenBuild, readPom } from "./maven.ts";

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { globSync } from "tinyglobby";
-import { trustedFiles } from "../../harness/searchUpwards.ts";
+import { trustedFiles } from "../../harness/common/searchUpwards.ts";
 import { readFileOrEmpty } from "../language.ts";
 import {
   JUNIT_4,

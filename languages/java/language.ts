@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { globSync } from "tinyglobby";
-import { quoteCommand } from "../../harness/text.ts";
+import { quoteCommand } from "../../harness/common/text.ts";
 import {
   findSources,
   freeName,

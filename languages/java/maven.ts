@@ -1,6 +1,6 @@
 import os from "node:os";
 import path from "node:path";
-import { trustedFiles } from "../../harness/searchUpwards.ts";
+import { trustedFiles } from "../../harness/common/searchUpwards.ts";
 import { readFileOrEmpty } from "../language.ts";
 import {
   JUNIT_4,

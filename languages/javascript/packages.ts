@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { replaceFile } from "../../harness/files.ts";
+import { replaceFile } from "../../harness/common/files.ts";
 import type { PackageJson } from "../language.ts";
 
 /** Returns a directory's package.json, or null if it is missing or unreadable. */

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { pathDirectories } from "../../harness/files.ts";
+import { pathDirectories } from "../../harness/common/files.ts";
 import { filesInRepository } from "../repository.ts";
 
 /**

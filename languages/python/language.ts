@@ -1,7 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import path from "node:path";
 import { globSync } from "tinyglobby";
-import { quoteCommand } from "../../harness/text.ts";
+import { quoteCommand } from "../../harness/common/text.ts";
 import { findSources, isFile, isGenerated, USES_CLIENT } from "../freeName.ts";
 import { readFileOrEmpty, type Language } from "../language.ts";
 import { detectEnvironment } from "./environment.ts";

@@ -1,6 +1,6 @@
 import path from "node:path";
-import { groupItems } from "../../harness/collections.ts";
-import { packageFile } from "../../harness/files.ts";
+import { groupItems } from "../../harness/common/collections.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { runProgram } from "../../harness/tlc/program.ts";
 import { compareCheckouts } from "./checkouts.ts";
 import { openWatchSession, timeSaves } from "./latency.ts";

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import type { CheckReport } from "../../harness/check/checkReport.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { latencyBenchmark } from "./latency.ts";
 import { depotEvents, mutateEvents, writeDepotTrace, withWrongValue, type DepotRun } from "./depot.ts";
 import { writeRelay, type RelayRun } from "./relay.ts";

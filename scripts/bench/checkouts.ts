@@ -1,5 +1,5 @@
 import path from "node:path";
-import { packageRoot } from "../../harness/files.ts";
+import { packageRoot } from "../../harness/common/files.ts";
 import { runProgram } from "../../harness/tlc/program.ts";
 import { withProcessUsage } from "./processUsage.ts";
 import { median, type Bench } from "./runner.ts";

@@ -2,7 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { linksAmong, linksOf, PROMPT_DETECTION } from "../../traces/scenario/faults.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { LEDGER_TIMEOUTS_MS, type Broker, type BrokerState } from "../../impl/broker/core.ts";
 import type { NodeId } from "../../impl/cluster/core.ts";
 import type { Macro, ScriptCommand, ScriptEntry } from "../../impl/cluster/script.ts";

@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import type { ClusterOptions } from "../../harness/cluster/options.ts";
 import { runCluster } from "../../harness/cluster/runCluster.ts";
 import { toSettings } from "../../harness/cluster/settings.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { median, type Bench, type Benchmark } from "./runner.ts";
 
 // How much the private network changes the timing of a real system: the time from a crash or pause of ZooKeeper's leader

@@ -4,7 +4,7 @@ import { createInterface } from "node:readline";
 import { Client } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
 import type { CheckReport } from "../../harness/check/checkReport.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { startChild } from "../../harness/tlc/childProcess.ts";
 import { noStatisticsOption, runProgram } from "../../harness/tlc/program.ts";
 import { findToolchain, type Toolchain } from "../../harness/tlc/toolchain.ts";

@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { runProgram } from "../../harness/tlc/program.ts";
 import { withProcessUsage, type Usage } from "./processUsage.ts";
 import type { Bench, Benchmark } from "./runner.ts";

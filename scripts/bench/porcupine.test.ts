@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { execaSync } from "execa";
 import { beforeAll, describe, expect, test } from "vitest";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { withDecrease, withLostItem, withStaleRead, withSwappedTakes } from "./historyFaults.ts";
 import { buildPorcupine, NO_VERDICT } from "./porcupine.ts";

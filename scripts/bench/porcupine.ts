@@ -1,5 +1,5 @@
 import path from "node:path";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { runProgram } from "../../harness/tlc/program.ts";
 import { withProcessUsage, type Usage } from "./processUsage.ts";
 

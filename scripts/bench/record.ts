@@ -1,7 +1,7 @@
 import { closeSync, openSync, writeSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { compareVariants, type Benchmark, type Variant } from "./runner.ts";
 
 const STEPS = 20_000;

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { readSuite } from "../../harness/replay/emit/readSuite.ts";
 import { coverGraph } from "../../harness/replay/graph/stateGraph.ts";
 import { createDriveRequest } from "../../harness/replay/driveRequest.ts";

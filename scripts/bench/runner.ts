@@ -4,7 +4,7 @@ import path from "node:path";
 import { parseArgs } from "node:util";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { packageFile, packageRoot } from "../../harness/files.ts";
+import { packageFile, packageRoot } from "../../harness/common/files.ts";
 import { runProgram } from "../../harness/tlc/program.ts";
 import { drawInteger, drawMany, createPrng } from "../../impl/cluster/prng.ts";
 

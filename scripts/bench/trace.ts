@@ -3,7 +3,7 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import * as Schema from "@effect/schema/Schema";
 import { build } from "esbuild";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import type { NodeSink, NodeTransition } from "../../impl/cluster/tcp/node.ts";
 import { hasSink, noSink, serverNames } from "../../impl/cluster/world.ts";
 import type { Election, Transition, TransitionSink } from "../../impl/election/core.ts";

@@ -1,6 +1,6 @@
 import { readFileSync, readdirSync } from "node:fs";
 import { expect, test } from "vitest";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { CODE_ROWS, codesPage } from "./codesPage.ts";
 import { CODE_TITLES } from "./codeTitles.ts";
 

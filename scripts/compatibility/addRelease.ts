@@ -1,6 +1,6 @@
 import { existsSync, renameSync } from "node:fs";
 import path from "node:path";
-import { packageVersion } from "../../harness/files.ts";
+import { packageVersion } from "../../harness/common/files.ts";
 import { relocate } from "./relocate.ts";
 import { archiveOf, writeArchive } from "./storedProjects.ts";
 import { createWorkspace } from "./workspace.ts";

@@ -1,4 +1,4 @@
-import { tryOrNull } from "../../harness/files.ts";
+import { tryOrNull } from "../../harness/common/files.ts";
 import type { Case } from "./case.ts";
 
 export interface Outcome {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { tryOrNull } from "../../harness/files.ts";
+import { tryOrNull } from "../../harness/common/files.ts";
 import { COMPILERS, type NamedCase } from "./case.ts";
 import { findMismatches } from "./findMismatches.ts";
 import { listCases } from "./listCases.ts";

@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { execa } from "execa";
 import { extract } from "tar";
-import { packageFile, packageRoot } from "../../harness/files.ts";
+import { packageFile, packageRoot } from "../../harness/common/files.ts";
 import { LINKED_PACKAGES } from "./case.ts";
 
 /** A temporary directory with a copy of the sample project, in which the packed package is installed. */

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import type { RunReport } from "../../harness/report/report.ts";
 import { failsOnlyOnStoredResults } from "./diagnose.ts";
 

@@ -1,9 +1,9 @@
 import path from "node:path";
-import { isInside, packageFile } from "../../harness/files.ts";
+import { isInside, packageFile } from "../../harness/common/files.ts";
 import type { ProjectReport, RunReport } from "../../harness/report/report.ts";
 import { listCheckOutcomes } from "../../harness/report/summary/checkOutcomes.ts";
 import type { ModelResult } from "../../harness/spec/model/modelReport.ts";
-import { errorToString, joinNames } from "../../harness/text.ts";
+import { errorToString, joinNames } from "../../harness/common/text.ts";
 import { findChangedTraces, recordValidTraces, TRACE_DIRECTORIES } from "./storedTraces.ts";
 
 /**

@@ -4,7 +4,7 @@ import path from "node:path";
 import { execaNode } from "execa";
 import { globSync } from "tinyglobby";
 import { expect, it } from "vitest";
-import { packageFile, packageRoot } from "../../harness/files.ts";
+import { packageFile, packageRoot } from "../../harness/common/files.ts";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 
 const root = directoryForSuite();
@@ -88,7 +88,7 @@ it("any command rebuilds the recorders, the node programs and the broker config"
     return read("a.ndjson");
   };
   edit(["impl/elector/actions.ts", "const term = state.term + 1;", "const term = state.term + 4321;"]);
-  edit(["impl/systems/broker/logs.ts", "skew: 100", "skew: 4321"]);
+  edit(["impl/blazingmqLogs/logs.ts", "skew: 100", "skew: 4321"]);
   expect(await record()).toContain('"mterm":4321');
   for (const name of ["election/tcpNode", "ledger/tcpNode", "election/replayDriver", "broker/logs"])
     expect(read(`dist/systems/${name}.js`)).toContain("4321");

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { globSync } from "tinyglobby";
 import { expect, it } from "vitest";
-import { packageFile, packageRoot, tryOrNull } from "../../harness/files.ts";
+import { packageFile, packageRoot, tryOrNull } from "../../harness/common/files.ts";
 import { withStateCounts } from "./stateCounts.ts";
 
 const config = readFileSync(packageFile("conformance.config.js"), "utf8");

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { packageRoot } from "../../harness/files.ts";
+import { packageRoot } from "../../harness/common/files.ts";
 import type { ModelResult } from "../../harness/spec/model/modelReport.ts";
 
 /** Replaces the arguments of a model's `holds` in the text of the config file. A depth that is omitted stays omitted. */

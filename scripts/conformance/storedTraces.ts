@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { globSync } from "tinyglobby";
 import type { SystemConfig } from "tla-conformance";
-import { packageFile, packageRoot } from "../../harness/files.ts";
+import { packageFile, packageRoot } from "../../harness/common/files.ts";
 import type { ExampleFile } from "../examples/exampleFiles.ts";
 import { runJob } from "./cli.ts";
 

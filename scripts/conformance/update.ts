@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { Command } from "commander";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { isOutdatedRun } from "../../harness/report/summary/checkOutcomes.ts";
 import { CLI, runJob, runNode } from "./cli.ts";
 import { formatChanges, formatRecordingError, outdatedModels } from "./diagnose.ts";

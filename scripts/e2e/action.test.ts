@@ -4,7 +4,7 @@ import { parseEnv } from "node:util";
 import { execaSync } from "execa";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
-import { cacheDirectory, packageFile } from "../../harness/files.ts";
+import { cacheDirectory, packageFile } from "../../harness/common/files.ts";
 
 const root = directoryForSuite();
 for (const file of ["dist/cli.js", "logs/a.log", "logs/b c.log", "logs/old/d.log", "jdk 17/bin/java"]) {

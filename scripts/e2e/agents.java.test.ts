@@ -7,8 +7,8 @@ import {
   emptyCacheEnv,
 } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
-import { packageFile } from "../../harness/files.ts";
-import { EXIT_CODES } from "../../harness/verdict.ts";
+import { packageFile } from "../../harness/common/files.ts";
+import { EXIT_CODES } from "../../harness/common/verdict.ts";
 
 // Tests the instructions for coding agents (docs/agents/SKILL.md) in a user's project, the `drift` command,
 // and the output of `run` in a pull request.

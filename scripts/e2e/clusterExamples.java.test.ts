@@ -5,7 +5,7 @@ import { execa } from "execa";
 import { describe, expect, test } from "vitest";
 import type { RunEvidence } from "../../harness/cluster/evidence.ts";
 import { hasNamespaces } from "../../harness/cluster/fixtures/namespaces.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 
 // Runs the examples of docs/clusters.md on real servers. These tests fail if one of them is not installed.

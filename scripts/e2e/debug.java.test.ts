@@ -11,7 +11,7 @@ import type { DebugServer } from "../../harness/debug/browser/server.ts";
 import type { Debugger } from "../../harness/debug/debugger.ts";
 import type { Position } from "../../harness/debug/protocol.ts";
 import { INPUT_KINDS, writeInput } from "../../harness/cli/commands/fixtures/inputKinds.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import type { CommonOptions } from "../../harness/cli/session/options.ts";
 import { browserFile, isInView, updateScreenshot, startBrowser } from "./fixtures/browser.ts";
 

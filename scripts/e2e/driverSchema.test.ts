@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import Ajv from "ajv";
 import { expect, test } from "vitest";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 
 const { $schema, ...schema } = JSON.parse(
   readFileSync(packageFile("docs", "driver.schema.json"), "utf8"),

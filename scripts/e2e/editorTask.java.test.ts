@@ -4,7 +4,7 @@ import { execa } from "execa";
 import { describe, expect, test } from "vitest";
 import type { EditorTask } from "../../harness/cli/init/editorTask.ts";
 import { locate, matchProblems } from "../../harness/cli/init/fixtures/matchProblems.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { installedToolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 

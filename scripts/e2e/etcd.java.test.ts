@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { bugsBenchmark } from "../bench/bugs/benchmark.ts";
 import { downloadEtcdSpec } from "../bench/etcd.ts";
 import { runBenchmark } from "../bench/runner.ts";

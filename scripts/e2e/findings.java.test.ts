@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { installedToolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { DIFFERENCE_ROWS } from "../../impl/systems/published/differences.ts";
 import { COMMAND_TIMEOUT_MS, runPageCommand } from "./fixtures/builtCommand.ts";
 import { normalizeOutput, pageCommands } from "./fixtures/readmeCommands.ts";

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { DIFFERENCE_ROWS, TOPICS } from "../../impl/systems/published/differences.ts";
 import { pageCommands } from "./fixtures/readmeCommands.ts";
 

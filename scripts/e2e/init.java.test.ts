@@ -11,7 +11,7 @@ import {
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 
 // Tests `init` in existing projects. languages.java.test.ts tests it in a new project for each language.
 

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { python } from "../../languages/python/language.ts";
 import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 

@@ -7,7 +7,7 @@ import { pathToFileURL } from "node:url";
 import { execa } from "execa";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { installedToolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
-import { packageFile, packageVersion } from "../../harness/files.ts";
+import { packageFile, packageVersion } from "../../harness/common/files.ts";
 import { FORWARDING_PAGES } from "../forwardingPages.ts";
 import { copySources } from "./fixtures/copySources.ts";
 import { followTutorial } from "./fixtures/followTutorial.ts";

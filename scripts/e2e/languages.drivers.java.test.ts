@@ -4,7 +4,7 @@ import path from "node:path";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { isNightly, toolchain } from "../../harness/check/fixtures/validate.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { replay } from "../../harness/cli/commands/replay/replay.ts";
 import type { ReplayReport } from "../../harness/replay/replayReport.ts";
 import type { SimulationReplayReport } from "../../harness/replay/simulation/simulationReport.ts";

@@ -3,7 +3,7 @@ import path from "node:path";
 import { execaSync } from "execa";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { LANGUAGE_SETUPS, writeTestProgram } from "./fixtures/languageSetups.ts";
 
 // A client is compiled with the user's settings, so it must work in old and new editions, without warnings.

@@ -4,7 +4,7 @@ import path from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../../harness/check/fixtures/validate.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import type { ReplayReport } from "../../harness/replay/replayReport.ts";
 import { BUGS, shortestFailure, SPECS, transitionTable } from "./fixtures/hiddenState/machines.ts";
 import { buildTestProgram, LANGUAGE_SETUPS } from "./fixtures/languageSetups.ts";

@@ -6,7 +6,7 @@ import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { isNightly } from "../../harness/check/fixtures/validate.ts";
 import { joinOperations } from "../../traces/histories/operations.ts";
 import { decodeTrace } from "../../traces/format/decode.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { buildTestProgram, LANGUAGE_SETUPS } from "./fixtures/languageSetups.ts";
 import fc from "fast-check";
 import { integers64, loggedIntegers } from "../../traces/fixtures/integers.ts";

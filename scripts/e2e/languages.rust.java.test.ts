@@ -4,7 +4,7 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { execaSync } from "execa";
 import { beforeAll, describe, expect, test } from "vitest";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 
 // Follows the Rust client's README in a member of a new workspace, and then runs the tests that need other

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { rust } from "../../languages/rust/language.ts";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../harness/check/checkReport.ts";
 import { toolchain } from "../../harness/check/fixtures/validate.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { runProgram } from "../../harness/tlc/program.ts";
 import { buildTestProgram, LANGUAGE_SETUPS } from "./fixtures/languageSetups.ts";
 

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { loadSpec, type LoadedSpec } from "../../harness/spec/load/loadSpec.ts";
 import { fixtureFile, withTempDir, SPEC_CACHE, toolchain } from "../../harness/check/fixtures/validate.ts";
 import { generateSpecTypes } from "../../harness/cli/commands/types.ts";

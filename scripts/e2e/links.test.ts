@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { packageFile, packageRoot } from "../../harness/files.ts";
+import { packageFile, packageRoot } from "../../harness/common/files.ts";
 import { FORWARDING_PAGES } from "../forwardingPages.ts";
 import { pageCommands, pageQuotations } from "./fixtures/readmeCommands.ts";
 

@@ -3,7 +3,7 @@ import path from "node:path";
 import { execa } from "execa";
 import { beforeAll, describe, expect, test } from "vitest";
 import { hasNamespaces } from "../../harness/cluster/fixtures/namespaces.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { directoryForSuite, directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 import { addRareSteps, editLogs, FALSIFICATIONS } from "./fixtures/mongodbFalsifications.ts";
 import { missingForMongodb } from "./fixtures/mongodbSetup.ts";

@@ -1,7 +1,7 @@
 import { pathToFileURL } from "node:url";
 import { execa } from "execa";
 import { expect, test } from "vitest";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 import * as lines from "./fixtures/mongodbLines.ts";
 import type { Line, OpTime } from "./fixtures/mongodbLines.ts";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import { installedToolchain as toolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
-import { packageFile, packageRoot } from "../../harness/files.ts";
+import { packageFile, packageRoot } from "../../harness/common/files.ts";
 
 // A smoke test of the packed package in a user's project. tutorial.java.test.ts runs all of docs/tutorial.md.
 

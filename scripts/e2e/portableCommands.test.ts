@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { globSync } from "tinyglobby";
 import { expect, test } from "vitest";
 import { COMMAND_EXAMPLES } from "../../harness/cli/program/helpExamples.ts";
-import { packageFile, packageRoot } from "../../harness/files.ts";
+import { packageFile, packageRoot } from "../../harness/common/files.ts";
 import { blockCommands, parseBlocks } from "./fixtures/readmeCommands.ts";
 
 // The commands for users must mean the same in sh, cmd.exe and PowerShell. A script for Linux is in a `bash` block.

@@ -4,7 +4,7 @@ import path from "node:path";
 import { execa } from "execa";
 import { beforeEach, describe, expect, test } from "vitest";
 import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 
 // Runs the example of docs/postgresql.md on a real server. These tests fail if PostgreSQL is not installed.
 

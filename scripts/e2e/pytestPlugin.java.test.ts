@@ -2,7 +2,7 @@ import { cpSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { execa } from "execa";
 import { expect, test } from "vitest";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { installedToolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 

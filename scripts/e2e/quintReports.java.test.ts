@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { installedToolchain as toolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { browserFile, openReport, startBrowser } from "./fixtures/browser.ts";
 

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { installedToolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
-import { packageFile, packageRoot } from "../../harness/files.ts";
+import { packageFile, packageRoot } from "../../harness/common/files.ts";
 import { normalizeOutput, pageCommands, withCaptures } from "./fixtures/readmeCommands.ts";
 import { COMMAND_TIMEOUT_MS, runPageCommand } from "./fixtures/builtCommand.ts";
 

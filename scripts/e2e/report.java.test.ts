@@ -5,7 +5,7 @@ import path from "node:path";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { installedToolchain as toolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
-import { packageFile, packageRoot } from "../../harness/files.ts";
+import { packageFile, packageRoot } from "../../harness/common/files.ts";
 import { browserFile, openReport, updateScreenshot, startBrowser } from "./fixtures/browser.ts";
 import { syntheticReport, type SyntheticResult } from "./fixtures/syntheticReport.ts";
 

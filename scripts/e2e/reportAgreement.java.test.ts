@@ -5,7 +5,7 @@ import { deflateRawSync } from "node:zlib";
 import { execa } from "execa";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { compareTraces } from "../../harness/oracles/corpus/fixtures/compare.ts";
 import { SPECS } from "../../harness/oracles/corpus/fixtures/recordedGraph.ts";
 import {

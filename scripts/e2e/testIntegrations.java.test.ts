@@ -10,8 +10,8 @@ import {
   writeScenarioProject,
   type Scenario,
 } from "../../harness/cli/commands/check/fixtures/testScenarios.ts";
-import { packageFile } from "../../harness/files.ts";
-import { quoteCommand } from "../../harness/text.ts";
+import { packageFile } from "../../harness/common/files.ts";
+import { quoteCommand } from "../../harness/common/text.ts";
 import { installedToolchain as toolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 

@@ -15,7 +15,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { installedToolchain as toolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { copySources } from "./fixtures/copySources.ts";
 import { followTutorial } from "./fixtures/followTutorial.ts";
 

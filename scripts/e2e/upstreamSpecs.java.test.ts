@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { execaNode } from "execa";
 import { expect, test } from "vitest";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 
 const root = directoryForSuite();

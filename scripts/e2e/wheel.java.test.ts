@@ -14,7 +14,7 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { execa, execaSync } from "execa";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { packageFile, pathDirectories } from "../../harness/files.ts";
+import { packageFile, pathDirectories } from "../../harness/common/files.ts";
 import { installedToolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { copySources } from "./fixtures/copySources.ts";
 

@@ -4,7 +4,7 @@ import path from "node:path";
 import { execa } from "execa";
 import { describe, expect, test } from "vitest";
 import { hasNamespaces } from "../../harness/cluster/fixtures/namespaces.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 import { hasZooKeeperServer, ZOOKEEPER_DIR } from "./fixtures/zookeeper.ts";
 

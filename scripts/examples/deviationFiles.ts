@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import {
   electionRun,
   runSimulation,

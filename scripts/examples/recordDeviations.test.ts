@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { isBridge, DIFFERENCE_ROWS, TOPICS } from "../../impl/systems/published/differences.ts";
 import { readTrace } from "../../traces/format/decode.ts";
 import { deviationFiles } from "./deviationFiles.ts";

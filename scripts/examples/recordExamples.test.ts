@@ -1,7 +1,7 @@
 import { readFileSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { mutants } from "../../impl/mutants/mutants.ts";
 import { readTrace } from "../../traces/format/decode.ts";
 import type { Trace } from "../../traces/format/trace.ts";

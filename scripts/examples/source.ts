@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import {
   electionRun,
   runSimulation,
@@ -39,6 +39,6 @@ const toRequest = (source: Source): SimulationRequest => {
 };
 
 /** Returns the path of one of the cluster's scenarios. The two below are used only by the examples. */
-export const scenario = (name: string): string => `impl/cluster/scenarios/${name}.scenario`;
+export const scenario = (name: string): string => `impl/election/scenarios/${name}.scenario`;
 export const JUMPING_FOLLOWER = scenario("follower-jumps-three");
 export const CEDING_LEADER = "scripts/examples/ceding-leader.scenario";

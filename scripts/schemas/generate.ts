@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { generatedFiles } from "./generatedFiles.ts";
 
 // npm run schemas: regenerates the JSON Schemas and the types of the trace format and the config file, and the

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { GENERATE_COMMAND, generatedFiles } from "./generatedFiles.ts";
 
 test.each([...(await generatedFiles())])("%s is up to date", (file, content) => {

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import * as Schema from "@effect/schema/Schema";
 import { format, resolveConfig } from "prettier";
 import { ConfigFile, Global, System } from "../../harness/cli/config/configDefinition.ts";
-import { packageFile } from "../../harness/files.ts";
+import { packageFile } from "../../harness/common/files.ts";
 import { Line } from "../../traces/format/traceDefinition.ts";
 import { toJsonSchema } from "./jsonSchema.ts";
 import {

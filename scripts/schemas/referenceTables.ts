@@ -3,11 +3,11 @@ import * as Schema from "@effect/schema/Schema";
 import type { Option } from "commander";
 import { Global, KEY_GROUPS, System } from "../../harness/cli/config/configDefinition.ts";
 import { COMMAND_GROUPS, type CommandDefinition } from "../../harness/cli/program/commands.ts";
-import { groupItems } from "../../harness/collections.ts";
+import { groupItems } from "../../harness/common/collections.ts";
 import { referenceName, type Rule } from "../../traces/format/jsonSchemaValidator.ts";
 import { Line } from "../../traces/format/traceDefinition.ts";
 import { toJsonSchema } from "./jsonSchema.ts";
-import { DOUBTS } from "../../harness/edition.ts";
+import { DOUBTS } from "../../harness/common/edition.ts";
 
 // Generates the parts of the manual that list commands, options, config keys and the fields of a trace.
 

@@ -14,7 +14,7 @@ const LONGEST = [
   "tutorial.java",
   "languages.java",
   "findings.java",
-  "broker/logs.java",
+  "blazingmqLogs/logs.java",
   "valueTable.java",
   // These always run.
   "verdicts.dataTypes.java",

@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "nod
 import path from "node:path";
 import { globSync } from "tinyglobby";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { packageFile, packageRoot } from "../../harness/files.ts";
+import { packageFile, packageRoot } from "../../harness/common/files.ts";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { followTutorial } from "../e2e/fixtures/followTutorial.ts";
 import { normalizeOutput, pageCommands } from "../e2e/fixtures/readmeCommands.ts";

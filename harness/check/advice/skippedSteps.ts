@@ -2,7 +2,7 @@ import { detached } from "../../../traces/logs/logEntry.ts";
 import type { SkipListener } from "../../../traces/logs/logEvent.ts";
 import { success } from "../../../traces/problem.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { createNameFinder } from "../../words.ts";
+import { createNameFinder } from "../../common/words.ts";
 import type { SkippedStep } from "../checkReport.ts";
 import { mapConverters } from "../input/mapConverters.ts";
 import { type MergedRun } from "../input/mergedRuns.ts";

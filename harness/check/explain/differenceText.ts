@@ -1,9 +1,9 @@
 import type { LoggedValue } from "../../../traces/format/itf.ts";
-import { inNumericOrder, sortLeaves, sortValueText } from "../../numericOrder.ts";
+import { inNumericOrder, sortLeaves, sortValueText } from "../../common/numericOrder.ts";
 import type { LeafDifference, ModelValues } from "../../spec/values/value.ts";
 import { formatLoggedValue } from "../../spec/values/valueDisplay.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
-import { truncateAroundDifference, truncateText } from "../../text.ts";
+import { truncateAroundDifference, truncateText } from "../../common/text.ts";
 import type { Difference, ElementDifference } from "../checkReport.ts";
 import { sizeOf } from "../module/requiredValue.ts";
 

@@ -1,5 +1,5 @@
-import { groupItems } from "../../collections.ts";
-import { inNumericOrder, sortLeaves, sortNumerically, sortValueText } from "../../numericOrder.ts";
+import { groupItems } from "../../common/collections.ts";
+import { inNumericOrder, sortLeaves, sortNumerically, sortValueText } from "../../common/numericOrder.ts";
 import { splitActionNames, occurrencesOf } from "../../spec/actions/actionContext.ts";
 import { findAssignments } from "../../spec/actions/assignments.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";

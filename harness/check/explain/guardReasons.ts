@@ -1,10 +1,10 @@
 import { isCompleteValue } from "../../../traces/format/itf.ts";
-import { groupItems } from "../../collections.ts";
-import { inNumericOrder, sortNumerically } from "../../numericOrder.ts";
+import { groupItems } from "../../common/collections.ts";
+import { inNumericOrder, sortNumerically } from "../../common/numericOrder.ts";
 import { fromItf, type TlaValue } from "../../spec/values/value.ts";
 import { showLoggedValue } from "./differenceText.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
-import { truncateText, needsTruncation } from "../../text.ts";
+import { truncateText, needsTruncation } from "../../common/text.ts";
 import type { DivergenceReason } from "../checkReport.ts";
 import type { DivergenceEvidence, FalsePart, MissingArgument } from "./evidence.ts";
 import { comparesLargeValues, countDifferences } from "../module/valueDifference.ts";

@@ -1,8 +1,8 @@
-import { sortValueText } from "../../numericOrder.ts";
+import { sortValueText } from "../../common/numericOrder.ts";
 import type { LoggedValue } from "../../../traces/format/itf.ts";
 import { canonicalText, type TlaValue } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
-import { joinNames, truncateText } from "../../text.ts";
+import { joinNames, truncateText } from "../../common/text.ts";
 import { partialDifferences } from "../module/requiredValue.ts";
 
 /** The maximum length of a set's text. Larger sets would take too long to parse. */

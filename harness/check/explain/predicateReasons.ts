@@ -1,4 +1,4 @@
-import { truncateText } from "../../text.ts";
+import { truncateText } from "../../common/text.ts";
 import type { DivergenceReason } from "../checkReport.ts";
 import { showLoggedValue } from "./differenceText.ts";
 import { explainGuards } from "./guardReasons.ts";

@@ -1,8 +1,8 @@
 import { QUOTED } from "../../../traces/format/jsonValue.ts";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
 import { containsUnlistedSet, itemAt, type EncodedValue } from "../../evaluator/values.ts";
-import { sortValueText } from "../../numericOrder.ts";
+import { sortValueText } from "../../common/numericOrder.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { decodeText } from "../../spec/generate/moduleText.ts";
 import {

@@ -1,4 +1,4 @@
-import { groupItems } from "../../collections.ts";
+import { groupItems } from "../../common/collections.ts";
 import type { DivergenceReason, OperatorCall } from "../checkReport.ts";
 
 /** A reason, followed by those that differ from it only in the values of other states or instances. */

@@ -1,4 +1,4 @@
-import { firstLine } from "../../text.ts";
+import { firstLine } from "../../common/text.ts";
 import type { Stop } from "../../evaluator/answer.ts";
 import { formatEvaluationError } from "../../spec/generate/runModule.ts";
 

@@ -1,4 +1,4 @@
-import { sortValueText } from "../../numericOrder.ts";
+import { sortValueText } from "../../common/numericOrder.ts";
 import { partTexts } from "../../spec/values/valueDisplay.ts";
 import type { DivergenceReason } from "../checkReport.ts";
 import type { RunEvent } from "../search/runEvents.ts";

@@ -1,5 +1,5 @@
 import type { PickedEvent } from "../../../traces/logs/itf/itfPicks.ts";
-import { createNumbering } from "../../collections.ts";
+import { createNumbering } from "../../common/collections.ts";
 import type { Stop } from "../../evaluator/answer.ts";
 import { encodePlan } from "../../evaluator/branches.ts";
 import { encodeFields } from "../../evaluator/fields.ts";

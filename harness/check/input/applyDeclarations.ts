@@ -9,7 +9,7 @@ import { argumentsWith, declaredArgumentsOf, loggableArgumentsOf } from "../../s
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { obligationsOf } from "../../spec/properties/obligations.ts";
 import { actionIdentifierOf, identifierOf, stateMembersOf } from "../../spec/actions/specSignature.ts";
-import { suggestName } from "../../text.ts";
+import { suggestName } from "../../common/text.ts";
 import { initialAction } from "../../spec/actions/behaviour.ts";
 import { ifPrintable } from "../../spec/syntax/scope.ts";
 import { authorNameOf } from "./authoredNames.ts";

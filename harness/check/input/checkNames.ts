@@ -1,5 +1,5 @@
 import path from "node:path";
-import { suggestName } from "../../text.ts";
+import { suggestName } from "../../common/text.ts";
 import { traceProblem, type ProblemLocation } from "../../../traces/format/codes.ts";
 import { containsChange } from "../../../traces/format/itf.ts";
 import { countRepeats } from "../../../traces/format/repeatedProblems.ts";
@@ -7,7 +7,7 @@ import { OMITTED_HEADER } from "../../../traces/format/decode.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
-import { memoize } from "../../collections.ts";
+import { memoize } from "../../common/collections.ts";
 import { splitActionNames, NO_DECLARATIONS, occurrencesOf } from "../../spec/actions/actionContext.ts";
 import { allPicksOf, exposedPicksOf, loggableArgumentsOf } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";

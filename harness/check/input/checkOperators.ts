@@ -6,14 +6,14 @@ import {
 } from "../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import { memoize, memoizeByIdentity } from "../../collections.ts";
+import { memoize, memoizeByIdentity } from "../../common/collections.ts";
 import { isRepresentable } from "../../spec/values/comparable.ts";
 import { collectReachable } from "../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isNonBoolean, loggableOperators, operatorParameters } from "../../spec/syntax/loggableOperators.ts";
 import { definitionEffect } from "../../spec/syntax/specModel.ts";
 import { fromItf } from "../../spec/values/value.ts";
-import { suggestName } from "../../text.ts";
+import { suggestName } from "../../common/text.ts";
 import { hasFraction } from "./values/loggedAtoms.ts";
 import { IN_CFG } from "../../../traces/specTerms.ts";
 

@@ -7,7 +7,7 @@ import { parametersOf, type Declarations } from "../../spec/actions/actionContex
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { childValues, type TlaValue } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
-import { suggestName } from "../../text.ts";
+import { suggestName } from "../../common/text.ts";
 import { atomText, isAtom, literalOf, replaceAtoms, type Atom, type Site } from "./values/loggedAtoms.ts";
 import { planMappings, type MappingPlan } from "./values/mappingPlan.ts";
 import { isNoneName, type ValueClass } from "./values/valueClass.ts";

@@ -1,4 +1,4 @@
-import { memoize, memoizeByIdentity } from "../../collections.ts";
+import { memoize, memoizeByIdentity } from "../../common/collections.ts";
 import { occurrencesOf } from "../../spec/actions/actionContext.ts";
 import { hasArgument, splitAtPicks } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";

@@ -1,6 +1,6 @@
 import path from "node:path";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
-import { memoize, once } from "../../collections.ts";
+import { memoize, once } from "../../common/collections.ts";
 import type { Answer, Stop } from "../../evaluator/answer.ts";
 import { evaluateDefinition } from "../../evaluator/evaluate.ts";
 import { withEvaluator } from "../../evaluator/evaluator.ts";

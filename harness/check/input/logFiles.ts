@@ -17,7 +17,7 @@ import {
 import { findSimilarNames } from "../../../traces/files/similarNames.ts";
 import type { CheckReport } from "../checkReport.ts";
 import { readTextPrefix } from "../../../traces/files/regularFile.ts";
-import { tryOrNull } from "../../files.ts";
+import { tryOrNull } from "../../common/files.ts";
 import { areLogs } from "./fileKind.ts";
 
 // Log files can be ambiguous: several files may be one rotated log, and a last line may be truncated. These

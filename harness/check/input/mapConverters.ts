@@ -1,6 +1,6 @@
 import type { LogConverter } from "../../../traces/logs/logEvent.ts";
 import { success, type Result } from "../../../traces/problem.ts";
-import { once } from "../../collections.ts";
+import { once } from "../../common/collections.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 

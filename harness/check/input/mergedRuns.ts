@@ -23,9 +23,9 @@ import { latestFiles, groupRotatedFiles } from "../../../traces/files/rotatedLog
 import type { Trace } from "../../../traces/format/trace.ts";
 import { readRunLogs, type RunTraces } from "../../../traces/logs/converters/fromRun.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
-import type { RunFilter } from "../../shard.ts";
-import { isInside } from "../../files.ts";
-import { memoize } from "../../collections.ts";
+import type { RunFilter } from "../../common/shard.ts";
+import { isInside } from "../../common/files.ts";
+import { memoize } from "../../common/collections.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { declaredArgumentsOf } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";

@@ -1,5 +1,5 @@
 import type { QuintLabels } from "../../../traces/logs/itf/fromItf.ts";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import { own } from "../../quint/plainValues.ts";
 import {
   isDisjunction,

@@ -9,7 +9,7 @@ import { createRunRecords, type RunRecords } from "../../../traces/logs/grouping
 import { allOf, distinctProblems, failure, success, type Result } from "../../../traces/problem.ts";
 import { needsRunRecords, NO_DECLARATIONS, occurrencesOf } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { suggestName } from "../../text.ts";
+import { suggestName } from "../../common/text.ts";
 import { findIdSets, toIdConstant } from "./idConstants.ts";
 import { withListsAsSets } from "./listsAsSets.ts";
 

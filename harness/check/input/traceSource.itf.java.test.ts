@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import { loadSpec } from "../../spec/load/loadSpec.ts";
 import {
   withTempDir,

@@ -4,7 +4,7 @@ import { withoutUnloggedPredecessors } from "../../../traces/ordering/unloggedPr
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../../../traces/format/trace.ts";
 import { listCursor, scanTraceFile, type EventCursor } from "../../../traces/files/traceFile.ts";
 import type { RunTraces } from "../../../traces/logs/converters/fromRun.ts";
-import { fileSize } from "../../files.ts";
+import { fileSize } from "../../common/files.ts";
 import { unfoldNamed } from "../../spec/actions/actionNames.ts";
 import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
 import { avoiding } from "../../spec/properties/avoidance.ts";

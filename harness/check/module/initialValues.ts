@@ -1,7 +1,7 @@
 import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { PickedEvent } from "../../../traces/logs/itf/itfPicks.ts";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
 import { ifPrintable, rootScope, type Scope } from "../../spec/syntax/scope.ts";
 import { collectReachable, isConjunction, type Expression } from "../../spec/syntax/expression.ts";

@@ -1,5 +1,5 @@
 import type { LoggedValue } from "../../../traces/format/itf.ts";
-import { memoize, memoizeByIdentity } from "../../collections.ts";
+import { memoize, memoizeByIdentity } from "../../common/collections.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { collectReachable } from "../../spec/syntax/expression.ts";
 import { quote, type ModelValues } from "../../spec/values/value.ts";

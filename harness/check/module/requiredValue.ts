@@ -23,9 +23,9 @@ import {
 } from "../../spec/values/value.ts";
 import { isSet } from "../../../traces/format/jsonValue.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import { formatLoggedValue } from "../../spec/values/valueDisplay.ts";
-import { truncateText } from "../../text.ts";
+import { truncateText } from "../../common/text.ts";
 import { findUnpaired, type Unpaired } from "./partialChange.ts";
 import { diffByElements, type ValueDifference } from "./valueDifference.ts";
 

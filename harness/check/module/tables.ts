@@ -1,7 +1,7 @@
 import type { ItfValue, LoggedValue } from "../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { PickedEvent } from "../../../traces/logs/itf/itfPicks.ts";
-import { createNumbering, memoize, memoizeByValue } from "../../collections.ts";
+import { createNumbering, memoize, memoizeByValue } from "../../common/collections.ts";
 import { encodeList, type Fields } from "../../evaluator/fields.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { operatorParameters } from "../../spec/syntax/loggableOperators.ts";

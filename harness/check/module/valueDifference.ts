@@ -1,5 +1,5 @@
 import { compare } from "../../../traces/ordering/times.ts";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import {
   type Integer,
   canonicalText,

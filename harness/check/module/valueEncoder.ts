@@ -1,6 +1,6 @@
 import { isCompleteValue, type ItfValue, type LoggedValue } from "../../../traces/format/itf.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import { LOGGED_VALUES } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { valueText } from "../../spec/generate/moduleText.ts";

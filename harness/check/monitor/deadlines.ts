@@ -1,6 +1,6 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import { hasTimestamp, stepRangeOf } from "../../../traces/ordering/times.ts";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { obligationsOf } from "../../spec/properties/obligations.ts";
 import { smallIntOf, type TlaValue } from "../../spec/values/value.ts";

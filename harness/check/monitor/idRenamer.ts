@@ -3,7 +3,7 @@ import { hasDuplicateKey, isList } from "../../../traces/format/jsonValue.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceEvent, TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { detached } from "../../../traces/logs/logEntry.ts";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { obligationsOf } from "../../spec/properties/obligations.ts";
 import { toItf, type TlaValue } from "../../spec/values/value.ts";

@@ -1,4 +1,4 @@
-import { createNumbering } from "../../collections.ts";
+import { createNumbering } from "../../common/collections.ts";
 import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
 import type { ActionCount, CheckReport } from "../checkReport.ts";
 import { createTraceCoverage, type CoverageCounts } from "../result/coverage.ts";

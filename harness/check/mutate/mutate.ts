@@ -21,7 +21,7 @@ import {
 import { OPERATORS, type Edit, type Mutant, type OperatorName } from "./mutant.ts";
 import { decodeTrace } from "../../../traces/format/decode.ts";
 import { encodeHeader } from "../../../traces/format/encode.ts";
-import type { Verdict } from "../../verdict.ts";
+import type { Verdict } from "../../common/verdict.ts";
 import { mapKeepingDigits } from "../input/values/mapValues.ts";
 
 export interface MutateOptions extends MutantOptions {

@@ -2,9 +2,9 @@ import { isBigInt, isList, isSet, isTuple, canonicalText } from "../../../traces
 import { int, toItf } from "../../spec/values/value.ts";
 import { formatLoggedValue } from "../../spec/values/valueDisplay.ts";
 import { type ItfRecord, type ItfValue, isCompleteValue } from "../../../traces/format/itf.ts";
-import { truncateText } from "../../text.ts";
+import { truncateText } from "../../common/text.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 
 /** A change to one position inside a value. */
 export interface ValueChange {

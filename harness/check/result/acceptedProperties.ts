@@ -1,7 +1,7 @@
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { suggestName } from "../../text.ts";
-import { ACCEPTED_VIOLATION, type Acknowledgement } from "../../warnings.ts";
+import { suggestName } from "../../common/text.ts";
+import { ACCEPTED_VIOLATION, type Acknowledgement } from "../../common/warnings.ts";
 
 // A property whose violations the config file accepts is removed before the search, and not excused after it. A pass
 // therefore has a witness for all events and all other properties, and an accepted violation kills no mutant.

@@ -1,5 +1,5 @@
 import { QUOTED } from "../../../traces/format/jsonValue.ts";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import { collectReachable, type SpecModel } from "../../spec/syntax/expression.ts";
 import type { Divergence, DivergenceReason, TraceReport } from "../checkReport.ts";
 

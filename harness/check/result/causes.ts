@@ -1,4 +1,4 @@
-import { groupItems } from "../../collections.ts";
+import { groupItems } from "../../common/collections.ts";
 import type { CauseReport, CheckReport, RunCounts, TraceReport } from "../checkReport.ts";
 import { causeKey } from "./causeKey.ts";
 import type { TraceOutcome } from "./traceOutcome.ts";

@@ -1,6 +1,6 @@
 import type { Problem } from "../../../traces/problem.ts";
-import { distinctItems } from "../../collections.ts";
-import { doubtProblems, openDoubts, type Edition } from "../../edition.ts";
+import { distinctItems } from "../../common/collections.ts";
+import { doubtProblems, openDoubts, type Edition } from "../../common/edition.ts";
 import { cycleWarnings } from "../module/silentSteps.ts";
 import type { CoverageReport } from "./coverageReport.ts";
 import { withDoubts } from "./doubtedRuns.ts";

@@ -1,7 +1,7 @@
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
-import { groupItems } from "../../collections.ts";
-import { describeDoubt, DOUBTS } from "../../edition.ts";
+import { groupItems } from "../../common/collections.ts";
+import { describeDoubt, DOUBTS } from "../../common/edition.ts";
 import type { TraceOutcome, ValidatedTrace } from "./traceOutcome.ts";
 import { decideTraceVerdict, NO_SEARCH } from "./traceVerdict.ts";
 import type { TraceReport } from "../checkReport.ts";

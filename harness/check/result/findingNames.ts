@@ -1,6 +1,6 @@
 import type { Problem } from "../../../traces/problem.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { suggestName } from "../../text.ts";
+import { suggestName } from "../../common/text.ts";
 import { authoredName, listProperties } from "./acceptedProperties.ts";
 
 /** Reports the keys of `findings` that the spec does not define. The cfg need not check them, because `--cfg` may replace it. */

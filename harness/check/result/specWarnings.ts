@@ -12,8 +12,8 @@ import { monitorsOf, translateRestrictions, uncheckedPartsOf } from "../../spec/
 import { isEnforced, obligationsOf } from "../../spec/properties/obligations.ts";
 import { propertiesOf, type UncheckedPart } from "../../spec/properties/properties.ts";
 import { isStandardModule } from "../../spec/syntax/specModel.ts";
-import { truncateText, joinNames } from "../../text.ts";
-import { groupItems } from "../../collections.ts";
+import { truncateText, joinNames } from "../../common/text.ts";
+import { groupItems } from "../../common/collections.ts";
 import { authored } from "../../spec/load/authoredSource.ts";
 import { withAllProperties } from "./acceptedProperties.ts";
 

@@ -2,7 +2,7 @@ import { FALLING_TIMES } from "../../../traces/ordering/fallingTimes.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
-import { pluralize } from "../../text.ts";
+import { pluralize } from "../../common/text.ts";
 import { durationOf, hasDates, isDateIn, type TimeStats } from "../input/timeStats.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { globSync } from "tinyglobby";
 import { expect, test } from "vitest";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import type { Divergence } from "../checkReport.ts";
 import { decideTraceVerdict } from "./traceVerdict.ts";
 

@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import type { CheckReport } from "../checkReport.ts";
 import { toolchain } from "../fixtures/validate.ts";
 

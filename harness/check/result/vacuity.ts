@@ -1,5 +1,5 @@
 import type { Problem } from "../../../traces/problem.ts";
-import { joinNames } from "../../text.ts";
+import { joinNames } from "../../common/text.ts";
 import {
   splitActionNames,
   type ActionArgument,

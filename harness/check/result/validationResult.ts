@@ -3,8 +3,8 @@ import type { RecordCounts } from "../../../traces/logs/logEvent.ts";
 import { symbolsUsedBy } from "../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TlcSession } from "../../tlc/job.ts";
-import { overallVerdict } from "../../verdict.ts";
-import { applyAcknowledgements, type Acknowledgement } from "../../warnings.ts";
+import { overallVerdict } from "../../common/verdict.ts";
+import { applyAcknowledgements, type Acknowledgement } from "../../common/warnings.ts";
 import type { CheckReport, HoldReason, StreamingReport, TraceReport } from "../checkReport.ts";
 import { loggableOperators } from "../../spec/syntax/loggableOperators.ts";
 import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
@@ -21,9 +21,9 @@ import { sumActions, type ValidatedTrace } from "./traceOutcome.ts";
 import { findCheckedArguments, findStoredArguments } from "../module/analysis/checkedArguments.ts";
 import { findUncheckedChoices, type UncheckedChoice } from "./uncheckedChoices.ts";
 import type { SpecShape } from "./vacuity.ts";
-import { withEditionAdvice, type Edition } from "../../edition.ts";
+import { withEditionAdvice, type Edition } from "../../common/edition.ts";
 import { applyEdition, listWarnings, unvalidatedRunProblems } from "./checkWarnings.ts";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 
 /** Returns whether a trace diverges. */
 export const isDiverging = ({ outcome }: ValidatedTrace): boolean => outcome.report.verdict === "diverges";

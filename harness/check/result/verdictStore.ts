@@ -3,7 +3,7 @@ import { closeSync, constants, fstatSync, openSync, readSync } from "node:fs";
 import { fileStamp } from "../../../traces/files/regularFile.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { parseExactJson } from "../../../traces/format/exactJson.ts";
-import { tryOrNull } from "../../files.ts";
+import { tryOrNull } from "../../common/files.ts";
 import type { VerdictStore, TraceOutcome } from "./traceOutcome.ts";
 import { digestOf, type Store } from "../../tlc/cache/store.ts";
 

@@ -1,4 +1,4 @@
-import { memoize } from "../../collections.ts";
+import { memoize } from "../../common/collections.ts";
 import { encodeFields, type Fields } from "../../evaluator/fields.ts";
 import { LOGGED_VALUES } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";

@@ -1,5 +1,5 @@
 import { isOperation } from "../../../traces/ordering/times.ts";
-import { groupItems } from "../../collections.ts";
+import { groupItems } from "../../common/collections.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { StateMultiplier } from "../checkReport.ts";
 import { labelledOccurrences } from "../module/actionSteps.ts";

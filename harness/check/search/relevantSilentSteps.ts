@@ -3,7 +3,7 @@ import { thresholds } from "../../../traces/thresholds.ts";
 import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { stringLiteral, tupleText } from "../../spec/generate/moduleText.ts";
-import { distinctItems, memoize, memoizeByIdentity } from "../../collections.ts";
+import { distinctItems, memoize, memoizeByIdentity } from "../../common/collections.ts";
 import {
   footprintsOf,
   footprintKey,

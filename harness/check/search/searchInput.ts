@@ -1,5 +1,5 @@
 import { isLate } from "../../../traces/ordering/lateEvents.ts";
-import { createNumbering } from "../../collections.ts";
+import { createNumbering } from "../../common/collections.ts";
 import { encodePlan } from "../../evaluator/branches.ts";
 import { encodeFields, encodeList, type Fields } from "../../evaluator/fields.ts";
 import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";

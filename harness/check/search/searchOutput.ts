@@ -1,5 +1,5 @@
 import { isOperation } from "../../../traces/ordering/times.ts";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
 import { createLoggedValueReader, type EncodedValue, type ValueReader } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";

@@ -1,7 +1,7 @@
 import { authored, authoredLocation } from "../../spec/load/authoredSource.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { originalChoice } from "../../spec/generate/originalChoice.ts";
-import { truncateText } from "../../text.ts";
+import { truncateText } from "../../common/text.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import type { TraceSession } from "./traceEvaluator.ts";
 

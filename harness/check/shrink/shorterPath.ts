@@ -6,7 +6,7 @@ import {
   type EncodedValue,
 } from "../../evaluator/values.ts";
 import { leafOccurrences } from "../../spec/actions/actionContext.ts";
-import { tryOrNull } from "../../files.ts";
+import { tryOrNull } from "../../common/files.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { parseTlaValue } from "../../spec/values/valueParser.ts";
 import { toItf } from "../../spec/values/value.ts";

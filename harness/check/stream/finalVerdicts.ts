@@ -17,7 +17,7 @@ import type { StreamRun } from "./runTable.ts";
 import type { Decision, StreamResults } from "./streamResults.ts";
 import { isErrorInLog } from "./toleratedErrors.ts";
 import type { StreamContext, WholeRuns } from "./wholeRuns.ts";
-import { isDoubt } from "../../edition.ts";
+import { isDoubt } from "../../common/edition.ts";
 
 /** After this number of errors, further runs would probably repeat them. */
 const MAX_ERRORS = 20;

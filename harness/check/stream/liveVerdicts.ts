@@ -2,7 +2,7 @@ import path from "node:path";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { pluralize } from "../../text.ts";
+import { pluralize } from "../../common/text.ts";
 import { mapKeepingDigits } from "../input/values/mapValues.ts";
 import type { TraceOutcome } from "../result/traceOutcome.ts";
 import type { MeteredSession } from "../validate/session.ts";

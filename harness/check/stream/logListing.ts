@@ -6,7 +6,7 @@ import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
 import { traceProblem } from "../../../traces/format/codes.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import { distinctItems, memoize } from "../../collections.ts";
+import { distinctItems, memoize } from "../../common/collections.ts";
 
 export interface FileInfo {
   readonly file: string;

@@ -6,7 +6,7 @@ import { runExclusively } from "../../../traces/logs/converters/deferredResults.
 import type { FileText } from "../../../traces/logs/lineMap.ts";
 import { success, type Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
-import { fileSize } from "../../files.ts";
+import { fileSize } from "../../common/files.ts";
 import { LiveLogs } from "./liveLogs.ts";
 
 export interface LogText extends FileText {

@@ -1,7 +1,7 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { HoldReason } from "../checkReport.ts";
 import type { MonitoredRun } from "../monitor/monitor.ts";
-import type { RunFilter } from "../../shard.ts";
+import type { RunFilter } from "../../common/shard.ts";
 import { NO_RECORD, type Journal, type Payload, type Position } from "./journal.ts";
 import type { LogRun, RunListener, SplitLog } from "./splitLog.ts";
 

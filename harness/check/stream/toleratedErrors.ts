@@ -1,6 +1,6 @@
 import { createRepeatCounter, mistakeOf } from "../../../traces/format/repeatedProblems.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import { outcomeOfProblem } from "../../verdict.ts";
+import { outcomeOfProblem } from "../../common/verdict.ts";
 
 /** The number of different mistakes that are announced while the logs are read. */
 const MAX_ANNOUNCED = 20;

@@ -3,7 +3,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import { withEvaluatorPool, type EvaluatorSession } from "../../evaluator/pool.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { pluralize } from "../../text.ts";
+import { pluralize } from "../../common/text.ts";
 import { createBatcher, type Batch, type Batcher, type PendingTrace } from "../input/batching.ts";
 import type { Segment } from "../input/composition.ts";
 import { explainAnomalies } from "../explain/anomaly.ts";

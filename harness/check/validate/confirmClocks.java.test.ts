@@ -3,7 +3,7 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import { runProgram } from "../../tlc/program.ts";
 import type { CheckReport } from "../checkReport.ts";
 import { toolchain } from "../fixtures/validate.ts";

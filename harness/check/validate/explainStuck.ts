@@ -1,5 +1,5 @@
 import path from "node:path";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { UserInterrupt } from "../../tlc/userInterrupt.ts";
 import { mismatchDistance } from "../explain/divergence.ts";

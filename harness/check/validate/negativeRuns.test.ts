@@ -1,6 +1,6 @@
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { exitCode } from "../../verdict.ts";
+import { exitCode } from "../../common/verdict.ts";
 import type { RequirementReport } from "../checkReport.ts";
 import { EMPTY_STATS } from "../input/traceStats.ts";
 import { buildCheckReport, combineResults, type ValidationResult } from "../result/validationResult.ts";

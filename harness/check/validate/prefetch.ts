@@ -3,7 +3,7 @@ import type { Result } from "../../../traces/problem.ts";
 import type { RunConverters, RunTraces } from "../../../traces/logs/converters/fromRun.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
-import { fileSize } from "../../files.ts";
+import { fileSize } from "../../common/files.ts";
 import type { TraceSource } from "../input/traceSource.ts";
 import type { MergedRun } from "../input/mergedRuns.ts";
 

@@ -3,7 +3,7 @@ import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { recordTrace } from "../../../traces/recorder/record.ts";
 import { loadSpec } from "../../spec/load/loadSpec.ts";
-import { strictWarnings } from "../../verdict.ts";
+import { strictWarnings } from "../../common/verdict.ts";
 import {
   withTempDir,
   SPEC_CACHE,

@@ -1,5 +1,5 @@
 import type { ReadOptions } from "../input/runReader.ts";
-import type { RunFilter } from "../../shard.ts";
+import type { RunFilter } from "../../common/shard.ts";
 import type { TraceOutcome, VerdictStore } from "../result/traceOutcome.ts";
 import type { CostMeter } from "../result/validationResult.ts";
 import type { BatchSession } from "./batches.ts";

@@ -7,7 +7,7 @@ import { loggerTimeOf } from "../../../traces/logs/unreadTimes.ts";
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import { hasTimestamp } from "../../../traces/ordering/times.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import { memoize } from "../../collections.ts";
+import { memoize } from "../../common/collections.ts";
 
 /**
  * Creates a function that warns if nothing orders the logs of a run, although their lines have times. Any interleaving

@@ -3,7 +3,7 @@ import path from "node:path";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
-import { makeDirectory } from "../../files.ts";
+import { makeDirectory } from "../../common/files.ts";
 import { planCoverage } from "../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { inReportOrder, isFile, type Run } from "../input/run.ts";

@@ -2,7 +2,7 @@ import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { printExpression } from "../../spec/syntax/printExpression.ts";
 import { quote } from "../../spec/values/value.ts";
-import { groupItems } from "../../collections.ts";
+import { groupItems } from "../../common/collections.ts";
 import { occurrencesWith } from "../input/loggedPicks.ts";
 import type { WitnessEntry } from "./entries.ts";
 import type { WitnessNames } from "./names.ts";

@@ -10,7 +10,7 @@ import {
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import { int, model, record, seq, string, type TlaValue } from "../../spec/values/value.ts";
 import { createTestSession, toolchain } from "../fixtures/validate.ts";
 import { readZip } from "../../tlc/zip.ts";

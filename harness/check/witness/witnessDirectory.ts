@@ -1,13 +1,13 @@
 import { lstat, readdir, rm, rmdir } from "node:fs/promises";
 import path from "node:path";
 import { moduleDirectories } from "../../spec/load/toolbox.ts";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import type { ItfValue } from "../../../traces/format/itf.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import { errorCode, readFileStart, makeDirectory, replaceFiles } from "../../files.ts";
+import { errorCode, readFileStart, makeDirectory, replaceFiles } from "../../common/files.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { toItf, type TlaValue } from "../../spec/values/value.ts";
-import { quoteCommand, errorToString } from "../../text.ts";
+import { quoteCommand, errorToString } from "../../common/text.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import { findImpureNames } from "../../tlc/outputCache.ts";

@@ -4,7 +4,7 @@ import { execa } from "execa";
 import { describe, expect, test } from "vitest";
 import { toolchain, withTempDir } from "../../check/fixtures/validate.ts";
 import { hasNamespaces } from "../../cluster/fixtures/namespaces.ts";
-import { packageFile, tryOrNull } from "../../files.ts";
+import { packageFile, tryOrNull } from "../../common/files.ts";
 import type { RunReport } from "../../report/report.ts";
 
 const SPECS = {

@@ -2,7 +2,7 @@ import type { CheckReport } from "../../check/checkReport.ts";
 import type { ModelReport } from "../../spec/model/modelReport.ts";
 import { setDriverActive } from "../../replay/driverMode.ts";
 import type { ReplayReport as InternalReplayReport } from "../../replay/replayReport.ts";
-import type { Verdict } from "../../verdict.ts";
+import type { Verdict } from "../../common/verdict.ts";
 import { createContext, toCommandOptions } from "./commandOptions.ts";
 
 export { fromHistory } from "../../../traces/histories/fromHistory.ts";

@@ -2,7 +2,7 @@
 import path from "node:path";
 import ts from "typescript";
 import { expect, test } from "vitest";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 
 // Users may compile with stricter settings than this repository. The public types must keep accepting
 // everything that the released types accepted.

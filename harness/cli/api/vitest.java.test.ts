@@ -5,7 +5,7 @@ import { execaSync } from "execa";
 import { beforeAll, describe, expect, test } from "vitest";
 import { installedToolchain as toolchain } from "../../tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 
 // These tests use a separate project with the built package in node_modules, because vitest treats modules
 // from packages differently from local modules.

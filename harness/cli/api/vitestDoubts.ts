@@ -1,8 +1,8 @@
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import { traceProblem } from "../../../traces/format/codes.ts";
-import { describeDoubt, openDoubts, withEditionAdvice } from "../../edition.ts";
-import { applyAcknowledgements, isAcknowledged, warningLine } from "../../warnings.ts";
+import { describeDoubt, openDoubts, withEditionAdvice } from "../../common/edition.ts";
+import { applyAcknowledgements, isAcknowledged, warningLine } from "../../common/warnings.ts";
 import { catchProblems } from "../session/command.ts";
 import { selectProject } from "../session/openProject.ts";
 import { toCommandOptions } from "./commandOptions.ts";

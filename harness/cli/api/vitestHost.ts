@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
-import { escapeCiCommands } from "../../text.ts";
+import { escapeCiCommands } from "../../common/text.ts";
 import { onShutdown } from "../../tlc/shutdown.ts";
 import { CheckHost } from "../commands/check/checkHost.ts";
 import { withAbsolutePaths } from "../commands/check/host/absolutePaths.ts";

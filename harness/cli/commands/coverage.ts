@@ -18,7 +18,7 @@ import {
 import { formatCoverageReport } from "../../report/text/coverageText.ts";
 import { formatLcov } from "../../report/text/lcovText.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { exitCode } from "../../verdict.ts";
+import { exitCode } from "../../common/verdict.ts";
 import { defineCommand, orFail } from "../session/command.ts";
 
 /** Runs `tla-conformance coverage FILE|DIR ...`, which combines the coverage of several checks. */

@@ -4,7 +4,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { installedToolchain } from "../../tlc/fixtures/installedToolchain.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 
 const hasJava = installedToolchain.ok;
 

@@ -3,7 +3,7 @@ import path from "node:path";
 import { execa } from "execa";
 import { expect, it } from "vitest";
 import { toolchain, withTempDir } from "../../check/fixtures/validate.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import { serve } from "../../tlc/fixtures/server.ts";
 import { readZip, writeZip } from "../../tlc/zip.ts";

@@ -1,10 +1,10 @@
 import { readdir, rm, stat } from "node:fs/promises";
 import path from "node:path";
-import { pluralize, errorToString } from "../../text.ts";
+import { pluralize, errorToString } from "../../common/text.ts";
 import { formatDoctorReport } from "../../report/text/modelText.ts";
-import { EXIT_CODES } from "../../verdict.ts";
+import { EXIT_CODES } from "../../common/verdict.ts";
 import { doctor as runDoctor, type DoctorCheck } from "../../tlc/doctor.ts";
-import { cacheDirectory, type Environment } from "../../files.ts";
+import { cacheDirectory, type Environment } from "../../common/files.ts";
 import { JRE_VERSION_TO_INSTALL, installJava } from "../../tlc/install/installJava.ts";
 import { defineCommand, usageError, orFail } from "../session/command.ts";
 import type { CommandContext, CommonOptions } from "../session/options.ts";

@@ -5,7 +5,7 @@ import { addScript, readPackageJson } from "../../../languages/javascript/packag
 import { python } from "../../../languages/python/language.ts";
 import type { DriverProgram, Scaffold } from "../../../languages/language.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import { problemLines } from "../../text.ts";
+import { problemLines } from "../../common/text.ts";
 import { suiteSources } from "../../replay/emit/writeSuite.ts";
 import { buildGraph } from "../../replay/graph/graph.ts";
 import { graphWarnings } from "../../replay/graph/graphProblems.ts";

@@ -8,7 +8,7 @@ import { withTempDir } from "../../check/fixtures/validate.ts";
 import type { MutateReport } from "../../check/mutate/mutate.ts";
 import type { ShrinkReport } from "../../check/shrink/phases.ts";
 import { runTerminal } from "../../debug/terminal/terminal.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import { createTools, type ToolArguments } from "../mcp/tools.ts";
 import { orFail } from "../session/command.ts";
 import { check } from "./check/check.ts";

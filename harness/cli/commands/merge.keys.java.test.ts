@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import { describe, expect, it } from "vitest";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import { installedToolchain } from "../../tlc/fixtures/installedToolchain.ts";
 import { writeReports } from "../program/reporters.ts";
 import type { CommandResult } from "../session/options.ts";

@@ -10,8 +10,8 @@ import { counterWith, counter, counterGraph } from "../../replay/fixtures/counte
 import { replayWith } from "../../replay/replay.ts";
 import type { ReplayShardResult } from "../../replay/shardResult.ts";
 import type { Report } from "../../report/report.ts";
-import { formatShard, type Shard } from "../../shard.ts";
-import type { Verdict } from "../../verdict.ts";
+import { formatShard, type Shard } from "../../common/shard.ts";
+import type { Verdict } from "../../common/verdict.ts";
 import { toCheckResult } from "./check/check.ts";
 import { checkGroup } from "./check/checkGroup.ts";
 import { writeReports } from "../program/reporters.ts";

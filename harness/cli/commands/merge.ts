@@ -8,10 +8,10 @@ import { combineSimulations } from "../../replay/simulation/simulationReport.ts"
 import { listModuleFiles } from "../../report/html/page.ts";
 import { combineCoverage } from "../../report/projectCoverage.ts";
 import type { ProjectReport, RunReport } from "../../report/report.ts";
-import { formatShard } from "../../shard.ts";
+import { formatShard } from "../../common/shard.ts";
 import { buildModelReport } from "../../spec/model/checkModels.ts";
-import { pluralize, quoteCommand } from "../../text.ts";
-import { applyAcknowledgements } from "../../warnings.ts";
+import { pluralize, quoteCommand } from "../../common/text.ts";
+import { applyAcknowledgements } from "../../common/warnings.ts";
 import { openBlob, type ShardBlob } from "../session/blob.ts";
 import { toCheckResult } from "./check/check.ts";
 import { toGroupResult } from "./check/checkGroup.ts";

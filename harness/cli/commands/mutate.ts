@@ -4,7 +4,7 @@ import { failure, success, type Problem, type Result } from "../../../traces/pro
 import type { Trace } from "../../../traces/format/trace.ts";
 import { mutate as mutateTraces, type MutateReport } from "../../check/mutate/mutate.ts";
 import { OPERATORS, type Mutant, type OperatorName } from "../../check/mutate/mutant.ts";
-import { EXIT_CODES, exitCode } from "../../verdict.ts";
+import { EXIT_CODES, exitCode } from "../../common/verdict.ts";
 import { formatMutateReport } from "../../report/text/mutateText.ts";
 import { allOrFail, catchProblems, defineCommand } from "../session/command.ts";
 import { openInput, type InputOptions } from "./check/findInput.ts";

@@ -8,13 +8,13 @@ import { failure, success, type Problem, type Result } from "../../../traces/pro
 import { isObject } from "../../../traces/format/jsonValue.ts";
 import { listClusterRuns, SCHEDULE_FILE, TIMELINE_FILE } from "../../../traces/files/clusterRun.ts";
 import { findTraces } from "../../../traces/files/traceFile.ts";
-import { problemLines, errorToString, quoteCommand } from "../../text.ts";
+import { problemLines, errorToString, quoteCommand } from "../../common/text.ts";
 import { findEarlierIncarnations } from "../../check/input/mergedRuns.ts";
 import { idleFaultWarnings } from "../../cluster/evidence.ts";
-import { mutantVariable } from "../../mutantVariable.ts";
+import { mutantVariable } from "../../common/mutantVariable.ts";
 import { selectCrash } from "../../replay/driverFile/driverOutput.ts";
-import { exitCode } from "../../verdict.ts";
-import { applyAcknowledgements, warningLines } from "../../warnings.ts";
+import { exitCode } from "../../common/verdict.ts";
+import { applyAcknowledgements, warningLines } from "../../common/warnings.ts";
 import { defineCommand, failOn, usageError, orFail } from "../session/command.ts";
 import type { RecordFunction, RecordRequest, RecordResult } from "../config/defineConfig.ts";
 import type { Project } from "../config/project.ts";

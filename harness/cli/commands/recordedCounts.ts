@@ -1,7 +1,7 @@
 import { isObject } from "../../../traces/format/jsonValue.ts";
 import { parseExactJson } from "../../../traces/format/exactJson.ts";
 import { isTraceStart } from "../../../traces/files/fileStart.ts";
-import { pluralize } from "../../text.ts";
+import { pluralize } from "../../common/text.ts";
 
 /** The size of what a recorder has written. */
 export interface RecordedCounts {

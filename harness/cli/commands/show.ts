@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import open from "open";
-import type { Environment } from "../../files.ts";
+import type { Environment } from "../../common/files.ts";
 import { defineCommand, usageError } from "../session/command.ts";
 import type { CommandContext, CommonOptions } from "../session/options.ts";
 import { HTML_REPORT_FILE } from "../session/userFiles.ts";

@@ -2,7 +2,7 @@ import path from "node:path";
 import { shrink as shrinkTrace } from "../../check/shrink/shrink.ts";
 import { SCHEDULE_SUFFIX } from "../../cluster/schedule.ts";
 import { formatShrinkReport } from "../../report/text/shrinkText.ts";
-import { exitCode } from "../../verdict.ts";
+import { exitCode } from "../../common/verdict.ts";
 import { defineCommand, failOn, usageError } from "../session/command.ts";
 import { openInput, type InputOptions } from "./check/findInput.ts";
 import type { CommandContext, CommandResult } from "../session/options.ts";

@@ -3,7 +3,7 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, it } from "vitest";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import type { RunReport, ScheduleShrinkReport } from "../../report/report.ts";
 import { installedToolchain } from "../../tlc/fixtures/installedToolchain.ts";
 import { run } from "./run/run.ts";

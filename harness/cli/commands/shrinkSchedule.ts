@@ -10,8 +10,8 @@ import { ScheduleShrinker, type RunOutcome } from "../../cluster/shrinkSchedule.
 import { MAX_TIMER_MILLISECONDS } from "../../tlc/supervise.ts";
 import type { ScheduleShrinkReport } from "../../report/report.ts";
 import { formatRegression, formatScheduleShrinkReport } from "../../report/text/shrinkText.ts";
-import { pluralize } from "../../text.ts";
-import { exitCode, outcomeOfProblem } from "../../verdict.ts";
+import { pluralize } from "../../common/text.ts";
+import { exitCode, outcomeOfProblem } from "../../common/verdict.ts";
 import type { Project } from "../config/project.ts";
 import { commandError, failOn, usageError } from "../session/command.ts";
 import { groupIntoRuns } from "../session/groupRuns.ts";

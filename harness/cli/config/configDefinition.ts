@@ -3,7 +3,7 @@ import * as SchemaGetter from "@effect/schema/SchemaGetter";
 import { MAX_REPETITIONS } from "../../check/input/composition.ts";
 import { MAX_SILENT_STEPS } from "../../check/module/silentSteps.ts";
 import { REPORTERS } from "../../report/reporter.ts";
-import { EDITION } from "../../edition.ts";
+import { EDITION } from "../../common/edition.ts";
 
 // The definition of the config file. After changing it, run `npm run schemas`, which generates configTypes.ts (where the
 // descriptions become the doc comments that users see), config.schema.json (which drives the validator) and the tables

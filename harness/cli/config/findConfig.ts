@@ -1,4 +1,4 @@
-import { ignoredFileMessages, trustedFiles } from "../../searchUpwards.ts";
+import { ignoredFileMessages, trustedFiles } from "../../common/searchUpwards.ts";
 
 /** The names of a config file, in order of precedence. */
 const CONFIG_NAMES = ["ts", "mts", "js", "mjs", "json", "cjs"].map(

@@ -6,7 +6,7 @@ import { DEFAULT_TIMEOUT, START_TIMEOUT_MS, startThread } from "../../replay/dri
 import { onShutdown } from "../../tlc/shutdown.ts";
 import type { ParserMessage } from "./logHost.ts";
 import { parseExactJson, stringifyExactJson, toBigIntOrNumber } from "../../../traces/format/exactJson.ts";
-import { escapeCiCommands } from "../../text.ts";
+import { escapeCiCommands } from "../../common/text.ts";
 
 /**
  * Implements `fromLog` with an external parser in any language. The parser receives each record as one line

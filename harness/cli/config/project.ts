@@ -3,7 +3,7 @@ import type { NegativeRun } from "../../check/validate/negativeRuns.ts";
 import type { ModelCheckRequest } from "../../spec/model/checkModels.ts";
 import type { DriverCommand } from "../../replay/driverFile/commandDriver.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
-import type { Acknowledgement } from "../../warnings.ts";
+import type { Acknowledgement } from "../../common/warnings.ts";
 import type { RecordFunction } from "./defineConfig.ts";
 import type { ActionNames } from "../../spec/actions/actionNames.ts";
 import type { QuintOptions } from "../../quint/origin.ts";

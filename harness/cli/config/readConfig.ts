@@ -16,7 +16,7 @@ import { parseReporter, type Reporter } from "../../report/reporter.ts";
 import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
 import { loadModule } from "../../spec/load/loadModule.ts";
 import { readInput } from "../../spec/load/readInput.ts";
-import { suggestName } from "../../text.ts";
+import { suggestName } from "../../common/text.ts";
 import jsonSchema from "./config.schema.json" with { type: "json" };
 import type { GlobalConfig, StepConfig, SystemConfig } from "./configTypes.ts";
 import { findLogKeyError, findRepeatedRow, unboundConverter } from "./logKeys.ts";

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../../check/fixtures/validate.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 
 // A converter that divides a timestamp is loaded again. Its state, also in an imported file, must count each record once.
 

@@ -1,9 +1,15 @@
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
-import { tryOrNull, cacheDirectory, makeDirectory, replaceFile, type Environment } from "../../files.ts";
+import {
+  tryOrNull,
+  cacheDirectory,
+  makeDirectory,
+  replaceFile,
+  type Environment,
+} from "../../common/files.ts";
 import { toCases } from "../../report/cases/cases.ts";
 import type { RunReport } from "../../report/report.ts";
-import { pluralize, joinNames } from "../../text.ts";
+import { pluralize, joinNames } from "../../common/text.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import {
   changesSince,

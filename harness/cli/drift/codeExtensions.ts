@@ -1,5 +1,5 @@
 import path from "node:path";
-import { realPath } from "../../files.ts";
+import { realPath } from "../../common/files.ts";
 
 // Reports copy text from code, so an unknown file is not code: it may hold settings and passwords. Shell scripts are
 // missing on purpose, because files such as `env.sh` are the usual place for those.

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { failure, success, type Result } from "../../../traces/problem.ts";
-import { errorToString } from "../../text.ts";
+import { errorToString } from "../../common/text.ts";
 
 /** The committed and uncommitted changes in a repository since a given commit. */
 export interface Changes {

@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import path from "node:path";
 import { authorNameOf } from "../../check/input/authoredNames.ts";
-import { realPath } from "../../files.ts";
+import { realPath } from "../../common/files.ts";
 import { leafOccurrences } from "../../spec/actions/actionContext.ts";
 import { signatureOf } from "../../spec/actions/specSignature.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { realPath } from "../../files.ts";
+import { realPath } from "../../common/files.ts";
 import { digestOf, sha256 } from "../../tlc/cache/store.ts";
 import type { CacheEntry } from "../session/resultCache.ts";
 import { findLinks, type Link } from "./links.ts";

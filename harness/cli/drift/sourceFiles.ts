@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { glob } from "tinyglobby";
-import { memoize } from "../../collections.ts";
-import { fileSize, tryOrNull } from "../../files.ts";
+import { memoize } from "../../common/collections.ts";
+import { fileSize, tryOrNull } from "../../common/files.ts";
 import { listGitFiles, NON_SOURCE_GLOBS } from "./git.ts";
 
 /**

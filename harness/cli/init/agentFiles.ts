@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import type { NewFile } from "./projectFiles.ts";
 import {
   adaptToInstallation,

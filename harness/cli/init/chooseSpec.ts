@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { groupItems } from "../../collections.ts";
-import { isInside } from "../../files.ts";
+import { groupItems } from "../../common/collections.ts";
+import { isInside } from "../../common/files.ts";
 import { readCfg } from "../../spec/load/loadSpec.ts";
 import { findQuintImports } from "../../spec/load/quintImports.ts";
 import { isToolboxModel } from "../../spec/load/toolbox.ts";
-import { joinNames } from "../../text.ts";
+import { joinNames } from "../../common/text.ts";
 import { orFail, usageError } from "../session/command.ts";
 import { parseLibraries } from "../session/openProject.ts";
 import { parseQuintOptions } from "../session/quintOptions.ts";

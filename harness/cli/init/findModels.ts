@@ -3,7 +3,7 @@ import { globSync } from "tinyglobby";
 import { parseCfg, type Cfg } from "../../spec/load/cfg.ts";
 import { isToolboxModel } from "../../spec/load/toolbox.ts";
 import { withoutComments } from "../../tlc/comments.ts";
-import { splitWords } from "../../words.ts";
+import { splitWords } from "../../common/words.ts";
 import { readReportText } from "../session/userFiles.ts";
 import type { ModuleOutline } from "./moduleOutline.ts";
 

@@ -1,6 +1,6 @@
 import path from "node:path";
 import type { SpecFiles } from "../../spec/load/loadModel.ts";
-import { flagWords, quoteCommand } from "../../text.ts";
+import { flagWords, quoteCommand } from "../../common/text.ts";
 import type { CommonOptions } from "../session/options.ts";
 import { modelFlags } from "../session/quintOptions.ts";
 

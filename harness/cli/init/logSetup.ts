@@ -1,6 +1,6 @@
 import path from "node:path";
 import { withActionNames } from "../../spec/actions/actionNames.ts";
-import { quoteCommand } from "../../text.ts";
+import { quoteCommand } from "../../common/text.ts";
 import { catchProblems } from "../session/command.ts";
 import { selectProject } from "../session/openProject.ts";
 import { configSettings, specKeys, type NewProject } from "./projectFiles.ts";

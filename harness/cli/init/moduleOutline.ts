@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { groupBy } from "../../../traces/groupBy.ts";
-import { memoize } from "../../collections.ts";
+import { memoize } from "../../common/collections.ts";
 import { embeddedParts } from "../../spec/load/embedded.ts";
 import { ownModuleFile } from "../../spec/load/toolbox.ts";
 import { moduleCode } from "../../tlc/comments.ts";

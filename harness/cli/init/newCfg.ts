@@ -2,7 +2,7 @@ import path from "node:path";
 import type { SpecModel } from "../../spec/syntax/expression.ts";
 import { isStandardModule } from "../../spec/syntax/specModel.ts";
 import { findUnboundedChoices } from "../../spec/syntax/unboundedChoices.ts";
-import { joinNames } from "../../text.ts";
+import { joinNames } from "../../common/text.ts";
 import { failOn } from "../session/command.ts";
 import { writeText } from "../session/userFiles.ts";
 

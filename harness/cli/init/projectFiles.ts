@@ -8,12 +8,12 @@ import {
   readPackageJson,
 } from "../../../languages/javascript/packages.ts";
 import type { Language, DriverProgram, Scaffold, StringRecord } from "../../../languages/language.ts";
-import { EDITION } from "../../edition.ts";
-import { packageFile } from "../../files.ts";
+import { EDITION } from "../../common/edition.ts";
+import { packageFile } from "../../common/files.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { withActionNames } from "../../spec/actions/actionNames.ts";
 import { actionsOfSpec, specNames } from "../../spec/types/specNames.ts";
-import { quoteCommand } from "../../text.ts";
+import { quoteCommand } from "../../common/text.ts";
 import type { ModelFiles } from "./chooseSpec.ts";
 import { locateInRepository } from "./detectProject.ts";
 import type { QuintChoices } from "./quintChoices.ts";

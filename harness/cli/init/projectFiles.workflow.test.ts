@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import { renderWorkflow } from "./projectFiles.ts";
 
 describe("the generated GitHub workflow", () => {

@@ -7,7 +7,7 @@ import { toDisplayed } from "../../report/display.ts";
 import type { SpecFiles } from "../../spec/load/loadModel.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { checkModels } from "../../spec/model/checkModels.ts";
-import { pluralize } from "../../text.ts";
+import { pluralize } from "../../common/text.ts";
 import { openSpec } from "../session/openProject.ts";
 import { createGraphRequest, type Session } from "../session/session.ts";
 

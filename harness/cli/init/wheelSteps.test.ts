@@ -3,7 +3,7 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { packageVersion } from "../../files.ts";
+import { packageVersion } from "../../common/files.ts";
 import { renderWorkflow } from "./projectFiles.ts";
 import { wheelName, wheelSteps } from "./wheelSteps.ts";
 

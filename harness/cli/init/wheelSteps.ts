@@ -3,8 +3,8 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 import type { PythonInstaller, StringRecord } from "../../../languages/language.ts";
 import { parseExactJson } from "../../../traces/format/exactJson.ts";
-import { isInside, packageVersion, realPath, tryOrNull } from "../../files.ts";
-import { quoteCommand } from "../../text.ts";
+import { isInside, packageVersion, realPath, tryOrNull } from "../../common/files.ts";
+import { quoteCommand } from "../../common/text.ts";
 import { locateInRepository } from "./detectProject.ts";
 
 // How a workflow installs the wheel. It never does so by name, because anyone may publish that name in a registry.

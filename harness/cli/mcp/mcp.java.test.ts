@@ -6,7 +6,7 @@ import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
 import { afterEach, describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../../check/fixtures/validate.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import { emptyCacheEnv } from "../../tlc/fixtures/installedToolchain.ts";
 import { canListSockets, listeningAddresses } from "../../tlc/fixtures/sockets.ts";
 

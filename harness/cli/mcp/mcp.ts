@@ -7,7 +7,7 @@ import { McpServer } from "@modelcontextprotocol/server";
 import { serveStdio, StdioServerTransport } from "@modelcontextprotocol/server/stdio";
 import { glob } from "tinyglobby";
 import * as z from "zod";
-import { packageVersion } from "../../files.ts";
+import { packageVersion } from "../../common/files.ts";
 import { NON_SOURCE_GLOBS } from "../drift/git.ts";
 import { findConfig } from "../config/project.ts";
 import type { CommandContext, CommandResult, CommonOptions } from "../session/options.ts";

@@ -1,4 +1,4 @@
-import { pluralize, truncateText, errorToString } from "../../text.ts";
+import { pluralize, truncateText, errorToString } from "../../common/text.ts";
 import type { CommandContext } from "../session/options.ts";
 import type { ToolResponse } from "./responses.ts";
 import type { ToolArguments, Tool } from "./tools.ts";

@@ -1,8 +1,8 @@
 import type { Problem } from "../../../traces/problem.ts";
 import { selectDistinctFailures } from "../../report/cases/case.ts";
 import { toCases } from "../../report/cases/cases.ts";
-import { truncateText, problemLines } from "../../text.ts";
-import { EXIT_CODES } from "../../verdict.ts";
+import { truncateText, problemLines } from "../../common/text.ts";
+import { EXIT_CODES } from "../../common/verdict.ts";
 import type { CommandResult } from "../session/options.ts";
 
 /** The response of an MCP tool: a text, and a summary of it as structured data. */

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { errorToString } from "../../text.ts";
+import { errorToString } from "../../common/text.ts";
 import { findUsedConfig } from "../config/readConfig.ts";
 import type { CommandContext, CommonOptions } from "../session/options.ts";
 import { createConfigReloader } from "../watch/configReloader.ts";

@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { execaNode } from "execa";
 import { glob } from "tinyglobby";
-import { tryOrNull } from "../../files.ts";
+import { tryOrNull } from "../../common/files.ts";
 import { NON_SOURCE_GLOBS } from "../drift/git.ts";
 import type { CommandContext } from "../session/options.ts";
 import type { ToolResponse } from "./responses.ts";

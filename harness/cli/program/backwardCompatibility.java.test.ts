@@ -5,7 +5,7 @@ import path from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { installedToolchain as toolchain } from "../../tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 
 // Tests that the built package, with a later version number, reads the files that version 0.1.0 wrote. Never
 // regenerate the files in harness/cli/fixtures/released: they represent files that users already have.

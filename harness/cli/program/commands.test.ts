@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { Command } from "commander";
 import { describe, expect, test } from "vitest";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import { addCommands, EXAMPLES } from "./commands.ts";
 import { COMMAND_EXAMPLES } from "./helpExamples.ts";
 

@@ -4,7 +4,7 @@ import path from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
 import { installedToolchain as toolchain } from "../../tlc/fixtures/installedToolchain.ts";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { packageFile, tryOrNull } from "../../files.ts";
+import { packageFile, tryOrNull } from "../../common/files.ts";
 import { isRunning, writeScript } from "../../tlc/fixtures/fakes.ts";
 
 const specText = (assumption: string): string => `---- MODULE Register ----

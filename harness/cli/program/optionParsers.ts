@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { InvalidArgumentError } from "commander";
 import { parseReporter, REPORTERS, type Reporter } from "../../report/reporter.ts";
-import type { Shard } from "../../shard.ts";
+import type { Shard } from "../../common/shard.ts";
 import { MAX_OPTION_VALUE, parseDuration } from "../session/options.ts";
 
 // Option value parsers. Commander rejects invalid values before the command starts.

@@ -4,7 +4,7 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 
 // End-to-end tests of the built command line: the exit codes and messages for user errors.
 

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 
 const runCli = (...args: readonly string[]) => {
   const { status, stdout, stderr } = spawnSync(process.execPath, [packageFile("dist", "cli.js"), ...args], {

@@ -16,11 +16,17 @@ import {
 } from "../session/options.ts";
 import { reserveStdout } from "../session/reserveStdout.ts";
 import { isClaimed } from "../../cluster/uncaught.ts";
-import { packageFile, packageVersion, tempVariable } from "../../files.ts";
+import { packageFile, packageVersion, tempVariable } from "../../common/files.ts";
 import type { Report } from "../../report/report.ts";
 import { awaitBackgroundTasks } from "../../tlc/shutdown.ts";
-import { EXIT_CODES, exitCode } from "../../verdict.ts";
-import { escapeCiCommands, escapeControls, problemLines, suggestName, errorToString } from "../../text.ts";
+import { EXIT_CODES, exitCode } from "../../common/verdict.ts";
+import {
+  escapeCiCommands,
+  escapeControls,
+  problemLines,
+  suggestName,
+  errorToString,
+} from "../../common/text.ts";
 import type { Problem } from "../../../traces/problem.ts";
 
 /**

@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
 import { fixtureFile, isNightly, toolchain, validateFixture } from "../../check/fixtures/validate.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import { canCompileJava, compileJava } from "../../tlc/fixtures/compileJava.ts";
 import { emptyCacheEnv } from "../../tlc/fixtures/installedToolchain.ts";
 

@@ -1,6 +1,6 @@
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { RunNames } from "../../check/input/mergedRuns.ts";
-import { fileSize } from "../../files.ts";
+import { fileSize } from "../../common/files.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { Runs } from "./groupRuns.ts";
 import { MAX_REPORT_FILE_BYTES } from "./userFiles.ts";

@@ -2,7 +2,7 @@ import { open } from "node:fs/promises";
 import path from "node:path";
 import { isStandardInput, isStream, readStream } from "../../../traces/files/streams.ts";
 import { traceProblem } from "../../../traces/format/codes.ts";
-import { makeDirectory } from "../../files.ts";
+import { makeDirectory } from "../../common/files.ts";
 import { commandError, INTERRUPTED, orFail, usageError } from "./command.ts";
 import type { CommandContext, CommonOptions } from "./options.ts";
 import { makeRunDir } from "./session.ts";

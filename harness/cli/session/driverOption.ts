@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { failure, success, type Result } from "../../../traces/problem.ts";
-import { isRegularFile } from "../../files.ts";
+import { isRegularFile } from "../../common/files.ts";
 import type { DriverReference } from "../config/project.ts";
 import { usageProblem } from "./options.ts";
 

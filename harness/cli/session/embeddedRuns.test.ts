@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { Verdict } from "../../verdict.ts";
+import type { Verdict } from "../../common/verdict.ts";
 import { selectEmbeddedRuns } from "./embeddedRuns.ts";
 
 const runsOf = (log: string, count: number, verdict: Verdict = "conforms") =>

@@ -6,8 +6,8 @@ import {
   realPath,
   tryOrNull,
   type Environment,
-} from "../../files.ts";
-import { quoteCommand, userShell } from "../../text.ts";
+} from "../../common/files.ts";
+import { quoteCommand, userShell } from "../../common/text.ts";
 
 /** Describes how tla-conformance is installed. */
 export interface Installation {

@@ -10,7 +10,7 @@ import { unknownFindingProblems } from "../../check/result/findingNames.ts";
 import type { Prefetcher } from "../../check/validate/prefetch.ts";
 import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
 import { loadSpec, type LoadedSpec, type SpecSource } from "../../spec/load/loadSpec.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import { allOrFail, catchProblems, commandError, usageError, orFail } from "./command.ts";
 import { findConfig, type Project } from "../config/project.ts";
 import { parsePositiveInteger, usageProblem, type CommandContext, type CommonOptions } from "./options.ts";
@@ -18,7 +18,7 @@ import { openSession, parseLimits, type Session } from "./session.ts";
 import { parseQuintOptions, requireQuintSpec, selectsModel } from "./quintOptions.ts";
 import { isQuintFile } from "../../quint/origin.ts";
 import { modelName } from "../../spec/load/loadModel.ts";
-import { doubtProblems } from "../../edition.ts";
+import { doubtProblems } from "../../common/edition.ts";
 
 interface OpenOptions<Input> {
   /**

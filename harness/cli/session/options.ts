@@ -1,4 +1,4 @@
-import { errorCode } from "../../files.ts";
+import { errorCode } from "../../common/files.ts";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { SpecFiles, TraceReport } from "../../check/checkReport.ts";
@@ -9,11 +9,11 @@ import type { ReplayReport } from "../../replay/replayReport.ts";
 import type { DisplayedRun } from "../../report/behaviour/behaviour.ts";
 import type { FailedReport, Report, RunReport } from "../../report/report.ts";
 import type { Reporter } from "../../report/reporter.ts";
-import type { Shard } from "../../shard.ts";
-import { problemLines, errorToString, type Flags } from "../../text.ts";
+import type { Shard } from "../../common/shard.ts";
+import { problemLines, errorToString, type Flags } from "../../common/text.ts";
 import type { TlcSession } from "../../tlc/job.ts";
-import { exitCode } from "../../verdict.ts";
-import type { Acknowledgement } from "../../warnings.ts";
+import { exitCode } from "../../common/verdict.ts";
+import type { Acknowledgement } from "../../common/warnings.ts";
 
 /**
  * The options that commands share, as they come from the command line. Numbers are still unparsed strings.

@@ -2,7 +2,7 @@ import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import { isQuintFile, type QuintOptions } from "../../quint/origin.ts";
 import type { SpecFiles } from "../../spec/load/loadModel.ts";
-import type { Flags } from "../../text.ts";
+import type { Flags } from "../../common/text.ts";
 import { usageProblem, type CommonOptions } from "./options.ts";
 
 /** Returns the options for a Quint spec that the command line sets, or undefined if it sets none. */

@@ -3,7 +3,7 @@ import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import type { VerdictStore } from "../../check/result/traceOutcome.ts";
 import { createVerdictStore } from "../../check/result/verdictStore.ts";
-import { cacheDirectory, type Environment } from "../../files.ts";
+import { cacheDirectory, type Environment } from "../../common/files.ts";
 import type { GraphCacheEntry } from "../../replay/graph/graph.ts";
 import { openGraphStore } from "../../replay/graph/graphStore.ts";
 import { NO_LIMITS, type GraphLimits } from "../../replay/graph/stateGraph.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { quoteCommand, userShell } from "../../text.ts";
+import { quoteCommand, userShell } from "../../common/text.ts";
 import { runShellCommand } from "./runShellCommand.ts";
 
 test("passes quotes and operators to the platform's shell", async () => {

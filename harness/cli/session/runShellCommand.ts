@@ -1,5 +1,5 @@
 import { execa } from "execa";
-import type { Environment } from "../../files.ts";
+import type { Environment } from "../../common/files.ts";
 import { collectOutput, type ProgramRun } from "../../tlc/program.ts";
 import { supervise } from "../../tlc/supervise.ts";
 

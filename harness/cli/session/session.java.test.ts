@@ -2,7 +2,7 @@ import { readdirSync } from "node:fs";
 import { expect, test } from "vitest";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../../check/fixtures/validate.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import { model } from "../commands/model.ts";
 
 test.skipIf(!toolchain.ok)("`model` does not parse an unchanged spec again", async () => {

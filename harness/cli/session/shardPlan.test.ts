@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { shardOfKey } from "../../shard.ts";
+import { shardOfKey } from "../../common/shard.ts";
 import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
 import type { Project } from "../config/project.ts";
 import type { Runs } from "./groupRuns.ts";

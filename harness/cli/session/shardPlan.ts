@@ -1,7 +1,13 @@
 import path from "node:path";
 import { groupBy } from "../../../traces/groupBy.ts";
-import { fileSize, realPath, sha256OfFile } from "../../files.ts";
-import { selectShardItems, shardOfKey, SINGLE_SHARD, type RunFilter, type Shard } from "../../shard.ts";
+import { fileSize, realPath, sha256OfFile } from "../../common/files.ts";
+import {
+  selectShardItems,
+  shardOfKey,
+  SINGLE_SHARD,
+  type RunFilter,
+  type Shard,
+} from "../../common/shard.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import type { Project } from "../config/project.ts";
 import { withoutCopyDirectory } from "./blob.ts";

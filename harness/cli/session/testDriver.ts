@@ -7,7 +7,7 @@ import { observeNames } from "../../replay/observeNames.ts";
 import { namesOnlyIn } from "../../spec/actions/actionNames.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { withDefaultSignalHandling } from "../../tlc/shutdown.ts";
-import type { Verdict } from "../../verdict.ts";
+import type { Verdict } from "../../common/verdict.ts";
 import { catchProblems } from "./command.ts";
 import type { Session } from "./session.ts";
 import type { DriverNaming } from "./specForDriver.ts";

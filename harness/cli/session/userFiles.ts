@@ -3,7 +3,7 @@ import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import { decompressAgain } from "../../../traces/files/compression.ts";
 import { normalizeText } from "../../../traces/files/textEncoding.ts";
-import { tryOrNull, createFile, makeDirectory, replaceFile } from "../../files.ts";
+import { tryOrNull, createFile, makeDirectory, replaceFile } from "../../common/files.ts";
 import { errorReason, usageProblem, type ReadFile } from "./options.ts";
 
 /** The name of the HTML report that the `run` command writes to its run directory. */

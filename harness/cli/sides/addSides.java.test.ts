@@ -6,8 +6,8 @@ import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
 import { toolchain } from "../../check/fixtures/validate.ts";
-import type { SourceLine } from "../../failureSides.ts";
-import { packageFile } from "../../files.ts";
+import type { SourceLine } from "../../common/failureSides.ts";
+import { packageFile } from "../../common/files.ts";
 import type { ReplayReport } from "../../replay/replayReport.ts";
 import { runProgram } from "../../tlc/program.ts";
 

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import { scanSources } from "../drift/scanSources.ts";
 import { rankCodeLines, withoutSetupFiles } from "./codeLines.ts";
 

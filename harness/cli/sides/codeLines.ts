@@ -1,7 +1,7 @@
 import path from "node:path";
-import { distinctItems, memoize } from "../../collections.ts";
-import type { SourceLine } from "../../failureSides.ts";
-import { realPath } from "../../files.ts";
+import { distinctItems, memoize } from "../../common/collections.ts";
+import type { SourceLine } from "../../common/failureSides.ts";
+import { realPath } from "../../common/files.ts";
 import { toDisplayPath } from "../../report/cases/displayPath.ts";
 import type { SourceScan } from "../drift/scanSources.ts";
 import { readSource } from "../drift/sourceFiles.ts";

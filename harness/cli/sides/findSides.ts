@@ -1,6 +1,6 @@
 import type { Divergence } from "../../check/checkReport.ts";
-import { memoize } from "../../collections.ts";
-import type { FailureSides, SourceLine } from "../../failureSides.ts";
+import { memoize } from "../../common/collections.ts";
+import type { FailureSides, SourceLine } from "../../common/failureSides.ts";
 import { blamedAction, concurrentActions, performedAction } from "../../replay/performedStep.ts";
 import type { ReplayFailure } from "../../replay/replayReport.ts";
 import { crashSiteOf, unusedDeviationOf } from "../../report/failedStep.ts";

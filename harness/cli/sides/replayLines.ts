@@ -6,7 +6,7 @@ import type { Findings } from "../../check/explain/evidence.ts";
 import { whyNot, type Unmatched } from "../../check/explain/whyNot.ts";
 import { variablesOfPaths } from "../../check/module/requiredValue.ts";
 import { parseState } from "../../debug/state.ts";
-import type { SourceLine } from "../../failureSides.ts";
+import type { SourceLine } from "../../common/failureSides.ts";
 import {
   blamedAction,
   concurrentActions,

@@ -1,7 +1,7 @@
 import type { Divergence, DivergenceReason } from "../../check/checkReport.ts";
 import { variablesOfPaths } from "../../check/module/requiredValue.ts";
-import { distinctItems, groupItems } from "../../collections.ts";
-import type { Assignment, SourceLine } from "../../failureSides.ts";
+import { distinctItems, groupItems } from "../../common/collections.ts";
+import type { Assignment, SourceLine } from "../../common/failureSides.ts";
 import { createActionLocator } from "../../replay/model/actionLocations.ts";
 import { toDisplayPath } from "../../report/cases/displayPath.ts";
 import { toDisplayed } from "../../report/display.ts";
@@ -11,7 +11,7 @@ import { splitActionNames } from "../../spec/actions/actionContext.ts";
 import { findAssignments } from "../../spec/actions/assignments.ts";
 import { fileLocation } from "../../spec/load/authoredSource.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { truncateText } from "../../text.ts";
+import { truncateText } from "../../common/text.ts";
 
 // Finds the lines of the spec that a failure points to. Their notes are in the author's notation.
 

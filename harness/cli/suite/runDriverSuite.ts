@@ -5,7 +5,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import { setDriverActive } from "../../replay/driverMode.ts";
 import { driverFromExport, driveWith, type LoadedDriver } from "../../replay/driverFile/loadDriver.ts";
 import { readSuite } from "../../replay/emit/readSuite.ts";
-import { escapeCiCommands, problemLines, pluralize } from "../../text.ts";
+import { escapeCiCommands, problemLines, pluralize } from "../../common/text.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import { coverGraph } from "../../replay/graph/stateGraph.ts";
 import { DriverError } from "../../replay/driverFile/driverContext.ts";

@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { tryOrNull } from "../../files.ts";
+import { tryOrNull } from "../../common/files.ts";
 
 /**
  * Tracks the data files that user code references, which it may either read or write. A file that changes in

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { isInside } from "../../files.ts";
+import { isInside } from "../../common/files.ts";
 import { createDataFileTracker } from "./dataFiles.ts";
 import { findWatchInputs, matchesInput } from "./inputs.ts";
 

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import path from "node:path";
 import { LOG_EXTENSION } from "../../../traces/files/traceFile.ts";
-import { isRegularFile, tryOrNull, isInside } from "../../files.ts";
+import { isRegularFile, tryOrNull, isInside } from "../../common/files.ts";
 import type { SpawnOptions } from "../../replay/driverFile/spawnGuarded.ts";
 import { findQuintImports } from "../../spec/load/quintImports.ts";
 import { moduleDirectories } from "../../spec/load/toolbox.ts";

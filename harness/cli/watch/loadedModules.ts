@@ -2,7 +2,7 @@ import { Session } from "node:inspector";
 import { createRequire } from "node:module";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
-import { isRegularFile, tryOrNull } from "../../files.ts";
+import { isRegularFile, tryOrNull } from "../../common/files.ts";
 
 /** Returns the modules outside of packages that this thread has loaded, also by an alias or a computed name. */
 export const listLoadedModules = (): readonly string[] =>

@@ -1,7 +1,7 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
-import { isRegularFile, tryOrNull } from "../../files.ts";
+import { isRegularFile, tryOrNull } from "../../common/files.ts";
 
 // Finds the files that user code imports or reads, by scanning its source text. They cannot be determined at
 // run time, because the code may run in another thread or process, or may fail to load.

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { isInside, isRegularFile, realPath, tryOrNull } from "../../files.ts";
+import { isInside, isRegularFile, realPath, tryOrNull } from "../../common/files.ts";
 import type { SpawnOptions } from "../../replay/driverFile/spawnGuarded.ts";
 import { findConfig } from "../config/project.ts";
 import {

@@ -5,8 +5,8 @@ import type { AddressInfo } from "node:net";
 import * as Schema from "@effect/schema/Schema";
 import type { Debugger } from "../debugger.ts";
 import { failure, type Result } from "../../../traces/problem.ts";
-import { isInside } from "../../files.ts";
-import { errorToString } from "../../text.ts";
+import { isInside } from "../../common/files.ts";
+import { errorToString } from "../../common/text.ts";
 import { DebugRequest } from "../protocol.ts";
 
 export interface DebugServer {

@@ -2,7 +2,7 @@ import { formatPlace } from "../../../traces/formatPlace.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import { formatActionCall } from "../../check/explain/corrections/correctionText.ts";
 import { formatReasons } from "../../report/text/divergenceText.ts";
-import { formatTable, pluralize, truncateText } from "../../text.ts";
+import { formatTable, pluralize, truncateText } from "../../common/text.ts";
 import type { Debugger } from "../debugger.ts";
 import type { DebuggedTrace, EventDraft, NextEvents, NextStates } from "../protocol.ts";
 

@@ -13,7 +13,7 @@ import {
   truncateAroundDifference,
   suggestName,
   formatTable,
-} from "../../text.ts";
+} from "../../common/text.ts";
 import type {
   StateChange,
   DebuggedTrace,

@@ -1,5 +1,5 @@
 import { describeEffect, hadNoEffect, linkName, type RunEvidence } from "../../cluster/evidence.ts";
-import { pluralize } from "../../text.ts";
+import { pluralize } from "../../common/text.ts";
 
 /** Shows what each fault of a cluster's runs did, and what each link delivered. */
 export const ClusterRuns = ({ runs }: { readonly runs: readonly RunEvidence[] }) =>

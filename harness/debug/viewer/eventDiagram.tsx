@@ -2,7 +2,7 @@ import type { Point } from "@dagrejs/dagre";
 import type { ComponentProps } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { formatActionCall } from "../../check/explain/corrections/correctionText.ts";
-import { truncateText } from "../../text.ts";
+import { truncateText } from "../../common/text.ts";
 import type { Diagram, Row } from "./runModel.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { Message } from "../../report/behaviour/behaviour.ts";

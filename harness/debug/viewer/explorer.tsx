@@ -1,11 +1,11 @@
 import { useMemo, useState } from "preact/hooks";
 import type { DebuggedTrace, EnabledStep, EnabledSteps, State, MatchingStates } from "../protocol.ts";
 import type { PageRun } from "../../report/html/pageData.ts";
-import { truncateText } from "../../text.ts";
+import { truncateText } from "../../common/text.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import { Text, VariableValue } from "./value.tsx";
 import { parseExactJson, toItfNumber } from "../../../traces/format/exactJson.ts";
-import type { Printer } from "../../notation.ts";
+import type { Printer } from "../../common/notation.ts";
 import { displayWith, originalOf } from "../../report/display.ts";
 import { NextEventList } from "./nextEvents.tsx";
 import { ActionForm, sendRequest, useResponse } from "./requests.tsx";

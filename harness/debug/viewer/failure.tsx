@@ -30,15 +30,15 @@ import { describeMultiplier, describeNextEvent, PROVISIONAL_NOTE } from "../../r
 import { shownPathOf, unusedDeviationOf } from "../../report/failedStep.ts";
 import { findClosestStep } from "../../report/html/closestStep.ts";
 import { groupReasons, type ReasonGroup } from "../../check/explain/reasonGroups.ts";
-import { distinctItems, splitCommon } from "../../collections.ts";
-import { sortNumerically } from "../../numericOrder.ts";
-import { pluralize, truncateText } from "../../text.ts";
+import { distinctItems, splitCommon } from "../../common/collections.ts";
+import { sortNumerically } from "../../common/numericOrder.ts";
+import { pluralize, truncateText } from "../../common/text.ts";
 import { formatDifferences, showLoggedValue } from "../../check/explain/differenceText.ts";
 import type { LeafDifference } from "../../spec/values/value.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { ItfValue } from "../../../traces/format/itf.ts";
-import { formatModulePlace } from "../../definitionsPlace.ts";
-import { moduleFileName } from "../../notation.ts";
+import { formatModulePlace } from "../../common/definitionsPlace.ts";
+import { moduleFileName } from "../../common/notation.ts";
 
 /** The source text of the spec's modules. */
 const ModulesContext = createContext<PageModules>({});

@@ -1,6 +1,6 @@
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { formatReason } from "../../report/text/divergenceText.ts";
-import { pluralize, truncateText } from "../../text.ts";
+import { pluralize, truncateText } from "../../common/text.ts";
 import { AnomalyHeading, AnomalyTable } from "./anomalyView.tsx";
 import {
   layOutAnomaly,

@@ -3,7 +3,7 @@ import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { compare, isIndeterminate, isOperation, rangeOf } from "../../../traces/ordering/times.ts";
 import type { Anomaly } from "../../check/checkReport.ts";
-import { sortNumerically } from "../../numericOrder.ts";
+import { sortNumerically } from "../../common/numericOrder.ts";
 
 /** An operation, drawn as a bar from its invocation to its response. */
 export interface OperationBar {

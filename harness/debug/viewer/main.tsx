@@ -17,7 +17,7 @@ import { diffValues } from "../../spec/values/value.ts";
 import { formatPending } from "../../report/text/obligationText.ts";
 import { CompareView } from "./compare.tsx";
 import { displayWith } from "../../report/display.ts";
-import { truncateText } from "../../text.ts";
+import { truncateText } from "../../common/text.ts";
 
 const Page = ({ data }: { readonly data: PageData }) => (
   <>

@@ -1,7 +1,7 @@
 import type { PageRun } from "../../report/html/pageData.ts";
 import { displayWith } from "../../report/display.ts";
 import { formatReasons } from "../../report/text/divergenceText.ts";
-import { pluralize } from "../../text.ts";
+import { pluralize } from "../../common/text.ts";
 import type { DebuggedTrace, NextEvent, NextStates, Position, State } from "../protocol.ts";
 import { ActionForm, sendRequest, useResponse } from "./requests.tsx";
 import { printerOf } from "./runModel.ts";

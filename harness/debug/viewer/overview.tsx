@@ -2,13 +2,13 @@ import { useState } from "preact/hooks";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { PageData, PageEntry } from "../../report/html/pageData.ts";
-import { pluralize, formatSeconds } from "../../text.ts";
-import type { Verdict } from "../../verdict.ts";
+import { pluralize, formatSeconds } from "../../common/text.ts";
+import type { Verdict } from "../../common/verdict.ts";
 import { ClusterRuns } from "./clusterRuns.tsx";
 import { ComparedActions } from "./comparedActions.tsx";
 import { Badge, LongList, resultOf } from "./value.tsx";
 import { Summary } from "./summary.tsx";
-import { isOnlyCounted } from "../../warnings.ts";
+import { isOnlyCounted } from "../../common/warnings.ts";
 import { linkTo } from "./route.ts";
 
 /** An entry with its index in the report, which links use to identify it. */

@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import type { ComponentChildren } from "preact";
 import type { DebuggedTrace, EnabledSteps, MatchingStates, NextEvents, DebugRequest } from "../protocol.ts";
-import { errorToString } from "../../text.ts";
+import { errorToString } from "../../common/text.ts";
 import type { Result } from "../../../traces/problem.ts";
 
 interface ActionFormProps {

@@ -11,7 +11,7 @@ import { assignNodes } from "../../report/behaviour/nodeAssignment.ts";
 import { shownPathOf } from "../../report/failedStep.ts";
 import type { PageRun, PageTimelineEntry } from "../../report/html/pageData.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
-import type { Printer } from "../../notation.ts";
+import type { Printer } from "../../common/notation.ts";
 import { QuintPrinter, type Vocabulary } from "../../quint/report/printer.ts";
 
 /** Returns undefined for a run of a TLA+ spec. */

@@ -1,5 +1,5 @@
 import type { PageExcerpt, PageSides } from "../../report/html/pageData.ts";
-import { truncateText } from "../../text.ts";
+import { truncateText } from "../../common/text.ts";
 
 /** Shows the lines of the spec and of the code that a failure points to, next to each other. */
 export const Sides = ({ action, spec, code }: PageSides) => (

@@ -1,7 +1,7 @@
 import { useEffect, useMemo } from "preact/hooks";
 import { Graph, layout, type EdgeLabel, type GraphLabel, type NodeLabel, type Point } from "@dagrejs/dagre";
 import { groupBy } from "../../../traces/groupBy.ts";
-import { moduleFileName } from "../../notation.ts";
+import { moduleFileName } from "../../common/notation.ts";
 import { countLines } from "../../report/lineCounts.ts";
 import type { PageModules, PageSpec } from "../../report/html/pageData.ts";
 import { linkTo } from "./route.ts";

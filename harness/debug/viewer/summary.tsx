@@ -1,6 +1,6 @@
 import type { PageData } from "../../report/html/pageData.ts";
 import { formatSummaryLine, SUMMARY_HEADINGS, type SummaryLine } from "../../report/summary/summaryTable.ts";
-import { joinNames } from "../../text.ts";
+import { joinNames } from "../../common/text.ts";
 import { Badge } from "./value.tsx";
 
 /** Shows the table that `run` prints, with the descriptions of the systems. */

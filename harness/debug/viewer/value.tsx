@@ -6,11 +6,11 @@ import {
   type LeafDifference,
   type TlaValue,
 } from "../../spec/values/value.ts";
-import type { Verdict } from "../../verdict.ts";
+import type { Verdict } from "../../common/verdict.ts";
 import type { PageEntry } from "../../report/html/pageData.ts";
 import type { SummaryRow } from "../../report/summary/summaryTable.ts";
-import type { Printer } from "../../notation.ts";
-import { sortLeaves, sortNumerically, sortValueText } from "../../numericOrder.ts";
+import type { Printer } from "../../common/notation.ts";
+import { sortLeaves, sortNumerically, sortValueText } from "../../common/numericOrder.ts";
 import { displayWith } from "../../report/display.ts";
 
 /** The maximum length of a value shown on one line. Longer values are shown as a list of their parts. */

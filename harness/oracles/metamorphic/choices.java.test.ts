@@ -6,7 +6,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
 import { toolchain } from "../../check/fixtures/validate.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import { createRandom } from "../differential/fixtures/random.ts";
 import { readIntegerEnv, TEST_SEED } from "../differential/fixtures/seeds.ts";
 import { ABSENT, CHOICES, generateChoiceActions, VARIABLES } from "./fixtures/choiceActions.ts";

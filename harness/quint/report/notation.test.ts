@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { canonicalText } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import { createNotation, restoreNotation } from "./notation.ts";
-import { notationOf } from "../../notation.ts";
+import { notationOf } from "../../common/notation.ts";
 import type { QuintType } from "../translation.ts";
 import { createShopNotation, textRange } from "./fixtures/shop.ts";
 

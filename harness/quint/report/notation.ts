@@ -1,14 +1,14 @@
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { ItfValue } from "../../../traces/format/itf.ts";
-import { createNumbering } from "../../collections.ts";
+import { createNumbering } from "../../common/collections.ts";
 import {
   notationOf,
   registerNotation,
   type AuthoredExpression,
   type ModuleRange,
   type Notation,
-} from "../../notation.ts";
+} from "../../common/notation.ts";
 import type { MappedRange, QuintRange, QuintSourceMap, QuintType, TextRange } from "../translation.ts";
 import { toQuintItf } from "./itf.ts";
 import { toTlaValueText } from "./literal.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { truncateText } from "../../text.ts";
+import { truncateText } from "../../common/text.ts";
 import { createShopNotation } from "./fixtures/shop.ts";
 
 const { printer } = createShopNotation();

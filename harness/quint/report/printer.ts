@@ -1,5 +1,5 @@
 import type { ItfValue } from "../../../traces/format/itf.ts";
-import type { Place, Printer } from "../../notation.ts";
+import type { Place, Printer } from "../../common/notation.ts";
 import { toModuleValue } from "../plainValues.ts";
 import type { QuintSourceMap, QuintType } from "../translation.ts";
 import { rewordAdvice } from "./advice.ts";

@@ -1,4 +1,4 @@
-import { inNumericOrder } from "../../numericOrder.ts";
+import { inNumericOrder } from "../../common/numericOrder.ts";
 import type { QuintType } from "../translation.ts";
 import type { Entry, ValueTree } from "./valueTree.ts";
 

@@ -1,4 +1,4 @@
-import { groupItems } from "../../collections.ts";
+import { groupItems } from "../../common/collections.ts";
 import { eitherType } from "../plainValues.ts";
 import { UNUSED_HEADING, type QuintParameter, type QuintSourceMap, type QuintType } from "../translation.ts";
 import { hasEffects, isOpenConstant, Scope, type Phase } from "./expressions.ts";

@@ -3,7 +3,7 @@
  * types a generic module once for all its instances. Plain JSON can only be read with the complete type. This module
  * completes Quint's types by unification along the calls, with new type variables for each call of a generic definition.
  */
-import { groupItems } from "../../collections.ts";
+import { groupItems } from "../../common/collections.ts";
 import { eitherType } from "../plainValues.ts";
 import type { QuintType } from "../translation.ts";
 import { childrenOf, variablesOf, type Binding, type Expression, type ExpressionOf } from "./resolve.ts";

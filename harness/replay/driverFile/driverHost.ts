@@ -4,9 +4,9 @@ import { workerData } from "node:worker_threads";
 import type { CodeLine } from "../../../traces/stacks/sourceMaps.ts";
 import { findUserLine, formatUserFrames, stackOf } from "../../../traces/stacks/userFrames.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import { errorCode } from "../../files.ts";
+import { errorCode } from "../../common/files.ts";
 import { loadModule } from "../../spec/load/loadModule.ts";
-import { errorToString } from "../../text.ts";
+import { errorToString } from "../../common/text.ts";
 import { runOverlapping, type PlainRace } from "../parallel/runOverlapping.ts";
 import type { Channel } from "./thread.ts";
 

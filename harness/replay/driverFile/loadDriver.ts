@@ -2,7 +2,7 @@ import { failure, success, type Problem, type Result } from "../../../traces/pro
 import { leafOccurrences } from "../../spec/actions/actionContext.ts";
 import { loadModule } from "../../spec/load/loadModule.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { errorToString } from "../../text.ts";
+import { errorToString } from "../../common/text.ts";
 import type { ReplayDriver } from "../driver.ts";
 import type { DriveRequest } from "../driveRequest.ts";
 import {

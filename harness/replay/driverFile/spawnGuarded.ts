@@ -3,8 +3,8 @@ import path from "node:path";
 import crossSpawn from "cross-spawn";
 import { createLineSplitter, lineText, type RawLine } from "../../../traces/files/textEncoding.ts";
 import { killGroup } from "../../tlc/killGroup.ts";
-import { isRegularFile } from "../../files.ts";
-import { quoteCommand } from "../../text.ts";
+import { isRegularFile } from "../../common/files.ts";
+import { quoteCommand } from "../../common/text.ts";
 
 export interface SpawnOptions {
   readonly command: readonly string[];

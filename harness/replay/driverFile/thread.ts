@@ -1,5 +1,5 @@
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from "node:worker_threads";
-import { startHost, type HostName } from "../../threads.ts";
+import { startHost, type HostName } from "../../common/threads.ts";
 
 /** The default timeout for one driver response, in milliseconds. */
 export const DEFAULT_TIMEOUT = 10_000;

@@ -1,5 +1,5 @@
 import type { ItfRecord, ItfValue } from "../../../traces/format/itf.ts";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import { findAmbiguity, toModuleValue, toPlainJson } from "../../quint/plainValues.ts";
 import { publicName, type Member, type SpecSignature } from "../../spec/actions/specSignature.ts";
 import { entriesOf, fromItf, toItf, type TlaValue } from "../../spec/values/value.ts";

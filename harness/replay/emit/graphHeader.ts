@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { isObject } from "../../../traces/format/jsonValue.ts";
-import { readFileStart } from "../../files.ts";
+import { readFileStart } from "../../common/files.ts";
 
 /** The fields of a graph file that say how it was generated. */
 export interface GraphHeader {

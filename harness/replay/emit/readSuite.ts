@@ -1,5 +1,5 @@
 import { closeSync, constants, fstatSync, openSync, readFileSync } from "node:fs";
-import { errorCode } from "../../files.ts";
+import { errorCode } from "../../common/files.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import { MAX_SUITE_BYTES, SUPPORTED_FORMATS, SUITE_FORMAT, type Suite, type SuiteSource } from "./suite.ts";

@@ -3,7 +3,7 @@ import path from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { createLabel, indexGraph, type StateGraph } from "../graph/stateGraph.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { readModules } from "../../spec/load/modules.ts";
 import { int } from "../../spec/values/value.ts";

@@ -23,9 +23,9 @@ import {
   packageRoot,
   replaceFiles,
   sha256OfFile,
-} from "../../files.ts";
-import { trustedFiles } from "../../searchUpwards.ts";
-import { groupItems } from "../../collections.ts";
+} from "../../common/files.ts";
+import { trustedFiles } from "../../common/searchUpwards.ts";
+import { groupItems } from "../../common/collections.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { fileOfModule } from "../../spec/load/modules.ts";
 import { isStandardModule } from "../../spec/syntax/specModel.ts";

@@ -1,4 +1,4 @@
-import { createNumbering } from "../../collections.ts";
+import { createNumbering } from "../../common/collections.ts";
 import { createValueReader, itemAt } from "../../evaluator/values.ts";
 import type { TlaValue } from "../../spec/values/value.ts";
 import { areListed, stepBindings, type LabeledDisjunct } from "../model/instances.ts";

@@ -4,10 +4,10 @@ import { rename, rm, utimes, open, writeFile, type FileHandle } from "node:fs/pr
 import { endianness } from "node:os";
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
-import { isNotFoundError, makeDirectory } from "../../files.ts";
+import { isNotFoundError, makeDirectory } from "../../common/files.ts";
 import { canonicalText } from "../../spec/values/value.ts";
 import { parseTlaValue } from "../../spec/values/valueParser.ts";
-import { errorToString } from "../../text.ts";
+import { errorToString } from "../../common/text.ts";
 import { pruneDirectory } from "../../tlc/cache/store.ts";
 import type { GraphLabel, TableGraph } from "./stateGraph.ts";
 import { WorkDirectory } from "./workDirectory.ts";

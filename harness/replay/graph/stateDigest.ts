@@ -1,5 +1,5 @@
 import { hash, createHash } from "node:crypto";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import { canonicalText, type TlaValue } from "../../spec/values/value.ts";
 import type { StateGraph } from "./stateGraph.ts";
 

@@ -1,6 +1,6 @@
 import { addAt, intAt } from "./intTables.ts";
 import { createValueDecoder, type StoredValues } from "./valueStore.ts";
-import type { Printer } from "../../notation.ts";
+import type { Printer } from "../../common/notation.ts";
 import type { DefinitionLocation } from "../replayReport.ts";
 import { type TlaValue, canonicalText } from "../../spec/values/value.ts";
 

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { errorCode, tryOrNull } from "../../files.ts";
+import { errorCode, tryOrNull } from "../../common/files.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import type { GraphPart } from "./graphPart.ts";
 import { removeTemporary } from "../../tlc/removeTemporary.ts";

@@ -1,4 +1,4 @@
-import { createNumbering } from "../../collections.ts";
+import { createNumbering } from "../../common/collections.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
 import { itemAt } from "../../evaluator/values.ts";
 import { planCoverage } from "../../spec/actions/coveragePlan.ts";

@@ -4,9 +4,9 @@ import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
 import { describeEvaluationError } from "../../spec/generate/runModule.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { truncateText } from "../../text.ts";
+import { truncateText } from "../../common/text.ts";
 import { authoredFile } from "../../spec/load/authoredSource.ts";
-import { tempVariable } from "../../files.ts";
+import { tempVariable } from "../../common/files.ts";
 
 /** Returns the problems that explain why the evaluator gave no answer. */
 export const problemsOfStop = (stop: Stop, spec: LoadedSpec, runDir: string): readonly Problem[] => {

@@ -1,4 +1,4 @@
-import { firstLine } from "../../text.ts";
+import { firstLine } from "../../common/text.ts";
 import type { DriverEncoding } from "../driverFile/typedValues.ts";
 import { summarizeOutput } from "../driverFile/driverOutput.ts";
 import type { SpecStep, SystemResponse } from "../driver.ts";

@@ -1,8 +1,8 @@
 import { setImmediate } from "node:timers/promises";
 import type { Problem } from "../../../traces/problem.ts";
 import { createRandom } from "../../check/mutate/generateMutants.ts";
-import { throttleProgress } from "../../throttleProgress.ts";
-import { pluralize } from "../../text.ts";
+import { throttleProgress } from "../../common/throttleProgress.ts";
+import { pluralize } from "../../common/text.ts";
 import { classifyEarlyEnd, earlyEndProblem } from "../earlyEnd.ts";
 import { breadthFirstSearch } from "../graph/stateGraph.ts";
 import { createGroupGenerator } from "./groupGenerator.ts";

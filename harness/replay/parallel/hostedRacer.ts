@@ -4,7 +4,7 @@ import {
   DriverTimeoutError,
   type DriverContext,
 } from "../driverFile/driverContext.ts";
-import { errorToString } from "../../text.ts";
+import { errorToString } from "../../common/text.ts";
 import { ReplayAborted } from "../driver.ts";
 import type { HostedDriver } from "../driverFile/hostedDriver.ts";
 import { parseStepResponse } from "../driverFile/wrapDriver.ts";

@@ -1,4 +1,4 @@
-import { memoize } from "../../collections.ts";
+import { memoize } from "../../common/collections.ts";
 import { isSameAction, matchesPerformed, matchesState, projectionDifferences } from "../compare.ts";
 import type { ReplayDriver, SystemResponse } from "../driver.ts";
 import {

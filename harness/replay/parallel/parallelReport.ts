@@ -1,7 +1,7 @@
 import type { Problem } from "../../../traces/problem.ts";
-import { groupItems } from "../../collections.ts";
+import { groupItems } from "../../common/collections.ts";
 import { canonicalText, type LeafDifference } from "../../spec/values/value.ts";
-import { pluralize } from "../../text.ts";
+import { pluralize } from "../../common/text.ts";
 import type { SpecFiles } from "../../check/checkReport.ts";
 import { comparedPart, projectionDifferences } from "../compare.ts";
 import { labelOf, type StateGraph } from "../graph/stateGraph.ts";

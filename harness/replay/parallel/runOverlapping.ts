@@ -1,6 +1,6 @@
 import { setImmediate, setTimeout as pause } from "node:timers/promises";
 import { serialize } from "node:v8";
-import { errorToString } from "../../text.ts";
+import { errorToString } from "../../common/text.ts";
 import type { PlainState, PlainStep } from "../driverFile/userDriver.ts";
 import { createOutcomeCounter, type RaceRuns } from "./race.ts";
 

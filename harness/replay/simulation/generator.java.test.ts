@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { Result } from "../../../traces/problem.ts";
 import { toolchain } from "../../check/fixtures/validate.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import { loadSpec } from "../../spec/load/loadSpec.ts";
 import { canonicalText } from "../../spec/values/value.ts";
 import type { SpecState } from "../driver.ts";

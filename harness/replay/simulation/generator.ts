@@ -1,6 +1,6 @@
 import path from "node:path";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import type { Evaluator } from "../../evaluator/evaluator.ts";
 import { encodeList, type Fields } from "../../evaluator/fields.ts";
 import { encodeSpecValue } from "../../evaluator/values.ts";

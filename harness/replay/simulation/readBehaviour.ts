@@ -1,4 +1,4 @@
-import { memoize } from "../../collections.ts";
+import { memoize } from "../../common/collections.ts";
 import { createValueReader, itemAt, type EncodedValue } from "../../evaluator/values.ts";
 import { readEvaluationFailure, type EvaluationFailure } from "../../spec/generate/runModule.ts";
 import type { TlaValue } from "../../spec/values/value.ts";

@@ -1,4 +1,4 @@
-import { pluralize } from "../../text.ts";
+import { pluralize } from "../../common/text.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import type { ReplayDriver } from "../driver.ts";
 import { describeFailure } from "../pathText.ts";

@@ -1,11 +1,11 @@
 import type { Problem } from "../../../traces/problem.ts";
-import { memoize, memoizeByIdentity } from "../../collections.ts";
+import { memoize, memoizeByIdentity } from "../../common/collections.ts";
 import { itemAt } from "../../evaluator/values.ts";
 import { authored } from "../../spec/load/authoredSource.ts";
 import { collectReachable, subexpressionsOf, type Expression } from "../../spec/syntax/expression.ts";
 import { freshName } from "../../spec/syntax/scope.ts";
 import { childrenByPath, childValues, int, sameValue, type TlaValue } from "../../spec/values/value.ts";
-import { truncateText } from "../../text.ts";
+import { truncateText } from "../../common/text.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import type { SpecAction, SpecState } from "../driver.ts";
 import type { NumberedModel } from "../model/numberedModel.ts";

@@ -1,10 +1,10 @@
 import { setImmediate } from "node:timers/promises";
 import type { Problem, Result } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
-import { SINGLE_SHARD, type Shard } from "../../shard.ts";
+import { SINGLE_SHARD, type Shard } from "../../common/shard.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { pluralize } from "../../text.ts";
-import { throttleProgress } from "../../throttleProgress.ts";
+import { pluralize } from "../../common/text.ts";
+import { throttleProgress } from "../../common/throttleProgress.ts";
 import { MAX_TIMER_MILLISECONDS } from "../../tlc/supervise.ts";
 import { evaluationProblem } from "../model/stopProblems.ts";
 import { SHRINK_SECONDS } from "../shrinker.ts";

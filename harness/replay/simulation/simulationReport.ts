@@ -1,9 +1,9 @@
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
-import { distinctItems, groupItems } from "../../collections.ts";
-import { formatShard } from "../../shard.ts";
-import { pluralize } from "../../text.ts";
-import type { Verdict } from "../../verdict.ts";
-import { applyAcknowledgements, type Acknowledgement } from "../../warnings.ts";
+import { distinctItems, groupItems } from "../../common/collections.ts";
+import { formatShard } from "../../common/shard.ts";
+import { pluralize } from "../../common/text.ts";
+import type { Verdict } from "../../common/verdict.ts";
+import { applyAcknowledgements, type Acknowledgement } from "../../common/warnings.ts";
 import { classifyEarlyEnd } from "../earlyEnd.ts";
 import type { GraphReport } from "../graph/graph.ts";
 import type { ReplayReport } from "../replayReport.ts";

@@ -6,7 +6,7 @@ import { toItf, collectModelValueNames, type TlaValue } from "../../spec/values/
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import { formatActionCall } from "../../check/explain/corrections/correctionText.ts";
 import { requiredValue } from "../../check/module/requiredValue.ts";
-import type { Printer } from "../../notation.ts";
+import type { Printer } from "../../common/notation.ts";
 
 /**
  * A sequence of events in the form that reports display, whether it was recorded from an implementation or

@@ -1,7 +1,7 @@
 import path from "node:path";
 import type { Trace, LocatedEvent } from "../../../traces/format/trace.ts";
 import type { SpecFiles } from "../../check/checkReport.ts";
-import { memoize } from "../../collections.ts";
+import { memoize } from "../../common/collections.ts";
 import type { CaseSubject } from "../cases/case.ts";
 import type { ModelValues } from "../../spec/values/value.ts";
 import { toBehaviour, type DisplayedRun, mapToItf } from "./behaviour.ts";

@@ -1,4 +1,4 @@
-import { sortNumerically } from "../../numericOrder.ts";
+import { sortNumerically } from "../../common/numericOrder.ts";
 import type { ItfValue, LoggedValue } from "../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 

@@ -1,5 +1,5 @@
 import type { ReplayFailure } from "../../replay/replayReport.ts";
-import { pluralize } from "../../text.ts";
+import { pluralize } from "../../common/text.ts";
 import { groupNameOf, rankOf, groupByRank, type Rank } from "../failureOrder.ts";
 import type { Case } from "./case.ts";
 

@@ -2,9 +2,9 @@ import type { Problem } from "../../../traces/problem.ts";
 import type { SpecFiles, TraceReport } from "../../check/checkReport.ts";
 import type { ModelResult } from "../../spec/model/modelReport.ts";
 import type { ReplayFailure } from "../../replay/replayReport.ts";
-import type { FailureSides } from "../../failureSides.ts";
-import type { Verdict } from "../../verdict.ts";
-import { notationOf, type Notation } from "../../notation.ts";
+import type { FailureSides } from "../../common/failureSides.ts";
+import type { Verdict } from "../../common/verdict.ts";
+import { notationOf, type Notation } from "../../common/notation.ts";
 
 /** One result of a command, in the form that all CI reporters share. */
 export interface Case {

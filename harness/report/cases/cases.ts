@@ -1,4 +1,4 @@
-import { firstLine } from "../../text.ts";
+import { firstLine } from "../../common/text.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
 import { causesOf } from "../../check/result/causes.ts";
 import type { ModelResult, ModelReport } from "../../spec/model/modelReport.ts";

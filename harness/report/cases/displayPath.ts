@@ -1,5 +1,5 @@
 import path from "node:path";
-import { isInside } from "../../files.ts";
+import { isInside } from "../../common/files.ts";
 
 /**
  * Returns a path for display: relative to the working directory if the file is inside it, and otherwise

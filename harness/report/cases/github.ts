@@ -1,5 +1,5 @@
 import { toRepositoryPath } from "./displayPath.ts";
-import { groupItems } from "../../collections.ts";
+import { groupItems } from "../../common/collections.ts";
 import { joinLines } from "../lines.ts";
 import { formatFirstLines } from "../text/sidesText.ts";
 import type { ReportInput } from "../reportInput.ts";

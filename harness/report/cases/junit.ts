@@ -1,5 +1,5 @@
 import { Builder } from "xml2js";
-import { groupItems } from "../../collections.ts";
+import { groupItems } from "../../common/collections.ts";
 import type { ReportInput } from "../reportInput.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { type Case, type Cases, makeNamesUnique } from "./case.ts";

@@ -1,8 +1,8 @@
 import type { Problem } from "../../../traces/problem.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
-import type { SourceLine } from "../../failureSides.ts";
-import { packageVersion } from "../../files.ts";
-import { truncateText } from "../../text.ts";
+import type { SourceLine } from "../../common/failureSides.ts";
+import { packageVersion } from "../../common/files.ts";
+import { truncateText } from "../../common/text.ts";
 import { formatEvent } from "../behaviour/behaviour.ts";
 import type { ReportInput } from "../reportInput.ts";
 import { createLineReader, type ReportSources } from "../behaviour/caseBehaviour.ts";

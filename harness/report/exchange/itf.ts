@@ -1,5 +1,5 @@
 import type { ItfValue } from "../../../traces/format/itf.ts";
-import type { Notation } from "../../notation.ts";
+import type { Notation } from "../../common/notation.ts";
 import { toItf, type TlaValue } from "../../spec/values/value.ts";
 import { formatActionCall } from "../../check/explain/corrections/correctionText.ts";
 import type { ReportInput } from "../reportInput.ts";

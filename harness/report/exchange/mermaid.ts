@@ -1,4 +1,4 @@
-import { pluralize, truncateText } from "../../text.ts";
+import { pluralize, truncateText } from "../../common/text.ts";
 import { type DisplayedRun, createEventFormatter, extractMessages } from "../behaviour/behaviour.ts";
 import { assignNodes } from "../behaviour/nodeAssignment.ts";
 import type { ReportInput } from "../reportInput.ts";

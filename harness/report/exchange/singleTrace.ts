@@ -1,4 +1,4 @@
-import type { Notation } from "../../notation.ts";
+import type { Notation } from "../../common/notation.ts";
 import type { DisplayedRun } from "../behaviour/behaviour.ts";
 import { loadCaseBehaviour } from "../behaviour/caseBehaviour.ts";
 import { notationOfCase, type Case } from "../cases/case.ts";

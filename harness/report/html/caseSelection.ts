@@ -1,7 +1,7 @@
 import type { CheckReport, TraceReport } from "../../check/checkReport.ts";
 import { causesOf } from "../../check/result/causes.ts";
 import { MANY_RUNS, selectShownRuns } from "../../check/result/shownRuns.ts";
-import type { Verdict } from "../../verdict.ts";
+import type { Verdict } from "../../common/verdict.ts";
 import type { Case } from "../cases/case.ts";
 import type { PageData } from "./pageData.ts";
 

@@ -1,4 +1,4 @@
-import type { Verdict } from "../../verdict.ts";
+import type { Verdict } from "../../common/verdict.ts";
 import type { Case, CaseSubject } from "../cases/case.ts";
 import type { TimelineEntry } from "../../../traces/logs/logEvent.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
@@ -6,7 +6,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import type { RunEvidence } from "../../cluster/evidence.ts";
 import type { CoverageReport } from "../../check/result/coverageReport.ts";
-import type { FailureSides, SourceLine } from "../../failureSides.ts";
+import type { FailureSides, SourceLine } from "../../common/failureSides.ts";
 import type { SummaryTable } from "../summary/summaryTable.ts";
 
 // The data embedded in the HTML report for the viewer (harness/debug/viewer). It is split into parts, and the

@@ -1,4 +1,4 @@
-import type { FailureSides, SourceLine } from "../../failureSides.ts";
+import type { FailureSides, SourceLine } from "../../common/failureSides.ts";
 import { toDisplayPath } from "../cases/displayPath.ts";
 import type { PageExcerpt, PageSides } from "./pageData.ts";
 

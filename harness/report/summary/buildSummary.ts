@@ -1,6 +1,6 @@
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
-import { pluralize } from "../../text.ts";
-import { overallVerdict } from "../../verdict.ts";
+import { pluralize } from "../../common/text.ts";
+import { overallVerdict } from "../../common/verdict.ts";
 import { displaying } from "../display.ts";
 import { flattenLines, type Lines } from "../lines.ts";
 import { untakenActionNames } from "../projectCoverage.ts";

@@ -1,5 +1,5 @@
-import { joinNames, pluralize } from "../../text.ts";
-import type { Verdict } from "../../verdict.ts";
+import { joinNames, pluralize } from "../../common/text.ts";
+import type { Verdict } from "../../common/verdict.ts";
 import { declaresNoTraces, survivingMutants, type ProjectReport, type RunReport } from "../report.ts";
 
 export interface CheckOutcome {

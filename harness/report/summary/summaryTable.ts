@@ -1,4 +1,4 @@
-import type { Verdict } from "../../verdict.ts";
+import type { Verdict } from "../../common/verdict.ts";
 
 /** The summary of `run`, which the terminal and the first page of the HTML report both show. */
 export interface SummaryTable {

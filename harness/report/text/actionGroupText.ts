@@ -1,5 +1,5 @@
-import { isRegularFile } from "../../files.ts";
-import { joinNames, pluralize, truncateText } from "../../text.ts";
+import { isRegularFile } from "../../common/files.ts";
+import { joinNames, pluralize, truncateText } from "../../common/text.ts";
 import { countFailures, groupByAction, rankOfCase, type ActionGroup } from "../cases/actionGroups.ts";
 import type { Case } from "../cases/case.ts";
 import { toComparisonCases } from "../cases/cases.ts";

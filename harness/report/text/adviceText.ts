@@ -1,6 +1,6 @@
 import { jsonText } from "../../../traces/format/jsonValue.ts";
 import type { ConfigAdvice, SkippedStep, TraceReport } from "../../check/checkReport.ts";
-import { pluralize, quoteCommand } from "../../text.ts";
+import { pluralize, quoteCommand } from "../../common/text.ts";
 import { toDisplayPath } from "../cases/displayPath.ts";
 import { flattenLines, type Lines } from "../lines.ts";
 

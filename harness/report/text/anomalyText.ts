@@ -3,7 +3,7 @@ import type { Anomaly, AnomalyOperation, Divergence, DivergenceReason } from "..
 import { formatActionCall } from "../../check/explain/corrections/correctionText.ts";
 import { showLoggedValue } from "../../check/explain/differenceText.ts";
 import { partTexts } from "../../spec/values/valueDisplay.ts";
-import { joinNames, truncateText } from "../../text.ts";
+import { joinNames, truncateText } from "../../common/text.ts";
 import { flattenLines, joinWithAnd } from "../lines.ts";
 
 type ReasonFormatter = (reason: DivergenceReason) => string;

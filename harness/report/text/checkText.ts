@@ -12,7 +12,7 @@ import { hasOnlyPropertyViolations } from "../../check/result/propertyViolations
 import { MANY_RUNS } from "../../check/result/shownRuns.ts";
 import type { MultiSpecReport } from "../report.ts";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
-import { groupItems } from "../../collections.ts";
+import { groupItems } from "../../common/collections.ts";
 import { formatCoverage } from "./coverageText.ts";
 import {
   formatDivergence,
@@ -22,10 +22,10 @@ import {
   formatEventStep,
   formatBlockedEvents,
 } from "./divergenceText.ts";
-import { strictWarnings } from "../../verdict.ts";
+import { strictWarnings } from "../../common/verdict.ts";
 import { toDisplayPath } from "../cases/displayPath.ts";
-import { pluralize, joinNames, formatSeconds, quoteCommand } from "../../text.ts";
-import { isAcceptedViolation, warningLines } from "../../warnings.ts";
+import { pluralize, joinNames, formatSeconds, quoteCommand } from "../../common/text.ts";
+import { isAcceptedViolation, warningLines } from "../../common/warnings.ts";
 import {
   flattenLines,
   joinLines,
@@ -41,9 +41,9 @@ import { formatPending } from "./obligationText.ts";
 import { formatPatternCounts, formatRecordCounts } from "./recordsText.ts";
 import { formatStuck } from "./stuckText.ts";
 import { formatWitnesses } from "./witnessText.ts";
-import { sortNumerically } from "../../numericOrder.ts";
+import { sortNumerically } from "../../common/numericOrder.ts";
 import { displaying } from "../display.ts";
-import { describeDoubt, isDoubt } from "../../edition.ts";
+import { describeDoubt, isDoubt } from "../../common/edition.ts";
 
 /**
  * Formats the text report of `tla-conformance check`. With `verbose`, it includes conforming traces and

@@ -2,11 +2,11 @@ import type { DivergenceReason } from "../../check/checkReport.ts";
 import { formatDifferences } from "../../check/explain/differenceText.ts";
 import { MAX_GROUP_SIZE } from "../../check/explain/reasonGroups.ts";
 import { comparesLargeValues, isLargeText } from "../../check/module/valueDifference.ts";
-import { groupItems, splitCommon } from "../../collections.ts";
-import { sortNumerically, sortValueText } from "../../numericOrder.ts";
+import { groupItems, splitCommon } from "../../common/collections.ts";
+import { sortNumerically, sortValueText } from "../../common/numericOrder.ts";
 import { canonicalText } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
-import { truncateText } from "../../text.ts";
+import { truncateText } from "../../common/text.ts";
 import { formatSpecLocation } from "../lines.ts";
 
 export type FalseCondition = Pick<

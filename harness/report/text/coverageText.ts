@@ -2,7 +2,7 @@ import type { CoveredBranch, CoverageReport } from "../../check/result/coverageR
 import type { Problem } from "../../../traces/problem.ts";
 import { untakenActionNames, type ProjectCoverage } from "../projectCoverage.ts";
 import type { CoverageFilesReport, ProjectReport } from "../report.ts";
-import { pluralize, formatTable } from "../../text.ts";
+import { pluralize, formatTable } from "../../common/text.ts";
 import {
   flattenLines,
   joinLines,

@@ -11,8 +11,14 @@ import type {
 } from "../../check/checkReport.ts";
 import { formatAnomaly, isExplainedByAnomaly } from "./anomalyText.ts";
 import { formatObligations } from "./obligationText.ts";
-import { groupItems } from "../../collections.ts";
-import { firstLine, pluralize, truncateText, truncateAroundDifference, joinNames } from "../../text.ts";
+import { groupItems } from "../../common/collections.ts";
+import {
+  firstLine,
+  pluralize,
+  truncateText,
+  truncateAroundDifference,
+  joinNames,
+} from "../../common/text.ts";
 import { flattenLines, joinWithAnd, type Lines, formatBindings, formatSpecLocation } from "../lines.ts";
 import { formatElements, formatExpectedSizes } from "../../check/explain/differenceText.ts";
 import { groupReasons } from "../../check/explain/reasonGroups.ts";

@@ -1,4 +1,4 @@
-import { pluralize } from "../../text.ts";
+import { pluralize } from "../../common/text.ts";
 import type { CodeLocation, DriftReport } from "../report.ts";
 
 /** Formats the summary, such as `9 of 14 actions are linked to code, at 12 locations`. */

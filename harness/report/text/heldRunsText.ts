@@ -1,5 +1,5 @@
 import type { CheckReport, HeldRuns } from "../../check/checkReport.ts";
-import { pluralize } from "../../text.ts";
+import { pluralize } from "../../common/text.ts";
 
 type Report = Pick<CheckReport, "streaming" | "traces">;
 

@@ -1,6 +1,6 @@
 import type { PendingObligation, TraceReport } from "../../check/checkReport.ts";
-import { groupItems } from "../../collections.ts";
-import { pluralize, truncateText } from "../../text.ts";
+import { groupItems } from "../../common/collections.ts";
+import { pluralize, truncateText } from "../../common/text.ts";
 import { flattenLines, formatBindings } from "../lines.ts";
 
 /** The maximum number of instances listed per property without `verbose`. */

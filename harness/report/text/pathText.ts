@@ -1,6 +1,6 @@
 import type { PathLeaf, PathReport, PathStep } from "../../replay/pathText.ts";
 import type { ViolationReport } from "../../replay/simulation/replayPathFile.ts";
-import { pluralize } from "../../text.ts";
+import { pluralize } from "../../common/text.ts";
 import { flattenLines, joinLines, type Lines } from "../lines.ts";
 import { formatReasons } from "./replayText.ts";
 import { displaying } from "../display.ts";

@@ -2,7 +2,7 @@ import { jsonText } from "../../../traces/format/jsonValue.ts";
 import type { RecordCounts } from "../../../traces/logs/logEvent.ts";
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
 import type { TraceReport } from "../../check/checkReport.ts";
-import { formatTable, joinNames } from "../../text.ts";
+import { formatTable, joinNames } from "../../common/text.ts";
 
 /** The number of skipped kinds in text. The JSON report has more. */
 const MAX_KINDS = 3;

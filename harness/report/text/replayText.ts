@@ -1,8 +1,8 @@
 import type { ReplayFailure, ReplayReport, DifferenceReason } from "../../replay/replayReport.ts";
 import { formatLeafValues } from "../../replay/checkStep.ts";
 import type { LeafDifference } from "../../spec/values/value.ts";
-import { pluralize, formatSeconds } from "../../text.ts";
-import { warningLines } from "../../warnings.ts";
+import { pluralize, formatSeconds } from "../../common/text.ts";
+import { warningLines } from "../../common/warnings.ts";
 import { flattenLines, joinLines, formatErrors } from "../lines.ts";
 import { formatEncodingHints } from "../encodingHints.ts";
 import type { RandomReport } from "../../replay/random/randomReport.ts";

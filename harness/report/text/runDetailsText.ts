@@ -2,15 +2,15 @@ import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
 import type { HeldRuns, CheckReport, RequirementReport } from "../../check/checkReport.ts";
 import type { Tally } from "../../check/mutate/mutate.ts";
 import type { ModelReport } from "../../spec/model/modelReport.ts";
-import { formatTable, pluralize } from "../../text.ts";
+import { formatTable, pluralize } from "../../common/text.ts";
 import { flattenLines } from "../lines.ts";
-import { isAcknowledged } from "../../warnings.ts";
+import { isAcknowledged } from "../../common/warnings.ts";
 import { describeRequirement } from "./checkText.ts";
 import { formatProjectCoverage, summarizeProjectCoverage } from "./coverageText.ts";
 import { formatDriftSummary } from "./driftText.ts";
 import { describeMissingChecks } from "./modelText.ts";
 import type { PathFileReport } from "../../replay/simulation/replayPathFile.ts";
-import { overallVerdict } from "../../verdict.ts";
+import { overallVerdict } from "../../common/verdict.ts";
 import { costlyHeldRuns, describeHeld } from "./heldRunsText.ts";
 import { describeSkippedKind, describeUnusedPatterns } from "./recordsText.ts";
 import {

@@ -1,6 +1,6 @@
 import type { Problem } from "../../../traces/problem.ts";
-import { groupItems } from "../../collections.ts";
-import { firstLine, pluralize, truncateText } from "../../text.ts";
+import { groupItems } from "../../common/collections.ts";
+import { firstLine, pluralize, truncateText } from "../../common/text.ts";
 import { flattenLines, formatErrors } from "../lines.ts";
 
 /** A bug in the implementation also makes its drivers, recorders and clusters fail, or miss a required state. */

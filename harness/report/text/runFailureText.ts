@@ -1,5 +1,5 @@
 import type { ReplayResult } from "../../replay/replayReport.ts";
-import { pluralize } from "../../text.ts";
+import { pluralize } from "../../common/text.ts";
 import { selectDistinctFailures } from "../cases/case.ts";
 import { toComparisonCases } from "../cases/cases.ts";
 import { flattenLines } from "../lines.ts";

@@ -1,6 +1,6 @@
 import type { Problem } from "../../../traces/problem.ts";
-import { formatSeconds, pluralize } from "../../text.ts";
-import { isOnlyCounted, warningLine } from "../../warnings.ts";
+import { formatSeconds, pluralize } from "../../common/text.ts";
+import { isOnlyCounted, warningLine } from "../../common/warnings.ts";
 import { displaying, originalOf } from "../display.ts";
 import { flattenLines, formatErrors } from "../lines.ts";
 import type { ProjectReport, RunReport } from "../report.ts";

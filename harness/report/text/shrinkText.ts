@@ -2,8 +2,8 @@ import type { ShrinkReport, TraceSummary, ShrunkTraceSummary } from "../../check
 import type { ScheduleSummary } from "../../cluster/shrinkSchedule.ts";
 import { toDisplayPath } from "../cases/displayPath.ts";
 import { formatDivergence } from "./divergenceText.ts";
-import { pluralize, formatSeconds } from "../../text.ts";
-import { warningLine } from "../../warnings.ts";
+import { pluralize, formatSeconds } from "../../common/text.ts";
+import { warningLine } from "../../common/warnings.ts";
 import { joinLines, formatErrors } from "../lines.ts";
 import type { ScheduleShrinkReport } from "../report.ts";
 import { displaying } from "../display.ts";

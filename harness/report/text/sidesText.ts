@@ -1,4 +1,4 @@
-import type { FailureSides, SourceLine } from "../../failureSides.ts";
+import type { FailureSides, SourceLine } from "../../common/failureSides.ts";
 
 type Position = Partial<Pick<SourceLine, "line" | "column">>;
 

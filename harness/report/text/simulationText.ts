@@ -1,5 +1,5 @@
 import { countUnlisted } from "../failureOrder.ts";
-import { groupItems } from "../../collections.ts";
+import { groupItems } from "../../common/collections.ts";
 import type { ReplayFailure } from "../../replay/replayReport.ts";
 import type { BehaviourEnd } from "../../replay/simulation/behaviour.ts";
 import {
@@ -9,8 +9,8 @@ import {
   type SimulationSummary,
 } from "../../replay/simulation/simulationReport.ts";
 import { MAX_EXACT_STATES } from "../../replay/simulation/statistics.ts";
-import { formatSeconds, formatTable, pluralize } from "../../text.ts";
-import { warningLines } from "../../warnings.ts";
+import { formatSeconds, formatTable, pluralize } from "../../common/text.ts";
+import { warningLines } from "../../common/warnings.ts";
 import { flattenLines, formatErrors, formatListLine, joinLines, type Lines } from "../lines.ts";
 import {
   formatDeviations,
@@ -19,7 +19,7 @@ import {
   formatFailures,
   formatReplayFailure,
 } from "./replayText.ts";
-import { moduleFileName } from "../../notation.ts";
+import { moduleFileName } from "../../common/notation.ts";
 import { displaying } from "../display.ts";
 import { shownPathOf } from "../failedStep.ts";
 

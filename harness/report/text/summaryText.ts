@@ -1,4 +1,4 @@
-import { formatTable, joinNames } from "../../text.ts";
+import { formatTable, joinNames } from "../../common/text.ts";
 import {
   formatSummaryLine,
   SUMMARY_HEADINGS,

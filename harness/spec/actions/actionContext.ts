@@ -26,7 +26,7 @@ import { freshName, unqualifiedName, bindExpressions, type Scope } from "../synt
 import { definitionEffect } from "../syntax/specModel.ts";
 import type { FromLog, LogConverter, FromRecords, FromRun } from "../../../traces/logs/logEvent.ts";
 import type { Result } from "../../../traces/problem.ts";
-import type { Edition } from "../../edition.ts";
+import type { Edition } from "../../common/edition.ts";
 
 /**
  * One group of bound symbols of an existential quantifier: `Conf_b7, Conf_b8 \in Server`, or

@@ -4,7 +4,7 @@ import {
   type NextShape,
   type UnfoldOptions,
 } from "./actionContext.ts";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import { unfoldNext } from "./actions.ts";
 import { authoredRange } from "../load/authoredSource.ts";
 import type { SpecModules } from "../load/modules.ts";

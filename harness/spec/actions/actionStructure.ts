@@ -1,4 +1,4 @@
-import { formatModulePlace } from "../../definitionsPlace.ts";
+import { formatModulePlace } from "../../common/definitionsPlace.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import { conditionalBranches } from "./actionContext.ts";
 import {

@@ -26,7 +26,7 @@ import {
   type Let,
   type SpecModel,
 } from "../syntax/expression.ts";
-import { DEFINITIONS_MODULE } from "../../definitionsPlace.ts";
+import { DEFINITIONS_MODULE } from "../../common/definitionsPlace.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import {
   resolveCall,

@@ -1,5 +1,5 @@
-import { memoizeByIdentity } from "../../collections.ts";
-import type { Assignment } from "../../failureSides.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
+import type { Assignment } from "../../common/failureSides.ts";
 import { authoredRange } from "../load/authoredSource.ts";
 import type { LoadedSpec } from "../load/loadSpec.ts";
 import { locationKey, type Expression } from "../syntax/expression.ts";

@@ -3,7 +3,7 @@ import { leafOccurrences } from "./actionContext.ts";
 import { branchesOf, splitAction, type Branch, type Formula } from "./actionStructure.ts";
 import { unwrapSubstitutions, type Definition } from "../syntax/expression.ts";
 import type { LoadedSpec } from "../load/loadSpec.ts";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 
 /** The actions and branches of a spec, numbered independently of any trace. */
 export interface CoveragePlan {

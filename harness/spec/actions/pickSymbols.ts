@@ -1,4 +1,4 @@
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import { conditionalBranches, type ConditionalBranch } from "./actionContext.ts";
 import {
   collectReachable,

@@ -1,9 +1,9 @@
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import { eitherType, own } from "../../quint/plainValues.ts";
 import type { QuintParameter, QuintSourceMap, QuintType } from "../../quint/translation.ts";
 import { splitActionNames, type Binder } from "./actionContext.ts";
 import { splitAtExposedPicks } from "./branchPicks.ts";
-import { DEFINITIONS_MODULE } from "../../definitionsPlace.ts";
+import { DEFINITIONS_MODULE } from "../../common/definitionsPlace.ts";
 import type { LoadedSpec } from "../load/loadSpec.ts";
 
 /** A variable, action or parameter of a module that was generated from Quint. */

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { globSync } from "tinyglobby";
 import { expect, test } from "vitest";
-import { packageFile, packageRoot } from "../../files.ts";
+import { packageFile, packageRoot } from "../../common/files.ts";
 
 const definitionsIn = (text: string): readonly string[] =>
   [...text.matchAll(/(?:^|[`"'])(Conf_\w+)(?:\([^)]*\))? ==/gmu)].map(([, name = ""]) => name);

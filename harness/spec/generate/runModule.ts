@@ -15,7 +15,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import type { GeneratedFiles } from "./writeModule.ts";
 import type { EvaluationError } from "./evaluationError.ts";
 import { authored, type SpecText } from "../load/authoredSource.ts";
-import { formatModulePlace } from "../../definitionsPlace.ts";
+import { formatModulePlace } from "../../common/definitionsPlace.ts";
 import { IN_CFG } from "../../../traces/specTerms.ts";
 
 /** A generated root module that extends the spec, with the options for running TLC on it. */

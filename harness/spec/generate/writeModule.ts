@@ -1,7 +1,7 @@
 import { copyFile, mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import type { Trace } from "../../../traces/format/trace.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import { PRINT_MARK } from "../../tlc/outputCache.ts";
 import { FIRST_REGISTER } from "../actions/actionContext.ts";
 import { assignmentText } from "../load/cfg.ts";

@@ -1,5 +1,5 @@
-import { configLineOf } from "../../definitionsPlace.ts";
-import type { AuthoredExpression } from "../../notation.ts";
+import { configLineOf } from "../../common/definitionsPlace.ts";
+import type { AuthoredExpression } from "../../common/notation.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import { fileOfModule, type SpecModules } from "./modules.ts";
 

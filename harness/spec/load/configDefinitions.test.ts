@@ -2,7 +2,11 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { DEFINITIONS_MODULE, formatDefinitionsLine, formatModulePlace } from "../../definitionsPlace.ts";
+import {
+  DEFINITIONS_MODULE,
+  formatDefinitionsLine,
+  formatModulePlace,
+} from "../../common/definitionsPlace.ts";
 import { fileLocation } from "./authoredSource.ts";
 import { readModules } from "./modules.ts";
 

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
-import { configLineOf, DEFINITIONS_MODULE, type DefinitionsPlace } from "../../definitionsPlace.ts";
+import { configLineOf, DEFINITIONS_MODULE, type DefinitionsPlace } from "../../common/definitionsPlace.ts";
 import { moduleCode } from "../../tlc/comments.ts";
 
 /** The value of the config key `definitions`, and the config file. */

@@ -5,7 +5,7 @@ import type { SpecModel } from "../syntax/expression.ts";
 import { moduleText, RESERVED_PREFIX } from "../generate/moduleText.ts";
 import { parseSpecModel } from "../syntax/specModel.ts";
 import { isIdentifier } from "../values/value.ts";
-import { repeatProgress } from "../../throttleProgress.ts";
+import { repeatProgress } from "../../common/throttleProgress.ts";
 import type { ParseLimits } from "../../tlc/parseLimits.ts";
 import { exportXml, stoppedSanyProblem } from "../../tlc/sany.ts";
 import type { Toolchain } from "../../tlc/toolchain.ts";

@@ -4,9 +4,9 @@ import { Worker } from "node:worker_threads";
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import { provideOwnPackage } from "./provideOwnPackage.ts";
 import { readInput } from "./readInput.ts";
-import { cacheDirectory, errorCode, tryOrNull } from "../../files.ts";
-import { trustedFiles } from "../../searchUpwards.ts";
-import { firstLine, errorToString } from "../../text.ts";
+import { cacheDirectory, errorCode, tryOrNull } from "../../common/files.ts";
+import { trustedFiles } from "../../common/searchUpwards.ts";
+import { firstLine, errorToString } from "../../common/text.ts";
 import { prepareCopy } from "./moduleCopy.ts";
 
 /** Describes the role of a user's JavaScript module, for error messages. */

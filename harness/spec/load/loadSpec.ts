@@ -21,7 +21,7 @@ import {
   type Expression,
 } from "../syntax/expression.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
-import { suggestName } from "../../text.ts";
+import { suggestName } from "../../common/text.ts";
 import { RESERVED_PREFIX } from "../generate/moduleText.ts";
 import {
   type Declarations,

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import type { LoadedSpec } from "./loadSpec.ts";
 
 const withoutCode = (fields: object = {}): unknown =>

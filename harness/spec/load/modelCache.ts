@@ -8,7 +8,7 @@ import { createParseCache } from "../../tlc/cache/parseCache.ts";
 import { digestOf, sha256, type Store } from "../../tlc/cache/store.ts";
 import { type Declarations, NO_DECLARATIONS } from "../actions/actionContext.ts";
 import type { LoadedSpec } from "./loadSpec.ts";
-import type { Environment } from "../../files.ts";
+import type { Environment } from "../../common/files.ts";
 import { addsModuleDirectory, javaOptions } from "../../tlc/java.ts";
 import type { Toolchain } from "../../tlc/toolchain.ts";
 

@@ -1,12 +1,12 @@
 import { mkdir, opendir, writeFile, readdir, readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { allOf, failure, success, type Problem, type Result } from "../../../traces/problem.ts";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import { RESERVED_PREFIX } from "../generate/moduleText.ts";
 import { embeddedParts } from "./embedded.ts";
 import { moduleDirectories, outdatedCopyProblem, toolboxOriginals } from "./toolbox.ts";
-import type { Notation } from "../../notation.ts";
-import { errorCode } from "../../files.ts";
+import type { Notation } from "../../common/notation.ts";
+import { errorCode } from "../../common/files.ts";
 import { findCodeEncodingError, encodingProblem, readTlaSource } from "./readInput.ts";
 import { moduleCode } from "../../tlc/comments.ts";
 import { findImports } from "../../tlc/imports.ts";
@@ -14,7 +14,11 @@ import type { SourceRange } from "../../tlc/messages.ts";
 import { normalizeText } from "../../../traces/files/textEncoding.ts";
 import { JAR_MODULE_PATH } from "../../tlc/jar.ts";
 import { readZip } from "../../tlc/zip.ts";
-import { DEFINITIONS_MODULE, registerDefinitions, type DefinitionsPlace } from "../../definitionsPlace.ts";
+import {
+  DEFINITIONS_MODULE,
+  registerDefinitions,
+  type DefinitionsPlace,
+} from "../../common/definitionsPlace.ts";
 import { createDefinitionsModule, type ConfigDefinitions } from "./configDefinitions.ts";
 import type { QuintOrigin } from "../../quint/origin.ts";
 

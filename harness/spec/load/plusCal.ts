@@ -1,5 +1,5 @@
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
-import { memoize } from "../../collections.ts";
+import { memoize } from "../../common/collections.ts";
 import { moduleCode } from "../../tlc/comments.ts";
 import { findImports, type Import } from "../../tlc/imports.ts";
 import type { Toolchain } from "../../tlc/toolchain.ts";

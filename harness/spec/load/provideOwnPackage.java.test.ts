@@ -4,7 +4,7 @@ import path from "node:path";
 import { execaSync } from "execa";
 import { afterAll, describe, expect, test } from "vitest";
 import { installedToolchain } from "../../tlc/fixtures/installedToolchain.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 
 // Runs the built command in projects without node_modules, because vitest has its own module resolution.
 

@@ -1,8 +1,8 @@
 import Module, { createRequire } from "node:module";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
-import { packageFile, packageRoot, realPath, tryOrNull } from "../../files.ts";
-import { searchUpwards } from "../../searchUpwards.ts";
+import { packageFile, packageRoot, realPath, tryOrNull } from "../../common/files.ts";
+import { searchUpwards } from "../../common/searchUpwards.ts";
 import { registerResolveHook } from "./registerResolveHook.ts";
 
 /**

@@ -1,5 +1,5 @@
 import type { Problem } from "../../../traces/problem.ts";
-import { DEFINITIONS_MODULE } from "../../definitionsPlace.ts";
+import { DEFINITIONS_MODULE } from "../../common/definitionsPlace.ts";
 import { NEWER_TLC_FIX } from "../../tlc/advice.ts";
 import type { SpecModules } from "./modules.ts";
 import { withOriginalLine } from "./plusCal.ts";

@@ -1,5 +1,5 @@
 import { distinctProblems } from "../../../traces/problem.ts";
-import { doubtProblems, withEditionAdvice, type Edition } from "../../edition.ts";
+import { doubtProblems, withEditionAdvice, type Edition } from "../../common/edition.ts";
 import type { ModelReport } from "./modelReport.ts";
 
 /** Applies the edition to the doubts about a spec, such as an outdated PlusCal translation. */

@@ -1,6 +1,6 @@
 import type { TlcOutcome } from "../../tlc/outcome.ts";
 import type { TlcStatistics } from "../../tlc/statistics.ts";
-import type { Verdict } from "../../verdict.ts";
+import type { Verdict } from "../../common/verdict.ts";
 import type { ExplorationResult } from "./exploreDistributed.ts";
 
 /** The expected result of model checking. By default, every invariant and property must hold. */

@@ -1,5 +1,5 @@
 import type { Problem } from "../../../traces/problem.ts";
-import type { Verdict } from "../../verdict.ts";
+import type { Verdict } from "../../common/verdict.ts";
 
 /** The outcome and statistics of model checking one cfg, as they appear in the JSON report. */
 export interface ModelResult {

@@ -19,7 +19,7 @@
  * A stuttering step leaves the value unchanged, because an alternative with the obligation `[]F` already
  * includes what `F` requires in the current state.
  */
-import { groupItems } from "../../collections.ts";
+import { groupItems } from "../../common/collections.ts";
 import type { Cfg } from "../load/cfg.ts";
 import {
   isOtherGuard,

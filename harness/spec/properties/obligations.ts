@@ -4,7 +4,7 @@
  * state, possibly the same one, in which its goal `Q(x)` holds. A behaviour that stutters forever after the
  * trace satisfies the formula if and only if no instance is pending at the end of the trace.
  */
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import type { Deadline } from "./deadline.ts";
 import {
   isConjunction,

@@ -1,4 +1,4 @@
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 
 /** A reference to an operator. `uid` is the unique ID (UID) that SANY assigns to the symbol. */

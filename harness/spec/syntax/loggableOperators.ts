@@ -1,4 +1,4 @@
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import { conditionalBranches } from "../actions/actionContext.ts";
 import { innerExpression, type Definition, type Expression, type SpecModel } from "./expression.ts";
 import { parametersOfInstance } from "./printExpression.ts";

@@ -8,7 +8,7 @@ import {
   type BoundGroup,
   type OperatorRef,
 } from "./expression.ts";
-import { createYielder } from "../../createYielder.ts";
+import { createYielder } from "../../common/createYielder.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import { effectOf, type Effect } from "../../tlc/sideEffects.ts";
 import { unqualifiedName } from "./scope.ts";

@@ -1,4 +1,4 @@
-import { memoizeByIdentity, memoize } from "../../collections.ts";
+import { memoizeByIdentity, memoize } from "../../common/collections.ts";
 import {
   bindArguments,
   isConjunction,

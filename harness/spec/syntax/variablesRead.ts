@@ -1,5 +1,5 @@
 import path from "node:path";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import { restrictionExpressions } from "../actions/behaviour.ts";
 import { isOtherGuard, makeCall, subexpressionsOf, type Definition, type Expression } from "./expression.ts";
 import type { LoadedSpec } from "../load/loadSpec.ts";

@@ -1,7 +1,7 @@
 import { Parser } from "saxen";
 import { thresholds } from "../../../traces/thresholds.ts";
-import { memoize } from "../../collections.ts";
-import { createYielder } from "../../createYielder.ts";
+import { memoize } from "../../common/collections.ts";
+import { createYielder } from "../../common/createYielder.ts";
 
 /** An XML element with its children in document order. SANY's output has no attributes. */
 export interface XmlNode {

@@ -1,5 +1,5 @@
 import { MAX_INTEGER, MIN_INTEGER } from "../../../traces/format/itf.ts";
-import { memoizeByIdentity } from "../../collections.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import { collectReachable, type Expression } from "../syntax/expression.ts";
 import { childValues, type TlaValue } from "../values/value.ts";
 import type { TypeContext, ValueType } from "./valueType.ts";

@@ -2,7 +2,7 @@ import { isExactInteger, isInt32, type ItfValue } from "../../../traces/format/i
 import { isBigInt, isList, isMap, isSet, isTuple } from "../../../traces/format/jsonValue.ts";
 import { isTag } from "../../../traces/format/jsonSchemaValidator.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
-import { toObject } from "../../collections.ts";
+import { toObject } from "../../common/collections.ts";
 
 /**
  * A TLA+ value, in the normal form in which TLC compares values: a function with domain 1..n is a sequence, a

@@ -1,6 +1,6 @@
 import { deserialize, serialize } from "node:v8";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
-import { tryOrNull } from "../../files.ts";
+import { tryOrNull } from "../../common/files.ts";
 import { compressPayload, decompressPayload } from "./compression.ts";
 import { digestOf, type Store } from "./store.ts";
 

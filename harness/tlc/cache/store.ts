@@ -16,8 +16,8 @@ import {
 } from "node:fs";
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
-import { errorCode, isNotFoundError, makeDirectory, cacheAdvice } from "../../files.ts";
-import { errorToString } from "../../text.ts";
+import { errorCode, isNotFoundError, makeDirectory, cacheAdvice } from "../../common/files.ts";
+import { errorToString } from "../../common/text.ts";
 
 /**
  * An on-disk cache with one file per key. A problem with the cache costs time but never changes a verdict.

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { packageFile, packageRoot } from "../../files.ts";
+import { packageFile, packageRoot } from "../../common/files.ts";
 import { bundledJarPath } from "../program.ts";
 
 /** The directories with code that affects verdicts, in a source checkout and in the built package. */

@@ -2,7 +2,7 @@ import { lookup } from "node:dns/promises";
 import { networkInterfaces } from "node:os";
 import path from "node:path";
 import { failure, success, type Result } from "../../../traces/problem.ts";
-import { quoteCommand } from "../../text.ts";
+import { quoteCommand } from "../../common/text.ts";
 
 /** The address and port on which the server of TLC's distributed mode listens. */
 export interface ServerEndpoint {

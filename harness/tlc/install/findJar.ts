@@ -1,5 +1,5 @@
 import type { Result } from "../../../traces/problem.ts";
-import { ignoredFileMessages } from "../../searchUpwards.ts";
+import { ignoredFileMessages } from "../../common/searchUpwards.ts";
 import { openJarAt, type Jar } from "../jar.ts";
 import { findLockFile, LOCK_FILE_NAME, openLockedJar } from "./lockFile.ts";
 import { findRelease, type JarCache } from "./releases.ts";

@@ -3,7 +3,7 @@ import https from "node:https";
 import { HttpProxyAgent } from "http-proxy-agent";
 import { HttpsProxyAgent } from "https-proxy-agent";
 import { getProxyForUrl } from "proxy-from-env";
-import { errorCode } from "../../files.ts";
+import { errorCode } from "../../common/files.ts";
 import { MAX_JAR_BYTES } from "../jar.ts";
 
 export interface Download {

@@ -2,8 +2,8 @@ import { existsSync, readdirSync } from "node:fs";
 import { mkdtemp, rename, rm } from "node:fs/promises";
 import path from "node:path";
 import { failure, success, type Result } from "../../../traces/problem.ts";
-import { cacheDirectory, makeDirectory, type Environment } from "../../files.ts";
-import { errorToString } from "../../text.ts";
+import { cacheDirectory, makeDirectory, type Environment } from "../../common/files.ts";
+import { errorToString } from "../../common/text.ts";
 import { removeTemporary } from "../removeTemporary.ts";
 
 /** The Java version that `installJava` downloads, which is a long-term support release. */

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { failure, success, type Result } from "../../../traces/problem.ts";
-import { cacheDirectory } from "../../files.ts";
+import { cacheDirectory } from "../../common/files.ts";
 import { sha256 } from "../cache/store.ts";
 import { describeError } from "../jar.ts";
 import { classifyRun } from "../outcome.ts";

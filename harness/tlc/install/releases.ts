@@ -1,7 +1,7 @@
 import { readFile, rm, stat } from "node:fs/promises";
 import path from "node:path";
 import { failure, success, type Result } from "../../../traces/problem.ts";
-import { sha256OfFile, makeDirectory, replaceFile, type Environment } from "../../files.ts";
+import { sha256OfFile, makeDirectory, replaceFile, type Environment } from "../../common/files.ts";
 import { PROXY_HINT } from "../advice.ts";
 import { sha256 } from "../cache/store.ts";
 import { describeError, MAX_JAR_BYTES, type Jar } from "../jar.ts";

@@ -1,7 +1,7 @@
 import { readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { glob } from "tinyglobby";
-import { replaceFile } from "../../files.ts";
+import { replaceFile } from "../../common/files.ts";
 import { findCompanions, MAX_JAR_BYTES } from "../jar.ts";
 import type { TlcJob } from "../job.ts";
 import { isClassFile, parseClassFile } from "../patches/classFile.ts";

@@ -5,7 +5,7 @@ import path from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { installedToolchain as toolchainResult } from "../fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { packageFile } from "../../files.ts";
+import { packageFile } from "../../common/files.ts";
 import { isRunning } from "../fixtures/fakes.ts";
 import { MAVEN_RELEASE } from "../install/releases.ts";
 import type { TlcJob } from "../job.ts";

@@ -12,7 +12,7 @@ import { monitoredStep } from "./monitoredStep.ts";
 // The runs can be slow on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
 
-const scenarios = listScenarios("impl", "cluster", "scenarios");
+const scenarios = listScenarios("impl", "election", "scenarios");
 
 /** Returns all property violations in the scenarios and in random runs, half of which have faults. */
 const findViolations = (step: StepFunction, seeds: number): readonly string[] => {

@@ -116,4 +116,4 @@ export const scheduleRequests = (all: boolean, seed: number): readonly Simulatio
 
 /** Returns a request for each of the cluster's scenario files. */
 export const scenarioRequests = (): readonly SimulationRequest[] =>
-  listScenarios("impl", "cluster", "scenarios").map((file) => ({ kind: "scenario", ...readScenario(file) }));
+  listScenarios("impl", "election", "scenarios").map((file) => ({ kind: "scenario", ...readScenario(file) }));

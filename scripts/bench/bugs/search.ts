@@ -1,6 +1,6 @@
 import path from "node:path";
 import { execa } from "execa";
-import { packageFile, packageRoot } from "../../../harness/files.ts";
+import { packageFile, packageRoot } from "../../../harness/common/files.ts";
 import { ETCD_EXAMPLE } from "../etcd.ts";
 import { withProcessUsage } from "../processUsage.ts";
 import type { Bench } from "../runner.ts";

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import path from "node:path";
-import { groupItems } from "../../../harness/collections.ts";
+import { groupItems } from "../../../harness/common/collections.ts";
 import { digestOf } from "../../../harness/tlc/cache/store.ts";
 import { mapConcurrently } from "../../../harness/tlc/job.ts";
 import type { Bench, Benchmark } from "../runner.ts";

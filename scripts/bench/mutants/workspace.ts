@@ -4,7 +4,7 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { execa } from "execa";
 import { globSync } from "tinyglobby";
-import { cacheDirectory, packageFile, packageRoot } from "../../../harness/files.ts";
+import { cacheDirectory, packageFile, packageRoot } from "../../../harness/common/files.ts";
 
 /** It is installed on first use, because it would add 25 MB to `npm ci`. Another version numbers mutants differently. */
 const INSTRUMENTER = { name: "@stryker-mutator/instrumenter", version: "9.6.1" };

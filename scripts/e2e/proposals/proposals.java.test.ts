@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { packageFile } from "../../../harness/files.ts";
+import { packageFile } from "../../../harness/common/files.ts";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 
 // Each stored log is a correct run of the lock, except for its last line. The proposal is made from the whole log,

@@ -1,10 +1,10 @@
 import { formatPlace } from "../../../../traces/formatPlace.ts";
 import { isPartialFunction, type LoggedValue } from "../../../../traces/format/itf.ts";
 import type { LocatedEvent } from "../../../../traces/format/trace.ts";
-import { inNumericOrder } from "../../../numericOrder.ts";
+import { inNumericOrder } from "../../../common/numericOrder.ts";
 import { pathSegment, fromItf } from "../../../spec/values/value.ts";
 import { showLoggedValue } from "../differenceText.ts";
-import { truncateText } from "../../../text.ts";
+import { truncateText } from "../../../common/text.ts";
 import type { EnabledAction } from "../../checkReport.ts";
 import type { Move } from "./variant.ts";
 

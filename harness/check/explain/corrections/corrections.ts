@@ -5,7 +5,7 @@ import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { canonicalText, fromItf } from "../../../spec/values/value.ts";
 import type { LikelyCause, EnabledAction } from "../../checkReport.ts";
 import type { SegmentResult } from "../../search/segmentResult.ts";
-import { groupItems } from "../../../collections.ts";
+import { groupItems } from "../../../common/collections.ts";
 import { parseStep } from "../../search/stepLabels.ts";
 import type { TraceSession } from "../../search/traceEvaluator.ts";
 import { labelledOccurrences } from "../../module/actionSteps.ts";

@@ -5,7 +5,7 @@ import type { Doubt, PatternRow } from "../../../../traces/logs/patterns/pattern
 import { LineError } from "../../../../traces/logs/patterns/printedValues.ts";
 import { unreadIds, unreadVariables } from "../../../../traces/logs/patterns/valueDoubts.ts";
 import { allOf, failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
-import { memoizeByIdentity } from "../../../collections.ts";
+import { memoizeByIdentity } from "../../../common/collections.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { classifyEvents } from "../idConstants.ts";
 import { domainsOf } from "../idDomains.ts";
@@ -21,7 +21,7 @@ import {
   type Section,
 } from "./resolveTargets.ts";
 import { createSplitWordCheck } from "./splitWords.ts";
-import { pluralize } from "../../../text.ts";
+import { pluralize } from "../../../common/text.ts";
 
 /**
  * Turns the `patterns` of a config file into its `fromLog`, which needs the names and types of the spec. Any other

@@ -22,7 +22,7 @@ import {
   possibleNone,
   unknownLeapDay,
 } from "../../../../traces/logs/patterns/valueDoubts.ts";
-import { memoize, once } from "../../../collections.ts";
+import { memoize, once } from "../../../common/collections.ts";
 import type { LoggedClasses } from "../values/loggedAtoms.ts";
 import type { ValueClass } from "../values/valueClass.ts";
 import { requireWholeList } from "./bareLists.ts";

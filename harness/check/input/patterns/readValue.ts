@@ -9,7 +9,7 @@ import {
   ValueScanner,
   type Group,
 } from "../../../../traces/logs/patterns/printedValues.ts";
-import { memoizeByIdentity } from "../../../collections.ts";
+import { memoizeByIdentity } from "../../../common/collections.ts";
 import type { MappingPlan } from "../values/mappingPlan.ts";
 import { isNoneName, typesOf, ValueClass, type Literal } from "../values/valueClass.ts";
 

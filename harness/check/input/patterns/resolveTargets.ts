@@ -4,7 +4,7 @@ import type { PatternRow } from "../../../../traces/logs/patterns/patternTypes.t
 import { allOf, failure, success, type Result } from "../../../../traces/problem.ts";
 import { stateMembersOf } from "../../../spec/actions/specSignature.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
-import { joinNames } from "../../../text.ts";
+import { joinNames } from "../../../common/text.ts";
 import { fromAuthoredEvent } from "../authoredForms.ts";
 import { authorNameOf } from "../authoredNames.ts";
 import { checkEventNames, loggableNamesOf } from "../checkNames.ts";

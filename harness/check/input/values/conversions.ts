@@ -5,7 +5,7 @@ import {
   parseDecimal,
   type Decimal,
 } from "../../../../traces/format/decimal.ts";
-import { groupItems } from "../../../collections.ts";
+import { groupItems } from "../../../common/collections.ts";
 import type { Integer } from "../../../spec/values/value.ts";
 import { isIntegerText, literalOf, toAtom, type Atom, type Sample } from "./loggedAtoms.ts";
 import { readQuantities, type Quantity, type Unmappable } from "./quantities.ts";

@@ -1,5 +1,5 @@
 import type { Trace } from "../../../../traces/format/trace.ts";
-import { formatModulePlace } from "../../../definitionsPlace.ts";
+import { formatModulePlace } from "../../../common/definitionsPlace.ts";
 import { authoredRange } from "../../../spec/load/authoredSource.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { SourceRange } from "../../../tlc/messages.ts";

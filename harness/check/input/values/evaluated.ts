@@ -1,7 +1,7 @@
 import { isCompleteValue } from "../../../../traces/format/itf.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { isIndeterminate } from "../../../../traces/ordering/times.ts";
-import { memoize, memoizeByIdentity } from "../../../collections.ts";
+import { memoize, memoizeByIdentity } from "../../../common/collections.ts";
 import { NO_DECLARATIONS, occurrencesOf, splitActionNames } from "../../../spec/actions/actionContext.ts";
 import { collectReachable, type Expression } from "../../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";

@@ -1,6 +1,6 @@
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
-import { memoize, memoizeByIdentity } from "../../../collections.ts";
+import { memoize, memoizeByIdentity } from "../../../common/collections.ts";
 import type { QuintType } from "../../../quint/translation.ts";
 import {
   NO_DECLARATIONS,
@@ -23,7 +23,7 @@ import {
   signatureOf,
   stateMembersOf,
 } from "../../../spec/actions/specSignature.ts";
-import { suggestName } from "../../../text.ts";
+import { suggestName } from "../../../common/text.ts";
 import type { LoggedClasses } from "./loggedAtoms.ts";
 import { isSum, type Operation } from "./operatorRules.ts";
 import { anyOf, areUnrelated, type Literal, type ValueClass } from "./valueClass.ts";

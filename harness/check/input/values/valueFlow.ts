@@ -1,4 +1,4 @@
-import { memoize } from "../../../collections.ts";
+import { memoize } from "../../../common/collections.ts";
 import {
   fieldsOf,
   isDisjunction,

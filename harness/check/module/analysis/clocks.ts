@@ -1,4 +1,4 @@
-import { memoize, memoizeByIdentity } from "../../../collections.ts";
+import { memoize, memoizeByIdentity } from "../../../common/collections.ts";
 import { occurrencesOf, type ActionOccurrence } from "../../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { Expression } from "../../../spec/syntax/expression.ts";

@@ -1,6 +1,6 @@
 import { isPartialFunction, type ItfValue, type LoggedValue } from "../../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
-import { distinctItems, memoizeByValue, memoizeByIdentity, memoize } from "../../../collections.ts";
+import { distinctItems, memoizeByValue, memoizeByIdentity, memoize } from "../../../common/collections.ts";
 import { occurrencesOf, type ActionOccurrence } from "../../../spec/actions/actionContext.ts";
 import { makeCall, collectReachable } from "../../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";

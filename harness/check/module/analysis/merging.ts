@@ -1,5 +1,5 @@
 import type { TraceHeader } from "../../../../traces/format/traceTypes.ts";
-import { memoizeByIdentity } from "../../../collections.ts";
+import { memoizeByIdentity } from "../../../common/collections.ts";
 import { occurrencesOf } from "../../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { ValueClass } from "../../input/values/valueClass.ts";

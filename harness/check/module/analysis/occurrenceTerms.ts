@@ -1,4 +1,4 @@
-import { memoizeByIdentity } from "../../../collections.ts";
+import { memoizeByIdentity } from "../../../common/collections.ts";
 import type { ActionOccurrence } from "../../../spec/actions/actionContext.ts";
 import { makeApplication } from "../../../spec/syntax/expression.ts";
 import { freshName, type Scope as PrintScope } from "../../../spec/syntax/scope.ts";

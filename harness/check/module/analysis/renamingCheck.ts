@@ -1,6 +1,6 @@
 import { isInt32 } from "../../../../traces/format/itf.ts";
 import type { TraceHeader } from "../../../../traces/format/traceTypes.ts";
-import { memoize } from "../../../collections.ts";
+import { memoize } from "../../../common/collections.ts";
 import type { ActionArgument, ActionOccurrence } from "../../../spec/actions/actionContext.ts";
 import { isOtherGuard, makeApplication, type Definition } from "../../../spec/syntax/expression.ts";
 import { unqualifiedName } from "../../../spec/syntax/scope.ts";

@@ -1,4 +1,4 @@
-import { memoize } from "../../../collections.ts";
+import { memoize } from "../../../common/collections.ts";
 import { occurrencesOf } from "../../../spec/actions/actionContext.ts";
 import type { Expression } from "../../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";

@@ -1,4 +1,4 @@
-import { memoizeByIdentity } from "../../../collections.ts";
+import { memoizeByIdentity } from "../../../common/collections.ts";
 import type { Application } from "../../../spec/syntax/expression.ts";
 import { flattenTuple, asFunctionConstructor } from "./fixedDomain.ts";
 import {

@@ -1,7 +1,7 @@
 import type { ItfValue } from "../../../../traces/format/itf.ts";
 import type { IdSet, Trace } from "../../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
-import { joinNames, pluralize } from "../../../text.ts";
+import { joinNames, pluralize } from "../../../common/text.ts";
 import { toIdConstant } from "../../input/idConstants.ts";
 import { atomText } from "../../input/values/loggedAtoms.ts";
 import { addDoubt, toInconclusive } from "../../result/doubtedRuns.ts";

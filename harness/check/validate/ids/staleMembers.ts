@@ -1,11 +1,11 @@
 import type { IdSet, Trace } from "../../../../traces/format/trace.ts";
 import type { Problem } from "../../../../traces/problem.ts";
-import { memoizeByIdentity } from "../../../collections.ts";
+import { memoizeByIdentity } from "../../../common/collections.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { collectReachable, locationKey, type Expression } from "../../../spec/syntax/expression.ts";
 import { childValues, type TlaValue } from "../../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../../spec/values/valueParser.ts";
-import { joinNames } from "../../../text.ts";
+import { joinNames } from "../../../common/text.ts";
 import { classifyEvents, memberText } from "../../input/idConstants.ts";
 import { findEvaluated } from "../../input/values/evaluated.ts";
 import { atomText } from "../../input/values/loggedAtoms.ts";

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { installedToolchain as toolchain } from "../../../tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
-import { packageFile } from "../../../files.ts";
+import { packageFile } from "../../../common/files.ts";
 import { check, type CheckOptions } from "./check.ts";
 
 const EXAMPLE = packageFile("docs", "example");

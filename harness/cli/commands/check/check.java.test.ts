@@ -5,7 +5,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { installedToolchain as toolchain } from "../../../tlc/fixtures/installedToolchain.ts";
 import { directoryForTest } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
-import { packageFile } from "../../../files.ts";
+import { packageFile } from "../../../common/files.ts";
 import { toCases } from "../../../report/cases/cases.ts";
 import { check } from "./check.ts";
 import type { CommonOptions } from "../../session/options.ts";

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { toolchain } from "../../../check/fixtures/validate.ts";
-import { packageFile } from "../../../files.ts";
+import { packageFile } from "../../../common/files.ts";
 import { check } from "./check.ts";
 import { run as runCommand } from "../run/run.ts";
 

@@ -3,7 +3,7 @@ import path from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
-import { packageFile } from "../../../files.ts";
+import { packageFile } from "../../../common/files.ts";
 import { toCases } from "../../../report/cases/cases.ts";
 import { formatGithubAnnotations } from "../../../report/cases/github.ts";
 import { formatCheckReport } from "../../../report/text/checkText.ts";

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { fixtureFile, withTempDir, toolchain } from "../../../check/fixtures/validate.ts";
 import { log, traceText } from "../../../check/fixtures/runs.ts";
-import { packageFile } from "../../../files.ts";
+import { packageFile } from "../../../common/files.ts";
 import { emptyCacheEnv } from "../../../tlc/fixtures/installedToolchain.ts";
 
 /** Checks two logs that contain a stale read, in a directory with its own cache. */

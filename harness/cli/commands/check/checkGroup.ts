@@ -2,8 +2,8 @@ import type { Problem } from "../../../../traces/problem.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { formatMultiSpecReport } from "../../../report/text/checkText.ts";
 import type { MultiSpecReport, FailedReport } from "../../../report/report.ts";
-import { formatShard } from "../../../shard.ts";
-import { exitCode, overallVerdict, strictVerdicts, type Verdict } from "../../../verdict.ts";
+import { formatShard } from "../../../common/shard.ts";
+import { exitCode, overallVerdict, strictVerdicts, type Verdict } from "../../../common/verdict.ts";
 import type { BlobRequest, CommandResult, ShardResult, SystemFindings } from "../../session/options.ts";
 
 interface GroupOptions {

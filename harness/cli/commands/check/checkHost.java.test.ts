@@ -4,7 +4,7 @@ import { execa } from "execa";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { recordTrace } from "../../../../traces/recorder/record.ts";
-import { packageFile } from "../../../files.ts";
+import { packageFile } from "../../../common/files.ts";
 import { installedToolchain } from "../../../tlc/fixtures/installedToolchain.ts";
 import { CheckHost, type TestResponse } from "./checkHost.ts";
 import { SCENARIOS, writeScenarioProject } from "./fixtures/testScenarios.ts";

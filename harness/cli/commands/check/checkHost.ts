@@ -3,7 +3,7 @@ import { traceProblem } from "../../../../traces/format/codes.ts";
 import { groupBy } from "../../../../traces/groupBy.ts";
 import type { Problem } from "../../../../traces/problem.ts";
 import { formatErrors, joinLines } from "../../../report/lines.ts";
-import { applyAcknowledgements, isAcknowledged, warningLine } from "../../../warnings.ts";
+import { applyAcknowledgements, isAcknowledged, warningLine } from "../../../common/warnings.ts";
 import { catchProblems } from "../../session/command.ts";
 import type { CommandContext } from "../../session/options.ts";
 import { formatFailure } from "./host/failureText.ts";
@@ -13,7 +13,7 @@ import { areSplitBySettings, groupTestTraces, type Reading, type TraceGroup } fr
 import { readTestTraces, type RecordedFile, type TestTrace } from "./host/testTrace.ts";
 import { validateRun, type RunResult } from "./host/validateRun.ts";
 import { WarmProjects, type WarmProject } from "./host/warmProjects.ts";
-import { describeDoubt, openDoubts, withEditionAdvice } from "../../../edition.ts";
+import { describeDoubt, openDoubts, withEditionAdvice } from "../../../common/edition.ts";
 
 // Decides whether a test passes, for every test integration (docs/reference/tests.md).
 

@@ -1,7 +1,7 @@
 import { execa } from "execa";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
-import { packageFile } from "../../../files.ts";
+import { packageFile } from "../../../common/files.ts";
 import type { CheckOptions } from "./check.ts";
 import { checkFiles } from "./fixtures/checkFiles.ts";
 import { withThresholds } from "../../../../traces/fixtures/thresholds.ts";

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { fixtureFile, toolchain, withTempDir } from "../../../check/fixtures/validate.ts";
-import { packageFile } from "../../../files.ts";
+import { packageFile } from "../../../common/files.ts";
 import { emptyCacheEnv } from "../../../tlc/fixtures/installedToolchain.ts";
 
 /** Writes logs with one action per line, and returns a function that runs a command with the given config keys. */

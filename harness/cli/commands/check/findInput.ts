@@ -12,7 +12,7 @@ import {
   createTracePrefetcher,
   type Prefetcher,
 } from "../../../check/validate/prefetch.ts";
-import { pluralize } from "../../../text.ts";
+import { pluralize } from "../../../common/text.ts";
 import { failOn, usageError, orFail } from "../../session/command.ts";
 import {
   checkMergedFiles,

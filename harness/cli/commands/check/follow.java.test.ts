@@ -6,7 +6,7 @@ import { execa } from "execa";
 import { expect, test } from "vitest";
 import { installedToolchain as toolchain } from "../../../tlc/fixtures/installedToolchain.ts";
 import { withTempDir } from "../../../check/fixtures/validate.ts";
-import { packageFile } from "../../../files.ts";
+import { packageFile } from "../../../common/files.ts";
 import { check } from "./check.ts";
 
 const LOGS_DIR = packageFile("docs", "example", "brokers");

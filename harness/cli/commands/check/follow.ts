@@ -17,10 +17,10 @@ import type { ValidationResult } from "../../../check/result/validationResult.ts
 import { withLoggedEvidence } from "../../../check/findEvidence.ts";
 import { GrowingLogs } from "../../../check/stream/logSource.ts";
 import { validateStream } from "../../../check/stream/validateStream.ts";
-import { tryOrNull } from "../../../files.ts";
-import { createLiveRunFilter } from "../../../shard.ts";
+import { tryOrNull } from "../../../common/files.ts";
+import { createLiveRunFilter } from "../../../common/shard.ts";
 import { withoutInterrupts } from "../../../tlc/shutdown.ts";
-import { ACCEPTED_VIOLATION } from "../../../warnings.ts";
+import { ACCEPTED_VIOLATION } from "../../../common/warnings.ts";
 import { failOn } from "../../session/command.ts";
 import { requireWholeLogs } from "../../session/groupRuns.ts";
 import type { OpenedProject } from "../../session/openProject.ts";

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { toolchain } from "../../../check/fixtures/validate.ts";
-import { packageFile } from "../../../files.ts";
+import { packageFile } from "../../../common/files.ts";
 
 const directory = directoryForSuite();
 

@@ -4,7 +4,7 @@ import { findRunsForFromRun } from "../../../check/input/mergedRuns.ts";
 import { listRotatedFiles, statFiles, unlistedRotationProblem } from "../../../check/stream/logListing.ts";
 import { GRACE_PERIOD_MS } from "../../../check/stream/liveVerdicts.ts";
 import { createVanishedLineCheck } from "../../../check/stream/vanishedLines.ts";
-import { fileSize } from "../../../files.ts";
+import { fileSize } from "../../../common/files.ts";
 import { checkReportsIn, type Report } from "../../../report/report.ts";
 import { withoutInterrupts } from "../../../tlc/shutdown.ts";
 import { commandError } from "../../session/command.ts";

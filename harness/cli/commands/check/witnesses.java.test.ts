@@ -6,7 +6,7 @@ import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirector
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { toolchain } from "../../../check/fixtures/validate.ts";
 import * as recheck from "../../../check/witness/recheck.ts";
-import { packageFile } from "../../../files.ts";
+import { packageFile } from "../../../common/files.ts";
 import { checkReportsIn, type Report } from "../../../report/report.ts";
 import { check, type CheckOptions } from "./check.ts";
 import { run } from "../run/run.ts";

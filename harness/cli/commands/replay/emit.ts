@@ -18,7 +18,7 @@ import {
 } from "../../../replay/emit/writeSuite.ts";
 import type { Suite } from "../../../replay/emit/suite.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
-import { flagWords, quoteCommand } from "../../../text.ts";
+import { flagWords, quoteCommand } from "../../../common/text.ts";
 import { usageProblem } from "../../session/options.ts";
 import type { ReplayCommandOptions } from "./random.ts";
 import { adaptToInstallation } from "../../session/installation.ts";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
 import { hasPython } from "../../../tlc/fixtures/installedPrograms.ts";
 import { installedToolchain as toolchain, emptyCacheEnv } from "../../../tlc/fixtures/installedToolchain.ts";
-import { packageFile } from "../../../files.ts";
+import { packageFile } from "../../../common/files.ts";
 import type { ParallelReport } from "../../../replay/parallel/parallelReport.ts";
 import { parseOptions } from "../../fixtures/parseOptions.ts";
 import type { CommandResult } from "../../session/options.ts";

@@ -7,7 +7,7 @@ import { parallelReport } from "../../../replay/parallel/parallelReport.ts";
 import { findPassingInIsolation } from "../../../replay/reproduce.ts";
 import { uncomparedWarnings } from "../../../replay/replayVerdict.ts";
 import { formatParallelReport } from "../../../report/text/replayText.ts";
-import { exitCode } from "../../../verdict.ts";
+import { exitCode } from "../../../common/verdict.ts";
 import { commandError, orFail } from "../../session/command.ts";
 import { pickFlags, parsePositiveInteger, type CommandResult } from "../../session/options.ts";
 import { addReplaySides } from "../../sides/addSides.ts";

@@ -6,8 +6,8 @@ import { randomReport, type RandomReport } from "../../../replay/random/randomRe
 import { runRandomWalks } from "../../../replay/random/randomWalks.ts";
 import type { PathFile } from "../../../replay/simulation/pathFile.ts";
 import { formatRandomReport } from "../../../report/text/replayText.ts";
-import { commandLine, type Flags } from "../../../text.ts";
-import { exitCode } from "../../../verdict.ts";
+import { commandLine, type Flags } from "../../../common/text.ts";
+import { exitCode } from "../../../common/verdict.ts";
 import type { DriverReference } from "../../config/project.ts";
 import type { OpenedProject } from "../../session/openProject.ts";
 import { pickFlags, usageProblem, type BlobRequest, type CommandResult } from "../../session/options.ts";

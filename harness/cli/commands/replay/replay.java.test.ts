@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../../../check/fixtures/validate.ts";
 import { buildGraph } from "../../../replay/graph/graph.ts";
-import { packageFile } from "../../../files.ts";
+import { packageFile } from "../../../common/files.ts";
 import { driverSpecInfo, loadDriver } from "../../../replay/driverFile/loadDriver.ts";
 import { createDriveRequest } from "../../../replay/driveRequest.ts";
 import type { PathReport } from "../../../replay/pathText.ts";

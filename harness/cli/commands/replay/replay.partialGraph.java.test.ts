@@ -4,7 +4,7 @@ import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { installedToolchain as toolchain, emptyCacheEnv } from "../../../tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
-import { packageFile } from "../../../files.ts";
+import { packageFile } from "../../../common/files.ts";
 import type { SimulationReplayReport } from "../../../replay/simulation/simulationReport.ts";
 import type { ReplayReport } from "../../../replay/replayReport.ts";
 import { parseOptions } from "../../fixtures/parseOptions.ts";

@@ -12,7 +12,7 @@ import {
 import { replayPathFile } from "../../../replay/simulation/replayPathFile.ts";
 import { resolvePathFile } from "../../../replay/simulation/resolvePathFile.ts";
 import { formatPathReport } from "../../../report/text/pathText.ts";
-import { exitCode } from "../../../verdict.ts";
+import { exitCode } from "../../../common/verdict.ts";
 import { findConfig } from "../../config/project.ts";
 import { selectProjects } from "../../session/openProject.ts";
 import { orFail, usageError } from "../../session/command.ts";

@@ -8,10 +8,10 @@ import {
   type SimulationResult,
 } from "../../../replay/simulation/simulationReport.ts";
 import { formatSimulatedReplayReport } from "../../../report/text/simulationText.ts";
-import { formatShard } from "../../../shard.ts";
-import type { Flags } from "../../../text.ts";
+import { formatShard } from "../../../common/shard.ts";
+import type { Flags } from "../../../common/text.ts";
 import { digestOf } from "../../../tlc/cache/store.ts";
-import { exitCode } from "../../../verdict.ts";
+import { exitCode } from "../../../common/verdict.ts";
 import { orFail } from "../../session/command.ts";
 import { parseDuration, type CommandResult } from "../../session/options.ts";
 import type { Session } from "../../session/session.ts";

@@ -1,4 +1,4 @@
-import { once } from "../../../collections.ts";
+import { once } from "../../../common/collections.ts";
 import type { SpecState } from "../../../replay/driver.ts";
 import { createDriveRequest, createModelDriveRequest } from "../../../replay/driveRequest.ts";
 import { explorePath, type PathGraph } from "../../../replay/graph/explorePath.ts";
@@ -11,7 +11,7 @@ import { replayPath } from "../../../replay/replayPath.ts";
 import { outcomesOf, type CheckedStep } from "../../../replay/runPath.ts";
 import { formatPathReport } from "../../../report/text/pathText.ts";
 import { translatedSpecKey } from "../../../spec/load/authoredSource.ts";
-import { exitCode } from "../../../verdict.ts";
+import { exitCode } from "../../../common/verdict.ts";
 import { orFail } from "../../session/command.ts";
 import type { CommandResult } from "../../session/options.ts";
 import { createGraphRequest } from "../../session/session.ts";

@@ -1,4 +1,4 @@
-import { firstLine } from "../../../text.ts";
+import { firstLine } from "../../../common/text.ts";
 import type { Problem } from "../../../../traces/problem.ts";
 import { groupByAction } from "../../../report/cases/actionGroups.ts";
 import { toComparisonCases } from "../../../report/cases/cases.ts";

@@ -3,7 +3,7 @@ import { appendFileSync, copyFileSync, mkdtempSync, readFileSync, rmSync, writeF
 import os from "node:os";
 import path from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { packageFile } from "../../../files.ts";
+import { packageFile } from "../../../common/files.ts";
 import { makeProject } from "../../config/fixtures/project.ts";
 import { findOutdatedGraphs } from "./outdatedGraphs.ts";
 

@@ -3,7 +3,7 @@ import { failure } from "../../../../traces/problem.ts";
 import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
 import { driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
-import { commandLine, type Flags } from "../../../text.ts";
+import { commandLine, type Flags } from "../../../common/text.ts";
 import { createConcurrencyLimiter, type TlcSession } from "../../../tlc/job.ts";
 import { findConfig, type DriverReference, type Project } from "../../config/project.ts";
 import { INTERRUPTED, isInterrupted } from "../../session/command.ts";

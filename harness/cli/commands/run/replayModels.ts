@@ -5,7 +5,7 @@ import { unfinishedProblem } from "../../../replay/model/stopProblems.ts";
 import type { DifferenceReason } from "../../../replay/replayReport.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { mapConcurrently } from "../../../tlc/job.ts";
-import { applyAcknowledgements } from "../../../warnings.ts";
+import { applyAcknowledgements } from "../../../common/warnings.ts";
 import type { Project } from "../../config/project.ts";
 import { catchProblems, commandError, failOn, orFail } from "../../session/command.ts";
 import { openSpec, unlessDoubted } from "../../session/openProject.ts";

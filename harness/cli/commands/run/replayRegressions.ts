@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { failure, partitionResults, success, type Result } from "../../../../traces/problem.ts";
-import { groupItems } from "../../../collections.ts";
+import { groupItems } from "../../../common/collections.ts";
 import { createModelDriveRequest } from "../../../replay/driveRequest.ts";
 import { withGenerator } from "../../../replay/simulation/generator.ts";
 import { PATH_FILE_SUFFIX, readPathFile, type PathFile } from "../../../replay/simulation/pathFile.ts";

@@ -5,7 +5,7 @@ import { globSync } from "tinyglobby";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { toolchain } from "../../../check/fixtures/validate.ts";
-import { packageFile } from "../../../files.ts";
+import { packageFile } from "../../../common/files.ts";
 import { hasPython } from "../../../tlc/fixtures/installedPrograms.ts";
 import { runProgram } from "../../../tlc/program.ts";
 import type { RunReport } from "../../../report/report.ts";

@@ -4,10 +4,10 @@ import { unmetRequirementProblems } from "../../../check/result/requirements.ts"
 import type { ProjectReport, RunReport } from "../../../report/report.ts";
 import { listCheckOutcomes } from "../../../report/summary/checkOutcomes.ts";
 import { formatRunReport, projectWarnings } from "../../../report/text/runText.ts";
-import { formatShard, selectShardItems, SINGLE_SHARD } from "../../../shard.ts";
+import { formatShard, selectShardItems, SINGLE_SHARD } from "../../../common/shard.ts";
 import { describeSetup } from "../../../tlc/doctor.ts";
 import { mapConcurrently } from "../../../tlc/job.ts";
-import { exitCode, overallVerdict, type Verdict } from "../../../verdict.ts";
+import { exitCode, overallVerdict, type Verdict } from "../../../common/verdict.ts";
 import type { Project } from "../../config/project.ts";
 import { compareWithBase, findBase } from "../../drift/baseline.ts";
 import { prepareBlob } from "../../session/blob.ts";

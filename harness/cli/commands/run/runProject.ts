@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import type { Problem } from "../../../../traces/problem.ts";
-import { once } from "../../../collections.ts";
+import { once } from "../../../common/collections.ts";
 import { addActionArguments } from "../../../debug/counterexampleSteps.ts";
 import { combineCoverage } from "../../../report/projectCoverage.ts";
 import { survivingMutants, type ProjectReport } from "../../../report/report.ts";

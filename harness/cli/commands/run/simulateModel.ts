@@ -9,7 +9,7 @@ import { simulationReplayReport } from "../../../replay/simulation/simulationRep
 import type { CoveragePart } from "../../../report/projectCoverage.ts";
 import type { NamedSimulation } from "../../../report/report.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
-import { applyAcknowledgements } from "../../../warnings.ts";
+import { applyAcknowledgements } from "../../../common/warnings.ts";
 import type { DriverReference, Project, ProjectModel } from "../../config/project.ts";
 import { openSpec, unlessDoubted } from "../../session/openProject.ts";
 import type { Session } from "../../session/session.ts";

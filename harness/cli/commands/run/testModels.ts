@@ -1,6 +1,6 @@
 import { distinctProblems, type Problem } from "../../../../traces/problem.ts";
-import { doubtProblems } from "../../../edition.ts";
-import type { Verdict } from "../../../verdict.ts";
+import { doubtProblems } from "../../../common/edition.ts";
+import type { Verdict } from "../../../common/verdict.ts";
 import type { Project, ProjectModel } from "../../config/project.ts";
 import type { Session } from "../../session/session.ts";
 import type { Announce } from "./announce.ts";

@@ -4,7 +4,7 @@ import { runDirectoryOf } from "../../../../traces/files/clusterRun.ts";
 import { success, type Problem } from "../../../../traces/problem.ts";
 import { applyEdition } from "../../../check/result/checkWarnings.ts";
 import { validateTraces } from "../../../check/validateTraces.ts";
-import { readFileStart } from "../../../files.ts";
+import { readFileStart } from "../../../common/files.ts";
 import type { ReplayDriver } from "../../../replay/driver.ts";
 import { createDriveRequest } from "../../../replay/driveRequest.ts";
 import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
@@ -14,7 +14,7 @@ import { firstDifference, type DifferenceSearch } from "../../../replay/firstDif
 import { runInSlices, runToCompletion } from "../../../replay/pausableTask.ts";
 import type { MutantReport, SelfTestReport } from "../../../report/report.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
-import { pluralize } from "../../../text.ts";
+import { pluralize } from "../../../common/text.ts";
 import type { Project } from "../../config/project.ts";
 import { isInterrupted } from "../../session/command.ts";
 import { openSpecForTraces } from "../../session/openProject.ts";

@@ -1,7 +1,7 @@
 import type { Problem } from "../../../../traces/problem.ts";
-import { applyAcknowledgements } from "../../../warnings.ts";
+import { applyAcknowledgements } from "../../../common/warnings.ts";
 import type { Project } from "../../config/project.ts";
-import { withEditionAdvice } from "../../../edition.ts";
+import { withEditionAdvice } from "../../../common/edition.ts";
 
 /** Warns that no model has tested a system's driver. `obstacle` says why the graph of its cfg could not do so. */
 export const untestedDriverWarnings = (

@@ -22,8 +22,8 @@ import { validateTraces, type RunSession } from "../../../check/validateTraces.t
 import type { CoveragePart } from "../../../report/projectCoverage.ts";
 import type { ProjectReport, SelfTestReport } from "../../../report/report.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
-import { pluralize } from "../../../text.ts";
-import { overallVerdict } from "../../../verdict.ts";
+import { pluralize } from "../../../common/text.ts";
+import { overallVerdict } from "../../../common/verdict.ts";
 import type { Project } from "../../config/project.ts";
 import { openSpecForTraces } from "../../session/openProject.ts";
 import type { Session } from "../../session/session.ts";

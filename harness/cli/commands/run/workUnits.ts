@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { WorkItem } from "../../../shard.ts";
+import type { WorkItem } from "../../../common/shard.ts";
 import { isModelChecked, type Project, type ProjectModel } from "../../config/project.ts";
 import type { RunSettings } from "./projectSession.ts";
 import { listRegressionFiles } from "./replayRegressions.ts";

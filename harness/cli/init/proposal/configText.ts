@@ -1,6 +1,6 @@
 import { groupBy } from "../../../../traces/groupBy.ts";
-import { groupItems } from "../../../collections.ts";
-import { joinNames } from "../../../text.ts";
+import { groupItems } from "../../../common/collections.ts";
+import { joinNames } from "../../../common/text.ts";
 import { HELPERS, IMPORTS, literal, member, objectCode, pathText, property, type Helper } from "./code.ts";
 import { ConfigWriter } from "./configWriter.ts";
 import type { IdSource } from "./conversion.ts";

@@ -1,7 +1,7 @@
 import { parseExactJson } from "../../../../traces/format/exactJson.ts";
 import { isObject } from "../../../../traces/format/jsonValue.ts";
-import { tryOrNull } from "../../../files.ts";
-import { pairNames, similarity, splitWords, stemsOf } from "../../../words.ts";
+import { tryOrNull } from "../../../common/files.ts";
+import { pairNames, similarity, splitWords, stemsOf } from "../../../common/words.ts";
 import { compile, literal, member, objectCode, type Code, type Helper } from "./code.ts";
 import { isAtom } from "./fields.ts";
 import type { Shape } from "./specOutline.ts";

@@ -1,6 +1,6 @@
 import { isObject } from "../../../../traces/format/jsonValue.ts";
-import { memoizeByIdentity } from "../../../collections.ts";
-import { areSynonyms, hasWordOf, SAME_NAME, similarity, stemsOf } from "../../../words.ts";
+import { memoizeByIdentity } from "../../../common/collections.ts";
+import { areSynonyms, hasWordOf, SAME_NAME, similarity, stemsOf } from "../../../common/words.ts";
 import { convert, type Conversion, type IdSource } from "./conversion.ts";
 import { groupOf, isAtom, isLoggerField, isPlaceName, nameOf, type Field } from "./fields.ts";
 import { holdSameIds, type Shape } from "./specOutline.ts";

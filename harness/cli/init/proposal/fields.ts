@@ -1,5 +1,5 @@
 import { isObject } from "../../../../traces/format/jsonValue.ts";
-import { hasWordOf, stemsOf } from "../../../words.ts";
+import { hasWordOf, stemsOf } from "../../../common/words.ts";
 import type { Entry } from "./readings.ts";
 import type { SpecOutline } from "./specOutline.ts";
 

@@ -1,4 +1,4 @@
-import { joinNames, pluralize } from "../../../text.ts";
+import { joinNames, pluralize } from "../../../common/text.ts";
 import { literal, pathText } from "./code.ts";
 import { renderConfig, stateSource, stateTarget } from "./configText.ts";
 import { ConfigWriter } from "./configWriter.ts";

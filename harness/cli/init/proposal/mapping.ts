@@ -1,6 +1,6 @@
 import { isOutcomeField } from "../../../../traces/logs/patterns/outcomeWords.ts";
 import type { LogRecord } from "../../../../traces/logs/logRecords.ts";
-import { hasWordOf, SAME_NAME, similarity, stemsOf } from "../../../words.ts";
+import { hasWordOf, SAME_NAME, similarity, stemsOf } from "../../../common/words.ts";
 import { member, pathText, type Use } from "./code.ts";
 import { convert, type IdSource } from "./conversion.ts";
 import { nameOf, overlap, valuesIn, type Field } from "./fields.ts";

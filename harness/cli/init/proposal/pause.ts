@@ -1,4 +1,4 @@
-import { createYielder } from "../../../createYielder.ts";
+import { createYielder } from "../../../common/createYielder.ts";
 import { commandError, INTERRUPTED } from "../../session/command.ts";
 
 /** Lets signals arrive during long work, and throws if the command was interrupted. */

@@ -1,8 +1,8 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { formatCheckReport } from "../../../report/text/checkText.ts";
-import { commandLine, formatTable, joinNames, pluralize } from "../../../text.ts";
-import type { Verdict } from "../../../verdict.ts";
+import { commandLine, formatTable, joinNames, pluralize } from "../../../common/text.ts";
+import type { Verdict } from "../../../common/verdict.ts";
 import { check } from "../../commands/check/check.ts";
 import type { CommandContext, CommonOptions } from "../../session/options.ts";
 import { literal, pathText } from "./code.ts";

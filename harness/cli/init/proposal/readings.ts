@@ -1,6 +1,6 @@
 import { isObject } from "../../../../traces/format/jsonValue.ts";
 import type { LogRecord } from "../../../../traces/logs/logRecords.ts";
-import { tryOrNull } from "../../../files.ts";
+import { tryOrNull } from "../../../common/files.ts";
 import { compile, type Use } from "./code.ts";
 
 /** A record, or one item of a batch. */

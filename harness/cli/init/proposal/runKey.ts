@@ -1,4 +1,4 @@
-import { hasWordOf, stemsOf } from "../../../words.ts";
+import { hasWordOf, stemsOf } from "../../../common/words.ts";
 import { isAtom, isLoggerField, isPlaceName, nameOf, valuesIn, type Field } from "./fields.ts";
 import { isActorName, wordsOf } from "./fieldScore.ts";
 import type { SpecOutline } from "./specOutline.ts";

@@ -9,7 +9,7 @@ import type { LogRecord } from "../../../../traces/logs/logRecords.ts";
 import { RecordStream } from "../../../../traces/logs/recordStream.ts";
 import { failure, success, type Result } from "../../../../traces/problem.ts";
 import { thresholds } from "../../../../traces/thresholds.ts";
-import { tryOrNull } from "../../../files.ts";
+import { tryOrNull } from "../../../common/files.ts";
 
 /** The first records of a log. */
 export interface Sample {

@@ -8,7 +8,7 @@ import {
   type ValueClass,
 } from "../../../check/input/values/valueClass.ts";
 import { footprintsOf } from "../../../check/module/analysis/footprint.ts";
-import { memoizeByIdentity } from "../../../collections.ts";
+import { memoizeByIdentity } from "../../../common/collections.ts";
 import type { QuintType } from "../../../quint/translation.ts";
 import { signatureOf, type Member } from "../../../spec/actions/specSignature.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";

@@ -1,5 +1,5 @@
 import { isObject } from "../../../../traces/format/jsonValue.ts";
-import { hasWordOf, SAME_NAME, similarity, stemsOf } from "../../../words.ts";
+import { hasWordOf, SAME_NAME, similarity, stemsOf } from "../../../common/words.ts";
 import {
   asTable,
   convert,

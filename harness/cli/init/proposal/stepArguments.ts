@@ -1,4 +1,4 @@
-import { pairNames } from "../../../words.ts";
+import { pairNames } from "../../../common/words.ts";
 import { after, asLists, convert, fieldSimilarity, type IdSource } from "./conversion.ts";
 import { groupOf, isInputName, isLoggerField, nameOf, overlap, valuesIn, type Field } from "./fields.ts";
 import { isActorName, scoreField, SUPPORTED, type Source } from "./fieldScore.ts";

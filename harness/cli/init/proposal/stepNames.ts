@@ -1,4 +1,4 @@
-import { hasWordOf, isPartOfName, scoreWords, splitWords, stemsOf } from "../../../words.ts";
+import { hasWordOf, isPartOfName, scoreWords, splitWords, stemsOf } from "../../../common/words.ts";
 import type { Entry } from "./readings.ts";
 import type { Action, SpecOutline } from "./specOutline.ts";
 

@@ -1,6 +1,6 @@
 import { groupBy } from "../../../../traces/groupBy.ts";
-import { memoize, memoizeByIdentity } from "../../../collections.ts";
-import { hasWordOf, SAME_NAME, similarity, stemsOf } from "../../../words.ts";
+import { memoize, memoizeByIdentity } from "../../../common/collections.ts";
+import { hasWordOf, SAME_NAME, similarity, stemsOf } from "../../../common/words.ts";
 import { MAX_NAMES } from "./conversion.ts";
 import { listFields, MAX_FIELDS, nameOf, valuesIn, type Field } from "./fields.ts";
 import { scoreField, SUPPORTED } from "./fieldScore.ts";

@@ -4,7 +4,7 @@ import type { EvaluatorSession } from "../../../evaluator/pool.ts";
 import { leafOccurrences } from "../../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { canonicalText } from "../../../spec/values/value.ts";
-import { joinNames } from "../../../text.ts";
+import { joinNames } from "../../../common/text.ts";
 import { countUnexplored } from "../graphProblems.ts";
 import { addAt, intAt, maxEntry } from "../intTables.ts";
 import {

@@ -1,9 +1,9 @@
 import path from "node:path";
 import { convertPathToPattern, globSync } from "tinyglobby";
-import { isRegularFile } from "../../../../files.ts";
+import { isRegularFile } from "../../../../common/files.ts";
 import { isObject } from "../../../../../traces/format/jsonValue.ts";
 import type { CheckReport, Divergence } from "../../../../check/checkReport.ts";
-import type { SourceLine } from "../../../../failureSides.ts";
+import type { SourceLine } from "../../../../common/failureSides.ts";
 import type { JointTrace } from "./jointTrace.ts";
 import type { TestTrace } from "./testTrace.ts";
 

@@ -1,5 +1,5 @@
 import type { Problem } from "../../../../../traces/problem.ts";
-import { isOnlyCounted, warningLine } from "../../../../warnings.ts";
+import { isOnlyCounted, warningLine } from "../../../../common/warnings.ts";
 
 /** These warnings ask for more varied runs, which no single test is expected to supply, or restate its failure. */
 const SUITE_WARNINGS: ReadonlySet<string> = new Set([

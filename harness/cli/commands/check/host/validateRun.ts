@@ -1,5 +1,5 @@
 import type { CheckReport } from "../../../../check/checkReport.ts";
-import { EXIT_CODES } from "../../../../verdict.ts";
+import { EXIT_CODES } from "../../../../common/verdict.ts";
 import type { CommandResult } from "../../../session/options.ts";
 import { withCallSites } from "./callSites.ts";
 import { inRecordedOrder, writeJointTrace } from "./jointTrace.ts";

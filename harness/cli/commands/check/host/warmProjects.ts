@@ -4,7 +4,7 @@ import path from "node:path";
 import type { CheckReport } from "../../../../check/checkReport.ts";
 import { completeVocabulary } from "../../../../check/module/vocabulary.ts";
 import { EvaluatorPool } from "../../../../evaluator/pool.ts";
-import { isRegularFile, isInside, tryOrNull } from "../../../../files.ts";
+import { isRegularFile, isInside, tryOrNull } from "../../../../common/files.ts";
 import { findConfig } from "../../../config/project.ts";
 import {
   openProject,

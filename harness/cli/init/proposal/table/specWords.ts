@@ -1,5 +1,5 @@
 import type { Vocabulary } from "../../../../../traces/logs/patterns/lineClusters.ts";
-import { createNameFinder, stemsOf } from "../../../../words.ts";
+import { createNameFinder, stemsOf } from "../../../../common/words.ts";
 import type { SpecOutline } from "../specOutline.ts";
 
 /** The words of a spec. They group and sort the kinds of line, and never choose an action. */

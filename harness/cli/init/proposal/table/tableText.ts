@@ -3,7 +3,7 @@ import { isObject } from "../../../../../traces/format/jsonValue.ts";
 import { withoutHeader } from "../../../../../traces/logs/patterns/lineHeader.ts";
 import { OPEN_ACTION } from "../../../../../traces/logs/patterns/patternTable.ts";
 import { textsOf } from "../../../../../traces/logs/patterns/recordText.ts";
-import { joinNames, pluralize } from "../../../../text.ts";
+import { joinNames, pluralize } from "../../../../common/text.ts";
 import { literal, objectCode, property } from "../code.ts";
 import { LOGGER_FIELD } from "../fields.ts";
 import type { Findings } from "../findings.ts";

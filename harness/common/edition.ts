@@ -1,4 +1,4 @@
-import type { Problem } from "../traces/problem.ts";
+import type { Problem } from "../../traces/problem.ts";
 import { applyAcknowledgements, isAcknowledged, type Acknowledgement } from "./warnings.ts";
 
 // A doubt is a warning that a verdict rests on a guess. Released config files rely on these guesses, so only `edition`

@@ -1,4 +1,4 @@
-import type { Problem } from "../traces/problem.ts";
+import type { Problem } from "../../traces/problem.ts";
 import { pluralize, problemLines } from "./text.ts";
 
 /** The warning that replaces a divergence for the properties that its acknowledgement names. */

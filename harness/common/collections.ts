@@ -1,4 +1,4 @@
-import { groupBy } from "../traces/groupBy.ts";
+import { groupBy } from "../../traces/groupBy.ts";
 
 /** Creates an interning table that assigns numbers from 1. Items with the same key get the same number. */
 export const createNumbering = <T = string>(keyOf: (item: T) => string = String) => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { UNSEEN_PARTS } from "../traces/logs/readerWarnings.ts";
+import { UNSEEN_PARTS } from "../../traces/logs/readerWarnings.ts";
 import { describeDoubt } from "./edition.ts";
 
 test("the doubt about a list of events advises compose, and gives the acknowledgement once", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { Problem } from "../traces/problem.ts";
+import type { Problem } from "../../traces/problem.ts";
 import { strictVerdicts } from "./verdict.ts";
 import { applyAcknowledgements, warningLines, type Acknowledgement } from "./warnings.ts";
 

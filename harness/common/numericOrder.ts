@@ -1,4 +1,4 @@
-import { QUOTED } from "../traces/format/jsonValue.ts";
+import { QUOTED } from "../../traces/format/jsonValue.ts";
 
 // Values are stored, compared and hashed in the order of their texts, in which 10 precedes 2. These functions give
 // the order in which they are shown. This file has no imports, because the browser viewer uses it.

@@ -1,5 +1,5 @@
-import { escapeCharacter } from "../traces/format/jsonValue.ts";
-import { editDistance, nearestName, type Problem } from "../traces/problem.ts";
+import { escapeCharacter } from "../../traces/format/jsonValue.ts";
+import { editDistance, nearestName, type Problem } from "../../traces/problem.ts";
 
 /** The length at which values are truncated in human-readable output. */
 const MAX_VALUE_LENGTH = 200;

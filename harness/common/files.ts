@@ -4,7 +4,7 @@ import { open, mkdir, stat, realpath, rename, rm, writeFile } from "node:fs/prom
 import { randomUUID, createHash } from "node:crypto";
 import { pipeline } from "node:stream/promises";
 import os from "node:os";
-import { packageRoot } from "../traces/packageRoot.ts";
+import { packageRoot } from "../../traces/packageRoot.ts";
 
 export { packageRoot };
 

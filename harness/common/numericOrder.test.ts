@@ -11,8 +11,8 @@ import {
   set,
   string,
   type TlaValue,
-} from "./spec/values/value.ts";
-import { parseTlaValue } from "./spec/values/valueParser.ts";
+} from "../spec/values/value.ts";
+import { parseTlaValue } from "../spec/values/valueParser.ts";
 
 test.each([
   "-10 -9.5 -9.25 -9 -1 0 1.25 1.5 2 10",

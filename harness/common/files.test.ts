@@ -11,7 +11,7 @@ import {
 import path from "node:path";
 import { expect, test, afterEach, beforeEach } from "vitest";
 import { tmpdir } from "node:os";
-import { directoryForSuite } from "../traces/fixtures/temporaryDirectory.ts";
+import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { makeDirectory, createFile, replaceFile } from "./files.ts";
 
 const root = directoryForSuite();

@@ -1,6 +1,6 @@
 // @module-tag nightly
 import { expect, test } from "vitest";
-import { hasTlc } from "../fixtures/conformance.ts";
+import { hasTlc } from "../systems/fixtures/conformance.ts";
 import { type Cases, checkScripts } from "./fixtures/checkScripts.ts";
 import {
   ack,

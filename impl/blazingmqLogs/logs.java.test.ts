@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { CheckReport } from "tla-conformance";
-import { runConformance, hasTlc } from "../fixtures/conformance.ts";
+import { runConformance, hasTlc } from "../systems/fixtures/conformance.ts";
 
 // The logs of real brokers are not in the repository. The tests are skipped unless this names their directory.
 const LOGS = process.env["BROKER_LOGS"] ?? "";

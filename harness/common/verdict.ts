@@ -1,4 +1,4 @@
-import type { Problem } from "../traces/problem.ts";
+import type { Problem } from "../../traces/problem.ts";
 
 /** The possible results of a check. Failures of the tool are reported as problems, not as verdicts. */
 export type Verdict = "conforms" | "diverges" | "inconclusive";

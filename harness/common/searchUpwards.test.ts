@@ -1,11 +1,11 @@
 import { chmodSync, lchownSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { directoryForSuite } from "../traces/fixtures/temporaryDirectory.ts";
-import { findAggregators } from "../languages/java/maven.ts";
-import { repositoryRoot } from "../languages/repository.ts";
+import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
+import { findAggregators } from "../../languages/java/maven.ts";
+import { repositoryRoot } from "../../languages/repository.ts";
 import { ignoredFileMessages, trustedFiles } from "./searchUpwards.ts";
-import { loadModule } from "./spec/load/loadModule.ts";
+import { loadModule } from "../spec/load/loadModule.ts";
 
 const root = directoryForSuite();
 

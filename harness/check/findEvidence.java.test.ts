@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { NO_DECLARATIONS } from "../spec/actions/actionContext.ts";
-import { createTestSession, loadFixtureSpec, toolchain, withTempDir } from "./fixtures/validate.ts";
+import { createTestSession, loadFixtureSpec, withTempDir } from "./fixtures/validate.ts";
 import { applyDeclarations } from "./input/applyDeclarations.ts";
 import { withEvidence } from "./findEvidence.ts";
 import { validateTraces } from "./validateTraces.ts";
@@ -45,7 +45,7 @@ const findEvidence = (name: string, runLogs: readonly Logs[], silent: readonly s
     return requirement?.reachedBy == null ? null : Number(path.basename(requirement.reachedBy));
   });
 
-describe.skipIf(!toolchain.ok)("withEvidence", () => {
+describe("withEvidence", () => {
   test("a state counts only if every order of the events reaches it", async () => {
     const runs = [[[UP]], [[UP, UP], [DOWN]], [[DOWN], [UP, UP]], [[UP, UP, DOWN]]];
     expect(await findEvidence("Two", runs)).toBe(3);

@@ -8,7 +8,6 @@ import {
   withTempDir,
   validateWithSpec,
   createTestSession,
-  toolchain,
   type FixtureReport,
   type TestTrace,
   validateRunsToReport,
@@ -53,7 +52,7 @@ const traces: readonly TestTrace[] = [
   { name: "wrong final state", events: [handleVote("a", "b", { ...votes(), replies: { "#set": ["b"] } })] },
 ];
 
-describe.skipIf(!toolchain.ok)("composed events", () => {
+describe("composed events", () => {
   let result: FixtureReport;
   let unknownNamesResult: FixtureReport;
   beforeAll(async () => {
@@ -159,7 +158,7 @@ describe.skipIf(!toolchain.ok)("composed events", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("a run in several files", () => {
+describe("a run in several files", () => {
   const HEADER = { format: "tla-trace", version: 1, spec: "Lossy" };
   const message = { action: "Send", args: { i: "a", j: "b" } };
   const nodeEvents = (name: string, events: readonly object[]) =>

@@ -7,7 +7,6 @@ import {
   withTempDir,
   validateWithSpec,
   createTestSession,
-  toolchain,
   type Event,
   type FixtureReport,
 } from "./fixtures/validate.ts";
@@ -130,7 +129,7 @@ const expectVerdict = (
   });
 };
 
-describe.skipIf(!toolchain.ok)("a repeated step in a composed event", () => {
+describe("a repeated step in a composed event", () => {
   let result: FixtureReport;
   beforeAll(async () => {
     result = await validateCases(CASES, { silent: [] });
@@ -176,7 +175,7 @@ describe.skipIf(!toolchain.ok)("a repeated step in a composed event", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("silent steps before a repeated step", { tags: "nightly" }, () => {
+describe("silent steps before a repeated step", { tags: "nightly" }, () => {
   let result: FixtureReport;
   beforeAll(async () => {
     result = await validateCases(LOSSY_CASES, { silent: ["Lose"], maxSilent: 1 });

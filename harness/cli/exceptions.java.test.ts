@@ -4,7 +4,6 @@ import { execaNode } from "execa";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import type { Thresholds } from "../../traces/thresholds.ts";
-import { toolchain } from "../check/fixtures/validate.ts";
 import { packageFile, tryOrNull } from "../common/files.ts";
 import { buildWithFaults, type Stage } from "./fixtures/faultyBuild.ts";
 
@@ -61,7 +60,7 @@ const processesWith = (marker: string): readonly string[] =>
     tryOrNull(() => readFileSync(`/proc/${id}/environ`, "latin1"))?.includes(marker),
   );
 
-describe.skipIf(!toolchain.ok || process.platform !== "linux")("an exception", () => {
+describe.skipIf(process.platform !== "linux")("an exception", () => {
   const directory = directoryForSuite();
   let build = "";
 

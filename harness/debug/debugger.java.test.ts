@@ -8,7 +8,6 @@ import type { Trace } from "../../traces/format/trace.ts";
 import {
   loadFixtureSpec,
   createTestSession,
-  toolchain,
   writeTraces,
   type Event,
   validateRunsToReport,
@@ -53,7 +52,7 @@ afterAll(async () => {
   await rm(directory, { recursive: true, force: true });
 });
 
-describe.skipIf(!toolchain.ok)("the debugger on an underspecified trace", () => {
+describe("the debugger on an underspecified trace", () => {
   let debug: Debugger;
   beforeAll(async () => {
     // The last value has a type that TLC cannot compare with the spec's.
@@ -117,7 +116,7 @@ describe.skipIf(!toolchain.ok)("the debugger on an underspecified trace", () => 
   });
 });
 
-test.skipIf(!toolchain.ok)("the debugger keeps one module loaded until it is idle", async () => {
+test("the debugger keeps one module loaded until it is idle", async () => {
   const debug = await open("Gate", [{ action: "Toggle" }, { action: "Add" }], 200);
   const loadedModules = () => readdir(path.join(directory, "Gate", "queries"));
   const [locked = stateOf({})] = valueOf(await debug.states({ trace: 0, position: 1 })).states;
@@ -128,7 +127,7 @@ test.skipIf(!toolchain.ok)("the debugger keeps one module loaded until it is idl
   expect(await loadedModules()).toEqual(["query-1", "query-3"]);
 });
 
-test.skipIf(!toolchain.ok)(
+test(
   "the debugger attributes no action to an initial state logged as the first event",
   { tags: "nightly" },
   async () => {
@@ -152,61 +151,57 @@ test.skipIf(!toolchain.ok)(
   },
 );
 
-describe.skipIf(!toolchain.ok)(
-  "the debugger on a spec whose steps can violate a property",
-  { tags: "nightly" },
-  () => {
-    const state = stateOf({ owner: "c1", ready: "{c1}", word: '"b\\"c"', n: "1" });
-    let debug: Debugger;
-    beforeAll(async () => {
-      debug = await open("Takes", [{ action: "Wake", args: { c: "c1" } }]);
-    });
+describe("the debugger on a spec whose steps can violate a property", { tags: "nightly" }, () => {
+  const state = stateOf({ owner: "c1", ready: "{c1}", word: '"b\\"c"', n: "1" });
+  let debug: Debugger;
+  beforeAll(async () => {
+    debug = await open("Takes", [{ action: "Wake", args: { c: "c1" } }]);
+  });
 
-    test("marks the violating steps, and lists no steps after them", async () => {
-      const { steps } = valueOf(await debug.steps(state));
-      const say = steps.find(({ text }) => text === 'Say(text = "hi")');
-      expect(say).toMatchObject({ action: "Say", args: { text: "hi" }, violates: ["Short"] });
-      expect(steps.find(({ text }) => text === "Pass(from = c1, to = c2)")?.violates).toEqual([]);
-      expect(valueOf(await debug.steps(say?.after ?? state))).toMatchObject({
-        steps: [],
-        incompleteReason: expect.stringContaining("this state violates a property") as string,
-      });
+  test("marks the violating steps, and lists no steps after them", async () => {
+    const { steps } = valueOf(await debug.steps(state));
+    const say = steps.find(({ text }) => text === 'Say(text = "hi")');
+    expect(say).toMatchObject({ action: "Say", args: { text: "hi" }, violates: ["Short"] });
+    expect(steps.find(({ text }) => text === "Pass(from = c1, to = c2)")?.violates).toEqual([]);
+    expect(valueOf(await debug.steps(say?.after ?? state))).toMatchObject({
+      steps: [],
+      incompleteReason: expect.stringContaining("this state violates a property") as string,
     });
+  });
 
-    test("evaluates valid TLA+ expressions and reports errors for invalid ones", async () => {
-      const evaluate = async (expression: string): Promise<string> => {
-        const result = await debug.evaluate(state, expression);
-        return result.ok
-          ? result.value
-          : result.problems.map((problem) => `${problem.message} ${problem.repair ?? ""}`).join();
-      };
-      expect(await evaluate("[c \\in Client |-> /\\ c = owner\n                    /\\ c1 \\in ready]")).toBe(
-        "(c1 :> TRUE @@ c2 :> FALSE)",
-      );
-      expect(await evaluate('word = "b\\"c" /\\ ENABLED Own(c2)')).toBe("FALSE");
-      expect(await evaluate("onwer")).toMatch(/onwer is not defined in the spec Did you mean owner\?/);
-      expect(await evaluate("Wake(c2)")).toContain("an action cannot be evaluated in a single state");
-      expect(await evaluate("n + word")).toContain("second argument of + should be an integer");
-      expect(await evaluate("1 Evil == 2")).toMatch(/^cannot evaluate the expression: unexpected/);
-    });
+  test("evaluates valid TLA+ expressions and reports errors for invalid ones", async () => {
+    const evaluate = async (expression: string): Promise<string> => {
+      const result = await debug.evaluate(state, expression);
+      return result.ok
+        ? result.value
+        : result.problems.map((problem) => `${problem.message} ${problem.repair ?? ""}`).join();
+    };
+    expect(await evaluate("[c \\in Client |-> /\\ c = owner\n                    /\\ c1 \\in ready]")).toBe(
+      "(c1 :> TRUE @@ c2 :> FALSE)",
+    );
+    expect(await evaluate('word = "b\\"c" /\\ ENABLED Own(c2)')).toBe("FALSE");
+    expect(await evaluate("onwer")).toMatch(/onwer is not defined in the spec Did you mean owner\?/);
+    expect(await evaluate("Wake(c2)")).toContain("an action cannot be evaluated in a single state");
+    expect(await evaluate("n + word")).toContain("second argument of + should be an integer");
+    expect(await evaluate("1 Evil == 2")).toMatch(/^cannot evaluate the expression: unexpected/);
+  });
 
-    test("rejects an invalid state", async () => {
-      const invalidStates = [
-        stateOf({}),
-        stateOf({ ...state.variables, n: "1 /\\ TRUE" }),
-        stateOf({ ...state.variables, owner: "c1)" }),
-        { ...state, history: ["{"] },
-      ];
-      for (const invalidState of invalidStates)
-        expect(await debug.steps(invalidState)).toMatchObject({ ok: false, problems: [{ code: "USE061" }] });
-    });
+  test("rejects an invalid state", async () => {
+    const invalidStates = [
+      stateOf({}),
+      stateOf({ ...state.variables, n: "1 /\\ TRUE" }),
+      stateOf({ ...state.variables, owner: "c1)" }),
+      { ...state, history: ["{"] },
+    ];
+    for (const invalidState of invalidStates)
+      expect(await debug.steps(invalidState)).toMatchObject({ ok: false, problems: [{ code: "USE061" }] });
+  });
 
-    test("cancels pending requests on close", async () => {
-      const pendingEvaluation = debug.evaluate(state, "\\A x, y \\in SUBSET (1..20) : x = x");
-      // Wait until TLC has started evaluating.
-      await new Promise((resolve) => setTimeout(resolve, 1500));
-      const [result] = await Promise.all([pendingEvaluation, debug.close()]);
-      expect(result).toMatchObject({ ok: false });
-    });
-  },
-);
+  test("cancels pending requests on close", async () => {
+    const pendingEvaluation = debug.evaluate(state, "\\A x, y \\in SUBSET (1..20) : x = x");
+    // Wait until TLC has started evaluating.
+    await new Promise((resolve) => setTimeout(resolve, 1500));
+    const [result] = await Promise.all([pendingEvaluation, debug.close()]);
+    expect(result).toMatchObject({ ok: false });
+  });
+});

@@ -1,7 +1,6 @@
 // @module-tag nightly
 import { describe, expect, test } from "vitest";
 import { checkRuns, log } from "../check/fixtures/runs.ts";
-import { toolchain } from "../check/fixtures/validate.ts";
 
 /** The header of the module is line 1. */
 const MODULE = String.raw`EXTENDS Naturals
@@ -15,7 +14,7 @@ Next == Up \/ Deep
 Slow == /\ x \in Nat
         /\ x = 1 => \A a, b, c \in 1..10000 : a + b + c > x`;
 
-describe.skipIf(!toolchain.ok)("a timeout", () => {
+describe("a timeout", () => {
   test.each([
     ["a recursive operator", "Deep", 5],
     ["a conjunct of an invariant", "Up", 11],

@@ -5,7 +5,6 @@ import { describe, expect, test } from "vitest";
 import {
   createUncachedSession,
   fixtureFile,
-  toolchain,
   validateWithSpec,
   withTempDir,
   type Event,
@@ -179,7 +178,7 @@ const differences = async (
     .map(([state, value]) => `${state}: ${actual.get(state)} instead of ${value}`);
 };
 
-describe.runIf(toolchain.ok && COMMUNITY_JAR !== "")("the jar of the CommunityModules", () => {
+describe.runIf(COMMUNITY_JAR !== "")("the jar of the CommunityModules", () => {
   const compare = (comparison: Comparison, mayRefuse: boolean): Promise<readonly string[]> =>
     withTempDir(async (directory) => {
       const modules = await readZip(COMMUNITY_JAR, {

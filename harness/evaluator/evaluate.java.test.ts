@@ -1,12 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import {
-  createUncachedSession,
-  loadFixtureSpec,
-  toolchain,
-  withTempDir,
-} from "../check/fixtures/validate.ts";
+import { createUncachedSession, loadFixtureSpec, withTempDir } from "../check/fixtures/validate.ts";
 import { createModelValueNames } from "../spec/generate/moduleText.ts";
 import { int } from "../spec/values/value.ts";
 import { canListSockets, childProcesses, listeningAddresses } from "../tlc/fixtures/sockets.ts";
@@ -33,7 +28,7 @@ const ask = <Result>(use: (evaluator: Evaluator) => Promise<Result>, module = MO
     return { answer, output: readFileSync(path.join(session.runDir, "tlc.out"), "utf8") };
   });
 
-describe.skipIf(!toolchain.ok)("evaluate", () => {
+describe("evaluate", () => {
   test("returns the value of a definition in a state", async () => {
     const { answer } = await ask((evaluator) =>
       evaluateDefinition(evaluator, "Conf_Sum", [1, 2, 0, 0].map(int)),

@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test, vi } from "vitest";
-import { createTestSession, toolchain, validateWithSpec, withTempDir } from "../check/fixtures/validate.ts";
+import { createTestSession, validateWithSpec, withTempDir } from "../check/fixtures/validate.ts";
 import { loadSpec } from "../spec/load/loadSpec.ts";
 
 const hasCompiler = spawnSync("javac", ["-version"]).status === 0;
@@ -36,7 +36,7 @@ Next == Read \\/ Fill \\/ Overflow \\/ Descend
   "Host.cfg": "INIT Init\nNEXT Next\n",
 };
 
-test.skipIf(!toolchain.ok || !hasCompiler || process.platform === "win32")(
+test.skipIf(!hasCompiler || process.platform === "win32")(
   "a Java override sees an empty standard input, and its lack of memory is reported as a limit",
   { tags: "nightly" },
   () =>

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { loadFixtureSpec, withTempDir, validateFixture, toolchain } from "../check/fixtures/validate.ts";
+import { loadFixtureSpec, withTempDir, validateFixture } from "../check/fixtures/validate.ts";
 import { checkedProperties } from "./properties.ts";
 
 const step = fc.record({
@@ -32,7 +32,7 @@ const expectedResult = (steps: readonly Step[]) => {
   return { matched: steps.length, broken: [] };
 };
 
-describe.skipIf(!toolchain.ok)("invariants that are only evaluated when their variables change", () => {
+describe("invariants that are only evaluated when their variables change", () => {
   test("depend on the correct variables, including those introduced by the cfg", () =>
     withTempDir(async (directory) => {
       const properties = checkedProperties(await loadFixtureSpec("Pairs", directory));

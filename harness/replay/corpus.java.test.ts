@@ -41,7 +41,7 @@ const loadCorpusEntry = async (name: string): Promise<CorpusEntry> => {
 /** The expected result of replaying all edges and all disabled actions. */
 const CONFORMING = { verdict: "conforms", failuresTotal: 0 };
 
-describe.skipIf(!toolchain.ok)("the corpus of small graphs", () => {
+describe("the corpus of small graphs", () => {
   it(
     "handles unusual values, parallel edges, self-loops and two initial states",
     { timeout: 60_000 },

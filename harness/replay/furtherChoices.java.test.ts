@@ -4,7 +4,7 @@ import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
-import { fixtureFile, toolchain } from "../check/fixtures/validate.ts";
+import { fixtureFile } from "../check/fixtures/validate.ts";
 import { packageFile } from "../common/files.ts";
 
 const root = directoryForSuite();
@@ -103,7 +103,7 @@ const runWithStatus = (expected: number, ...args: readonly string[]): string => 
   return stdout;
 };
 
-describe.runIf(toolchain.ok)("the choices inside an action", { timeout: 300_000 }, () => {
+describe("the choices inside an action", { timeout: 300_000 }, () => {
   const model = (cfg = "Small.cfg") => ["--spec", fixtureFile("InnerChoices.tla"), "--cfg", cfg];
   beforeAll(() => {
     for (const [name, text] of Object.entries(FILES)) writeFileSync(path.join(root, name), text);

@@ -118,7 +118,7 @@ const replay = (applyStep?: Parameters<typeof driver>[0]): ReplayReport => {
   return replayGraph(poolGraph.graph, poolGraph.cover, driver(applyStep));
 };
 
-describe.skipIf(!toolchain.ok)("replayGraph on a graph built by TLC", () => {
+describe("replayGraph on a graph built by TLC", () => {
   it("conforms for a correct implementation", () => {
     const report = replay();
     expect(report.failures).toEqual([]);

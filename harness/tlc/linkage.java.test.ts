@@ -29,7 +29,7 @@ const withRenamed = <T>(names: RegExp, use: (jar: string, cache: string) => Prom
     return use(jar, directory);
   });
 
-describe.skipIf(!toolchain.ok)("a build of TLC with other internals", () => {
+describe("a build of TLC with other internals", () => {
   test("is refused, if a method or a class has another name", () =>
     withRenamed(/getInitStates|SetEnumValue/g, async (tla2tools, cache) => {
       const result = await findToolchain({ env: { ...process.env, XDG_CACHE_HOME: cache }, tla2tools });

@@ -52,7 +52,7 @@ const run = async (config = "Counter.ok", overrides: Partial<TlcJob> = {}) => {
   return { result, starts: vi.mocked(startChild).mock.calls.length };
 };
 
-describe.skipIf(!toolchain.ok)("a repeated TLC run", () => {
+describe("a repeated TLC run", () => {
   it.each(["Counter.ok", "Counter.invariant"])(
     "returns the same result without starting a JVM: %s",
     async (config) => {

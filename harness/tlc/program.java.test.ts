@@ -12,7 +12,7 @@ import { canListSockets, childProcesses, listeningAddresses } from "./fixtures/s
 const SOURCE = `class Ask { public static void main(String[] args) {
   System.out.print(new util.ExecutionStatisticsCollector().getIdentifier()); } }`;
 
-it.runIf(toolchain.ok && spawnSync("javac", ["-version"]).status === 0)(
+it.runIf(spawnSync("javac", ["-version"]).status === 0)(
   "TLC's usage statistics are off, even if the user's home directory enables them",
   { tags: "nightly" },
   () =>

@@ -49,7 +49,7 @@ const parsePid = (text: string): number => Number(/\[pid: (\d+)\]/.exec(text)?.[
 const waitForExit = (text: string): Promise<void> =>
   expect.poll(() => parsePid(text) > 0 && !isRunning(parsePid(text)), { timeout: 5000 }).toBe(true);
 
-describe.skipIf(!toolchainResult.ok)("runTlc", () => {
+describe("runTlc", () => {
   it("runs a spec to completion, reports statistics, and saves the output and the command", async () => {
     const lines: string[] = [];
     const codes: number[] = [];
@@ -115,7 +115,7 @@ describe.skipIf(!toolchainResult.ok)("runTlc", () => {
   });
 
   it("reports a missing Java as a failure of the tool", async () => {
-    if (!toolchainResult.ok) return;
+    if (!toolchainResult.ok) throw new Error("no toolchain");
     const java = { ...toolchainResult.value.java, path: path.join(root, "no-java") };
     const run = await runTlc(job("Counter", "Counter.ok", { toolchain: { ...toolchainResult.value, java } }));
     expect(classifyRun(run)).toMatchObject({ kind: "inputError", problems: [{ code: "JAV004" }] });
@@ -200,7 +200,7 @@ describe.skipIf(!toolchainResult.ok)("runTlc", () => {
       '---- MODULE Helper ----\nEXTENDS Naturals, TLC\nSame(a) == PrintT("é")\n====\n',
     );
     await writeFile(path.join(directory, "-main.cfg"), "INIT Init\nNEXT Next\n");
-    if (!toolchainResult.ok) return;
+    if (!toolchainResult.ok) throw new Error("no toolchain");
     const jar = path.join(directory, "the jar.jar");
     await cp(toolchainResult.value.jar.path, jar);
     const toolchain = { ...toolchainResult.value, jar: { ...toolchainResult.value.jar, path: jar } };

@@ -20,9 +20,9 @@ const request = (module: string) => {
   return { toolchain: toolchain.value, module, runDir: path.join(root, "run") };
 };
 
-describe.skipIf(!toolchain.ok)("the real toolchain", () => {
+describe("the real toolchain", () => {
   it("is found and reports its versions", () => {
-    if (!toolchain.ok) return;
+    if (!toolchain.ok) throw new Error("no toolchain");
     expect(toolchain.value.java.major).toBeGreaterThanOrEqual(11);
     expect(toolchain.value.jar.sha256).toMatch(/^[0-9a-f]{64}$/);
     expect(toolchain.value.jar.version).toMatch(/^(?:\d+\.\d+ of |\d{4}\.\d\d\.\d\d\.)/);
@@ -48,7 +48,7 @@ describe.skipIf(!toolchain.ok)("the real toolchain", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("exportXml", () => {
+describe("exportXml", () => {
   it("returns the XML of a module and its imports, including non-ASCII text", async () => {
     const xml = await exportXml(request(path.join(SPECS, "Prints.tla")));
     expect(xml.ok && xml.value.xml).toMatch(/^<\?xml .*<RootModule>Prints<\/RootModule>/);

@@ -4,7 +4,6 @@ import { mkdir, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { installedToolchain as toolchain } from "./fixtures/installedToolchain.ts";
 import { isRunning } from "./fixtures/fakes.ts";
 
 const SPECS = path.join(import.meta.dirname, "fixtures", "specs");
@@ -62,7 +61,7 @@ const start = async (setupCode: string, memoryMiB = 128) => {
 const leftoverDirectories = (): readonly string[] =>
   readdirSync(path.join(root, "tmp")).filter((name) => name.startsWith("tla-conformance"));
 
-describe.skipIf(!toolchain.ok)("when the Node process exits", () => {
+describe("when the Node process exits", () => {
   it.each([
     ["SIGTERM", 128],
     ["SIGINT", 512],

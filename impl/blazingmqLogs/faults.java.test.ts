@@ -1,6 +1,5 @@
 // @module-tag nightly
 import { expect, test } from "vitest";
-import { hasTlc } from "../systems/fixtures/conformance.ts";
 import { type Cases, checkScripts } from "./fixtures/checkScripts.ts";
 import {
   ack,
@@ -192,7 +191,7 @@ const STATE: Cases = {
   ],
 };
 
-test.skipIf(!hasTlc).each([
+test.each([
   ["broker/election", ELECTION],
   ["broker/state", STATE],
 ])(

@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { CheckReport } from "tla-conformance";
-import { runConformance, hasTlc } from "../systems/fixtures/conformance.ts";
+import { runConformance } from "../systems/fixtures/conformance.ts";
 
 // The logs of real brokers are not in the repository. The tests are skipped unless this names their directory.
 const LOGS = process.env["BROKER_LOGS"] ?? "";
@@ -59,7 +59,7 @@ const check = (directory: string): { readonly code: number | null; readonly repo
   return { code, report: JSON.parse(out) as Report };
 };
 
-describe.skipIf(!hasTlc || LOGS === "")("logs of real brokers", () => {
+describe.skipIf(LOGS === "")("logs of real brokers", () => {
   const testRun = (run: string, violations: readonly string[] = []): void => {
     const { code, report } = check(path.join(LOGS, run));
     const traces = report.checks.flatMap((report) => report.traces);

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { runConformance, hasTlc } from "./fixtures/conformance.ts";
+import { runConformance } from "./fixtures/conformance.ts";
 
 const directory = mkdtempSync(path.join(os.tmpdir(), "targets-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -20,7 +20,7 @@ test("an unknown project or mutant is a usage error that lists the valid names",
   expect([mutant.code, mutant.out + mutant.err]).toEqual([64, expect.stringContaining("votes-twice")]);
 });
 
-describe.skipIf(!hasTlc)("the election project", () => {
+describe("the election project", () => {
   test("records a trace that conforms, and reports which actions matched", () => {
     const file = path.join(directory, "recorded.ndjson");
     const record = ["record", "--random", "--nodes", "3", "--seed", "4", "--out", file];

@@ -2,10 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { appendFileSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import {
-  installedToolchain as toolchain,
-  emptyCacheEnv,
-} from "../../harness/tlc/fixtures/installedToolchain.ts";
+import { emptyCacheEnv } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../harness/common/files.ts";
 import { EXIT_CODES } from "../../harness/common/verdict.ts";
@@ -52,7 +49,7 @@ beforeAll(() => {
   git("commit", "-qm", "one");
 });
 
-describe.skipIf(!toolchain.ok)("the instructions for coding agents", () => {
+describe("the instructions for coding agents", () => {
   it("are written once, without overwriting existing files", () => {
     const first = run(["init", "--agents"]);
     expect([first.status, first.stdout.match(/^wrote /gm)?.length]).toEqual([0, 3]);
@@ -87,7 +84,7 @@ describe.skipIf(!toolchain.ok)("the instructions for coding agents", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("drift on the Go example", { tags: "nightly" }, () => {
+describe("drift on the Go example", { tags: "nightly" }, () => {
   const goProject = path.join(root, "queue", "go");
   const drift = (...args: readonly string[]) => {
     const { stdout, status } = run(["drift", ...args], {}, goProject);
@@ -134,7 +131,7 @@ describe.skipIf(!toolchain.ok)("drift on the Go example", { tags: "nightly" }, (
   }, 100_000);
 });
 
-describe.skipIf(!toolchain.ok)("run in a pull request", { tags: "nightly" }, () => {
+describe("run in a pull request", { tags: "nightly" }, () => {
   it("prints what has changed since the base branch, and adds it to GitHub's job summary", () => {
     appendFileSync(path.join(project, "desk.mjs"), "\n// tla: Join\nexport const join = () => 1;\n");
     git("add", "-A");

@@ -4,7 +4,6 @@ import { request } from "node:http";
 import path from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { installedToolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { canListSockets, listeningAddresses } from "../../harness/tlc/fixtures/sockets.ts";
 import { serveTrace, openDebugger } from "../../harness/cli/commands/debug.ts";
 import type { DebugServer } from "../../harness/debug/browser/server.ts";
@@ -17,7 +16,6 @@ import { browserFile, isInView, updateScreenshot, startBrowser } from "./fixture
 
 // Tests `debug` in a real browser, backed by real TLC.
 
-const hasJava = installedToolchain.ok;
 const example = (name: string): string => packageFile("docs", "example", name);
 
 const LOCK = { spec: example("Lock.tla"), cfg: example("Lock.cfg") };
@@ -58,7 +56,7 @@ const findHiddenParts = async (page: Page): Promise<readonly string[]> => {
   return hidden;
 };
 
-describe.skipIf(!hasJava || browserFile === undefined)("the browser debugger", () => {
+describe.skipIf(browserFile === undefined)("the browser debugger", () => {
   // The debugger writes files only inside the working directory.
   let directory: string;
   let browser: Browser;

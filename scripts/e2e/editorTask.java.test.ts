@@ -5,7 +5,6 @@ import { describe, expect, test } from "vitest";
 import type { EditorTask } from "../../harness/cli/init/editorTask.ts";
 import { locate, matchProblems } from "../../harness/cli/init/fixtures/matchProblems.ts";
 import { packageFile } from "../../harness/common/files.ts";
-import { installedToolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 
 // Applies the problem matchers from `init --vscode` to the real output of commands. VS Code itself is not run.
@@ -62,7 +61,7 @@ test("leaves an existing tasks.json unchanged, and prints the task instead", asy
   expect(JSON.parse(output.slice(output.indexOf("{")))).toMatchObject({ command: "npx tla-conformance run" });
 });
 
-describe.skipIf(!installedToolchain.ok)("the problem matchers", () => {
+describe("the problem matchers", () => {
   test("locate a divergence in the trace, and its false condition in the spec", async () => {
     const { problemsOf, edit } = createLockProject("broken.ndjson");
     edit("my logs/a b.ndjson", '"Release","args":{"c":"c1"}', '"Release","args":{"c":"c2"}');

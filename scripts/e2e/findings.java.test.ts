@@ -1,7 +1,6 @@
 // @module-tag nightly
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { installedToolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { packageFile } from "../../harness/common/files.ts";
 import { DIFFERENCE_ROWS } from "../../impl/systems/published/differences.ts";
 import { COMMAND_TIMEOUT_MS, runPageCommand } from "./fixtures/builtCommand.ts";
@@ -11,7 +10,6 @@ import { normalizeOutput, pageCommands } from "./fixtures/readmeCommands.ts";
 // quotes.
 
 const page = readFileSync(packageFile("docs", "blazingmq", "findings.md"), "utf8");
-const hasJava = installedToolchain.ok;
 
 /** Extracts the report for one diverging trace from the output of `check` on a directory. */
 const reportFor = (output: string, file: string): string => {
@@ -24,7 +22,7 @@ const outputs = new Map<string, string>();
 const PUBLISHED = "npx tla-conformance check traces/deviations/published --project published";
 const ELECTION = "npx tla-conformance check traces/deviations/election";
 
-describe.skipIf(!hasJava)("docs/blazingmq/findings.md", () => {
+describe("docs/blazingmq/findings.md", () => {
   test.each(pageCommands(page))(
     "line $line: $command",
     ({ command, exitCode }) => {
@@ -47,7 +45,7 @@ describe.skipIf(!hasJava)("docs/blazingmq/findings.md", () => {
   });
 });
 
-describe.skipIf(!hasJava)("the traces of the differences between the specs", () => {
+describe("the traces of the differences between the specs", () => {
   test.each(DIFFERENCE_ROWS)("$id: $description", ({ id, rejection }) => {
     for (const spec of ["published", "election"] as const) {
       const file = `traces/deviations/${spec}/${id}.ndjson`;

@@ -6,7 +6,6 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { execa } from "execa";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { installedToolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { packageFile, packageVersion } from "../../harness/common/files.ts";
 import { FORWARDING_PAGES } from "../forwardingPages.ts";
 import { copySources } from "./fixtures/copySources.ts";
@@ -15,7 +14,6 @@ import { followTutorial } from "./fixtures/followTutorial.ts";
 // Runs the installation commands of README.md and docs/reference/installation.md with each supported package manager,
 // and then the tutorial.
 
-const hasJava = installedToolchain.ok;
 /** npm 12 and pnpm 12 do not run on Node 20. */
 const hasCurrentNode = Number.parseInt(process.versions.node) >= 24;
 /** An executable cannot be made from a Node that is built as a shared library. */
@@ -44,7 +42,7 @@ const PNPM = {
   addVitest: 'pnpm add --save-dev --store-dir "$PWD.store" vitest@4',
 };
 
-describe.skipIf(!hasJava)("installation", { timeout: TIMEOUT_MS }, () => {
+describe("installation", { timeout: TIMEOUT_MS }, () => {
   let root = "";
   let repository = "";
   let commit = "";

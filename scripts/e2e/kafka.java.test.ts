@@ -130,11 +130,11 @@ const verdictsOf = (results: Awaited<ReturnType<typeof checkTopic>>) =>
   results.flatMap(({ verdicts }) => verdicts).toSorted();
 const all = (orders: readonly string[], verdict: string) => orders.map((order) => [order, verdict]);
 
-test.skipIf(!installedToolchain.ok || process.platform === "win32")(
+test.skipIf(process.platform === "win32")(
   "one checker for each partition finds a divergence, and resumes after a restart",
   { timeout: 900_000 },
   async ({ skip }) => {
-    if (!installedToolchain.ok) return;
+    if (!installedToolchain.ok) throw new Error("no toolchain");
     const { java, jar } = installedToolchain.value;
     const jars = await installKafka(java.major).catch((error: unknown) => {
       if (process.env["CONFORMANCE_REQUIRE_KAFKA"] !== undefined) throw error;
@@ -198,14 +198,14 @@ test.skipIf(!installedToolchain.ok || process.platform === "win32")(
   },
 );
 
-test.skipIf(!installedToolchain.ok || process.platform === "win32").for([
+test.skipIf(process.platform === "win32").for([
   { end: "exit 0", events: ["Create", "Pay"], verdict: "conforms", exitCode: 2 },
   { end: "exit 1", events: ["Create", "Pay"], verdict: "conforms", exitCode: 2 },
   { end: "kill -9 $$", events: ["Create", "Ship"], verdict: "diverges", exitCode: 1 },
 ] as const)(
   "a consumer that ends with $end does not lead to a pass",
   async ({ end, events, verdict, exitCode }) => {
-    if (!installedToolchain.ok) return;
+    if (!installedToolchain.ok) throw new Error("no toolchain");
     const project = createProject();
     writeFileSync(path.join(project, "records"), recordsOf(["A1"], ...events));
     writeFileSync(path.join(project, "kafka-console-consumer.sh"), `#!/bin/sh\ncut -f 2 records\n${end}\n`, {

@@ -77,7 +77,7 @@ describe.each(TESTED_LANGUAGES)("a driver in $name", (language) => {
     },
   );
 
-  test.skipIf(program.isMissing || !toolchain.ok).each(cases)(
+  test.skipIf(program.isMissing).each(cases)(
     "gives the expected result under replay if it $odd",
     async ({ odd, conforms, replay: verdict = conforms ? "conforms" : "diverges", step = [], says = "" }) => {
       // The default walks take most of a test's time.
@@ -90,7 +90,7 @@ describe.each(TESTED_LANGUAGES)("a driver in $name", (language) => {
     },
   );
 
-  test.skipIf(program.isMissing || !toolchain.ok).each(cases.filter(({ isSlow }) => isSlow !== true))(
+  test.skipIf(program.isMissing).each(cases.filter(({ isSlow }) => isSlow !== true))(
     "gives the same verdict in a simulation if it $odd",
     { tags: "nightly" },
     async ({ odd, conforms, replay: verdict = conforms ? "conforms" : "diverges" }) => {

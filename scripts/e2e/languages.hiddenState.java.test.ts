@@ -3,7 +3,6 @@ import { spawnSync } from "node:child_process";
 import path from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
-import { toolchain } from "../../harness/check/fixtures/validate.ts";
 import { packageFile } from "../../harness/common/files.ts";
 import type { ReplayReport } from "../../harness/replay/replayReport.ts";
 import { BUGS, shortestFailure, SPECS, transitionTable } from "./fixtures/hiddenState/machines.ts";
@@ -30,7 +29,7 @@ const CASES = BUGS.map((bug) => ({ ...bug, steps: shortestFailure(bug) }));
 /** Shrinking may end in a local minimum, but far from the length of a walk. */
 const SLACK = 2;
 
-describe.skipIf(!toolchain.ok)("a bug in hidden state", () => {
+describe("a bug in hidden state", () => {
   beforeAll(() => {
     for (const spec of SPEC_NAMES)
       expect(shell(`${cli("graph", spec)} --out ${spec}.graph.json`).status).toBe(0);

@@ -4,7 +4,6 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../harness/check/checkReport.ts";
-import { toolchain } from "../../harness/check/fixtures/validate.ts";
 import { packageFile } from "../../harness/common/files.ts";
 import { runProgram } from "../../harness/tlc/program.ts";
 import { buildTestProgram, LANGUAGE_SETUPS } from "./fixtures/languageSetups.ts";
@@ -40,7 +39,7 @@ const hasConcurrentOperations = (file: string): boolean => {
   return invocationFlags.some((isInvocation, index) => isInvocation && invocationFlags[index + 1] === true);
 };
 
-describe.skipIf(!toolchain.ok).each(LANGUAGE_SETUPS)("threads in $name", { timeout: 600_000 }, (language) => {
+describe.each(LANGUAGE_SETUPS)("threads in $name", { timeout: 600_000 }, (language) => {
   const program = buildTestProgram(language, "threads", path.join(root, language.name));
   // A JavaScript driver is a module, not a command.
   const driver = language.name === "javascript" ? fixture("stock.ts") : program.run;

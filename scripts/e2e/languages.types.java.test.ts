@@ -43,7 +43,7 @@ const TYPED_LANGUAGES = LANGUAGE_SETUPS.flatMap((language) =>
   language.types === undefined ? [] : [{ language, ...language.types }],
 );
 
-describe.skipIf(!toolchain.ok).each(TYPED_LANGUAGES)("the generated types for $language.name", (setup) => {
+describe.each(TYPED_LANGUAGES)("the generated types for $language.name", (setup) => {
   const { language, file: typesFile, program, files = {}, needs, commands } = setup;
   const isAvailable = succeeds(needs);
 

@@ -2,7 +2,6 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { installedToolchain as toolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile, packageRoot } from "../../harness/common/files.ts";
 
@@ -13,7 +12,7 @@ const root = directoryForSuite();
 const run = (command: string, cwd: string): ReturnType<typeof spawnSync> =>
   spawnSync("sh", ["-c", command], { cwd, encoding: "utf8" });
 
-test.skipIf(!toolchain.ok)("the packed files suffice to record a trace and to validate logs", () => {
+test("the packed files suffice to record a trace and to validate logs", () => {
   const packageDir = path.join(root, "node_modules", "tla-conformance");
   mkdirSync(packageDir, { recursive: true });
   symlinkSync(packageFile("node_modules", "jiti"), path.join(root, "node_modules", "jiti"));

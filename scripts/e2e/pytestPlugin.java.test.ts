@@ -3,7 +3,6 @@ import path from "node:path";
 import { execa } from "execa";
 import { expect, test } from "vitest";
 import { packageFile } from "../../harness/common/files.ts";
-import { installedToolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
 
 // Runs the pytest plugin from its sources. wheel.java.test.ts tests the installed plugin in depth.
@@ -29,7 +28,7 @@ def test_empty_example():
         pass
 `;
 
-test.skipIf(!installedToolchain.ok)("the pytest plugin validates the traces of tests", async ({ skip }) => {
+test("the pytest plugin validates the traces of tests", async ({ skip }) => {
   if ((await execa("python3", ["-c", "import pytest"], { reject: false })).failed) skip("pytest is missing");
   const cwd = directoryForTest();
   const site = path.join(cwd, "site");

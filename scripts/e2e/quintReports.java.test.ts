@@ -4,7 +4,6 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { packageFile } from "../../harness/common/files.ts";
-import { installedToolchain as toolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { browserFile, openReport, startBrowser } from "./fixtures/browser.ts";
 
 // Runs the commands on a real Quint spec, and checks that their reports have no TLA+.
@@ -91,7 +90,7 @@ const run = (command: string, ...args: readonly string[]): string => {
 
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-describe.skipIf(!toolchain.ok)("reports about a Quint spec", () => {
+describe("reports about a Quint spec", () => {
   let checkText = "";
   beforeAll(() => {
     writeFileSync(file("shop.qnt"), SPEC);

@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { installedToolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { packageFile, packageRoot } from "../../harness/common/files.ts";
 import { normalizeOutput, pageCommands, withCaptures } from "./fixtures/readmeCommands.ts";
 import { COMMAND_TIMEOUT_MS, runPageCommand } from "./fixtures/builtCommand.ts";
@@ -21,8 +20,6 @@ const PAGES = [
 /** Pages that are always tested. The remaining pages are tested nightly. */
 const QUICK_PAGES = ["README.md"];
 const UPDATE = process.env["UPDATE_GOLDEN"] === "1";
-
-const hasJava = installedToolchain.ok;
 
 const testPage = (name: string): void => {
   const file = packageFile(name);
@@ -54,7 +51,7 @@ const testPage = (name: string): void => {
   });
 };
 
-describe.skipIf(!hasJava).each(QUICK_PAGES)("commands in %s", testPage);
+describe.each(QUICK_PAGES)("commands in %s", testPage);
 
 const nightlyPages = PAGES.filter((name) => !QUICK_PAGES.includes(name));
-describe.skipIf(!hasJava).each(nightlyPages)("commands in %s", { tags: "nightly" }, testPage);
+describe.each(nightlyPages)("commands in %s", { tags: "nightly" }, testPage);

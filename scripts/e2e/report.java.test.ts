@@ -4,7 +4,6 @@ import os from "node:os";
 import path from "node:path";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { installedToolchain as toolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { packageFile, packageRoot } from "../../harness/common/files.ts";
 import { browserFile, openReport, updateScreenshot, startBrowser } from "./fixtures/browser.ts";
 import { syntheticReport, type SyntheticResult } from "./fixtures/syntheticReport.ts";
@@ -25,7 +24,7 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  describe.skipIf(!toolchain.ok)("of a real check", () => {
+  describe("of a real check", () => {
     beforeAll(() => {
       const traces = ["traces/invalid/elected-by-too-few.ndjson", "traces/valid/three-nodes.ndjson"];
       const args = ["check", ...traces, "--coverage", "--reporter", `html=${file("real.html")}`];
@@ -74,7 +73,7 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
     });
   });
 
-  test.skipIf(!toolchain.ok)("opens on the conflict of a real history", async () => {
+  test("opens on the conflict of a real history", async () => {
     const register = path.join("docs", "example", "register");
     const args = [
       path.join(register, "wrong.edn"),

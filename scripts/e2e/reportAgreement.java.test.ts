@@ -42,7 +42,7 @@ const MAX_OPENED = 8;
 
 let browser: Browser | undefined;
 beforeAll(async () => {
-  if (browserFile !== undefined && toolchain.ok) browser = await startBrowser();
+  if (browserFile !== undefined) browser = await startBrowser();
 });
 afterAll(() => browser?.close());
 
@@ -108,7 +108,7 @@ const replayDimmer = (
 ): Promise<Reports> =>
   expectAgreement(["replay", ...DIMMERS[kind], "--driver", "driver.mjs", ...args], createDimmer(bug));
 
-describe.skipIf(!toolchain.ok)("the reports of a check", { timeout: 600_000 }, () => {
+describe("the reports of a check", { timeout: 600_000 }, () => {
   test("agree on traces/invalid", async () => {
     await expectAgreement(["check", "traces/invalid"]);
   });
@@ -146,7 +146,7 @@ describe.skipIf(!toolchain.ok)("the reports of a check", { timeout: 600_000 }, (
   });
 });
 
-describe.skipIf(!toolchain.ok)("the reports of a replay", { timeout: 600_000 }, () => {
+describe("the reports of a replay", { timeout: 600_000 }, () => {
   test.each([
     ["plain", "stuck", [], "Dimmer.tla:12:1: step 2: level: "],
     ["plain", "start", [], "Dimmer.tla:5:1: initial state: level: "],
@@ -219,13 +219,13 @@ describe.skipIf(!toolchain.ok)("the reports of a replay", { timeout: 600_000 }, 
 const REJECTING_DRIVER = `let state;
 export default { kind: "stateful", start: (initial) => { state = initial; }, perform: () => "never", project: () => state };`;
 
-describe.skipIf(!toolchain.ok)("the reports on the corpus", { timeout: 600_000 }, () => {
+describe("the reports on the corpus", { timeout: 600_000 }, () => {
   const names = readdirSync(SPECS).flatMap((file) => (file.endsWith(".cfg") ? [file.slice(0, -4)] : []));
   const selected = [...new Set([...sample(names, 8), ...names.filter((name) => name.includes("Instance"))])];
   const filesOf = (name: string) => ["--spec", `${SPECS}/${name}.tla`, "--cfg", `${SPECS}/${name}.cfg`];
 
   test.each(selected)("agree on the logs of %s", async (name) => {
-    if (!toolchain.ok) return;
+    if (!toolchain.ok) throw new Error("no toolchain");
     const runDir = newDirectory();
     const session = {
       toolchain: toolchain.value,
@@ -247,7 +247,7 @@ describe.skipIf(!toolchain.ok)("the reports on the corpus", { timeout: 600_000 }
   });
 });
 
-describe.skipIf(!toolchain.ok)("a report that is made wrong", { timeout: 600_000 }, () => {
+describe("a report that is made wrong", { timeout: 600_000 }, () => {
   const originals = new Map<string, Reports>();
   beforeAll(async () => {
     originals.set("check", await checkDimmer("plain"));

@@ -86,7 +86,7 @@ desk.close();
 trace.step("Close", {}, { open: desk.open });
 `;
 
-describe.skipIf(!toolchain.ok)("Stryker", { timeout: TIMEOUT_MS }, () => {
+describe("Stryker", { timeout: TIMEOUT_MS }, () => {
   beforeAll(async () => {
     cpSync(packageFile("docs", "example", "desk"), path.join(project, "src"), { recursive: true });
     write("package.json", JSON.stringify({ type: "module" }));

@@ -34,7 +34,7 @@ const runScript = (language: string, cwd: string, name: string, args: string[] =
   return execa("bash", [script, ...args], { cwd, env, all: true, reject: false, stdin: "ignore" });
 };
 
-describe.skipIf(!toolchain.ok || process.platform === "win32")("the table of scenarios", () => {
+describe.skipIf(process.platform === "win32")("the table of scenarios", () => {
   for (const [language] of ENDINGS)
     test(`has the expected results in ${language} tests`, { timeout: 600_000 }, async ({ skip }) => {
       const directory = path.join(root, language);

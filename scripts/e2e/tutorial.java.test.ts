@@ -71,7 +71,7 @@ const createCommonJsProject = (directory: string): void => {
   );
 };
 
-describe.skipIf(!toolchain.ok)("a project that installs the package", () => {
+describe("a project that installs the package", () => {
   let tarball = "";
   beforeAll(() => {
     tarball = pack();

@@ -15,7 +15,6 @@ import { pathToFileURL } from "node:url";
 import { execa, execaSync } from "execa";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { packageFile, pathDirectories } from "../../harness/common/files.ts";
-import { installedToolchain } from "../../harness/tlc/fixtures/installedToolchain.ts";
 import { copySources } from "./fixtures/copySources.ts";
 
 // Installs the Python wheel in projects outside this repository, as the README and the manual describe.
@@ -37,7 +36,7 @@ def test_lock(tla_trace):
     trace.step("Acquire", {"c": "c2"}, {"holder": "c2"})
 `;
 
-describe.skipIf(!installedToolchain.ok)("the Python wheel", { timeout: TIMEOUT_MS }, () => {
+describe("the Python wheel", { timeout: TIMEOUT_MS }, () => {
   let root = "";
   let wheel = "";
   let gitUrl = "";

@@ -3,7 +3,6 @@ import { formatTrace } from "../../report/text/checkText.ts";
 import type { TraceReport } from "../checkReport.ts";
 import { linearizations, randomHistories, type Operation } from "../fixtures/linearizations.ts";
 import { checkRuns, log, operation, sequential, type Options } from "../fixtures/runs.ts";
-import { toolchain } from "../fixtures/validate.ts";
 
 const NIGHTLY = { tags: "nightly" };
 const EXPLAIN: Options = { reasons: "all", includeLikelyCauses: false };
@@ -27,7 +26,7 @@ const isValid = (order: readonly Operation[]) => {
   });
 };
 
-describe.skipIf(!toolchain.ok)("the anomaly of a history", () => {
+describe("the anomaly of a history", () => {
   test("names the operations that cannot be ordered", async () => {
     const reports = await checkRuns(
       {

@@ -1,7 +1,6 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { formatTrace } from "../../report/text/checkText.ts";
 import { checkRuns, log, type Log, type Reports } from "../fixtures/runs.ts";
-import { toolchain } from "../fixtures/validate.ts";
 
 const module = String.raw`EXTENDS Naturals
 VARIABLES up, open, stock
@@ -42,7 +41,7 @@ const CASES: readonly (readonly [
   ["events that disable each other", [log("Take"), log("Put", "Spoil", "Idle")]],
 ];
 
-describe.skipIf(!toolchain.ok)("the reasons in an earlier order", () => {
+describe("the reasons in an earlier order", () => {
   const runs = Object.fromEntries(CASES.map(([name, logs]) => [name, logs]));
   let reports: Reports;
   beforeAll(async () => {

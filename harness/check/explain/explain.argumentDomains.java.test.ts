@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { formatDivergence } from "../../report/text/divergenceText.ts";
-import { validateFixture, toolchain, type FixtureReport, type TestTrace } from "../fixtures/validate.ts";
+import { validateFixture, type FixtureReport, type TestTrace } from "../fixtures/validate.ts";
 
 // Only the batch with these constants has more steps than are examined.
 const constants = { Client: { "#set": [] }, Size: 85 };
@@ -23,7 +23,7 @@ const TRACES: readonly TestTrace[] = [
   { name: "many", events: [{ action: "Many", state: { n: 2 } }], constants },
 ];
 
-describe.skipIf(!toolchain.ok)("explanations of arguments outside their domain", () => {
+describe("explanations of arguments outside their domain", () => {
   let validation: FixtureReport;
   beforeAll(async () => {
     validation = await validateFixture(TRACES, "Takes");

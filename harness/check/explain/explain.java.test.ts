@@ -6,7 +6,6 @@ import {
   validateFixture,
   validateWithSpec,
   createTestSession,
-  toolchain,
   type Event,
   type FixtureReport,
 } from "../fixtures/validate.ts";
@@ -82,7 +81,7 @@ const explainMutations = (name: string, walk: RandomWalk): Promise<readonly Expl
 const verdicts = ({ reportFor }: FixtureReport, count: number): readonly string[] =>
   Array.from({ length: count }, (_, index) => reportFor(String(index)).verdict);
 
-describe.skipIf(!toolchain.ok)("explanations of mutated traces", { tags: "nightly" }, () => {
+describe("explanations of mutated traces", { tags: "nightly" }, () => {
   const explanations = new Map<string, readonly ExplainedMutation[]>();
   beforeAll(async () => {
     for (const [name, walk] of Object.entries(WALKS))
@@ -208,27 +207,24 @@ const guardText = (reason: DivergenceReason): string =>
     ? `${reason.conjunct} (${formatBindings(reason.values)}; ${formatBindings(reason.args)}) ${reason.at.line}:${reason.at.column}`
     : reason.kind;
 
-test.skipIf(!toolchain.ok)(
-  "reports the condition of an IF or CASE that selects a different branch",
-  async () => {
-    const cases = Object.entries(BRANCH_CASES).map(([name, [events, why]]) => ({ name, events, why }));
-    const enabledActions = ["Jump", "Many", "Let", "Only", "Either", "Dusk", "Dream", "Tested"];
-    const conformingTrace = {
-      name: "conforming",
-      events: rise(3, ...enabledActions.map((action) => ({ action }))),
-    };
-    const { reportFor, report } = await validateFixture([...cases, conformingTrace], "Ways", {
-      includeLikelyCauses: false,
-    });
-    expect(reportFor("conforming").verdict).toBe("conforms");
-    const explanations = cases.map(({ name }) => ({
-      name,
-      why: reportFor(name).divergence?.why.map(guardText),
-    }));
-    expect(explanations).toEqual(cases.map(({ name, why }) => ({ name, why })));
-    expect(cases.map(({ name }) => reportFor(name).matched)).toEqual(
-      cases.map(({ events }) => events.length - 1),
-    );
-    expect(report.tlc.runs).toBe(1);
-  },
-);
+test("reports the condition of an IF or CASE that selects a different branch", async () => {
+  const cases = Object.entries(BRANCH_CASES).map(([name, [events, why]]) => ({ name, events, why }));
+  const enabledActions = ["Jump", "Many", "Let", "Only", "Either", "Dusk", "Dream", "Tested"];
+  const conformingTrace = {
+    name: "conforming",
+    events: rise(3, ...enabledActions.map((action) => ({ action }))),
+  };
+  const { reportFor, report } = await validateFixture([...cases, conformingTrace], "Ways", {
+    includeLikelyCauses: false,
+  });
+  expect(reportFor("conforming").verdict).toBe("conforms");
+  const explanations = cases.map(({ name }) => ({
+    name,
+    why: reportFor(name).divergence?.why.map(guardText),
+  }));
+  expect(explanations).toEqual(cases.map(({ name, why }) => ({ name, why })));
+  expect(cases.map(({ name }) => reportFor(name).matched)).toEqual(
+    cases.map(({ events }) => events.length - 1),
+  );
+  expect(report.tlc.runs).toBe(1);
+});

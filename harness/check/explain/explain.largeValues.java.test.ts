@@ -1,7 +1,7 @@
 // @module-tag nightly
 import { beforeAll, describe, expect, test } from "vitest";
 import { formatDivergence } from "../../report/text/divergenceText.ts";
-import { validateFixture, toolchain, type Event, type FixtureReport } from "../fixtures/validate.ts";
+import { validateFixture, type Event, type FixtureReport } from "../fixtures/validate.ts";
 
 const list = [
   ...Array.from({ length: 150 }, (_, index) => index + 1).filter((n) => n !== 17 && n !== 133),
@@ -38,7 +38,7 @@ const linesOf = (validation: FixtureReport, name: string): readonly string[] => 
   return [...formatDivergence("t", divergence, { verbose: false }), divergence.summary];
 };
 
-describe.skipIf(!toolchain.ok)("explanations with large values", () => {
+describe("explanations with large values", () => {
   let validation: FixtureReport;
   beforeAll(async () => {
     validation = await validateFixture(

@@ -2,7 +2,6 @@
 import { describe, expect, test } from "vitest";
 import { formatTrace } from "../../report/text/checkText.ts";
 import { checkRuns, type Line, type Options } from "../fixtures/runs.ts";
-import { toolchain } from "../fixtures/validate.ts";
 
 const module = String.raw`EXTENDS Naturals
 VARIABLES mail, clock
@@ -18,7 +17,7 @@ const explain = async (event: Line, options: Options = {}) => {
   return run && formatTrace(run, { verbose: false }).join("\n");
 };
 
-describe.skipIf(!toolchain.ok)("the reason for a mismatch", () => {
+describe("the reason for a mismatch", () => {
   test("names the closest message if it is addressed to another node", async () => {
     const text = await explain({ action: "Handle", args: { i: "c", m: { "#at": [["from", "a"]] } } });
     expect(text).toContain('args.i is "b" (the trace has "c")');

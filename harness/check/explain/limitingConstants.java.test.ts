@@ -1,8 +1,8 @@
 // @module-tag nightly
 import { expect, test } from "vitest";
-import { toolchain, validateFixture } from "../fixtures/validate.ts";
+import { validateFixture } from "../fixtures/validate.ts";
 
-test.runIf(toolchain.ok)("names a constant only if it excludes a logged value", async () => {
+test("names a constant only if it excludes a logged value", async () => {
   const traces = [
     { args: { g: { "#set": ["zoe"] }, q: [] } },
     { args: { q: [] }, state: { past: [{ who: { "#set": ["zoe"] } }] } },

@@ -2,7 +2,6 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { formatReason } from "../../report/text/divergenceText.ts";
 import type { Divergence } from "../checkReport.ts";
 import { checkRuns, type Line, type Log, type Options, type Reports } from "../fixtures/runs.ts";
-import { toolchain } from "../fixtures/validate.ts";
 
 const explain = (traces: Readonly<Record<string, Log>>, options: Options): Promise<Reports> =>
   checkRuns(Object.fromEntries(Object.entries(traces).map(([name, events]) => [name, [events]])), {
@@ -141,7 +140,7 @@ const REASON_CASES: readonly (readonly [string, Line, ...string[]])[] = [
   ],
 ];
 
-describe.skipIf(!toolchain.ok)("the reasons for a divergence", () => {
+describe("the reasons for a divergence", () => {
   let reports: Reports;
   beforeAll(async () => {
     reports = await explain(Object.fromEntries(REASON_CASES.map(([name, event]) => [name, [event]])), {
@@ -197,7 +196,7 @@ Next == Fill \/ Check \/ At(6 \div (n - 1)) \/ Start \/ Tick \/ Seal \/ Late \/ 
 StaysShut == [](sealed => [](n # 9))
 NoJump == [][sealed => n' # 9]_n`;
 
-describe.skipIf(!toolchain.ok)("the enabled steps are those that the search can take", () => {
+describe("the enabled steps are those that the search can take", () => {
   const [start, stop, seal] = [act("Start"), act("Stop"), act("Seal")];
   const know = act("Know", { s: { "#set": ["a", "b"] } });
   const CASES: readonly (readonly [string, Log, string])[] = [

@@ -1,10 +1,10 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { loadFixtureSpec, toolchain, withTempDir } from "../fixtures/validate.ts";
+import { loadFixtureSpec, withTempDir } from "../fixtures/validate.ts";
 import { checkEventNames } from "./checkNames.ts";
 
-describe.skipIf(!toolchain.ok)("the operators that an event names", () => {
+describe("the operators that an event names", () => {
   let spec: LoadedSpec;
   beforeAll(async () => {
     spec = await withTempDir((directory) => loadFixtureSpec("Effects", directory));

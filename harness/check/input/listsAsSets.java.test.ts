@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
 import { loadSpec } from "../../spec/load/loadSpec.ts";
-import { createTestSession, toolchain, withTempDir } from "../fixtures/validate.ts";
+import { createTestSession, withTempDir } from "../fixtures/validate.ts";
 import { eventWithListsAsSets } from "./listsAsSets.ts";
 
 const POOL = String.raw`---- MODULE Pool ----
@@ -16,7 +16,7 @@ Next ==
   /\ UNCHANGED <<asserted, printed, described, mixed, queue>>
 ====`;
 
-it.skipIf(!toolchain.ok)("reads an array as a set even if the spec prints that set", () =>
+it("reads an array as a set even if the spec prints that set", () =>
   withTempDir(async (directory) => {
     const files = { specFile: path.join(directory, "Pool.tla"), cfgFile: path.join(directory, "Pool.cfg") };
     writeFileSync(files.specFile, POOL);
@@ -35,5 +35,4 @@ it.skipIf(!toolchain.ok)("reads an array as a set even if the spec prints that s
       mixed: set,
       queue: [2],
     });
-  }),
-);
+  }));

@@ -3,13 +3,7 @@ import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { packageFile } from "../../common/files.ts";
 import { loadSpec } from "../../spec/load/loadSpec.ts";
-import {
-  withTempDir,
-  SPEC_CACHE,
-  createTestSession,
-  toolchain,
-  validateRunsToReport,
-} from "../fixtures/validate.ts";
+import { withTempDir, SPEC_CACHE, createTestSession, validateRunsToReport } from "../fixtures/validate.ts";
 
 const state = (holder: string, ...waiting: readonly string[]) => ({ holder, waiting });
 const actionMetadata = (action: string, client: string) => ({
@@ -96,7 +90,7 @@ const CHOICES: Readonly<Record<string, readonly [matched: number, states: readon
   ],
 };
 
-describe.skipIf(!toolchain.ok)("ITF traces from Apalache and Quint", () => {
+describe("ITF traces from Apalache and Quint", () => {
   it("are checked against the nondeterministic choices inside actions", { tags: "nightly" }, () =>
     withTempDir(async (directory) => {
       const [specFile, cfgFile] = ["purse.tla", "purse.cfg"].map((name) => path.join(directory, name));

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
 import { loadSpec } from "../../spec/load/loadSpec.ts";
-import { createTestSession, toolchain, validateRunsToReport, withTempDir } from "../fixtures/validate.ts";
+import { createTestSession, validateRunsToReport, withTempDir } from "../fixtures/validate.ts";
 
 const specWith = (variant: string): string => String.raw`---- MODULE Mail ----
 CONSTANT Client
@@ -20,7 +20,7 @@ const statesWith = (client: string) => [
   { last: { tag: "Some", value: { "#tup": [client, withoutValue("Idle")] } } },
 ];
 
-it.skipIf(!toolchain.ok).each([String.raw`[x \in {t} |-> v]`, "[tag |-> t, value |-> v]"])(
+it.each([String.raw`[x \in {t} |-> v]`, "[tag |-> t, value |-> v]"])(
   "validates the variants and model values of an ITF file if a variant is %s",
   (variant) =>
     withTempDir(async (directory) => {

@@ -8,7 +8,6 @@ import {
   validateWithSpec,
   SPEC_CACHE,
   createTestSession,
-  toolchain,
   type TestTrace,
 } from "../fixtures/validate.ts";
 
@@ -113,7 +112,7 @@ const trace = (name: string, now: number, ...events: TestTrace["events"]): TestT
   events: [{ action: "Init", state: { now } }, ...events],
 });
 
-describe.skipIf(!toolchain.ok)("an action under an existential quantifier over a large set", () => {
+describe("an action under an existential quantifier over a large set", () => {
   test("is enabled exactly if the set is nonempty", () =>
     withTempDir(async (directory) => {
       for (const [name, text] of Object.entries(FILES)) await writeFile(path.join(directory, name), text);

@@ -1,7 +1,6 @@
 // @module-tag nightly
 import { describe, expect, test } from "vitest";
 import { checkRuns, log, wrongVerdicts } from "../fixtures/runs.ts";
-import { toolchain } from "../fixtures/validate.ts";
 
 // Plain TLC would pass each of these guards at least 2^40 times. GuardWitnesses.tla in the corpus has the formulas that
 // only look like guards.
@@ -35,7 +34,7 @@ const GUARDED = {
   Enabled: String.raw`ENABLED (AllSafe /\ Step) /\ x' = 1 /\ y' = y`,
 };
 
-describe.skipIf(!toolchain.ok)("a guard with many witnesses", () => {
+describe("a guard with many witnesses", () => {
   test.each([{ coverage: true }, { search: "exhaustive" }] as const)(
     "is passed once with %o",
     async (options) => {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { checkRuns, wrongVerdicts, type Line, type Log } from "../fixtures/runs.ts";
-import { isNightly, NIGHTLY_WITH_TLC, toolchain } from "../fixtures/validate.ts";
+import { isNightly, NIGHTLY_WITH_TLC } from "../fixtures/validate.ts";
 
 const int = (value: bigint): Line => ({ "#bigint": String(value) });
 
@@ -56,7 +56,7 @@ Square == bal > 0 /\ \E n \in 0..2^256-1 : bal' = n * n
 Last == bal > 0 /\ \E n \in 2147483640..2147483647 : bal' = 1 * n
 Next == Square \/ Last \/ ${CASES.map((_, index) => `Any${index}`).join(" \\/ ")}`;
 
-test("a step over a range that cannot be listed", { skip: !toolchain.ok }, async () => {
+test("a step over a range that cannot be listed", async () => {
   const runs = CASES.flatMap(({ set, element, values }, index): (readonly [string, Line])[] => [
     ...Object.entries(values).flatMap(([verdict, value]): (readonly [string, Line])[] => [
       [`${verdict}: argument in ${set}`, { action: `Outer${index}`, args: { v: element(int(value)) } }],

@@ -6,7 +6,6 @@ import {
   withTempDir,
   validateFixture,
   createTestSession,
-  toolchain,
   type Event,
   type TestTrace,
   validateRunsToReport,
@@ -35,7 +34,7 @@ const TRACES = [
   trace("a wrong initial value", { action: "Init", state: { now: 2, log: [1] } }),
 ];
 
-describe.skipIf(!toolchain.ok)("logged values", () => {
+describe("logged values", () => {
   test("get the same verdicts whether or not TLC can enumerate their sets", async () => {
     const session = { includeLikelyCauses: false };
     const withInfiniteSets = await validateFixture(TRACES, "Given", session);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ItfValue } from "../../../traces/format/itf.ts";
-import { validateFixture, toolchain, type Event } from "../fixtures/validate.ts";
+import { validateFixture, type Event } from "../fixtures/validate.ts";
 
 const set = (...items: readonly ItfValue[]): ItfValue => ({ "#set": items });
 const map = (...entries: readonly (readonly [ItfValue, ItfValue])[]): ItfValue => ({ "#map": entries });
@@ -45,7 +45,7 @@ const DIVERGING: readonly Event[] = [
   { action: "Set", state: { whole: "1", count: -1 } },
 ];
 
-test.runIf(toolchain.ok)("a value of any type matches exactly if the spec allows that value", async () => {
+test("a value of any type matches exactly if the spec allows that value", async () => {
   const traces = [...CONFORMING, ...DIVERGING].map((event) => ({
     name: JSON.stringify(event),
     events: [event],

@@ -1,12 +1,6 @@
 // @module-tag nightly
 import { expect, test } from "vitest";
-import {
-  loadFixtureSpec,
-  toolchain,
-  validateFixture,
-  withTempDir,
-  type Event,
-} from "../fixtures/validate.ts";
+import { loadFixtureSpec, validateFixture, withTempDir, type Event } from "../fixtures/validate.ts";
 import { modelValuesAt } from "./modelValuesAt.ts";
 
 const CHOOSE_NIL: Event = { action: "Choose", state: { x: "Nil" } };
@@ -30,7 +24,7 @@ const DIVERGING: Readonly<Record<string, readonly Event[]>> = {
   "not a node": [{ action: "Enter", state: { entry: { by: "Nil", text: "Nil" } } }],
 };
 
-test.runIf(toolchain.ok)("a string may be named like a model value", async () => {
+test("a string may be named like a model value", async () => {
   const traces = Object.entries({ ...CONFORMING, ...DIVERGING }).map(([name, events]) => ({ name, events }));
   const { reportFor } = await validateFixture(traces, "Texts");
   expect(traces.map(({ name }) => `${name}: ${reportFor(name).verdict}`)).toEqual(
@@ -38,12 +32,12 @@ test.runIf(toolchain.ok)("a string may be named like a model value", async () =>
   );
 });
 
-test.runIf(toolchain.ok)("a name is not ambiguous where the spec has no such string", async () => {
+test("a name is not ambiguous where the spec has no such string", async () => {
   const spec = await withTempDir((directory) => loadFixtureSpec("Texts", directory));
   expect(modelValuesAt({ name: "entry" }, { by: "n1", text: "text" }, spec)).toBe(spec.modelValues);
 });
 
-test.runIf(toolchain.ok)("a model value matches even if the search cannot try the string", async () => {
+test("a model value matches even if the search cannot try the string", async () => {
   const traces = [
     { name: "Nil", events: CONFORMING["model value"] ?? [] },
     { name: "string", events: [CHOOSE_NIL] },

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { LoggedValue } from "../../../traces/format/itf.ts";
-import { validateFixture, toolchain, type Event, type TestTrace } from "../fixtures/validate.ts";
+import { validateFixture, type Event, type TestTrace } from "../fixtures/validate.ts";
 
 const [ONE, TWO] = [
   { term: 1, from: "n1" },
@@ -74,7 +74,7 @@ const DIVERGING_EVENTS: readonly (readonly [Event, string | null])[] = [
 
 const traceOf = (event: Event, name: string): TestTrace => ({ name, events: [firstEvent, event] });
 
-describe.runIf(toolchain.ok)("partially logged values and logged changes", () => {
+describe("partially logged values and logged changes", () => {
   test("are matched against variables and arguments", async () => {
     const conformingTraces = CONFORMING_EVENTS.map((event, index) => traceOf(event, `good ${index}`));
     const divergingTraces = DIVERGING_EVENTS.map(([event], index) => traceOf(event, `bad ${index}`));

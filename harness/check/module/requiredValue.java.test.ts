@@ -3,19 +3,13 @@ import { isRepresentable } from "../../spec/values/comparable.ts";
 import { canonicalText } from "../../spec/values/value.ts";
 import { generateLoggedCase } from "../../oracles/differential/fixtures/loggedForms.ts";
 import { createRandom } from "../../oracles/differential/fixtures/random.ts";
-import {
-  createTestSession,
-  isNightly,
-  loadFixtureSpec,
-  toolchain,
-  withTempDir,
-} from "../fixtures/validate.ts";
+import { createTestSession, isNightly, loadFixtureSpec, withTempDir } from "../fixtures/validate.ts";
 import { searchBatch } from "../search/searchBatch.ts";
 import { stateDifferences } from "./requiredValue.ts";
 
 const header = { format: "tla-trace", version: 1, spec: "Becomes" } as const;
 
-test.runIf(toolchain.ok)("reports find a difference exactly if the search rejects a logged value", () =>
+test("reports find a difference exactly if the search rejects a logged value", () =>
   withTempDir(async (directory) => {
     const spec = await loadFixtureSpec("Becomes", directory);
     const ranks = new Map(spec.order.map((name, rank) => [name, rank]));
@@ -42,5 +36,4 @@ test.runIf(toolchain.ok)("reports find a difference exactly if the search reject
     expect(disagreements).toEqual([]);
     const matched = results.filter(({ outcome }) => outcome === "accepted").length;
     expect(Math.min(matched, cases.length - matched)).toBeGreaterThan(cases.length / 4);
-  }),
-);
+  }));

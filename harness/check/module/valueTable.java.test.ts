@@ -220,7 +220,7 @@ const findWrongVerdicts = async (
     ];
   });
 
-describe.runIf(toolchain.ok)("a logged value", () => {
+describe("a logged value", () => {
   test(
     "has one row in the table: TLC finds as many distinct values as there are rows",
     { tags: "nightly" },

@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { encodeTrace } from "../../../traces/format/encode.ts";
-import { withTempDir, createTestSession, toolchain } from "../fixtures/validate.ts";
+import { withTempDir, createTestSession } from "../fixtures/validate.ts";
 import { fill, note, makeTrace, turn, type DraftEvent } from "./fixtures/traces.ts";
 import { loadValve } from "./fixtures/valve.ts";
 import { validateChunk, mutate, type MutateReport } from "./mutate.ts";
@@ -39,29 +39,26 @@ const mutateAll = (lists: readonly (readonly DraftEvent[])[], seed = 1): Promise
     };
   });
 
-test.skipIf(!toolchain.ok)(
-  "counts a mutant without a verdict as inconclusive, not as a survivor",
-  async () => {
-    const original = makeTrace(FULLY_LOGGED);
-    const context = {
-      observedValues: collectValues([original]),
-      siblings: () => [],
-      domains: [],
-      traces: [original],
-    };
-    const options = { operators: ["truncate"], limit: 1, seed: 1 } as const;
-    const [mutant] = [...generateMutants([original], { ...context, actions: new Map() }, options)];
-    if (mutant === undefined) throw new Error("no mutant was generated");
-    await withTempDir(async (directory) => {
-      const accumulator = { results: [], survivors: [], problems: [], runs: 0 };
-      const session = createTestSession(path.join(directory, "run"), { memoryMiB: 2 });
-      await validateChunk([mutant], await loadValve(directory), { session }, accumulator);
-      expect(accumulator.results).toMatchObject([{ name: mutant.name, outcome: "inconclusive" }]);
-    });
-  },
-);
+test("counts a mutant without a verdict as inconclusive, not as a survivor", async () => {
+  const original = makeTrace(FULLY_LOGGED);
+  const context = {
+    observedValues: collectValues([original]),
+    siblings: () => [],
+    domains: [],
+    traces: [original],
+  };
+  const options = { operators: ["truncate"], limit: 1, seed: 1 } as const;
+  const [mutant] = [...generateMutants([original], { ...context, actions: new Map() }, options)];
+  if (mutant === undefined) throw new Error("no mutant was generated");
+  await withTempDir(async (directory) => {
+    const accumulator = { results: [], survivors: [], problems: [], runs: 0 };
+    const session = createTestSession(path.join(directory, "run"), { memoryMiB: 2 });
+    await validateChunk([mutant], await loadValve(directory), { session }, accumulator);
+    expect(accumulator.results).toMatchObject([{ name: mutant.name, outcome: "inconclusive" }]);
+  });
+});
 
-describe.skipIf(!toolchain.ok)("trace mutation on the Valve spec", { tags: "nightly" }, () => {
+describe("trace mutation on the Valve spec", { tags: "nightly" }, () => {
   let report: MutateReport;
   beforeAll(async () => {
     report = await mutateAll([FULLY_LOGGED, WITHOUT_LEVEL, DIVERGING]);

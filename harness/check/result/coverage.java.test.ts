@@ -7,7 +7,6 @@ import {
   withTempDir,
   validateFixture,
   createTestSession,
-  toolchain,
   type Event,
   type TestTrace,
   validateRunsToReport,
@@ -54,7 +53,7 @@ const traces: readonly TestTrace[] = [
   { name: "diverges", events: [push(2, 2), push(2, 5), push(1, 6)] },
 ];
 
-describe.skipIf(!toolchain.ok)("spec coverage", () => {
+describe("spec coverage", () => {
   let coverage: CoverageReport;
   beforeAll(async () => {
     coverage = await measureCoverage(traces, "Branches");
@@ -170,7 +169,7 @@ describe.skipIf(!toolchain.ok)("spec coverage", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("coverage of the example in the docs", () => {
+describe("coverage of the example in the docs", () => {
   test("counts both branches of Release in the lock spec", async () => {
     const { coverage } = await withTempDir(async (directory) => {
       const example = path.resolve(import.meta.dirname, "..", "..", "..", "docs", "example");
@@ -192,7 +191,7 @@ describe.skipIf(!toolchain.ok)("coverage of the example in the docs", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("limits of coverage", () => {
+describe("limits of coverage", () => {
   test("follows copied actions and repeated operators, and ignores operators that it does not expand", async () => {
     const named = (action: string, n?: number): Event => ({
       action,

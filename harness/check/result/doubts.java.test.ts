@@ -4,11 +4,11 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { LogEvent } from "../../../traces/logs/logEvent.ts";
 import { checkRuns, loadTestSpec, log, wrongVerdicts, type Line } from "../fixtures/runs.ts";
-import { createTestSession, toolchain, validateRunsToReport, withTempDir } from "../fixtures/validate.ts";
+import { createTestSession, validateRunsToReport, withTempDir } from "../fixtures/validate.ts";
 
 const step = (action: string, x: unknown, fields: Line = {}): Line => ({ action, state: { x }, ...fields });
 
-describe.skipIf(!toolchain.ok)("a mismatch is inconclusive", () => {
+describe("a mismatch is inconclusive", () => {
   const chain = Array.from({ length: 10 }, (_, n) => `a${n + 1} == IF a${n} > 0 THEN a${n} ELSE a${n}`);
   const longLet = `LET a0 == x + 6 ${chain.join(" ")} IN Add(a10)`;
 

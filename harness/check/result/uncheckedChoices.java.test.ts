@@ -6,7 +6,6 @@ import { expect, test } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../common/files.ts";
 import type { CheckReport } from "../checkReport.ts";
-import { toolchain } from "../fixtures/validate.ts";
 
 const root = directoryForSuite();
 
@@ -50,7 +49,7 @@ const compose = {
   Withheld: ["Post", { action: "Take", args: {} }],
 };
 
-test.runIf(toolchain.ok).each([
+test.each([
   [undefined, "conforms"],
   [2027, "inconclusive"],
 ])("an argument that leaves a choice of its name open is a doubt (edition %s)", (edition, doubted) => {
@@ -81,7 +80,7 @@ Blocked == x = 0 /\ \/ Has(1) /\ Has(4) /\ x' = 9
 Next == Inline \/ Called \/ Blocked
 ====`;
 
-test.runIf(toolchain.ok).each([
+test.each([
   [undefined, "conforms"],
   [2027, "inconclusive"],
 ])("a choice that a branch tests twice must pass one of the tests (edition %s)", (edition, doubted) => {
@@ -108,7 +107,7 @@ Crash(m) == UNCHANGED <<bag, names>>
 Next == Deliver \/ Take \/ (\E m \in {"a", "b"} : Nack(m)) \/ \E m \in {"n1", "n2"} : Crash(m)
 ====`;
 
-test.runIf(toolchain.ok).each([
+test.each([
   [undefined, "conforms"],
   [2027, "inconclusive"],
 ])("a parameter leaves an unrelated choice of another alternative open (edition %s)", (edition, doubted) => {

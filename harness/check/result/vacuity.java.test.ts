@@ -4,7 +4,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { CheckReport } from "../checkReport.ts";
-import { createTestSession, toolchain, type Event, validateRunsToReport } from "../fixtures/validate.ts";
+import { createTestSession, type Event, validateRunsToReport } from "../fixtures/validate.ts";
 
 /**
  * A checker that only searches for a counterexample would pass these inputs. Each must be rejected or cause a
@@ -119,7 +119,7 @@ const warningsByCode = ({ warnings }: CheckReport): Readonly<Record<string, stri
 const verdicts = ({ traces }: CheckReport): Readonly<Record<string, string>> =>
   Object.fromEntries(traces.map(({ file, verdict, matched }) => [file, `${verdict} ${matched}`]));
 
-describe.skipIf(!toolchain.ok)("vacuous passes", () => {
+describe("vacuous passes", () => {
   let door: LoadedSpec;
   beforeAll(async () => {
     door = await load("Door.cfg");

@@ -1,6 +1,5 @@
 import { describe, expect, test } from "vitest";
 import { checkRuns, log, operation, SEARCHES, wrongVerdicts } from "../fixtures/runs.ts";
-import { toolchain } from "../fixtures/validate.ts";
 
 const module = String.raw`EXTENDS Integers, TLC
 VARIABLE cash
@@ -14,7 +13,7 @@ Inside == cash' = IF Check(cash > 1) THEN 1 ELSE 2
 Broken == (Assert(FALSE, "never") /\ cash' = 7) \/ cash' = 1 \div (cash - 1)
 Next == (\E v \in {3, 2, 1} : Pay(v)) \/ Earn \/ Count \/ Either \/ Inside \/ Broken`;
 
-describe.skipIf(!toolchain.ok)("an assertion of the spec", () => {
+describe("an assertion of the spec", () => {
   test("is reported with its values if it rules out a step", async () => {
     const runs = {
       "conforms: another argument": [log("Pay")],

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { checkRuns, wrongVerdicts } from "../fixtures/runs.ts";
-import { toolchain, validateFixture, type Event } from "../fixtures/validate.ts";
+import { validateFixture, type Event } from "../fixtures/validate.ts";
 
 const step = (action: string, args: Event["args"], state?: Event["state"]): Event => ({
   action,
@@ -28,30 +28,27 @@ const DIVERGING: readonly (readonly [Event, object])[] = [
   [step("Unused", { t: -1 }), { kind: "disabled" }],
 ];
 
-test.runIf(toolchain.ok)(
-  "an event may log what its action chooses, unless the name is ambiguous",
-  async () => {
-    const runs = [CONFORMING, ...DIVERGING.map(([event]) => [event]), [step("Twice", { v: 1 })]];
-    const { report } = await validateFixture(
-      runs.map((events, index) => ({ name: String(index), events })),
-      "InnerChoices",
-    );
-    const [right, ...wrong] = report.traces;
-    expect(right?.verdict).toBe("conforms");
-    expect(wrong.map(({ divergence }) => divergence?.why[0])).toMatchObject(
-      DIVERGING.map(([, reason]) => reason),
-    );
-    expect(JSON.stringify(wrong[0])).toContain("event 1 has a wrong value of m");
-    expect(wrong[0]?.divergence?.enabled.filter(({ action }) => action === "Take")).toEqual(
-      [2, 3].map((m) => ({ action: "Take", args: { m } })),
-    );
-    expect(report.errors).toMatchObject([
-      { code: "TRC041", message: expect.stringContaining("ambiguous") as string },
-    ]);
-  },
-);
+test("an event may log what its action chooses, unless the name is ambiguous", async () => {
+  const runs = [CONFORMING, ...DIVERGING.map(([event]) => [event]), [step("Twice", { v: 1 })]];
+  const { report } = await validateFixture(
+    runs.map((events, index) => ({ name: String(index), events })),
+    "InnerChoices",
+  );
+  const [right, ...wrong] = report.traces;
+  expect(right?.verdict).toBe("conforms");
+  expect(wrong.map(({ divergence }) => divergence?.why[0])).toMatchObject(
+    DIVERGING.map(([, reason]) => reason),
+  );
+  expect(JSON.stringify(wrong[0])).toContain("event 1 has a wrong value of m");
+  expect(wrong[0]?.divergence?.enabled.filter(({ action }) => action === "Take")).toEqual(
+    [2, 3].map((m) => ({ action: "Take", args: { m } })),
+  );
+  expect(report.errors).toMatchObject([
+    { code: "TRC041", message: expect.stringContaining("ambiguous") as string },
+  ]);
+});
 
-test.runIf(toolchain.ok)("a name denotes one quantifier in each step", async () => {
+test("a name denotes one quantifier in each step", async () => {
   const module = String.raw`VARIABLES x, y
 Init == x = 0 /\ y = 0
 Pick(z) == \E v \in {1, 2} : z' = v

@@ -1,9 +1,8 @@
 // @module-tag nightly
 import { describe, expect, test } from "vitest";
 import { checkRuns, log, wrongVerdicts } from "../fixtures/runs.ts";
-import { toolchain } from "../fixtures/validate.ts";
 
-describe.skipIf(!toolchain.ok)("an invariant that has held for the same values", () => {
+describe("an invariant that has held for the same values", () => {
   test("is evaluated again for other constants", async () => {
     const module = String.raw`EXTENDS Naturals
 CONSTANT Max

@@ -2,10 +2,9 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { checkRuns, loadTestSpec, wrongVerdicts, type Line, type Log } from "../fixtures/runs.ts";
-import { createTestSession, toolchain, validateRunsToReport, withTempDir } from "../fixtures/validate.ts";
+import { createTestSession, validateRunsToReport, withTempDir } from "../fixtures/validate.ts";
 
-const quick = { skip: !toolchain.ok };
-const nightly = { ...quick, tags: ["nightly"] };
+const nightly = { tags: ["nightly"] };
 
 // No set in this spec can be enumerated.
 const module = String.raw`EXTENDS Integers
@@ -33,7 +32,7 @@ const state = { nodes, seen: [setOf(2, 60), setOf(1, 33)], total: 0 };
 const init = (changes: Line = {}): Line => ({ action: "Init", state: { ...state, ...changes } });
 const step = (action: string, changes: Line): Log => [init(), { action, state: changes }];
 
-test("finds the choices that lead to a logged state, and rejects other states", quick, async () => {
+test("finds the choices that lead to a logged state, and rejects other states", async () => {
   const runs = {
     "conforms: a subset": [step("Receive", { seen: [setOf(2, 7, 60), setOf(1, 33)] })],
     "conforms: a number": [step("Add", { total: 123_456_789 })],
@@ -154,25 +153,21 @@ test("the exhaustive search does not narrow", nightly, async () => {
   }
 });
 
-test(
-  "confirms a mismatch if the first event may be a step from an omitted initial state",
-  quick,
-  async () => {
-    const moduleFor = (set: string): string => String.raw`EXTENDS Naturals
+test("confirms a mismatch if the first event may be a step from an omitted initial state", async () => {
+  const moduleFor = (set: string): string => String.raw`EXTENDS Naturals
 VARIABLES x, r
 Init == x \in ${set} /\ r = [a |-> 0, b |-> 0]
 Set == r.b = 0 /\ r' = [r EXCEPT !.b = 1] /\ x' = x + 1
 Use == r.b = 1 /\ x = 5 /\ r' = [r EXCEPT !.a = 1] /\ UNCHANGED x
 Next == Set \/ Use`;
-    const run = (x: number, r: Line = { "#at": [["a", 0]] }): Log[] => [
-      [{ state: { x, r } }, { action: "Use" }],
-    ];
-    const finite = { "conforms: a step": run(5), "diverges: neither": run(7) };
-    expect(wrongVerdicts(await checkRuns(finite, { module: moduleFor("1..2000") }))).toEqual([]);
-    const infinite = { partial: run(5), complete: run(5, { a: 0, b: 0 }) };
-    expect(await checkRuns(infinite, { module: moduleFor("Nat") })).toMatchObject({
-      partial: { verdict: "inconclusive", cause: "open-initial-state" },
-      complete: { verdict: "diverges" },
-    });
-  },
-);
+  const run = (x: number, r: Line = { "#at": [["a", 0]] }): Log[] => [
+    [{ state: { x, r } }, { action: "Use" }],
+  ];
+  const finite = { "conforms: a step": run(5), "diverges: neither": run(7) };
+  expect(wrongVerdicts(await checkRuns(finite, { module: moduleFor("1..2000") }))).toEqual([]);
+  const infinite = { partial: run(5), complete: run(5, { a: 0, b: 0 }) };
+  expect(await checkRuns(infinite, { module: moduleFor("Nat") })).toMatchObject({
+    partial: { verdict: "inconclusive", cause: "open-initial-state" },
+    complete: { verdict: "diverges" },
+  });
+});

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { validateFixture, toolchain } from "../fixtures/validate.ts";
+import { validateFixture } from "../fixtures/validate.ts";
 import { createSeededRandom } from "../fixtures/randomWalks.ts";
 
 /** A TypeScript model of Leaps.tla. */
@@ -22,7 +22,7 @@ const matchedPrefixLength = (names: readonly Name[]): number => {
   return names.length;
 };
 
-describe.skipIf(!toolchain.ok)("logs that contain nothing but action names", () => {
+describe("logs that contain nothing but action names", () => {
   const random = createSeededRandom(5);
   const logs = Array.from({ length: 200 }, (): readonly Name[] => [
     "Add",

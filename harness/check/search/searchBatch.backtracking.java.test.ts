@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { validateFixture, toolchain } from "../fixtures/validate.ts";
+import { validateFixture } from "../fixtures/validate.ts";
 
 const claimTrace = (n: number, ...extraActions: readonly string[]) => ({
   name: `ticket-${n}-${extraActions.length}`,
@@ -10,7 +10,7 @@ const claimTrace = (n: number, ...extraActions: readonly string[]) => ({
   ],
 });
 
-describe.skipIf(!toolchain.ok)("a trace that matches many states", () => {
+describe("a trace that matches many states", () => {
   test("conforms whichever state leads to the witness, with a warning about the many states", async () => {
     const traces = [1, 50, 6000].map((ticket) => claimTrace(ticket));
     const { report } = await validateFixture(traces, "Lottery");

@@ -1,6 +1,5 @@
 import { describe, expect, test } from "vitest";
 import { checkRuns, log, wrongVerdicts, type Line, type Options, type Runs } from "../fixtures/runs.ts";
-import { toolchain } from "../fixtures/validate.ts";
 
 const NIGHTLY = { tags: "nightly" };
 
@@ -34,7 +33,7 @@ const check = async (silent: readonly string[], runs: Runs, options: Options = {
   return Object.values(reports);
 };
 
-describe.skipIf(!toolchain.ok)("a silent clock without a bound", () => {
+describe("a silent clock without a bound", () => {
   test("is followed to its readings, and hides no mistake", async () => {
     const [far, late, unlucky, unlogged] = await check(
       ["Tick"],

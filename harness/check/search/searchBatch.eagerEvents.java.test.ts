@@ -1,7 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { checkRuns, event, log, wrongVerdicts, type Line, type Log } from "../fixtures/runs.ts";
-import { toolchain } from "../fixtures/validate.ts";
 
 const module = String.raw`EXTENDS Naturals
 VARIABLES version, held, votes
@@ -26,7 +25,7 @@ const clients = (read: (k: number) => Line, last: string): Log =>
     by(index + 1, index === 0 ? "Commit" : index === 39 ? last : "Abort"),
   ]).flat();
 
-describe.skipIf(!toolchain.ok)("eager events", () => {
+describe("eager events", () => {
   test("refute a log with many late reads, unless a read would have another effect later", async () => {
     const reports = await checkRuns(
       {

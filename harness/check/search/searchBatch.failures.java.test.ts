@@ -1,11 +1,5 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import {
-  validateFixture,
-  toolchain,
-  type Event,
-  type FixtureReport,
-  type TestTrace,
-} from "../fixtures/validate.ts";
+import { validateFixture, type Event, type FixtureReport, type TestTrace } from "../fixtures/validate.ts";
 import { change } from "../fixtures/mutate.ts";
 import type { VerdictStore } from "../result/traceOutcome.ts";
 
@@ -19,7 +13,7 @@ const createTraces = (
 const verdicts = ({ reportFor }: FixtureReport, traces: readonly TestTrace[]) =>
   traces.map(({ name }) => `${reportFor(name).verdict} ${reportFor(name).matched}`);
 
-describe.skipIf(!toolchain.ok)("values that TLC cannot compare", () => {
+describe("values that TLC cannot compare", () => {
   test("make only the affected trace diverge in a batch of thirty", async () => {
     const traces = createTraces(30, (index) =>
       index === 14 ? change(increments(6), 4, { state: { n: "4" } }) : increments(6),
@@ -56,7 +50,7 @@ describe.skipIf(!toolchain.ok)("values that TLC cannot compare", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("TLC runs that do not finish", { tags: "nightly" }, () => {
+describe("TLC runs that do not finish", { tags: "nightly" }, () => {
   const traces: readonly TestTrace[] = [
     { name: "before", events: increments(5) },
     { name: "spins", events: [...increments(2), { action: "Spin" }] },

@@ -1,6 +1,6 @@
 // @module-tag nightly
 import { expect, test } from "vitest";
-import { validateFixture, toolchain, type Event, type TestTrace } from "../fixtures/validate.ts";
+import { validateFixture, type Event, type TestTrace } from "../fixtures/validate.ts";
 
 /** Builds fully logged draws, optionally with extra cards in the last state. */
 const loggedDraws = (length: number, extra: readonly number[] = []): readonly Event[] =>
@@ -11,7 +11,7 @@ const loggedDraws = (length: number, extra: readonly number[] = []): readonly Ev
 
 const TIMEOUT = 8;
 
-test.skipIf(!toolchain.ok)("easy traces get their verdicts long before a hard trace times out", async () => {
+test("easy traces get their verdicts long before a hard trace times out", async () => {
   const traces: readonly TestTrace[] = [
     // No path matches the last event, so the search must try all paths.
     { name: "hard", events: [...Array.from({ length: 20 }, () => ({ action: "Draw" })), ...loggedDraws(1)] },

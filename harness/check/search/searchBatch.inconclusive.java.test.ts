@@ -1,7 +1,6 @@
 // @module-tag nightly
 import { describe, expect, test } from "vitest";
 import type { CompositionStep } from "../../spec/actions/actionContext.ts";
-import { toolchain } from "../fixtures/validate.ts";
 import { checkRuns, event, log, operation, padLogs, wrongVerdicts, type Log } from "../fixtures/runs.ts";
 
 const inconclusive = (cause: string): object => ({
@@ -10,7 +9,7 @@ const inconclusive = (cause: string): object => ({
   search: { decidedBy: null },
 });
 
-describe.skipIf(!toolchain.ok)("a search that reaches a limit", () => {
+describe("a search that reaches a limit", () => {
   /** Without reductions, a wrong first choice is detected only after 21^8 search nodes. */
   const hugeRun = (read: string): readonly Log[] =>
     padLogs([log("Claim 1"), log("Claim 2")], log(read), 8, 20);
@@ -99,7 +98,7 @@ describe.skipIf(!toolchain.ok)("a search that reaches a limit", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("a step that TLC cannot evaluate", () => {
+describe("a step that TLC cannot evaluate", () => {
   const module = `EXTENDS Naturals, Sequences
     VARIABLES x, q
     Init == x = 0 /\\ q = <<>>
@@ -133,7 +132,7 @@ describe.skipIf(!toolchain.ok)("a step that TLC cannot evaluate", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("logs with incomplete information", () => {
+describe("logs with incomplete information", () => {
   test("a received message that no log sent is a gap, whichever event the explanation selects", async () => {
     // Z1, Lost, A1, A2, Receive is a behaviour of the spec. `Lost` sends the message and is not in any log.
     const module = `VARIABLES x, p, q, lost

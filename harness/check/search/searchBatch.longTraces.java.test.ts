@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { validateFixture, toolchain, type Event } from "../fixtures/validate.ts";
+import { validateFixture, type Event } from "../fixtures/validate.ts";
 
 /** Builds guesses that are consistent with two secrets, followed by a `Reveal` that neither secret allows. */
 const guesses = (count: number): readonly Event[] => [
@@ -9,22 +9,19 @@ const guesses = (count: number): readonly Event[] => [
   { action: "Guess" },
 ];
 
-test.skipIf(!toolchain.ok)(
-  "a late divergence gets the same explanation as an early one, based on all candidate states",
-  async () => {
-    const [short, long] = [20, 600];
-    const traces = [short, long].map((count) => ({ name: String(count), events: guesses(count) }));
-    const result = await validateFixture(traces, "Hidden");
-    const [early, late] = traces.map(({ name }) => result.reportFor(name).divergence);
-    expect(late).toMatchObject({ event: long + 2, line: long + 3, frontierStates: early?.frontierStates });
-    expect(early?.frontierStates).toBeGreaterThan(1);
-    expect(late?.why).toEqual(early?.why);
-    expect(late?.enabled).toEqual(early?.enabled);
-    expect(late?.looksLike?.map(({ kind }) => kind)).toEqual(early?.looksLike?.map(({ kind }) => kind));
-  },
-);
+test("a late divergence gets the same explanation as an early one, based on all candidate states", async () => {
+  const [short, long] = [20, 600];
+  const traces = [short, long].map((count) => ({ name: String(count), events: guesses(count) }));
+  const result = await validateFixture(traces, "Hidden");
+  const [early, late] = traces.map(({ name }) => result.reportFor(name).divergence);
+  expect(late).toMatchObject({ event: long + 2, line: long + 3, frontierStates: early?.frontierStates });
+  expect(early?.frontierStates).toBeGreaterThan(1);
+  expect(late?.why).toEqual(early?.why);
+  expect(late?.enabled).toEqual(early?.enabled);
+  expect(late?.looksLike?.map(({ kind }) => kind)).toEqual(early?.looksLike?.map(({ kind }) => kind));
+});
 
-test.skipIf(!toolchain.ok).for([
+test.for([
   { Size: 3, segmentedVerdict: "conforms" },
   { Size: 100_001, segmentedVerdict: "inconclusive" },
 ])(

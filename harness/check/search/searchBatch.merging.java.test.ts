@@ -11,7 +11,6 @@ import {
   type Log,
   type Options,
 } from "../fixtures/runs.ts";
-import { toolchain } from "../fixtures/validate.ts";
 
 const NIGHTLY = { tags: "nightly" };
 
@@ -62,7 +61,7 @@ const isValid = (order: readonly Operation[]): boolean => {
   });
 };
 
-describe.skipIf(!toolchain.ok)("value merging", () => {
+describe("value merging", () => {
   test("names the conflicting operations with their original values", async () => {
     const list = (values: readonly number[], began: number) =>
       ({ action: "List", args: { vs: { "#set": values } }, began, ended: began + 1 }) as const;

@@ -12,7 +12,7 @@ import {
   type Options,
   type Runs,
 } from "../fixtures/runs.ts";
-import { toolchain, withTempDir } from "../fixtures/validate.ts";
+import { withTempDir } from "../fixtures/validate.ts";
 import { applyDeclarations } from "../input/applyDeclarations.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 
@@ -45,7 +45,7 @@ const check = (runs: Runs, property: string, declarations: Options["declarations
 
 const at = (text: string, time: number) => event(text, { at: time });
 
-describe.skipIf(!toolchain.ok)("obligations", () => {
+describe("obligations", () => {
   test("without a declaration, a trace conforms and reports what is pending since which event", async () => {
     const reports = await check(
       {
@@ -303,7 +303,7 @@ const ORACLES: readonly (readonly [
   ],
 ];
 
-describe.skipIf(!toolchain.ok).each(SEARCHES)("obligations in random histories, %s", (_, options) => {
+describe.each(SEARCHES)("obligations in random histories, %s", (_, options) => {
   test.each(ORACLES)(
     "%s with %j agrees with the enumeration of all orders",
     NIGHTLY,
@@ -342,7 +342,7 @@ Next == Take \/ Poll \/ \E v \in 1..99 : Put(v) \/ Push(v) \/ Offer(v) \/ Remove
 Drained == <>[](q = <<>>)
 Counted == []<>(Len(q) = 0)`;
 
-describe.skipIf(!toolchain.ok)("a queue that must end empty", NIGHTLY, () => {
+describe("a queue that must end empty", NIGHTLY, () => {
   test.each(["Drained", "Counted"])(
     "%s is refuted without trying all orders of a backlog",
     async (property) => {

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { checkRuns, log, wrongVerdicts, type Line, type Log, type Runs } from "../fixtures/runs.ts";
-import { toolchain, withTempDir } from "../fixtures/validate.ts";
+import { withTempDir } from "../fixtures/validate.ts";
 import { createWitnessTarget, writeAndCheck } from "../witness/fixtures/witnesses.ts";
 import type { Witness } from "./witness.ts";
 
@@ -153,7 +153,7 @@ ${foldActions.map(([name, expression]) => `${name} == Put(${expression})`).join(
 Next == (\E id \in STRING : Add(id)) \/ Store \/ First \/ Pick \/ Twice \/ ${foldActions.map(([name]) => name).join(" \\/ ")}
 TypeOk == list \in Seq(ids)`;
 
-describe.skipIf(!toolchain.ok)("a choice among logged strings", () => {
+describe("a choice among logged strings", () => {
   test("may be any candidate, but always the same one", async () => {
     expect(wrongVerdicts(await checkRuns(RUNS, { module }))).toEqual([]);
   });

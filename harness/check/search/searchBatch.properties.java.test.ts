@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { checkRuns, log, wrongVerdicts } from "../fixtures/runs.ts";
-import { validateFixture, toolchain, type FixtureReport, type TestTrace } from "../fixtures/validate.ts";
+import { validateFixture, type FixtureReport, type TestTrace } from "../fixtures/validate.ts";
 
 const set = (v: number) => ({ action: "Set", args: { v }, state: { x: v } });
 const traces: readonly TestTrace[] = [
@@ -39,7 +39,7 @@ const violation = (
   }: { readonly values: Readonly<Record<string, string>>; readonly place: readonly [number, number] },
 ) => ({ of, conjunct, values, args: {}, at: { module: "Laws", line, column } });
 
-describe.skipIf(!toolchain.ok)("the properties in the cfg", () => {
+describe("the properties in the cfg", () => {
   let result: FixtureReport;
   beforeAll(async () => {
     result = await validateFixture(traces, "Laws");
@@ -170,7 +170,7 @@ describe.skipIf(!toolchain.ok)("the properties in the cfg", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("every form of a property", { tags: "nightly" }, () => {
+describe("every form of a property", { tags: "nightly" }, () => {
   const put = (v: number) => ({ action: "Put", args: { s: "a", v } });
   const setX = (v: number) => ({ action: "Set", args: { v } });
   /** The numbers of the properties about `f`. All other properties are about `x`. */
@@ -216,7 +216,7 @@ describe.skipIf(!toolchain.ok)("every form of a property", { tags: "nightly" }, 
   });
 });
 
-describe.skipIf(!toolchain.ok)("the further conjuncts of the SPECIFICATION", () => {
+describe("the further conjuncts of the SPECIFICATION", () => {
   const module = String.raw`EXTENDS Naturals
 VARIABLE x
 ---- MODULE Inner ----

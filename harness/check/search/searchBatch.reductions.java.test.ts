@@ -1,7 +1,6 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { createRandom } from "../mutate/generateMutants.ts";
 import type { SearchReport } from "../checkReport.ts";
-import { toolchain } from "../fixtures/validate.ts";
 import {
   checkRuns,
   event,
@@ -146,7 +145,7 @@ const expectRefutedWith = (reduction: string, reports: Reports): void => {
 const combineRuns = (groups: readonly Runs[]): Runs =>
   Object.fromEntries(groups.flatMap((runs) => Object.entries(runs)));
 
-describe.skipIf(!toolchain.ok)("reductions", () => {
+describe("reductions", () => {
   let reports: Reports = {};
   beforeAll(async () => {
     reports = await checkRuns(combineRuns(Object.values(RUNS)), { firstPassBudget: 1 });
@@ -175,7 +174,7 @@ describe.skipIf(!toolchain.ok)("reductions", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("partial-order reduction preserves", NIGHTLY, () => {
+describe("partial-order reduction preserves", NIGHTLY, () => {
   // The writes to x and y commute, but x stays 1 until y is 0 again. The write to x must therefore be delayed
   // although it is ready.
   const x = log(event("SetX 1", { id: "x is 1" }), event("SetX 0", { after: ["y is 0"] }));
@@ -205,7 +204,7 @@ describe.skipIf(!toolchain.ok)("partial-order reduction preserves", NIGHTLY, () 
   );
 });
 
-describe.skipIf(!toolchain.ok)("after partitioning", NIGHTLY, () => {
+describe("after partitioning", NIGHTLY, () => {
   test.for(SEARCHES)("reports the event that no interleaving reaches: %s", async ([, options]) => {
     // `IsStrict` matches in only one of the two initial states. A search that starts in the other state is
     // blocked at that event.
@@ -266,7 +265,7 @@ const history = ({ remove, backlog, isDrained, indeterminate = 0 }: Workload, se
   return operations.toSorted((left, right) => Number(left["began"]) - Number(right["began"]));
 };
 
-describe.skipIf(!toolchain.ok)("the ordering heuristics find a linearization in few moves", NIGHTLY, () => {
+describe("the ordering heuristics find a linearization in few moves", NIGHTLY, () => {
   // Each ordering heuristic that is tried before the successful one wastes a trial of about 20,000 moves.
   const WORKLOADS: readonly (readonly [name: string, workload: Workload, mostMoves: number])[] = [
     ["a queue with a backlog", { remove: "Take", backlog: 60, isDrained: true }, 1500],

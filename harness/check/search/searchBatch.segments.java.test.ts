@@ -6,7 +6,6 @@ import {
   withTempDir,
   validateWithSpec,
   createTestSession,
-  toolchain,
   type Event,
   type FixtureReport,
   type TestTrace,
@@ -70,7 +69,7 @@ const validateWithFailingTrace = async (
 const reports = (result: FixtureReport): readonly TraceReport[] =>
   traces.map(({ name }) => ({ ...result.reportFor(name), file: name, search: undefined }));
 
-describe.skipIf(!toolchain.ok)("traces that are split into segments", () => {
+describe("traces that are split into segments", () => {
   const resultsBySegmentSize = new Map<number, FixtureReport>();
   let resultsWithFailure: readonly SegmentResult[];
   beforeAll(async () => {

@@ -7,7 +7,6 @@ import {
   withTempDir,
   validateWithSpec,
   createTestSession,
-  toolchain,
   type Event,
   type FixtureReport,
   type TestTrace,
@@ -72,7 +71,7 @@ const validateInSegments = async (
 
 type StableResult = ReturnType<typeof stableResult>;
 
-describe.skipIf(!toolchain.ok)("a channel that silently loses messages", () => {
+describe("a channel that silently loses messages", () => {
   const LOGGED = [
     { ...send("a", "b"), state: net(message("a", "b", 1)) },
     { ...send("a", "b"), state: net(message("a", "b", 1), message("a", "b", 2)) },
@@ -188,7 +187,7 @@ describe.skipIf(!toolchain.ok)("a channel that silently loses messages", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("infinite sequences of silent steps", { tags: "nightly" }, () => {
+describe("infinite sequences of silent steps", { tags: "nightly" }, () => {
   const see = (light: string) => ({ action: "See", args: { light } });
   const wipe = (amount: number) => ({ action: "Wipe", args: { amount } });
   const traces: readonly TestTrace[] = [
@@ -280,47 +279,43 @@ describe.skipIf(!toolchain.ok)("infinite sequences of silent steps", { tags: "ni
   });
 });
 
-describe.skipIf(!toolchain.ok)(
-  "silent steps that the bound truncated before an earlier event",
-  { tags: "nightly" },
-  () => {
-    const traces: readonly TestTrace[] = [2, 5, 9].map((k) => ({
-      name: String(k),
-      events: [{ action: "Seal" }, { action: "Use", args: { k } }],
-    }));
-    test.each([
-      // No more silent steps are enabled before `Use`, but more could have occurred before `Seal`.
-      [undefined, ["conforms", "inconclusive", "inconclusive"]],
-      [3, ["conforms", "diverges", "diverges"]],
-      [6, ["conforms", "conforms", "diverges"]],
-    ])("affect the verdicts with a bound of %s", async (maxSilent, verdicts) => {
-      await withTempDir(async (directory) => {
-        const bound = maxSilent === undefined ? {} : { maxSilent };
-        const spec = withDeclarations(await loadFixtureSpec("Patience", directory), {
-          silent: ["Grow"],
-          ...bound,
-        });
-        // Use either one segment or one segment per event. A search that was truncated in one segment still
-        // counts as truncated in the next.
-        const session = {
-          ...createTestSession(`${directory}/run`),
-          segmentEvents: maxSilent === undefined ? 1 : 100,
-        };
-        const result = await validateWithSpec(traces, spec, { directory, session });
-        expect(traces.map(({ name }) => result.reportFor(name).verdict)).toEqual(verdicts);
+describe("silent steps that the bound truncated before an earlier event", { tags: "nightly" }, () => {
+  const traces: readonly TestTrace[] = [2, 5, 9].map((k) => ({
+    name: String(k),
+    events: [{ action: "Seal" }, { action: "Use", args: { k } }],
+  }));
+  test.each([
+    // No more silent steps are enabled before `Use`, but more could have occurred before `Seal`.
+    [undefined, ["conforms", "inconclusive", "inconclusive"]],
+    [3, ["conforms", "diverges", "diverges"]],
+    [6, ["conforms", "conforms", "diverges"]],
+  ])("affect the verdicts with a bound of %s", async (maxSilent, verdicts) => {
+    await withTempDir(async (directory) => {
+      const bound = maxSilent === undefined ? {} : { maxSilent };
+      const spec = withDeclarations(await loadFixtureSpec("Patience", directory), {
+        silent: ["Grow"],
+        ...bound,
       });
+      // Use either one segment or one segment per event. A search that was truncated in one segment still
+      // counts as truncated in the next.
+      const session = {
+        ...createTestSession(`${directory}/run`),
+        segmentEvents: maxSilent === undefined ? 1 : 100,
+      };
+      const result = await validateWithSpec(traces, spec, { directory, session });
+      expect(traces.map(({ name }) => result.reportFor(name).verdict)).toEqual(verdicts);
     });
+  });
 
-    test("are inconclusive even if no new states lie beyond the last event, because every path to it could have continued", async () => {
-      await withTempDir(async (directory) => {
-        const spec = withDeclarations(await loadFixtureSpec("Ring", directory), {
-          silent: ["Grow", "Leap", "Turn"],
-        });
-        const session = { ...createTestSession(`${directory}/run`), includeLikelyCauses: false };
-        const result = await validateWithSpec(traces, spec, { directory, session });
-        const verdicts = traces.map(({ name }) => result.reportFor(name).verdict);
-        expect(verdicts).toEqual(["conforms", "inconclusive", "inconclusive"]);
+  test("are inconclusive even if no new states lie beyond the last event, because every path to it could have continued", async () => {
+    await withTempDir(async (directory) => {
+      const spec = withDeclarations(await loadFixtureSpec("Ring", directory), {
+        silent: ["Grow", "Leap", "Turn"],
       });
+      const session = { ...createTestSession(`${directory}/run`), includeLikelyCauses: false };
+      const result = await validateWithSpec(traces, spec, { directory, session });
+      const verdicts = traces.map(({ name }) => result.reportFor(name).verdict);
+      expect(verdicts).toEqual(["conforms", "inconclusive", "inconclusive"]);
     });
-  },
-);
+  });
+});

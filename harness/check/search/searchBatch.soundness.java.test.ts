@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { CompositionStep } from "../../spec/actions/actionContext.ts";
-import { withTempDir, toolchain } from "../fixtures/validate.ts";
+import { withTempDir } from "../fixtures/validate.ts";
 import {
   checkRuns,
   event,
@@ -198,31 +198,26 @@ const MANY_PROCESSES: Runs = {
   "diverges: a wrong mode, with eight processes": earlyWriteRun(log("GetX 1", "Mark", "IsStrict"), 8),
 };
 
-describe.skipIf(!toolchain.ok)(
-  "indeterminate composed operations, logged states and undetermined states",
-  () => {
-    const runs = { ...ALL_OR_NOTHING, ...LOGGED_STATE, ...UNDETERMINED_STATE };
-    const options = { init: "OpenInit", declarations: { compose } };
+describe("indeterminate composed operations, logged states and undetermined states", () => {
+  const runs = { ...ALL_OR_NOTHING, ...LOGGED_STATE, ...UNDETERMINED_STATE };
+  const options = { init: "OpenInit", declarations: { compose } };
 
-    test("get the correct verdicts", () => expectVerdicts({ ...runs, ...MANY_PROCESSES }, options));
+  test("get the correct verdicts", () => expectVerdicts({ ...runs, ...MANY_PROCESSES }, options));
 
-    test.for(SEARCHES.slice(1))("get the same verdicts from the %s", NIGHTLY, ([, search]) =>
-      expectVerdicts(runs, { ...options, ...search }),
-    );
+  test.for(SEARCHES.slice(1))("get the same verdicts from the %s", NIGHTLY, ([, search]) =>
+    expectVerdicts(runs, { ...options, ...search }),
+  );
 
-    test.for<readonly [string, Options]>([
-      ["silent steps", { declarations: { compose, silent: ["PickMode"], maxSilent: 1 } }],
-      ["segments of one event", { declarations: { compose }, segmentEvents: 1 }],
-      ["explanations", { declarations: { compose }, reasons: "eventOnly" }],
-    ])(
-      "an indeterminate operation takes either all of its steps or none, with %s",
-      NIGHTLY,
-      ([, overrides]) => expectVerdicts(ALL_OR_NOTHING, overrides),
-    );
-  },
-);
+  test.for<readonly [string, Options]>([
+    ["silent steps", { declarations: { compose, silent: ["PickMode"], maxSilent: 1 } }],
+    ["segments of one event", { declarations: { compose }, segmentEvents: 1 }],
+    ["explanations", { declarations: { compose }, reasons: "eventOnly" }],
+  ])("an indeterminate operation takes either all of its steps or none, with %s", NIGHTLY, ([, overrides]) =>
+    expectVerdicts(ALL_OR_NOTHING, overrides),
+  );
+});
 
-describe.skipIf(!toolchain.ok)("a nested temporal property", NIGHTLY, () => {
+describe("a nested temporal property", NIGHTLY, () => {
   const cfg = "PROPERTY ExclusiveForEver";
   const RUNS: Runs = {
     "diverges: long after its condition held": [log("SetX 1", "SetX 0", work(1, 5), "SetY 1")],
@@ -284,7 +279,7 @@ describe.skipIf(!toolchain.ok)("a nested temporal property", NIGHTLY, () => {
   );
 });
 
-describe.skipIf(!toolchain.ok)("properties that depend on the order", NIGHTLY, () => {
+describe("properties that depend on the order", NIGHTLY, () => {
   const CFGS = [
     ["INVARIANTS Exclusive Small", "Small"],
     ["PROPERTIES ExclusiveStep SmallStep", "SmallStep"],
@@ -358,7 +353,7 @@ describe.skipIf(!toolchain.ok)("properties that depend on the order", NIGHTLY, (
   );
 });
 
-describe.skipIf(!toolchain.ok)("silent steps that only some interleavings allow", NIGHTLY, () => {
+describe("silent steps that only some interleavings allow", NIGHTLY, () => {
   /** `Claim 20` disables `Drip` permanently, unless a `Drip` step has already occurred. */
   const dripRuns = (read: string): Readonly<Record<string, readonly Log[]>> => ({
     "two logs": [log("Claim 20"), log("SetY 1", read)],
@@ -417,7 +412,7 @@ describe.skipIf(!toolchain.ok)("silent steps that only some interleavings allow"
   });
 });
 
-describe.skipIf(!toolchain.ok)("the search preserves the semantics of the spec", NIGHTLY, () => {
+describe("the search preserves the semantics of the spec", NIGHTLY, () => {
   test("an event that names the cfg's initial predicate must match an initial state", () => {
     const start = (x: number): Log => log(event("OpenInit", { state: { x } }));
     return expectVerdicts(

@@ -1,6 +1,6 @@
 // @module-tag nightly
 import { beforeAll, describe, expect, test } from "vitest";
-import { validateFixture, toolchain, type FixtureReport, type TestTrace } from "../fixtures/validate.ts";
+import { validateFixture, type FixtureReport, type TestTrace } from "../fixtures/validate.ts";
 
 const initialState = { n: 0, last: "none", seen: { "#set": [0, 1] } };
 const stateAfterStep = { n: 1, last: { value: 0 } };
@@ -38,7 +38,7 @@ const traces: readonly TestTrace[] = [
   { name: "outside", events: [{ state: { ...initialState, aux: 7 } }, { ...step, state: { aux: 7 } }] },
 ];
 
-describe.skipIf(!toolchain.ok)("a stuttering event", () => {
+describe("a stuttering event", () => {
   let result: FixtureReport;
   let initNextResult: FixtureReport;
   beforeAll(async () => {

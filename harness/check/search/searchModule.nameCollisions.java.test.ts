@@ -8,7 +8,6 @@ import {
   withTempDir,
   validateWithSpec,
   createTestSession,
-  toolchain,
   writeTraces,
   type FixtureReport,
 } from "../fixtures/validate.ts";
@@ -73,7 +72,7 @@ const writeAndLoadSpec = async (directory: string): Promise<LoadedSpec> => {
  * If generated modules used these names for bound variables or parameters, they would shadow the spec's
  * variables or SANY would reject them.
  */
-describe.skipIf(!toolchain.ok)("a spec whose variables have short, common names", () => {
+describe("a spec whose variables have short, common names", () => {
   let result: FixtureReport;
   let mutationReport: MutateReport;
   beforeAll(() =>

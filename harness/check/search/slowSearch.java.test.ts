@@ -7,7 +7,6 @@ import {
   validateFixture,
   validateWithSpec,
   createTestSession,
-  toolchain,
   type Event,
 } from "../fixtures/validate.ts";
 
@@ -33,28 +32,25 @@ const lendingEvents = (log: (lent: readonly number[]) => Event["state"]): readon
 /** To refute this event, the search has to visit every matching state. */
 const IMPOSSIBLE: Event = { action: "Open", state: { count: 9 } };
 
-test.skipIf(!toolchain.ok)(
-  "a slow search suggests what to log, and logging it makes the search fast",
-  async () => {
-    const looseTrace = { name: "loose", events: [...lendingEvents(() => ({})), IMPOSSIBLE] };
-    const { report } = await validateFixture([looseTrace], "Loose");
-    expect(report.verdict).toBe("diverges");
-    const [warning, ...others] = report.warnings.filter(({ code }) => code === "INC071");
-    expect(others).toEqual([]);
-    expect(warning?.line).toBe(3);
-    expect(warning?.message).toMatch(/event 2 \(Lend\), .* does not determine lent, the argument book$/);
-    expect(warning?.repair).toMatch(/^Log lent and the argument book/);
+test("a slow search suggests what to log, and logging it makes the search fast", async () => {
+  const looseTrace = { name: "loose", events: [...lendingEvents(() => ({})), IMPOSSIBLE] };
+  const { report } = await validateFixture([looseTrace], "Loose");
+  expect(report.verdict).toBe("diverges");
+  const [warning, ...others] = report.warnings.filter(({ code }) => code === "INC071");
+  expect(others).toEqual([]);
+  expect(warning?.line).toBe(3);
+  expect(warning?.message).toMatch(/event 2 \(Lend\), .* does not determine lent, the argument book$/);
+  expect(warning?.repair).toMatch(/^Log lent and the argument book/);
 
-    const fullyLoggedTrace = {
-      name: "logged",
-      events: [...lendingEvents((lent) => ({ lent: { "#set": lent } })), IMPOSSIBLE],
-    };
-    const secondResult = await validateFixture([fullyLoggedTrace], "Loose");
-    expect(secondResult.report.warnings.filter(({ code }) => code === "INC071")).toEqual([]);
-  },
-);
+  const fullyLoggedTrace = {
+    name: "logged",
+    events: [...lendingEvents((lent) => ({ lent: { "#set": lent } })), IMPOSSIBLE],
+  };
+  const secondResult = await validateFixture([fullyLoggedTrace], "Loose");
+  expect(secondResult.report.warnings.filter(({ code }) => code === "INC071")).toEqual([]);
+});
 
-test.skipIf(!toolchain.ok)("the warning counts and names composed events as they are logged", async () => {
+test("the warning counts and names composed events as they are logged", async () => {
   const takeEvent: Event = { action: "Take", state: { count: 4 } };
   const renewEvent: Event = { action: "Renew", state: { count: 4 } };
   const events = [{ action: "Open" }, takeEvent, ...Array.from({ length: 16 }, () => renewEvent), IMPOSSIBLE];

@@ -9,7 +9,6 @@ import {
   createTestSession,
   createUncachedSession,
   loadFixtureSpec,
-  toolchain,
   withTempDir,
 } from "../fixtures/validate.ts";
 import { listSteps, type SpecStep, type StepList, type StepQuery } from "./steps.ts";
@@ -44,7 +43,7 @@ const listsOf = (answer: Awaited<ReturnType<Ask>>): readonly StepList[] => {
   return answer.value;
 };
 
-test.skipIf(!toolchain.ok)("one TLC run lists steps, violations, errors and truncated lists", () =>
+test("one TLC run lists steps, violations, errors and truncated lists", () =>
   withGate(async (ask, directory) => {
     const first = await ask([{ states: [ZERO] }, { states: [ZERO, [int(1), bool(false)]], isSummary: true }]);
     const [list, summary] = listsOf(first);
@@ -72,10 +71,9 @@ test.skipIf(!toolchain.ok)("one TLC run lists steps, violations, errors and trun
       encoding: "utf8",
     });
     expect(repeated.match(/:\d+ answer /g)).toHaveLength(2);
-  }),
-);
+  }));
 
-test.skipIf(!toolchain.ok)("a set that is too large to list comes back as any version of TLC prints it", () =>
+test("a set that is too large to list comes back as any version of TLC prints it", () =>
   withTempDir(async (directory) => {
     const module = String.raw`EXTENDS Integers
 VARIABLE s
@@ -92,10 +90,9 @@ Next == Has`;
       expect(lists.map(({ steps, error }) => error ?? steps.length)).toEqual([1, 1, 0]);
       expect(JSON.stringify(await ask(String.raw`SUBSET -3..9 \ Nat`))).toContain("too large to list");
     });
-  }),
-);
+  }));
 
-test.skipIf(!toolchain.ok)(
+test(
   "an evaluation that does not end is killed, and the next request loads the module again",
   { tags: "nightly" },
   () =>

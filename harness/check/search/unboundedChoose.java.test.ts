@@ -1,7 +1,6 @@
 // @module-tag nightly
 import { describe, expect, test } from "vitest";
 import { checkRuns, log } from "../fixtures/runs.ts";
-import { toolchain } from "../fixtures/validate.ts";
 
 const check = async (init: string, next: string, cfg = "") => {
   const module = String.raw`VARIABLE x
@@ -13,7 +12,7 @@ Next == Step`;
   return (await checkRuns({ run: [log("Step")] }, { module, cfg }))["run"];
 };
 
-describe.skipIf(!toolchain.ok)("an unbounded CHOOSE", () => {
+describe("an unbounded CHOOSE", () => {
   test.for([
     ["None", "1"],
     ["1", "<<None>>"],

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { checkRuns } from "../fixtures/runs.ts";
-import { toolchain } from "../fixtures/validate.ts";
 import { describeCorpus } from "../fixtures/verdicts.ts";
 
 const big = (value: bigint) => ({ "#bigint": String(value) });
@@ -47,7 +46,7 @@ describeCorpus("Amounts", [
   },
 ]);
 
-test.runIf(toolchain.ok)("the relaxation has budgets for large amounts", { tags: "nightly" }, async () => {
+test("the relaxation has budgets for large amounts", { tags: "nightly" }, async () => {
   const module = String.raw`EXTENDS Integers
     VARIABLE x
     Init == x = 0

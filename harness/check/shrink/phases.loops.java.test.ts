@@ -1,5 +1,5 @@
 import { expect, test, describe } from "vitest";
-import { withTempDir, createTestSession, toolchain } from "../fixtures/validate.ts";
+import { withTempDir, createTestSession } from "../fixtures/validate.ts";
 import { fill, note, makeTrace, turn } from "../mutate/fixtures/traces.ts";
 import { loadValve } from "../mutate/fixtures/valve.ts";
 import type { Divergence } from "../checkReport.ts";
@@ -18,7 +18,7 @@ const DIVERGENCE: Divergence = {
   summary: "",
 };
 
-describe.skipIf(!toolchain.ok)("loopCandidates", () => {
+describe("loopCandidates", () => {
   test("removes cycles that return to the same states, longest first", async () => {
     const events = [
       turn(true),

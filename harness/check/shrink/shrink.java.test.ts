@@ -2,7 +2,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { encodeTrace } from "../../../traces/format/encode.ts";
-import { withTempDir, createTestSession, toolchain } from "../fixtures/validate.ts";
+import { withTempDir, createTestSession } from "../fixtures/validate.ts";
 import { fill, note, makeTrace, turn, type DraftEvent } from "../mutate/fixtures/traces.ts";
 import { loadValve } from "../mutate/fixtures/valve.ts";
 import type { TlcSession } from "../../tlc/job.ts";
@@ -33,7 +33,7 @@ const shrinkEvents = (
 
 const UNIT_FILLS = Array.from({ length: 9 }, (_, index) => [fill(1, index + 1), note("a", ["a"])]).flat();
 
-describe.skipIf(!toolchain.ok)("shrink", () => {
+describe("shrink", () => {
   test(
     "finds the shortest trace by removing events and taking a shorter path to the same state",
     { tags: "nightly" },

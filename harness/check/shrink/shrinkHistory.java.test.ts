@@ -11,7 +11,7 @@ import {
   type Log,
   type Options,
 } from "../fixtures/runs.ts";
-import { createTestSession, toolchain, withTempDir } from "../fixtures/validate.ts";
+import { createTestSession, withTempDir } from "../fixtures/validate.ts";
 import { shrink } from "./shrink.ts";
 
 const NIGHTLY = { tags: "nightly" };
@@ -43,7 +43,7 @@ Get(v) == x = v /\ UNCHANGED x
 Next == \E v \in Nat : Set(v) \/ Get(v)
 Reset == <>[](x = 0)`;
 
-describe.skipIf(!toolchain.ok)("shrinking a history", () => {
+describe("shrinking a history", () => {
   test("keeps the conflict of a history that only value merging refutes", NIGHTLY, async () => {
     const values = Array.from({ length: 40 }, (_, index) => index + 1);
     const puts = values.map((value) => operation(`Put ${value}`, 2 * value, 2 * value + 5));

@@ -4,7 +4,7 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import type { LogEvent } from "../../../traces/logs/logEvent.ts";
 import { loadTestSpec } from "../fixtures/runs.ts";
-import { createTestSession, toolchain, withTempDir } from "../fixtures/validate.ts";
+import { createTestSession, withTempDir } from "../fixtures/validate.ts";
 import { buildCheckReport } from "../result/validationResult.ts";
 import { validateTraces } from "../validateTraces.ts";
 
@@ -14,7 +14,7 @@ Init == x = 0 /\ y = 0
 Set(v) == x' = v /\ y' = 0
 Next == \E v \in {0, 1} : Set(v)`;
 
-test.skipIf(!toolchain.ok).for([
+test.for([
   [1, []],
   [0, ["x", "Set.v"]],
 ] as const)(

@@ -12,7 +12,6 @@ import { createRandom, type Random } from "../../oracles/differential/fixtures/r
 import { loadTestSpec } from "../fixtures/runs.ts";
 import {
   createTestSession,
-  toolchain,
   withTempDir,
   validateRunsToReport,
   type TestSession,
@@ -186,7 +185,7 @@ const followWithPendingOperations = (runs: number, limits: Partial<Thresholds>):
     return buildCheckReport(await withThresholds(limits, () => validateStream({ source }, spec, session)));
   });
 
-describe.skipIf(!toolchain.ok)("runs that share a rejection", { timeout: 240_000 }, () => {
+describe("runs that share a rejection", { timeout: 240_000 }, () => {
   const variations = ["late", "lateOpen", "sorted", "withoutOpen", "lost", "needs", "stalled"] as const;
 
   test("have the verdicts and lines of the exhaustive search, and the others are reported as held", async () => {

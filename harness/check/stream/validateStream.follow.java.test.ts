@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { recordTrace } from "../../../traces/recorder/record.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import type { CheckReport } from "../checkReport.ts";
-import { loadFixtureSpec, withTempDir, createTestSession, toolchain } from "../fixtures/validate.ts";
+import { loadFixtureSpec, withTempDir, createTestSession } from "../fixtures/validate.ts";
 import {
   log,
   operation,
@@ -59,7 +59,7 @@ const validateWhileWriting = (
     return buildCheckReport(await validateLive(() => Promise.resolve(files), specWithFromLog, session));
   });
 
-describe.skipIf(!toolchain.ok)("live checking of growing logs", () => {
+describe("live checking of growing logs", () => {
   test("reports that the logs conform when it is stopped", async () => {
     const run = [
       [1, "Take"],
@@ -142,7 +142,7 @@ const validateInParts = (parts: readonly Log[], options: Options = {}): Promise<
     return buildCheckReport(await validateLive(() => Promise.resolve([file]), spec, session));
   });
 
-describe.skipIf(!toolchain.ok)("a later part of a growing log", { tags: "nightly" }, () => {
+describe("a later part of a growing log", { tags: "nightly" }, () => {
   const moveOptions = {
     declarations: { compose: new Map([["Move", [{ action: "IncX" }, { action: "IncY" }]]]) },
   };

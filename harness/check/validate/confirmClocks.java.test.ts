@@ -6,7 +6,6 @@ import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.t
 import { packageFile } from "../../common/files.ts";
 import { runProgram } from "../../tlc/program.ts";
 import type { CheckReport } from "../checkReport.ts";
-import { toolchain } from "../fixtures/validate.ts";
 
 const cwd = directoryForSuite();
 
@@ -83,15 +82,12 @@ const expectResults = async (config: string, explained: string): Promise<CheckRe
   return report;
 };
 
-test.runIf(toolchain.ok)(
-  "a history in one file diverges only if no skew between its nodes explains it",
-  async () => {
-    const { traces } = await expectResults("", "clock-skew");
-    expect(traces.find(({ file }) => file === "later.ndjson")?.divergence?.line).toBe(3);
-  },
-);
+test("a history in one file diverges only if no skew between its nodes explains it", async () => {
+  const { traces } = await expectResults("", "clock-skew");
+  expect(traces.find(({ file }) => file === "later.ndjson")?.divergence?.line).toBe(3);
+});
 
-describe.runIf(toolchain.ok)("the clocks of the nodes in one file", { tags: "nightly" }, () => {
+describe("the clocks of the nodes in one file", { tags: "nightly" }, () => {
   test.each([
     [declaring("TRC080"), "conforms"],
     [declaring("TRC081"), "diverges"],

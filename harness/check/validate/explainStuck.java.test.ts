@@ -4,7 +4,6 @@ import { describe, expect, test } from "vitest";
 import { UserInterrupt } from "../../tlc/userInterrupt.ts";
 import type { TraceReport } from "../checkReport.ts";
 import { checkRuns, event, log, operation, type Log } from "../fixtures/runs.ts";
-import { toolchain } from "../fixtures/validate.ts";
 
 const module = `EXTENDS Naturals, Sequences
   VARIABLES notes, open
@@ -32,7 +31,7 @@ const nextLines = (report: TraceReport | undefined): readonly string[] | undefin
     return `${path.basename(file)}:${line} ${after ? "waits" : (cause ?? "unexplained")}`;
   });
 
-describe.skipIf(!toolchain.ok)("a stopped search names the next line of each log", () => {
+describe("a stopped search names the next line of each log", () => {
   // The second log has to begin, so the matched events are not a prefix of the merged order.
   const logs = [
     log("Pass", event("Enter", { id: "e" })),
@@ -83,7 +82,7 @@ describe.skipIf(!toolchain.ok)("a stopped search names the next line of each log
   });
 });
 
-describe.skipIf(!toolchain.ok)("a stopped search blames only what multiplied its states", () => {
+describe("a stopped search blames only what multiplied its states", () => {
   const notes = Array.from({ length: 14 }, (_, index) => `Note ${index + 1}`);
   const rule = event("Note", { times: [0, 12] });
 
@@ -154,11 +153,8 @@ describe.skipIf(!toolchain.ok)("a stopped search blames only what multiplied its
   });
 });
 
-test.skipIf(!toolchain.ok)(
-  "an event at the default bound on silent steps is named with its file",
-  async () => {
-    const options = { module: module.replace("1..20", "{1}"), declarations: { silent: ["Note"] } };
-    const report = await check([log("Open"), log("Enter")], { ...options, reasons: "conforms" });
-    expect(report?.reason).toMatch(/1\.ndjson:2\), Enter, .* within 3 silent steps/);
-  },
-);
+test("an event at the default bound on silent steps is named with its file", async () => {
+  const options = { module: module.replace("1..20", "{1}"), declarations: { silent: ["Note"] } };
+  const report = await check([log("Open"), log("Enter")], { ...options, reasons: "conforms" });
+  expect(report?.reason).toMatch(/1\.ndjson:2\), Enter, .* within 3 silent steps/);
+});

@@ -4,13 +4,7 @@ import { describe, expect, it } from "vitest";
 import { recordTrace } from "../../../traces/recorder/record.ts";
 import { loadSpec } from "../../spec/load/loadSpec.ts";
 import { strictWarnings } from "../../common/verdict.ts";
-import {
-  withTempDir,
-  SPEC_CACHE,
-  createTestSession,
-  toolchain,
-  validateRunsToReport,
-} from "../fixtures/validate.ts";
+import { withTempDir, SPEC_CACHE, createTestSession, validateRunsToReport } from "../fixtures/validate.ts";
 import { unmergedRestartWarnings, unusedTimestampWarnings } from "./runWarnings.ts";
 import { applyDeclarations } from "../input/applyDeclarations.ts";
 import { findRuns } from "../input/mergedRuns.ts";
@@ -52,7 +46,7 @@ const recordRun = (
   }
 };
 
-describe.skipIf(!toolchain.ok)("a run in which a program is restarted", () => {
+describe("a run in which a program is restarted", () => {
   it("conforms if the program resumes from its saved state, and diverges where it loses that state", () =>
     withTempDir(async (directory) => {
       const files = { specFile: path.join(directory, "Disk.tla"), cfgFile: path.join(directory, "Disk.cfg") };

@@ -8,7 +8,6 @@ import {
   loadFixtureSpec,
   withTempDir,
   createTestSession,
-  toolchain,
   validateRunsToReport,
 } from "../fixtures/validate.ts";
 
@@ -46,7 +45,7 @@ const log = (p: number, events: readonly Omit<TraceEvent, "seq">[]): Trace =>
     events.map((event) => ({ node: `p${p}`, ...event })),
   );
 
-describe.skipIf(!toolchain.ok)("runs of several processes", () => {
+describe("runs of several processes", () => {
   test("gives the same results with everyOrder when coverage is collected", async () => {
     const step = (action: string) => ({ action, args: { p: 1 } });
     const put = (n: number) => ({ action: "Put", args: { p: 1, n } });

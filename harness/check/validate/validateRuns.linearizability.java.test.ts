@@ -8,7 +8,6 @@ import {
   validateFixture,
   validateRunsToReport,
   createTestSession,
-  toolchain,
 } from "../fixtures/validate.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { mergeTraces } from "../../../traces/ordering/merge.ts";
@@ -69,7 +68,7 @@ const VARIANTS: Readonly<Record<string, Variant>> = {
   },
 };
 
-describe.skipIf(!toolchain.ok)("histories of concurrent operations", () => {
+describe("histories of concurrent operations", () => {
   test.for(OBJECT_NAMES)(
     "get the same verdict as a brute-force linearizability check: %s",
     { timeout: 600_000 },

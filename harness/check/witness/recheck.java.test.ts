@@ -3,7 +3,7 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { canListSockets, childProcesses, listeningAddresses } from "../../tlc/fixtures/sockets.ts";
-import { createTestSession, toolchain, withTempDir } from "../fixtures/validate.ts";
+import { createTestSession, withTempDir } from "../fixtures/validate.ts";
 import { recheckWitness } from "./recheck.ts";
 
 const SPEC = `---- MODULE Long ----
@@ -13,7 +13,7 @@ Init == x = 0
 Next == x' = (x + 1) % 100000
 ====`;
 
-test.skipIf(!toolchain.ok || !canListSockets)("plain TLC opens no port", { tags: "nightly" }, () =>
+test.skipIf(!canListSockets)("plain TLC opens no port", { tags: "nightly" }, () =>
   withTempDir(async (directory) => {
     writeFileSync(path.join(directory, "Long.tla"), SPEC);
     writeFileSync(path.join(directory, "Long.cfg"), "INIT Init\nNEXT Next\n");

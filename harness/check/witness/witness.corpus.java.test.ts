@@ -7,7 +7,7 @@ import { occurrencesOf } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { toItf, type TlaValue } from "../../spec/values/value.ts";
 import { parseTlaValue } from "../../spec/values/valueParser.ts";
-import { withTempDir, isExhaustive, toolchain } from "../fixtures/validate.ts";
+import { withTempDir, isExhaustive } from "../fixtures/validate.ts";
 import type { WitnessStep } from "../search/witness.ts";
 import { stepOf, createWitnessTarget, witnessOf, writeAndCheck } from "./fixtures/witnesses.ts";
 
@@ -62,7 +62,7 @@ const selectedSpecs = allSpecs.filter(
   (name) => isExhaustive || /^(?:Choose|Entries|Instance|Own|Taken|Odd|Refine|SpecOf)/.test(name),
 );
 
-describe.skipIf(!toolchain.ok)("plain TLC accepts the witness of a path through its own graph", () => {
+describe("plain TLC accepts the witness of a path through its own graph", () => {
   test.each(selectedSpecs)("%s", (name) =>
     withTempDir(async (directory) => {
       const files = { specFile: path.join(SPECS, `${name}.tla`), cfgFile: path.join(SPECS, `${name}.cfg`) };

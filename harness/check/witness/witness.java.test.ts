@@ -12,7 +12,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { packageFile } from "../../common/files.ts";
 import { int, model, record, seq, string, type TlaValue } from "../../spec/values/value.ts";
-import { createTestSession, toolchain } from "../fixtures/validate.ts";
+import { createTestSession } from "../fixtures/validate.ts";
 import { readZip } from "../../tlc/zip.ts";
 import { STATE_CHECK } from "../input/composition.ts";
 import type { WitnessStep } from "../search/witness.ts";
@@ -40,7 +40,7 @@ const targetOf = (name: string, lines: readonly string[], cfg = "", libraries: r
   return createWitnessTarget({ specFile, cfgFile, libraries }, tempDirectory);
 };
 
-describe.skipIf(!toolchain.ok)("the witness of a lock", () => {
+describe("the witness of a lock", () => {
   let target: WitnessTarget;
   beforeAll(async () => {
     const example = (name: string): string => packageFile("docs", "example", name);
@@ -166,7 +166,7 @@ describe.skipIf(!toolchain.ok)("the witness of a lock", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("the witness of a spec whose Next cannot be enumerated", NIGHTLY, () => {
+describe("the witness of a spec whose Next cannot be enumerated", NIGHTLY, () => {
   let target: WitnessTarget;
   beforeAll(async () => {
     const fixture = (name: string): string => path.join(import.meta.dirname, "fixtures", name);
@@ -243,7 +243,7 @@ describe.skipIf(!toolchain.ok)("the witness of a spec whose Next cannot be enume
   });
 });
 
-describe.skipIf(!toolchain.ok)("the witnesses of other specs", NIGHTLY, () => {
+describe("the witnesses of other specs", NIGHTLY, () => {
   const countingSteps = (to: number): readonly WitnessStep[] =>
     Array.from({ length: to + 1 }, (_, x) =>
       x === 0 ? { state: [int(0)] } : stepOf([int(x)], { action: "Up" }),
@@ -326,7 +326,7 @@ describe.skipIf(!toolchain.ok)("the witnesses of other specs", NIGHTLY, () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("a witness with large integers", () => {
+describe("a witness with large integers", () => {
   const write = async (name: string, next: string, value: number | bigint, cfg = "CONSTANT N = 1") => {
     const lines = ["EXTENDS Integers, Bags", "CONSTANT N", "VARIABLE x", `Next == ${next}`];
     const target = await targetOf(name, [...lines, "Spec == x = 0 /\\ [][Next]_x"], cfg);

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, writeFi
 import path from "node:path";
 import { execa } from "execa";
 import { describe, expect, test } from "vitest";
-import { toolchain, withTempDir } from "../../check/fixtures/validate.ts";
+import { withTempDir } from "../../check/fixtures/validate.ts";
 import { hasNamespaces } from "../../cluster/fixtures/namespaces.ts";
 import { packageFile, tryOrNull } from "../../common/files.ts";
 import type { RunReport } from "../../report/report.ts";
@@ -48,7 +48,7 @@ const verdictsOf = ({ stdout }: { readonly stdout: string }) =>
 
 const hasProc = existsSync("/proc/net/tcp");
 
-describe.skipIf(!toolchain.ok || !hasProc)("cluster()", { timeout: 180_000 }, () => {
+describe.skipIf(!hasProc)("cluster()", { timeout: 180_000 }, () => {
   test("run repeats a regression, and validates the history and the logs of the same runs", () =>
     withTempDir(async (directory) => {
       mkdirSync(path.join(directory, "regressions", "clients"), { recursive: true });

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { check } from "./index.ts";
-import { toolchain, withTempDir } from "../../check/fixtures/validate.ts";
+import { withTempDir } from "../../check/fixtures/validate.ts";
 
 const specWith = (init: string): string => `module oven {
   var heat: int
@@ -32,7 +32,7 @@ const checkRuns = (init: string, runs: readonly string[], options: { timeout?: n
     return traces.map(({ verdict, cause }) => cause ?? verdict);
   });
 
-test.runIf(toolchain.ok).each<[string, readonly string[], readonly string[]]>([
+test.each<[string, readonly string[], readonly string[]]>([
   [
     "cold.then(add(1)).then(add(1))",
     ["0 1 2", "0 1 2 12", "2 12"],
@@ -56,7 +56,7 @@ test.runIf(toolchain.ok).each<[string, readonly string[], readonly string[]]>([
   ]);
 });
 
-test.runIf(toolchain.ok).each<[string, string, readonly string[]]>([
+test.each<[string, string, readonly string[]]>([
   [
     "are too many",
     "cold.then(9.reps(_ => { nondet n = 1.to(10).oneOf()  add(n) }))",

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { toolchain, withTempDir } from "../../check/fixtures/validate.ts";
+import { withTempDir } from "../../check/fixtures/validate.ts";
 import { packageFile } from "../../common/files.ts";
 import { check, model, replay } from "./index.ts";
 
@@ -38,7 +38,7 @@ const itfState = (action: string, tag: string) => ({
 const toItf = (action: string): string =>
   JSON.stringify({ states: [itfState("init", "Open"), itfState(action, "Frozen")] });
 
-describe.skipIf(!toolchain.ok)("a Quint spec", () => {
+describe("a Quint spec", () => {
   it("validates traces in plain JSON and in ITF", () =>
     withTempDir(async (directory) => {
       const files = {

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { toolchain, withTempDir } from "../../check/fixtures/validate.ts";
+import { withTempDir } from "../../check/fixtures/validate.ts";
 import { openQuintEvaluator } from "../../quint/fixtures/quintEvaluator.ts";
 import { parseText } from "../../quint/fixtures/quintPackage.ts";
 import { check, model } from "./index.ts";
@@ -83,7 +83,7 @@ const validate = (runs: Readonly<Record<string, readonly object[]>>, options: ob
     return new Map(Object.keys(runs).map((name, index) => [name, reportOf(index)]));
   });
 
-describe.skipIf(!toolchain.ok)("a result that Quint leaves open", () => {
+describe("a result that Quint leaves open", () => {
   it("is that of any order in a witness, and of all orders in a refutation", async () => {
     const reports = await validate(
       Object.fromEntries(Object.entries(RUNS).map(([name, events]) => [name, events.map(toEvent)])),

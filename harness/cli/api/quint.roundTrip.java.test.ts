@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { toolchain, withTempDir } from "../../check/fixtures/validate.ts";
+import { withTempDir } from "../../check/fixtures/validate.ts";
 import { CodeGenerator } from "../../quint/fixtures/generate.ts";
 import { RunGenerator } from "../../quint/fixtures/generateRuns.ts";
 import { check } from "./index.ts";
@@ -37,7 +37,7 @@ const findWrongResults = (generator: RunGenerator, count: number): Promise<reado
     });
   });
 
-describe.skipIf(!toolchain.ok)("generated logs of a Quint spec with instances and inferred types", () => {
+describe("generated logs of a Quint spec with instances and inferred types", () => {
   it("conform, unless they are damaged", async () => {
     const [wrong] = await findWrongResults(new RunGenerator(new CodeGenerator(), true), 14);
     expect(wrong).toBeUndefined();

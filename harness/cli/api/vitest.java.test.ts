@@ -114,7 +114,7 @@ for (const [name, isFree] of [["in turn", true], ["at once", false]])
 
 const runVitest = (...args: readonly string[]) => runVitestIn(projectDir, ...args);
 
-describe.skipIf(!toolchain.ok)("the vitest plugin", () => {
+describe("the vitest plugin", () => {
   beforeAll(() => {
     createVitestProject(projectDir);
     for (const name of ["a", "b", "c"])
@@ -241,7 +241,7 @@ const AUTOMATIC = `const auto = it.extend({
   lock: [async ({}, use) => { await rest(5); c1.take(); await use(); }, { auto: true }],
 });`;
 
-describe.skipIf(!toolchain.ok).each(VERSIONS)(
+describe.each(VERSIONS)(
   "the plugin in vitest $version",
   { tags: "nightly" },
   ({ version, hasAroundEach }) => {

@@ -3,10 +3,7 @@ import { cp, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises"
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { installedToolchain } from "../../tlc/fixtures/installedToolchain.ts";
 import { packageFile } from "../../common/files.ts";
-
-const hasJava = installedToolchain.ok;
 
 /**
  * Reads the example session in docs/debugging.md, and splits it into the user's input and the command's
@@ -19,7 +16,7 @@ const readSession = async () => {
   return { input: inputLines.join("\n"), output: lines.filter((line) => !line.startsWith("> ")).join("\n") };
 };
 
-describe.skipIf(!hasJava)("tla-conformance debug", () => {
+describe("tla-conformance debug", () => {
   let directory = "";
   beforeAll(async () => {
     directory = await mkdtemp(path.join(os.tmpdir(), "conf-session-"));

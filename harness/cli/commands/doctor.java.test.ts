@@ -23,7 +23,7 @@ const communityModules = (sum: number) => {
   return writeZip(new Map([["SequencesExt.tla", Buffer.from(text)]]));
 };
 
-it.skipIf(!toolchain.ok)(
+it(
   "doctor --install-tlc provides the CommunityModules, and pins the bytes",
   // TLC is installed and prepared several times, each time in an empty cache.
   { tags: "nightly", timeout: 600_000 },

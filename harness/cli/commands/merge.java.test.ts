@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { installedToolchain as toolchain, emptyCacheEnv } from "../../tlc/fixtures/installedToolchain.ts";
+import { emptyCacheEnv } from "../../tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
 import { packageFile } from "../../common/files.ts";
@@ -41,7 +41,7 @@ const normalizeResult = ({ json, text, exitCode }: CommandResult) => ({
   exitCode,
 });
 
-describe.skipIf(!toolchain.ok)("a check split into five shards", () => {
+describe("a check split into five shards", () => {
   const traces = path.join(root, "traces");
   mkdirSync(traces);
   const [good, stolen] = ["good", "stolen"].map((name) =>
@@ -70,7 +70,7 @@ describe.skipIf(!toolchain.ok)("a check split into five shards", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("a merged report", () => {
+describe("a merged report", () => {
   it("shows operations as they were validated: one event per invocation and response pair", async () => {
     const records = ["Acquire", "Wait"].flatMap((action, id) => {
       const invocation = { action, args: { c: "c1" }, id: `operation ${id}`, began: id };
@@ -99,7 +99,7 @@ describe.skipIf(!toolchain.ok)("a merged report", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("sharding with --merge", { tags: "nightly" }, () => {
+describe("sharding with --merge", { tags: "nightly" }, () => {
   it("keeps the logs of a run in one shard, and an empty shard does not fail", async () => {
     const mail = path.join(root, "mail");
     for (const name of ["monday/home", "monday/office", "tuesday/home", "tuesday/office"])
@@ -123,7 +123,7 @@ describe.skipIf(!toolchain.ok)("sharding with --merge", { tags: "nightly" }, () 
   });
 });
 
-it.skipIf(!toolchain.ok)("keeps the acknowledgements of a replay's warnings", async () => {
+it("keeps the acknowledgements of a replay's warnings", async () => {
   const files = {
     "Dial.tla":
       "---- MODULE Dial ----\nEXTENDS Naturals\nVARIABLE n\nInit == n = 0\nSet(to) == to = n + 1 /\\ n' = to\nNext == \\E to \\in 1..5 : Set(to)\n====",

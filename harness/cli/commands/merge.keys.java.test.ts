@@ -5,7 +5,6 @@ import { describe, expect, it } from "vitest";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
 import { packageFile } from "../../common/files.ts";
-import { installedToolchain } from "../../tlc/fixtures/installedToolchain.ts";
 import { writeReports } from "../program/reporters.ts";
 import type { CommandResult } from "../session/options.ts";
 import { check, type CheckOptions } from "./check/check.ts";
@@ -58,7 +57,7 @@ const checkBothWays = async ({ logs, config = {}, options = {} }: Scenario): Pro
 const countOf = ({ traces }: CheckReport, verdict: string): number =>
   traces.filter((trace) => trace.verdict === verdict).length;
 
-describe.skipIf(!installedToolchain.ok)("a log that is split by key merges into the unsharded report", () => {
+describe("a log that is split by key merges into the unsharded report", () => {
   it("with skipped records, coverage, mustReach and mustReject", async () => {
     const report = await checkBothWays({
       logs: { "orders.log": ["starting", ...LINES.map((line) => line.replace("A101", "A (1)")), "stopping"] },

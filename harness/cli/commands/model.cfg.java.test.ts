@@ -30,7 +30,7 @@ const checkWith = (sections: string, ...flags: readonly string[]): ModelReport =
   ) as ModelReport;
 };
 
-describe.runIf(toolchain.ok)("model", { timeout: 300_000 }, () => {
+describe("model", { timeout: 300_000 }, () => {
   test("counts the steps despite recursion, chained definitions and a constraint that Next uses", () => {
     expect(checkWith("INVARIANT IsEven CONSTRAINTS Small Small")).toMatchObject({
       verdict: "conforms",

@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { installedToolchain as toolchain } from "../../tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { encodeTrace } from "../../../traces/format/encode.ts";
 import { fill, makeTrace, turn } from "../../check/mutate/fixtures/traces.ts";
@@ -21,7 +20,7 @@ const context = { env: process.env, progress: () => undefined, signal: new Abort
 
 const root = directoryForSuite();
 
-describe.skipIf(!toolchain.ok)("tla-conformance mutate and shrink", () => {
+describe("tla-conformance mutate and shrink", () => {
   test("mutate exits with 1 if the score is below --min-score, and writes the survivors as traces", async () => {
     const trace = path.join(root, "blind.ndjson");
     writeFileSync(trace, encodeTrace(makeTrace([turn(true), fill(2)])));

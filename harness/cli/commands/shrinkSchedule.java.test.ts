@@ -5,7 +5,6 @@ import { describe, expect, it } from "vitest";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../common/files.ts";
 import type { RunReport, ScheduleShrinkReport } from "../../report/report.ts";
-import { installedToolchain } from "../../tlc/fixtures/installedToolchain.ts";
 import { run } from "./run/run.ts";
 import { shrink } from "./shrink.ts";
 
@@ -43,7 +42,7 @@ const createProject = () => {
   return { directory, write, options: { config, project: "servers", outDir: path.join(directory, "runs") } };
 };
 
-describe.skipIf(!installedToolchain.ok || process.platform !== "linux")("shrink with a schedule", () => {
+describe.skipIf(process.platform !== "linux")("shrink with a schedule", () => {
   it("refuses a system without a cluster, an invalid schedule, and its options for a trace", async () => {
     const { write, options } = createProject();
     const file = write("bad.scenario", "isolate z");

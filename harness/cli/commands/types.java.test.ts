@@ -15,7 +15,7 @@ const loadFixtureSpec = (name: string) =>
     return spec.value;
   });
 
-describe.skipIf(!toolchain.ok)("the types generated for a spec", () => {
+describe("the types generated for a spec", () => {
   it("include the actions with their parameters, and the variable types from the type invariant", async () => {
     const spec = await loadFixtureSpec("Messages");
     expect(isGeneratedTypes(generateSpecTypes(spec))).toBe(true);

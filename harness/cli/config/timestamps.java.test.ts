@@ -3,7 +3,6 @@ import path from "node:path";
 import { execaNode } from "execa";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { toolchain } from "../../check/fixtures/validate.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
 import { packageFile } from "../../common/files.ts";
 
@@ -87,7 +86,7 @@ const expectPass = async (files: Readonly<Record<string, string>>, log: string, 
   expect(warnings.map(({ code }) => code)).toContain("CFG098");
 };
 
-describe.skipIf(!toolchain.ok)("a converter with state that divides a timestamp", () => {
+describe("a converter with state that divides a timestamp", () => {
   test("works on a followed pipe", () => expectPass(ES_MODULE, logOf(5), ["--follow", "-"]));
 
   test("works at the end of a large log", { tags: "nightly" }, () =>

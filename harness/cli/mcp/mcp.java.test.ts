@@ -5,7 +5,6 @@ import { Client } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
 import { afterEach, describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { toolchain } from "../../check/fixtures/validate.ts";
 import { packageFile } from "../../common/files.ts";
 import { emptyCacheEnv } from "../../tlc/fixtures/installedToolchain.ts";
 import { canListSockets, listeningAddresses } from "../../tlc/fixtures/sockets.ts";
@@ -90,7 +89,7 @@ const DESK = {
     '{"format":"tla-trace","version":1,"spec":"Desk"}\n{"seq":1,"action":"Join","args":{"c":"Ann"}}\n',
 };
 
-describe.skipIf(!toolchain.ok)("the MCP server", () => {
+describe("the MCP server", () => {
   it("finds and explains a seeded error in a user's log in two calls", async () => {
     for (const file of ["Lock.tla", "Lock.cfg"])
       cpSync(packageFile("docs", "example", file), path.join(root, file));

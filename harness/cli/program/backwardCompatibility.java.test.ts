@@ -3,7 +3,6 @@ import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import { installedToolchain as toolchain } from "../../tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../common/files.ts";
 
@@ -62,13 +61,13 @@ describe("a later version", () => {
     expect(modifiedResult.stderr).toMatch(/RPL00[45]/);
   });
 
-  it.skipIf(!toolchain.ok)("validates existing traces, and adds to an existing coverage file", () => {
+  it("validates existing traces, and adds to an existing coverage file", () => {
     const check = runCli("check", "good.ndjson", "--coverage-out", "coverage.json", "--json");
     expect(check.status).toBe(0);
     expect(runCli("coverage", "coverage.json").stdout).toContain("2 checks");
   });
 
-  it.skipIf(!toolchain.ok)("supports the options and output files that existing scripts rely on", () => {
+  it("supports the options and output files that existing scripts rely on", () => {
     const specArgs = ["--spec", "Lock.tla", "--cfg", "Lock.cfg"];
     const readOutput = (name: string): unknown =>
       JSON.parse(readFileSync(path.join(root, "kept", name), "utf8"));

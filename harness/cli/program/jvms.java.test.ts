@@ -82,7 +82,7 @@ const expectOneJvm = async (command: string, exitCode: number): Promise<void> =>
   expect(startedJvms()).toHaveLength(1);
 };
 
-describe.skipIf(!toolchain.ok || process.platform === "win32")("the JVMs of a command", () => {
+describe.skipIf(process.platform === "win32")("the JVMs of a command", () => {
   test("check starts one, whether or not a trace diverges", () =>
     expectOneJvm("check good.ndjson bad.ndjson history.ndjson --coverage", 1));
 

@@ -50,18 +50,15 @@ const ALLOWED: readonly object[] = [
 const refusalsIn = ({ errors }: CheckReport): readonly string[] =>
   errors.map(({ code, file = "", line }) => `${code} ${path.basename(file, ".ndjson")}:${line}`).toSorted();
 
-test.runIf(toolchain.ok)(
-  "an event that reaches I/O is refused at its line, and other traces are validated",
-  async () => {
-    const traces = [ALLOWED, REFUSED["later"], REFUSED["ViaAt"]].map((events = [], index) => ({
-      name: `${index}`,
-      events,
-    }));
-    const { report, reportFor } = await validateFixture(traces, "Effects");
-    expect(refusalsIn(report)).toEqual(["TRC072 1:4", "TRC072 2:3"]);
-    expect(reportFor("0").verdict).toBe("conforms");
-  },
-);
+test("an event that reaches I/O is refused at its line, and other traces are validated", async () => {
+  const traces = [ALLOWED, REFUSED["later"], REFUSED["ViaAt"]].map((events = [], index) => ({
+    name: `${index}`,
+    events,
+  }));
+  const { report, reportFor } = await validateFixture(traces, "Effects");
+  expect(refusalsIn(report)).toEqual(["TRC072 1:4", "TRC072 2:3"]);
+  expect(reportFor("0").verdict).toBe("conforms");
+});
 
 /** Each operator appends its operands to the file `calls`. */
 const LOG_CALL = `static void log(Object... operands) throws Exception {

@@ -57,7 +57,7 @@ const TRAP_CLASS = Buffer.from(
   "base64",
 );
 
-describe.skipIf(!toolchain.ok)("third-party specs", () => {
+describe("third-party specs", () => {
   it("do not load Java classes from their directory, and may have a file name that differs from the module name", async () => {
     const text = `---- MODULE Trap ----
 EXTENDS Naturals
@@ -77,7 +77,7 @@ Next == x < 3 /\\ x' = Up(x)
     for (const { warnings } of Object.values(reports))
       expect(warnings).toContainEqual(expect.objectContaining({ code: "SPC036", file: files.spec }));
     // Plain TLC does load the class, which shows that the class is valid.
-    if (!toolchain.ok) return;
+    if (!toolchain.ok) throw new Error("no toolchain");
     const tlcRun = await runTlc({
       toolchain: toolchain.value,
       module: path.join(root, "Trap.tla"),

@@ -1,11 +1,10 @@
 import { readdirSync } from "node:fs";
 import { expect, test } from "vitest";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { toolchain } from "../../check/fixtures/validate.ts";
 import { packageFile } from "../../common/files.ts";
 import { model } from "../commands/model.ts";
 
-test.skipIf(!toolchain.ok)("`model` does not parse an unchanged spec again", async () => {
+test("`model` does not parse an unchanged spec again", async () => {
   const [spec, cfg] = ["Lock.tla", "Lock.cfg"].map((name) => packageFile("docs", "example", name));
   const options = { spec, cfg, outDir: directoryForTest() };
   const context = { env: process.env, progress: () => undefined, signal: new AbortController().signal };

@@ -2,7 +2,6 @@ import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { toolchain } from "../../check/fixtures/validate.ts";
 import { readGraphHeader } from "../../replay/emit/graphHeader.ts";
 import { graph } from "../commands/graph.ts";
 import { replay } from "../commands/replay/replay.ts";
@@ -62,7 +61,7 @@ const EXIT = "process.exit(3);";
 const ONCE = "() => { if (driver.isCreated) throw new Error(); driver.isCreated = true; return driver; }";
 const STOPS = "{ ...driver, stop() { isStopped = true; } }";
 
-describe.skipIf(!toolchain.ok)("a driver whose names are guessed wrongly", () => {
+describe("a driver whose names are guessed wrongly", () => {
   const replayWith = async (driver: string, options = {}) => {
     const messages: string[] = [];
     const progress = (text: string): void => void messages.push(text);
@@ -116,7 +115,7 @@ describe.skipIf(!toolchain.ok)("a driver whose names are guessed wrongly", () =>
   });
 });
 
-describe.skipIf(!toolchain.ok)("a spec with wrappers", { tags: "nightly" }, () => {
+describe("a spec with wrappers", { tags: "nightly" }, () => {
   it.each([
     "",
     'return "no";',

@@ -5,7 +5,6 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
-import { toolchain } from "../../check/fixtures/validate.ts";
 import type { SourceLine } from "../../common/failureSides.ts";
 import { packageFile } from "../../common/files.ts";
 import type { ReplayReport } from "../../replay/replayReport.ts";
@@ -104,7 +103,7 @@ const texts = (lines?: readonly SourceLine[]) =>
 
 const SECOND_PAYMENT = ["Inbox.tla:20 assigns total through C!Increment", "Counter.tla:4 assigns total"];
 
-describe.skipIf(!toolchain.ok)("the sides of a failure", () => {
+describe("the sides of a failure", () => {
   it("are the assignment in the branch that the spec takes, or the false condition", async () => {
     const traces = {
       firstArm: trace(...paid(7)),

@@ -60,7 +60,7 @@ const testEach = (comparison: Comparison, compare: Compare): void => {
     );
 };
 
-describe.skipIf(!toolchain.ok)("the corpus, compared with TLC's own recorded results", () => {
+describe("the corpus, compared with TLC's own recorded results", () => {
   const plan =
     fullMode === "all"
       ? ({ walks: 60, isolateEvery: 60, reasons: "all" } as const)

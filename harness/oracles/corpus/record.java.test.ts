@@ -24,14 +24,11 @@ const startJava =
  * Runs plain TLC three times for each spec. Set `CONFORMANCE_FULL=all` to run these tests, and pass `-u` to
  * rewrite the recorded files.
  */
-describe.skipIf(!toolchain.ok || process.env["CONFORMANCE_FULL"] !== "all")(
-  "TLC's results match the recording of",
-  () => {
-    test.concurrent.for(names)("%s", { timeout: 600_000 }, async (name, { expect }) => {
-      if (!toolchain.ok) throw new Error("no toolchain");
-      const tlc = { java: startJava(toolchain.value.java.path), jar: toolchain.value.jar.path, directory };
-      const recording = await recordSpec(name, tlc);
-      await expect(serializeRecording(recording)).toMatchFileSnapshot(recordedFile(name));
-    });
-  },
-);
+describe.skipIf(process.env["CONFORMANCE_FULL"] !== "all")("TLC's results match the recording of", () => {
+  test.concurrent.for(names)("%s", { timeout: 600_000 }, async (name, { expect }) => {
+    if (!toolchain.ok) throw new Error("no toolchain");
+    const tlc = { java: startJava(toolchain.value.java.path), jar: toolchain.value.jar.path, directory };
+    const recording = await recordSpec(name, tlc);
+    await expect(serializeRecording(recording)).toMatchFileSnapshot(recordedFile(name));
+  });
+});

@@ -1,7 +1,7 @@
 // @module-tag nightly
 import { describe, expect, test } from "vitest";
 import { checkRuns, loadTestSpec, type Options } from "../../check/fixtures/runs.ts";
-import { createTestSession, toolchain, withTempDir } from "../../check/fixtures/validate.ts";
+import { createTestSession, withTempDir } from "../../check/fixtures/validate.ts";
 import { Monitor } from "../../check/monitor/monitor.ts";
 import { createCostMeter } from "../../check/result/validationResult.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
@@ -107,7 +107,7 @@ const SETTINGS: readonly ClockSettings[] = [
   { silent: ["Local"] },
 ];
 
-describe.skipIf(!toolchain.ok)("silent clocks agree with a brute-force search", () => {
+describe("silent clocks agree with a brute-force search", () => {
   const count = readIntegerEnv("DIFFERENTIAL_RUNS") ?? 300;
   test.each(SETTINGS)("in the search: %j", (settings) => compare(settings, count));
   test.each(SETTINGS)("in the monitor: %j", (settings) => compareMonitor(settings, count));

@@ -1,5 +1,4 @@
 import { describe, expect, test } from "vitest";
-import { toolchain } from "../../check/fixtures/validate.ts";
 import {
   compareSpec,
   mayMatchFewerEvents,
@@ -92,7 +91,7 @@ const createSuite = () => {
   };
 };
 
-describe.skipIf(!toolchain.ok)("the searches agree with a brute-force oracle", () => {
+describe("the searches agree with a brute-force oracle", () => {
   describe("on a few specs", () => {
     const { compare, count, expectBothVerdicts, expectEachReduction, expectEveryOrderMatters } =
       createSuite();

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { TraceReport } from "../../check/checkReport.ts";
 import { checkRuns, type Options } from "../../check/fixtures/runs.ts";
-import { toolchain, withTempDir } from "../../check/fixtures/validate.ts";
+import { withTempDir } from "../../check/fixtures/validate.ts";
 import { CLOCK_SPEC, generateClockRun, longestMatch, type ClockSettings } from "./fixtures/clockSpec.ts";
 import { compareSpec, writeFiles } from "./fixtures/compare.ts";
 import {
@@ -66,7 +66,7 @@ const CLOCK_VARIANTS: readonly (readonly [ClockSettings, Options])[] = [
   [{ silent: ["Local"] }, { projectionMoves: 1 }],
 ];
 
-describe.skipIf(!toolchain.ok)("no verdict turns into its opposite if the analyses give up", () => {
+describe("no verdict turns into its opposite if the analyses give up", () => {
   test("on a few runs with a silent clock", async () => {
     const settings: ClockSettings = { silent: ["Wait"], invariant: "Unlucky" };
     const options = { seed: 1, count: 20, projectionMoves: 1 };

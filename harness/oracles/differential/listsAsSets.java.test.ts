@@ -7,7 +7,6 @@ import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import {
   createTestSession,
   loadFixtureSpec,
-  toolchain,
   validateRunsToReport,
   validateWithSpec,
   withTempDir,
@@ -30,7 +29,7 @@ const generateCase = (seed: number) => {
   };
 };
 
-test.runIf(toolchain.ok)("an array is a set only in a log, and only where the spec has a set", () =>
+test("an array is a set only in a log, and only where the spec has a set", () =>
   withTempDir(async (directory) => {
     const declarations = { ...NO_DECLARATIONS, fromLog: (record: unknown) => record as LogEvent };
     const spec = { ...(await loadFixtureSpec("Groups", directory)), declarations };
@@ -49,5 +48,4 @@ test.runIf(toolchain.ok)("an array is a set only in a log, and only where the sp
     const stored = { name: "stored", events: [{ action: "Meet", args: { g: ["a"], q: [] } }] };
     const { reportFor } = await validateWithSpec([stored], spec, { directory, session });
     expect(reportFor("stored").verdict).toBe("diverges");
-  }),
-);
+  }));

@@ -1,7 +1,6 @@
 // @module-tag nightly
 import { expect, test } from "vitest";
 import { checkRuns, wrongVerdicts, type Line, type Log } from "../../check/fixtures/runs.ts";
-import { toolchain } from "../../check/fixtures/validate.ts";
 import { createRandom, type Random } from "./fixtures/random.ts";
 import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
 
@@ -63,7 +62,7 @@ const generateFormula = (
 
 const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
 
-test.runIf(toolchain.ok)(`logged choices match exactly the steps that make them (seed ${seed})`, async () => {
+test(`logged choices match exactly the steps that make them (seed ${seed})`, async () => {
   const random = createRandom(seed);
   const runs: Record<string, readonly Log[]> = {};
   const actions = Array.from({ length: 25 }, (_, index) => `A${index}`);

@@ -2,7 +2,6 @@
 import { expect, test } from "vitest";
 import type { TraceReport } from "../../check/checkReport.ts";
 import { checkRuns, type Log } from "../../check/fixtures/runs.ts";
-import { toolchain } from "../../check/fixtures/validate.ts";
 import { BASIC_PROBES, MERGING_SPEC, PROBES, randomValue } from "./fixtures/mergingSpec.ts";
 import { createRandom, type Random } from "./fixtures/random.ts";
 import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
@@ -25,30 +24,26 @@ const randomHistory = (probe: string, random: Random): Log => {
 const isMerged = (report: TraceReport | undefined): boolean =>
   report?.search?.reductions.includes("value-merging") === true;
 
-test.runIf(toolchain.ok)(
-  `value merging refutes only what the exhaustive search refutes (DIFFERENTIAL_SEED=${SEED})`,
-  async () => {
-    const random = createRandom(SEED);
-    const runs = Object.fromEntries(
-      Object.keys(PROBES).flatMap((probe) =>
-        Array.from({ length: HISTORIES_PER_PROBE }, (_, index) => [
-          `${probe} ${index}`,
-          [randomHistory(probe, random)],
-        ]),
-      ),
-    );
-    // Without a first pass, every history is merged before it is searched, even if it has a witness.
-    const merged = await checkRuns(runs, { ...MERGING_SPEC, firstPassBudget: 0 });
-    const exhaustive = await checkRuns(runs, { ...MERGING_SPEC, firstPassBudget: 0, search: "exhaustive" });
-    const names = Object.keys(runs);
-    const disagreements = names.filter((name) => merged[name]?.verdict !== exhaustive[name]?.verdict);
-    expect(disagreements.map((name) => `${name}: ${JSON.stringify(runs[name])}`)).toEqual([]);
-    expect(names.filter((name) => exhaustive[name]?.verdict === "inconclusive")).toEqual([]);
-    expect(names.filter((name) => isMerged(exhaustive[name]))).toEqual([]);
-    expect(names.filter((name) => isMerged(merged[name])).length / names.length).toBeGreaterThan(0.1);
-    expect(
-      names.filter((name) => merged[name]?.verdict === "conforms").length / names.length,
-    ).toBeGreaterThan(0.3);
-  },
-  300_000,
-);
+test(`value merging refutes only what the exhaustive search refutes (DIFFERENTIAL_SEED=${SEED})`, async () => {
+  const random = createRandom(SEED);
+  const runs = Object.fromEntries(
+    Object.keys(PROBES).flatMap((probe) =>
+      Array.from({ length: HISTORIES_PER_PROBE }, (_, index) => [
+        `${probe} ${index}`,
+        [randomHistory(probe, random)],
+      ]),
+    ),
+  );
+  // Without a first pass, every history is merged before it is searched, even if it has a witness.
+  const merged = await checkRuns(runs, { ...MERGING_SPEC, firstPassBudget: 0 });
+  const exhaustive = await checkRuns(runs, { ...MERGING_SPEC, firstPassBudget: 0, search: "exhaustive" });
+  const names = Object.keys(runs);
+  const disagreements = names.filter((name) => merged[name]?.verdict !== exhaustive[name]?.verdict);
+  expect(disagreements.map((name) => `${name}: ${JSON.stringify(runs[name])}`)).toEqual([]);
+  expect(names.filter((name) => exhaustive[name]?.verdict === "inconclusive")).toEqual([]);
+  expect(names.filter((name) => isMerged(exhaustive[name]))).toEqual([]);
+  expect(names.filter((name) => isMerged(merged[name])).length / names.length).toBeGreaterThan(0.1);
+  expect(names.filter((name) => merged[name]?.verdict === "conforms").length / names.length).toBeGreaterThan(
+    0.3,
+  );
+}, 300_000);

@@ -11,13 +11,7 @@ import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionCon
 import { planCoverage } from "../../spec/actions/coveragePlan.ts";
 import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { int, set } from "../../spec/values/value.ts";
-import {
-  createTestSession,
-  SPEC_CACHE,
-  toolchain,
-  withTempDir,
-  isNightly,
-} from "../../check/fixtures/validate.ts";
+import { createTestSession, SPEC_CACHE, withTempDir, isNightly } from "../../check/fixtures/validate.ts";
 import { countCompleteEvents, expandTrace, type Segment } from "../../check/input/composition.ts";
 import { mapValues } from "../../check/input/values/mapValues.ts";
 import { completeVocabulary } from "../../check/module/vocabulary.ts";
@@ -200,7 +194,7 @@ const irregularlyTimedTraces = (
   return Array.from({ length: count }, () => toTrace("jobs", createEvents(), constants));
 };
 
-describe.skipIf(!toolchain.ok)("the monitor agrees with the exhaustive search", () => {
+describe("the monitor agrees with the exhaustive search", () => {
   test("on a generated spec", async () => {
     const runs = await compareGenerated(45738, 400, true);
     expect(countStops(runs, undefined)).toBeGreaterThan(10);

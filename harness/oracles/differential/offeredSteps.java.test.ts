@@ -5,7 +5,7 @@ import { Debugger } from "../../debug/debugger.ts";
 import type { State } from "../../debug/protocol.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import type { EnabledAction, TraceReport } from "../../check/checkReport.ts";
-import { toolchain, validateRunsToReport, withTempDir } from "../../check/fixtures/validate.ts";
+import { validateRunsToReport, withTempDir } from "../../check/fixtures/validate.ts";
 import { loadGeneratedSpec, withSettings } from "./fixtures/compare.ts";
 import { generateSpec, MODULE_NAME } from "./fixtures/generateSpec.ts";
 import { initialNodes, takeEdge, type Model, type Settings } from "./fixtures/oracle.ts";
@@ -178,7 +178,7 @@ const compareOffers = (seed: number, prefixCount: number, isCached: boolean): Pr
 
 const KINDS = ["debug", "explain", "silent steps", "invariant", "[][A]_v", "[](P => []Q)"];
 
-describe.skipIf(!toolchain.ok)("explain and debug offer exactly the steps that the search can take", () => {
+describe("explain and debug offer exactly the steps that the search can take", () => {
   test("on two specs", async () => {
     const labels: string[] = [];
     for (const seed of [454, 857]) labels.push(...(await compareOffers(seed, 5, true)));

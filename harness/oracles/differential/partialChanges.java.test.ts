@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { ItfValue } from "../../../traces/format/itf.ts";
 import { fromItf } from "../../spec/values/value.ts";
-import { toolchain, validateFixture } from "../../check/fixtures/validate.ts";
+import { validateFixture } from "../../check/fixtures/validate.ts";
 import { stateDifferences } from "../../check/module/requiredValue.ts";
 import { createRandom, itemAt, type Random } from "./fixtures/random.ts";
 
@@ -81,7 +81,7 @@ test("explanations find a difference exactly if no choice of elements yields the
   expect(wrong).toEqual([]);
 });
 
-test.runIf(toolchain.ok)("TLC agrees with the oracle", { tags: "nightly" }, async () => {
+test("TLC agrees with the oracle", { tags: "nightly" }, async () => {
   const cases = generateCases(300);
   const traces = cases.map(({ name, kind, before, after, state }) => ({
     name,

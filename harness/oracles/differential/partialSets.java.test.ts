@@ -5,12 +5,7 @@ import { expect, test } from "vitest";
 import type { LogEvent } from "../../../traces/logs/logEvent.ts";
 import { withFields } from "../../../traces/logs/partialValues.ts";
 import { loadTestSpec } from "../../check/fixtures/runs.ts";
-import {
-  createTestSession,
-  toolchain,
-  validateRunsToReport,
-  withTempDir,
-} from "../../check/fixtures/validate.ts";
+import { createTestSession, validateRunsToReport, withTempDir } from "../../check/fixtures/validate.ts";
 import { createRandom, type Random } from "./fixtures/random.ts";
 import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
 
@@ -62,7 +57,7 @@ const generateCase = (random: Random) => {
 
 const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
 
-test.runIf(toolchain.ok)(`an array of partial elements matches a set (seed ${seed})`, () =>
+test(`an array of partial elements matches a set (seed ${seed})`, () =>
   withTempDir(async (directory) => {
     const declarations = { fromLog: (record: unknown) => record as LogEvent };
     const spec = await loadTestSpec(directory, { module: MODULE, declarations });
@@ -76,5 +71,4 @@ test.runIf(toolchain.ok)(`an array of partial elements matches a set (seed ${see
     const session = { ...createTestSession(path.join(directory, "run")), includeLikelyCauses: false };
     const { traces } = await validateRunsToReport(files, spec, session);
     expect(traces.map(({ verdict }) => verdict)).toEqual(cases.map(({ verdict }) => verdict));
-  }),
-);
+  }));

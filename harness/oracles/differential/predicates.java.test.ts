@@ -8,7 +8,6 @@ import {
   createTestSession,
   fixtureFile,
   SPEC_CACHE,
-  toolchain,
   validateWithSpec,
   withTempDir,
 } from "../../check/fixtures/validate.ts";
@@ -78,7 +77,7 @@ const send = (id: unknown, key: unknown): object => ({
   where: { Sent: { to: "right", key } },
 });
 
-describe.skipIf(!toolchain.ok)("predicates", () => {
+describe("predicates", () => {
   test("histories get the verdict of trying every order", { tags: "nightly" }, async () => {
     const histories = randomHistories(Object.keys(STEPS), 200);
     const { reportFor } = await validate(

@@ -1,6 +1,5 @@
 import { describe, expect, test } from "vitest";
 import { checkRuns, operation, wrongVerdicts, type Options } from "../../check/fixtures/runs.ts";
-import { toolchain } from "../../check/fixtures/validate.ts";
 import { createRandom, itemAt, type Random } from "./fixtures/random.ts";
 import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
 
@@ -146,7 +145,7 @@ const compareWithOracle = async (variant: Variant, seed: number, count: number):
   expect(relaxed.length / refuted.length).toBeGreaterThan(0.5);
 };
 
-describe.skipIf(!toolchain.ok)("the relaxation agrees with a brute-force oracle", () => {
+describe("the relaxation agrees with a brute-force oracle", () => {
   test("on a few histories", () => compareWithOracle(PLAIN, 1, 150));
 
   test.for([

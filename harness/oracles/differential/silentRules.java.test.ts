@@ -3,7 +3,6 @@ import { describe, expect, test } from "vitest";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
 import { linearizations, randomHistories, type Operation } from "../../check/fixtures/linearizations.ts";
 import { checkRuns, event, log, SEARCHES, wrongVerdicts } from "../../check/fixtures/runs.ts";
-import { toolchain } from "../../check/fixtures/validate.ts";
 
 const NIGHTLY = { tags: "nightly" };
 
@@ -41,7 +40,7 @@ const isValid = (order: readonly Operation[], rulesOf: (operation: Operation) =>
   return states.length > 0;
 };
 
-describe.skipIf(!toolchain.ok)("the silent steps of an event", () => {
+describe("the silent steps of an event", () => {
   test("have the given arguments and numbers, in any order, and apply to no other event", async () => {
     const reports = await checkRuns(
       {

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { event, loadTestSpec, traceText } from "../../check/fixtures/runs.ts";
-import { createTestSession, toolchain, withTempDir } from "../../check/fixtures/validate.ts";
+import { createTestSession, withTempDir } from "../../check/fixtures/validate.ts";
 import { buildCheckReport } from "../../check/result/validationResult.ts";
 import { validateRuns } from "../../check/validate/validateRuns.ts";
 import { createRandom, type Random } from "./fixtures/random.ts";
@@ -40,7 +40,7 @@ const isLinearizable = (pending: readonly Operation[], keepsThreads: boolean, va
 
 const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
 
-test.runIf(toolchain.ok)(`a pass is flagged if and only if it reorders a thread (seed ${seed})`, () =>
+test(`a pass is flagged if and only if it reorders a thread (seed ${seed})`, () =>
   withTempDir(async (directory) => {
     const random = createRandom(seed);
     const histories = Array.from({ length: 600 }, () => generateHistory(random));
@@ -67,10 +67,9 @@ test.runIf(toolchain.ok)(`a pass is flagged if and only if it reorders a thread 
     });
     expect(found).toEqual(expected);
     expect(buildCheckReport(result).warnings.map(({ code }) => code)).toContain("VAC017");
-  }),
-);
+  }));
 
-test.runIf(toolchain.ok)("a pass that moves a step without a time past its node's operation is doubted", () =>
+test("a pass that moves a step without a time past its node's operation is doubted", () =>
   withTempDir(async (directory) => {
     const files = [0, 1].map((v) => {
       const file = path.join(directory, `${v}.ndjson`);
@@ -88,5 +87,4 @@ test.runIf(toolchain.ok)("a pass that moves a step without a time past its node'
     expect(buildCheckReport(result).warnings.filter(({ code }) => code === "VAC017")).toMatchObject([
       { file: files[0], advisory: true },
     ]);
-  }),
-);
+  }));

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { withThresholds } from "../../../traces/fixtures/thresholds.ts";
-import { isNightly, toolchain, withTempDir } from "../../check/fixtures/validate.ts";
+import { isNightly, withTempDir } from "../../check/fixtures/validate.ts";
 import { MODULE_NAME } from "../differential/fixtures/generateSpec.ts";
 import { createRandom } from "../differential/fixtures/random.ts";
 import { readIntegerEnv, TEST_SEED } from "../differential/fixtures/seeds.ts";
@@ -135,44 +135,41 @@ const generateRuns = (settings: Omit<OrderedRun, "logs">): readonly OrderedRun[]
   })),
 ];
 
-describe.runIf(toolchain.ok).each(isNightly ? SETTINGS : SETTINGS.slice(0, 1))(
-  `with %j (seed ${seed})`,
-  (settings) => {
-    const { skew, clockOwner } = settings;
-    test.each(["trace", "log"])(
-      "every route orders a %s by the rules of the manual",
-      { timeout: 1_800_000 },
-      (format) =>
-        withTempDir(async (directory) => {
-          const functions = {
-            ...(format === "log" && { fromLog: "(record) => record" }),
-            ...(clockOwner && { acknowledge: '[{ code: "TRC080", reason: "Nodes are hosts." }]' }),
-          };
-          const checker = await openChecker(
-            SPEC,
-            { silent: [], compose: {}, definitions: "", skew, functions },
-            directory,
-          );
-          const cases = generateRuns(settings).flatMap((run, index) => casesOf(run, format === "log", index));
-          const disagreements: string[] = [];
-          for (const { name, route, only = format, stride } of ROUTES) {
-            const every = stride?.[Number(isNightly)] ?? 1;
-            if (only !== format || every === Infinity) continue;
-            const selected = cases.filter((_, index) => index % every === seed % every);
-            const outcomes = await route(checker, selected);
-            for (const [index, { logs, expected }] of selected.entries()) {
-              const { verdict = "none", codes = [] } = outcomes[index] ?? {};
-              if (![verdict, ...codes].some((found) => expected.includes(found)))
-                disagreements.push(
-                  `${name}: ${verdict} ${codes.join()}, not ${expected.join()}\n${logs.map((log) => log.join("")).join("--\n")}`,
-                );
-            }
+describe.each(isNightly ? SETTINGS : SETTINGS.slice(0, 1))(`with %j (seed ${seed})`, (settings) => {
+  const { skew, clockOwner } = settings;
+  test.each(["trace", "log"])(
+    "every route orders a %s by the rules of the manual",
+    { timeout: 1_800_000 },
+    (format) =>
+      withTempDir(async (directory) => {
+        const functions = {
+          ...(format === "log" && { fromLog: "(record) => record" }),
+          ...(clockOwner && { acknowledge: '[{ code: "TRC080", reason: "Nodes are hosts." }]' }),
+        };
+        const checker = await openChecker(
+          SPEC,
+          { silent: [], compose: {}, definitions: "", skew, functions },
+          directory,
+        );
+        const cases = generateRuns(settings).flatMap((run, index) => casesOf(run, format === "log", index));
+        const disagreements: string[] = [];
+        for (const { name, route, only = format, stride } of ROUTES) {
+          const every = stride?.[Number(isNightly)] ?? 1;
+          if (only !== format || every === Infinity) continue;
+          const selected = cases.filter((_, index) => index % every === seed % every);
+          const outcomes = await route(checker, selected);
+          for (const [index, { logs, expected }] of selected.entries()) {
+            const { verdict = "none", codes = [] } = outcomes[index] ?? {};
+            if (![verdict, ...codes].some((found) => expected.includes(found)))
+              disagreements.push(
+                `${name}: ${verdict} ${codes.join()}, not ${expected.join()}\n${logs.map((log) => log.join("")).join("--\n")}`,
+              );
           }
-          expect(disagreements).toEqual([]);
-          expect(cases.map(({ expected }) => expected[0])).toEqual(
-            expect.arrayContaining(["conforms", "diverges"]),
-          );
-        }),
-    );
-  },
-);
+        }
+        expect(disagreements).toEqual([]);
+        expect(cases.map(({ expected }) => expected[0])).toEqual(
+          expect.arrayContaining(["conforms", "diverges"]),
+        );
+      }),
+  );
+});

@@ -5,7 +5,6 @@ import path from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
-import { toolchain } from "../../check/fixtures/validate.ts";
 import { packageFile } from "../../common/files.ts";
 import { createRandom } from "../differential/fixtures/random.ts";
 import { readIntegerEnv, TEST_SEED } from "../differential/fixtures/seeds.ts";
@@ -109,82 +108,78 @@ const check = (steps: readonly Step[]) => {
   return files.map((name) => traces.find(({ file }) => path.basename(file) === name));
 };
 
-describe.runIf(toolchain.ok)(
-  `a choice means the same as a parameter (seed ${seed})`,
-  { timeout: 300_000 },
-  () => {
-    const { actions, module, twin } = generateChoiceActions(createRandom(seed), 30);
-    let expected: readonly Step[] = [];
-    beforeAll(() => {
-      write("Choosing.tla", `---- MODULE Choosing ----\n${module}\n====\n`);
-      write("Twin.tla", `---- MODULE Twin ----\n${twin}\n====\n`);
-      write("Model.cfg", "INIT Init\nNEXT Next\n");
-      write("driver.mjs", DRIVER);
-      expected = stepsInGraph("Twin");
-    }, 300_000);
+describe(`a choice means the same as a parameter (seed ${seed})`, { timeout: 300_000 }, () => {
+  const { actions, module, twin } = generateChoiceActions(createRandom(seed), 30);
+  let expected: readonly Step[] = [];
+  beforeAll(() => {
+    write("Choosing.tla", `---- MODULE Choosing ----\n${module}\n====\n`);
+    write("Twin.tla", `---- MODULE Twin ----\n${twin}\n====\n`);
+    write("Model.cfg", "INIT Init\nNEXT Next\n");
+    write("driver.mjs", DRIVER);
+    expected = stepsInGraph("Twin");
+  }, 300_000);
 
-    test("in a graph file, which has exactly the transitions of TLC", () => {
-      const steps = stepsInGraph("Choosing");
-      expect(textsOf(steps)).toEqual(textsOf(expected));
-      expect(run("Choosing", "model")).toMatchObject({ generated: 9 + steps.length });
-    });
+  test("in a graph file, which has exactly the transitions of TLC", () => {
+    const steps = stepsInGraph("Choosing");
+    expect(textsOf(steps)).toEqual(textsOf(expected));
+    expect(run("Choosing", "model")).toMatchObject({ generated: 9 + steps.length });
+  });
 
-    test("for a driver", () => expect(stepsOfDriver("--walk-steps", "0")).toEqual(textsOf(expected)));
+  test("for a driver", () => expect(stepsOfDriver("--walk-steps", "0")).toEqual(textsOf(expected)));
 
-    test("in a simulation", () => {
-      const allowed = new Set(textsOf(expected));
-      expect(stepsOfDriver("--simulate", "30").filter((text) => !allowed.has(text))).toEqual([]);
-    });
+  test("in a simulation", () => {
+    const allowed = new Set(textsOf(expected));
+    expect(stepsOfDriver("--simulate", "30").filter((text) => !allowed.has(text))).toEqual([]);
+  });
 
-    test("in a trace, also among alternatives", () => {
-      const random = createRandom(seed, 1);
-      const near = (values: Values, names: readonly string[]): Values =>
-        Object.fromEntries(
-          names
-            .filter(() => random.chance(0.7))
-            .map((name) => [name, (random.chance(0.85) ? values[name] : undefined) ?? random.between(0, 2)]),
-        );
-      const events = actions.flatMap(({ action, names }) =>
-        random
-          .shuffled(expected.filter((step) => step.action === action))
-          .slice(0, 8)
-          .map(({ args, before, after }) => ({
-            before,
-            after: near(after, VARIABLES),
-            ...(names.includes("a") && random.chance(0.3)
-              ? { action: `${action} | Drop`, args: { a: random.between(0, 2) } }
-              : { action, args: near(args, names) }),
-          })),
+  test("in a trace, also among alternatives", () => {
+    const random = createRandom(seed, 1);
+    const near = (values: Values, names: readonly string[]): Values =>
+      Object.fromEntries(
+        names
+          .filter(() => random.chance(0.7))
+          .map((name) => [name, (random.chance(0.85) ? values[name] : undefined) ?? random.between(0, 2)]),
       );
-      const verdicts = events.map((event) =>
-        expected.some(
-          (step) =>
-            event.action.split(" | ").includes(step.action) &&
-            (["args", "before", "after"] as const).every((key) => includes(step[key], event[key])),
-        )
-          ? "conforms"
-          : "diverges",
-      );
-      const reports = check(events);
-      expect(events.filter((_, index) => reports[index]?.verdict !== verdicts[index])).toEqual([]);
-      expect(new Set(verdicts).size).toBe(2);
-    });
+    const events = actions.flatMap(({ action, names }) =>
+      random
+        .shuffled(expected.filter((step) => step.action === action))
+        .slice(0, 8)
+        .map(({ args, before, after }) => ({
+          before,
+          after: near(after, VARIABLES),
+          ...(names.includes("a") && random.chance(0.3)
+            ? { action: `${action} | Drop`, args: { a: random.between(0, 2) } }
+            : { action, args: near(args, names) }),
+        })),
+    );
+    const verdicts = events.map((event) =>
+      expected.some(
+        (step) =>
+          event.action.split(" | ").includes(step.action) &&
+          (["args", "before", "after"] as const).every((key) => includes(step[key], event[key])),
+      )
+        ? "conforms"
+        : "diverges",
+    );
+    const reports = check(events);
+    expect(events.filter((_, index) => reports[index]?.verdict !== verdicts[index])).toEqual([]);
+    expect(new Set(verdicts).size).toBe(2);
+  });
 
-    test("in an explanation", () => {
-      const before = { x: 1, y: 0 };
-      const events = actions
-        .filter(({ names }) => names.length > 0)
-        .slice(0, 10)
-        .map(({ action, names: [name = ""] }) => ({ action, args: { [name]: 5 }, before, after: {} }));
-      const reports = check(events);
-      for (const [index, { action, args }] of events.entries()) {
-        const { enabled = [], incomplete } = reports[index]?.divergence ?? {};
-        const possible = expected.filter((step) => step.action === action && includes(step.before, before));
-        expect(textsOf(enabled.filter((step) => step.action === action))).toEqual(
-          textsOf(possible.map((step) => ({ action, args: select(step.args, Object.keys(args)) }))),
-        );
-        expect(incomplete).toBeUndefined();
-      }
-    });
-  },
-);
+  test("in an explanation", () => {
+    const before = { x: 1, y: 0 };
+    const events = actions
+      .filter(({ names }) => names.length > 0)
+      .slice(0, 10)
+      .map(({ action, names: [name = ""] }) => ({ action, args: { [name]: 5 }, before, after: {} }));
+    const reports = check(events);
+    for (const [index, { action, args }] of events.entries()) {
+      const { enabled = [], incomplete } = reports[index]?.divergence ?? {};
+      const possible = expected.filter((step) => step.action === action && includes(step.before, before));
+      expect(textsOf(enabled.filter((step) => step.action === action))).toEqual(
+        textsOf(possible.map((step) => ({ action, args: select(step.args, Object.keys(args)) }))),
+      );
+      expect(incomplete).toBeUndefined();
+    }
+  });
+});

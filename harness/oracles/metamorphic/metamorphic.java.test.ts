@@ -1,6 +1,5 @@
 import { describe, expect, test } from "vitest";
 import { readIntegerEnv, TEST_SEED } from "../differential/fixtures/seeds.ts";
-import { toolchain } from "../../check/fixtures/validate.ts";
 import { FEATURES } from "./fixtures/features.ts";
 import { RELATIONS } from "./fixtures/relations.ts";
 import { ALL_FEATURES } from "./fixtures/roundTrip/style.ts";
@@ -30,7 +29,7 @@ const FIXED_SEEDS = [
   20_817_007,
 ];
 
-describe.skipIf(!toolchain.ok)("the verdict on a run does not depend on how it is checked", () => {
+describe("the verdict on a run does not depend on how it is checked", () => {
   test("on one spec", async () => {
     const { checkSpec, counts, exceptions } = createSuite();
     const selects = (relation: string): boolean => QUICK_RELATIONS.includes(relation);
@@ -83,7 +82,7 @@ describe.skipIf(!toolchain.ok)("the verdict on a run does not depend on how it i
   });
 });
 
-describe.skipIf(!toolchain.ok)("logs are read back as they were written", { tags: "nightly" }, () => {
+describe("logs are read back as they were written", { tags: "nightly" }, () => {
   const LOGS_PER_SPEC = 2000;
   const firstSeed = readIntegerEnv("METAMORPHIC_SEED") ?? TEST_SEED;
   const length = Math.ceil((readIntegerEnv("METAMORPHIC_LOGS") ?? 10_000) / LOGS_PER_SPEC);

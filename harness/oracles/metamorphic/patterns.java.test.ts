@@ -4,12 +4,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { Result } from "../../../traces/problem.ts";
-import {
-  createTestSession,
-  SPEC_CACHE,
-  toolchain,
-  validateRunsToReport,
-} from "../../check/fixtures/validate.ts";
+import { createTestSession, SPEC_CACHE, validateRunsToReport } from "../../check/fixtures/validate.ts";
 import { applyDeclarations } from "../../check/input/applyDeclarations.ts";
 import { decodeConfig } from "../../cli/config/readConfig.ts";
 import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -38,7 +33,7 @@ const writeRun = (steps: readonly Step[], { messagesOf, fileOf }: Style) => {
 
 const STREAMED = { smallLogBytes: 0, smallLogRecords: 0, countedRecords: 1 };
 
-describe.skipIf(!toolchain.ok)(
+describe(
   "a run keeps its verdict, or gets a doubt, if patterns read it from a log",
   { tags: "nightly" },
   () => {

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { createTestSession, toolchain, withTempDir } from "../../check/fixtures/validate.ts";
+import { createTestSession, withTempDir } from "../../check/fixtures/validate.ts";
 import { evaluateDefinition } from "../../evaluator/evaluate.ts";
 import { exploreModel } from "../../replay/graph/explore.ts";
 import { graphFromTable, NO_LIMITS } from "../../replay/graph/stateGraph.ts";
@@ -227,7 +227,7 @@ const FIXED_CHAINS = [
   "any { add(1), add(2).then(add(y)) }.then(if (x > 2) add(10) else add(20))",
 ];
 
-describe.skipIf(!toolchain.ok)("the translation agrees with Quint's evaluator", () => {
+describe("the translation agrees with Quint's evaluator", () => {
   test("on edge cases and some generated expressions", async () => {
     const [nested, ...evaluations] = await compareValues(32, 2, [
       NESTED_CALLS,

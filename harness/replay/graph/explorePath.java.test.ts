@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { Result } from "../../../traces/problem.ts";
-import { createTestSession, toolchain } from "../../check/fixtures/validate.ts";
+import { createTestSession } from "../../check/fixtures/validate.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import { loadSpec } from "../../spec/load/loadSpec.ts";
 import { formatValues, parsePath, pathText, spellStep, statesAlong } from "../pathText.ts";
@@ -77,21 +77,16 @@ const compareWithGraph = async (specName: string, cfgName: string, numRuns: numb
   });
 };
 
-describe.skipIf(!toolchain.ok)(
-  "a path means the same in its own part of the graph as in the whole graph",
-  () => {
-    it("with constraints and several initial states", () =>
-      compareWithGraph("../fixtures/corpus/Corners.tla", "../fixtures/corpus/Corners.cfg", 20));
+describe("a path means the same in its own part of the graph as in the whole graph", () => {
+  it("with constraints and several initial states", () =>
+    compareWithGraph("../fixtures/corpus/Corners.tla", "../fixtures/corpus/Corners.cfg", 20));
 
-    it.for([
-      "../fixtures/corpus/Odd.cfg",
-      "../fixtures/corpus/Corners.cfg",
-      ...["Inbox", "Pool", "Pool.once", "Post", "Shapes", "Twice"].map(
-        (name) => `fixtures/specs/${name}.cfg`,
-      ),
-      "fixtures/specs/mail.qnt",
-    ])("in %s", { tags: "nightly", timeout: 180_000 }, (cfg) =>
-      compareWithGraph(cfg.replace(/(?:\.once)?\.cfg$/, ".tla"), cfg, 150),
-    );
-  },
-);
+  it.for([
+    "../fixtures/corpus/Odd.cfg",
+    "../fixtures/corpus/Corners.cfg",
+    ...["Inbox", "Pool", "Pool.once", "Post", "Shapes", "Twice"].map((name) => `fixtures/specs/${name}.cfg`),
+    "fixtures/specs/mail.qnt",
+  ])("in %s", { tags: "nightly", timeout: 180_000 }, (cfg) =>
+    compareWithGraph(cfg.replace(/(?:\.once)?\.cfg$/, ".tla"), cfg, 150),
+  );
+});

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { createTestSession, toolchain } from "../../check/fixtures/validate.ts";
+import { createTestSession } from "../../check/fixtures/validate.ts";
 import { loadSpec } from "../../spec/load/loadSpec.ts";
 import { canonicalText, seq, string } from "../../spec/values/value.ts";
 import { readSuite } from "../emit/readSuite.ts";
@@ -42,7 +42,7 @@ const expectCompleteArguments = (graph: StateGraph): void => {
 const textsOf = (graph: StateGraph) =>
   Array.from(graph.from, (from, edge) => [from, stepOf(graph, edge).text, graph.to[edge]]);
 
-describe.skipIf(!toolchain.ok)("state-dependent arguments", () => {
+describe("state-dependent arguments", () => {
   it("are recorded for each step of a graph and preserved in the cache, a suite and a path", async () => {
     const { spec, session } = await loadFixture();
     const store = openGraphStore(path.join(root, "cache"));

@@ -77,7 +77,7 @@ const buildTinySpec = async (lines: {
 const codes = (result: Result<unknown>): readonly string[] =>
   result.ok ? [] : result.problems.map(({ code }) => code);
 
-describe.skipIf(!toolchain.ok)("buildGraph", () => {
+describe("buildGraph", () => {
   it("finds the same states and edges as TLC with the same cfg, and labels each edge with its step", async () => {
     const { graph, report } = await buildFixture("Pool.cfg");
     const reference = await referenceDump("Pool.cfg");
@@ -237,7 +237,7 @@ const referenceDump = async (cfg: string) => {
   return { counts: { states: states.length, edges: edges.length, initial }, actions };
 };
 
-describe.skipIf(!toolchain.ok)("an exploration", () => {
+describe("an exploration", () => {
   const reportOf = async (lines: Parameters<typeof buildTinySpec>[0]) => {
     const result = await buildTinySpec(lines);
     if (!result.ok) throw new Error(JSON.stringify(result.problems));

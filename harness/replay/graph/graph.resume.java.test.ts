@@ -64,7 +64,7 @@ const afterFirstPart = (): AbortSignal => {
   return controller.signal;
 };
 
-describe.skipIf(!toolchain.ok)("an exploration that was interrupted", () => {
+describe("an exploration that was interrupted", () => {
   it(
     "is resumed, also in a second JVM if it lasts, and the graph is complete",
     { timeout: 300_000 },

@@ -117,7 +117,7 @@ const compareWithGraph = async (name: string) => {
   });
 };
 
-describe.skipIf(!toolchain.ok)("the generator", () => {
+describe("the generator", () => {
   test("agrees with the state graph despite constraints, odd strings and a spec that prints", () =>
     compareWithGraph("simulation/fixtures/Lift"));
 
@@ -213,7 +213,7 @@ const openSampled = () => {
 const numberIn = ({ values }: { readonly values: SpecState }): bigint =>
   [...values.values()].flatMap(integersIn)[0] ?? 0n;
 
-describe.skipIf(!toolchain.ok)("sampled choices", () => {
+describe("sampled choices", () => {
   test("give only steps of the spec, reach the usual limits, and can be followed again", async () => {
     const { use } = await openSampled();
     await use(async (generator) => {

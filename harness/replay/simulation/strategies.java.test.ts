@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { createTestSession, SPEC_CACHE, toolchain } from "../../check/fixtures/validate.ts";
+import { createTestSession, SPEC_CACHE } from "../../check/fixtures/validate.ts";
 import { loadSpec } from "../../spec/load/loadSpec.ts";
 import { SCENARIOS, type Scenario } from "./fixtures/shapes/scenarios.ts";
 import { withGenerator, type BehaviourGenerator } from "./generator.ts";
@@ -65,7 +65,7 @@ const SIGNATURES: readonly (readonly [strategy: string, minimum: number, scenari
   ],
 ];
 
-describe.skipIf(!toolchain.ok)("the strategies of a simulation", () => {
+describe("the strategies of a simulation", () => {
   test("all have a share of the first behaviours of a shard", () =>
     withShape("Buffer", async ({ walk }) => {
       const behaviours = await Promise.all(

@@ -2,7 +2,7 @@ import path from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { withThresholds } from "../../../traces/fixtures/thresholds.ts";
-import { createTestSession, fixtureFile, toolchain } from "../../check/fixtures/validate.ts";
+import { createTestSession, fixtureFile } from "../../check/fixtures/validate.ts";
 import type { ParseOptions } from "./loadModel.ts";
 import { loadSpec } from "./loadSpec.ts";
 
@@ -16,7 +16,7 @@ const load = (name: string, options: Partial<ParseOptions> = {}) =>
     ...options,
   });
 
-describe.skipIf(!toolchain.ok)("parsing a large spec", () => {
+describe("parsing a large spec", () => {
   test("gives the same definitions in a JVM of its own", async () => {
     const large = await withThresholds({ parseBytesPerMiB: 0, chunkBytes: 16 }, () => load("large"));
     const [found, expected] = [large, await load("small")].map(

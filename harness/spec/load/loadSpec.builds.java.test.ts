@@ -30,7 +30,7 @@ const problemsOf = (body: string, modules = "Base") =>
       .join("\n");
   });
 
-describe.skipIf(!toolchain.ok)("with every build of TLC", () => {
+describe("with every build of TLC", () => {
   it("reads modules and a cfg from one file, and rejects only the conjuncts that cannot be checked", async () => {
     expect(await problemsOf("Spec == Safe /\\ WF_x(x' = 1) /\\ (\\A n : []<>(x = n)) /\\ [](x = 0)")).toBe(
       "",

@@ -10,7 +10,6 @@ import {
   SPEC_CACHE,
   createTestSession,
   createUncachedSession,
-  toolchain,
 } from "../../check/fixtures/validate.ts";
 import { loadSpec, type LoadedSpec } from "./loadSpec.ts";
 
@@ -27,7 +26,7 @@ const shapeOf = ({ shape }: LoadedSpec): readonly string[] =>
 
 const directory = directoryForSuite();
 
-describe.skipIf(!toolchain.ok)("unfolding Next", () => {
+describe("unfolding Next", () => {
   test("handles a top-level IF, LET, tuples, guards next to calls, and an unnamed disjunct", async () => {
     const spec = await loadFixtureSpec("Shapes", path.join(directory, "shapes"));
     expect(shapeOf(spec)).toEqual([
@@ -73,7 +72,7 @@ describe.skipIf(!toolchain.ok)("unfolding Next", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("loading a spec and its cfg", () => {
+describe("loading a spec and its cfg", () => {
   const MODULE = `---- MODULE Forms ----
 EXTENDS Sequences, Naturals
 CONSTANT C
@@ -168,7 +167,7 @@ NoInit == [][N]_x
   });
 });
 
-describe.skipIf(!toolchain.ok)("rejects a spec that would get a wrong verdict or no verdict", () => {
+describe("rejects a spec that would get a wrong verdict or no verdict", () => {
   const spec = (body: string): string =>
     `---- MODULE Odd ----\nEXTENDS Naturals\nVARIABLES x, y\n${body}\nI == x = 0 /\\ y = 0\n====\n`;
   const stutteringNext = "N == UNCHANGED <<x, y>>";
@@ -232,7 +231,7 @@ describe.skipIf(!toolchain.ok)("rejects a spec that would get a wrong verdict or
   });
 });
 
-describe.skipIf(!toolchain.ok)(
+describe(
   "a spec that TLC accepts, but that may fail to evaluate or depends on randomness",
   { tags: "nightly" },
   () => {
@@ -262,7 +261,7 @@ describe.skipIf(!toolchain.ok)(
   },
 );
 
-describe.skipIf(!toolchain.ok)("a PlusCal translation whose checksums do not match its algorithm", () => {
+describe("a PlusCal translation whose checksums do not match its algorithm", () => {
   test.each([
     ["a resident JVM", 1024],
     ["a dedicated JVM", 256],
@@ -288,7 +287,7 @@ describe.skipIf(!toolchain.ok)("a PlusCal translation whose checksums do not mat
   });
 });
 
-describe.skipIf(!toolchain.ok)("names that the spec does not define", () => {
+describe("names that the spec does not define", () => {
   test("are rejected before TLC starts, with the line and the closest name", async () => {
     const traces = [
       { name: "action", events: [{ action: "Works" }] },

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { createTestSession, toolchain } from "../../check/fixtures/validate.ts";
+import { createTestSession } from "../../check/fixtures/validate.ts";
 import { parseCfg } from "./cfg.ts";
 import { loadSpec } from "./loadSpec.ts";
 import { readModules } from "./modules.ts";
@@ -50,7 +50,7 @@ test.each<[string, Record<string, string>, boolean]>([
   expect(missing).toMatchObject(isTranslated ? [{ name: "Tally" }] : []);
 });
 
-describe.skipIf(!toolchain.ok)("an algorithm without a translation", () => {
+describe("an algorithm without a translation", () => {
   const load = (files: ReturnType<typeof writeSpec>) =>
     loadSpec({ ...files, ...createTestSession(mkdtempSync(path.join(root, "run-"))) });
 

@@ -3,12 +3,10 @@ import os from "node:os";
 import path from "node:path";
 import { execaSync } from "execa";
 import { afterAll, describe, expect, test } from "vitest";
-import { installedToolchain } from "../../tlc/fixtures/installedToolchain.ts";
 import { packageFile } from "../../common/files.ts";
 
 // Runs the built command in projects without node_modules, because vitest has its own module resolution.
 
-const hasJava = installedToolchain.ok;
 const root = mkdtempSync(path.join(os.tmpdir(), "own package-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
@@ -61,15 +59,12 @@ describe("without node_modules", { tags: "nightly" }, () => {
     expect(run({ ...library, [`conformance.config.${extension}`]: text }, "record")).toMatch(RECORDED);
   });
 
-  test.skipIf(!hasJava).each(["driver.mjs", "driver.ts"])(
-    "%s gets the package in a worker thread",
-    (name) => {
-      const driver = `import "tla-conformance"; import "tla-conformance/record"; import driver from "./desk/driver.mjs";
+  test.each(["driver.mjs", "driver.ts"])("%s gets the package in a worker thread", (name) => {
+    const driver = `import "tla-conformance"; import "tla-conformance/record"; import driver from "./desk/driver.mjs";
 export default { ...driver, start: async () => driver.start() };`;
-      const files = { "conformance.config.mjs": ESM, [name]: driver };
-      expect(run(files, "replay", "--driver", name)).toMatch(/^conforms/m);
-    },
-  );
+    const files = { "conformance.config.mjs": ESM, [name]: driver };
+    expect(run(files, "replay", "--driver", name)).toMatch(/^conforms/m);
+  });
 
   test.each(["tla-conformance-other", "tla-conformance/other"])("%s is still an error", (name) => {
     expect(run({ "conformance.config.mjs": `import "${name}";` }, "record")).toMatch(/CFG060.*other/);

@@ -6,7 +6,6 @@ import {
   NIGHTLY_WITH_TLC,
   withTempDir,
   createTestSession,
-  toolchain,
 } from "../../check/fixtures/validate.ts";
 import { checkModels, type ModelCheckRequest } from "./checkModels.ts";
 import type { ModelReport } from "./modelReport.ts";
@@ -25,7 +24,7 @@ const LOW = { cfgFile: fixtureFile("Laws.low.cfg"), violates: "Low" };
 const HAPPENS = { cfgFile: fixtureFile("Laws.happens.cfg") };
 const STATISTICS = { generated: 2837, distinct: 441, depth: 6 };
 
-describe.skipIf(!toolchain.ok)("checkModels", () => {
+describe("checkModels", () => {
   let report: ModelReport;
   beforeAll(async () => {
     const requests = [

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { withTempDir, createTestSession, toolchain } from "../../check/fixtures/validate.ts";
+import { withTempDir, createTestSession } from "../../check/fixtures/validate.ts";
 import { canListSockets, childProcesses, listeningAddresses } from "../../tlc/fixtures/sockets.ts";
 import { LOOPBACK } from "../../tlc/distributed/distributedArguments.ts";
 import { checkModels, type ModelCheckRequest } from "./checkModels.ts";
@@ -44,7 +44,7 @@ const leftoverProcesses = async (directory: string): Promise<readonly string[]> 
   return processes.split("\n").filter((line) => line.includes(property));
 };
 
-describe.skipIf(!toolchain.ok)("model checking in TLC's distributed mode", () => {
+describe("model checking in TLC's distributed mode", () => {
   test("finds as many states as standalone TLC, and leaves no process behind", () =>
     withTempDir(async (directory) => {
       const { generated, distinct } = await checkRelay(directory, RUNNERS, { distributed: false });

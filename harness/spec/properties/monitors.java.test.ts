@@ -1,6 +1,6 @@
 import path from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import { loadFixtureSpec, withTempDir, toolchain } from "../../check/fixtures/validate.ts";
+import { loadFixtureSpec, withTempDir } from "../../check/fixtures/validate.ts";
 import { collectSpecWarnings } from "../../check/result/specWarnings.ts";
 import { symbolsUsedBy } from "../syntax/expression.ts";
 import { runPrinting } from "../fixtures/runPrinting.ts";
@@ -156,19 +156,15 @@ const compareWithReference = (formulas: Readonly<Record<string, Formula>>, lengt
   });
 };
 
-describe.skipIf(!toolchain.ok)("monitors agree with the reference semantics on all short behaviours", () => {
+describe("monitors agree with the reference semantics on all short behaviours", () => {
   compareWithReference(COMMON, 4);
 });
 
-describe.skipIf(!toolchain.ok)(
-  "monitors of every form agree on longer behaviours",
-  { tags: "nightly" },
-  () => {
-    compareWithReference({ ...COMMON, ...RARE }, 6);
-  },
-);
+describe("monitors of every form agree on longer behaviours", { tags: "nightly" }, () => {
+  compareWithReference({ ...COMMON, ...RARE }, 6);
+});
 
-describe.skipIf(!toolchain.ok)("a cfg with temporal properties", () => {
+describe("a cfg with temporal properties", () => {
   let spec: LoadedSpec;
   beforeAll(async () => {
     spec = await withTempDir((directory) => loadFixtureSpec("Temporal", directory));

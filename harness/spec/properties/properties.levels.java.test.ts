@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createTestSession, toolchain, withTempDir } from "../../check/fixtures/validate.ts";
+import { createTestSession, withTempDir } from "../../check/fixtures/validate.ts";
 import { loadSpec } from "../load/loadSpec.ts";
 import { levelOf } from "./properties.ts";
 
@@ -16,7 +16,7 @@ const LEVELS = [
   ["TLCGet(x)", 1],
 ] as const;
 
-test.skipIf(!toolchain.ok)("an expression that reads a variable is never taken for a constant", () =>
+test("an expression that reads a variable is never taken for a constant", () =>
   withTempDir(async (directory) => {
     const files = { specFile: path.join(directory, "M.tla"), cfgFile: path.join(directory, "M.cfg") };
     const definitions = LEVELS.map(([text], index) => `E${index} == ${text}\n`).join("");
@@ -31,5 +31,4 @@ test.skipIf(!toolchain.ok)("an expression that reads a variable is never taken f
       return [text, expression && levelOf({ expression, frames: [] }, model)];
     });
     expect(levels).toEqual(LEVELS);
-  }),
-);
+  }));

@@ -2,7 +2,7 @@
 import { copyFile, mkdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { loadFixtureSpec, withTempDir, createTestSession, toolchain } from "../../check/fixtures/validate.ts";
+import { loadFixtureSpec, withTempDir, createTestSession } from "../../check/fixtures/validate.ts";
 import { bind, freshName, rootScope } from "./scope.ts";
 import type { LoadedSpec } from "../load/loadSpec.ts";
 import { parseStatistics } from "../../tlc/statistics.ts";
@@ -66,7 +66,7 @@ const modelCheck = async (module: string, config: string, runDir: string) => {
   };
 };
 
-describe.skipIf(!toolchain.ok)("a spec reprinted from SANY's syntax trees", () => {
+describe("a spec reprinted from SANY's syntax trees", () => {
   test.each(["Constructs", "Slots", "Messages"])("%s has the same state space", async (name) => {
     await withTempDir(async (directory) => {
       const spec = await loadFixtureSpec(name, directory);

@@ -1,10 +1,10 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { makeCall } from "./expression.ts";
 import { applyOverrides, type LoadedSpec } from "../load/loadSpec.ts";
-import { loadFixtureSpec, withTempDir, toolchain } from "../../check/fixtures/validate.ts";
+import { loadFixtureSpec, withTempDir } from "../../check/fixtures/validate.ts";
 import { isImpure, variablesRead } from "./variablesRead.ts";
 
-describe.skipIf(!toolchain.ok)("the dependencies of a formula", () => {
+describe("the dependencies of a formula", () => {
   let spec: LoadedSpec;
   beforeAll(async () => {
     spec = await withTempDir((directory) => loadFixtureSpec("Reads", directory));

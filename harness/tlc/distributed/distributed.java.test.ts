@@ -8,7 +8,7 @@ import { bundledJarPath } from "../program.ts";
 
 const hasCompiler = spawnSync("javac", ["-version"]).status === 0;
 
-describe.skipIf(!toolchain.ok || !hasCompiler)("the classes that start TLC's distributed mode", () => {
+describe.skipIf(!hasCompiler)("the classes that start TLC's distributed mode", () => {
   test("are compatible with a TLC version whose setPredecessor returns the state", async () => {
     const jar = toolchain.ok ? toolchain.value.jar.path : "";
     const directory = await mkdtemp(path.join(os.tmpdir(), "linked-"));

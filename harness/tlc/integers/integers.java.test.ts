@@ -75,7 +75,7 @@ const JSON_LIBRARY = {
     public class Large { public static Value Read(StringValue text) { return fork.Json.read(text.val.toString()); } }`,
 };
 
-describe.skipIf(!found.ok)("integers outside 32 bits", () => {
+describe("integers outside 32 bits", () => {
   it("agree with BigInt, and obey the laws of sets, functions, ranges and bags", () =>
     expectTrue([...LAWS, ...generatedFormulas(1, 25)]));
 
@@ -164,7 +164,7 @@ const alteredTlc = async (classes: RegExp, from: string, to: string) => {
   return { tla2tools, env: { ...process.env, XDG_CACHE_HOME: directory } };
 };
 
-describe.skipIf(!found.ok)("a build of TLC without large integers", { tags: "nightly" }, () => {
+describe("a build of TLC without large integers", { tags: "nightly" }, () => {
   it.each([
     ["a patch cannot be applied", /ModelConfig\.class$/, "parseValue", "parseVa1ue"],
     // `useVal` then always returns true, so every patch applies, but a long numeral would be 0.

@@ -96,7 +96,7 @@ OpensOnce == [](door = "open" => [](door = "shut" => [](door = "shut")))`;
 const checkWithTwoWorkers = (toolchain: Toolchain) =>
   check(OVERTAKEN_WORKER, "INIT Init NEXT Next PROPERTY OpensOnce", toolchain, { workers: 2 });
 
-describe.skipIf(!found.ok)("the patches for TLC's bugs", () => {
+describe("the patches for TLC's bugs", () => {
   it.each([...FORMULAS, ...ENABLED_ACTIONS])("%s holds, with %s", async (formula, inner) => {
     expect(await evaluate(formula, inner)).toEqual({ kind: "finished" });
   });

@@ -4,7 +4,7 @@ import path from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { check } from "tla-conformance";
 import { recordTrace } from "tla-conformance/record";
-import { hasTlc, isFull } from "../fixtures/conformance.ts";
+import { isFull } from "../fixtures/conformance.ts";
 import { repositoryFile } from "../repository.ts";
 import { electionRun, runSimulation, selectElectorStep, unwrapParsed } from "./record.ts";
 
@@ -57,37 +57,33 @@ const writeLogs = (directory: string, seed: number, shouldMutate: boolean): Muta
   return mutation;
 };
 
-it.skipIf(!hasTlc)(
-  "per-node logs of random runs conform, and diverge at an event with a wrong term",
-  async () => {
-    const runs = Array.from({ length: isFull ? 60 : 2 }, (_, seed) => {
-      const directory = path.join(root, String(seed).padStart(2, "0"));
-      return { directory, mutation: writeLogs(directory, seed, seed % 2 > 0) };
-    });
-    const { traces, errors } = await check(
-      runs.map(({ directory }) => directory),
-      {
-        config: repositoryFile("conformance.config.js"),
-        project: "election",
-        merge: true,
-        outDir: path.join(root, "runs"),
-      },
-    );
-    expect(errors).toEqual([]);
-    const results = traces.map(({ verdict, divergence, waiting = [] }) => ({
-      verdict,
-      events: [divergence, ...waiting].flatMap((event) => (event === undefined ? [] : [event])),
-    }));
-    expect(results).toEqual(
-      runs.map(({ mutation }) =>
-        mutation === null
-          ? { verdict: "conforms", events: [] }
-          : {
-              verdict: "diverges",
-              events: expect.arrayContaining([expect.objectContaining(mutation)]) as unknown,
-            },
-      ),
-    );
-  },
-  600_000,
-);
+it("per-node logs of random runs conform, and diverge at an event with a wrong term", async () => {
+  const runs = Array.from({ length: isFull ? 60 : 2 }, (_, seed) => {
+    const directory = path.join(root, String(seed).padStart(2, "0"));
+    return { directory, mutation: writeLogs(directory, seed, seed % 2 > 0) };
+  });
+  const { traces, errors } = await check(
+    runs.map(({ directory }) => directory),
+    {
+      config: repositoryFile("conformance.config.js"),
+      project: "election",
+      merge: true,
+      outDir: path.join(root, "runs"),
+    },
+  );
+  expect(errors).toEqual([]);
+  const results = traces.map(({ verdict, divergence, waiting = [] }) => ({
+    verdict,
+    events: [divergence, ...waiting].flatMap((event) => (event === undefined ? [] : [event])),
+  }));
+  expect(results).toEqual(
+    runs.map(({ mutation }) =>
+      mutation === null
+        ? { verdict: "conforms", events: [] }
+        : {
+            verdict: "diverges",
+            events: expect.arrayContaining([expect.objectContaining(mutation)]) as unknown,
+          },
+    ),
+  );
+}, 600_000);

@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { check } from "tla-conformance";
-import { hasTlc } from "../fixtures/conformance.ts";
 import { repositoryFile } from "../repository.ts";
 import { runProcesses } from "./runProcesses.ts";
 
@@ -32,7 +31,7 @@ run 20000
 expect leader none
 `;
 
-test.skipIf(!hasTlc)(
+test(
   "a run of real processes conforms, but only if crashes are allowed as silent steps",
   { timeout: 180_000 },
   async () => {

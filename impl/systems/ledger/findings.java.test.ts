@@ -5,7 +5,7 @@ import path from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { model, type ModelReport, type PlainDriver, type PlainState } from "tla-conformance";
 import { step } from "../../ledger/step.ts";
-import { hasTlc, isExhaustive } from "../fixtures/conformance.ts";
+import { isExhaustive } from "../fixtures/conformance.ts";
 import { repositoryFile } from "../repository.ts";
 import { elementsOf, entriesOf, type Value, valueAt } from "../values.ts";
 import { ledgerDriver } from "./driver.ts";
@@ -150,7 +150,7 @@ const pathToInitialState = async (name: string): Promise<readonly Counterexample
   return findCounterexample(cfg);
 };
 
-describe.skipIf(!hasTlc)("the ledger reproduces the spec's counterexample for", () => {
+describe("the ledger reproduces the spec's counterexample for", () => {
   test.each(findings)(
     "%s",
     async (name) => {

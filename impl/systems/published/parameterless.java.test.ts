@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import os from "node:os";
 import path from "node:path";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
-import { hasTlc, runConformance } from "../fixtures/conformance.ts";
+import { runConformance } from "../fixtures/conformance.ts";
 import { repositoryFile } from "../repository.ts";
 
 const checkout = mkdtempSync(path.join(os.tmpdir(), "checkout-"));
@@ -19,7 +19,7 @@ const withoutParameters = (text: string): string =>
     )
     .replaceAll(/\\E i, j \\in Server : (Apply\w+)\(i, j\)/gu, "$1");
 
-test.runIf(hasTlc)("published passes with a spec whose handlers have no parameters", () => {
+test("published passes with a spec whose handlers have no parameters", () => {
   const text = withoutParameters(
     readFileSync(repositoryFile("spec", "published", "BlazingMQLeaderElection.tla"), "utf8"),
   );
@@ -35,7 +35,7 @@ test.runIf(hasTlc)("published passes with a spec whose handlers have no paramete
   expect(code).toBe(0);
 });
 
-test.runIf(hasTlc)("our restatement still accepts the receiver and the sender as arguments", () => {
+test("our restatement still accepts the receiver and the sender as arguments", () => {
   const file = path.join(checkout, "stored.ndjson");
   const events = [
     { action: "StartScouting", args: { i: "S1" } },

@@ -6,7 +6,7 @@ import { execa } from "execa";
 import type { CheckReport } from "tla-conformance";
 import { expect, onTestFinished, test } from "vitest";
 import { nodeProgram } from "../coreCluster.ts";
-import { hasNamespaces, hasTlc } from "../fixtures/conformance.ts";
+import { hasNamespaces } from "../fixtures/conformance.ts";
 import { repositoryFile } from "../repository.ts";
 
 const EXAMPLE = repositoryFile("docs", "example", "broker-cluster");
@@ -36,7 +36,7 @@ test("the package exports both projects, with specs that exist", async () => {
     expect(readFileSync(spec, "utf8") + readFileSync(cfg, "utf8")).toContain("MODULE");
 });
 
-test.skipIf(!hasTlc || !hasNamespaces)(
+test.skipIf(!hasNamespaces)(
   "the example starts stand-ins for brokers under faults, and both specs validate the same runs",
   { tags: "nightly", timeout: 300_000 },
   async () => {

@@ -4,7 +4,7 @@ import path from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { runBrokerScenario } from "../../broker/scenario.ts";
 import type { CheckReport } from "tla-conformance";
-import { runConformance, hasTlc } from "../fixtures/conformance.ts";
+import { runConformance } from "../fixtures/conformance.ts";
 import { simulateRealisticRun } from "./fixtures/realisticRun.ts";
 import { renderBrokerLogs } from "./renderLogs.ts";
 
@@ -52,7 +52,7 @@ run 7600
 expect S1 role Leader term 3
 `;
 
-describe.skipIf(!hasTlc)("the logs of a simulated cluster", () => {
+describe("the logs of a simulated cluster", () => {
   const expectRunConforms = (options: (typeof RUNS)[number]): void => {
     const directory = path.join(root, `${options.nodes}-${options.seed}`);
     mkdirSync(directory);

@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
-import { runConformance, hasTlc } from "../fixtures/conformance.ts";
+import { runConformance } from "../fixtures/conformance.ts";
 
 const FILES = ["published-two-servers.suite.txt", "published-two-servers.test.ts"];
 
 // One small suite is enough to test both generated files.
-it.skipIf(!hasTlc)("regenerating a suite produces identical bytes", () => {
+it("regenerating a suite produces identical bytes", () => {
   const readFiles = (): readonly string[] =>
     FILES.map((name) => readFileSync(path.join(import.meta.dirname, name), "utf8"));
   const before = readFiles();

@@ -5,7 +5,6 @@ import {
   createTestSession,
   createUncachedSession,
   loadFixtureSpec,
-  toolchain,
   withTempDir,
 } from "../../fixtures/validate.ts";
 import { withVocabularyOf } from "../../search/matches.ts";
@@ -25,24 +24,22 @@ const rejectedAt = (matched: number, ...events: readonly Omit<TraceEvent, "seq">
 const toggle = (locked: boolean) => ({ action: "Toggle", state: { locked } });
 const add = (n: number) => ({ action: "Add", args: { by: 1 }, state: { n } });
 
-test.skipIf(!toolchain.ok)(
-  "finds corrections that respect all properties, despite actions that fail or have too many steps",
-  () =>
-    withTempDir(async (directory) => {
-      const spec = await loadFixtureSpec("Gate", directory);
-      const results = [
-        // Another Toggle before the last event would violate StaysLocked.
-        rejectedAt(1, toggle(true), toggle(true)),
-        rejectedAt(1, add(1), add(3), add(4), add(5)),
-        rejectedAt(1, add(1), add(7), add(3), add(4)),
-      ];
-      const { outcomes, runs } = await findLikelyCauses(
-        results.map((result) => ({ result, enumerationFailed: false })),
-        spec,
-        withVocabularyOf([], spec, createTestSession(directory)),
-      );
-      const causes = results.map(({ trace }) => outcomes.get(trace)?.likelyCauses?.map(({ text }) => text));
-      expect(causes).toMatchInlineSnapshot(`
+test("finds corrections that respect all properties, despite actions that fail or have too many steps", () =>
+  withTempDir(async (directory) => {
+    const spec = await loadFixtureSpec("Gate", directory);
+    const results = [
+      // Another Toggle before the last event would violate StaysLocked.
+      rejectedAt(1, toggle(true), toggle(true)),
+      rejectedAt(1, add(1), add(3), add(4), add(5)),
+      rejectedAt(1, add(1), add(7), add(3), add(4)),
+    ];
+    const { outcomes, runs } = await findLikelyCauses(
+      results.map((result) => ({ result, enumerationFailed: false })),
+      spec,
+      withVocabularyOf([], spec, createTestSession(directory)),
+    );
+    const causes = results.map(({ trace }) => outcomes.get(trace)?.likelyCauses?.map(({ text }) => text));
+    expect(causes).toMatchInlineSnapshot(`
         [
           [
             "event 2 is a duplicate of event 1 (line 2)",
@@ -58,30 +55,26 @@ test.skipIf(!toolchain.ok)(
           ],
         ]
       `);
-      expect(runs).toBe(1);
-    }),
-);
+    expect(runs).toBe(1);
+  }));
 
-test.skipIf(!toolchain.ok)(
-  "ends within its budget if every step enumerates a large set",
-  { tags: "nightly" },
-  () =>
-    withTempDir(async (directory) => {
-      const spec = await loadTestSpec(directory, {
-        module: String.raw`EXTENDS Integers
+test("ends within its budget if every step enumerates a large set", { tags: "nightly" }, () =>
+  withTempDir(async (directory) => {
+    const spec = await loadTestSpec(directory, {
+      module: String.raw`EXTENDS Integers
 VARIABLE n
 Init == n = 0
 Square == \E a \in 1..180000 : n' = (n + a * (a % 100)) % 997
 Next == Square`,
-      });
-      const square = (n: number) => ({ action: "Square", state: { n } });
-      const result = rejectedAt(1, square(1), square(-1), square(-2));
-      const { outcomes } = await findLikelyCauses(
-        [{ result, enumerationFailed: false }],
-        spec,
-        withVocabularyOf([], spec, createUncachedSession(directory)),
-      );
-      // A request that reaches the time limit gives a transient outcome.
-      expect(outcomes.get(result.trace)).toMatchObject({ isTransient: false });
-    }),
+    });
+    const square = (n: number) => ({ action: "Square", state: { n } });
+    const result = rejectedAt(1, square(1), square(-1), square(-2));
+    const { outcomes } = await findLikelyCauses(
+      [{ result, enumerationFailed: false }],
+      spec,
+      withVocabularyOf([], spec, createUncachedSession(directory)),
+    );
+    // A request that reaches the time limit gives a transient outcome.
+    expect(outcomes.get(result.trace)).toMatchObject({ isTransient: false });
+  }),
 );

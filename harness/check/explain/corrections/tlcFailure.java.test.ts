@@ -7,7 +7,6 @@ import {
   withTempDir,
   validateWithSpec,
   createTestSession,
-  toolchain,
 } from "../../fixtures/validate.ts";
 import { int } from "../../../spec/values/value.ts";
 import type { SegmentResult } from "../../search/segmentResult.ts";
@@ -24,7 +23,7 @@ const TRACES = [
   { name: "conforming", events: [push, push, pop] },
 ];
 
-test.skipIf(!toolchain.ok)("explains a divergence although another action cannot be evaluated", () =>
+test("explains a divergence although another action cannot be evaluated", () =>
   withTempDir(async (directory) => {
     const spec = await loadFixtureSpec("Stumbles", directory);
     const cachedOutcomes: TraceOutcome[] = [];
@@ -48,10 +47,9 @@ test.skipIf(!toolchain.ok)("explains a divergence although another action cannot
       ["conforms", undefined],
       ["diverges", undefined],
     ]);
-  }),
-);
+  }));
 
-test.skipIf(!toolchain.ok)("reports SANY's first message if it rejects a generated module", () =>
+test("reports SANY's first message if it rejects a generated module", () =>
   withTempDir(async (directory) => {
     const spec = await loadFixtureSpec("Stumbles", directory);
     const [first, ...rest] = spec.shape.occurrences.filter(({ leaf }) => leaf);
@@ -94,10 +92,9 @@ test.skipIf(!toolchain.ok)("reports SANY's first message if it rejects a generat
     expect(enabled).toEqual([]);
     expect(incomplete?.map(({ what }) => what)).toEqual(["states", "guards", "successors", "enabled"]);
     expect(incomplete?.[0]?.reason).toMatch(/Unknown operator: `Nonsense'/u);
-  }),
-);
+  }));
 
-test.skipIf(!toolchain.ok)("marks the causes as transient if a timeout has reduced the corrections", () =>
+test("marks the causes as transient if a timeout has reduced the corrections", () =>
   withTempDir(async (directory) => {
     const spec = await loadFixtureSpec("Stalls", directory);
     const header = { format: "tla-trace", version: 1, spec: "Stalls" };
@@ -106,5 +103,4 @@ test.skipIf(!toolchain.ok)("marks the causes as transient if a timeout has reduc
     const session = { ...createTestSession(path.join(directory, "run")), timeoutSeconds: 10 };
     const { outcomes } = await findLikelyCauses([{ result, enumerationFailed: false }], spec, session);
     expect([...outcomes.values()]).toMatchObject([{ likelyCauses: [{ kind: "extra" }], isTransient: true }]);
-  }),
-);
+  }));

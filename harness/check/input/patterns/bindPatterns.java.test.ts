@@ -8,7 +8,7 @@ import type { Result } from "../../../../traces/problem.ts";
 import { decodeConfig } from "../../../cli/config/readConfig.ts";
 import { formatCheckReport } from "../../../report/text/checkText.ts";
 import { loadSpec, type LoadedSpec } from "../../../spec/load/loadSpec.ts";
-import { createTestSession, SPEC_CACHE, toolchain, validateRunsToReport } from "../../fixtures/validate.ts";
+import { createTestSession, SPEC_CACHE, validateRunsToReport } from "../../fixtures/validate.ts";
 import { applyDeclarations } from "../applyDeclarations.ts";
 import { readSingleRun } from "../../fixtures/readSingleRun.ts";
 
@@ -40,7 +40,7 @@ const writeLog = (name: string, ...lines: readonly string[]): string => {
 const openRows = (length: number) =>
   Object.fromEntries(Array.from({ length }, (_, index) => [`row ${index}`, "?"]));
 
-describe.skipIf(!toolchain.ok)("patterns", () => {
+describe("patterns", () => {
   beforeAll(async () => {
     const [specFile, cfgFile] = ["tla", "cfg"].map(
       (type) => `${import.meta.dirname}/fixtures/Depot.${type}`,

@@ -14,7 +14,6 @@ import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import {
   createTestSession,
   loadFixtureSpec,
-  toolchain,
   validateRunsToReport,
   type Event,
 } from "../../fixtures/validate.ts";
@@ -64,7 +63,7 @@ const NOW = 1_790_000_000_000;
 const [ULID, NEXT_ULID] = ["01ARZ3NDEKTSV4RRFFQ69G5FAV", "01ARZ3NDEKTSV4RRFFQ69G5JAN"];
 const UUID = "0b9e6f3c-52d1-4a7e-9c1b-7f3a2d8e4b6";
 
-describe.skipIf(!toolchain.ok)("values in the config file", () => {
+describe("values in the config file", () => {
   beforeAll(async () => {
     loaded = await loadFixtureSpec("RealValues", directory);
   });

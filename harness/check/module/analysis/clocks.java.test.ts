@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { NO_DECLARATIONS } from "../../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { loadTestSpec } from "../../fixtures/runs.ts";
-import { toolchain, withTempDir } from "../../fixtures/validate.ts";
+import { withTempDir } from "../../fixtures/validate.ts";
 import { clocksOf, TREND } from "./clocks.ts";
 
 /** For each place, an action that makes it a clock, and then formulas by the trend that they must have. */
@@ -92,7 +92,7 @@ ${CASES.map(({ action, formula }) => `${action} == y' = y /\\ (${formula})`).joi
 Next == Tick \/ ${CASES.map(({ action }) => action).join(" \\/ ")}
 `;
 
-describe.skipIf(!toolchain.ok)("the analysis of clocks", () => {
+describe("the analysis of clocks", () => {
   let spec: LoadedSpec;
   beforeAll(async () => {
     const cfg = "CONSTANTS Step = 2 Steps = {1, 5} Back <- Minus";

@@ -6,7 +6,7 @@ import { makeCall } from "../../../spec/syntax/expression.ts";
 import { runPrinting } from "../../../spec/fixtures/runPrinting.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { createModelValueNames } from "../../../spec/generate/moduleText.ts";
-import { loadFixtureSpec, withTempDir, toolchain } from "../../fixtures/validate.ts";
+import { loadFixtureSpec, withTempDir } from "../../fixtures/validate.ts";
 import { STATE_CHECK } from "../../input/composition.ts";
 import { footprintsConflict, createFootprints, type Footprint } from "./footprint.ts";
 
@@ -121,7 +121,7 @@ const exploreWithTlc = async (
   return { initial, successors };
 };
 
-describe.skipIf(!toolchain.ok)("footprints, compared with the transitions that TLC computes", () => {
+describe("footprints, compared with the transitions that TLC computes", () => {
   let spec: LoadedSpec;
   let transitions: Transitions;
   let steps: readonly (Step & { readonly footprint: Footprint; readonly index: number })[];

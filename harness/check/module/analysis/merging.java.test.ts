@@ -6,7 +6,7 @@ import {
   PROBES,
 } from "../../../oracles/differential/fixtures/mergingSpec.ts";
 import { loadTestSpec } from "../../fixtures/runs.ts";
-import { toolchain, withTempDir } from "../../fixtures/validate.ts";
+import { withTempDir } from "../../fixtures/validate.ts";
 import { planMerging } from "./merging.ts";
 
 /** Describes the plan for some actions as `Probe.expected` does. The first action has the argument `v`. */
@@ -24,7 +24,7 @@ const describePlan = (actions: readonly [string, ...string[]], spec: LoadedSpec)
     .join(" ");
 };
 
-describe.skipIf(!toolchain.ok)("the static check for value merging", () => {
+describe("the static check for value merging", () => {
   let spec: LoadedSpec;
   beforeAll(async () => {
     spec = await withTempDir((directory) => loadTestSpec(directory, MERGING_SPEC));

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
-import { loadFixtureSpec, withTempDir, createTestSession, toolchain } from "../../fixtures/validate.ts";
+import { loadFixtureSpec, withTempDir, createTestSession } from "../../fixtures/validate.ts";
 import type { Edit, Mutant } from "../mutant.ts";
 import { compareWithOriginals } from "./equivalence.ts";
 import { computeSemantics } from "./semantics.ts";
@@ -24,7 +24,7 @@ const SPECIFIC = traceOf({ action: "Set", args: { v: 1 } }, { action: "Set" });
 const UNSPECIFIC = traceOf({ action: "Set" }, { action: "Set" });
 const COMPOSED = traceOf({ action: "Both" }, { action: "Set" });
 
-describe.skipIf(!toolchain.ok)("trace semantics computed by TLC", () => {
+describe("trace semantics computed by TLC", () => {
   test("contains the steps that the properties allow, and is omitted if incomplete", async () => {
     await withTempDir(async (directory) => {
       const spec = await loadFixtureSpec("Laws", directory);

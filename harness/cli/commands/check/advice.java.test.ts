@@ -3,7 +3,7 @@ import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
-import { emptyCacheEnv, installedToolchain as toolchain } from "../../../tlc/fixtures/installedToolchain.ts";
+import { emptyCacheEnv } from "../../../tlc/fixtures/installedToolchain.ts";
 import { check, type CheckOptions } from "./check.ts";
 
 const PRESS = `---- MODULE Press ----
@@ -87,7 +87,7 @@ const stamps = (count: number, first = 1) =>
 
 const NIGHTLY = { tags: "nightly" };
 
-describe.skipIf(!toolchain.ok)("advice after a divergence", () => {
+describe("advice after a divergence", () => {
   it("names the unlogged actions that the run needs and no others, after skipped records with their names", async () => {
     // These kinds are more frequent, and too many to be counted.
     const noise = Array.from({ length: 3300 }, (_, index) => ({ msg: `k${index % 550}-${index % 4}` }));
@@ -245,7 +245,7 @@ describe.skipIf(!toolchain.ok)("advice after a divergence", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("a pass of merged logs", () => {
+describe("a pass of merged logs", () => {
   it("mentions --every-order only if another order does not match", async () => {
     const keys = { merge: true };
     const independent = { "a.ndjson": [{ action: "Roll" }], "b.ndjson": [{ action: "Feed" }] };

@@ -13,7 +13,6 @@ import {
 } from "node:fs";
 import path from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
-import { installedToolchain as toolchain } from "../../../tlc/fixtures/installedToolchain.ts";
 import { directoryForTest } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { check } from "./check.ts";
@@ -83,7 +82,7 @@ const HOSTILE_STRINGS = [
   "`id`",
 ];
 
-describe.skipIf(!toolchain.ok)("TLA+ injection", () => {
+describe("TLA+ injection", () => {
   it("treats strings, keys, fields, node names and constant values as plain text", async () => {
     const constants = { Word: { "#set": HOSTILE_STRINGS }, Depth: 1 };
     const conforming = writeTrace(
@@ -143,7 +142,7 @@ describe.skipIf(!toolchain.ok)("TLA+ injection", () => {
   );
 });
 
-describe.skipIf(!toolchain.ok)("directories and files with unusual names", () => {
+describe("directories and files with unusual names", () => {
   const checkInDirectory = async (name: string, outDirName: string) => {
     const directory = path.join(root, name);
     mkdirSync(directory);
@@ -189,7 +188,7 @@ describe.skipIf(!toolchain.ok)("directories and files with unusual names", () =>
   );
 });
 
-describe.skipIf(!toolchain.ok)("numbers", { tags: "nightly" }, () => {
+describe("numbers", { tags: "nightly" }, () => {
   it("validates integers beyond 32 bits, and finds one that has wrapped around", async () => {
     const big = writeTrace("big.ndjson", [
       { action: "Grow", args: { n: 3000 }, state: { said: 3_000_000_000 } },
@@ -207,7 +206,7 @@ describe.skipIf(!toolchain.ok)("numbers", { tags: "nightly" }, () => {
 /** Returns the JSON for a value nested in `depth` sequences. */
 const nested = (depth: number): string => `${"[".repeat(depth)}1${"]".repeat(depth)}`;
 
-describe.skipIf(!toolchain.ok)("size limits", () => {
+describe("size limits", () => {
   it("validates values nested up to the limit, and rejects deeper nesting", { tags: "nightly" }, async () => {
     const writeNestedTrace = (name: string, depth: number): string => {
       const event = `{"seq":1,"action":"Lie","state":{"said":${nested(depth)}}}`;
@@ -253,7 +252,7 @@ describe.skipIf(!toolchain.ok)("size limits", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("paths that are not readable regular files", () => {
+describe("paths that are not readable regular files", () => {
   const createFifo = (name: string): string => {
     const file = path.join(root, name);
     execFileSync("mkfifo", [file]);
@@ -295,7 +294,7 @@ describe.skipIf(!toolchain.ok)("paths that are not readable regular files", () =
   });
 });
 
-describe.skipIf(!toolchain.ok)("changing files and malformed cfg files", () => {
+describe("changing files and malformed cfg files", () => {
   it.each([
     ["grows", (file: string) => appendFileSync(file, `${JSON.stringify({ seq: 200_001, action: "Lie" })}\n`)],
     ["shrinks", (file: string) => truncateSync(file, 1000)],

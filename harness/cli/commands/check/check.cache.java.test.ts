@@ -6,15 +6,12 @@ import type { CheckReport } from "../../../check/checkReport.ts";
 import { fixtureFile } from "../../../check/fixtures/validate.ts";
 import { check, type CheckOptions } from "./check.ts";
 import { startChild } from "../../../tlc/childProcess.ts";
-import { findToolchain } from "../../../tlc/toolchain.ts";
 import { emptyCacheEnv } from "../../../tlc/fixtures/installedToolchain.ts";
 
 vi.mock(import("../../../tlc/childProcess.ts"), async (importOriginal) => {
   const actual = await importOriginal();
   return { ...actual, startChild: vi.fn(actual.startChild) };
 });
-
-const toolchain = await findToolchain({ env: process.env });
 
 let root = "";
 const inRoot = (...names: readonly string[]): string => path.join(root, ...names);
@@ -55,7 +52,7 @@ const runCheck = async (overrides: CheckOptions = {}) => {
   return { report, cache, text, exitCode, runs: tlc.runs, starts: spawnCount, kept: cacheEntries };
 };
 
-describe.skipIf(!toolchain.ok)("tla-conformance check with the verdict cache", () => {
+describe("tla-conformance check with the verdict cache", () => {
   beforeEach(() => {
     writeTrace("passes", [send("a", "b"), receive("b", 1), rest]);
     writeTrace("loses", [send("a", "b"), send("a", "b"), receive("b", 2), rest]);
@@ -112,7 +109,7 @@ describe.skipIf(!toolchain.ok)("tla-conformance check with the verdict cache", (
   );
 });
 
-describe.skipIf(!toolchain.ok)("cache invalidation", () => {
+describe("cache invalidation", () => {
   it("does not reuse the verdict of a file without a header once fromLog converts it", async () => {
     const lines = [send("a", "b"), receive("b", 1)].map((event) => `${JSON.stringify(event)}\n`);
     writeFileSync(inRoot("traces", "bare.ndjson"), lines.join(""));

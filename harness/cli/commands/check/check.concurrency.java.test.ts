@@ -40,24 +40,21 @@ const runCheck = async (file: string) => {
   return { verdicts: traces.map(({ verdict, matched }) => [verdict, matched]), runDir, cache, text };
 };
 
-test.skipIf(!toolchain.ok)(
-  "concurrent checks can share an --out-dir, a cache and a --coverage-out file",
-  async () => {
-    const traces = [1, 2, 3].map((messageCount) => {
-      const shouldDiverge = messageCount % 2 === 0;
-      const expected = [[shouldDiverge ? "diverges" : "conforms", messageCount * 2]];
-      return { file: writeTrace(`t${messageCount}`, messageCount, shouldDiverge), expected };
-    });
-    const expected = traces.map((trace) => trace.expected);
-    const firstResults = await Promise.all(traces.map(({ file }) => runCheck(file)));
-    expect(firstResults.map(({ verdicts }) => verdicts)).toEqual(expected);
-    const runDirNames = firstResults.map(({ runDir }) => path.basename(runDir));
-    expect(readdirSync(path.join(root, "runs")).sort()).toEqual(runDirNames.sort());
-    const totalCoverage = JSON.parse(readFileSync(path.join(root, "sum.json"), "utf8")) as { checks: number };
-    expect(totalCoverage.checks).toBe(3);
-    // The concurrently written cache entries are correct too.
-    const cachedResults = await Promise.all(traces.map(({ file }) => runCheck(file)));
-    expect(cachedResults.map(({ verdicts }) => verdicts)).toEqual(expected);
-    expect(cachedResults.map(({ cache }) => cache?.hits)).toEqual([1, 1, 1]);
-  },
-);
+test("concurrent checks can share an --out-dir, a cache and a --coverage-out file", async () => {
+  const traces = [1, 2, 3].map((messageCount) => {
+    const shouldDiverge = messageCount % 2 === 0;
+    const expected = [[shouldDiverge ? "diverges" : "conforms", messageCount * 2]];
+    return { file: writeTrace(`t${messageCount}`, messageCount, shouldDiverge), expected };
+  });
+  const expected = traces.map((trace) => trace.expected);
+  const firstResults = await Promise.all(traces.map(({ file }) => runCheck(file)));
+  expect(firstResults.map(({ verdicts }) => verdicts)).toEqual(expected);
+  const runDirNames = firstResults.map(({ runDir }) => path.basename(runDir));
+  expect(readdirSync(path.join(root, "runs")).sort()).toEqual(runDirNames.sort());
+  const totalCoverage = JSON.parse(readFileSync(path.join(root, "sum.json"), "utf8")) as { checks: number };
+  expect(totalCoverage.checks).toBe(3);
+  // The concurrently written cache entries are correct too.
+  const cachedResults = await Promise.all(traces.map(({ file }) => runCheck(file)));
+  expect(cachedResults.map(({ verdicts }) => verdicts)).toEqual(expected);
+  expect(cachedResults.map(({ cache }) => cache?.hits)).toEqual([1, 1, 1]);
+});

@@ -1,7 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { installedToolchain as toolchain } from "../../../tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { packageFile } from "../../../common/files.ts";
@@ -18,7 +17,7 @@ const runCheck = async (options: CheckOptions, trace = path.join(EXAMPLE, "good.
   return { ...result, report: result.json as CheckReport };
 };
 
-describe.skipIf(!toolchain.ok)("tla-conformance check with --coverage-out, --lcov and --strict", () => {
+describe("tla-conformance check with --coverage-out, --lcov and --strict", () => {
   it("writes the coverage files, and reports a file that cannot be written", async () => {
     const [coverageOut, lcov] = [path.join(root, "all.json"), path.join(root, "spec.info")];
     const first = await runCheck({ coverageOut, lcov, strict: true });
@@ -43,7 +42,7 @@ describe.skipIf(!toolchain.ok)("tla-conformance check with --coverage-out, --lco
   });
 });
 
-describe.skipIf(!toolchain.ok)("tla-conformance check --coverage", () => {
+describe("tla-conformance check --coverage", () => {
   it("adds coverage to the JSON and text reports, and changes nothing else", async () => {
     const [withoutCoverage, withCoverage] = [await runCheck({}), await runCheck({ coverage: true })];
     expect(Object.keys(withoutCoverage.report)).not.toContain("coverage");

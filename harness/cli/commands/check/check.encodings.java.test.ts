@@ -4,7 +4,6 @@ import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { FILE_ENCODINGS } from "../../../../traces/fixtures/fileEncodings.ts";
 import { check } from "../../api/index.ts";
-import { toolchain } from "../../../check/fixtures/validate.ts";
 
 const tempDir = directoryForSuite();
 
@@ -18,7 +17,7 @@ const writeEncoded = (name: string, encoding: string, text: string): void => {
 const traceText = (name: string): string =>
   `{"format":"tla-trace","version":1,"spec":"Guests"}\n{"seq":1,"action":"Greet","state":{"last":"${name}"}}\n`;
 
-describe.skipIf(!toolchain.ok)("file encodings", () => {
+describe("file encodings", () => {
   test("reads specs, modules, cfg files and traces with different encodings and line endings", async () => {
     writeEncoded(
       "Guests.tla",

@@ -2,7 +2,6 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync
 import { spawnSync } from "node:child_process";
 import path from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
-import { installedToolchain as toolchain } from "../../../tlc/fixtures/installedToolchain.ts";
 import { directoryForTest } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { packageFile } from "../../../common/files.ts";
@@ -50,7 +49,7 @@ const SPECIAL_NAMES = [
   "naïve 名",
 ];
 
-describe.skipIf(!toolchain.ok)("tla-conformance check on hostile input", () => {
+describe("tla-conformance check on hostile input", () => {
   it("treats file and directory names literally", async () => {
     const directory = path.join(root, SPECIAL_NAMES.join(" "));
     mkdirSync(directory);
@@ -86,22 +85,19 @@ describe.skipIf(!toolchain.ok)("tla-conformance check on hostile input", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)(
-  "tla-conformance check with constants that violate an assumption of the spec",
-  () => {
-    it("reports the false assumption as bad input", async () => {
-      const file = path.join(root, "forgetful.ndjson");
-      const header =
-        '{"format":"tla-trace","version":1,"spec":"BlazingMQLeaderElection","constants":{"TermMemory":"none"}}';
-      writeFileSync(file, `${header}\n{"seq":1,"action":"StartScouting","args":{"i":"S1"}}\n`);
-      const { report, exitCode } = await runCheck([file], ELECTION);
-      expect(report.errors).toMatchObject([{ code: "SPC052" }]);
-      expect(exitCode).toBe(65);
-    });
-  },
-);
+describe("tla-conformance check with constants that violate an assumption of the spec", () => {
+  it("reports the false assumption as bad input", async () => {
+    const file = path.join(root, "forgetful.ndjson");
+    const header =
+      '{"format":"tla-trace","version":1,"spec":"BlazingMQLeaderElection","constants":{"TermMemory":"none"}}';
+    writeFileSync(file, `${header}\n{"seq":1,"action":"StartScouting","args":{"i":"S1"}}\n`);
+    const { report, exitCode } = await runCheck([file], ELECTION);
+    expect(report.errors).toMatchObject([{ code: "SPC052" }]);
+    expect(exitCode).toBe(65);
+  });
+});
 
-describe.skipIf(!toolchain.ok)("the command that a report prints for more details", () => {
+describe("the command that a report prints for more details", () => {
   const jobsDir = path.join(EXAMPLE, "jobs");
   const logs = ["ann", "ben", "customer", "eva"].map((name) => path.join("it's wrong", `${name}.log`));
   it.each([
@@ -136,7 +132,7 @@ describe.skipIf(!toolchain.ok)("the command that a report prints for more detail
   });
 });
 
-describe.skipIf(!toolchain.ok)("tla-conformance check when TLC is killed", () => {
+describe("tla-conformance check when TLC is killed", () => {
   it("is inconclusive, and reports that TLC was killed", async () => {
     const file = path.join(root, "long.ndjson");
     const pairs = Array.from({ length: 4000 }, () => [

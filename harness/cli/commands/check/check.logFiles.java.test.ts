@@ -3,7 +3,6 @@ import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
-import { toolchain } from "../../../check/fixtures/validate.ts";
 import { packageFile } from "../../../common/files.ts";
 import { check } from "./check.ts";
 import { run as runCommand } from "../run/run.ts";
@@ -38,7 +37,7 @@ const checkLogs = async (logs: Readonly<Record<string, string>>, extraConfig = "
   };
 };
 
-describe.skipIf(!toolchain.ok)("tla-conformance check on log files", () => {
+describe("tla-conformance check on log files", () => {
   it("reads logs for fromRun while SANY parses a spec whose file name differs from its module name", async () => {
     const spec = path.join(root, "Lock_v2.tla");
     copyFileSync(packageFile("docs", "example", "Lock.tla"), spec);

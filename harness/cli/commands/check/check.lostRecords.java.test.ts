@@ -10,7 +10,7 @@ import {
   randomHistory,
   type Operation,
 } from "../../../check/fixtures/histories.ts";
-import { fixtureFile, withTempDir, toolchain } from "../../../check/fixtures/validate.ts";
+import { fixtureFile, withTempDir } from "../../../check/fixtures/validate.ts";
 import { check } from "./check.ts";
 
 /** A log record and the time at which it was written. */
@@ -72,7 +72,7 @@ const writeRun = (
 
 const context = { env: process.env, progress: () => undefined, signal: new AbortController().signal };
 
-describe.skipIf(!toolchain.ok)("logs of operations", () => {
+describe("logs of operations", () => {
   test.for(cases)("get no wrong verdict, with or without a lost record: $object, $form, $files", (layout) =>
     withTempDir(async (directory) => {
       const allowedVerdicts = new Map<string, readonly string[]>();

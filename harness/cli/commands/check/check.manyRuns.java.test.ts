@@ -9,7 +9,6 @@ import { formatGithubAnnotations } from "../../../report/cases/github.ts";
 import { formatCheckReport } from "../../../report/text/checkText.ts";
 import { selectCases } from "../../../report/html/caseSelection.ts";
 import { toCompactReport } from "../../../report/text/jsonText.ts";
-import { installedToolchain } from "../../../tlc/fixtures/installedToolchain.ts";
 import { writeReports } from "../../program/reporters.ts";
 import type { CommandResult } from "../../session/options.ts";
 import { merge } from "../merge.ts";
@@ -45,7 +44,7 @@ const writeLog = (): void => {
   writeFileSync(log, lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
 };
 
-describe.skipIf(!installedToolchain.ok)("the reports for a large log with many runs", () => {
+describe("the reports for a large log with many runs", () => {
   let result: CommandResult;
   let report: CheckReport;
   beforeAll(async () => {

@@ -2,7 +2,6 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
-import { toolchain } from "../../../check/fixtures/validate.ts";
 import { packageFile } from "../../../common/files.ts";
 import { shrink } from "../shrink.ts";
 import { check } from "./check.ts";
@@ -27,7 +26,7 @@ const progressOf = async (command: (context: Parameters<typeof check>[2]) => Pro
 
 const mismatches = (lines: readonly string[]) => lines.filter((line) => line.includes("does not match"));
 
-describe.skipIf(!toolchain.ok)("progress", () => {
+describe("progress", () => {
   test("counts each trace once, even if traces and histories are validated in separate passes", async () => {
     const operation = (seq: number, c: string) =>
       JSON.stringify({

@@ -3,7 +3,7 @@ import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { CheckReport } from "../../../check/checkReport.ts";
-import { fixtureFile, withTempDir, toolchain } from "../../../check/fixtures/validate.ts";
+import { fixtureFile, withTempDir } from "../../../check/fixtures/validate.ts";
 import { log, traceText } from "../../../check/fixtures/runs.ts";
 import { packageFile } from "../../../common/files.ts";
 import { emptyCacheEnv } from "../../../tlc/fixtures/installedToolchain.ts";
@@ -27,7 +27,7 @@ const checkStaleRead = async (directory: string, ...options: readonly string[]) 
   return spawnSync(process.execPath, args, { cwd: directory, encoding: "utf8", env });
 };
 
-describe.skipIf(!toolchain.ok)("check --search", () => {
+describe("check --search", () => {
   test(
     "an exhaustive search runs without reductions, and ignores the cached result of a default search",
     { tags: "nightly" },

@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { installedToolchain as toolchain } from "../../../tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../../common/files.ts";
 import { check, type CheckOptions } from "./check.ts";
@@ -25,7 +24,7 @@ const documentedOutputs = (): readonly (readonly string[])[] =>
     .filter((block) => block.startsWith("\nconforms "))
     .map((block) => block.split("\n").filter((line) => line !== "" && line !== "..."));
 
-describe.skipIf(!toolchain.ok)("the example in docs/unlogged-actions.md", () => {
+describe("the example in docs/unlogged-actions.md", () => {
   it("produces the documented output", async () => {
     const [conformingLines] = documentedOutputs();
     expect(conformingLines).toHaveLength(5);

@@ -5,7 +5,6 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { recordTrace } from "../../../../traces/recorder/record.ts";
 import { packageFile } from "../../../common/files.ts";
-import { installedToolchain } from "../../../tlc/fixtures/installedToolchain.ts";
 import { CheckHost, type TestResponse } from "./checkHost.ts";
 import { SCENARIOS, writeScenarioProject } from "./fixtures/testScenarios.ts";
 
@@ -49,7 +48,7 @@ const operation = (index: number, action: string, began: number, ended: number):
     (times) => `raw ${index} ${JSON.stringify({ action, args: { n: "n1" }, id: "call", ...times })}`,
   );
 
-describe.skipIf(!installedToolchain.ok)("the host of the test integrations", () => {
+describe("the host of the test integrations", () => {
   const host = new CheckHost(directory, {
     env: process.env,
     progress: () => undefined,

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { fixtureFile, toolchain, withTempDir } from "../../../check/fixtures/validate.ts";
+import { fixtureFile, withTempDir } from "../../../check/fixtures/validate.ts";
 import { packageFile } from "../../../common/files.ts";
 import { emptyCacheEnv } from "../../../tlc/fixtures/installedToolchain.ts";
 
@@ -26,7 +26,7 @@ const createProject = (directory: string, logs: Readonly<Record<string, string>>
   };
 };
 
-describe.skipIf(!toolchain.ok)("mustReach and mustReject", () => {
+describe("mustReach and mustReject", () => {
   test("no shard fails for mustReach, and merge decides", () =>
     withTempDir((directory) => {
       const execute = createProject(directory, { "a.log": "Up tick", "b.log": "Up Up" });

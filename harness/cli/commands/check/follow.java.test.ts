@@ -4,14 +4,13 @@ import os from "node:os";
 import path from "node:path";
 import { execa } from "execa";
 import { expect, test } from "vitest";
-import { installedToolchain as toolchain } from "../../../tlc/fixtures/installedToolchain.ts";
 import { withTempDir } from "../../../check/fixtures/validate.ts";
 import { packageFile } from "../../../common/files.ts";
 import { check } from "./check.ts";
 
 const LOGS_DIR = packageFile("docs", "example", "brokers");
 
-test.skipIf(!toolchain.ok).each(["a directory", "a glob pattern"])(
+test.each(["a directory", "a glob pattern"])(
   "check --follow reports the timeline of a cluster's growing logs, given as %s",
   async (pathKind) => {
     const directory = mkdtempSync(path.join(os.tmpdir(), "follow-"));
@@ -48,7 +47,7 @@ test.skipIf(!toolchain.ok).each(["a directory", "a glob pattern"])(
   180_000,
 );
 
-test.skipIf(!toolchain.ok)("check --follow gives each run of a log its own state", () =>
+test("check --follow gives each run of a log its own state", () =>
   withTempDir(async (directory) => {
     const [log, config] = [path.join(directory, "lock.log"), path.join(directory, "conformance.config.mjs")];
     const [spec, cfg] = ["Lock.tla", "Lock.cfg"].map((name) =>
@@ -69,8 +68,7 @@ test.skipIf(!toolchain.ok)("check --follow gives each run of a log its own state
       errors: [],
       traces: [{ verdict: "conforms" }, { divergence: { line: 3 } }],
     });
-  }),
-);
+  }));
 
 test.each([
   [{}, "conforms"],
@@ -106,49 +104,41 @@ const followStandardInput = (example: string, args: readonly string[], outDir: s
     },
   );
 
-test.skipIf(!toolchain.ok)(
-  "check --follow accepts events without a header or sequence numbers",
-  { tags: "nightly" },
-  () =>
-    withTempDir(async (directory) => {
-      const child = followStandardInput(".", ["--spec", "Lock.tla", "--cfg", "Lock.cfg"], directory);
-      child.stdin.end('{"action":"Acquire","args":{"c":"c1"}}\n{"action":"Acquire","args":{"c":"c2"}}\n');
-      expect(JSON.parse((await child).stdout)).toMatchObject({
-        errors: [],
-        traces: [{ divergence: { line: 2 } }],
-      });
-    }),
+test("check --follow accepts events without a header or sequence numbers", { tags: "nightly" }, () =>
+  withTempDir(async (directory) => {
+    const child = followStandardInput(".", ["--spec", "Lock.tla", "--cfg", "Lock.cfg"], directory);
+    child.stdin.end('{"action":"Acquire","args":{"c":"c1"}}\n{"action":"Acquire","args":{"c":"c2"}}\n');
+    expect(JSON.parse((await child).stdout)).toMatchObject({
+      errors: [],
+      traces: [{ divergence: { line: 2 } }],
+    });
+  }),
 );
 
-test.skipIf(!toolchain.ok)(
-  "check --follow --keep-going validates the keys after a divergence",
-  { tags: "nightly" },
-  () =>
-    withTempDir(async (directory) => {
-      const child = followStandardInput("orders", ["--keep-going"], directory);
-      const write = (order: string, event: string, status: string) =>
-        child.stdin.write(`${JSON.stringify({ order, event, status })}\n`);
-      let stderr = "";
-      child.stderr.on("data", (text: Buffer) => (stderr += text.toString()));
-      write("first", "Create", "open");
-      write("first", "Ship", "shipped");
-      await expect
-        .poll(() => stderr, { timeout: 60_000 })
-        .toMatch(/\(first\).*diverges|diverges.*\(first\)/u);
-      write("second", "Create", "open");
-      write("first", "Pay", "open");
-      write("third", "Create", "open");
-      write("third", "Refund", "open");
-      child.stdin.end();
-      const { stdout, exitCode } = await child;
-      expect(exitCode).toBe(1);
-      expect(JSON.parse(stdout)).toMatchObject({
-        traces: [{ divergence: { line: 2 } }, { verdict: "conforms" }, { divergence: { line: 6 } }],
-      });
-    }),
+test("check --follow --keep-going validates the keys after a divergence", { tags: "nightly" }, () =>
+  withTempDir(async (directory) => {
+    const child = followStandardInput("orders", ["--keep-going"], directory);
+    const write = (order: string, event: string, status: string) =>
+      child.stdin.write(`${JSON.stringify({ order, event, status })}\n`);
+    let stderr = "";
+    child.stderr.on("data", (text: Buffer) => (stderr += text.toString()));
+    write("first", "Create", "open");
+    write("first", "Ship", "shipped");
+    await expect.poll(() => stderr, { timeout: 60_000 }).toMatch(/\(first\).*diverges|diverges.*\(first\)/u);
+    write("second", "Create", "open");
+    write("first", "Pay", "open");
+    write("third", "Create", "open");
+    write("third", "Refund", "open");
+    child.stdin.end();
+    const { stdout, exitCode } = await child;
+    expect(exitCode).toBe(1);
+    expect(JSON.parse(stdout)).toMatchObject({
+      traces: [{ divergence: { line: 2 } }, { verdict: "conforms" }, { divergence: { line: 6 } }],
+    });
+  }),
 );
 
-test.skipIf(!toolchain.ok)(
+test(
   "check --follow --keep-going validates the keys after an invalid record, and fails in the end",
   { tags: "nightly" },
   () =>

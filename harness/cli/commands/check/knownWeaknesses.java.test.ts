@@ -4,7 +4,6 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
-import { toolchain } from "../../../check/fixtures/validate.ts";
 import { packageFile } from "../../../common/files.ts";
 
 const directory = directoryForSuite();
@@ -46,7 +45,7 @@ const execute = (config: object, command: string, input = "") => {
   return { stdout, text: `exit ${status}\n${stdout}` };
 };
 
-describe.skipIf(!toolchain.ok)("an accepted violation", { timeout: 300_000 }, () => {
+describe("an accepted violation", { timeout: 300_000 }, () => {
   test("hides neither a later mismatch nor another property", () => {
     const { stdout } = execute(accepting(["LowInv"]), "check *.ndjson --json");
     const { traces, warnings } = JSON.parse(stdout) as CheckReport;
@@ -84,7 +83,7 @@ describe.skipIf(!toolchain.ok)("an accepted violation", { timeout: 300_000 }, ()
   });
 });
 
-test.skipIf(!toolchain.ok)("findings must name properties of the spec, which the cfg need not check", () => {
+test("findings must name properties of the spec, which the cfg need not check", () => {
   const misspelled = { ...SYSTEM, findings: { HihgInv: ["overflow"] } };
   expect(execute(misspelled, "check good.ndjson --json").text).toMatch(
     /^exit 65.*CFG113.*Did you mean HighInv/su,
@@ -92,14 +91,10 @@ test.skipIf(!toolchain.ok)("findings must name properties of the spec, which the
   expect(execute(SYSTEM, "check good.ndjson --cfg Low.cfg").text).toMatch(/^exit 0/u);
 });
 
-test.skipIf(!toolchain.ok)(
-  "a pass names the systems of its group that were not checked",
-  { tags: "nightly" },
-  () => {
-    const projects = ["counter/a", "counter/b"].map((name) => ({ ...SYSTEM, name }));
-    expect(execute({ projects }, "check good.ndjson").text).toMatch(/^exit 0.*CFG112.*not counter.b/su);
-    expect(execute({ projects }, "check good.ndjson --project counter/a").text).not.toContain("CFG112");
-    const config = { edition: 2027, projects };
-    expect(execute(config, "check --follow -", traceOf("Up")).text).toMatch(/^exit 2.*CFG112/su);
-  },
-);
+test("a pass names the systems of its group that were not checked", { tags: "nightly" }, () => {
+  const projects = ["counter/a", "counter/b"].map((name) => ({ ...SYSTEM, name }));
+  expect(execute({ projects }, "check good.ndjson").text).toMatch(/^exit 0.*CFG112.*not counter.b/su);
+  expect(execute({ projects }, "check good.ndjson --project counter/a").text).not.toContain("CFG112");
+  const config = { edition: 2027, projects };
+  expect(execute(config, "check --follow -", traceOf("Up")).text).toMatch(/^exit 2.*CFG112/su);
+});

@@ -4,7 +4,6 @@ import path from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
-import { toolchain } from "../../../check/fixtures/validate.ts";
 import * as recheck from "../../../check/witness/recheck.ts";
 import { packageFile } from "../../../common/files.ts";
 import { checkReportsIn, type Report } from "../../../report/report.ts";
@@ -38,7 +37,7 @@ const runCheck = (traces: readonly string[], options: CheckOptions = LOCK) =>
 const witnessModules = (report: Report): readonly string[] =>
   checkReportsIn(report).flatMap(({ traces }) => traces.flatMap((trace) => trace.witness?.module ?? []));
 
-describe.skipIf(!toolchain.ok)("check --witness", () => {
+describe("check --witness", () => {
   test("prints a command that makes plain TLC accept the witness", async () => {
     // Use a directory under the working directory, so that the printed paths are relative.
     const relativeDir = path.join("runs", path.basename(root));
@@ -93,7 +92,7 @@ describe.skipIf(!toolchain.ok)("check --witness", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("the `run` command with a sample of witnesses", NIGHTLY, () => {
+describe("the `run` command with a sample of witnesses", NIGHTLY, () => {
   const runWithSample = ({
     cache = false,
     verbose = true,

@@ -2,7 +2,6 @@ import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
-import { toolchain } from "../../../check/fixtures/validate.ts";
 import type { SimulationReplayReport } from "../../../replay/simulation/simulationReport.ts";
 import { run } from "../run/run.ts";
 import { context } from "./fixtures/vault.ts";
@@ -61,7 +60,7 @@ const createProject = (lifted = "ball") => {
   };
 };
 
-describe.skipIf(!toolchain.ok)("a choice that the driver does not report", () => {
+describe("a choice that the driver does not report", () => {
   test("is inferred in a simulation, which goes on to the full depth", async () => {
     const { json } = await createProject().replay({ simulate: 3, depth: 30 });
     expect(json).toMatchObject({ verdict: "conforms", steps: 90 });

@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
 import { hasPython } from "../../../tlc/fixtures/installedPrograms.ts";
-import { installedToolchain as toolchain, emptyCacheEnv } from "../../../tlc/fixtures/installedToolchain.ts";
+import { emptyCacheEnv } from "../../../tlc/fixtures/installedToolchain.ts";
 import { packageFile } from "../../../common/files.ts";
 import type { ParallelReport } from "../../../replay/parallel/parallelReport.ts";
 import { parseOptions } from "../../fixtures/parseOptions.ts";
@@ -35,7 +35,7 @@ const DRIVERS = [
   ["promises in JavaScript", path.join(FIXTURES, "stock.ts")],
 ] as const;
 
-describe.skipIf(!toolchain.ok).each(DRIVERS)("replay --parallel, %s", (_, driver) => {
+describe.each(DRIVERS)("replay --parallel, %s", (_, driver) => {
   const options = { ...FILES, driver, parallel: true };
   beforeEach(({ skip }) => skip(driver.startsWith("python3") && !hasPython));
 
@@ -71,7 +71,7 @@ describe.skipIf(!toolchain.ok).each(DRIVERS)("replay --parallel, %s", (_, driver
   });
 });
 
-describe.skipIf(!toolchain.ok)("replay --parallel", () => {
+describe("replay --parallel", () => {
   it("rejects a driver with immutable states", async () => {
     const driver = path.join(FIXTURES, "values.ts");
     const { json, exitCode } = await runReplay(true, { ...FILES, driver, parallel: true });

@@ -61,7 +61,7 @@ describe("docs/model-based-testing.md", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("a driver file on a state graph from TLC", () => {
+describe("a driver file on a state graph from TLC", () => {
   it("conforms as documented, and a seeded bug is found and reproduced by the printed command", async () => {
     const { spec, built } = await buildDeskGraph();
     const replayDriver = async (driver: string): Promise<ReplayReport> => {

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { installedToolchain as toolchain, emptyCacheEnv } from "../../../tlc/fixtures/installedToolchain.ts";
+import { emptyCacheEnv } from "../../../tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../../common/files.ts";
 import type { SimulationReplayReport } from "../../../replay/simulation/simulationReport.ts";
@@ -24,7 +24,7 @@ const context = { env, progress: () => undefined, signal: new AbortController().
 const runReplay = (options: ReplayCommandOptions) =>
   replay({ jobs: "1", outDir: path.join(root, "run"), ...options }, context);
 
-describe.skipIf(!toolchain.ok)("replay of a partial state graph", () => {
+describe("replay of a partial state graph", () => {
   it("is inconclusive, and prints a command that finds the bug outside the explored states", async () => {
     const partialResult = await runReplay({ ...FILES, driver, maxStates: 200 });
     const { further: furtherCommand = "", ...report } = partialResult.json as ReplayReport;

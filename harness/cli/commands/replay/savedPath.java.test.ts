@@ -1,13 +1,12 @@
 // @module-tag nightly
 import { readdirSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { toolchain } from "../../../check/fixtures/validate.ts";
 import type { ModelReport } from "../../../spec/model/modelReport.ts";
 import { model } from "../model.ts";
 import { run } from "../run/run.ts";
 import { context, createVault } from "./fixtures/vault.ts";
 
-describe.skipIf(!toolchain.ok)("a saved failure", () => {
+describe("a saved failure", () => {
   test("fails `run` until the bug is fixed, and follows changes to the spec", async () => {
     const vault = createVault(["overflows"]);
     await vault.simulate();
@@ -37,7 +36,7 @@ describe.skipIf(!toolchain.ok)("a saved failure", () => {
   });
 });
 
-describe.skipIf(!toolchain.ok)("a counterexample of the spec", () => {
+describe("a counterexample of the spec", () => {
   const findCounterexample = async (vault: ReturnType<typeof createVault>) => {
     const { json, text } = await model({ ...vault.options, all: true }, context);
     const command = (json as ModelReport).replay?.command;

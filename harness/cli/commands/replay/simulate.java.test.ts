@@ -1,6 +1,5 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { toolchain } from "../../../check/fixtures/validate.ts";
 import { encodeBlob } from "../../session/blob.ts";
 import { graph } from "../graph.ts";
 import { merge } from "../merge.ts";
@@ -8,7 +7,7 @@ import { context, createVault } from "./fixtures/vault.ts";
 
 const NIGHTLY = { tags: "nightly" };
 
-describe.skipIf(!toolchain.ok)("replay --simulate", () => {
+describe("replay --simulate", () => {
   test("shrinks a failure to the shortest path, and saves a file that repeats it", async () => {
     const vault = createVault(["overflows"]);
     const { json, exitCode } = await vault.simulate({ simulate: "1h" });

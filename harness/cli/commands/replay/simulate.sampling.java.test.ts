@@ -2,7 +2,6 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { directoryForTest } from "../../../../traces/fixtures/temporaryDirectory.ts";
-import { toolchain } from "../../../check/fixtures/validate.ts";
 import type { PathFileReport } from "../../../replay/simulation/replayPathFile.ts";
 import type { SimulationReplayReport } from "../../../replay/simulation/simulationReport.ts";
 import type { CommandResult } from "../../session/options.ts";
@@ -69,7 +68,7 @@ export default {
 };`,
 };
 
-describe.skipIf(!toolchain.ok)("replay --simulate with ranges that cannot be listed", () => {
+describe("replay --simulate with ranges that cannot be listed", () => {
   test("finds a truncation to 64 bits, and saves the smallest amount", () =>
     expectSmallestFailure("Wallet.tla", "truncates", 2n ** 64n));
 

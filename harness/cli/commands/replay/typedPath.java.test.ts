@@ -2,7 +2,6 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
-import { toolchain } from "../../../check/fixtures/validate.ts";
 import type { ReplayReport } from "../../../replay/replayReport.ts";
 import { parseOptions } from "../../fixtures/parseOptions.ts";
 import { context } from "./fixtures/vault.ts";
@@ -57,7 +56,7 @@ const runReplay = async (options: ReplayCommandOptions) => {
   return { ...result, hasGraph: messages.some((text) => text.startsWith("graph:")) };
 };
 
-describe.skipIf(!toolchain.ok)("replay --path STEPS", { tags: "nightly", timeout: 120_000 }, () => {
+describe("replay --path STEPS", { tags: "nightly", timeout: 120_000 }, () => {
   test.for([
     ["Add#2 > Add#2 > Show > Show [disabled] > Drop(n = 4) > Drop(n = 4)", 0, 0],
     ["Add > Add > Add > Show", 0, 2],

@@ -3,7 +3,6 @@ import path from "node:path";
 import { inflateRawSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
-import { toolchain } from "../../../check/fixtures/validate.ts";
 import { packageFile } from "../../../common/files.ts";
 import type { RunReport } from "../../../report/report.ts";
 import { runProgram } from "../../../tlc/program.ts";
@@ -81,7 +80,7 @@ const project = (config: object, changes: Readonly<Record<string, string>> = {})
   return { cwd, command, run };
 };
 
-describe.skipIf(!toolchain.ok)("what run compares with the code", () => {
+describe("what run compares with the code", () => {
   it("counts traces, graphs and simulations together, and names the rest despite an acknowledgement", async () => {
     const acknowledge = [{ code: "VAC003", reason: "They are rare." }];
     const config = { ...TANK, models: { ...SMALL, ...LARGE }, traces: ["short.ndjson"], acknowledge };
@@ -141,7 +140,7 @@ export default { projects: ${projects} };`;
   });
 };
 
-describe.skipIf(!toolchain.ok)("the order of the checks", () => {
+describe("the order of the checks", () => {
   it("starts no waiting recorder and validates nothing after a recorder has failed, with --bail", async () => {
     const run = withRecorders(
       `["a", "b", "c"].map((name) => ({ ...base, name, record: recorder("short.ndjson", ["lost"]) }))`,
@@ -208,7 +207,7 @@ describe.skipIf(!toolchain.ok)("the order of the checks", () => {
   );
 });
 
-describe.skipIf(!toolchain.ok)("what run compares with the code, in detail", { tags: "nightly" }, () => {
+describe("what run compares with the code, in detail", { tags: "nightly" }, () => {
   it("aborts another system's check with --bail, without reporting it", async () => {
     const projects = [
       { name: "buggy", ...TANK, models: LARGE },

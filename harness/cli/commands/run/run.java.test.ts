@@ -4,7 +4,6 @@ import { inflateRawSync } from "node:zlib";
 import { globSync } from "tinyglobby";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
-import { toolchain } from "../../../check/fixtures/validate.ts";
 import { packageFile } from "../../../common/files.ts";
 import { hasPython } from "../../../tlc/fixtures/installedPrograms.ts";
 import { runProgram } from "../../../tlc/program.ts";
@@ -93,7 +92,7 @@ const conformance = async (cwd: string, ...args: readonly string[]) => {
 
 const report = ({ stdout }: { readonly stdout: string }): RunReport => JSON.parse(stdout) as RunReport;
 
-describe.skipIf(!toolchain.ok)("run in a user's project", () => {
+describe("run in a user's project", () => {
   it("runs every declared check, from any directory of the project and without options", async () => {
     const directory = project("sound");
     const run = await conformance(path.join(directory, "deep", "down"));

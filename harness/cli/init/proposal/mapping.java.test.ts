@@ -7,7 +7,7 @@ import { parseLogRecords } from "../../../../traces/logs/logRecords.ts";
 import { atKey, withFields } from "../../../../traces/logs/partialValues.ts";
 import { matchesKind, messageOf } from "../../../../traces/logs/recordKinds.ts";
 import { callUserFunction } from "../../../../traces/logs/converters/callUserFunction.ts";
-import { createTestSession, SPEC_CACHE, toolchain, withTempDir } from "../../../check/fixtures/validate.ts";
+import { createTestSession, SPEC_CACHE, withTempDir } from "../../../check/fixtures/validate.ts";
 import { loadSpec, type LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { orFail } from "../../session/command.ts";
 import { renderConfig } from "./configText.ts";
@@ -95,7 +95,7 @@ const FORMATS: Readonly<Record<string, (record: (typeof STEPS)[number]) => strin
   logfmt: (record) => `level=info ${logfmt(record)}`,
 };
 
-describe.skipIf(!toolchain.ok)("the proposed config", () => {
+describe("the proposed config", () => {
   beforeAll(async () => {
     const [specFile, cfgFile] = ["tla", "cfg"].map((extension) =>
       path.join(import.meta.dirname, "fixtures", `Cluster.${extension}`),

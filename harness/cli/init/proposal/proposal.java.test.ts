@@ -5,7 +5,6 @@ import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../../common/files.ts";
-import { installedToolchain } from "../../../tlc/fixtures/installedToolchain.ts";
 import type { ProposalReport } from "./proposal.ts";
 
 const root = directoryForSuite();
@@ -34,7 +33,7 @@ const createProject = (name: string, files: Readonly<Record<string, string | Buf
 const turn = (client: string, extra = ""): string =>
   `msg="lock acquired" client=${client} holder=${client}${extra}\nmsg="lock released" client=${client} holder=null${extra}\n`;
 
-describe.skipIf(!installedToolchain.ok)("init with a log", () => {
+describe("init with a log", () => {
   test("a table for JSON records calls them JSON, and shows the fields before the message", () => {
     const record = { level: "info", index: 4, msg: "client c1 acquired it", node: "n1" };
     const { run, directory } = createProject("messages", { "app.log": `${JSON.stringify(record)}\n` });

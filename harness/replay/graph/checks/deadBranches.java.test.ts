@@ -3,7 +3,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { directoryForTest } from "../../../../traces/fixtures/temporaryDirectory.ts";
-import { createTestSession, toolchain } from "../../../check/fixtures/validate.ts";
+import { createTestSession } from "../../../check/fixtures/validate.ts";
 import { loadSpec } from "../../../spec/load/loadSpec.ts";
 import { openGraph } from "../graph.ts";
 import { checkBranches } from "./deadBranches.ts";
@@ -20,7 +20,7 @@ Inside == x + y.n <= 160
 ====
 `;
 
-describe.skipIf(!toolchain.ok)("a sample of a large graph gives the branches of the whole model", () => {
+describe("a sample of a large graph gives the branches of the whole model", () => {
   it.each([
     ["common", "x = 7", { taken: 4, dead: [] }, false],
     ["rare", "x = 41 /\\ y.n = 37", { taken: 4, dead: [] }, true],

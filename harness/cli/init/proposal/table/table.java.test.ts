@@ -4,12 +4,7 @@ import fc from "fast-check";
 import { beforeAll, describe, expect, test } from "vitest";
 import { parseLogRecords } from "../../../../../traces/logs/logRecords.ts";
 import { atKey } from "../../../../../traces/logs/partialValues.ts";
-import {
-  createTestSession,
-  SPEC_CACHE,
-  toolchain,
-  withTempDir,
-} from "../../../../check/fixtures/validate.ts";
+import { createTestSession, SPEC_CACHE, withTempDir } from "../../../../check/fixtures/validate.ts";
 import { applyDeclarations } from "../../../../check/input/applyDeclarations.ts";
 import { loadSpec, type LoadedSpec } from "../../../../spec/load/loadSpec.ts";
 import { decodeConfig } from "../../../config/readConfig.ts";
@@ -51,7 +46,7 @@ const STEPS = ["server n1 became leader at term 2", "paused"];
 const wordFor = (number: number): string =>
   String(number).replaceAll(/\d/g, (digit) => "ghjkmqvwxz".charAt(+digit));
 
-describe.skipIf(!toolchain.ok)("the proposed table", () => {
+describe("the proposed table", () => {
   beforeAll(async () => {
     const file = path.join(import.meta.dirname, "..", "fixtures", "Cluster");
     const files = { specFile: `${file}.tla`, cfgFile: `${file}.cfg`, ...SPEC_CACHE };

@@ -13,7 +13,6 @@ import {
   writeFileSync,
 } from "node:fs";
 import path from "node:path";
-import { gzipSync } from "node:zlib";
 import { buildSystems } from "./buildSystems.js";
 
 const ROOT = path.resolve(import.meta.dirname, "..");
@@ -80,20 +79,51 @@ const REQUIRE_BANNER =
 const STAMP = "dist/systems/built.json";
 
 /**
- * With `--package`, also writes the files that only users need: type declarations, third-party licenses and forwarding
- * pages. Does not build if the sources are unchanged since the last build, because many npm scripts start with a build.
+ * @typedef {object} Stamp
+ * @property {string} sources The digest of the sources.
+ * @property {string[]} inputs The bundled files.
+ * @property {boolean} isClean Whether dist/ is minified, and has no files of an earlier build.
+ * @property {boolean} [isPackage] Whether it has all files of the package.
+ */
+
+/**
+ * Builds unless the sources are unchanged, because many npm scripts start with a build. `--package` adds TLC and, except
+ * for `npm ci` in this checkout, the files that only users need: type declarations, licenses and forwarding pages.
  */
 const main = async () => {
   process.chdir(ROOT);
   const isPackage = process.argv.includes("--package");
   if (!existsSync("node_modules/esbuild")) installPackages();
-  if (isPackage) (await importScript("./forwardingPages.ts")).writeForwardingPages();
+  const stamp = await updateBundle(isPackage);
+  if (!isPackage) return;
+  /** @type {typeof import("./forwardingPages.ts")} */
+  const { isCheckoutSetup, writeForwardingPages } = await importScript("./forwardingPages.ts");
+  const tlc = stamp.isPackage ? [] : await copyTlc();
+  if (isCheckoutSetup(process.env)) return;
+  writeForwardingPages();
+  if (stamp.isPackage) return;
+  writeFileSync("dist/licences.txt", [...licensesOf(stamp.inputs), ...tlc].join(LICENSE_SEPARATOR));
+  await writeTypes([PACKAGE.index, RECORDER, PACKAGE.suite, PACKAGE.vitest, BUNDLED_CONFIGS.broker.projects]);
+  // If TLC was not available, the next package build must try again.
+  writeFileSync(STAMP, JSON.stringify({ ...stamp, isPackage: tlc.length > 0 }));
+};
+
+/** @type {(isClean: boolean) => Promise<Stamp>} */
+const updateBundle = async (isClean) => {
   const sources = digestOfSources();
-  if (isUpToDate(sources, isPackage)) return;
-  rmSync(STAMP, { force: true });
+  /** @type {Stamp | undefined} */
+  const last = existsSync(STAMP) ? JSON.parse(readFileSync(STAMP, "utf8")) : undefined;
+  if (last?.sources === sources && (last.isClean || !isClean)) return last;
   // A development build keeps the files of earlier builds, because a running command may still load them.
-  if (isPackage) rmSync("dist", { recursive: true, force: true });
-  const { build, transform } = await import("esbuild");
+  rmSync(isClean ? "dist" : STAMP, { recursive: true, force: true });
+  const stamp = { sources, isClean, inputs: await bundle(isClean) };
+  writeFileSync(STAMP, JSON.stringify(stamp));
+  return stamp;
+};
+
+/** Writes everything that the command needs to run, except TLC. Returns the bundled files. */
+const bundle = async (/** @type {boolean} */ minifies) => {
+  const { build } = await import("esbuild");
   const { dependencies, peerDependencies } = JSON.parse(readFileSync("package.json", "utf8"));
   /** @type {import("esbuild").BuildOptions} */
   const common = {
@@ -104,21 +134,20 @@ const main = async () => {
     external: [...Object.keys(dependencies), ...Object.keys(peerDependencies)],
     logLevel: "warning",
     metafile: true,
-    // `shortenNames` minifies the identifiers that stack traces can do without.
-    minifyWhitespace: isPackage,
-    minifySyntax: isPackage,
+    // This shortens the start of the command. Names are kept for the stack traces in bug reports.
+    minifyWhitespace: minifies,
+    minifySyntax: minifies,
     banner: { js: REQUIRE_BANNER },
   };
   const recorder = { ...common, entryPoints: { record: RECORDER }, outdir: "dist", banner: {}, minify: true };
-  const [{ metafile }, { metafile: known }] = await Promise.all([
+  const [{ metafile }] = await Promise.all([
     build({
       ...common,
       entryPoints: PACKAGE,
       outdir: "dist",
       splitting: true,
-      plugins: [OMIT_UNUSED_EXPORTS, OMIT_SCHEMA_DESCRIPTIONS, COMPRESS_WASM],
-      // The chunks import each other thousands of times, so their names count toward the size of the package.
-      chunkNames: isPackage ? "chunks/[hash]" : "chunks/[name]-[hash]",
+      plugins: [OMIT_UNUSED_EXPORTS, OMIT_SCHEMA_DESCRIPTIONS],
+      chunkNames: "chunks/[name]-[hash]",
     }),
     build({
       ...common,
@@ -147,31 +176,7 @@ const main = async () => {
       mkdirSync(path.dirname(copy), { recursive: true });
       copyFileSync(file, copy);
     }
-  const viewerInputs = await writeViewer(build);
-  if (!isPackage) {
-    writeFileSync(STAMP, JSON.stringify({ sources, isPackage }));
-    return;
-  }
-  for (const bundle of [metafile, known]) {
-    removeUnusedBanners(bundle);
-    removeRepeatedImports(bundle);
-    await shortenNames(bundle, transform);
-  }
-  const tlc = await copyTlc();
-  writeFileSync(
-    "dist/licences.txt",
-    [...licensesOf([...Object.keys(metafile.inputs), ...viewerInputs]), ...tlc].join(LICENSE_SEPARATOR),
-  );
-  await writeTypes([PACKAGE.index, RECORDER, PACKAGE.suite, PACKAGE.vitest, BUNDLED_CONFIGS.broker.projects]);
-  // If TLC was not available, the next package build must try again.
-  writeFileSync(STAMP, JSON.stringify({ sources, isPackage: tlc.length > 0 }));
-};
-
-/** A package build includes everything in a development build. */
-const isUpToDate = (/** @type {string} */ sources, /** @type {boolean} */ isPackage) => {
-  if (!existsSync(STAMP)) return false;
-  const last = JSON.parse(readFileSync(STAMP, "utf8"));
-  return last.sources === sources && (last.isPackage || !isPackage);
+  return [...Object.keys(metafile.inputs), ...(await writeViewer(build))];
 };
 
 /** The lock file is included, so the digest also covers the versions of bundled packages. */
@@ -231,23 +236,6 @@ const OMIT_SCHEMA_DESCRIPTIONS = {
       contents: JSON.stringify(JSON.parse(readFileSync(file, "utf8")), (key, value) =>
         key === "description" && typeof value === "string" ? undefined : value,
       ),
-    })),
-};
-
-/**
- * The Zstandard decoder embeds its WebAssembly as Base64, and gzip makes that less than half as large.
- *
- * @type {import("esbuild").Plugin}
- */
-const COMPRESS_WASM = {
-  name: "compress-wasm",
-  setup: ({ onLoad }) =>
-    onLoad({ filter: /zstddec-stream\.mjs$/ }, ({ path: file }) => ({
-      contents: readFileSync(file, "utf8").replace(/^const wasm = "(.*)";/m, (_, wasm) => {
-        const packed = gzipSync(Buffer.from(wasm, "base64")).toString("base64");
-        return `import { gunzipSync } from "node:zlib";
-          const wasm = gunzipSync(Buffer.from("${packed}", "base64")).toString("base64");`;
-      }),
     })),
 };
 
@@ -369,63 +357,6 @@ const writeTypes = async (entries) => {
     // Only the recorder supports CommonJS.
     if (file === RECORDER || file.endsWith("/specTypes.ts"))
       writeFileSync(`${target}.d.cts`, text.replaceAll('.js"', '.cjs"'));
-  }
-};
-
-/** esbuild adds the banner to every chunk, although few of them use it. */
-const removeUnusedBanners = (/** @type {import("esbuild").Metafile} */ { outputs }) => {
-  for (const file of Object.keys(outputs)) {
-    const code = readFileSync(file, "utf8").replace(`${REQUIRE_BANNER}\n`, "");
-    if (!/\brequire\b/.test(code)) writeFileSync(file, code);
-  }
-};
-
-/**
- * esbuild makes each entry point import every chunk that it depends on. An import without names has no effect if an
- * earlier import has loaded that chunk.
- */
-const removeRepeatedImports = (/** @type {import("esbuild").Metafile} */ { outputs }) => {
-  for (const file of Object.keys(outputs)) {
-    const loaded = new Set();
-    const load = (/** @type {string} */ chunk) => {
-      if (loaded.has(chunk)) return;
-      loaded.add(chunk);
-      for (const next of outputs[chunk]?.imports ?? []) if (next.kind === "import-statement") load(next.path);
-    };
-    const code = readFileSync(file, "utf8").replaceAll(CHUNK_IMPORT, (statement, names, specifier) => {
-      const chunk = path.posix.join(path.posix.dirname(file), specifier);
-      if (names === undefined && loaded.has(chunk)) return "";
-      load(chunk);
-      return statement;
-    });
-    writeFileSync(file, code);
-  }
-};
-
-const CHUNK_IMPORT = /import(\{[^}]*\}from)?"(\.[^"]*[A-Z\d]{8}\.js)";/g;
-
-/** The share of a chunk that must come from dependencies for its names to be minified. */
-const MIN_DEPENDENCY_SHARE = 0.75;
-
-/**
- * Shortens all names in chunks that consist mostly of dependencies, and the local names in the others. Their
- * top-level functions keep their names, for the stack traces in bug reports.
- *
- * @param {import("esbuild").Metafile} metafile
- * @param {typeof import("esbuild").transform} transform
- */
-const shortenNames = async ({ outputs }, transform) => {
-  for (const [file, { inputs, bytes }] of Object.entries(outputs)) {
-    const dependencyBytes = Object.entries(inputs)
-      .filter(([input]) => input.includes("node_modules/"))
-      .reduce((sum, [, { bytesInOutput }]) => sum + bytesInOutput, 0);
-    // esbuild keeps the names that a direct `eval` could refer to.
-    const guard = dependencyBytes < MIN_DEPENDENCY_SHARE * bytes ? '\n;eval("keep names")' : "";
-    const { code } = await transform(readFileSync(file, "utf8") + guard, {
-      target: "node20.19",
-      minify: true,
-    });
-    writeFileSync(file, code.replace(/,?eval\("keep names"\)/u, ""));
   }
 };
 

@@ -9,6 +9,6 @@ test.each([
   ["an installation from Git", false, { npm_command: "install", INIT_CWD: packageRoot() }],
   ["npm pack", false, { npm_command: "pack", INIT_CWD: packageRoot() }],
   ["a build without npm", false, {}],
-])("%s omits the forwarding pages: %s", (_, expected, env) => {
+])("%s omits the files that only the package needs: %s", (_, expected, env) => {
   expect(isCheckoutSetup(env)).toBe(expected);
 });

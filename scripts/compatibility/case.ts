@@ -20,6 +20,8 @@ export interface Case {
   /** Environment variables. */
   readonly set?: Readonly<Record<string, string>>;
   readonly needs?: Requirement | undefined;
+  /** Such cases compile into one directory for all projects, so they run one at a time. */
+  readonly sharesBuild?: boolean;
   /** The exit code. The default is 0. */
   readonly exit?: number;
   /** Patterns that standard output must contain. */

@@ -22,8 +22,7 @@ const withNames = (cases: Cases, prefix: string, directory: (cwd?: string) => st
     cwd: directory(testCase.cwd),
   }));
 
-/** Lists the cases for the sample project, followed by those for the stored projects of the given releases. */
-export const listCases = (releases: readonly string[]): readonly NamedCase[] => [
+const SAMPLE_CASES: readonly NamedCase[] = [
   ...[USAGE, CHECK, REPLAY, RUN, LOGS, OTHER_LANGUAGES, AGENTS, PACKAGE].flatMap((cases) =>
     withNames(cases, "", (cwd = "project") => cwd),
   ),
@@ -33,7 +32,21 @@ export const listCases = (releases: readonly string[]): readonly NamedCase[] => 
   ...withNames(SINCE_1_0_0, "since 1.0.0: ", (cwd = "project/wallet") => cwd),
   ...withNames(SINCE_1_1_0, "since 1.1.0: ", (cwd = "project/raw") => cwd),
   ...withNames(SINCE_1_2_0, "since 1.2.0: ", (cwd = "project/rows") => cwd),
-  ...releases.flatMap((release) =>
+];
+
+/** Lists the cases of the sample project, and of the stored project of each release. Projects are independent. */
+export const listCases = (releases: readonly string[]): readonly (readonly NamedCase[])[] => [
+  SAMPLE_CASES,
+  ...releases.map((release) =>
     withNames(storedCases(release), `${release}: `, (cwd = ".") => `stored/${release}/${cwd}`),
   ),
+];
+
+/** Selects the latest release, and the last one whose cases include the hand-written files and all languages. */
+export const selectQuickReleases = (releases: readonly string[]): readonly string[] => [
+  "dc8a0cc",
+  ...releases
+    .filter((name) => name.includes("."))
+    .toSorted((left, right) => left.localeCompare(right, "en", { numeric: true }))
+    .slice(-1),
 ];

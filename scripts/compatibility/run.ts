@@ -1,20 +1,27 @@
 import { readFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import path from "node:path";
+import { parseArgs } from "node:util";
 import { tryOrNull } from "../../harness/common/files.ts";
+import { createConcurrencyLimiter } from "../../harness/tlc/job.ts";
 import { COMPILERS, type NamedCase } from "./case.ts";
 import { findMismatches } from "./findMismatches.ts";
-import { listCases } from "./listCases.ts";
+import { listCases, selectQuickReleases } from "./listCases.ts";
 import { extractStoredProjects } from "./storedProjects.ts";
 import { createWorkspace } from "./workspace.ts";
 
-// `npm run compatibility [-- WORD...]` runs the cases that have one of the words in their names. See README.md.
+// `npm run compatibility -- [--quick] [WORD...]` runs the cases that have one of the words in their names. See README.md.
 
-const words = process.argv.slice(2);
+const { values, positionals: words } = parseArgs({
+  options: { quick: { type: "boolean" } },
+  allowPositionals: true,
+});
 const workspace = await createWorkspace();
 const releases = await extractStoredProjects(path.join(workspace.directory, "stored"));
-const selected = listCases(releases).filter(
-  ({ name }) => words.length === 0 || words.some((word) => name.includes(word)),
+const projects = listCases(values.quick === true ? selectQuickReleases(releases) : releases).map((cases) =>
+  cases.filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word))),
 );
+const selected = projects.flat();
 if (selected.length === 0) throw new Error(`no case has ${words.join(" or ")} in its name`);
 
 const missing = new Set<string | undefined>();
@@ -40,22 +47,31 @@ const runCase = async (testCase: NamedCase): Promise<readonly string[]> => {
   return findMismatches(testCase, { ...result, readFile });
 };
 
-const runnable = selected.filter(({ needs }) => !missing.has(needs));
-let failed = 0;
-for (const testCase of runnable) {
+let [passed, failed] = [0, 0];
+const runAndReport = async (testCase: NamedCase): Promise<void> => {
   const start = performance.now();
   const mismatches = await runCase(testCase);
-  if (mismatches.length > 0) {
+  if (mismatches.length === 0) passed += 1;
+  else {
     failed += 1;
     console.log(`FAILED ${testCase.name}: ${mismatches.join("; ")}`);
   }
   if (process.env["TIMES"])
     console.log(`${((performance.now() - start) / 1000).toFixed(1)} s ${testCase.name}`);
-}
+};
+
+const limitProjects = createConcurrencyLimiter(Math.min(availableParallelism(), 4));
+const limitBuilds = createConcurrencyLimiter(1);
+const runProject = async (cases: readonly NamedCase[]): Promise<void> => {
+  for (const testCase of cases.filter(({ needs }) => !missing.has(needs)))
+    await (testCase.sharesBuild === true
+      ? limitBuilds(() => runAndReport(testCase))
+      : runAndReport(testCase));
+};
+await Promise.all(projects.map((cases) => limitProjects(() => runProject(cases))));
+
 for (const { name, needs = "" } of selected)
   if (missing.has(needs)) console.log(`NOT RUN ${name}: ${needs} is not installed`);
-const notRun = selected.length - runnable.length;
-console.log(
-  `${selected.length} cases: ${runnable.length - failed} passed, ${failed} failed, ${notRun} not run`,
-);
+const notRun = selected.length - passed - failed;
+console.log(`${selected.length} cases: ${passed} passed, ${failed} failed, ${notRun} not run`);
 process.exitCode = failed === 0 ? 0 : 1;

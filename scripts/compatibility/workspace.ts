@@ -78,7 +78,8 @@ const createEnvironment = async (directory: string, installed: string): Promise<
     XDG_CACHE_HOME: path.join(directory, "cache"),
     // Go's default cache is below XDG_CACHE_HOME, so every run would compile the standard library again.
     ...(!goCache.failed && { GOCACHE: goCache.stdout }),
-    // Nothing may be downloaded.
+    // Nothing may be downloaded, and Node would parse these certificates whenever it starts.
+    NODE_EXTRA_CA_CERTS: undefined,
     GOTOOLCHAIN: "local",
     CARGO_NET_OFFLINE: "true",
   };

@@ -60,7 +60,10 @@ export const clientCases = (folder: string, cwd: string): readonly (readonly [st
       { [ -e fresh.graph.json ] || tla graph --no-branches --out fresh.graph.json; } >&2 &&
       ${program} test fresh.graph.json >&2 && ${program} record fresh &&
       tla replay --driver "${program}" --json && tla replay --driver "${program}" ${RACE} --json`;
-    return [`calls and races in ${name}`, { needs, cwd, run, exit: 1, json: { 0: SHELF, 1: RACED } }];
+    return [
+      `calls and races in ${name}`,
+      { needs, cwd, run, sharesBuild: true, exit: 1, json: { 0: SHELF, 1: RACED } },
+    ];
   });
 
 /** Checks the histories that all programs recorded in `folder`. Every language must give the same result. */

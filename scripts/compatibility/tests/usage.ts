@@ -58,6 +58,8 @@ export const USAGE: Cases = {
   },
   "doctor: flags": {
     run: 'tla doctor --clear-cache --tla2tools "$TLA2TOOLS_JAR" --json',
+    // Other cases are using the shared cache.
+    set: { XDG_CACHE_HOME: "../cleared-cache" },
     json: { healthy: true },
     out: ["java", "jar", "cache"].map((name) => new RegExp(`"name":\\s*"${name}"`)),
   },

@@ -18,17 +18,14 @@ jobs:
   ci:
     runs-on: ubuntu-latest
     timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      # The oldest version that package.json allows, and a newer one, because they load TypeScript differently.
-      matrix: { node: [20, 24] }
     steps:
       - uses: actions/checkout@v7
         # Also fetch the base of a pull request, so that the report can show what is new.
         with: { fetch-depth: 2 }
       - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }}
+          # The oldest version that package.json allows. nightly.yml has a newer one, which loads TypeScript differently.
+          node-version: 20
           cache: npm
       - uses: actions/setup-java@v6
         with:
@@ -43,34 +40,31 @@ jobs:
       - uses: actions/cache/restore@v6
         with:
           path: ~/.cache/tla-conformance
-          key: tla-conformance-${{ matrix.node }}-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: tla-conformance-${{ matrix.node }}-
+          key: tla-conformance-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: tla-conformance-
       # Restore the results for the base commit. Pull requests never save this cache, or they would restore their own.
       - uses: actions/cache/restore@v6
         with:
           path: ~/.cache/tla-conformance/bases
-          key: tla-base-${{ matrix.node }}-${{ github.event.pull_request.base.sha || github.sha }}
-          restore-keys: tla-base-${{ matrix.node }}-
+          key: tla-base-${{ github.event.pull_request.base.sha || github.sha }}
+          restore-keys: tla-base-
       - run: .ci/run
       # Save the cache even if a test failed.
       - if: ${{ !cancelled() }}
         uses: actions/cache/save@v6
         with:
           path: ~/.cache/tla-conformance
-          key: tla-conformance-${{ matrix.node }}-${{ github.run_id }}-${{ github.run_attempt }}
+          key: tla-conformance-${{ github.run_id }}-${{ github.run_attempt }}
       - if: ${{ !cancelled() && github.event_name != 'pull_request' }}
         uses: actions/cache/save@v6
         with:
           path: ~/.cache/tla-conformance/bases
-          key: tla-base-${{ matrix.node }}-${{ github.sha }}
+          key: tla-base-${{ github.sha }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: runs-${{ matrix.node }}
+          name: runs
           path: runs
-
-  tlc:
-    uses: ./.github/workflows/tlc.yml
 
   platforms:
     uses: ./.github/workflows/platforms.yml

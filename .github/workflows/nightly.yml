@@ -113,8 +113,6 @@ jobs:
 
   tlc:
     uses: ./.github/workflows/tlc.yml
-    with:
-      full: true
 
   platforms:
     uses: ./.github/workflows/platforms.yml

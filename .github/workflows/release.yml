@@ -26,7 +26,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
-      # `npm ci` builds the package, and `prepare` adds the forwarding pages.
+      # `npm ci` builds the command, and `prepare` adds the other files of the package.
       - run: npm ci && npm run prepare
       - name: Check the tag against package.json and the changelog
         run: |

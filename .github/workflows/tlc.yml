@@ -1,14 +1,9 @@
 name: tlc
 
-# Runs the tests that need Java with the supported builds of TLC other than 1.7.4, which .ci/run tests. ci.yml and
-# nightly.yml call it.
+# Runs the tests that need Java with the supported builds of TLC other than 1.7.4, which .ci/run tests.
+# nightly.yml calls it.
 on:
   workflow_call:
-    inputs:
-      full:
-        description: Whether to include the nightly tests.
-        type: boolean
-        default: false
 
 permissions:
   contents: read
@@ -28,14 +23,14 @@ jobs:
         with: { node-version: 24, cache: npm }
       - uses: actions/setup-java@v6
         with: { distribution: temurin, java-version: 17 }
-      - run: npm ci
+      - run: npm ci && npm run prepare
       - if: matrix.tlc == '2.18'
         run: |
           mvn --batch-mode --quiet dependency:copy -Dartifact=de.hhu.stups:tlatools:1.1.0 "-DoutputDirectory=$RUNNER_TEMP"
           mv "$RUNNER_TEMP/tlatools-1.1.0.jar" "$RUNNER_TEMP/tla2tools.jar"
       - if: matrix.tlc != '2.18'
         run: curl -fsSL --retry 3 -o "$RUNNER_TEMP/tla2tools.jar" https://github.com/tlaplus/tlaplus/releases/download/${{ matrix.tlc }}/tla2tools.jar
-      - if: matrix.tlc == 'v1.8.0' && inputs.full
+      - if: matrix.tlc == 'v1.8.0'
         run: |
           curl -fsSL --retry 3 -o "$RUNNER_TEMP/community.jar" https://github.com/tlaplus/CommunityModules/releases/latest/download/CommunityModules-deps.jar
           echo "COMMUNITY_JAR=$RUNNER_TEMP/community.jar" >> "$GITHUB_ENV"
@@ -46,6 +41,6 @@ jobs:
           npx vitest run "${files[@]}"
         env:
           TLA2TOOLS_JAR: ${{ runner.temp }}/tla2tools.jar
-          CONFORMANCE_FULL: ${{ inputs.full && '1' || '0' }}
+          CONFORMANCE_FULL: 1
           # One seed is enough here, because nightly.yml runs the others with 1.7.4.
           METAMORPHIC_RUNS: 500

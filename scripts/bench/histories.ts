@@ -1,6 +1,7 @@
 import { mkdtempSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { CheckReport } from "../../harness/check/checkReport.ts";
+import { findToolchain } from "../../harness/tlc/toolchain.ts";
 import { withDecrease, withLostItem, withStaleRead, withSwappedTakes } from "./historyFaults.ts";
 import { buildPorcupine, NO_VERDICT } from "./porcupine.ts";
 import { withProcessUsage, type Usage } from "./processUsage.ts";
@@ -94,7 +95,9 @@ export const historiesBenchmark: Benchmark<"operations" | "only" | "porcupine"> 
   sizes: { operations: 10_000, only: 0, porcupine: 0 },
   run: async (bench, { operations, only, porcupine: timeFactor }) => {
     const porcupine = timeFactor > 0 ? await buildPorcupine(bench.directory, bench.signal) : undefined;
-    // This run is not measured, because the first command on a machine also builds the JVM's class archive.
+    // With an empty cache, the first commands would also pay for the JVM's class archive.
+    const toolchain = await findToolchain({ env: process.env });
+    if (toolchain.ok) await toolchain.value.classArchive?.ensureBuilt();
     await check(bench, "Store", storeHistory(START_UP_OPERATIONS));
     for (const [index, workload] of WORKLOADS.entries()) {
       if (only !== 0 && only !== index + 1) continue;

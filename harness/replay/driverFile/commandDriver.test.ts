@@ -6,7 +6,7 @@ import { int } from "../../spec/values/value.ts";
 import { coverGraph, labelOf } from "../graph/stateGraph.ts";
 import { counterGraph } from "../fixtures/counter.ts";
 import { runRandomWalks } from "../random/randomWalks.ts";
-import { replayGraph, replayWith } from "../replay.ts";
+import { replayWith, type ReplayOptions } from "../replay.ts";
 import { openDriver } from "./commandDriver.ts";
 import { driveAndStop } from "./loadDriver.ts";
 
@@ -18,22 +18,33 @@ const SPEC = {
   actions: ["Inc", "Reset", "Clear"],
 };
 
+interface SourceOptions {
+  /** Further fields of the handshake. */
+  readonly hello?: object;
+  /** Whether the responses to a request are written together, after its last step. */
+  readonly isBuffered?: boolean;
+}
+
 /**
- * Returns the source of a driver program for the counter. `injectedCode` runs before each step and may
- * override the response.
+ * Returns the source of a driver program for the counter, which writes a large integer as a plain number.
+ * `injectedCode` runs before each step and may override the response.
  */
-const driverSource = (injectedCode = "", hello = '{"protocol":"tla-driver","version":1}'): string => `
-import { writeFileSync } from "node:fs";
+const driverSource = (
+  injectedCode = "",
+  { hello = {}, isBuffered = false }: SourceOptions = {},
+): string => String.raw`
+import { existsSync, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 let state = { n: 0, last: "none" }, requests = 0, steps = 0;
-const send = (seq, answer) => console.log(JSON.stringify({ seq, ...answer }));
+const lines = [], write = ${isBuffered} ? (line) => lines.push(line) : console.log;
+const send = (seq, answer) => write(JSON.stringify({ seq, ...answer }).replace(/\{"#bigint":"(\d+)"\}/, "$1"));
 const take = ({ action, args: { by } }) => {
   if (action !== "Inc") return state.n > 0 ? void (state = { n: 0, last: "reset" }) : "at 0";
   return state.n + by <= 4 ? void (state = { n: state.n + by, last: "inc" }) : "too high";
 };
-console.log(${JSON.stringify(hello)});
+console.log('${JSON.stringify({ protocol: "tla-driver", version: 1, ...hello })}');
 for await (const line of createInterface({ input: process.stdin })) {
-  const { protocol, seq: first, start, steps: asked } = JSON.parse(line);
+  const { protocol, seq: first, ${"load" in hello ? "load, start = load" : "start"}, steps: asked } = JSON.parse(line);
   if (protocol !== undefined) continue;
   let seq = first;
   requests += 1;
@@ -44,6 +55,7 @@ for await (const line of createInterface({ input: process.stdin })) {
     const refused = take(step);
     send(seq++, refused === undefined ? { state } : { refused });
   }
+  if (lines.length > 0) console.log(lines.splice(0).join("\n"));
 }
 writeFileSync("stopped.txt", requests + " " + steps);
 `;
@@ -54,11 +66,20 @@ const openSource = (text: string, timeout = 1000) => {
   return openDriver({ command: [process.execPath, file], directory: root, timeout }, SPEC);
 };
 
-const replaySummary = async (text: string, graph = counterGraph()): Promise<string> => {
+/** The default is about 1,000 steps, which would take longer than the rest of the replay. */
+const SHORT_WALKS = { walkSteps: 40 };
+
+const replaySummary = async (
+  text: string,
+  graph = counterGraph(),
+  options: ReplayOptions = SHORT_WALKS,
+): Promise<string> => {
   const loaded = await openSource(text);
   if (!loaded.ok) return loaded.problems.map(({ code, message }) => `${code} ${message}`).join("; ");
   const result = await driveAndStop(loaded.value, () =>
-    loaded.value.use({ actions: new Set() }, (driver) => replayGraph(graph, coverGraph(graph), driver)),
+    loaded.value.use({ actions: new Set() }, (driver) =>
+      replayWith({ graph, cover: coverGraph(graph), ...options }, driver),
+    ),
   );
   if (!result.ok) return result.problems.map(({ code, message }) => `${code} ${message}`).join("; ");
   const { verdict, edgesCovered, edges, failuresTotal, failures, errors = [], warnings } = result.value;
@@ -75,7 +96,7 @@ const AT_TRIGGER_STEP = 'if (step.action === "Inc" && step.args.by === 2 && stat
 
 describe("a driver that runs as a separate process", () => {
   it("replays the whole graph in few requests and lets the process exit normally", async () => {
-    expect(await replaySummary(driverSource())).toBe("conforms 17/17, 0 failures");
+    expect(await replaySummary(driverSource(), counterGraph(), {})).toBe("conforms 17/17, 0 failures");
     const [requests = 0, steps = 0] = readFileSync(path.join(root, "stopped.txt"), "utf8")
       .split(" ")
       .map(Number);
@@ -92,11 +113,6 @@ describe("a driver that runs as a separate process", () => {
   });
 
   it("gets an integer of 2^53 or more only if it declares bigint, and may write it as a plain number", async () => {
-    const source = (hello?: string): string =>
-      driverSource("", hello).replace(
-        "JSON.stringify({ seq, ...answer })",
-        String.raw`$&.replace(/\{"#bigint":"(\d+)"\}/, "$$1")`,
-      );
     const graph = counterGraph();
     const startingAt = (last: bigint) => ({
       ...graph,
@@ -104,16 +120,14 @@ describe("a driver that runs as a separate process", () => {
         new Map([...graph.stateOf(state), ...(state === 0 ? [["last", int(last)] as const] : [])]),
     });
     const large = startingAt(2n ** 64n + 1n);
-    expect(await replaySummary(source(), large)).toMatch(
+    expect(await replaySummary(driverSource(), large)).toMatch(
       /DRV009 last has an integer .* client file is too old/,
     );
-    const hello = '{"protocol":"tla-driver","version":1,"bigint":true}';
-    expect(await replaySummary(source(hello), large)).toMatch(/^conforms/);
-    expect(await replaySummary(source(), startingAt(2n ** 53n - 1n))).toMatch(/^conforms/);
+    expect(await replaySummary(driverSource("", { hello: { bigint: true } }), large)).toMatch(/^conforms/);
+    expect(await replaySummary(driverSource(), startingAt(2n ** 53n - 1n))).toMatch(/^conforms/);
   });
 
   it("can report that it took a different step, or that a difference is a known deviation", async () => {
-    const hello = (extraFields: string): string => `{"protocol":"tla-driver","version":1${extraFields}}`;
     const performInstead = (action: string, last = "reset"): string =>
       `if (step.action === "Inc" && state.n + step.args.by > 4) {
         state = { n: 0, last: "${last}" };
@@ -130,10 +144,7 @@ describe("a driver that runs as a separate process", () => {
         continue;
       }`;
     expect(await replaySummary(driverSource(deviating))).toMatch(/^inconclusive 15\/17, 0 failures; INC085/);
-    const withLoad = driverSource(deviating, hello(',"load":true')).replace(
-      "start, steps",
-      "load, start = load, steps",
-    );
+    const withLoad = driverSource(deviating, { hello: { load: true } });
     expect(await replaySummary(withLoad)).toBe("conforms 17/17, 0 failures");
     const invalidDeviation = 'if (step.action === "Inc") { send(seq++, { deviates: 5 }); continue; }';
     expect(await replaySummary(driverSource(invalidDeviation))).toMatch(
@@ -191,7 +202,6 @@ describe("a driver that runs as a separate process", () => {
     ["exits", "process.exit(7);", "exited with code 7"],
     ["is killed", 'process.kill(process.pid, "SIGKILL");', "was terminated by SIGKILL"],
     ["throws", 'throw new Error("oh no");', "exited with code 1; output:[^]*oh no"],
-    ["does not respond", "for (;;);", "did not respond within 1 s"],
     ["reports an error", 'send(seq++, { error: "no disk" }); process.exit(1);', "failed: no disk"],
   ])(
     "continues with the remaining steps if the process %s during one step",
@@ -214,16 +224,12 @@ describe("a driver that runs as a separate process", () => {
     // request.
     const graph = counterGraph(Array.from({ length: 300 }, (_, index) => ({ n: 4, last: `start ${index}` })));
     const failOnce = `if (state.last === "start 250" && !existsSync("crashed")) { writeFileSync("crashed", ""); process.exit(3); }`;
-    const text = driverSource(failOnce)
-      .replace(
-        "console.log(JSON.stringify({ seq, ...answer }));",
-        "lines.push(JSON.stringify({ seq, ...answer }));",
-      )
-      .replace("  }\n}\nwriteFileSync", '  }\n  console.log(lines.splice(0).join("\\n"));\n}\nwriteFileSync');
-    const loaded = await openSource(`import { existsSync } from "node:fs"; const lines = []; ${text}`);
+    const loaded = await openSource(driverSource(failOnce, { isBuffered: true }));
     if (!loaded.ok) throw new Error("the driver failed to load");
     const result = await driveAndStop(loaded.value, () =>
-      loaded.value.use({ actions: new Set() }, (driver) => replayGraph(graph, coverGraph(graph), driver)),
+      loaded.value.use({ actions: new Set() }, (driver) =>
+        replayWith({ graph, cover: coverGraph(graph), ...SHORT_WALKS }, driver),
+      ),
     );
     const starts =
       result.ok && result.value.failures.map(({ counterexample }) => counterexample[0]?.state["last"]);
@@ -253,28 +259,20 @@ describe("a driver that runs as a separate process", () => {
   });
 
   it("warns about declared actions that the spec does not have", async () => {
-    const hello = '{"protocol":"tla-driver","version":1,"chooses":["inc","Inc"],"ignores":["Stop"]}';
-    expect(await replaySummary(driverSource("", hello))).toMatch(
+    const hello = { chooses: ["inc", "Inc"], ignores: ["Stop"] };
+    expect(await replaySummary(driverSource("", { hello }))).toMatch(
       /^conforms 17\/17, 0 failures; DRV002 chooses names inc, [^;]*; DRV002 ignores names Stop, [^;]*$/,
     );
   });
 
   it("reports a hang that does not recur", async () => {
     const failOnce = 'if (requests > 2 && !existsSync("struck")) { writeFileSync("struck", ""); for (;;); }';
-    expect(await replaySummary(`import { existsSync } from "node:fs"; ${driverSource(failOnce)}`)).toMatch(
-      /^diverges \d+\/17, 1 failures/,
-    );
+    expect(await replaySummary(driverSource(failOnce))).toMatch(/^diverges \d+\/17, 1 failures/);
   });
 
   it("waits for slow steps whose responses are buffered", { tags: "nightly" }, async () => {
     const slow = "if (steps > 3 && steps < 12) await new Promise((resolve) => setTimeout(resolve, 400));";
-    const buffered = driverSource(slow)
-      .replace(
-        "console.log(JSON.stringify({ seq, ...answer }));",
-        "lines.push(JSON.stringify({ seq, ...answer }));",
-      )
-      .replace("  }\n}\nwriteFileSync", '  }\n  console.log(lines.splice(0).join("\\n"));\n}\nwriteFileSync');
-    expect(await replaySummary(`const lines = []; ${buffered}`)).toBe("conforms 17/17, 0 failures");
+    expect(await replaySummary(driverSource(slow, { isBuffered: true }))).toBe("conforms 17/17, 0 failures");
   });
 
   it.each([
@@ -336,8 +334,8 @@ describe("a driver that runs as a separate process", () => {
     const [, steps] = readFileSync(path.join(root, "stopped.txt"), "utf8").split(" ");
     const idle =
       'if (step.action === "Inc" && state.n + step.args.by > 4) { send(seq++, { state }); continue; }';
-    const hello = '{"protocol":"tla-driver","version":1,"ignores":["Inc"]}';
-    expect(await replaySummary(driverSource(idle, hello))).toBe("conforms 17/17, 0 failures");
+    const hello = { ignores: ["Inc"] };
+    expect(await replaySummary(driverSource(idle, { hello }))).toBe("conforms 17/17, 0 failures");
     expect(readFileSync(path.join(root, "stopped.txt"), "utf8").split(" ")[1]).toBe(steps);
   });
 
@@ -345,9 +343,7 @@ describe("a driver that runs as a separate process", () => {
     expect(await replaySummary('console.log("hello"); process.exitCode = 3;')).toMatch(
       /^DRV007 the driver exited with code 3; output:\n +hello/,
     );
-    expect(await replaySummary(driverSource("", '{"protocol":"tla-driver","version":2}'))).toMatch(
-      /^DRV007 .*version 2/,
-    );
+    expect(await replaySummary(driverSource("", { hello: { version: 2 } }))).toMatch(/^DRV007 .*version 2/);
     const missing = await openDriver({ command: ["no-such-program"], directory: root }, SPEC);
     expect(missing).toMatchObject({ problems: [{ code: "DRV007" }] });
   });
@@ -357,14 +353,18 @@ describe("a driver that runs as a separate process", () => {
     expect(loaded).toMatchObject({ ok: false, problems: [{ code: "DRV007" }] });
   });
 
-  it("kills the driver process and its children", async () => {
+  it("kills a process that does not respond, with its children, and continues with the remaining steps", async () => {
     const markerFile = path.join(root, "alive.txt");
-    const child = `setInterval(() => require("fs").writeFileSync(${JSON.stringify(markerFile)}, "x"), 20)`;
-    const spawnChild = `import { spawn } from "node:child_process"; spawn(process.execPath, ["-e", ${JSON.stringify(child)}]);`;
-    expect(await replaySummary(spawnChild + driverSource(`${AT_TRIGGER_STEP} for (;;);`))).toMatch(
-      /^diverges/,
+    const child = `const mark = () => require("fs").writeFileSync("alive.txt", "x"); mark(); setInterval(mark, 20); console.log();`;
+    // The driver sends its handshake only when its child has written the marker.
+    const spawnChild = `import { spawn } from "node:child_process"; import { once } from "node:events";
+      await once(spawn(process.execPath, ["-e", ${JSON.stringify(child)}]).stdout, "data");`;
+    const source = `${spawnChild}${driverSource(`${AT_TRIGGER_STEP} for (;;);`)}process.exit();`;
+    expect(await replaySummary(source)).toMatch(
+      /^diverges 16\/17, 1 failures; at Inc\(by = 2\): the implementation did not respond within 1 s[^;]*$/,
     );
-    rmSync(markerFile, { force: true });
+    expect(existsSync(markerFile)).toBe(true);
+    rmSync(markerFile);
     await new Promise((resolve) => setTimeout(resolve, 200));
     expect(existsSync(markerFile)).toBe(false);
   });

@@ -51,12 +51,12 @@ final class Frontier {
     }
     steps.isTruncated |= isFull();
     boolean mayReachMore = isIncomplete();
-    omissions = steps.describeOmissions();
+    omissions = steps.takeOmissions();
     for (int i = 0; i < atBound.size() && !mayReachMore; i++) {
       mayReachMore = !states().containsAll(Steps.statesOf(steps.from(atBound.get(i), Steps.SILENT)));
     }
     isBoundReached = rules == null && maxSilent >= 0 && (mayReachMore || isIncomplete());
-    steps.describeOmissions();
+    steps.takeOmissions();
   }
 
   Collection<State> states() {

@@ -84,7 +84,7 @@ public final class Steps {
         BUDGET_FACTOR * limit,
         table
       );
-      Map<String, Object> answer = steps.describeOmissions();
+      Map<String, Object> answer = steps.takeOmissions();
       answer.put("steps", written);
       answers.add(answer);
     }
@@ -116,7 +116,7 @@ public final class Steps {
   }
 
   /** Returns the fields of `EncodedOmissions` (steps.ts), and forgets the omissions. */
-  Map<String, Object> describeOmissions() {
+  Map<String, Object> takeOmissions() {
     Map<String, Object> omissions = Json.object(
       "isTruncated",
       isTruncated,

@@ -109,7 +109,7 @@ public final class WhyNot {
       "successors",
       successors,
       "successorOmissions",
-      steps.describeOmissions(),
+      steps.takeOmissions(),
       "values",
       table.entries
     );

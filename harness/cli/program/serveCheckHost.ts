@@ -1,3 +1,4 @@
+import * as Schema from "@effect/schema/Schema";
 import { CommanderError, type Command } from "commander";
 import path from "node:path";
 import { createInterface } from "node:readline";
@@ -23,19 +24,25 @@ interface Program {
   readonly errorToProblem: (error: unknown) => Problem;
 }
 
-interface Request {
-  readonly test?: string;
-  readonly directory: string;
-  readonly traces: readonly {
-    readonly file: string;
-    readonly flags?: readonly string[] | null;
-    readonly callSites?: unknown;
-  }[];
-  readonly mayBeEmpty?: unknown;
-}
-
 const PROTOCOL_VERSION = 1;
 const PARENT_POLL_MS = 500;
+
+/** A client may send unknown keys, and null for an absent value. Invalid `callSites` and `mayBeEmpty` are ignored. */
+const Request = Schema.Struct({
+  version: Schema.Literal(PROTOCOL_VERSION),
+  test: Schema.optionalKey(Schema.NullOr(Schema.String)),
+  directory: Schema.String,
+  traces: Schema.Array(
+    Schema.Struct({
+      file: Schema.String,
+      flags: Schema.optionalKey(Schema.NullOr(Schema.Array(Schema.String))),
+      callSites: Schema.optionalKey(Schema.Unknown),
+    }),
+  ),
+  mayBeEmpty: Schema.optionalKey(Schema.Unknown),
+});
+
+const isRequest = Schema.is(Request);
 
 /** Runs `tla-conformance check-host`, which answers each line of JSON on stdin with one on stdout. */
 export const serveCheckHost = (program: Program): Promise<void> =>
@@ -79,7 +86,8 @@ const respond = async (line: string, host: CheckHost, { parseCheck }: Program): 
     return failedResponse("the tool is older than this client: upgrade tla-conformance");
   if (!isRequest(request))
     return failedResponse("check-host received an invalid request (see docs/reference/tests.md)");
-  const { test = "a test", directory } = request;
+  const { directory } = request;
+  const test = request.test ?? "a test";
   const traces = request.traces.map(({ file, flags, callSites }) => ({
     file: path.resolve(directory, file),
     callSites,
@@ -87,20 +95,6 @@ const respond = async (line: string, host: CheckHost, { parseCheck }: Program): 
   }));
   return host.validate({ test, directory, traces, mayBeEmpty: request.mayBeEmpty === true });
 };
-
-const isString = (value: unknown): boolean => typeof value === "string";
-const isListOf = (value: unknown, isItem: (item: unknown) => boolean): boolean =>
-  Array.isArray(value) && value.every(isItem);
-
-const isRequest = (value: unknown): value is Request =>
-  isObject(value) &&
-  value["version"] === PROTOCOL_VERSION &&
-  isString(value["test"] ?? "") &&
-  isString(value["directory"]) &&
-  isListOf(
-    value["traces"],
-    (trace) => isObject(trace) && isString(trace["file"]) && isListOf(trace["flags"] ?? [], isString),
-  );
 
 const toOptions = (check: Command, directory: string): TestOptions => {
   const options = withAbsolutePaths({ ...check.opts<TestOptions>(), paths: check.args }, directory);

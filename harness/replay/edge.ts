@@ -224,5 +224,5 @@ const explainDisallowed = <World>(
   if (leaves.length === 0 || (isTargetUnknown && leaves.every(({ path }) => path !== ACTION_PATH)))
     return null;
   const reason = `a possible outcome of the implementation is not among the spec's ${pluralize(candidates.length, "outcome")} for this step; differences from the closest one:`;
-  return [{ kind: "outcome", reason }, ...leaves.map(leafToReason)];
+  return [{ kind: "outcome", reason }, ...leaves.map((leaf) => leafToReason(leaf, outcome))];
 };

@@ -143,6 +143,7 @@ describe("a disabled action", () => {
       [
         {
           done: "Inc(by = 1)",
+          substitute: { action: "Inc", args: { by: "1" } },
           kind: "forbidden",
           reason:
             "Reset is not enabled in the spec; the implementation performed Inc(by = 1) instead, which is enabled, but reached the wrong state: n: the spec expects 1, the implementation has 3",

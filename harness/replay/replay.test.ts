@@ -200,6 +200,7 @@ describe("replayGraph", () => {
           reason: "the implementation performed Reset instead of Clear",
           expected: "Clear",
           performed: "Reset",
+          substitute: { action: "Reset", args: {} },
         },
       ],
     ]);

@@ -8,6 +8,12 @@ import type { LeafDifference } from "../spec/values/value.ts";
 /** The innermost line of user code in a stack trace, relative to the current directory. */
 export type CrashSite = { readonly file: string; readonly line: number };
 
+/** The parts of the text in `performed` or `done`, with values in TLA+ syntax. A stored report may lack them. */
+export interface Substitute {
+  readonly action: string;
+  readonly args: Readonly<Record<string, string>>;
+}
+
 /** One reason why a step counts as a difference. */
 export type DifferenceReason =
   /** A leaf of the state differs after the step. Values are in TLA+ syntax. */
@@ -18,6 +24,7 @@ export type DifferenceReason =
       readonly reason: string;
       readonly expected: string;
       readonly performed: string;
+      readonly substitute?: Substitute;
     }
   /** The implementation rejected an enabled step. `acted` is set if it changed its state nevertheless. */
   | { readonly kind: "refused"; readonly reason: string; readonly acted?: true }
@@ -30,6 +37,7 @@ export type DifferenceReason =
       readonly reason: string;
       readonly paths: readonly string[];
       readonly done?: string;
+      readonly substitute?: Substitute;
       readonly failed?: true;
       readonly at?: CrashSite;
     }

@@ -44,13 +44,11 @@ export const isVerbatim = ({ owner, key }: Field): boolean =>
   (key === "reason" && OUTPUT_KINDS.has(String(owner["kind"])) && owner["acted"] === undefined) ||
   (key === "path" && typeof owner[key] === "string");
 
+/** The keys of the steps whose `args` are in TLA+ syntax. */
+const STEP_OWNER_KEYS = keys("counterexample performedStep substitute");
+
 /** Returns whether the values of a table are JSON as in a trace, instead of texts. */
 export const hasLoggedValues = ({ owner, ownerKey, key }: Field): boolean =>
   key === "args"
-    ? !(
-        "conjunct" in owner ||
-        "goal" in owner ||
-        ownerKey === "counterexample" ||
-        ownerKey === "performedStep"
-      )
+    ? !("conjunct" in owner || "goal" in owner || STEP_OWNER_KEYS.has(ownerKey))
     : key !== "values" && "conflicts" in owner;

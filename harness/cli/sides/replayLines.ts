@@ -1,6 +1,5 @@
 import path from "node:path";
 import { TRACE_FORMAT, TRACE_VERSION } from "../../../traces/format/itf.ts";
-import { QUOTED } from "../../../traces/format/jsonValue.ts";
 import { explainDivergence } from "../../check/explain/divergence.ts";
 import type { Findings } from "../../check/explain/evidence.ts";
 import { whyNot, type Unmatched } from "../../check/explain/whyNot.ts";
@@ -102,7 +101,7 @@ const toQuery = (failure: ReplayFailure, spec: LoadedSpec): Unmatched | undefine
   const state = parseState({ variables: failure.counterexample.at(-2)?.state ?? {}, history: [] }, spec);
   if (action === undefined || !state.ok || occurrencesOf(action, spec.shape).length === 0) return undefined;
   const parameters = parametersOf(action, spec);
-  const args = performedArguments(failure).flatMap(([name, text]) => {
+  const args = Object.entries(performedArguments(failure)).flatMap(([name, text]) => {
     const value = parameters.includes(name) ? tryParseTlaValue(text) : null;
     return value === null ? [] : [[name, toItf(value)] as const];
   });
@@ -115,12 +114,8 @@ const toQuery = (failure: ReplayFailure, spec: LoadedSpec): Unmatched | undefine
   return { input: trace, trace, matched: 0, hitSilentBound: false };
 };
 
-/** Matches an argument in the result of `actionText`. A value has `=` only inside a string. */
-const ARGUMENT = new RegExp(String.raw`(\w+) = ((?:${QUOTED}|[^"])*?)(?=, \w+ = |\)$)`, "g");
-
-const performedArguments = (failure: ReplayFailure): readonly (readonly [name: string, value: string])[] => {
-  const substitute = substituteOf(failure);
-  return substitute === undefined
-    ? Object.entries(failure.counterexample.at(-1)?.args ?? {})
-    : [...substitute.matchAll(ARGUMENT)].map(([, name = "", value = ""]) => [name, value]);
-};
+const performedArguments = ({
+  why: [reason],
+  counterexample,
+}: ReplayFailure): Readonly<Record<string, string>> =>
+  (reason !== undefined && "substitute" in reason ? reason.substitute : counterexample.at(-1))?.args ?? {};

@@ -16,6 +16,21 @@ const AS_OPERATION = 4;
 /** The event has no time, and keeps its position among the operations. */
 const BY_POSITION = 8;
 
+/**
+ * Returns whether two events of different processes happened in the order of their lines. Two steps did, unless both
+ * have a time or both have a vector clock. For example, with `skew`:
+ *
+ *     1  { node: "a", at: 20 }   BY_TIME
+ *     2  { node: "b", at: 10 }   BY_TIME    may precede line 1, because their times decide
+ *     3  { node: "c", clock }    BY_CLOCK   follows lines 1 and 2, because a clock cannot be compared with a time
+ *     4  { node: "d" }           0          follows all three
+ *
+ * An operation may be logged long after it took effect, so its line orders it only against a `BY_POSITION` event:
+ *
+ *     1  { began: 1, ended: 9 }  AS_OPERATION
+ *     2  { began: 2, ended: 3 }  AS_OPERATION   may precede line 1
+ *     3  { before: { n: 2 } }    BY_POSITION    follows both
+ */
 const keepsLineOrder = (left: number, right: number): boolean =>
   ((left | right) & AS_OPERATION) === 0
     ? (left & right & (BY_TIME | BY_CLOCK)) === 0

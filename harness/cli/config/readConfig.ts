@@ -23,8 +23,8 @@ import { findLogKeyError, findRepeatedRow, unboundConverter } from "./logKeys.ts
 import { createProgramFromLog } from "./logProgram.ts";
 import type { Project, ProjectModel } from "./project.ts";
 import { parseExactJson } from "../../../traces/format/exactJson.ts";
-import type { Functions } from "../../../traces/logs/converters/converterCopy.ts";
-import { ExactFunctions } from "../../../traces/logs/converters/exactFunctions.ts";
+import type { Functions } from "../../../traces/logs/converters/legacyTimestamps/converterCopy.ts";
+import { ExactFunctions } from "../../../traces/logs/converters/legacyTimestamps/exactFunctions.ts";
 import { isQuintFile } from "../../quint/origin.ts";
 import { modelName } from "../../spec/load/loadModel.ts";
 

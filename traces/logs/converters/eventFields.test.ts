@@ -13,7 +13,7 @@ import type { Result } from "../../problem.ts";
 import { readRunLogs } from "./fromRun.ts";
 import type { FromRun } from "../logEvent.ts";
 import { readLog } from "../readLog.ts";
-import { ExactFunctions } from "./exactFunctions.ts";
+import { ExactFunctions } from "./legacyTimestamps/exactFunctions.ts";
 
 const directory = directoryForSuite();
 const file = path.join(directory, "app.log");

@@ -19,7 +19,10 @@ export const isBigIntError = (error: unknown): error is TypeError =>
 
 const toPattern = (url: string): string => `^${url.replaceAll(/[^\w/]/g, "\\$&")}`;
 
-/** A pause takes milliseconds, so the debugger ignores this script and the chunks that it is bundled with. */
+/**
+ * A pause takes milliseconds, so the debugger ignores this script and the shared chunks next to it, which the build
+ * names `chunk-HASH.js` (`chunkNames` in scripts/build.js).
+ */
 const OWN_SCRIPTS = [import.meta.url, import.meta.url.replace(/[^/]*$/, "chunk-")].map(toPattern);
 
 let session: Session | undefined;

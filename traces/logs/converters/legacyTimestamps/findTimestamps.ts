@@ -1,6 +1,6 @@
-import { hasFields } from "./eventFields.ts";
+import { hasFields } from "../eventFields.ts";
 import type { Call } from "./exactCallbacks.ts";
-import type { Rounding } from "./snapshot.ts";
+import type { Rounding } from "../snapshot.ts";
 
 /** With more sets of fields to try, the converter is refused. */
 const MAX_CANDIDATES = 40;

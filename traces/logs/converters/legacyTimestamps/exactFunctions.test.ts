@@ -2,14 +2,14 @@ import { writeFileSync } from "node:fs";
 import { Session } from "node:inspector";
 import path from "node:path";
 import { describe, expect, test, vi } from "vitest";
-import { directoryForSuite } from "../../fixtures/temporaryDirectory.ts";
-import type { Trace } from "../../format/trace.ts";
-import type { Result } from "../../problem.ts";
+import { directoryForSuite } from "../../../fixtures/temporaryDirectory.ts";
+import type { Trace } from "../../../format/trace.ts";
+import type { Result } from "../../../problem.ts";
 import type { Functions } from "./converterCopy.ts";
 import { ExactFunctions } from "./exactFunctions.ts";
-import { readRunLogs } from "./fromRun.ts";
-import type { LogPlace } from "../logEvent.ts";
-import { readLog } from "../readLog.ts";
+import { readRunLogs } from "../fromRun.ts";
+import type { LogPlace } from "../../logEvent.ts";
+import { readLog } from "../../readLog.ts";
 
 const directory = directoryForSuite();
 

@@ -1,14 +1,14 @@
-import { bigInts } from "../../format/exactJson.ts";
-import { tracksPendingOperations } from "../../histories/pendingOperations.ts";
-import type { Problem } from "../../problem.ts";
-import { callUserFunction } from "./callUserFunction.ts";
+import { bigInts } from "../../../format/exactJson.ts";
+import { tracksPendingOperations } from "../../../histories/pendingOperations.ts";
+import type { Problem } from "../../../problem.ts";
+import { callUserFunction } from "../callUserFunction.ts";
 import { ConverterCopy, describeGlobals, type Functions } from "./converterCopy.ts";
-import { DeferredResult } from "./deferredResults.ts";
+import { DeferredResult } from "../deferredResults.ts";
 import { callExactly, refuse, resultOf, type Call } from "./exactCallbacks.ts";
 import { findTimestamps, toNumbers } from "./findTimestamps.ts";
-import type { FromLog, FromRecords, FromRun, LogConverter, LogPlace, Reread } from "../logEvent.ts";
+import type { FromLog, FromRecords, FromRun, LogConverter, LogPlace, Reread } from "../../logEvent.ts";
 import { createProbes, findDifferences, LABELS, restoreDigits, type Output } from "./roundingProbes.ts";
-import { snapshotRecords, type Rounding } from "./snapshot.ts";
+import { snapshotRecords, type Rounding } from "../snapshot.ts";
 
 type AnyFunction = (input: unknown, place?: LogPlace) => unknown;
 
@@ -18,6 +18,7 @@ const END_OF_REPLAY = new Error("the replay has ended");
  * Calls the functions of a config file with exact integers. `ts / 1e6` then throws, but must keep working, so trials
  * find the fields to round (findTimestamps.ts), and probes check each result from then on (roundingProbes.ts).
  * `fromLog` may keep state, so each trial and probe loads the config file again, and gives it all records so far.
+ * README.md has a worked example.
  */
 export class ExactFunctions {
   #functions: Functions;
@@ -160,7 +161,10 @@ export class ExactFunctions {
     const main = copies[0] as ConverterCopy;
     const call = main.call(record, place, false);
     [this.#copies, this.#functions, this.#timestamps] = [copies, main.functions, names];
-    // The new copy cannot refer to the random labels of the events so far.
+    // The new copy has drawn other random labels than those in the events so far:
+    //   line 1, from the old copy:  { sent: "x7" }
+    //   line 2, from the new copy:  { received: "k2" }, because it drew "k2" when it repeated line 1
+    // The two events would lose their connection. Only `id` may still be random, because it refers to no other event.
     if (this.#hasEvents) [this.#mayBeRandom, this.#randomLabels] = [["id"], []];
     const differences = this.#probe(call, record, place);
     // State that the copies share shows in a result that is not that of the trial.

@@ -1,9 +1,9 @@
 import { inspect } from "node:util";
-import { takeEntryNotes } from "../../histories/entryNotes.ts";
-import { createEarlier, keepsEarlier } from "./earlierRecords.ts";
+import { takeEntryNotes } from "../../../histories/entryNotes.ts";
+import { createEarlier, keepsEarlier } from "../earlierRecords.ts";
 import { callExactly, type Call } from "./exactCallbacks.ts";
-import type { FromLog, LogPlace } from "../logEvent.ts";
-import { snapshotEvents, snapshotRecords, type Rounding } from "./snapshot.ts";
+import type { FromLog, LogPlace } from "../../logEvent.ts";
+import { snapshotEvents, snapshotRecords, type Rounding } from "../snapshot.ts";
 
 /** The functions of one system in a config file, which may share state. */
 export type Functions = Readonly<Record<string, unknown>>;

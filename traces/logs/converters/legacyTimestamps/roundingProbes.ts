@@ -1,6 +1,6 @@
-import { isTimeField } from "../../ordering/exactTimes.ts";
+import { isTimeField } from "../../../ordering/exactTimes.ts";
 import type { Call } from "./exactCallbacks.ts";
-import type { Rounding } from "./snapshot.ts";
+import type { Rounding } from "../snapshot.ts";
 
 // Rounding a timestamp must change nothing but times. Every call is therefore repeated with probes, which round in
 // other ways, and the results are compared.

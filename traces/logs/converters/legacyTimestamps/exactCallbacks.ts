@@ -1,9 +1,9 @@
-import { bigInts, parseExactJson, stringifyExactJson } from "../../format/exactJson.ts";
-import { findJsonError } from "../../format/jsonValue.ts";
+import { bigInts, parseExactJson, stringifyExactJson } from "../../../format/exactJson.ts";
+import { findJsonError } from "../../../format/jsonValue.ts";
 import { isBigIntError, throwUnwatched, watchBigIntErrors } from "./bigIntErrors.ts";
-import { hasFields, hasOnlyUndefinedValues } from "./eventFields.ts";
-import { TIME_FIELDS } from "../../ordering/exactTimes.ts";
-import { snapshotRecords, type Rounding } from "./snapshot.ts";
+import { hasFields, hasOnlyUndefinedValues } from "../eventFields.ts";
+import { TIME_FIELDS } from "../../../ordering/exactTimes.ts";
+import { snapshotRecords, type Rounding } from "../snapshot.ts";
 
 export interface Call {
   readonly value?: unknown;

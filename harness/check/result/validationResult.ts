@@ -21,7 +21,7 @@ import { sumActions, type ValidatedTrace } from "./traceOutcome.ts";
 import { findCheckedArguments, findStoredArguments } from "../module/analysis/checkedArguments.ts";
 import { findUncheckedChoices, type UncheckedChoice } from "./uncheckedChoices.ts";
 import type { SpecShape } from "./vacuity.ts";
-import { withEditionAdvice, type Edition } from "../../common/edition.ts";
+import { isDoubt, withEditionAdvice, type Edition } from "../../common/edition.ts";
 import { applyEdition, listWarnings, unvalidatedRunProblems } from "./checkWarnings.ts";
 import { memoizeByIdentity } from "../../common/collections.ts";
 
@@ -256,7 +256,11 @@ export const combineResults = (
     report: {
       ...first.report,
       durationMs: Math.max(...reports.map(({ durationMs }) => durationMs)),
-      warnings: distinctProblems(reports.flatMap(({ warnings }) => warnings.filter(shouldKeepWarning))),
+      warnings: distinctProblems(
+        reports
+          .flatMap(({ warnings }) => warnings)
+          .filter((warning) => shouldKeepWarning(warning, first.spec)),
+      ),
       errors: distinctProblems(reports.flatMap(({ errors }) => errors)).toSorted(
         (left, right) => indexOf(left.file) - indexOf(right.file),
       ),
@@ -284,9 +288,10 @@ const createNameLookup = (names: readonly string[]): ((name?: string) => number)
 
 /**
  * Returns whether a stored warning should be kept. Released versions also stored the warnings that
- * `buildCheckReport` recomputes, but based on the traces of only one shard.
+ * `buildCheckReport` recomputes, but based on the traces of only one shard. They had no edition.
  */
-const shouldKeepWarning = ({ code }: Problem): boolean =>
-  !/^(?:CFG(?!087|110|112)|SPC|VAC|INC070)/.test(code);
+const shouldKeepWarning = (warning: Problem, { edition }: SpecSummary): boolean =>
+  (edition !== undefined && isDoubt(warning)) ||
+  !/^(?:CFG(?!087|110|112)|SPC|VAC(?!019)|INC070)/.test(warning.code);
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);

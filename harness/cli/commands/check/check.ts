@@ -230,7 +230,7 @@ const checkGrowingLogs: CheckCommand = async (paths, options, context) => {
 const toShardReport = (report: CheckReport, shard: Shard): CheckReport => ({
   ...report,
   shard: formatShard(shard),
-  warnings: report.warnings.filter(({ code }) => !code.startsWith("VAC")),
+  warnings: report.warnings.filter(({ code }) => !code.startsWith("VAC") || code === "VAC019"),
 });
 
 /** Builds the command result for a report, which may have been combined from several shards. */

@@ -229,15 +229,15 @@ describe("the edition", { tags: "nightly" }, () => {
         {},
         { "other/a.log": lines({ skip: true }) },
       );
-      return Promise.all(
-        ["check logs", "check logs other", "run"].map((command) => exitCodeIn(directory, command)),
-      );
+      const codes = [];
+      for (const command of ["check logs", "check logs other --reporter blob=a.blob", "merge a.blob", "run"])
+        codes.push(await exitCodeIn(directory, command));
+      return codes;
     };
-    expect(await exitCodesWith("")).toEqual([0, 0, 0]);
-    expect(await exitCodesWith("edition: 2027")).toEqual([0, 2, 2]);
-    expect(await exitCodesWith(`edition: 2027, acknowledge: [{ code: "VAC019", reason: "Known." }]`)).toEqual(
-      [0, 0, 0],
-    );
+    expect(await exitCodesWith("")).toEqual([0, 0, 0, 0]);
+    expect(await exitCodesWith("edition: 2027")).toEqual([0, 2, 2, 2]);
+    const acknowledge = `acknowledge: [{ code: "VAC019", reason: "Known." }]`;
+    expect(await exitCodesWith(`edition: 2027, ${acknowledge}`)).toEqual([0, 0, 0, 0]);
   });
 
   test("doubts the unit of a short run next to a long one with dates", async () => {

@@ -65,8 +65,9 @@ export const repeatCheckOnChange = <Json extends Report>(
     }
   });
 
+/** A run that cannot be validated yet (INC065) may only lack the log of a node that is still starting. */
 const errorsIn = ({ errors = [] }: Report, pendingCodes: readonly string[]): readonly Problem[] =>
-  errors.filter(({ code }) => !pendingCodes.includes(code));
+  errors.filter(({ code }) => code !== "INC065" && !pendingCodes.includes(code));
 
 const traceReports = (report: Report): readonly TraceReport[] =>
   checkReportsIn(report).flatMap(({ traces }) => traces);

@@ -1,5 +1,5 @@
 import type { LogEvent, RunEvent } from "tla-conformance";
-import { unloggedNodeIds, type Cluster, type Incarnation, type TimedLine } from "./cluster.ts";
+import { initialTerm, unloggedNodeIds, type Cluster, type Incarnation, type TimedLine } from "./cluster.ts";
 import { isFailedAssertion, type Role, type LogEntry } from "./logEntry.ts";
 import {
   at,
@@ -9,7 +9,8 @@ import {
   loggedQuorums,
   addSourceLine,
   mergePartialStates,
-  dropRedundantQuorums,
+  configuredQuorums,
+  withQuorumChanges,
   type Step,
 } from "./steps.ts";
 import { messageTerms, insertUnloggedSends } from "./unloggedBrokers.ts";
@@ -42,8 +43,8 @@ export const electionEvents = (cluster: Cluster): readonly RunEvent[] => {
   const lines = brokers.flatMap(({ incarnations }) =>
     incarnations.flatMap((incarnation) => incarnation.lines),
   );
-  const configuredQuorum =
-    lines.flatMap(({ entry }) => (entry.kind === "configured" ? entry.quorum : []))[0] ?? 0;
+  const [firstQuorum = 0, otherQuorum] = configuredQuorums(lines);
+  const configuredQuorum = otherQuorum === undefined ? firstQuorum : 0;
   const quorum = configuredQuorum === 0 ? Math.floor(nodes.size / 2) + 1 : configuredQuorum;
   const unlogged = new Set([...unloggedNodeIds(cluster)].map(serverName));
   const terms = messageTerms(lines);
@@ -65,14 +66,23 @@ export const electionEvents = (cluster: Cluster): readonly RunEvent[] => {
     if (unlogged.has(serverName(id))) return assertionSteps(serverName(id), monotonicLines(incarnation));
     const steps = toSteps(
       serverName(id),
-      backdateConnections(dropRedundantQuorums(incarnation, configuredQuorum), ids),
+      backdateConnections(withQuorumChanges(incarnation, configuredQuorum), ids),
       {
         quorum,
         peerCount: nodes.size - 1,
       },
     );
-    return insertUnloggedSends(steps, unlogged);
+    return [...earlierTermSteps(cluster, incarnation), ...insertUnloggedSends(steps, unlogged)];
   });
+};
+
+/** Returns the step that gives the first process in a log the term of its existing ledger. */
+const earlierTermSteps = ({ brokers }: Cluster, incarnation: Incarnation): readonly Step[] => {
+  const broker = brokers.find(({ incarnations }) => incarnations[0] === incarnation);
+  const [source] = incarnation.lines;
+  if (broker === undefined || source === undefined) return [];
+  const args = { i: serverName(broker.id), term: initialTerm(broker) };
+  return args.term === 0 ? [] : [{ event: { action: "HasLedger", args }, source, sends: [] }];
 };
 
 const termsLed = ({ lines }: Incarnation): readonly number[] =>

@@ -13,26 +13,36 @@ import {
   follows,
   HEALED,
   heardStatus,
+  IS_REGISTERED,
+  ledgerAt,
   newPrimary,
   notApplied,
   on,
+  REGISTERS,
   registration,
+  resets,
   type Script,
   snapshot,
+  STARTED,
   stateChange,
   update,
 } from "./fixtures/scriptedLogs.ts";
 
-const TIMES_OUT = on(1, stateChange(["FOLLOWER", 0, 1], ["FOLLOWER", -1, 1], "LEADER_NO_HEARTBEAT"));
+const TIMES_OUT = on(
+  1,
+  stateChange(["FOLLOWER", 0, 1], ["FOLLOWER", -1, 1], "LEADER_NO_HEARTBEAT"),
+  resets("FOL_HEALED"),
+);
 const STEPS_DOWN = on(
   0,
   "Elector:LEADER lost quorum due to node [1]",
   stateChange(["LEADER", 0, 1], ["FOLLOWER", -1, 1], "QUORUM_NOT_ACHIEVED"),
+  resets("LDR_HEALED"),
 );
 const DISCONNECTS = on(0, connection(1, "unavailable"));
 const LOSES_VOTE = on(0, "Elector:LEADER received NODE_UNAVAILABLE from node [1]. Updated quorum: 1");
 const THIRD_JOINS = [...on(0, connection(2)), ...on(2, connection(0))];
-const THIRD_FOLLOWS = on(2, follows(0, 1, 0));
+const THIRD_FOLLOWS = on(2, follows(0, 1, 0), REGISTERS);
 const THIRD_LOSES_LEADER = on(2, stateChange(["FOLLOWER", 0, 1], ["FOLLOWER", -1, 1], "LEADER_NO_HEARTBEAT"));
 const CEDES = [...THIRD_JOINS, ...THIRD_FOLLOWS, ...DISCONNECTS, ...STEPS_DOWN, ...THIRD_LOSES_LEADER];
 const SCOUTS = [
@@ -90,7 +100,13 @@ const CANNOT_ACKNOWLEDGE = [
   ...THIRD_JOINS,
   ...THIRD_FOLLOWS,
   ...on(0, ...registration(2, "LDR_HEALED"), broadcasts(snapshot([1, 3], 0, 1)), broadcasts(update([1, 4]))),
-  ...on(2, applies(0, snapshot([1, 3], 0, 1)), "#CLUSTER_SEND_FAILURE Failed to send ack", notApplied(0)),
+  ...on(
+    2,
+    IS_REGISTERED,
+    applies(0, snapshot([1, 3], 0, 1)),
+    "#CLUSTER_SEND_FAILURE Failed to send ack",
+    notApplied(0),
+  ),
 ];
 
 const PRIMARY_STOPS = [
@@ -106,7 +122,43 @@ const PRIMARY_STOPS = [
   ),
 ];
 
+const IS_ACKNOWLEDGED = [...ASSIGNS, ...on(1, applies(0, update([1, 3]))), ...on(0, applies(1, ack([1, 3])))];
+const COMMITS = on(0, broadcasts(commit([1, 4], [1, 3])), ...callback(update([1, 3]), "LDR_HEALED"));
+const LEARNS_COMMIT = on(1, applies(0, commit([1, 4], [1, 3])));
+const THIRD_REGISTERS = [
+  ...IDLES,
+  ...THIRD_JOINS,
+  ...THIRD_FOLLOWS,
+  ...on(0, ...registration(2, "LDR_HEALED")),
+];
+
 const STATE: Cases = {
+  "commits with a quorum": ["conforms", IS_ACKNOWLEDGED, COMMITS, STEPS_DOWN],
+  "does not commit with a quorum": ["diverges", IS_ACKNOWLEDGED, STEPS_DOWN],
+  "rejects a valid commit": [
+    "diverges",
+    IS_ACKNOWLEDGED,
+    COMMITS,
+    LEARNS_COMMIT,
+    on(1, notApplied(0)),
+    TIMES_OUT,
+  ],
+  "sends a new follower a snapshot": [
+    "conforms",
+    THIRD_REGISTERS,
+    on(0, broadcasts(snapshot([1, 3], 0, 1))),
+    STEPS_DOWN,
+  ],
+  "sends a new follower no snapshot": ["diverges", THIRD_REGISTERS, STEPS_DOWN],
+  "does not register": ["diverges", THIRD_JOINS, on(2, follows(0, 1, 0)), THIRD_LOSES_LEADER],
+  "is killed before its last lines reach the log": [
+    "conforms",
+    IS_ACKNOWLEDGED.slice(0, -1),
+    LEARNS_COMMIT,
+    on(1, ...callback(update([1, 3]), "FOL_HEALED"), "idle", "idle", "idle", connection(0, "unavailable")),
+    STARTED.slice(0, 1),
+    on(0, ledgerAt([1, 4]), stateChange(["DORMANT", -1, 0], ["FOLLOWER", -1, 1], "STARTED")),
+  ],
   "replaces a stopping primary once": ["conforms", PRIMARY_STOPS, on(1, broadcasts(update([2, 4])))],
   "replaces a stopping primary twice": [
     "diverges",
@@ -118,7 +170,7 @@ const STATE: Cases = {
     TIMES_OUT,
     ASSIGNS,
     on(0, broadcasts(update([1, 4]))),
-    on(1, dropped(0), follows(0, 1), applies(0, update([1, 4]))),
+    on(1, dropped(0), follows(0, 1), REGISTERS, applies(0, update([1, 4]))),
   ],
   "drops a record of its leader": ["diverges", ASSIGNS, on(1, dropped(0))],
   "drops a record that was never sent": ["diverges", TIMES_OUT, on(1, dropped(0))],
@@ -199,6 +251,37 @@ test.each([
   { timeout: 300_000 },
   (project, cases) => {
     const { actual, expected } = checkScripts(project, HEALED, cases);
+    expect(actual).toEqual(expected);
+  },
+);
+
+const withQuorum = (node: number, quorum: number): Script =>
+  HEALED.toSpliced(2 * node + 1, 0, ...on(node, `Elector Configuration: [ quorum = ${quorum} ]`));
+
+const withLedgers = (term: number): Script => [
+  ...STARTED.flatMap(([node, text]) =>
+    text.includes("STARTED")
+      ? on(node, ledgerAt([term, 4]), text.replace("new term: 0", "new term: 5"))
+      : on(node, text),
+  ),
+  ...election(0, 1, 6),
+];
+
+test.each(["broker/election", "broker/state"])(
+  "%s starts as each broker's log says",
+  { timeout: 300_000 },
+  (project) => {
+    const ofElection = (verdict: string) => (project === "broker/state" ? "not validated" : verdict);
+    const { actual, expected } = checkScripts(project, [], {
+      "leads with its quorum": ["conforms", withQuorum(0, 2)],
+      "leads without its quorum": ["diverges", withQuorum(0, 3)],
+      "follows with a larger quorum": [
+        "conforms",
+        withQuorum(1, 99).toSpliced(1, 0, ...withQuorum(0, 0).slice(1, 2)),
+      ],
+      "starts with the term of its ledger": [ofElection("conforms"), withLedgers(5)],
+      "starts with another term": [ofElection("diverges"), withLedgers(6)],
+    });
     expect(actual).toEqual(expected);
   },
 );

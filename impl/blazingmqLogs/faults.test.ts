@@ -1,6 +1,7 @@
 // The events for lines that only real brokers log. faults.java.test.ts validates such events against the specs.
 import { expect, test } from "vitest";
-import { buildCluster, type Cluster } from "./cluster.ts";
+import { buildCluster } from "./buildCluster.ts";
+import type { Cluster } from "./cluster.ts";
 import { electionEvents } from "./electionEvents.ts";
 import {
   applies,
@@ -12,6 +13,7 @@ import {
   fsm,
   HEALED,
   heardStatus,
+  ledgerAt,
   lsnFailure,
   lsnResponse,
   notApplied,
@@ -216,6 +218,8 @@ const WRITES = applies(0, UPDATE);
 const COMMITS = [WRITES, applies(0, COMMIT)];
 const CONTINUES = applies(0, update([1, 5], queue("r")));
 const REMOVES = broadcasts(update([1, 4], queue("q"), "queueUnAssignmentAdvisory"));
+const setsPrimary = (node: number, lease: number) =>
+  `Cluster [c]: Setting primary of Partition [0] to [[n, ${node}]], leaseId: [${lease}], primaryStatus: [E_PASSIVE]`;
 const snapshotOf = (queues: string) => broadcasts(snapshot([1, 4], 0, 1)) + queues;
 
 test.each<[violation: string | null, node: number, lines: string[]]>([
@@ -242,7 +246,13 @@ test.each<[violation: string | null, node: number, lines: string[]]>([
   [null, 0, [REMOVES, broadcasts(update([1, 5], queue("r", "q")))]],
   [null, 0, [snapshotOf(queue("q"))]],
   ["no leader has assigned", 0, [snapshotOf(queue("q", "r"))]],
-  ["no leader has assigned", 0, [snapshotOf(queue("q", "q", 1))]],
+  ["does not exist", 0, [broadcasts(update([1, 4], queue("r", "r", 1)))]],
+  ["lacks a partition", 0, [broadcasts(update([1, 4], "", "leaderAdvisory"))]],
+  ["1.3 instead of 1.4", 0, [broadcasts(UPDATE)]],
+  [null, 1, [setsPrimary(0, 1)]],
+  ["not the committed one", 1, [setsPrimary(1, 1)]],
+  ["not the committed one", 1, [setsPrimary(0, 2)]],
+  ["does not lead there", 0, [fsm("QUORUM_LSN", "LDR_HEALING_STG1", "LDR_HEALED")]],
 ])("the rules for lines find %j in case %#", (violation, node, lines) => {
   const cluster = buildCluster(parseScript([...HEALED, ...on(0, broadcasts(UPDATE)), ...on(node, ...lines)]));
   const expected = violation === null ? [] : [expect.stringContaining(violation)];
@@ -250,4 +260,35 @@ test.each<[violation: string | null, node: number, lines: string[]]>([
   expect(ledgerEvents(cluster).filter(({ action }) => action === "ViolatesLineRule")).toHaveLength(
     expected.length,
   );
+});
+
+const truncatedIds = (script: Script) => buildCluster(parseScript(script)).truncated.map(({ id }) => id);
+
+test("a log ends early if a further record arrives, but not if its last record arrives with another LSN", () => {
+  const sends = [...HEALED, ...on(0, broadcasts(UPDATE))];
+  expect(truncatedIds([...sends, ...on(1, WRITES, CONTINUES)])).toEqual([0]);
+  expect(truncatedIds([...sends, ...on(1, CONTINUES)])).toEqual([]);
+});
+
+test("a log starts late if a peer was connected to an earlier process", () => {
+  expect(
+    truncatedIds(STARTED.toSpliced(2, 0, ...on(0, connection(1), connection(1, "unavailable")))),
+  ).toEqual([1]);
+});
+
+test.each([
+  ["c", 1],
+  ["other", 0],
+])("a quorum command for the cluster %s is %i steps", (name, count) => {
+  expect(
+    eventsOf(ledgerEvents, 0, `Received command 'CLUSTERS CLUSTER ${name} STATE ELECTOR SET quorum 3'`),
+  ).toHaveLength(count);
+});
+
+test("a restart whose times precede the earlier process is refused", () => {
+  const restart = STARTED.slice(4, 6).toSpliced(1, 0, ...on(2, ledgerAt([1, 2])));
+  const lines = parseScript([...HEALED, ...restart]).map((line) =>
+    line.file === "node2.log" && line.line > 2 ? { ...line, at: (line.at ?? 0) - 60_000 } : line,
+  );
+  expect(() => buildCluster(lines)).toThrow("clock was set back");
 });

@@ -20,7 +20,8 @@ export const markLateConnections = (
     let late = 0;
     for (let distance = 1; (steps[index - distance]?.source.at ?? -Infinity) >= earliest; distance += 1)
       if (steps[index - distance]?.sends.some(isBroadcast)) late = distance;
-    return late === 0 ? step : { ...step, event: { ...step.event, late } };
+    // The state before a late event is not that before its line.
+    return late === 0 ? step : { ...step, event: { ...step.event, before: undefined, late } };
   });
 };
 

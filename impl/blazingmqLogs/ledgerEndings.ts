@@ -26,11 +26,18 @@ export const finalSteps = (
     ...(hasUnloggedRecords && { log: partial({ lsn: tuple(recoveredLsn) }) }),
   };
   const hasUnloggedSteps = Object.keys(unloggedState).length > 0;
+  // The steps happened between the last line and the crash.
+  const ms = incarnation.end.kind === "crashed" ? incarnation.end.at - (last?.at ?? Infinity) : 0;
   const log = hasLostRecords ? { state: nodeState(i, { log: partial({ lsn: tuple(recoveredLsn) }) }) } : {};
   return [
     ...(hasUnloggedSteps
       ? terminationSteps(
-          { action: "Unseen", args: { i }, state: nodeState(i, unloggedState) },
+          {
+            action: "Unseen",
+            args: { i },
+            state: nodeState(i, unloggedState),
+            ...(ms > 0 && { late: { ms } }),
+          },
           incarnation,
           last,
         )

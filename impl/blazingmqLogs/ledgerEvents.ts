@@ -11,9 +11,9 @@ import {
   type Message,
   type PartialStep,
 } from "./ledgerSteps.ts";
-import { logAfter, nextMessage, nodeState } from "./ledgerValues.ts";
+import { logAfter, nextMessage, nodeState, partial, tuple } from "./ledgerValues.ts";
 import { findRuleViolations } from "./lineRules.ts";
-import { lsnKey, type Lsn, type LogEntry } from "./logEntry.ts";
+import { lsnKey, writtenAdvisory, type Lsn, type LogEntry } from "./logEntry.ts";
 import { findLsnBatches, isLsnResponseTransition, type LsnBatch } from "./lsnBatches.ts";
 import type { Protocol } from "./protocolVersion.ts";
 import {
@@ -23,7 +23,7 @@ import {
   addSourceLine,
   loggedTerms,
   mergePartialStates,
-  dropRedundantQuorums,
+  withQuorumChanges,
   type Step,
 } from "./steps.ts";
 import { insertStatusSteps } from "./statusSteps.ts";
@@ -53,7 +53,7 @@ export const ledgerEvents = (cluster: Cluster, protocol: Protocol): readonly Run
   const nobody = cluster.nodes.has(0) ? -1 : 0;
   const wrongLines = new Set(findRuleViolations(cluster).map(({ line }) => placeOf(line)));
   return toRunEvents(cluster.brokers, constants, (i, incarnation, next) => {
-    const ownLines = monotonicLines(markUnwrittenRecords(dropRedundantQuorums(incarnation, 0)));
+    const ownLines = monotonicLines(markUnwrittenRecords(withQuorumChanges(incarnation, 0)));
     const batches = protocol === "0.95" ? findLsnBatches(ownLines) : undefined;
     const steps = insertStatusSteps(
       i,
@@ -89,8 +89,10 @@ const toSteps = (
   let rolloverLine: TimedLine | undefined;
   for (const line of lines) {
     const { entry } = line;
+    if (wrongLines.has(placeOf(line))) deferred.push({ ...createStep(i, "ViolatesLineRule"), source: line });
     if (entry.kind === "message") message = entry;
-    if (entry.kind === "latestLsn") log = entry.lsn;
+    const lsnBefore = log;
+    log = lsnAfter(entry, log);
     if (entry.kind === "rollover") rolloverLine = line;
     if (entry.kind === "rollover" || entry.kind === "nodeStatus" || entry.kind === "primaryStatus") continue;
     const context = { message, log, last: steps.at(-1), nobody };
@@ -98,20 +100,44 @@ const toSteps = (
       batches !== undefined && isLsnResponseTransition(entry)
         ? lsnBatchSteps(i, entry, batches.get(line))
         : { step: toStep(i, entry, context), passiveStep: undefined };
+    if (step !== undefined) assertNoUnloggedEffect(i, step, entry, { fsm: previous.fsm, lsn: lsnBefore });
     // A rollover precedes the step that writes to the new file: either the previous step or the one this line starts.
     const rollover =
       rolloverLine && steps.length > 0 ? [{ ...createStep(i, "Rollover"), source: rolloverLine }] : [];
     rolloverLine = undefined;
+    if (rollover.length > 0 && step === undefined) forgetNodeBefore(context.last);
     if (step === undefined) steps.splice(-1, 0, ...rollover, ...mergeLine(i, line, context));
     else steps.push(...deferred.splice(0), ...rollover, ...stepsBefore(i, line), { ...step, source: line });
     if (passiveStep !== undefined) deferred.push({ ...passiveStep, source: line });
-    if (wrongLines.has(placeOf(line))) deferred.push({ ...createStep(i, "ViolatesLineRule"), source: line });
     if (entry.kind !== "fsm") continue;
     checkContinuity(i, steps, previous, entry.from);
     previous = { fsm: entry.to, owner: steps.at(-1) };
     message = undefined;
   }
   return [...withOpenEnd(i, steps, lines.at(-1)?.entry), ...deferred];
+};
+
+/** Returns the LSN of the ledger's last record. The lines do not say which record is the last after a rollover. */
+const lsnAfter = (entry: LogEntry, before: Lsn | undefined): Lsn | undefined => {
+  if (entry.kind === "rollover") return undefined;
+  return entry.kind === "latestLsn" ? entry.lsn : (writtenAdvisory(entry)?.lsn ?? before);
+};
+
+/**
+ * A broker logs every transition and every record. When its thread takes the next input, the spec must therefore have
+ * the last logged state and LSN. Otherwise the spec would supply an effect that the broker has omitted.
+ */
+const assertNoUnloggedEffect = (
+  i: number,
+  { event }: PartialStep,
+  { kind }: LogEntry,
+  { fsm, lsn }: { readonly fsm: string; readonly lsn: Lsn | undefined },
+): void => {
+  if (!["record", "state", "connection"].includes(kind) || event.action === "Start") return;
+  event.before = {
+    ...event.before,
+    ...nodeState(i, { fsm, ...(lsn && { log: partial({ lsn: tuple(lsn) }) }) }),
+  };
 };
 
 /** The state after a transition, and the step to which the transition belongs. */
@@ -186,6 +212,14 @@ const mergeLine = (i: number, source: TimedLine, context: LineContext): readonly
   return event === undefined ? [] : [{ event, sends: [], source }];
 };
 
+/** A rollover that is inserted before a step changes the state that the step finds. */
+const forgetNodeBefore = (step: PartialStep | undefined): void => {
+  if (step?.event.before === undefined) return;
+  step.event.before = Object.fromEntries(
+    Object.entries(step.event.before).filter(([name]) => name !== "node"),
+  );
+};
+
 const EFFECT_KINDS: ReadonlySet<string> = new Set([
   "recordNotApplied",
   "ackNotSent",
@@ -207,7 +241,10 @@ const mergeEffect = (i: number, entry: LogEntry, { last, nobody }: LineContext):
   if (entry.kind !== "advisoryBroadcast") return undefined;
   const { type, lsn, committed } = entry.advisory;
   last.sends.push(`${type === "leaderAdvisoryCommit" ? "commit" : "advisory"} ${lsnKey(lsn)}`);
-  addNodeState(i, last, logAfter(entry.advisory, nobody));
+  // A commit in the same step changes only the LSN.
+  if (committed === undefined) last.issued = entry.advisory;
+  const issued = last.issued ?? writtenAdvisory(last.source.entry) ?? entry.advisory;
+  addNodeState(i, last, logAfter({ ...issued, lsn }, nobody));
   if (committed === undefined || last.event.action !== "ApplyAck") return undefined;
   // The committed LSN must be the acknowledged one. Otherwise this line contradicts the previous line.
   const acked = nextMessage(i, last.event.args?.["j"], { lsn: committed });

@@ -9,6 +9,8 @@ import type { Step } from "./steps.ts";
 export interface PartialStep {
   event: { -readonly [Field in keyof LogEvent]: LogEvent[Field] };
   sends: string[];
+  /** The last advisory that the step has issued. */
+  issued?: Advisory;
   readonly receives?: Step["receives"];
 }
 

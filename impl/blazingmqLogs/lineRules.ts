@@ -1,7 +1,7 @@
-// The rules for what a broker logs about its ledger, but for which `spec/ledger` has no variable.
+// The rules for what a broker logs about its ledger, but which the states of `spec/ledger` do not show.
 import type { Cluster, TimedLine } from "./cluster.ts";
 import { isSnapshot } from "./ledgerValues.ts";
-import { lsnKey, type Advisory, type LogEntry } from "./logEntry.ts";
+import { lsnKey, writtenAdvisory, type Advisory, type LogEntry } from "./logEntry.ts";
 import { markUnwrittenRecords } from "./unwrittenRecords.ts";
 
 export interface RuleViolation {
@@ -15,7 +15,16 @@ type Rule = (lines: readonly TimedLine[]) => RuleViolation | undefined;
 
 /** Returns the first violation of each rule by each process. */
 export const findRuleViolations = (cluster: Cluster): readonly RuleViolation[] => {
-  const rules = [appliesItsCommits, acknowledgesItsRecords, copiesRecords(cluster), keepsKeys(cluster)];
+  const rules = [
+    appliesItsCommits,
+    acknowledgesItsRecords,
+    copiesRecords(cluster),
+    keepsKeys(cluster),
+    namesAllPartitions(cluster),
+    numbersItsRecords,
+    setsCommittedPrimaries,
+    entersAllowedStates,
+  ];
   return cluster.brokers.flatMap(({ name, incarnations }) =>
     incarnations
       .map(markUnwrittenRecords)
@@ -23,11 +32,6 @@ export const findRuleViolations = (cluster: Cluster): readonly RuleViolation[] =
       .map(({ line, text }) => ({ line, text: `${name} ${text}` })),
   );
 };
-
-const writtenAdvisory = (entry: LogEntry): Advisory | undefined =>
-  entry.kind === "advisoryBroadcast" || (entry.kind === "record" && entry.type !== "ACK" && !entry.isIgnored)
-    ? (entry.advisory ?? undefined)
-    : undefined;
 
 const contentOf = ({ type, queues, partitions }: Advisory): string =>
   JSON.stringify([type, queues, partitions]);
@@ -149,4 +153,78 @@ const keepsKeys = (cluster: Cluster): Rule => {
     }
     return undefined;
   };
+};
+
+/** A snapshot lists every partition, and a queue is in one of them. */
+const namesAllPartitions = (cluster: Cluster): Rule => {
+  const ids = new Set(
+    listBroadcasts(cluster).flatMap(([, { partitions }]) => partitions.map(({ id }) => id)),
+  );
+  return (lines) => {
+    for (const line of lines) {
+      if (line.entry.kind !== "advisoryBroadcast") continue;
+      const { advisory } = line.entry;
+      if (isSnapshot(advisory) && new Set(advisory.partitions.map(({ id }) => id)).size < ids.size)
+        return { line, text: "issued a snapshot that lacks a partition" };
+      const queue = advisory.queues.find(({ partition }) => partition !== null && !ids.has(partition));
+      if (queue !== undefined) return { line, text: `put ${queue.uri} in a partition that does not exist` };
+    }
+    return undefined;
+  };
+};
+
+/** The spec compares only the last LSN of a step that writes several records. */
+const numbersItsRecords: Rule = (lines) => {
+  let expected: string | undefined;
+  for (const line of lines) {
+    const { entry } = line;
+    if (entry.kind === "state") expected = undefined;
+    if (entry.kind !== "advisoryBroadcast") continue;
+    const { lsn } = entry.advisory;
+    if (expected !== undefined && lsnKey(lsn) !== expected)
+      return { line, text: `issued the record ${lsnKey(lsn)} instead of ${expected}` };
+    expected = lsnKey([lsn[0], lsn[1] + 1]);
+  }
+  return undefined;
+};
+
+/** A broker sets a primary in its memory only as the last committed advisory for that partition says. */
+const setsCommittedPrimaries: Rule = (lines) => {
+  const committed = new Map<number, Advisory["partitions"][number]>();
+  for (const line of lines) {
+    const { entry } = line;
+    if (entry.kind === "advisoryCommitted")
+      for (const partition of entry.advisory.partitions) committed.set(partition.id, partition);
+    if (entry.kind !== "primaryStatus" || entry.lease === undefined) continue;
+    const { primary, lease } = committed.get(entry.partition) ?? {};
+    if (primary !== entry.primary || lease !== entry.lease)
+      return {
+        line,
+        text: `set a primary or lease of partition ${entry.partition} that is not the committed one`,
+      };
+  }
+  return undefined;
+};
+
+/** The events on which either protocol enters a state. The spec compares only the last state of a step. */
+const EVENTS_BY_NEW_STATE: Readonly<Record<string, readonly string[]>> = {
+  UNKNOWN: ["RST_UNKNOWN", "SLCT_LDR", "SLCT_FOL", "REAPPLY_LDR", "REAPPLY_FOL"],
+  FOL_WAITING: ["SLCT_FOL", "REAPPLY_FOL"],
+  FOL_HEALING: ["SLCT_FOL", "REAPPLY_FOL", "REGISTRATION_RSPN", "FAIL_REGISTRATION_RSPN"],
+  FOL_HEALED: ["CSL_CMT_SUCCESS"],
+  LDR_HEALING_STG1: ["SLCT_LDR", "REAPPLY_LDR", "LOST_QUORUM_LSN"],
+  LDR_HEALING_STG2: ["FOL_HIGHEST_LSN", "SELF_HIGHEST_LSN"],
+  LDR_HEALING_STG3: ["SELF_HIGHEST_LSN", "FOL_CSL_RSPN"],
+  LDR_HEALED: ["CSL_CMT_SUCCESS"],
+  STOPPED: ["STOP_NODE"],
+};
+
+const entersAllowedStates: Rule = (lines) => {
+  for (const line of lines) {
+    if (line.entry.kind !== "fsm") continue;
+    const { event, from, to } = line.entry;
+    if (from !== to && !(Object.hasOwn(EVENTS_BY_NEW_STATE, to) && EVENTS_BY_NEW_STATE[to]?.includes(event)))
+      return { line, text: `entered the state ${to} on the event ${event}, which does not lead there` };
+  }
+  return undefined;
 };

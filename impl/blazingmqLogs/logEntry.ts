@@ -11,7 +11,12 @@ type Node = number | null;
 /** The meaning of one log message. In all variants, `ownTerm` is the term of the node that wrote the log. */
 export type LogEntry =
   /** The cluster to which the process belongs. This entry precedes all others. */
-  | { readonly kind: "clusterCreated"; readonly self: number; readonly nodes: ReadonlyMap<number, string> }
+  | {
+      readonly kind: "clusterCreated";
+      readonly name: string;
+      readonly self: number;
+      readonly nodes: ReadonlyMap<number, string>;
+    }
   /** The quorum with which the process starts. Zero means a majority. */
   | { readonly kind: "configured"; readonly quorum: number }
   /** The elector's state after a change. */
@@ -84,7 +89,12 @@ export type LogEntry =
   /** The broker can now write to a peer. The elector is notified slightly later. */
   | { readonly kind: "channelOpened"; readonly peer: string }
   | { readonly kind: "connection"; readonly node: number; readonly isUp: boolean }
-  | { readonly kind: "quorum"; readonly quorum: number; readonly isForAll: boolean }
+  | {
+      readonly kind: "quorum";
+      readonly quorum: number;
+      readonly isForAll: boolean;
+      readonly cluster?: string;
+    }
   /** The start and the end of the process. */
   | { readonly kind: "processStarted"; readonly pid: number | null }
   | { readonly kind: "signal"; readonly name: string }
@@ -100,6 +110,8 @@ export type LogEntry =
       readonly primary: number;
       readonly partition: number;
       readonly isActive: boolean;
+      /** Present if the line also sets the primary. */
+      readonly lease?: number;
     }
   /** A transition of the cluster state machine. */
   | { readonly kind: "fsm"; readonly event: string; readonly from: string; readonly to: string }
@@ -152,6 +164,12 @@ export interface Advisory {
   readonly partitions: readonly { readonly id: number; readonly primary: number; readonly lease: number }[];
 }
 
+/** Returns the record that a line adds to the broker's own ledger. */
+export const writtenAdvisory = (entry: LogEntry): Advisory | undefined =>
+  entry.kind === "advisoryBroadcast" || (entry.kind === "record" && entry.type !== "ACK" && !entry.isIgnored)
+    ? (entry.advisory ?? undefined)
+    : undefined;
+
 export interface Queue {
   readonly uri: string;
   readonly key: string | null;
@@ -167,11 +185,12 @@ const parseNode = (text = "-1"): Node => (text.startsWith("-") ? null : Number(t
 const parseLsn = ({ term, sequence }: Groups): Lsn => [Number(term), Number(sequence)];
 const parseNumber = (text = ""): number => Number(text);
 
-const parsePrimaryStatus = ({ primary, partition, status }: Groups): LogEntry => ({
+const parsePrimaryStatus = ({ primary, partition, status, lease }: Groups): LogEntry => ({
   kind: "primaryStatus",
   primary: parseNumber(primary),
   partition: parseNumber(partition),
   isActive: status === "E_ACTIVE",
+  ...(lease !== undefined && { lease: parseNumber(lease) }),
 });
 
 /** The patterns and their parsers. The first matching pattern applies. */
@@ -311,8 +330,13 @@ const PATTERNS: readonly (readonly [pattern: RegExp, parse: (groups: Groups, tex
     ({ by, status }) => ({ kind: "connection", node: parseNumber(by), isUp: status === "available" }),
   ],
   [
-    /^Received command '.*STATE ELECTOR SET(?<all>_ALL)? quorum (?<quorum>\d+)'/,
-    ({ all, quorum }) => ({ kind: "quorum", quorum: parseNumber(quorum), isForAll: all !== undefined }),
+    /^Received command '.*?(?:CLUSTER (?<cluster>\S+) )?STATE ELECTOR SET(?<all>_ALL)? quorum (?<quorum>\d+)'/,
+    ({ all, quorum, cluster }) => ({
+      kind: "quorum",
+      quorum: parseNumber(quorum),
+      isForAll: all !== undefined,
+      cluster,
+    }),
   ],
   [
     /^Cluster FSM on Event '(?<event>\w+)', transition: State '(?<from>\w+)' =>\s+State '(?<to>\w+)'/,
@@ -398,7 +422,7 @@ const PATTERNS: readonly (readonly [pattern: RegExp, parse: (groups: Groups, tex
   ],
   // A broker reads its ledger into a temporary state, whose name ends in _TEMP.
   [
-    /(?<!_TEMP)\]: Setting primary of Partition \[(?<partition>\d+)\] to \[\[.*?, (?<primary>\d+)\]\].* primaryStatus: \[(?<status>\w+)\]/,
+    /(?<!_TEMP)\]: Setting primary of Partition \[(?<partition>\d+)\] to \[\[.*?, (?<primary>\d+)\]\](?:, leaseId: \[(?<lease>\d+)\])?.* primaryStatus: \[(?<status>\w+)\]/,
     parsePrimaryStatus,
   ],
   [
@@ -416,8 +440,13 @@ const PATTERNS: readonly (readonly [pattern: RegExp, parse: (groups: Groups, tex
     (_, text) => ({ kind: "advisoryCommitted", advisory: parseAdvisory(text) }),
   ],
   [
-    /^Creating new cluster '.*' \(selfNodeId: (?<self>\d+)\)/,
-    ({ self }, text) => ({ kind: "clusterCreated", self: parseNumber(self), nodes: parseNodes(text) }),
+    /^Creating new cluster '(?<name>.*)' \(selfNodeId: (?<self>\d+)\)/,
+    ({ name = "", self }, text) => ({
+      kind: "clusterCreated",
+      name,
+      self: parseNumber(self),
+      nodes: parseNodes(text),
+    }),
   ],
   [/^#(?:EXIT|SHUTDOWN) .* with error '(?<text>\w+)'/, ({ text = "" }) => ({ kind: "fatalExit", text })],
   [

@@ -4,7 +4,7 @@ import type { SystemConfig } from "tla-conformance";
 import { electionEvents } from "./electionEvents.ts";
 import { ledgerEvents } from "./ledgerEvents.ts";
 import { parseLogLine, type BrokerLine } from "./logLine.ts";
-import { buildCluster } from "./cluster.ts";
+import { buildCluster } from "./buildCluster.ts";
 import { planStateCheck } from "./stateCheck.ts";
 import { buildTimeline } from "./timeline.ts";
 
@@ -119,6 +119,8 @@ const notLogged = (variables: readonly string[]) => [
       "DropsRecord.j",
       "FailsToAcknowledge.i",
       "FailsToAcknowledge.j",
+      "HasLedger.i",
+      "HasLedger.term",
       "SelectsQueue.i",
       "UnassignsSelected.i",
       "ApplyLsnBatch.i",
@@ -136,15 +138,18 @@ export default {
       spec: "spec/election/Logged.tla",
       cfg: "spec/election/logs.cfg",
       models: {},
-      acknowledge: notLogged([
-        "connected",
-        "durableTerm",
-        "links",
-        "messages",
-        "quorumSetting",
-        "scoutingRefusals",
-        "spent",
-      ]),
+      acknowledge: [
+        ...notLogged([
+          "connected",
+          "durableTerm",
+          "links",
+          "messages",
+          "quorumSetting",
+          "scoutingRefusals",
+          "spent",
+        ]),
+        { code: "VAC003", about: ["HasLedger"], reason: "A new cluster starts without ledgers." },
+      ],
       ...electionConfig,
     },
     {

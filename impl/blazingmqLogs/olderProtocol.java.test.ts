@@ -20,6 +20,7 @@ import {
   on,
   queue,
   registration,
+  resets,
   type Script,
   snapshot,
   STARTED,
@@ -33,7 +34,8 @@ const [STG1, STG2, STG3] = ["LDR_HEALING_STG1", "LDR_HEALING_STG2", "LDR_HEALING
 
 const leads = (node: number, term: number) =>
   on(node, stateChange(["CANDIDATE", -1, term], ["LEADER", node, term]), fsm("SLCT_LDR", "UNKNOWN", STG1));
-const losesLeader = (node: number) => on(node, stateChange(["FOLLOWER", 0, 1], ["FOLLOWER", -1, 1]));
+const losesLeader = (node: number, state: string) =>
+  on(node, stateChange(["FOLLOWER", 0, 1], ["FOLLOWER", -1, 1]), resets(state));
 const joins = (node: number, leader = 0, term = 1, state = "FOL_HEALING") =>
   on(node, follows(leader, term), fsm("SLCT_FOL", "UNKNOWN", state));
 const isAsked = (node: number, state = "UNKNOWN") => on(node, fsm("FOL_LSN_RQST", state));
@@ -90,7 +92,13 @@ const revealsLsn = (sequence: number): Script =>
 const SUCCEEDED = [
   ...ESTABLISHED,
   ...on(1, heardStatus(0, "E_AVAILABLE")),
-  ...[losesLeader(0), losesLeader(1), leads(1, 2), isAsked(0), joins(0, 1, 2)].flat(),
+  ...[
+    losesLeader(0, "LDR_HEALED"),
+    losesLeader(1, "FOL_HEALED"),
+    leads(1, 2),
+    isAsked(0),
+    joins(0, 1, 2),
+  ].flat(),
   ...on(1, ...registration(0, STG1, STG2), broadcasts(snapshot([2, 1], 0, 1))),
   ...on(0, applies(1, snapshot([2, 1], 0, 1))),
   ...on(1, applies(0, ack([2, 1])), broadcasts(commit([2, 2], [2, 1]))),
@@ -186,8 +194,7 @@ const OLDER: Cases = {
   "R4 logs a refusal after it has stepped down": [
     "conforms",
     HEALING,
-    losesLeader(0),
-    on(0, fsm("RST_UNKNOWN", STG2, "UNKNOWN")),
+    losesLeader(0, STG2),
     failures("UNKNOWN", lsnFailure(1), lsnFailure(2, "E_CANCELED")),
   ],
   "R4 logs a refusal while it replaces a primary": [

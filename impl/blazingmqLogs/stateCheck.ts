@@ -1,4 +1,4 @@
-import { isLegacy, linesOf, unloggedNodeIds, type Cluster } from "./cluster.ts";
+import { initialTerm, isLegacy, linesOf, unloggedNodeIds, type Cluster } from "./cluster.ts";
 import type { LogEntry } from "./logEntry.ts";
 import { findProtocols, isCommonToProtocols, type Protocol } from "./protocolVersion.ts";
 
@@ -43,12 +43,14 @@ const listObstacles = (cluster: Cluster, protocols: readonly Protocol[]): readon
   const missing = [...unloggedNodeIds(cluster)]
     .flatMap((id) => cluster.nodes.get(id) ?? [])
     .filter((name) => !truncated.includes(name));
+  const older = cluster.brokers.filter((broker) => initialTerm(broker) > 0).map(({ name }) => name);
   return [
     ...(isLegacy(cluster)
       ? ["the cluster runs in legacy mode (set isFSMWorkflow and isCSLModeEnabled to true in clusters.json)"]
       : [
           protocols.length === 0 && !entries.every(isCommonToProtocols) && NO_VERSION,
           protocols.length > 1 && `the logs mix ${formatList(protocols.map((name) => PROTOCOL_NAMES[name]))}`,
+          older.length > 0 && `the ledger of ${formatList(older)} is older than the logs`,
           entries.some(changesSeveralQueues) && "one advisory assigns or updates several queues",
         ]),
     // Every log is needed, because no broker logs what another has written.

@@ -79,21 +79,38 @@ export const terminationSteps = (
 /** Places a crash just before its peers detect it. */
 const EPSILON_MS = 0.001;
 
-/** Removes quorum commands that do not change the quorum, because the specs have no step for them. */
-export const dropRedundantQuorums = (incarnation: Incarnation, configuredQuorum: number): Incarnation => {
-  let quorum = configuredQuorum;
+/**
+ * Leaves a quorum command for each change of the quorum, and no others, because the specs have no step for these. A
+ * process that is configured with another quorum than the spec's `initial` one gets a command after its start.
+ */
+export const withQuorumChanges = (incarnation: Incarnation, initial: number): Incarnation => {
+  const [configured = initial] = configuredQuorums(incarnation.lines);
+  const lines = incarnation.lines.flatMap((line): readonly TimedLine[] =>
+    line.entry.kind === "state" && line.entry.code === "STARTED"
+      ? [line, { ...line, entry: { kind: "quorum", quorum: configured, isForAll: false } }]
+      : [line],
+  );
+  let quorum = initial;
   const isEffective = ({ entry }: TimedLine): boolean => {
     if (entry.kind !== "quorum") return true;
     const before = quorum;
     quorum = entry.quorum;
     return quorum !== before;
   };
-  return { ...incarnation, lines: incarnation.lines.filter(isEffective) };
+  return { ...incarnation, lines: lines.filter(isEffective) };
 };
+
+export const configuredQuorums = (lines: readonly TimedLine[]): ReadonlySet<number> =>
+  new Set(lines.flatMap(({ entry }) => (entry.kind === "configured" ? entry.quorum : [])));
 
 /** Returns the quorums that occur in the logs, and 0. Validation does not need any other choices. */
 export const loggedQuorums = (lines: readonly TimedLine[]): ReadonlySet<number> =>
-  new Set([0, ...lines.flatMap(({ entry }) => (entry.kind === "quorum" ? entry.quorum : []))]);
+  new Set([
+    0,
+    ...lines.flatMap(({ entry }) =>
+      entry.kind === "quorum" || entry.kind === "configured" ? entry.quorum : [],
+    ),
+  ]);
 
 export const loggedTerms = (lines: readonly TimedLine[]): ReadonlySet<number> =>
   new Set(lines.flatMap(({ entry }) => (entry.kind === "state" ? entry.term : [])));

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { alignClocks } from "./clocks.ts";
 import { parseLogLine, type BrokerLine } from "./logLine.ts";
-import { buildCluster } from "./cluster.ts";
+import { buildCluster } from "./buildCluster.ts";
 import { buildTimeline } from "./timeline.ts";
 
 const NODES = [1, 2, 3].map((id) => `[ id = ${id} name = "node${id}" dataCenter = "dc" ]`).join(", ");

@@ -17,6 +17,14 @@ InitLogged ==
     /\ connected = [i \in Server |-> {}]
     /\ links = [pair \in Channels |-> FALSE]
 
+\* The first process in the log of i finds a ledger from an earlier time.
+HasLedger(i, term) ==
+    /\ state[i] = Crashed
+    /\ currentTerm[i] = 0
+    /\ currentTerm' = [currentTerm EXCEPT ![i] = term]
+    /\ durableTerm' = [durableTerm EXCEPT ![i] = term]
+    /\ UNCHANGED <<messages, state, leaderVars, supporters, roundVars, linkVars, quorumSetting, spent>>
+
 Writes(i, j, m) ==
     /\ links[<<i, j>>]
     /\ messages' = [messages EXCEPT ![<<i, j>>] = Append(@, m)]
@@ -144,6 +152,7 @@ LoggedNext ==
     \/ \E i, j \in Server : Overhears(i, j)
     \/ \E i \in Server : ForgetsVote(i)
     \/ \E i \in Server : FailsAssertion(i)
+    \/ \E i \in Server, term \in Terms : HasLedger(i, term)
     \/ \E i, j \in Server, term \in Terms : HeartbeatArrives(i, j, term)
     \/ \E i, j \in Server, term \in Terms : HearsOldLeader(i, j, term)
     \/ \E i, j \in Server, term \in Terms : HearsLeader(i, j, term)

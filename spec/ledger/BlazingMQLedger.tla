@@ -375,12 +375,17 @@ Posted(flight, i, w) ==
              IN  flight[pair] \o [x \in DOMAIN mine |-> mine[x][2]]
         ELSE flight[pair]]
 
-\* Only a leader's commits are tracked, and assignments only while all servers have the default quorum (S12).
+\* The cfg for brokers' logs replaces this with HasMajorityQuorum, because a broker may be configured with a larger one.
+HasSafeQuorum(n) == n.quorum = 0
+
+HasMajorityQuorum(n) == Quorum(n) >= Majority
+
+\* Only a leader's commits are tracked, and assignments only while all servers have a safe quorum (S12).
 CommittedAfter(i, w) ==
     LET named(kind) == UNION {QueuesIn(a) : a \in {b \in w.done : b.kind = kind}}
-        isDefault == \A j \in Server : node[j].quorum = 0
+        isSafe == \A j \in Server : HasSafeQuorum(node[j])
         known == named("queue") \cap Names(w.n.log.state.queues)
-        assigned == {[queue |-> queue, term |-> node[i].term] : queue \in IF isDefault THEN known ELSE {}}
+        assigned == {[queue |-> queue, term |-> node[i].term] : queue \in IF isSafe THEN known ELSE {}}
     IN  IF node[i].leader /= i THEN committed
         ELSE Without(committed \cup assigned, named("unassign"))
 

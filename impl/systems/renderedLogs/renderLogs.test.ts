@@ -5,7 +5,7 @@ import { runBrokerScenario } from "../../broker/scenario.ts";
 import { repositoryFile } from "../repository.ts";
 import { simulateRealisticRun } from "./fixtures/realisticRun.ts";
 import { type BrokerLine, parseLogLine } from "../../blazingmqLogs/logLine.ts";
-import { buildCluster } from "../../blazingmqLogs/cluster.ts";
+import { buildCluster } from "../../blazingmqLogs/buildCluster.ts";
 import { buildTimeline } from "../../blazingmqLogs/timeline.ts";
 import { renderBrokerLogs } from "./renderLogs.ts";
 

@@ -4,12 +4,12 @@ import { javascript } from "../../../languages/javascript/language.ts";
 import { addScript, readPackageJson } from "../../../languages/javascript/packages.ts";
 import { python } from "../../../languages/python/language.ts";
 import type { DriverProgram, Scaffold } from "../../../languages/language.ts";
-import type { Problem } from "../../../traces/problem.ts";
+import type { Problem, Result } from "../../../traces/problem.ts";
 import { problemLines } from "../../common/text.ts";
 import { suiteSources } from "../../replay/emit/writeSuite.ts";
 import { buildGraph } from "../../replay/graph/graph.ts";
 import { graphWarnings } from "../../replay/graph/graphProblems.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { parseSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { leafOccurrences, parametersOf } from "../../spec/actions/actionContext.ts";
 import { withActionNames } from "../../spec/actions/actionNames.ts";
 import { findConfig, type Project } from "../config/project.ts";
@@ -44,6 +44,7 @@ import { isQuintFile } from "../../quint/origin.ts";
 import { parseQuintOptions, requireQuintSpec } from "../session/quintOptions.ts";
 import { chooseQuintModel, describeQuintChoices, openWithMainModule } from "../init/quintChoices.ts";
 import { chooseSpec, describeOtherCfgs, type SpecChoice } from "../init/chooseSpec.ts";
+import { confirmBehaviour } from "../init/confirmBehaviour.ts";
 import { describeNewCfg, renderCfg, writeDraftCfg } from "../init/newCfg.ts";
 import { findDriverObstacle } from "../init/driverObstacle.ts";
 import { toRelativePath, type InitOptions, type SpecPaths } from "../init/initCommand.ts";
@@ -69,7 +70,7 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
   if (options.language !== undefined && options.log === undefined) failOn(findObstacle(choice));
   const session = await openSession("init", options, context);
   const newCfgs = await writeNewCfg(choice, session);
-  const { spec, specFiles } = await openChosenSpec(choice, session);
+  const { spec, specFiles } = await openChosenSpec(choice, (paths) => openWithMainModule(paths, session));
   const obstacle = findObstacle(specFiles);
   // The choices go into the config file, and an existing one is kept.
   const choices =
@@ -152,27 +153,26 @@ const chooseFiles = async (
 const writeNewCfg = async (choice: SpecChoice & SpecPaths, session: Session): Promise<readonly string[]> => {
   const { newCfgBehaviour: behaviour, cfgFile } = choice;
   if (behaviour === undefined) return [];
-  const { spec } = await openChosenSpec(
-    { ...choice, cfgFile: await writeDraftCfg(behaviour, session.runDir) },
-    session,
+  const draft = { ...choice, cfgFile: await writeDraftCfg(behaviour, session.runDir) };
+  const { spec: model, specFiles } = await openChosenSpec(draft, (files) =>
+    parseSpec({ ...files, ...session }),
   );
-  failOn(await writeText(cfgFile, renderCfg(behaviour, spec.model), false));
+  confirmBehaviour(behaviour, model, choice);
+  orFail(await openWithMainModule(specFiles, session));
+  failOn(await writeText(cfgFile, renderCfg(behaviour, model), false));
   return [cfgFile];
 };
 
 /** Adds libraries only if the spec needs them, because they may have copies of modules that come with TLC. */
-const openChosenSpec = async (
+const openChosenSpec = async <Spec>(
   { specFile, cfgFile, quint, libraries, importDirectories = [] }: SpecChoice & SpecPaths,
-  session: Session,
-): Promise<{ readonly spec: LoadedSpec; readonly specFiles: SpecPaths }> => {
+  open: (files: SpecPaths) => Promise<Result<Spec>>,
+): Promise<{ readonly spec: Spec; readonly specFiles: SpecPaths }> => {
   const specFiles = { specFile, cfgFile, quint, libraries };
-  const spec = await openWithMainModule(specFiles, session);
+  const spec = await open(specFiles);
   return spec.ok || importDirectories.length === 0
     ? { spec: orFail(spec), specFiles }
-    : openChosenSpec(
-        { ...specFiles, libraries: [...new Set([...libraries, ...importDirectories])] },
-        session,
-      );
+    : openChosenSpec({ ...specFiles, libraries: [...new Set([...libraries, ...importDirectories])] }, open);
 };
 
 /** Writes the missing files and a driver program's graph, and adds to the project's own files. */

@@ -236,8 +236,14 @@ const chooseWithoutCfg = (modules: readonly ModuleOutline[], options: InitOption
       : { ...toChoice({ module, cfgFile }, []), newCfgBehaviour };
   });
   const choice = requireAtMostOne(choices, options);
-  if (choice !== undefined) return choice;
-  throw missingCfgError(specs);
+  if (choice === undefined) throw missingCfgError(specs);
+  // The usual names do not show that a spec is meant rather than one with other names.
+  const chosen = specs.find(({ file }) => toRelativePath(file) === choice.specFile);
+  const others = prefer(modules, isOwnSpec)
+    .filter(({ stateModules, definitions }) => stateModules.length > 0 && definitions.size > 0)
+    .filter((module) => module !== chosen && chosen?.imports.includes(module.file) !== true)
+    .map((module) => ({ ...choice, ...toFiles({ module, cfgFile: newCfgFile(module) }) }));
+  return requireAtMostOne([choice, ...others], options) ?? choice;
 };
 
 /** A new cfg is next to its module, unless the module is vendored or in another checkout. */

@@ -1,7 +1,7 @@
 import path from "node:path";
-import type { SpecModel } from "../../spec/syntax/expression.ts";
+import { locationKey, unwrapSubstitutions, type SpecModel } from "../../spec/syntax/expression.ts";
 import { isStandardModule } from "../../spec/syntax/specModel.ts";
-import { findUnboundedChoices } from "../../spec/syntax/unboundedChoices.ts";
+import { findUnboundedChoices, type UnboundedChoice } from "../../spec/syntax/unboundedChoices.ts";
 import { joinNames } from "../../common/text.ts";
 import { failOn } from "../session/command.ts";
 import { writeText } from "../session/userFiles.ts";
@@ -16,7 +16,7 @@ export const writeDraftCfg = async (behaviour: string, runDir: string): Promise<
 };
 
 export const renderCfg = (behaviour: string, model: SpecModel): string => {
-  const choices = findUnboundedChoices(model).filter(({ at }) => !isStandardModule(at.module));
+  const open = openChoices(model).map(({ assignment }) => assignment);
   const section = (comments: readonly string[], lines: readonly string[]): readonly string[] =>
     lines.length === 0 ? [] : ["", ...comments.map((comment) => `\\* ${comment}`), ...lines];
   return [
@@ -29,9 +29,18 @@ export const renderCfg = (behaviour: string, model: SpecModel): string => {
       declaredConstants(model).map(({ name, arity }) => `\\* CONSTANT ${name} ${arity === 0 ? "=" : "<-"} ?`),
     ),
     ...section(
-      ["TLC cannot evaluate a CHOOSE without a set, so the cfg must give its value."],
-      choices.map(({ name, assignment, isFreshValue }) =>
-        isFreshValue ? `CONSTANT ${assignment}` : `\\* CONSTANT ${assignment.slice(0, -name.length)}?`,
+      [
+        "TLC cannot evaluate a CHOOSE without a set, so the cfg must give its value.",
+        ...(open.length === 0
+          ? []
+          : [
+              "open: Name = Name is a value outside every set. Definitions that are equal need the same value.",
+            ]),
+      ],
+      ownChoices(model).map(({ name, assignment }) =>
+        open.includes(assignment)
+          ? `\\* CONSTANT ${assignment.slice(0, -name.length)}?`
+          : `CONSTANT ${assignment}`,
       ),
     ),
     ...section(
@@ -44,6 +53,27 @@ export const renderCfg = (behaviour: string, model: SpecModel): string => {
   ].join("\n");
 };
 
+const ownChoices = (model: SpecModel): readonly UnboundedChoice[] =>
+  findUnboundedChoices(model).filter(({ at }) => !isStandardModule(at.module));
+
+/**
+ * Returns the choices for which a model value would be a guess. Two choices are equal if their sets are, which may
+ * depend on the constants. The instances of one choice may differ, but the cfg gives them all one value.
+ */
+const openChoices = (model: SpecModel): readonly UnboundedChoice[] => {
+  const choices = ownChoices(model);
+  const hasSeveral = choices.filter(({ isFreshValue }) => isFreshValue).length > 1;
+  const instantiated = new Set(
+    [...model.definitions.values()].flatMap(({ body }) =>
+      body.kind === "substitution" ? locationKey(unwrapSubstitutions(body).inner.at) : [],
+    ),
+  );
+  return choices.filter(
+    ({ isFreshValue, isInRoot, at }) =>
+      hasSeveral || !isFreshValue || !isInRoot || instantiated.has(locationKey(at)),
+  );
+};
+
 /** SANY lists the constants in no particular order. */
 const declaredConstants = ({ constants }: SpecModel): SpecModel["constants"] =>
   constants.toSorted(
@@ -52,7 +82,7 @@ const declaredConstants = ({ constants }: SpecModel): SpecModel["constants"] =>
   );
 
 export const describeNewCfg = (cfgFile: string, model: SpecModel): string => {
-  const names = declaredConstants(model).map(({ name }) => name);
+  const names = [...declaredConstants(model), ...openChoices(model)].map(({ name }) => name);
   const values = names.length === 0 ? "" : `give values to ${joinNames(names)}, and `;
   return `  Complete ${cfgFile}: ${values}list the invariants.`;
 };

@@ -101,6 +101,10 @@ export const findIgnoredCfgEntries = (source: SpecSource): Promise<Result<readon
     success([...unknownConstantProblems(parsed), ...ignoredConjunctProblems(parsed.cfg, parsed.model)]),
   );
 
+/** Parses a spec, whatever behaviour its cfg names. */
+export const parseSpec = (source: SpecSource): Promise<Result<SpecModel>> =>
+  withParsedSpec(source, ({ model }) => success(model));
+
 /** A snapshot of a spec's cfg and modules. */
 export type SpecSnapshot = Pick<LoadedSpec, "cfg" | "modules">;
 
@@ -472,6 +476,7 @@ const unassignedProblems = ({ modules, model, behaviour: { next } }: ResolvedSpe
   unassignedInNext(next, model).map(({ at, variables }) => ({
     ...unassignedProblemBase(modules, at, variables),
     message: `this action does not mention ${variables.join(", ")}: TLC fails if the action is enabled, unless the event supplies the value`,
+    about: variables,
   }));
 
 const unassignedProblemBase = (modules: SpecModules, range: SourceRange, variables: readonly string[]) => ({

@@ -34,6 +34,7 @@ export const DOUBTS: Readonly<Record<string, DoubtRow>> = {
   CFG131: ["both", 'Members of the cfg that other constants name keep their meaning next to `"ids"`.', "The real ids in the cfg"],
   CFG132: ["divergence", "No line that was lost in a gap was late.", "`lateEvents`"],
   CFG140: ["pass", "A driver is correct, although no model of this run could test it.", "`--all`, or such a model that is not slow"],
+  SPC054: ["pass", "A variable that an action leaves unassigned may take any value that a trace logs.", "`UNCHANGED`, or a value for the variable"],
   SPC057: ["both", "An outdated translation still means the same as its PlusCal algorithm.", "Translating again"],
   SPC065: ["both", "The Toolbox's copy of a module is meant, and not the changed original.", "The original as `spec`"],
   SPC096: ["both", "The part of an imported Quint file that has a syntax error does not matter.", "Correcting the error"],
@@ -58,6 +59,9 @@ export const DOUBTS: Readonly<Record<string, DoubtRow>> = {
 
 export const isDoubt = ({ code, hint }: Problem): boolean => hint !== true && Object.hasOwn(DOUBTS, code);
 
+/** Only a run that logs one of its variables can rest on this doubt. Anywhere else, TLC fails on such a step. */
+export const isAboutLoggedVariables = ({ code }: Problem): boolean => code === "SPC054";
+
 /** Returns the warnings that make a verdict inconclusive. */
 export const openDoubts = (warnings: readonly Problem[], edition: Edition | undefined): readonly Problem[] =>
   edition === undefined
@@ -73,7 +77,8 @@ export const withEditionAdvice = (
 ): readonly Problem[] =>
   warnings.map((warning) => {
     if (edition !== undefined || !isDoubt(warning)) return warning;
-    const advice = `With "edition": ${EDITION} in the config file, this doubt makes the result inconclusive.`;
+    const affected = isAboutLoggedVariables(warning) ? "a run that logs such a variable" : "the result";
+    const advice = `With "edition": ${EDITION} in the config file, this doubt makes ${affected} inconclusive.`;
     return { ...warning, repair: `${warning.repair ?? ""} ${advice}`.trimStart() };
   });
 
@@ -92,7 +97,9 @@ export const doubtProblems = (
   warnings: readonly Problem[],
   edition: Edition | undefined,
 ): readonly Problem[] =>
-  openDoubts(warnings, edition).map((doubt) => ({
-    code: "INC065",
-    message: `the result rests on a guess: ${describeDoubt(doubt)}`,
-  }));
+  openDoubts(warnings, edition)
+    .filter((doubt) => !isAboutLoggedVariables(doubt))
+    .map((doubt) => ({
+      code: "INC065",
+      message: `the result rests on a guess: ${describeDoubt(doubt)}`,
+    }));

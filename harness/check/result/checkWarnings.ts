@@ -1,6 +1,6 @@
 import type { Problem } from "../../../traces/problem.ts";
 import { distinctItems } from "../../common/collections.ts";
-import { doubtProblems, openDoubts, type Edition } from "../../common/edition.ts";
+import { doubtProblems, isAboutLoggedVariables, openDoubts, type Edition } from "../../common/edition.ts";
 import { cycleWarnings } from "../module/silentSteps.ts";
 import type { CoverageReport } from "./coverageReport.ts";
 import { withDoubts } from "./doubtedRuns.ts";
@@ -59,8 +59,14 @@ export const applyEdition = ({
   const isLocated = ({ file }: Problem): boolean => file !== undefined;
   const timeWarningsOf = (trace: ValidatedTrace): readonly Problem[] =>
     ofTimes.length === 0 ? [] : timeWarnings([trace], times).filter(isLocated);
+  const concerns = (warning: Problem, { outcome }: ValidatedTrace): boolean =>
+    warning.about?.some((name) => Object.hasOwn(outcome.facts.variables, name)) !== false;
   const ofFiles = [
-    ...warnings.map((warning) => ({ ...warning, files: [] })),
+    ...warnings
+      .filter(
+        (warning) => !isAboutLoggedVariables(warning) || totals.some((total) => concerns(warning, total)),
+      )
+      .map((warning) => ({ ...warning, files: [] })),
     ...traces.flatMap((trace) =>
       readerWarnings(trace).map((warning) => ({ ...warning, files: [trace.input ?? trace.file] })),
     ),
@@ -75,6 +81,7 @@ export const applyEdition = ({
       openDoubts(
         [
           ...runWarnings(trace),
+          ...warnings.filter((warning) => isAboutLoggedVariables(warning) && concerns(warning, trace)),
           ...timeWarningsOf(trace),
           ...swappedOperationWarnings([trace]),
           ...uncheckedChoiceWarnings([trace], uncheckedChoices),

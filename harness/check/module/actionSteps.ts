@@ -1,6 +1,7 @@
 import { createActionMarker } from "../../evaluator/branches.ts";
 import {
   leafOccurrences,
+  leavesInside,
   occurrenceText,
   type ActionOccurrence,
   type ArgumentConstraints,
@@ -32,7 +33,7 @@ export const markedStep = (
 ): string => {
   const mark = createActionMarker(spec);
   const step = occurrenceText(mark(occurrence), constraints);
-  const parts = leafOccurrences(spec).filter(({ path }) => path.includes(occurrence.name));
+  const parts = leavesInside(occurrence, spec.shape);
   const { definition, args, binders, exposesPicks } = occurrence;
   const { parameters } = (exposesPicks && spec.model.definitions.get(definition.uid)) ?? definition;
   if (occurrence.leaf || parameters.length > 0) return step;

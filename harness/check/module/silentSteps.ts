@@ -1,6 +1,8 @@
 import type { ItfValue } from "../../../traces/format/itf.ts";
 import {
   DEFAULT_MAX_SILENT,
+  leavesInside,
+  type NextShape,
   NO_DECLARATIONS,
   type Declarations,
   type ActionOccurrence,
@@ -56,7 +58,7 @@ export const planSilentSteps = ({
   const { silent, maxSilent } = declarations;
   if (silent.length === 0) return undefined;
   return {
-    occurrences: shape.occurrences.filter((occurrence) => isSilent(occurrence, shape.occurrences, silent)),
+    occurrences: shape.occurrences.filter((occurrence) => isSilent(occurrence, shape, silent)),
     max: maxSilent ?? DEFAULT_MAX_SILENT,
     isExplicit: maxSilent !== undefined,
   };
@@ -77,15 +79,13 @@ export const planSilentStepsOf = (
  * them.
  */
 const isSilent = (
-  { name, leaf, path }: ActionOccurrence,
-  occurrences: readonly ActionOccurrence[],
+  occurrence: ActionOccurrence,
+  shape: NextShape,
   silent: Declarations["silent"],
 ): boolean => {
+  const { name, leaf, path } = occurrence;
   if (leaf) return silent.includes(name) || path.some((ancestor) => silent.includes(ancestor));
-  return (
-    silent.includes(name) &&
-    !occurrences.some((occurrence) => occurrence.leaf && occurrence.path.includes(name))
-  );
+  return silent.includes(name) && leavesInside(occurrence, shape).length === 0;
 };
 
 /** Builds a cycle from the number of the step that follows it and the numbers of its action occurrences. */

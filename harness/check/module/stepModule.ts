@@ -2,6 +2,7 @@ import { STUTTERING_MARK } from "../../evaluator/branches.ts";
 import { occurrencesOf, type ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import { hasArgument, splitAtPicks } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { argumentsOfNamesakes } from "../input/loggedPicks.ts";
 import { constrainedPicks } from "../input/values/mappingPlan.ts";
 import { anyStep, labelledBranchStep, labelledStep } from "./actionSteps.ts";
 import { argumentConstraints } from "./binders.ts";
@@ -48,12 +49,19 @@ const stepDefinitions = (
 ): readonly string[] =>
   actions.map((action, index) => {
     const parameters = parametersByAction[index] ?? [];
-    const disjuncts = occurrencesOf(action, spec.shape).map(
-      (occurrence) => `(${stepWithArguments(spec, occurrence, { action, logged: parameters })})`,
+    const disjuncts = occurrencesOf(action, spec.shape).map((occurrence) =>
+      argumentsOfNamesakes(occurrence, parameters, spec).reduce(
+        (step, { own, foreign }) =>
+          `(IF (${areUnlogged(own, parameters)}) => (${areUnlogged(foreign, parameters)}) THEN ${step} ELSE FALSE)`,
+        `(${stepWithArguments(spec, occurrence, { action, logged: parameters })})`,
+      ),
     );
     const head = `Conf_Step${index + 1}${parameters.length === 0 ? "" : "(Conf_a)"}`;
     return `${head} == ${disjuncts.join(" \\/ ") || "FALSE"}`;
   });
+
+const areUnlogged = (selected: readonly string[], parameters: readonly string[]): string =>
+  selected.map((name) => `Conf_Len(Conf_a[${parameters.indexOf(name) + 1}]) = 0`).join(" /\\ ") || "TRUE";
 
 /** An event that logs picks of branches matches only the branches that make all of these picks. */
 const stepWithArguments = (
@@ -65,15 +73,13 @@ const stepWithArguments = (
   const whole = labelledStep(spec, action, argumentConstraints(action, parameters));
   const picks = constrainedPicks(action, names, spec);
   if (picks.length === 0) return whole;
-  const areUnlogged = (selected: readonly string[]): string =>
-    selected.map((name) => `Conf_Len(Conf_a[${parameters.indexOf(name) + 1}]) = 0`).join(" /\\ ") || "TRUE";
   const branches = splitAtPicks(action).flatMap((branch) => {
     const absent = picks.filter((name) => !hasArgument(branch, name));
     if (absent.length === picks.length) return [];
     const step = labelledBranchStep(spec, action, branch, argumentConstraints(branch, parameters));
-    return `(${areUnlogged(absent)} /\\ (${step}))`;
+    return `(${areUnlogged(absent, parameters)} /\\ (${step}))`;
   });
-  return `IF ${areUnlogged(picks)} THEN (${whole}) ELSE (${branches.join(" \\/ ")})`;
+  return `IF ${areUnlogged(picks, parameters)} THEN (${whole}) ELSE (${branches.join(" \\/ ")})`;
 };
 
 /**

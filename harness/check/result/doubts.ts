@@ -88,7 +88,7 @@ export const doubtOfUnlistedSteps = (
     (name) => input.start !== undefined || used.some((other) => other.name === name),
   );
   if (action === undefined) return undefined;
-  const reason = `${summary}; however, not all steps of ${action} were tried, because the definitions around one of its calls cannot be inlined. Move local definitions to the top level of the spec`;
+  const reason = `${summary}; however, not all steps of ${action} were tried, because the formula around one of its calls cannot be split or inlined. Call it as a disjunct or a conjunct, and move local definitions to the top level of the spec`;
   return { cause: "evaluation", reason };
 };
 

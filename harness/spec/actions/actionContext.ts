@@ -80,6 +80,8 @@ export interface UnfoldOptions {
   readonly locate?: (range: SourceRange) => SourceRange;
   /** Called with each expression whose actions are not listed, because their context cannot be printed. */
   readonly onUnprintable?: (expression: Expression) => void;
+  /** Called with each expression in Next that has a form which is not unfolded, such as `<<A>>_v`. */
+  readonly onUnsplit?: (expression: Expression) => void;
 }
 
 /** Everything that the unfolding of Next tracks about the position of an expression. */
@@ -93,6 +95,10 @@ export interface ActionContext extends StepEnvironment {
   readonly isInNext: boolean;
   /** Whether the expression is the whole of Next. */
   readonly isEntireNext: boolean;
+  /** Whether the expression is in one of several disjuncts of the innermost enclosing operator. */
+  readonly isAlternative: boolean;
+  /** Set in the second pass of `unfoldNext`, which finds further names for the steps of the leaves. */
+  readonly findsAliases: boolean;
   readonly options: Required<UnfoldOptions>;
   /** The location of the innermost enclosing disjunct or branch. */
   readonly disjunct: SourceRange;
@@ -108,6 +114,7 @@ export const enterBranch = (
 ): ActionContext => ({
   ...context,
   isEntireNext: context.isEntireNext && isOnlyBranch,
+  isAlternative: context.isAlternative || !isOnlyBranch,
   disjunct: branch.at,
 });
 
@@ -185,6 +192,7 @@ export const enterCall = (
     path: [...context.path, name],
     isInNext,
     isEntireNext: isInNext,
+    isAlternative: false,
   };
 };
 
@@ -330,6 +338,19 @@ export interface NextShape {
 /** Returns the occurrences that are neither disjunctions of other actions nor aliases. */
 export const leafOccurrences = ({ shape }: { readonly shape: NextShape }): readonly ActionOccurrence[] =>
   shape.occurrences.filter(({ leaf }) => leaf);
+
+/**
+ * Returns the leaves into which this call of an operator is split, which directly follow it in the list. Another call
+ * of the operator may have none.
+ */
+export const leavesInside = (
+  call: ActionOccurrence,
+  { occurrences }: NextShape,
+): readonly ActionOccurrence[] => {
+  const later = occurrences.slice(occurrences.indexOf(call) + 1);
+  const end = later.findIndex(({ path }) => path.length <= call.path.length);
+  return later.slice(0, end < 0 ? undefined : end).filter(({ leaf }) => leaf);
+};
 
 /**
  * Splits the action of an event into names. `A | B` means that the event is either action and the log does

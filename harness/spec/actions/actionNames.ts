@@ -1,11 +1,13 @@
 import {
   leafOccurrences,
+  leavesInside,
   type ActionOccurrence,
   type NextShape,
   type UnfoldOptions,
 } from "./actionContext.ts";
 import { memoizeByIdentity } from "../../common/collections.ts";
 import { unfoldNext } from "./actions.ts";
+import { actionsTakenBy } from "./aliases.ts";
 import { authoredRange } from "../load/authoredSource.ts";
 import type { SpecModules } from "../load/modules.ts";
 import { symbolsUsedBy, type SpecModel } from "../syntax/expression.ts";
@@ -53,14 +55,16 @@ export const namesOnlyIn = (spec: NamedSpec, other: NamedSpec): readonly string[
 export const partlyListedActions = memoizeByIdentity((spec: NamedSpec): readonly string[] => {
   const { behaviour, model, modules, shape } = spec;
   const called = new Set<string>();
+  const add = (uids: ReadonlySet<string>): void => {
+    for (const uid of uids) {
+      const definition = model.definitions.get(uid);
+      if (definition !== undefined) called.add(unqualifiedName(definition.name));
+    }
+  };
   unfoldNext(behaviour.next, model, {
     liftsChoicesOf: modules?.quint ? "all" : "none",
-    onUnprintable: (expression) => {
-      for (const uid of symbolsUsedBy(expression, model)) {
-        const definition = model.definitions.get(uid);
-        if (definition !== undefined) called.add(unqualifiedName(definition.name));
-      }
-    },
+    onUnprintable: (expression) => add(symbolsUsedBy(expression, model)),
+    onUnsplit: (expression) => add(actionsTakenBy(expression, model)),
   });
   return shape.occurrences.map(({ name }) => name).filter((name) => called.has(unqualifiedName(name)));
 });
@@ -77,13 +81,9 @@ export const unfoldNamed = (
   if (spec.actionNames !== "outer") return { occurrences };
   const renamed = new Map<ActionOccurrence, ActionOccurrence>();
   // An operator precedes the operators that it calls, so the outermost wrapper of a chain comes first.
-  for (const [index, wrapper] of occurrences.entries()) {
+  for (const wrapper of occurrences) {
     if (!canNameSteps(wrapper, spec)) continue;
-    const end = occurrences.findIndex(
-      ({ path }, later) => later > index && path.length <= wrapper.path.length,
-    );
-    const called = occurrences.slice(index + 1, end < 0 ? undefined : end);
-    const [action, ...others] = called.filter(({ leaf }) => leaf);
+    const [action, ...others] = leavesInside(wrapper, { occurrences });
     if (action !== undefined && others.length === 0 && !action.isAnonymous && !renamed.has(action))
       renamed.set(action, nameAfterWrapper(action, wrapper, spec.model));
   }

@@ -26,7 +26,7 @@ import {
   type Let,
   type SpecModel,
 } from "../syntax/expression.ts";
-import { DEFINITIONS_MODULE } from "../../common/definitionsPlace.ts";
+import { isNamedNext, isNextRelation, withAliases } from "./aliases.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import {
   resolveCall,
@@ -44,11 +44,19 @@ import { isStandardModule, definingModule } from "../syntax/specModel.ts";
  * An operator is unfolded as long as it only combines other named operators. Any other operator is an action,
  * and the named operators inside it name some of its steps but are not counted separately. An anonymous action in Next is
  * named after its location.
+ *
+ * Drivers, graph files and stored coverage depend on the leaves, so the first pass must not change between releases.
+ * The second pass unfolds more, and only adds names for events and `silent`.
  */
 export const unfoldNext = (
   next: Expression,
   model: SpecModel,
-  { liftsChoicesOf = "none", locate = (range) => range, onUnprintable = () => undefined }: UnfoldOptions = {},
+  {
+    liftsChoicesOf = "none",
+    locate = (range) => range,
+    onUnprintable = () => undefined,
+    onUnsplit = () => undefined,
+  }: UnfoldOptions = {},
 ): NextShape => {
   const context: Context = {
     scope: rootScope(model),
@@ -61,11 +69,15 @@ export const unfoldNext = (
     stateDependent: stateDependentConstants(model),
     isInNext: true,
     isEntireNext: true,
-    options: { liftsChoicesOf, locate, onUnprintable },
+    isAlternative: false,
+    findsAliases: false,
+    options: { liftsChoicesOf, locate, onUnprintable, onUnsplit },
     disjunct: next.at,
     enclosing: [],
   };
-  return { occurrences: disambiguateByColumn(unfold(next, context).occurrences, context) };
+  const listed = disambiguateByColumn(unfold(next, context).occurrences, context);
+  const { occurrences } = unfold(next, { ...context, findsAliases: true });
+  return { occurrences: withAliases(listed, occurrences, model) };
 };
 
 /** Returns the declared constants that the cfg overrides with a state-dependent operator. */
@@ -85,6 +97,11 @@ const NOT_UNFOLDED: Unfolding = { occurrences: [], isComplete: false };
 
 const giveUp = (expression: Expression, { options }: Context): Unfolding => {
   options.onUnprintable(expression);
+  return NOT_UNFOLDED;
+};
+
+const leaveUnsplit = (expression: Expression, { options, isInNext, findsAliases }: Context): Unfolding => {
+  if (isInNext && findsAliases) options.onUnsplit(expression);
   return NOT_UNFOLDED;
 };
 
@@ -133,7 +150,9 @@ const unfoldApplication = (expression: Application, context: Context): Unfolding
   const branches = branchesInNext(expression, context);
   if (branches !== null)
     return combineUnfoldings(branches.map((branch) => unfold(branch.body, branch.context)));
-  return isNamedAction(expression, context) ? unfoldNamedAction(expression, context) : NOT_UNFOLDED;
+  return isNamedAction(expression, context)
+    ? unfoldNamedAction(expression, context)
+    : leaveUnsplit(expression, context);
 };
 
 /**
@@ -144,11 +163,14 @@ const unfoldApplication = (expression: Application, context: Context): Unfolding
  * belongs to that operator.
  */
 const unfoldConjunction = (expression: Application, context: Context): Unfolding => {
-  const actions = expression.operands.filter(({ level }) => level >= 2);
+  const flattens = context.findsAliases && (context.isInNext || context.isAlternative);
+  const conjuncts = (flattens ? flatConjunctsOf : conjunctsOf)(expression, context);
+  const actions = conjuncts.map(({ formula }) => formula).filter(({ level }) => level >= 2);
+  for (const action of actions) if (!mayBeAction(action, context)) leaveUnsplit(action, context);
   const isFrameCondition = (operand: Expression): boolean => isUnchanged(operand, context.scope);
   // A frame condition such as UNCHANGED counts as an action only if no other conjunct changes the state.
   const isStuttering = actions.every(isFrameCondition);
-  const actionConjuncts = conjunctsOf(expression, context).filter(
+  const actionConjuncts = conjuncts.filter(
     ({ formula }) => mayBeAction(formula, context) && (isStuttering || !isFrameCondition(formula)),
   );
   const [firstConjunct] = actionConjuncts;
@@ -181,6 +203,8 @@ interface Conjunct {
   readonly formula: Expression;
   readonly before: readonly Condition[];
   readonly after: readonly Condition[];
+  /** The locations of the nested conjunctions around the formula, outermost first. */
+  readonly route?: readonly SourceRange[];
 }
 
 export const conjunctsOf = ({ operands }: Application, { scope }: Context): readonly Conjunct[] => {
@@ -192,12 +216,25 @@ export const conjunctsOf = ({ operands }: Application, { scope }: Context): read
   }));
 };
 
+/** Also splits nested conjunctions, because SANY parses `a /\ b /\ c` as `(a /\ b) /\ c`. */
+const flatConjunctsOf = (expression: Application, context: Context): readonly Conjunct[] =>
+  conjunctsOf(expression, context).flatMap(({ formula, before, after }) =>
+    formula.kind === "apply" && formula.level === 2 && isConjunction(formula)
+      ? flatConjunctsOf(formula, context).map((inner) => ({
+          formula: inner.formula,
+          before: [...before, ...inner.before],
+          after: [...inner.after, ...after],
+          route: [formula.at, ...(inner.route ?? [])],
+        }))
+      : { formula, before, after },
+  );
+
 const unfoldConjunct = (conjunct: Conjunct, context: Context): Unfolding =>
   ifPrintable(() => unfold(conjunct.formula, enterConjunct(conjunct, context)), null) ??
   giveUp(conjunct.formula, context);
 
 /** Returns the context of a conjunct, which includes its neighboring conjuncts. */
-export const enterConjunct = ({ before, after }: Conjunct, context: Context): Context => {
+export const enterConjunct = ({ before, after, route = [] }: Conjunct, context: Context): Context => {
   const print = ({ expression, scope }: Condition): string => printExpression(expression, scope);
   const conditions = [...before, ...after].filter(({ expression }) => expression.level <= 1);
   return {
@@ -205,6 +242,7 @@ export const enterConjunct = ({ before, after }: Conjunct, context: Context): Co
     before: [...context.before, ...before.map(print)],
     after: [...after.map(print), ...context.after],
     conditions: [...context.conditions, ...conditions],
+    route: [...context.route, ...route],
   };
 };
 
@@ -229,12 +267,14 @@ const unfoldNamedAction = (expression: Application, context: Context): Unfolding
     ...expression.operands,
   ];
   const bodyContext = enterCall(call, operands, context);
-  const children = bodyContext === null ? NOT_UNFOLDED : unfoldCalled(definition, expression, bodyContext);
+  const children = bodyContext === null ? NOT_UNFOLDED : unfoldCalled(definition, bodyContext);
   const actionArgument = bodyContext === null ? null : findActionArgument(definition, operands, bodyContext);
+  for (const operand of expression.operands)
+    if (operand !== actionArgument?.formula) leaveUnsplit(operand, context);
   const callContext = {
     ...context,
     path: [...context.path, definition.name],
-    isInNext: false,
+    isInNext: context.isInNext && context.findsAliases,
     isEntireNext: false,
   };
   const unfolding = actionArgument === null ? children : unfoldConjunct(actionArgument, callContext);
@@ -399,17 +439,15 @@ const findParameterConjunct = (
 };
 
 /**
- * Unfolds the operator that `call` applies. If the config file extends the spec with `TraceNext == Next \/ Restart`,
- * events can name the same actions of Next as without that extension, also for `Next == (A \/ B) /\ history' = ...`.
+ * Unfolds a called operator. With `TraceNext == Next \/ Restart`, events can name the same actions of Next as without
+ * that extension, also for `Next == (A \/ B) /\ history' = ...`.
  */
-const unfoldCalled = ({ name, body }: Definition, call: Application, context: Context): Unfolding => {
-  const unfolding = unfoldBody(body, context);
-  if (unfolding.isComplete || name !== "Next" || call.at.module !== DEFINITIONS_MODULE) return unfolding;
-  const { occurrences, isComplete } = unfold(body, { ...context, isInNext: true, isEntireNext: true });
-  if (occurrences.every(({ isAnonymous }) => isAnonymous)) return unfolding;
-  // Stored coverage and acknowledgements count the steps under Next if events could name only some of its actions.
-  return { occurrences, isComplete: isComplete && unfolding.occurrences.length === 0 };
-};
+const unfoldCalled = (definition: Definition, context: Context): Unfolding =>
+  context.findsAliases &&
+  (context.isEntireNext || isNamedNext(definition)) &&
+  isNextRelation(definition, context.scope.model)
+    ? unfold(definition.body, { ...context, isInNext: true, isEntireNext: true })
+    : unfoldBody(definition.body, context);
 
 /** Unfolds the body of an operator. A conjunction is an action, whatever it calls, except in Next itself. */
 const unfoldBody = (body: Expression, context: Context): Unfolding =>

@@ -1,5 +1,6 @@
 import {
   leafOccurrences,
+  leavesInside,
   NO_DECLARATIONS,
   occurrenceText,
   type ActionOccurrence,
@@ -54,15 +55,13 @@ const withInvariantAgainst = (predicate: Definition, spec: LoadedSpec): LoadedSp
  */
 const withoutAction = (action: string, spec: LoadedSpec): LoadedSpec => {
   const leaves = leafOccurrences(spec);
-  const isWithin = (name: string) => (occurrence: ActionOccurrence) =>
-    occurrence.name === name || occurrence.path.includes(name);
-  const isDisabled = isWithin(action);
+  const isDisabled = ({ name, path }: ActionOccurrence): boolean => name === action || path.includes(action);
   const anyEnabled = (occurrences: readonly ActionOccurrence[]): string =>
     occurrences.flatMap((leaf) => (isDisabled(leaf) ? [] : `(${occurrenceText(leaf)})`)).join(" \\/ ") ||
     "FALSE";
   const restrict = (occurrence: ActionOccurrence): ActionOccurrence => {
     if (isDisabled(occurrence)) return withGuard("FALSE", occurrence);
-    const parts = occurrence.leaf ? [] : leaves.filter(isWithin(occurrence.name));
+    const parts = occurrence.leaf ? [] : leavesInside(occurrence, spec.shape);
     return parts.some(isDisabled) ? withGuard(anyEnabled(parts), occurrence) : occurrence;
   };
   return {

@@ -122,6 +122,15 @@ const PRIMARY_STOPS = [
   ),
 ];
 
+const keepsLostPrimary = (status: string): Script => [
+  ...PRIMARY_STOPS.slice(0, -3),
+  ...on(
+    1,
+    `Cluster (c) onSelfNodeStatus: self node status: ${status}`,
+    connection(0, "unavailable"),
+    connection(2),
+  ),
+];
 const IS_ACKNOWLEDGED = [...ASSIGNS, ...on(1, applies(0, update([1, 3]))), ...on(0, applies(1, ack([1, 3])))];
 const COMMITS = on(0, broadcasts(commit([1, 4], [1, 3])), ...callback(update([1, 3]), "LDR_HEALED"));
 const LEARNS_COMMIT = on(1, applies(0, commit([1, 4], [1, 3])));
@@ -133,6 +142,8 @@ const THIRD_REGISTERS = [
 ];
 
 const STATE: Cases = {
+  "keeps a lost primary while it stops": ["conforms", keepsLostPrimary("E_UNAVAILABLE")],
+  "keeps a lost primary while it is available": ["diverges", keepsLostPrimary("E_AVAILABLE")],
   "commits with a quorum": ["conforms", IS_ACKNOWLEDGED, COMMITS, STEPS_DOWN],
   "does not commit with a quorum": ["diverges", IS_ACKNOWLEDGED, STEPS_DOWN],
   "rejects a valid commit": [

@@ -5,7 +5,7 @@ import type { Step } from "./steps.ts";
 
 /**
  * Adds a step for each status that decides who stays primary. A status that is logged in the middle of another step
- * follows that step.
+ * follows that step. A leader's own status also decides whether it must replace a lost primary.
  */
 export const insertStatusSteps = (
   i: number,
@@ -17,6 +17,7 @@ export const insertStatusSteps = (
   const sources = new Set(steps.map(({ source }) => source));
   const pending: Step[] = [];
   const decisive = decisiveStatuses(i, incarnation, primaries);
+  const excused = linesOfUnavailableLeader(incarnation);
   for (const source of incarnation.lines) {
     const event = decisive.has(source) ? statusEvent(i, source.entry) : undefined;
     if (event !== undefined) pending.push({ event, source, sends: [] });
@@ -25,7 +26,12 @@ export const insertStatusSteps = (
   const merged = steps.flatMap((step) => {
     const statuses = statusesBefore.get(step.source) ?? [];
     statusesBefore.delete(step.source);
-    return [...statuses, step];
+    const keepsPrimaries =
+      step.event.action === "ApplyNodeUnavailable" && step.sends.length === 0 && excused.has(step.source);
+    return [
+      ...statuses,
+      keepsPrimaries ? { ...step, event: { ...step.event, action: "DisconnectsWhileUnavailable" } } : step,
+    ];
   });
   return [...merged, ...pending];
 };
@@ -54,6 +60,17 @@ const decisiveStatuses = (
   // The last steps of a process that died may be missing from its log.
   const hasDied = end.kind === "crashed" || end.kind === "selfTerminated";
   return new Set([...decisive, ...(hasDied ? [...own.values(), ...heard.values()] : [])]);
+};
+
+const linesOfUnavailableLeader = ({ lines }: Incarnation): ReadonlySet<TimedLine> => {
+  let [isLeader, isAvailable] = [false, true];
+  return new Set(
+    lines.filter(({ entry }) => {
+      if (entry.kind === "state") isLeader = entry.role === "LEADER";
+      if (entry.kind === "nodeStatus" && entry.node === null) isAvailable = entry.isAvailable;
+      return isLeader && !isAvailable;
+    }),
+  );
 };
 
 const statusEvent = (i: number, entry: LogEntry): LogEvent | undefined => {

@@ -986,6 +986,15 @@ FailsToAcknowledge(i, j) ==
     /\ Handles(i, j, [Accept(i, j) EXCEPT
            !.out = << >>, !.n.snapshotTerm = node[i].snapshotTerm, !.n.gated = node[i].gated])
 
+\* 3.6: ApplyNodeUnavailable of a leader that assigns no primaries, because its log says that it is not available itself.
+DisconnectsWhileUnavailable(i, j) ==
+    /\ j \in connected[i]
+    /\ connected' = [connected EXCEPT ![i] = @ \ {j}]
+    /\ links' = [links EXCEPT ![<<j, i>>] = FALSE]
+    /\ messages' = [messages EXCEPT ![<<j, i>>] = << >>]
+    /\ node' = [node EXCEPT ![i] = WithoutStatusOf(@, j)]
+    /\ UNCHANGED <<older, vote, committed, left>>
+
 WithStatuses(i, statuses) == [node EXCEPT ![i] = [statuses |-> statuses] @@ @]
 
 \* i hears the status of j or, if j is i, changes its own status.
@@ -1023,6 +1032,7 @@ LoggedNext ==
     \/ \E i, j \in Server : HearsOfStop(i, j)
     \/ \E i, j \in Server : DropsRecord(i, j)
     \/ \E i, j \in Server : FailsToAcknowledge(i, j)
+    \/ \E i, j \in Server : DisconnectsWhileUnavailable(i, j)
     \/ \E i, j \in Server, isAvailable \in BOOLEAN : LearnsNodeStatus(i, j, isAvailable)
     \/ \E i \in Server, p \in Partition, isActive \in BOOLEAN : ChangesPrimaryStatus(i, p, isActive)
     \/ \E i \in Server, queue \in Queue : SelectsQueue(i, queue)

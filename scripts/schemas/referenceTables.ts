@@ -3,6 +3,7 @@ import * as Schema from "@effect/schema/Schema";
 import type { Option } from "commander";
 import { Global, KEY_GROUPS, System } from "../../harness/cli/config/configDefinition.ts";
 import { COMMAND_GROUPS, type CommandDefinition } from "../../harness/cli/program/commands.ts";
+import { sortByGroup } from "../../harness/cli/program/optionGroups.ts";
 import { groupItems } from "../../harness/common/collections.ts";
 import { referenceName, type Rule } from "../../traces/format/jsonSchemaValidator.ts";
 import { Line } from "../../traces/format/traceDefinition.ts";
@@ -63,7 +64,7 @@ const optionTable = (options: readonly Option[]): string =>
 const withoutColon = (heading = ""): string => heading.replace(/:$/u, "");
 
 const commandSection = (
-  { name, alias, replacement, description, argument, options }: CommandDefinition,
+  { name, alias, replacement, description, argument, commonFlags, options }: CommandDefinition,
   sharedOptions: ReadonlySet<Option>,
 ): string => {
   if (replacement !== undefined) return `### ${code(name)}\n\n${helpToMarkdown(description)}${HIDDEN_NOTE}`;
@@ -78,6 +79,7 @@ const commandSection = (
     `### ${code(name)}`,
     helpToMarkdown(description) + (alias === undefined ? "" : ` The earlier name ${code(alias)} also works.`),
     ...(argument === undefined ? [] : [`Takes ${term}${meaning}.`]),
+    `Common options: ${commonFlags.map(code).join(", ")}.`,
     ...(own.length === 0 ? [] : [optionTable(own)]),
     `[Shared options](#shared-options): ${sharedFlags.join(", ")}.`,
   ].join("\n\n");
@@ -101,7 +103,9 @@ export const commandSections = (): Sections => {
       table(["group", "command", "purpose"], overview),
       ...commands.map((command) => commandSection(command, sharedOptions)),
     ].join("\n\n"),
-    "shared options": groupItems([...sharedOptions], ({ helpGroupHeading }) => withoutColon(helpGroupHeading))
+    "shared options": groupItems(sortByGroup([...sharedOptions]), ({ helpGroupHeading }) =>
+      withoutColon(helpGroupHeading),
+    )
       .map((options) => `### ${withoutColon(options[0].helpGroupHeading)}\n\n${optionTable(options)}`)
       .join("\n\n"),
   };

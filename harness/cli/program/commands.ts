@@ -2,6 +2,7 @@ import { Argument, type Command, type Option } from "commander";
 import { LANGUAGES } from "../../../languages/languages.ts";
 import type { CommandResult } from "../session/options.ts";
 import { COMMAND_EXAMPLES } from "./helpExamples.ts";
+import { arrangeOptions, GROUPS } from "./optionGroups.ts";
 import { integerParser, parseFraction, parseSimulationSize, parseTimeLimit } from "./optionParsers.ts";
 import * as shared from "./sharedOptions.ts";
 
@@ -10,8 +11,11 @@ import * as shared from "./sharedOptions.ts";
 
 export const EXAMPLES = `
 Examples:
+  # Find your spec, and write a config file and a driver
+  tla-conformance init
+
   # Run every check that the config file declares
-  tla-conformance
+  tla-conformance run
 
   # Validate recorded traces against the spec
   tla-conformance check traces/valid
@@ -25,6 +29,7 @@ Examples:
   # Generate tests from the spec's state graph and run them against your code
   tla-conformance replay
 
+Start with docs/tutorial.md. For the options of a command, run tla-conformance help COMMAND.
 The config file is conformance.config.ts, .js, .mjs or .json (see docs/reference/config.md).
 Exit codes: 0 conforms, 1 diverges, 2 inconclusive (see docs/reference/results.md),
 64 usage error, 65 invalid input, 70 tool failure.`;
@@ -39,14 +44,15 @@ export interface CommandDefinition {
   readonly summary: string;
   readonly description: string;
   readonly argument?: Argument;
-  /** The help shows each group of options at the position of its first option. */
+  /** The few options that most users of the command need. The help shows them first, in this order. */
+  readonly commonFlags: readonly string[];
   readonly options: readonly Option[];
   readonly allowsUnknownOptions?: boolean;
   /** Imports the command's code, which happens only when the command runs, so that `--help` is fast. */
   readonly load: () => Promise<(...args: never[]) => Promise<CommandResult>>;
 }
 
-const { common, coverage, graph, output, random, suite } = shared.GROUPS;
+const { general, coverage, graph, output, random, suite } = GROUPS;
 
 const MAIN_COMMANDS: readonly CommandDefinition[] = [
   {
@@ -54,21 +60,22 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
     summary: "set up a project",
     description:
       "set up a project: config file, recorder, driver and CI workflow (see docs/reference/init.md)",
+    commonFlags: ["--spec", "--cfg", "--log", "--language"],
     options: [
-      common(
+      general(
         "--spec <file>",
         "the TLA+ module or Quint file (default: the one in the config file, the only one that has a cfg, or the only Quint file)",
       ),
-      common("--cfg <file>", "the TLC cfg file (default: the one named after the module, or its only one)"),
-      common(
+      general("--cfg <file>", "the TLC cfg file (default: the one named after the module, or its only one)"),
+      general(
         "--log <path>",
         "propose patterns or a fromLog for this log or directory (default: look in the usual directories)",
       ),
-      common("--language <name>", "the project's language (default: detected from its files)").choices(
+      general("--language <name>", "the project's language (default: detected from its files)").choices(
         LANGUAGES.map(({ name }) => name),
       ),
-      common("--agents", "add the files for coding agents: instructions and the MCP server configuration"),
-      common("--vscode", "add a VS Code task that shows failures in the editor"),
+      general("--agents", "add the files for coding agents: instructions and the MCP server configuration"),
+      general("--vscode", "add a VS Code task that shows failures in the editor"),
       shared.LIBRARY,
       ...shared.QUINT_OPTIONS,
       shared.JSON_OUTPUT,
@@ -81,11 +88,12 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
     summary: "run every check in the config file (the default)",
     description:
       "run every check in the config file: model checking, model-based testing, trace validation and mutation testing (see docs/reference/config.md)",
+    commonFlags: ["--project", "--all", "--bail", "--watch", "--verbose"],
     options: [
-      common("--all", "include the checks that are marked as slow, and all mutants"),
-      common("--bail", "stop at the first check that does not pass"),
-      common("--no-mutation", "skip the seeded mutants and the trace mutations"),
-      common(
+      general("--all", "include the checks that are marked as slow, and all mutants"),
+      general("--bail", "stop at the first check that does not pass"),
+      general("--no-mutation", "skip the seeded mutants and the trace mutations"),
+      general(
         "--since <commit>",
         "also report what has changed since this commit (default in a GitHub pull request: its base)",
       ),
@@ -109,14 +117,15 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
       "[paths...]",
       "files, directories of *.ndjson files, or - for standard input (default: the traces in the config file)",
     ),
+    commonFlags: ["--spec", "--cfg", "--config", "--merge", "--verbose", "--watch"],
     options: [
       shared.MERGE,
       shared.STRICT,
-      common(
+      general(
         "--follow",
         "live checking: validate logs as they grow, until a divergence, Ctrl-C or the end of standard input",
       ),
-      common(
+      general(
         "--keep-going",
         "with --follow, go on after a divergence or an invalid record, and fail at the end",
       ),
@@ -148,9 +157,10 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
     summary: "run model-based tests against your code",
     description:
       "model-based testing: run every transition of the state graph against an implementation (see docs/model-based-testing.md)",
+    commonFlags: ["--driver", "--spec", "--cfg", "--path", "--simulate", "--watch"],
     options: [
       shared.DRIVER,
-      common(
+      general(
         "--path <steps|file>",
         "run only this test path, as printed with a failure or saved in a .path.json file, and show every step",
       ).conflicts(["random", "simulate", "emit", "shard"]),
@@ -210,6 +220,7 @@ const FAILURE_COMMANDS: readonly CommandDefinition[] = [
     replacement: "check --verbose",
     description: "like check --verbose, but ignores the config file's mustReach",
     argument: new Argument("<traces...>"),
+    commonFlags: ["--spec", "--cfg", "--config", "--merge"],
     options: [
       shared.MERGE,
       shared.STRICT,
@@ -226,10 +237,11 @@ const FAILURE_COMMANDS: readonly CommandDefinition[] = [
     description:
       "step through a trace: inspect states, list enabled steps, evaluate expressions and try out edits (see docs/debugging.md)",
     argument: new Argument("[paths...]", RUN_PATHS),
+    commonFlags: ["--spec", "--cfg", "--config", "--merge", "--terminal", "--path"],
     options: [
       shared.MERGE,
-      common("--terminal", "use a prompt in this terminal instead of the browser"),
-      common(
+      general("--terminal", "use a prompt in this terminal instead of the browser"),
+      general(
         "--path <steps|file>",
         "instead of a trace, run this test path as replay does, and open its first failure",
       ).conflicts(["silent", "maxSilent", "complete", "merge"]),
@@ -247,13 +259,14 @@ const FAILURE_COMMANDS: readonly CommandDefinition[] = [
     description:
       "reduce a diverging trace to the shortest one that diverges for the same reason (see docs/debugging.md), or a cluster's schedule to the steps that cause a divergence (see docs/reference/clusters.md)",
     argument: new Argument("<paths...>", `${RUN_PATHS}, or a schedule in a .scenario file`),
+    commonFlags: ["--spec", "--cfg", "--config", "--merge", "--out"],
     options: [
       shared.MERGE,
-      common(
+      general(
         "--out <file>",
         "the output file (default: <trace>.shrunk.ndjson in the run directory; for a schedule, a file in regressions/)",
       ),
-      common(
+      general(
         "--time-limit <time>",
         "for a schedule, the total time, such as 90s or 1h (default: 15m)",
       ).argParser(parseTimeLimit),
@@ -269,8 +282,9 @@ const FAILURE_COMMANDS: readonly CommandDefinition[] = [
     summary: "open the HTML report",
     description: "open an HTML report in the browser",
     argument: new Argument("[report]", "the report file (default: the report of the last run)"),
+    commonFlags: ["--out-dir"],
     options: [
-      common("--out-dir <dir>", "where to look for run directories (default: runs)"),
+      general("--out-dir <dir>", "where to look for run directories (default: runs)"),
       shared.JSON_OUTPUT,
     ],
     load: async () => (await import("../commands/show.ts")).show,
@@ -283,9 +297,10 @@ const SPEC_COMMANDS: readonly CommandDefinition[] = [
     summary: "model-check the spec with TLC",
     description:
       "model-check a cfg with TLC; by default, the models in the config file, except slow ones (see docs/reference/model-checking.md)",
+    commonFlags: ["--spec", "--cfg", "--all", "--timeout"],
     options: [
-      common("--all", "include the models that are marked as slow"),
-      common(
+      general("--all", "include the models that are marked as slow"),
+      general(
         "--distributed [address]",
         "use TLC's distributed mode; the address is where workers on other machines reach this one (see docs/reference/model-checking.md)",
       ).hideHelp(),
@@ -300,8 +315,9 @@ const SPEC_COMMANDS: readonly CommandDefinition[] = [
     summary: "build the state graph, and find dead actions",
     description:
       "build the spec's state graph, report its size and the test paths that cover it, and warn about actions and branches that are never taken (see docs/reference/model-checking.md)",
+    commonFlags: ["--spec", "--cfg", "--out", "--max-states"],
     options: [
-      common(
+      general(
         "--out <file>",
         "write the graph to a file: JSON for *.json (for tests in any language), otherwise TLC's dot format",
       ),
@@ -328,9 +344,10 @@ const SPEC_COMMANDS: readonly CommandDefinition[] = [
     name: "types",
     summary: "generate types for the spec's actions and variables",
     description: "generate types for the spec's actions and variables, in TypeScript or another language",
+    commonFlags: ["--out", "--language"],
     options: [
-      common("--out <file>", "the output file"),
-      common(
+      general("--out <file>", "the output file"),
+      general(
         "--language <name>",
         "the output language (default: inferred from the file extension, or typescript)",
       ).choices(LANGUAGES.flatMap(({ name, types }) => (types === undefined ? [] : [name]))),
@@ -346,8 +363,9 @@ const TEST_QUALITY_COMMANDS: readonly CommandDefinition[] = [
     summary: "combine the spec coverage of several checks",
     description: "combine the spec coverage of several runs of check --coverage",
     argument: new Argument("<paths...>", "coverage files, or run directories"),
+    commonFlags: ["--out", "--lcov"],
     options: [
-      common("--out <file>", "add the coverage to this file, creating it if necessary"),
+      general("--out <file>", "add the coverage to this file, creating it if necessary"),
       shared.LCOV,
       shared.JSON_OUTPUT,
     ],
@@ -359,12 +377,13 @@ const TEST_QUALITY_COMMANDS: readonly CommandDefinition[] = [
     description:
       "mutate conforming traces, and measure how many of the mutations are detected (see docs/reference/results.md)",
     argument: new Argument("<paths...>", RUN_PATHS),
+    commonFlags: ["--spec", "--cfg", "--config", "--merge", "--min-score"],
     options: [
       shared.MERGE,
-      common("--operators <names>", "comma-separated mutation operators to apply (default: all ten)"),
-      common("--limit <n>", "maximum number of mutants per trace and operator (default: 10)"),
-      common("--min-score <percent>", "exit with code 1 if the mutation score is below this percentage"),
-      common(
+      general("--operators <names>", "comma-separated mutation operators to apply (default: all ten)"),
+      general("--limit <n>", "maximum number of mutants per trace and operator (default: 10)"),
+      general("--min-score <percent>", "exit with code 1 if the mutation score is below this percentage"),
+      general(
         "--out <dir>",
         "write the surviving mutants that are not equivalent to their originals to this directory",
       ),
@@ -379,8 +398,9 @@ const TEST_QUALITY_COMMANDS: readonly CommandDefinition[] = [
     summary: "find code that has changed while the spec has not",
     description:
       "find drift between code and spec: unlinked actions, links to unknown actions, changes to linked code (see docs/ci.md)",
+    commonFlags: ["--since", "--strict"],
     options: [
-      common(
+      general(
         "--since <commit>",
         "also report linked code that has changed since this commit while the spec has not",
       ),
@@ -399,8 +419,9 @@ const OTHER_COMMANDS: readonly CommandDefinition[] = [
       "run the project's recorder, which runs the implementation and writes traces (see docs/reference/config.md)",
     argument: new Argument("[args...]", "unrecognized options and arguments are passed on to the recorder"),
     allowsUnknownOptions: true,
+    commonFlags: ["--out", "--force", "--project", "--seed"],
     options: [
-      common("--out <path>", "the output file or directory (default: the run directory)"),
+      general("--out <path>", "the output file or directory (default: the run directory)"),
       shared.FORCE,
       shared.MUTANT,
       shared.CONFIG,
@@ -417,6 +438,7 @@ const OTHER_COMMANDS: readonly CommandDefinition[] = [
     summary: "combine the results of shards into one report",
     description: "combine the results of --shard into one report and one exit code (see docs/ci.md)",
     argument: new Argument("<paths...>", "files, or directories of *.blob files"),
+    commonFlags: ["--reporter"],
     options: [shared.REPORTER, shared.JSON_OUTPUT, shared.COMPACT, shared.VERBOSE],
     load: async () => (await import("../commands/merge.ts")).merge,
   },
@@ -425,6 +447,7 @@ const OTHER_COMMANDS: readonly CommandDefinition[] = [
     summary: "start the MCP server for coding agents",
     description:
       "start a Model Context Protocol server that lets coding agents validate traces, inspect states and run tests (see docs/reference/agents.md)",
+    commonFlags: ["--config", "--project"],
     options: shared.TLC_OPTIONS,
     load: async () => (await import("../mcp/mcp.ts")).mcp,
   },
@@ -433,14 +456,15 @@ const OTHER_COMMANDS: readonly CommandDefinition[] = [
     summary: "check or install Java and TLC",
     description:
       "check Java, TLC and the cache, and suggest a fix for each problem (see docs/reference/installation.md)",
+    commonFlags: ["--install-java", "--install-tlc", "--clear-cache"],
     options: [
-      common(
+      general(
         "--install-tlc [mirror]",
         "download the current TLC and CommunityModules, from GitHub or from a URL or directory, and pin them in tlc.lock.json",
       ),
-      common("--install-java", "download a JRE into the cache directory first (asks for confirmation)"),
-      common("--yes", "skip the confirmation for --install-java"),
-      common("--clear-cache", "clear the cache first"),
+      general("--install-java", "download a JRE into the cache directory first (asks for confirmation)"),
+      general("--yes", "skip the confirmation for --install-java"),
+      general("--clear-cache", "clear the cache first"),
       shared.CONFIG,
       shared.JSON_OUTPUT,
       shared.TLA2TOOLS,
@@ -497,7 +521,7 @@ export const addCommands = (program: Command, createAction: CreateAction): void 
         .action(createAction(load));
       if (alias !== undefined) command.alias(alias);
       if (argument !== undefined) command.addArgument(argument);
-      for (const option of options) command.addOption(option);
+      for (const option of arrangeOptions(options, definition.commonFlags)) command.addOption(option);
       const examples = COMMAND_EXAMPLES[name];
       if (examples !== undefined) command.addHelpText("after", examples);
     }

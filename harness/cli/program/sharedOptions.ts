@@ -1,45 +1,29 @@
-import { Option } from "commander";
 import { formatReporterHelp } from "../../report/reporter.ts";
 import { MAX_RANDOM_DEPTH } from "../session/options.ts";
+import { GROUPS } from "./optionGroups.ts";
 import { integerParser, parseInvariantName, parseReporterOption, parseShard } from "./optionParsers.ts";
 
 // The options that several commands accept. Each is one object, so the reference can state it once.
 
-const inGroup =
-  (heading: string) =>
-  (flags: string, description: string): Option =>
-    new Option(flags, description).helpGroup(heading);
+const { general, validation, coverage, graph, random, spec, quint, output, execution } = GROUPS;
 
-/** For each heading in the help of a command, a function that creates an option under that heading. */
-export const GROUPS = {
-  common: inGroup("Common options:"),
-  validation: inGroup("Trace validation:"),
-  coverage: inGroup("Coverage and witnesses:"),
-  graph: inGroup("State graph:"),
-  random: inGroup("Random testing:"),
-  suite: inGroup("Generated test suites:"),
-  spec: inGroup("Spec and config file:"),
-  quint: inGroup("Quint specs:"),
-  output: inGroup("Output:"),
-  execution: inGroup("Execution:"),
-};
-
-const { common, validation, coverage, graph, random, spec, quint, output, execution } = GROUPS;
-
-export const STRICT = common("--strict", "exit with code 1 on any warning (see docs/reference/results.md)");
-export const MERGE = common(
+export const STRICT = general("--strict", "exit with code 1 on any warning (see docs/reference/results.md)");
+export const MERGE = general(
   "--merge",
   "merge the named files (such as one log per node) into one run; each directory is a separate run",
 );
-export const WATCH = common("--watch", "rerun whenever a spec, trace, log or program changes").conflicts(
+export const WATCH = general("--watch", "rerun whenever a spec, trace, log or program changes").conflicts(
   "json",
 );
-export const DRIVER = common(
+export const DRIVER = general(
   "--driver <file>",
   "the driver for your implementation: a .mjs, .js or .ts module, or a command",
 );
-export const MUTANT = common("--mutant <name>", "enable a mutant (seeded bug) that the config file declares");
-export const FORCE = common("--force", "overwrite existing files");
+export const MUTANT = general(
+  "--mutant <name>",
+  "enable a mutant (seeded bug) that the config file declares",
+);
+export const FORCE = general("--force", "overwrite existing files");
 
 export const EVERY_ORDER = validation(
   "--every-order",

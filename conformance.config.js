@@ -2,6 +2,9 @@
 import path from "node:path";
 import { defineConfig } from "tla-conformance";
 import { buildSystems } from "./scripts/buildSystems.js";
+import { electionModels } from "./spec/election/models.js";
+import { ledgerModels } from "./spec/ledger/models.js";
+import { publishedModels } from "./spec/published/models.js";
 
 // The drivers and recorders are written in TypeScript, and are compiled into this directory if they have changed.
 const SYSTEMS = "dist/systems";
@@ -11,189 +14,11 @@ const { default: brokers } = await import("./dist/systems/broker/logs.js");
 const { everyMutant } = await import("./dist/systems/election/mutants.js");
 const { ledgerMutants, statusMutants } = await import("./dist/systems/ledger/mutants.js");
 
-/**
- * Expects every property of a model to hold, with these numbers of states and this search depth.
- * `npm run conformance:update` rewrites the numbers.
- */
-const holds = (generated, distinct, depth) => ({
-  figures: { generated, distinct, ...(depth && { depth }) },
-});
-
-/** Expects a property to be violated, by a counterexample that contains these actions. */
-const violates = (property, ...through) => ({ violates: property, through });
-
-/** Returns the `models` entry for the cfg files in a directory. Only `run --all` checks the slow ones. */
-const modelsIn = (directory, { quick, slow }) => {
-  const entriesOf = (models, extra) =>
-    Object.entries(models).map(([name, { spec, ...model }]) => [
-      `${directory}/${name}.cfg`,
-      { ...model, ...extra, ...(spec && { spec: `${directory}/${spec}.tla` }) },
-    ]);
-  return Object.fromEntries([...entriesOf(quick, {}), ...entriesOf(slow, { slow: true })]);
-};
-
-// Each cfg file describes its purpose in a comment.
-
-const electionModels = modelsIn("spec/election", {
-  quick: {
-    "two-servers": { ...holds(5527, 2557, 21), replay: true },
-    "one-server": holds(5, 5, 5),
-    "simulate-three-servers-faults": { simulate: 30, depth: 300 },
-    "quorum-one-two-leaders": violates("OneLeaderPerTerm", "RequestVote", "BecomeLeader"),
-  },
-  slow: {
-    "reach-late-yes": {
-      ...violates("NeverCountsLateYes", "StartScouting", "ApplyScoutingResponseEvent"),
-      spec: "Reachable",
-    },
-    "raised-quorum-keeps-leader": violates("LeaderHadQuorum", "SetQuorum"),
-    "quorum-one-never-scouts": { ...holds(263, 157, 14), spec: "Reachable" },
-    "unreachable-quorum": { ...holds(6841, 1771, 13), spec: "Reachable" },
-    "two-servers-quick": holds(509, 303, 15),
-    "three-servers": holds(730647, 190682, 41),
-    "three-servers-heartbeats": holds(110612, 29802, 29),
-    "three-servers-successor": holds(62214, 19858, 33),
-    "four-servers": holds(38547, 9131, 26),
-    "five-servers-successor": holds(7190, 1685, 26),
-    "two-servers-links": { ...holds(11287, 3516, 18), replay: true },
-    "two-servers-restarts": { ...holds(8459, 2894, 18), replay: true },
-    "two-servers-quorums": { ...holds(13327, 4744, 17), replay: true },
-    "two-servers-quorum-one": { ...holds(12065, 5676, 24), replay: true },
-    "three-servers-faults": { ...holds(13048, 3987, 16), replay: true },
-    "three-servers-links": holds(114268, 27541, 27),
-    "three-servers-links-successor": holds(80478, 19601, 22),
-    "durable-term": holds(119774, 32615, 31),
-    "three-servers-stops": holds(96211, 28765, 32),
-    "three-servers-full-quorum": holds(18442, 5012, 27),
-    "three-servers-raised-quorum": holds(11373, 2880, 16),
-    "three-servers-forced-leader": holds(31702, 8360, 20),
-    "volatile-term-two-leaders": violates("OneLeaderPerTerm", "Crash", "Start"),
-    "ledger-term-two-leaders": violates("OneLeaderPerTerm", "Crash", "Start"),
-    "stopped-elector-two-leaders": violates("OneLeaderPerTerm", "Stop", "Start"),
-    "forced-leader-two-leaders": violates("OneLeaderPerTerm", "SetQuorum", "RequestVote", "BecomeLeader"),
-    "reach-win-on-timer": {
-      ...violates("NeverWaitsWithQuorum", "StartScouting", "ApplyElectionResponseEvent", "SetQuorum"),
-      spec: "Reachable",
-    },
-    "reach-round-ends-early": {
-      ...violates("NeverEndsRoundEarly", "StartScouting", "ApplyScoutingResponseEvent"),
-      spec: "Reachable",
-    },
-    "reach-deserted-in-term": {
-      ...violates("NeverDesertedInTerm", "ApplyNodeUnavailable", "ApplyLeadershipCessionEvent"),
-      spec: "Reachable",
-    },
-    "reach-regained-follower": {
-      ...violates(
-        "NeverRegainsFollower",
-        "ApplyNodeUnavailable",
-        "ApplyNodeAvailable",
-        "ApplyLeaderHeartbeatEvent",
-        "ApplyElectionResponseEvent",
-      ),
-      spec: "Reachable",
-    },
-    "reach-forced-takeover": {
-      ...violates(
-        "NeverChangesOver",
-        "SetQuorum",
-        "RequestVote",
-        "BecomeLeader",
-        "ApplyLeaderHeartbeatEvent",
-      ),
-      spec: "Reachable",
-    },
-    "reach-gives-up-followed": {
-      ...violates("NeverGivesUpFollowed", "ApplyLeaderHeartbeatEvent", "ApplyNodeUnavailable"),
-      spec: "Reachable",
-    },
-    "reach-old-round-won": {
-      ...violates("NeverWinsOldRound", "Stop", "Start", "ApplyScoutingResponseEvent"),
-      spec: "Reachable",
-    },
-    "proposal-to-one-no-leader": { ...holds(110, 37, 12), spec: "ProposalToOnePeer" },
-    "proposal-to-all-leader": {
-      ...violates("NoLeader", "StartScouting", "ApplyElectionProposalEvent", "ApplyElectionResponseEvent"),
-      spec: "ProposalToOnePeer",
-    },
-    "eventually-led-two-servers": { ...holds(11489, 3683), spec: "Liveness" },
-    "eventually-led-three-servers": { ...holds(13454, 3620), spec: "Liveness" },
-    "nobody-clings": { ...holds(3974, 1584), spec: "Liveness" },
-    "equal-terms-never-quiet": {
-      ...violates("QuietAgain", "RequestVote", "BecomeLeader", "ApplyLeaderHeartbeatEvent"),
-      spec: "Liveness",
-      lasso: true,
-    },
-  },
-});
-
-const publishedModels = modelsIn("spec/published", {
-  quick: {
-    "two-servers": { ...holds(571, 340, 19), replay: true },
-  },
-  slow: {
-    "two-servers-restart-unavailable": holds(73451, 20238, 28),
-  },
-});
-
 // Set BLAZINGMQ_DIR to a checkout of BlazingMQ to check against Bloomberg's own file.
 const checkout = process.env["BLAZINGMQ_DIR"];
 const publishedSpec = checkout
   ? { title: "Bloomberg's spec", file: path.resolve(checkout, "etc/tlaplus/BlazingMQElection.tla") }
   : { title: "our restatement of Bloomberg's spec", file: "spec/published/BlazingMQLeaderElection.tla" };
-
-const ledgerModels = modelsIn("spec/ledger", {
-  quick: {
-    "two-servers": { ...holds(2327, 1116, 17), replay: true },
-    "two-servers-unequal-logs": { ...holds(1306, 726, 19), replay: true },
-    "simulate-three-servers-faults": { simulate: 40, depth: 300 },
-    "simulate-diverged-logs": { simulate: 12, depth: 1000 },
-    "s1-switch-ends-process": violates("NoUnexpectedCommit", "SetQuorum", "Lead", "Follow", "ApplyCommit"),
-    "s12-forced-leader-loses-queue": violates("NothingLost", "AssignQueue", "SetQuorum", "Lead"),
-  },
-  slow: {
-    "rollover-ends-leader": violates("NoUnexpectedTerm", "Rollover", "ApplyStateResponse"),
-    "two-servers-two-terms": { ...holds(8353, 3335, 19), replay: true },
-    "two-servers-operators": { ...holds(8791, 3264, 18), replay: true },
-    "two-servers-faults": { ...holds(7047, 1843, 13), replay: true },
-    "three-servers": holds(21910, 8518, 31),
-    "s1-switch-unnoticed": violates("StateFitsLeader", "SetQuorum", "Lead", "Follow"),
-    "s2-gap-loses-queue": violates("NothingLost", "AssignQueue", "ApplyUpdate", "Follow", "Crash", "Lead"),
-    "s2-pause-loses-queue": {
-      ...violates("NothingLost", "HeartbeatTimeout", "AssignQueue", "Follow", "Crash", "Lead"),
-      spec: "Pauses",
-    },
-    "s3-term-used-twice": violates("NoUnexpectedTerm", "Crash", "Start", "Lead", "ApplyStateResponse"),
-    "s4-old-entry-ends-process": violates("NoUnexpectedCommit", "Lead", "SetQuorum"),
-    "s4-old-snapshot-after-rollover": violates("NothingLost", "Lead", "AssignQueue", "Rollover"),
-    "s5-acknowledged-once": holds(28179, 14375, 33),
-    "s6-source-gone": violates("NoSourceGone", "ApplyNodeUnavailable", "RequestTimeout"),
-    "s9-nobody-waits": holds(80877, 37641, 36),
-    "s10-lsn-goes-back": violates("LogsOnlyGrow", "Rollover"),
-    "s11-removed-queue-returns": violates("HealedKnowsNoMore", "UnassignQueue", "Lead", "ApplyCommit"),
-    "late-commit-undoes-newer": violates("MemoryFitsLog", "AssignQueue", "UnassignQueue", "ApplyAck"),
-    "late-acknowledgement-ends-process": violates("NoUnexpectedCommit", "WatchdogTimeout", "ApplyAck"),
-    "power-failure-loses-queue": violates("NothingLost", "AssignQueue", "PowerFailure", "Lead"),
-    "older-three-servers": { ...holds(30328, 10348, 32), spec: "OlderProtocol" },
-    "older-follower-waits": {
-      ...violates("NobodyWaitsInVain", "Lead", "ApplyNodeAvailable", "Follow", "ApplyAck"),
-      spec: "OlderProtocol",
-    },
-    "older-late-join-loses-queue": {
-      ...violates("NothingLost", "AssignQueue", "Follow", "ApplyUpdate", "Crash", "Lead"),
-      spec: "OlderProtocol",
-    },
-    "older-late-join-gated": { ...holds(80604, 20678, 46), spec: "OlderProtocol" },
-    "late-join": { ...holds(48380, 13018, 45), spec: "OlderProtocol" },
-    "eventually-served": { ...holds(34673, 23670, 53), spec: "Liveness" },
-    "s1-never-served": { ...violates("EventuallyServed", "SetQuorum", "Lead", "Follow"), spec: "Liveness" },
-    "repaired-connections": holds(1967, 1443, 32),
-    "repaired-crashes": holds(6053, 2730, 30),
-    "repaired-operators": holds(3063, 1637, 24),
-    "repaired-pauses": { ...holds(17464, 6372, 36), spec: "Pauses" },
-    "repaired-three-servers": holds(3883, 1556, 20),
-  },
-});
 
 const describe = (mutants) => Object.fromEntries(mutants.map(({ name, description }) => [name, description]));
 

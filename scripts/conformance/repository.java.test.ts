@@ -74,6 +74,7 @@ it("--watch tests a source file as it is after each edit", { timeout: TIMEOUT_MS
     expect(await nextResult(["impl/elector/protocol.test.ts", "import", "\nimport"])).toContain(
       "no check that loads",
     );
+    expect(await nextResult(["spec/published/models.js", "holds(", "holds(1"])).toMatch(/^outdated in/mu);
   } finally {
     child.kill("SIGINT");
     await child;
@@ -99,7 +100,7 @@ it("any command rebuilds the recorders, the node programs and the broker config"
 it("a new rule is accepted only if both specs and the code have it", { timeout: TIMEOUT_MS }, async () => {
   const { cwd, read, edit, start } = copyRepository("update");
   const stored = (): readonly string[] =>
-    globSync(["conformance.config.js", "{impl,traces}/**/*.{ndjson,expected,txt}"], { cwd }).sort().map(read);
+    globSync(["spec/*/models.js", "{impl,traces}/**/*.{ndjson,expected,txt}"], { cwd }).sort().map(read);
   const runJob = () =>
     start(
       "node_modules/jiti/lib/jiti-cli.mjs",

@@ -2,17 +2,18 @@ import { readFileSync } from "node:fs";
 import { globSync } from "tinyglobby";
 import { expect, it } from "vitest";
 import { packageFile, packageRoot, tryOrNull } from "../../harness/common/files.ts";
-import { withStateCounts } from "./stateCounts.ts";
+import { modelsFileOf, withStateCounts } from "./stateCounts.ts";
 
-const config = readFileSync(packageFile("conformance.config.js"), "utf8");
+const read = (file: string): string => readFileSync(packageFile(file), "utf8");
 
 const rewrite = (cfg: string): string =>
-  withStateCounts(config, { cfg: packageFile(cfg), generated: 3, distinct: 2, depth: 1 });
+  withStateCounts(read(modelsFileOf(cfg)), { cfg: packageFile(cfg), generated: 3, distinct: 2, depth: 1 });
 
-it("each cfg rewrites a line of its own, and together they reach all state counts", () => {
-  const lines = config.split("\n");
-  const changed = globSync("spec/*/*.cfg", { cwd: packageRoot() }).flatMap((cfg) =>
-    (tryOrNull(() => rewrite(cfg)) ?? config)
+it.each(["election", "ledger", "published"])("each state count of %s belongs to one cfg", (name) => {
+  const text = read(`spec/${name}/models.js`);
+  const lines = text.split("\n");
+  const changed = globSync(`spec/${name}/*.cfg`, { cwd: packageRoot() }).flatMap((cfg) =>
+    (tryOrNull(() => rewrite(cfg)) ?? text)
       .split("\n")
       .flatMap((line, index) => (line === lines[index] ? [] : index)),
   );

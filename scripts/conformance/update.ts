@@ -1,14 +1,15 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { Command } from "commander";
+import { groupItems } from "../../harness/common/collections.ts";
 import { packageFile } from "../../harness/common/files.ts";
 import { isOutdatedRun } from "../../harness/report/summary/checkOutcomes.ts";
+import type { ModelResult } from "../../harness/spec/model/modelReport.ts";
 import { CLI, runJob, runNode } from "./cli.ts";
 import { formatChanges, formatRecordingError, outdatedModels } from "./diagnose.ts";
-import { withStateCounts } from "./stateCounts.ts";
+import { modelsFileOf, withStateCounts } from "./stateCounts.ts";
 import { findChangedTraces, readTraces, recordValidTraces, writeTraces } from "./storedTraces.ts";
 
-const CONFIG = packageFile("conformance.config.js");
 const SUITES = packageFile("impl", "systems", "suites");
 
 const BROKER_LOGS = packageFile("docs", "example", "brokers");
@@ -55,7 +56,7 @@ const updateTracesAndCounts = async (all: boolean): Promise<readonly string[] | 
     // The old traces may use names that the spec no longer has, which would prevent other checks.
     writeTraces(traces);
     // The slow projects validate the logs that this test writes.
-    if (all && (await runUpdatingTests("broker/renderLogs", "-t", "docs/example/brokers")).exitCode !== 0)
+    if (all && (await runUpdatingTests("renderLogs.test", "-t", "docs/example/brokers")).exitCode !== 0)
       return undefined;
     // With several workers, TLC may report too great a depth.
     const { exitCode, report, text } = await runJob(["--jobs=1", ...(all ? ["--all"] : [])]);
@@ -64,7 +65,7 @@ const updateTracesAndCounts = async (all: boolean): Promise<readonly string[] | 
       return undefined;
     }
     const models = outdatedModels(report);
-    writeFileSync(CONFIG, models.reduce(withStateCounts, readFileSync(CONFIG, "utf8")));
+    writeStateCounts(models);
     isAccepted = true;
     return formatChanges(models, changed);
   } finally {
@@ -73,6 +74,15 @@ const updateTracesAndCounts = async (all: boolean): Promise<readonly string[] | 
       for (const { file, bytes } of oldLogs) writeFileSync(file, bytes);
     }
   }
+};
+
+/** Writes no file unless every model has an entry. */
+const writeStateCounts = (models: readonly ModelResult[]): void => {
+  const files = groupItems(models, ({ cfg }) => modelsFileOf(cfg)).map((group) => {
+    const file = modelsFileOf(group[0].cfg);
+    return { file, text: group.reduce(withStateCounts, readFileSync(file, "utf8")) };
+  });
+  for (const { file, text } of files) writeFileSync(file, text);
 };
 
 /** Runs the command in the header of each suite. */

@@ -29,6 +29,7 @@ const MOVES: Readonly<Record<string, Move>> = {
   "predicates.md": { to: ["reference/trace-specs.md#predicates"] },
   "projectFile.md": { to: ["reference/config.md"] },
   "recording.md": { to: ["instrumenting.md"] },
+  "reference/kafka.md": { to: ["large-logs.md#check-a-kafka-topic"] },
   "reference/path-files.md": { to: ["reference/replay.md#path-files"] },
   "replay.md": { to: ["model-based-testing.md", "reference/drivers.md"] },
   "report.md": { to: ["debugging.md", "reference/ci.md#report-formats"] },

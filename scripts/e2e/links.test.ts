@@ -54,8 +54,9 @@ const headingAnchors = (page: string): readonly string[] =>
       .replaceAll(" ", "-"),
   );
 
-/** The README is also the repository's front page, so it links to these directories although the package lacks them. */
-const README_SOURCE_LINKS = ["spec/", "impl/"];
+/** These are also the repository's front pages, so they link to some files that the package lacks. */
+const FRONT_PAGES = ["README.md", "docs/README.md"];
+const REPOSITORY_ONLY = /^(?:spec|impl|docs\/blazingmq|docs\/maintainers)\/|^(?:CONTRIBUTING|SECURITY)\.md$/u;
 
 test.each(pages)("%s has no broken links", (page) => {
   const broken = [...readProse(page).matchAll(/\]\(([^)\s]+)\)/gu)].flatMap(([, link = ""]) => {
@@ -65,7 +66,7 @@ test.each(pages)("%s has no broken links", (page) => {
     if (isForwarding(target)) return [`${link} has moved`];
     if (!existsSync(packageFile(target))) return [link];
     if (anchor !== undefined && !headingAnchors(target).includes(anchor)) return [link];
-    if (page === "README.md" && README_SOURCE_LINKS.includes(link)) return [];
+    if (FRONT_PAGES.includes(page) && REPOSITORY_ONLY.test(target)) return [];
     return isPublished(page) && !isPublished(target) ? [`${link} is not in the package`] : [];
   });
   expect(broken).toEqual([]);
@@ -79,7 +80,7 @@ test("docs/README.md lists every page", () => {
   const index = read("docs/README.md");
   const missing = pages
     .filter((page) => page.startsWith("docs/") && page !== "docs/README.md" && !isForwarding(page))
-    .filter((page) => !index.includes(`(${page.slice("docs/".length)})`) && !index.includes(`\`${page}\``));
+    .filter((page) => !index.includes(`(${page.slice("docs/".length)})`));
   expect(missing).toEqual([]);
 });
 

@@ -68,7 +68,7 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   CFG112: ["`check` used only the first system of a group (warning)", "Pass the name of the group to `--project`."],
   CFG113: ["`findings` names a property that the spec does not define", "Correct the name, or remove the entry."],
   CFG120: ["a row of `patterns` has an unknown or ambiguous name", "Use one of the names that the message lists."],
-  CFG121: ["a row of `patterns` is still open", "Replace its `\"?\"` with an action, or with `null` if the lines are no steps."],
+  CFG121: ["a row of `patterns` is still open", "Replace its `\"?\"` with an action, or with `null` if the lines are not steps."],
   CFG122: ["a skipped line has all the words of a pattern (warning)", "Add a row for this kind of line, with its action or with `null`."],
   CFG123: ["a step's row leaves words of the message unmatched (warning)", "Add a row for this kind of line, or write `*` where any text may be."],
   CFG124: ["a `null` row names a variable or an id, but does not read it (warning)", "Write `{@before.x}` to check the value, or else `{_}`."],

@@ -255,7 +255,7 @@ const TRACE_KEYS = {
 const LOG_KEYS = {
   patterns: optional(
     Schema.Record(Schema.String, Schema.NullOr(Name).annotate({ "x-expected": "an action or null" })),
-    'Converts the lines of a text log to events: `{ "{s} became leader at term {term[s]}": "BecomeLeader" }`. The first matching row wins, and `null` marks lines that are no steps (docs/reference/patterns.md).',
+    'Converts the lines of a text log to events: `{ "{s} became leader at term {term[s]}": "BecomeLeader" }`. The first matching row wins, and `null` marks lines that are not steps (docs/reference/patterns.md).',
   ),
   fromLog: optional(
     Schema.Union([functionOf("LogFunction<Spec>"), Schema.Struct({ command: Command })]).annotate({

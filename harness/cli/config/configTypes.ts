@@ -187,7 +187,7 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
   readonly findings?: Readonly<Record<string, readonly string[]>>;
   /**
    * Converts the lines of a text log to events: `{ "{s} became leader at term {term[s]}": "BecomeLeader" }`. The
-   * first matching row wins, and `null` marks lines that are no steps (docs/reference/patterns.md).
+   * first matching row wins, and `null` marks lines that are not steps (docs/reference/patterns.md).
    */
   readonly patterns?: Readonly<Record<string, string | null>>;
   /**

@@ -5,7 +5,7 @@ import type { LineError } from "./printedValues.ts";
 
 export interface PatternRow {
   readonly pattern: string;
-  /** Null if the lines are no steps. */
+  /** Null if the lines are not steps. */
   readonly action: string | null;
   /** Whether its lines give events: steps or state assertions. */
   readonly isChecked: boolean;

@@ -121,7 +121,7 @@ const resolve = (row: PatternRow, spec: LoadedSpec): Result<ResolvedRow | undefi
     return failure({
       code: "CFG121",
       message: `${subject} is still open`,
-      repair: 'Replace its "?" with an action, or with null if these lines are no steps.',
+      repair: 'Replace its "?" with an action, or with null if these lines are not steps.',
     });
   const result = resolveRow(row, spec);
   return result.ok

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { countsLine, failedTests, testCounts } from "./testCounts.ts";
+import { countsLine, failedTests, slowestFiles, testCounts } from "./testCounts.ts";
 
 // `npx tsx scripts/countTests.ts REPORT.json` is the last step of .ci/run. A missing report counts as a
 // failure.
@@ -16,5 +16,5 @@ const readReport = (): unknown => {
 
 const report = readReport();
 if (report === null) process.exitCode = 1;
-for (const line of failedTests(report)) console.log(line);
+for (const line of [...slowestFiles(report, process.cwd()), ...failedTests(report)]) console.log(line);
 console.log(countsLine(report === null ? { passed: 0, failed: 1 } : testCounts(report)));

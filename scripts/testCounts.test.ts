@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { countsLine, failedTests, testCounts } from "./testCounts.ts";
+import { countsLine, failedTests, slowestFiles, testCounts } from "./testCounts.ts";
 
 const passedFile = { status: "passed", assertionResults: [{ status: "passed" }] };
 const unloadableFile = { status: "failed", assertionResults: [] };
@@ -52,4 +52,23 @@ test.each([
   { numPassedTests: 1, testResults: [] },
 ])("rejects the invalid report %j", (report) => {
   expect(() => testCounts(report)).toThrow(TypeError);
+});
+
+test("lists the 20 slowest files, the slowest first", () => {
+  const testResults = Array.from({ length: 25 }, (_, index) => ({
+    ...passedFile,
+    name: `/repository/${index}.test.ts`,
+    startTime: 7000,
+    endTime: 7000 + index * 500,
+  }));
+  const lines = slowestFiles(
+    { success: true, numPassedTests: 25, numFailedTests: 0, testResults },
+    "/repository",
+  );
+  expect([lines.length, lines[0], lines.at(-1)]).toEqual([
+    20,
+    "slowest:   12.0 s  24.test.ts",
+    "slowest:    2.5 s  5.test.ts",
+  ]);
+  expect(slowestFiles(null, "/repository")).toEqual([]);
 });

@@ -1,3 +1,5 @@
+import path from "node:path";
+
 /** The numbers of passed and failed tests in a vitest JSON report. */
 export interface TestCounts {
   readonly passed: number;
@@ -30,6 +32,16 @@ export const failedTests = (report: unknown): readonly string[] =>
         return tests.length === 0 && status === "failed" ? [`failed: ${name}`] : tests;
       });
 
+const SLOWEST_COUNT = 20;
+
+/** Returns a line for each of the slowest files, with the duration of its tests and its path from `root`. */
+export const slowestFiles = (report: unknown, root: string): readonly string[] =>
+  (isReport(report) ? report.testResults : [])
+    .map(({ name = "", startTime = 0, endTime = 0 }) => ({ name, seconds: (endTime - startTime) / 1000 }))
+    .toSorted((left, right) => right.seconds - left.seconds)
+    .slice(0, SLOWEST_COUNT)
+    .map(({ name, seconds }) => `slowest: ${seconds.toFixed(1).padStart(6)} s  ${path.relative(root, name)}`);
+
 /** Formats the last line of the CI output. */
 export const countsLine = ({ passed, failed }: TestCounts): string => `${passed} passed, ${failed} failed`;
 
@@ -40,6 +52,8 @@ interface VitestReport {
   readonly testResults: readonly {
     readonly name?: string;
     readonly status: string;
+    readonly startTime?: number;
+    readonly endTime?: number;
     readonly assertionResults: readonly { readonly status?: string; readonly fullName?: string }[];
   }[];
 }

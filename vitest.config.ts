@@ -1,6 +1,8 @@
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { LongestFirst } from "./scripts/testSetup/longestFirst.ts";
+import { findNightlyFiles } from "./scripts/testSetup/nightlyFiles.ts";
+import { PROCESS_TESTS } from "./scripts/testSetup/processTests.ts";
 
 const isFull = (process.env["CONFORMANCE_FULL"] ?? "0") !== "0";
 
@@ -21,6 +23,11 @@ const tags = [
  */
 const SLOW_SUITES = ["impl/systems/suites/election-*.test.ts"];
 
+const ALL_TESTS = "{impl,traces,harness,scripts}/**/*.test.ts";
+const JAVA_TESTS = "{impl,traces,harness,scripts}/**/*.java.test.ts";
+
+const exclude = ["**/node_modules/**", ...(isFull ? [] : [...SLOW_SUITES, ...findNightlyFiles(ALL_TESTS)])];
+
 /**
  * With V8's defaults, a worker spends as much CPU time on optimizing code and collecting garbage as on its
  * tests. Only Node 20 has the last option (see harness/cli.ts).
@@ -32,9 +39,10 @@ const V8_OPTIONS = [
   ...(process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : []),
 ];
 
-/** The settings that both projects share. */
+/** The settings that all projects share. */
 const common = {
   tags,
+  exclude,
   // The timeouts are meant to catch hangs, not slow tests, because another job may be using the machine.
   testTimeout: 120_000,
   hookTimeout: 120_000,
@@ -44,6 +52,8 @@ const common = {
   execArgv: V8_OPTIONS,
   // A repeated run transforms only the modules that have changed.
   experimental: { fsModuleCache: true },
+  // Config files import the build, which needs no transformation.
+  server: { deps: { external: [/\/dist\/.*\.js$/u] } },
   globalSetup: ["scripts/testSetup/build.ts"],
   setupFiles: [
     "scripts/testSetup/seedProperties.ts",
@@ -55,10 +65,10 @@ const common = {
 // Resolves this package's own name to its sources (see tsconfig.json).
 const resolve = { tsconfigPaths: true };
 
-// There are two projects: `unit` needs only Node, and `java` runs real TLC.
+// There are three projects: `unit` starts no processes, `process` starts any but TLC, and `java` runs real TLC.
 export default defineConfig({
   test: {
-    globalSetup: ["scripts/testSetup/skippedTests.ts"],
+    globalSetup: ["scripts/testSetup/skippedTests.ts", "scripts/testSetup/python.ts"],
     sequence: { sequencer: LongestFirst },
     // Each further worker loads the modules and warms up a JVM again. Setting it here lets --maxWorkers override it.
     maxWorkers: Math.max(2, Math.min(availableParallelism(), 4)),
@@ -68,17 +78,20 @@ export default defineConfig({
         test: {
           ...common,
           name: "unit",
-          include: ["{impl,traces,harness,scripts}/**/*.test.ts"],
-          exclude: ["**/*.java.test.ts", "**/node_modules/**", ...(isFull ? [] : SLOW_SUITES)],
+          include: [ALL_TESTS],
+          exclude: [...exclude, JAVA_TESTS, ...PROCESS_TESTS],
+          // Nightly tests may start processes in any file.
+          setupFiles: [...common.setupFiles, ...(isFull ? [] : ["scripts/testSetup/forbidProcesses.ts"])],
         },
       },
+      { resolve, test: { ...common, name: "process", include: [...PROCESS_TESTS] } },
       {
         resolve,
         test: {
           ...common,
           name: "java",
           globalSetup: [...common.globalSetup, "scripts/testSetup/toolchain.ts"],
-          include: ["{impl,traces,harness,scripts}/**/*.java.test.ts"],
+          include: [JAVA_TESTS],
         },
       },
     ],

@@ -8,7 +8,8 @@ export const setup = async (): Promise<void> => {
   const toolchain = await findToolchain({ env: process.env });
   if (!toolchain.ok) {
     const reasons = toolchain.problems.flatMap(({ message, repair }) => [message, repair ?? []].flat());
-    const summary = "These tests need Java and TLC. `npm test -- --project unit` runs those that do not.";
+    const summary =
+      "These tests need Java and TLC. `npm test -- --project unit --project process` runs those that do not.";
     process.stderr.write(`${[summary, ...reasons].join("\n")}\n`);
     // Vitest would report an exception as "No test files found", and can crash while it formats the stack.
     process.exit(1);

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "vitest";
+import { installedToolchain } from "../harness/tlc/fixtures/installedToolchain.ts";
 import { MAVEN_RELEASE } from "../harness/tlc/install/releases.ts";
 import { TLC_PACKAGES } from "../harness/tlc/linkage.ts";
 import { parseClassFile } from "../harness/tlc/patches/classFile.ts";
@@ -11,7 +12,9 @@ import { compileOwnClasses, findCompileTarget, OWN_JAR } from "./ownJar.ts";
 const classes = await readZip(OWN_JAR, { filter: () => true, maxBytes: Infinity });
 
 test("own.jar matches the Java sources; `npm run jar` rebuilds it", async ({ skip }) => {
-  const tlcJar = await findCompileTarget().catch((error: unknown) => {
+  const tlcJar = await findCompileTarget(
+    installedToolchain.ok ? installedToolchain.value.jar : undefined,
+  ).catch((error: unknown) => {
     // A contributor may lack the compiler, but CI must not.
     if (process.env["CI"]) throw error;
     return skip(String(error));

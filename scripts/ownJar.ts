@@ -17,10 +17,14 @@ export const OWN_JAR: string = path.join(SOURCE_DIRECTORY, "..", "own.jar");
  * Returns TLC 2.18, whichever build is the default, because another build or compiler produces different class files.
  * Rejects with the reason if this machine cannot reproduce own.jar.
  */
-export const findCompileTarget = async (): Promise<string> => {
+export const findCompileTarget = async (installed?: {
+  readonly path: string;
+  readonly sha256: string;
+}): Promise<string> => {
   const { stdout: version } = await execa("javac", ["-version"], { reject: false });
   if (!/^javac 17\b/.test(version))
     throw new Error(`own.jar is compiled with JDK 17, but the PATH has ${version || "no javac"}`);
+  if (installed?.sha256 === MAVEN_RELEASE.sha256) return installed.path;
   // In the tool's own cache, this jar would keep the tool from downloading its default build.
   const directory = path.join(cacheDirectory(process.env), "compile-target");
   const cache = { directory, downloads: DOWNLOADS, env: process.env, progress: () => undefined };

@@ -22,7 +22,7 @@ import { runTlc } from ${JSON.stringify(path.join(import.meta.dirname, "run.ts")
 ${setupCode}
 const found = await findToolchain({ env: process.env });
 const run = await runTlc({
-  toolchain: found.value, workers: 1, memoryMiB: ${memoryMiB}, short: true, deadlock: false,
+  toolchain: found.value, workers: 1, memoryMiB: ${memoryMiB}, isShortRun: true, checkDeadlock: false,
   module: ${JSON.stringify(path.join(SPECS, "Endless.tla"))},
   config: ${JSON.stringify(path.join(SPECS, "Endless.step.cfg"))},
   runDir: ${JSON.stringify(path.join(root, "run"))},

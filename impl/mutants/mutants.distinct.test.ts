@@ -169,12 +169,11 @@ test("mutant names are unique and kebab-case, and descriptions cite the rule tha
 });
 
 describe("on inputs that are reachable in random schedules", () => {
-  const testInputs = collectReachableInputs();
-
   test(
     "all mutants are distinguishable, except one that no run can expose",
     { tags: "nightly", timeout: TIMEOUT_MS },
     () => {
+      const testInputs = collectReachableInputs();
       expect(testInputs.length).toBeGreaterThan(5000);
       // Links are FIFO, so a leader's cessions of earlier terms arrive before any message of its current
       // term.

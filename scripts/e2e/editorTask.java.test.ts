@@ -1,11 +1,11 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { execa } from "execa";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import type { EditorTask } from "../../harness/cli/init/editorTask.ts";
 import { locate, matchProblems } from "../../harness/cli/init/fixtures/matchProblems.ts";
 import { packageFile } from "../../harness/common/files.ts";
 import { directoryForTest } from "../../traces/fixtures/temporaryDirectory.ts";
+import { callCommand } from "../../harness/cli/fixtures/callCommand.ts";
 
 // Applies the problem matchers from `init --vscode` to the real output of commands. VS Code itself is not run.
 
@@ -20,8 +20,9 @@ const createProject = (files: Readonly<Record<string, string>>, config: object) 
   writeFileSync(inProject("conformance.config.json"), JSON.stringify(config));
   const read = (file: string): string => readFileSync(inProject(file), "utf8");
   const run = async (...args: readonly string[]): Promise<string> => {
-    const options = { cwd: directory, all: true, reject: false, env: { GITHUB_ACTIONS: "" } } as const;
-    return (await execa(process.execPath, [packageFile("dist", "cli.js"), ...args], options)).all;
+    vi.stubEnv("GITHUB_ACTIONS", "");
+    const { stdout, stderr } = await callCommand(args, directory).finally(() => vi.unstubAllEnvs());
+    return stderr + stdout;
   };
   /** Runs a command, and returns the problems that the editor would show, after checking that their lines exist. */
   const problemsOf = async (...args: readonly string[]): Promise<readonly string[]> => {

@@ -12,6 +12,7 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../harness/common/files.ts";
+import { callCommand } from "../../harness/cli/fixtures/callCommand.ts";
 
 // Tests `init` in existing projects. languages.java.test.ts tests it in a new project for each language.
 
@@ -153,11 +154,19 @@ addopts = ["--import-mode=importlib"]
   },
 );
 
-test("init writes the workflow at the repository root, with the project as its working directory", () => {
+/** Like `runSuccessfully`, for a command of the tool that needs no process of its own. */
+const callSuccessfully = async (command: string, directory: string): Promise<string> => {
+  const { status, stdout, stderr } = await callCommand(command.split(" "), directory);
+  const text = `${stdout}\n${stderr}`;
+  expect(status, text).toBe(0);
+  return text;
+};
+
+test("init writes the workflow at the repository root, with the project as its working directory", async () => {
   const directory = createProject("repository/services/door", { ...SPEC, "requirements.txt": "" });
   mkdirSync(path.join(root, "repository", ".git"));
   const file = "../../.github/workflows/conformance-services-door.yml";
-  const output = runSuccessfully(`${CLI} init`, directory);
+  const output = await callSuccessfully("init", directory);
   expect(output).toContain(`wrote  ${file}\n`);
   expect(output).toContain("in this directory or a parent in the same git repository");
   const text = readFileSync(path.join(directory, file), "utf8");
@@ -166,17 +175,17 @@ test("init writes the workflow at the repository root, with the project as its w
   expect(existsSync(path.join(directory, ".github"))).toBe(false);
 });
 
-test("init saves the libraries that it finds or is given in the config file for later commands", () => {
+test("init saves the libraries that it finds or is given in the config file for later commands", async () => {
   const files = {
     "model/door.tla": DOOR.replace("VARIABLE", "EXTENDS Doors\nVARIABLE"),
     "model/door.cfg": CFG,
     "shared/Doors.tla": "---- MODULE Doors ----\n====\n",
   };
   const directory = createProject("library", { ...files, "requirements.txt": "" });
-  runSuccessfully(`${CLI} init`, directory);
-  runSuccessfully(`${CLI} model`, directory);
+  await callSuccessfully("init", directory);
+  await callSuccessfully("model", directory);
   const scriptProject = createProject("library-script", files);
-  runSuccessfully(`${CLI} init --library shared`, scriptProject);
+  await callSuccessfully("init --library shared", scriptProject);
   expect(readFileSync(path.join(scriptProject, "conformance.config.mjs"), "utf8")).toContain(
     '  cfg: "model/door.cfg",\n  libraries: ["shared"],\n',
   );
@@ -193,14 +202,14 @@ test("init writes nothing if --language asks for a driver that could not run", (
   expect(readdirSync(directory)).toEqual(["model"]);
 });
 
-test("init writes the rest if no driver fits, and later adds one for the spec in the config file", () => {
+test("init writes the rest if no driver fits, and later adds one for the spec in the config file", async () => {
   const directory = createProject("old-go", {
     "tla/door.tla": DOOR,
     "tla/models/large.cfg": CFG,
     "tla/models/small.cfg": CFG,
     "go.mod": "module shop\n\ngo 1.20\n",
   });
-  expect(runSuccessfully(`${CLI} init --cfg tla/models/small.cfg`, directory)).toContain(
+  expect(await callSuccessfully("init --cfg tla/models/small.cfg", directory)).toContain(
     "warning USE043: no driver was written",
   );
   expect(readdirSync(directory)).toEqual([".github", "conformance.config.json", "go.mod", "tla"]);
@@ -212,17 +221,19 @@ test("init writes the rest if no driver fits, and later adds one for the spec in
   });
   // An existing graph file saves a run of TLC.
   createProject("old-go", { "go.mod": GO_MOD, "conformance/door.graph.json": "" });
-  expect(runSuccessfully(`${CLI} init`, directory)).toContain(
+  expect(await callSuccessfully("init", directory)).toContain(
     '"driver": {"command":["go","run","./conformance"]}',
   );
 });
 
-test("init detects a JavaScript project that has parts in other languages", () => {
+test("init detects a JavaScript project that has parts in other languages", async () => {
   const directory = createProject("mixed", { ...SPEC, "src/door.js": "", "native/Cargo.toml": "[package]" });
-  expect(runSuccessfully(`${CLI} init`, directory)).toContain("wrote  conformance.config.mjs");
+  expect(await callSuccessfully("init", directory)).toContain("wrote  conformance.config.mjs");
 });
 
 describe("init in a project in a compiled language", { tags: "nightly" }, () => {
+  const hasMaven = isAvailable("mvn --version && javac --version");
+
   test.skipIf(!isAvailable("go version | grep -E 'go1\\.(2[3-9]|[3-9][0-9])'"))(
     "writes a test for a Go 1.21 module, even if the spec has a lowercase name",
     () => {
@@ -266,7 +277,7 @@ describe("init in a project in a compiled language", { tags: "nightly" }, () => 
     TIMEOUT_MS,
   );
 
-  test.skipIf(!isAvailable("mvn --version && javac --version")).each([
+  test.skipIf(!hasMaven).each([
     { name: "JUnit 4", group: "junit", artifact: "junit", version: "4.13.2" },
     { name: "JUnit 5", group: "org.junit.jupiter", artifact: "junit-jupiter", version: "5.14.5" },
   ])(
@@ -306,7 +317,7 @@ describe("init in a project in a compiled language", { tags: "nightly" }, () => 
     TIMEOUT_MS,
   );
 
-  test.skipIf(!isAvailable("mvn --version && javac --version"))(
+  test.skipIf(!hasMaven)(
     "gives a Maven module access to the modules it depends on, in both the test and replay",
     () => {
       const coordinates = (name: string): string =>
@@ -339,7 +350,7 @@ describe("init in a project in a compiled language", { tags: "nightly" }, () => 
     TIMEOUT_MS,
   );
 
-  test.skipIf(!isAvailable("mvn --version && javac --version"))(
+  test.skipIf(!hasMaven)(
     "shares one Tla.java between two modules with module-info.java and custom source directories",
     () => {
       const coordinates = (name: string): string =>

@@ -5,6 +5,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { packageFile } from "../../harness/common/files.ts";
 import { browserFile, openReport, startBrowser } from "./fixtures/browser.ts";
+import { callCommand } from "../../harness/cli/fixtures/callCommand.ts";
 
 // Runs the commands on a real Quint spec, and checks that their reports have no TLA+.
 
@@ -76,14 +77,17 @@ const DEBUGGER_INPUT = [
   'take order(who = "a", sku = 1)',
 ].join("\n");
 
-const run = (command: string, ...args: readonly string[]): string => {
+const run = async (command: string, ...args: readonly string[]): Promise<string> => {
   const spec = command.startsWith("merge") ? [] : ["--spec", "shop.qnt"];
-  const words = [packageFile("dist", "cli.js"), ...command.split(" "), ...args, ...spec];
-  const { stdout } = spawnSync(process.execPath, words, {
-    cwd: directory,
-    encoding: "utf8",
-    input: DEBUGGER_INPUT,
-  });
+  const words = [...command.split(" "), ...args, ...spec];
+  // The debugger reads standard input, and `merge` must not depend on what `check` has loaded.
+  const { stdout } = !/^(?:debug|merge)/.test(command)
+    ? await callCommand(words, directory)
+    : spawnSync(process.execPath, [packageFile("dist", "cli.js"), ...words], {
+        cwd: directory,
+        encoding: "utf8",
+        input: DEBUGGER_INPUT,
+      });
   expect(stdout).not.toMatch(/\|->|<<|:>|\.tla\b|OTHER_1|Quint_|\bcfg\b|\.(?:tag|value)\b/);
   return stdout;
 };
@@ -92,7 +96,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 describe("reports about a Quint spec", () => {
   let checkText = "";
-  beforeAll(() => {
+  beforeAll(async () => {
     writeFileSync(file("shop.qnt"), SPEC);
     writeFileSync(file("driver.mjs"), DRIVER);
     for (const [name, events] of Object.entries(TRACES)) {
@@ -100,7 +104,7 @@ describe("reports about a Quint spec", () => {
       const lines = [header, ...events.map((event, index) => ({ seq: index + 1, ...event }))];
       writeFileSync(file(`${name}.ndjson`), lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
     }
-    checkText = run(
+    checkText = await run(
       "check guard.ndjson state.ndjson match.ndjson right.ndjson --lcov lcov.info --reporter html=report.html",
       "--reporter=blob=check.blob",
     );
@@ -123,8 +127,8 @@ describe("reports about a Quint spec", () => {
     expect(checkText).toContain('OTHER: the spec expects Sold(("a", 1)), the trace has Nothing');
   });
 
-  test("are the same after merge", () => {
-    expect(run("merge check.blob --reporter github")).toContain(
+  test("are the same after merge", async () => {
+    expect(await run("merge check.blob --reporter github")).toContain(
       "queue[0].sku: the spec expects 1, the trace has 2",
     );
   });
@@ -136,33 +140,33 @@ describe("reports about a Quint spec", () => {
     );
   });
 
-  test("locate an evaluation error", { tags: "nightly" }, () => {
-    expect(run("check error.ndjson --step careless")).toContain(
+  test("locate an evaluation error", { tags: "nightly" }, async () => {
+    expect(await run("check error.ndjson --step careless")).toContain(
       'shop.qnt:18:5: queue[i] in ship cannot be evaluated: [{ who: "a", sku: 1 }] has no such index or key',
     );
   });
 
-  test("show a counterexample", { tags: "nightly" }, () => {
-    const text = run("model --invariant inStock");
+  test("show a counterexample", { tags: "nightly" }, async () => {
+    const text = await run("model --invariant inStock");
     expect(text).toMatch(/2: order\(who = "a", sku = \d\)/);
     expect(text).toContain("stock = Map(1 -> 2, 2 -> 1)");
   });
 
-  test("show a failed test in each mode", { tags: "nightly" }, () => {
+  test("show a failed test in each mode", { tags: "nightly" }, async () => {
     for (const mode of [[], ["--random", "2"], ["--simulate", "2"], ["--path", 'order(who = "a", sku = 1)']])
-      expect(run("replay --driver driver.mjs", ...mode), mode.join(" ")).toMatch(
+      expect(await run("replay --driver driver.mjs", ...mode), mode.join(" ")).toMatch(
         /OTHER: the spec expects Sold\(\("a", \d\)\), the implementation has Nothing/,
       );
   });
 
-  test("locate an evaluation error in the state graph", { tags: "nightly" }, () => {
-    expect(run("graph --step careless")).toMatch(
+  test("locate an evaluation error in the state graph", { tags: "nightly" }, async () => {
+    expect(await run("graph --step careless")).toMatch(
       /shop.qnt:18:5: queue\[i\] in ship .* stock = Map\(1 -> 1, 2 -> 1\)/,
     );
   });
 
-  test("read and show Quint in the debugger", { tags: "nightly" }, () => {
-    expect(run("debug match.ndjson").split("\n")).toEqual(
+  test("read and show Quint in the debugger", { tags: "nightly" }, async () => {
+    expect((await run("debug match.ndjson")).split("\n")).toEqual(
       expect.arrayContaining([
         '  queue = [{ who: "a", sku: 2 }]',
         'Sold(("a", 2))',
@@ -175,12 +179,12 @@ describe("reports about a Quint spec", () => {
     );
   });
 
-  test("say that a graph file dictates the picks inside an action", { tags: "nightly" }, () => {
+  test("say that a graph file dictates the picks inside an action", { tags: "nightly" }, async () => {
     const draw =
       "action draw = { nondet n = Set(0, 1).oneOf() all { stock' = Map(1 -> n), queue' = queue, OTHER' = OTHER } }";
     writeFileSync(file("shop.qnt"), SPEC.replace(/\}\n$/, `  ${draw}\n  action drawing = any { draw }\n}\n`));
-    expect(run("graph --step drawing --out drawing.json")).toContain("replay --emit json");
-    expect(run("graph --step drawing")).not.toContain("replay --emit json");
+    expect(await run("graph --step drawing --out drawing.json")).toContain("replay --emit json");
+    expect(await run("graph --step drawing")).not.toContain("replay --emit json");
     writeFileSync(file("shop.qnt"), SPEC);
   });
 

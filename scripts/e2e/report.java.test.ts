@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { packageFile, packageRoot } from "../../harness/common/files.ts";
 import { browserFile, openReport, updateScreenshot, startBrowser } from "./fixtures/browser.ts";
 import { syntheticReport, type SyntheticResult } from "./fixtures/syntheticReport.ts";
+import { callCommand } from "../../harness/cli/fixtures/callCommand.ts";
 
 // Opens the HTML report from disk in a real browser, as users do. SCREENSHOTS=1 regenerates the screenshots
 // in docs/.
@@ -25,12 +26,10 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
   });
 
   describe("of a real check", () => {
-    beforeAll(() => {
+    beforeAll(async () => {
       const traces = ["traces/invalid/elected-by-too-few.ndjson", "traces/valid/three-nodes.ndjson"];
       const args = ["check", ...traces, "--coverage", "--reporter", `html=${file("real.html")}`];
-      const result = spawnSync(process.execPath, [packageFile("dist", "cli.js"), ...args], {
-        cwd: packageRoot(),
-      });
+      const result = await callCommand(args, packageRoot());
       expect(result.status).toBe(1);
     });
 

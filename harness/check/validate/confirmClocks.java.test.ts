@@ -2,12 +2,10 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, test } from "vitest";
-import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
+import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../common/files.ts";
-import { runProgram } from "../../tlc/program.ts";
 import type { CheckReport } from "../checkReport.ts";
-
-const cwd = directoryForSuite();
+import { callCommand } from "../../cli/fixtures/callCommand.ts";
 
 const SPEC = `---- MODULE Cell ----
 VARIABLE stored
@@ -21,6 +19,7 @@ Next == \\E v \\in {0, 1} : Write(v) \\/ Read(v)
 type Logs = Readonly<Record<string, readonly object[]>>;
 
 const execute = async (config: string, logs: Logs, command = "check --no-advice") => {
+  const cwd = directoryForTest();
   const files = {
     "Cell.tla": SPEC,
     "Cell.cfg": "INIT Init NEXT Next",
@@ -30,8 +29,8 @@ const execute = async (config: string, logs: Logs, command = "check --no-advice"
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(cwd, name), text);
   for (const [name, lines] of Object.entries(logs))
     writeFileSync(path.join(cwd, name), lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
-  const args = [packageFile("dist", "cli.js"), ...command.split(" "), ...Object.keys(logs), "--json"];
-  return JSON.parse((await runProgram({ file: process.execPath, args, cwd })).stdout) as CheckReport;
+  const args = [...command.split(" "), ...Object.keys(logs), "--json"];
+  return JSON.parse((await callCommand(args, cwd)).stdout) as CheckReport;
 };
 
 const resultsOf = ({ traces, errors }: CheckReport): readonly string[] => [

@@ -25,7 +25,7 @@ const findWrongResults = (generator: RunGenerator, count: number): Promise<reado
     const config = write("conformance.config.mjs", CONFIG);
     const { traces, errors } = await check(
       logs.map(({ file }) => file),
-      { config, outDir, jobs: 1, memory: 512 },
+      { config, outDir, jobs: 1 },
     );
     const results = new Map<string, string>([
       ...traces.map(({ file, verdict }) => [path.basename(file), verdict] as const),

@@ -5,6 +5,7 @@ import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../common/files.ts";
+import { callCommand } from "../fixtures/callCommand.ts";
 
 // End-to-end tests of the built command line: the exit codes and messages for user errors.
 
@@ -27,6 +28,11 @@ const runCli = (
       resolve({ code: child.exitCode ?? -1, out, err });
     });
   });
+
+const callCli = async (args: readonly string[]): Promise<ProcessResult> => {
+  const { status, stdout, stderr } = await callCommand(args, tempDir);
+  return { code: status ?? -1, out: stdout, err: stderr };
+};
 
 const write = async (name: string, text: string): Promise<string> => {
   const file = path.join(tempDir, name);
@@ -62,15 +68,15 @@ test("--help succeeds and shows examples", async () => {
 });
 
 test("reports a usage error for an invalid number", async () => {
-  expect((await runCli(["check", tempDir, "--jobs", "many"])).code).toBe(64);
+  expect((await callCli(["check", tempDir, "--jobs", "many"])).code).toBe(64);
 });
 
 test("reports bad input for a missing file and for a directory without traces", async () => {
   const spec = ["--spec", "Clock.tla", "--cfg", "Clock.cfg"];
-  const missing = await runCli(["check", "missing.ndjson", ...spec]);
+  const missing = await callCli(["check", "missing.ndjson", ...spec]);
   expect(missing.code).toBe(65);
   expect(missing.out).toContain("missing.ndjson");
-  const empty = await runCli(["check", await mkdtemp(path.join(tempDir, "empty-")), ...spec]);
+  const empty = await callCli(["check", await mkdtemp(path.join(tempDir, "empty-")), ...spec]);
   expect(empty.code).toBe(65);
 });
 
@@ -93,17 +99,17 @@ test("warns about a cfg that assigns an undeclared constant", async () => {
     "ticker.ndjson",
     '{"format":"tla-trace","version":1,"spec":"Ticker"}\n{"seq":1,"action":"Tick","state":{"x":1}}\n',
   );
-  const result = await runCli(["check", trace, "--spec", spec, "--cfg", cfg]);
+  const result = await callCli(["check", trace, "--spec", spec, "--cfg", cfg]);
   expect(result.code).toBe(0);
   expect(result.out).toMatch(/CFG020.*Ghost/);
   const validCfg = await write("Ticker.cfg", "INIT Init\nNEXT Next\n");
-  expect((await runCli(["check", trace, "--spec", spec, "--cfg", validCfg])).code).toBe(0);
+  expect((await callCli(["check", trace, "--spec", spec, "--cfg", validCfg])).code).toBe(0);
 });
 
 test("accepts a cfg in a different directory from the spec", async () => {
   const cfgDir = await mkdtemp(path.join(tempDir, "cfgs-"));
   const cfg = await write(path.join(path.basename(cfgDir), "Other.cfg"), "INIT Init\nNEXT Next\n");
-  const result = await runCli(["model", "--spec", path.join(tempDir, "Ticker.tla"), "--cfg", cfg]);
+  const result = await callCli(["model", "--spec", path.join(tempDir, "Ticker.tla"), "--cfg", cfg]);
   expect([result.code, result.out]).toEqual([0, expect.stringContaining("conforms")]);
 });
 
@@ -113,7 +119,7 @@ test("reports a malformed line as bad input, with its location, and still valida
   const header = '{"format":"tla-trace","version":1,"spec":"Ticker"}\n';
   const good = await write("good.ndjson", `${header}{"seq":1,"action":"Tick","state":{"x":1}}\n`);
   const truncated = await write("torn.ndjson", `${header}{"seq":1,"action":"Ti`);
-  const result = await runCli(["check", good, truncated, "--json", "--spec", spec, "--cfg", cfg]);
+  const result = await callCli(["check", good, truncated, "--json", "--spec", spec, "--cfg", cfg]);
   const report = JSON.parse(result.out) as {
     errors: { line: number; file: string }[];
     traces: { verdict: string }[];

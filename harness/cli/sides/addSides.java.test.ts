@@ -6,9 +6,8 @@ import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
 import type { SourceLine } from "../../common/failureSides.ts";
-import { packageFile } from "../../common/files.ts";
 import type { ReplayReport } from "../../replay/replayReport.ts";
-import { runProgram } from "../../tlc/program.ts";
+import { callCommand } from "../fixtures/callCommand.ts";
 
 const root = directoryForSuite();
 
@@ -92,8 +91,7 @@ const project = (changes: Readonly<Record<string, string>>, config: object = {})
   };
   for (const [file, text] of Object.entries(files)) writeFileSync(path.join(cwd, file), text);
   return {
-    run: (...args: readonly string[]) =>
-      runProgram({ file: process.execPath, args: [packageFile("dist", "cli.js"), ...args], cwd }),
+    run: (...args: readonly string[]) => callCommand(args, cwd),
     read: (file: string, encoding: BufferEncoding = "utf8") => readFileSync(path.join(cwd, file), encoding),
   };
 };

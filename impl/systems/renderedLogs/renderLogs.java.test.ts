@@ -3,8 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { runBrokerScenario } from "../../broker/scenario.ts";
-import type { CheckReport } from "tla-conformance";
-import { runConformance } from "../fixtures/conformance.ts";
+import { check, type CheckReport } from "tla-conformance";
 import { simulateRealisticRun } from "./fixtures/realisticRun.ts";
 import { renderBrokerLogs } from "./renderLogs.ts";
 
@@ -12,10 +11,9 @@ const root = mkdtempSync(path.join(os.tmpdir(), "broker-logs-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 /** Validates a log directory as an operator would, and returns the verdict for each spec. */
-const validateLogs = (directory: string): Readonly<Record<string, string>> => {
-  const { out, err } = runConformance("check", "--project", "broker", "--json", directory);
-  if (out === "") throw new Error(err);
-  const { checks } = JSON.parse(out) as {
+const validateLogs = async (directory: string): Promise<Readonly<Record<string, string>>> => {
+  const report = await check(directory, { project: "broker", outDir: path.join(root, "runs") });
+  const { checks } = report as CheckReport & {
     readonly checks: readonly (CheckReport & { readonly name: string })[];
   };
   return Object.fromEntries(
@@ -53,12 +51,12 @@ expect S1 role Leader term 3
 `;
 
 describe("the logs of a simulated cluster", () => {
-  const expectRunConforms = (options: (typeof RUNS)[number]): void => {
+  const expectRunConforms = async (options: (typeof RUNS)[number]): Promise<void> => {
     const directory = path.join(root, `${options.nodes}-${options.seed}`);
     mkdirSync(directory);
     for (const [node, log] of renderBrokerLogs(simulateRealisticRun(options)))
       writeFileSync(path.join(directory, `${node}.log`), log);
-    expect(validateLogs(directory)).toEqual(CONFORMS);
+    expect(await validateLogs(directory)).toEqual(CONFORMS);
   };
   const title = "conform to both specs: $nodes nodes, seed $seed";
   test.each(RUNS.slice(0, 1))(title, expectRunConforms);
@@ -67,7 +65,7 @@ describe("the logs of a simulated cluster", () => {
   test(
     "conform when brokers receive stale messages or messages that they do not log",
     { tags: "nightly" },
-    () => {
+    async () => {
       const directory = path.join(root, "late");
       mkdirSync(directory);
       const run = runBrokerScenario({ text: OLD_LEADER, file: "late" });
@@ -77,24 +75,26 @@ describe("the logs of a simulated cluster", () => {
       const allLogs = [...logs.values()].join("");
       expect(allLogs).toContain("with stale term [1] from node [1]. Current term [3]");
       expect(allLogs).toContain("received LEADERSHIP_CESSION with term [3] from node [2]");
-      expect(validateLogs(directory)["broker/election"]).toBe("conforms");
+      expect((await validateLogs(directory))["broker/election"]).toBe("conforms");
     },
   );
 
   // This test uses a single node, because with several nodes TLC tries every interleaving before it rejects
   // the run.
-  test("diverge if a candidate skips a term", () => {
+  test("diverge if a candidate skips a term", async () => {
     const run = runBrokerScenario({ text: "nodes 1\nrun 20000\nexpect S1 role Leader\n", file: "one" });
     if (!run.ok) throw new Error(JSON.stringify(run.problems));
     const log = renderBrokerLogs(run.value.transitions).get("S1") ?? "";
-    const verdicts = [log, log.replace(/(new state: CANDIDATE, .* new term:) 1/, "$1 2")].map(
-      (text, index) => {
-        const directory = path.join(root, `one-${index}`);
-        mkdirSync(directory);
-        writeFileSync(path.join(directory, "node1.log"), text);
-        return validateLogs(directory);
-      },
-    );
+    const verdicts = [];
+    for (const [index, text] of [
+      log,
+      log.replace(/(new state: CANDIDATE, .* new term:) 1/, "$1 2"),
+    ].entries()) {
+      const directory = path.join(root, `one-${index}`);
+      mkdirSync(directory);
+      writeFileSync(path.join(directory, "node1.log"), text);
+      verdicts.push(await validateLogs(directory));
+    }
     expect(verdicts).toEqual([CONFORMS, { ...CONFORMS, "broker/election": "diverges" }]);
   });
 });

@@ -5,6 +5,7 @@ import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { packageFile } from "../../../common/files.ts";
+import { callCommand } from "../../fixtures/callCommand.ts";
 
 const directory = directoryForSuite();
 
@@ -37,17 +38,25 @@ const accepting = (about?: readonly string[]) => ({
   acknowledge: [{ code: "CFG110", about, reason: "Known." }],
 });
 
-const execute = (config: object, command: string, input = "") => {
+/** Only a command with an input needs a process of its own. */
+const execute = async (config: object, command: string, input?: string) => {
   for (const [name, text] of Object.entries({ ...FILES, "conformance.config.json": JSON.stringify(config) }))
     writeFileSync(path.join(directory, name), text);
-  const args = [packageFile("dist", "cli.js"), ...command.split(" ")];
-  const { status, stdout } = spawnSync(process.execPath, args, { cwd: directory, encoding: "utf8", input });
+  const args = command.split(" ");
+  const { status, stdout } =
+    input === undefined
+      ? await callCommand(args, directory)
+      : spawnSync(process.execPath, [packageFile("dist", "cli.js"), ...args], {
+          cwd: directory,
+          encoding: "utf8",
+          input,
+        });
   return { stdout, text: `exit ${status}\n${stdout}` };
 };
 
 describe("an accepted violation", { timeout: 300_000 }, () => {
-  test("hides neither a later mismatch nor another property", () => {
-    const { stdout } = execute(accepting(["LowInv"]), "check *.ndjson --json");
+  test("hides neither a later mismatch nor another property", async () => {
+    const { stdout } = await execute(accepting(["LowInv"]), "check *.ndjson --json");
     const { traces, warnings } = JSON.parse(stdout) as CheckReport;
     expect(traces).toMatchObject([
       { verdict: "conforms" },
@@ -60,41 +69,43 @@ describe("an accepted violation", { timeout: 300_000 }, () => {
     ]);
   });
 
-  test("is printed by run and merge, and fails again without its entry", { tags: "nightly" }, () => {
+  test("is printed by run and merge, and fails again without its entry", { tags: "nightly" }, async () => {
     const config = { ...accepting(["LowInv", "HighInv"]), traces: ["good.ndjson", "other.ndjson"] };
     const printed = /^exit 0.*LowInv is violated in 1 run: other.ndjson:2.*HighInv is violated/su;
-    expect(execute(config, "run").text).toMatch(printed);
-    for (const shard of ["1/2", "2/2"]) execute(config, `check --shard ${shard} --out-dir parts`);
-    expect(execute(config, "merge parts/shards").text).toMatch(printed);
-    expect(execute(accepting(["LowInv"]), "check other.ndjson").text).toMatch(
+    expect((await execute(config, "run")).text).toMatch(printed);
+    for (const shard of ["1/2", "2/2"]) await execute(config, `check --shard ${shard} --out-dir parts`);
+    expect((await execute(config, "merge parts/shards")).text).toMatch(printed);
+    expect((await execute(accepting(["LowInv"]), "check other.ndjson")).text).toMatch(
       /^exit 1.*HighInv may indicate: overflow/su,
     );
   });
 
-  test("is reported as unchecked by --follow", () => {
-    expect(execute(accepting(["LowInv"]), "check --follow -", FILES["known.ndjson"]).text).toMatch(
+  test("is reported as unchecked by --follow", async () => {
+    expect((await execute(accepting(["LowInv"]), "check --follow -", FILES["known.ndjson"])).text).toMatch(
       /^exit 0.*acknowledged CFG110: LowInv may be violated: --follow does not check/su,
     );
   });
 
-  test("must name a property of the cfg", { tags: "nightly" }, () => {
+  test("must name a property of the cfg", { tags: "nightly" }, async () => {
     for (const about of [undefined, ["Next"]])
-      expect(execute(accepting(about), "check good.ndjson --json").text).toMatch(/^exit 65.*CFG111/su);
+      expect((await execute(accepting(about), "check good.ndjson --json")).text).toMatch(
+        /^exit 65.*CFG111/su,
+      );
   });
 });
 
-test("findings must name properties of the spec, which the cfg need not check", () => {
+test("findings must name properties of the spec, which the cfg need not check", async () => {
   const misspelled = { ...SYSTEM, findings: { HihgInv: ["overflow"] } };
-  expect(execute(misspelled, "check good.ndjson --json").text).toMatch(
+  expect((await execute(misspelled, "check good.ndjson --json")).text).toMatch(
     /^exit 65.*CFG113.*Did you mean HighInv/su,
   );
-  expect(execute(SYSTEM, "check good.ndjson --cfg Low.cfg").text).toMatch(/^exit 0/u);
+  expect((await execute(SYSTEM, "check good.ndjson --cfg Low.cfg")).text).toMatch(/^exit 0/u);
 });
 
-test("a pass names the systems of its group that were not checked", { tags: "nightly" }, () => {
+test("a pass names the systems of its group that were not checked", { tags: "nightly" }, async () => {
   const projects = ["counter/a", "counter/b"].map((name) => ({ ...SYSTEM, name }));
-  expect(execute({ projects }, "check good.ndjson").text).toMatch(/^exit 0.*CFG112.*not counter.b/su);
-  expect(execute({ projects }, "check good.ndjson --project counter/a").text).not.toContain("CFG112");
+  expect((await execute({ projects }, "check good.ndjson")).text).toMatch(/^exit 0.*CFG112.*not counter.b/su);
+  expect((await execute({ projects }, "check good.ndjson --project counter/a")).text).not.toContain("CFG112");
   const config = { edition: 2027, projects };
-  expect(execute(config, "check --follow -", traceOf("Up")).text).toMatch(/^exit 2.*CFG112/su);
+  expect((await execute(config, "check --follow -", traceOf("Up"))).text).toMatch(/^exit 2.*CFG112/su);
 });

@@ -3,9 +3,8 @@ import path from "node:path";
 import { inflateRawSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
-import { packageFile } from "../../../common/files.ts";
 import type { RunReport } from "../../../report/report.ts";
-import { runProgram } from "../../../tlc/program.ts";
+import { callCommand } from "../../fixtures/callCommand.ts";
 
 const root = directoryForSuite();
 
@@ -65,8 +64,7 @@ const project = (config: object, changes: Readonly<Record<string, string>> = {})
     ...changes,
   };
   for (const [file, text] of Object.entries(files)) writeFileSync(path.join(cwd, file), text);
-  const command = (...args: readonly string[]) =>
-    runProgram({ file: process.execPath, args: [packageFile("dist", "cli.js"), ...args], cwd });
+  const command = (...args: readonly string[]) => callCommand(args, cwd);
   const run = async (...args: readonly string[]) => {
     const result = await command(...args, "--json", "--reporter=text=report.txt");
     const report = JSON.parse(result.stdout) as RunReport;

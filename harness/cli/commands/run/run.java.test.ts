@@ -6,8 +6,8 @@ import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../../common/files.ts";
 import { hasPython } from "../../../tlc/fixtures/installedPrograms.ts";
-import { runProgram } from "../../../tlc/program.ts";
 import type { RunReport } from "../../../report/report.ts";
+import { callCommand, spawnCommand } from "../../fixtures/callCommand.ts";
 
 // A user's project, which depends on nothing in this repository except the built command.
 const root = directoryForSuite();
@@ -79,23 +79,16 @@ const project = (name: string, changes: Readonly<Record<string, string>> = {}): 
   return directory;
 };
 
-const COMMAND = packageFile("dist", "cli.js");
+const conformance = (cwd: string, ...args: readonly string[]) => callCommand(args, cwd);
 
-const conformance = async (cwd: string, ...args: readonly string[]) => {
-  const { status, stdout, stderr } = await runProgram({
-    file: process.execPath,
-    args: [COMMAND, ...args],
-    cwd,
-  });
-  return { status, stdout, stderr };
-};
+const inOwnProcess = (cwd: string, ...args: readonly string[]) => spawnCommand(args, cwd);
 
 const report = ({ stdout }: { readonly stdout: string }): RunReport => JSON.parse(stdout) as RunReport;
 
 describe("run in a user's project", () => {
   it("runs every declared check, from any directory of the project and without options", async () => {
     const directory = project("sound");
-    const run = await conformance(path.join(directory, "deep", "down"));
+    const run = await inOwnProcess(path.join(directory, "deep", "down"));
     expect(run.stdout).toMatch(/^conforms in /m);
     expect(run.stdout).toMatch(/^Lamp +conforms +\d of \d +1 trace \(3 events\), \d+ transitions$/m);
     expect(run.stdout).toContain("model checking: 1 model passed, 1 intended counterexample found");
@@ -108,9 +101,9 @@ describe("run in a user's project", () => {
   it("gives the same report when it is split into three shards", { tags: "nightly" }, async () => {
     const directory = project("shared");
     for (const shard of ["1/3", "2/3", "3/3"])
-      expect((await conformance(directory, "run", "--shard", shard)).status).toBe(0);
-    const merged = await conformance(directory, "merge", "runs/shards", "--json");
-    const unsharded = await conformance(directory, "--json");
+      expect((await inOwnProcess(directory, "run", "--shard", shard)).status).toBe(0);
+    const merged = await inOwnProcess(directory, "merge", "runs/shards", "--json");
+    const unsharded = await inOwnProcess(directory, "--json");
     expect([merged.status, unsharded.status]).toEqual([0, 0]);
     // Ignore durations, directory names and the amount of free memory.
     const comparable = ({ stdout }: { readonly stdout: string }): object => ({
@@ -218,7 +211,7 @@ describe("run in a user's project", () => {
   it("starts with the technique that last killed a mutant, but kills it again in every run", async () => {
     const blind = DRIVER.replace("press(lamp, mutant)", "press(lamp)");
     const killerOf = async (changes: Readonly<Record<string, string>>) => {
-      const { targets } = report(await conformance(project("again", changes), "--json"));
+      const { targets } = report(await inOwnProcess(project("again", changes), "--json"));
       return targets[0]?.selfTest.mutants?.[0]?.caughtBy;
     };
     const unrecorded = {
@@ -312,7 +305,7 @@ tla.drive(Lamp())
     };
     expect(await killerOf("crashes", "mutant")).toEqual([0, expect.stringContaining("burnt out")]);
     expect(await killerOf("unknown", "mutant", 1)).toEqual([65, null]);
-    expect(await killerOf("broken", "true")).toEqual([65, null]);
+    expect(await killerOf("always", "true")).toEqual([65, null]);
   });
 
   it.each([
@@ -328,7 +321,7 @@ tla.drive(Lamp())
         return ({`,
       ).concat("};"),
     });
-    const run = await conformance(directory, "--json");
+    const run = await inOwnProcess(directory, "--json");
     const { verdict, errors, targets } = report(run);
     expect([run.status, verdict, errors.at(-1)?.code]).toEqual([2, "inconclusive", "INC061"]);
     expect(targets[0]?.selfTest.mutants).toBeNull();

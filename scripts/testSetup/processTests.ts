@@ -39,6 +39,7 @@ export const PROCESS_TESTS: readonly string[] = [
   "scripts/e2e/init.goAndCppClients.test.ts",
   "scripts/e2e/links.test.ts",
   "scripts/e2e/mongodb.test.ts",
+  "scripts/releaseGate.test.ts",
   "scripts/testSetup/missingTools.test.ts",
   "traces/files/regularFile.test.ts",
   "traces/files/streams.test.ts",

@@ -292,3 +292,18 @@ test("a restart whose times precede the earlier process is refused", () => {
   );
   expect(() => buildCluster(lines)).toThrow("clock was set back");
 });
+
+test("logs without any callback line still need the transition after each commit", () => {
+  const violationsWithout = (pattern: RegExp) =>
+    findRuleViolations(
+      buildCluster(
+        parseScript(
+          [...HEALED, ...on(0, broadcasts(UPDATE)), ...on(1, WRITES)].filter(
+            ([, text]) => !pattern.test(text),
+          ),
+        ),
+      ),
+    );
+  expect(violationsWithout(/Committed advisory/)).toEqual([]);
+  expect(violationsWithout(/Committed advisory|CSL_CMT_SUCCESS/)).toHaveLength(1);
+});

@@ -134,9 +134,11 @@ const assertNoUnloggedEffect = (
   { fsm, lsn }: { readonly fsm: string; readonly lsn: Lsn | undefined },
 ): void => {
   if (!["record", "state", "connection"].includes(kind) || event.action === "Start") return;
+  // The response to a registration is a silent step.
+  const state = fsm === "FOL_WAITING" ? { "#noneOf": ["UNKNOWN", "FOL_HEALED"] } : fsm;
   event.before = {
     ...event.before,
-    ...nodeState(i, { fsm, ...(lsn && { log: partial({ lsn: tuple(lsn) }) }) }),
+    ...nodeState(i, { fsm: state, ...(lsn && { log: partial({ lsn: tuple(lsn) }) }) }),
   };
 };
 

@@ -1,5 +1,5 @@
 // The rules for what a broker logs about its ledger, but which the states of `spec/ledger` do not show.
-import type { Cluster, TimedLine } from "./cluster.ts";
+import { linesOf, type Cluster, type TimedLine } from "./cluster.ts";
 import { isSnapshot } from "./ledgerValues.ts";
 import { lsnKey, writtenAdvisory, type Advisory, type LogEntry } from "./logEntry.ts";
 import { markUnwrittenRecords } from "./unwrittenRecords.ts";
@@ -15,14 +15,17 @@ type Rule = (lines: readonly TimedLine[]) => RuleViolation | undefined;
 
 /** Returns the first violation of each rule by each process. */
 export const findRuleViolations = (cluster: Cluster): readonly RuleViolation[] => {
-  const rules = [
-    appliesItsCommits,
+  const logsCallbacks = cluster.brokers
+    .flatMap(linesOf)
+    .some(({ entry }) => entry.kind === "advisoryCommitted");
+  const rules: readonly Rule[] = [
+    (lines) => appliesItsCommits(lines, logsCallbacks),
     acknowledgesItsRecords,
     copiesRecords(cluster),
     keepsKeys(cluster),
     namesAllPartitions(cluster),
     numbersItsRecords,
-    setsCommittedPrimaries,
+    ...(logsCallbacks ? [setsCommittedPrimaries] : []),
     entersAllowedStates,
   ];
   return cluster.brokers.flatMap(({ name, incarnations }) =>
@@ -38,9 +41,13 @@ const contentOf = ({ type, queues, partitions }: Advisory): string =>
 
 /**
  * Each COMMIT calls back with the advisory that it commits, and the callback notifies the state machine. Both happen
- * before the same thread handles another record or a change of leader. A log may end before they do.
+ * before the same thread handles another record or a change of leader. A log may end before they do. If no broker logs
+ * its callbacks, the notification shows that one has happened.
  */
-const appliesItsCommits: Rule = (lines) => {
+const appliesItsCommits = (
+  lines: readonly TimedLine[],
+  logsCallbacks: boolean,
+): RuleViolation | undefined => {
   const contents = new Map<string, string>();
   const awaited: RuleViolation[] = [];
   let committed: string | undefined;
@@ -52,8 +59,11 @@ const appliesItsCommits: Rule = (lines) => {
     const written = writtenAdvisory(entry);
     if (written !== undefined) contents.set(lsnKey(written.lsn), contentOf(written));
     if (written?.committed !== undefined) {
-      committed = lsnKey(written.committed);
-      awaited.push({ line, text: `wrote the commit of ${committed}, but did not apply that advisory` });
+      if (logsCallbacks) committed = lsnKey(written.committed);
+      awaited.push({
+        line,
+        text: `wrote the commit of ${lsnKey(written.committed)}, but did not apply that advisory`,
+      });
     }
     if (entry.kind !== "advisoryCommitted") continue;
     const lsn = lsnKey(entry.advisory.lsn);

@@ -223,7 +223,7 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map(
     },
     take: {
       syntax: ["N|STEP", TEXT],
-      description: "take an enabled step instead of the event: take 2 (or just 2), take Release(c = c1)",
+      description: "take an enabled step before the event: take 2 (or just 2), take Release(c = c1)",
       run: (cursor, traceDebugger, step) => takeStep(cursor, traceDebugger, step),
     },
     skip: {

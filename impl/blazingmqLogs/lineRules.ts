@@ -105,10 +105,10 @@ const acknowledgesItsRecords: Rule = (lines) => {
 };
 
 const listBroadcasts = ({ brokers }: Cluster): readonly (readonly [sender: number, advisory: Advisory])[] =>
-  brokers.flatMap(({ id, incarnations }) =>
-    incarnations
-      .flatMap(({ lines }) => lines)
-      .flatMap(({ entry }) => (entry.kind === "advisoryBroadcast" ? [[id, entry.advisory] as const] : [])),
+  brokers.flatMap((broker) =>
+    linesOf(broker).flatMap(({ entry }) =>
+      entry.kind === "advisoryBroadcast" ? [[broker.id, entry.advisory] as const] : [],
+    ),
   );
 
 /** Returns a test for a value that differs from all those with its key. It is false for an unknown key. */

@@ -2,12 +2,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { checkRuns, loadTestSpec, traceText } from "../fixtures/runs.ts";
-import {
-  createTestSession,
-  NIGHTLY_WITH_TLC,
-  validateRunsToReport,
-  withTempDir,
-} from "../fixtures/validate.ts";
+import { createTestSession, validateRunsToReport, withTempDir } from "../fixtures/validate.ts";
 
 const moduleWith = (init: string): string => String.raw`EXTENDS Naturals
 VARIABLES count, fate, copy
@@ -21,13 +16,13 @@ test.each([
   String.raw`count = 0 /\ fate \in [1..40 -> BOOLEAN] /\ copy = fate`,
   String.raw`fate \in SUBSET (1..40) /\ count = 0 /\ copy = 0`,
   String.raw`count = 0 /\ fate \in Nat /\ copy = 0`,
-])("names the variable that has too many initial values in %s", NIGHTLY_WITH_TLC, async (init) => {
+])("names the variable that has too many initial values in %s", { tags: "nightly" }, async (init) => {
   const { run } = await checkRuns({ run: [[step]] }, { module: moduleWith(init) });
   expect(run).toMatchObject({ verdict: "inconclusive", cause: "evaluation" });
   expect(run?.reason).toContain("Init allows too many values for fate. Give");
 });
 
-test("accepts a large set in Init that only tests the type of a value", NIGHTLY_WITH_TLC, async () => {
+test("accepts a large set in Init that only tests the type of a value", { tags: "nightly" }, async () => {
   const init = String.raw`count = 0 /\ copy = 0 /\ fate = [i \in 1..40 |-> TRUE] /\ fate \in [1..40 -> BOOLEAN]`;
   const { run } = await checkRuns({ run: [[step]] }, { module: moduleWith(init) });
   expect(run?.verdict).toBe("conforms");
@@ -36,7 +31,7 @@ test("accepts a large set in Init that only tests the type of a value", NIGHTLY_
 test.each([
   [0, false],
   [1, true],
-])("a logged start with count = %i is reported as assumed: %s", NIGHTLY_WITH_TLC, (count, isAssumed) =>
+])("a logged start with count = %i is reported as assumed: %s", { tags: "nightly" }, (count, isAssumed) =>
   withTempDir(async (root) => {
     const module = moduleWith(String.raw`count = 0 /\ fate \in [1..40 -> BOOLEAN] /\ copy = 0`);
     const spec = await loadTestSpec(root, { module, declarations: { start: "logged" } });

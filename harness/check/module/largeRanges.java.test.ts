@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { checkRuns, wrongVerdicts, type Line, type Log } from "../fixtures/runs.ts";
-import { isNightly, NIGHTLY_WITH_TLC } from "../fixtures/validate.ts";
+import { isNightly } from "../fixtures/validate.ts";
 
 const int = (value: bigint): Line => ({ "#bigint": String(value) });
 
@@ -84,7 +84,7 @@ test("a step over a range that cannot be listed", async () => {
   );
 });
 
-test.for(RANGES)("an initial state in %s", NIGHTLY_WITH_TLC, async (range) => {
+test.for(RANGES)("an initial state in %s", { tags: "nightly" }, async (range) => {
   const [set, inside, outside] = range;
   const module = String.raw`EXTENDS Integers
 VARIABLES a, b, c, d

@@ -1,8 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { checkRuns, log, wrongVerdicts, type Log, type Runs } from "../fixtures/runs.ts";
-import { NIGHTLY_WITH_TLC } from "../fixtures/validate.ts";
 
-describe("the result of an indeterminate operation", NIGHTLY_WITH_TLC, () => {
+describe("the result of an indeterminate operation", { tags: "nightly" }, () => {
   /** Each lets the edition become 2, and not 4. */
   const SAVES = [
     String.raw`edition' = edition + 1 /\ e = edition'`,
@@ -66,7 +65,7 @@ Next == Ship \/ Weigh`;
     log({ action: "Ship", state: { order: logged, digest } }),
   ];
 
-  test("is not searched for if the event determines it", NIGHTLY_WITH_TLC, async () => {
+  test("is not searched for if the event determines it", { tags: "nightly" }, async () => {
     const { note: _, ...numbers } = order;
     const runs = {
       "conforms: an empty string": ship(order),
@@ -83,7 +82,7 @@ Next == Ship \/ Weigh`;
     ["Ship", { digest: 0 }, /values of order' at .*Own.tla:6, .*Log all of order,/u],
     ["Weigh", { digest: 1000004 }, /Own.tla:9, .*\. Log the variables/u],
     ["Weigh", { digest: 1000004, order: { note: "x", amount: 1, origin: 1, target: 1 } }, /\)\. Pass it to/u],
-  ])("is named after a timeout of %s with %j", NIGHTLY_WITH_TLC, async ([action, state, advice]) => {
+  ])("is named after a timeout of %s with %j", { tags: "nightly" }, async ([action, state, advice]) => {
     const reports = await checkRuns({ run: [log({ action, state })] }, { module, timeoutSeconds: 4 });
     expect(reports["run"]?.reason).toMatch(advice);
   });

@@ -6,7 +6,7 @@ import { childValues, toItf } from "../../spec/values/value.ts";
 import { parseTlaValue } from "../../spec/values/valueParser.ts";
 import { runTlc } from "../../tlc/run.ts";
 import { checkRuns, wrongVerdicts, type Line, type Log } from "../../check/fixtures/runs.ts";
-import { createTestSession, NIGHTLY_WITH_TLC, withTempDir } from "../../check/fixtures/validate.ts";
+import { createTestSession, withTempDir } from "../../check/fixtures/validate.ts";
 import { createRandom, type Random } from "./fixtures/random.ts";
 import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
 
@@ -70,7 +70,7 @@ const listWithTlc = (sets: readonly string[]): Promise<readonly (readonly ItfVal
 
 const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
 
-test(`reduced domains agree with plain TLC (seed ${seed})`, NIGHTLY_WITH_TLC, async () => {
+test(`reduced domains agree with plain TLC (seed ${seed})`, { tags: "nightly" }, async () => {
   const random = createRandom(seed);
   const sets = Array.from({ length: 50 }, () => generateSet(random));
   const lists = await listWithTlc(sets);

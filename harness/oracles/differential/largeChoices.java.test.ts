@@ -6,7 +6,7 @@ import { toItf, childValues } from "../../spec/values/value.ts";
 import { parseTlaValue } from "../../spec/values/valueParser.ts";
 import { runTlc } from "../../tlc/run.ts";
 import { checkRuns, wrongVerdicts, type Line, type Log } from "../../check/fixtures/runs.ts";
-import { createTestSession, NIGHTLY_WITH_TLC, withTempDir } from "../../check/fixtures/validate.ts";
+import { createTestSession, withTempDir } from "../../check/fixtures/validate.ts";
 import {
   CHOICE_CONSTANTS,
   CHOICE_DEFINITIONS,
@@ -106,7 +106,7 @@ const compare = async (module: string, runs: readonly ReturnType<typeof generate
 
 const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
 
-test(`steps with large choices agree with plain TLC (seed ${seed})`, NIGHTLY_WITH_TLC, async () => {
+test(`steps with large choices agree with plain TLC (seed ${seed})`, { tags: "nightly" }, async () => {
   const random = createRandom(seed);
   const actions = Array.from({ length: 60 }, () =>
     withPrimes(new ChoiceFormula(random, true).generate(), true),
@@ -119,12 +119,16 @@ test(`steps with large choices agree with plain TLC (seed ${seed})`, NIGHTLY_WIT
   await compare(moduleWith(START, actions), runs);
 });
 
-test(`initial states with large choices agree with plain TLC (seed ${seed})`, NIGHTLY_WITH_TLC, async () => {
-  const random = createRandom(seed, 1);
-  const formulas = Array.from({ length: 8 }, () => new ChoiceFormula(random, false).generate());
-  const primed = formulas.map((formula) => withPrimes(formula, true));
-  const all = (await enumerate(primed)).flat();
-  const runs = Array.from({ length: 150 }, () => generateRun(random, "Init", all, all));
-  const init = formulas.map((formula) => `(${withPrimes(formula, false)})`).join(" \\/ ");
-  await compare(moduleWith(init, ["FALSE /\\ UNCHANGED <<n, s, f>>"]), runs);
-});
+test(
+  `initial states with large choices agree with plain TLC (seed ${seed})`,
+  { tags: "nightly" },
+  async () => {
+    const random = createRandom(seed, 1);
+    const formulas = Array.from({ length: 8 }, () => new ChoiceFormula(random, false).generate());
+    const primed = formulas.map((formula) => withPrimes(formula, true));
+    const all = (await enumerate(primed)).flat();
+    const runs = Array.from({ length: 150 }, () => generateRun(random, "Init", all, all));
+    const init = formulas.map((formula) => `(${withPrimes(formula, false)})`).join(" \\/ ");
+    await compare(moduleWith(init, ["FALSE /\\ UNCHANGED <<n, s, f>>"]), runs);
+  },
+);

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { checkRuns, event, SEARCHES, wrongVerdicts } from "../../check/fixtures/runs.ts";
-import { NIGHTLY_WITH_TLC } from "../../check/fixtures/validate.ts";
 import { createRandom } from "./fixtures/random.ts";
 
 const module = String.raw`EXTENDS Naturals
@@ -59,7 +58,7 @@ const conforms = (logs: Logs): boolean => {
 
 test.for(SEARCHES)(
   "late events agree with an enumeration of all orders: %s",
-  NIGHTLY_WITH_TLC,
+  { tags: "nightly" },
   async ([, search]) => {
     const runs = Array.from({ length: 200 }, (_, seed) => generateLogs(seed));
     expect(Math.abs(runs.filter(conforms).length - 100)).toBeLessThan(70);
@@ -72,7 +71,7 @@ test.for(SEARCHES)(
   },
 );
 
-test("messages, after, Init and gaps apply to late events", NIGHTLY_WITH_TLC, async () => {
+test("messages, after, Init and gaps apply to late events", { tags: "nightly" }, async () => {
   const late = (fields = {}) => event("Swap 0 1", { late: 5, ...fields });
   const runs = {
     "diverges: message": [[event("Swap 1 2", { sent: ["m"] }), late({ received: "m" })]],

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { checkRuns, wrongVerdicts, type Log } from "../../check/fixtures/runs.ts";
-import { NIGHTLY_WITH_TLC } from "../../check/fixtures/validate.ts";
 import { createRandom } from "./fixtures/random.ts";
 
 const declarations = { start: "logged" } as const;
@@ -41,7 +40,7 @@ const generateRun = (seed: number): readonly [string, readonly Log[]] => {
   return [`${conforms ? "conforms" : "diverges"}: ${seed}`, logs];
 };
 
-test("a logged start agrees with an enumeration of the initial states", NIGHTLY_WITH_TLC, async () => {
+test("a logged start agrees with an enumeration of the initial states", { tags: "nightly" }, async () => {
   const runs = Object.fromEntries(Array.from({ length: 200 }, (_, seed) => generateRun(seed)));
   expect(Math.abs(Object.keys(runs).filter((name) => name.startsWith("conforms")).length - 100)).toBeLessThan(
     70,
@@ -52,7 +51,7 @@ test("a logged start agrees with an enumeration of the initial states", NIGHTLY_
   }
 });
 
-test("a logged start works with infinite sets, and rejects contradictions", NIGHTLY_WITH_TLC, async () => {
+test("a logged start works with infinite sets, and rejects contradictions", { tags: "nightly" }, async () => {
   const init = (state: object): Log => [{ action: "Init", state }];
   const runs = {
     "conforms: in the set": [init({ x: 70, f: [1, 2] })],

@@ -1,12 +1,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import {
-  fixtureFile,
-  NIGHTLY_WITH_TLC,
-  withTempDir,
-  createTestSession,
-} from "../../check/fixtures/validate.ts";
+import { fixtureFile, withTempDir, createTestSession } from "../../check/fixtures/validate.ts";
 import { checkModels, type ModelCheckRequest } from "./checkModels.ts";
 import type { ModelReport } from "./modelReport.ts";
 
@@ -98,7 +93,7 @@ describe("checkModels", () => {
   });
 });
 
-test("an expected violation is told apart from those of other temporal properties", NIGHTLY_WITH_TLC, () =>
+test("an expected violation is told apart from those of other temporal properties", { tags: "nightly" }, () =>
   withTempDir(async (directory) => {
     const [specFile, cfgFile] = [path.join(directory, "Once.tla"), path.join(directory, "Once.cfg")];
     const body = String.raw`VARIABLE x

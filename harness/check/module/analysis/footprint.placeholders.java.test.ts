@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { loadTestSpec } from "../../fixtures/runs.ts";
-import { NIGHTLY_WITH_TLC, withTempDir } from "../../fixtures/validate.ts";
+import { withTempDir } from "../../fixtures/validate.ts";
 import { createFootprints } from "./footprint.ts";
 
 const module = String.raw`VARIABLE f
@@ -9,7 +9,7 @@ Copy(i, j) == f' = [f EXCEPT ![i] = f[j]]
 CopyOther(i) == f' = [f EXCEPT ![i] = f[<<2, 1>>[i]]]
 Next == \E i, j \in {1, 2} : Copy(i, j) \/ CopyOther(i)`;
 
-test("each event has the cells of its own arguments", NIGHTLY_WITH_TLC, async () => {
+test("each event has the cells of its own arguments", { tags: "nightly" }, async () => {
   const footprintOf = createFootprints(await withTempDir((directory) => loadTestSpec(directory, { module })));
   const cells = (action: string, args: Readonly<Record<string, number>>) =>
     Object.fromEntries(footprintOf({ seq: 1, action, args }).map(({ mode, part }) => [mode, part]));

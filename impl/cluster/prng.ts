@@ -37,14 +37,15 @@ export const drawMany = <T>(
   random: Prng,
   count: number,
   drawItem: (random: Prng, index: number) => Drawn<T>,
-): Drawn<readonly T[]> =>
-  Array.from({ length: count }).reduce<Drawn<readonly T[]>>(
-    ({ value, random: current }, _, index) => {
-      const item = drawItem(current, index);
-      return { value: [...value, item.value], random: item.random };
-    },
-    { value: [], random },
-  );
+): Drawn<readonly T[]> => {
+  let current = random;
+  const value = Array.from({ length: count }, (_, index) => {
+    const item = drawItem(current, index);
+    current = item.random;
+    return item.value;
+  });
+  return { value, random: current };
+};
 
 const draw = ({ word }: Prng): Drawn<number> => {
   const next = (word + 0x9e3779b9) | 0;

@@ -13,7 +13,7 @@ import { type ElectionSchedule, randomScenario, simulate } from "./simulate.ts";
 // printed.
 
 /** The number of runs for the strongest property. Each of the weaker ones gets a quarter as many. */
-const RUNS = process.env["CONFORMANCE_FULL"] === undefined ? 200 : 1200;
+const RUNS = (process.env["CONFORMANCE_FULL"] ?? "0") === "0" ? 200 : 1200;
 const STEPS = 100;
 
 /** The timeout allows for a busy machine. The runs normally take a tenth of it. */
@@ -101,17 +101,12 @@ describe("under arbitrary faults, the elector", () => {
 });
 
 describe("the invariant checks detect", () => {
-  const sampleViolations = (options: ScheduleOptions, step?: StepFunction): ReadonlySet<string> => {
-    const names = new Set<string>();
-    for (const schedule of fc.sample(schedules(options), { numRuns: 150, seed: 4 }))
-      for (const name of violatedIn(schedule, step)) names.add(name);
-    return names;
-  };
+  const sampleSchedules = (allowOperatorCommands: boolean) =>
+    fc.sample(schedules({ memory: "durable", allowOperatorCommands }), { numRuns: 150, seed: 4 });
 
   test("two leaders in one term and leaders without a quorum when quorums change at run time", () => {
-    expect([...sampleViolations({ memory: "durable", allowOperatorCommands: true })].sort()).toEqual(
-      [...CONDITIONAL_INVARIANTS].sort(),
-    );
+    const violated = sampleSchedules(true).flatMap((schedule) => [...violatedIn(schedule)]);
+    expect(new Set(violated)).toEqual(new Set(CONDITIONAL_INVARIANTS));
   });
 
   test.each([
@@ -122,8 +117,8 @@ describe("the invariant checks detect", () => {
   ])("the mutant %s as a violation of %s", (name, invariant) => {
     const mutantStep = mutants.find((mutant) => mutant.name === name)?.step;
     expect(mutantStep).toBeDefined();
-    expect([...sampleViolations({ memory: "durable", allowOperatorCommands: false }, mutantStep)]).toContain(
-      invariant,
+    expect(sampleSchedules(false).some((schedule) => violatedIn(schedule, mutantStep).has(invariant))).toBe(
+      true,
     );
   });
 });

@@ -11,6 +11,7 @@ import {
   type Validator,
   type Violation,
 } from "../../../traces/format/jsonSchemaValidator.ts";
+import { memoize } from "../../common/collections.ts";
 import type { SpawnOptions } from "../../replay/driverFile/spawnGuarded.ts";
 import { parseReporter, type Reporter } from "../../report/reporter.ts";
 import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
@@ -112,11 +113,11 @@ const hasProjects = (content: unknown): boolean => isObject(content) && content[
 
 const DEFINITIONS: Readonly<Record<string, Rule>> = jsonSchema.$defs;
 
-const validatorFor = (name: string): Validator => {
+const validatorFor: (name: string) => Validator = memoize((name: string) => {
   const rule = DEFINITIONS[name];
   if (rule === undefined) throw new Error(`config.schema.json does not define ${name}`);
   return compileRule(rule, validatorFor);
-};
+});
 
 /** An unknown key at the top level or in a project is reported on its own, because it is the most likely cause. */
 const unknownKeyMessage = (violations: readonly Violation[]): string | undefined => {

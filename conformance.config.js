@@ -216,7 +216,7 @@ export default defineConfig({
         {
           code: "VAC003",
           reason:
-            "Only one short run without faults is recorded. docs/blazingmq/findings.md lists where BlazingMQ differs from this spec.",
+            "Only one short run is recorded. docs/blazingmq/findings.md lists where BlazingMQ differs from this spec.",
         },
       ],
     },

@@ -1,16 +1,23 @@
 import type { RecordRequest as ProjectRequest } from "tla-conformance";
 import { runSimulation, type Simulation, selectElectorStep, unwrapParsed } from "../election/record.ts";
 import { parseSimulationRequest, type SimulationRequest } from "../election/requests.ts";
+import { repositoryFile } from "../repository.ts";
 import { type Run, writeRun } from "../runs.ts";
 import { type Bridge, BRIDGES, isBridge } from "./differences.ts";
 import { translate, type TranslatedStep } from "./translate.ts";
 
+/** A random run would often reach a difference that has no bridge. */
+export const DEFAULT_ARGS: readonly string[] = [
+  `--scenario=${repositoryFile("impl", "systems", "published", "bridged.scenario")}`,
+  `--bridge=${Object.keys(BRIDGES).join(",")}`,
+];
+
 /**
  * Records a run of the elector, translated to the published spec. `--bridge` names the differences to bridge.
- * Without arguments all differences are bridged, so the run is a behaviour of the published spec.
+ * Without arguments, the run is a behaviour of the published spec.
  */
 export const recordRuns = ({ args, seed, mutant, folder: directory }: ProjectRequest) => {
-  const effectiveArgs = args.length === 0 ? ["--random", "--bridge", Object.keys(BRIDGES).join(",")] : args;
+  const effectiveArgs = args.length === 0 ? DEFAULT_ARGS : args;
   writeRun(directory, publishedRun(parseSimulationRequest(effectiveArgs, seed), mutant));
   return {};
 };

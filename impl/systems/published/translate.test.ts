@@ -3,9 +3,11 @@ import { describe, expect, test } from "vitest";
 import { isCrashed, serverNames, stateOf } from "../../cluster/world.ts";
 import type { Transition } from "../../election/core.ts";
 import { randomScenario, simulate } from "../../election/simulate.ts";
+import { runSimulation, selectElectorStep, unwrapParsed } from "../election/record.ts";
+import { parseSimulationRequest } from "../election/requests.ts";
 import type { Value } from "../values.ts";
 import { type Bridge, BRIDGES, isBridge } from "./differences.ts";
-import { publishedRun } from "./recorder.ts";
+import { DEFAULT_ARGS, publishedRun } from "./recorder.ts";
 import { translate, type TranslatedStep } from "./translate.ts";
 
 const runOf = (nodes: number, seed: number, faults: boolean): readonly Transition[] => {
@@ -85,6 +87,18 @@ describe("a translated run", () => {
 
 describe("recording for the published spec", () => {
   const random = { kind: "random", nodes: 3, seed: 7, steps: 30 } as const;
+
+  test("records the same events by default, whatever the seed", () => {
+    const untimedEvents = (seed: number) =>
+      publishedRun(parseSimulationRequest(DEFAULT_ARGS, seed)).events.map((event) => ({ ...event, at: 0 }));
+    for (let seed = 2; seed <= 20; seed += 1) {
+      const request = parseSimulationRequest(DEFAULT_ARGS, seed);
+      expect(unwrapParsed(runSimulation(request, selectElectorStep(undefined))).unmetExpectations).toEqual(
+        [],
+      );
+      expect(untimedEvents(seed)).toEqual(untimedEvents(1));
+    }
+  });
 
   test("lists the bridges in the trace's purpose", () => {
     const { purpose } = publishedRun({ ...random, bridge: ["candidate-at-once", "leader-at-once"] });

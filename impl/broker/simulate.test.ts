@@ -37,9 +37,13 @@ describe("a simulated cluster of brokers", () => {
   });
 
   test("crashes a broker right after its ledger terminates it", () => {
-    const faultyRuns = [1, 6, 9, 15].map((seed) => run(seed, { faults: true }));
-    const deposedStates = faultyRuns.flatMap(ledgerStates).filter(({ fsm }) => fsm === "DEPOSED");
-    expect(deposedStates.length).toBeGreaterThan(0);
+    // Which seeds depose a leader changes with every rule of the election.
+    const faultyRuns: ReturnType<typeof run>[] = [];
+    for (let seed = 1; seed <= 500 && faultyRuns.length < 2; seed += 1) {
+      const result = run(seed, { faults: true });
+      if (ledgerStates(result).some(({ fsm }) => fsm === "DEPOSED")) faultyRuns.push(result);
+    }
+    expect(faultyRuns).toHaveLength(2);
     for (const { transitions } of faultyRuns)
       for (const [index, { action, node }] of transitions.entries()) {
         const last = "ledger" in action ? action.ledger.at(-1)?.state.fsm : undefined;

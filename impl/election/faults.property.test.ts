@@ -101,12 +101,16 @@ describe("under arbitrary faults, the elector", () => {
 });
 
 describe("the invariant checks detect", () => {
-  const sampleSchedules = (allowOperatorCommands: boolean) =>
-    fc.sample(schedules({ memory: "durable", allowOperatorCommands }), { numRuns: 150, seed: 4 });
+  const sampleSchedules = (allowOperatorCommands: boolean, seed = 4) =>
+    fc.sample(schedules({ memory: "durable", allowOperatorCommands }), { numRuns: 150, seed });
 
   test("two leaders in one term and leaders without a quorum when quorums change at run time", () => {
-    const violated = sampleSchedules(true).flatMap((schedule) => [...violatedIn(schedule)]);
-    expect(new Set(violated)).toEqual(new Set(CONDITIONAL_INVARIANTS));
+    // Two leaders are rare, so a change of the election may need further samples.
+    const violated = new Set<string>();
+    for (let seed = 4; seed < 40 && violated.size < CONDITIONAL_INVARIANTS.length; seed += 1)
+      for (const schedule of sampleSchedules(true, seed))
+        for (const name of violatedIn(schedule)) violated.add(name);
+    expect(violated).toEqual(new Set(CONDITIONAL_INVARIANTS));
   });
 
   test.each([

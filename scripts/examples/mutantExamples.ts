@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { upTo } from "./edits.ts";
 import type { InvalidExample } from "./invalidExample.ts";
-import { CEDING_LEADER, JUMPING_FOLLOWER, recordSource, scenario } from "./source.ts";
+import { CEDING_LEADER, JUMPING_FOLLOWER, recordSource, scenario, type Source } from "./source.ts";
 
 // Implementation bugs: each example is a run of a mutant, truncated shortly after the bug shows.
 
@@ -17,13 +17,24 @@ interface MutantExample extends Pick<InvalidExample, "name" | "source" | "mistak
  */
 export const mutantExamples = (): readonly InvalidExample[] =>
   EXAMPLES.map(({ action, eventsAfter = 3, ...example }) => {
-    const correct = recordSource({ ...example.source, mutant: undefined }).events;
-    const line = recordSource(example.source).events.find(
-      ({ event }, index) => event.action === action && !isDeepStrictEqual(event, correct[index]?.event),
-    )?.line;
-    if (line === undefined) throw new Error(`${example.name}: the mutant changes no ${action} of this run`);
-    return { ...example, edit: upTo(line + eventsAfter), rejectedAt: { line, action } };
+    for (const source of withLaterSeeds(example.source)) {
+      const correct = recordSource({ ...source, mutant: undefined }).events;
+      const line = recordSource(source).events.find(
+        ({ event }, index) => event.action === action && !isDeepStrictEqual(event, correct[index]?.event),
+      )?.line;
+      if (line !== undefined)
+        return { ...example, source, edit: upTo(line + eventsAfter), rejectedAt: { line, action } };
+    }
+    throw new Error(`${example.name}: the mutant changes no ${action} of this run`);
   });
+
+const MAX_SEEDS = 10_000;
+
+/** After a change of the protocol, a random run may need another seed to reach its bug. */
+const withLaterSeeds = (source: Source): readonly Source[] =>
+  "seed" in source
+    ? Array.from({ length: MAX_SEEDS }, (_, index) => ({ ...source, seed: source.seed + index }))
+    : [source];
 
 const EXAMPLES: readonly MutantExample[] = [
   {
@@ -37,7 +48,7 @@ const EXAMPLES: readonly MutantExample[] = [
     name: "accepts-stale-proposal",
     source: { nodes: 3, seed: 131, steps: 40, mutant: "votes-in-the-past" },
     action: "ApplyElectionProposalEvent",
-    mistake: "S2 is already in term 2, but votes for a proposal of term 1 and reverts to that term",
+    mistake: "a follower votes for a proposal of an older term and reverts to that term",
   },
   {
     name: "keeps-term-as-candidate",
@@ -82,13 +93,13 @@ const EXAMPLES: readonly MutantExample[] = [
     name: "keeps-supporters",
     source: { scenario: scenario("split-vote"), mutant: "keeps-supporters" },
     action: "ElectionTimeout",
-    mistake: "S2 abandons its candidacy but keeps itself as a supporter",
+    mistake: "a candidate abandons its candidacy but keeps itself as a supporter",
   },
   {
     name: "keeps-round-when-voting",
     source: { nodes: 3, seed: 162, steps: 60, mutant: "keeps-round-when-voting" },
     action: "ApplyElectionProposalEvent",
-    mistake: "S1 votes for S2 in the middle of its own scouting round and leaves the round open",
+    mistake: "a follower votes in the middle of its own scouting round and leaves the round open",
   },
   {
     name: "obeys-higher-proposal",

@@ -24,7 +24,7 @@ export const recordSource = (source: Source): Trace => {
   const simulation = unwrapParsed(runSimulation(toRequest(source), selectElectorStep(mutant)));
   // A mutant need not meet the expectations that the scenario has of the correct implementation.
   if (mutant === undefined && simulation.unmetExpectations.length > 0)
-    throw new Error(simulation.unmetExpectations.join("; "));
+    throw new Error(simulation.unmetExpectations.join("\n"));
   return toTrace(electionRun(simulation), simulation, {
     mutant,
     scenario: "scenario" in source ? simulation.name : undefined,

@@ -1,5 +1,5 @@
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
-import { pluralize } from "../../common/text.ts";
+import { joinNames, pluralize } from "../../common/text.ts";
 import { overallVerdict } from "../../common/verdict.ts";
 import { displaying } from "../display.ts";
 import { flattenLines, type Lines } from "../lines.ts";
@@ -124,8 +124,9 @@ const modelNote = ({ targets }: RunReport): readonly SummaryLine[] => {
 
 const selfTestNote = ({ targets }: RunReport): readonly SummaryLine[] => {
   const mutants = targets.flatMap(({ selfTest }) => selfTest.mutants ?? []);
-  const detected = mutants.filter(({ caughtBy }) => caughtBy !== null).length;
-  const hint = detected < mutants.length ? " (the others need --all)" : "";
+  const survivors = mutants.flatMap(({ name, caughtBy }) => (caughtBy === null ? name : []));
+  const detected = mutants.length - survivors.length;
+  const hint = survivors.length > 0 ? ` (not ${joinNames(survivors, 3)}, which --all may detect)` : "";
   const negativeTraces = targets.flatMap(({ selfTest }) => selfTest.badTraces ?? []);
   const witnesses = targets.flatMap(({ selfTest }) => selfTest.witnesses ?? []);
   return line(

@@ -14,7 +14,7 @@ const REPLAY = {
   failuresTotal: 0,
 };
 const SELF_TEST = { badTraces: null, mistakes: null, mutants: null, untried: 0 };
-const SURVIVOR = { ...SELF_TEST, mutants: [{ caughtBy: null }] };
+const SURVIVOR = { ...SELF_TEST, mutants: [{ name: "lazy", caughtBy: null }] };
 const MODEL = { name: "small", verdict: "conforms", violated: null, distinct: 3 };
 const NO_CODE = { check: null, notDeclared: ["traces", "record", "driver"] };
 
@@ -75,7 +75,7 @@ test.for<readonly [string, object]>([
     ": 1 model only explored (no",
     { model: { models: [{ ...MODEL, checked: { invariants: [], properties: [] } }] } },
   ],
-  ["0 of 1 seeded bug detected (the others need --all)", { selfTest: SURVIVOR, leftOut: 1 }],
+  ["0 of 1 seeded bug detected (not lazy, which --all may detect)", { selfTest: SURVIVOR, leftOut: 1 }],
 ])("a pass admits its limit: %s", ([text, project]) => {
   expect(formatRunReport(runOf(project), false)).toContain(text);
 });

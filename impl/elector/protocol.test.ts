@@ -25,11 +25,11 @@ const effectsOf = (pairs: readonly (readonly [event: string, timer: string | nul
 
 const documentedEffects = (role: string): Effects => {
   const [, table = ""] = page.split(`**${role}**\n\n`);
-  const rows = [...(table.split("\n\n")[0] ?? "").matchAll(/^\| (.*) \|$/gmu)].slice(2);
+  const rows = [...(table.split("\n\n")[0] ?? "").matchAll(/^\|(.*)\|$/gmu)].slice(2);
   let events: readonly string[] = [];
   return effectsOf(
     rows.flatMap(([, row = ""]) => {
-      const cells = row.split(" | ").map((cell) => cell.trim());
+      const cells = row.split("|").map((cell) => cell.trim());
       const eventNames = cells[0]?.match(/[A-Z]+_[A-Z_]+/gu) ?? [];
       if (eventNames.length > 0) events = eventNames;
       return events.map((event) => [event, cells.at(-1) ?? null] as const);

@@ -30,8 +30,10 @@ export const diagnose = async (report: RunReport, text: string, update: string):
   }
 };
 
+export const ADVICE = "If you changed a rule on purpose, see spec/README.md#if-a-rule-contradicts-a-test";
+
 export const formatRecordingError = (error: unknown): string =>
-  `${errorToString(error)}\nNew recordings cannot replace the stored traces. Fix the spec or the code, or adapt the example in scripts/examples or impl/systems/published/differences.ts.`;
+  `${errorToString(error)}\nNew recordings cannot replace the stored traces. ${ADVICE}`;
 
 export const outdatedModels = ({ targets }: RunReport): readonly ModelResult[] =>
   targets.flatMap(({ model }) => model.models.filter(({ outdated }) => outdated));

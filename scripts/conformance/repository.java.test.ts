@@ -97,6 +97,18 @@ it("any command rebuilds the recorders, the node programs and the broker config"
   expect(await record()).toContain('"mterm":4321');
 });
 
+it("the update names a failing scenario before it starts the job", async () => {
+  const { edit, start } = copyRepository("scenario");
+  edit([
+    "impl/election/scenarios/late-answer-at-a-candidate.scenario",
+    "expect leader S1",
+    "expect leader S2",
+  ]);
+  const { exitCode, all } = await start("scripts/conformance/update.ts");
+  expect(all).toMatch(/late-answer-at-a-candidate[^]*Nothing was rewritten, because a scenario fails/u);
+  expect(exitCode).toBe(1);
+});
+
 it("a new rule is accepted only if both specs and the code have it", { timeout: TIMEOUT_MS }, async () => {
   const { cwd, read, edit, start } = copyRepository("update");
   const stored = (): readonly string[] =>
@@ -118,6 +130,8 @@ it("a new rule is accepted only if both specs and the code have it", { timeout: 
   const outdated = await runJob();
   expect(outdated.stdout).toMatch(/^outdated:[^]*npm run conformance:update/u);
   expect(outdated.exitCode).toBe(1);
-  expect((await start("scripts/conformance/update.ts")).stdout).toContain("The specs and the code agree");
+  expect((await start("scripts/conformance/update.ts")).stdout).toMatch(
+    /The specs and the code agree[^]*election-two-servers\.suite\.txt/u,
+  );
   expect((await runJob()).exitCode).toBe(0);
 });

@@ -1,12 +1,13 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { Command } from "commander";
+import { globSync } from "tinyglobby";
 import { groupItems } from "../../harness/common/collections.ts";
-import { packageFile } from "../../harness/common/files.ts";
+import { packageFile, packageRoot } from "../../harness/common/files.ts";
 import { isOutdatedRun } from "../../harness/report/summary/checkOutcomes.ts";
 import type { ModelResult } from "../../harness/spec/model/modelReport.ts";
 import { CLI, runJob, runNode } from "./cli.ts";
-import { formatChanges, formatRecordingError, outdatedModels } from "./diagnose.ts";
+import { ADVICE, formatChanges, formatRecordingError, outdatedModels } from "./diagnose.ts";
 import { modelsFileOf, withStateCounts } from "./stateCounts.ts";
 import { findChangedTraces, readTraces, recordValidTraces, writeTraces } from "./storedTraces.ts";
 
@@ -14,13 +15,33 @@ const SUITES = packageFile("impl", "systems", "suites");
 
 const BROKER_LOGS = packageFile("docs", "example", "brokers");
 
+/** Everything that this script may rewrite, apart from the stored traces and the state counts. */
+const OUTPUTS = ["impl/systems/suites", "impl/*/scenarios/*.expected", "docs/example/brokers"];
+
+const VITEST = [
+  packageFile("node_modules", "vitest", "vitest.mjs"),
+  "run",
+  "--project=unit",
+  "--reporter=minimal",
+];
+
 /** Some tests write expected outputs. The others show which stated expectations the change contradicts. */
 const runUpdatingTests = (...filters: readonly string[]): ReturnType<typeof runNode> =>
-  runNode([packageFile("node_modules", "vitest", "vitest.mjs"), "run", "--project=unit", ...filters], {
-    env: { UPDATE_GOLDEN: "1" },
-  });
+  runNode([...VITEST, ...filters], { env: { UPDATE_GOLDEN: "1" } });
+
+const readOutputs = (): ReadonlyMap<string, string> =>
+  new Map(
+    globSync(OUTPUTS, { cwd: packageRoot() }).map((name) => [name, readFileSync(packageFile(name), "utf8")]),
+  );
 
 const update = async ({ all = false }: { readonly all?: boolean }): Promise<number> => {
+  // The job would fail on these too, but minutes later.
+  const scenarios = await runNode([...VITEST, "/scenario.test", "-t", "meets its expectations"]);
+  if (scenarios.exitCode !== 0) {
+    console.log(`Nothing was rewritten, because a scenario fails. ${ADVICE}`);
+    return scenarios.exitCode;
+  }
+  const oldOutputs = readOutputs();
   const changes = await updateTracesAndCounts(all);
   if (changes === undefined) {
     console.log("Nothing was rewritten, because outdated files do not explain the failure above.");
@@ -29,12 +50,16 @@ const update = async ({ all = false }: { readonly all?: boolean }): Promise<numb
   const suitesCode = await regenerateSuites();
   if (suitesCode !== 0) return suitesCode;
   const tests = await runUpdatingTests("impl/", "scripts/examples/");
-  console.log("The specs and the code agree. Review these results with `git diff`:");
-  console.log(
-    [...changes, "  the generated suites and the expected outputs, if they have changed"].join("\n"),
-  );
+  const rewritten = [
+    ...changes,
+    ...[...readOutputs()].flatMap(([name, text]) => (text === oldOutputs.get(name) ? [] : `  ${name}`)),
+  ];
+  const summary = rewritten.length === 0 ? "No file has changed." : "Review these results with `git diff`:";
+  console.log([`The specs and the code agree. ${summary}`, ...rewritten].join("\n"));
   if (!all)
-    console.log("The slow models were not checked. To include them: npm run conformance:update -- --all");
+    console.log(
+      "The slow models were not checked. If you changed a spec, their state counts are probably outdated, so also run: npm run conformance:update -- --all",
+    );
   if (tests.exitCode !== 0)
     console.log("Some tests above fail. Their expectations are not generated, so fix the code or edit them.");
   return tests.exitCode;
@@ -61,7 +86,7 @@ const updateTracesAndCounts = async (all: boolean): Promise<readonly string[] | 
     // With several workers, TLC may report too great a depth.
     const { exitCode, report, text } = await runJob(["--jobs=1", ...(all ? ["--all"] : [])]);
     if (report === undefined || (exitCode !== 0 && !isOutdatedRun(report))) {
-      console.log(text);
+      console.log(`${text}${ADVICE}`);
       return undefined;
     }
     const models = outdatedModels(report);

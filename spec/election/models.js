@@ -2,6 +2,7 @@
 import { holds, modelsIn, violates } from "../expectations.js";
 
 // The expected result of each model. Its cfg file describes its purpose in a comment.
+// The numbers are its `figures`, which `npm run conformance:update -- --all` rewrites.
 
 export const electionModels = modelsIn("spec/election", {
   quick: {

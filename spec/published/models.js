@@ -2,6 +2,7 @@
 import { holds, modelsIn } from "../expectations.js";
 
 // The expected result of each model. Its cfg file describes its purpose in a comment.
+// The numbers are its `figures`, which `npm run conformance:update -- --all` rewrites.
 
 export const publishedModels = modelsIn("spec/published", {
   quick: {

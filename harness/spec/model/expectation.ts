@@ -82,6 +82,6 @@ const compareCompletedRun = (
   const isSame = (counts.generated ?? generated) === generated && counts.distinct === distinct;
   if (isSame && (counts.depth ?? Infinity) >= (depth ?? 0)) return { verdict: "conforms" };
   const minDepthText = depth === undefined ? "" : `, depth at least ${depth}`;
-  const reason = `expected ${generated} generated, ${distinct} distinct${minDepthText}. No property is violated; if the spec was changed on purpose, update the outdated \`figures\` in the config file`;
+  const reason = `expected ${generated} generated, ${distinct} distinct${minDepthText}. No property is violated; if the spec was changed on purpose, update the model's outdated \`figures\` in the config file, or in the file from which it imports them`;
   return { ...divergesVerdict(reason), outdated: true };
 };

@@ -10,6 +10,7 @@ import {
   commit,
   connection,
   dropped,
+  follows,
   fsm,
   HEALED,
   heardStatus,
@@ -233,6 +234,9 @@ test.each<[violation: string | null, node: number, lines: string[]]>([
   ["did not apply", 0, [broadcasts(COMMIT), broadcasts(update([1, 5]))]],
   ["did not notify", 1, [...COMMITS, CALLS_BACK, CONTINUES]],
   ["without its commit", 1, [WRITES, CALLS_BACK]],
+  ["that it did not write", 1, [WRITES, NOTIFIES]],
+  ["that it did not write", 1, [...COMMITS, CALLS_BACK, NOTIFIES, NOTIFIES]],
+  ["that it did not write", 0, [fsm("CSL_CMT_SUCCESS", "LDR_HEALED")]],
   ["without its commit", 0, [CALLS_BACK]],
   ["the one that it wrote", 1, [...COMMITS, CALLS_BACK.replace("[ q ]", "[ r ]")]],
   [null, 1, [WRITES, sendsAck([1, 3], 0)]],
@@ -293,17 +297,35 @@ test("a restart whose times precede the earlier process is refused", () => {
   expect(() => buildCluster(lines)).toThrow("clock was set back");
 });
 
-test("logs without any callback line still need the transition after each commit", () => {
-  const violationsWithout = (pattern: RegExp) =>
-    findRuleViolations(
-      buildCluster(
-        parseScript(
-          [...HEALED, ...on(0, broadcasts(UPDATE)), ...on(1, WRITES)].filter(
-            ([, text]) => !pattern.test(text),
-          ),
-        ),
-      ),
-    );
-  expect(violationsWithout(/Committed advisory/)).toEqual([]);
-  expect(violationsWithout(/Committed advisory|CSL_CMT_SUCCESS/)).toHaveLength(1);
+const WITHOUT_CALLBACKS = HEALED.filter(([id, text]) => id === 0 || !text.includes("Committed advisory"));
+
+test.each<[violation: string | null, lines: string[]]>([
+  [null, [...COMMITS, NOTIFIES, CONTINUES]],
+  ["did not apply", [...COMMITS, CONTINUES]],
+  ["that it did not write", [WRITES, NOTIFIES]],
+  [null, [setsPrimary(0, 1)]],
+  ["not the committed one", [setsPrimary(1, 1)]],
+  ["not the committed one", [setsPrimary(0, 2)]],
+  ["not the committed one", [applies(0, snapshot([1, 3], 0, 2)), setsPrimary(0, 2)]],
+  [null, [applies(0, snapshot([1, 3], 0, 2)), applies(0, COMMIT), setsPrimary(0, 2)]],
+])("if one broker logs no callbacks, the rules find %j in case %#", (violation, lines) => {
+  const cluster = buildCluster(parseScript([...WITHOUT_CALLBACKS, ...on(1, ...lines)]));
+  expect(findRuleViolations(cluster).map(({ text }) => text)).toEqual(
+    violation === null ? [] : [expect.stringContaining(violation)],
+  );
+});
+
+test("callbacks that all fail are not taken for callbacks that are not logged", () => {
+  const script = HEALED.flatMap(([id, text]) => on(id, text.replace("'SUCCESS'", "'CANCELED'")));
+  expect(findRuleViolations(buildCluster(parseScript(script)))[0]?.text).toContain("did not apply");
+});
+
+test.each(["WATCHDOG", "STOP_NODE"])("%s does not take the sender of an earlier message", (event) => {
+  const [step] = eventsOf(ledgerEvents, 0, lsnResponse(1), fsm(event, "LDR_HEALED"));
+  expect(step?.args).toEqual({ i: 0 });
+});
+
+test("a transition after an unlogged response to a registration is not part of the step that registers", () => {
+  const events = eventsOf(ledgerEvents, 2, follows(0, 1, 0), MAIN, fsm("RST_PRIMARY", "FOL_HEALING"));
+  expect(events.map(({ action }) => action)).toEqual(["Follow", "ApplyRegistrationResponse"]);
 });

@@ -95,6 +95,11 @@ const toSteps = (
     log = lsnAfter(entry, log);
     if (entry.kind === "rollover") rolloverLine = line;
     if (entry.kind === "rollover" || entry.kind === "nodeStatus" || entry.kind === "primaryStatus") continue;
+    if (entry.kind === "fsm" && skipsRegistrationResponse(previous, entry.from, steps.at(-1))) {
+      const owner = { ...createStep(i, "ApplyRegistrationResponse"), source: line };
+      steps.push(owner);
+      previous = { fsm: entry.from, owner };
+    }
     const context = { message, log, last: steps.at(-1), nobody };
     const { step, passiveStep } =
       batches !== undefined && isLsnResponseTransition(entry)
@@ -147,6 +152,13 @@ interface LastTransition {
   readonly fsm: string;
   readonly owner?: LocatedStep;
 }
+
+/** Whether the response to a registration, which need not be logged, must be the step after the last one. */
+const skipsRegistrationResponse = (
+  previous: LastTransition,
+  from: string,
+  last: LocatedStep | undefined,
+): boolean => previous.fsm === "FOL_WAITING" && from === "FOL_HEALING" && previous.owner === last;
 
 /**
  * If a transition does not start where the previous one has ended, compares its start with the state of the spec. If

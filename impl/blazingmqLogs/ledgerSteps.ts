@@ -112,7 +112,8 @@ const STEP_BY_ENTRY_KIND: {
     if (action === "RequestTimeout" && !/WAITING|STG2/.test(from)) return undefined;
     // A request that could not be sent, or that timed out, has no effect.
     if (event === "FAIL_FOL_LSN_RSPN" && lastMessage?.isResponse !== true) return undefined;
-    if (lastMessage?.isResponse !== true) return createStep(i, action, {}, { fsm: to });
+    if (lastMessage?.isResponse !== true || event === "WATCHDOG" || event === "STOP_NODE")
+      return createStep(i, action, {}, { fsm: to });
     // A rejection counts as a response.
     if (event === "FAIL_FOL_CSL_RSPN")
       return createStep(i, "ApplyStateResponse", { j: lastMessage.from }, { fsm: to });

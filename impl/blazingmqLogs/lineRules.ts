@@ -1,5 +1,5 @@
 // The rules for what a broker logs about its ledger, but which the states of `spec/ledger` do not show.
-import { linesOf, type Cluster, type TimedLine } from "./cluster.ts";
+import { linesOf, type Broker, type Cluster, type TimedLine } from "./cluster.ts";
 import { isSnapshot } from "./ledgerValues.ts";
 import { lsnKey, writtenAdvisory, type Advisory, type LogEntry } from "./logEntry.ts";
 import { markUnwrittenRecords } from "./unwrittenRecords.ts";
@@ -11,28 +11,25 @@ export interface RuleViolation {
 }
 
 /** Returns the first violation in the lines of one process. Its text lacks the name of the broker. */
-type Rule = (lines: readonly TimedLine[]) => RuleViolation | undefined;
+type Rule = (lines: readonly TimedLine[], broker: Broker) => RuleViolation | undefined;
 
 /** Returns the first violation of each rule by each process. */
 export const findRuleViolations = (cluster: Cluster): readonly RuleViolation[] => {
-  const logsCallbacks = cluster.brokers
-    .flatMap(linesOf)
-    .some(({ entry }) => entry.kind === "advisoryCommitted");
-  const rules: readonly Rule[] = [
-    (lines) => appliesItsCommits(lines, logsCallbacks),
+  const rules = [
+    appliesItsCommits,
     acknowledgesItsRecords,
     copiesRecords(cluster),
     keepsKeys(cluster),
     namesAllPartitions(cluster),
     numbersItsRecords,
-    ...(logsCallbacks ? [setsCommittedPrimaries] : []),
+    setsCommittedPrimaries,
     entersAllowedStates,
   ];
-  return cluster.brokers.flatMap(({ name, incarnations }) =>
-    incarnations
+  return cluster.brokers.flatMap((broker) =>
+    broker.incarnations
       .map(markUnwrittenRecords)
-      .flatMap(({ lines }) => rules.flatMap((rule) => rule(lines) ?? []))
-      .map(({ line, text }) => ({ line, text: `${name} ${text}` })),
+      .flatMap(({ lines }) => rules.flatMap((rule) => rule(lines, broker) ?? []))
+      .map(({ line, text }) => ({ line, text: `${broker.name} ${text}` })),
   );
 };
 
@@ -41,21 +38,23 @@ const contentOf = ({ type, queues, partitions }: Advisory): string =>
 
 /**
  * Each COMMIT calls back with the advisory that it commits, and the callback notifies the state machine. Both happen
- * before the same thread handles another record or a change of leader. A log may end before they do. If no broker logs
- * its callbacks, the notification shows that one has happened.
+ * before the same thread handles another record or a change of leader. A log may end before they do. If the broker logs
+ * no callbacks, the notification shows that one has happened.
  */
-const appliesItsCommits = (
-  lines: readonly TimedLine[],
-  logsCallbacks: boolean,
-): RuleViolation | undefined => {
+const appliesItsCommits: Rule = (lines, broker) => {
+  const logsCallbacks = linesOf(broker).some(
+    ({ entry }) => entry.kind === "advisoryCommitted" || entry.kind === "commitFailed",
+  );
   const contents = new Map<string, string>();
   const awaited: RuleViolation[] = [];
   let committed: string | undefined;
   for (const line of lines) {
     const { entry } = line;
     if (entry.kind === "fsm" && entry.to === "STOPPED") break;
-    if (entry.kind === "fsm" && entry.event === "CSL_CMT_SUCCESS" && committed === undefined) awaited.shift();
-    else if (awaited.length > 0 && endsCommit(entry, committed === undefined)) return awaited[0];
+    if (entry.kind === "fsm" && entry.event === "CSL_CMT_SUCCESS" && committed === undefined) {
+      if (awaited.shift() === undefined)
+        return { line, text: "notified its state machine of a commit that it did not write" };
+    } else if (awaited.length > 0 && endsCommit(entry, committed === undefined)) return awaited[0];
     const written = writtenAdvisory(entry);
     if (written !== undefined) contents.set(lsnKey(written.lsn), contentOf(written));
     if (written?.committed !== undefined) {
@@ -200,11 +199,14 @@ const numbersItsRecords: Rule = (lines) => {
 
 /** A broker sets a primary in its memory only as the last committed advisory for that partition says. */
 const setsCommittedPrimaries: Rule = (lines) => {
+  const advisories = new Map<string, Advisory>();
   const committed = new Map<number, Advisory["partitions"][number]>();
   for (const line of lines) {
     const { entry } = line;
-    if (entry.kind === "advisoryCommitted")
-      for (const partition of entry.advisory.partitions) committed.set(partition.id, partition);
+    const written = writtenAdvisory(entry);
+    if (written !== undefined) advisories.set(lsnKey(written.lsn), written);
+    const applied = written?.committed && advisories.get(lsnKey(written.committed));
+    for (const partition of applied?.partitions ?? []) committed.set(partition.id, partition);
     if (entry.kind !== "primaryStatus" || entry.lease === undefined) continue;
     const { primary, lease } = committed.get(entry.partition) ?? {};
     if (primary !== entry.primary || lease !== entry.lease)

@@ -147,6 +147,8 @@ export type LogEntry =
   | { readonly kind: "rollover" }
   /** The record in the previous line was rejected, had no effect or could not be acknowledged. */
   | { readonly kind: "recordNotApplied" }
+  /** A commit callback with another status than SUCCESS. */
+  | { readonly kind: "commitFailed" }
   | { readonly kind: "advisoryCommitted"; readonly advisory: Advisory };
 
 /** A request has "failed" if it could not be sent, was canceled or timed out. */
@@ -435,10 +437,8 @@ const PATTERNS: readonly (readonly [pattern: RegExp, parse: (groups: Groups, tex
     /^Broadcasted (?:commit )?message '/,
     (_, text) => ({ kind: "advisoryBroadcast", advisory: parseAdvisory(text) }),
   ],
-  [
-    /: Committed advisory: (?!.*, with status '(?!SUCCESS'))/,
-    (_, text) => ({ kind: "advisoryCommitted", advisory: parseAdvisory(text) }),
-  ],
+  [/: Committed advisory: .*, with status '(?!SUCCESS')/, () => ({ kind: "commitFailed" })],
+  [/: Committed advisory: /, (_, text) => ({ kind: "advisoryCommitted", advisory: parseAdvisory(text) })],
   [
     /^Creating new cluster '(?<name>.*)' \(selfNodeId: (?<self>\d+)\)/,
     ({ name = "", self }, text) => ({

@@ -28,6 +28,7 @@ import {
   update,
 } from "./fixtures/scriptedLogs.ts";
 import { ledgerEvents as eventsForProtocol } from "./ledgerEvents.ts";
+import { nodeState } from "./ledgerValues.ts";
 import { findRuleViolations } from "./lineRules.ts";
 import { type BrokerLine, parseLogLine } from "./logLine.ts";
 import type { LsnBatch } from "./lsnBatches.ts";
@@ -218,6 +219,7 @@ const [CALLS_BACK = "", NOTIFIES = ""] = callback(UPDATE, "FOL_HEALED");
 const WRITES = applies(0, UPDATE);
 const COMMITS = [WRITES, applies(0, COMMIT)];
 const CONTINUES = applies(0, update([1, 5], queue("r")));
+const ASSIGNS_NEXT = broadcasts(update([1, 5], queue("r")));
 const REMOVES = broadcasts(update([1, 4], queue("q"), "queueUnAssignmentAdvisory"));
 const setsPrimary = (node: number, lease: number) =>
   `Cluster [c]: Setting primary of Partition [0] to [[n, ${node}]], leaseId: [${lease}], primaryStatus: [E_PASSIVE]`;
@@ -237,6 +239,11 @@ test.each<[violation: string | null, node: number, lines: string[]]>([
   ["that it did not write", 1, [WRITES, NOTIFIES]],
   ["that it did not write", 1, [...COMMITS, CALLS_BACK, NOTIFIES, NOTIFIES]],
   ["that it did not write", 0, [fsm("CSL_CMT_SUCCESS", "LDR_HEALED")]],
+  ["did not apply", 1, [...COMMITS, CALLS_BACK.replace("SUCCESS", "CANCELED")]],
+  ["did not apply", 1, [...COMMITS, connection(2)]],
+  ["did not notify", 1, [...COMMITS, CALLS_BACK, connection(2)]],
+  ["did not notify", 0, [broadcasts(COMMIT), CALLS_BACK, ASSIGNS_NEXT]],
+  [null, 0, [broadcasts(COMMIT), CALLS_BACK, ASSIGNS_NEXT, fsm("CSL_CMT_SUCCESS", "LDR_HEALED")]],
   ["without its commit", 0, [CALLS_BACK]],
   ["the one that it wrote", 1, [...COMMITS, CALLS_BACK.replace("[ q ]", "[ r ]")]],
   [null, 1, [WRITES, sendsAck([1, 3], 0)]],
@@ -303,6 +310,7 @@ test.each<[violation: string | null, lines: string[]]>([
   [null, [...COMMITS, NOTIFIES, CONTINUES]],
   ["did not apply", [...COMMITS, CONTINUES]],
   ["that it did not write", [WRITES, NOTIFIES]],
+  ["did not apply", [...COMMITS, connection(2)]],
   [null, [setsPrimary(0, 1)]],
   ["not the committed one", [setsPrimary(1, 1)]],
   ["not the committed one", [setsPrimary(0, 2)]],
@@ -325,7 +333,35 @@ test.each(["WATCHDOG", "STOP_NODE"])("%s does not take the sender of an earlier 
   expect(step?.args).toEqual({ i: 0 });
 });
 
-test("a transition after an unlogged response to a registration is not part of the step that registers", () => {
-  const events = eventsOf(ledgerEvents, 2, follows(0, 1, 0), MAIN, fsm("RST_PRIMARY", "FOL_HEALING"));
-  expect(events.map(({ action }) => action)).toEqual(["Follow", "ApplyRegistrationResponse"]);
+test("a log may end anywhere in a callback line", () => {
+  for (let length = 1; length < CALLS_BACK.length; length += 1) {
+    const script = [...HEALED, ...on(1, ...COMMITS, CALLS_BACK.slice(0, length))];
+    expect(findRuleViolations(buildCluster(parseScript(script)))).toEqual([]);
+  }
+});
+
+test("a broker may stop logging its callbacks at a restart", () => {
+  const restart = [...STARTED.filter(([id]) => id === 1), ...on(1, ...COMMITS, NOTIFIES, CONTINUES)];
+  expect(findRuleViolations(buildCluster(parseScript([...HEALED, ...restart])))).toEqual([]);
+});
+
+const eventsWhileWaiting = (...lines: readonly string[]) =>
+  eventsOf(ledgerEvents, 2, follows(0, 1, 0), MAIN, ...lines).slice(1);
+const REVEALS = fsm("RST_PRIMARY", "FOL_HEALING");
+const IS_HEALING = { before: nodeState(2, { fsm: "FOL_HEALING" }) };
+
+test("a transition that reveals an unlogged response asserts the state after the last step, if it ends that step", () => {
+  expect(eventsWhileWaiting(REVEALS)).toMatchObject([IS_HEALING]);
+  expect(eventsWhileWaiting(WRITES, REVEALS)).toMatchObject([{ action: "ApplyUpdate" }, IS_HEALING]);
+  expect(
+    eventsWhileWaiting(applies(0, COMMIT), REVEALS, fsm("CSL_CMT_SUCCESS", "FOL_HEALING", "FOL_HEALED")),
+  ).toMatchObject([{ action: "ApplyCommit", ...IS_HEALING }]);
+});
+
+test.each([
+  ["FOL_WAITING", "FOL_WAITING"],
+  ["FOL_HEALING", { "#noneOf": ["UNKNOWN", "FOL_HEALED"] }],
+])("before a transition from %s, a follower that has registered is in %j", (from, state) => {
+  const [event] = eventsWhileWaiting(connection(1), fsm("WATCHDOG", from));
+  expect(event?.before).toEqual(nodeState(2, { fsm: state }));
 });

@@ -82,12 +82,12 @@ const toSteps = (
 ): readonly Step[] => {
   const steps: LocatedStep[] = [];
   /** Steps without effects that are logged in the middle of another step, and follow it. */
-  const deferred: LocatedStep[] = [];
+  let deferred: LocatedStep[] = [];
   let message: Message | undefined;
   let previous: LastTransition = { fsm: "UNKNOWN" };
   let log: Lsn | undefined;
   let rolloverLine: TimedLine | undefined;
-  for (const line of lines) {
+  for (const [index, line] of lines.entries()) {
     const { entry } = line;
     if (wrongLines.has(placeOf(line))) deferred.push({ ...createStep(i, "ViolatesLineRule"), source: line });
     if (entry.kind === "message") message = entry;
@@ -95,17 +95,17 @@ const toSteps = (
     log = lsnAfter(entry, log);
     if (entry.kind === "rollover") rolloverLine = line;
     if (entry.kind === "rollover" || entry.kind === "nodeStatus" || entry.kind === "primaryStatus") continue;
-    if (entry.kind === "fsm" && skipsRegistrationResponse(previous, entry.from, steps.at(-1))) {
-      const owner = { ...createStep(i, "ApplyRegistrationResponse"), source: line };
-      steps.push(owner);
-      previous = { fsm: entry.from, owner };
+    if (revealsRegistrationResponse(previous, entry)) {
+      deferred.push({ event: { before: nodeState(i, { fsm: "FOL_HEALING" }) }, sends: [], source: line });
+      continue;
     }
     const context = { message, log, last: steps.at(-1), nobody };
     const { step, passiveStep } =
       batches !== undefined && isLsnResponseTransition(entry)
         ? lsnBatchSteps(i, entry, batches.get(line))
         : { step: toStep(i, entry, context), passiveStep: undefined };
-    if (step !== undefined) assertNoUnloggedEffect(i, step, entry, { fsm: previous.fsm, lsn: lsnBefore });
+    if (step !== undefined)
+      assertNoUnloggedEffect(i, step, entry, { fsm: expectedState(previous, lines, index), lsn: lsnBefore });
     // A rollover precedes the step that writes to the new file: either the previous step or the one this line starts.
     const rollover =
       rolloverLine && steps.length > 0 ? [{ ...createStep(i, "Rollover"), source: rolloverLine }] : [];
@@ -115,6 +115,8 @@ const toSteps = (
     else steps.push(...deferred.splice(0), ...rollover, ...stepsBefore(i, line), { ...step, source: line });
     if (passiveStep !== undefined) deferred.push({ ...passiveStep, source: line });
     if (entry.kind !== "fsm") continue;
+    // The step has gone on, so the state that was revealed in its middle is not the state after it.
+    deferred = deferred.filter(({ source }) => !revealsRegistrationResponse(previous, source.entry));
     checkContinuity(i, steps, previous, entry.from);
     previous = { fsm: entry.to, owner: steps.at(-1) };
     message = undefined;
@@ -136,14 +138,12 @@ const assertNoUnloggedEffect = (
   i: number,
   { event }: PartialStep,
   { kind }: LogEntry,
-  { fsm, lsn }: { readonly fsm: string; readonly lsn: Lsn | undefined },
+  { fsm, lsn }: { readonly fsm: unknown; readonly lsn: Lsn | undefined },
 ): void => {
   if (!["record", "state", "connection"].includes(kind) || event.action === "Start") return;
-  // The response to a registration is a silent step.
-  const state = fsm === "FOL_WAITING" ? { "#noneOf": ["UNKNOWN", "FOL_HEALED"] } : fsm;
   event.before = {
     ...event.before,
-    ...nodeState(i, { fsm: state, ...(lsn && { log: partial({ lsn: tuple(lsn) }) }) }),
+    ...nodeState(i, { fsm, ...(lsn && { log: partial({ lsn: tuple(lsn) }) }) }),
   };
 };
 
@@ -153,12 +153,23 @@ interface LastTransition {
   readonly owner?: LocatedStep;
 }
 
-/** Whether the response to a registration, which need not be logged, must be the step after the last one. */
-const skipsRegistrationResponse = (
-  previous: LastTransition,
-  from: string,
-  last: LocatedStep | undefined,
-): boolean => previous.fsm === "FOL_WAITING" && from === "FOL_HEALING" && previous.owner === last;
+/**
+ * Whether a transition without effects is the first sign of an unlogged response to a registration. The response may
+ * have come before or after the last step, so the transition is not merged into that step.
+ */
+const revealsRegistrationResponse = (previous: LastTransition, entry: LogEntry): boolean =>
+  previous.fsm === "FOL_WAITING" &&
+  entry.kind === "fsm" &&
+  entry.event === "RST_PRIMARY" &&
+  entry.from === "FOL_HEALING" &&
+  entry.to === entry.from;
+
+/** Returns the state before a line. The response to a registration may be silent, unless the next transition denies it. */
+const expectedState = ({ fsm }: LastTransition, lines: readonly TimedLine[], index: number): unknown => {
+  if (fsm !== "FOL_WAITING") return fsm;
+  const next = lines.find(({ entry }, at) => at > index && entry.kind === "fsm")?.entry;
+  return next?.kind === "fsm" && next.from === fsm ? fsm : { "#noneOf": ["UNKNOWN", "FOL_HEALED"] };
+};
 
 /**
  * If a transition does not start where the previous one has ended, compares its start with the state of the spec. If

@@ -131,6 +131,10 @@ export const toStep = (i: number, entry: LogEntry, context: LineContext): Partia
   return handler?.(i, entry, context);
 };
 
+/** Whether an entry starts a step if no line precedes it. */
+export const startsStep = (entry: LogEntry): boolean =>
+  toStep(0, entry, { message: undefined, log: undefined, last: undefined, nobody: -1 }) !== undefined;
+
 const ACTION_BY_RECORD_TYPE = {
   SNAPSHOT: "ApplySnapshot",
   UPDATE: "ApplyUpdate",

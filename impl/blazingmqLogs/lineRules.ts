@@ -1,5 +1,6 @@
 // The rules for what a broker logs about its ledger, but which the states of `spec/ledger` do not show.
-import { linesOf, type Broker, type Cluster, type TimedLine } from "./cluster.ts";
+import { linesOf, type Cluster, type TimedLine } from "./cluster.ts";
+import { startsStep } from "./ledgerSteps.ts";
 import { isSnapshot } from "./ledgerValues.ts";
 import { lsnKey, writtenAdvisory, type Advisory, type LogEntry } from "./logEntry.ts";
 import { markUnwrittenRecords } from "./unwrittenRecords.ts";
@@ -11,7 +12,7 @@ export interface RuleViolation {
 }
 
 /** Returns the first violation in the lines of one process. Its text lacks the name of the broker. */
-type Rule = (lines: readonly TimedLine[], broker: Broker) => RuleViolation | undefined;
+type Rule = (lines: readonly TimedLine[]) => RuleViolation | undefined;
 
 /** Returns the first violation of each rule by each process. */
 export const findRuleViolations = (cluster: Cluster): readonly RuleViolation[] => {
@@ -25,11 +26,11 @@ export const findRuleViolations = (cluster: Cluster): readonly RuleViolation[] =
     setsCommittedPrimaries,
     entersAllowedStates,
   ];
-  return cluster.brokers.flatMap((broker) =>
-    broker.incarnations
+  return cluster.brokers.flatMap(({ name, incarnations }) =>
+    incarnations
       .map(markUnwrittenRecords)
-      .flatMap(({ lines }) => rules.flatMap((rule) => rule(lines, broker) ?? []))
-      .map(({ line, text }) => ({ line, text: `${broker.name} ${text}` })),
+      .flatMap(({ lines }) => rules.flatMap((rule) => rule(lines) ?? []))
+      .map(({ line, text }) => ({ line, text: `${name} ${text}` })),
   );
 };
 
@@ -38,23 +39,25 @@ const contentOf = ({ type, queues, partitions }: Advisory): string =>
 
 /**
  * Each COMMIT calls back with the advisory that it commits, and the callback notifies the state machine. Both happen
- * before the same thread handles another record or a change of leader. A log may end before they do. If the broker logs
- * no callbacks, the notification shows that one has happened.
+ * before the same thread handles another record or a change of leader. A log may end before they do, but not after a
+ * further step. If the process logs no callbacks, the notification shows that one has happened.
  */
-const appliesItsCommits: Rule = (lines, broker) => {
-  const logsCallbacks = linesOf(broker).some(
+const appliesItsCommits: Rule = (lines) => {
+  const logsCallbacks = lines.some(
     ({ entry }) => entry.kind === "advisoryCommitted" || entry.kind === "commitFailed",
   );
   const contents = new Map<string, string>();
   const awaited: RuleViolation[] = [];
   let committed: string | undefined;
+  let overdue: RuleViolation | undefined;
   for (const line of lines) {
     const { entry } = line;
     if (entry.kind === "fsm" && entry.to === "STOPPED") break;
     if (entry.kind === "fsm" && entry.event === "CSL_CMT_SUCCESS" && committed === undefined) {
-      if (awaited.shift() === undefined)
+      if (awaited.pop() === undefined)
         return { line, text: "notified its state machine of a commit that it did not write" };
     } else if (awaited.length > 0 && endsCommit(entry, committed === undefined)) return awaited[0];
+    if (awaited.length > 0 && startsStep(entry)) overdue = awaited[0];
     const written = writtenAdvisory(entry);
     if (written !== undefined) contents.set(lsnKey(written.lsn), contentOf(written));
     if (written?.committed !== undefined) {
@@ -75,14 +78,15 @@ const appliesItsCommits: Rule = (lines, broker) => {
       text: `applied the advisory ${lsn}, but did not notify its state machine`,
     });
   }
-  return undefined;
+  return awaited.find((violation) => violation === overdue);
 };
 
 /** The state machine queues its events, so other transitions and their records may precede the notification. */
 const endsCommit = (entry: LogEntry, hasCalledBack: boolean): boolean =>
   entry.kind === "record" ||
   entry.kind === "state" ||
-  (!hasCalledBack && (entry.kind === "fsm" || entry.kind === "advisoryBroadcast"));
+  (!hasCalledBack &&
+    (entry.kind === "fsm" || entry.kind === "advisoryBroadcast" || entry.kind === "commitFailed"));
 
 /** A follower acknowledges only the advisory that it has just written, once, and to its sender. */
 const acknowledgesItsRecords: Rule = (lines) => {

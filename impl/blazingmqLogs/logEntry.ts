@@ -196,7 +196,10 @@ const parsePrimaryStatus = ({ primary, partition, status, lease }: Groups): LogE
 });
 
 /** The patterns and their parsers. The first matching pattern applies. */
-const PATTERNS: readonly (readonly [pattern: RegExp, parse: (groups: Groups, text: string) => LogEntry])[] = [
+const PATTERNS: readonly (readonly [
+  pattern: RegExp,
+  parse: (groups: Groups, text: string) => LogEntry | undefined,
+])[] = [
   [
     /^Cluster \(\S+\): ElectorStateChangeCb new state: (?<role>\w+), new code: (?<code>\w+), new leaderNodeId: (?<leader>-?\d+), new term: (?<term>\d+), old state: (?<oldRole>\w+), old leaderNodeId: (?<oldLeader>-?\d+), old term: (?<oldTerm>\d+)/,
     ({ role, code = "", leader, term, oldRole, oldLeader, oldTerm }) => ({
@@ -437,8 +440,11 @@ const PATTERNS: readonly (readonly [pattern: RegExp, parse: (groups: Groups, tex
     /^Broadcasted (?:commit )?message '/,
     (_, text) => ({ kind: "advisoryBroadcast", advisory: parseAdvisory(text) }),
   ],
-  [/: Committed advisory: .*, with status '(?!SUCCESS')/, () => ({ kind: "commitFailed" })],
-  [/: Committed advisory: /, (_, text) => ({ kind: "advisoryCommitted", advisory: parseAdvisory(text) })],
+  [/: Committed advisory: .*, with status '(?!SUCCESS')[^']*'/, () => ({ kind: "commitFailed" })],
+  [
+    /: Committed advisory: /,
+    (_, text) => (isCutOff(text) ? undefined : { kind: "advisoryCommitted", advisory: parseAdvisory(text) }),
+  ],
   [
     /^Creating new cluster '(?<name>.*)' \(selfNodeId: (?<self>\d+)\)/,
     ({ name = "", self }, text) => ({
@@ -507,6 +513,11 @@ const parseAdvisory = (text: string): Advisory => {
     ),
   };
 };
+
+/** Whether a line ends before its advisory does, as it may if the broker was killed. */
+const isCutOff = (text: string): boolean =>
+  !text.includes(", with status '") &&
+  (!text.includes("[") || text.split("[").length > text.split("]").length);
 
 const parseQueue = (text: string): Queue => {
   const partition = /partitionId = (\d+)/.exec(text)?.[1];

@@ -220,6 +220,7 @@ const WRITES = applies(0, UPDATE);
 const COMMITS = [WRITES, applies(0, COMMIT)];
 const CONTINUES = applies(0, update([1, 5], queue("r")));
 const ASSIGNS_NEXT = broadcasts(update([1, 5], queue("r")));
+const STOPS = fsm("STOP_NODE", "FOL_HEALED", "STOPPED");
 const REMOVES = broadcasts(update([1, 4], queue("q"), "queueUnAssignmentAdvisory"));
 const setsPrimary = (node: number, lease: number) =>
   `Cluster [c]: Setting primary of Partition [0] to [[n, ${node}]], leaseId: [${lease}], primaryStatus: [E_PASSIVE]`;
@@ -244,6 +245,8 @@ test.each<[violation: string | null, node: number, lines: string[]]>([
   ["did not notify", 1, [...COMMITS, CALLS_BACK, connection(2)]],
   ["did not notify", 0, [broadcasts(COMMIT), CALLS_BACK, ASSIGNS_NEXT]],
   [null, 0, [broadcasts(COMMIT), CALLS_BACK, ASSIGNS_NEXT, fsm("CSL_CMT_SUCCESS", "LDR_HEALED")]],
+  ["did not apply", 1, [...COMMITS, STOPS]],
+  [null, 1, [STOPS, ...COMMITS, CONTINUES]],
   ["without its commit", 0, [CALLS_BACK]],
   ["the one that it wrote", 1, [...COMMITS, CALLS_BACK.replace("[ q ]", "[ r ]")]],
   [null, 1, [WRITES, sendsAck([1, 3], 0)]],

@@ -52,7 +52,7 @@ const appliesItsCommits: Rule = (lines) => {
   let overdue: RuleViolation | undefined;
   for (const line of lines) {
     const { entry } = line;
-    if (entry.kind === "fsm" && entry.to === "STOPPED") break;
+    if (entry.kind === "fsm" && entry.to === "STOPPED") return awaited[0];
     if (entry.kind === "fsm" && entry.event === "CSL_CMT_SUCCESS" && committed === undefined) {
       if (awaited.pop() === undefined)
         return { line, text: "notified its state machine of a commit that it did not write" };

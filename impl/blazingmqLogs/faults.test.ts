@@ -361,10 +361,17 @@ test("a transition that reveals an unlogged response asserts the state after the
   ).toMatchObject([{ action: "ApplyCommit", ...IS_HEALING }]);
 });
 
+const RECEIVES = "Cluster (c): Received registration response from [node0, 0] for request with rId = 1";
+const STILL_WAITS = fsm("WATCHDOG", "FOL_WAITING");
+const EITHER_STATE = { "#noneOf": ["UNKNOWN", "FOL_HEALED"] };
+
 test.each([
-  ["FOL_WAITING", "FOL_WAITING"],
-  ["FOL_HEALING", { "#noneOf": ["UNKNOWN", "FOL_HEALED"] }],
-])("before a transition from %s, a follower that has registered is in %j", (from, state) => {
-  const [event] = eventsWhileWaiting(connection(1), fsm("WATCHDOG", from));
+  [[RECEIVES, STILL_WAITS], "FOL_WAITING"],
+  [[STILL_WAITS, REVEALS], "FOL_WAITING"],
+  [[RECEIVES, REVEALS], EITHER_STATE],
+  [[RECEIVES], EITHER_STATE],
+  [[STILL_WAITS], EITHER_STATE],
+])("before the lines %j, a follower that has registered is in %j", (lines, state) => {
+  const [event] = eventsWhileWaiting(connection(1), ...lines);
   expect(event?.before).toEqual(nodeState(2, { fsm: state }));
 });

@@ -27,6 +27,7 @@ import {
   type Step,
 } from "./steps.ts";
 import { insertStatusSteps } from "./statusSteps.ts";
+import { expectedStates, revealsRegistrationResponse } from "./unloggedResponses.ts";
 import { markUnwrittenRecords } from "./unwrittenRecords.ts";
 
 /** Converts the cluster state entries in the brokers' logs to events of `spec/ledger`. */
@@ -83,11 +84,12 @@ const toSteps = (
   const steps: LocatedStep[] = [];
   /** Steps without effects that are logged in the middle of another step, and follow it. */
   let deferred: LocatedStep[] = [];
+  const expectedState = expectedStates(lines);
   let message: Message | undefined;
   let previous: LastTransition = { fsm: "UNKNOWN" };
   let log: Lsn | undefined;
   let rolloverLine: TimedLine | undefined;
-  for (const [index, line] of lines.entries()) {
+  for (const line of lines) {
     const { entry } = line;
     if (wrongLines.has(placeOf(line))) deferred.push({ ...createStep(i, "ViolatesLineRule"), source: line });
     if (entry.kind === "message") message = entry;
@@ -95,7 +97,7 @@ const toSteps = (
     log = lsnAfter(entry, log);
     if (entry.kind === "rollover") rolloverLine = line;
     if (entry.kind === "rollover" || entry.kind === "nodeStatus" || entry.kind === "primaryStatus") continue;
-    if (revealsRegistrationResponse(previous, entry)) {
+    if (revealsRegistrationResponse(previous.fsm, entry)) {
       deferred.push({ event: { before: nodeState(i, { fsm: "FOL_HEALING" }) }, sends: [], source: line });
       continue;
     }
@@ -105,7 +107,7 @@ const toSteps = (
         ? lsnBatchSteps(i, entry, batches.get(line))
         : { step: toStep(i, entry, context), passiveStep: undefined };
     if (step !== undefined)
-      assertNoUnloggedEffect(i, step, entry, { fsm: expectedState(previous, lines, index), lsn: lsnBefore });
+      assertNoUnloggedEffect(i, step, entry, { fsm: expectedState(previous.fsm, line), lsn: lsnBefore });
     // A rollover precedes the step that writes to the new file: either the previous step or the one this line starts.
     const rollover =
       rolloverLine && steps.length > 0 ? [{ ...createStep(i, "Rollover"), source: rolloverLine }] : [];
@@ -116,7 +118,7 @@ const toSteps = (
     if (passiveStep !== undefined) deferred.push({ ...passiveStep, source: line });
     if (entry.kind !== "fsm") continue;
     // The step has gone on, so the state that was revealed in its middle is not the state after it.
-    deferred = deferred.filter(({ source }) => !revealsRegistrationResponse(previous, source.entry));
+    deferred = deferred.filter(({ source }) => !revealsRegistrationResponse(previous.fsm, source.entry));
     checkContinuity(i, steps, previous, entry.from);
     previous = { fsm: entry.to, owner: steps.at(-1) };
     message = undefined;
@@ -152,24 +154,6 @@ interface LastTransition {
   readonly fsm: string;
   readonly owner?: LocatedStep;
 }
-
-/**
- * Whether a transition without effects is the first sign of an unlogged response to a registration. The response may
- * have come before or after the last step, so the transition is not merged into that step.
- */
-const revealsRegistrationResponse = (previous: LastTransition, entry: LogEntry): boolean =>
-  previous.fsm === "FOL_WAITING" &&
-  entry.kind === "fsm" &&
-  entry.event === "RST_PRIMARY" &&
-  entry.from === "FOL_HEALING" &&
-  entry.to === entry.from;
-
-/** Returns the state before a line. The response to a registration may be silent, unless the next transition denies it. */
-const expectedState = ({ fsm }: LastTransition, lines: readonly TimedLine[], index: number): unknown => {
-  if (fsm !== "FOL_WAITING") return fsm;
-  const next = lines.find(({ entry }, at) => at > index && entry.kind === "fsm")?.entry;
-  return next?.kind === "fsm" && next.from === fsm ? fsm : { "#noneOf": ["UNKNOWN", "FOL_HEALED"] };
-};
 
 /**
  * If a transition does not start where the previous one has ended, compares its start with the state of the spec. If

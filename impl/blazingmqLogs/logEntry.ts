@@ -120,6 +120,7 @@ export type LogEntry =
       readonly kind: "message";
       readonly from: number;
       readonly isResponse: boolean;
+      readonly isRegistrationResponse?: boolean;
       /** The LSN in a registration. */
       readonly lsn?: Lsn;
       /** How an LSN request of this node ended. */
@@ -365,6 +366,10 @@ const PATTERNS: readonly (readonly [
       isResponse: true,
       lsn: parseLsn(groups),
     }),
+  ],
+  [
+    /: Received registration response from \[.*?, (?<by>\d+)\]/,
+    ({ by }) => ({ kind: "message", from: parseNumber(by), isResponse: true, isRegistrationResponse: true }),
   ],
   [
     /: Received follower LSN response.*from (?:node )?\[.*?, (?<by>\d+)\]/,

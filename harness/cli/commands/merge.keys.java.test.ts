@@ -80,7 +80,9 @@ describe("a log that is split by key merges into the unsharded report", () => {
 
   it("with a rotated log next to another log", { tags: "nightly" }, async () => {
     const logs = { "a.log.1": LINES.slice(0, 40), "a.log": LINES.slice(40), "b.log": LINES.slice(0, 9) };
-    expect(countOf(await checkBothWays({ logs }), "diverges")).toBe(2);
+    expect(countOf(await checkBothWays({ logs }), "inconclusive")).toBe(30);
+    const config = { acknowledge: [{ code: "TRC065", reason: "The log is rotated." }] };
+    expect(countOf(await checkBothWays({ logs, config }), "diverges")).toBe(2);
   });
 
   it("with merged logs", { tags: "nightly" }, async () => {

@@ -331,10 +331,13 @@ test("callbacks that all fail are not taken for callbacks that are not logged", 
   expect(findRuleViolations(buildCluster(parseScript(script)))[0]?.text).toContain("did not apply");
 });
 
-test.each(["WATCHDOG", "STOP_NODE"])("%s does not take the sender of an earlier message", (event) => {
-  const [step] = eventsOf(ledgerEvents, 0, lsnResponse(1), fsm(event, "LDR_HEALED"));
-  expect(step?.args).toEqual({ i: 0 });
-});
+test.each(["WATCHDOG", "STOP_NODE", "FAIL_REGISTRATION_RSPN"])(
+  "%s does not take the sender of an earlier message",
+  (event) => {
+    const [step] = eventsOf(ledgerEvents, 0, lsnResponse(1), fsm(event, "FOL_WAITING"));
+    expect(step?.args).toEqual({ i: 0 });
+  },
+);
 
 test("a log may end anywhere in a callback line", () => {
   for (let length = 1; length < CALLS_BACK.length; length += 1) {
@@ -375,3 +378,16 @@ test.each([
   const [event] = eventsWhileWaiting(connection(1), ...lines);
   expect(event?.before).toEqual(nodeState(2, { fsm: state }));
 });
+
+test.each<[isWrong: boolean, lines: string[]]>([
+  [true, [STILL_WAITS]],
+  [true, [fsm("RST_PRIMARY", "FOL_WAITING")]],
+  [true, [connection(1), fsm("RST_UNKNOWN", "FOL_WAITING", "UNKNOWN")]],
+  [false, [fsm("REAPPLY_FOL", "FOL_HEALING", "FOL_WAITING"), STILL_WAITS]],
+])(
+  "a follower that has revealed its response may not wait again without a transition: %j for %j",
+  (isWrong, lines) => {
+    const actions = eventsWhileWaiting(REVEALS, ...lines).map(({ action }) => action);
+    expect(actions.includes("ViolatesLineRule")).toBe(isWrong);
+  },
+);

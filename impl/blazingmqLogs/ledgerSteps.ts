@@ -112,11 +112,11 @@ const STEP_BY_ENTRY_KIND: {
     if (action === "RequestTimeout" && !/WAITING|STG2/.test(from)) return undefined;
     // A request that could not be sent, or that timed out, has no effect.
     if (event === "FAIL_FOL_LSN_RSPN" && lastMessage?.isResponse !== true) return undefined;
-    if (lastMessage?.isResponse !== true || event === "WATCHDOG" || event === "STOP_NODE")
-      return createStep(i, action, {}, { fsm: to });
+    if (lastMessage?.isResponse !== true) return createStep(i, action, {}, { fsm: to });
     // A rejection counts as a response.
     if (event === "FAIL_FOL_CSL_RSPN")
       return createStep(i, "ApplyStateResponse", { j: lastMessage.from }, { fsm: to });
+    if (ACTIONS_WITHOUT_SENDER.has(action)) return createStep(i, action, {}, { fsm: to });
     const { from: j, lsn } = lastMessage;
     const step = { ...createStep(i, action, { j }, { fsm: to }), ...messageKeys(i, j, action) };
     if (lsn !== undefined) step.event.before = nextMessage(i, j, { lsn });
@@ -183,3 +183,5 @@ const ACTION_BY_FSM_EVENT: Readonly<Record<string, string>> = {
   WATCHDOG: "WatchdogTimeout",
   STOP_NODE: "Stop",
 };
+
+const ACTIONS_WITHOUT_SENDER: ReadonlySet<string> = new Set(["RequestTimeout", "WatchdogTimeout", "Stop"]);

@@ -25,6 +25,7 @@ export const findRuleViolations = (cluster: Cluster): readonly RuleViolation[] =
     numbersItsRecords,
     setsCommittedPrimaries,
     entersAllowedStates,
+    logsItsReturnToWaiting,
   ];
   return cluster.brokers.flatMap(({ name, incarnations }) =>
     incarnations
@@ -241,6 +242,18 @@ const entersAllowedStates: Rule = (lines) => {
     const { event, from, to } = line.entry;
     if (from !== to && !(Object.hasOwn(EVENTS_BY_NEW_STATE, to) && EVENTS_BY_NEW_STATE[to]?.includes(event)))
       return { line, text: `entered the state ${to} on the event ${event}, which does not lead there` };
+  }
+  return undefined;
+};
+
+/** A follower may leave FOL_WAITING without a line (see unloggedResponses.ts), but it logs each return. */
+const logsItsReturnToWaiting: Rule = (lines) => {
+  let state: string | undefined;
+  for (const line of lines) {
+    if (line.entry.kind !== "fsm") continue;
+    if (state === "FOL_HEALING" && line.entry.from === "FOL_WAITING")
+      return { line, text: "returned from FOL_HEALING to FOL_WAITING without a transition" };
+    state = line.entry.to;
   }
   return undefined;
 };

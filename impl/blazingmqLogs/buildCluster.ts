@@ -10,6 +10,7 @@ import {
 import { endsEarly, startsLate } from "./incompleteLogs.ts";
 import { isFailedAssertion, type LogEntry } from "./logEntry.ts";
 import type { BrokerLine } from "./logLine.ts";
+import { settleLastLine } from "./unfinishedLines.ts";
 
 /** The lines that one process wrote to one file. */
 interface LogSection {
@@ -38,11 +39,14 @@ export const buildCluster = (lines: readonly BrokerLine[]): Cluster => {
       'no log contains the line "Creating new cluster", which lists the nodes: include the logs written since a broker last started',
     );
   for (const section of sections) section.self ??= inferNodeId(section, sections, nodes);
+  const logsAcks = lines.some(({ entry }) => entry.kind === "ackSent");
   const brokers = [...nodes]
     .map(([id, name]) => ({
       id,
       name,
-      incarnations: splitIntoIncarnations(sections.filter(({ self }) => self === id)),
+      incarnations: splitIntoIncarnations(sections.filter(({ self }) => self === id)).map((incarnation) =>
+        settleLastLine(incarnation, logsAcks),
+      ),
     }))
     .filter(({ incarnations }) => incarnations.length > 0)
     .toSorted((left, right) => left.id - right.id);

@@ -11,6 +11,7 @@ import {
   dropped,
   election,
   follows,
+  fsm,
   HEALED,
   heardStatus,
   IS_REGISTERED,
@@ -21,7 +22,9 @@ import {
   REGISTERS,
   registration,
   resets,
+  restartsHealing,
   type Script,
+  setsQuorum,
   snapshot,
   STARTED,
   stateChange,
@@ -141,7 +144,35 @@ const THIRD_REGISTERS = [
   ...on(0, ...registration(2, "LDR_HEALED")),
 ];
 
+const STOPS = on(0, fsm("STOP_NODE", "LDR_HEALED", "STOPPED"));
+const watchdog = (edit: (lines: readonly string[]) => readonly string[]): Script => [
+  ...THIRD_JOINS,
+  ...THIRD_FOLLOWS,
+  ...on(
+    2,
+    fsm("FAIL_REGISTRATION_RSPN", "FOL_WAITING", "FOL_HEALING"),
+    ...edit(restartsHealing("FOL_HEALING")),
+  ),
+];
+
+/** Broker 2 heals and is killed, but none of its records reach its log. It restarts with the given LSN. */
+const losesItsLines = (sequence: number): Script => [
+  ...THIRD_REGISTERS,
+  ...on(0, broadcasts(snapshot([1, 3], 0, 1)), applies(2, ack([1, 3])), broadcasts(commit([1, 4], [1, 3]))),
+  ...on(0, ...callback(snapshot([1, 3], 0, 1), "LDR_HEALED"), connection(2, "unavailable")),
+  ...STARTED.slice(4, 5),
+  ...on(2, ledgerAt([1, sequence]), stateChange(["DORMANT", -1, 0], ["FOLLOWER", -1, 1], "STARTED")),
+];
+
 const STATE: Cases = {
+  "loses the lines of a snapshot and its commit": ["conforms", losesItsLines(4)],
+  "restarts with a record that nobody sent": ["diverges", losesItsLines(5)],
+  "commits before it stops": ["conforms", IS_ACKNOWLEDGED, COMMITS, STOPS],
+  "does not commit before it stops": ["diverges", IS_ACKNOWLEDGED, STOPS],
+  "ends when its watchdog fires": ["conforms", watchdog((lines) => lines.slice(0, 1))],
+  "ends while it restarts its healing": ["conforms", watchdog((lines) => lines.slice(0, 2))],
+  "gets a command while it restarts": ["conforms", watchdog((lines) => lines.toSpliced(2, 0, setsQuorum(3)))],
+  "ignores its watchdog": ["diverges", watchdog((lines) => [...lines.slice(0, 1), connection(1)])],
   "keeps a lost primary while it stops": ["conforms", keepsLostPrimary("E_UNAVAILABLE")],
   "keeps a lost primary while it is available": ["diverges", keepsLostPrimary("E_AVAILABLE")],
   "commits with a quorum": ["conforms", IS_ACKNOWLEDGED, COMMITS, STEPS_DOWN],

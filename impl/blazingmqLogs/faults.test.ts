@@ -1,8 +1,9 @@
 // The events for lines that only real brokers log. faults.java.test.ts validates such events against the specs.
 import { expect, test } from "vitest";
 import { buildCluster } from "./buildCluster.ts";
-import type { Cluster } from "./cluster.ts";
+import { linesOf } from "./cluster.ts";
 import { electionEvents } from "./electionEvents.ts";
+import { eventsOf, ledgerEvents, parseLog, parseScript } from "./fixtures/parseScripts.ts";
 import {
   applies,
   broadcasts,
@@ -21,7 +22,7 @@ import {
   on,
   queue,
   sendsAck,
-  renderScript,
+  setsQuorum,
   type Script,
   snapshot,
   STARTED,
@@ -30,28 +31,10 @@ import {
 import { ledgerEvents as eventsForProtocol } from "./ledgerEvents.ts";
 import { nodeState } from "./ledgerValues.ts";
 import { findRuleViolations } from "./lineRules.ts";
-import { type BrokerLine, parseLogLine } from "./logLine.ts";
 import type { LsnBatch } from "./lsnBatches.ts";
 import { planStateCheck } from "./stateCheck.ts";
 import { at } from "./steps.ts";
 import { buildTimeline } from "./timeline.ts";
-
-const ledgerEvents = (cluster: Cluster) => eventsForProtocol(cluster, "main");
-
-const parseLog = (file: string, lines: readonly string[]): readonly BrokerLine[] =>
-  lines.flatMap((text, index) => {
-    const parsed = parseLogLine(text);
-    return parsed === undefined ? [] : [{ ...parsed, file, line: index + 1 }];
-  });
-
-const parseScript = (script: Script) =>
-  [...renderScript(script)].flatMap(([file, lines]) => parseLog(file, lines));
-
-/** Returns the events of the lines that a broker logs after `HEALED`. */
-const eventsOf = (convert: typeof ledgerEvents, node: number, ...texts: readonly string[]) =>
-  convert(buildCluster(parseScript([...HEALED, ...on(node, ...texts)]))).filter(
-    ({ file, line }) => file === `node${node}.log` && line > HEALED.filter(([id]) => id === node).length,
-  );
 
 test("a dropped record and an unsent acknowledgement are steps", () => {
   const unsent = [applies(0, update([1, 3])), "#CLUSTER_SEND_FAILURE Failed to send ack", notApplied(0)];
@@ -247,6 +230,12 @@ test.each<[violation: string | null, node: number, lines: string[]]>([
   [null, 0, [broadcasts(COMMIT), CALLS_BACK, ASSIGNS_NEXT, fsm("CSL_CMT_SUCCESS", "LDR_HEALED")]],
   ["did not apply", 1, [...COMMITS, STOPS]],
   [null, 1, [STOPS, ...COMMITS, CONTINUES]],
+  ["without its commit", 1, [WRITES, STOPS, CALLS_BACK]],
+  ["did not apply", 1, [...COMMITS, connection(2), CALLS_BACK, NOTIFIES]],
+  ["did not notify", 1, [...COMMITS, CALLS_BACK, dropped(2), NOTIFIES]],
+  ["did not notify", 1, [...COMMITS, CALLS_BACK, fsm("CSL_CMT_FAIL", "FOL_HEALED")]],
+  ["reported a failed commit", 1, [...COMMITS, CALLS_BACK, NOTIFIES, fsm("CSL_CMT_FAIL", "FOL_HEALED")]],
+  [null, 1, [...COMMITS, setsQuorum(3)]],
   ["without its commit", 0, [CALLS_BACK]],
   ["the one that it wrote", 1, [...COMMITS, CALLS_BACK.replace("[ q ]", "[ r ]")]],
   [null, 1, [WRITES, sendsAck([1, 3], 0)]],
@@ -339,11 +328,29 @@ test.each(["WATCHDOG", "STOP_NODE", "FAIL_REGISTRATION_RSPN"])(
   },
 );
 
-test("a log may end anywhere in a callback line", () => {
-  for (let length = 1; length < CALLS_BACK.length; length += 1) {
-    const script = [...HEALED, ...on(1, ...COMMITS, CALLS_BACK.slice(0, length))];
-    expect(findRuleViolations(buildCluster(parseScript(script)))).toEqual([]);
-  }
+test.each([
+  ["a callback", 1, COMMITS, CALLS_BACK],
+  ["a record", 1, [], WRITES],
+  ["a broadcast", 0, [], broadcasts(UPDATE)],
+])("a last line that is cut off in %s is not read", (_, node, earlier, text) => {
+  const start = parseScript([...HEALED, ...on(node, ...earlier)]);
+  const countLines = (length: number) => {
+    const last = parseLog(`node${node}.log`, [
+      `01JAN2026_00:00:09.000 (1) INFO x.cpp:1 ${text.slice(0, length)}`,
+    ]);
+    const { brokers, truncated } = buildCluster([...start, ...last]);
+    return [...brokers, ...truncated].flatMap(linesOf).length;
+  };
+  for (let length = 1; length <= text.lastIndexOf("]"); length += 1)
+    expect(countLines(length)).toBe(start.length);
+  expect(countLines(text.length)).toBe(start.length + 1);
+});
+
+test("the last record of a log need not have been written, if the logs confirm each write", () => {
+  const lastState = (...lines: string[]) => eventsOf(ledgerEvents, 1, WRITES, ...lines).at(-1)?.state;
+  expect(lastState(CONTINUES)).toBeDefined();
+  expect(lastState(sendsAck([1, 3], 0), CONTINUES)).toBeUndefined();
+  expect(lastState(sendsAck([1, 3], 0), CONTINUES, sendsAck([1, 5], 0))).toBeDefined();
 });
 
 test("a broker may stop logging its callbacks at a restart", () => {
@@ -378,16 +385,3 @@ test.each([
   const [event] = eventsWhileWaiting(connection(1), ...lines);
   expect(event?.before).toEqual(nodeState(2, { fsm: state }));
 });
-
-test.each<[isWrong: boolean, lines: string[]]>([
-  [true, [STILL_WAITS]],
-  [true, [fsm("RST_PRIMARY", "FOL_WAITING")]],
-  [true, [connection(1), fsm("RST_UNKNOWN", "FOL_WAITING", "UNKNOWN")]],
-  [false, [fsm("REAPPLY_FOL", "FOL_HEALING", "FOL_WAITING"), STILL_WAITS]],
-])(
-  "a follower that has revealed its response may not wait again without a transition: %j for %j",
-  (isWrong, lines) => {
-    const actions = eventsWhileWaiting(REVEALS, ...lines).map(({ action }) => action);
-    expect(actions.includes("ViolatesLineRule")).toBe(isWrong);
-  },
-);

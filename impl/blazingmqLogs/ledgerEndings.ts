@@ -18,7 +18,8 @@ export const finalSteps = (
   const [, fsm] = EXIT_REASONS.find(([pattern]) => pattern.test(incarnation.end.reason ?? "")) ?? [];
   const [writtenLsn, recoveredLsn] = [lastLsn(incarnation), next && firstLsn(next)];
   const hasUnloggedRecords =
-    writtenLsn !== undefined && recoveredLsn !== undefined && isLsnBefore(writtenLsn, recoveredLsn);
+    recoveredLsn !== undefined &&
+    isLsnBefore(writtenLsn ?? firstLsn(incarnation) ?? EMPTY_LEDGER, recoveredLsn);
   const hasLostRecords =
     writtenLsn !== undefined && recoveredLsn !== undefined && isLsnBefore(recoveredLsn, writtenLsn);
   const unloggedState = {
@@ -29,19 +30,15 @@ export const finalSteps = (
   // The steps happened between the last line and the crash.
   const ms = incarnation.end.kind === "crashed" ? incarnation.end.at - (last?.at ?? Infinity) : 0;
   const log = hasLostRecords ? { state: nodeState(i, { log: partial({ lsn: tuple(recoveredLsn) }) }) } : {};
-  return [
-    ...(hasUnloggedSteps
-      ? terminationSteps(
-          {
-            action: "Unseen",
-            args: { i },
-            state: nodeState(i, unloggedState),
-            ...(ms > 0 && { late: { ms } }),
-          },
-          incarnation,
-          last,
-        )
+  const unseen = { action: "Unseen", args: { i }, ...(ms > 0 && { late: { ms } }) };
+  const rounds = [
+    ...(hasUnloggedRecords && fsm === undefined
+      ? Array.from({ length: MAX_UNSEEN_ROUND_TRIPS }, () => unseen)
       : []),
+    ...(hasUnloggedSteps ? [{ ...unseen, state: nodeState(i, unloggedState) }] : []),
+  ];
+  return [
+    ...rounds.flatMap((event) => terminationSteps(event, incarnation, last)),
     // In the spec, a process that has terminated itself does not crash until it is restarted.
     ...(fsm !== undefined && next === undefined
       ? []
@@ -52,6 +49,11 @@ export const finalSteps = (
         )),
   ];
 };
+
+const EMPTY_LEDGER: Lsn = [0, 0];
+
+/** Between the lost steps of a killed broker, the leader may answer its registration and its acknowledgement. */
+const MAX_UNSEEN_ROUND_TRIPS = 2;
 
 /**
  * The reasons why a broker terminates itself: a pattern for its log message, and the corresponding state in

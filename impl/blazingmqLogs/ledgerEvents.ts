@@ -11,11 +11,12 @@ import {
   type Message,
   type PartialStep,
 } from "./ledgerSteps.ts";
-import { logAfter, nextMessage, nodeState, partial, tuple } from "./ledgerValues.ts";
+import { logAfter, nextMessage, nodeState, partial, tuple, withNodeFields } from "./ledgerValues.ts";
 import { findRuleViolations } from "./lineRules.ts";
 import { lsnKey, writtenAdvisory, type Lsn, type LogEntry } from "./logEntry.ts";
 import { findLsnBatches, isLsnResponseTransition, type LsnBatch } from "./lsnBatches.ts";
 import type { Protocol } from "./protocolVersion.ts";
+import { delayQuorumCommands } from "./quorumCommands.ts";
 import {
   toRunEvents,
   monotonicLines,
@@ -27,6 +28,7 @@ import {
   type Step,
 } from "./steps.ts";
 import { insertStatusSteps } from "./statusSteps.ts";
+import { isChoosingSource, replayEventQueue } from "./transitions.ts";
 import { expectedStates, revealsRegistrationResponse } from "./unloggedResponses.ts";
 import { markUnwrittenRecords } from "./unwrittenRecords.ts";
 
@@ -54,7 +56,8 @@ export const ledgerEvents = (cluster: Cluster, protocol: Protocol): readonly Run
   const nobody = cluster.nodes.has(0) ? -1 : 0;
   const wrongLines = new Set(findRuleViolations(cluster).map(({ line }) => placeOf(line)));
   return toRunEvents(cluster.brokers, constants, (i, incarnation, next) => {
-    const ownLines = monotonicLines(markUnwrittenRecords(withQuorumChanges(incarnation, 0)));
+    const ordered = { ...incarnation, lines: delayQuorumCommands(incarnation.lines) };
+    const ownLines = monotonicLines(markUnwrittenRecords(withQuorumChanges(ordered, 0)));
     const batches = protocol === "0.95" ? findLsnBatches(ownLines) : undefined;
     const steps = insertStatusSteps(
       i,
@@ -97,15 +100,16 @@ const toSteps = (
     log = lsnAfter(entry, log);
     if (entry.kind === "rollover") rolloverLine = line;
     if (entry.kind === "rollover" || entry.kind === "nodeStatus" || entry.kind === "primaryStatus") continue;
-    if (revealsRegistrationResponse(previous.fsm, entry)) {
-      deferred.push({ event: { before: nodeState(i, { fsm: "FOL_HEALING" }) }, sends: [], source: line });
-      continue;
-    }
     const context = { message, log, last: steps.at(-1), nobody };
     const { step, passiveStep } =
       batches !== undefined && isLsnResponseTransition(entry)
         ? lsnBatchSteps(i, entry, batches.get(line))
         : { step: toStep(i, entry, context), passiveStep: undefined };
+    if (step === undefined && revealsRegistrationResponse(previous.fsm, entry)) {
+      deferred.push({ event: { before: nodeState(i, { fsm: "FOL_HEALING" }) }, sends: [], source: line });
+      message = undefined;
+      continue;
+    }
     if (step !== undefined)
       assertNoUnloggedEffect(i, step, entry, { fsm: expectedState(previous.fsm, line), lsn: lsnBefore });
     // A rollover precedes the step that writes to the new file: either the previous step or the one this line starts.
@@ -118,12 +122,12 @@ const toSteps = (
     if (passiveStep !== undefined) deferred.push({ ...passiveStep, source: line });
     if (entry.kind !== "fsm") continue;
     // The step has gone on, so the state that was revealed in its middle is not the state after it.
-    deferred = deferred.filter(({ source }) => !revealsRegistrationResponse(previous.fsm, source.entry));
+    deferred = deferred.filter(({ event }) => event.action !== undefined);
     checkContinuity(i, steps, previous, entry.from);
     previous = { fsm: entry.to, owner: steps.at(-1) };
     message = undefined;
   }
-  return [...withOpenEnd(i, steps, lines.at(-1)?.entry), ...deferred];
+  return [...withOpenEnd(i, steps, lines), ...deferred];
 };
 
 /** Returns the LSN of the ledger's last record. The lines do not say which record is the last after a rollover. */
@@ -134,7 +138,8 @@ const lsnAfter = (entry: LogEntry, before: Lsn | undefined): Lsn | undefined => 
 
 /**
  * A broker logs every transition and every record. When its thread takes the next input, the spec must therefore have
- * the last logged state and LSN. Otherwise the spec would supply an effect that the broker has omitted.
+ * the last logged state and LSN. Otherwise the spec would supply an effect that the broker has omitted. A
+ * broadcast or a quorum command may be logged before the previous step has ended.
  */
 const assertNoUnloggedEffect = (
   i: number,
@@ -142,7 +147,7 @@ const assertNoUnloggedEffect = (
   { kind }: LogEntry,
   { fsm, lsn }: { readonly fsm: unknown; readonly lsn: Lsn | undefined },
 ): void => {
-  if (!["record", "state", "connection"].includes(kind) || event.action === "Start") return;
+  if (kind === "advisoryBroadcast" || kind === "quorum" || event.action === "Start") return;
   event.before = {
     ...event.before,
     ...nodeState(i, { fsm, ...(lsn && { log: partial({ lsn: tuple(lsn) }) }) }),
@@ -162,7 +167,7 @@ interface LastTransition {
 const checkContinuity = (i: number, steps: LocatedStep[], previous: LastTransition, from: string): void => {
   const owner = steps.at(-1);
   if (from === previous.fsm || owner === undefined) return;
-  owner.event.before = { ...owner.event.before, ...nodeState(i, { fsm: from }) };
+  owner.event.before = withNodeFields(i, owner.event.before, { fsm: from });
   if (owner === previous.owner)
     steps.splice(-1, 0, {
       event: { before: nodeState(i, { fsm: previous.fsm }) },
@@ -171,14 +176,18 @@ const checkContinuity = (i: number, steps: LocatedStep[], previous: LastTransiti
     });
 };
 
-/** A log may end in the middle of the step in which a leader reaches its quorum of LSNs, and so leaves STG1. */
+/** A log may end before the last transition of a step: with raised events, or while a leader chooses its source. */
 const withOpenEnd = (
   i: number,
   steps: readonly LocatedStep[],
-  lastEntry: LogEntry | undefined,
+  lines: readonly TimedLine[],
 ): readonly LocatedStep[] => {
-  const last = steps.at(-1);
-  if (last !== undefined && lastEntry?.kind === "fsm" && lastEntry.to === "LDR_HEALING_STG1")
+  const [last, entry] = [steps.at(-1), lines.at(-1)?.entry];
+  if (last === undefined) return steps;
+  const { queued, violation } = replayEventQueue(lines);
+  if (violation === undefined && [...queued.values()].some((line) => line.entry.kind === "fsm"))
+    addNodeState(i, last, { fsm: { "#noneOf": ["UNKNOWN"] } });
+  else if (entry?.kind === "fsm" && isChoosingSource(entry))
     addNodeState(i, last, { fsm: { "#noneOf": ["UNKNOWN", "FOL_WAITING", "FOL_HEALING", "FOL_HEALED"] } });
   return steps;
 };
@@ -263,8 +272,5 @@ const mergeEffect = (i: number, entry: LogEntry, { last, nobody }: LineContext):
 
 /** Adds fields to the node's state after the step. Values from later lines take precedence. */
 const addNodeState = (i: number, { event }: PartialStep, fields: Readonly<Record<string, unknown>>): void => {
-  const before = event.state?.["node"] as
-    { readonly "#at": readonly [[number, { "#at": [string, unknown][] }]] } | undefined;
-  const knownFields = before?.["#at"][0][1]["#at"] ?? [];
-  event.state = nodeState(i, { ...Object.fromEntries(knownFields), ...fields });
+  event.state = withNodeFields(i, event.state, fields);
 };

@@ -4,6 +4,7 @@ import type { TimedLine } from "./cluster.ts";
 import { logAfter, nextMessage, nodeState, partial, tuple } from "./ledgerValues.ts";
 import { lsnKey, type Advisory, type LogEntry, type Lsn } from "./logEntry.ts";
 import type { Step } from "./steps.ts";
+import { isInTable } from "./transitions.ts";
 
 /** A replication step to which later log lines may add information. */
 export interface PartialStep {
@@ -106,10 +107,11 @@ const STEP_BY_ENTRY_KIND: {
       sends: kind === "advisory" ? [`ack ${i} ${lsnKey(lsn)}`] : [],
     };
   },
-  fsm: (i, { event, from, to }, { message: lastMessage }) => {
+  fsm: (i, transition, { message: lastMessage }) => {
+    const { event, to } = transition;
     const action = ACTION_BY_FSM_EVENT[event];
     if (action === undefined) return undefined;
-    if (action === "RequestTimeout" && !/WAITING|STG2/.test(from)) return undefined;
+    if (ACTIONS_WITHOUT_SENDER.has(action) && !isInTable(transition)) return undefined;
     // A request that could not be sent, or that timed out, has no effect.
     if (event === "FAIL_FOL_LSN_RSPN" && lastMessage?.isResponse !== true) return undefined;
     if (lastMessage?.isResponse !== true) return createStep(i, action, {}, { fsm: to });

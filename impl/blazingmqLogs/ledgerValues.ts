@@ -29,6 +29,20 @@ export const nodeState = (i: number, fields: Readonly<Record<string, unknown>>) 
   node: at(i, partial(fields)),
 });
 
+/** Adds fields of node i to a partial state, and replaces those that it already has. */
+export const withNodeFields = (
+  i: number,
+  state: Readonly<Record<string, unknown>> | undefined,
+  fields: Readonly<Record<string, unknown>>,
+): Readonly<Record<string, unknown>> => {
+  const node = state?.["node"] as
+    { readonly "#at": readonly [[number, ReturnType<typeof partial>]] } | undefined;
+  return {
+    ...state,
+    ...nodeState(i, { ...Object.fromEntries(node?.["#at"][0][1]["#at"] ?? []), ...fields }),
+  };
+};
+
 /** Returns a partial state that describes the next message from j to i. */
 export const nextMessage = (
   i: number,

@@ -3,29 +3,32 @@ import { linesOf, type Cluster, type TimedLine } from "./cluster.ts";
 import { startsStep } from "./ledgerSteps.ts";
 import { isSnapshot } from "./ledgerValues.ts";
 import { lsnKey, writtenAdvisory, type Advisory, type LogEntry } from "./logEntry.ts";
+import {
+  followsTable,
+  isNewInput,
+  replayEventQueue,
+  selectsOncePerLeader,
+  type RuleViolation,
+} from "./transitions.ts";
 import { markUnwrittenRecords } from "./unwrittenRecords.ts";
-
-export interface RuleViolation {
-  readonly line: TimedLine;
-  /** A sentence that starts with the name of the broker. */
-  readonly text: string;
-}
 
 /** Returns the first violation in the lines of one process. Its text lacks the name of the broker. */
 type Rule = (lines: readonly TimedLine[]) => RuleViolation | undefined;
 
-/** Returns the first violation of each rule by each process. */
+/** Returns the first violation of each rule by each process, as a sentence that starts with its name. */
 export const findRuleViolations = (cluster: Cluster): readonly RuleViolation[] => {
-  const rules = [
+  const rules: readonly Rule[] = [
     appliesItsCommits,
+    failsOnlyUncommitted,
     acknowledgesItsRecords,
     copiesRecords(cluster),
     keepsKeys(cluster),
     namesAllPartitions(cluster),
     numbersItsRecords,
     setsCommittedPrimaries,
-    entersAllowedStates,
-    logsItsReturnToWaiting,
+    followsTable,
+    selectsOncePerLeader,
+    (lines) => replayEventQueue(lines).violation,
   ];
   return cluster.brokers.flatMap(({ name, incarnations }) =>
     incarnations
@@ -40,8 +43,8 @@ const contentOf = ({ type, queues, partitions }: Advisory): string =>
 
 /**
  * Each COMMIT calls back with the advisory that it commits, and the callback notifies the state machine. Both happen
- * before the same thread handles another record or a change of leader. A log may end before they do, but not after a
- * further step. If the process logs no callbacks, the notification shows that one has happened.
+ * before the same thread takes its next input. A log may end before they do, but not after a further step. If the
+ * process logs no callbacks, the notification shows that one has happened.
  */
 const appliesItsCommits: Rule = (lines) => {
   const logsCallbacks = lines.some(
@@ -50,16 +53,17 @@ const appliesItsCommits: Rule = (lines) => {
   const contents = new Map<string, string>();
   const awaited: RuleViolation[] = [];
   let committed: string | undefined;
+  let isStopped = false;
   let overdue: RuleViolation | undefined;
   for (const line of lines) {
     const { entry } = line;
-    if (entry.kind === "fsm" && entry.to === "STOPPED") return awaited[0];
+    isStopped ||= entry.kind === "fsm" && entry.to === "STOPPED";
     if (entry.kind === "fsm" && entry.event === "CSL_CMT_SUCCESS" && committed === undefined) {
       if (awaited.pop() === undefined)
         return { line, text: "notified its state machine of a commit that it did not write" };
     } else if (awaited.length > 0 && endsCommit(entry, committed === undefined)) return awaited[0];
-    if (awaited.length > 0 && startsStep(entry)) overdue = awaited[0];
-    const written = writtenAdvisory(entry);
+    if (awaited.length > 0 && entry.kind !== "quorum" && startsStep(entry)) overdue = awaited[0];
+    const written = isStopped ? undefined : writtenAdvisory(entry);
     if (written !== undefined) contents.set(lsnKey(written.lsn), contentOf(written));
     if (written?.committed !== undefined) {
       if (logsCallbacks) committed = lsnKey(written.committed);
@@ -84,10 +88,25 @@ const appliesItsCommits: Rule = (lines) => {
 
 /** The state machine queues its events, so other transitions and their records may precede the notification. */
 const endsCommit = (entry: LogEntry, hasCalledBack: boolean): boolean =>
-  entry.kind === "record" ||
-  entry.kind === "state" ||
-  (!hasCalledBack &&
-    (entry.kind === "fsm" || entry.kind === "advisoryBroadcast" || entry.kind === "commitFailed"));
+  isNewInput(entry) ||
+  isFailedCommit(entry) ||
+  (!hasCalledBack && (entry.kind === "fsm" || entry.kind === "advisoryBroadcast"));
+
+const isFailedCommit = (entry: LogEntry): boolean =>
+  entry.kind === "commitFailed" || (entry.kind === "fsm" && entry.event === "CSL_CMT_FAIL");
+
+const failsOnlyUncommitted: Rule = (lines) => {
+  let uncommitted = 0;
+  for (const line of lines) {
+    const { entry } = line;
+    const written = writtenAdvisory(entry);
+    if (written !== undefined && written.committed === undefined) uncommitted += 1;
+    if (entry.kind === "fsm" && entry.event === "CSL_CMT_SUCCESS") uncommitted -= 1;
+    if (isFailedCommit(entry) && uncommitted === 0)
+      return { line, text: "reported a failed commit, although all its advisories are committed" };
+  }
+  return undefined;
+};
 
 /** A follower acknowledges only the advisory that it has just written, once, and to its sender. */
 const acknowledgesItsRecords: Rule = (lines) => {
@@ -219,41 +238,6 @@ const setsCommittedPrimaries: Rule = (lines) => {
         line,
         text: `set a primary or lease of partition ${entry.partition} that is not the committed one`,
       };
-  }
-  return undefined;
-};
-
-/** The events on which either protocol enters a state. The spec compares only the last state of a step. */
-const EVENTS_BY_NEW_STATE: Readonly<Record<string, readonly string[]>> = {
-  UNKNOWN: ["RST_UNKNOWN", "SLCT_LDR", "SLCT_FOL", "REAPPLY_LDR", "REAPPLY_FOL"],
-  FOL_WAITING: ["SLCT_FOL", "REAPPLY_FOL"],
-  FOL_HEALING: ["SLCT_FOL", "REAPPLY_FOL", "REGISTRATION_RSPN", "FAIL_REGISTRATION_RSPN"],
-  FOL_HEALED: ["CSL_CMT_SUCCESS"],
-  LDR_HEALING_STG1: ["SLCT_LDR", "REAPPLY_LDR", "LOST_QUORUM_LSN"],
-  LDR_HEALING_STG2: ["FOL_HIGHEST_LSN", "SELF_HIGHEST_LSN"],
-  LDR_HEALING_STG3: ["SELF_HIGHEST_LSN", "FOL_CSL_RSPN"],
-  LDR_HEALED: ["CSL_CMT_SUCCESS"],
-  STOPPED: ["STOP_NODE"],
-};
-
-const entersAllowedStates: Rule = (lines) => {
-  for (const line of lines) {
-    if (line.entry.kind !== "fsm") continue;
-    const { event, from, to } = line.entry;
-    if (from !== to && !(Object.hasOwn(EVENTS_BY_NEW_STATE, to) && EVENTS_BY_NEW_STATE[to]?.includes(event)))
-      return { line, text: `entered the state ${to} on the event ${event}, which does not lead there` };
-  }
-  return undefined;
-};
-
-/** A follower may leave FOL_WAITING without a line (see unloggedResponses.ts), but it logs each return. */
-const logsItsReturnToWaiting: Rule = (lines) => {
-  let state: string | undefined;
-  for (const line of lines) {
-    if (line.entry.kind !== "fsm") continue;
-    if (state === "FOL_HEALING" && line.entry.from === "FOL_WAITING")
-      return { line, text: "returned from FOL_HEALING to FOL_WAITING without a transition" };
-    state = line.entry.to;
   }
   return undefined;
 };

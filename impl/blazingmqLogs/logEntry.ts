@@ -120,7 +120,8 @@ export type LogEntry =
       readonly kind: "message";
       readonly from: number;
       readonly isResponse: boolean;
-      readonly isRegistrationResponse?: boolean;
+      /** The event that the state machine must handle, if the line says which. */
+      readonly event?: string;
       /** The LSN in a registration. */
       readonly lsn?: Lsn;
       /** How an LSN request of this node ended. */
@@ -163,6 +164,8 @@ export interface Advisory {
   readonly lsn: Lsn;
   /** For a commit, the LSN of the record that it commits. */
   readonly committed?: Lsn;
+  /** The line ends before the advisory does, as it may if the broker was killed. */
+  readonly isCutOff?: boolean;
   readonly queues: readonly Queue[];
   readonly partitions: readonly { readonly id: number; readonly primary: number; readonly lease: number }[];
 }
@@ -354,6 +357,7 @@ const PATTERNS: readonly (readonly [
       kind: "message",
       from: parseNumber(by),
       isResponse: category === "E_REFUSED",
+      event: "FAIL_FOL_LSN_RSPN",
       lsnOutcome: category === "E_REFUSED" ? "refused" : "failed",
       hasRequestId: requestId !== undefined,
     }),
@@ -364,23 +368,27 @@ const PATTERNS: readonly (readonly [
       kind: "message",
       from: parseNumber(groups["by"]),
       isResponse: true,
+      event: "REGISTRATION_RQST",
       lsn: parseLsn(groups),
     }),
   ],
   [
-    /: Received registration response from \[.*?, (?<by>\d+)\]/,
-    ({ by }) => ({ kind: "message", from: parseNumber(by), isResponse: true, isRegistrationResponse: true }),
-  ],
-  [
     /: Received follower LSN response.*from (?:node )?\[.*?, (?<by>\d+)\]/,
-    ({ by }) => ({ kind: "message", from: parseNumber(by), isResponse: true, lsnOutcome: "answered" }),
+    ({ by }) => ({
+      kind: "message",
+      from: parseNumber(by),
+      isResponse: true,
+      event: "FOL_LSN_RSPN",
+      lsnOutcome: "answered",
+    }),
   ],
   [
     /: Received (?:failed )?(?:[Ff]ollower|[Rr]egistration|cluster) .*?(?:category = (?<category>\w+).*)?from (?:node )?\[.*?, (?<by>\d+)\](?:.*, rc = (?<code>\w+))?/,
-    ({ by, category = "E_REFUSED", code }) => ({
+    ({ by, category = "E_REFUSED", code }, text) => ({
       kind: "message",
       from: parseNumber(by),
       isResponse: category === "E_REFUSED" && code === undefined,
+      event: MESSAGE_EVENTS.find(([pattern]) => pattern.test(text))?.[1],
     }),
   ],
   [
@@ -446,10 +454,7 @@ const PATTERNS: readonly (readonly [
     (_, text) => ({ kind: "advisoryBroadcast", advisory: parseAdvisory(text) }),
   ],
   [/: Committed advisory: .*, with status '(?!SUCCESS')[^']*'/, () => ({ kind: "commitFailed" })],
-  [
-    /: Committed advisory: /,
-    (_, text) => (isCutOff(text) ? undefined : { kind: "advisoryCommitted", advisory: parseAdvisory(text) }),
-  ],
+  [/: Committed advisory: /, (_, text) => ({ kind: "advisoryCommitted", advisory: parseAdvisory(text) })],
   [
     /^Creating new cluster '(?<name>.*)' \(selfNodeId: (?<self>\d+)\)/,
     ({ name = "", self }, text) => ({
@@ -474,6 +479,17 @@ const PATTERNS: readonly (readonly [
   ],
   [/^Shutting down \[received signal '(?<name>\w+)'/, ({ name = "" }) => ({ kind: "signal", name })],
   [/^STOPPED bmqbrkr/, () => ({ kind: "stopped" })],
+];
+
+/** The line about a failure has a reason, unlike the comment that follows the transition. */
+const MESSAGE_EVENTS: readonly (readonly [pattern: RegExp, event: string])[] = [
+  [/: Received follower LSN request/i, "FOL_LSN_RQST"],
+  [/: Received follower cluster state request/, "FOL_CSL_RQST"],
+  [/: Received follower cluster state response/, "FOL_CSL_RSPN"],
+  [/: Received failed follower cluster state response.* (?:rc|category) = /, "FAIL_FOL_CSL_RSPN"],
+  [/: Received registration request/i, "REGISTRATION_RQST"],
+  [/: Received registration response/, "REGISTRATION_RSPN"],
+  [/: Received failed registration response.* (?:rc|category) = /, "FAIL_REGISTRATION_RSPN"],
 ];
 
 /** Parses a log message. Returns undefined if the message is irrelevant. */
@@ -509,6 +525,7 @@ const parseAdvisory = (text: string): Advisory => {
     type,
     lsn,
     ...(committed && { committed }),
+    ...(isCutOff(text) && { isCutOff: true }),
     queues: text
       .split(/\[ uri = "/)
       .slice(1)
@@ -519,9 +536,9 @@ const parseAdvisory = (text: string): Advisory => {
   };
 };
 
-/** Whether a line ends before its advisory does, as it may if the broker was killed. */
 const isCutOff = (text: string): boolean =>
   !text.includes(", with status '") &&
+  !text.includes("]'") &&
   (!text.includes("[") || text.split("[").length > text.split("]").length);
 
 const parseQueue = (text: string): Queue => {

@@ -3,13 +3,12 @@ import type { TimedLine } from "./cluster.ts";
 import type { LogEntry } from "./logEntry.ts";
 
 /**
- * Whether a transition without effects is the first sign of the response. The response may have come before or after
- * the last step, so the transition is not merged into that step.
+ * Whether a transition that starts no step is the first sign of the response. The response may have come before or
+ * after the last step, so the transition is not merged into that step.
  */
 export const revealsRegistrationResponse = (lastState: string, entry: LogEntry): boolean =>
   lastState === "FOL_WAITING" &&
   entry.kind === "fsm" &&
-  entry.event === "RST_PRIMARY" &&
   entry.from === "FOL_HEALING" &&
   entry.to === entry.from;
 
@@ -33,5 +32,5 @@ export const expectedStates = (
 };
 
 const distinguishesStates = ({ entry }: TimedLine): boolean =>
-  (entry.kind === "message" && entry.isRegistrationResponse === true) ||
+  (entry.kind === "message" && entry.event === "REGISTRATION_RSPN") ||
   (entry.kind === "fsm" && [entry.from, entry.to].includes("FOL_HEALING"));

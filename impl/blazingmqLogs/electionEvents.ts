@@ -3,6 +3,7 @@ import { initialTerm, unloggedNodeIds, type Cluster, type Incarnation, type Time
 import { isFailedAssertion, type Role, type LogEntry } from "./logEntry.ts";
 import {
   at,
+  hasSteps,
   terminationSteps,
   toRunEvents,
   monotonicLines,
@@ -78,7 +79,7 @@ export const electionEvents = (cluster: Cluster): readonly RunEvent[] => {
 
 /** Returns the step that gives the first process in a log the term of its existing ledger. */
 const earlierTermSteps = ({ brokers }: Cluster, incarnation: Incarnation): readonly Step[] => {
-  const broker = brokers.find(({ incarnations }) => incarnations[0] === incarnation);
+  const broker = brokers.find(({ incarnations }) => incarnations.find(hasSteps) === incarnation);
   const [source] = incarnation.lines;
   if (broker === undefined || source === undefined) return [];
   const args = { i: serverName(broker.id), term: initialTerm(broker) };

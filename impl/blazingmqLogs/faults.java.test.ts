@@ -19,6 +19,7 @@ import {
   newPrimary,
   notApplied,
   on,
+  queue,
   REGISTERS,
   registration,
   resets,
@@ -53,7 +54,18 @@ const SCOUTS = [
   ...on(2, "Elector received SCOUTING_REQUEST from node [0] with term [2]. Self term [1]. Supporting"),
 ];
 
+const restarts = (node: number, sequence: number, term = 1): Script => [
+  ...STARTED.slice(2 * node, 2 * node + 1),
+  ...on(node, ledgerAt([term, sequence]), stateChange(["DORMANT", -1, 0], ["FOLLOWER", -1, term], "STARTED")),
+];
+
+const KILLED_AT_START: Cases = {
+  "is killed before it reads its ledger": ["conforms", restarts(1, 2).slice(0, 1), restarts(1, 2)],
+  "is killed before its elector starts": ["conforms", restarts(1, 2).slice(0, 2), restarts(1, 2)],
+};
+
 const ELECTION: Cases = {
+  ...KILLED_AT_START,
   "reads a heartbeat that the leader sent before it disconnected": [
     "conforms",
     DISCONNECTS,
@@ -155,18 +167,100 @@ const watchdog = (edit: (lines: readonly string[]) => readonly string[]): Script
   ),
 ];
 
+/** Brokers 0 and 1 commit `count` updates in turn. One of them is killed before any of that reaches its log. */
+const losesUpdates = (node: number, count: number): Script =>
+  Array.from({ length: count }, (_, index) => {
+    const record = update([1, 3 + 2 * index], queue(`q${index}`));
+    const itsCommit = commit([1, 4 + 2 * index], record.lsn);
+    return [
+      ...on(0, broadcasts(record)),
+      ...on(1, applies(0, record)),
+      ...on(0, applies(1, ack(record.lsn)), broadcasts(itsCommit), ...callback(record, "LDR_HEALED")),
+      ...on(1, applies(0, itsCommit), ...callback(record, "FOL_HEALED")),
+    ];
+  })
+    .flat()
+    .filter(([id]) => id !== node)
+    .concat(on(1 - node, connection(node, "unavailable")));
+
 /** Broker 2 heals and is killed, but none of its records reach its log. It restarts with the given LSN. */
 const losesItsLines = (sequence: number): Script => [
   ...THIRD_REGISTERS,
   ...on(0, broadcasts(snapshot([1, 3], 0, 1)), applies(2, ack([1, 3])), broadcasts(commit([1, 4], [1, 3]))),
   ...on(0, ...callback(snapshot([1, 3], 0, 1), "LDR_HEALED"), connection(2, "unavailable")),
-  ...STARTED.slice(4, 5),
-  ...on(2, ledgerAt([1, sequence]), stateChange(["DORMANT", -1, 0], ["FOLLOWER", -1, 1], "STARTED")),
+  ...restarts(2, sequence),
 ];
 
 const STATE: Cases = {
+  ...KILLED_AT_START,
+  "recovers a commit for which its last quorum is too large": [
+    "diverges",
+    IS_ACKNOWLEDGED.slice(0, -1),
+    IDLES,
+    on(0, setsQuorum(3)),
+    IDLES,
+    restarts(0, 4),
+  ],
+  "recovers a record that it rejected": [
+    "inconclusive",
+    IS_ACKNOWLEDGED.slice(0, -1),
+    on(1, notApplied(0)),
+    restarts(1, 3),
+  ],
+  "recovers records of a term that it had left": [
+    "inconclusive",
+    TIMES_OUT,
+    on(1, stateChange(["FOLLOWER", -1, 1], ["CANDIDATE", -1, 2])),
+    losesUpdates(1, 1),
+    restarts(1, 4),
+  ],
   "loses the lines of a snapshot and its commit": ["conforms", losesItsLines(4)],
   "restarts with a record that nobody sent": ["diverges", losesItsLines(5)],
+  "loses the lines of three updates": ["conforms", losesUpdates(1, 3), restarts(1, 8)],
+  "restarts with more than three updates": ["diverges", losesUpdates(1, 3), restarts(1, 9)],
+  "restarts without an update that it acknowledged": ["diverges", losesUpdates(1, 3), restarts(1, 6)],
+  "loses the lines of eight records": ["conforms", losesUpdates(1, 4), restarts(1, 10)],
+  "loses the lines of nine records": ["inconclusive", losesUpdates(1, 5), restarts(1, 11)],
+  "loses lines and restarts before its peer notices": [
+    "conforms",
+    losesUpdates(1, 2).slice(0, -1),
+    restarts(1, 6),
+  ],
+  "loses the line of its connection": [
+    "inconclusive",
+    losesItsLines(4).filter(([id]) => id === 0),
+    restarts(2, 4),
+  ],
+  "loses the lines of a new term": [
+    "inconclusive",
+    STEPS_DOWN,
+    election(0, 1, 2).filter(([id]) => id === 0),
+    on(0, broadcasts(snapshot([2, 1], 0, 1))),
+    restarts(1, 1, 2),
+  ],
+  "loses the line of an update that nobody received": ["inconclusive", restarts(0, 3)],
+  "lacks its own update after a clean stop": [
+    "diverges",
+    losesUpdates(0, 1),
+    STOPS,
+    on(0, stateChange(["LEADER", 0, 1], ["DORMANT", -1, 1], "STOPPED")),
+    restarts(0, 4),
+  ],
+  "loses the lines of its own update": ["inconclusive", losesUpdates(0, 1), restarts(0, 4)],
+  "receives an update that is in neither the log nor the ledger of the leader": [
+    "diverges",
+    losesUpdates(0, 1),
+    restarts(0, 2),
+  ],
+  "ends before its commit under a quorum of 2": ["conforms", on(0, setsQuorum(2)), ASSIGNS],
+  "ends before its commit under a quorum of 1": [
+    "inconclusive",
+    on(0, setsQuorum(1)),
+    ASSIGNS,
+    OPENS_CHANNEL,
+  ],
+  "commits at once under a quorum of 1": ["conforms", on(0, setsQuorum(1)), ASSIGNS, COMMITS],
+  "omits its commit under a quorum of 1": ["diverges", on(0, setsQuorum(1)), ASSIGNS, STOPS],
   "commits before it stops": ["conforms", IS_ACKNOWLEDGED, COMMITS, STOPS],
   "does not commit before it stops": ["diverges", IS_ACKNOWLEDGED, STOPS],
   "ends when its watchdog fires": ["conforms", watchdog((lines) => lines.slice(0, 1))],
@@ -198,8 +292,7 @@ const STATE: Cases = {
     IS_ACKNOWLEDGED.slice(0, -1),
     LEARNS_COMMIT,
     on(1, ...callback(update([1, 3]), "FOL_HEALED"), "idle", "idle", "idle", connection(0, "unavailable")),
-    STARTED.slice(0, 1),
-    on(0, ledgerAt([1, 4]), stateChange(["DORMANT", -1, 0], ["FOLLOWER", -1, 1], "STARTED")),
+    restarts(0, 4),
   ],
   "replaces a stopping primary once": ["conforms", PRIMARY_STOPS, on(1, broadcasts(update([2, 4])))],
   "replaces a stopping primary twice": [

@@ -346,6 +346,13 @@ test.each([
   expect(countLines(text.length)).toBe(start.length + 1);
 });
 
+test("a log may end anywhere in a callback line, including its status", () => {
+  for (let length = 1; length < CALLS_BACK.length; length += 1) {
+    const script = [...HEALED, ...on(1, ...COMMITS, CALLS_BACK.slice(0, length))];
+    expect(findRuleViolations(buildCluster(parseScript(script)))).toEqual([]);
+  }
+});
+
 test("the last record of a log need not have been written, if the logs confirm each write", () => {
   const lastState = (...lines: string[]) => eventsOf(ledgerEvents, 1, WRITES, ...lines).at(-1)?.state;
   expect(lastState(CONTINUES)).toBeDefined();

@@ -1,9 +1,16 @@
 // How a broker's process ends in `spec/ledger`, and which records it loses.
 import type { Cluster, Incarnation } from "./cluster.ts";
 import { nodeState, partial, tuple } from "./ledgerValues.ts";
-import type { Lsn } from "./logEntry.ts";
-import { monotonicLines, terminationSteps, type Step } from "./steps.ts";
-import { DEPOSED_ALARM, markUnwrittenRecords } from "./unwrittenRecords.ts";
+import { hasSteps, monotonicLines, terminationSteps, type Step } from "./steps.ts";
+import {
+  countUnloggedRecords,
+  endsWithGap,
+  findUnloggedRange,
+  firstLsn,
+  isLsnBefore,
+  lastLsn,
+} from "./unloggedRecords.ts";
+import { DEPOSED_ALARM } from "./unwrittenRecords.ts";
 
 /**
  * Returns the final steps of an incarnation. A broker may exit before all of its lines reach the log, so
@@ -13,47 +20,51 @@ export const finalSteps = (
   i: number,
   incarnation: Incarnation,
   next: Incarnation | undefined,
+  cluster: Cluster,
 ): readonly Step[] => {
   const last = monotonicLines(incarnation).at(-1);
   const [, fsm] = EXIT_REASONS.find(([pattern]) => pattern.test(incarnation.end.reason ?? "")) ?? [];
   const [writtenLsn, recoveredLsn] = [lastLsn(incarnation), next && firstLsn(next)];
-  const hasUnloggedRecords =
-    recoveredLsn !== undefined &&
-    isLsnBefore(writtenLsn ?? firstLsn(incarnation) ?? EMPTY_LEDGER, recoveredLsn);
+  const unlogged = findUnloggedRange(incarnation, next);
+  const mayHaveLostLines = incarnation.end.kind !== "stopped";
+  if (mayHaveLostLines && last !== undefined && endsWithGap(i, incarnation, unlogged, cluster))
+    return [{ event: { lost: true }, sends: [], source: last }];
   const hasLostRecords =
     writtenLsn !== undefined && recoveredLsn !== undefined && isLsnBefore(recoveredLsn, writtenLsn);
   const unloggedState = {
     ...(fsm !== undefined && { fsm }),
-    ...(hasUnloggedRecords && { log: partial({ lsn: tuple(recoveredLsn) }) }),
+    ...(unlogged && { log: partial({ lsn: tuple(unlogged.recovered) }) }),
   };
   const hasUnloggedSteps = Object.keys(unloggedState).length > 0;
-  // The steps happened between the last line and the crash.
-  const ms = incarnation.end.kind === "crashed" ? incarnation.end.at - (last?.at ?? Infinity) : 0;
+  // The steps happened between the last line and the crash. An earlier disconnect may have been a cut link.
+  const restart = unlogged && incarnation.end.kind === "crashed" ? next?.lines[0] : undefined;
+  const end = { ...incarnation.end, at: restart?.at ?? incarnation.end.at };
+  const ms = end.kind === "crashed" ? end.at - (last?.at ?? Infinity) - MARGIN_MS : 0;
+  const late = ms > 0 ? { late: { ms } } : {};
   const log = hasLostRecords ? { state: nodeState(i, { log: partial({ lsn: tuple(recoveredLsn) }) }) } : {};
-  const unseen = { action: "Unseen", args: { i }, ...(ms > 0 && { late: { ms } }) };
+  const unseen = { action: "Unseen", args: { i }, ...late };
+  // The peers may take steps between the lost ones: to answer a registration, and once for each record.
+  const roundTrips =
+    unlogged && mayHaveLostLines ? 1 + countUnloggedRecords(i, incarnation, unlogged, cluster) : 0;
   const rounds = [
-    ...(hasUnloggedRecords && fsm === undefined
-      ? Array.from({ length: MAX_UNSEEN_ROUND_TRIPS }, () => unseen)
-      : []),
+    ...Array.from({ length: roundTrips }, () => unseen),
     ...(hasUnloggedSteps ? [{ ...unseen, state: nodeState(i, unloggedState) }] : []),
   ];
   return [
-    ...rounds.flatMap((event) => terminationSteps(event, incarnation, last)),
+    ...rounds.flatMap((event) => terminationSteps(event, { ...incarnation, end }, last)),
     // In the spec, a process that has terminated itself does not crash until it is restarted.
     ...(fsm !== undefined && next === undefined
       ? []
       : terminationSteps(
-          { action: hasLostRecords ? "PowerFailure" : "Crash", args: { i }, ...log },
-          incarnation,
+          { action: hasLostRecords ? "PowerFailure" : "Crash", args: { i }, ...log, ...(restart && late) },
+          { ...incarnation, end },
           fsm === undefined ? last : (next?.lines[0] ?? last),
         )),
   ];
 };
 
-const EMPTY_LEDGER: Lsn = [0, 0];
-
-/** Between the lost steps of a killed broker, the leader may answer its registration and its acknowledgement. */
-const MAX_UNSEEN_ROUND_TRIPS = 2;
+/** Keeps the late steps after the last line, although `terminationSteps` dates them slightly before the crash. */
+const MARGIN_MS = 0.01;
 
 /**
  * The reasons why a broker terminates itself: a pattern for its log message, and the corresponding state in
@@ -65,33 +76,16 @@ const EXIT_REASONS: readonly (readonly [pattern: RegExp, fsm: string])[] = [
   [DEPOSED_ALARM, "DEPOSED"],
 ];
 
-const isLsnBefore = ([term, sequence]: Lsn, [otherTerm, otherSequence]: Lsn): boolean =>
-  term < otherTerm || (term === otherTerm && sequence < otherSequence);
-
-/** Returns the last LSN that an incarnation wrote to its ledger, according to its log. */
-const lastLsn = (incarnation: Incarnation): Lsn | undefined =>
-  markUnwrittenRecords(incarnation)
-    .lines.flatMap(({ entry }) =>
-      entry.kind === "advisoryBroadcast" ||
-      (entry.kind === "record" && entry.type !== "ACK" && !entry.isIgnored)
-        ? [entry.kind === "advisoryBroadcast" ? entry.advisory.lsn : entry.lsn]
-        : [],
-    )
-    .at(-1);
-
-const firstLsn = ({ lines }: Incarnation): Lsn | undefined =>
-  lines.flatMap(({ entry }) => (entry.kind === "latestLsn" ? [entry.lsn] : []))[0];
-
 /**
  * Returns the constant `Losses`. A ledger that is shorter after a restart lost records in a power failure. If
  * no ledger did, the set is empty, so that the spec does not keep older records.
  */
 export const possibleLosses = ({ brokers }: Cluster): ReadonlySet<number> => {
   const hasLostRecords = brokers.some(({ incarnations }) =>
-    incarnations.some((incarnation, index) => {
+    incarnations.filter(hasSteps).some((incarnation, index, all) => {
       const [writtenLsn, recoveredLsn] = [
         lastLsn(incarnation),
-        incarnations[index + 1] && firstLsn(incarnations[index + 1] ?? incarnation),
+        all[index + 1] && firstLsn(all[index + 1] ?? incarnation),
       ];
       return writtenLsn !== undefined && recoveredLsn !== undefined && isLsnBefore(recoveredLsn, writtenLsn);
     }),

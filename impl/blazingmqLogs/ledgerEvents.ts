@@ -65,7 +65,10 @@ export const ledgerEvents = (cluster: Cluster, protocol: Protocol): readonly Run
       { ...incarnation, lines: ownLines },
       primaries,
     );
-    return [...markLateConnections(i, steps, ownLines, cluster), ...finalSteps(i, incarnation, next)];
+    return [
+      ...markLateConnections(i, steps, ownLines, cluster),
+      ...finalSteps(i, incarnation, next, cluster),
+    ];
   });
 };
 

@@ -22,6 +22,12 @@ export const addSourceLine = (
   if (file === step?.source.file && line !== step.source.line) step.also = [...(step.also ?? []), line];
 };
 
+/** A process that was killed before its elector started takes no step, not even a crash. */
+export const hasSteps = ({ lines }: Incarnation): boolean =>
+  lines.some(
+    ({ entry }) => !["processStarted", "clusterCreated", "configured", "latestLsn"].includes(entry.kind),
+  );
+
 /**
  * Returns the events of a run, with timestamps and ordering constraints that are consistent with its
  * messages.
@@ -32,9 +38,11 @@ export const toRunEvents = (
   toSteps: (id: number, incarnation: Incarnation, next: Incarnation | undefined) => readonly Step[],
 ): readonly RunEvent[] => {
   const steps = brokers.flatMap(({ id, name, incarnations }) =>
-    incarnations.flatMap((incarnation, index) =>
-      toSteps(id, incarnation, incarnations[index + 1]).map((step) => ({ ...step, node: name })),
-    ),
+    incarnations
+      .filter(hasSteps)
+      .flatMap((incarnation, index, all) =>
+        toSteps(id, incarnation, all[index + 1]).map((step) => ({ ...step, node: name })),
+      ),
   );
   const { times, causes } = alignClocks(steps.map((step) => ({ ...step, at: step.source.at })));
   return steps.map(({ event, node, source, also }, index) => {

@@ -25,6 +25,7 @@ import {
   resets,
   restartsHealing,
   type Script,
+  sendsAck,
   setsQuorum,
   snapshot,
   STARTED,
@@ -148,6 +149,7 @@ const keepsLostPrimary = (status: string): Script => [
 ];
 const IS_ACKNOWLEDGED = [...ASSIGNS, ...on(1, applies(0, update([1, 3]))), ...on(0, applies(1, ack([1, 3])))];
 const COMMITS = on(0, broadcasts(commit([1, 4], [1, 3])), ...callback(update([1, 3]), "LDR_HEALED"));
+const CONFIRMS_WRITES = [...IS_ACKNOWLEDGED.toSpliced(2, 0, ...on(1, sendsAck([1, 3], 0))), ...COMMITS];
 const LEARNS_COMMIT = on(1, applies(0, commit([1, 4], [1, 3])));
 const THIRD_REGISTERS = [
   ...IDLES,
@@ -221,6 +223,25 @@ const STATE: Cases = {
   "restarts without an update that it acknowledged": ["diverges", losesUpdates(1, 3), restarts(1, 6)],
   "loses the lines of eight records": ["conforms", losesUpdates(1, 4), restarts(1, 10)],
   "loses the lines of nine records": ["inconclusive", losesUpdates(1, 5), restarts(1, 11)],
+  "loses nine records after a rollover": [
+    "inconclusive",
+    on(1, "Ledger: Rolling over from log with logId [AB]"),
+    losesUpdates(1, 5),
+    restarts(1, 11),
+  ],
+  "is killed before it writes a commit": ["inconclusive", IS_ACKNOWLEDGED, restarts(0, 3)],
+  "is killed after it writes a commit": ["conforms", IS_ACKNOWLEDGED, restarts(0, 4)],
+  "is killed before a commit is due": ["conforms", on(0, setsQuorum(3)), IS_ACKNOWLEDGED, restarts(0, 3)],
+  "is killed before it writes a snapshot": ["inconclusive", THIRD_REGISTERS, restarts(0, 2)],
+  "is killed before it writes a received record": [
+    "inconclusive",
+    CONFIRMS_WRITES,
+    LEARNS_COMMIT,
+    restarts(1, 3),
+  ],
+  "is killed after it writes a received record": ["conforms", CONFIRMS_WRITES, LEARNS_COMMIT, restarts(1, 4)],
+  "is killed before it replaces a primary": ["inconclusive", PRIMARY_STOPS.slice(0, -2), restarts(1, 2, 2)],
+  "is killed after it loses a follower": ["conforms", DISCONNECTS, restarts(0, 2)],
   "loses lines and restarts before its peer notices": [
     "conforms",
     losesUpdates(1, 2).slice(0, -1),

@@ -27,7 +27,7 @@ export const finalSteps = (
   const [writtenLsn, recoveredLsn] = [lastLsn(incarnation), next && firstLsn(next)];
   const unlogged = findUnloggedRange(incarnation, next);
   const mayHaveLostLines = incarnation.end.kind !== "stopped";
-  if (mayHaveLostLines && last !== undefined && endsWithGap(i, incarnation, unlogged, cluster))
+  if (mayHaveLostLines && last !== undefined && endsWithGap(i, incarnation, next, cluster))
     return [{ event: { lost: true }, sends: [], source: last }];
   const hasLostRecords =
     writtenLsn !== undefined && recoveredLsn !== undefined && isLsnBefore(recoveredLsn, writtenLsn);

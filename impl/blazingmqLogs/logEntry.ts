@@ -139,6 +139,8 @@ export type LogEntry =
       readonly from: number;
       readonly advisory: Advisory | null;
       readonly isIgnored: boolean;
+      /** The record counts as ignored only because the log ends before it shows the outcome. */
+      readonly isUnconfirmed?: boolean;
     }
   /** A record or an acknowledgement of unknown type and LSN, whose sender is not this node's leader. */
   | { readonly kind: "recordDropped"; readonly from: number }

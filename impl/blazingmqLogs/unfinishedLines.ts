@@ -11,6 +11,12 @@ export const settleLastLine = (incarnation: Incarnation, logsAcks: boolean): Inc
   const { entry } = last;
   if ("advisory" in entry && entry.advisory?.isCutOff === true) return { ...incarnation, lines: earlier };
   return logsAcks && entry.kind === "record" && entry.type !== "ACK"
-    ? { ...incarnation, lines: [...earlier, { ...last, entry: { ...entry, isIgnored: true } }] }
+    ? {
+        ...incarnation,
+        lines: [
+          ...earlier,
+          { ...last, entry: { ...entry, isIgnored: true, isUnconfirmed: !entry.isIgnored } },
+        ],
+      }
     : incarnation;
 };

@@ -2,7 +2,7 @@
 import { linesOf, type Cluster, type Incarnation, type TimedLine } from "./cluster.ts";
 import { isSnapshot } from "./ledgerValues.ts";
 import { lsnKey, type Advisory, type LogEntry, type Lsn } from "./logEntry.ts";
-import { withQuorumChanges } from "./steps.ts";
+import { endsBeforeOwnCommit, isKilledBeforeWrite } from "./unfinishedSteps.ts";
 import { markUnwrittenRecords } from "./unwrittenRecords.ts";
 
 /** The LSNs after `logged`, up to and including `recovered`, with which the broker restarted. */
@@ -35,7 +35,7 @@ export const countUnloggedRecords = (
   range: UnloggedRange,
   cluster: Cluster,
 ): number => {
-  if (endsWithRollover(incarnation)) return 1;
+  if (isWrittenByRollover(incarnation, range)) return 1;
   const [term, sequence] = range.recovered;
   const start = range.logged[0] === term ? range.logged[1] : 0;
   if (lastLsn(incarnation)?.[0] === term) return sequence - start;
@@ -47,37 +47,34 @@ export const countUnloggedRecords = (
   return sequence - (snapshot === undefined ? start : snapshot.lsn[1] - 1);
 };
 
-/** A rollover writes a record whose LSN is never logged, so a higher LSN after it does not show a loss. */
-const endsWithRollover = ({ lines }: Incarnation): boolean =>
-  lines.findLast(({ entry }) => ["rollover", "record", "advisoryBroadcast"].includes(entry.kind))?.entry
-    .kind === "rollover";
+/** A rollover writes the broker's current LSN, which may be that of a rejected record or of the start of a term. */
+const isWrittenByRollover = ({ lines }: Incarnation, { recovered }: UnloggedRange): boolean => {
+  const entries = lines.map(({ entry }) => entry);
+  const last = entries.findLast(({ kind }) => ["rollover", "record", "advisoryBroadcast"].includes(kind));
+  return (
+    last?.kind === "rollover" &&
+    (recovered[1] === 0 ||
+      entries.some((entry) => entry.kind === "record" && lsnKey(entry.lsn) === lsnKey(recovered)))
+  );
+};
 
-/** Returns whether the log of a process of broker i has lost steps that `Unseen` in logs.ts cannot supply. */
+/** Returns whether a process of broker i ends within a step, or has lost steps that `Unseen` in logs.ts cannot supply. */
 export const endsWithGap = (
   i: number,
   incarnation: Incarnation,
-  range: UnloggedRange | undefined,
+  next: Incarnation | undefined,
   cluster: Cluster,
-): boolean =>
-  endsBeforeOwnCommit(incarnation, cluster) ||
-  (range !== undefined &&
-    !endsWithRollover(incarnation) &&
-    (countUnloggedRecords(i, incarnation, range, cluster) > MAX_INFERRED_RECORDS ||
-      recoversRejectedRecord(incarnation, range) ||
-      lacksLeaderChange(incarnation, range) ||
-      lacksConnection(i, incarnation, range, cluster) ||
-      lacksOwnUpdate(i, incarnation, range, cluster)));
-
-/** Under a quorum of 1, an advisory and its commit are one step of the spec. */
-const endsBeforeOwnCommit = (incarnation: Incarnation, { nodes }: Cluster): boolean => {
-  const entries = withQuorumChanges(incarnation, 0).lines.map(({ entry }) => entry);
-  const last = entries.findLast(({ kind }) =>
-    ["advisoryBroadcast", "record", "fsm", "state", "quorum"].includes(kind),
-  );
+): boolean => {
+  if (endsBeforeOwnCommit(incarnation, cluster)) return true;
+  const range = findUnloggedRange(incarnation, next);
+  if (range === undefined || isWrittenByRollover(incarnation, range))
+    return next !== undefined && isKilledBeforeWrite(incarnation, cluster);
   return (
-    last?.kind === "advisoryBroadcast" &&
-    last.advisory.committed === undefined &&
-    (nodes.size === 1 || entries.findLast((entry) => entry.kind === "quorum")?.quorum === 1)
+    countUnloggedRecords(i, incarnation, range, cluster) > MAX_INFERRED_RECORDS ||
+    recoversRejectedRecord(incarnation, range) ||
+    lacksLeaderChange(incarnation, range) ||
+    lacksConnection(i, incarnation, range, cluster) ||
+    lacksOwnUpdate(i, incarnation, range, cluster)
   );
 };
 

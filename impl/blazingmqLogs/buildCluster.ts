@@ -113,7 +113,10 @@ const inferCrashes = (broker: Broker, brokers: readonly Broker[]): Broker => {
     // A later connection shows that the process was still running.
     if (kind === "running" && connectionEvents.some((link) => link.isUp && link.at > crashTime))
       return incarnation;
-    return disconnectTimes.length === 0
+    // If the peers died too, they logged no disconnect, but may have connected after the last line.
+    const wasConnectedLater =
+      kind === "crashed" && connectionEvents.some((link) => link.at > at && link.at < until);
+    return disconnectTimes.length === 0 && !wasConnectedLater
       ? incarnation
       : { ...incarnation, end: { kind: "crashed", line, at: crashTime } };
   });
@@ -206,8 +209,9 @@ const splitIntoIncarnations = (sections: readonly LogSection[]): readonly Incarn
   return incarnations.map((lines, index) => {
     const pid = lines[0]?.pid ?? null;
     const matchingSections = stdoutSections.filter((section) => pid !== null && section.pid === pid);
+    const hasUniquePid = incarnations.filter(([first]) => first?.pid === pid).length === 1;
     const stdoutSection =
-      matchingSections.length === 1
+      matchingSections.length === 1 && hasUniquePid
         ? matchingSections[0]
         : stdoutSections.length === incarnations.length
           ? stdoutSections[index]
@@ -271,5 +275,9 @@ const inferTermination = (
   if (stopLine !== undefined || isDormant) return { kind: "stopped", line: last, at };
   if (alarm !== undefined && alarm === last && alarm.entry.kind === "alarm")
     return { kind: "selfTerminated", line: alarm, at, reason: alarm.entry.text };
+  // An alarm is printed first without a timestamp, and the process may die before it repeats the alarm with one.
+  const printed = stdoutLines.at(-1);
+  if (printed?.at === null && printed.entry.kind === "alarm")
+    return { kind: "selfTerminated", line: printed, at, reason: printed.entry.text };
   return { kind: wasRestarted ? "crashed" : "running", line: last, at };
 };

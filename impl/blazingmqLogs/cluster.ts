@@ -44,6 +44,10 @@ export interface Cluster {
 export const unloggedNodeIds = ({ nodes, brokers }: Cluster): ReadonlySet<number> =>
   new Set([...nodes.keys()].filter((id) => !brokers.some((broker) => broker.id === id)));
 
+/** The setting 0 stands for a majority. */
+export const effectiveQuorum = (setting: number, { nodes }: Cluster): number =>
+  setting === 0 ? Math.floor(nodes.size / 2) + 1 : setting;
+
 export const linesOf = ({ incarnations }: Broker): readonly TimedLine[] =>
   incarnations.flatMap(({ lines }) => lines);
 

@@ -1,5 +1,12 @@
 import type { LogEvent, RunEvent } from "tla-conformance";
-import { initialTerm, unloggedNodeIds, type Cluster, type Incarnation, type TimedLine } from "./cluster.ts";
+import {
+  effectiveQuorum,
+  initialTerm,
+  unloggedNodeIds,
+  type Cluster,
+  type Incarnation,
+  type TimedLine,
+} from "./cluster.ts";
 import { isFailedAssertion, type Role, type LogEntry } from "./logEntry.ts";
 import {
   at,
@@ -46,7 +53,7 @@ export const electionEvents = (cluster: Cluster): readonly RunEvent[] => {
   );
   const [firstQuorum = 0, otherQuorum] = configuredQuorums(lines);
   const configuredQuorum = otherQuorum === undefined ? firstQuorum : 0;
-  const quorum = configuredQuorum === 0 ? Math.floor(nodes.size / 2) + 1 : configuredQuorum;
+  const quorum = effectiveQuorum(configuredQuorum, cluster);
   const unlogged = new Set([...unloggedNodeIds(cluster)].map(serverName));
   const terms = messageTerms(lines);
   const ids = new Map([...nodes].map(([id, name]) => [name, id]));

@@ -23,6 +23,7 @@ import {
   REGISTERS,
   registration,
   resets,
+  restarts,
   restartsHealing,
   type Script,
   sendsAck,
@@ -55,13 +56,14 @@ const SCOUTS = [
   ...on(2, "Elector received SCOUTING_REQUEST from node [0] with term [2]. Self term [1]. Supporting"),
 ];
 
-const restarts = (node: number, sequence: number, term = 1): Script => [
-  ...STARTED.slice(2 * node, 2 * node + 1),
-  ...on(node, ledgerAt([term, sequence]), stateChange(["DORMANT", -1, 0], ["FOLLOWER", -1, term], "STARTED")),
-];
-
 const KILLED_AT_START: Cases = {
   "is killed before it reads its ledger": ["conforms", restarts(1, 2).slice(0, 1), restarts(1, 2)],
+  "raises an alarm before its elector starts": [
+    "conforms",
+    restarts(1, 2).slice(0, 2),
+    on(1, "ALARM [X] other"),
+    restarts(1, 2),
+  ],
   "is killed before its elector starts": ["conforms", restarts(1, 2).slice(0, 2), restarts(1, 2)],
 };
 
@@ -169,8 +171,7 @@ const watchdog = (edit: (lines: readonly string[]) => readonly string[]): Script
   ),
 ];
 
-/** Brokers 0 and 1 commit `count` updates in turn. One of them is killed before any of that reaches its log. */
-const losesUpdates = (node: number, count: number): Script =>
+const commitsUpdates = (count: number): Script =>
   Array.from({ length: count }, (_, index) => {
     const record = update([1, 3 + 2 * index], queue(`q${index}`));
     const itsCommit = commit([1, 4 + 2 * index], record.lsn);
@@ -180,8 +181,11 @@ const losesUpdates = (node: number, count: number): Script =>
       ...on(0, applies(1, ack(record.lsn)), broadcasts(itsCommit), ...callback(record, "LDR_HEALED")),
       ...on(1, applies(0, itsCommit), ...callback(record, "FOL_HEALED")),
     ];
-  })
-    .flat()
+  }).flat();
+
+/** Brokers 0 and 1 commit `count` updates in turn. One of them is killed before any of that reaches its log. */
+const losesUpdates = (node: number, count: number): Script =>
+  commitsUpdates(count)
     .filter(([id]) => id !== node)
     .concat(on(1 - node, connection(node, "unavailable")));
 
@@ -193,10 +197,21 @@ const losesItsLines = (sequence: number): Script => [
   ...restarts(2, sequence),
 ];
 
+const losesSnapshot = (key: string): Script => [
+  ...commitsUpdates(1),
+  ...THIRD_REGISTERS,
+  ...on(
+    1,
+    applies(0, snapshot([1, 5], 0, 1)).replace("primaryLeaseId = 1", `$& queues = ${queue("q0", key)}`),
+    connection(0, "unavailable"),
+  ),
+  ...restarts(0, 5),
+];
+
 const STATE: Cases = {
   ...KILLED_AT_START,
   "recovers a commit for which its last quorum is too large": [
-    "diverges",
+    "inconclusive",
     IS_ACKNOWLEDGED.slice(0, -1),
     IDLES,
     on(0, setsQuorum(3)),
@@ -204,7 +219,7 @@ const STATE: Cases = {
     restarts(0, 4),
   ],
   "recovers a record that it rejected": [
-    "inconclusive",
+    "diverges",
     IS_ACKNOWLEDGED.slice(0, -1),
     on(1, notApplied(0)),
     restarts(1, 3),
@@ -220,7 +235,7 @@ const STATE: Cases = {
   "restarts with a record that nobody sent": ["diverges", losesItsLines(5)],
   "loses the lines of three updates": ["conforms", losesUpdates(1, 3), restarts(1, 8)],
   "restarts with more than three updates": ["diverges", losesUpdates(1, 3), restarts(1, 9)],
-  "restarts without an update that it acknowledged": ["diverges", losesUpdates(1, 3), restarts(1, 6)],
+  "restarts without an update that it acknowledged": ["inconclusive", losesUpdates(1, 3), restarts(1, 6)],
   "loses the lines of eight records": ["conforms", losesUpdates(1, 4), restarts(1, 10)],
   "loses the lines of nine records": ["inconclusive", losesUpdates(1, 5), restarts(1, 11)],
   "loses nine records after a rollover": [
@@ -240,7 +255,128 @@ const STATE: Cases = {
     restarts(1, 3),
   ],
   "is killed after it writes a received record": ["conforms", CONFIRMS_WRITES, LEARNS_COMMIT, restarts(1, 4)],
-  "is killed before it replaces a primary": ["inconclusive", PRIMARY_STOPS.slice(0, -2), restarts(1, 2, 2)],
+  "is killed before it replaces a stopping primary": [
+    "conforms",
+    PRIMARY_STOPS.slice(0, -2),
+    restarts(1, 2, 2),
+  ],
+  "is killed before it replaces a lost primary": [
+    "inconclusive",
+    PRIMARY_STOPS.slice(0, -3),
+    on(1, connection(0, "unavailable"), fsm("RST_PRIMARY", "LDR_HEALED")),
+    restarts(1, 2, 2),
+  ],
+  "loses power before it writes a commit": ["conforms", IS_ACKNOWLEDGED, restarts(0, 2)],
+  "loses a record of an earlier process": ["conforms", restarts(1, 2), restarts(1, 1)],
+  "loses the lines of its election": [
+    "inconclusive",
+    STEPS_DOWN,
+    TIMES_OUT,
+    election(0, 1, 2).slice(0, 5),
+    restarts(0, 1, 2),
+  ],
+  "recovers a record of the term in which it stepped down": ["diverges", STEPS_DOWN, restarts(0, 3)],
+  "loses lines after a harmless alarm": [
+    "conforms",
+    on(1, "ALARM [X] other"),
+    IDLES,
+    losesUpdates(1, 1),
+    restarts(1, 4),
+  ],
+  "loses an update while another is uncommitted": ["inconclusive", ASSIGNS, restarts(0, 4)],
+  "loses the line of a follower's connection": [
+    "inconclusive",
+    on(2, connection(0)),
+    THIRD_FOLLOWS,
+    on(2, IS_REGISTERED, applies(0, snapshot([1, 3], 0, 1))),
+    restarts(0, 3),
+  ],
+  "recovers records of a term before its vote": [
+    "inconclusive",
+    TIMES_OUT,
+    election(2, 1, 2).slice(0, 5),
+    losesUpdates(1, 1),
+    restarts(1, 4),
+  ],
+  "is killed with a peer that has just connected": [
+    "conforms",
+    on(0, connection(2)),
+    restarts(2, 0, 0),
+    restarts(0, 2),
+  ],
+  "loses the line of a snapshot with the assigned key": ["conforms", losesSnapshot("q0")],
+  "loses the line of a snapshot with another key": ["diverges", losesSnapshot("other")],
+  "ignores the deciding acknowledgement in its last line": [
+    "diverges",
+    IS_ACKNOWLEDGED.slice(0, -1),
+    on(
+      0,
+      "Ledger: Ignoring cluster state record ack with LSN = [ electorTerm = 1 sequenceNumber = 3 ] from '[node1, 1]', as quorum of acks has already been reached.",
+    ),
+  ],
+  "loses the lines of its registration": [
+    "inconclusive",
+    THIRD_JOINS,
+    on(0, ...registration(2, "LDR_HEALED")),
+    restarts(2, 0, 0),
+  ],
+  "logs further lines, but not its registration": [
+    "diverges",
+    THIRD_JOINS,
+    on(0, ...registration(2, "LDR_HEALED")),
+    on(2, connection(1)),
+    restarts(2, 0, 0),
+  ],
+  "exits for another reason before it writes a commit": [
+    "inconclusive",
+    IS_ACKNOWLEDGED,
+    on(0, "#EXIT Terminating with error 'STORAGE'"),
+    restarts(0, 3),
+  ],
+  "loses the line of a connection that caused its snapshot": [
+    "inconclusive",
+    on(2, connection(0)),
+    THIRD_FOLLOWS,
+    on(1, applies(0, snapshot([1, 3], 0, 1))),
+    restarts(0, 3),
+  ],
+  "loses 22 records": ["conforms", commitsUpdates(11), restarts(1, 2)],
+  "loses lines and does not restart": ["inconclusive", losesUpdates(1, 1)],
+  "loses lines and is killed again at its start": [
+    "conforms",
+    losesUpdates(1, 1),
+    restarts(1, 4).slice(0, 2),
+  ],
+  "reads a record that nobody sent, and is killed": ["diverges", restarts(1, 3).slice(0, 2), restarts(1, 2)],
+  "rejects a valid commit in its last lines": [
+    "diverges",
+    CONFIRMS_WRITES,
+    LEARNS_COMMIT,
+    on(1, notApplied(0)),
+  ],
+  "rejects its first snapshot in its last lines": [
+    "diverges",
+    THIRD_REGISTERS,
+    on(0, broadcasts(snapshot([1, 3], 0, 1))),
+    on(2, IS_REGISTERED, applies(0, snapshot([1, 3], 0, 1)), notApplied(0)),
+  ],
+  "ends with a snapshot that the leader did not log": [
+    "inconclusive",
+    CONFIRMS_WRITES,
+    LEARNS_COMMIT,
+    on(1, ...callback(update([1, 3]), "FOL_HEALED")),
+    THIRD_REGISTERS,
+    on(1, applies(0, snapshot([1, 5], 0, 7))),
+    restarts(0, 5),
+    restarts(1, 5),
+  ],
+  "exits without cause between two alarms": ["diverges", EXITS, on(0, "ALARM [X] other"), restarts(0, 2)],
+  "has an unlogged record after its elector stopped": [
+    "diverges",
+    ASSIGNS,
+    on(1, stateChange(["FOLLOWER", 0, 1], ["DORMANT", -1, 1], "STOPPED")),
+    restarts(1, 3),
+  ],
   "is killed after it loses a follower": ["conforms", DISCONNECTS, restarts(0, 2)],
   "loses lines and restarts before its peer notices": [
     "conforms",
@@ -269,7 +405,7 @@ const STATE: Cases = {
   ],
   "loses the lines of its own update": ["inconclusive", losesUpdates(0, 1), restarts(0, 4)],
   "receives an update that is in neither the log nor the ledger of the leader": [
-    "diverges",
+    "inconclusive",
     losesUpdates(0, 1),
     restarts(0, 2),
   ],

@@ -21,6 +21,7 @@ import {
   notApplied,
   on,
   queue,
+  restarts,
   sendsAck,
   setsQuorum,
   type Script,
@@ -29,12 +30,44 @@ import {
   update,
 } from "./fixtures/scriptedLogs.ts";
 import { ledgerEvents as eventsForProtocol } from "./ledgerEvents.ts";
-import { nodeState } from "./ledgerValues.ts";
+import { nodeState, partial, tuple } from "./ledgerValues.ts";
 import { findRuleViolations } from "./lineRules.ts";
 import type { LsnBatch } from "./lsnBatches.ts";
 import { planStateCheck } from "./stateCheck.ts";
 import { at } from "./steps.ts";
 import { buildTimeline } from "./timeline.ts";
+
+const endsWithOutput = (script: Script, ...output: readonly string[]) =>
+  buildCluster([
+    ...parseScript(script),
+    ...parseLog("node0.out", ["STARTING bmqbrkr [pid: 100]", ...output]),
+  ]).brokers[0]?.incarnations.map(({ end }) => end);
+
+test("an alarm that is only printed without a timestamp is the reason of an exit", () => {
+  expect(endsWithOutput(HEALED, "ALARM: ALARM [X] aborting")).toMatchObject([
+    { kind: "selfTerminated", reason: "ALARM [X] aborting" },
+  ]);
+  expect(endsWithOutput(HEALED, "ALARM: ALARM [PLUGIN_MISSING] none")).toMatchObject([{ kind: "running" }]);
+});
+
+test("standard output is not attributed by a process id that was used twice", () => {
+  const stopped = "STOPPED bmqbrkr [pid: 100]";
+  expect(endsWithOutput(HEALED, stopped)?.[0]?.kind).toBe("stopped");
+  expect(endsWithOutput([...HEALED, ...restarts(0, 2)], stopped)?.[0]?.kind).toBe("crashed");
+});
+
+test.each([
+  [1, 0],
+  [2, 1],
+])("the copies of an unlogged snapshot with the leases 1 and %i violate %i rules", (lease, count) => {
+  const copies = [
+    ...on(1, applies(0, snapshot([1, 3], 0, 1))),
+    ...on(2, applies(0, snapshot([1, 3], 0, lease))),
+  ];
+  expect(
+    findRuleViolations(buildCluster(parseScript([...HEALED, ...copies, ...restarts(0, 3)]))),
+  ).toHaveLength(count);
+});
 
 test("a dropped record and an unsent acknowledgement are steps", () => {
   const unsent = [applies(0, update([1, 3])), "#CLUSTER_SEND_FAILURE Failed to send ack", notApplied(0)];
@@ -47,7 +80,10 @@ test.each([notApplied(0), "ALARM [CLUSTER] This downgrade from primary to replic
   "a record is not written before: %s",
   (text) => {
     const [event] = eventsOf(ledgerEvents, 1, applies(0, snapshot([1, 3], 0, 2)), text);
-    expect([event?.action, event?.state]).toEqual(["ApplySnapshot", undefined]);
+    expect([event?.action, event?.state]).toEqual([
+      "ApplySnapshot",
+      nodeState(1, { log: partial({ lsn: tuple([1, 2]) }) }),
+    ]);
   },
 );
 

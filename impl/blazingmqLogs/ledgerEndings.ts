@@ -1,16 +1,10 @@
 // How a broker's process ends in `spec/ledger`, and which records it loses.
-import type { Cluster, Incarnation } from "./cluster.ts";
+import { linesOf, type Cluster, type Incarnation } from "./cluster.ts";
+import { exitState } from "./exitState.ts";
+import { endsWithGap, MAX_INFERRED_RECORDS } from "./ledgerGaps.ts";
 import { nodeState, partial, tuple } from "./ledgerValues.ts";
 import { hasSteps, monotonicLines, terminationSteps, type Step } from "./steps.ts";
-import {
-  countUnloggedRecords,
-  endsWithGap,
-  findUnloggedRange,
-  firstLsn,
-  isLsnBefore,
-  lastLsn,
-} from "./unloggedRecords.ts";
-import { DEPOSED_ALARM } from "./unwrittenRecords.ts";
+import { countUnloggedRecords, findUnloggedRange, firstLsn, losesRecords } from "./unloggedRecords.ts";
 
 /**
  * Returns the final steps of an incarnation. A broker may exit before all of its lines reach the log, so
@@ -18,19 +12,24 @@ import { DEPOSED_ALARM } from "./unwrittenRecords.ts";
  */
 export const finalSteps = (
   i: number,
-  incarnation: Incarnation,
+  logged: Incarnation,
   next: Incarnation | undefined,
   cluster: Cluster,
 ): readonly Step[] => {
+  const fsm = exitState(logged);
+  // A process may outlive an alarm that the spec does not know, even if that is its last line.
+  const mayHaveBeenKilled =
+    fsm === undefined && logged.end.kind === "selfTerminated" && logged.end.line?.entry.kind === "alarm";
+  const incarnation: Incarnation = mayHaveBeenKilled
+    ? { ...logged, end: { ...logged.end, kind: "crashed" } }
+    : logged;
   const last = monotonicLines(incarnation).at(-1);
-  const [, fsm] = EXIT_REASONS.find(([pattern]) => pattern.test(incarnation.end.reason ?? "")) ?? [];
-  const [writtenLsn, recoveredLsn] = [lastLsn(incarnation), next && firstLsn(next)];
-  const unlogged = findUnloggedRange(incarnation, next);
-  const mayHaveLostLines = incarnation.end.kind !== "stopped";
+  const mayHaveLostLines = !logsItsStop(incarnation);
+  const unlogged = mayHaveLostLines ? findUnloggedRange(incarnation, next) : undefined;
   if (mayHaveLostLines && last !== undefined && endsWithGap(i, incarnation, next, cluster))
     return [{ event: { lost: true }, sends: [], source: last }];
-  const hasLostRecords =
-    writtenLsn !== undefined && recoveredLsn !== undefined && isLsnBefore(recoveredLsn, writtenLsn);
+  const recoveredLsn = next && firstLsn(next);
+  const hasLostRecords = recoveredLsn !== undefined && losesRecords(incarnation, next);
   const unloggedState = {
     ...(fsm !== undefined && { fsm }),
     ...(unlogged && { log: partial({ lsn: tuple(unlogged.recovered) }) }),
@@ -44,8 +43,7 @@ export const finalSteps = (
   const log = hasLostRecords ? { state: nodeState(i, { log: partial({ lsn: tuple(recoveredLsn) }) }) } : {};
   const unseen = { action: "Unseen", args: { i }, ...late };
   // The peers may take steps between the lost ones: to answer a registration, and once for each record.
-  const roundTrips =
-    unlogged && mayHaveLostLines ? 1 + countUnloggedRecords(i, incarnation, unlogged, cluster) : 0;
+  const roundTrips = unlogged ? 1 + countUnloggedRecords(i, incarnation, unlogged, cluster) : 0;
   const rounds = [
     ...Array.from({ length: roundTrips }, () => unseen),
     ...(hasUnloggedSteps ? [{ ...unseen, state: nodeState(i, unloggedState) }] : []),
@@ -63,34 +61,38 @@ export const finalSteps = (
   ];
 };
 
+/** A process that was killed before its elector started has already read its ledger, which is `Start` in this spec. */
+export const withUnfinishedStarts = (cluster: Cluster): Cluster => ({
+  ...cluster,
+  brokers: cluster.brokers.map((broker) => ({ ...broker, incarnations: broker.incarnations.map(withStart) })),
+});
+
+const withStart = (incarnation: Incarnation): Incarnation => {
+  const [last, lsn] = [incarnation.lines.at(-1), firstLsn(incarnation)];
+  if (hasSteps(incarnation) || last === undefined || lsn === undefined) return incarnation;
+  const before = { role: "DORMANT", leader: null, term: lsn[0] } as const;
+  const entry = { ...before, kind: "state", role: "FOLLOWER", code: "STARTED", before } as const;
+  return { ...incarnation, lines: [...incarnation.lines, { ...last, entry }] };
+};
+
+const logsItsStop = ({ lines, end }: Incarnation): boolean =>
+  end.kind === "stopped" && lines.some(({ entry }) => entry.kind === "state" && entry.role === "DORMANT");
+
 /** Keeps the late steps after the last line, although `terminationSteps` dates them slightly before the crash. */
 const MARGIN_MS = 0.01;
 
-/**
- * The reasons why a broker terminates itself: a pattern for its log message, and the corresponding state in
- * the spec.
- */
-const EXIT_REASONS: readonly (readonly [pattern: RegExp, fsm: string])[] = [
-  [/unexpected event: CSL_CMT_SUCCESS/, "UNEXPECTED_COMMIT"],
-  [/Failed to send follower cluster state request/, "SOURCE_GONE"],
-  [DEPOSED_ALARM, "DEPOSED"],
-];
-
-/**
- * Returns the constant `Losses`. A ledger that is shorter after a restart lost records in a power failure. If
- * no ledger did, the set is empty, so that the spec does not keep older records.
- */
+/** Returns the constant `Losses`. If no ledger lost records, it is empty, so that the spec does not keep older records. */
 export const possibleLosses = ({ brokers }: Cluster): ReadonlySet<number> => {
-  const hasLostRecords = brokers.some(({ incarnations }) =>
-    incarnations.filter(hasSteps).some((incarnation, index, all) => {
-      const [writtenLsn, recoveredLsn] = [
-        lastLsn(incarnation),
-        all[index + 1] && firstLsn(all[index + 1] ?? incarnation),
-      ];
-      return writtenLsn !== undefined && recoveredLsn !== undefined && isLsnBefore(recoveredLsn, writtenLsn);
-    }),
-  );
-  return new Set(hasLostRecords ? Array.from({ length: MAX_LOST_RECORDS }, (_, index) => index + 1) : []);
+  const maxRecords = brokers
+    .filter(({ incarnations }) =>
+      incarnations
+        .filter(hasSteps)
+        .some((incarnation, index, all) => losesRecords(incarnation, all[index + 1])),
+    )
+    .map(
+      (broker) =>
+        linesOf(broker).filter(({ entry }) => "advisory" in entry).length +
+        MAX_INFERRED_RECORDS * broker.incarnations.length,
+    );
+  return new Set(Array.from({ length: Math.max(0, ...maxRecords) }, (_, index) => index + 1));
 };
-
-const MAX_LOST_RECORDS = 20;

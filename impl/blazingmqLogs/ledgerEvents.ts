@@ -1,10 +1,11 @@
 import type { LogEvent, RunEvent } from "tla-conformance";
 import type { Cluster, TimedLine } from "./cluster.ts";
 import { markLateConnections } from "./lateConnections.ts";
-import { finalSteps, possibleLosses } from "./ledgerEndings.ts";
+import { finalSteps, possibleLosses, withUnfinishedStarts } from "./ledgerEndings.ts";
 import {
   createStep,
   removesSeveralQueues,
+  startsStep,
   toStep,
   type LineContext,
   type LocatedStep,
@@ -33,7 +34,8 @@ import { expectedStates, revealsRegistrationResponse } from "./unloggedResponses
 import { markUnwrittenRecords } from "./unwrittenRecords.ts";
 
 /** Converts the cluster state entries in the brokers' logs to events of `spec/ledger`. */
-export const ledgerEvents = (cluster: Cluster, protocol: Protocol): readonly RunEvent[] => {
+export const ledgerEvents = (logged: Cluster, protocol: Protocol): readonly RunEvent[] => {
+  const cluster = withUnfinishedStarts(logged);
   const lines = cluster.brokers.flatMap(({ incarnations }) =>
     incarnations.flatMap((incarnation) => incarnation.lines),
   );
@@ -179,16 +181,26 @@ const checkContinuity = (i: number, steps: LocatedStep[], previous: LastTransiti
     });
 };
 
-/** A log may end before the last transition of a step: with raised events, or while a leader chooses its source. */
+/**
+ * A log may end before the last transition of a step: after a commit, with raised events, or while a leader chooses its
+ * source.
+ */
 const withOpenEnd = (
   i: number,
   steps: readonly LocatedStep[],
   lines: readonly TimedLine[],
 ): readonly LocatedStep[] => {
-  const [last, entry] = [steps.at(-1), lines.at(-1)?.entry];
+  const last = steps.at(-1);
+  const entry = lines
+    .map((line) => line.entry)
+    .findLast((other) => EFFECT_KINDS.has(other.kind) || startsStep(other));
+  const hasCommitted = entry?.kind === "advisoryBroadcast" && entry.advisory.committed !== undefined;
   if (last === undefined) return steps;
   const { queued, violation } = replayEventQueue(lines);
-  if (violation === undefined && [...queued.values()].some((line) => line.entry.kind === "fsm"))
+  if (
+    hasCommitted ||
+    (violation === undefined && [...queued.values()].some((line) => line.entry.kind === "fsm"))
+  )
     addNodeState(i, last, { fsm: { "#noneOf": ["UNKNOWN"] } });
   else if (entry?.kind === "fsm" && isChoosingSource(entry))
     addNodeState(i, last, { fsm: { "#noneOf": ["UNKNOWN", "FOL_WAITING", "FOL_HEALING", "FOL_HEALED"] } });

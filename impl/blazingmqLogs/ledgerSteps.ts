@@ -92,9 +92,13 @@ const STEP_BY_ENTRY_KIND: {
       : { ...createStep(i, action, { queue: queues[0]?.uri }, logAfter(advisory, nobody)), sends };
   },
   recordDropped: (i, { from }) => createStep(i, "DropsRecord", { j: from }),
-  record: (i, { type, from, lsn, advisory, isIgnored }, { nobody }) => {
+  record: (i, { type, from, lsn, advisory, isIgnored, isUnconfirmed }, { log, nobody }) => {
     const isAck = type === "ACK";
-    const fields = isAck || isIgnored || advisory === null ? {} : logAfter(advisory, nobody);
+    // If the log ends here, no later step shows that the spec has rejected the record too.
+    const unchanged = log ? tuple(log) : { "#noneOf": [tuple(lsn)] };
+    const rejected = isAck && log === undefined ? {} : { log: partial({ lsn: unchanged }) };
+    const written = isAck || advisory === null ? {} : logAfter(advisory, nobody);
+    const fields = isUnconfirmed === true ? {} : isIgnored ? rejected : written;
     const kind = isAck ? `ack ${from}` : type === "COMMIT" ? "commit" : "advisory";
     const committed = isAck ? undefined : advisory?.committed;
     const queue = type === "UPDATE" && advisory?.queues.length === 1 ? advisory.queues[0]?.uri : undefined;

@@ -143,8 +143,18 @@ const differsFromAll = (pairs: readonly (readonly [key: string, value: string])[
 
 /** A record arrives as it was broadcast. A leader that uses a term twice may have several with one LSN. */
 const copiesRecords = (cluster: Cluster): Rule => {
+  const issuedAdvisory = advisoryReader(cluster);
+  // If the leader has lost the line, one receiver's copy stands for it.
+  const copies = new Map(
+    cluster.brokers.flatMap(linesOf).flatMap(({ entry }) => {
+      const advisory = issuedAdvisory(entry);
+      return entry.kind === "record" && advisory
+        ? [[lsnKey(entry.lsn), [entry.from, advisory]] as const]
+        : [];
+    }),
+  );
   const differs = differsFromAll(
-    listBroadcasts(cluster).map(([sender, advisory]) => [
+    [...listBroadcasts(cluster), ...copies.values()].map(([sender, advisory]) => [
       `${sender} ${lsnKey(advisory.lsn)}`,
       contentOf(advisory),
     ]),
@@ -161,8 +171,20 @@ const copiesRecords = (cluster: Cluster): Rule => {
   };
 };
 
+/** Reads an advisory from the leader's line or, if the leader has lost the line of a snapshot, from a receiver's. */
+const advisoryReader = (cluster: Cluster): ((entry: LogEntry) => Advisory | undefined) => {
+  const logged = new Set(listBroadcasts(cluster).map(([, { lsn }]) => lsnKey(lsn)));
+  const complete = new Set(cluster.brokers.map(({ id }) => id));
+  return (entry) => {
+    if (entry.kind === "advisoryBroadcast") return entry.advisory;
+    if (entry.kind !== "record" || entry.type !== "SNAPSHOT" || !complete.has(entry.from)) return undefined;
+    return logged.has(lsnKey(entry.lsn)) ? undefined : (entry.advisory ?? undefined);
+  };
+};
+
 /** A leader gives no key to two queues, and names each queue with a key and partition that it was assigned. */
 const keepsKeys = (cluster: Cluster): Rule => {
+  const issuedAdvisory = advisoryReader(cluster);
   const differs = differsFromAll(
     listBroadcasts(cluster)
       .flatMap(([, { type, queues }]) => (type === "queueAssignmentAdvisory" ? queues : []))
@@ -171,8 +193,8 @@ const keepsKeys = (cluster: Cluster): Rule => {
   return (lines) => {
     const owners = new Map<string, string>();
     for (const line of lines) {
-      if (line.entry.kind !== "advisoryBroadcast") continue;
-      const { advisory } = line.entry;
+      const advisory = issuedAdvisory(line.entry);
+      if (advisory === undefined) continue;
       if (isSnapshot(advisory)) owners.clear();
       for (const { uri, key, partition } of advisory.queues) {
         if (key === null) continue;
@@ -190,15 +212,16 @@ const keepsKeys = (cluster: Cluster): Rule => {
 
 /** A snapshot lists every partition, and a queue is in one of them. */
 const namesAllPartitions = (cluster: Cluster): Rule => {
+  const issuedAdvisory = advisoryReader(cluster);
   const ids = new Set(
     listBroadcasts(cluster).flatMap(([, { partitions }]) => partitions.map(({ id }) => id)),
   );
   return (lines) => {
     for (const line of lines) {
-      if (line.entry.kind !== "advisoryBroadcast") continue;
-      const { advisory } = line.entry;
+      const advisory = issuedAdvisory(line.entry);
+      if (advisory === undefined) continue;
       if (isSnapshot(advisory) && new Set(advisory.partitions.map(({ id }) => id)).size < ids.size)
-        return { line, text: "issued a snapshot that lacks a partition" };
+        return { line, text: "logged a snapshot that lacks a partition" };
       const queue = advisory.queues.find(({ partition }) => partition !== null && !ids.has(partition));
       if (queue !== undefined) return { line, text: `put ${queue.uri} in a partition that does not exist` };
     }

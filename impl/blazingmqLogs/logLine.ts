@@ -30,12 +30,12 @@ export const parseLogLine = (record: unknown): Omit<BrokerLine, "file" | "line">
 };
 
 /**
- * Parses a start or stop message that a broker prints to standard output without the usual prefix. All other
- * output is also in the log, or has the prefix.
+ * Parses an alarm, or a start or stop message, that a broker prints to standard output without the usual prefix. All
+ * other output is also in the log, or has the prefix.
  */
 const parseUnprefixedLine = (record: string): Omit<BrokerLine, "file" | "line"> | undefined => {
-  if (!/^(?:STARTING|STOPPED|Shutting down) /.test(record)) return undefined;
-  const entry = parseLogEntry(record);
+  if (!/^(?:STARTING|STOPPED|Shutting down|ALARM:) /.test(record)) return undefined;
+  const entry = parseLogEntry(record.replace(/^ALARM: /, ""));
   return entry && { at: null, pid: null, entry };
 };
 

@@ -1,6 +1,7 @@
 import type { LogEvent, RunEvent } from "tla-conformance";
 import { alignClocks, type ClockedStep } from "./clocks.ts";
 import type { Broker, Incarnation, TimedLine } from "./cluster.ts";
+import { isFailedAssertion } from "./logEntry.ts";
 
 /** A step of a broker, reconstructed from one or more log lines. */
 export interface Step {
@@ -22,10 +23,14 @@ export const addSourceLine = (
   if (file === step?.source.file && line !== step.source.line) step.also = [...(step.also ?? []), line];
 };
 
-/** A process that was killed before its elector started takes no step, not even a crash. */
+/** A process that died before its elector started takes no step, not even a crash. */
 export const hasSteps = ({ lines }: Incarnation): boolean =>
   lines.some(
-    ({ entry }) => !["processStarted", "clusterCreated", "configured", "latestLsn"].includes(entry.kind),
+    ({ entry }) =>
+      isFailedAssertion(entry) ||
+      !["processStarted", "clusterCreated", "configured", "latestLsn", "alarm", "fatalExit"].includes(
+        entry.kind,
+      ),
   );
 
 /**

@@ -1,15 +1,9 @@
 import path from "node:path";
-import {
-  initialTerm,
-  type Broker,
-  type Cluster,
-  type Incarnation,
-  type Termination,
-  type TimedLine,
-} from "./cluster.ts";
+import { initialTerm, type Broker, type Cluster, type Incarnation, type TimedLine } from "./cluster.ts";
 import { endsEarly, startsLate } from "./incompleteLogs.ts";
-import { isFailedAssertion, type LogEntry } from "./logEntry.ts";
+import type { LogEntry } from "./logEntry.ts";
 import type { BrokerLine } from "./logLine.ts";
+import { endIncarnation, requireAttributedAlarms } from "./termination.ts";
 import { settleLastLine } from "./unfinishedLines.ts";
 
 /** The lines that one process wrote to one file. */
@@ -206,7 +200,7 @@ const splitIntoIncarnations = (sections: readonly LogSection[]): readonly Incarn
     else incarnation.push(line);
   }
   const stdoutSections = sections.filter(isStdout);
-  return incarnations.map((lines, index) => {
+  const result = incarnations.map((lines, index) => {
     const pid = lines[0]?.pid ?? null;
     const matchingSections = stdoutSections.filter((section) => pid !== null && section.pid === pid);
     const hasUniquePid = incarnations.filter(([first]) => first?.pid === pid).length === 1;
@@ -216,11 +210,13 @@ const splitIntoIncarnations = (sections: readonly LogSection[]): readonly Incarn
         : stdoutSections.length === incarnations.length
           ? stdoutSections[index]
           : undefined;
-    return {
-      lines,
-      end: inferTermination(lines, stdoutSection?.lines ?? [], index < incarnations.length - 1),
-    };
+    return endIncarnation(lines, stdoutSection?.lines ?? [], index < incarnations.length - 1);
   });
+  requireAttributedAlarms(
+    result,
+    stdoutSections.flatMap(({ lines }) => lines),
+  );
+  return result;
 };
 
 /** Returns whether a section comes from standard output, where some lines have no timestamp. */
@@ -252,32 +248,4 @@ const mergeTimedLines = (sections: readonly LogSection[]): readonly TimedLine[] 
     logs.splice(next < 0 ? logs.length : next, 0, line);
   }
   return logs;
-};
-
-const inferTermination = (
-  lines: readonly TimedLine[],
-  stdoutLines: readonly BrokerLine[],
-  wasRestarted: boolean,
-): Termination => {
-  const last = lines.at(-1);
-  const at = last?.at ?? 0;
-  const exitLine = lines.find(({ entry }) => entry.kind === "fatalExit");
-  const alarm = lines.findLast(({ entry }) => entry.kind === "alarm");
-  if (exitLine?.entry.kind === "fatalExit") {
-    const reason =
-      alarm?.entry.kind === "alarm" && !isFailedAssertion(exitLine.entry)
-        ? alarm.entry.text
-        : exitLine.entry.text;
-    return { kind: "selfTerminated", line: exitLine, at: exitLine.at, reason };
-  }
-  const stopLine = stdoutLines.find(({ entry }) => entry.kind === "stopped");
-  const isDormant = lines.some(({ entry }) => entry.kind === "state" && entry.role === "DORMANT");
-  if (stopLine !== undefined || isDormant) return { kind: "stopped", line: last, at };
-  if (alarm !== undefined && alarm === last && alarm.entry.kind === "alarm")
-    return { kind: "selfTerminated", line: alarm, at, reason: alarm.entry.text };
-  // An alarm is printed first without a timestamp, and the process may die before it repeats the alarm with one.
-  const printed = stdoutLines.at(-1);
-  if (printed?.at === null && printed.entry.kind === "alarm")
-    return { kind: "selfTerminated", line: printed, at, reason: printed.entry.text };
-  return { kind: wasRestarted ? "crashed" : "running", line: last, at };
 };

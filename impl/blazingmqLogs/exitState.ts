@@ -11,11 +11,9 @@ const EXIT_REASONS: readonly (readonly [pattern: RegExp, fsm: string])[] = [
   [DEPOSED_ALARM, "DEPOSED"],
 ];
 
-/** Returns the state of the spec in which a process has terminated itself. Other alarms may follow the fatal one. */
-export const exitState = ({ lines, end }: Incarnation): string | undefined => {
-  const reasons = [
-    end.reason ?? "",
-    ...lines.flatMap(({ entry }) => (entry.kind === "alarm" ? entry.text : [])),
-  ];
-  return EXIT_REASONS.find(([pattern]) => reasons.some((reason) => pattern.test(reason)))?.[1];
-};
+/** Returns the state of the spec that follows an alarm, or undefined if the spec does not know the alarm to be fatal. */
+export const stateAfterAlarm = (text: string): string | undefined =>
+  EXIT_REASONS.find(([pattern]) => pattern.test(text))?.[1];
+
+/** Returns the state of the spec in which a process has terminated itself. */
+export const exitState = ({ end }: Incarnation): string | undefined => stateAfterAlarm(end.reason ?? "");

@@ -371,6 +371,7 @@ const STATE: Cases = {
     restarts(1, 5),
   ],
   "exits without cause between two alarms": ["diverges", EXITS, on(0, "ALARM [X] other"), restarts(0, 2)],
+  "exits without cause before another thread logs": ["diverges", EXITS, OPENS_CHANNEL],
   "has an unlogged record after its elector stopped": [
     "diverges",
     ASSIGNS,
@@ -508,6 +509,13 @@ const STATE: Cases = {
     primaryWith("E_AVAILABLE", "E_ACTIVE"),
     IS_REPLACED,
     EXITS,
+  ],
+  "exits at its replacement before another thread logs": [
+    "NobodyDeposed",
+    primaryWith("E_AVAILABLE", "E_ACTIVE"),
+    IS_REPLACED,
+    EXITS,
+    OPENS_CHANNEL,
   ],
   "exits at its replacement while starting": [
     "diverges",

@@ -1,0 +1,72 @@
+// Infers how a process ended from its own lines. Its peers' logs refine that in buildCluster.ts.
+import type { Incarnation, Termination, TimedLine } from "./cluster.ts";
+import { exitState, stateAfterAlarm } from "./exitState.ts";
+import { isFailedAssertion } from "./logEntry.ts";
+import type { BrokerLine } from "./logLine.ts";
+
+/**
+ * Returns a process with its end. An alarm is printed first without a timestamp, and the process may die before it
+ * repeats the alarm with one. If that alarm is fatal, it becomes the last line.
+ */
+export const endIncarnation = (
+  logged: readonly TimedLine[],
+  stdoutLines: readonly BrokerLine[],
+  wasRestarted: boolean,
+): Incarnation => {
+  const printed = logged.some(isFatalAlarm) ? undefined : stdoutLines.find(isFatalAlarm);
+  const lines = printed === undefined ? logged : [...logged, { ...printed, at: logged.at(-1)?.at ?? 0 }];
+  return { lines, end: inferTermination(lines, stdoutLines, wasRestarted) };
+};
+
+/** Throws if a broker has printed a fatal alarm with which none of its processes is known to have ended. */
+export const requireAttributedAlarms = (
+  incarnations: readonly Incarnation[],
+  stdoutLines: readonly BrokerLine[],
+): void => {
+  const states = new Set(incarnations.map(exitState));
+  const alarm = stdoutLines.find(
+    (line) => line.at === null && isFatalAlarm(line) && !states.has(stateAfter(line)),
+  );
+  if (alarm !== undefined)
+    throw new Error(
+      `cannot determine which process printed the fatal alarm at ${alarm.file}:${alarm.line}: include the log and the standard output of each process of that broker`,
+    );
+};
+
+const stateAfter = ({ entry }: BrokerLine): string | undefined =>
+  entry.kind === "alarm" ? stateAfterAlarm(entry.text) : undefined;
+
+const isFatalAlarm = (line: BrokerLine): boolean => stateAfter(line) !== undefined;
+
+const inferTermination = (
+  lines: readonly TimedLine[],
+  stdoutLines: readonly BrokerLine[],
+  wasRestarted: boolean,
+): Termination => {
+  const last = lines.at(-1);
+  const at = last?.at ?? 0;
+  const exitLine = lines.find(({ entry }) => entry.kind === "fatalExit");
+  // Other threads may log after a fatal alarm, and the exit line may be lost.
+  const fatalAlarm = lines.find(isFatalAlarm);
+  if (fatalAlarm?.entry.kind === "alarm") {
+    const line = exitLine ?? fatalAlarm;
+    return { kind: "selfTerminated", line, at: line.at, reason: fatalAlarm.entry.text };
+  }
+  const alarm = lines.findLast(({ entry }) => entry.kind === "alarm");
+  if (exitLine?.entry.kind === "fatalExit") {
+    const reason =
+      alarm?.entry.kind === "alarm" && !isFailedAssertion(exitLine.entry)
+        ? alarm.entry.text
+        : exitLine.entry.text;
+    return { kind: "selfTerminated", line: exitLine, at: exitLine.at, reason };
+  }
+  const stopLine = stdoutLines.find(({ entry }) => entry.kind === "stopped");
+  const isDormant = lines.some(({ entry }) => entry.kind === "state" && entry.role === "DORMANT");
+  if (stopLine !== undefined || isDormant) return { kind: "stopped", line: last, at };
+  if (alarm !== undefined && alarm === last && alarm.entry.kind === "alarm")
+    return { kind: "selfTerminated", line: alarm, at, reason: alarm.entry.text };
+  const printed = stdoutLines.at(-1);
+  if (printed?.at === null && printed.entry.kind === "alarm")
+    return { kind: "selfTerminated", line: printed, at, reason: printed.entry.text };
+  return { kind: wasRestarted ? "crashed" : "running", line: last, at };
+};

@@ -1,9 +1,10 @@
 import path from "node:path";
 import { initialTerm, type Broker, type Cluster, type Incarnation, type TimedLine } from "./cluster.ts";
-import { endsEarly, startsLate } from "./incompleteLogs.ts";
+import { endsEarly, requireLogsAfterExit, startsLate } from "./incompleteLogs.ts";
 import type { LogEntry } from "./logEntry.ts";
 import type { BrokerLine } from "./logLine.ts";
-import { endIncarnation, requireAttributedAlarms } from "./termination.ts";
+import { endIncarnation } from "./termination.ts";
+import { requireAttributedAlarms, requireReadExits } from "./unattributedExits.ts";
 import { settleLastLine } from "./unfinishedLines.ts";
 
 /** The lines that one process wrote to one file. */
@@ -25,7 +26,10 @@ export const buildCluster = (lines: readonly BrokerLine[]): Cluster => {
     entry.cluster !== undefined &&
     clusterEntries.every(({ name }) => name !== entry.cluster);
   const sections = splitIntoSections(
-    lines.filter(({ entry }) => entry.kind !== "unknownWarning" && !isAboutOtherCluster(entry)),
+    lines.filter(
+      ({ entry }) =>
+        entry.kind !== "unknownWarning" && entry.kind !== "unreadExit" && !isAboutOtherCluster(entry),
+    ),
   );
   const nodes = new Map(clusterEntries.flatMap((entry) => [...entry.nodes]));
   if (nodes.size === 0)
@@ -45,11 +49,13 @@ export const buildCluster = (lines: readonly BrokerLine[]): Cluster => {
     .filter(({ incarnations }) => incarnations.length > 0)
     .toSorted((left, right) => left.id - right.id);
   brokers.forEach(requireOrderedProcesses);
+  requireReadExits(brokers, lines);
   const allBrokers = brokers.map((broker) => inferCrashes(broker, brokers));
   const completeBrokers = allBrokers.filter(
     (broker) => !startsLate(broker, allBrokers) && !endsEarly(broker, allBrokers),
   );
   const truncated = allBrokers.filter((broker) => !completeBrokers.includes(broker));
+  for (const broker of truncated) requireLogsAfterExit(broker, completeBrokers);
   if (completeBrokers.length === 0)
     throw new Error(
       `the logs of ${truncated.map(({ name }) => name).join(", ")} start after their broker last started, or end before the other logs: add the earlier or later log files`,
@@ -201,15 +207,7 @@ const splitIntoIncarnations = (sections: readonly LogSection[]): readonly Incarn
   }
   const stdoutSections = sections.filter(isStdout);
   const result = incarnations.map((lines, index) => {
-    const pid = lines[0]?.pid ?? null;
-    const matchingSections = stdoutSections.filter((section) => pid !== null && section.pid === pid);
-    const hasUniquePid = incarnations.filter(([first]) => first?.pid === pid).length === 1;
-    const stdoutSection =
-      matchingSections.length === 1 && hasUniquePid
-        ? matchingSections[0]
-        : stdoutSections.length === incarnations.length
-          ? stdoutSections[index]
-          : undefined;
+    const stdoutSection = findStdout(index, incarnations, stdoutSections);
     return endIncarnation(lines, stdoutSection?.lines ?? [], index < incarnations.length - 1);
   });
   requireAttributedAlarms(
@@ -217,6 +215,27 @@ const splitIntoIncarnations = (sections: readonly LogSection[]): readonly Incarn
     stdoutSections.flatMap(({ lines }) => lines),
   );
   return result;
+};
+
+/** Finds the standard output of a process by its unique id, by the time of a line, or by its position in a single file. */
+const findStdout = (
+  index: number,
+  incarnations: readonly (readonly TimedLine[])[],
+  sections: readonly LogSection[],
+): LogSection | undefined => {
+  const lines = incarnations[index] ?? [];
+  const pid = lines[0]?.pid ?? null;
+  const withPid = sections.filter((section) => pid !== null && section.pid === pid);
+  if (withPid.length === 1 && incarnations.filter(([first]) => first?.pid === pid).length === 1)
+    return withPid[0];
+  const [start, end] = [lines[0]?.at ?? 0, lines.at(-1)?.at ?? 0];
+  const byTime = sections.filter((section) =>
+    section.lines.some(({ at }) => at !== null && start <= at && at <= end),
+  );
+  if (byTime.length === 1) return byTime[0];
+  const isOrdered =
+    sections.length === incarnations.length && sections.every(({ file }) => file === sections[0]?.file);
+  return isOrdered ? sections[index] : undefined;
 };
 
 /** Returns whether a section comes from standard output, where some lines have no timestamp. */

@@ -22,6 +22,8 @@ export interface Termination {
   readonly at: number;
   /** The reason that the broker logged. */
   readonly reason?: string;
+  /** The fatal alarm has no timestamp, so `at` is only the earliest possible time. */
+  readonly isUndated?: true;
 }
 
 export interface Broker {

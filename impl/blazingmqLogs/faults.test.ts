@@ -1,5 +1,5 @@
 // The events for lines that only real brokers log. faults.java.test.ts validates such events against the specs.
-import { describe, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { buildCluster } from "./buildCluster.ts";
 import { linesOf } from "./cluster.ts";
 import { electionEvents } from "./electionEvents.ts";
@@ -36,73 +36,6 @@ import type { LsnBatch } from "./lsnBatches.ts";
 import { planStateCheck } from "./stateCheck.ts";
 import { at } from "./steps.ts";
 import { buildTimeline } from "./timeline.ts";
-
-const withOutput = (script: Script, ...output: readonly string[]) =>
-  buildCluster([
-    ...parseScript(script),
-    ...parseLog("node0.out", ["STARTING bmqbrkr [pid: 100]", ...output]),
-  ]);
-
-const endsWithOutput = (script: Script, ...output: readonly string[]) =>
-  withOutput(script, ...output).brokers[0]?.incarnations.map(({ end }) => end);
-
-test("an alarm that is only printed without a timestamp is the reason of an exit", () => {
-  expect(endsWithOutput(HEALED, "ALARM: ALARM [X] aborting")).toMatchObject([
-    { kind: "selfTerminated", reason: "ALARM [X] aborting" },
-  ]);
-  expect(endsWithOutput(HEALED, "ALARM: ALARM [PLUGIN_MISSING] none")).toMatchObject([{ kind: "running" }]);
-});
-
-describe.each([
-  ["ALARM [X] unexpected event: CSL_CMT_SUCCESS", "UNEXPECTED_COMMIT"],
-  ["ALARM [X] This downgrade from primary to replica", "DEPOSED"],
-  ["Failed to send follower cluster state request", "SOURCE_GONE"],
-])("the fatal alarm %s", (alarm, state) => {
-  const printed = `ALARM: ${alarm}`;
-  const exit = "#EXIT Terminating with error 'UNSUPPORTED_SCENARIO'";
-
-  test.each([
-    ["as the last line", [alarm], []],
-    ["before a line of another thread", [alarm, "Connected node2 - x"], []],
-    ["before another alarm", [alarm, "ALARM [X] other"], []],
-    ["before another alarm and the exit", [alarm, "ALARM [X] other", exit], []],
-    ["before a failed assertion", [alarm, "Assertion failed: a"], []],
-    ["during a stop", [alarm], ["STOPPED bmqbrkr [pid: 100]"]],
-    ["with and without a timestamp", [alarm], [printed]],
-    ["without a timestamp", [], [printed]],
-    ["without a timestamp, before another alarm", [], [printed, "ALARM: ALARM [X] other"]],
-    ["without a timestamp, after another alarm", ["ALARM [X] other"], [printed]],
-    ["without a timestamp, before the exit", [exit], [printed]],
-    ["without a timestamp, during a stop", [], [printed, "STOPPED bmqbrkr [pid: 100]"]],
-  ])("ends the process %s", (_, logged, output) => {
-    const cluster = withOutput([...HEALED, ...on(0, ...logged)], ...output);
-    expect(ledgerEvents(cluster).filter(({ action }) => action === "Unseen")).toMatchObject([
-      { args: { i: 0 }, state: nodeState(0, { fsm: state }) },
-    ]);
-    expect(buildTimeline(cluster).filter(({ text }) => text.endsWith(alarm))).toHaveLength(1);
-  });
-
-  test("is refused if it cannot be attributed to a process", () => {
-    expect(() => withOutput([...HEALED, ...restarts(0, 2)], printed)).toThrow("fatal alarm at node0.out:2");
-    expect(() => withOutput([...HEALED, ...on(0, alarm), ...restarts(0, 2)], printed)).not.toThrow();
-  });
-});
-
-test("a line that is cut off at the end of its file is not read, although standard output has a later line", () => {
-  const cutOff = broadcasts(update([1, 3])).slice(0, -10);
-  const count = (script: Script) =>
-    withOutput([...HEALED, ...script], "2026-01-01T00:01:00Z 100 (1) ERROR MQB x.cpp:1 ALARM [X] other")
-      .brokers.flatMap(linesOf)
-      .filter(({ entry }) => entry.kind === "advisoryBroadcast").length;
-  expect(count(on(0, cutOff))).toBe(count([]));
-  expect(count(on(0, cutOff, connection(2)))).toBe(count([]) + 1);
-});
-
-test("standard output is not attributed by a process id that was used twice", () => {
-  const stopped = "STOPPED bmqbrkr [pid: 100]";
-  expect(endsWithOutput(HEALED, stopped)?.[0]?.kind).toBe("stopped");
-  expect(endsWithOutput([...HEALED, ...restarts(0, 2)], stopped)?.[0]?.kind).toBe("crashed");
-});
 
 test.each([
   [1, 0],

@@ -1,6 +1,7 @@
 // Recognizes a log that lacks its start or its end, from what the other brokers have logged. The clocks are not aligned
 // yet, so a time alone is never enough.
 import { linesOf, type Broker, type TimedLine } from "./cluster.ts";
+import { exitState } from "./exitState.ts";
 import { lsnKey, type LogEntry } from "./logEntry.ts";
 
 /** Returns whether a log lacks the first lines of a process, or an earlier process to which a peer was connected. */
@@ -16,15 +17,18 @@ export const startsLate = (broker: Broker, brokers: readonly Broker[]): boolean 
 
 /**
  * Returns whether a broker's log is truncated: after its last line, other brokers receive a message from it
- * in a later term, receive records or acknowledgements that its log lacks, or reconnect to it.
+ * in a later term, receive records or acknowledgements that its log lacks, or reconnect to it. If its last process has
+ * ended, only a new connection shows that the log of another process is missing.
  */
 export const endsEarly = (broker: Broker, brokers: readonly Broker[]): boolean => {
   const last = broker.incarnations.at(-1);
-  if (last?.end.kind !== "running") return false;
+  if (last === undefined) return false;
+  const end = last.lines.at(-1)?.at ?? 0;
+  if (last.end.kind !== "running")
+    return last.end.kind !== "crashed" && brokers.some((peer) => reconnects(peer, broker, end));
   const highestTerm = Math.max(
     ...linesOf(broker).flatMap(({ entry }) => ("term" in entry ? entry.term : [])),
   );
-  const end = last.lines.at(-1)?.at ?? 0;
   const isFromLaterTerm = ({ entry, at }: TimedLine): boolean =>
     at > end && "term" in entry && entry.term > highestTerm && senderOf(entry) === broker.id;
   return brokers.some(
@@ -33,6 +37,20 @@ export const endsEarly = (broker: Broker, brokers: readonly Broker[]): boolean =
       receivesUnloggedRecord(peer, broker, end) ||
       reconnects(peer, broker, end),
   );
+};
+
+/** Only the state check reports a fatal alarm, so a missing later log must not switch that check off. */
+export const requireLogsAfterExit = (broker: Broker, brokers: readonly Broker[]): void => {
+  const last = broker.incarnations.at(-1);
+  if (
+    last !== undefined &&
+    exitState(last) !== undefined &&
+    !startsLate(broker, brokers) &&
+    endsEarly(broker, brokers)
+  )
+    throw new Error(
+      `${broker.name} terminated itself and was restarted, but its logs end before the restart: add the later log files`,
+    );
 };
 
 /** The time in milliseconds within which a message is assumed to arrive, if the clocks agree. */

@@ -1,5 +1,5 @@
 // How a broker's process ends in `spec/ledger`, and which records it loses.
-import { linesOf, type Cluster, type Incarnation } from "./cluster.ts";
+import { linesOf, type Cluster, type Incarnation, type Termination } from "./cluster.ts";
 import { exitState } from "./exitState.ts";
 import { endsWithGap, MAX_INFERRED_RECORDS } from "./ledgerGaps.ts";
 import { nodeState, partial, tuple } from "./ledgerValues.ts";
@@ -37,7 +37,10 @@ export const finalSteps = (
   const hasUnloggedSteps = Object.keys(unloggedState).length > 0;
   // The steps happened between the last line and the crash. An earlier disconnect may have been a cut link.
   const restart = unlogged && incarnation.end.kind === "crashed" ? next?.lines[0] : undefined;
-  const end = { ...incarnation.end, at: restart?.at ?? incarnation.end.at };
+  const end: Termination =
+    incarnation.end.isUndated === true
+      ? { ...incarnation.end, kind: "crashed", at: next?.lines[0]?.at ?? endOfLogs(cluster) }
+      : { ...incarnation.end, at: restart?.at ?? incarnation.end.at };
   const ms = end.kind === "crashed" ? end.at - (last?.at ?? Infinity) - MARGIN_MS : 0;
   const late = ms > 0 ? { late: { ms } } : {};
   const log = hasLostRecords ? { state: nodeState(i, { log: partial({ lsn: tuple(recoveredLsn) }) }) } : {};
@@ -74,6 +77,9 @@ const withStart = (incarnation: Incarnation): Incarnation => {
   const entry = { ...before, kind: "state", role: "FOLLOWER", code: "STARTED", before } as const;
   return { ...incarnation, lines: [...incarnation.lines, { ...last, entry }] };
 };
+
+const endOfLogs = ({ brokers }: Cluster): number =>
+  Math.max(...brokers.map((broker) => linesOf(broker).at(-1)?.at ?? 0));
 
 const logsItsStop = ({ lines, end }: Incarnation): boolean =>
   end.kind === "stopped" && lines.some(({ entry }) => entry.kind === "state" && entry.role === "DORMANT");

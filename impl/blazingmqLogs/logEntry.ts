@@ -101,6 +101,8 @@ export type LogEntry =
   | { readonly kind: "stopped" }
   | { readonly kind: "alarm"; readonly text: string }
   | { readonly kind: "fatalExit"; readonly text: string }
+  /** A fatal alarm or a failed assertion in a line of an unknown format. `cause` is the result of `fatalCause`. */
+  | { readonly kind: "unreadExit"; readonly cause: string }
   /** A warning or an error of the elector or the ledger that no pattern matches. */
   | { readonly kind: "unknownWarning"; readonly text: string; readonly sourceLocation: string }
   /** The status that a peer has announced or, if `node` is null, the broker's own status. */
@@ -337,7 +339,7 @@ const PATTERNS: readonly (readonly [
   [/^Elector:LEADER lost quorum due to/, () => ({ kind: "quorumLost" })],
   [/^Connected (?<peer>\S+) - /, ({ peer = "" }) => ({ kind: "channelOpened", peer })],
   [
-    /received node state change notification for node \[.*, (?<by>\d+)\]\. Status: (?<status>\w+)/,
+    /received node state change notification for node \[.*, (?<by>\d+)\]\. Status: (?<status>available|unavailable)/,
     ({ by, status }) => ({ kind: "connection", node: parseNumber(by), isUp: status === "available" }),
   ],
   [
@@ -436,8 +438,9 @@ const PATTERNS: readonly (readonly [
     (groups) => ({ kind: "ackSent", lsn: parseLsn(groups), to: parseNumber(groups["to"]) }),
   ],
   [/^#CLUSTER_SEND_FAILURE Failed to send ack/, () => ({ kind: "ackNotSent" })],
+  // Any other status that starts like E_AVAILABLE is cut off.
   [
-    /(?:received node status advisory from \[.*?, (?<by>\d+)\].*new status|onSelfNodeStatus: self node status): (?<status>\w+)/,
+    /(?:received node status advisory from \[.*?, (?<by>\d+)\].*new status|onSelfNodeStatus: self node status): (?<status>E_AVAILABLE|E_[^A]\w*)/,
     ({ by, status }) => ({ kind: "nodeStatus", node: parseNode(by), isAvailable: status === "E_AVAILABLE" }),
   ],
   // A broker reads its ledger into a temporary state, whose name ends in _TEMP.

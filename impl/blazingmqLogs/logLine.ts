@@ -1,3 +1,4 @@
+import { fatalCause } from "./exitState.ts";
 import { parseLogEntry, type LogEntry } from "./logEntry.ts";
 import { parseUnknownWarning } from "./unknownWarnings.ts";
 
@@ -20,20 +21,42 @@ export interface BrokerLine {
 const LINE_PATTERN = /^(\S+) +(?:(\d+) +)?\(\d+\) +([A-Z]+) +(?:\S+ +)??(\S+:\d+) (.*)$/;
 
 /** Parses one log record for `fromLog`. Returns undefined for irrelevant records. */
-export const parseLogLine = (record: unknown): Omit<BrokerLine, "file" | "line"> | undefined => {
-  if (typeof record !== "string") return undefined;
+export const parseLogLine = (record: unknown): ParsedLine | undefined => {
+  if (typeof record !== "string")
+    return Object.values(record ?? {}).flatMap((value) =>
+      typeof value === "string" ? (parseUnreadExit(value) ?? []) : [],
+    )[0];
   const [, time = "", pid, severity = "", sourceLocation = "", text] = LINE_PATTERN.exec(record) ?? [];
-  if (text === undefined) return parseUnprefixedLine(record);
+  if (text === undefined) return parseUnprefixedLine(record) ?? parseUnreadExit(record);
   const entry = parseLogEntry(text) ?? parseUnknownWarning(text, severity, sourceLocation);
-  const at = entry && parseTimestamp(time);
-  return entry && at !== undefined ? { at, pid: pid === undefined ? null : Number(pid), entry } : undefined;
+  if (entry === undefined) return undefined;
+  const at = parseTimestamp(time);
+  return at === undefined
+    ? parseUnreadExit(record)
+    : { at, pid: pid === undefined ? null : Number(pid), entry };
+};
+
+type ParsedLine = Omit<BrokerLine, "file" | "line">;
+
+/** Matches what a broker writes before a message, wherever it is in a line. */
+const MESSAGE_START =
+  /(?:(\d{4}-\d\d-\d\dT\S{8,30}|\d\d[A-Z]{3}\d{4}_\S{8,30}) +(?:\d+ +)?)?\(\d+\) +[A-Z]+ +(?:\S+ +)??\S+:\d+ |ALARM: /;
+
+/** Recognizes an exit in a line that a collector such as journald has prefixed or wrapped, so that it is not lost. */
+const parseUnreadExit = (record: string): ParsedLine | undefined => {
+  const match = MESSAGE_START.exec(record);
+  const entry = match === null ? undefined : parseLogEntry(record.slice(match.index + match[0].length));
+  const cause = entry && fatalCause(entry);
+  return cause === undefined
+    ? undefined
+    : { at: parseTimestamp(match?.[1] ?? "") ?? null, pid: null, entry: { kind: "unreadExit", cause } };
 };
 
 /**
  * Parses an alarm, or a start or stop message, that a broker prints to standard output without the usual prefix. All
  * other output is also in the log, or has the prefix.
  */
-const parseUnprefixedLine = (record: string): Omit<BrokerLine, "file" | "line"> | undefined => {
+const parseUnprefixedLine = (record: string): ParsedLine | undefined => {
   if (!/^(?:STARTING|STOPPED|Shutting down|ALARM:) /.test(record)) return undefined;
   const entry = parseLogEntry(record.replace(/^ALARM: /, ""));
   return entry && { at: null, pid: null, entry };

@@ -1,6 +1,6 @@
 // Infers how a process ended from its own lines. Its peers' logs refine that in buildCluster.ts.
 import type { Incarnation, Termination, TimedLine } from "./cluster.ts";
-import { exitState, stateAfterAlarm } from "./exitState.ts";
+import { isFatalAlarm } from "./exitState.ts";
 import { isFailedAssertion } from "./logEntry.ts";
 import type { BrokerLine } from "./logLine.ts";
 
@@ -13,30 +13,13 @@ export const endIncarnation = (
   stdoutLines: readonly BrokerLine[],
   wasRestarted: boolean,
 ): Incarnation => {
-  const printed = logged.some(isFatalAlarm) ? undefined : stdoutLines.find(isFatalAlarm);
+  const printed = logged.some(isFatalAlarm)
+    ? undefined
+    : stdoutLines.find((line) => line.at === null && isFatalAlarm(line));
   const lines = printed === undefined ? logged : [...logged, { ...printed, at: logged.at(-1)?.at ?? 0 }];
-  return { lines, end: inferTermination(lines, stdoutLines, wasRestarted) };
+  const end = inferTermination(lines, stdoutLines, wasRestarted);
+  return { lines, end: printed === undefined ? end : { ...end, isUndated: true } };
 };
-
-/** Throws if a broker has printed a fatal alarm with which none of its processes is known to have ended. */
-export const requireAttributedAlarms = (
-  incarnations: readonly Incarnation[],
-  stdoutLines: readonly BrokerLine[],
-): void => {
-  const states = new Set(incarnations.map(exitState));
-  const alarm = stdoutLines.find(
-    (line) => line.at === null && isFatalAlarm(line) && !states.has(stateAfter(line)),
-  );
-  if (alarm !== undefined)
-    throw new Error(
-      `cannot determine which process printed the fatal alarm at ${alarm.file}:${alarm.line}: include the log and the standard output of each process of that broker`,
-    );
-};
-
-const stateAfter = ({ entry }: BrokerLine): string | undefined =>
-  entry.kind === "alarm" ? stateAfterAlarm(entry.text) : undefined;
-
-const isFatalAlarm = (line: BrokerLine): boolean => stateAfter(line) !== undefined;
 
 const inferTermination = (
   lines: readonly TimedLine[],

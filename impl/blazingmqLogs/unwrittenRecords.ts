@@ -1,8 +1,6 @@
 import type { Incarnation } from "./cluster.ts";
+import { DEPOSED_ALARM } from "./exitState.ts";
 import type { Advisory, LogEntry } from "./logEntry.ts";
-
-/** The ledger's alarm. The similar alarm of a partition's state machine comes after the record was written. */
-export const DEPOSED_ALARM = /downgrade from primary to replica/;
 
 /** A broker logs a record before it examines the record. Marks those that it then did not write as ignored. */
 export const markUnwrittenRecords = (incarnation: Incarnation): Incarnation => {
@@ -11,6 +9,12 @@ export const markUnwrittenRecords = (incarnation: Incarnation): Incarnation => {
   for (const [index, { entry }] of incarnation.lines.entries()) {
     if (entry.kind === "record") recordIndex = index;
     if (entry.kind === "ackNotSent" || entry.kind === "advisoryCommitted") recordIndex = -1;
+    // After an acknowledgement, an alarm is about a later record, whose line is lost.
+    if (
+      entry.kind === "alarm" &&
+      incarnation.lines.slice(recordIndex, index).some((line) => line.entry.kind === "ackSent")
+    )
+      continue;
     const record = lines[recordIndex];
     if (record?.entry.kind === "record" && isRejection(entry, record.entry.advisory))
       lines[recordIndex] = { ...record, entry: { ...record.entry, isIgnored: true } };

@@ -13,9 +13,8 @@ export interface Edition {
 
 type DoubtRow = readonly [affects: "pass" | "divergence" | "both", guess: string, settledBy: string];
 
-/** All doubts. The table in docs/reference/edition.md is generated from this one. */
 // prettier-ignore
-export const DOUBTS: Readonly<Record<string, DoubtRow>> = {
+const ROWS = {
   CFG041: ["pass", "A property that a trace cannot show holds, and so does fairness at the end of a complete run.", "A cfg for traces without that formula"],
   CFG098: ["both", "A rounded integer was only used as a time.", "`Number(ts) / 1e6`"],
   CFG100: ["both", "A step without `run` continues the run above.", "`run` on every step"],
@@ -55,9 +54,15 @@ export const DOUBTS: Readonly<Record<string, DoubtRow>> = {
   VAC016: ["pass", "Times that are not dates, and too close to exceed any deadline or `skew`, are in milliseconds.", "Dates, or `acknowledge`"],
   VAC017: ["pass", "Events of one node with equal times, or without a time, may have overlapped.", "A finer clock, `at` on every step, or `after`"],
   VAC019: ["pass", "A run for which `fromRun` returns no event needs no verdict.", "Logs that can be validated, or `acknowledge`"],
-};
+} as const satisfies Record<string, DoubtRow>;
 
-export const isDoubt = ({ code, hint }: Problem): boolean => hint !== true && Object.hasOwn(DOUBTS, code);
+export type DoubtCode = keyof typeof ROWS;
+
+/** All doubts. The table in docs/reference/edition.md is generated from this one. */
+export const DOUBTS: Readonly<Record<DoubtCode, DoubtRow>> = ROWS;
+
+export const isDoubt = (problem: Problem): problem is Problem & { readonly code: DoubtCode } =>
+  problem.hint !== true && Object.hasOwn(DOUBTS, problem.code);
 
 /** Only a run that logs one of its variables can rest on this doubt. Anywhere else, TLC fails on such a step. */
 export const isAboutLoggedVariables = ({ code }: Problem): boolean => code === "SPC054";

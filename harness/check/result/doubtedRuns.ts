@@ -1,11 +1,11 @@
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import { groupItems } from "../../common/collections.ts";
-import { describeDoubt, DOUBTS } from "../../common/edition.ts";
+import { describeDoubt, DOUBTS, isDoubt } from "../../common/edition.ts";
 import type { TraceOutcome, ValidatedTrace } from "./traceOutcome.ts";
 import { decideTraceVerdict, NO_SEARCH } from "./traceVerdict.ts";
 import type { TraceReport } from "../checkReport.ts";
-import type { Doubt } from "../search/segmentResult.ts";
+import type { InconclusiveReason } from "../search/segmentResult.ts";
 
 /** The open doubts of a check, by what they concern. */
 export interface CheckDoubts {
@@ -25,7 +25,7 @@ export const withDoubts = (
     if (verdict === "inconclusive") return trace;
     const unaffected = verdict === "conforms" ? "divergence" : "pass";
     const doubts = [...ofRun(trace), ...(byInput.get(inputOf(trace)) ?? []), ...general];
-    const doubt = doubts.find(({ code }) => DOUBTS[code]?.[0] !== unaffected);
+    const doubt = doubts.find((open) => isDoubt(open) && DOUBTS[open.code][0] !== unaffected);
     if (doubt === undefined) return trace;
     const reason = `that rests on a guess: ${describeDoubt(doubt)}`;
     return {
@@ -73,7 +73,7 @@ const parentsOf = (file: string): readonly string[] => {
 export const toInconclusive = (
   file: string,
   outcome: TraceOutcome,
-  doubt: Doubt & Pick<TraceReport, "doubt">,
+  doubt: InconclusiveReason & Pick<TraceReport, "doubt">,
 ): TraceOutcome => {
   const { divergence, expected, search = NO_SEARCH, ...report } = outcome.report;
   const finding = divergence

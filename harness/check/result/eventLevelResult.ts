@@ -10,14 +10,14 @@ import {
   planSilentStepsOf,
   withRequiredSteps,
 } from "../module/silentSteps.ts";
-import type { Doubt, SegmentResult } from "../search/segmentResult.ts";
+import type { InconclusiveReason, SegmentResult } from "../search/segmentResult.ts";
 
 /** The result for a segment in terms of logged events rather than spec steps. */
 export interface EventLevelResult extends Pick<TraceReport, "matched" | "silent"> {
   /** The event that does not match. */
   readonly divergence: Divergence | null;
   /** Set if the bound on silent steps may be why it does not match. */
-  readonly doubt?: Doubt;
+  readonly doubt?: InconclusiveReason;
 }
 
 /** Whether a refutation covers sequences of silent steps of any length, so that naming the default bound would mislead. */

@@ -9,17 +9,17 @@ import type { SegmentResult, SwappedOperations } from "../search/segmentResult.t
 import { createTraceCoverage, type CoverageCounts } from "./coverage.ts";
 import { decideTraceVerdict, type Finding } from "./traceVerdict.ts";
 import {
-  doubtOfGaps,
-  doubtOfImpureSpec,
-  doubtOfInitChains,
-  doubtOfLostEvents,
-  doubtOfMapping,
-  doubtOfUnlistedSteps,
-  doubtOfUnsubscripted,
-  doubtOfUntypedList,
+  reasonFromGaps,
+  reasonFromImpureSpec,
+  reasonFromInitChains,
+  reasonFromLostEvents,
+  reasonFromMapping,
+  reasonFromUnlistedSteps,
+  reasonFromUnsubscripted,
+  reasonFromUntypedList,
   withTypeHint,
   assumptionAtGap,
-} from "./doubts.ts";
+} from "./inconclusiveReasons.ts";
 import { toEventLevelResult, type EventLevelResult } from "./eventLevelResult.ts";
 import type { RunNames } from "../input/mergedRuns.ts";
 import type { Problem } from "../../../traces/problem.ts";
@@ -253,20 +253,20 @@ const listDoubts = (
   const ofSearch = result.doubt && withTypeHint(result.doubt, result, spec);
   const doubts =
     divergence === null
-      ? [result.outcome === "accepted" ? doubtOfGaps(source) : undefined, ofSearch]
+      ? [result.outcome === "accepted" ? reasonFromGaps(source) : undefined, ofSearch]
       : [
           ofSearch,
           ofSilentBound,
-          doubtOfLostEvents(divergence, result, source.file),
-          doubtOfImpureSpec(spec),
-          doubtOfInitChains(divergence, result),
-          doubtOfUnlistedSteps(divergence, result, spec),
-          doubtOfUnsubscripted(divergence, result, spec),
-          doubtOfUntypedList(divergence, result, source, spec),
+          reasonFromLostEvents(divergence, result, source.file),
+          reasonFromImpureSpec(spec),
+          reasonFromInitChains(divergence, result),
+          reasonFromUnlistedSteps(divergence, result, spec),
+          reasonFromUnsubscripted(divergence, result, spec),
+          reasonFromUntypedList(divergence, result, source, spec),
         ];
   if (doubts.some(Boolean) || result.outcome === "unknown") return toLoggedValues(source, doubts);
   // This needs an analysis of the spec, so it comes last. Its reason already has the logged values.
-  return [doubtOfMapping(divergence, source)];
+  return [reasonFromMapping(divergence, source)];
 };
 
 const buildTraceReport = (

@@ -1,5 +1,5 @@
 import type { Divergence, InconclusiveCause, SearchReport, TraceReport } from "../checkReport.ts";
-import type { Doubt } from "../search/segmentResult.ts";
+import type { InconclusiveReason } from "../search/segmentResult.ts";
 
 /** What a search or the monitor has found out about a run. */
 export interface Finding {
@@ -8,7 +8,7 @@ export interface Finding {
   /** The event at which a search that ran to its end has refuted the run. */
   readonly divergence?: Divergence | undefined;
   /** The reasons why this may prove nothing, or undefined for each stage that has none. The report gives the first. */
-  readonly doubts: readonly (Doubt | undefined)[];
+  readonly doubts: readonly (InconclusiveReason | undefined)[];
   readonly search: Omit<SearchReport, "decidedBy">;
 }
 

@@ -7,7 +7,7 @@ import { markOrderDependence } from "./orderDependence.ts";
 import { toRunEvents } from "./runEvents.ts";
 import type { SearchSession } from "./runSearch.ts";
 import { searchBatch } from "./searchBatch.ts";
-import type { BatchResult, Doubt, SegmentResult } from "./segmentResult.ts";
+import type { BatchResult, InconclusiveReason, SegmentResult } from "./segmentResult.ts";
 import { findThreadOrderDoubt, THREAD_ORDER_CAUSES, type ThreadOrderCause } from "./threadOrder.ts";
 
 /** Searches a batch of segments. Some results are only reported after a second search has confirmed them. */
@@ -83,7 +83,7 @@ interface Confirmation {
 }
 
 /** Withdraws the outcome of a search that its confirmation did not support. */
-const undecided = (result: SegmentResult, doubt: Doubt | undefined): SegmentResult => ({
+const undecided = (result: SegmentResult, doubt: InconclusiveReason | undefined): SegmentResult => ({
   ...result,
   outcome: "unknown",
   unmet: undefined,
@@ -137,7 +137,7 @@ const confirmOrder = (result: SegmentResult): Confirmation | undefined =>
     ? confirmInterleaving(result)
     : confirmWithoutUncertainEvents(result);
 
-const UNDETERMINED_STATE: Doubt = {
+const UNDETERMINED_STATE: InconclusiveReason = {
   cause: "open-state",
   reason: "the logs do not determine the state, so not every interleaving could be checked",
 };

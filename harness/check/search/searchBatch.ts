@@ -8,7 +8,7 @@ import { outOfMemoryText, outOfTimeText } from "../../tlc/outcome.ts";
 import type { Segment } from "../input/composition.ts";
 import { runSearch, type SearchSession } from "./runSearch.ts";
 import { toSegmentResult, unfinishedOutput, type SearchOutput } from "./searchOutput.ts";
-import type { BatchResult, Doubt, SegmentResult } from "./segmentResult.ts";
+import type { BatchResult, InconclusiveReason, SegmentResult } from "./segmentResult.ts";
 import { slowChoiceAdvice } from "./slowChoice.ts";
 import { NEVER_STALLS, type StallPolicy } from "./stallTimer.ts";
 import { toStoppedResult } from "./stoppedResult.ts";
@@ -124,13 +124,13 @@ const limitReason = (
   elapsed: number,
   location: string | undefined,
   { memoryMiB }: SearchSession,
-): Doubt =>
+): InconclusiveReason =>
   end === "OutOfTime"
     ? { cause: "timeout", reason: outOfTimeText(elapsed, location) }
     : { cause: "memory", reason: outOfMemoryText(elapsed, `-Xmx${memoryMiB}m`) };
 
 /** Returns the reason why the search has no result for some segment. */
-const stopReason = (stop: Exclude<Stop, { cause: "input" }> | undefined): Doubt => {
+const stopReason = (stop: Exclude<Stop, { cause: "input" }> | undefined): InconclusiveReason => {
   if (stop === undefined) return { cause: "tool-failure", reason: "TLC ended without a result" };
   if (stop.cause !== "evaluation") return stop;
   const reason = `TLC cannot compute the initial states: ${formatEvaluationError(stop.error)}`;
@@ -138,7 +138,11 @@ const stopReason = (stop: Exclude<Stop, { cause: "input" }> | undefined): Doubt 
 };
 
 /** Adds why the search was stopped and, for a limit, the advice that the multipliers of `stuck` do not give. */
-const withStop = (result: SegmentResult, { cause, reason }: Doubt, choiceAdvice?: string): SegmentResult => {
+const withStop = (
+  result: SegmentResult,
+  { cause, reason }: InconclusiveReason,
+  choiceAdvice?: string,
+): SegmentResult => {
   if (cause !== "timeout" && cause !== "memory") return { ...result, doubt: { cause, reason } };
   const hasMultipliers = (result.stuck?.multipliers.length ?? 0) > 0;
   const advice =

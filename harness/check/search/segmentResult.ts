@@ -16,7 +16,7 @@ import type { LazyState, State } from "./states.ts";
 import type { WitnessStep } from "./witness.ts";
 
 /** A reason why a search proves nothing about a run. `decideTraceVerdict` turns it into an inconclusive verdict. */
-export interface Doubt {
+export interface InconclusiveReason {
   readonly cause: InconclusiveCause;
   readonly reason: string;
 }
@@ -55,7 +55,7 @@ export interface SegmentResult {
    * Why the outcome is `unknown`. If it is `accepted`, why an obligation that the user enforces could not be
    * checked.
    */
-  readonly doubt?: Doubt | undefined;
+  readonly doubt?: InconclusiveReason | undefined;
   /** The error if TLC could not evaluate a step, with the number of that step in `trace`, starting at 1. */
   readonly evaluationError?: EvaluationError & { readonly event: number };
   readonly search: Omit<SearchReport, "decidedBy">;

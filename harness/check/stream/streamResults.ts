@@ -13,12 +13,12 @@ import { planSilentSteps } from "../module/silentSteps.ts";
 import type { MonitorTotals } from "../monitor/monitor.ts";
 import { listCauses } from "../result/causes.ts";
 import { decideTraceVerdict, NO_SEARCH } from "../result/traceVerdict.ts";
-import { doubtOfGaps } from "../result/doubts.ts";
+import { reasonFromGaps } from "../result/inconclusiveReasons.ts";
 import { NO_STATS, NO_SUMS, OutcomeFolder, reachedNames } from "../result/outcomeFolder.ts";
 import { MANY_RUNS, selectShownRuns } from "../result/shownRuns.ts";
 import type { TraceOutcome, ValidatedTrace } from "../result/traceOutcome.ts";
 import { createReportMetadata, summarizeSpec } from "../result/validationResult.ts";
-import type { Doubt } from "../search/segmentResult.ts";
+import type { InconclusiveReason } from "../search/segmentResult.ts";
 import type { MeteredSession } from "../validate/session.ts";
 import { validateRuns, type ValidatedRuns } from "../validate/validateRuns.ts";
 import { statsOfConforming } from "./conformingStats.ts";
@@ -137,7 +137,10 @@ export class StreamResults {
   }
 
   addUndecided(run: StreamRun, reason: string): void {
-    const doubt: Doubt = { cause: "live-order", reason: `${reason}. Check the logs without --follow` };
+    const doubt: InconclusiveReason = {
+      cause: "live-order",
+      reason: `${reason}. Check the logs without --follow`,
+    };
     this.#addReport(run, {
       ...decideTraceVerdict({ hasWitness: false, doubts: [doubt], search: NO_SEARCH }),
       events: Math.max(run.matched, run.records),
@@ -288,7 +291,7 @@ export class StreamResults {
     if (gap !== undefined) {
       const decided = decideTraceVerdict({
         hasWitness: true,
-        doubts: [doubtOfGaps({ gap })],
+        doubts: [reasonFromGaps({ gap })],
         search: NO_SEARCH,
       });
       return { ...report, ...decided, events: matched + gap.skipped };

@@ -12,14 +12,15 @@ import type { ChainedEvent } from "../input/initChains.ts";
 import { findUntypedList } from "../input/listsAsSets.ts";
 import type { TraceSource } from "../input/traceSource.ts";
 import { findTypeMismatches } from "../input/values/typeHints.ts";
-import type { Doubt, SegmentResult } from "../search/segmentResult.ts";
+import type { InconclusiveReason, SegmentResult } from "../search/segmentResult.ts";
 
-// The doubts that come from the input or the spec. The search returns its own in `SegmentResult.doubt`.
+// The reasons for an inconclusive verdict that come from the input or the spec. The search returns its own in
+// `SegmentResult.doubt`. Unlike the doubts of the edition, they always apply.
 
 type Gaps = Pick<TraceSource, "gap" | "midRunStart">;
 
 /** A witness for the events of a log says nothing about the events that it has lost. */
-export const doubtOfGaps = (gaps: Gaps): Doubt | undefined => {
+export const reasonFromGaps = (gaps: Gaps): InconclusiveReason | undefined => {
   const reason = withClientAdvice(describeGaps(gaps));
   return reason === null ? undefined : { cause: "gap", reason };
 };
@@ -46,24 +47,27 @@ export const assumptionAtGap = ({ gap }: Gaps): Pick<TraceReport, "assumption"> 
     : {};
 
 /** If events are missing or may be out of order, the real run might have matched. */
-export const doubtOfLostEvents = (
+export const reasonFromLostEvents = (
   { file, line, summary }: Divergence,
   { trace, matched, missingEvent }: SegmentResult,
   runName: string,
-): Doubt | undefined => {
+): InconclusiveReason | undefined => {
   const { missingPredecessor = missingEvent } = trace.events[Math.max(0, matched)] ?? {};
   if (missingPredecessor === undefined) return undefined;
   return { cause: "gap", reason: `${file ?? runName}:${line}: ${summary}; however, ${missingPredecessor}` };
 };
 
 /** If the spec depends on randomness, time or TLC's search state, the run might match on another attempt. */
-export const doubtOfImpureSpec = ({ warnings }: LoadedSpec): Doubt | undefined => {
+export const reasonFromImpureSpec = ({ warnings }: LoadedSpec): InconclusiveReason | undefined => {
   const reason = warnings.find(({ code }) => code === "SPC022")?.message;
   return reason === undefined ? undefined : { cause: "impure-spec", reason };
 };
 
 /** The first states of an ITF file may be links of a chain, which are neither initial states nor steps. */
-export const doubtOfInitChains = ({ summary }: Divergence, { trace }: SegmentResult): Doubt | undefined => {
+export const reasonFromInitChains = (
+  { summary }: Divergence,
+  { trace }: SegmentResult,
+): InconclusiveReason | undefined => {
   const [stop] = trace.events.flatMap(({ unknownChains }: ChainedEvent) => unknownChains ?? []);
   if (stop === undefined) return undefined;
   const reason = `${summary}; however, the file may begin with states that the initializer only passes through, and TLC could not list those (${describeStop(stop).reason}). Remove the states before the initial state`;
@@ -71,11 +75,11 @@ export const doubtOfInitChains = ({ summary }: Divergence, { trace }: SegmentRes
 };
 
 /** The search takes only the listed steps of an action. The actions of earlier segments are not known here. */
-export const doubtOfUnlistedSteps = (
+export const reasonFromUnlistedSteps = (
   { summary }: Divergence,
   { input }: SegmentResult,
   spec: LoadedSpec,
-): Doubt | undefined => {
+): InconclusiveReason | undefined => {
   const actions = partlyListedActions(spec);
   if (actions.length === 0) return undefined;
   const logged = input.events.flatMap(({ event, silentRules = [] }) =>
@@ -93,11 +97,11 @@ export const doubtOfUnlistedSteps = (
 };
 
 /** A variable outside the subscript of Next may take any value, but the search only tries one that is logged exactly. */
-export const doubtOfUnsubscripted = (
+export const reasonFromUnsubscripted = (
   { summary }: Divergence,
   { trace, input, matched }: SegmentResult,
   { behaviour, modelValues }: LoadedSpec,
-): Doubt | undefined => {
+): InconclusiveReason | undefined => {
   const isInexact = (value: ItfValue | undefined): boolean =>
     value !== undefined &&
     (!isCompleteValue(value) || interpretationsOf(fromItf(value, modelValues)).length !== 1);
@@ -111,12 +115,12 @@ export const doubtOfUnsubscripted = (
 };
 
 /** An array from a converter may stand for a set. In a trace file, it is always a sequence. */
-export const doubtOfUntypedList = (
+export const reasonFromUntypedList = (
   { summary }: Divergence,
   { input }: SegmentResult,
   { stats, start }: Pick<TraceSource, "stats" | "start">,
   spec: LoadedSpec,
-): Doubt | undefined => {
+): InconclusiveReason | undefined => {
   // A part of a streamed run does not say where it comes from.
   const mayBeConverted = (stats.records ?? start ?? spec.declarations?.fromLog) !== undefined;
   const place = mayBeConverted ? findUntypedList(input, spec) : undefined;
@@ -126,10 +130,10 @@ export const doubtOfUntypedList = (
 };
 
 /** A witness or a refutation for the values that TLC saw may be due to `values` in the config file. */
-export const doubtOfMapping = (
+export const reasonFromMapping = (
   divergence: Divergence | null,
   { mapping }: Pick<TraceSource, "mapping">,
-): Doubt | undefined => {
+): InconclusiveReason | undefined => {
   const reason = mapping?.doubt?.(divergence);
   if (reason === undefined) return undefined;
   const finding = divergence
@@ -139,7 +143,11 @@ export const doubtOfMapping = (
 };
 
 /** TLC fails when it compares values of different types, so this names a logged value that may be the cause. */
-export const withTypeHint = (doubt: Doubt, { trace, matched }: SegmentResult, spec: LoadedSpec): Doubt => {
+export const withTypeHint = (
+  doubt: InconclusiveReason,
+  { trace, matched }: SegmentResult,
+  spec: LoadedSpec,
+): InconclusiveReason => {
   if (doubt.cause !== "evaluation") return doubt;
   const isComparison = /Attempted to (?:check equality|compare)/.test(doubt.reason);
   const mismatches = findTypeMismatches(trace, Math.max(0, matched), spec);

@@ -9,6 +9,7 @@ import { parseItfText } from "../logs/itf/fromItf.ts";
 import { readLog } from "../logs/readLog.ts";
 import { exactTimesOf } from "../ordering/exactTimes.ts";
 import type { TraceEvent } from "./traceTypes.ts";
+import { toConverter } from "../logs/converters/converter.ts";
 
 // Every reader gives a numeral the same exact value, or refuses it.
 
@@ -31,7 +32,7 @@ const READERS: Readonly<Record<string, (line: string) => Promise<TraceEvent | st
   "a log": async (line) => {
     const log = await readLog(write("app.log", line), {
       spec: "Spec",
-      fromLog: (record) => record as object,
+      fromLog: toConverter((record) => record as object),
     });
     return log.ok ? log.value[0]?.events[0]?.event : log.problems[0]?.message;
   },

@@ -9,6 +9,7 @@ import { writeFiles } from "../fixtures/writeFiles.ts";
 import { readLog } from "../logs/readLog.ts";
 import { takeEntryNotes } from "./entryNotes.ts";
 import { fromHistory } from "./fromHistory.ts";
+import { toConverter } from "../logs/converters/converter.ts";
 
 const handler = () => ({ action: "Step" });
 const fromLog = fromHistory({
@@ -111,5 +112,7 @@ it.each([
   ["20260105T100000.000Z/history.edn", "{:client 0, :op :read}\n", false],
   ["logs/history.edn", "", false],
 ])("accepts %s with %j only as an aborted test of a store", async (name, text, ok) => {
-  expect(await readLog(writeFiles({ [name]: text }), { spec: "S", fromLog })).toMatchObject({ ok });
+  expect(
+    await readLog(writeFiles({ [name]: text }), { spec: "S", fromLog: toConverter(fromLog) }),
+  ).toMatchObject({ ok });
 });

@@ -5,6 +5,7 @@ import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { describeFailedSource } from "./failedOperations.ts";
 import { fromHistory, type HistoryCall } from "./fromHistory.ts";
 import type { FromLog, RunEvent } from "../logs/logEvent.ts";
+import { toConverter } from "../logs/converters/converter.ts";
 import { mergeTraces } from "../ordering/merge.ts";
 import { readLog } from "../logs/readLog.ts";
 import { readRunLogs } from "../logs/converters/fromRun.ts";
@@ -26,7 +27,7 @@ const writeHistory = (lines: readonly string[], name = "history"): string => {
 };
 
 const readRunsFromFile = async (file: string | readonly string[], fromLog: FromLog = fromRegisterHistory) => {
-  const runs = await readLog(file, { spec: "Register", fromLog });
+  const runs = await readLog(file, { spec: "Register", fromLog: toConverter(fromLog) });
   if (!runs.ok) throw new Error(runs.problems.map(({ message }) => message).join());
   return runs.value.map(({ run, events, gap }) => ({
     run,
@@ -234,7 +235,7 @@ describe("fromHistory", () => {
   describe("with a lost record", () => {
     const passThrough: FromLog = (record) => record as RunEvent;
     const mergedEvents = async (lines: readonly string[], fromLog: FromLog) => {
-      const runs = await readLog(writeHistory(lines), { spec: "Register", fromLog });
+      const runs = await readLog(writeHistory(lines), { spec: "Register", fromLog: toConverter(fromLog) });
       const run = runs.ok ? mergeTraces(runs.value) : runs;
       if (!run.ok) throw new Error(run.problems[0]?.message);
       return run.value.events.map(({ event, missingPredecessor }) => ({
@@ -274,7 +275,7 @@ describe("fromHistory", () => {
   it("keeps every operation that was invoked before a gap in the run", async () => {
     const lines = ["0 :invoke :read nil", "1 :invoke :write 1", "0 :ok :read 1", "0 :invoke :write 2"];
     const file = writeHistory([...lines, "2 :invoke :read nil", "2 :ok :read 2", "3 :inv", "0 :ok :write 2"]);
-    const runs = await readLog(file, { spec: "Register", fromLog: fromRegisterHistory });
+    const runs = await readLog(file, { spec: "Register", fromLog: toConverter(fromRegisterHistory) });
     expect(runs.ok && mergeTraces(runs.value)).toMatchObject({ value: { events: { length: 4 } } });
   });
 
@@ -287,13 +288,13 @@ describe("fromHistory", () => {
     const fromRun = (records: readonly RunEvent[]) => records;
     const complete = await readRunLogs([writeHistory(EDN_LINES)], {
       spec: "Register",
-      fromLog: fromRegisterHistory,
+      fromLog: toConverter(fromRegisterHistory),
       fromRun,
     });
     expect(complete.ok && complete.value.traces.flatMap(({ events }) => events)).toHaveLength(4);
     const truncated = await readRunLogs([writeHistory([...EDN_LINES, "{:pro"])], {
       spec: "Register",
-      fromLog: fromRegisterHistory,
+      fromLog: toConverter(fromRegisterHistory),
       fromRun,
     });
     expect(truncated.ok && truncated.value.traces.flatMap(({ gap }) => gap?.line ?? [])).toEqual([11]);
@@ -349,7 +350,9 @@ describe("fromHistory", () => {
   it("counts the entries whose handler returns no step, and other values among the entries, as skipped", async () => {
     const fromLog = fromHistory({ write: () => ({ action: "Write" }), read: () => ({}) });
     const line = `[${[0, 1, 3].map((index) => EDN_LINES[index]).join(" ")} {:note 1}]`;
-    expect(await readLog(writeHistory([line]), { spec: "Register", fromLog })).toMatchObject({
+    expect(
+      await readLog(writeHistory([line]), { spec: "Register", fromLog: toConverter(fromLog) }),
+    ).toMatchObject({
       value: [{ records: { read: 4, mapped: 1, skipped: 3 } }],
     });
   });
@@ -385,7 +388,7 @@ it.each([
     `{:process 0 :type :invoke :f :write :value 1 ${began}}`,
     `{:process 0 :type :ok :f :write :value 1 ${ended}}`,
   ]);
-  const runs = await readLog(file, { spec: "Register", fromLog: fromRegisterHistory });
+  const runs = await readLog(file, { spec: "Register", fromLog: toConverter(fromRegisterHistory) });
   expect(runs.ok && runs.value[0]?.events.map((located) => located.isUntimed)).toEqual([isUntimed]);
 });
 
@@ -432,7 +435,10 @@ it.each([
 });
 
 it("counts the entries of dropped operations as skipped records", async () => {
-  const runs = await readLog(writeHistory(EDN_LINES), { spec: "Register", fromLog: fromRegisterHistory });
+  const runs = await readLog(writeHistory(EDN_LINES), {
+    spec: "Register",
+    fromLog: toConverter(fromRegisterHistory),
+  });
   expect(runs.ok && runs.value[0]?.records).toMatchObject({ read: 10, mapped: 7, skipped: 3 });
 });
 
@@ -454,7 +460,9 @@ describe("a very long or deep token", () => {
     `{"process":0,"type":"ok","f":"read","value":1,"x":1,"x":${deep}}`,
   ])("is refused with its line if it cannot be read (%#)", async (line) => {
     const file = writeHistory(["0 :invoke :read nil", line, "done"]);
-    expect(await readLog(file, { spec: "Register", fromLog: fromRegisterHistory })).toMatchObject({
+    expect(
+      await readLog(file, { spec: "Register", fromLog: toConverter(fromRegisterHistory) }),
+    ).toMatchObject({
       problems: [{ file, line: 2 }],
     });
   });
@@ -473,7 +481,7 @@ it("keeps the failed operations with the events of the trace", async () => {
     "1 :invoke :read nil",
     "1 :ok :read 6",
   ]);
-  const runs = await readLog(file, { spec: "Register", fromLog: fromRegisterHistory });
+  const runs = await readLog(file, { spec: "Register", fromLog: toConverter(fromRegisterHistory) });
   expect(runs.ok && runs.value[0]?.events.map(describeFailedSource)).toEqual([
     expect.stringContaining("at line 2"),
   ]);

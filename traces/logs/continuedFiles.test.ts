@@ -3,6 +3,7 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import type { LogEvent } from "./logEvent.ts";
+import { toConverter } from "./converters/converter.ts";
 import { readLog } from "./readLog.ts";
 
 const directory = directoryForSuite();
@@ -14,7 +15,7 @@ const read = async (...files: readonly (readonly LogEvent[])[]): Promise<string>
     writeFileSync(file, records.map((record) => `${JSON.stringify(record)}\n`).join(""));
     return file;
   });
-  const traces = await readLog(paths, { spec: "S", fromLog: (record) => record as LogEvent });
+  const traces = await readLog(paths, { spec: "S", fromLog: toConverter((record) => record as LogEvent) });
   if (!traces.ok) return traces.problems.map(({ message }) => message).join();
   const describe = ({ action, began, ended }: LogEvent) => `${action}${began && !ended ? "?" : ""}`;
   return traces.value.map(({ events }) => events.map(({ event }) => describe(event)).join("")).join(" ");

@@ -11,21 +11,20 @@ import { truncationReason } from "./damagedRecords.ts";
 import { withDeferredResults } from "./converters/deferredResults.ts";
 import { describeValue, hasFields } from "./converters/eventFields.ts";
 import { guardDuplicateKeys, isMapped, isStep, type Results } from "./converters/fromLog.ts";
-import type {
-  FromLog,
-  LogConverter,
-  LogLine,
-  LogPlace,
-  Reread,
-  ReturnedEvent,
-  RunEvent,
-} from "./logEvent.ts";
+import type { LogLine, LogPlace, ReturnedEvent, RunEvent } from "./logEvent.ts";
+import {
+  callConverter,
+  createEarlier,
+  type LogConverter,
+  type Reread,
+  type Convert,
+  type RecordDoubt,
+} from "./converters/converter.ts";
 import { RECORD_SEPARATOR, type LogRecord } from "./logRecords.ts";
 import { RecordLedger } from "./recordLedger.ts";
 import { readLogRecords } from "./recordStream.ts";
 import type { RecordListener } from "./grouping/runRecords.ts";
 import { snapshotRecords } from "./converters/snapshot.ts";
-import { createEarlier, keepsEarlier } from "./converters/earlierRecords.ts";
 
 /** What `fromLog` has returned for a record. */
 interface Extraction {
@@ -33,6 +32,7 @@ interface Extraction {
   readonly objects: readonly object[];
   /** If it returned an array, a placeholder for each object in it. */
   readonly results: Results | undefined;
+  readonly doubts: readonly RecordDoubt[] | undefined;
 }
 
 /** Stands for an object that only `fromRun` can convert. */
@@ -71,7 +71,9 @@ export class RecordExtractor {
         const { line, value, text } = record;
         onRecord?.(record, []);
         const place = { file: logName, line, earlier, isLast: false };
-        const pending = withDeferredResults(this.#fromLog, (convert) => extractFrom(record, convert, place));
+        const pending = withDeferredResults(this.#fromLog.convert, (convert) =>
+          extractFrom(record, convert, place),
+        );
         const extractions = pending instanceof Promise ? await pending : pending;
         if (typeof extractions === "string")
           return failure(converterProblem("fromLog", extractions, { file, line }));
@@ -79,6 +81,7 @@ export class RecordExtractor {
         const notes = takeEntryNotes(earlier);
         if (notes.length > 0) this.ledger.counter.addEntries(notes, { file, line });
         else for (const extraction of extractions) this.#keep(extraction, { file, line });
+        for (const { doubts } of extractions) if (doubts) this.ledger.addDoubts(doubts, { file, line });
         const objects = extractions.flatMap((extraction) => extraction.objects);
         hasJson ||= typeof value === "object";
         const reason = objects.length === 0 ? truncationReason(record) : undefined;
@@ -86,7 +89,7 @@ export class RecordExtractor {
           gaps.push({ file, line, reason: `this record is incomplete: ${reason}`, skipped: 0 });
         for (const object of objects) extracted.push(withPlace(object, { file, line }));
         if (objects.length > 0 && longNumerals(text).length > 0) this.texts.set(`${file}:${line}`, text);
-        if (keepsEarlier(this.#fromLog)) earlier.push(value);
+        if (this.#fromLog.keepsEarlier) earlier.push(value);
       }
     }
     if (hasJson) this.damaged.push(...gaps.slice(0, 1));
@@ -160,18 +163,23 @@ const keptFirst = (left: Unit, right: Unit): number =>
 /** Calls `fromLog` with a record, and with its parts if it does not understand the whole. Returns a reason on failure. */
 const extractFrom = (
   { value, text, parts = [] }: LogRecord,
-  fromLog: FromLog,
+  fromLog: Convert,
   place: LogPlace,
 ): readonly Extraction[] | string => {
   const extract = (guarded: unknown, original: unknown): Extraction | string => {
-    const result = callUserFunction(() => snapshotRecords<unknown>(fromLog(guarded, place)));
+    const result = callConverter(fromLog, guarded, place, snapshotRecords);
     if (!result.ok) return result.reason;
     const items = [result.value].flat();
     const objects = items.filter((item) => typeof item === "object" && item !== null);
     const invalid = objects.find((object) => !hasFields(object) && !Array.isArray(object));
     if (invalid !== undefined) return `it returned ${describeValue(invalid)}, not a plain object`;
     const results = items.map((item) => (typeof item === "object" && item !== null ? KEPT : undefined));
-    return { value: original, objects, results: Array.isArray(result.value) ? results : undefined };
+    return {
+      value: original,
+      objects,
+      doubts: result.doubts,
+      results: Array.isArray(result.value) ? results : undefined,
+    };
   };
   const guarded = guardDuplicateKeys(value, text);
   const whole = extract(guarded, value);

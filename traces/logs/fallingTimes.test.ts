@@ -1,9 +1,13 @@
 import { expect, test } from "vitest";
-import type { LogConverter, LogEvent } from "./logEvent.ts";
+import type { LogEvent, FromLog } from "./logEvent.ts";
+import { toConverter } from "./converters/converter.ts";
 import { LogReader } from "./logReader.ts";
 
-const warningsOf = async (records: readonly unknown[], fromLog: LogConverter) => {
-  const reader = new LogReader({ file: "a.log", fromLog });
+const warningsOf = async (records: readonly unknown[], fromLog: FromLog, hasSkew = false) => {
+  const reader = new LogReader({
+    file: "a.log",
+    fromLog: toConverter(fromLog, { hasSkew, lateEvents: true }),
+  });
   const lines = records.map((record) => (typeof record === "string" ? record : JSON.stringify(record)));
   await reader.push({ file: "a.log", lineOffset: 0, text: Buffer.from(`${lines.join("\n")}\n`) });
   await reader.end();
@@ -29,11 +33,8 @@ test.each<readonly [string, readonly LogEvent[], boolean, number | undefined]>([
   ["late lines with the newest first", at(3, 2, 1).map((event) => ({ ...event, late: 1 })), false, 3],
   ["a sort key", at(2, 1).map((event) => ({ ...event, order: event.at })), false, undefined],
 ])("%s", async (_, events, hasSkew, line) => {
-  const fromLog = Object.assign((record: unknown) => ({ action: "A", ...(record as LogEvent) }), {
-    hasSkew,
-    lateEvents: true,
-  });
-  expect(await warningsOf(events, fromLog)).toEqual(line && [["CFG128", line]]);
+  const fromLog = (record: unknown) => ({ action: "A", ...(record as LogEvent) });
+  expect(await warningsOf(events, fromLog, hasSkew)).toEqual(line && [["CFG128", line]]);
 });
 
 const headed = (...times: readonly string[]) => times.map((time) => `${time} INFO step`);

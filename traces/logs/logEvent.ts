@@ -1,6 +1,5 @@
 import type { ActionOf, SpecTypes } from "../recorder/specTypes.ts";
 import type { Problem } from "../problem.ts";
-import type { PatternTable } from "./patterns/patternTypes.ts";
 
 /**
  * An event extracted from a record of an existing log. As in `recordTrace`, values are native JavaScript
@@ -131,37 +130,6 @@ export type FromLog<Spec extends SpecTypes = SpecTypes> = (
   record: unknown,
   place: LogPlace,
 ) => ReturnedEvent<Spec> | readonly ReturnedEvent<Spec>[] | null | undefined | false;
-
-/** The `fromLog` of a config file, together with the records for which it may return no event. */
-export type LogConverter = FromLog & {
-  /** Patterns for the kinds of these records, or a predicate. If absent, any record may be skipped. */
-  readonly maySkip?: readonly string[] | ((record: unknown) => unknown) | undefined;
-  /** The table that it is made from. A record that matches a row without an action may be skipped too. */
-  readonly patterns?: PatternTable | undefined;
-  /** Whether it can mark an event as `late`, as it might have done for a record that is lost. */
-  readonly lateEvents?: boolean | undefined;
-  /** Whether the config file sets `skew`, so that the lines order only the events of each node. */
-  readonly hasSkew?: boolean;
-  /** Returns the reasons why the logs that it has converted cannot be merged into one run. */
-  readonly checkRun?: (logs: readonly TimedLog[]) => readonly Problem[];
-  /** Tells it of a log before the first record, in case it must see the records again (exactFunctions.ts). */
-  readonly addLog?: (file: string, reread: Reread) => void;
-  /** Returns the warnings about its calls so far. */
-  readonly warnings?: () => readonly Problem[];
-  readonly onSkip?: SkipListener | undefined;
-};
-
-/** The part of a trace that has its times. */
-export interface TimedLog {
-  readonly file: string;
-  readonly events: readonly { readonly event: { readonly at?: number } }[];
-}
-
-/** Is told of each record that gives no event. */
-export type SkipListener = (message: string, kind: string, place: LogLine) => void;
-
-/** Reads a log from its start with another function, until that throws. */
-export type Reread = (fromLog: FromLog) => Promise<unknown>;
 
 /** How many records of a run's logs were read, and what became of them. Each part of a batch counts as a record. */
 export interface RecordCounts {

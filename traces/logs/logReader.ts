@@ -19,14 +19,14 @@ import { checkEvent, hasOnlyUndefinedValues } from "./converters/eventFields.ts"
 import { convertRecord, isMapped, isStep, normalizeEvent, type Conversion } from "./converters/fromLog.ts";
 import { LineMap, type FileText } from "./lineMap.ts";
 import { isRelevant, type Condition, type EventForm, type LogBatch, type LogEntry } from "./logEntry.ts";
-import type { FromLog, LogConverter, LogEvent, LogLine, ReturnedEvent } from "./logEvent.ts";
+import type { LogEvent, LogLine, ReturnedEvent } from "./logEvent.ts";
+import { createEarlier, type LogConverter, type Convert } from "./converters/converter.ts";
 import type { Continuation, LogRecord } from "./logRecords.ts";
 import type { RecordCounter } from "./recordCounts.ts";
 import { RecordLedger } from "./recordLedger.ts";
 import { overflowProblem, RecordStream } from "./recordStream.ts";
 import { RunNameCheck } from "./grouping/runNames.ts";
 import type { RecordListener } from "./grouping/runRecords.ts";
-import { createEarlier, keepsEarlier } from "./converters/earlierRecords.ts";
 import { SKIPPED_STEP, UNDECLARED_LATE, UNSEEN_PARTS } from "./readerWarnings.ts";
 import { UnreadTimes } from "./unreadTimes.ts";
 
@@ -121,7 +121,7 @@ export class LogReader {
     this.lines = new LineMap(file);
     this.#file = file;
     this.#records = new RecordStream(file);
-    this.#keepsEarlier = keepsEarlier(fromLog);
+    this.#keepsEarlier = fromLog.keepsEarlier;
     this.#earlier = createEarlier(fromLog);
   }
 
@@ -281,7 +281,7 @@ export class LogReader {
       this.#hasGuessedIsLast = false;
       const mayBeLast = continuation === "paused" && record === records.at(-1);
       try {
-        const pending = withDeferredResults(fromLog, (convert) => ({
+        const pending = withDeferredResults(fromLog.convert, (convert) => ({
           conversions: convertRecord(record, mayBeLast ? this.#watchIsLast(convert) : convert, place),
         }));
         const result = pending instanceof Promise ? await pending : pending;
@@ -307,7 +307,7 @@ export class LogReader {
     return success(undefined);
   }
 
-  #watchIsLast(convert: FromLog): FromLog {
+  #watchIsLast(convert: Convert): Convert {
     const get = (): boolean => {
       this.#hasGuessedIsLast = true;
       return false;
@@ -341,6 +341,7 @@ export class LogReader {
     else
       for (const conversion of conversions)
         hasRuns = this.#count(conversion, invalidEvents, { file, line }) && hasRuns;
+    for (const { doubts } of conversions) if (doubts) this.#ledger.addDoubts(doubts, { file, line });
     if (
       this.#options.fromLog.lateEvents === undefined &&
       checkedEvents.some(({ late }) => late !== undefined)

@@ -4,16 +4,17 @@ import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { FILE_ENCODINGS } from "../fixtures/fileEncodings.ts";
 import type { FromLog } from "./logEvent.ts";
+import { toConverter } from "./converters/converter.ts";
 import { failure, success } from "../problem.ts";
 import { readLog } from "./readLog.ts";
 import { isTraceStart } from "../files/fileStart.ts";
 
 const directory = directoryForSuite();
 
-const readFirstRun = async (text: string | Buffer, fromLog: FromLog) => {
+const readFirstRun = async (text: string | Buffer, fromLog: FromLog, lateEvents?: boolean) => {
   const file = path.join(directory, "service.log");
   writeFileSync(file, text);
-  const runs = await readLog(file, { spec: "Lock", fromLog });
+  const runs = await readLog(file, { spec: "Lock", fromLog: toConverter(fromLog, { lateEvents }) });
   const [firstRun] = runs.ok ? runs.value : [];
   return firstRun === undefined ? failure(...(runs.ok ? [] : runs.problems)) : success(firstRun);
 };
@@ -74,8 +75,12 @@ describe("readLog", () => {
 
   it("notes that a lost record may have been late, if fromLog or another run shows that", async () => {
     const unreadOf = async (text: string, mayBeLate: boolean) => {
-      const fromLog = Object.assign((record: unknown) => record as never, { lateEvents: mayBeLate });
-      const trace = await readFirstRun(`{"run":1,"action":"A"}\n{"run":1,"lost":true}\n${text}`, fromLog);
+      const fromLog = (record: unknown) => record as never;
+      const trace = await readFirstRun(
+        `{"run":1,"action":"A"}\n{"run":1,"lost":true}\n${text}`,
+        fromLog,
+        mayBeLate,
+      );
       return trace.ok && trace.value.gap?.unread;
     };
     expect(await unreadOf("", false)).toBeUndefined();
@@ -347,7 +352,7 @@ describe("a log of several runs", () => {
   it("yields one trace per run, and joins the records of one step into one event", async () => {
     const file = path.join(directory, "tests.log");
     writeFileSync(file, "run a\n1 calls\n2 calls\n2 gets 5\n1 gets 7\nrun bb\n1 calls\n");
-    const runs = await readLog(file, { spec: "Lock", fromLog: fromTestLog });
+    const runs = await readLog(file, { spec: "Lock", fromLog: toConverter(fromTestLog) });
     const readEvent = (value: number, began: number, ended: number) => ({
       line: began,
       event: { action: "Read", args: { file: "tests.log", value }, began, ended, before: { x: ended - 1 } },

@@ -9,7 +9,7 @@ import { countNewlines, parseLogRecords } from "./logRecords.ts";
 import { MAX_RECORD_LENGTH } from "./recordStream.ts";
 import { assignRuns } from "./grouping/runAssigner.ts";
 import { isTraceStart } from "../files/fileStart.ts";
-import type { Reread } from "./logEvent.ts";
+import type { Reread } from "./converters/converter.ts";
 
 export interface LogOptions extends Omit<ReaderOptions, "file"> {
   readonly spec: string;

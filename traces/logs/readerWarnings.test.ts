@@ -2,10 +2,10 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
-import type { LogConverter } from "./logEvent.ts";
 import { parseLogfmt } from "./logfmt.ts";
 import { SKIPPED_STEP } from "./readerWarnings.ts";
 import { readLog } from "./readLog.ts";
+import { toConverter, type LogConverter } from "./converters/converter.ts";
 
 const file = path.join(directoryForSuite(), "app.log");
 
@@ -20,7 +20,7 @@ const read = async (
     file,
     lines.map((line) => `${typeof line === "string" ? line : JSON.stringify(line)}\n`).join(""),
   );
-  const fromLog = Object.assign((record: unknown) => convert(record as never), declared) as LogConverter;
+  const fromLog = toConverter((record) => convert(record as never) as never, declared);
   return readLog(file, { spec: "S", fromLog });
 };
 

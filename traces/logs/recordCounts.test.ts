@@ -5,7 +5,8 @@ import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import type { Trace } from "../format/trace.ts";
 import type { Result } from "../problem.ts";
 import { readRunLogs } from "./converters/fromRun.ts";
-import type { FromLog, FromRun, LogConverter } from "./logEvent.ts";
+import type { FromLog, FromRun } from "./logEvent.ts";
+import { toConverter, type LogConverter } from "./converters/converter.ts";
 import { LogReader } from "./logReader.ts";
 import { readLog } from "./readLog.ts";
 import { RecordCounter } from "./recordCounts.ts";
@@ -29,7 +30,7 @@ const converter = (maySkip?: LogConverter["maySkip"]): LogConverter => {
     const { msg = "", run } = record as { readonly msg?: string; readonly run?: string };
     return msg === "start" ? { run } : { id: line, action: ACTIONS[msg], args: { c: "c1" } };
   };
-  return Object.assign(fromLog, { maySkip });
+  return toConverter(fromLog, { maySkip });
 };
 
 const read = (text: string, fromLog = converter()) =>
@@ -88,7 +89,7 @@ describe("record counts", () => {
       }));
     const readRun = async (maySkip?: readonly string[]) => {
       const fromLog: FromLog = (record) => messageOf(record) !== "tick" && (record as object);
-      const converters = { spec: "Lock", fromLog: Object.assign(fromLog, { maySkip }), fromRun };
+      const converters = { spec: "Lock", fromLog: toConverter(fromLog, { maySkip }), fromRun };
       const run = await readRunLogs([write("a.log", log)], converters);
       return summarize(run.ok ? { ok: true, value: run.value.traces } : run);
     };

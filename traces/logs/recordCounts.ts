@@ -7,7 +7,8 @@ import type { Problem } from "../problem.ts";
 import type { Unit } from "./converters/batches.ts";
 import { callUserFunction } from "./converters/callUserFunction.ts";
 import { detached } from "./logEntry.ts";
-import type { LogConverter, LogLine, RecordCounts, SkippedKind } from "./logEvent.ts";
+import type { LogLine, RecordCounts, SkippedKind } from "./logEvent.ts";
+import type { LogConverter, RecordDoubt } from "./converters/converter.ts";
 import { basicMessageOf, kindOf, matchesKind, messageOf } from "./recordKinds.ts";
 import { describeMissingRow } from "./patterns/skipProblems.ts";
 import { thresholds } from "../thresholds.ts";
@@ -65,12 +66,10 @@ export class RecordCounter {
     const tally = this.#tallyOf(place);
     tally.read += 1;
     if (record !== undefined) this.#countRow(tally, this.#patterns?.find(record)?.index);
-    if (record !== undefined) this.#warnOfDoubts(record, place);
   }
 
   /** Opens a record and settles it as mapped. */
   addMapped(place: RecordPlace, record?: unknown): void {
-    this.#warnOfDoubts(record, place);
     if (this.#patterns !== undefined) this.#mappedRows.push(this.#patterns.find(record)?.index);
     if (this.#mappedRuns.push(place.run) === thresholds.countedRecords) this.#countMapped();
   }
@@ -99,6 +98,14 @@ export class RecordCounter {
     this.#warned.add(warning.message);
     const tally = tallyIn(this.#tallies, run);
     tally.warnings = [...(tally.warnings ?? []), { ...warning, file, line }];
+  }
+
+  /** Warns once for each code and subject. */
+  addDoubt({ code, about, describe }: RecordDoubt, place: RecordPlace): void {
+    const key = code + (about ?? "");
+    if (this.#warned.has(key)) return;
+    this.#warned.add(key);
+    this.warn({ code, ...describe(), ...(about !== undefined && { about: [about] }), advisory: true }, place);
   }
 
   /** Returns whether a run has a record that is not skipped. */
@@ -157,19 +164,6 @@ export class RecordCounter {
       tally.read += 1;
       tally.mapped += 1;
       this.#countRow(tally, rows[index]);
-    }
-  }
-
-  /** Warns once for each code and row of `patterns`. */
-  #warnOfDoubts(record: unknown, place: RecordPlace): void {
-    const table = this.#patterns;
-    if (table === undefined) return;
-    for (const { code, describe } of table.findDoubts(record)) {
-      const index = table.find(record)?.index ?? -1;
-      const key = code + String(index);
-      if (this.#warned.has(key)) continue;
-      this.#warned.add(key);
-      this.warn({ code, ...describe(), about: [table.rows[index]?.pattern ?? ""], advisory: true }, place);
     }
   }
 

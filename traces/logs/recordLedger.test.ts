@@ -5,7 +5,8 @@ import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import type { Trace } from "../format/trace.ts";
 import type { Result } from "../problem.ts";
 import { readRunLogs } from "./converters/fromRun.ts";
-import type { FromRun, LogConverter } from "./logEvent.ts";
+import type { FromRun } from "./logEvent.ts";
+import { toConverter, type LogConverter } from "./converters/converter.ts";
 import { LogReader } from "./logReader.ts";
 import { readLog } from "./readLog.ts";
 import { RecordCounter } from "./recordCounts.ts";
@@ -16,7 +17,7 @@ type Converter = (record: never) => unknown;
 type MaySkip = LogConverter["maySkip"];
 
 const converterOf = (convert: Converter, maySkip?: MaySkip) =>
-  Object.assign((record: unknown) => convert(record as never), { maySkip }) as LogConverter;
+  toConverter((record) => convert(record as never) as never, { maySkip });
 
 const toLines = (records: readonly unknown[]): string =>
   records.map((record) => `${typeof record === "string" ? record : JSON.stringify(record)}\n`).join("");

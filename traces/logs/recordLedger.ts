@@ -1,7 +1,8 @@
 import type { Unit } from "./converters/batches.ts";
 import { isMapped, isPartOfStep, isStep } from "./converters/fromLog.ts";
 import { detached } from "./logEntry.ts";
-import type { LogConverter, LogLine, ReturnedEvent } from "./logEvent.ts";
+import type { LogLine, ReturnedEvent } from "./logEvent.ts";
+import type { LogConverter, RecordDoubt } from "./converters/converter.ts";
 import { RecordCounter, type RecordPlace } from "./recordCounts.ts";
 import type { Problem } from "../problem.ts";
 
@@ -86,6 +87,10 @@ export class RecordLedger {
 
   warn(warning: Problem, line: LogLine): void {
     this.counter.warn(warning, this.placeOf(line));
+  }
+
+  addDoubts(doubts: readonly RecordDoubt[], line: LogLine): void {
+    for (const doubt of doubts) this.counter.addDoubt(doubt, this.placeOf(line));
   }
 
   /** Counts a record that is reported as an error. */

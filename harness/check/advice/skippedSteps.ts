@@ -1,5 +1,4 @@
 import { detached } from "../../../traces/logs/logEntry.ts";
-import type { SkipListener } from "../../../traces/logs/logEvent.ts";
 import { success } from "../../../traces/problem.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { createNameFinder } from "../../common/words.ts";
@@ -7,6 +6,7 @@ import type { SkippedStep } from "../checkReport.ts";
 import { mapConverters } from "../input/mapConverters.ts";
 import { type MergedRun } from "../input/mergedRuns.ts";
 import { readRuns } from "../input/runReader.ts";
+import type { SkipListener } from "../../../traces/logs/converters/converter.ts";
 
 /** The number of kinds that are reported for each action. */
 const MAX_KINDS = 5;
@@ -30,9 +30,7 @@ export const findSkippedSteps = async (
     }
   };
   // `bind` keeps the number of parameters, which the readers depend on.
-  const listening = mapConverters(spec, (converter) =>
-    success(converter && Object.assign(converter.bind(undefined), converter, { onSkip })),
-  );
+  const listening = mapConverters(spec, (converter) => success(converter && { ...converter, onSkip }));
   if (listening.ok) await readRuns([logs], listening.value);
   const sorted = [...steps.values()].toSorted((left, right) => right.count - left.count);
   return actions.flatMap((name) => sorted.filter(({ action }) => action === name).slice(0, MAX_KINDS));

@@ -1,10 +1,10 @@
 import { isItfFile, isItfStart, isTraceStart, readHeader } from "../../../traces/files/fileStart.ts";
 import { readTextPrefix } from "../../../traces/files/regularFile.ts";
-import type { LogConverter } from "../../../traces/logs/logEvent.ts";
 import { success, type Result, failure } from "../../../traces/problem.ts";
 import { isTlcDumpStart, tlcDumpProblem } from "../../../traces/logs/itf/tlcDump.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
 
 /** How a file is read: as a trace, as ITF, or as a log with this converter. */
 export type FileKind = "trace" | "itf" | LogConverter;

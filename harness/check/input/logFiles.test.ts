@@ -5,6 +5,7 @@ import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts
 import { writeFiles as writeFilesTo } from "../../../traces/fixtures/writeFiles.ts";
 import { fromHistory } from "../../../traces/histories/fromHistory.ts";
 import type { FromLog, LogEvent } from "../../../traces/logs/logEvent.ts";
+import { toConverter } from "../../../traces/logs/converters/converter.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { EMPTY_SPEC } from "../fixtures/emptySpec.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -34,7 +35,7 @@ const readDirectory = async (fromLog = passThrough) => {
   const spec = {
     ...EMPTY_SPEC,
     model: { rootModule: "Count" },
-    declarations: { ...NO_DECLARATIONS, fromLog },
+    declarations: { ...NO_DECLARATIONS, fromLog: toConverter(fromLog) },
   };
   const { traces, problems } = await readRuns(runs.ok ? runs.value : [], spec as LoadedSpec);
   const actions = traces.map(({ events }) => events.map(({ event }) => event.action).join(""));

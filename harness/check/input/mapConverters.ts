@@ -1,8 +1,8 @@
-import type { LogConverter } from "../../../traces/logs/logEvent.ts";
 import { success, type Result } from "../../../traces/problem.ts";
 import { once } from "../../common/collections.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
 
 /** Replaces the spec's log converter, and also the one that is only looked up when a log needs it. */
 export const mapConverters = (

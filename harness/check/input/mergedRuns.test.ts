@@ -3,6 +3,7 @@ import path from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { FromLog, FromRun } from "../../../traces/logs/logEvent.ts";
+import { toConverter } from "../../../traces/logs/converters/converter.ts";
 import { recordTrace } from "../../../traces/recorder/record.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { EMPTY_SPEC } from "../fixtures/emptySpec.ts";
@@ -150,7 +151,11 @@ describe("runs with several files", () => {
       args: { n: earlier.length },
     });
     const model = { rootModule: "Net" } as LoadedSpec["model"];
-    const specWithFromLog = { ...spec, model, declarations: { ...NO_DECLARATIONS, fromLog } };
+    const specWithFromLog = {
+      ...spec,
+      model,
+      declarations: { ...NO_DECLARATIONS, fromLog: toConverter(fromLog) },
+    };
     const runs = await groupByDirectory(files);
     expect(runs).toHaveLength(1);
     const { traces, problems } = await readRuns(runs, specWithFromLog);
@@ -163,7 +168,11 @@ describe("runs with several files", () => {
       [files[1], 2, 3],
     ]);
     const fromRun: FromRun = (records) => records.map((logRecord) => ({ ...logRecord, args: {} }));
-    const specWithFromRun = { ...spec, model, declarations: { ...NO_DECLARATIONS, fromLog, fromRun } };
+    const specWithFromRun = {
+      ...spec,
+      model,
+      declarations: { ...NO_DECLARATIONS, fromLog: toConverter(fromLog), fromRun },
+    };
     const [run] = (await readRuns(runs, specWithFromRun)).traces;
     expect(run?.events.filter(({ event }) => event.node === "eva").map(({ file }) => file)).toEqual(
       evaEvents?.map(({ file }) => file),

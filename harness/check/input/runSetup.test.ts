@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import type { LogEvent } from "../../../traces/logs/logEvent.ts";
+import { toConverter } from "../../../traces/logs/converters/converter.ts";
 import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { withTempDir } from "../fixtures/validate.ts";
@@ -14,7 +15,7 @@ const specWith = (declarations: Partial<Declarations>) =>
     modules: {},
     shape: { occurrences: [] },
     behaviour: { initConjuncts: [] },
-    declarations: { ...NO_DECLARATIONS, fromLog: (record: unknown) => record, ...declarations },
+    declarations: { ...NO_DECLARATIONS, fromLog: toConverter((record) => record as object), ...declarations },
   }) as unknown as LoadedSpec;
 
 const read = (logs: Readonly<Record<string, readonly LogEvent[]>>, declarations: Partial<Declarations>) =>
@@ -82,7 +83,7 @@ test("fromLog converts a log whose records are also valid events", () =>
     const fromLog = (): never => {
       throw new Error("called");
     };
-    expect(await openFileSource(file, specWith({ fromLog }))).toMatchObject({
+    expect(await openFileSource(file, specWith({ fromLog: toConverter(fromLog) }))).toMatchObject({
       problems: [{ code: "CFG073" }],
     });
   }));

@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { LogEvent } from "../../../traces/logs/logEvent.ts";
+import { toConverter } from "../../../traces/logs/converters/converter.ts";
 import { checkRuns, loadTestSpec, log, wrongVerdicts, type Line } from "../fixtures/runs.ts";
 import { createTestSession, validateRunsToReport, withTempDir } from "../fixtures/validate.ts";
 
@@ -64,7 +65,7 @@ Init == x = {}
 Put(v) == x' = x \cup v
 Next == Table[1][1] = 0 /\ \E v \in SUBSET (1..3) : Put(v)`;
       const fromLog = (record: unknown): LogEvent => ({ action: "Put", args: record as LogEvent["args"] });
-      const spec = await loadTestSpec(directory, { module, declarations: { fromLog } });
+      const spec = await loadTestSpec(directory, { module, declarations: { fromLog: toConverter(fromLog) } });
       const files = [[1], { "#set": [1] }, { "#set": [4] }, { "#tup": [1] }].map((v, index) => {
         const file = path.join(directory, `${index}.log`);
         writeFileSync(file, `${JSON.stringify({ v })}\n`);

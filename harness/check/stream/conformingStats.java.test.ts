@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import type { LogEvent } from "../../../traces/logs/logEvent.ts";
+import { toConverter } from "../../../traces/logs/converters/converter.ts";
 import { loadTestSpec } from "../fixtures/runs.ts";
 import { createTestSession, withTempDir } from "../fixtures/validate.ts";
 import { buildCheckReport } from "../result/validationResult.ts";
@@ -27,7 +28,7 @@ test.for([
       const conforming = Array.from({ length: 110_000 }, (_, index) => set(Math.floor(index / 100), 0));
       const file = path.join(directory, "large.log");
       writeFileSync(file, [set(-1, 1, { y: 1 }), ...conforming, set(-2, last)].join(""));
-      const declarations = { fromLog: (record: unknown) => record as LogEvent };
+      const declarations = { fromLog: toConverter((record: unknown) => record as LogEvent) };
       const spec = await loadTestSpec(directory, { module: MODULE, declarations });
       const result = await validateTraces([file], spec, createTestSession(path.join(directory, "run")));
       const { counts, warnings } = buildCheckReport(result);

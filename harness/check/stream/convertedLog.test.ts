@@ -6,6 +6,7 @@ import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { FromLog, LogEvent } from "../../../traces/logs/logEvent.ts";
+import { toConverter } from "../../../traces/logs/converters/converter.ts";
 import { readLog } from "../../../traces/logs/readLog.ts";
 import { mergeTraces } from "../../../traces/ordering/merge.ts";
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
@@ -72,7 +73,7 @@ const stream = async (files: readonly (readonly [string, string])[], log: string
     gap: stateOf,
     hold: stateOf,
   };
-  const reader = new ConvertedLog(log, { spec, fromLog, isLive: false }, listener);
+  const reader = new ConvertedLog(log, { spec, fromLog: toConverter(fromLog), isLive: false }, listener);
   for (const [file, text] of files)
     for (let start = 0; start < text.length; start += chunkSize) {
       const lineOffset = start === 0 ? 0 : undefined;
@@ -99,7 +100,7 @@ test("a streamed log has the same runs as one that is read whole", async () => {
     const files = contents.map((text, index) => [nameOf(contents.length - 1 - index), text] as const);
     for (const [file, text] of files) writeFileSync(file, text);
     const names = files.map(([file]) => file);
-    const whole = await readLog(names, { spec: "Spec", fromLog });
+    const whole = await readLog(names, { spec: "Spec", fromLog: toConverter(fromLog) });
     if (!whole.ok) return;
     const expected = groupBy(whole.value, ({ run }) => run);
     const { reader, runs } = await stream(files, log, chunkSize);
@@ -136,7 +137,7 @@ test.for<readonly [reason: string, fields: object]>([
   const reasons: string[] = [];
   const ignore = (): void => undefined;
   const hold: RunListener["hold"] = (_, why) => void reasons.push(why);
-  const conversion = { spec, fromLog: (record: unknown) => record as object, isLive: false };
+  const conversion = { spec, fromLog: toConverter((record: unknown) => record as object), isLive: false };
   const log = new ConvertedLog("a.log", conversion, { record: ignore, step: ignore, gap: ignore, hold });
   const records = [
     { action: "A", order: 1 },
@@ -158,7 +159,7 @@ test.for<readonly [fields: object, held: readonly string[]]>([
     const ignore = (): void => undefined;
     const gap: RunListener["gap"] = ({ name }) => void calls.push(`${name}: gap`);
     const hold: RunListener["hold"] = ({ name }, why) => void calls.push(`${name}: ${why}`);
-    const conversion = { spec, fromLog: (record: unknown) => record as object, isLive: false };
+    const conversion = { spec, fromLog: toConverter((record: unknown) => record as object), isLive: false };
     const log = new ConvertedLog("a.log", conversion, { record: ignore, step: ignore, gap, hold });
     const push = (records: readonly object[], lineOffset?: number) => {
       const text = records.map((record) => `${JSON.stringify(record)}\n`).join("");
@@ -179,7 +180,7 @@ test.for<readonly [reads: string, convert: FromLog, isDoubtful: boolean]>([
 ])("a growing log is rotated, and fromLog reads %s", async ([, convert, isDoubtful]) => {
   const ignore = (): void => undefined;
   const listener = { record: ignore, step: ignore, gap: ignore, hold: ignore };
-  const reader = new ConvertedLog("a.log", { spec, fromLog: convert, isLive: true }, listener);
+  const reader = new ConvertedLog("a.log", { spec, fromLog: toConverter(convert), isLive: true }, listener);
   const text = { log: "a.log", file: "a.log", lineOffset: 0, text: "{}\n" };
   await reader.push(text);
   await reader.flush();

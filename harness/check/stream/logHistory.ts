@@ -1,7 +1,7 @@
 import type { FileText } from "../../../traces/logs/lineMap.ts";
-import type { Reread } from "../../../traces/logs/logEvent.ts";
 import { LogReader } from "../../../traces/logs/logReader.ts";
 import { rereadFiles } from "../../../traces/logs/readLog.ts";
+import type { Reread } from "../../../traces/logs/converters/converter.ts";
 
 /** A growing log cannot be opened again, so this much of its start is kept. */
 const MAX_KEPT_BYTES = 16 * 1024 * 1024;

@@ -3,6 +3,7 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { fromHistory } from "../../../traces/histories/fromHistory.ts";
 import type { FromLog, LogEvent } from "../../../traces/logs/logEvent.ts";
+import { toConverter } from "../../../traces/logs/converters/converter.ts";
 import { withThresholds } from "../../../traces/fixtures/thresholds.ts";
 import { type Thresholds } from "../../../traces/thresholds.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
@@ -136,7 +137,7 @@ const countShared = ({ traces }: CheckReport): number =>
 /** Returns the report for the streamed logs, which must agree with an exhaustive search of the whole logs. */
 const validateBothWays = (scenario: Scenario, otherLog?: string): Promise<CheckReport> =>
   withTempDir(async (directory) => {
-    const spec = await loadLease(directory, { fromLog, ...scenario.declarations });
+    const spec = await loadLease(directory, { fromLog: toConverter(fromLog), ...scenario.declarations });
     const files = [...writeLogs(directory, scenario)];
     if (otherLog !== undefined) {
       files.push(path.join(directory, "other.log"));
@@ -164,7 +165,9 @@ const followWithPendingOperations = (runs: number, limits: Partial<Thresholds>):
       open: ({ process }) => ({ run: `lease-${process}`, action: "Open", args: { c: 5 } }),
     });
     const spec = await loadLease(directory, {
-      fromLog: (record, place) => ("type" in (record as object) ? history : fromLog)(record, place),
+      fromLog: toConverter((record, place) =>
+        ("type" in (record as object) ? history : fromLog)(record, place),
+      ),
     });
     const records = Array.from({ length: runs }, (_, process) => [
       ...(process % 2 === 1 ? [{ type: "invoke", f: "open", process, time: process }] : []),
@@ -207,7 +210,10 @@ Init == x \in 1..2000 /\ r = [a |-> 0, b |-> 0]
 Set == r.b = 0 /\ r' = [r EXCEPT !.b = 1] /\ x' = x + 1
 Use == r.b = 1 /\ x = 5 /\ UNCHANGED <<x, r>>
 Next == Set \/ Use`;
-        const spec = await loadTestSpec(directory, { module, declarations: { fromLog } });
+        const spec = await loadTestSpec(directory, {
+          module,
+          declarations: { fromLog: toConverter(fromLog) },
+        });
         // Both first events match the same initial state, but only the one with `a` may also be a step of Set.
         const fields = Array.from({ length: 400 }, (_, index) => (index % 2 === 0 ? "b" : "a"));
         const records = fields.flatMap((field, index) => [

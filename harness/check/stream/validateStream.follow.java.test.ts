@@ -18,6 +18,7 @@ import { buildCheckReport } from "../result/validationResult.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { GrowingLogs } from "./logSource.ts";
 import { validateStream, type StreamSession } from "./validateStream.ts";
+import { toConverter } from "../../../traces/logs/converters/converter.ts";
 
 const validateLive = (
   findFiles: () => Promise<readonly string[]>,
@@ -55,7 +56,7 @@ const validateWhileWriting = (
       const [processId, action] = String(record).split(" ");
       return { action, args: { p: Number(processId) } };
     };
-    const specWithFromLog = { ...spec, declarations: { ...NO_DECLARATIONS, fromLog } };
+    const specWithFromLog = { ...spec, declarations: { ...NO_DECLARATIONS, fromLog: toConverter(fromLog) } };
     return buildCheckReport(await validateLive(() => Promise.resolve(files), specWithFromLog, session));
   });
 
@@ -79,7 +80,7 @@ describe("live checking of growing logs", () => {
       const fromLog = (record: unknown) => (record === "Take" ? { action: "Take", args: { p: 1 } } : null);
       const result = await validateLive(
         () => Promise.resolve(files),
-        { ...spec, declarations: { ...NO_DECLARATIONS, fromLog } },
+        { ...spec, declarations: { ...NO_DECLARATIONS, fromLog: toConverter(fromLog) } },
         createTestSession(path.join(directory, "run")),
       );
       expect(buildCheckReport(result)).toMatchObject({

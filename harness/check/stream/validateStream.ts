@@ -149,7 +149,7 @@ class StreamCheck {
     const listener = this.#pass.context.table.listenTo(() => log);
     const onRecordErrors = this.#tolerated?.add.bind(this.#tolerated);
     const log: SplitLog =
-      typeof kind.value === "function"
+      typeof kind.value === "object"
         ? new ConvertedLog(
             file,
             { spec, fromLog: kind.value, onRecord: this.#records?.addLog(), isLive, onRecordErrors },

@@ -5,6 +5,7 @@ import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.t
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { createRunPrefetcher, createTracePrefetcher } from "./prefetch.ts";
 import { scanSource } from "../input/traceSource.ts";
+import { toConverter } from "../../../traces/logs/converters/converter.ts";
 
 const directory = directoryForSuite();
 
@@ -53,7 +54,9 @@ describe("prefetching", () => {
     );
     const seenRecords: unknown[] = [];
     const prefetcher = createRunPrefetcher(runs, {
-      fromLog: (record) => typeof record === "string" && seenRecords.push(record) > 0 && { action: record },
+      fromLog: toConverter(
+        (record) => typeof record === "string" && seenRecords.push(record) > 0 && { action: record },
+      ),
       fromRun: (records) => records,
     });
     prefetcher.start();

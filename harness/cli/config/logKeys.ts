@@ -1,7 +1,7 @@
 import { isObject, jsonText, scanJson } from "../../../traces/format/jsonValue.ts";
-import type { LogConverter } from "../../../traces/logs/logEvent.ts";
 import { parsePatternTable } from "../../../traces/logs/patterns/patternTable.ts";
 import type { SystemConfig } from "./configTypes.ts";
+import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
 
 /** Returns why the keys for logs in a config file are invalid, or cannot be combined. */
 export const findLogKeyError = (system: Partial<SystemConfig>): string | undefined => {
@@ -30,20 +30,22 @@ export const findRepeatedRow = (json: string, config: unknown): string | undefin
   return repeated && `patterns has the row ${jsonText(repeated)} twice`;
 };
 
-/** Returns the `fromLog` for valid patterns. It cannot be called until `bindPatterns` has given it a spec. */
+/** Returns the converter for valid patterns. It cannot be called until `bindPatterns` has given it a spec. */
 export const unboundConverter = (
   rows: NonNullable<SystemConfig["patterns"]>,
   maySkip: LogConverter["maySkip"],
 ): LogConverter => {
   const patterns = parsePatternTable(rows);
   if (typeof patterns === "string") throw new Error(patterns);
-  const fromLog = (): never => {
+  const convert = (): never => {
     throw new Error("expected the patterns to be bound to a spec");
   };
   const hasNullRow = Object.values(rows).includes(null);
-  return Object.assign(fromLog, {
+  return {
+    convert,
+    keepsEarlier: false,
     patterns,
     maySkip: maySkip ?? (hasNullRow ? [] : undefined),
     lateEvents: false,
-  });
+  };
 };

@@ -16,7 +16,7 @@ const readWithProgram = async (log: string, command: readonly string[]) => {
   const configResult = await readConfig(config);
   if (!configResult.ok) throw new Error(JSON.stringify(configResult.problems));
   const { fromLog } = configResult.value.shared.declarations;
-  if (typeof fromLog !== "function") throw new Error("no fromLog");
+  if (fromLog === undefined) throw new Error("no fromLog");
   return readLog(log, { spec: "Lock", fromLog });
 };
 

@@ -1,5 +1,5 @@
 import path from "node:path";
-import type { FromLog, LogConverter } from "../../../traces/logs/logEvent.ts";
+import { toConverter, type LogConverter, type Convert } from "../../../traces/logs/converters/converter.ts";
 import { isObject, findJsonError } from "../../../traces/format/jsonValue.ts";
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import {
@@ -265,8 +265,8 @@ const toFunctions = (file: string, system: PartialSystem): Partial<Declarations>
   const hasSkew = system.skew !== undefined;
   return {
     fromLog: patterns
-      ? Object.assign(unboundConverter(patterns, skips), { hasSkew })
-      : converter && Object.assign(converter, { maySkip: skips, lateEvents, hasSkew }),
+      ? { ...unboundConverter(patterns, skips), hasSkew }
+      : converter && { ...converter, maySkip: skips, lateEvents, hasSkew },
     fromRun: fromRun && exact.ofRecords("fromRun"),
     constantsOf: typeof constants === "function" ? exact.ofRecords("constants") : undefined,
     idConstants: typeof constants === "object" ? Object.keys(constants) : undefined,
@@ -282,17 +282,17 @@ const reloadSystem = async (file: string, name: string | undefined): Promise<Fun
   return (projects as readonly Functions[]).find((system) => system["name"] === name);
 };
 
-const logPrograms = new WeakMap<FromLog, SpawnOptions>();
+const logPrograms = new WeakMap<Convert, SpawnOptions>();
 
-const registerLogProgram = (program: SpawnOptions): FromLog => {
+const registerLogProgram = (program: SpawnOptions): LogConverter => {
   const fromLog = createProgramFromLog(program);
   logPrograms.set(fromLog, program);
-  return fromLog;
+  return toConverter(fromLog);
 };
 
 /** Returns the external program that implements `fromLog`, if there is one. */
 export const logProgramOf = ({ declarations: { fromLog } }: Project): SpawnOptions | undefined =>
-  fromLog && logPrograms.get(fromLog);
+  fromLog && logPrograms.get(fromLog.convert);
 
 /** The default exports that replace those in Node's cache of modules, by absolute path. */
 const reloadedModules = new Map<string, Result<unknown>>();

@@ -1,6 +1,5 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
-import type { FromLog } from "../../../traces/logs/logEvent.ts";
 import { allOf, failure, success, type Result } from "../../../traces/problem.ts";
 import { applyDeclarations } from "../../check/input/applyDeclarations.ts";
 import { withInitChains } from "../../check/input/initChains.ts";
@@ -19,6 +18,7 @@ import { parseQuintOptions, requireQuintSpec, selectsModel } from "./quintOption
 import { isQuintFile } from "../../quint/origin.ts";
 import { modelName } from "../../spec/load/loadModel.ts";
 import { doubtProblems } from "../../common/edition.ts";
+import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
 
 interface OpenOptions<Input> {
   /**
@@ -244,7 +244,7 @@ const projectFromCommandLine = async (
  */
 const nearestFromLog = (spec: string): Pick<Declarations, "findFromLog" | "edition"> => {
   let declarations: Declarations | undefined;
-  const find = async (): Promise<Result<FromLog | undefined>> => {
+  const find = async (): Promise<Result<LogConverter | undefined>> => {
     const file = findConfig(process.cwd());
     const configResult = file === null ? null : await readConfig(file);
     if (configResult?.ok === false) return configResult;

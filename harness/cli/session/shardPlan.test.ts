@@ -7,6 +7,7 @@ import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionCon
 import type { Project } from "../config/project.ts";
 import type { Runs } from "./groupRuns.ts";
 import { KEY_DIGEST, planShard, type ShardPlan } from "./shardPlan.ts";
+import { toConverter } from "../../../traces/logs/converters/converter.ts";
 
 const root = directoryForSuite();
 const write = (name: string, text: string): string => {
@@ -23,7 +24,7 @@ const planAll = (
   mustReject?: Project["mustReject"],
 ) => {
   const project = {
-    declarations: { ...NO_DECLARATIONS, fromLog: () => null, ...declarations },
+    declarations: { ...NO_DECLARATIONS, fromLog: toConverter(() => null), ...declarations },
     declaredIn: { file: otherLog },
     mustReject,
   } as Project;

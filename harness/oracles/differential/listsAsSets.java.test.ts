@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import type { LogEvent } from "../../../traces/logs/logEvent.ts";
+import { toConverter } from "../../../traces/logs/converters/converter.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import {
   createTestSession,
@@ -31,7 +32,10 @@ const generateCase = (seed: number) => {
 
 test("an array is a set only in a log, and only where the spec has a set", () =>
   withTempDir(async (directory) => {
-    const declarations = { ...NO_DECLARATIONS, fromLog: (record: unknown) => record as LogEvent };
+    const declarations = {
+      ...NO_DECLARATIONS,
+      fromLog: toConverter((record: unknown) => record as LogEvent),
+    };
     const spec = { ...(await loadFixtureSpec("Groups", directory)), declarations };
     const session = { ...createTestSession(path.join(directory, "run")), includeLikelyCauses: false };
     const cases = Array.from({ length: 60 }, (_, seed) => ({

@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import type { LogEvent } from "../../../traces/logs/logEvent.ts";
+import { toConverter } from "../../../traces/logs/converters/converter.ts";
 import { withFields } from "../../../traces/logs/partialValues.ts";
 import { loadTestSpec } from "../../check/fixtures/runs.ts";
 import { createTestSession, validateRunsToReport, withTempDir } from "../../check/fixtures/validate.ts";
@@ -59,7 +60,7 @@ const seed = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
 
 test(`an array of partial elements matches a set (seed ${seed})`, () =>
   withTempDir(async (directory) => {
-    const declarations = { fromLog: (record: unknown) => record as LogEvent };
+    const declarations = { fromLog: toConverter((record: unknown) => record as LogEvent) };
     const spec = await loadTestSpec(directory, { module: MODULE, declarations });
     const random = createRandom(seed);
     const cases = Array.from({ length: 200 }, () => generateCase(random));

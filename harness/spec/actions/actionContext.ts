@@ -24,7 +24,8 @@ import {
 } from "../syntax/printExpression.ts";
 import { freshName, unqualifiedName, bindExpressions, type Scope } from "../syntax/scope.ts";
 import { definitionEffect } from "../syntax/specModel.ts";
-import type { FromLog, LogConverter, FromRecords, FromRun } from "../../../traces/logs/logEvent.ts";
+import type { FromRecords, FromRun } from "../../../traces/logs/logEvent.ts";
+import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
 import type { Result } from "../../../traces/problem.ts";
 import type { Edition } from "../../common/edition.ts";
 
@@ -504,7 +505,7 @@ export interface Declarations {
   /** The constants that are the sets of ids in the events of a run. */
   readonly idConstants?: readonly string[] | undefined;
   /** Loads `fromLog` from a config file. The file is read only if one of the inputs is a log. */
-  readonly findFromLog?: () => Promise<Result<FromLog | undefined>>;
+  readonly findFromLog?: () => Promise<Result<LogConverter | undefined>>;
   /** Returns the edition of the config file. With `findFromLog`, it is known once a log has been read. */
   readonly edition?: (() => Edition | undefined) | undefined;
 }

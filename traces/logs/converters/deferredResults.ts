@@ -1,10 +1,10 @@
-import type { FromLog } from "../logEvent.ts";
+import type { Convert } from "./converter.ts";
 
 // `fromLog` is synchronous, and Node cannot handle signals while it runs. A `fromLog` that must wait for an
 // external program therefore throws, and the record is converted again once the result is available.
 
 /** Returns what `fromLog` would have returned, or throws what it would have thrown. */
-type ResultThunk = () => ReturnType<FromLog>;
+type ResultThunk = () => ReturnType<Convert>;
 
 /**
  * Thrown by `fromLog` if its result is not available yet. If the promise resolves to a string, the log cannot
@@ -24,8 +24,8 @@ export class DeferredResult extends Error {
  * million records.
  */
 export const withDeferredResults = <T>(
-  fromLog: FromLog,
-  convert: (fromLog: FromLog) => T,
+  fromLog: Convert,
+  convert: (fromLog: Convert) => T,
   results: ResultThunk[] = [],
 ): T | Promise<T | string> => {
   let callCount = 0;

@@ -12,6 +12,7 @@ import { compare } from "../../ordering/times.ts";
 import type { Result } from "../../problem.ts";
 import { readRunLogs } from "./fromRun.ts";
 import type { FromRun } from "../logEvent.ts";
+import { toConverter } from "./converter.ts";
 import { readLog } from "../readLog.ts";
 import { ExactFunctions } from "./legacyTimestamps/exactFunctions.ts";
 
@@ -165,7 +166,11 @@ describe("operations that are nanoseconds apart", () => {
 describe("the result of fromRun", () => {
   const readRun = (result: unknown) => {
     writeFileSync(file, RECORD);
-    return readRunLogs([file], { spec: "S", fromLog: () => ({}), fromRun: (() => result) as FromRun });
+    return readRunLogs([file], {
+      spec: "S",
+      fromLog: toConverter(() => ({})),
+      fromRun: (() => result) as FromRun,
+    });
   };
   const events = [{ action: "A", file, line: 1 }];
 

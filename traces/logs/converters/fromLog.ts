@@ -1,10 +1,10 @@
 import { countKeys } from "../../format/jsonOutline.ts";
 import { endOfValue, isObject, scanJson } from "../../format/jsonValue.ts";
 import { takeEntryNotes, type EntryNote } from "../../histories/entryNotes.ts";
-import type { FromLog, ReturnedEvent, LogPlace } from "../logEvent.ts";
+import type { ReturnedEvent, LogPlace } from "../logEvent.ts";
+import { callConverter, type Convert, type RecordDoubt } from "./converter.ts";
 import { RECORD_SEPARATOR, type LogRecord } from "../logRecords.ts";
 import { describeValue, hasFields, hasOnlyUndefinedValues } from "./eventFields.ts";
-import { callUserFunction } from "./callUserFunction.ts";
 import { snapshotEvents } from "./snapshot.ts";
 import { toId } from "../eventIds.ts";
 
@@ -17,6 +17,7 @@ export interface Conversion {
   readonly results?: Results | undefined;
   /** The entries that a history reader found in the value. */
   readonly notes: readonly EntryNote[];
+  readonly doubts?: readonly RecordDoubt[] | undefined;
 }
 
 /** The elements of the array that `fromLog` returned, with undefined for each that is not an event. */
@@ -30,14 +31,14 @@ type Conversions = readonly Conversion[] | string;
  */
 export const convertRecord = (
   { value, text, parts, parseError }: LogRecord,
-  fromLog: FromLog,
+  fromLog: Convert,
   position: LogPlace,
 ): Conversions => {
   const convert = (part: unknown, unguarded: unknown, isLast = position.isLast): Conversions => {
     const place = isLast === position.isLast ? position : { ...position, isLast };
-    const result = callUserFunction(() => snapshotEvents(fromLog(part, place)));
+    const result = callConverter(fromLog, part, place, snapshotEvents);
     const notes = takeEntryNotes(position.earlier);
-    return result.ok ? toConversions(unguarded, result.value, notes) : result.reason;
+    return result.ok ? toConversions(unguarded, result.value, notes, result.doubts) : result.reason;
   };
   const guarded = guardDuplicateKeys(value, text);
   const whole = convert(guarded, value);
@@ -65,15 +66,27 @@ export const convertRecord = (
   // An array of scalars is a single record, such as a row of a table.
   return typeof whole !== "string" && whole.some(({ events }) => events.some(isStep))
     ? whole
-    : [{ value, events: conversions.flatMap(({ events }) => events), notes: [] }];
+    : [
+        {
+          value,
+          events: conversions.flatMap(({ events }) => events),
+          notes: [],
+          doubts: conversions.flatMap(({ doubts = [] }) => doubts),
+        },
+      ];
 };
 
 const hasStep = (conversions: Conversions): boolean =>
   typeof conversions !== "string" &&
   conversions.some(({ events }) => events.some((event) => isStep(event) && !hasOnlyUndefinedValues(event)));
 
-const toConversions = (value: unknown, returned: unknown, notes: Conversion["notes"]): Conversions => {
-  if (hasFields(returned)) return [{ value, events: [normalizeEvent(returned)], notes }];
+const toConversions = (
+  value: unknown,
+  returned: unknown,
+  notes: Conversion["notes"],
+  doubts: Conversion["doubts"],
+): Conversions => {
+  if (hasFields(returned)) return [{ value, events: [normalizeEvent(returned)], notes, doubts }];
   const items = Array.isArray(returned) ? (returned as readonly unknown[]) : [returned];
   const invalidValue = items.find(
     (item) => item && !hasFields(item) && !(Array.isArray(item) && item.length === 0),
@@ -82,7 +95,7 @@ const toConversions = (value: unknown, returned: unknown, notes: Conversion["not
     return `fromLog returned ${describeValue(invalidValue)}, not an event such as { action: "Acquire" }`;
   const results = items.map((item) => (hasFields(item) ? normalizeEvent<ReturnedEvent>(item) : undefined));
   const events = results.filter((event) => event !== undefined);
-  return [{ value, events, notes, results: Array.isArray(returned) ? results : undefined }];
+  return [{ value, events, notes, doubts, results: Array.isArray(returned) ? results : undefined }];
 };
 
 /**

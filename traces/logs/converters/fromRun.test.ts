@@ -3,6 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { FromLog, FromRun, LogLine, RunEvent } from "../logEvent.ts";
+import { toConverter } from "./converter.ts";
 import { readRunLogs } from "./fromRun.ts";
 
 let directory = "";
@@ -42,7 +43,12 @@ const fromRun: FromRun = (records) => {
 };
 
 const read = (files: readonly string[], overrides: Partial<{ fromLog: FromLog; fromRun: FromRun }> = {}) =>
-  readRunLogs(files, { spec: "Shop", fromLog, fromRun, ...overrides });
+  readRunLogs(files, {
+    spec: "Shop",
+    fromRun,
+    ...overrides,
+    fromLog: toConverter(overrides.fromLog ?? fromLog),
+  });
 
 describe("readRunLogs", () => {
   test("lists the other lines of the same file for a step that is logged on several lines", async () => {
@@ -132,7 +138,9 @@ test.each([
 ])("a truncated JSON record %s", async (_, prefix, gapLine) => {
   const runs = await readRunLogs([writeLog("a.log", '{"action":"Take"}', `{"${prefix}action":"Ta`)], {
     spec: "Workshop",
-    fromLog: (record) => (typeof record !== "string" || record.includes("kept") ? {} : undefined),
+    fromLog: toConverter((record) =>
+      typeof record !== "string" || record.includes("kept") ? {} : undefined,
+    ),
     fromRun: (records) => records.slice(0, 1).map((record) => ({ ...record, action: "Take" })),
   });
   const [trace] = runs.ok ? runs.value.traces : [];

@@ -4,9 +4,10 @@ import { jsonText } from "../../format/jsonValue.ts";
 import { withoutHeader } from "./lineHeader.ts";
 import { hasInOrder, type TextMatch } from "./matchPattern.ts";
 import { mayBeOutcome } from "./outcomeWords.ts";
-import type { Doubt, PatternRow } from "./patternTypes.ts";
+import type { PatternRow } from "./patternTypes.ts";
 import { similarRowWarning } from "./skipProblems.ts";
 import { findUnmatchedText } from "./unmatchedText.ts";
+import type { RecordDoubt } from "../converters/converter.ts";
 
 export const hasLetters = ({ words }: PatternRow): boolean => words.some((word) => /\p{L}/u.test(word));
 
@@ -30,7 +31,7 @@ export const findHiddenStep = (
   row: PatternRow,
   step: TextMatch,
   record: unknown,
-): Doubt | undefined => {
+): RecordDoubt | undefined => {
   // One of the texts may be the message within the other.
   const offset = Math.max(0, skip.text.indexOf(step.text)) - Math.max(0, step.text.indexOf(skip.text));
   const [start, end] = [offset + step.start, offset + (row.endsWithStar ? step.text.length : step.end)];
@@ -54,7 +55,7 @@ export const findSwallowedStep = (
   skipRow: PatternRow,
   skip: TextMatch,
   steps: readonly PatternRow[],
-): Doubt | undefined => {
+): RecordDoubt | undefined => {
   const row = steps.find(
     (step) =>
       hasLetters(step) &&

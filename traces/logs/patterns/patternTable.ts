@@ -1,20 +1,21 @@
 import { jsonText } from "../../format/jsonValue.ts";
 import { compilePattern, compileSkipPattern, hasInOrder, wordsOf, type TextMatch } from "./matchPattern.ts";
 import { isAsserted, parsePattern, type Segment } from "./parsePattern.ts";
-import type { Doubt, PatternRow, PatternTable, RowMatch } from "./patternTypes.ts";
+import type { PatternRow, PatternTable, RowMatch } from "./patternTypes.ts";
 import { LineError } from "./printedValues.ts";
 import { textsOf } from "./recordText.ts";
 import { findUnclearColumn } from "./valueDoubts.ts";
 import { findUnmatchedText } from "./unmatchedText.ts";
 import { findHiddenStep, findSwallowedStep, hasLetters, resembles } from "./hiddenSteps.ts";
 import { similarRowWarning } from "./skipProblems.ts";
+import type { RecordDoubt } from "../converters/converter.ts";
 
 /** The action of a row that the user has yet to complete. */
 export const OPEN_ACTION = "?";
 
 const MAX_ROWS = 1000;
 
-const NO_DOUBTS: readonly Doubt[] = [];
+const NO_DOUBTS: readonly RecordDoubt[] = [];
 
 /** Returns the table, or what is wrong with it. */
 export const parsePatternTable = (
@@ -89,7 +90,7 @@ const createDoubtFinders = (
     // The counter of skipped records asks `findSimilar` about the lines of `*`.
     return row.pattern === "*" ? undefined : findSwallowedStep(row, skip, steps);
   };
-  const findDoubts = (record: unknown): readonly Doubt[] => {
+  const findDoubts = (record: unknown): readonly RecordDoubt[] => {
     const { index = -1, match } = find(record) ?? {};
     const row = rows[index];
     if (row === undefined || match === undefined) return NO_DOUBTS;

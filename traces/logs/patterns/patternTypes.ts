@@ -2,6 +2,7 @@ import type { Problem } from "../../problem.ts";
 import type { Matcher, TextMatch } from "./matchPattern.ts";
 import type { Placeholder } from "./parsePattern.ts";
 import type { LineError } from "./printedValues.ts";
+import type { RecordDoubt } from "../converters/converter.ts";
 
 export interface PatternRow {
   readonly pattern: string;
@@ -25,12 +26,6 @@ export interface RowMatch {
   readonly match?: TextMatch;
 }
 
-/** A guess that a row has made about a record. Only the first of its code is described, because there may be millions. */
-export interface Doubt {
-  readonly code: string;
-  readonly describe: () => Pick<Problem, "message" | "repair">;
-}
-
 /** The `patterns` of a config file. The table finds the row of a record, and knows nothing of the spec. */
 export interface PatternTable {
   readonly rows: readonly PatternRow[];
@@ -39,5 +34,5 @@ export interface PatternTable {
   /** Returns CFG122 if a record has all the words of a checked row. */
   readonly findSimilar: (record: unknown) => Problem | undefined;
   /** Returns the doubts about the row that `find` returns. */
-  readonly findDoubts: (record: unknown) => readonly Doubt[];
+  readonly findDoubts: (record: unknown) => readonly RecordDoubt[];
 }

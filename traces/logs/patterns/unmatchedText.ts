@@ -8,8 +8,9 @@ import { LOGGER_PAIR, TRAILING_LOGGER, withoutHeader } from "./lineHeader.ts";
 import type { TextMatch } from "./matchPattern.ts";
 import { HYPHEN, isOutcomeField, isOutcomeValue } from "./outcomeWords.ts";
 import { escapePattern } from "./parsePattern.ts";
-import type { Doubt, PatternRow } from "./patternTypes.ts";
+import type { PatternRow } from "./patternTypes.ts";
 import { fieldSourcesOf, hasLogfmtMessage, textsOf } from "./recordText.ts";
+import type { RecordDoubt } from "../converters/converter.ts";
 
 /** A symbol such as ✗ counts as a word, and so does a sign directly before the match, or alone at the end. */
 const WORD = /[\p{L}\p{N}\p{So}]/u;
@@ -43,7 +44,11 @@ const wordsAfter = (text: string, row: PatternRow): string => {
 };
 
 /** Returns CFG123 if a row leaves a part of a record unread that may deny the step. */
-export const findUnmatchedText = (row: PatternRow, match: TextMatch, record: unknown): Doubt | undefined => {
+export const findUnmatchedText = (
+  row: PatternRow,
+  match: TextMatch,
+  record: unknown,
+): RecordDoubt | undefined => {
   const { text, start, end } = match;
   const before = row.beginsWithStar ? "" : wordsBefore(text.slice(0, start), row);
   const after = row.endsWithStar ? "" : wordsAfter(text.slice(end), row);

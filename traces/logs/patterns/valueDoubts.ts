@@ -5,10 +5,11 @@ import { withoutHeader } from "./lineHeader.ts";
 import type { TextMatch } from "./matchPattern.ts";
 import { isDenial } from "./outcomeWords.ts";
 import { escapePattern } from "./parsePattern.ts";
-import type { Doubt, PatternRow } from "./patternTypes.ts";
+import type { PatternRow } from "./patternTypes.ts";
 import { UNREAD_ZONE } from "./timestamps.ts";
+import type { RecordDoubt } from "../converters/converter.ts";
 
-const doubtOf = (code: string, { pattern }: PatternRow, claim: string, repair: string): Doubt => ({
+const doubtOf = (code: string, { pattern }: PatternRow, claim: string, repair: string): RecordDoubt => ({
   code,
   describe: () => ({ message: `the pattern ${jsonText(pattern)} ${claim}`, repair }),
 });
@@ -27,7 +28,7 @@ const rewriteRow = ({ pattern }: PatternRow, rewrite: (target: string) => string
   );
 
 /** `targets` are those of a `null` row that name variables. */
-export const unreadVariables = (row: PatternRow, targets: readonly string[]): Doubt => {
+export const unreadVariables = (row: PatternRow, targets: readonly string[]): RecordDoubt => {
   const asserted = rewriteRow(row, (target) => (targets.includes(target) ? `@before.${target}` : target));
   const ignored = rewriteRow(row, (target) => (targets.includes(target) ? "_" : target));
   return doubtOf(
@@ -39,7 +40,7 @@ export const unreadVariables = (row: PatternRow, targets: readonly string[]): Do
 };
 
 /** `labels` are those of a `null` row that name members of a set of ids. */
-export const unreadIds = (row: PatternRow, labels: readonly string[]): Doubt =>
+export const unreadIds = (row: PatternRow, labels: readonly string[]): RecordDoubt =>
   doubtOf(
     "CFG124",
     row,
@@ -47,7 +48,10 @@ export const unreadIds = (row: PatternRow, labels: readonly string[]): Doubt =>
     `If such lines name further members, give the set in the cfg the size of your system. Then change the row to ${rewriteRow(row, (target) => (labels.includes(target) ? "_" : target))}: null.`,
   );
 
-export const findUnclearColumn = (row: PatternRow, { remarks, text, end }: TextMatch): Doubt | undefined => {
+export const findUnclearColumn = (
+  row: PatternRow,
+  { remarks, text, end }: TextMatch,
+): RecordDoubt | undefined => {
   for (const remark of remarks) {
     if (remark.kind === "doubt")
       return doubtOf(
@@ -75,7 +79,7 @@ export const findJoinedFields = (
   row: PatternRow,
   { text, values, starts }: TextMatch,
   index: number,
-): Doubt | undefined => {
+): RecordDoubt | undefined => {
   const value = values[index] ?? "";
   const before = text.charAt((starts[index] ?? 0) - 1);
   const mark =
@@ -97,7 +101,7 @@ export const findDroppedText = (
   row: PatternRow,
   { text, values, starts }: TextMatch,
   index: number,
-): readonly Doubt[] => {
+): readonly RecordDoubt[] => {
   const value = values[index] ?? "";
   const end = (starts[index] ?? text.length) + value.length;
   const [dropped] =
@@ -129,7 +133,7 @@ export const findMissingName = (
   row: PatternRow,
   match: TextMatch,
   { index, name, isId }: { readonly index: number; readonly name: string; readonly isId: boolean },
-): Doubt | undefined => {
+): RecordDoubt | undefined => {
   const isOtherText =
     LEVEL_NAMES.has(name) ||
     (index === 0 && endsHeader(match)) ||
@@ -148,7 +152,7 @@ export const findUnreadZone = (
   row: PatternRow,
   { text, values, starts }: TextMatch,
   index: number,
-): Doubt | undefined => {
+): RecordDoubt | undefined => {
   UNREAD_ZONE.lastIndex = (starts[index] ?? text.length) + (values[index] ?? "").length;
   const zone = UNREAD_ZONE.exec(text)?.[1];
   if (zone === undefined || row.pattern.includes(zone)) return undefined;
@@ -160,7 +164,7 @@ export const findUnreadZone = (
   );
 };
 
-export const missingZone = (row: PatternRow): Doubt =>
+export const missingZone = (row: PatternRow): RecordDoubt =>
   doubtOf(
     "CFG129",
     row,
@@ -168,7 +172,7 @@ export const missingZone = (row: PatternRow): Doubt =>
     "Unless that is so, log the zone everywhere, or add it in fromLog.",
   );
 
-export const possibleNone = (row: PatternRow, value: string): Doubt =>
+export const possibleNone = (row: PatternRow, value: string): RecordDoubt =>
   doubtOf(
     "CFG126",
     row,
@@ -176,7 +180,7 @@ export const possibleNone = (row: PatternRow, value: string): Doubt =>
     "If it is, add a row above with this text in place of the placeholder, or convert the value in fromLog.",
   );
 
-export const unknownLeapDay = (row: PatternRow): Doubt =>
+export const unknownLeapDay = (row: PatternRow): RecordDoubt =>
   doubtOf(
     "CFG127",
     row,
@@ -187,7 +191,7 @@ export const unknownLeapDay = (row: PatternRow): Doubt =>
 const STREAM_SUFFIX = /(?<=.)[._-](?:(?:std)?(?:out|err)|error|debug|info|warn|access|audit)$/i;
 
 /** Returns CFG125 if the name of a file, such as `a.error`, may be that of a node and of one of its logs. */
-export const findStreamSuffix = (row: PatternRow, name: string): Doubt | undefined => {
+export const findStreamSuffix = (row: PatternRow, name: string): RecordDoubt | undefined => {
   const [suffix] = STREAM_SUFFIX.exec(name) ?? [];
   if (suffix === undefined) return undefined;
   return doubtOf(

@@ -11,6 +11,7 @@ import { loadSpec, type LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { createTestSession, SPEC_CACHE, validateRunsToReport } from "../../fixtures/validate.ts";
 import { applyDeclarations } from "../applyDeclarations.ts";
 import { readSingleRun } from "../../fixtures/readSingleRun.ts";
+import { EventsWithDoubts } from "../../../../traces/logs/converters/converter.ts";
 
 const directory = directoryForSuite();
 let depot: LoadedSpec;
@@ -29,7 +30,10 @@ const declare = (config: object): LoadedSpec => {
 
 const converter = (pattern: string, action: string, config = {}) => {
   const fromLog = declare({ patterns: { [pattern]: action }, ...config }).declarations?.fromLog;
-  return (record: unknown) => fromLog?.(record, { file: "logs/t1.log", line: 1, earlier: [], isLast: false });
+  return (record: unknown) => {
+    const converted = fromLog?.convert(record, { file: "logs/t1.log", line: 1, earlier: [], isLast: false });
+    return converted instanceof EventsWithDoubts ? converted.events : converted;
+  };
 };
 
 const writeLog = (name: string, ...lines: readonly string[]): string => {

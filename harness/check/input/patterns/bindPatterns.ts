@@ -1,7 +1,12 @@
 import { jsonText } from "../../../../traces/format/jsonValue.ts";
-import type { FromLog, LogConverter, LogPlace } from "../../../../traces/logs/logEvent.ts";
+import {
+  EventsWithDoubts,
+  type RecordDoubt,
+  type LogConverter,
+  type Convert,
+} from "../../../../traces/logs/converters/converter.ts";
 import { OPEN_ACTION } from "../../../../traces/logs/patterns/patternTable.ts";
-import type { Doubt, PatternRow } from "../../../../traces/logs/patterns/patternTypes.ts";
+import type { PatternRow } from "../../../../traces/logs/patterns/patternTypes.ts";
 import { LineError } from "../../../../traces/logs/patterns/printedValues.ts";
 import { unreadIds, unreadVariables } from "../../../../traces/logs/patterns/valueDoubts.ts";
 import { allOf, failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
@@ -24,15 +29,15 @@ import { createSplitWordCheck } from "./splitWords.ts";
 import { pluralize } from "../../../common/text.ts";
 
 /**
- * Turns the `patterns` of a config file into its `fromLog`, which needs the names and types of the spec. Any other
+ * Completes the converter for the `patterns` of a config file, which needs the names and types of the spec. Any other
  * converter is returned as it is. Problems: CFG120, and CFG121 for an open row.
  */
 export const bindPatterns = (
   converter: LogConverter | undefined,
   spec: LoadedSpec,
 ): Result<LogConverter | undefined> => {
-  const table = converter?.patterns;
-  if (table === undefined) return success(converter);
+  if (converter?.patterns === undefined) return success(converter);
+  const table = converter.patterns;
   const resolved = allOf(table.rows.map((row) => resolve(row, spec)));
   if (!resolved.ok) return failure(...withFewOpenRows(resolved.problems));
   const events = resolved.value.flatMap((row) => (row ? { line: 1, event: toExample(row) } : []));
@@ -47,17 +52,7 @@ export const bindPatterns = (
       doubts: findLabelDoubts(row, spec),
     };
   });
-  /** The doubts about the values of the records that are converted, but not counted yet, by their text. */
-  const pending = new Map<string | undefined, readonly Doubt[]>();
-  const findDoubts = (record: unknown): readonly Doubt[] => {
-    if (pending.size === 0) return table.findDoubts(record);
-    const text = table.find(record)?.match?.text;
-    const doubts = [...table.findDoubts(record), ...(pending.get(text) ?? [])];
-    pending.delete(text);
-    return doubts;
-  };
-  // With a default value, `place` does not make the reader keep the earlier records.
-  const fromLog = (record: unknown, place = NO_PLACE): ReturnType<FromLog> => {
+  const convert: Convert = (record, place) => {
     const found = table.find(record);
     if (found === undefined) return null;
     const { index, values, match } = found;
@@ -66,22 +61,22 @@ export const bindPatterns = (
       const doubts = rows[index]?.doubts.slice() ?? [];
       if (match !== undefined) rows[index]?.checkWords?.(match, place);
       const event = match && rows[index]?.build?.(match, record, place, doubts);
-      if (doubts.length > 0) pending.set(match?.text, doubts);
-      return event;
+      const rowDoubts = table.findDoubts(record);
+      if (rowDoubts.length + doubts.length === 0) return event;
+      const about = table.rows[index]?.pattern;
+      return new EventsWithDoubts(
+        event,
+        [...rowDoubts, ...doubts].map((doubt) => ({ ...doubt, about })),
+      );
     } catch (error) {
       if (!(error instanceof LineError)) throw error;
       throw new LineError(`with the pattern ${jsonText(table.rows[index]?.pattern)}, ${error.message}`);
     }
   };
-  return success(
-    Object.assign(fromLog, converter, {
-      patterns: { ...table, findDoubts },
-      checkRun: context.times.checkRun,
-    }),
-  );
+  return success({ ...converter, convert, checkRun: context.times.checkRun });
 };
 
-const findLabelDoubts = (row: PatternRow, spec: LoadedSpec): readonly Doubt[] => {
+const findLabelDoubts = (row: PatternRow, spec: LoadedSpec): readonly RecordDoubt[] => {
   const [variables, ids] = [findUnreadVariables(row, spec), findUnreadIds(row, spec)];
   if (variables.length > 0) return [unreadVariables(row, variables)];
   return ids.length === 0 ? [] : [unreadIds(row, ids)];
@@ -111,8 +106,6 @@ const withFewOpenRows = (problems: readonly Problem[]): readonly Problem[] => {
   const rest = { code: "CFG121", message: `patterns has ${pluralize(omitted.length, "more open row")}` };
   return [...problems.filter((problem) => !omitted.includes(problem)), rest];
 };
-
-const NO_PLACE: LogPlace = { file: "-", line: 1, earlier: [], isLast: false };
 
 const resolve = (row: PatternRow, spec: LoadedSpec): Result<ResolvedRow | undefined> => {
   const subject = `the row ${jsonText(row.pattern)} of patterns`;

@@ -2,6 +2,7 @@ import { stringifyExactJson } from "../../../../traces/format/exactJson.ts";
 import { excerpt } from "../../../../traces/format/jsonValue.ts";
 import { groupBy } from "../../../../traces/groupBy.ts";
 import type { LogPlace, ReturnedEvent } from "../../../../traces/logs/logEvent.ts";
+import type { RecordDoubt } from "../../../../traces/logs/converters/converter.ts";
 import type { TextMatch } from "../../../../traces/logs/patterns/matchPattern.ts";
 import {
   FILE_FIELD,
@@ -9,7 +10,7 @@ import {
   TIME_TARGET,
   type Placeholder,
 } from "../../../../traces/logs/patterns/parsePattern.ts";
-import type { Doubt, PatternRow } from "../../../../traces/logs/patterns/patternTypes.ts";
+import type { PatternRow } from "../../../../traces/logs/patterns/patternTypes.ts";
 import { LineError } from "../../../../traces/logs/patterns/printedValues.ts";
 import { fieldOf, fieldSourcesOf } from "../../../../traces/logs/patterns/recordText.ts";
 import {
@@ -46,7 +47,7 @@ export type EventBuilder = (
   match: TextMatch,
   record: unknown,
   place: LogPlace,
-  doubts: Doubt[],
+  doubts: RecordDoubt[],
 ) => ReturnedEvent;
 
 export interface BuildContext {
@@ -68,7 +69,7 @@ interface Line {
   readonly texts: readonly string[];
   readonly match: TextMatch;
   readonly place: LogPlace;
-  readonly doubts: Doubt[];
+  readonly doubts: RecordDoubt[];
 }
 
 type Builder = (line: Line) => unknown;

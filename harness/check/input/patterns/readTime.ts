@@ -1,5 +1,6 @@
 import { decimal, formatDecimal, parseDecimal } from "../../../../traces/format/decimal.ts";
-import type { LogPlace, TimedLog } from "../../../../traces/logs/logEvent.ts";
+import type { LogPlace } from "../../../../traces/logs/logEvent.ts";
+import type { TimedLog } from "../../../../traces/logs/converters/converter.ts";
 import type { DateOrder } from "../../../../traces/logs/patterns/parsePattern.ts";
 import { LineError } from "../../../../traces/logs/patterns/printedValues.ts";
 import type { Problem } from "../../../../traces/problem.ts";

@@ -8,6 +8,7 @@ import { stringifyExactJson } from "../../../../traces/format/exactJson.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { fromHistory } from "../../../../traces/histories/fromHistory.ts";
 import type { FromLog } from "../../../../traces/logs/logEvent.ts";
+import { toConverter } from "../../../../traces/logs/converters/converter.ts";
 import type { Result } from "../../../../traces/problem.ts";
 import { NO_DECLARATIONS } from "../../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
@@ -35,7 +36,7 @@ type Values = Readonly<Record<string, string>>;
 let loaded: LoadedSpec;
 const specWith = (values?: Values, fromLog?: FromLog): LoadedSpec => ({
   ...loaded,
-  declarations: { ...NO_DECLARATIONS, values, fromLog },
+  declarations: { ...NO_DECLARATIONS, values, fromLog: fromLog && toConverter(fromLog) },
 });
 
 const write = (name: string, text: string): string => {

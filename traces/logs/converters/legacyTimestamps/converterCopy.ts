@@ -1,8 +1,8 @@
 import { inspect } from "node:util";
 import { takeEntryNotes } from "../../../histories/entryNotes.ts";
-import { createEarlier, keepsEarlier } from "../earlierRecords.ts";
 import { callExactly, type Call } from "./exactCallbacks.ts";
 import type { FromLog, LogPlace } from "../../logEvent.ts";
+import { createEarlier, toConverter } from "../converter.ts";
 import { snapshotEvents, snapshotRecords, type Rounding } from "../snapshot.ts";
 
 /** The functions of one system in a config file, which may share state. */
@@ -23,11 +23,12 @@ export class ConverterCopy {
   /** The copy whose events count needs the reader's `earlier`, on which a history keeps its pending operations. */
   call(original: unknown, place: LogPlace, isProbe: boolean): Call {
     const fromLog = this.functions["fromLog"] as FromLog;
-    const log = this.logs.get(place.file) ?? { records: [], earlier: createEarlier(fromLog), filled: 0 };
+    const converter = toConverter(fromLog);
+    const log = this.logs.get(place.file) ?? { records: [], earlier: createEarlier(converter), filled: 0 };
     this.logs.set(place.file, log);
     if (!isProbe && log.earlier !== place.earlier)
       [log.earlier, log.filled] = [place.earlier as unknown[], 0];
-    const position = keepsEarlier(fromLog) ? place.earlier.length : 0;
+    const position = converter.keepsEarlier ? place.earlier.length : 0;
     for (; log.filled < position; log.filled += 1) log.earlier[log.filled] = log.records[log.filled];
     const snapshot = this.functions["fromRun"] === undefined ? snapshotEvents : snapshotRecords;
     // Copying `place` would tell the reader that `isLast` was used.

@@ -6,7 +6,8 @@ import { ConverterCopy, describeGlobals, type Functions } from "./converterCopy.
 import { DeferredResult } from "../deferredResults.ts";
 import { callExactly, refuse, resultOf, type Call } from "./exactCallbacks.ts";
 import { findTimestamps, toNumbers } from "./findTimestamps.ts";
-import type { FromLog, FromRecords, FromRun, LogConverter, LogPlace, Reread } from "../../logEvent.ts";
+import type { FromLog, FromRecords, FromRun, LogPlace } from "../../logEvent.ts";
+import { toConverter, type LogConverter, type Reread } from "../converter.ts";
 import { createProbes, findDifferences, LABELS, restoreDigits, type Output } from "./roundingProbes.ts";
 import { snapshotRecords, type Rounding } from "../snapshot.ts";
 
@@ -42,7 +43,7 @@ export class ExactFunctions {
   }
 
   fromLog(): LogConverter {
-    const convert = (record: unknown, place: LogPlace): unknown => {
+    const convert = (record: unknown, place: LogPlace): ReturnType<FromLog> => {
       const log = this.#logs.get(place.file);
       if (log !== undefined) log.calls += 1;
       const call =
@@ -53,9 +54,8 @@ export class ExactFunctions {
       if (differences.length > 0) throw this.#defer(this.#acceptIfRandom(call, differences, place));
       return this.#deliver(call);
     };
-    // The readers keep earlier records only for a function that has a parameter for them.
-    Object.defineProperty(convert, "length", { value: (this.#functions["fromLog"] as FromLog).length });
-    return Object.assign(convert as FromLog, {
+    return toConverter(this.#functions["fromLog"] as FromLog, {
+      convert,
       addLog: (file: string, reread: Reread): void => {
         this.#globals ??= describeGlobals();
         for (const logs of [this.#logs, ...this.#copies.map((copy) => copy.logs)]) logs.delete(file);
@@ -208,7 +208,7 @@ export class ExactFunctions {
         remaining -= 1;
         return resultOf(call) as undefined;
       };
-      await reread(convert);
+      await reread(toConverter(convert));
       if (remaining > 0) return undefined;
       if (file === current.file && unconverted.length > 0) return { copy, record: unconverted[0] };
     }

@@ -1,9 +1,5 @@
-import {
-  patternOf,
-  type LineClusters,
-  type LineKind,
-} from "../../../../../traces/logs/patterns/lineClusters.ts";
-import { isWord } from "../../../../../traces/logs/patterns/lineTokens.ts";
+import { patternOf, type LineClusters, type LineKind } from "../lineClusters.ts";
+import { isWord } from "../lineTokens.ts";
 import { parsePatternTable } from "../../../../../traces/logs/patterns/patternTable.ts";
 import { LineError } from "../../../../../traces/logs/patterns/printedValues.ts";
 import type { Pause } from "../pause.ts";

@@ -1,4 +1,4 @@
-import type { Vocabulary } from "../../../../../traces/logs/patterns/lineClusters.ts";
+import type { Vocabulary } from "../lineClusters.ts";
 import { createNameFinder, stemsOf } from "../../../../common/words.ts";
 import type { SpecOutline } from "../specOutline.ts";
 

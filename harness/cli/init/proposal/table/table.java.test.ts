@@ -84,7 +84,7 @@ describe("the proposed table", () => {
     const { fromLog } =
       orFail(applyDeclarations(spec, completed, { silentOnCommandLine: false })).declarations ?? {};
     const i: unknown = expect.stringMatching(/^n?1$/);
-    expect(fromLog?.(records[1], { file: "", line: 1, earlier: [], isLast: false })).toEqual({
+    expect(fromLog?.convert(records[1], { file: "", line: 1, earlier: [], isLast: false })).toEqual({
       action: "BecomeLeader",
       args: { i },
       state: atKey(i, { currentTerm: 2 }),

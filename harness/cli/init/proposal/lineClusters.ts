@@ -1,8 +1,8 @@
-import { groupBy } from "../../groupBy.ts";
-import { MESSAGE_FIELDS } from "../recordKinds.ts";
+import { groupBy } from "../../../../traces/groupBy.ts";
+import { MESSAGE_FIELDS } from "../../../../traces/logs/recordKinds.ts";
 import { isWord, OUTCOME, tokenize, type Token } from "./lineTokens.ts";
-import { escapePattern } from "./parsePattern.ts";
-import { textsOf } from "./recordText.ts";
+import { escapePattern } from "../../../../traces/logs/patterns/parsePattern.ts";
+import { textsOf } from "../../../../traces/logs/patterns/recordText.ts";
 
 // Finds the kinds of line in a log, in the manner of Drain (He et al., 2017): values are masked, and then lines that
 // differ in one word may become one kind. It merges much less than Drain, because "vote granted" and "vote stale" are

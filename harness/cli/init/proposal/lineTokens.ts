@@ -1,6 +1,10 @@
-import { findEmbeddedJson } from "../recordKinds.ts";
-import { TRAILING_LOGGER, withoutHeader } from "./lineHeader.ts";
-import { matchesAt, ValueScanner, withoutPunctuation } from "./printedValues.ts";
+import { findEmbeddedJson } from "../../../../traces/logs/recordKinds.ts";
+import { TRAILING_LOGGER, withoutHeader } from "../../../../traces/logs/patterns/lineHeader.ts";
+import {
+  matchesAt,
+  ValueScanner,
+  withoutPunctuation,
+} from "../../../../traces/logs/patterns/printedValues.ts";
 
 /** A word, a punctuation mark or a value of a message. */
 export interface Token {

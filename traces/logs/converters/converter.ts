@@ -1,0 +1,99 @@
+import type { Problem } from "../../problem.ts";
+import type { FromLog, LogLine, LogPlace } from "../logEvent.ts";
+import type { PatternTable } from "../patterns/patternTypes.ts";
+import { callUserFunction, type CallResult } from "./callUserFunction.ts";
+
+/** Converts the records of logs. It is made from the `fromLog` of a config file, or from its `patterns`. */
+export interface LogConverter {
+  readonly convert: Convert;
+  /** Whether `convert` needs the earlier records of the log, which take memory. */
+  readonly keepsEarlier: boolean;
+  /** Patterns for the kinds of records that may give no event, or a predicate. If absent, any record may be skipped. */
+  readonly maySkip?: readonly string[] | ((record: unknown) => unknown) | undefined;
+  /** The table that it is made from. A record that matches a row without an action may be skipped too. */
+  readonly patterns?: PatternTable | undefined;
+  /** Whether it can mark an event as `late`, as it might have done for a record that is lost. */
+  readonly lateEvents?: boolean | undefined;
+  /** Whether the config file sets `skew`, so that the lines order only the events of each node. */
+  readonly hasSkew?: boolean;
+  /** Returns the reasons why the logs that it has converted cannot be merged into one run. */
+  readonly checkRun?: (logs: readonly TimedLog[]) => readonly Problem[];
+  /** Tells it of a log before the first record, in case it must see the records again (exactFunctions.ts). */
+  readonly addLog?: (file: string, reread: Reread) => void;
+  /** Returns the warnings about its calls so far. */
+  readonly warnings?: () => readonly Problem[];
+  readonly onSkip?: SkipListener | undefined;
+}
+
+/** Returns the events of a record. Only those with doubts are wrapped, because a log may have millions of records. */
+export type Convert = (record: unknown, place: LogPlace) => ReturnType<FromLog> | EventsWithDoubts;
+
+export class EventsWithDoubts {
+  readonly events: ReturnType<FromLog>;
+  readonly doubts: readonly RecordDoubt[];
+
+  constructor(events: ReturnType<FromLog>, doubts: readonly RecordDoubt[]) {
+    this.events = events;
+    this.doubts = doubts;
+  }
+}
+
+/** A guess about a record. Only the first with the same `code` and `about` is described. */
+export interface RecordDoubt {
+  readonly code: string;
+  /** What `acknowledge` can name, such as the row of `patterns`. */
+  readonly about?: string;
+  readonly describe: () => Pick<Problem, "message" | "repair">;
+}
+
+/** The part of a trace that has its times. */
+export interface TimedLog {
+  readonly file: string;
+  readonly events: readonly { readonly event: { readonly at?: number } }[];
+}
+
+/** Is told of each record that gives no event. */
+export type SkipListener = (message: string, kind: string, place: LogLine) => void;
+
+/** Reads a log from its start with another converter, until that throws. */
+export type Reread = (converter: LogConverter) => Promise<unknown>;
+
+/** Adapts a function. One with a single parameter does not get the earlier records. */
+export const toConverter = (fromLog: FromLog, options?: Partial<LogConverter>): LogConverter => ({
+  convert: fromLog,
+  keepsEarlier: fromLog.length !== 1,
+  ...options,
+});
+
+/** Converts a record, and copies the events at once with `snapshot`. */
+export const callConverter = (
+  convert: Convert,
+  record: unknown,
+  place: LogPlace,
+  snapshot: (events: unknown) => unknown,
+): CallResult<unknown> & { readonly doubts?: readonly RecordDoubt[] } => {
+  let doubts: readonly RecordDoubt[] | undefined;
+  const result = callUserFunction(() => {
+    const converted = convert(record, place);
+    if (!(converted instanceof EventsWithDoubts)) return snapshot(converted);
+    doubts = converted.doubts;
+    return snapshot(converted.events);
+  });
+  return doubts === undefined ? result : { ...result, doubts };
+};
+
+/**
+ * Creates the `earlier` of a log. A parameter with a default value does not count as one, so reading records that are
+ * not kept is an error. The symbols with which a history reader marks its log still work.
+ */
+export const createEarlier = ({ keepsEarlier }: LogConverter): unknown[] =>
+  keepsEarlier
+    ? []
+    : new Proxy<unknown[]>([], {
+        get: (target, key): unknown => {
+          if (typeof key === "symbol") return Reflect.get(target, key);
+          throw new Error(
+            "earlier is kept only for (record, place) => ..., without a default value or a rest parameter",
+          );
+        },
+      });

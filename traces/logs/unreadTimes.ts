@@ -4,7 +4,7 @@
 import { isObject } from "../format/jsonValue.ts";
 import { withoutHeader } from "./patterns/lineHeader.ts";
 import { fieldSourcesOf, textsOf } from "./patterns/recordText.ts";
-import { TIMESTAMP } from "./patterns/timestamps.ts";
+import { TIMESTAMP } from "./times/timeScanner.ts";
 import type { RecordPlace } from "./recordCounts.ts";
 
 /** Bounds the records that are kept. A reversed log shows in its first runs. */

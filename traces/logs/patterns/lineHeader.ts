@@ -2,7 +2,7 @@
 // `raft:` and `[raft]` have the same form as `rejected:` and `[rejected]`.
 
 import { mayBeOutcome } from "./outcomeWords.ts";
-import { TIMESTAMP } from "./timestamps.ts";
+import { TIMESTAMP } from "../times/timeScanner.ts";
 
 const either = (...sources: readonly string[]): string => `(?:${sources.join("|")})`;
 

@@ -3,7 +3,7 @@
 import { excerpt } from "../../format/jsonValue.ts";
 import { isUnchecked, TIME_TARGET, type Capture } from "./parsePattern.ts";
 import { matchesAt, ValueScanner, withoutPunctuation } from "./printedValues.ts";
-import { TimeScanner } from "./timestamps.ts";
+import { TimeScanner } from "../times/timeScanner.ts";
 
 /** What is unusual about a value. */
 export type Remark =

@@ -6,7 +6,7 @@ import type { TextMatch } from "./matchPattern.ts";
 import { isDenial } from "./outcomeWords.ts";
 import { escapePattern } from "./parsePattern.ts";
 import type { PatternRow } from "./patternTypes.ts";
-import { UNREAD_ZONE } from "./timestamps.ts";
+import { UNREAD_ZONE } from "../times/timeScanner.ts";
 import type { RecordDoubt } from "../converters/converter.ts";
 
 const doubtOf = (code: string, { pattern }: PatternRow, claim: string, repair: string): RecordDoubt => ({

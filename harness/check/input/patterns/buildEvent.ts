@@ -23,12 +23,13 @@ import {
   possibleNone,
   unknownLeapDay,
 } from "../../../../traces/logs/patterns/valueDoubts.ts";
+import { toMilliseconds } from "../../../../traces/logs/times/parseTime.ts";
 import { memoize, once } from "../../../common/collections.ts";
 import type { LoggedClasses } from "../values/loggedAtoms.ts";
 import type { ValueClass } from "../values/valueClass.ts";
 import { requireWholeList } from "./bareLists.ts";
 import { fileValueOf } from "./fileValue.ts";
-import { mayFollowLeapDay, toMilliseconds, type TimeReader } from "./readTime.ts";
+import { mayFollowLeapDay, type TimeReader } from "./readTime.ts";
 import {
   isAmbiguousNone,
   isSpecName,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { DateOrder } from "../../../../traces/logs/patterns/parsePattern.ts";
-import { TimeScanner } from "../../../../traces/logs/patterns/timestamps.ts";
+import { TimeScanner } from "../../../../traces/logs/times/timeScanner.ts";
 import { TimeReader } from "./readTime.ts";
 
 const readLog = (texts: readonly string[], reader = new TimeReader(), order?: DateOrder): number[] => {
@@ -12,6 +12,9 @@ test.for<readonly [string, string, DateOrder?]>([
   ["Sat Jan 31 04:05:06 2026", "2026-01-31T04:05:06"],
   ["Sat Jan 31 04:05:06.5 UTC 2026", "2026-01-31T04:05:06.500"],
   ["Jan 31, 2026 12:05:06 AM", "2026-01-31T00:05:06"],
+  ["Jan 31, 2026 4:05:06\u202fPM", "2026-01-31T16:05:06"],
+  ["2026-01-31  4:05:06", "2026-01-31T04:05:06"],
+  ["2024-02-29 04:05:06-1000", "2024-02-29T14:05:06"],
   ["1/31/2026 4:05:06 PM", "2026-01-31T16:05:06"],
   ["31.01.2026 04:05:06 +0100", "2026-01-31T03:05:06"],
   ["2026-01-31-04.05.06.007", "2026-01-31T04:05:06.007"],
@@ -34,11 +37,18 @@ test.each([
   ["01/02/2026 04:05:06", "order of day and month"],
   ["26/01/31 04:05:06", "order of day and month"],
   ["Feb 30 04:05:06", "a time needs"],
+  ["2026-02-29 04:05:06", "a day that exists"],
+  ["31/Apr/2026:04:05:06 +0100", "a day that exists"],
   ["Foo 12 04:05:06", "a time needs"],
   ["Jan 12 04:05:06 CET", "a time needs"],
   ["2026-01-02 04:05:06", "only some times"],
 ])("refuses %s after a time of syslog", (text, reason) => {
   expect(() => readLog(["Jan  1 00:00:00", text])).toThrow(reason);
+});
+
+test.each(["-1215-INFO", "-1200-INFO", "-7-main", "-1215 INFO", " +25 credits"])("%s is no zone", (rest) => {
+  const time = "2026-01-31 04:05:06,007";
+  expect(new TimeScanner(time + rest).endOfTime(0)).toBe(time.length);
 });
 
 test("times without a year continue over New Year, within a log and between logs", () => {

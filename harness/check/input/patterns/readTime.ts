@@ -1,21 +1,10 @@
-import { decimal, formatDecimal, parseDecimal } from "../../../../traces/format/decimal.ts";
 import type { LogPlace } from "../../../../traces/logs/logEvent.ts";
 import type { TimedLog } from "../../../../traces/logs/converters/converter.ts";
 import type { DateOrder } from "../../../../traces/logs/patterns/parsePattern.ts";
 import { LineError } from "../../../../traces/logs/patterns/printedValues.ts";
 import type { Problem } from "../../../../traces/problem.ts";
-import { parseTime } from "../values/quantities.ts";
-import { LEAP_YEAR, toStandardTime } from "./timeFormats.ts";
+import { LEAP_YEAR, parseLoggedTime, placeNear, YEAR } from "../../../../traces/logs/times/parseTime.ts";
 
-/** Reads a number of units of `10 ** exponent` milliseconds. */
-export const toMilliseconds = (text: string, exponent: number): string => {
-  const number = parseDecimal(text);
-  if (number === undefined) throw new LineError("that is not a number");
-  return formatDecimal(decimal(number.digits, number.exponent + exponent));
-};
-
-const DAY = 86_400_000;
-const YEAR = 366 * DAY;
 const FIRST_OF_MARCH = Date.UTC(LEAP_YEAR, 2, 1);
 
 /**
@@ -52,7 +41,7 @@ export class TimeReader {
     const [whole = "", ...fraction] = time.split(".");
     const inLeapYear = Number(whole);
     const near = latest ?? this.#latestStart ?? inLeapYear;
-    const placed = inLeapYear + YEAR * Math.round((near - inLeapYear) / YEAR);
+    const placed = placeNear(inLeapYear, near, YEAR);
     if (latest === undefined) this.#latestStart = placed;
     this.#latest.set(log, placed);
     this.#min = Math.min(this.#min, placed);
@@ -83,22 +72,6 @@ export class TimeReader {
     ];
   };
 }
-
-const parseLoggedTime = (text: string, order: DateOrder | undefined) => {
-  if (/^1\d{9}(?:\.\d+)?$/.test(text)) return { time: toMilliseconds(text, 3), hasYear: true, hasZone: true };
-  const direct = parseTime(text);
-  const standard = direct ? undefined : toStandardTime(text, order);
-  const parsed = direct ?? (standard && parseTime(standard.text));
-  if (parsed !== undefined)
-    return {
-      time: formatDecimal(parsed.number),
-      hasYear: standard?.hasYear ?? true,
-      hasZone: parsed.hasZone,
-    };
-  throw new LineError(
-    "a time needs a form such as 2026-01-31 23:59:59 +0100; for a number, write @seconds or @ms",
-  );
-};
 
 /** Returns whether a time has no year, and is at most `duration` after a day that only leap years have. */
 export const mayFollowLeapDay = (text: string, order: DateOrder | undefined, duration: number): boolean => {

@@ -6,6 +6,7 @@ import {
   type Decimal,
 } from "../../../../traces/format/decimal.ts";
 import { excerpt } from "../../../../traces/format/jsonValue.ts";
+import { parseTime } from "../../../../traces/logs/times/parseTime.ts";
 import { compare } from "../../../../traces/ordering/times.ts";
 import { isIntegerText, type Sample } from "./loggedAtoms.ts";
 import { findDisagreement, findUnknownOrder, type UnknownOrder } from "./textOrder.ts";
@@ -57,47 +58,6 @@ const parseNumber = (text: string): Decimal | undefined => {
   if (/^0x[\da-f]{1,128}$/i.test(text)) return decimal(BigInt(text));
   // No program writes a number with an exponent like "001e5" or "0e12", but hexadecimal looks so.
   return /^0\d*e\d+$/i.test(text) ? undefined : parseDecimal(text);
-};
-
-export const MONTHS: readonly string[] = [
-  "jan",
-  "feb",
-  "mar",
-  "apr",
-  "may",
-  "jun",
-  "jul",
-  "aug",
-  "sep",
-  "oct",
-  "nov",
-  "dec",
-];
-/** The dates of web servers' logs, HTTP and email, such as `31/Jan/2026` and `Sat, 31 Jan 2026`. */
-const NAMED_DATE = /^(?:[a-z]{3}, )?(\d\d?)[ /-]([a-z]{3})[ /-](\d{4})/i;
-const TIME =
-  /^(\d{4}[/-]\d\d[/-]\d\d)(?:[T :](\d\d:\d\d)(?:(:\d\d)(?:[.,](\d{1,18}))?)? ?(?:(Z|UTC|GMT)|([+-]\d\d):?(\d\d)?(?: [A-Z]{3,5})?)?)?$/i;
-
-/** Parses a time as milliseconds since 1970. */
-export const parseTime = (
-  text: string,
-): { readonly number: Decimal; readonly hasZone: boolean } | undefined => {
-  const pad = (part: number | string): string => String(part).padStart(2, "0");
-  const yearFirst = text.replace(
-    NAMED_DATE,
-    (_, day: string, month: string, year: string) =>
-      `${year}-${pad(MONTHS.indexOf(month.toLowerCase()) + 1)}-${pad(day)}`,
-  );
-  const [, day, clock = "00:00", seconds = ":00", fraction = "", utc, hours, minutes = "00"] =
-    TIME.exec(yearFirst) ?? [];
-  if (day === undefined) return undefined;
-  const zone = hours === undefined ? "Z" : `${hours}:${minutes}`;
-  const milliseconds = Date.parse(`${day.replaceAll("/", "-")}T${clock}${seconds}${zone}`);
-  if (Number.isNaN(milliseconds)) return undefined;
-  return {
-    number: decimal(BigInt(milliseconds) * 10n ** 15n + BigInt(fraction.padEnd(18, "0")), -15),
-    hasZone: (utc ?? hours) !== undefined,
-  };
 };
 
 /** Returns the milliseconds since 1970 of a time that has a zone and no smaller digits. */

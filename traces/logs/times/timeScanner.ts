@@ -1,6 +1,7 @@
-// Finds where a time ends in a line. It also finds times that cannot be read, so that they are refused instead of cut.
+// Finds the times in a line, for `{@time}` and for the printed time of every record. It also finds times that cannot be
+// read, so that they are refused instead of cut.
 
-import { matchesAt } from "./printedValues.ts";
+import { matchesAt } from "../patterns/printedValues.ts";
 
 const MONTH = "(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)";
 const DATE = [
@@ -11,12 +12,17 @@ const DATE = [
   String.raw`[IWEF](?:\d{4}){1,2}|(?:19|20)\d{6}`,
 ].join("|");
 const ZONE_NAME = "[ECMP][SD]T|[CEW]ES?T|[BHIJK]ST|A[CEKW][SD]T|NZ[SD]T|[CEW]AT|MSK|SAST|SGT|HKT|BRT";
-const ZONE = String.raw`(?:Z| ?UTC| ?GMT)?(?: ?[+-]\d\d?(?::?\d\d)?\b)?(?: (?:UTC|${ZONE_NAME})\b|\[[\w/]+\])?`;
-const CLOCK = String.raw`\d\d?:\d\d:\d\d(?:[.,]\d+|:\d{3}\b)?(?: ?(?:[AP]M|[ap]m)\b)?`;
+/** A number between hyphens is a field, such as a process id. So is one that is the offset of no zone. */
+const OFFSET = String.raw`(?!-[1-9]\d*-)[+-](?:\d\d?:\d\d|(?:0?\d|1[0-4])(?:00|30|45)?)\b`;
+const ZONE = String.raw`(?:Z| ?UTC| ?GMT)?(?: ?${OFFSET})?(?: (?:UTC|${ZONE_NAME})\b|\[[\w/]+\])?`;
+/** Java puts a narrow no-break space before `PM`. */
+const CLOCK = String.raw`\d\d?:\d\d:\d\d(?:[.,]\d+|:\d{3}\b)?(?:[ \u00a0\u202f]?(?:[AP]M|[ap]m)\b)?`;
+/** An hour of one digit may be padded with a space. */
+const BEFORE_CLOCK = String.raw`(?:[T :]| {2}(?=\d:))`;
 
 export const TIMESTAMP: RegExp = new RegExp(
-  String.raw`(?<!\d)(?:(?:(?:(?:${DATE})[T :])?${CLOCK}|(?:${DATE})T\d\d:\d\d)${ZONE}` +
-    String.raw`|(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun) ${MONTH} {1,2}\d\d? ${CLOCK}${ZONE}(?: (?:19|20)\d\d\b)?)`,
+  String.raw`(?<!\d)(?:(?:(?:(?:${DATE})${BEFORE_CLOCK})?${CLOCK}|(?:${DATE})T\d\d:\d\d)${ZONE}` +
+    String.raw`|(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun) ${MONTH} {1,2}\d\d?${BEFORE_CLOCK}${CLOCK}${ZONE}(?: (?:19|20)\d\d\b)?)`,
   "y",
 );
 
@@ -26,7 +32,7 @@ const OTHER_ZONE =
 
 /** Matches after a time, if the next words may belong to it. */
 export const UNREAD_ZONE: RegExp = new RegExp(
-  String.raw` ?[([]?([AaPp]\.[Mm]|${ZONE_NAME}|${OTHER_ZONE}|(?<=[([])(?:UTC|GMT)?[+-]\d\d?(?::?\d\d)?|(?:Africa|America|Asia|Atlantic|Australia|Europe|Pacific|US)/\w+|(?:[A-Z][a-z]+ ){1,3}Time)\b`,
+  String.raw`\s?[([]?([AaPp]\.[Mm]|-1[0-2](?:00)?(?=-)|${ZONE_NAME}|${OTHER_ZONE}|(?<=[([])(?:UTC|GMT)?[+-]\d\d?(?::?\d\d)?|(?:Africa|America|Asia|Atlantic|Australia|Europe|Pacific|US)/\w+|(?:[A-Z][a-z]+ ){1,3}Time)\b`,
   "y",
 );
 
@@ -39,7 +45,7 @@ const COMPACT_TIME = new RegExp(
 /** The seconds from 1970 to a time between 2001 and 2033. */
 const SECONDS = /(?<!\d)1\d{9}(?:\.\d+)?(?!\w)/y;
 
-const TIME_WITH_YEAR = /(?:\d{4}[/-]\d\d[/-]\d\d|[A-Z][a-z]{2}[ /-]\d{4})[T :]\d\d?:\d\d/;
+const TIME_WITH_YEAR = /(?:\d{4}[/-]\d\d[/-]\d\d|[A-Z][a-z]{2}[ /-]\d{4})[T :] ?\d\d?:\d\d/;
 const SYSLOG_TIME = new RegExp(String.raw`${MONTH} {1,2}\d\d? \d\d:\d\d`);
 const ANY_COMPACT_TIME = new RegExp(COMPACT_TIME.source);
 

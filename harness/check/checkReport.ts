@@ -14,10 +14,9 @@ export interface CheckReport {
   /** Null if no trace could be validated. */
   readonly verdict: Verdict | null;
   readonly durationMs: number;
-  /** Absent only if `merge` has read a report of an earlier version, as is `causes`. */
-  readonly counts?: RunCounts;
+  readonly counts: RunCounts;
   /** The traces that do not conform, grouped by cause. Divergences come first, and then the most frequent causes. */
-  readonly causes?: readonly CauseReport[];
+  readonly causes: readonly CauseReport[];
   /** With `--compact`, only the example of each cause. */
   readonly traces: readonly TraceReport[];
   readonly actions: Readonly<Record<string, ActionCount>>;

@@ -4,6 +4,7 @@ import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { TlcSession } from "../tlc/job.ts";
 import type { RequirementReport } from "./checkReport.ts";
 import { inputNameOf, runName, type MergedRun } from "./input/mergedRuns.ts";
+import { finalVerdicts, type FinalTrace } from "./result/doubtedRuns.ts";
 import type { ValidatedTrace, VerdictStore } from "./result/traceOutcome.ts";
 import type { ValidationResult } from "./result/validationResult.ts";
 import { validateTraces, type RunSession } from "./validateTraces.ts";
@@ -19,7 +20,7 @@ export interface EvidenceSession extends TlcSession, Pick<RunSession, "search"> 
 /** The number of runs in the first search. Later searches take more, because one piece of evidence is enough. */
 const FIRST_SEARCH_RUNS = 16;
 
-/** Adds to a result which of its runs reach the names in `mustReach`. */
+/** Adds to a result, which must have all its doubts, which of its runs reach the names in `mustReach`. */
 export const withEvidence = async (
   result: ValidationResult,
   runs: readonly (string | MergedRun)[],
@@ -73,8 +74,10 @@ export const withLoggedEvidence = (result: ValidationResult, spec: LoadedSpec): 
   return { ...result, report: { ...result.report, ...(mustReach && { mustReach }) } };
 };
 
-const candidatesIn = ({ traces }: ValidationResult): readonly ValidatedTrace[] =>
-  traces.filter(({ outcome }) => outcome.report.verdict === "conforms" && !outcome.expected);
+const candidatesIn = (result: ValidationResult): readonly FinalTrace[] =>
+  finalVerdicts(result).traces.filter(
+    ({ outcome }) => outcome.report.verdict === "conforms" && !outcome.expected,
+  );
 
 /**
  * Finds a run with an event that names the action, which needs no search. An indeterminate operation may not have
@@ -82,7 +85,7 @@ const candidatesIn = ({ traces }: ValidationResult): readonly ValidatedTrace[] =
  */
 const findLoggedAction = (
   name: string,
-  candidates: readonly ValidatedTrace[],
+  candidates: readonly FinalTrace[],
   maxIndeterminate: (trace: ValidatedTrace) => number,
 ): RequirementReport | undefined => {
   const evidence = candidates.find((trace) => {

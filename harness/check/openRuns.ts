@@ -5,6 +5,8 @@ import type { CheckReport, TraceReport } from "./checkReport.ts";
 import type { Run } from "./input/run.ts";
 import { readRuns } from "./input/runReader.ts";
 import { buildCheckReport, type ValidationResult } from "./result/validationResult.ts";
+import { finalVerdicts } from "./result/doubtedRuns.ts";
+import { writeVerdicts } from "./result/verdictsFile.ts";
 import { validateRuns } from "./validate/validateRuns.ts";
 import type { RunSession } from "./validateTraces.ts";
 
@@ -50,7 +52,9 @@ export const openRuns = async (
     session.progress(`opening the trace files without fromRun, because check finds no run: ${reason}\n`);
     return openRuns({ runs: plainTraces, select, addProblems }, loadedSpec, session);
   }
-  const whole = buildCheckReport((await addProblems?.(result)) ?? result);
+  const validation = (await addProblems?.(result)) ?? result;
+  writeVerdicts(session.runDir, finalVerdicts(validation).traces);
+  const whole = buildCheckReport(validation);
   const report = select?.(whole) ?? whole;
   // These trace files were streamed, or had a cached verdict.
   const { traces, problems } = await readRuns(

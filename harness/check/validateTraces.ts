@@ -43,7 +43,7 @@ export const validateTraces = async (
     for (const [index, run] of largeLogs.entries()) {
       const source = finishedLogs(filesOf(run), session.signal);
       const runDir = path.join(session.runDir, `log-${index + 1}`);
-      parts.push(await validateStream({ source, run }, spec, { ...pooled, runDir }));
+      parts.push(await validateStream({ source, run }, spec, { ...pooled, runDir, storesVerdicts: false }));
     }
     return parts;
   });

@@ -11,16 +11,37 @@ export interface Edition {
   readonly acknowledge: readonly Acknowledgement[];
 }
 
-type DoubtRow = readonly [affects: "pass" | "divergence" | "both", guess: string, settledBy: string];
+/**
+ * What a doubt concerns, if the stage that raises it does not attach it to a run or to the records of a log. By default,
+ * that is the run or the inputs that its `files` or `file` name, or else the whole check.
+ */
+type DoubtScope =
+  /** Every run, whichever file the doubt names. */
+  | "check"
+  /** Also the inputs below the directory that it names. */
+  | "directory"
+  /** The runs that log one of its variables. Anywhere else, TLC fails on such a step. */
+  | "variables"
+  /** The inputs whose times are not dates. */
+  | "undated"
+  /** A run without a verdict, and so only the verdict of the check. */
+  | "unvalidated";
+
+type DoubtRow = readonly [
+  affects: "pass" | "divergence" | "both",
+  guess: string,
+  settledBy: string,
+  scope?: DoubtScope,
+];
 
 // prettier-ignore
 const ROWS = {
-  CFG041: ["pass", "A property that a trace cannot show holds, and so does fairness at the end of a complete run.", "A cfg for traces without that formula"],
+  CFG041: ["pass", "A property that a trace cannot show holds, and so does fairness at the end of a complete run.", "A cfg for traces without that formula", "check"],
   CFG098: ["both", "A rounded integer was only used as a time.", "`Number(ts) / 1e6`"],
   CFG100: ["both", "A step without `run` continues the run above.", "`run` on every step"],
   CFG101: ["both", "`fromLog` has dropped no step from a list.", "`compose`, or `acknowledge`"],
   CFG102: ["both", "A line whose event has only undefined values is a banner.", "`null` for a banner, `{ action }` for a step"],
-  CFG112: ["pass", "Only the first system of a group was meant.", "`--project`"],
+  CFG112: ["pass", "Only the first system of a group was meant.", "`--project`", "check"],
   CFG122: ["both", "A skipped line with all the words of a pattern is not a step.", "A row for that line"],
   CFG123: ["both", "The words of a message that its row leaves unmatched do not change its meaning.", "A row for the whole message, or `*`"],
   CFG124: ["pass", "A variable or an id that a `null` row names is not meant to be read.", "`{@before.x}` or `{_}`"],
@@ -33,11 +54,11 @@ const ROWS = {
   CFG131: ["both", 'Members of the cfg that other constants name keep their meaning next to `"ids"`.', "The real ids in the cfg"],
   CFG132: ["divergence", "No line that was lost in a gap was late.", "`lateEvents`"],
   CFG140: ["pass", "A driver is correct, although no model of this run could test it.", "`--all`, or such a model that is not slow"],
-  SPC054: ["pass", "A variable that an action leaves unassigned may take any value that a trace logs.", "`UNCHANGED`, or a value for the variable"],
-  SPC057: ["both", "An outdated translation still means the same as its PlusCal algorithm.", "Translating again"],
-  SPC065: ["both", "The Toolbox's copy of a module is meant, and not the changed original.", "The original as `spec`"],
-  SPC096: ["both", "The part of an imported Quint file that has a syntax error does not matter.", "Correcting the error"],
-  TRC005: ["both", "The unread files of a directory are not input.", "File names or a pattern in place of the directory"],
+  SPC054: ["pass", "A variable that an action leaves unassigned may take any value that a trace logs.", "`UNCHANGED`, or a value for the variable", "variables"],
+  SPC057: ["both", "An outdated translation still means the same as its PlusCal algorithm.", "Translating again", "check"],
+  SPC065: ["both", "The Toolbox's copy of a module is meant, and not the changed original.", "The original as `spec`", "check"],
+  SPC096: ["both", "The part of an imported Quint file that has a syntax error does not matter.", "Correcting the error", "check"],
+  TRC005: ["both", "The unread files of a directory are not input.", "File names or a pattern in place of the directory", "directory"],
   TRC019: ["divergence", "A last line without a newline is complete.", "Ending or removing the line"],
   TRC047: ["pass", "Rounding the values to their unit hides no difference.", "A spec in the unit of the log"],
   TRC065: ["both", "The names of files show which of them are one log, in which order, and that none is missing.", "`merge`, other names, or the missing files"],
@@ -51,9 +72,9 @@ const ROWS = {
   TRC081: ["pass", "With `--every-order`, the nodes of a file with operations share a clock.", "`acknowledge`, or one file for each node"],
   TRC082: ["pass", "Steps that the vitest plugin does not validate are checked separately, or do not matter.", "`extends: true`, or omitting the recorder's `file`"],
   VAC015: ["both", "Implausible times are correct.", "The right field, in milliseconds and as precise as the deadlines"],
-  VAC016: ["pass", "Times that are not dates, and too close to exceed any deadline or `skew`, are in milliseconds.", "Dates, or `acknowledge`"],
+  VAC016: ["pass", "Times that are not dates, and too close to exceed any deadline or `skew`, are in milliseconds.", "Dates, or `acknowledge`", "undated"],
   VAC017: ["pass", "Events of one node with equal times, or without a time, may have overlapped.", "A finer clock, `at` on every step, or `after`"],
-  VAC019: ["pass", "A run for which `fromRun` returns no event needs no verdict.", "Logs that can be validated, or `acknowledge`"],
+  VAC019: ["pass", "A run for which `fromRun` returns no event needs no verdict.", "Logs that can be validated, or `acknowledge`", "unvalidated"],
 } as const satisfies Record<string, DoubtRow>;
 
 export type DoubtCode = keyof typeof ROWS;
@@ -64,8 +85,13 @@ export const DOUBTS: Readonly<Record<DoubtCode, DoubtRow>> = ROWS;
 export const isDoubt = (problem: Problem): problem is Problem & { readonly code: DoubtCode } =>
   problem.hint !== true && Object.hasOwn(DOUBTS, problem.code);
 
-/** Only a run that logs one of its variables can rest on this doubt. Anywhere else, TLC fails on such a step. */
-export const isAboutLoggedVariables = ({ code }: Problem): boolean => code === "SPC054";
+/** Returns undefined for a warning that is not a doubt. */
+export const scopeOf = (problem: Problem): DoubtScope | "files" | undefined =>
+  isDoubt(problem) ? (DOUBTS[problem.code][3] ?? "files") : undefined;
+
+/** Returns whether a doubt withdraws a verdict. */
+export const affects = (problem: Problem, verdict: "conforms" | "diverges"): boolean =>
+  isDoubt(problem) && DOUBTS[problem.code][0] !== (verdict === "conforms" ? "divergence" : "pass");
 
 /** Returns the warnings that make a verdict inconclusive. */
 export const openDoubts = (warnings: readonly Problem[], edition: Edition | undefined): readonly Problem[] =>
@@ -82,7 +108,7 @@ export const withEditionAdvice = (
 ): readonly Problem[] =>
   warnings.map((warning) => {
     if (edition !== undefined || !isDoubt(warning)) return warning;
-    const affected = isAboutLoggedVariables(warning) ? "a run that logs such a variable" : "the result";
+    const affected = scopeOf(warning) === "variables" ? "a run that logs such a variable" : "the result";
     const advice = `With "edition": ${EDITION} in the config file, this doubt makes ${affected} inconclusive.`;
     return { ...warning, repair: `${warning.repair ?? ""} ${advice}`.trimStart() };
   });
@@ -103,7 +129,7 @@ export const doubtProblems = (
   edition: Edition | undefined,
 ): readonly Problem[] =>
   openDoubts(warnings, edition)
-    .filter((doubt) => !isAboutLoggedVariables(doubt))
+    .filter((doubt) => scopeOf(doubt) !== "variables")
     .map((doubt) => ({
       code: "INC065",
       message: `the result rests on a guess: ${describeDoubt(doubt)}`,

@@ -38,8 +38,8 @@ import { findStoredForm, type TraceWithReport } from "./storedForm.ts";
 import { parseDraftTrace, parseEdit } from "./drafts.ts";
 import { findNextEvents } from "./nextEvents.ts";
 import { isIndeterminate } from "../../traces/ordering/times.ts";
-import { toInconclusive } from "../check/result/doubtedRuns.ts";
-import type { TraceOutcome, ValidatedTrace } from "../check/result/traceOutcome.ts";
+import { finalVerdicts, toInconclusive, type FinalTrace } from "../check/result/doubtedRuns.ts";
+import type { TraceOutcome } from "../check/result/traceOutcome.ts";
 import { toDisplayed } from "../report/display.ts";
 
 interface LoadedTrace extends TraceWithReport {
@@ -299,7 +299,7 @@ export class Debugger {
     const fixedCount = Math.min(from.position, edited.events.length);
     const runs = [{ ...joinLeadIn(edited), order: order && withFixedPrefix(order, fixedCount) }];
     const result = await this.#run(({ session }) => validateTraces(runs, this.#spec, session));
-    const [validatedTrace] = result.traces;
+    const [validatedTrace] = finalVerdicts(result).traces;
     if (validatedTrace === undefined) return failure(...result.report.errors);
     const report = {
       file: validatedTrace.file,
@@ -438,7 +438,7 @@ const toRequired = ({ event, ...place }: LocatedEvent): LocatedEvent => ({
 });
 
 /** An edit does not settle a doubt about how the logs were read. */
-const withDoubtOf = ({ doubt }: TraceReport, { file, outcome }: ValidatedTrace): TraceOutcome =>
+const withDoubtOf = ({ doubt }: TraceReport, { file, outcome }: FinalTrace): TraceOutcome =>
   doubt === undefined || outcome.report.verdict === "inconclusive"
     ? outcome
     : toInconclusive(file, outcome, {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { TraceReport, DivergenceReason } from "../checkReport.ts";
-import { causesOf, FEW_FAILURES, listCauses } from "./causes.ts";
+import { FEW_FAILURES, listCauses } from "./causes.ts";
 
 const guard = (line: number, value: string, action = "Vote"): DivergenceReason => ({
   kind: "guard",
@@ -30,7 +30,9 @@ const divergingTrace = (file: string, matched: number, why: readonly DivergenceR
 });
 
 const filesOf = (traces: readonly TraceReport[]): readonly (readonly string[])[] =>
-  causesOf({ traces }).map(({ example, others }) => [example, ...others]);
+  listCauses(traces.map((report) => ({ file: report.file, outcome: { report } }))).map(
+    ({ example, others }) => [example, ...others],
+  );
 
 test("groups traces by false condition regardless of its values, with the earliest divergence first", () => {
   expect(

@@ -1,5 +1,5 @@
 import { groupItems } from "../../common/collections.ts";
-import type { CauseReport, CheckReport, RunCounts, TraceReport } from "../checkReport.ts";
+import type { CauseReport, RunCounts, TraceReport } from "../checkReport.ts";
 import { causeKey } from "./causeKey.ts";
 import type { TraceOutcome } from "./traceOutcome.ts";
 
@@ -45,13 +45,6 @@ export const listCauses = (
 };
 
 const rank = ({ verdict }: CauseReport): number => (verdict === "diverges" ? 0 : 1);
-
-/** Returns the causes in a report. The `merge` command may read reports of earlier versions, which list none. */
-export const causesOf = ({
-  causes,
-  traces,
-}: Pick<CheckReport, "causes" | "traces">): readonly CauseReport[] =>
-  causes ?? listCauses(traces.map((report) => ({ file: report.file, outcome: { report } })));
 
 export const countRuns = (traces: readonly TraceReport[]): RunCounts => {
   const counts = { traces: traces.length, conforms: 0, diverges: 0, inconclusive: 0, events: 0, matched: 0 };

@@ -1,111 +1,169 @@
+import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
-import { distinctItems } from "../../common/collections.ts";
-import { doubtProblems, isAboutLoggedVariables, openDoubts, type Edition } from "../../common/edition.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
+import { isDoubt, scopeOf, type Edition } from "../../common/edition.ts";
 import { cycleWarnings } from "../module/silentSteps.ts";
+import { sumCoverage } from "./coverage.ts";
 import type { CoverageReport } from "./coverageReport.ts";
-import { withDoubts } from "./doubtedRuns.ts";
-import { swappedOperationWarnings, timeWarnings, type TimeSettings } from "./timeWarnings.ts";
+import {
+  runsOfUnknownUnit,
+  swappedOperationWarnings,
+  timeWarnings,
+  type TimeSettings,
+} from "./timeWarnings.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";
 import { uncheckedChoiceWarnings, type UncheckedChoice } from "./uncheckedChoices.ts";
 import { collectVacuityInput, collectVacuityWarnings, compareByFile, type SpecShape } from "./vacuity.ts";
 
 /** The parts of a `ValidationResult` that warnings come from. */
-interface WarningSources {
+export interface WarningSources {
   readonly spec: SpecShape & {
     readonly specFile: string;
+    /** The warnings about the spec itself. */
     readonly warnings: readonly Problem[];
-    readonly times?: TimeSettings;
-    readonly uncheckedChoices?: readonly UncheckedChoice[];
+    readonly times: TimeSettings;
+    readonly uncheckedChoices: readonly UncheckedChoice[];
+    /** The empty coverage report, if coverage was requested. */
+    readonly coverage?: CoverageReport;
     readonly edition?: Edition | undefined;
   };
   readonly traces: readonly ValidatedTrace[];
+  /** The statistics that were moved out of the outcomes of many runs (see outcomeFolder.ts). */
   readonly totals?: readonly ValidatedTrace[] | undefined;
   readonly report: { readonly warnings: readonly Problem[] };
 }
 
-/** Lists the warnings of a check. One that many runs or logs share names only the first of them. */
-export const listWarnings = (
-  { spec, traces, totals = [], report }: WarningSources,
-  coverage: CoverageReport | undefined,
-): readonly Problem[] => {
+export const WHOLE_CHECK = Symbol("all runs");
+
+/** A run, all runs of the input with this name, or all runs of the check. */
+export type Target = ValidatedTrace | string | typeof WHOLE_CHECK;
+
+export interface ScopedWarning {
+  readonly problem: Problem;
+  /** What the warning concerns, if it is a doubt. It is empty if no such run has a verdict. */
+  readonly scope: readonly Target[];
+  /** Set if reports list another warning in its place, which stands for many runs or logs. */
+  readonly isRepeated?: boolean;
+  /** Set if it only stands for others in the list, which have the scopes. */
+  readonly isSummary?: boolean;
+}
+
+export const inputOf = ({ file, input = file }: ValidatedTrace): string => input;
+
+/** Collects all warnings of a check. The warnings of its report, and its final verdicts, both come from this list. */
+export const collectWarnings = memoizeByIdentity((result: WarningSources): readonly ScopedWarning[] => {
+  const { spec, traces, totals = [], report } = result;
   const counted = traces.concat(totals);
-  const failureReasons = traces.flatMap(({ outcome }) => outcome.untried ?? []);
+  const targetOf = (trace: ValidatedTrace): Target => (totals.includes(trace) ? trace.file : trace);
+  let targetsOfFile: ReturnType<typeof createFileLookup> | undefined;
+  const byTable = (problem: Problem): ScopedWarning => {
+    const { file, files = file === undefined ? undefined : [file], about } = problem;
+    const kind = spec.edition && scopeOf(problem);
+    const logsVariable = ({ outcome }: ValidatedTrace): boolean =>
+      about?.some((name) => Object.hasOwn(outcome.facts.variables, name)) !== false;
+    if (kind === undefined || kind === "unvalidated") return { problem, scope: [] };
+    if (kind === "variables") return { problem, scope: counted.filter(logsVariable).map(targetOf) };
+    if (kind === "undated") return { problem, scope: runsOfUnknownUnit(counted).map(inputOf) };
+    if (kind === "check" || files === undefined) return { problem, scope: [WHOLE_CHECK] };
+    const lookup = (targetsOfFile ??= createFileLookup(traces));
+    return { problem, scope: files.flatMap((name) => lookup(name, kind === "directory")) };
+  };
+  /** For a function that returns one warning for all runs that have the same fault. */
+  const byRun = (find: (runs: readonly ValidatedTrace[]) => readonly Problem[]): readonly ScopedWarning[] => {
+    const isOfRun = (problem: Problem): boolean => isDoubt(problem) && scopeOf(problem) !== "undated";
+    const all = find(counted);
+    const ofRun = (trace: ValidatedTrace): readonly ScopedWarning[] =>
+      find([trace])
+        .filter(isOfRun)
+        .map((problem) => ({ problem, scope: [targetOf(trace)], isRepeated: true }));
+    return [
+      ...all.map((problem) =>
+        isOfRun(problem) ? { problem, scope: [], isSummary: true } : byTable(problem),
+      ),
+      ...(spec.edition && all.some(isOfRun) ? counted.flatMap(ofRun) : []),
+    ];
+  };
   const cycles = counted.flatMap(({ file, outcome: { circles } }) =>
     circles.length === 0 ? [] : { file, cycles: circles },
   );
+  const failureReasons = traces.flatMap(({ outcome }) => outcome.untried ?? []);
   return [
-    ...spec.warnings.filter(({ code }) => code !== "CFG042" || !areHistories(counted)),
-    ...cycleWarnings(cycles.toSorted(compareByFile)),
-    ...collectVacuityWarnings(collectVacuityInput(traces, coverage, totals), spec),
-    ...timeWarnings(counted, spec.times),
-    ...swappedOperationWarnings(traces),
-    ...uncheckedChoiceWarnings(counted, spec.uncheckedChoices),
-    ...createLikelyCauseWarnings(failureReasons, spec),
-    ...distinctItems(traces.flatMap(readerWarnings), ({ message }) => message),
-    ...distinctItems(traces.flatMap(runWarnings), ({ code, about }) => JSON.stringify([code, about])),
-    ...report.warnings,
-  ];
-};
-
-/** Returns the runs with their final verdicts. Unlike `listWarnings`, it needs each doubt for every run that has it. */
-export const applyEdition = ({
-  spec: { edition, times, warnings, uncheckedChoices },
-  traces,
-  totals = [],
-  report,
-}: WarningSources): readonly ValidatedTrace[] => {
-  if (edition === undefined) return traces;
-  const ofTimes = timeWarnings(traces.concat(totals), times);
-  const isLocated = ({ file }: Problem): boolean => file !== undefined;
-  const timeWarningsOf = (trace: ValidatedTrace): readonly Problem[] =>
-    ofTimes.length === 0 ? [] : timeWarnings([trace], times).filter(isLocated);
-  const concerns = (warning: Problem, { outcome }: ValidatedTrace): boolean =>
-    warning.about?.some((name) => Object.hasOwn(outcome.facts.variables, name)) !== false;
-  const ofFiles = [
-    ...warnings
-      .filter(
-        (warning) => !isAboutLoggedVariables(warning) || totals.some((total) => concerns(warning, total)),
-      )
-      .map((warning) => ({ ...warning, files: [] })),
-    ...traces.flatMap((trace) =>
-      readerWarnings(trace).map((warning) => ({ ...warning, files: [trace.input ?? trace.file] })),
+    ...[
+      ...spec.warnings.filter(({ code }) => code !== "CFG042" || !areHistories(counted)),
+      ...cycleWarnings(cycles.toSorted(compareByFile)),
+      ...collectVacuityWarnings(collectVacuityInput(traces, totalCoverage(result), totals), spec),
+    ].map(byTable),
+    ...byRun((runs) => timeWarnings(runs, spec.times)),
+    ...byRun(swappedOperationWarnings),
+    ...byRun((runs) => uncheckedChoiceWarnings(runs, spec.uncheckedChoices)),
+    ...createLikelyCauseWarnings(failureReasons, spec).map(byTable),
+    ...markRepeated(traces.flatMap(readerWarnings), ({ message }) => message),
+    ...markRepeated(traces.flatMap(runWarnings), ({ code, about, file, line }) =>
+      JSON.stringify([code, about, line && file]),
     ),
-    ...totals.flatMap(timeWarningsOf),
-    ...uncheckedChoiceWarnings(totals, uncheckedChoices),
-    ...ofTimes.filter((warning) => !isLocated(warning)),
-    ...report.warnings.filter((warning) => !isAboutUnvalidatedRun(warning)),
+    ...report.warnings.map(byTable),
   ];
-  return withDoubts(traces, {
-    ofFiles: openDoubts(ofFiles, edition),
-    ofRun: (trace) =>
-      openDoubts(
-        [
-          ...runWarnings(trace),
-          ...warnings.filter((warning) => isAboutLoggedVariables(warning) && concerns(warning, trace)),
-          ...timeWarningsOf(trace),
-          ...swappedOperationWarnings([trace]),
-          ...uncheckedChoiceWarnings([trace], uncheckedChoices),
-        ],
-        edition,
-      ),
-  });
+});
+
+export const totalCoverage = memoizeByIdentity(
+  ({ spec, traces, totals = [] }: WarningSources): CoverageReport | undefined =>
+    spec.coverage &&
+    sumCoverage(
+      spec.coverage,
+      traces.concat(totals).flatMap(({ outcome }) => outcome.coverage ?? []),
+    ),
+);
+
+/** Creates a function that finds the run with a name, the inputs that have a file, or those in a directory. */
+const createFileLookup = (traces: readonly ValidatedTrace[]) => {
+  const [inputsAt, inputsBelow] = [new Map<string, Set<string>>(), new Map<string, Set<string>>()];
+  const add = (inputs: typeof inputsAt, name: string, input: string): unknown =>
+    inputs.set(name, (inputs.get(name) ?? new Set<string>()).add(input));
+  for (const [input, { outcome }] of new Map(traces.map((trace) => [inputOf(trace), trace])))
+    for (const name of [input, ...(outcome.report.files ?? [])]) {
+      add(inputsAt, path.resolve(name), input);
+      for (const parent of parentsOf(path.resolve(name))) add(inputsBelow, parent, input);
+    }
+  let runs: ReadonlyMap<string, ValidatedTrace> | undefined;
+  return (name: string, isDirectory: boolean): readonly Target[] => {
+    const file = path.resolve(name);
+    const run = inputsAt.has(file)
+      ? undefined
+      : (runs ??= new Map(traces.map((trace) => [trace.file, trace]))).get(name);
+    if (run !== undefined) return [run];
+    // An input may be named after its directory, in which other inputs may have their own.
+    const nearest = [file, ...parentsOf(file)].find((candidate) => inputsAt.has(candidate)) ?? file;
+    return [...(inputsAt.get(nearest) ?? []), ...((isDirectory ? inputsBelow.get(file) : undefined) ?? [])];
+  };
 };
 
-/** Such a doubt concerns the verdict of the check, and not that of any other run. */
-const isAboutUnvalidatedRun = ({ code }: Problem): boolean => code === "VAC019";
+const parentsOf = (file: string): readonly string[] => {
+  const parent = path.dirname(file);
+  return parent === file ? [] : [parent, ...parentsOf(parent)];
+};
 
-/** With the edition, a check does not pass if one of its runs has no verdict. */
-export const unvalidatedRunProblems = ({ report, spec }: WarningSources): readonly Problem[] =>
-  doubtProblems(report.warnings.filter(isAboutUnvalidatedRun), spec.edition);
-
-const readerWarnings = ({ outcome }: ValidatedTrace): readonly Problem[] =>
-  outcome.facts.records?.warnings ?? [];
-
-const runWarnings = ({ file, outcome: { doubts = [], report } }: ValidatedTrace): readonly Problem[] =>
-  [...doubts, ...(report.assumption === undefined ? [] : [NO_LATE_LINE])].map((doubt) => ({
-    ...doubt,
-    file,
+const markRepeated = (
+  warnings: readonly ScopedWarning[],
+  keyOf: (problem: Problem) => string,
+): readonly ScopedWarning[] => {
+  const keys = new Set<string>();
+  return warnings.map((warning) => ({
+    ...warning,
+    isRepeated: keys.size === keys.add(keyOf(warning.problem)).size,
   }));
+};
+
+/** The line in doubt could belong to any run of its log. */
+const readerWarnings = (trace: ValidatedTrace): readonly ScopedWarning[] =>
+  trace.outcome.facts.records?.warnings?.map((problem) => ({ problem, scope: [inputOf(trace)] })) ?? [];
+
+const runWarnings = (trace: ValidatedTrace): readonly ScopedWarning[] => {
+  const { doubts = [], report } = trace.outcome;
+  return (report.assumption === undefined ? doubts : [...doubts, NO_LATE_LINE]).map((doubt) => ({
+    problem: { ...doubt, file: doubt.file ?? trace.file },
+    scope: [trace],
+  }));
+};
 
 const NO_LATE_LINE: Problem = {
   code: "CFG132",

@@ -13,12 +13,10 @@ import type { BranchLocation, CoveredAction, CoveredBranch, CoverageReport } fro
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isStandardModule } from "../../spec/syntax/specModel.ts";
 import type { SpecText } from "../../spec/load/authoredSource.ts";
+import { VERDICTS_FILE } from "./verdictsFile.ts";
 
 /** The name of the coverage file in a run directory. */
 export const COVERAGE_FILE = "coverage.json";
-
-/** The name of the file in a run directory that has one line per trace. */
-export const VERDICTS_FILE = "verdicts.ndjson";
 
 /** The maximum size of a coverage file. The largest spec in this repository needs 20 KB. */
 const MAX_BYTES = 64 * 1024 * 1024;

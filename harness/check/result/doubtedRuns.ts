@@ -1,73 +1,65 @@
-import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
-import { groupItems } from "../../common/collections.ts";
-import { describeDoubt, DOUBTS, isDoubt } from "../../common/edition.ts";
+import { groupBy } from "../../../traces/groupBy.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
+import {
+  affects,
+  describeDoubt,
+  doubtProblems,
+  openDoubts,
+  scopeOf,
+  type Edition,
+} from "../../common/edition.ts";
+import { collectWarnings, inputOf, WHOLE_CHECK, type Target, type WarningSources } from "./checkWarnings.ts";
 import type { TraceOutcome, ValidatedTrace } from "./traceOutcome.ts";
 import { decideTraceVerdict, NO_SEARCH } from "./traceVerdict.ts";
 import type { TraceReport } from "../checkReport.ts";
 import type { InconclusiveReason } from "../search/segmentResult.ts";
 
-/** The open doubts of a check, by what they concern. */
-export interface CheckDoubts {
-  readonly ofRun: (trace: ValidatedTrace) => readonly Problem[];
-  /** A doubt concerns all runs in the files that it names. If it names no input, as for a spec, it concerns every run. */
-  readonly ofFiles: readonly Problem[];
-}
+declare const IS_FINAL: unique symbol;
 
-/** Makes each verdict inconclusive that a doubt affects. Cached verdicts and shard results do not include this step. */
-export const withDoubts = (
-  traces: readonly ValidatedTrace[],
-  { ofRun, ofFiles }: CheckDoubts,
-): readonly ValidatedTrace[] => {
-  const { byInput, general } = assignToInputs(ofFiles, traces);
-  return traces.map((trace) => {
+/** A run whose verdict no doubt can withdraw any more. Only this file creates one, and outputs accept no other. */
+export type FinalTrace = ValidatedTrace & { readonly [IS_FINAL]: true };
+
+export type FinalVerdicts = Readonly<Record<"traces" | "totals", readonly FinalTrace[]>>;
+
+/** Makes each verdict inconclusive that an open doubt affects. Cached verdicts and shard results precede this step. */
+export const finalVerdicts = memoizeByIdentity((result: WarningSources): FinalVerdicts => {
+  const { spec, traces, totals = [] } = result;
+  const open = (spec.edition ? collectWarnings(result) : []).flatMap(({ problem, scope }) =>
+    openDoubts([problem], spec.edition).length === 0 ? [] : scope.map((target) => ({ target, problem })),
+  );
+  if (open.length === 0) return { traces, totals } as FinalVerdicts;
+  const byTarget = groupBy(open, ({ target }) => target);
+  const decide = (trace: ValidatedTrace): ValidatedTrace => {
     const { verdict } = trace.outcome.report;
     if (verdict === "inconclusive") return trace;
-    const unaffected = verdict === "conforms" ? "divergence" : "pass";
-    const doubts = [...ofRun(trace), ...(byInput.get(inputOf(trace)) ?? []), ...general];
-    const doubt = doubts.find((open) => isDoubt(open) && DOUBTS[open.code][0] !== unaffected);
+    const find = (target: Target): Problem | undefined =>
+      byTarget.get(target)?.find(({ problem }) => affects(problem, verdict))?.problem;
+    const doubt = find(trace) ?? find(inputOf(trace)) ?? find(WHOLE_CHECK);
     if (doubt === undefined) return trace;
     const reason = `that rests on a guess: ${describeDoubt(doubt)}`;
-    return {
-      ...trace,
-      outcome: toInconclusive(trace.file, trace.outcome, { cause: "doubt", doubt: doubt.code, reason }),
-    };
-  });
-};
+    const outcome = toInconclusive(trace.file, trace.outcome, { cause: "doubt", doubt: doubt.code, reason });
+    return { ...trace, outcome };
+  };
+  return { traces: traces.map(decide) as FinalTrace[], totals: totals.map(decide) as FinalTrace[] };
+});
 
-const inputOf = ({ file, input = file }: ValidatedTrace): string => input;
+/** Returns a run if its verdict is final before the check has ended. With the edition, a later doubt may withdraw it. */
+export const finalAlready = (trace: ValidatedTrace, edition: Edition | undefined): readonly FinalTrace[] =>
+  edition === undefined || trace.outcome.report.verdict === "inconclusive" ? [trace as FinalTrace] : [];
 
-/** Either a doubt or an input may be named after a directory. */
-const assignToInputs = (doubts: readonly Problem[], traces: readonly ValidatedTrace[]) => {
-  const [inputsAt, inputsBelow] = [new Map<string, string[]>(), new Map<string, string[]>()];
-  for (const [trace] of doubts.length === 0 ? [] : groupItems(traces, inputOf))
-    for (const name of new Set([inputOf(trace), ...(trace.outcome.report.files ?? [])])) {
-      append(inputsAt, path.resolve(name), inputOf(trace));
-      for (const parent of parentsOf(path.resolve(name))) append(inputsBelow, parent, inputOf(trace));
-    }
-  const inputsWith = (file: string): readonly string[] => [
-    ...(inputsBelow.get(file) ?? []),
-    ...[file, ...parentsOf(file)].flatMap((name) => inputsAt.get(name) ?? []),
-  ];
-  const byInput = new Map<string, Problem[]>();
-  const general: Problem[] = [];
-  for (const doubt of doubts) {
-    const files = doubt.files ?? (doubt.file === undefined ? [] : [doubt.file]);
-    const inputs = new Set(files.flatMap((file) => inputsWith(path.resolve(file))));
-    if (inputs.size === 0) general.push(doubt);
-    for (const input of inputs) append(byInput, input, doubt);
-  }
-  return { byInput, general };
-};
-
-const append = <Item>(lists: Map<string, Item[]>, key: string, item: Item): void => {
-  if (lists.get(key)?.push(item) === undefined) lists.set(key, [item]);
-};
-
-const parentsOf = (file: string): readonly string[] => {
-  const parent = path.dirname(file);
-  return parent === file ? [] : [parent, ...parentsOf(parent)];
-};
+/**
+ * With the edition, a check does not pass if a doubt concerns input that has no verdict. A partial result, such
+ * as that of a shard, also has the doubts about files that it has left out on purpose.
+ */
+export const unvalidatedRunProblems = (result: WarningSources, isPartial = false): readonly Problem[] =>
+  doubtProblems(
+    collectWarnings(result).flatMap(({ problem, scope, isSummary = false }) => {
+      const isOwn = !isPartial || scopeOf(problem) === "unvalidated";
+      return isOwn && scope.length === 0 && !isSummary && affects(problem, "conforms") ? problem : [];
+    }),
+    result.spec.edition,
+  );
 
 /** Withdraws the verdict of a run. The reason follows "all events match the spec, but", or the place of the mismatch. */
 export const toInconclusive = (

@@ -62,6 +62,13 @@ export const timeWarnings = (
   return [...warnings, ...shortRuns, ...warnRunsWithinSkew(distributed, settings), ...falling];
 };
 
+/** Returns the conforming runs to which VAC016 applies. Of the runs of a large log, only the longest keeps its times. */
+export const runsOfUnknownUnit = (traces: readonly ValidatedTrace[]): readonly ValidatedTrace[] =>
+  traces.filter(
+    ({ outcome: { facts, report } }) =>
+      report.verdict === "conforms" && facts.times && !hasDates(facts.times),
+  );
+
 /** With `skew`, the lines order only the events of each node. */
 const warnFallingTimes = (
   trace: string,

@@ -12,31 +12,27 @@ import { describeHeldRuns, sumStreaming } from "../input/heldRuns.ts";
 import { planSilentSteps } from "../module/silentSteps.ts";
 import { literalsOf } from "./causeKey.ts";
 import { countRuns, listCauses } from "./causes.ts";
-import { sumCoverage, createEmptyCoverage } from "./coverage.ts";
-import type { CoverageReport } from "./coverageReport.ts";
+import { createEmptyCoverage } from "./coverage.ts";
 import { combineRequirements, unmetRequirementProblems } from "./requirements.ts";
 import { collectSpecWarnings } from "./specWarnings.ts";
-import { timeSettingsOf, type TimeSettings } from "./timeWarnings.ts";
+import { timeSettingsOf } from "./timeWarnings.ts";
 import { sumActions, type ValidatedTrace } from "./traceOutcome.ts";
 import { findCheckedArguments, findStoredArguments } from "../module/analysis/checkedArguments.ts";
-import { findUncheckedChoices, type UncheckedChoice } from "./uncheckedChoices.ts";
-import type { SpecShape } from "./vacuity.ts";
-import { isDoubt, withEditionAdvice, type Edition } from "../../common/edition.ts";
-import { applyEdition, listWarnings, unvalidatedRunProblems } from "./checkWarnings.ts";
+import { findUncheckedChoices } from "./uncheckedChoices.ts";
+import { withEditionAdvice } from "../../common/edition.ts";
+import { collectWarnings, totalCoverage, type WarningSources } from "./checkWarnings.ts";
+import { finalVerdicts, unvalidatedRunProblems, type FinalTrace } from "./doubtedRuns.ts";
 import { memoizeByIdentity } from "../../common/collections.ts";
 
 /** Returns whether a trace diverges. */
 export const isDiverging = ({ outcome }: ValidatedTrace): boolean => outcome.report.verdict === "diverges";
 
 /**
- * The raw results of validating a set of traces, from which `buildCheckReport` builds the report. Serialized
- * as JSON.
+ * The results of validating a set of traces, before the edition is applied. Shards store it as JSON. Its verdicts are
+ * not final: every output takes them from `finalVerdicts`, or from the report that `buildCheckReport` builds with it.
  */
-export interface ValidationResult {
+export interface ValidationResult extends WarningSources {
   readonly spec: SpecSummary;
-  readonly traces: readonly ValidatedTrace[];
-  /** The statistics that were moved out of the outcomes of many runs (see outcomeFolder.ts). */
-  readonly totals?: readonly ValidatedTrace[] | undefined;
   /** The fields of the report that are not derived from the traces. */
   readonly report: Pick<
     CheckReport,
@@ -76,26 +72,16 @@ export const createReportMetadata = (
 });
 
 /** The information about the spec that the report needs. */
-export interface SpecSummary extends SpecShape {
-  readonly specFile: string;
-  /** The warnings about the spec itself. */
-  readonly warnings: readonly Problem[];
+export type SpecSummary = WarningSources["spec"] & {
   /** Whether any actions are declared silent. */
   readonly isSilent: boolean;
-  /** Absent in results that older versions stored. */
-  readonly times?: TimeSettings;
-  /** The strings and field names in the spec. Absent in results that older versions stored. */
+  /** The strings and field names in the spec, if they are known. */
   readonly literals?: readonly string[];
-  /** Absent in results that older versions stored. */
-  readonly uncheckedChoices?: readonly UncheckedChoice[];
   /** Set if logs are read through `fromRun`, and so never streamed. */
   readonly usesFromRun?: true;
-  /** The empty coverage report, if coverage was requested. */
-  readonly coverage?: CoverageReport;
   /** The warnings that the config file acknowledges. */
   readonly acknowledge?: readonly Acknowledgement[];
-  readonly edition?: Edition | undefined;
-}
+};
 
 export const summarizeSpec = (spec: LoadedSpec, coverage?: CoveragePlan): SpecSummary => ({
   ...analyzeSpec(spec),
@@ -143,20 +129,20 @@ const summarizeVariables = (spec: LoadedSpec): SpecSummary["model"]["variables"]
  */
 export const buildCheckReport = (result: ValidationResult, { isShard = false } = {}): CheckReport => {
   const { spec, totals = [], report } = result;
-  const traces = applyEdition(result);
+  const { traces } = finalVerdicts(result);
   const counted = result.traces.concat(totals);
-  const coverageCounts = counted.flatMap(({ outcome }) => outcome.coverage ?? []);
-  const coverage = spec.coverage && sumCoverage(spec.coverage, coverageCounts);
+  const coverage = totalCoverage(result);
   const silent = (spec.isSilent || traces.some(({ outcome }) => outcome.report.silent)) && {
     silentSteps: sum(counted.map(({ outcome }) => outcome.silentSteps)),
   };
   const verdict = overallVerdict(traces.map(({ outcome }) => outcome.report.verdict));
   const unmet = isShard || verdict === null ? [] : unmetRequirementProblems(report.mustReach);
   const acceptedNegatives = traces.flatMap(acceptedNegativeProblems);
-  const unvalidated = unvalidatedRunProblems(result);
+  const unvalidated = unvalidatedRunProblems(result, isShard);
   // An interrupted check has not validated every trace.
   const isIncomplete =
     unmet.length > 0 || unvalidated.length > 0 || report.errors.some(({ code }) => code === "INC061");
+  const listed = collectWarnings(result).flatMap(({ problem, isRepeated }) => (isRepeated ? [] : problem));
   const traceReports = traces.map(toTraceReport);
   const streaming = withRunsReadWhole(report.streaming, traces, spec.usesFromRun ? "fromRun" : "smallLog");
   return {
@@ -177,7 +163,7 @@ export const buildCheckReport = (result: ValidationResult, { isShard = false } =
     ...(streaming && { streaming }),
     errors: [...report.errors, ...unmet, ...unvalidated, ...acceptedNegatives],
     warnings: applyAcknowledgements(
-      withEditionAdvice(listWarnings(result, coverage), spec.edition),
+      withEditionAdvice(listed, spec.edition),
       spec.edition?.acknowledge ?? spec.acknowledge,
     ),
   };
@@ -199,7 +185,7 @@ const withRunsReadWhole = (
 };
 
 /** A run in `mustReject` that conforms is an error. For a header's `expect`, it is the warning VAC012. */
-const acceptedNegativeProblems = ({ outcome: { report } }: ValidatedTrace): readonly Problem[] => {
+const acceptedNegativeProblems = ({ outcome: { report } }: FinalTrace): readonly Problem[] => {
   const { file, line } = report.expected ?? {};
   if (file === undefined || report.verdict !== "conforms") return [];
   return [
@@ -216,7 +202,7 @@ const acceptedNegativeProblems = ({ outcome: { report } }: ValidatedTrace): read
 const withoutWarnings = (counts: RecordCounts): RecordCounts =>
   counts.warnings === undefined ? counts : { ...counts, warnings: undefined };
 
-const toTraceReport = ({ file, outcome: { report, facts } }: ValidatedTrace): TraceReport => ({
+const toTraceReport = ({ file, outcome: { report, facts } }: FinalTrace): TraceReport => ({
   file,
   ...report,
   ...(facts.records && { records: withoutWarnings(facts.records) }),
@@ -256,11 +242,7 @@ export const combineResults = (
     report: {
       ...first.report,
       durationMs: Math.max(...reports.map(({ durationMs }) => durationMs)),
-      warnings: distinctProblems(
-        reports
-          .flatMap(({ warnings }) => warnings)
-          .filter((warning) => shouldKeepWarning(warning, first.spec)),
-      ),
+      warnings: distinctProblems(reports.flatMap(({ warnings }) => warnings)),
       errors: distinctProblems(reports.flatMap(({ errors }) => errors)).toSorted(
         (left, right) => indexOf(left.file) - indexOf(right.file),
       ),
@@ -275,7 +257,7 @@ export const combineResults = (
 };
 
 /** Finds the index of an input by the name of one of its runs, such as `app.log (r1)`. Both may have parentheses. */
-const createNameLookup = (names: readonly string[]): ((name?: string) => number) => {
+export const createNameLookup = (names: readonly string[]): ((name?: string) => number) => {
   const indexes = new Map(names.map((name, index) => [name, index]));
   return (name = "") => {
     for (let end = name.length; end > 0; end = name.lastIndexOf(" (", end - 1)) {
@@ -285,13 +267,5 @@ const createNameLookup = (names: readonly string[]): ((name?: string) => number)
     return names.length;
   };
 };
-
-/**
- * Returns whether a stored warning should be kept. Released versions also stored the warnings that
- * `buildCheckReport` recomputes, but based on the traces of only one shard. They had no edition.
- */
-const shouldKeepWarning = (warning: Problem, { edition }: SpecSummary): boolean =>
-  (edition !== undefined && isDoubt(warning)) ||
-  !/^(?:CFG(?!087|110|112)|SPC|VAC(?!019)|INC070)/.test(warning.code);
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);

@@ -16,6 +16,8 @@ export interface ValidationSession extends Omit<BatchSession, "coverage">, Pick<
   readonly runPrefetcher?: Pick<RunPrefetcher, "take"> | undefined;
   /** Receives each outcome. After it has returned true, the runs whose search has not begun may be left out. */
   readonly endsAt?: ((outcome: TraceOutcome) => boolean) | undefined;
+  /** Whether to add each verdict to `verdicts.ndjson` as soon as it is final. */
+  readonly storesVerdicts?: boolean;
   /** Selects the runs of this shard. */
   readonly ownsRun?: RunFilter | undefined;
 }

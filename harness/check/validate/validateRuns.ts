@@ -1,4 +1,3 @@
-import { appendFileSync } from "node:fs";
 import path from "node:path";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
@@ -7,7 +6,8 @@ import { makeDirectory } from "../../common/files.ts";
 import { planCoverage } from "../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { inReportOrder, isFile, type Run } from "../input/run.ts";
-import { VERDICTS_FILE } from "../result/coverageFiles.ts";
+import { finalAlready } from "../result/doubtedRuns.ts";
+import { writeVerdicts } from "../result/verdictsFile.ts";
 import {
   createCostMeter,
   createReportMetadata,
@@ -31,7 +31,7 @@ export interface ValidatedRuns extends ValidationResult {
 export const validateRuns = async (
   runs: readonly Run[],
   loadedSpec: LoadedSpec,
-  { endsAt, ...options }: ValidationSession,
+  { endsAt, storesVerdicts, ...options }: ValidationSession,
 ): Promise<ValidatedRuns> => {
   const session = { ...options, meter: createCostMeter() };
   await makeDirectory(session.runDir);
@@ -42,9 +42,9 @@ export const validateRuns = async (
     isEnded ||= endsAt?.(trace.outcome) === true;
     decided.push(trace);
     if (session.counter !== undefined) session.counter.validated += 1;
-    // Write each verdict as soon as it is known, so that an interrupted check keeps its results.
-    const line = JSON.stringify({ file: trace.file, ...trace.outcome.report });
-    appendFileSync(path.join(session.runDir, VERDICTS_FILE), `${line}\n`);
+    // A check that is killed keeps these verdicts. One that ends replaces them.
+    if (storesVerdicts === true)
+      writeVerdicts(session.runDir, finalAlready(trace, loadedSpec.declarations?.edition?.()), "a");
   };
   await findCached(runs.filter(isFile), loadedSpec, session, record);
   const cached = new Set(decided.map(({ run }) => run));

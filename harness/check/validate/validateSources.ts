@@ -41,9 +41,10 @@ export const validateSources = async (
   const inputWarnings: Problem[] = [];
   const onVerdict = (source: TraceSource, outcome: TraceOutcome, lastSegment: SegmentResult): void => {
     const assumptions = outcome.isStartInitial ? [] : (source.assumptions ?? []);
-    inputWarnings.push(...(source.mapping?.warnings ?? []), ...assumptions);
-    // A cached verdict would not say what was assumed.
-    if (assumptions.length === 0 && isCacheable(lastSegment) && source.digest !== undefined) {
+    const warnings = [...(source.mapping?.warnings ?? []), ...assumptions];
+    inputWarnings.push(...warnings);
+    // A cached verdict would not say what was rounded or assumed.
+    if (warnings.length === 0 && isCacheable(lastSegment) && source.digest !== undefined) {
       const isHeaderless = source.header.spec === OMITTED_HEADER.spec;
       verdicts?.save(source.digest, isHeaderless ? { ...outcome, isHeaderless } : outcome);
     }

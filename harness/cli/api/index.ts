@@ -166,6 +166,8 @@ export const model = async (options: Options & { readonly all?: boolean } = {}):
 const EMPTY_TLC_INFO = { version: "unknown", runs: 0 };
 
 const EMPTY_CHECK_REPORT = {
+  counts: { traces: 0, conforms: 0, diverges: 0, inconclusive: 0, events: 0, matched: 0 },
+  causes: [],
   durationMs: 0,
   traces: [],
   actions: {},

@@ -190,7 +190,7 @@ describe("merge", () => {
     const spec = path.join(root, "Spec.tla");
     writeFileSync(spec, "a module");
     const traces = [{ file: trace, verdict: "conforms" }];
-    const check = { traces, spec: { file: spec, cfg: "Spec.cfg" }, errors: [] };
+    const check = { traces, causes: [], spec: { file: spec, cfg: "Spec.cfg" }, errors: [] };
     const selfTest = { badTraces: null, mutants: null };
     const target = { name: "one", model: { models: [] }, check, replays: [], failures: [], selfTest };
     const json = { command: "run", verdict: "diverges", targets: [target] } as object as Report;
@@ -253,7 +253,7 @@ describe("merging check shards", () => {
     }));
     const shape = { shape: { occurrences: [] }, model: { variables: variables.map((name) => ({ name })) } };
     const part = {
-      spec: { specFile: spec, warnings: [], isSilent: false, ...shape },
+      spec: { specFile: spec, warnings: [], isSilent: false, times: {}, uncheckedChoices: [], ...shape },
       traces: traceResults,
       report: {
         durationMs: 1,

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { SCHEDULE_FILE } from "../../../traces/files/clusterRun.ts";
+import { withProjectWarnings } from "./check/evidence.ts";
 import { buildCheckReport } from "../../check/result/validationResult.ts";
 import { validateTraces } from "../../check/validateTraces.ts";
 import { readSchedule } from "../../cluster/plan.ts";
@@ -115,11 +116,17 @@ const runOnce = async (
   const quiet = { ...session, progress: () => undefined, progressBar: undefined };
   const request = { ...defaultRecordRequest(quiet), seed: session.seed, folder: session.runDir, mutant };
   const recording = await recordRuns(project, { ...request, args: [`--schedule=${schedule}`] }, spec);
-  const { runs } = await groupIntoRuns(recording.files, spec.declarations);
+  const { runs, warnings } = await groupIntoRuns(recording.files, spec.declarations);
   const report =
     recording.problems.length > 0
       ? undefined
-      : buildCheckReport(await validateTraces(runs, spec, { ...quiet, ...VERDICTS_ONLY }));
+      : buildCheckReport(
+          withProjectWarnings(
+            await validateTraces(runs, spec, { ...quiet, ...VERDICTS_ONLY }),
+            project,
+            warnings,
+          ),
+        );
   const problems = report?.errors ?? recording.problems;
   if (isFirst) failOn(...problems.filter((problem) => outcomeOfProblem(problem) !== "inconclusive"));
   if (report === undefined || problems.length > 0)

@@ -32,7 +32,7 @@ const commit = (): string => {
 /** Returns a report of the `run` command in which the given traces diverge. */
 const reportWithDivergences = (...divergingFiles: readonly string[]): RunReport => {
   const traces = divergingFiles.map((file) => ({ file, verdict: "diverges", matched: 0, events: 1 }));
-  const check = { command: "check", verdict: "diverges", traces, actions: {} };
+  const check = { command: "check", verdict: "diverges", traces, causes: [], actions: {} };
   const selfTest = { badTraces: null, mistakes: null, mutants: null, untried: 0 };
   const target = {
     name: "Lock",

@@ -1,11 +1,11 @@
 import { Command, CommanderError, Option } from "commander";
 import { existsSync, writeSync } from "node:fs";
-import { copyFile } from "node:fs/promises";
 import path from "node:path";
 import { addCommands, COMMAND_SUGGESTIONS, EXAMPLES } from "./commands.ts";
 import { ignoredConfigMessages } from "../config/findConfig.ts";
 import { INTERRUPTED, isInterrupted } from "../session/command.ts";
 import { adaptToInstallation } from "../session/installation.ts";
+import { copyResultsToOutDir, removeStaleVerdicts } from "./outDirResults.ts";
 import { interruptSignal, isForcedExit } from "./interrupt.ts";
 import {
   failedResult,
@@ -112,7 +112,10 @@ const createAction: Parameters<typeof addCommands>[1] =
   async (...actionArgs) => {
     const args = actionArgs.slice(0, -1);
     const options = args.at(-1) as CommonOptions;
-    const run: RunCommand = async (context) => (await load())(...([...args, context] as never[]));
+    const run: RunCommand = async (context) => {
+      await removeStaleVerdicts((actionArgs.at(-1) as Command).name(), options);
+      return (await load())(...([...args, context] as never[]));
+    };
     if (options.config === undefined)
       for (const message of ignoredConfigMessages(process.cwd())) writeLineSync(2, message);
     await (options.watch === true ? runWatching(options, run) : runOnce(options, run));
@@ -175,6 +178,7 @@ const runWatching = async (options: CommonOptions, run: RunCommand): Promise<voi
     const result = (await isInterrupted(interruptSignal))
       ? toInterruptedResult(rawResult, options)
       : rawResult;
+    (await copyResultsToOutDir(rawResult, options)).forEach(writeError);
     previouslyFailed = failedTraces(result.json);
     progress.clear();
     await print((await runReporters(result, options)).text);
@@ -185,32 +189,6 @@ const runWatching = async (options: CommonOptions, run: RunCommand): Promise<voi
 const failedTraces = (report: Report): ReadonlySet<string> => {
   const traces = report.command === "check" && "traces" in report ? report.traces : [];
   return new Set(traces.flatMap(({ file, verdict }) => (verdict === "conforms" ? [] : [file])));
-};
-
-/**
- * Copies result files from the run directory up into the `--out-dir` directory, where scripts expect them.
- */
-const copyResultsToOutDir = async (
-  { json: { runDir } }: CommandResult,
-  { outDir }: CommonOptions,
-): Promise<readonly Problem[]> => {
-  if (runDir === undefined || outDir === undefined) return [];
-  const problems: Problem[] = [];
-  for (const name of ["verdicts.ndjson", "coverage.json"]) {
-    const file = path.join(outDir, name);
-    await copyFile(path.join(runDir, name), file).catch((error: unknown) => {
-      // Most runs have only one of these files, or neither.
-      if (errorReason(error) === "ENOENT") return;
-      const message = `the results cannot be written (${errorReason(error)})`;
-      problems.push({
-        code: "TLC003",
-        file,
-        message,
-        repair: "Pass a writable directory with free space to --out-dir.",
-      });
-    });
-  }
-  return problems;
 };
 
 /**

@@ -31,6 +31,7 @@ const divergence = {
 const checkResult = {
   json: {
     command: "check",
+    causes: [],
     verdict: "diverges",
     durationMs: 5,
     traces: [{ file: trace, verdict: "diverges", events: 2, matched: 1, divergence }],

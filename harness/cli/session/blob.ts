@@ -5,7 +5,6 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { isTraceStart } from "../../../traces/files/fileStart.ts";
-import { causesOf } from "../../check/result/causes.ts";
 import { MANY_RUNS } from "../../check/result/shownRuns.ts";
 import { tryOrNull, fileSize, packageVersion } from "../../common/files.ts";
 import { hasNotations, loadedNotations } from "../../common/notation.ts";
@@ -18,6 +17,7 @@ import { sha256 } from "../../tlc/cache/store.ts";
 import { quoteCommand } from "../../common/text.ts";
 import { selectEmbeddedRuns } from "./embeddedRuns.ts";
 import { packOutcomes, unpackOutcomes } from "./sharedOutcomes.ts";
+import { upgradeFindings } from "./upgradeFindings.ts";
 import {
   toFlag,
   type BlobRequest,
@@ -259,7 +259,7 @@ const listReportFiles = async (
   const checks = checkReportsIn(report);
   const runs = checks.flatMap((check) => check.traces);
   const shardCount = shardResult?.shard.of ?? 1;
-  const examples = new Set(checks.flatMap(causesOf).map(({ example }) => example));
+  const examples = new Set(checks.flatMap(({ causes }) => causes).map(({ example }) => example));
   const traces = selectEmbeddedRuns(runs, shardCount, examples);
   const nonconforming = traces.filter(({ verdict }) => verdict !== "conforms");
   const others = [
@@ -348,12 +348,10 @@ export const openBlob = async (file: string): Promise<Result<ShardBlob>> => {
     notations = [],
   } = JSON.parse(text.toString(), createPathReviver(header.root)) as BlobBody;
   for (const saved of notations) (await import("../../quint/report/notation.ts")).restoreNotation(saved);
+  const found = header.format === FOLDED_FORMAT ? unpackOutcomes(shardResult.found) : shardResult.found;
   return success({
     file,
-    part:
-      header.format === FOLDED_FORMAT
-        ? { ...shardResult, found: unpackOutcomes(shardResult.found) }
-        : shardResult,
+    part: { ...shardResult, found: upgradeFindings(found) },
     leftOut: omittedFileCount,
     read: createFileReader(file, files, headerEnd + 1 + header.body),
   });

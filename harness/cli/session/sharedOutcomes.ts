@@ -18,10 +18,17 @@ export const packOutcomes = (findings: ShardFindings): ShardFindings | undefined
 
 export const unpackOutcomes = (findings: ShardFindings): ShardFindings => mapResults(findings, unpack);
 
-const mapResults = (findings: ShardFindings, map: (result: PackedResult) => PackedResult): ShardFindings => {
-  if (findings.kind === "check") return { ...findings, part: map(findings.part) };
+/** `map` also gets the names of the inputs of all shards. */
+export const mapResults = (
+  findings: ShardFindings,
+  map: (result: PackedResult, names: readonly string[]) => PackedResult,
+): ShardFindings => {
+  if (findings.kind === "check") return { ...findings, part: map(findings.part, findings.traces) };
   if (findings.kind !== "checks") return findings;
-  return { ...findings, systems: findings.systems.map((system) => ({ ...system, part: map(system.part) })) };
+  return {
+    ...findings,
+    systems: findings.systems.map((system) => ({ ...system, part: map(system.part, system.traces) })),
+  };
 };
 
 const pack = (result: ValidationResult): PackedResult => {

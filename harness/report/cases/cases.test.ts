@@ -3,6 +3,7 @@ import { createRequire } from "node:module";
 import Ajv from "ajv";
 import { describe, expect, it } from "vitest";
 import xml2js from "xml2js";
+import { countRuns, listCauses } from "../../check/result/causes.ts";
 import type { CheckReport, TraceReport } from "../../check/checkReport.ts";
 import type { ReportSources } from "../behaviour/caseBehaviour.ts";
 import type { Report } from "../report.ts";
@@ -32,16 +33,20 @@ const divergingTrace = (file: string, line: number): TraceReport => ({
   },
 });
 
+const traces: readonly TraceReport[] = [
+  { file: "good.ndjson", verdict: "conforms", events: 3, matched: 3 },
+  divergingTrace("long.ndjson", 7),
+  divergingTrace("short.ndjson", 4),
+  { file: "slow.ndjson", verdict: "inconclusive", events: 3, matched: 1, reason: "TLC ran out of time" },
+];
+
 const report: CheckReport = {
   command: "check",
   verdict: "diverges",
   durationMs: 1200,
-  traces: [
-    { file: "good.ndjson", verdict: "conforms", events: 3, matched: 3 },
-    divergingTrace("long.ndjson", 7),
-    divergingTrace("short.ndjson", 4),
-    { file: "slow.ndjson", verdict: "inconclusive", events: 3, matched: 1, reason: "TLC ran out of time" },
-  ],
+  traces,
+  counts: countRuns(traces),
+  causes: listCauses(traces.map((trace) => ({ file: trace.file, outcome: { report: trace } }))),
   actions: {},
   warnings: [],
   errors: [{ code: "TRC001", file: "gone.ndjson", message: HOSTILE, repair: "Look." }],

@@ -1,6 +1,5 @@
 import { firstLine } from "../../common/text.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
-import { causesOf } from "../../check/result/causes.ts";
 import type { ModelResult, ModelReport } from "../../spec/model/modelReport.ts";
 import type { ParallelReport } from "../../replay/parallel/parallelReport.ts";
 import type { ReplayReport, ReplayResult } from "../../replay/replayReport.ts";
@@ -138,7 +137,7 @@ const listSelfTestFailures = (project: ProjectReport): readonly string[] => {
 const toTraceCases = (suite: string, report: CheckReport): readonly Case[] => {
   const { traces, spec, explain } = report;
   const causes = new Map(
-    causesOf(report).flatMap((cause) => [cause.example, ...cause.others].map((name) => [name, cause])),
+    report.causes.flatMap((cause) => [cause.example, ...cause.others].map((name) => [name, cause])),
   );
   const abridged = abridgedFiles(traces);
   return traces.map((trace): Case => {

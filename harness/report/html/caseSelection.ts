@@ -1,5 +1,4 @@
 import type { CheckReport, TraceReport } from "../../check/checkReport.ts";
-import { causesOf } from "../../check/result/causes.ts";
 import { MANY_RUNS, selectShownRuns } from "../../check/result/shownRuns.ts";
 import type { Verdict } from "../../common/verdict.ts";
 import type { Case } from "../cases/case.ts";
@@ -28,7 +27,7 @@ const createExampleLookup = (cases: readonly Case[]): CaseSelection["exampleOf"]
 export const selectCases = (allCases: readonly Case[], checks: readonly CheckReport[]): CaseSelection => {
   const hidden = new Set<TraceReport>();
   for (const check of checks.filter(({ traces }) => traces.length > MANY_RUNS)) {
-    const shown = selectShownRuns(check.traces, causesOf(check));
+    const shown = selectShownRuns(check.traces, check.causes);
     for (const trace of check.traces) if (!shown.has(trace.file)) hidden.add(trace);
   }
   const cases: Case[] = [];

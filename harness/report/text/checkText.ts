@@ -7,7 +7,6 @@ import type {
   SilentReport,
   TraceReport,
 } from "../../check/checkReport.ts";
-import { causesOf } from "../../check/result/causes.ts";
 import { hasOnlyPropertyViolations } from "../../check/result/propertyViolations.ts";
 import { MANY_RUNS } from "../../check/result/shownRuns.ts";
 import type { MultiSpecReport } from "../report.ts";
@@ -60,7 +59,7 @@ export const formatCheckReport = displaying((report: CheckReport, verbose: boole
     traces.flatMap((trace) => (trace.story?.length ? [trace.file, ...formatTimeline(trace), ""] : [])),
     verbose
       ? traces.flatMap((trace) => formatTrace(trace, { verbose }))
-      : formatGroupedTraces(traces, causesOf(report), explainCommand),
+      : formatGroupedTraces(traces, report.causes, explainCommand),
     formatWitnesses(traces, verbose),
     formatErrors(errors),
     warningLines(
@@ -85,7 +84,7 @@ const formatFewConforming = (traces: readonly TraceReport[]): Lines => {
 };
 
 /** A doubt that is the reason for a verdict is not repeated as a warning. */
-const isExplained = (warning: Problem, { causes = [] }: CheckReport): boolean =>
+const isExplained = (warning: Problem, { causes }: CheckReport): boolean =>
   isDoubt(warning) &&
   causes.slice(0, FREQUENT_CAUSES).some(({ summary }) => summary.endsWith(describeDoubt(warning)));
 
@@ -204,8 +203,7 @@ export const buildExplainCommand = (
   explainCommand: CheckReport["explain"],
 ): string | null => {
   if (explainCommand === undefined || abridged) return null;
-  // The `merge` command may read results from earlier versions, which list a run's files only in its name.
-  const paths = files ?? (explainCommand.endsWith(" --merge") ? file.split(" + ") : [file]);
+  const paths = files ?? [file];
   // Reports keep the released command, which the help no longer lists.
   const command = explainCommand.replace(" explain", " check --verbose");
   return `${command} ${quoteCommand(paths.map((name) => toDisplayPath(name).replace(/^-/, "./-")))}`;
@@ -299,7 +297,7 @@ const formatSummary = (report: CheckReport, verbose: boolean): readonly string[]
   const sum = (key: "matched" | "events" | "stuttering" | "unanswered"): number =>
     traces.reduce((total, trace) => total + (trace[key] ?? 0), 0);
   const pendingCount = traces.filter(({ pending }) => pending?.obligations.length).length;
-  const causeCount = causesOf(report).filter(({ verdict }) => verdict === "diverges").length;
+  const causeCount = report.causes.filter(({ verdict }) => verdict === "diverges").length;
   const causeText = causeCount < count("diverges") ? ` for ${pluralize(causeCount, "reason")}` : "";
   const cacheText = `; ${cache.hits} of ${pluralize(cache.hits + cache.misses, "verdict")} from the cache`;
   const actionCounts = Object.entries(actions).flatMap(([name, { matched, optional = 0 }]) =>

@@ -1,5 +1,4 @@
 import type { CheckReport } from "../../check/checkReport.ts";
-import { causesOf, countRuns } from "../../check/result/causes.ts";
 import { hasResults, type Report } from "../report.ts";
 import { toDisplayed } from "../display.ts";
 
@@ -21,11 +20,10 @@ export const toCompactReport = (report: Report): Report => {
 };
 
 const compact = <Check extends CheckReport>(check: Check): Check => {
-  const causes = causesOf(check);
+  const { causes } = check;
   const examples = new Set(causes.map(({ example }) => example));
   return {
     ...check,
-    counts: countRuns(check.traces),
     causes: causes.map((cause) => ({ ...cause, others: cause.others.slice(0, MAX_OTHERS) })),
     traces: check.traces.filter(({ file }) => examples.has(file)),
   };

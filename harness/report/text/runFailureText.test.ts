@@ -49,6 +49,7 @@ test("prints the coverage of an inconclusive check only with --verbose", () => {
   const check = {
     verdict: "inconclusive",
     traces: [trace],
+    causes: [{ verdict: "inconclusive", summary: "", count: 1, example: trace.file, others: [] }],
     errors: [],
     actions: {},
     tlc: { runs: 1, durationMs: 1000 },

@@ -5,7 +5,7 @@ import { addTraceSides } from "../../sides/addSides.ts";
 import { addAdvice } from "./advice.ts";
 import { addEvidence, addKnownWeaknesses } from "./evidence.ts";
 
-/** Adds advice, evidence and source lines to the verdicts of `check` and `run`. Call it after `markNegativeRuns`. */
+/** Adds advice, evidence and source lines to the verdicts of `check` and `run`. Call it after `markNegativeRuns`, with all doubts. */
 export const annotate = async (
   marked: ValidationResult,
   runs: Runs,

@@ -2,9 +2,11 @@ import type { Problem } from "../../../../traces/problem.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import type { CheckReport, TraceReport } from "../../../check/checkReport.ts";
 import { buildCheckReport, type ValidationResult } from "../../../check/result/validationResult.ts";
+import { finalVerdicts } from "../../../check/result/doubtedRuns.ts";
+import { writeVerdicts } from "../../../check/result/verdictsFile.ts";
 import { MANY_RUNS } from "../../../check/result/shownRuns.ts";
 import type { ValidatedRuns } from "../../../check/validate/validateRuns.ts";
-import { validateTraces } from "../../../check/validateTraces.ts";
+import { validateTraces, type RunSession } from "../../../check/validateTraces.ts";
 import type { DisplayedRun } from "../../../report/behaviour/behaviour.ts";
 import { formatCheckReport } from "../../../report/text/checkText.ts";
 import type { MultiSpecReport, FailedReport } from "../../../report/report.ts";
@@ -120,16 +122,9 @@ export const checkOpened = async (
   const trials = { triesOtherOrder: !skipsTrials, includeLikelyCauses: !skipsTrials };
   const searchOptions = { everyOrder, ...trials, showProgress: true, coverage, verdicts };
   const runSession = { ...session, ...searchOptions, prefetcher, runPrefetcher, ownsRun: plan.ownsRun };
-  const { reordered, ...runResults } = await (options.witness === undefined
-    ? validateTraces(runs, spec, runSession)
-    : (await import("./witnesses.ts")).validateWithWitnesses(
-        runs,
-        { directory: options.witness, project, spec, toolchain: session.toolchain },
-        runSession,
-      ));
+  const { reordered, ...runResults } = await validateInput({ spec, input, project }, runSession, options);
   const marked = await markNegativeRuns(runResults, plan.withOwnNegativeRuns(project), runs);
-  const annotated = await annotate(marked, runs, { project, spec, session }, options);
-  const validation = withProjectWarnings(await input.addProblems(annotated), project, input.warnings);
+  const validation = await annotate(marked, runs, { project, spec, session }, options);
   // Import coverage lazily, because loading its dependencies takes longer than a fully cached check.
   const writeErrors = coverage
     ? await (await import("../coverage.ts")).writeCoverage(buildCheckReport(validation), spec, options)
@@ -145,6 +140,7 @@ export const checkOpened = async (
       errors: [...validation.report.errors, ...writeErrors],
     },
   };
+  writeVerdicts(session.runDir, finalVerdicts(validated).traces);
   const report = input.select(buildCheckReport(validated, { isShard: (blobRequest?.shard.of ?? 1) > 1 }));
   const rereaders = createRereaders({ reordered, traces: validated.traces }, runs, { spec, session });
   if (blobRequest === undefined) return { ...toCheckResult(report, options), ...rereaders };
@@ -161,6 +157,25 @@ export const checkOpened = async (
       found: { kind: "check", part: validated, traces, strict: options.strict === true },
     },
   };
+};
+
+/** Validates the runs, adds the doubts about their files, and exports the witnesses if `--witness` asks for them. */
+const validateInput = async (
+  { spec, input, project }: Omit<OpenedProject<CheckInput>, "session">,
+  session: RunSession,
+  { witness: directory }: CheckOptions,
+): Promise<ValidatedRuns> => {
+  const validate = async (hooks?: Partial<RunSession>): Promise<ValidatedRuns> => {
+    const { reordered, ...result } = await validateTraces(input.runs, spec, {
+      ...session,
+      storesVerdicts: true,
+      ...hooks,
+    });
+    return { ...withProjectWarnings(await input.addProblems(result), project, input.warnings), reordered };
+  };
+  if (directory === undefined) return validate();
+  const { validateWithWitnesses } = await import("./witnesses.ts");
+  return validateWithWitnesses(validate, { directory, project, spec, toolchain: session.toolchain }, session);
 };
 
 /** One of many runs is not worth reading a larger log into memory. The check keeps the runs that reports show. */
@@ -206,6 +221,7 @@ const checkGrowingLogs: CheckCommand = async (paths, options, context) => {
       opened.project,
       await warnUncheckedGroup(opened.project, options),
     );
+    writeVerdicts(opened.session.runDir, finalVerdicts(warned).traces);
     const report = buildCheckReport(warned, { isShard: shard.of > 1 });
     return toCheckResult(shard.of === 1 ? report : toShardReport(report, shard), options);
   }

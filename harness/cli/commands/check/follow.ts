@@ -17,6 +17,7 @@ import type { ValidationResult } from "../../../check/result/validationResult.ts
 import { withLoggedEvidence } from "../../../check/findEvidence.ts";
 import { GrowingLogs } from "../../../check/stream/logSource.ts";
 import { validateStream } from "../../../check/stream/validateStream.ts";
+import { isDoubt } from "../../../common/edition.ts";
 import { tryOrNull } from "../../../common/files.ts";
 import { createLiveRunFilter } from "../../../common/shard.ts";
 import { withoutInterrupts } from "../../../tlc/shutdown.ts";
@@ -65,7 +66,20 @@ export const followLogs = async (
   const marked = await markNegativeRuns(addFindings(result, project, spec), project, [
     { files: source.logs },
   ]);
-  return withProjectWarnings(withLoggedEvidence(marked, spec), project, [...warnings, ...source.doubts()]);
+  const warned = withProjectWarnings(marked, project, [...warnings, ...source.doubts()]);
+  return withLoggedEvidence(withAllLogs(warned, source.logs), spec);
+};
+
+/** All logs are one input. A doubt may name one of their rotated files, which reports do not list. */
+const withAllLogs = (result: ValidationResult, logs: readonly string[]): ValidationResult => {
+  const isAboutFile = (warning: Problem): boolean =>
+    isDoubt(warning) &&
+    warning.file !== undefined &&
+    !result.traces.some(({ file }) => file === warning.file);
+  const warnings = result.report.warnings.map((warning) =>
+    isAboutFile(warning) ? { ...warning, files: [...new Set([...(warning.files ?? []), ...logs])] } : warning,
+  );
+  return { ...result, report: { ...result.report, warnings } };
 };
 
 /** Finding an accepted violation takes a second search, and a stream cannot be read again. */

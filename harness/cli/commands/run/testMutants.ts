@@ -2,7 +2,8 @@ import path from "node:path";
 import { glob } from "tinyglobby";
 import { runDirectoryOf } from "../../../../traces/files/clusterRun.ts";
 import { success, type Problem } from "../../../../traces/problem.ts";
-import { applyEdition } from "../../../check/result/checkWarnings.ts";
+import { finalVerdicts } from "../../../check/result/doubtedRuns.ts";
+import { withProjectWarnings } from "../check/evidence.ts";
 import { validateTraces } from "../../../check/validateTraces.ts";
 import { readFileStart } from "../../../common/files.ts";
 import type { ReplayDriver } from "../../../replay/driver.ts";
@@ -266,11 +267,11 @@ const killByTraces = async (project: Project, progress: MutantProgress): Promise
     );
   }
   if (mutantByRun.size === 0) return;
-  const { runs } = await groupIntoRuns(files, spec.declarations);
+  const { runs, warnings } = await groupIntoRuns(files, spec.declarations);
   const result = await progress.schedule.validating(session, (queued) =>
     validateTraces(runs, spec, withCachedVerdicts(queued, spec)),
   );
-  for (const { file, outcome } of applyEdition(result)) {
+  for (const { file, outcome } of finalVerdicts(withProjectWarnings(result, project, warnings)).traces) {
     const { verdict, divergence } = outcome.report;
     const mutant = mutantByRun.get(file);
     if (mutant !== undefined && verdict === "diverges" && !killed.has(mutant))

@@ -13,7 +13,8 @@ import {
   isDiverging,
   type ValidationResult,
 } from "../../../check/result/validationResult.ts";
-import { unvalidatedRunProblems } from "../../../check/result/checkWarnings.ts";
+import { finalVerdicts, unvalidatedRunProblems } from "../../../check/result/doubtedRuns.ts";
+import { writeVerdicts } from "../../../check/result/verdictsFile.ts";
 import { listRotatedFiles, unlistedRotationProblem } from "../../../check/stream/logListing.ts";
 import { missingLogProblems } from "../../../check/validate/negativeRuns.ts";
 import { toDisplayPath } from "../../../report/cases/displayPath.ts";
@@ -140,20 +141,22 @@ const validateFiles = async (
   const reasonsSession = inSubdirectory(session, "reasons");
   const { explained, reordered } = await explainDivergences(quickResult, runs, spec, reasonsSession);
   const marked = await markNegativeRuns(explained, project, runs);
-  const annotated = await annotate(marked, runs, { project, spec, session }, { isExplaining: isPartial });
-  const warned = mayHaveLogs(files, spec.declarations) ? await withTruncationWarnings(annotated) : annotated;
-  const validation = withProjectWarnings(warned, project, [...warnings, ...unread]);
+  const warned = mayHaveLogs(files, spec.declarations) ? await withTruncationWarnings(marked) : marked;
+  const doubted = withProjectWarnings(warned, project, [...warnings, ...unread]);
+  const validation = await annotate(doubted, runs, { project, spec, session }, { isExplaining: isPartial });
+  const final = finalVerdicts(validation);
+  writeVerdicts(session.runDir, final.traces);
   // `run` itself reports unmet requirements and accepted negative traces.
   const { mustReach, ...report } = {
     ...buildCheckReport(validation),
-    errors: [...validation.report.errors, ...unvalidatedRunProblems(validation)],
+    errors: [...validation.report.errors, ...unvalidatedRunProblems(validation, isPartial)],
     ...(isPartial && { warnings: validation.report.warnings }),
   };
   const traces = report.traces.filter(({ expected }) => expected === undefined);
   const verdict = overallVerdict(traces.map((trace) => trace.verdict));
   settings.announce({ check: { ...report, traces, verdict } });
   const checked = { runs, traces: validation.traces };
-  const positive = validation.traces.filter(({ outcome }) => outcome.report.expected === undefined);
+  const positive = final.traces.filter(({ outcome }) => outcome.report.expected === undefined);
   const readInOrder = async (run: string): Promise<Trace | null> =>
     quickResult.reordered.get(run) ?? findCheckedRun(run, checked, { spec, maxBytes: Infinity });
   const sample = { traces: positive, runs, size: project.witnesses, project, spec };
@@ -162,7 +165,7 @@ const validateFiles = async (
   return {
     selfTests: prepareTraceSelfTests({ sample, traces, readInOrder }, settings, session),
     check: traces.length === 0 ? null : check,
-    coverage: coverageOfTraces(spec, validation),
+    coverage: coverageOfTraces(spec, final),
     mustReach,
     badTraces: tallyNegativeTraces(report.traces),
     ...remarks,
@@ -197,7 +200,12 @@ const findVerdicts = async (
     return isFailure(outcome);
   };
   const quickSession = withCachedVerdicts(session, spec, { coverage: true });
-  const result = await validateTraces(runs, spec, { ...quickSession, showProgress: true, endsAt });
+  const result = await validateTraces(runs, spec, {
+    ...quickSession,
+    showProgress: true,
+    storesVerdicts: true,
+    endsAt,
+  });
   const failed = result.traces
     .filter(({ outcome }) => isFailure(outcome))
     .toSorted((left, right) => left.outcome.report.matched - right.outcome.report.matched);
@@ -213,7 +221,7 @@ const summarize = (
   { causes }: Pick<CheckReport, "causes">,
 ): Pick<CheckReport, "counts" | "causes"> => {
   const names = new Set(traces.flatMap(({ file, verdict }) => (verdict === "conforms" ? [] : file)));
-  return { counts: countRuns(traces), causes: causes?.filter(({ example }) => names.has(example)) };
+  return { counts: countRuns(traces), causes: causes.filter(({ example }) => names.has(example)) };
 };
 
 const tallyNegativeTraces = (traces: readonly TraceReport[]): SelfTestReport["badTraces"] => {

@@ -1,0 +1,67 @@
+import type { CheckReport } from "../../check/checkReport.ts";
+import { countRuns, listCauses } from "../../check/result/causes.ts";
+import type { ValidatedTrace } from "../../check/result/traceOutcome.ts";
+import { createNameLookup, type ValidationResult } from "../../check/result/validationResult.ts";
+import { isDoubt } from "../../common/edition.ts";
+import { checkReportsIn } from "../../report/report.ts";
+import type { ShardFindings } from "./options.ts";
+import { mapResults } from "./sharedOutcomes.ts";
+
+// Fills in what the blobs of earlier versions lack, so that no other code needs to know about them.
+
+export const upgradeFindings = (findings: ShardFindings): ShardFindings => {
+  const report =
+    findings.kind === "run" ? findings.report : findings.kind === "result" ? findings.json : null;
+  // The reports have just been parsed, so nothing else refers to them.
+  for (const check of report ? checkReportsIn(report) : []) Object.assign(check, upgradeReport(check));
+  return mapResults(findings, upgradeResult);
+};
+
+const upgradeReport = (report: Partial<CheckReport> & Pick<CheckReport, "traces">): Partial<CheckReport> => ({
+  counts: report.counts ?? countRuns(report.traces),
+  causes:
+    report.causes ??
+    listCauses(report.traces.map((trace) => ({ file: trace.file, outcome: { report: trace } }))),
+  traces: report.traces.map((trace) => ({ ...trace, ...filesInName(trace.file, trace, report) })),
+});
+
+/** The files of a merged run used to be listed only in its name. */
+const filesInName = (
+  name: string,
+  { files }: ValidatedTrace["outcome"]["report"],
+  { explain }: Pick<CheckReport, "explain">,
+): { readonly files: readonly string[] } | undefined =>
+  files === undefined && explain?.endsWith(" --merge") && name.includes(" + ")
+    ? { files: name.split(" + ") }
+    : undefined;
+
+const upgradeResult = (result: ValidationResult, names: readonly string[]): ValidationResult => {
+  const { spec, totals = [], report } = result;
+  const { times = {}, uncheckedChoices } = spec as Partial<typeof spec>;
+  const inputs = [...names, ...totals.map(({ file }) => file)];
+  const indexOf = createNameLookup(inputs);
+  const upgradeTrace = (trace: ValidatedTrace): ValidatedTrace => {
+    const files = filesInName(trace.file, trace.outcome.report, report);
+    return {
+      ...trace,
+      // Packed runs do not name their input, all of whose runs a doubt may concern.
+      ...(totals.length > 0 && {
+        input: inputs[indexOf(trace.file)] ?? trace.outcome.report.files?.join(" + "),
+      }),
+      outcome: files ? { ...trace.outcome, report: { ...trace.outcome.report, ...files } } : trace.outcome,
+    };
+  };
+  // Versions without `uncheckedChoices` may have stored warnings that `buildCheckReport` computes from all shards.
+  const warnings = report.warnings.filter(
+    (warning) =>
+      uncheckedChoices !== undefined ||
+      (spec.edition !== undefined && isDoubt(warning)) ||
+      !/^(?:CFG(?!087|110|112)|SPC|VAC(?!019)|INC070)/.test(warning.code),
+  );
+  return {
+    ...result,
+    spec: { ...spec, times, uncheckedChoices: uncheckedChoices ?? [] },
+    traces: result.traces.map(upgradeTrace),
+    report: { ...report, warnings },
+  };
+};

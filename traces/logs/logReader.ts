@@ -342,6 +342,7 @@ export class LogReader {
       for (const conversion of conversions)
         hasRuns = this.#count(conversion, invalidEvents, { file, line }) && hasRuns;
     for (const { doubts } of conversions) if (doubts) this.#ledger.addDoubts(doubts, { file, line });
+    for (const event of checkedEvents) this.#ledger.checkAction(event, { file, line });
     if (
       this.#options.fromLog.lateEvents === undefined &&
       checkedEvents.some(({ late }) => late !== undefined)
@@ -423,6 +424,7 @@ export class LogReader {
     for (const entry of pending.value) {
       const place = this.lines.locate({ file: this.#options.file, ...entry.location });
       if (!this.#names.add([entry.event ?? {}], place)) continue;
+      this.#ledger.checkAction(entry.event ?? {}, place);
       if (this.#wasFlushed && this.#ledger.run !== undefined && entry.event?.run === undefined)
         return failure({
           code: "CFG073",

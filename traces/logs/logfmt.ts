@@ -2,6 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { parseExactJson } from "../format/exactJson.ts";
 import { isObject, QUOTED } from "../format/jsonValue.ts";
 import { ValueScanner } from "./patterns/printedValues.ts";
+import { watchedField, type RepeatedKey } from "./repeatedKeys.ts";
 
 // oxlint-disable-next-line typescript/no-explicit-any -- Like the result of JSON.parse, only the caller knows its type.
 type Fields = Record<string, any>;
@@ -23,7 +24,8 @@ const WORDS: ReadonlyMap<string, boolean | null> = new Map([
 /**
  * Returns the `key=value` pairs of a line, and ignores any other text. Integers, `true`, `false`, `null` and `<nil>`
  * get their types unless they are quoted; all other values are strings. A key such as `state.term` gives a nested
- * object, unless `state` has a value of its own. Of equal keys, the last one counts.
+ * object, unless `state` has a value of its own. Of equal keys, the last one counts. If their values
+ * differ, reading that key in `fromLog` or `fromRun` is a doubt (CFG125).
  *
  * With `printed`, values may also be written as Python and Rust print them: `'a b'` is a string, `None` is null,
  * `Some(x)` is `x`, a value in brackets is read whole, as a string, and the pairs inside `span{a=1}` count too.
@@ -31,8 +33,25 @@ const WORDS: ReadonlyMap<string, boolean | null> = new Map([
 export const parseLogfmt = (line: unknown, options?: { readonly printed?: boolean } | number): Fields => {
   // `lines.map(parseLogfmt)` passes an index.
   const isPrinted = typeof options === "object" && options.printed === true;
-  const pairs =
-    typeof line === "string" ? (isPrinted ? printedPairs : plainPairs)(line) : new Map<string, unknown>();
+  return toFields(
+    typeof line === "string" ? line : "",
+    isPrinted ? visitPrintedPairs : visitPlainPairs,
+    true,
+  );
+};
+
+/** For `patterns`, whose rows say which keys they read. */
+export const parsePrintedFields = (line: string): Fields => toFields(line, visitPrintedPairs, false);
+
+const toFields = (line: string, visitPairs: typeof visitPlainPairs, isWatched: boolean): Fields => {
+  const pairs = new Map<string, unknown>();
+  let repeats: Map<string, RepeatedKey> | undefined;
+  visitPairs(line, (key, value) => {
+    const previous = pairs.get(key);
+    if (isWatched && previous !== undefined && previous !== value)
+      (repeats ??= new Map()).set(key, { key, values: [previous, value] });
+    pairs.set(key, value);
+  });
   const fields: Fields = {};
   for (const [key, value] of pairs) {
     const names = key.split(".", MAX_DEPTH + 1);
@@ -41,39 +60,39 @@ export const parseLogfmt = (line: unknown, options?: { readonly printed?: boolea
       names.every(
         (name, index) => name !== "" && (index === 0 || !pairs.has(names.slice(0, index).join("."))),
       );
-    setAt(fields, isNested ? names : [key], value);
+    setAt(fields, isNested ? names : [key], value, repeats?.get(key));
   }
   return fields;
 };
 
 const MAX_DEPTH = 8;
 
-const plainPairs = (line: string): ReadonlyMap<string, unknown> => {
-  const pairs = new Map<string, unknown>();
+const visitPlainPairs = (line: string, visit: (key: string, value: unknown) => void): void => {
   for (const [, key, quotedKey, quoted, word = ""] of line.matchAll(TOKEN))
     if (key !== undefined)
-      pairs.set(
+      visit(
         quotedKey === undefined ? key : unquote(key),
         quoted === undefined ? parseWord(word) : unquote(quoted),
       );
-  return pairs;
 };
 
-const printedPairs = (line: string): ReadonlyMap<string, unknown> => {
-  const pairs = new Map<string, unknown>();
+/** `start` is the position of the value, and `words` the number of words before it that are not pairs. */
+export const visitPrintedPairs = (
+  line: string,
+  visit: (key: string, value: unknown, start: number, words: number) => void,
+): void => {
   const scanner = new ValueScanner(line);
   const token = new RegExp(String.raw`(${QUOTED}|[^\s="([{]+)(=?)`, "g");
+  let words = 0;
   for (let match = token.exec(line); match !== null; match = token.exec(line)) {
     const [, key = "", sign] = match;
+    if (sign === "" && key !== ",") words += 1;
     if (sign === "") continue;
-    const value = line.slice(
-      token.lastIndex,
-      scanner.endOfValue(token.lastIndex, { pattern: /, /y, first: "," }),
-    );
+    const start = token.lastIndex;
+    const value = line.slice(start, scanner.endOfValue(start, { pattern: /, /y, first: "," }));
     token.lastIndex += value.length;
-    pairs.set(key.startsWith('"') ? unquote(key) : key, parsePrinted(value));
+    visit(key.startsWith('"') ? unquote(key) : key, parsePrinted(value), start, words);
   }
-  return pairs;
 };
 
 const parsePrinted = (text: string): unknown => {
@@ -109,10 +128,21 @@ export const unquote = (quoted: string): string =>
   });
 
 /** Defines own properties, so that a key such as `__proto__` is data like any other. */
-const setAt = (target: object, [name = "", ...rest]: readonly string[], value: unknown): void => {
+const setAt = (
+  target: object,
+  [name = "", ...rest]: readonly string[],
+  value: unknown,
+  repeated: RepeatedKey | undefined,
+): void => {
   const existing: unknown = Object.getOwnPropertyDescriptor(target, name)?.value;
   const child = isObject(existing) ? existing : {};
-  if (rest.length > 0) setAt(child, rest, value);
-  const descriptor = { enumerable: true, writable: true, configurable: true };
-  Object.defineProperty(target, name, { ...descriptor, value: rest.length > 0 ? child : value });
+  if (rest.length > 0) setAt(child, rest, value, repeated);
+  const data = {
+    enumerable: true,
+    writable: true,
+    configurable: true,
+    value: rest.length > 0 ? child : value,
+  };
+  const watched = repeated && rest.length === 0 && watchedField(name, value, repeated);
+  Object.defineProperty(target, name, watched ? { enumerable: true, configurable: true, ...watched } : data);
 };

@@ -124,7 +124,8 @@ describe("an action with only undefined values", () => {
     ["last line", ["Grant 0", "Expire"], words, [1], 2],
     ["first line", ["Expire", "Grant 0"], words, [2], 1],
     ["logfmt", ["op=grant now=0", "op=expire"], logfmt, [1], 2],
-    ["rows", [["grant", 0], ["expire"]], row, [1, 2]],
+    // The cell "expire" is tried as a row, with the unknown name "e" and the time "x".
+    ["rows", [["grant", 0], ["expire"]], row, [1, 2], 2],
     ["another name", ["op=grant now=0", "op=end"], logfmt, [1], 2],
     ["another name, and a rejected line", ["op=grant now=0", "op=end", "bye"], logfmt, [1, 2]],
     ["the first word of a banner", ["Starting up", "Grant 0", "Expire 9"], words, [2, 3], 1],

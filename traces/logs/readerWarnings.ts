@@ -37,3 +37,12 @@ export const SKIPPED_STEP: Problem = {
     "If a line is a step, leave out the undefined values, as in { action }. Otherwise return null for it.",
   advisory: true,
 };
+
+export const FAILED_LOOKUP: Problem = {
+  code: "CFG102",
+  message:
+    "the event for this line has a state, and its action is undefined, so it is taken for a step of any action",
+  repair:
+    "If the line is not a step, return null for it. Otherwise return its action, or leave out the field action to allow any.",
+  advisory: true,
+};

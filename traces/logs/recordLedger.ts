@@ -1,7 +1,8 @@
 import type { Unit } from "./converters/batches.ts";
-import { isMapped, isPartOfStep, isStep } from "./converters/fromLog.ts";
+import { isMapped, isPartOfStep, isStep, isFailedLookup } from "./converters/fromLog.ts";
 import { detached } from "./logEntry.ts";
 import type { LogLine, ReturnedEvent } from "./logEvent.ts";
+import { FAILED_LOOKUP } from "./readerWarnings.ts";
 import type { LogConverter, RecordDoubt } from "./converters/converter.ts";
 import { RecordCounter, type RecordPlace } from "./recordCounts.ts";
 import type { Problem } from "../problem.ts";
@@ -32,6 +33,8 @@ export class RecordLedger {
   readonly #completeSteps = new Map<string | undefined, Set<string>>();
   /** The records of each step that has no action so far. */
   readonly #openSteps = new Map<string, Undecided[]>();
+  /** Of these steps, those that have a record whose action is undefined. */
+  readonly #failedLookups = new Map<string, RecordPlace>();
   #run: string | undefined;
   #hasRunWithoutStart = false;
   /** Set once a line has been a list of records. */
@@ -89,6 +92,15 @@ export class RecordLedger {
     this.counter.warn(warning, this.placeOf(line));
   }
 
+  /** Warns if an event is a step of any action only because its action is undefined. Every route calls this. */
+  checkAction(event: ReturnedEvent, { file, line }: LogLine): void {
+    if (event.action === undefined ? !isFailedLookup(event) : event.step === undefined) return;
+    const place = { file, line, run: event.run?.toString() ?? this.#run };
+    if (event.action !== undefined) this.#complete(event, place);
+    else if (event.step === undefined) this.counter.warn(FAILED_LOOKUP, place);
+    else if (this.#lacksAction(event, place)) this.#failedLookups.set(stepKey(event, place), place);
+  }
+
   addDoubts(doubts: readonly RecordDoubt[], line: LogLine): void {
     for (const doubt of doubts) this.counter.addDoubt(doubt, this.placeOf(line));
   }
@@ -118,6 +130,7 @@ export class RecordLedger {
   end(): void {
     this.#decide(this.#undecided.length);
     for (const key of this.#openSteps.keys()) this.#close(key);
+    for (const place of this.#failedLookups.values()) this.counter.warn(FAILED_LOOKUP, place);
     this.counter.checkTotals();
   }
 
@@ -153,9 +166,11 @@ export class RecordLedger {
 
   /** A step without an action is still an event if it has a state and no arguments. */
   #close(key: string): void {
+    const lookup = this.#failedLookups.get(key);
     const records = this.#take(key);
     const events = records.flatMap(({ unit }) => unit.events);
     const isEvent = events.some(isStep) && events.every(({ args }) => args === undefined);
+    if (isEvent && lookup !== undefined) this.counter.warn(FAILED_LOOKUP, lookup);
     for (const { unit, place } of records)
       if (isEvent) this.counter.settle("mapped", place);
       else this.counter.skip(unit, place);
@@ -164,6 +179,7 @@ export class RecordLedger {
   #take(key: string): readonly Undecided[] {
     const records = this.#openSteps.get(key) ?? [];
     this.#openSteps.delete(key);
+    this.#failedLookups.delete(key);
     return records;
   }
 }

@@ -1,5 +1,6 @@
 import type { Problem } from "../../problem.ts";
 import type { FromLog, LogLine, LogPlace } from "../logEvent.ts";
+import { takeRepeatedKeys, watchRepeatedKeys } from "../repeatedKeys.ts";
 import type { PatternTable } from "../patterns/patternTypes.ts";
 import { callUserFunction, type CallResult } from "./callUserFunction.ts";
 
@@ -65,7 +66,7 @@ export const toConverter = (fromLog: FromLog, options?: Partial<LogConverter>): 
   ...options,
 });
 
-/** Converts a record, and copies the events at once with `snapshot`. */
+/** Converts a record, and copies the events at once with `snapshot`, which may read a repeated key too. */
 export const callConverter = (
   convert: Convert,
   record: unknown,
@@ -73,12 +74,19 @@ export const callConverter = (
   snapshot: (events: unknown) => unknown,
 ): CallResult<unknown> & { readonly doubts?: readonly RecordDoubt[] } => {
   let doubts: readonly RecordDoubt[] | undefined;
-  const result = callUserFunction(() => {
-    const converted = convert(record, place);
-    if (!(converted instanceof EventsWithDoubts)) return snapshot(converted);
-    doubts = converted.doubts;
-    return snapshot(converted.events);
-  });
+  let result: CallResult<unknown>;
+  watchRepeatedKeys();
+  try {
+    result = callUserFunction(() => {
+      const converted = convert(record, place);
+      if (!(converted instanceof EventsWithDoubts)) return snapshot(converted);
+      doubts = converted.doubts;
+      return snapshot(converted.events);
+    });
+  } finally {
+    const reads = takeRepeatedKeys();
+    if (reads !== undefined) doubts = [...(doubts ?? []), ...reads];
+  }
   return doubts === undefined ? result : { ...result, doubts };
 };
 

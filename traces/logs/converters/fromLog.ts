@@ -133,6 +133,10 @@ const needsNormalizing = (event: object): boolean => {
 export const isStep = ({ action, args, state, before }: ReturnedEvent): boolean =>
   action !== undefined || (args === undefined && (hasValue(before) || hasValue(state)));
 
+/** Returns whether an event is a step of any action, although its function has tried to name one. */
+export const isFailedLookup = (event: ReturnedEvent): boolean =>
+  "action" in event && event.action === undefined && event.args === undefined && hasValue(event.state);
+
 /**
  * Returns whether an event contributes to a trace. An `id`, `needs` or `run` alone does not count, and neither
  * does an action that a lookup failed to find, because `fromLog` often returns those for every record.

@@ -11,6 +11,7 @@ import { converterProblem, RecordExtractor } from "../extractRecords.ts";
 import { isStep, normalizeEvent } from "./fromLog.ts";
 import { createConflictReporter, REPORTED_LOSS, type LogEntry } from "../logEntry.ts";
 import type { FromRun, LogLine, TimelineEntry } from "../logEvent.ts";
+import { takeRepeatedKeys, watchRepeatedKeys } from "../repeatedKeys.ts";
 import type { LogConverter } from "./converter.ts";
 import { buildTraces, collectConstants } from "../grouping/logRuns.ts";
 import { RunNameCheck } from "../grouping/runNames.ts";
@@ -52,7 +53,9 @@ export const readRunLogs = async (
   const records = allOf(logs);
   if (!records.ok) return records;
   const [file = ""] = files;
+  watchRepeatedKeys();
   const result = callUserFunction(() => snapshotEvents(fromRun(records.value.flat())));
+  extractor.ledger.addDoubts(takeRepeatedKeys() ?? [], { file, line: 1 });
   if (!result.ok) return failure(converterProblem("fromRun", result.reason, { file }));
   const run = parseRunResult(result.value);
   if (typeof run === "string") return failure(converterProblem("fromRun", run, { file }));
@@ -68,10 +71,13 @@ export const readRunLogs = async (
       message: "fromLog and fromRun in the config file returned no event for these logs",
       repair: "Compare the patterns in fromLog and fromRun with the lines of the logs.",
     });
+  const { ledger } = extractor;
+  for (const event of events.map(normalizeEvent)) ledger.checkAction(event, ledger.placeOf(event, [event]));
+  ledger.end();
   const traces = buildNodeTraces(run, { spec, fromLog, firstFile: file, extractor });
   return traces.ok
     ? success({
-        traces: extractor.ledger.counter.attachTo(withDamage(traces.value, extractor.damaged)),
+        traces: ledger.counter.attachTo(withDamage(traces.value, extractor.damaged)),
         story: timeline,
         records: runRecords,
       })

@@ -9,6 +9,7 @@ import { findUnmatchedText } from "./unmatchedText.ts";
 import { findHiddenStep, findSwallowedStep, hasLetters, resembles } from "./hiddenSteps.ts";
 import { similarRowWarning } from "./skipProblems.ts";
 import type { RecordDoubt } from "../converters/converter.ts";
+import { createRepeatedPairCheck } from "./repeatedPairs.ts";
 
 /** The action of a row that the user has yet to complete. */
 export const OPEN_ACTION = "?";
@@ -69,6 +70,7 @@ const createDoubtFinders = (
 ): Pick<PatternTable, "findSimilar" | "findDoubts"> => {
   const steps = rows.filter(({ isChecked }) => isChecked);
   const stepsBelow = rows.map((_, index) => rows.slice(index + 1).filter(({ isChecked }) => isChecked));
+  const pairChecks = rows.map(createRepeatedPairCheck);
   const findSimilar: PatternTable["findSimilar"] = (record) => {
     const texts = textsOf(record);
     const similar = steps.filter((row) => texts.some((text) => resembles(text, row)));
@@ -99,8 +101,9 @@ const createDoubtFinders = (
       return doubt ? [doubt] : NO_DOUBTS;
     }
     const unmatched = findUnmatchedText(row, match, record);
-    if (unmatched === undefined && match.remarks.length === 0) return NO_DOUBTS;
-    return [unmatched, findUnclearColumn(row, match)].filter((doubt) => doubt !== undefined);
+    const repeated = pairChecks[index]?.(match, record);
+    if ((unmatched ?? repeated) === undefined && match.remarks.length === 0) return NO_DOUBTS;
+    return [unmatched, repeated, findUnclearColumn(row, match)].filter((doubt) => doubt !== undefined);
   };
   return { findSimilar, findDoubts };
 };

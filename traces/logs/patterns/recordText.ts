@@ -1,5 +1,5 @@
 import { isObject } from "../../format/jsonValue.ts";
-import { parseLogfmt, unquote } from "../logfmt.ts";
+import { parsePrintedFields, unquote } from "../logfmt.ts";
 import { COLOR_CODE } from "../logRecords.ts";
 import { findEmbeddedJson, MESSAGE_FIELDS } from "../recordKinds.ts";
 import { ValueScanner } from "./printedValues.ts";
@@ -58,7 +58,7 @@ export const fieldSourcesOf = (
   texts: readonly string[] = textsOf(record),
 ): readonly unknown[] => [
   ...(isObject(record) ? [record] : []),
-  ...texts.map((text) => findEmbeddedJson(text)?.[1] ?? parseLogfmt(text, { printed: true })),
+  ...texts.map((text) => findEmbeddedJson(text)?.[1] ?? parsePrintedFields(text)),
 ];
 
 /** Returns the value of a field such as `request.user`, whose points may also be part of a key. */

@@ -161,7 +161,7 @@ const renderChangeTests = (steps: readonly MappedStep[], name: string): readonly
     "// These records differ from the steps in the sample, so decide here what they mean.",
     ...missing,
     `const known = ${literal([...keys])};`,
-    "const added = Object.keys(fields).filter((key) => fields[key] != null && !known.includes(key));",
+    "const added = Object.keys(fields).filter((key) => !known.includes(key) && fields[key] != null);",
     "if (added.length > 0) throw new Error(`it has new fields (${added}); read them, or add them to known`);",
   ];
 };

@@ -33,6 +33,7 @@ type Tally = Record<Outcome | "read", number> & {
   warnings?: readonly Problem[];
   /** The number of records for each row of `patterns`. */
   rows?: number[];
+  timeForms?: RecordCounts["timeForms"];
 };
 
 type MaySkip = NonNullable<LogConverter["maySkip"]>;
@@ -100,8 +101,14 @@ export class RecordCounter {
     tally.warnings = [...(tally.warnings ?? []), { ...warning, file, line }];
   }
 
-  /** Warns once for each code and subject. */
-  addDoubt({ code, about, describe }: RecordDoubt, place: RecordPlace): void {
+  /** Warns once for each code and subject. The form of a time is only noted, because a run may have further logs. */
+  addDoubt({ code, about, form, describe }: RecordDoubt, place: RecordPlace): void {
+    if (form !== undefined) {
+      const tally = tallyIn(this.#countedTallies, place.run);
+      if (tally.timeForms?.[form] === undefined)
+        tally.timeForms = { ...tally.timeForms, [form]: about ?? "" };
+      return;
+    }
     const key = code + (about ?? "");
     if (this.#warned.has(key)) return;
     this.#warned.add(key);
@@ -252,7 +259,7 @@ const UNKNOWN_PART_FIX =
   "To see which part of a list it is, return one result for each, with null for no event.";
 
 const toCounts = (
-  { mapped, skipped, invalid, kinds, warnings, rows }: Tally,
+  { mapped, skipped, invalid, kinds, warnings, rows, timeForms }: Tally,
   table: LogConverter["patterns"],
 ): RecordCounts => ({
   read: mapped + skipped + invalid,
@@ -264,6 +271,7 @@ const toCounts = (
     patterns: Object.fromEntries(table.rows.map(({ pattern }, index) => [pattern, rows?.[index] ?? 0])),
   }),
   ...(warnings && { warnings }),
+  ...(timeForms && { timeForms }),
 });
 
 /** Adds up the counts of several logs. Returns undefined if there are none. */
@@ -276,6 +284,7 @@ export const sumRecordCounts = (all: readonly (RecordCounts | undefined)[]): Rec
     ({ kind }) => kind,
   );
   const warnings = parts.flatMap((part) => part.warnings ?? []);
+  const forms = parts.flatMap(({ timeForms }) => timeForms ?? []);
   const kinds = [...groups.values()].map((group) => ({
     ...group[0],
     count: group.reduce((total, { count }) => total + count, 0),
@@ -291,6 +300,7 @@ export const sumRecordCounts = (all: readonly (RecordCounts | undefined)[]): Rec
     skippedKinds: mostFrequent(kinds, MAX_REPORTED_KINDS),
     ...(rows.size > 0 && { patterns: Object.fromEntries(rows) }),
     ...(warnings.length > 0 && { warnings }),
+    ...(forms.length > 0 && { timeForms: forms.reduce((first, next) => ({ ...first, ...next, ...first })) }),
   };
 };
 

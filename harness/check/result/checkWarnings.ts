@@ -1,4 +1,5 @@
 import path from "node:path";
+import { findMixedZones } from "../../../traces/logs/patterns/mixedZones.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { memoizeByIdentity } from "../../common/collections.ts";
 import { isDoubt, scopeOf, type Edition } from "../../common/edition.ts";
@@ -25,6 +26,8 @@ export interface WarningSources {
     readonly uncheckedChoices: readonly UncheckedChoice[];
     /** The empty coverage report, if coverage was requested. */
     readonly coverage?: CoverageReport;
+    /** Set if logs are read through `fromRun`, and so never streamed. */
+    readonly usesFromRun?: true;
     readonly edition?: Edition | undefined;
   };
   readonly traces: readonly ValidatedTrace[];
@@ -98,8 +101,9 @@ export const collectWarnings = memoizeByIdentity((result: WarningSources): reado
     ...byRun((runs) => uncheckedChoiceWarnings(runs, spec.uncheckedChoices)),
     ...createLikelyCauseWarnings(failureReasons, spec).map(byTable),
     ...markRepeated(traces.flatMap(readerWarnings), ({ message }) => message),
-    ...markRepeated(traces.flatMap(runWarnings), ({ code, about, file, line }) =>
-      JSON.stringify([code, about, line && file]),
+    ...markRepeated(
+      traces.flatMap((trace) => runWarnings(trace, spec)),
+      ({ code, about, file, line }) => JSON.stringify([code, about, line && file]),
     ),
     ...report.warnings.map(byTable),
   ];
@@ -157,12 +161,19 @@ const markRepeated = (
 const readerWarnings = (trace: ValidatedTrace): readonly ScopedWarning[] =>
   trace.outcome.facts.records?.warnings?.map((problem) => ({ problem, scope: [inputOf(trace)] })) ?? [];
 
-const runWarnings = (trace: ValidatedTrace): readonly ScopedWarning[] => {
-  const { doubts = [], report } = trace.outcome;
-  return (report.assumption === undefined ? doubts : [...doubts, NO_LATE_LINE]).map((doubt) => ({
-    problem: { ...doubt, file: doubt.file ?? trace.file },
-    scope: [trace],
-  }));
+const runWarnings = (
+  trace: ValidatedTrace,
+  { usesFromRun }: WarningSources["spec"],
+): readonly ScopedWarning[] => {
+  const { doubts = [], report, facts } = trace.outcome;
+  const mixedZones = findMixedZones(facts.records);
+  return [...doubts, report.assumption === undefined ? undefined : NO_LATE_LINE, mixedZones]
+    .filter((doubt) => doubt !== undefined)
+    .map((doubt) => ({
+      problem: { ...doubt, file: doubt.file ?? trace.file },
+      // The records that `fromRun` divides into runs are counted together.
+      scope: [usesFromRun && doubt === mixedZones ? inputOf(trace) : trace],
+    }));
 };
 
 const NO_LATE_LINE: Problem = {

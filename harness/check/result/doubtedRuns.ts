@@ -20,15 +20,15 @@ declare const IS_FINAL: unique symbol;
 /** A run whose verdict no doubt can withdraw any more. Only this file creates one, and outputs accept no other. */
 export type FinalTrace = ValidatedTrace & { readonly [IS_FINAL]: true };
 
-export type FinalVerdicts = Readonly<Record<"traces" | "totals", readonly FinalTrace[]>>;
+export type FinalResult = Readonly<Record<"traces" | "totals", readonly FinalTrace[]>>;
 
 /** Makes each verdict inconclusive that an open doubt affects. Cached verdicts and shard results precede this step. */
-export const finalVerdicts = memoizeByIdentity((result: WarningSources): FinalVerdicts => {
+export const finalVerdicts = memoizeByIdentity((result: WarningSources): FinalResult => {
   const { spec, traces, totals = [] } = result;
   const open = (spec.edition ? collectWarnings(result) : []).flatMap(({ problem, scope }) =>
     openDoubts([problem], spec.edition).length === 0 ? [] : scope.map((target) => ({ target, problem })),
   );
-  if (open.length === 0) return { traces, totals } as FinalVerdicts;
+  if (open.length === 0) return { traces, totals } as FinalResult;
   const byTarget = groupBy(open, ({ target }) => target);
   const decide = (trace: ValidatedTrace): ValidatedTrace => {
     const { verdict } = trace.outcome.report;

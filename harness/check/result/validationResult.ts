@@ -77,8 +77,6 @@ export type SpecSummary = WarningSources["spec"] & {
   readonly isSilent: boolean;
   /** The strings and field names in the spec, if they are known. */
   readonly literals?: readonly string[];
-  /** Set if logs are read through `fromRun`, and so never streamed. */
-  readonly usesFromRun?: true;
   /** The warnings that the config file acknowledges. */
   readonly acknowledge?: readonly Acknowledgement[];
 };
@@ -200,7 +198,7 @@ const acceptedNegativeProblems = ({ outcome: { report } }: FinalTrace): readonly
 };
 
 const withoutWarnings = (counts: RecordCounts): RecordCounts =>
-  counts.warnings === undefined ? counts : { ...counts, warnings: undefined };
+  (counts.warnings ?? counts.timeForms) ? { ...counts, warnings: undefined, timeForms: undefined } : counts;
 
 const toTraceReport = ({ file, outcome: { report, facts } }: FinalTrace): TraceReport => ({
   file,

@@ -1,5 +1,5 @@
 import type { Problem } from "../../problem.ts";
-import type { FromLog, LogLine, LogPlace } from "../logEvent.ts";
+import type { FromLog, LogLine, LogPlace, TimeForm } from "../logEvent.ts";
 import { takeRepeatedKeys, watchRepeatedKeys } from "../repeatedKeys.ts";
 import type { PatternTable } from "../patterns/patternTypes.ts";
 import { callUserFunction, type CallResult } from "./callUserFunction.ts";
@@ -44,6 +44,8 @@ export interface RecordDoubt {
   readonly code: string;
   /** What `acknowledge` can name, such as the row of `patterns`. */
   readonly about?: string;
+  /** Set if the record is only in doubt in a run that also has the other form of time. */
+  readonly form?: TimeForm;
   readonly describe: () => Pick<Problem, "message" | "repair">;
 }
 

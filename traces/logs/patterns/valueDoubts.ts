@@ -164,14 +164,6 @@ export const findUnreadZone = (
   );
 };
 
-export const missingZone = (row: PatternRow): RecordDoubt =>
-  doubtOf(
-    "CFG129",
-    row,
-    "reads the times of logs in which only some have a zone, and takes the others for UTC",
-    "Unless that is so, log the zone everywhere, or add it in fromLog.",
-  );
-
 export const possibleNone = (row: PatternRow, value: string): RecordDoubt =>
   doubtOf(
     "CFG126",

@@ -19,13 +19,13 @@ import {
   findMissingName,
   findStreamSuffix,
   findUnreadZone,
-  missingZone,
   possibleNone,
   unknownLeapDay,
 } from "../../../../traces/logs/patterns/valueDoubts.ts";
 import { toMilliseconds } from "../../../../traces/logs/times/parseTime.ts";
 import { memoize, once } from "../../../common/collections.ts";
 import type { LoggedClasses } from "../values/loggedAtoms.ts";
+import { UNZONED_TIME, ZONED_TIME } from "../../../../traces/logs/patterns/mixedZones.ts";
 import type { ValueClass } from "../values/valueClass.ts";
 import { requireWholeList } from "./bareLists.ts";
 import { fileValueOf } from "./fileValue.ts";
@@ -149,7 +149,7 @@ const createValueBuilders = (
       if (longestDuration > 0 && mayFollowLeapDay(text, order, longestDuration))
         doubts.push(unknownLeapDay(row));
       const time = times.read(text, order, place);
-      if (times.mixesZones && comparesTimes) doubts.push(missingZone(row));
+      if (comparesTimes) doubts.push(times.hadZone ? ZONED_TIME : UNZONED_TIME);
       return time;
     });
   };

@@ -19,18 +19,13 @@ export class TimeReader {
   /** The range of all times without a year. */
   #min = Infinity;
   #max = -Infinity;
-  /** Whether the times so far have had a zone. */
-  readonly #zones = new Set<boolean>();
-
-  /** Whether some times have a zone, and others have none. */
-  get mixesZones(): boolean {
-    return this.#zones.size > 1;
-  }
+  /** Whether the time that was read last has a zone. */
+  hadZone = false;
 
   /** Throws a `LineError`. */
   read(text: string, order: DateOrder | undefined, { earlier: log }: Pick<LogPlace, "earlier">): string {
     const { time, hasYear, hasZone } = parseLoggedTime(text, order);
-    this.#zones.add(hasZone);
+    this.hadZone = hasZone;
     const latest = this.#latest.get(log);
     if (latest !== undefined && hasYear !== (latest === null))
       throw new LineError("only some times of this log have a year");

@@ -1,6 +1,6 @@
 import { createEmptyCoverage, sumCoverage } from "../../../check/result/coverage.ts";
 import type { CoveredAction, CoveredBranch } from "../../../check/result/coverageReport.ts";
-import type { FinalVerdicts } from "../../../check/result/doubtedRuns.ts";
+import type { FinalResult } from "../../../check/result/doubtedRuns.ts";
 import { checkBranches } from "../../../replay/graph/checks/deadBranches.ts";
 import type { StateGraph } from "../../../replay/graph/stateGraph.ts";
 import { isPureModel } from "../../../replay/model/modelModule.ts";
@@ -60,7 +60,7 @@ const toPart = (
 export const emptyCoverage = (spec: LoadedSpec): CoveragePart => toPart(spec);
 
 /** Counts the conforming traces. A negative trace says nothing about today's code, even where it matches. */
-export const coverageOfTraces = (spec: LoadedSpec, { traces, totals }: FinalVerdicts): CoveragePart => {
+export const coverageOfTraces = (spec: LoadedSpec, { traces, totals }: FinalResult): CoveragePart => {
   const counts = [...traces, ...totals].flatMap(({ outcome: { report, coverage } }) =>
     report.verdict === "conforms" && report.expected === undefined ? (coverage ?? []) : [],
   );

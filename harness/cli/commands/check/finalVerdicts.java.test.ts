@@ -1,0 +1,70 @@
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { globSync } from "tinyglobby";
+import { describe, expect, test } from "vitest";
+import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
+import { withThresholds } from "../../../../traces/fixtures/thresholds.ts";
+import type { TraceReport } from "../../../check/checkReport.ts";
+import type { CheckOptions } from "./check.ts";
+import { checkFiles } from "./fixtures/checkFiles.ts";
+
+const root = directoryForSuite();
+
+const SPEC = String.raw`---- MODULE Till ----
+EXTENDS Naturals
+VARIABLE cash
+Init == cash = 0
+In == cash' = cash + 1
+Out == cash > 0 /\ cash' = cash - 1
+Next == In \/ Out
+====`;
+
+const check = (keys: string, logs: Readonly<Record<string, string>>, options?: CheckOptions) => {
+  const config = `export default { edition: 2027, spec: "Till.tla", cfg: "Till.cfg", ${keys} };`;
+  const files = { "Till.tla": SPEC, "Till.cfg": "INIT Init NEXT Next", "conformance.config.mjs": config };
+  return checkFiles(root, { ...files, ...logs }, Object.keys(logs), options);
+};
+
+const storedIn = (runDir: string): readonly string[] =>
+  readFileSync(path.join(runDir, "verdicts.ndjson"), "utf8")
+    .trimEnd()
+    .split("\n")
+    .map((line) => JSON.parse(line) as TraceReport)
+    .map(({ doubt, verdict }) => doubt ?? verdict);
+
+const ROWS = 'patterns: { in: "In", out: "Out" }';
+const LOGS = { "doubtful.log": "refused in\n", "clear.log": "in\n", "wrong.log": "out\n" };
+
+describe.each([
+  ["read whole", {}],
+  ["streamed", { smallLogBytes: 0, smallLogRecords: 0 }],
+])("logs that are %s", (_, thresholds) => {
+  test("have their final verdicts stored, and only those are evidence", async () => {
+    const { results, runDir, mustReach } = await withThresholds(thresholds, () =>
+      check(`${ROWS}, mustReach: ["In"]`, LOGS),
+    );
+    expect(results.toSorted()).toEqual(["CFG123", "conforms", "diverges"]);
+    expect(storedIn(runDir)).toEqual(results);
+    expect(mustReach?.[0]?.reachedBy).toMatch(/clear\.log$/);
+  });
+
+  test("have a doubt about zones only in the run that mixes them", async () => {
+    const lines = ["00Z mixed", "01Z zoned", "02 unzoned", "03 mixed", "04Z zoned", "05 unzoned"];
+    const logs = {
+      "jobs.log": lines.map((line) => `2026-01-01 10:00:${line} in\n`).join(""),
+      "other.log": "2026-01-01 10:00:00 other in\n",
+    };
+    const { results } = await withThresholds(thresholds, () =>
+      check('patterns: { "{@time} {@run} in": "In" }, skew: 0', logs),
+    );
+    expect(results).toEqual(["CFG129", "conforms", "conforms", "conforms"]);
+  });
+});
+
+test("a run in doubt gets no witness", async () => {
+  const witness = path.join(root, "witnesses");
+  const { traces } = await check(ROWS, LOGS, { witness });
+  const exported = traces.filter((trace) => trace.witness !== undefined);
+  expect(exported.map(({ file }) => path.basename(file))).toEqual(["clear.log"]);
+  expect(globSync("**/Witness.tla", { cwd: witness })).toHaveLength(1);
+});

@@ -1,0 +1,39 @@
+import { expect, test } from "vitest";
+import type { ShardFindings } from "./options.ts";
+import { upgradeFindings } from "./upgradeFindings.ts";
+
+const upgradePart = (part: object) =>
+  upgradeFindings({
+    kind: "check",
+    traces: ["a.log"],
+    part: { spec: {}, traces: [], report: { warnings: [] }, ...part },
+  } as object as ShardFindings);
+
+test.each([
+  [{}, ["TRC065"]],
+  [{ uncheckedChoices: [] }, ["VAC001", "TRC065"]],
+])("drops recomputed warnings only from old results: %j", (spec, kept) => {
+  const report = { warnings: [{ code: "VAC001" }, { code: "TRC065" }] };
+  expect(upgradePart({ spec, report })).toMatchObject({
+    part: { spec: { times: {}, uncheckedChoices: [] }, report: { warnings: kept.map((code) => ({ code })) } },
+  });
+});
+
+test("gives the packed runs of a large log their input", () => {
+  const traces = [{ file: "a.log (job (1))", outcome: { report: {} } }];
+  expect(upgradePart({ traces, totals: [{ file: "a.log" }] })).toMatchObject({
+    part: { traces: [{ input: "a.log" }] },
+  });
+});
+
+test("completes an old report", () => {
+  const traces = [{ file: "a.log + b.log", verdict: "inconclusive", events: 2, matched: 1, reason: "a gap" }];
+  const json = { command: "check", verdict: "inconclusive", explain: "explain --merge", traces };
+  expect(upgradeFindings({ kind: "result", json } as object as ShardFindings)).toMatchObject({
+    json: {
+      counts: { inconclusive: 1 },
+      causes: [{ summary: "a gap" }],
+      traces: [{ files: ["a.log", "b.log"] }],
+    },
+  });
+});

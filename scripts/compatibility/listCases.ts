@@ -9,6 +9,7 @@ import { RUN } from "./tests/run.ts";
 import { SINCE_1_0_0 } from "./tests/since1.0.0.ts";
 import { SINCE_1_1_0 } from "./tests/since1.1.0.ts";
 import { SINCE_1_2_0 } from "./tests/since1.2.0.ts";
+import { SINCE_1_3_0 } from "./tests/since1.3.0.ts";
 import { SINCE_188175E } from "./tests/since188175e.ts";
 import { SINCE_B72DA68 } from "./tests/sinceB72da68.ts";
 import { SINCE_C5BBAEF } from "./tests/sinceC5bbaef.ts";
@@ -32,6 +33,7 @@ const SAMPLE_CASES: readonly NamedCase[] = [
   ...withNames(SINCE_1_0_0, "since 1.0.0: ", (cwd = "project/wallet") => cwd),
   ...withNames(SINCE_1_1_0, "since 1.1.0: ", (cwd = "project/raw") => cwd),
   ...withNames(SINCE_1_2_0, "since 1.2.0: ", (cwd = "project/rows") => cwd),
+  ...withNames(SINCE_1_3_0, "since 1.3.0: ", (cwd = "project/doubts") => cwd),
 ];
 
 /** Lists the cases of the sample project, and of the stored project of each release. Projects are independent. */

@@ -98,12 +98,24 @@ cp Lock.tla Lock.cfg raw/lock.log proposed
 # A table of patterns that init proposes for a text log, and a graph file, a suite and a shard with choices.
 mkdir proposed-rows
 cp Lock.tla Lock.cfg rows/sample.log proposed-rows
-(cd proposed-rows && tla init --log sample.log && rm -rf runs)
+(
+  cd proposed-rows && tla init --log sample.log && rm -rf runs
+  # The user completes the open rows.
+  sed -i -E 's/"(acquire|wait|release) by client \w+": "\?"/"\1 by client {c}": "\u\1"/; s/ok": "\?"/ok": null/
+    s|// (constants: \{ Client)|\1|' conformance.config.mjs
+)
 (
   cd bag && tla graph --no-branches --out Bag.graph.json
   tla replay --emit vitest --out suite
   BAG=broken tla replay --simulate 5 --depth 6
   BAG=broken tla run --no-mutation --shard 1/1 --reporter blob=all.blob
+  rm -r runs
+)
+# The shards of a check and of a run with the edition.
+(
+  cd doubts
+  for n in 1 2; do tla check --shard $n/2 --reporter "blob=check-$n.blob"; done
+  tla run --no-mutation --shard 1/1 --reporter blob=run.blob
   rm -r runs
 )
 

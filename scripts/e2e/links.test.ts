@@ -213,6 +213,15 @@ const RELEASED_REFERENCES = {
     "docs/reference/patterns.md",
     "docs/reference/tests.md#the-protocol",
   ],
+  "1.3.0": [
+    "docs/reference/edition.md",
+    "docs/reference/logs.md",
+    "docs/reference/specs.md",
+    "docs/reference/tests.md",
+    "docs/reference/trace-specs.md",
+    "docs/unlogged-actions.md#allow-silent-steps-for-one-event",
+    "docs/unlogged-actions.md#map-one-event-to-several-steps",
+  ],
 };
 
 test("every page that a released version prints is still in the package", () => {

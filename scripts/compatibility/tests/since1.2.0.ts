@@ -128,7 +128,7 @@ export const SINCE_1_2_0: Cases = {
     run: "node ask.mjs $CLI check-host",
     json: {
       nodes: { passed: true, events: 2, text: String, warnings: String, inputs: /Lock\.tla/ },
-      wrong: { passed: false, events: 2, text: /lock\.go:12[^]*main\.go:7/ },
+      wrong: { passed: false, reason: "diverges", events: 2, text: /lock\.go:12[^]*main\.go:7/ },
       // Only the second reading of these two conforms.
       rows: { passed: true, warnings: /TRC075/ },
       instances: { passed: true, warnings: /TRC075/ },

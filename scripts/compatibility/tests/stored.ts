@@ -1,6 +1,6 @@
 import type { Cases } from "../case.ts";
 import { clientCases, recordedOperations, validatingTests } from "./clients.ts";
-import { COMMIT, DESK, LOCK, PASSES, divergesAt, verdicts } from "./common.ts";
+import { COMMIT, DESK, LOCK, PASSES, WITH_DOUBTS, divergesAt, verdicts } from "./common.ts";
 import { inExistingProject } from "./languageProjects.ts";
 
 /** The files that every release wrote. Each must open, and keep its meaning. */
@@ -263,20 +263,36 @@ const STORED_SINCE_1_2_0: Cases = {
   },
 };
 
-/** Returns the cases for the project that a release stored. */
+const STORED_SINCE_1_3_0: Cases = {
+  "shards with doubts": {
+    cwd: "doubts",
+    run: `tla merge-shards check-1.blob check-2.blob --json; tla merge-shards run.blob --json
+      tla check --shard 2/2 --reporter blob=own.blob > own.txt; tla merge-shards check-1.blob own.blob --json`,
+    exit: 1,
+    json: { "0.traces": WITH_DOUBTS, "1.targets.0.check.traces": WITH_DOUBTS, "2.traces": WITH_DOUBTS },
+  },
+};
+
+/** The cases that each release added to those of the releases before it. */
+const STORED_SINCE: readonly (readonly [release: string, cases: Cases])[] = [
+  ["10ec786", STORED],
+  ["dc8a0cc", STORED_SINCE_DC8A0CC],
+  ["188175e", STORED_SINCE_188175E],
+  ["b72da68", STORED_SINCE_B72DA68],
+  ["c5bbaef", STORED_SINCE_C5BBAEF],
+  ["1.0.0", STORED_SINCE_1_0_0],
+  ["1.1.0", STORED_SINCE_1_1_0],
+  ["1.2.0", STORED_SINCE_1_2_0],
+  ["1.3.0", STORED_SINCE_1_3_0],
+];
+
+/** Returns the cases for the project that a release stored. A release that is not listed has all of them. */
 export const storedCases = (release: string): Cases => {
-  if (release === "10ec786") return STORED;
-  if (release === "dc8a0cc") return { ...STORED, ...STORED_SINCE_DC8A0CC };
-  const all = Object.entries({
-    ...STORED,
-    ...STORED_SINCE_DC8A0CC,
-    ...STORED_SINCE_188175E,
-    ...(release !== "188175e" && STORED_SINCE_B72DA68),
-    ...(!["188175e", "b72da68"].includes(release) && STORED_SINCE_C5BBAEF),
-    ...(!["188175e", "b72da68", "c5bbaef"].includes(release) && STORED_SINCE_1_0_0),
-    ...(!["188175e", "b72da68", "c5bbaef", "1.0.0"].includes(release) && STORED_SINCE_1_1_0),
-    ...(!["188175e", "b72da68", "c5bbaef", "1.0.0", "1.1.0"].includes(release) && STORED_SINCE_1_2_0),
-  });
+  const index = STORED_SINCE.findIndex(([name]) => name === release);
+  const all = STORED_SINCE.slice(0, index < 0 ? undefined : index + 1).flatMap(([, cases]) =>
+    Object.entries(cases),
+  );
+  if (["10ec786", "dc8a0cc"].includes(release)) return Object.fromEntries(all);
   // The hand-written files are the same as in dc8a0cc, and the programs in shelf/ test the copied client files.
   return Object.fromEntries(
     all.filter(([name]) => !/^(?:project file|logs |project in (?!Python))/.test(name)),

@@ -1,0 +1,47 @@
+import type { Cases } from "../case.ts";
+import { PASSES, WITH_DOUBTS, divergesAt } from "./common.ts";
+
+const matches = (matched: number): object => ({ ...PASSES, matched });
+
+/** The features that release 1.3.0 added. The default directory of these cases is project/doubts. */
+export const SINCE_1_3_0: Cases = {
+  "the edition, and an acknowledged doubt": {
+    run: `grep -v edition conformance.config.json > without.json
+      tla check --no-advice --json; tla check --config without.json --no-advice --json
+      tla check logs/a-accepted.log logs/b-denied.log --json`,
+    exit: 2,
+    json: {
+      "0.traces": WITH_DOUBTS,
+      "1.traces": [matches(2), matches(3), divergesAt(2), divergesAt(2)],
+    },
+  },
+  "times, lists and state assertions in patterns": {
+    run: "tla check forms --config forms.json --no-advice --json",
+    exit: 1,
+    json: { traces: [...[1, 1, 1, 3, 2, 2].map(matches), divergesAt(2)], errors: [] },
+  },
+  "values from the file name": {
+    run: "tla check servers --config servers.json --json",
+    json: { traces: [matches(3)] },
+  },
+  "the clocks of a history": {
+    run: `sed s/TRC080/TRC081/ hosts.json > threads.json
+      tla check hosts.ndjson --config hosts.json --json; tla check hosts.ndjson --config threads.json --no-advice --json`,
+    exit: 1,
+    json: { "0.verdict": "conforms", "1.verdict": "diverges" },
+  },
+  "the calls that lead to a false condition": {
+    run: "tla check early.ndjson --config board.json --no-advice --json",
+    exit: 1,
+    json: { "traces.0.divergence.why.0.calls": [{ expression: /IsFar/, at: { line: 13 } }] },
+  },
+  "choices inside IF": {
+    run: "tla replay --config board.json --json && tla graph --config board.json --no-branches --out new.json >&2 && cat new.json",
+    json: { 0: { ...PASSES, edgesCovered: 4 }, "1.states.c338e5.furtherChoices": [{ to: 2 }, { to: 1 }] },
+  },
+  "outdated figures": {
+    run: "tla model --config board.json --json",
+    exit: 1,
+    json: { verdict: "diverges", outdated: true },
+  },
+};

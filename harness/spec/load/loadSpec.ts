@@ -9,6 +9,7 @@ import {
   type SpecFormula,
 } from "../actions/behaviour.ts";
 import { assignmentText, modelValuesOf, parseCfg, type Cfg, type CfgConstant } from "./cfg.ts";
+import { findDefaultedConstants } from "./defaultedConstants.ts";
 import { embeddedParts } from "./embedded.ts";
 import { withSourceHints } from "./sourceHints.ts";
 import { classifyModelValues } from "../values/value.ts";
@@ -148,7 +149,11 @@ const analyzeSpec = async (parsed: ParsedSpec, { toolchain }: ParseOptions): Pro
     ...localOverrideProblems(parsed),
   ];
   if (problems.length > 0) return failure(...problems);
-  const model = applyOverrides(parsed.model, cfg);
+  const defaults = findDefaultedConstants(parsed.model);
+  const model: SpecModel = {
+    ...applyOverrides(parsed.model, { ...cfg, constants: [...defaults, ...cfg.constants] }),
+    defaultedConstants: defaults.map(({ name }) => name),
+  };
   const behaviour = findBehaviour(cfg, model);
   if (!behaviour.ok) return behaviour;
   const resolved = { ...parsed, model, behaviour: behaviour.value };

@@ -1,5 +1,5 @@
 import type { Cases } from "../case.ts";
-import { PASSES, WITH_DOUBTS, divergesAt } from "./common.ts";
+import { PASSES, WITH_DOUBTS, divergesAt, packedFile } from "./common.ts";
 
 const matches = (matched: number): object => ({ ...PASSES, matched });
 
@@ -38,6 +38,12 @@ export const SINCE_1_3_0: Cases = {
   "choices inside IF": {
     run: "tla replay --config board.json --json && tla graph --config board.json --no-branches --out new.json >&2 && cat new.json",
     json: { 0: { ...PASSES, edgesCovered: 4 }, "1.states.c338e5.furtherChoices": [{ to: 2 }, { to: 1 }] },
+  },
+  "a cfg for BlazingMQLedger with Protocol": {
+    cwd: "project/ledger",
+    run: `(cat Small.cfg && echo 'Protocol = "0.95"') > Older.cfg &&
+      tla model --spec ${packedFile("BlazingMQLedger.tla")} --cfg Older.cfg --json`,
+    json: { ...PASSES, distinct: 152 },
   },
   "outdated figures": {
     run: "tla model --config board.json --json",

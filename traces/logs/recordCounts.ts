@@ -9,7 +9,7 @@ import { callUserFunction } from "./converters/callUserFunction.ts";
 import { detached } from "./logEntry.ts";
 import type { LogLine, RecordCounts, SkippedKind } from "./logEvent.ts";
 import type { LogConverter, RecordDoubt } from "./converters/converter.ts";
-import { basicMessageOf, kindOf, matchesKind, messageOf } from "./recordKinds.ts";
+import { kindOf, listsKindOf, matchesKind, messageOf } from "./recordKinds.ts";
 import { describeMissingRow } from "./patterns/skipProblems.ts";
 import { thresholds } from "../thresholds.ts";
 
@@ -237,10 +237,11 @@ interface SkippedWithKind extends Skipped {
 const checkSkipped = (skipped: SkippedWithKind, maySkip: MaySkip): Problem | undefined => {
   const { record, part, message, kind, isEntry } = skipped;
   const isFunction = typeof maySkip === "function";
-  const isListed = (text: string): boolean =>
-    !isFunction && maySkip.some((kinds) => matchesKind(text, kinds));
   // The kind of a whole record stands for all its parts.
-  if (isListed(message) || (!isEntry && (isListed(basicMessageOf(record)) || isListed(messageOf(record)))))
+  if (
+    !isFunction &&
+    (maySkip.some((kinds) => matchesKind(message, kinds)) || (!isEntry && listsKindOf(maySkip, record)))
+  )
     return undefined;
   const result = isFunction ? callUserFunction(maySkip, part ? part.alone() : record) : undefined;
   if (result?.ok === false)

@@ -27,7 +27,7 @@ export const messageOf = (record: unknown, fields: readonly string[] = MESSAGE_F
 };
 
 /** Returns the message under which existing config files may list a record in `maySkip`. */
-export const basicMessageOf = (record: unknown): string => messageOf(record, BASIC_FIELDS);
+const basicMessageOf = (record: unknown): string => messageOf(record, BASIC_FIELDS);
 
 /** Returns whether an object says what it is about. JSON in one of its strings is not a message, unless it has one. */
 export const hasMessage = (value: object): boolean => {
@@ -97,3 +97,9 @@ export const matchesKind = (message: string, pattern: string): boolean => {
   }
   return message.slice(position).endsWith(last);
 };
+
+/** Returns whether a list of `maySkip` has the kind of a record. */
+export const listsKindOf = (maySkip: readonly string[], record: unknown): boolean =>
+  [basicMessageOf(record), messageOf(record)].some((text) =>
+    maySkip.some((kinds) => matchesKind(text, kinds)),
+  );

@@ -1,5 +1,6 @@
 import { isObject, jsonText, scanJson } from "../../../traces/format/jsonValue.ts";
 import { parsePatternTable } from "../../../traces/logs/patterns/patternTable.ts";
+import { listsKindOf } from "../../../traces/logs/recordKinds.ts";
 import type { SystemConfig } from "./configTypes.ts";
 import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
 
@@ -35,17 +36,20 @@ export const unboundConverter = (
   rows: NonNullable<SystemConfig["patterns"]>,
   maySkip: LogConverter["maySkip"],
 ): LogConverter => {
-  const patterns = parsePatternTable(rows);
+  const skipped = maySkip ?? (Object.values(rows).includes(null) ? [] : undefined);
+  const patterns = parsePatternTable(
+    rows,
+    (record) => typeof skipped === "object" && !listsKindOf(skipped, record),
+  );
   if (typeof patterns === "string") throw new Error(patterns);
   const convert = (): never => {
     throw new Error("expected the patterns to be bound to a spec");
   };
-  const hasNullRow = Object.values(rows).includes(null);
   return {
     convert,
     keepsEarlier: false,
     patterns,
-    maySkip: maySkip ?? (hasNullRow ? [] : undefined),
+    maySkip: skipped,
     lateEvents: false,
   };
 };

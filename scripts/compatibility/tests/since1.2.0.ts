@@ -1,6 +1,6 @@
 import type { Cases } from "../case.ts";
 import { validatingTests } from "./clients.ts";
-import { PASSES, divergesAt, verdicts } from "./common.ts";
+import { PASSES, divergesAt, packedFile, verdicts } from "./common.ts";
 
 const matches = (matched: number): object => ({ ...PASSES, matched });
 
@@ -24,6 +24,10 @@ export const SINCE_1_2_0: Cases = {
   "patterns that leave words unmatched": {
     run: "tla check loose.log --config loose.json --json && tla check loose.log --config loose.json --strict --json",
     json: { "0.traces": [matches(4)], "1.traces": [matches(4)], "0.traces.0.records.patterns.*": 1 },
+  },
+  "patterns that match a part of a hyphenated word, or a value after several tabs": {
+    run: "tla check parts --config parts.json --json",
+    json: { traces: [matches(2), matches(2), matches(1), matches(4)], errors: [] },
   },
   "logs that patterns refuse": {
     run: `tla check loose.log --config open.json --json; tla check renamed.log --config syntax.json --json
@@ -116,6 +120,11 @@ export const SINCE_1_2_0: Cases = {
     cwd: "project/bag",
     run: "tla model --cfg Alias.cfg --json",
     json: { ...PASSES, actionsKnown: Boolean },
+  },
+  "a cfg for BlazingMQLedger without Protocol": {
+    cwd: "project/ledger",
+    run: `tla model --spec ${packedFile("BlazingMQLedger.tla")} --cfg Small.cfg --json`,
+    json: { ...PASSES, distinct: 130 },
   },
   "restartOn and minOperations: 0": {
     cwd: "project/servers",

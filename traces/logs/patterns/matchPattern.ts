@@ -6,7 +6,7 @@ import {
   type Remark,
   type Step,
 } from "./matchValue.ts";
-import { HYPHEN, NO_PREFIX, NO_SUFFIX } from "./outcomeWords.ts";
+import { HYPHEN, NO_NEGATION, NO_PREFIX, NO_SUFFIX } from "./outcomeWords.ts";
 import { isUnchecked, type Pattern, type Segment } from "./parsePattern.ts";
 import { LineError, matchesAt, ValueScanner } from "./printedValues.ts";
 
@@ -70,26 +70,34 @@ export const wordsOf = ({ segments }: Pattern): readonly string[] =>
 export const compileSkipPattern = (pattern: Pattern, splitsWords: boolean): Matcher =>
   compile(pattern, { allowsEmpty: false, boundaries: splitsWords ? AT_ANY_HYPHEN : AT_NO_HYPHEN });
 
+/** Compiles a pattern that also matches next to an affix such as that of `pre-vote`. */
+export const compileAtAffixes = (pattern: Pattern): Matcher =>
+  compilePattern(pattern, ["", NO_NEGATION]).match;
+
 /** `matchEmptyColumns` is for lines that no row matches otherwise, because a later row may spell out the empty column. */
 export const compilePattern = (
   pattern: Pattern,
+  boundaries: Boundaries = AT_NO_AFFIX,
 ): { readonly match: Matcher; readonly matchEmptyColumns: Matcher | undefined } => {
-  const matchFull = compile(pattern, { allowsEmpty: false, boundaries: AT_NO_AFFIX });
-  const matchColumns = compile(pattern, { allowsEmpty: true, boundaries: AT_NO_AFFIX });
+  const matchFull = compile(pattern, { allowsEmpty: false, boundaries });
+  const matchColumns = compile(pattern, { allowsEmpty: true, boundaries });
   const columns = pattern.segments.flatMap(({ prefix, captures }) =>
     captures.filter(({ suffix }, index) => isColumn(captures[index - 1]?.suffix ?? prefix, suffix)),
   );
   const hasTabs = pattern.segments.some(({ prefix, captures }) =>
     [prefix, ...captures.map(({ suffix }) => suffix)].join("").includes("\t"),
   );
-  // Several tabs enclose an empty column if the line has columns to spare. Otherwise they may align a value.
-  const readsAsColumns = ({ remarks, text, end }: TextMatch): boolean =>
-    remarks.some(({ kind }) => kind === "shifted") ||
-    (hasTabs &&
-      remarks.some(({ kind }) => kind === "afterTabs") &&
-      (text.trimEnd().includes("\t", end - 1) || matchColumns(text)?.end === end));
   const findEmpty = ({ values }: TextMatch) =>
     pattern.placeholders.find((placeholder, index) => values[index] === "" && !isUnchecked(placeholder));
+  // Several tabs enclose an empty column if the row allows one there, and the line has columns to spare. Otherwise they
+  // may align a value, which is a doubt.
+  const readsAsColumns = ({ remarks, text, end }: TextMatch): boolean => {
+    if (remarks.some(({ kind }) => kind === "shifted")) return true;
+    if (!hasTabs || !remarks.some(({ kind }) => kind === "afterTabs")) return false;
+    const match = matchColumns(text);
+    if (match === undefined || findEmpty(match) !== undefined) return false;
+    return text.trimEnd().includes("\t", end - 1) || match.end === end;
+  };
   return {
     match: (text) => {
       const full = matchFull(text);

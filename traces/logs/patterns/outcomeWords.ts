@@ -18,8 +18,11 @@ export const HYPHEN: string = String.raw`[-\u2010\u2011]`;
 /** Matches unless the text before it is a prefix with its hyphen. */
 export const NO_PREFIX: string = `(?<!(?<![A-Za-z])(?:${inAnyCase(PREFIXES)})${HYPHEN})`;
 
+/** Matches unless the text after it is the end of `can't`. */
+export const NO_NEGATION: string = String.raw`(?!['\u2019]t(?![A-Za-z]))`;
+
 /** Matches unless the text after it is a hyphen with a suffix, or the end of `can't`. */
-export const NO_SUFFIX: string = String.raw`(?!(?:${HYPHEN}(?:${inAnyCase(SUFFIXES)})|['\u2019]t)(?![A-Za-z]))`;
+export const NO_SUFFIX: string = `(?!${HYPHEN}(?:${inAnyCase(SUFFIXES)})(?![A-Za-z]))${NO_NEGATION}`;
 
 const FAILURE = new RegExp(`^(?:${FAILURES})$`, "i");
 const QUALIFIER = new RegExp(`^(?:${PREFIXES})$`, "i");

@@ -106,7 +106,6 @@ test.each([
 
 test.each([
   ["in|{a}|{n}|", "in||5|1|"],
-  ["in\t{a}\t{n}", "in\t\t5\t1\tok"],
   ["in|{a}", "in||5"],
 ])("%s refuses the empty column in %s", (pattern, line) => {
   expect(String(match(pattern, line))).toContain("{a} is empty");

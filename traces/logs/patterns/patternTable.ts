@@ -1,5 +1,13 @@
 import { jsonText } from "../../format/jsonValue.ts";
-import { compilePattern, compileSkipPattern, hasInOrder, wordsOf, type TextMatch } from "./matchPattern.ts";
+import {
+  compileAtAffixes,
+  compilePattern,
+  compileSkipPattern,
+  hasInOrder,
+  wordsOf,
+  type Matcher,
+  type TextMatch,
+} from "./matchPattern.ts";
 import { isAsserted, parsePattern, type Segment } from "./parsePattern.ts";
 import type { PatternRow, PatternTable, RowMatch } from "./patternTypes.ts";
 import { LineError } from "./printedValues.ts";
@@ -18,9 +26,13 @@ const MAX_ROWS = 1000;
 
 const NO_DOUBTS: readonly RecordDoubt[] = [];
 
-/** Returns the table, or what is wrong with it. */
+/**
+ * Returns the table, or what is wrong with it. `needsRow` says whether a record without a row would be refused. Such a
+ * record is matched again at every hyphen, so `vote` takes `pre-vote` with the doubt about its unmatched words.
+ */
 export const parsePatternTable = (
   patterns: Readonly<Record<string, string | null>>,
+  needsRow: (record: unknown) => boolean = () => false,
 ): PatternTable | string => {
   const entries = Object.entries(patterns);
   if (entries.length === 0 || entries.length > MAX_ROWS) return `patterns must have 1 to ${MAX_ROWS} rows`;
@@ -36,12 +48,15 @@ export const parsePatternTable = (
     const hidesStep = [`-${words[0] ?? ""}`, `${words.at(-1) ?? ""}-`].some((part) =>
       stepPatterns.includes(part),
     );
+    let atAffixes: Matcher | undefined;
     rows.push({
       pattern,
       action,
       placeholders: parsed.placeholders,
       isChecked,
       ...(isChecked ? compilePattern(parsed) : { match: compileSkipPattern(parsed, !hidesStep) }),
+      matchAtAffixes: (text) =>
+        (atAffixes ??= isChecked ? compileAtAffixes(parsed) : compileSkipPattern(parsed, true))(text),
       words,
       beginsWithStar: isEmpty(parsed.segments[0]),
       endsWithStar: isEmpty(parsed.segments.at(-1)),
@@ -58,6 +73,7 @@ export const parsePatternTable = (
     lastMatch = findRow(rows, texts.length === 0 ? [""] : texts, "match");
     if (hasColumns && (lastMatch === undefined || rows[lastMatch.index]?.pattern === "*"))
       lastMatch = findRow(rows.slice(0, lastMatch?.index), texts, "matchEmptyColumns") ?? lastMatch;
+    if (lastMatch === undefined && needsRow(record)) lastMatch = findRow(rows, texts, "matchAtAffixes");
     lastRecord = record;
     return lastMatch;
   };
@@ -114,13 +130,13 @@ const isEmpty = (segment: Segment | undefined): boolean =>
 const findRow = (
   rows: readonly PatternRow[],
   texts: readonly string[],
-  matcher: "match" | "matchEmptyColumns",
+  matcher: "match" | "matchEmptyColumns" | "matchAtAffixes",
 ): RowMatch | undefined => {
   let index = 0;
   try {
     for (const row of rows) {
       for (const text of texts) {
-        const match = matcher === "match" ? row.match(text) : row.matchEmptyColumns?.(text);
+        const match = matcher === "match" ? row.match(text) : row[matcher]?.(text);
         if (match !== undefined) return { index, values: match.values, match };
       }
       index += 1;

@@ -13,6 +13,8 @@ export interface PatternRow {
   readonly placeholders: readonly Placeholder[];
   readonly match: Matcher;
   readonly matchEmptyColumns?: Matcher | undefined;
+  /** Also matches at the hyphens at which `match` does not. */
+  readonly matchAtAffixes: Matcher;
   readonly words: readonly string[];
   readonly beginsWithStar: boolean;
   readonly endsWithStar: boolean;

@@ -6,7 +6,7 @@ import type { Problem } from "../../problem.ts";
 import { findEmbeddedJson } from "../recordKinds.ts";
 import { LOGGER_PAIR, TRAILING_LOGGER, withoutHeader } from "./lineHeader.ts";
 import type { TextMatch } from "./matchPattern.ts";
-import { HYPHEN, isOutcomeField, isOutcomeValue } from "./outcomeWords.ts";
+import { isOutcomeField, isOutcomeValue } from "./outcomeWords.ts";
 import { escapePattern } from "./parsePattern.ts";
 import type { PatternRow } from "./patternTypes.ts";
 import { fieldSourcesOf, hasLogfmtMessage, textsOf } from "./recordText.ts";
@@ -91,24 +91,6 @@ const withoutPairs = (line: string): string => {
       /^(?:msg|message|event)=/.test(pair) && isRepeated(key) ? pair : "",
     )
     .trim();
-};
-
-const FIRST_PART = new RegExp(String.raw`\p{L}{1,40}${HYPHEN}$`, "u");
-const LAST_PART = new RegExp(String.raw`^${HYPHEN}\p{L}{1,40}`, "u");
-const IS_HYPHEN = new RegExp(HYPHEN);
-
-const isHyphenAt = (text: string, position: number): boolean => {
-  const character = text[position] ?? " ";
-  return character !== " " && IS_HYPHEN.test(character);
-};
-
-/** Returns the hyphenated word inside which a match begins or ends, or else an empty string. */
-export const findSplitWord = (row: PatternRow, { text, start, end }: TextMatch): string => {
-  if (!isHyphenAt(text, start - 1) && !isHyphenAt(text, end)) return "";
-  const [first] = (row.beginsWithStar ? null : FIRST_PART.exec(withoutHeader(text.slice(0, start)))) ?? [];
-  if (first !== undefined) return first + (row.words[0] ?? "");
-  const [last] = (row.endsWithStar ? null : LAST_PART.exec(text.slice(end))) ?? [];
-  return last === undefined ? "" : (row.words.at(-1) ?? "") + last;
 };
 
 const MAX_FIELD_DEPTH = 16;

@@ -254,6 +254,7 @@ describe("patterns", () => {
     ["in {t}", "Arrive", "in a,pid=1", "CFG125"],
     ["in {_} {t} *", "Arrive", "in\t\ta\tb\tc", "CFG125"],
     ["in\t{_}\t{t}", "Arrive", "in\t\ta\tb", "CFG125"],
+    ["in\t{t}\t*", "Arrive", "in\t\ta\tb\tc", "CFG125"],
     ["in\t{_}\t{t}\t{_}", "Arrive", "in\t\ta\tb", undefined],
     ["in\t\t{t}", "Arrive", "in\t\ta", undefined],
     ["in-{_}-{t}-*", "Arrive", "in--5-1-ok", "CFG125"],
@@ -330,12 +331,23 @@ describe("patterns", () => {
     expect(records?.warnings?.[0]?.code).toBe(code);
   });
 
-  test("a row takes either whole words or parts of hyphenated words from a log", async () => {
-    const read = async (...lines: readonly string[]) =>
-      valueOf(await readSingleRun(writeLog("split.log", ...lines), declare({ patterns: { docks: "Dock" } })));
-    expect((await read("truck-docks", "van-docks")).records?.warnings).toMatchObject([{ code: "CFG123" }]);
-    await expect(read("docks", "auto-docks")).rejects.toThrow(/CFG073 .*a part of "auto-docks"/);
-    await expect(read("docks-soon", "docks")).rejects.toThrow(/CFG073 .*a part of "docks-soon"/);
+  test.each<readonly [string, object, number, string]>([
+    ["auto-docks", {}, 2, "CFG123"],
+    ["docks-soon", {}, 2, "CFG123"],
+    ["pre-docks", {}, 1, "CFG122"],
+    ["pre-docks", { maySkip: [] }, 2, "CFG123"],
+    ["docks-request", { maySkip: ["health"] }, 2, "CFG123"],
+    ["docks-request", { maySkip: ["*"] }, 1, "CFG122"],
+  ])("a log with docks and %s, with %j, has %i steps and the doubt %s", async (line, keys, steps, code) => {
+    const spec = declare({ patterns: { docks: "Dock" }, ...keys });
+    const { events, records } = valueOf(await readSingleRun(writeLog("split.log", "docks", line), spec));
+    expect([events.length, records?.warnings]).toMatchObject([steps, [{ code, line: 2 }]]);
+  });
+
+  test("a negated word is no step, even if its line must have a row", async () => {
+    const spec = declare({ patterns: { can: "Dock" }, maySkip: [] });
+    const read = async () => valueOf(await readSingleRun(writeLog("negated.log", "can", "can't"), spec));
+    await expect(read()).rejects.toThrow(/CFG095/);
   });
 
   const LARGE = { smallLogBytes: 0, smallLogRecords: 0, countedRecords: 1 };

@@ -25,7 +25,6 @@ import {
   type ResolvedRow,
   type Section,
 } from "./resolveTargets.ts";
-import { createSplitWordCheck } from "./splitWords.ts";
 import { pluralize } from "../../../common/text.ts";
 
 /**
@@ -48,7 +47,6 @@ export const bindPatterns = (
     const resolvedRow = resolved.value[index];
     return {
       build: resolvedRow && createEventBuilder(resolvedRow, row, context),
-      checkWords: resolvedRow && createSplitWordCheck(row),
       doubts: findLabelDoubts(row, spec),
     };
   });
@@ -59,7 +57,6 @@ export const bindPatterns = (
     try {
       if (values instanceof LineError) throw values;
       const doubts = rows[index]?.doubts.slice() ?? [];
-      if (match !== undefined) rows[index]?.checkWords?.(match, place);
       const event = match && rows[index]?.build?.(match, record, place, doubts);
       const rowDoubts = table.findDoubts(record);
       if (rowDoubts.length + doubts.length === 0) return event;

@@ -102,7 +102,10 @@ export interface LogPart {
 }
 
 /** Returns whether a file's counter is higher for older files. */
-export const countsDown = ({ key }: LogPart): boolean => key.at(-2) === BY_NUMBER;
+export const countsDown = ({ key }: Rotation): boolean => key.at(-2) === BY_NUMBER;
+
+/** Returns whether a file has a counter after its date. */
+export const countsUp = (part: Rotation): boolean => part.hasCounter === true && !countsDown(part);
 
 /** Returns whether the names of two neighboring files of a log leave their order open. */
 export const isOrderGuessed = (earlier: LogPart, later: LogPart): boolean =>
@@ -122,8 +125,12 @@ const compareKeys = (left: readonly number[], right: readonly number[]): number 
 /** Determines from each file's name which log it belongs to, and its position in that log. */
 export const parseLogParts = (files: readonly string[]): readonly LogPart[] => {
   const names = new Set(files.map((file) => path.basename(file)));
-  const parts = files.map((file): LogPart => {
-    const { log, ...rotation } = parseRotation(uncompressedName(path.basename(file)), names);
+  const rotations = parseSiblings(
+    files.map((file) => uncompressedName(path.basename(file))),
+    names,
+  );
+  const parts = files.map((file, index): LogPart => {
+    const { log, ...rotation } = rotations[index] as Rotation;
     return { file, log: path.join(path.dirname(file), log), ...rotation };
   });
   // logrotate can move old files to another directory (`olddir`), which contains no current logs.
@@ -162,6 +169,42 @@ const commonPrefixLength = (names: readonly string[], otherNames: readonly strin
 };
 
 type Rotation = Omit<LogPart, "file">;
+
+/**
+ * Parses names that differ only in their digits alike. The 10 in `app.2026-05-11.10.log` is an hour, but a counter next
+ * to `app.2026-05-11.9.log`. And `app.log-202612` is a month, but a week next to `app.log-202613`.
+ */
+const parseSiblings = (fileNames: readonly string[], names: ReadonlySet<string>): readonly Rotation[] => {
+  const rotations = fileNames.map((name) => parseRotation(name, names));
+  if (rotations.every(({ key }) => key[0] !== BY_DATE)) return rotations;
+  const siblings = fileNames.flatMap((name, index) => {
+    const [, head = "", number = "", tail = ""] = /^(.*[-_.])(\d+)(\D*)$/u.exec(name) ?? [];
+    return number === "" ? [] : { index, head, number, tail, rotation: rotations[index] as Rotation };
+  });
+  const shapes = groupBy(
+    siblings,
+    ({ head, tail }) => `${head.replace(ENDS_WITH_STAMP, (stamp) => stamp.replace(/\d/gu, "0"))}/${tail}`,
+  );
+  for (const group of shapes.values()) {
+    const hasWeeks = group.some(({ rotation }) => rotation.period?.unit === "week");
+    // After seconds, a number may be milliseconds.
+    const counted = group.find(
+      ({ rotation }) => countsUp(rotation) && rotation.key.length <= MINUTE_KEY_LENGTH + 1,
+    );
+    // A number that does not continue the counter is a process id.
+    const limit = group.some(({ number }) => number === "999") ? Infinity : 999;
+    for (const { index, head, number, tail, rotation } of group)
+      if (hasWeeks) rotations[index] = { ...rotation, period: parseWeek(number) };
+      else if (counted !== undefined && rotation.hasCounter !== true && Number(number) <= limit) {
+        const like = parseRotation(head + counted.number + tail, names);
+        rotations[index] = { ...like, key: like.key.with(-1, Number(number)) };
+      }
+  }
+  return rotations;
+};
+
+/** The length of a key with a date, an hour and a minute. */
+const MINUTE_KEY_LENGTH = 4;
 
 /** Parses the rotation suffixes of a file name. A name may have more than one. */
 const parseRotation = (name: string, names: ReadonlySet<string>): Rotation => {
@@ -227,6 +270,7 @@ const DATE = String.raw`(?<date>(?:19|20)\d\d(?<sign>[-_.]?)(?:0[1-9]|1[0-2])(?:
 const TIME = String.raw`(?<time>[-_.T ]{0,2}(?:[01]\d|2[0-3])(?:[-_.:h]?[0-5]\d(?:[-_.:m]?[0-5]\d(?:[.,]\d{3}(?!\d))?)?)?Z?)`;
 
 const ENDS_WITH_DATE = new RegExp(`(?<!\\d)${DATE}${TIME}?$`, "u");
+const ENDS_WITH_STAMP = new RegExp(`(?<!\\d)${DATE}${TIME}?[-_.]$`, "u");
 
 /**
  * Matches the last date in a name. A longer number after the date is a process id, and is part of the log's

@@ -4,7 +4,14 @@ import { groupBy } from "../groupBy.ts";
 import type { Problem } from "../problem.ts";
 import { uncompressedName } from "./compression.ts";
 import { readTextPrefix } from "./regularFile.ts";
-import { countsDown, isOrderGuessed, parseLogParts, type LogPart, type Period } from "./rotatedLogs.ts";
+import {
+  countsDown,
+  isOrderGuessed,
+  parseLogParts,
+  countsUp,
+  type LogPart,
+  type Period,
+} from "./rotatedLogs.ts";
 
 export interface RotationProblems {
   readonly errors: readonly Problem[];
@@ -20,8 +27,52 @@ export const checkRotatedLog = async (files: readonly string[]): Promise<Rotatio
   if (errors.length > 0) return { errors, warnings: [] };
   const parts = parseLogParts(files);
   const order = await checkOrder(parts);
-  return { ...order, warnings: [...order.warnings, ...findMissingPeriods(parts)] };
+  return { ...order, warnings: [...order.warnings, ...findPossibleHoles(parts)] };
 };
+
+/** Returns the doubts about files that the names suggest, although a complete log could have the same names. */
+export const findPossibleHoles = (parts: readonly LogPart[]): readonly Problem[] => [
+  ...findMissingPeriods(parts),
+  ...[...findLateCounters(parts), ...findLoneNumbers(parts)].slice(0, 1).map(({ file }): Problem => ({
+    ...rotationProblem(
+      file,
+      `a file with the same date as ${file} seems to be missing, because of its number; the verdict assumes that none is`,
+      'Pass the missing file as well. If there is none, add acknowledge: [{ code: "TRC065", reason: "..." }] to the config file.',
+    ),
+    advisory: true,
+  })),
+];
+
+/**
+ * Returns the first file of each date whose counter starts later than that of another date: Logback starts at 0, Log4j 2
+ * at 1, and Serilog without a number. A counter may also continue through all dates.
+ */
+const findLateCounters = (parts: readonly LogPart[]): readonly LogPart[] => {
+  const counterOf = (part: LogPart | undefined): number =>
+    part && countsUp(part) ? (part.key.at(-1) ?? 0) : 0;
+  const dated = parts.filter((part) => part.key.length > 0 && !countsDown(part));
+  const dates = [
+    ...groupBy(dated, (part) => (countsUp(part) ? part.key.slice(0, -1) : part.key).join()).values(),
+  ];
+  const starts = dates.map(([first]) => counterOf(first));
+  const isContinued = dates
+    .slice(0, -1)
+    .every((files, index) => starts[index + 1] === counterOf(files.at(-1)) + 1);
+  if (isContinued && (starts.at(-1) ?? 0) > 1) return [];
+  const lowest = starts.reduce((left, right) => Math.min(left, right), 1);
+  // The oldest date may have lost any number of files to a limit on the size of the log.
+  return dates.flatMap(([first], index) =>
+    counterOf(first) > lowest && (index > 0 || starts[0] === 1) ? first : [],
+  );
+};
+
+/** Returns the files such as `app-2026-12-21.log.1` that are not next to `app-2026-12-21.log`. */
+const findLoneNumbers = (parts: readonly LogPart[]): readonly LogPart[] =>
+  neighbors(parts).flatMap(([earlier, later]) =>
+    countsDown(earlier) && earlier.key.slice(0, -2).some((part, index) => part !== later.key[index])
+      ? earlier
+      : [],
+  );
 
 const isoTime = (hours: number): string => new Date(hours * 3_600_000).toISOString();
 

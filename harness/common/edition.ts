@@ -62,7 +62,7 @@ const ROWS = {
   TRC019: ["divergence", "A last line without a newline is complete.", "Ending or removing the line"],
   TRC047: ["pass", "Rounding the values to their unit hides no difference.", "A spec in the unit of the log"],
   TRC065: ["both", "The names of files show which of them are one log, in which order, and that none is missing.", "`merge`, other names, or the missing files"],
-  TRC070: ["both", "Logs from several directories are one run.", "`--merge`, or passing the directories"],
+  TRC070: ["both", "Logs from several directories are one run if their files are passed, and otherwise separate runs.", "`--merge` with the files, or naming each directory"],
   TRC071: ["pass", "The clocks of several logs cannot be compared.", "`skew`"],
   TRC075: ["pass", "Of several ways to divide a test's traces into runs, the one that conforms is meant.", "`merge`, or one test for each run"],
   TRC076: ["pass", "An argument does not mean the choice with its name in a composed step or an alternative, or may mean any of several tests.", "`args` for the step, or distinct names"],

@@ -26,11 +26,7 @@ const STEPS = {
 type Scheme = [template: string, step: keyof typeof STEPS, first?: number | undefined];
 
 /** Returns the files of a complete log, oldest first, each with its position in its period. */
-const createLog = (
-  [template, step, first]: Scheme,
-  start: number,
-  sizes: readonly number[],
-) =>
+const createLog = ([template, step, first]: Scheme, start: number, sizes: readonly number[]) =>
   sizes.flatMap((size, period) =>
     Array.from({ length: first === undefined ? 1 : size }, (_, position) => {
       const number = String((first ?? 0) + position);

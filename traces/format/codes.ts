@@ -278,8 +278,8 @@ export const TRACE_CODES = {
   ),
   TRC070: code(
     "logs from several directories",
-    "a warning: the config file merges logs, so all the logs that were passed form one run",
-    "If they are separate runs, pass their directories.",
+    "a warning: logs are merged, so the files that were passed form one run, whereas directories with one log each are separate runs",
+    "If they are separate runs, pass their directories. If they are one run, pass the files with --merge.",
   ),
   TRC071: code(
     "timestamps not compared",

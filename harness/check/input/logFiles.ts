@@ -12,6 +12,7 @@ import {
   areWrittenConcurrently,
   checkRotatedLog,
   findMissingFiles,
+  findPossibleHoles,
   type RotationProblems,
 } from "../../../traces/files/rotationProblems.ts";
 import { findSimilarNames } from "../../../traces/files/similarNames.ts";
@@ -19,6 +20,8 @@ import type { CheckReport } from "../checkReport.ts";
 import { readTextPrefix } from "../../../traces/files/regularFile.ts";
 import { tryOrNull } from "../../common/files.ts";
 import { areLogs } from "./fileKind.ts";
+import { listClusterLogs } from "../../../traces/files/clusterRun.ts";
+import type { MergedRun } from "./run.ts";
 
 // Log files can be ambiguous: several files may be one rotated log, and a last line may be truncated. These
 // functions choose an interpretation and warn about it.
@@ -62,7 +65,10 @@ export const groupRotatedLogs = async (files: readonly string[]) => {
 export const checkRotatedLogs = async (files: readonly string[]): Promise<RotationProblems> => {
   const { logs, ambiguous } = groupRotatedFiles(files);
   // The timestamps of their events may yet join ambiguous files into one log.
-  const doubts = ambiguous.flatMap((group) => (group.length > 2 ? findMissingFiles(group) : []));
+  const doubts = ambiguous.flatMap((group) => [
+    ...(group.length > 2 ? findMissingFiles(group) : []),
+    ...findPossibleHoles(parseLogParts(group)),
+  ]);
   const results: RotationProblems[] = [{ errors: [], warnings: doubts }];
   for (const log of logs) {
     const start = log.length === 1 ? undefined : await readTextPrefix(log.at(-1) ?? "");
@@ -114,6 +120,35 @@ export const similarNameWarnings = async (
     });
   }
   return warnings;
+};
+
+/**
+ * Warns if merging has no effect, because each directory has one log, as with `logs/*\/app.log`. Such logs may be the
+ * nodes of one run. A directory that is among `paths` is declared to be a run, and so is that of a cluster.
+ */
+export const unmergedLogWarnings = async (
+  runs: readonly MergedRun[],
+  paths: readonly string[],
+): Promise<readonly Problem[]> => {
+  const named = new Set(paths.map((entry) => path.resolve(entry)));
+  const unnamed = runs.filter(
+    ({ directory, files }) =>
+      directory !== undefined && !named.has(path.resolve(directory)) && listClusterLogs(files).length === 0,
+  );
+  if (unnamed.length < 2 || unnamed.some(({ files }) => groupRotatedFiles(files).logs.length > 1)) return [];
+  const files = unnamed.flatMap((run) => run.files);
+  if (!(await areLogs(files))) return [];
+  const directories = formatFileList(unnamed.map(({ directory = "" }) => directory));
+  const message = `nothing is merged: each of the directories ${directories} has one log, and is validated as a run of its own`;
+  return [
+    {
+      ...traceProblem("TRC070", { file: files[0] }, message),
+      repair:
+        "If the logs are one run, put them in one directory, or pass the files to check --merge. If they are separate runs, name each directory, as an argument or in traces.",
+      files,
+      advisory: true,
+    },
+  ];
 };
 
 /** Returns the files whose names have no rotation suffix, which are the ones a program writes to. */

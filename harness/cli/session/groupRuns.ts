@@ -20,16 +20,18 @@ export const mayHaveLogs = (files: readonly string[], { fromLog, findFromLog }: 
 
 /**
  * Groups files into runs: one per directory if the logs are merged, and otherwise one per log with its rotated files.
- * The code for logs is imported lazily, because traces with cached verdicts do not need it.
+ * The code for logs is imported lazily, because traces with cached verdicts do not need it. `paths` are those that
+ * the user has written.
  */
 export const groupIntoRuns = async (
   files: readonly string[],
   grouping: Grouping = {},
+  paths: readonly string[] = [],
 ): Promise<{ readonly runs: Runs; readonly warnings: readonly Problem[] }> => {
   if (mergesLogs(grouping)) {
     const { groupByDirectory } = await import("../../check/input/mergedRuns.ts");
     const runs = await separateSavedTraces(await groupByDirectory(files), grouping);
-    return { runs, warnings: await checkMergedFiles(runs, grouping) };
+    return { runs, warnings: await checkMergedFiles(runs, grouping, paths) };
   }
   if (grouping.merge === false || !mayHaveLogs(files, grouping)) return { runs: files, warnings: [] };
   const { groupRotatedLogs, unreadRotationWarnings } = await importLogFiles();
@@ -56,12 +58,13 @@ export const separateSavedTraces = async (
   return separated;
 };
 
-/** Returns the warnings about the files of merged runs. Fails like `requireWholeLogs`. */
+/** Returns the warnings about the files of merged runs, for the `paths` that the user has written. Fails like `requireWholeLogs`. */
 export const checkMergedFiles = async (
   runs: readonly MergedRun[],
   grouping: Grouping,
+  paths: readonly string[],
 ): Promise<readonly Problem[]> => {
-  const { similarNameWarnings, unreadRotationWarnings } = await importLogFiles();
+  const { similarNameWarnings, unmergedLogWarnings, unreadRotationWarnings } = await importLogFiles();
   const allFiles = runs.flatMap(({ files }) => files);
   // `fromRun` orders the records of all files itself.
   const mayBeMisread = grouping.fromRun === undefined && mayHaveLogs(allFiles, grouping);
@@ -69,6 +72,7 @@ export const checkMergedFiles = async (
     ...(await requireWholeLogs(runs)),
     ...(mayBeMisread ? await similarNameWarnings(allFiles, "processes") : []),
     ...(await unreadRotationWarnings(allFiles, true)),
+    ...(grouping.merge === true ? await unmergedLogWarnings(runs, paths) : []),
   ];
 };
 

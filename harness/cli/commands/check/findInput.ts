@@ -177,7 +177,8 @@ const findFiles = async (
     const files = allRuns.flatMap((run) => run.files);
     if (explicitPaths.length > 0) options.onFiles?.(files);
     const hasLogs = mayHaveLogs(files, declarations);
-    const rotationWarnings = await checkMergedFiles(allRuns, grouping);
+    const written = explicitPaths.length > 0 ? explicitPaths : project.traces;
+    const rotationWarnings = await checkMergedFiles(allRuns, grouping, written);
     const plan = await planShard(allRuns, project, options);
     return {
       ...withRunPrefetcher(

@@ -135,7 +135,8 @@ const validateFiles = async (
   settings: ValidationSettings,
   session: Session,
 ): Promise<ProjectValidation> => {
-  const { runs, warnings } = await groupIntoRuns(files, spec.declarations);
+  const written = [...project.traces, ...(project.mustReject ?? []).map(({ file }) => path.dirname(file))];
+  const { runs, warnings } = await groupIntoRuns(files, spec.declarations, written);
   session.progress(`validating ${pluralize(files.length, "trace file")}`);
   const { quickResult, isPartial } = await findVerdicts(runs, { project, spec }, settings.bail, session);
   const reasonsSession = inSubdirectory(session, "reasons");

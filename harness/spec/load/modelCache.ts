@@ -154,12 +154,12 @@ export const specDigests = (spec: LoadedSpec): Readonly<Record<"modules" | "decl
 const withoutOmittedPicks = (key: string, value: unknown): unknown =>
   key === "omittedPicks" ? undefined : value;
 
-/** Serializes the declarations, omitting functions. */
+/** Serializes the declarations, omitting functions and the converter of logs. */
 const serializeDeclarations = (declarations: Declarations): readonly string[] =>
   Object.entries(declarations)
     .map(([name, value]: readonly [string, unknown]) => [name, value instanceof Map ? [...value] : value])
     .flatMap(([name, value]) =>
-      value === undefined || typeof value === "function"
+      value === undefined || typeof value === "function" || name === "fromLog"
         ? []
         : [JSON.stringify([name, value], withoutOmittedPicks)],
     )

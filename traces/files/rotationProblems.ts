@@ -1,6 +1,10 @@
 import { statSync } from "node:fs";
 import { traceProblem } from "../format/codes.ts";
 import { groupBy } from "../groupBy.ts";
+import { parseLogRecords } from "../logs/logRecords.ts";
+import { clockChangesIn } from "../logs/times/clockChanges.ts";
+import { HOUR, placeNear } from "../logs/times/parseTime.ts";
+import { LogClock, UNKNOWN_PERIODS, type PrintedTime } from "../logs/times/printedTime.ts";
 import type { Problem } from "../problem.ts";
 import { uncompressedName } from "./compression.ts";
 import { readTextPrefix } from "./regularFile.ts";
@@ -181,13 +185,15 @@ const checkOrder = async (parts: readonly LogPart[]): Promise<RotationProblems> 
         `by its name, ${earlier.file} precedes ${later.file}, but ${doubt}`,
         repair,
       );
-    const [earlierTimes, laterTimes] = [await readTimes(earlier.file), await readTimes(later.file)];
-    const hasTimes = earlierTimes.length > 0 && laterTimes.length > 0;
-    const contradictionMs = hasTimes ? Math.min(...earlierTimes) - Math.max(...laterTimes) : 0;
-    if (contradictionMs > TOLERANCE_MS)
+    const {
+      contradictionMs = 0,
+      isInOrder = false,
+      isCertain = false,
+    } = compareStarts(await readTimes(earlier.file), await readTimes(later.file)) ?? {};
+    if (contradictionMs > TOLERANCE_MS && isCertain)
       return { errors: [problem("its records have later timestamps")], warnings: [] };
     if (contradictionMs > 0) warnings.push(problem("its records have later timestamps"));
-    else if (hasTimes && Math.min(...earlierTimes) < Math.min(...laterTimes)) continue;
+    else if (isInOrder) continue;
     else if (isGuessed) warnings.push(problem("such names are also used for the opposite order"));
     else if (wasModifiedLater(earlier.file, later.file))
       warnings.push({ ...problem("it was modified later"), advisory: true });
@@ -195,24 +201,37 @@ const checkOrder = async (parts: readonly LogPart[]): Promise<RotationProblems> 
   return { errors: [], warnings: warnings.slice(0, 1) };
 };
 
-const ISO_TIME = String.raw`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[-+]\d\d:?\d\d)?`;
+/** Returns the printed times of a file's first records. Without a date, they do not show the order of files. */
+const readTimes = async (file: string, bytes?: number): Promise<readonly PrintedTime[]> => {
+  const clock = new LogClock();
+  const text = (await readTextPrefix(file, { bytes })) ?? "";
+  // The last line may be cut off within its time.
+  return parseLogRecords(text.slice(0, text.lastIndexOf("\n") + 1) || text)
+    .slice(0, bytes === undefined ? 100 : undefined)
+    .flatMap(({ value }) => clock.read(value) ?? [])
+    .filter(({ kind }) => kind !== "noDate");
+};
 
-/** Matches a time at the start of a line or under a usual key. Other times may be the program's data. */
-const RECORD_TIME = new RegExp(
-  String.raw`(?:^\[?|(?:^|[\s{,])"?(?:time|ts|@?timestamp|@t|at)"?\s*[:=]\s*"?)(?:(${ISO_TIME})|(1\d{9})(\d{3})?(?![-T:]))`,
-  "u",
-);
-
-/** Returns the times of a file's first records, in milliseconds. */
-const readTimes = async (file: string): Promise<readonly number[]> =>
-  timesOf(((await readTextPrefix(file)) ?? "").split("\n", 100));
-
-const timesOf = (lines: readonly string[]): readonly number[] =>
-  lines.flatMap((line) => {
-    const [, iso, seconds, milliseconds = "0"] = RECORD_TIME.exec(line) ?? [];
-    const time = iso === undefined ? Number(seconds) * 1000 + Number(milliseconds) : Date.parse(iso);
-    return Number.isNaN(time) ? [] : [time];
-  });
+/** Returns by how much the first records of a file follow those of the next, or undefined if their times do not say. */
+const compareStarts = (earlier: readonly PrintedTime[], later: readonly PrintedTime[]) => {
+  const [first] = earlier;
+  if (first === undefined || later[0]?.kind !== first.kind) return undefined;
+  const period = UNKNOWN_PERIODS[first.kind];
+  const times = later.map(({ ms }) => (period === undefined ? ms : placeNear(ms, first.ms, period)));
+  const [start, earliest, latest] = [
+    Math.min(...earlier.map(({ ms }) => ms)),
+    Math.min(...times),
+    Math.max(...times),
+  ];
+  // Local clocks go back by an hour once a year, and a time without a year may be many months from another.
+  const isSetBack =
+    start - latest <= HOUR && clockChangesIn({ earliest: latest, latest: start }, first.kind).length > 0;
+  return {
+    contradictionMs: start - latest,
+    isInOrder: start < earliest,
+    isCertain: period === undefined && !isSetBack,
+  };
+};
 
 /** How much of a log is read to find a period in which it was written. */
 const PERIOD_BYTES = 4 * 1024 * 1024;
@@ -224,10 +243,7 @@ const PERIOD_BYTES = 4 * 1024 * 1024;
 export const areWrittenConcurrently = async (files: readonly string[]): Promise<boolean> => {
   const logs: (readonly number[])[] = [];
   for (const file of files) {
-    // The last line may be cut off within its time.
-    const times = timesOf(
-      ((await readTextPrefix(file, { bytes: PERIOD_BYTES })) ?? "").split("\n").slice(0, -1),
-    );
+    const times = (await readTimes(file, PERIOD_BYTES)).map(({ ms }) => ms);
     if (!logs.every((other) => areInterleaved(times, other))) return false;
     logs.push(times);
   }

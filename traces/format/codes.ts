@@ -283,7 +283,7 @@ export const TRACE_CODES = {
   ),
   TRC071: code(
     "timestamps not compared",
-    "a warning: events in several logs have timestamps, but the maximum clock skew is not configured",
+    "a warning: the timestamps of several logs may give another verdict, but the maximum clock skew is not configured",
     'Set `skew` in the config file to the maximum clock skew in milliseconds: "skew": 0 for processes on one machine.',
   ),
   TRC072: code(

@@ -26,11 +26,9 @@ import {
   isTraceHeader,
   type LineError,
 } from "./validateLine.ts";
-import { isFromRecorder } from "../histories/operations.ts";
 import { unreadFeaturesOf, withLateLoss } from "../ordering/unreadEvents.ts";
 import { createClockCheck } from "../ordering/vectorClocks.ts";
 import { createIntervalCheck } from "../ordering/exactTimes.ts";
-import { FallingTimes } from "../ordering/fallingTimes.ts";
 import { InexactFraction } from "./exactJson.ts";
 import { parseLineWithNumerals } from "./exactLine.ts";
 import { foreignFileProblem, resemblesTraceText, resemblesTraceValue } from "./foreignFile.ts";
@@ -41,8 +39,6 @@ export interface DecodeOptions {
   readonly maxEvents?: number;
   /** Accept a trace that has only a header, instead of reporting TRC011. Default: false. */
   readonly allowNoEvents?: boolean;
-  /** For events that the tool has converted or rearranged itself, so that `timeFallsIn` would say nothing new. */
-  readonly ignoresTimes?: boolean;
 }
 
 export const MAX_EVENTS = 2_000_000;
@@ -74,7 +70,7 @@ export const decodeTrace = async (
 /** Like `decodeTrace`, for lines that were converted from a log. The first is the header. */
 export const decodeConvertedLines = (file: string, lines: Iterable<JsonLine>): Result<Trace> => {
   const { handlers, toTrace } = createCollector(file);
-  const reader = new TraceReader(createCountingProblemList(file), { ...handlers, ignoresTimes: true });
+  const reader = new TraceReader(createCountingProblemList(file), handlers);
   let number = 0;
   for (const line of lines) if (!reader.read({ number: (number += 1) }, line)) break;
   return toTrace(reader.end());
@@ -147,7 +143,6 @@ export class TraceReader {
   readonly #sequence: ReturnType<typeof createSequenceCheck>;
   /** Per-event checks that the file's sequence numbers, messages and clocks are causal. `nodes` is from the header. */
   readonly #checks: readonly ((located: LocatedEvent, nodes?: readonly string[]) => void)[];
-  readonly #times = { node: new FallingTimes(true), file: new FallingTimes(false) };
   #lines = 0;
   #header: TraceHeader | undefined;
   #headerLine = 1;
@@ -290,14 +285,7 @@ export class TraceReader {
     if (located.line === this.#header?.expect?.line) this.#expectedEvent = located;
     this.#sequence.event(located);
     for (const check of this.#checks) check(located, this.#header?.nodes);
-    this.#options.onEvent?.(event.at === undefined ? located : this.#withFallingTime(located));
-  }
-
-  #withFallingTime(located: LocatedEvent): LocatedEvent {
-    if (this.#options.ignoresTimes === true || isFromRecorder({ header: this.#header ?? OMITTED_HEADER }))
-      return located;
-    const [inNode, inFile] = [this.#times.node.add(located.event), this.#times.file.add(located.event)];
-    return inNode || inFile ? { ...located, timeFallsIn: inNode ? "node" : "file" } : located;
+    this.#options.onEvent?.(located);
   }
 
   /** Handles an event after a gap at the start of the trace. A skipped `seq` counts as the next gap. */

@@ -1,4 +1,5 @@
-import type { RecordCounts, RelatedLines, TimelineEntry } from "../logs/logEvent.ts";
+import type { LogLine, RecordCounts, RelatedLines, TimelineEntry } from "../logs/logEvent.ts";
+import type { PrintedTime } from "../logs/times/printedTime.ts";
 import type { TraceEvent, TraceHeader } from "./traceTypes.ts";
 
 /** One run of an implementation: the header, and the events in file order. */
@@ -30,6 +31,8 @@ export interface Trace {
   readonly records?: RecordCounts | undefined;
   /** Describes a record that the trace's log has lost, and that may belong to a run without events in that log. */
   readonly unassignedLoss?: string;
+  /** The last lines of the run's logs that have no newline and give no event. Each may be the start of a step. */
+  readonly cutLines?: readonly LogLine[] | undefined;
   /** The constants of the header that `"ids"` in the config file has taken from the events. */
   readonly idSets?: readonly IdSet[] | undefined;
 }
@@ -83,8 +86,17 @@ export interface LocatedGap {
   readonly firstWithNode?: TraceEvent;
 }
 
+/** What the record of a converted event shows, whatever the converter has made of it. */
+export interface RecordFacts {
+  readonly printed?: PrintedTime | undefined;
+  /** Set if its line has no newline, so that its end may be missing. */
+  readonly isCut?: true | undefined;
+  /** Set if `needs` names a later line of the log: its position if every record follows the one that it needs. */
+  readonly neededPosition?: number | undefined;
+}
+
 /** An event and its location. */
-export interface LocatedEvent extends RelatedLines {
+export interface LocatedEvent extends RelatedLines, RecordFacts {
   /** The 1-based line number. Line 1 is the header. */
   readonly line: number;
   readonly event: TraceEvent;
@@ -101,8 +113,8 @@ export interface LocatedEvent extends RelatedLines {
   readonly hasInferredTime?: true;
   /** Set if `began` and `ended` are positions in the log, so that only their order has a meaning. */
   readonly isUntimed?: true;
-  /** Set in a trace file if `at` is before that of the previous step of the event's node, or else of the file. */
-  readonly timeFallsIn?: "node" | "file";
+  /** Set if `order` has sorted the event, so that its line says nothing about when it happened. */
+  readonly isSorted?: true;
   /** Describes an unlogged event that may have preceded this one. If set, a mismatch here is inconclusive. */
   readonly missingPredecessor?: string;
   /** Set if the event may have happened after a gap, so that a search need not take its step. */

@@ -17,7 +17,11 @@ interface Observation {
   readonly attempts: readonly Attempt[];
   readonly invocationLine: number;
   readonly responseLine: number;
+  readonly earlierTimes: EarlierTimes | undefined;
 }
+
+/** The logged times of an operation that had to be moved, because entries above have later ones. */
+type EarlierTimes = Readonly<Record<"began" | "ended", number | undefined>>;
 
 // The symbols are global, because the config file may have imported another copy of this module.
 const OBSERVATION = Symbol.for("tla-conformance.observation");
@@ -61,6 +65,10 @@ export const createAttemptLog = (earlierRecords: readonly unknown[]) => {
       attempts,
       invocationLine: invocation.line,
       responseLine: response.line,
+      earlierTimes:
+        (invocation.earlierTime ?? response.earlierTime) === undefined
+          ? undefined
+          : { began: invocation.earlierTime, ended: response.earlierTime },
     };
     return { [OBSERVATION]: observation };
   };
@@ -73,6 +81,9 @@ export const copyObservation = (event: object = {}): object | false =>
 
 /** Returns whether `fromHistory` has made an event from an invocation and its response. */
 export const isHistoryOperation = (located: object): boolean => OBSERVATION in located;
+
+export const earlierTimesOf = (located: object): EarlierTimes | undefined =>
+  OBSERVATION in located ? (located[OBSERVATION] as Observation).earlierTimes : undefined;
 
 /** Returns the line on which a completed operation of a history was invoked, if that is another line of its file. */
 export const historyInvocationLine = (located: { readonly line: number }): number | undefined => {

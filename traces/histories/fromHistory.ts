@@ -76,15 +76,18 @@ const NANOSECOND = 1e-6;
  * if the first entry has no `:time`. The order of the entries is the real-time order, so a `:time` that does not
  * increase is moved to just after its predecessor.
  */
-const createClock = (earlierRecords: readonly unknown[]): ((entry: HistoryEntry) => number) => {
+const createClock = (
+  earlierRecords: readonly unknown[],
+): ((entry: HistoryEntry) => Pick<TimedEntry, "time" | "earlierTime">) => {
   let isTimed: boolean | undefined;
-  let latest = 0;
+  let [latest, latestLogged] = [0, -Infinity];
   return ({ time }) => {
     isTimed ??= time !== undefined;
     if (time === undefined) markAsUntimed(earlierRecords);
     const step = Math.max(NANOSECOND, latest * Number.EPSILON);
     latest = isTimed ? Math.max(time ?? 0, latest + step) : latest + 1;
-    return latest;
+    if (isTimed) latestLogged = Math.max(latestLogged, time ?? -Infinity);
+    return { time: latest, earlierTime: (time ?? Infinity) < latestLogged ? time : undefined };
   };
 };
 
@@ -217,7 +220,7 @@ const createHistoryReader = (
       notes.push(toSkippedEntry(process === "nemesis" ? process : type, f, { ...entry, line }));
       return [];
     }
-    const timedEntry: TimedEntry = { ...entry, line, time: timeOf(entry) };
+    const timedEntry: TimedEntry = { ...entry, line, ...timeOf(entry) };
     if (type === "invoke") pending.set(process, timedEntry);
     else pending.delete(process);
     if (type === "invoke") begin(timedEntry);

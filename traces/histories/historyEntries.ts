@@ -19,6 +19,8 @@ export interface HistoryEntry {
 export interface TimedEntry extends HistoryEntry {
   readonly line: number;
   readonly time: number;
+  /** The entry's own time, if that is before the time of an entry above it. */
+  readonly earlierTime?: number | undefined;
 }
 
 /**

@@ -52,9 +52,15 @@ export class ContainerLineJoiner {
     return joined;
   }
 
+  /** Moves the incomplete lines to a line of the next file, in which they continue. */
+  moveTo(line: number): void {
+    for (const [stream, partial] of this.#partialLines)
+      this.#partialLines.set(stream, { ...partial, record: { ...partial.record, line } });
+  }
+
   /** Returns the lines that are incomplete at the end of the log. */
   end(): readonly LogRecord[] {
-    return [...this.#partialLines.values()].map(toRecord);
+    return [...this.#partialLines.values()].map((line) => ({ ...toRecord(line), flaw: "cut" }));
   }
 }
 

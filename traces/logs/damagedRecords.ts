@@ -4,7 +4,13 @@ import { hasOnlyUndefinedValues } from "./converters/eventFields.ts";
 import { isStep } from "./converters/fromLog.ts";
 import { REPORTED_LOSS, type Condition, type EventForm, type LogEntry } from "./logEntry.ts";
 import type { LogEvent } from "./logEvent.ts";
-import { containsObject, findTruncatedObject, isObjectTail, type LogRecord } from "./logRecords.ts";
+import {
+  containsObject,
+  findTruncatedObject,
+  isCutRecord,
+  isObjectTail,
+  type LogRecord,
+} from "./logRecords.ts";
 
 // Records are truncated when a program is killed or a disk is full. Only the rest of the log shows whether such a
 // record was an event, or whether a fragment that looks like an event really is one. Its entries therefore have a
@@ -29,9 +35,12 @@ export const entriesOfRecord = (
   for (const event of events) {
     const location = { line };
     if (event.lost === true) entries.push({ location, ...REPORTED_LOSS });
-    if (isEmpty(event)) entries.push({ location, event, relevantIf: "nonEventText" });
-    else if (isTruncated && isStep(event)) entries.push({ location, event, relevantIf: "plainText" });
-    else entries.push({ location, event });
+    const relevantIf = isEmpty(event)
+      ? "nonEventText"
+      : isTruncated && isStep(event)
+        ? "plainText"
+        : undefined;
+    entries.push({ location, event, relevantIf, printed: record.printed, isCut: isCutRecord(record) });
   }
   return entries;
 };

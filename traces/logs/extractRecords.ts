@@ -1,6 +1,6 @@
 import { longNumerals } from "../format/exactJson.ts";
 import { isObject } from "../format/jsonValue.ts";
-import type { LocatedGap } from "../format/trace.ts";
+import type { LocatedGap, RecordFacts } from "../format/trace.ts";
 import { groupBy } from "../groupBy.ts";
 import { takeEntryNotes } from "../histories/entryNotes.ts";
 import { takePendingOperations } from "../histories/pendingOperations.ts";
@@ -20,7 +20,8 @@ import {
   type Convert,
   type RecordDoubt,
 } from "./converters/converter.ts";
-import { RECORD_SEPARATOR, type LogRecord } from "./logRecords.ts";
+import { isCutRecord, RECORD_SEPARATOR, type LogRecord } from "./logRecords.ts";
+import { doubtOfFlaw, withCutLineAdvice } from "./readerWarnings.ts";
 import { RecordLedger } from "./recordLedger.ts";
 import { readLogRecords } from "./recordStream.ts";
 import type { RecordListener } from "./grouping/runRecords.ts";
@@ -41,8 +42,10 @@ const KEPT: ReturnedEvent = { action: "kept" };
 /** Passes the logs of a run through `fromLog`, for `fromRun`, and counts their records once it has returned. */
 export class RecordExtractor {
   readonly ledger: RecordLedger;
-  /** The text of the records that contain long numbers, by `file:line`. */
-  readonly texts = new Map<string, string>();
+  /** By `file:line`, the facts of the records that `fromLog` has kept, and their text if it has long numbers. */
+  readonly facts = new Map<string, RecordFacts & { readonly text: string | undefined }>();
+  /** The lines without a newline. */
+  readonly cutLines: LogLine[] = [];
   /** The first truncated record of each JSON log that `fromLog` has ignored. */
   readonly damaged: LocatedGap[] = [];
   readonly #fromLog: LogConverter;
@@ -64,11 +67,11 @@ export class RecordExtractor {
     const logName = log.at(-1) ?? "";
     this.#fromLog.addLog?.(logName, rereadOf(log));
     let hasJson = false;
-    for (const file of log) {
-      const records = await readLogRecords(file);
-      if (!records.ok) return records;
-      for (const record of records.value) {
-        const { line, value, text } = record;
+    const parts = await readLogRecords(log);
+    if (!parts.ok) return parts;
+    for (const { file, records } of parts.value) {
+      for (const record of records) {
+        const { line, value } = record;
         onRecord?.(record, []);
         const place = { file: logName, line, earlier, isLast: false };
         const pending = withDeferredResults(this.#fromLog.convert, (convert) =>
@@ -76,7 +79,7 @@ export class RecordExtractor {
         );
         const extractions = pending instanceof Promise ? await pending : pending;
         if (typeof extractions === "string")
-          return failure(converterProblem("fromLog", extractions, { file, line }));
+          return failure(withCutLineAdvice(converterProblem("fromLog", extractions, { file, line }), record));
         if (extractions[0]?.value !== value) this.ledger.noteList();
         const notes = takeEntryNotes(earlier);
         if (notes.length > 0) this.ledger.counter.addEntries(notes, { file, line });
@@ -88,7 +91,7 @@ export class RecordExtractor {
         if (reason !== undefined)
           gaps.push({ file, line, reason: `this record is incomplete: ${reason}`, skipped: 0 });
         for (const object of objects) extracted.push(withPlace(object, { file, line }));
-        if (objects.length > 0 && longNumerals(text).length > 0) this.texts.set(`${file}:${line}`, text);
+        if (reason === undefined) this.#noteFacts(record, objects.length, { file, line });
         if (this.#fromLog.keepsEarlier) earlier.push(value);
       }
     }
@@ -139,6 +142,20 @@ export class RecordExtractor {
       ...this.ledger.counter.takeProblems(),
       ...(mayHideSkips ? [unlocatedProblem(this.#kept[0])] : []),
     ];
+  }
+
+  #noteFacts(record: LogRecord, objects: number, place: LogLine): void {
+    const { text, printed } = record;
+    const isCut = isCutRecord(record);
+    const doubt = doubtOfFlaw(record, objects);
+    if (doubt !== undefined) this.ledger.warn(doubt, place);
+    if (isCut) this.cutLines.push(place);
+    if (objects > 0)
+      this.facts.set(lineKey(place), {
+        printed,
+        isCut,
+        text: longNumerals(text).length > 0 ? text : undefined,
+      });
   }
 
   #keep(extraction: Extraction, place: LogLine): void {

@@ -10,7 +10,7 @@ export interface FileText {
 }
 
 /** Consecutive lines of a log that are in the same file. */
-interface Span {
+export interface Span {
   file: string;
   /** The number of lines that precede the span in the log, and in its file. */
   readonly logOffset: number;

@@ -1,8 +1,9 @@
+import type { RecordFacts } from "../format/trace.ts";
 import type { Problem } from "../problem.ts";
 import type { LogEvent, RelatedLines } from "./logEvent.ts";
 
 /** An event in a log, or the reason why an event is missing at that location. */
-export interface LogEntry {
+export interface LogEntry extends RecordFacts {
   readonly location: EntryLocation;
   readonly event?: LogEvent;
   readonly gapReason?: string;

@@ -9,7 +9,6 @@ import {
   takePendingOperations,
   tracksPendingOperations,
 } from "../histories/pendingOperations.ts";
-import { FALLING_TIMES, FallingTimes, hasComparableTime, isOrderedByLine } from "../ordering/fallingTimes.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { splitBatch, type Unit, mayHideParts } from "./converters/batches.ts";
 import { callUserFunction } from "./converters/callUserFunction.ts";
@@ -17,18 +16,23 @@ import { entriesOfRecord } from "./damagedRecords.ts";
 import { withDeferredResults } from "./converters/deferredResults.ts";
 import { checkEvent, hasOnlyUndefinedValues } from "./converters/eventFields.ts";
 import { convertRecord, isMapped, isStep, normalizeEvent, type Conversion } from "./converters/fromLog.ts";
-import { LineMap, type FileText } from "./lineMap.ts";
+import type { LineMap, FileText } from "./lineMap.ts";
 import { isRelevant, type Condition, type EventForm, type LogBatch, type LogEntry } from "./logEntry.ts";
 import type { LogEvent, LogLine, ReturnedEvent } from "./logEvent.ts";
 import { createEarlier, type LogConverter, type Convert } from "./converters/converter.ts";
-import type { Continuation, LogRecord } from "./logRecords.ts";
+import type { LogRecord } from "./logRecords.ts";
 import type { RecordCounter } from "./recordCounts.ts";
 import { RecordLedger } from "./recordLedger.ts";
-import { overflowProblem, RecordStream } from "./recordStream.ts";
+import { overflowProblem, RecordStream, type FileRecords } from "./recordStream.ts";
 import { RunNameCheck } from "./grouping/runNames.ts";
 import type { RecordListener } from "./grouping/runRecords.ts";
-import { SKIPPED_STEP, UNDECLARED_LATE, UNSEEN_PARTS } from "./readerWarnings.ts";
-import { UnreadTimes } from "./unreadTimes.ts";
+import {
+  doubtOfFlaw,
+  SKIPPED_STEP,
+  UNDECLARED_LATE,
+  UNSEEN_PARTS,
+  withCutLineAdvice,
+} from "./readerWarnings.ts";
 
 export interface ReaderOptions {
   /** The name of the log, which is that of its newest file. */
@@ -79,17 +83,16 @@ export class LogReader {
   readonly counter: RecordCounter;
   readonly lines: LineMap;
   readonly #options: ReaderOptions;
-  /** The file that is being read, and its records. */
+  /** The last line, if it has no newline and gives no event. */
+  readonly cutLines: LogLine[] = [];
+  readonly #records: RecordStream;
+  /** The file that is being read. */
   #file: string;
-  #records: RecordStream;
-  #isBlank = true;
   readonly #forms = new Set<EventForm>();
   readonly #earlier: unknown[];
   readonly #keepsEarlier: boolean;
   readonly #ledger: RecordLedger;
   readonly #names: RunNameCheck;
-  readonly #times: FallingTimes;
-  readonly #unreadTimes = new UnreadTimes();
   /** The conditions under which the log has a step. Undefined stands for a step without a condition. */
   readonly #stepConditions = new Set<Condition | undefined>();
   #invalidEvents = createRepeatCounter();
@@ -117,10 +120,9 @@ export class LogReader {
       onError: (problem) => this.#invalidEvents.add(problem),
       onWarning: (warning, place) => this.#ledger.warn(warning, place),
     });
-    this.#times = new FallingTimes(fromLog.hasSkew === true);
-    this.lines = new LineMap(file);
-    this.#file = file;
     this.#records = new RecordStream(file);
+    this.lines = this.#records.lines;
+    this.#file = file;
     this.#keepsEarlier = fromLog.keepsEarlier;
     this.#earlier = createEarlier(fromLog);
   }
@@ -147,15 +149,8 @@ export class LogReader {
 
   /** Reads a chunk of UTF-8. Reports CFG073 if `fromLog` throws or a record is too large, and TRC013. */
   async push(text: FileText): Promise<Result<LogBatch>> {
-    const { bytes, started } = this.lines.add(text);
-    if (started !== undefined) {
-      const ended = await this.#read(NO_BYTES, "none", true);
-      if (!ended.ok) return ended;
-      this.#records = new RecordStream(text.file, started.fileOffset);
-      this.#lineShift = started.logOffset - started.fileOffset;
-    }
-    this.#file = text.file;
-    const read = await this.#read(bytes, "follows");
+    this.#bytes += text.text.length;
+    const read = await this.#read(this.#records.push(text));
     if (!read.ok) return read;
     if (!tracksPendingOperations(this.#earlier) || this.#wasFlushed) return success(this.#takeBatch());
     // An operation without a response belongs at its invocation, so the entries of a history wait for its end.
@@ -165,7 +160,7 @@ export class LogReader {
 
   /** For a growing log that has no more data for now, returns all entries but those of an unfinished line or object. */
   async flush(): Promise<Result<LogBatch>> {
-    const read = await this.#read(NO_BYTES, "paused");
+    const read = await this.#read(this.#records.flush());
     if (!read.ok) return read;
     this.#wasFlushed = true;
     this.#ledger.flush();
@@ -174,15 +169,13 @@ export class LogReader {
 
   /** Returns the remaining entries, or the problems of the log that `problems` has not returned. */
   async end(): Promise<Result<LogBatch>> {
-    const read = await this.#read(NO_BYTES, "none");
+    const read = await this.#read(this.#records.end());
     if (!read.ok) return read;
     const pending = this.#addPendingOperations();
     this.counter.addEntries(
       takeEntryNotes(this.#earlier),
       this.#ledger.placeOf({ file: this.#file, line: 1 }),
     );
-    const fall = this.#unreadTimes.findFall();
-    if (fall !== undefined) this.counter.warn(FALLING_TIMES, fall);
     this.#ledger.end();
     if (!pending.ok) return failure(...this.#invalidEvents.problems(), ...pending.problems);
     const problems = this.#options.keepsGoing === true ? [] : this.problems();
@@ -238,7 +231,7 @@ export class LogReader {
         repair: SKIPPED_STEP.repair,
       });
     return failure(
-      this.#isBlank
+      this.#records.isBlank
         ? {
             code: "CFG074",
             file,
@@ -262,18 +255,30 @@ export class LogReader {
     return { entries, forms: this.#forms };
   }
 
-  async #read(bytes: Buffer, continuation: Continuation, hasNextFile = false): Promise<Result<void>> {
-    const parsed = this.#records.push(bytes, continuation);
-    if (!parsed.ok) return parsed;
-    this.#bytes += bytes.length;
-    this.#isBlank &&= this.#records.isBlank;
+  async #read(parts: Result<readonly FileRecords[]>): Promise<Result<void>> {
+    if (!parts.ok) return parts;
+    for (const part of parts.value) {
+      const converted = await this.#convert(part);
+      if (!converted.ok) return converted;
+    }
+    return success(undefined);
+  }
+
+  async #convert({
+    file,
+    lineShift,
+    records: parsed,
+    continuation,
+    hasNextFile,
+  }: FileRecords): Promise<Result<void>> {
+    this.#file = file;
+    this.#lineShift = lineShift;
     const isEarlierBounded = this.#wasFlushed || this.#bytes > MAX_COMPLETE_EARLIER_BYTES;
     if (isEarlierBounded && this.#keepsEarlier) this.#earlier.splice(0, this.#earlier.length - KEPT_RECORDS);
-    const records = this.#waiting.concat(parsed.value);
+    const records = this.#waiting.concat(parsed);
     this.#waiting = continuation === "follows" ? records.splice(-1) : [];
     const last = continuation === "none" ? records.at(-1) : undefined;
     const { file: log, fromLog } = this.#options;
-    const file = this.#file;
     for (const record of records) {
       const { line } = record;
       const place = { file: log, line, earlier: this.#earlier, isLast: record === last };
@@ -287,7 +292,7 @@ export class LogReader {
         const result = pending instanceof Promise ? await pending : pending;
         const conversions = typeof result === "string" ? result : result.conversions;
         if (typeof conversions === "string") {
-          const problem = this.#recordProblem({ file, line }, conversions);
+          const problem = withCutLineAdvice(this.#recordProblem({ file, line }, conversions), record);
           // A program that has ended, and a history whose operations cannot be paired, give no further events.
           const isFinal = typeof result === "string" || tracksPendingOperations(this.#earlier);
           if (isFinal || this.#options.keepsGoing !== true)
@@ -326,7 +331,8 @@ export class LogReader {
         const checked = checkEvent(event, { callback: "fromLog", file, line, text });
         if (checked.ok) checkedEvents.push(checked.value);
         else invalidEvents.push(event);
-        if (!checked.ok) for (const problem of checked.problems) this.#invalidEvents.add(problem);
+        if (!checked.ok)
+          for (const problem of checked.problems) this.#invalidEvents.add(withCutLineAdvice(problem, record));
       }
     this.#options.onRecord?.(record, checkedEvents);
     const entries = entriesOfRecord(
@@ -334,7 +340,6 @@ export class LogReader {
       checkedEvents,
       this.#forms,
     );
-    this.#checkTimes(record, checkedEvents);
     const isDamaged = entries.some(isDoubtful) && conversions.every(({ notes }) => notes.length === 0);
     let hasRuns = true;
     if (isDamaged) this.#countDamaged(record.value, entries, { file, line });
@@ -348,19 +353,16 @@ export class LogReader {
       checkedEvents.some(({ late }) => late !== undefined)
     )
       this.#ledger.warn(UNDECLARED_LATE, { file, line });
+    if (record.flaw !== undefined && !isDamaged)
+      this.#noteFlaw(record, checkedEvents.filter(isMapped).length);
     for (const entry of entries) if (hasRuns || entry.event?.run !== undefined) this.#addEntry(entry);
   }
 
-  #checkTimes({ value, line }: LogRecord, events: readonly LogEvent[]): void {
-    const file = this.#file;
-    let { run } = this.#ledger;
-    for (const event of events) {
-      if (event.run !== undefined) run = String(event.run);
-      if (!isStep(event)) continue;
-      if (this.#times.add(event, run)) this.counter.warn(FALLING_TIMES, { file, line, run });
-      if (!hasComparableTime(event) && isOrderedByLine(event))
-        this.#unreadTimes.add({ record: value, at: event.at, file, line, run });
-    }
+  #noteFlaw(record: LogRecord, events: number): void {
+    const place = { file: this.#file, line: record.line };
+    const doubt = doubtOfFlaw(record, events);
+    if (doubt !== undefined) this.#ledger.warn(doubt, place);
+    if (record.flaw === "cut" && events === 0) this.cutLines.push(place);
   }
 
   /** Returns whether the run of each event is known. */
@@ -452,8 +454,6 @@ export class LogReader {
     };
   }
 }
-
-const NO_BYTES = Buffer.alloc(0);
 
 const isDoubtful = ({ gapReason, relevantIf }: LogEntry): boolean => (gapReason ?? relevantIf) !== undefined;
 

@@ -1,6 +1,7 @@
 import { parseEdnLine, isEdnMapAt } from "../histories/edn.ts";
 import { endOfString, endOfValue, isObject, splitAtStrings } from "../format/jsonValue.ts";
 import { parseExactJson } from "../format/exactJson.ts";
+import type { PrintedTime } from "./times/printedTime.ts";
 
 /** One record of a log. */
 export interface LogRecord {
@@ -17,7 +18,22 @@ export interface LogRecord {
   readonly parts?: readonly unknown[];
   /** The parse error, if the record starts like JSON but is incomplete. */
   readonly parseError?: string;
+  /** The time that its logger has printed. */
+  printed?: PrintedTime | undefined;
+  /** Set if its line may be only a part of a record, or more than one. */
+  flaw?: Flaw | undefined;
 }
+
+/**
+ * - `cut`: the log ends here, without a newline.
+ * - `split`: a file ends here without a newline, and the next file does not seem to continue the line.
+ * - `rest`: the first line after such a file, if nothing shows whether it continues that line.
+ * - `joined`: a second record begins within the line.
+ */
+export type Flaw = "cut" | "split" | "rest" | "joined";
+
+export const isCutRecord = ({ flaw }: LogRecord): true | undefined =>
+  flaw === "cut" || flaw === "split" || undefined;
 
 /**
  * Splits a log into records. The format may change from line to line. JSON values may be one per line, several per
@@ -258,7 +274,7 @@ const endOfMatch = (pattern: RegExp, text: string, from: number): number | undef
   return pattern.test(text) ? pattern.lastIndex : undefined;
 };
 
-const tryParseJson = (text: string): { readonly value: unknown } | undefined => {
+export const tryParseJson = (text: string): { readonly value: unknown } | undefined => {
   // A failed JSON.parse costs far more than checking both ends first.
   if (!VALUE_START.test(text) || !(text.endsWith("}") || VALUE_END.test(text.slice(-8)))) return undefined;
   try {

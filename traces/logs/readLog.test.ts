@@ -118,7 +118,7 @@ describe("readLog", () => {
     const json = '{"n":1,"did":"Acquire"}\n{"n":2,"held":["é"]}\n';
     expect(await readFirstRun(encode(json), fromLine)).toEqual(await readFirstRun(json, fromLine));
     const fromText: FromLog = (record) => ({ action: /did (.*)$/.exec(String(record))?.[1] });
-    expect(await readFirstRun(encode("did A\ndid B\n"), fromText)).toEqual(
+    expect(await readFirstRun(encode("did A\ndid B\n"), fromText)).toMatchObject(
       await readFirstRun("did A\ndid B\n", fromText),
     );
   });

@@ -5,10 +5,7 @@ import { buildRunTraces } from "./grouping/buildRunTraces.ts";
 import { runExclusively } from "./converters/deferredResults.ts";
 import type { LogBatch, LogEntry } from "./logEntry.ts";
 import { checkHeldEntries, LogReader, type ReaderOptions } from "./logReader.ts";
-import { countNewlines, parseLogRecords } from "./logRecords.ts";
-import { MAX_RECORD_LENGTH } from "./recordStream.ts";
 import { assignRuns } from "./grouping/runAssigner.ts";
-import { isTraceStart } from "../files/fileStart.ts";
 import type { Reread } from "./converters/converter.ts";
 
 export interface LogOptions extends Omit<ReaderOptions, "file"> {
@@ -33,12 +30,13 @@ export const readLog = async (
     return readEntries(files, reader);
   });
   if (!entries.ok) return entries;
-  const { lines, forms, counter } = reader;
+  const { lines, forms, counter, cutLines } = reader;
   const { runs, problems, unassignedLoss } = assignRuns({ entries: entries.value, forms }, { file, lines });
   const context = { ...reader.context, spec: options.spec, file, lines };
   const traces = allOf(runs.map((run) => buildRunTraces(run, context)));
   if (!traces.ok || problems.length > 0) return failure(...problems, ...(traces.ok ? [] : traces.problems));
-  const all = traces.value.flat().map((trace) => (unassignedLoss ? { ...trace, unassignedLoss } : trace));
+  const ofLog = { ...(unassignedLoss && { unassignedLoss }), ...(cutLines.length > 0 && { cutLines }) };
+  const all = traces.value.flat().map((trace) => ({ ...trace, ...ofLog }));
   const result = all.length === 0 ? reader.withoutSteps(options.spec) : success(all);
   return result.ok ? success(counter.attachTo(result.value)) : result;
 };
@@ -76,24 +74,4 @@ const readEntries = async (
   }
   const ended = add(files.at(-1) ?? "", await reader.end());
   return ended.ok ? success(entries) : ended;
-};
-
-/** Returns the number of the log's last line if it is plain text without a newline, and so may be truncated. */
-export const findUnterminatedLine = async (file: string): Promise<number | undefined> => {
-  const result = await readRegularFile(file, async (chunks) => {
-    let line = 1;
-    let lastLine = "";
-    for await (const chunk of chunks) {
-      // Latin-1 keeps the bytes of a character that two chunks share.
-      const text = chunk.toString("latin1");
-      if (line === 1 && lastLine === "" && isTraceStart(text)) return undefined;
-      line += countNewlines(text);
-      const newline = text.lastIndexOf("\n");
-      lastLine = newline < 0 ? lastLine + text : text.slice(newline + 1);
-      if (lastLine.length > MAX_RECORD_LENGTH) return undefined;
-    }
-    const [last] = parseLogRecords(Buffer.from(lastLine, "latin1").toString());
-    return last === undefined || typeof last.value === "object" || lastLine.endsWith("\r") ? undefined : line;
-  });
-  return result.ok ? result.value.value : undefined;
 };

@@ -1,4 +1,6 @@
+import { traceProblem } from "../format/codes.ts";
 import type { Problem } from "../problem.ts";
+import { isCutRecord, type LogRecord } from "./logRecords.ts";
 
 // What a reader must assume about a log, because only the config file can say. Each warning names the line that says
 // it. They are advisory, so that `--strict` keeps its exit code for a config file from before they existed.
@@ -46,3 +48,37 @@ export const FAILED_LOOKUP: Problem = {
     "If the line is not a step, return null for it. Otherwise return its action, or leave out the field action to allow any.",
   advisory: true,
 };
+
+const SPLIT_LINE: Problem = {
+  ...traceProblem(
+    "TRC065",
+    {},
+    "this line gives no event, and may be a part of a step, because a file of this log ends without a newline",
+  ),
+  repair:
+    "If the line continues in the next file, concatenate the files. Otherwise end the file with a newline.",
+  advisory: true,
+};
+
+const JOINED_LINES: Problem = {
+  code: "CFG101",
+  message: "a second record seems to begin within this line, so a step may be dropped",
+  repair: "Put a newline before the second timestamp, or return an event for each record of the line.",
+  advisory: true,
+};
+
+/** Returns the doubt about a record whose line may be a part of a step, or several, given how many events it has. */
+export const doubtOfFlaw = ({ flaw }: LogRecord, events: number): Problem | undefined => {
+  if (flaw === "joined") return events < 2 ? JOINED_LINES : undefined;
+  return (flaw === "split" || flaw === "rest") && events === 0 ? SPLIT_LINE : undefined;
+};
+
+/** An error in a line without a newline may only be due to its missing end. */
+export const withCutLineAdvice = (problem: Problem, record: LogRecord): Problem =>
+  isCutRecord(record)
+    ? {
+        ...problem,
+        repair:
+          `This line has no newline, so it may be truncated; if so, remove it. ${problem.repair ?? ""}`.trimEnd(),
+      }
+    : problem;

@@ -3,63 +3,163 @@ import { findEncodingError } from "../files/textEncoding.ts";
 import { traceProblem } from "../format/codes.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { ContainerLineJoiner } from "./containerLines.ts";
-import { countNewlines, RecordParser, type Continuation, type LogRecord } from "./logRecords.ts";
+import { continuesLine, isSelfDelimited } from "./cutLines.ts";
+import { LineMap, type FileText, type Span } from "./lineMap.ts";
+import { countNewlines, RecordParser, type Continuation, type Flaw, type LogRecord } from "./logRecords.ts";
+import { LogClock } from "./times/printedTime.ts";
 
 /** The size limit of what must be in memory at once: a line, a record, or a log that is one JSON document. */
-export const MAX_RECORD_LENGTH: number = 256 * 1024 * 1024;
+const MAX_RECORD_LENGTH = 256 * 1024 * 1024;
 
 const NEWLINE = 0x0a;
+const NO_BYTES = Buffer.alloc(0);
 
-/** Turns the UTF-8 bytes of a file into records. A chunk may end anywhere. Problems: CFG073, TRC013. */
-export class RecordStream {
-  readonly #file: string;
-  readonly #joiner = new ContainerLineJoiner();
-  readonly #parser: RecordParser;
-  /** The bytes after the last newline. */
-  #partialLine: Buffer[] = [];
-  #partialLength = 0;
-  #linesRead: number;
-  #isBlank = true;
+/** Consecutive records of one file. */
+export interface FileRecords {
+  readonly file: string;
+  /** The number of a line in the log, minus its number in the file. */
+  readonly lineShift: number;
+  readonly records: readonly LogRecord[];
+  /** Whether more lines of this file follow. */
+  readonly continuation: Continuation;
+  readonly hasNextFile: boolean;
+}
 
-  /** `lineOffset` is the number of lines in the file before the first chunk. */
-  constructor(file: string, lineOffset = 0) {
-    this.#file = file;
-    this.#parser = new RecordParser(lineOffset + 1);
-    this.#linesRead = lineOffset;
-  }
+/** The bytes after the last newline. */
+class PartialLine {
+  chunks: Buffer[] = [];
+  length = 0;
 
-  /** Whether the log has only whitespace so far. */
-  get isBlank(): boolean {
-    return this.#isBlank;
-  }
-
-  /** Returns the records that are complete after this chunk. The chunk's memory may be reused afterwards. */
-  push(chunk: Buffer, continuation: Continuation): Result<readonly LogRecord[]> {
-    const lines = decodeText(this.#takeLines(chunk, continuation), this.#file, this.#linesRead);
-    if (!lines.ok) return lines;
-    this.#linesRead += countNewlines(lines.value);
-    this.#isBlank &&= lines.value.trim() === "";
-    try {
-      const records = this.#joiner.push(this.#parser.push(lines.value, continuation));
-      if (continuation === "none") records.push(...this.#joiner.end());
-      const pending = this.#partialLength + this.#parser.pendingLength + this.#joiner.pendingLength;
-      if (pending <= MAX_RECORD_LENGTH) return success(records);
-      const repair = "Write one record per line, for example with jq -c.";
-      return failure(tooLarge("this record", { file: this.#file, line: this.#parser.line, repair }));
-    } catch (error) {
-      return failure(overflowProblem(error, { file: this.#file, line: this.#parser.line }));
-    }
-  }
-
-  #takeLines(chunk: Buffer, continuation: Continuation): Buffer {
-    const end = continuation === "none" ? chunk.length : chunk.lastIndexOf(NEWLINE) + 1;
-    const hasLines = end > 0 || continuation === "none";
-    const lines = Buffer.concat(hasLines ? [...this.#partialLine.splice(0), chunk.subarray(0, end)] : []);
-    if (end < chunk.length) this.#partialLine.push(Buffer.from(chunk.subarray(end)));
-    this.#partialLength += chunk.length - lines.length;
+  /** Adds a chunk, and returns the lines that it completes, or else all bytes. */
+  takeLines(chunk: Buffer, takesAll = false): Buffer {
+    const end = takesAll ? chunk.length : chunk.lastIndexOf(NEWLINE) + 1;
+    const lines = Buffer.concat(
+      end > 0 || takesAll ? [...this.chunks.splice(0), chunk.subarray(0, end)] : [],
+    );
+    if (end < chunk.length) this.chunks.push(Buffer.from(chunk.subarray(end)));
+    this.length += chunk.length - lines.length;
     return lines;
   }
 }
+
+/**
+ * Turns the UTF-8 bytes of a log into records, and gives each its printed time and its flaw. The files of a rotated log
+ * are one stream: a chunk or a file may end anywhere. A line belongs to the file in which it begins. The memory of a
+ * chunk may be reused after the call. Problems: CFG073, TRC013.
+ */
+export class RecordStream {
+  readonly lines: LineMap;
+  /** Whether the log has only whitespace so far. */
+  isBlank = true;
+  readonly #joiner = new ContainerLineJoiner();
+  readonly #clock = new LogClock();
+  readonly #partial = new PartialLine();
+  #parser = new RecordParser();
+  #span: Span;
+  #linesRead = 0;
+  /** A file that waits for its first newline, because the previous file has ended within a line. */
+  #next: { readonly span: Span; readonly start: PartialLine } | undefined;
+  #firstFlaw: Flaw | undefined;
+  #firstLine: string | undefined;
+  #timedLine = "";
+
+  constructor(log: string) {
+    this.lines = new LineMap(log);
+    this.#span = { file: log, logOffset: 0, fileOffset: 0 };
+  }
+
+  /** Returns the records that are complete after this text. */
+  push(text: FileText): Result<readonly FileRecords[]> {
+    const { bytes, started } = this.lines.add(text);
+    const parts = started === undefined ? [] : this.#openNext(NO_BYTES);
+    if (started !== undefined) this.#next = { span: started, start: new PartialLine() };
+    const next = this.#next;
+    if (next === undefined) parts.push(this.#read(bytes, "follows"));
+    else if (this.#partial.length === 0 || bytes.includes(NEWLINE) || next.start.length > MAX_RECORD_LENGTH)
+      parts.push(...this.#openNext(bytes));
+    else next.start.takeLines(bytes);
+    return toResult(parts);
+  }
+
+  /** For a growing log that has no more data for now, returns all records but those of an unfinished line or object. */
+  flush(): Result<readonly FileRecords[]> {
+    return toResult([this.#read(NO_BYTES, "paused")]);
+  }
+
+  end(): Result<readonly FileRecords[]> {
+    return toResult([...this.#openNext(NO_BYTES), this.#read(NO_BYTES, "none")]);
+  }
+
+  /** Ends the current file, and reads the start of the one that waits, if there is one. */
+  #openNext(chunk: Buffer): Result<FileRecords>[] {
+    if (this.#next === undefined) return [];
+    const { span, start } = this.#next;
+    this.#next = undefined;
+    const bytes = start.takeLines(chunk, true);
+    const end = bytes.indexOf(NEWLINE);
+    const continues =
+      this.#partial.length > 0 &&
+      continuesLine(
+        Buffer.concat(this.#partial.chunks).toString(),
+        bytes.toString("utf8", 0, end < 0 ? undefined : end),
+        {
+          first: this.#firstLine ?? "",
+          timed: this.#timedLine,
+        },
+      );
+    if (continues === true && end < 0) return [this.#read(bytes, "follows")];
+    const ended = this.#read(continues === true ? bytes.subarray(0, end + 1) : NO_BYTES, "none", true);
+    this.#span = span;
+    this.#parser = new RecordParser(span.fileOffset + 1);
+    this.#joiner.moveTo(span.fileOffset + 1);
+    this.#linesRead = span.fileOffset;
+    this.#firstFlaw = continues === undefined ? "rest" : undefined;
+    this.#firstLine = undefined;
+    // The rest of a continued line leaves an empty line, so that the later lines keep their numbers.
+    return [ended, this.#read(continues === true ? bytes.subarray(end) : bytes, "follows")];
+  }
+
+  #read(chunk: Buffer, continuation: Continuation, hasNextFile = false): Result<FileRecords> {
+    const { file, logOffset, fileOffset } = this.#span;
+    const lines = decodeText(this.#partial.takeLines(chunk, continuation === "none"), file, this.#linesRead);
+    if (!lines.ok) return lines;
+    this.#linesRead += countNewlines(lines.value);
+    this.isBlank &&= lines.value.trim() === "";
+    try {
+      const parsed = this.#parser.push(lines.value, continuation);
+      const last = parsed.at(-1);
+      const isCut =
+        last !== undefined &&
+        last.line > this.#linesRead &&
+        !lines.value.endsWith("\r") &&
+        !isSelfDelimited(last);
+      const records = this.#joiner.push(parsed);
+      if (continuation === "none" && !hasNextFile) records.push(...this.#joiner.end());
+      for (const record of records) this.#addFacts(record);
+      if (isCut && this.#joiner.pendingLength === 0)
+        for (const record of records.slice(-1)) record.flaw = hasNextFile ? "split" : "cut";
+      if (this.#partial.length + this.#parser.pendingLength + this.#joiner.pendingLength <= MAX_RECORD_LENGTH)
+        return success({ file, lineShift: logOffset - fileOffset, records, continuation, hasNextFile });
+      const repair = "Write one record per line, for example with jq -c.";
+      return failure(tooLarge("this record", { file, line: this.#parser.line, repair }));
+    } catch (error) {
+      return failure(overflowProblem(error, { file, line: this.#parser.line }));
+    }
+  }
+
+  #addFacts(record: LogRecord): void {
+    record.printed = this.#clock.read(record.value);
+    if (this.#clock.isJoined) record.flaw = "joined";
+    if (record.printed !== undefined) this.#timedLine = record.text;
+    if (this.#firstLine !== undefined) return;
+    this.#firstLine = record.text;
+    if (!isSelfDelimited(record)) record.flaw ??= this.#firstFlaw;
+  }
+}
+
+/** Later problems may only follow from the first. */
+const toResult = (parts: readonly Result<FileRecords>[]): Result<readonly FileRecords[]> =>
+  parts.find((part) => !part.ok) ?? success(parts.flatMap((part) => (part.ok ? part.value : [])));
 
 /** Converts a stack overflow to a problem, and rethrows any other error. */
 export const overflowProblem = (error: unknown, location: Pick<Problem, "file" | "line">): Problem => {
@@ -99,10 +199,18 @@ export const readDocument = async (file: string): Promise<Result<string>> => {
   return bytes.ok ? decodeText(bytes.value, file, 0) : bytes;
 };
 
-/** Reads all records of a log, for `fromRun`, which receives them at once. Reports CFG073 if the log is too large. */
-export const readLogRecords = async (file: string): Promise<Result<readonly LogRecord[]>> => {
-  const bytes = await readWhole(file, "Keep only the lines that fromLog uses, for example with grep.");
-  return bytes.ok ? new RecordStream(file).push(bytes.value, "none") : bytes;
+/** Reads all records of a log, for `fromRun`, which receives them at once. Reports CFG073 if a file is too large. */
+export const readLogRecords = async (files: readonly string[]): Promise<Result<readonly FileRecords[]>> => {
+  const stream = new RecordStream(files.at(-1) ?? "");
+  const parts: FileRecords[] = [];
+  for (const file of files) {
+    const bytes = await readWhole(file, "Keep only the lines that fromLog uses, for example with grep.");
+    const read = bytes.ok ? stream.push({ file, lineOffset: 0, text: bytes.value }) : bytes;
+    if (!read.ok) return read;
+    parts.push(...read.value);
+  }
+  const rest = stream.end();
+  return rest.ok ? success([...parts, ...rest.value]) : rest;
 };
 
 const readWhole = async (file: string, repair: string): Promise<Result<Buffer>> =>

@@ -1,7 +1,7 @@
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../format/trace.ts";
 import { isFromRecorder } from "../histories/operations.ts";
 import type { Process } from "./processes.ts";
-import { programOrderPredecessors } from "./runOrder.ts";
+import { allPredecessors, futureOf, pastOf, restrictTo, type OrderedRun } from "./runOrder.ts";
 import { hasOperations } from "./times.ts";
 import { hasUnreadNodes, type UnreadFeature } from "./unreadEvents.ts";
 
@@ -10,8 +10,6 @@ import { hasUnreadNodes, type UnreadFeature } from "./unreadEvents.ts";
 // the certain events and some of the other events that were read. The run is therefore refuted if no behaviour matches
 // the certain events, with the others optional. Which events are certain follows from the happens-before relation
 // alone, and not from the order in which the files were merged.
-
-type OrderedRun = Pick<Trace, "events"> & { readonly order: RunOrder };
 
 interface RunLogs {
   /** The files of the run, with one event per operation. */
@@ -42,15 +40,22 @@ export const markUncertainEvents = (
       ? { ...located, isOptional: undefined }
       : { ...located, missingPredecessor: limit.reason };
   });
-  if (!marked.some(({ isOptional }) => isOptional)) return { ...run, events: marked };
-  const lastCertain = run.order.processes.flatMap(
-    (indexes) => indexes.findLast((index) => marked[index]?.missingPredecessor === undefined) ?? [],
+  return keepCertainEvents({ ...run, events: marked });
+};
+
+/** Removes the optional events that cannot precede a certain one. */
+export const keepCertainEvents = (run: OrderedRun): OrderedRun => {
+  const { events, order } = run;
+  if (!events.some(({ isOptional }) => isOptional)) return run;
+  const predecessors = allPredecessors(order);
+  const lastCertain = order.processes.flatMap(
+    (indexes) => indexes.findLast((index) => events[index]?.missingPredecessor === undefined) ?? [],
   );
   const futures = lastCertain.map((index) => futureOf(index, predecessors));
-  const needed = [...marked.keys()].filter(
-    (index) => marked[index]?.isOptional !== true || futures.some((future) => !future.has(index)),
+  const needed = [...events.keys()].filter(
+    (index) => events[index]?.isOptional !== true || futures.some((future) => !future.has(index)),
   );
-  return restrictTo({ ...run, events: marked }, pastOf(needed, predecessors));
+  return restrictTo(run, pastOf(needed, predecessors));
 };
 
 /** For each place where events were lost, the events that are known to precede them. */
@@ -109,43 +114,4 @@ const kindOfEarlyLoss = (
   return !logsInvocations && (hasOperations(lines) || isUnread("operations", gap))
     ? "the operation"
     : undefined;
-};
-
-const allPredecessors = ({ processes, predecessors }: RunOrder): readonly (readonly number[])[] => {
-  const previous = programOrderPredecessors(processes);
-  return predecessors.map((direct, index) => [...direct, previous.get(index) ?? []].flat());
-};
-
-/** Returns the events and all that happen before them. */
-const pastOf = (indexes: readonly number[], predecessors: readonly (readonly number[])[]): Set<number> => {
-  const past = new Set(indexes);
-  // The set grows during the iteration.
-  for (const index of past) for (const earlier of predecessors[index] ?? []) past.add(earlier);
-  return past;
-};
-
-/** Returns the event and all that happen after it. Every event has a higher index than its predecessors. */
-const futureOf = (first: number, predecessors: readonly (readonly number[])[]): ReadonlySet<number> => {
-  const future = new Set([first]);
-  for (let index = first + 1; index < predecessors.length; index += 1)
-    if (predecessors[index]?.some((earlier) => future.has(earlier)) === true) future.add(index);
-  return future;
-};
-
-/** Keeps a set of events that contains all their predecessors. */
-const restrictTo = ({ events, order }: OrderedRun, kept: ReadonlySet<number>): OrderedRun => {
-  const newIndexes = new Map(
-    [...events.keys()].filter((index) => kept.has(index)).map((old, index) => [old, index]),
-  );
-  const renumber = (indexes: readonly number[]): number[] =>
-    indexes.flatMap((index) => newIndexes.get(index) ?? []);
-  return {
-    events: events
-      .filter((_, index) => kept.has(index))
-      .map((located, index) => ({ ...located, event: { ...located.event, seq: index + 1 } })),
-    order: {
-      processes: order.processes.map(renumber).filter((indexes) => indexes.length > 0),
-      predecessors: order.predecessors.filter((_, index) => kept.has(index)).map(renumber),
-    },
-  };
 };

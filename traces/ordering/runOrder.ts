@@ -1,4 +1,4 @@
-import type { LocatedEvent, RunOrder } from "../format/trace.ts";
+import type { LocatedEvent, RunOrder, Trace } from "../format/trace.ts";
 
 /** Maps each event to its predecessor in program order. */
 export const programOrderPredecessors = (
@@ -62,6 +62,60 @@ export const sortTopologically = <Located extends LocatedEvent>(
     order: {
       processes: processes.map(renumber),
       predecessors: [...newIndexes.keys()].map((oldIndex) => renumber(predecessors[oldIndex])),
+    },
+  };
+};
+
+export type OrderedRun = Pick<Trace, "events"> & { readonly order: RunOrder };
+
+/** The events of a trace without a relation are one process. */
+export const orderOf = ({ events, order }: Pick<Trace, "events" | "order">): RunOrder =>
+  order ?? { processes: [[...events.keys()]], predecessors: events.map(() => NO_PREDECESSORS) };
+
+const NO_PREDECESSORS: readonly number[] = [];
+
+/** Returns the direct predecessors of each event, including the one in its own process. */
+export const allPredecessors = ({ processes, predecessors }: RunOrder): readonly (readonly number[])[] => {
+  const previous = programOrderPredecessors(processes);
+  return predecessors.map((direct, index) => [...direct, previous.get(index) ?? []].flat());
+};
+
+/** Returns the events and all that happen before them. */
+export const pastOf = (
+  indexes: readonly number[],
+  predecessors: readonly (readonly number[])[],
+): Set<number> => {
+  const past = new Set(indexes);
+  // The set grows during the iteration.
+  for (const index of past) for (const earlier of predecessors[index] ?? []) past.add(earlier);
+  return past;
+};
+
+/** Returns the event and all that happen after it. Every event has a higher index than its predecessors. */
+export const futureOf = (
+  first: number,
+  predecessors: readonly (readonly number[])[],
+): ReadonlySet<number> => {
+  const future = new Set([first]);
+  for (let index = first + 1; index < predecessors.length; index += 1)
+    if (predecessors[index]?.some((earlier) => future.has(earlier)) === true) future.add(index);
+  return future;
+};
+
+/** Keeps a set of events that contains all their predecessors. */
+export const restrictTo = ({ events, order }: OrderedRun, kept: ReadonlySet<number>): OrderedRun => {
+  const newIndexes = new Map(
+    [...events.keys()].filter((index) => kept.has(index)).map((old, index) => [old, index]),
+  );
+  const renumber = (indexes: readonly number[]): number[] =>
+    indexes.flatMap((index) => newIndexes.get(index) ?? []);
+  return {
+    events: events
+      .filter((_, index) => kept.has(index))
+      .map((located, index) => ({ ...located, event: { ...located.event, seq: index + 1 } })),
+    order: {
+      processes: order.processes.map(renumber).filter((indexes) => indexes.length > 0),
+      predecessors: order.predecessors.filter((_, index) => kept.has(index)).map(renumber),
     },
   };
 };

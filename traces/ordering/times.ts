@@ -67,13 +67,16 @@ export const usesVectorClocks = (events: readonly Pick<TraceEvent, "node" | "clo
  * Returns monotonic time ranges for the events of one process. If several threads wrote the log, a few
  * timestamps may go backward. An event without a timestamp happened between its neighbors.
  */
-export const monotonicRanges = (events: readonly TraceEvent[]): readonly TimeRange[] => {
+export const monotonicRanges = (events: readonly TraceEvent[]): readonly TimeRange[] =>
+  monotonic(events.map(stepRangeOf));
+
+export const monotonic = (logged: readonly TimeRange[]): readonly TimeRange[] => {
   // Each finite end becomes the highest so far, and each finite start the lowest from there on.
   let [highestEnd, lowestStart] = [-Infinity, Infinity];
-  const ranges = events.map((event) => {
-    const { earliest, latest } = stepRangeOf(event);
-    return { earliest, latest: latest === Infinity ? latest : (highestEnd = Math.max(highestEnd, latest)) };
-  });
+  const ranges = logged.map(({ earliest, latest }) => ({
+    earliest,
+    latest: latest === Infinity ? latest : (highestEnd = Math.max(highestEnd, latest)),
+  }));
   // An unknown end is that of the next event, and an unknown start that of the previous one.
   let [nextEnd, previousStart] = [Infinity, -Infinity];
   for (const range of ranges.toReversed()) {

@@ -55,7 +55,7 @@ const timedEventsOf = (events: readonly LocatedEvent[], { processes }: RunOrder)
  * Yields each event with those of other processes that ended more than `skew` before it started. One that precedes
  * another of them is left out, so the cost depends on the processes that are active at a time, and not on all.
  */
-function* directPredecessors(
+export function* directPredecessors(
   events: readonly TimedEvent[],
   skew: number,
 ): Generator<readonly [TimedEvent, readonly TimedEvent[]]> {

@@ -3,7 +3,6 @@ import path from "node:path";
 import { traceProblem } from "../../../traces/format/codes.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import { findUnterminatedLine } from "../../../traces/logs/readLog.ts";
 import { uncompressedName } from "../../../traces/files/compression.ts";
 import { hasInvocation } from "../../../traces/files/jepsenStore.ts";
 import { withoutCopies } from "../../../traces/files/logCopies.ts";
@@ -16,7 +15,6 @@ import {
   type RotationProblems,
 } from "../../../traces/files/rotationProblems.ts";
 import { findSimilarNames } from "../../../traces/files/similarNames.ts";
-import type { CheckReport } from "../checkReport.ts";
 import { readTextPrefix } from "../../../traces/files/regularFile.ts";
 import { tryOrNull } from "../../common/files.ts";
 import { areLogs } from "./fileKind.ts";
@@ -212,37 +210,4 @@ export const liveMergeWarnings = (
       ),
       repair: "If that is intended, add --merge. Otherwise pass the logs of a single run.",
     }));
-};
-
-/**
- * Warns if a divergence or error is on a log's unterminated last line, which a crash may have truncated (from
- * `n=12` to `n=1`, for example).
- */
-export const truncatedLineWarnings = async ({
-  traces,
-  errors,
-}: Pick<CheckReport, "traces" | "errors">): Promise<readonly Problem[]> => {
-  const divergingLines = traces.flatMap(({ file: run, verdict, divergence, waiting: blockedEvents = [] }) =>
-    verdict !== "diverges" || divergence === undefined
-      ? []
-      : [divergence, ...blockedEvents].flatMap(({ file = run, line, ...event }) =>
-          [line, ...(("also" in event && event.also) || [])].map((eventLine) => ({ file, line: eventLine })),
-        ),
-  );
-  const errorLines = errors.flatMap(({ file, line }) => (file && line ? [{ file, line }] : []));
-  const warnings: Problem[] = [];
-  for (const [file, locations] of groupBy([...divergingLines, ...errorLines], (location) => location.file)) {
-    const line = (await areLogs([file])) ? await findUnterminatedLine(file) : undefined;
-    if (!locations.some((location) => location.line === line)) continue;
-    warnings.push({
-      ...traceProblem(
-        "TRC019",
-        { file, line },
-        "the last line does not end with a newline and may be truncated",
-      ),
-      repair:
-        "If the program stopped while writing this line, remove the line. Otherwise end it with a newline.",
-    });
-  }
-  return warnings;
 };

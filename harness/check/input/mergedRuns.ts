@@ -249,7 +249,10 @@ const mergeLogs = (run: ReadLogs, spec: LoadedSpec, ownsRun: RunFilter): Result<
         : withListsAsSets(withSpecName(trace), spec),
     );
   const losses = new Set(runTraces.value.traces.flatMap(({ unassignedLoss }) => unassignedLoss ?? []));
-  return mergeByRunName(run, { ...runTraces.value, traces }, [...losses], spec);
+  const cutLines = [
+    ...new Set([...(run.cutLines ?? []), ...runTraces.value.traces.flatMap((trace) => trace.cutLines ?? [])]),
+  ];
+  return mergeByRunName({ ...run, cutLines }, { ...runTraces.value, traces }, [...losses], spec);
 };
 
 const readRunTraces = async (files: readonly string[], spec: LoadedSpec): Promise<Result<RunTraces>> => {
@@ -314,7 +317,7 @@ export const withOrder = (trace: Trace, spec: LoadedSpec, needsOrder = hasLateEv
 
 /** Merges the traces that have the same run name. `losses` are the unassigned losses of all logs. */
 const mergeByRunName = (
-  { input: run, lossReason }: ReadLogs,
+  { input: run, lossReason, cutLines = [] }: ReadLogs,
   { traces, story: timeline, records }: RunTraces,
   losses: readonly string[],
   spec: LoadedSpec,
@@ -348,6 +351,7 @@ const mergeByRunName = (
         events,
         file,
         ...(counts && { records: counts }),
+        ...(cutLines.length > 0 && { cutLines }),
         ...(timeline && { story: timeline }),
       },
       records?.of(name),

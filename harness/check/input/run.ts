@@ -17,6 +17,8 @@ export interface ReadLogs {
   readonly logs: Result<RunTraces>;
   /** Why the logs may be missing lines anywhere, in which case a mismatch is inconclusive. */
   readonly lossReason?: string | undefined;
+  /** The cut lines of all logs of the input, including those that have no event of these runs. */
+  readonly cutLines?: Trace["cutLines"];
 }
 
 /** A run to validate: the path of a trace or log, logs to read and merge, logs to merge, or a trace in memory. */

@@ -44,7 +44,7 @@ export interface ReadOptions extends Pick<OpenOptions, "onEvent"> {
   readonly onRead?: ((trace: Trace, spec: LoadedSpec) => void) | undefined;
 }
 
-type Entry = readonly [TraceSource, Origin];
+export type Entry = readonly [TraceSource, Origin];
 
 /** Sources that are prepared on demand. */
 export interface Sources {

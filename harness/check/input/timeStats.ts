@@ -1,5 +1,7 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
+import type { TimeUse } from "../../../traces/ordering/readingDoubts.ts";
+import type { Declarations } from "../../spec/actions/actionContext.ts";
 
 /** A summary of the timestamps of one trace, which shows whether they may have been misread. */
 export interface TimeStats {
@@ -17,8 +19,6 @@ export interface TimeStats {
   readonly wholeSeconds?: "all" | "some";
   /** The largest amount by which `at` decreases within a log. */
   readonly stepBack: number;
-  /** The first lines of a trace file at which `at` decreases. */
-  readonly falls?: Falls;
   /** The largest `late` in milliseconds. */
   readonly late: number;
   /** Whether the events come from several logs or nodes. */
@@ -29,7 +29,10 @@ export interface TimeStats {
   readonly operations: { readonly count: number; readonly began: number; readonly ended: number };
 }
 
-type Falls = Partial<Record<NonNullable<LocatedEvent["timeFallsIn"]>, Pick<LocatedEvent, "file" | "line">>>;
+export const timeUseOf = ({ skew, deadlines = {} }: Partial<Declarations> = {}): TimeUse => ({
+  skew,
+  hasDeadlines: Object.values(deadlines).some(({ ms }) => ms !== undefined),
+});
 
 /** Returns whether a time is a date from 2001 to 2065, in a unit of the given number of milliseconds. */
 export const isDateIn = (unit: number, time: number): boolean => time * unit >= 1e12 && time * unit < 3e12;
@@ -74,14 +77,12 @@ export const createTimeCollector = () => {
   const operations = { count: 0, began: 0, ended: 0 };
   const logs = new Map<string | undefined, LogTimes>();
   let unlikely: number | undefined;
-  let falls: Falls | undefined;
   let kinds = 0;
   const add = (
-    { file, line, isUntimed, hasInferredTime, timeFallsIn }: Omit<LocatedEvent, "event">,
+    { file, isUntimed, hasInferredTime }: Omit<LocatedEvent, "event">,
     event: TraceEvent,
   ): void => {
     const { at, began, ended, node, late } = event;
-    if (timeFallsIn !== undefined) falls = { [timeFallsIn]: { file, line }, ...falls };
     const first = isUntimed || hasInferredTime ? undefined : (began ?? ended ?? at);
     if (first === undefined && event.action === "Init") return;
     const log = logs.get(file) ?? {
@@ -117,7 +118,6 @@ export const createTimeCollector = () => {
       // JSON has no infinity.
       ...(totals.count === 0 && { min: 0, max: 0 }),
       ...(unlikely !== undefined && { unlikely }),
-      ...(falls && { falls }),
       ...((kinds & OTHER_TIME) === 0 && (kinds & (kinds - 1)) !== 0 && { hasMixedUnits: true as const }),
       ...wholeSecondsOf([...logs.values()]),
       ...(untimedLog !== undefined && { untimedLog }),

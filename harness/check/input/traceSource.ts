@@ -4,6 +4,7 @@ import { withoutUnloggedPredecessors } from "../../../traces/ordering/unloggedPr
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../../../traces/format/trace.ts";
 import { listCursor, scanTraceFile, type EventCursor } from "../../../traces/files/traceFile.ts";
 import type { RunTraces } from "../../../traces/logs/converters/fromRun.ts";
+import { isFromRecorder } from "../../../traces/histories/operations.ts";
 import { fileSize } from "../../common/files.ts";
 import { unfoldNamed } from "../../spec/actions/actionNames.ts";
 import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
@@ -125,11 +126,11 @@ export const openFileSource = async (
     scanSource(file, spec.declarations, inspectEvent, () => !order.needsMerge && onEvent === undefined));
   if (!scanned.ok) return scanned;
   if (earlyScan !== undefined) await forEachEvent(scanned.value, inspectEvent);
-  const { header, gap, events, digest } = scanned.value;
+  const { header, gap, events } = scanned.value;
   if (gap !== undefined && events === 0) {
     const trace = await readTrace(file);
     if (trace.ok && startAtCompleteState(trace.value, spec) !== undefined)
-      return toFileSource(trace, digest, spec);
+      return toFileSource(trace, undefined, spec);
   }
   const problems = [
     ...checkHeaderNames({ file, header }, spec),
@@ -142,7 +143,7 @@ export const openFileSource = async (
 /** Decides whether a trace file is streamed, read into memory or merged. */
 const toScannedSource = async (
   source: TraceSource,
-  { order, seen, start, keptEvents }: FileInspector,
+  { order, watch, seen, start, keptEvents }: FileInspector,
   spec: LoadedSpec,
 ): Promise<Result<TraceSource | MergedRun | ReadLogs>> => {
   const { file, header, gap, events, digest } = source;
@@ -153,13 +154,16 @@ const toScannedSource = async (
     seen.authoredForms ||
     seen.fraction ||
     hasFraction(header.constants);
-  const streamed = { ...source, assumptions: startWarnings(start, spec) };
-  if (kind === "only" && !needsMapping) return success(streamed);
+  // A second reading needs the events in memory, and a cached verdict would lack its doubt.
+  const hasDoubts = watch.hasDoubts && !isFromRecorder(source);
+  const doubts = hasDoubts ? watch.doubts().map((doubt) => ({ ...doubt, file })) : [];
+  const streamed = { ...source, assumptions: [...startWarnings(start, spec), ...doubts] };
+  if (kind === "only" && !needsMapping && (!hasDoubts || events > MAX_EVENTS)) return success(streamed);
   if (events > MAX_EVENTS)
     return kind === "possible" && !needsMapping
       ? success(withUntriedOrders(streamed))
       : failure(heldRunProblem(file, kind === "only" ? "values" : "unordered"));
-  if (kind === "only") return toFileSource(await readTrace(file), digest, spec);
+  if (kind === "only") return toFileSource(await readTrace(file), hasDoubts ? undefined : digest, spec);
   const kept =
     gap === undefined && keptEvents !== undefined ? { file, header, events: keptEvents } : undefined;
   if (kind === "unknown") return success(toRunToMerge(file, kept && { traces: [kept] }));

@@ -258,7 +258,7 @@ const findSurvivors = async (
 ): Promise<readonly Survivor[]> => {
   const decoded: Survivor[] = [];
   for (const mutant of mutants) {
-    const trace = await decodeTrace(mutant.name, encodeMutant(mutant), { ignoresTimes: true });
+    const trace = await decodeTrace(mutant.name, encodeMutant(mutant));
     if (trace.ok) decoded.push({ mutant, trace: withOriginalOrder(trace.value, mutant) });
     else accumulator.results.push(createResult(mutant, "refused", trace.problems[0]?.code));
   }

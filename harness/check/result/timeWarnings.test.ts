@@ -42,7 +42,6 @@ test.each<readonly [string, readonly Entry[], TimeSettings, string]>([
   ["invocations at 0", [{ began: 0, ended: NOW }], {}, "different units"],
   ["a client with seconds", operations(NOW, NOW / 1000), {}, "different units"],
   ["a clock that is coarser than a deadline", at(NOW, NOW + 1000), { deadline: 9999 }, "whole seconds"],
-  ["one log with whole seconds", inTwoLogs(at(NOW, NOW + 1, NOW + 2000)), { skew: 999 }, "whole seconds"],
   ["dates next to uptimes", inTwoLogs(at(NOW, 2000)), { skew: 5 }, "kinds of clock"],
   ["equal times", at(2026, 2026), DEADLINE, "the same time"],
   ["times that fromHistory separated", operations(7, 7.000001), DEADLINE, "almost the same time"],
@@ -60,7 +59,6 @@ test.each<readonly [string, readonly Entry[], TimeSettings, string]>([
 test.each<readonly [string, readonly Entry[], TimeSettings]>([
   ["nanoseconds since the start", operations(0, 5e6, 2e9, 2e12), {}],
   ["whole seconds for a long deadline", at(NOW, NOW + 20_000), { deadline: 10_000 }],
-  ["whole seconds within the skew", inTwoLogs(at(NOW, NOW + 1, NOW + 2000)), { skew: 1000 }],
   ["whole seconds in all logs", inTwoLogs(at(NOW, NOW + 1000, NOW + 2000)), { skew: 5 }],
   ["a run that is longer than the skew", inTwoLogs(at(1, 7)), { skew: 5 }],
   ["milliseconds", inUnit(1), DEADLINE],

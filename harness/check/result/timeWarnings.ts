@@ -1,4 +1,3 @@
-import { FALLING_TIMES } from "../../../traces/ordering/fallingTimes.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
@@ -56,10 +55,9 @@ export const timeWarnings = (
   const undated = plausible.filter(({ times }) => !hasDates(times));
   const spans = (undated.length > 0 ? undated : plausible).map(({ times }) => durationOf(times));
   const hint = undated.length === 0 || undefined;
-  const falling = timed.flatMap(({ file, times }) => warnFallingTimes(file, times, settings)).slice(0, 1);
   const shortRuns = warnShortRuns(spans, settings).map((warning) => ({ ...warning, hint }));
   const distributed = undated.flatMap(({ times }) => (times.isDistributed ? durationOf(times) : []));
-  return [...warnings, ...shortRuns, ...warnRunsWithinSkew(distributed, settings), ...falling];
+  return [...warnings, ...shortRuns, ...warnRunsWithinSkew(distributed, settings)];
 };
 
 /** Returns the conforming runs to which VAC016 applies. Of the runs of a large log, only the longest keeps its times. */
@@ -68,20 +66,6 @@ export const runsOfUnknownUnit = (traces: readonly ValidatedTrace[]): readonly V
     ({ outcome: { facts, report } }) =>
       report.verdict === "conforms" && facts.times && !hasDates(facts.times),
   );
-
-/** With `skew`, the lines order only the events of each node. */
-const warnFallingTimes = (
-  trace: string,
-  { falls }: TimeStats,
-  { skew }: TimeSettings,
-): readonly Problem[] => {
-  const place = (skew === undefined ? falls?.file : undefined) ?? falls?.node;
-  const repair =
-    "If the newest line is first, reverse the events. If they are from several nodes, give each its node, and set skew.";
-  return place === undefined
-    ? []
-    : [{ ...FALLING_TIMES, file: place.file ?? trace, line: place.line, repair }];
-};
 
 /** Warns about the first trace that conforms only if events of one node are swapped, for equal and for missing times. */
 export const swappedOperationWarnings = (traces: readonly ValidatedTrace[]): readonly Problem[] => {
@@ -161,23 +145,17 @@ const findMixedUnits = (times: TimeStats, settings: TimeSettings): Finding | und
 /** Whole seconds measure a longer deadline with an error of less than a tenth. */
 const MIN_COARSE_DEADLINE = 10_000;
 
-const findCoarseClock = (times: TimeStats, settings: TimeSettings): Finding | undefined => {
-  const { wholeSeconds, min, max } = times;
-  const { deadline = Infinity, skew = Infinity } = settings;
-  if (wholeSeconds === undefined || !hasDates(times) || max === min) return undefined;
-  if (deadline < MIN_COARSE_DEADLINE)
-    return {
-      message: `a log has only whole seconds, which cannot show whether the deadline of ${formatMilliseconds(deadline)} was met`,
-      repair: "Log the milliseconds too.",
-      advisory: true,
-    };
-  if (wholeSeconds === "all" || skew >= 1000) return undefined;
-  return {
-    message: `one log has only whole seconds, so its times may be further from those of the others than the skew of ${formatMilliseconds(skew)}`,
-    repair: "Log the milliseconds too, or add 1000 to skew.",
-    advisory: true,
-  };
-};
+const findCoarseClock = (times: TimeStats, { deadline = Infinity }: TimeSettings): Finding | undefined =>
+  times.wholeSeconds !== undefined &&
+  hasDates(times) &&
+  times.max > times.min &&
+  deadline < MIN_COARSE_DEADLINE
+    ? {
+        message: `a log has only whole seconds, which cannot show whether the deadline of ${formatMilliseconds(deadline)} was met`,
+        repair: "Log the milliseconds too.",
+        advisory: true,
+      }
+    : undefined;
 
 /** Times count as equal if they are less than this many milliseconds apart on average, as fromHistory separates equal times. */
 const MIN_INTERVAL = 1e-4;

@@ -162,7 +162,7 @@ const toTrace = async (
   const text = encodeTrace(
     joinLeadIn({ file, header: { ...header, ...expectation }, events: numberedEvents, leadIn }),
   );
-  const decoded = await decodeTrace(file, text, { ignoresTimes: true });
+  const decoded = await decodeTrace(file, text);
   return decoded.ok ? splitLeadIn(decoded.value) : null;
 };
 

@@ -2,7 +2,7 @@ import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import { decodeEntry, encodeEntry } from "../../../traces/logs/grouping/entryBytes.ts";
 import type { LineMap } from "../../../traces/logs/lineMap.ts";
 import type { LogBatch, LogEntry } from "../../../traces/logs/logEntry.ts";
-import type { RecordCounts } from "../../../traces/logs/logEvent.ts";
+import type { LogLine, RecordCounts } from "../../../traces/logs/logEvent.ts";
 import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
 import { LogReader } from "../../../traces/logs/logReader.ts";
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
@@ -13,6 +13,7 @@ import { success, type Problem, type Result } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { allWithListsAsSets, eventWithListsAsSets } from "../input/listsAsSets.ts";
+import { timeUseOf } from "../input/timeStats.ts";
 import type { Payload } from "./journal.ts";
 import type { LogText } from "./logSource.ts";
 import { hasTrace, type Continuation, type LogRun, type RunListener, type SplitLog } from "./splitLog.ts";
@@ -34,6 +35,7 @@ export class ConvertedLog implements SplitLog {
   readonly file: string;
   readonly hasPlainLists = true;
   readonly lines: LineMap;
+  readonly cutLines: readonly LogLine[];
   readonly #conversion: Conversion;
   readonly #reader: LogReader;
   readonly #history: ReturnType<typeof createLogHistory>;
@@ -49,6 +51,7 @@ export class ConvertedLog implements SplitLog {
     const [isComplete, keepsGoing] = [spec.declarations?.complete, onRecordErrors !== undefined];
     this.#reader = new LogReader({ file, fromLog, onRecord, isComplete, keepsGoing });
     this.lines = this.#reader.lines;
+    this.cutLines = this.#reader.cutLines;
     this.#history = createLogHistory(file, conversion.isLive);
     fromLog.addLog?.(file, this.#history.reread);
     this.#splitter = this.#createSplitter(forwardTo(listener));
@@ -195,7 +198,7 @@ export class ConvertedLog implements SplitLog {
     const options = {
       file: this.file,
       spec: model.rootModule,
-      skew: declarations?.skew,
+      times: timeUseOf(declarations),
       isLive: this.#conversion.isLive,
       lines: this.lines,
       mayBeLate: this.#reader.mayBeLate,

@@ -5,6 +5,8 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { runName } from "../input/mergedRuns.ts";
 import type { TraceSource } from "../input/traceSource.ts";
 import { literalsOf } from "../result/causeKey.ts";
+import { addDoubt } from "../result/doubtedRuns.ts";
+import { mismatchOf } from "../validate/confirmReading.ts";
 import type { TraceOutcome } from "../result/traceOutcome.ts";
 import type { MeteredSession } from "../validate/session.ts";
 import { validateSource, type Problems } from "../validate/validateSources.ts";
@@ -55,8 +57,11 @@ export class FinalVerdicts {
     const unavailable: StreamRun[] = [];
     for (const run of runs) {
       const isLong = run.records >= thresholds.longRunRecords || !whole.has(run);
-      const outcome = isLong && run.hold === undefined ? await this.#searchLongRun(run, spec) : undefined;
-      if (outcome !== undefined) onDecision({ run, ...outcome });
+      const isSequential = run.hold === undefined && !whole.isNeededFor(run);
+      const decided = isLong && isSequential ? await this.#searchLongRun(run, spec) : undefined;
+      const doubts = (decided && run.parts[0]?.doubts(mismatchOf(decided.outcome))) ?? [];
+      if (decided !== undefined && (doubts.length === 0 || !whole.has(run)))
+        onDecision({ run, ...decided, outcome: doubts.reduce(addDoubt, decided.outcome) });
       else (whole.has(run) ? wholeRuns : unavailable).push(run);
     }
     await this.#searchAndExplain(wholeRuns, spec, onDecision);

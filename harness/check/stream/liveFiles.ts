@@ -1,3 +1,4 @@
+import { countNewlines } from "../../../traces/logs/logRecords.ts";
 import { listRotatedFiles, versionOf } from "./logListing.ts";
 import type { ConsumedContent, Tail } from "./tail.ts";
 
@@ -5,7 +6,7 @@ import type { ConsumedContent, Tail } from "./tail.ts";
 export interface NewLines {
   /** The name of the log when it was first found. It does not change when the log's files are renamed. */
   readonly log: string;
-  readonly text: string;
+  readonly text: string | Buffer;
   /** The file that currently contains the lines. */
   readonly file: string;
   /** The number of lines that precede them in that file. */
@@ -48,10 +49,10 @@ const MAX_TRUNCATIONS = 3;
 
 /** Appends the log's new lines to `newLines`. Returns whether more data is available. */
 export const readNewLines = async (log: LiveLog, newLines: NewLines[]): Promise<boolean> => {
-  const emit = (text: string, file: LiveFile, name = file.name): void => {
+  const emit = (text: string | Buffer, file: LiveFile, name = file.name): void => {
     if (text === "") return;
     newLines.push({ log: log.name, text, file: name, lineOffset: file.linesRead });
-    file.linesRead += text.split("\n").length - 1;
+    file.linesRead += countNewlines(text.toString());
   };
   const openFiles = log.files.flatMap((file) => (file.tail ? { file, tail: file.tail } : []));
   // A program that has started a new file no longer writes to the old one, so check the new file's size

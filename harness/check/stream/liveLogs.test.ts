@@ -38,7 +38,8 @@ const readNewLines = async (): Promise<string> => {
   for (;;) {
     const { newLines, hasMore, problems } = await logs.poll();
     lines.push(...problems.map(({ message }) => message));
-    for (const { log, text } of newLines) lines.push(`${path.basename(log)}:`, ...text.trimEnd().split("\n"));
+    for (const { log, text } of newLines)
+      lines.push(`${path.basename(log)}:`, ...text.toString().trimEnd().split("\n"));
     if (!hasMore)
       return lines.filter((line, index) => !line.endsWith(":") || lines.indexOf(line) === index).join(" ");
   }

@@ -159,6 +159,7 @@ export class LiveVerdicts {
       return;
     }
     this.#setMatched(run, outcome?.report.matched ?? 0);
+    if (outcome?.doubts ?? run.doubts) run.doubts = outcome?.doubts;
     if (outcome === undefined || mayStillConform(outcome)) this.#blocked.delete(run);
     else this.#block(run, result.reordered.get(file)?.events.slice(outcome.report.matched) ?? []);
   }
@@ -206,8 +207,10 @@ export class LiveVerdicts {
 
   #addWindowOutcome(run: StreamRun): boolean {
     const finished = this.#windows.get(run)?.window.finish();
-    if (finished !== undefined) this.#stages.results.addFromWindow(run, finished.outcome, finished.warnings);
-    return finished !== undefined;
+    // A second reading of the whole run may settle a doubt.
+    if (finished === undefined || (finished.outcome.doubts && this.#stages.whole.has(run))) return false;
+    this.#stages.results.addFromWindow(run, finished.outcome, finished.warnings);
+    return true;
   }
 
   /** The grace period starts again once all events that were unmatched at its start have been matched. */

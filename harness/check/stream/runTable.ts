@@ -1,4 +1,7 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
+import { CUT_LINE } from "../../../traces/ordering/readingDoubts.ts";
+import type { Mismatch } from "../../../traces/ordering/readingWatch.ts";
+import type { Problem } from "../../../traces/problem.ts";
 import type { HoldReason } from "../checkReport.ts";
 import type { MonitoredRun } from "../monitor/monitor.ts";
 import type { RunFilter } from "../../common/shard.ts";
@@ -18,6 +21,16 @@ export class RunPart {
     this.log = log;
     this.split = split;
     this.chain = chain;
+  }
+
+  /** Returns the doubts about the verdict of a sequential run that has had no second reading. */
+  doubts(mismatch?: Mismatch): readonly Problem[] {
+    const { file, lines, cutLines } = this.log;
+    // The watch has the line numbers of the whole log.
+    const locate = <Place extends { readonly line?: number | undefined }>(place: Place): Place =>
+      lines.locate({ ...place, file });
+    const ofEnd = mismatch?.isAtStep === false ? cutLines.map((place) => ({ ...CUT_LINE, ...place })) : [];
+    return [...(this.split.watch?.doubts(mismatch).map(locate) ?? []), ...ofEnd];
   }
 }
 
@@ -41,6 +54,8 @@ export class StreamRun {
   declare hasError?: true;
   /** The time of its first step, if it has one. */
   declare firstTime?: number;
+  /** In live checking, the doubts that its latest search has left. */
+  declare doubts?: readonly Problem[] | undefined;
 
   constructor(name: string | undefined, hold: HoldReason | undefined, firstPosition: Position) {
     this.firstPosition = firstPosition;

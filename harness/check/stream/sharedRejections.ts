@@ -36,6 +36,7 @@ export const groupByRejection = (
     !declarations?.compose.has(run.steps[0].event.action ?? "") &&
     !whole.omitted.has(run) &&
     context.lossReason(run) === undefined &&
+    run.parts.every((part) => part.doubts({ seq: matchedOf(run) + 1, isAtStep: true }).length === 0) &&
     run.parts.every(
       ({ log, split }) => (split.gap ?? split.lossBefore) === undefined && !log.hasPendingOperation(split),
     );

@@ -1,5 +1,5 @@
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
-import type { RecordCounts } from "../../../traces/logs/logEvent.ts";
+import type { LogLine, RecordCounts } from "../../../traces/logs/logEvent.ts";
 import type { LineMap } from "../../../traces/logs/lineMap.ts";
 import type { SplitRun } from "../../../traces/logs/grouping/runSplitter.ts";
 import type { Problem, Result } from "../../../traces/problem.ts";
@@ -9,7 +9,10 @@ import type { LogText } from "./logSource.ts";
 import type { RecordSummary } from "./windowOrder.ts";
 
 /** What one log has of a run. */
-export type LogRun = Pick<SplitRun, "index" | "name" | "isHeld" | "header" | "steps" | "gap" | "lossBefore">;
+export type LogRun = Pick<
+  SplitRun,
+  "index" | "name" | "isHeld" | "header" | "steps" | "gap" | "lossBefore" | "watch"
+>;
 
 export const hasTrace = ({ isHeld, steps, gap }: LogRun): boolean => isHeld || steps > 0 || gap !== undefined;
 
@@ -37,6 +40,8 @@ export interface SplitLog {
   /** Whether the constants in its headers have arrays in the place of sets. Its events are already converted. */
   readonly hasPlainLists: boolean;
   readonly lines: LineMap;
+  /** The last line, if it has no newline and gives no event. */
+  readonly cutLines: readonly LogLine[];
   readonly push: (text: LogText) => Promise<readonly Problem[]>;
   /** Passes on the records that were held back, because no more text is available for now. */
   readonly flush: () => Promise<readonly Problem[]>;

@@ -13,6 +13,7 @@ import { nameInInput, runName } from "../input/mergedRuns.ts";
 import { planSilentSteps } from "../module/silentSteps.ts";
 import type { MonitorTotals } from "../monitor/monitor.ts";
 import { listCauses } from "../result/causes.ts";
+import { addDoubt } from "../result/doubtedRuns.ts";
 import { decideTraceVerdict, NO_SEARCH } from "../result/traceVerdict.ts";
 import { reasonFromGaps } from "../result/inconclusiveReasons.ts";
 import { NO_STATS, NO_SUMS, OutcomeFolder, reachedNames } from "../result/outcomeFolder.ts";
@@ -104,6 +105,12 @@ export class StreamResults {
     const conforming = runs.filter((run) => !hasGap(run));
     const facts = statsOfConforming(conforming, { table: context.table, monitored }, this.#spec);
     const initialStarts = this.#addAccepted(conforming, true) + this.#addAccepted(runs.filter(hasGap), false);
+    // These runs are too long for a second reading.
+    for (const run of conforming) {
+      const [part] = run.parts;
+      const outcome = part?.split.watch?.fall && this.#outcomes.get(run);
+      if (outcome) this.#outcomes.set(run, part.doubts().reduce(addDoubt, outcome));
+    }
     const [only] = context.table.runs.length === 1 ? conforming : [];
     const outcome = only && this.#outcomes.get(only);
     // The only run of a log can be compared with other traces.
@@ -130,11 +137,9 @@ export class StreamResults {
   addWitnessed(run: StreamRun): void {
     const { matched } = run;
     const about = this.#spec.declarations?.idConstants;
+    const doubts = [...(run.doubts ?? []), ...(about ? [{ ...UNTRIED_IDS, about }] : [])];
     const outcome = toOutcome(run, { ...WITNESSED, events: matched, matched });
-    this.#outcomes.set(
-      run,
-      this.#folder.share(about ? { ...outcome, doubts: [{ ...UNTRIED_IDS, about }] } : outcome),
-    );
+    this.#outcomes.set(run, this.#folder.share(doubts.reduce(addDoubt, outcome)));
   }
 
   addUndecided(run: StreamRun, reason: string): void {

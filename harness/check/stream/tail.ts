@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
 import { constants, type BigIntStats } from "node:fs";
 import { open, stat, type FileHandle } from "node:fs/promises";
@@ -34,7 +35,7 @@ export interface Tail {
 }
 
 interface TailRead {
-  readonly text: string;
+  readonly text: string | Buffer;
   /** Whether more data is available immediately. */
   readonly hasMore: boolean;
   /** The previous content, if the file was truncated. The next read starts at the beginning of the file. */
@@ -53,7 +54,7 @@ export interface ConsumedContent {
   /** Returns the text that follows this content in another file, or undefined if that file does not start with it. */
   readonly readRemainder: (copy: string) => Promise<string | undefined>;
   /** Returns the last line if it was unterminated. */
-  readonly takeUnterminatedLine: () => string;
+  readonly takeUnterminatedLine: () => string | Buffer;
 }
 
 /** Opens a file for tailing. Problems: TRC001, TRC002, TRC003. */
@@ -158,7 +159,9 @@ const createConsumedContent = () => {
   let length = 0;
   let headSample = Buffer.alloc(0);
   let tailSample = Buffer.alloc(0);
-  let pendingBytes = Buffer.alloc(0);
+  /** The text that has not been returned, and the number of its chunks that are known to have no newline. */
+  let pending: Buffer[] = [];
+  let searched = 0;
   /** Adds bytes read from the file. `content` is the same data after decompression or hole removal. */
   const add = (bytes: Buffer, content: Buffer): void => {
     offset += bytes.length;
@@ -172,20 +175,25 @@ const createConsumedContent = () => {
   const addText = (text: Buffer): void => {
     hash.update(text);
     length += text.length;
-    pendingBytes = Buffer.concat([pendingBytes, text]);
+    pending.push(text);
   };
   /** Returns the new complete lines. If `isFinished` is set, includes an unterminated last line. */
-  const takeLines = (isFinished: boolean): string => {
+  const takeLines = (isFinished: boolean): string | Buffer => {
     // The decoder holds back a start that is too short to show its encoding.
     if (isFinished && length === 0 && offset > 0) addText(decoder.end());
-    const completeLength = isFinished ? pendingBytes.length : pendingBytes.lastIndexOf("\n") + 1;
-    const text = pendingBytes.toString("utf8", 0, completeLength);
-    pendingBytes = pendingBytes.subarray(completeLength);
-    return text === "" || text.endsWith("\n") ? text : `${text}\n`;
+    const hasLines = isFinished || pending.slice(searched).some((chunk) => chunk.includes("\n"));
+    searched = hasLines ? 1 : pending.length;
+    if (!hasLines) return "";
+    const bytes = Buffer.concat(pending);
+    const lines = bytes.subarray(0, isFinished ? bytes.length : bytes.lastIndexOf("\n") + 1);
+    pending = [bytes.subarray(lines.length)];
+    // A rotation may have cut a character in two.
+    const isSplit = lines.at(-1) !== 0x0a || ((lines[0] ?? 0) & 0xc0) === 0x80;
+    return isSplit && !isUtf8(lines) ? lines : lines.toString();
   };
   const readRemainder: ConsumedContent["readRemainder"] = async (copy) => {
     const copyHash = createHash("sha256");
-    const remainderChunks: Buffer[] = [pendingBytes];
+    const remainderChunks: Buffer[] = [...pending];
     let bytesToCompare = length;
     const result = await readRegularFile(copy, async (text) => {
       for await (const chunk of text) {

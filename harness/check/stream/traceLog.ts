@@ -16,11 +16,14 @@ import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { isFromRecorder } from "../../../traces/histories/operations.ts";
 import { LineMap } from "../../../traces/logs/lineMap.ts";
 import { LineOrder, needsOtherLines } from "../../../traces/ordering/lineOrder.ts";
+import { isOrderedByLine } from "../../../traces/ordering/printedTimes.ts";
+import { ReadingWatch } from "../../../traces/ordering/readingWatch.ts";
 import { isOperation } from "../../../traces/ordering/times.ts";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { isTraceStart } from "../../../traces/files/fileStart.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { fromAuthoredEvent } from "../input/authoredForms.ts";
+import { timeUseOf } from "../input/timeStats.ts";
 import { withHeader } from "../input/traceSource.ts";
 import type { Payload } from "./journal.ts";
 import type { LogText } from "./logSource.ts";
@@ -50,6 +53,7 @@ class Incarnation implements LogRun {
   isHeld = false;
   steps = 0;
   readonly lineOrder: LineOrder;
+  readonly watch: ReadingWatch;
   /** Whether `seq` has skipped a number, or a line was no event. */
   isIrregular = false;
   /** The event on the line that was read last. */
@@ -59,6 +63,7 @@ class Incarnation implements LogRun {
   constructor(index: number, file: string, spec: LoadedSpec) {
     this.index = index;
     this.lineOrder = new LineOrder(spec.declarations?.skew);
+    this.watch = new ReadingWatch(timeUseOf(spec.declarations));
     this.reader = createReader(createProblemList(file), spec, {
       maxEvents: Infinity,
       onHeader: (header) => (this.header = header),
@@ -71,6 +76,7 @@ class Incarnation implements LogRun {
 export class TraceLog implements SplitLog {
   readonly file: string;
   readonly hasPlainLists = false;
+  readonly cutLines = [];
   readonly lines: LineMap;
   readonly #spec: LoadedSpec;
   readonly #splitter = createLineSplitter(MAX_LINE_BYTES);
@@ -209,6 +215,7 @@ export class TraceLog implements SplitLog {
       this.#refusals.push(recordedOperationProblem(this.file, located.line));
     if (run.isHeld) return;
     if (located !== undefined) run.lineOrder.add(located);
+    if (located !== undefined && !isFromRecorder(run)) run.watch.add(located, isOrderedByLine(located.event));
     run.isHeld =
       located === undefined ||
       run.isIrregular ||

@@ -205,7 +205,8 @@ class StreamCheck {
     const openRuns = context.table.runs.filter((run) => results.reportOf(run) === undefined && !run.hasError);
     const isSmall = context.table.records <= thresholds.smallLogRecords && context.table.journal.start === 0;
     results.isSmall = isSmall;
-    const accepted = isSmall ? [] : await monitored.end(openRuns, isComplete);
+    const sequential = openRuns.filter((run) => !whole.isNeededFor(run));
+    const accepted = isSmall ? [] : await monitored.end(sequential, isComplete);
     results.addMonitored(accepted);
     if (results.errors.length > 0 || this.#problems.length > 0) return;
     const acceptedSet = new Set(accepted);
@@ -255,6 +256,7 @@ class StreamCheck {
       isSingleRun: () => typeof input === "string" && this.#logs.get(input)?.countRuns() === 1,
       records: this.#records,
       tolerated: this.#tolerated,
+      cutLines: () => [...this.#logs.values()].flatMap((log) => log.cutLines),
       lossReason: (run: StreamRun) => source.lossReason() ?? findLoss([...this.#logs.values()], run),
     };
     const whole = new WholeRuns(context);

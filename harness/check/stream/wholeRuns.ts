@@ -1,6 +1,7 @@
 import path from "node:path";
 import { MAX_EVENTS } from "../../../traces/format/decode.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
+import type { LogLine } from "../../../traces/logs/logEvent.ts";
 import type { RunRecords } from "../../../traces/logs/grouping/runRecords.ts";
 import { allOf, success, type Result } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
@@ -28,6 +29,8 @@ export interface StreamContext {
   readonly tolerated: ToleratedErrors | undefined;
   /** Returns why events of the run may be missing, apart from its own gaps. */
   readonly lossReason: (run: StreamRun) => string | undefined;
+  /** Returns the last lines of the logs that have no newline and give no event. */
+  readonly cutLines: () => readonly LogLine[];
 }
 
 export interface GroupResult {
@@ -56,6 +59,11 @@ export class WholeRuns {
     return run.records <= MAX_EVENTS && run.firstPosition >= table.journal.start;
   }
 
+  /** Returns whether the times of a sequential run go back, so that only its whole search can confirm a verdict. */
+  isNeededFor(run: StreamRun): boolean {
+    return run.parts[0]?.split.watch?.fall !== undefined && this.has(run);
+  }
+
   nameOf({ name }: StreamRun, inputName = runName(this.#context.input())): string {
     return nameInInput(inputName, name);
   }
@@ -73,7 +81,12 @@ export class WholeRuns {
       const runDir = path.join(session.runDir, `group-${(count += 1)}`);
       const inputsByRun = group.map((run) => this.#toInput(run, input, spec));
       const inputs = inputsByRun.flat();
-      const result = await validateRuns(inputs, spec, { ...session, runDir, counter: undefined });
+      const result = await validateRuns(inputs, spec, {
+        ...session,
+        runDir,
+        counter: undefined,
+        isLogged: true,
+      });
       session.meter.runs += result.report.tlc.runs;
       const byName = new Map(result.traces.map((trace) => [trace.file, trace]));
       const isSingle = inputs.some(isTrace);
@@ -101,11 +114,12 @@ export class WholeRuns {
     const [only] = traces.ok && table.runs.length === 1 && isSingleRun() ? traces.value : [];
     const log = only && prepareSingleLog(only, spec);
     const single = log?.isSequential ? withRunSetup(log.trace, records?.of(run.name), spec) : undefined;
-    if (single?.ok === true) return [single.value];
+    const cutLines = this.#context.cutLines();
+    if (single?.ok === true) return [{ ...single.value, cutLines }];
     const logs = traces.ok
       ? success({ traces: log ? traces.value.with(0, log.trace) : traces.value, records })
       : traces;
-    return [{ input, logs, lossReason: this.#context.lossReason(run) }];
+    return [{ input, logs, lossReason: this.#context.lossReason(run), cutLines }];
   }
 
   #build(run: StreamRun): Result<readonly Trace[]> {

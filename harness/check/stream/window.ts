@@ -2,11 +2,14 @@ import { canonicalText } from "../../../traces/format/jsonValue.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { idsOf } from "../../../traces/ordering/unloggedPredecessors.ts";
+import { UNCOMPARED_CLOCKS } from "../../../traces/ordering/readingDoubts.ts";
+import { ReadingWatch } from "../../../traces/ordering/readingWatch.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { countCompleteEvents } from "../input/composition.ts";
 import { checkRun, setsInitialState, startEvents, startWarnings } from "../input/loggedStart.ts";
+import { timeUseOf } from "../input/timeStats.ts";
 import { createStatsCollector } from "../input/traceStats.ts";
 import {
   createTraceAccumulator,
@@ -14,9 +17,11 @@ import {
   type TraceOutcome,
   type TraceSummary,
 } from "../result/traceOutcome.ts";
+import { addDoubt } from "../result/doubtedRuns.ts";
 import type { CostMeter } from "../result/validationResult.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import type { BatchSession } from "../validate/batches.ts";
+import { mismatchOf } from "../validate/confirmReading.ts";
 import { addRecent, OrderSummary } from "./windowOrder.ts";
 import { validateWindowSegment, type WindowSegment } from "./windowSegment.ts";
 
@@ -57,11 +62,13 @@ export class RunWindow {
   readonly #evicted: OrderSummary;
   readonly #summary: { -readonly [Key in keyof TraceSummary]: TraceSummary[Key] };
   readonly #accumulator: TraceAccumulator;
+  readonly #watch: ReadingWatch;
 
   constructor(spec: LoadedSpec) {
     this.#spec = spec;
     this.#matched = new OrderSummary(spec.declarations?.skew);
     this.#evicted = new OrderSummary(spec.declarations?.skew);
+    this.#watch = new ReadingWatch(timeUseOf(spec.declarations));
     const header = { format: "tla-trace", version: 1, spec: spec.model.rootModule } as const;
     this.#summary = { file: "", header, events: 0, stats: this.#stats.stats() };
     this.#accumulator = createTraceAccumulator(this.#summary, spec);
@@ -111,10 +118,21 @@ export class RunWindow {
   /** Returns the outcome of the events that were added, if there are any. The window cannot be used afterwards. */
   finish(): { readonly outcome: TraceOutcome; readonly warnings: readonly Problem[] } | undefined {
     if (this.#segments.length === 0) return undefined;
-    for (const { result } of this.#segments.splice(0)) this.#accumulator.add(result);
+    for (const { result } of this.#segments.splice(0)) this.#accumulate(result);
     this.#summary.stats = this.#stats.stats();
-    const outcome = this.#accumulator.outcome();
+    const searched = this.#accumulator.outcome();
+    const comparesLogs = this.#headers.size < 2 || this.#spec.declarations?.skew !== undefined;
+    const outcome = this.#watch
+      .doubts(mismatchOf(searched))
+      .map((doubt) => (comparesLogs ? doubt : { ...doubt, ...UNCOMPARED_CLOCKS }))
+      .reduce(addDoubt, searched);
     return { outcome, warnings: outcome.isStartInitial ? [] : startWarnings(this.#start, this.#spec) };
+  }
+
+  #accumulate(result: SegmentResult): void {
+    this.#accumulator.add(result);
+    for (const step of result.trace.events)
+      this.#watch.add(step, step.tookEffect !== false && step.isSorted !== true);
   }
 
   #findObstacle(chunks: readonly Trace[]): string | undefined {
@@ -185,7 +203,7 @@ export class RunWindow {
       segment.eventOffset - (segments[1]?.eventOffset ?? 0) > thresholds.windowEvents
     )
       for (const evicted of segments.splice(0, 1)) {
-        this.#accumulator.add(evicted.result);
+        this.#accumulate(evicted.result);
         for (const chunk of evicted.chunks) this.#evicted.add(chunk);
       }
   }

@@ -12,16 +12,13 @@ import { isDiverging } from "../result/validationResult.ts";
 import type { OrderedEvent } from "../search/segmentResult.ts";
 import {
   ambiguousRotationWarnings,
-  contradictedTimeWarnings,
   mergedRestartWarnings,
   unmergedRestartWarnings,
   unusedTimestampWarnings,
 } from "./runWarnings.ts";
 import type { MeteredSession } from "./session.ts";
-import { createUnreadClockCheck } from "./unreadClocks.ts";
 import { withViolatedProperties } from "./violatedProperties.ts";
 import type { DecidedTrace } from "./validateSources.ts";
-import { addDoubt } from "../result/doubtedRuns.ts";
 
 export interface RunReports {
   readonly traces: readonly ValidatedTrace[];
@@ -37,22 +34,15 @@ export const completeRunReports = async (
 ): Promise<RunReports> => {
   const decided = await withViolatedProperties(searched, spec, session);
   const describe = createRunDescriber(spec);
-  const checkUnreadClocks = createUnreadClockCheck();
   const traces: ValidatedTrace[] = [];
   const reordered = new Map<string, Trace>();
   for (const { file, outcome, trace, logs, position, order } of decided) {
     const report = trace && logs ? { ...outcome.report, ...(await describe(trace, logs)) } : outcome.report;
     const input = logs && runName(logs);
-    const mayIgnoreTimes =
-      spec.declarations?.skew === undefined && report.verdict === "conforms" && session.everyOrder !== true;
-    const doubts =
-      trace && mayIgnoreTimes
-        ? [...contradictedTimeWarnings(trace, order, logs?.files), ...(await checkUnreadClocks(trace))]
-        : [];
     traces.push({
       file,
       ...(input !== file && { input }),
-      outcome: doubts.reduce(addDoubt, { ...outcome, report }),
+      outcome: { ...outcome, report },
       position,
     });
     if (trace && order) reordered.set(file, reorderTrace(trace, order));

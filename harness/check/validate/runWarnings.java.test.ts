@@ -86,6 +86,7 @@ describe("the warning about timestamps that are not compared", () => {
   const warningsFor = (
     report: Parameters<typeof unusedTimestampWarnings>[1],
     files = ["a.ndjson", "b.ndjson"],
+    times: { readonly isUntimed?: true } = { isUntimed: true },
   ) =>
     unusedTimestampWarnings(
       {
@@ -94,13 +95,14 @@ describe("the warning about timestamps that are not compared", () => {
         events: files.map((file) => ({
           file,
           line: 2,
+          ...times,
           event: { seq: 1, action: "Save", began: 1, ended: 2 },
         })),
       },
       report,
     );
 
-  it("accompanies a pass, without failing --strict", () => {
+  it("accompanies a pass of histories without times, without failing --strict", () => {
     const warnings = warningsFor({ verdict: "conforms" });
     expect(warnings).toMatchObject([{ code: "TRC071" }]);
     expect(strictWarnings(warnings)).toEqual([]);
@@ -110,7 +112,8 @@ describe("the warning about timestamps that are not compared", () => {
     expect(strictWarnings(warningsFor({ verdict: "inconclusive", cause: "timeout" }))).toHaveLength(1);
   });
 
-  it("is omitted for a divergence, and if the operations all come from one program", () => {
+  it("is omitted for a divergence, for times that a second reading compares, and for one program", () => {
+    expect(warningsFor({ verdict: "conforms" }, undefined, {})).toEqual([]);
     expect(warningsFor({ verdict: "diverges" })).toEqual([]);
     expect(warningsFor({ verdict: "conforms" }, ["a.ndjson.1", "a.ndjson"])).toEqual([]);
   });

@@ -1,12 +1,10 @@
 import { traceProblem } from "../../../traces/format/codes.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
-import { isFromRecorder } from "../../../traces/histories/operations.ts";
-import { isOperation, rangeOf, stepRangeOf, type TimeRange } from "../../../traces/ordering/times.ts";
+import { isOperation, rangeOf, type TimeRange } from "../../../traces/ordering/times.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { TraceReport } from "../checkReport.ts";
 import { findEarlierIncarnations, type MergedRun } from "../input/mergedRuns.ts";
-import type { OrderedEvent } from "../search/segmentResult.ts";
 
 // The files of a restarted program do not show whether they belong to one run. If they do not match the spec,
 // a warning (TRC065) explains how they were grouped and how to change that.
@@ -43,53 +41,22 @@ export const mergedRestartWarnings = ({ files }: MergedRun): readonly Problem[] 
   });
 
 /**
- * Warns that timestamps are not compared across logs without `skew`, so an operation may be linearized before
- * one in another log that returned long before.
+ * Warns that the operations of different logs may be linearized in any order without `skew`, if that has made the search
+ * too slow, or if they have no times against which a pass could be checked.
  */
 export const unusedTimestampWarnings = (
-  { file: run, header, events }: Trace,
+  { file: run, events }: Trace,
   report: Pick<TraceReport, "verdict" | "cause"> | undefined,
   allFiles?: readonly string[],
 ): readonly Problem[] => {
-  const length = countLogsWithOperations({ file: run, events }, allFiles);
-  const message = `the timestamps of operations in ${length} logs were not compared, so operations from different logs may be linearized in any order`;
-  if (length < 2) return [];
-  const warning = traceProblem("TRC071", { file: run }, message);
-  if (isFromRecorder({ header }) || ["timeout", "memory"].includes(report?.cause ?? "")) return [warning];
-  // Recorders add timestamps automatically, whereas a user who adds them by hand may know that the clocks are
-  // not comparable, or may want sequential consistency. Comparing them could only refute a pass.
-  return report?.verdict === "conforms" ? [{ ...warning, advisory: true }] : [];
-};
-
-const countLogsWithOperations = (
-  { file: run, events }: Pick<Trace, "file" | "events">,
-  allFiles: readonly string[] | undefined,
-): number => {
+  const isSlow = ["timeout", "memory"].includes(report?.cause ?? "");
+  if (!isSlow && !(report?.verdict === "conforms" && events.some(({ isUntimed }) => isUntimed))) return [];
   const files = new Set(events.flatMap(({ file = run, event }) => (isOperation(event) ? [file] : [])));
-  return groupRotatedFiles([...files], undefined, allFiles).logs.length;
-};
-
-/** Warns if the steps of several logs have matched, without `skew`, in an order that their times contradict. */
-export const contradictedTimeWarnings = (
-  { file: run, events }: Trace,
-  order: readonly OrderedEvent[] = [],
-  allFiles?: readonly string[],
-): readonly Problem[] => {
-  // `unusedTimestampWarnings` covers the operations of several logs.
-  if (countLogsWithOperations({ file: run, events }, allFiles) > 1) return [];
-  const latestByLog = new Map<string, number>();
-  for (const { index } of order) {
-    const { file = run, line, event, hasInferredTime, isUntimed } = events[index] ?? {};
-    if (event === undefined || hasInferredTime || isUntimed) continue;
-    const range = stepRangeOf(event);
-    for (const [other, latest] of latestByLog) {
-      if (other === file || latest <= range.latest) continue;
-      const message = `${file}:${line ?? 0} was matched after a line of ${other} that has a later time, because the clocks of the logs were not compared`;
-      return [{ ...traceProblem("TRC071", { file: run }, message), advisory: true }];
-    }
-    latestByLog.set(file, Math.max(range.earliest, latestByLog.get(file) ?? -Infinity));
-  }
-  return [];
+  const { length } = groupRotatedFiles([...files], undefined, allFiles).logs;
+  const message = `the timestamps of operations in ${length} logs were not compared, so operations from different logs may be linearized in any order`;
+  return length < 2
+    ? []
+    : [{ ...traceProblem("TRC071", { file: run }, message), ...(!isSlow && { advisory: true }) }];
 };
 
 /** Warns about files that may be either one rotated log, whose order would be known, or separate logs. */

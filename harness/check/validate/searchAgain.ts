@@ -1,8 +1,10 @@
+import path from "node:path";
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { Origin } from "../input/runReader.ts";
 import { EVENT_BYTES, toTraceSource, type TraceSource } from "../input/traceSource.ts";
+import type { TraceOutcome } from "../result/traceOutcome.ts";
 import type { MeteredSession } from "./session.ts";
 import type { DecidedTrace, validateSources } from "./validateSources.ts";
 
@@ -42,4 +44,28 @@ export const searchAgain = async (
     (decided) => results.set(decided.run, decided),
   );
   return { results, errors };
+};
+
+const MIN_TRIAL_SECONDS = 30;
+
+/** Returns the session of a search that only tests verdicts. Its variants may be far slower than the check itself. */
+export const toTrialSession = (session: MeteredSession, directory: string): MeteredSession => {
+  const limitSeconds = MIN_TRIAL_SECONDS + (3 * (performance.now() - session.meter.started)) / 1000;
+  return {
+    ...session,
+    reasons: "none",
+    includeLikelyCauses: false,
+    coverage: false,
+    hasEnded: undefined,
+    timeoutSeconds: Math.min(session.timeoutSeconds ?? Infinity, Math.ceil(limitSeconds)),
+    runDir: path.join(session.runDir, directory),
+  };
+};
+
+/** Completes the sentence "the run ...". */
+export const describeTrial = (report: TraceOutcome["report"] | undefined): string => {
+  if (report === undefined) return "cannot be validated";
+  const { verdict, divergence, cause = "" } = report;
+  if (divergence === undefined) return verdict === "conforms" ? verdict : `is inconclusive (${cause})`;
+  return `diverges at ${divergence.file === undefined ? "line " : `${divergence.file}:`}${divergence.line}`;
 };

@@ -18,6 +18,8 @@ export interface ValidationSession extends Omit<BatchSession, "coverage">, Pick<
   readonly endsAt?: ((outcome: TraceOutcome) => boolean) | undefined;
   /** Whether to add each verdict to `verdicts.ndjson` as soon as it is final. */
   readonly storesVerdicts?: boolean;
+  /** Set if the traces in memory are as they were logged, and their verdicts may be reported. */
+  readonly isLogged?: true | undefined;
   /** Selects the runs of this shard. */
   readonly ownsRun?: RunFilter | undefined;
 }

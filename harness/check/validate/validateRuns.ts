@@ -96,8 +96,9 @@ const readAndSearch = async (
   { hasEnded, ...session }: MeteredSession,
   record: (trace: DecidedTrace) => void,
 ) => {
-  const [{ RunReader }, validateSources] = await Promise.all([
+  const [{ RunReader }, { withConfirmedReading }, search] = await Promise.all([
     import("../input/runReader.ts"),
+    import("./confirmReading.ts"),
     importSearch(loadedSpec, session),
   ]);
   const { signal, ownsRun, prefetcher, runPrefetcher, counter } = session;
@@ -112,14 +113,20 @@ const readAndSearch = async (
   const { spec, ...sources } = await reader.readFiles(loadedSpec);
   // A verdict that takes several searches needs all of them.
   const fileSession = spec.declarations?.idConstants === undefined ? { ...session, hasEnded } : session;
-  const results = files.length === 0 ? [] : [await validateSources(sources, spec, fileSession, record)];
+  const results =
+    files.length === 0 ? [] : [await withConfirmedReading(search)(sources, spec, fileSession, record)];
   const merged = hasEnded?.() === true ? undefined : await reader.readMerged(loadedSpec);
   if (merged !== undefined) {
     if (counter !== undefined) counter.total += reader.count - runs.length;
     const runDir = files.length === 0 ? session.runDir : path.join(session.runDir, "any-order");
     const { withConfirmedClocks } = await import("./confirmClocks.ts");
     results.push(
-      await withConfirmedClocks(validateSources)(merged, loadedSpec, { ...session, runDir }, record),
+      await withConfirmedReading(withConfirmedClocks(search))(
+        merged,
+        loadedSpec,
+        { ...session, runDir },
+        record,
+      ),
     );
   }
   const { count, unreadCount } = reader;

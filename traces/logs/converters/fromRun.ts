@@ -2,13 +2,12 @@ import { groupRotatedFiles } from "../../files/rotatedLogs.ts";
 import type { LocatedGap, Trace } from "../../format/trace.ts";
 import { countRepeats } from "../../format/repeatedProblems.ts";
 import { groupBy } from "../../groupBy.ts";
-import { FALLING_TIMES, FallingTimes } from "../../ordering/fallingTimes.ts";
 import { allOf, failure, success, type Problem, type Result } from "../../problem.ts";
 import { callUserFunction } from "./callUserFunction.ts";
 import { runExclusively } from "./deferredResults.ts";
 import { checkEvent } from "./eventFields.ts";
 import { converterProblem, RecordExtractor } from "../extractRecords.ts";
-import { isStep, normalizeEvent } from "./fromLog.ts";
+import { normalizeEvent } from "./fromLog.ts";
 import { createConflictReporter, REPORTED_LOSS, type LogEntry } from "../logEntry.ts";
 import type { FromRun, LogLine, TimelineEntry } from "../logEvent.ts";
 import { takeRepeatedKeys, watchRepeatedKeys } from "../repeatedKeys.ts";
@@ -103,22 +102,21 @@ interface RunContext extends Omit<RunConverters, "fromRun"> {
 /** Builds one trace per node. The run's constants are collected from all its events. */
 const buildNodeTraces = (
   { events, constants: runConstants }: RunResult,
-  { spec, fromLog, firstFile, extractor: { texts, ledger } }: RunContext,
+  { spec, fromLog, firstFile, extractor }: RunContext,
 ): Result<readonly Trace[]> => {
+  const { facts, ledger } = extractor;
   const warn = ledger.warn.bind(ledger);
   const entries: LogEntry[] = [];
   for (const [index, { file, line: logLine, also, ...event }] of events.map(normalizeEvent).entries()) {
     // In JavaScript, an event that is in no log, such as a final assertion, may lack a location.
     const line = (logLine as number | undefined) ?? index + 1;
-    const checked = checkEvent(event, {
-      callback: "fromRun",
-      file,
-      line,
-      text: texts.get(`${file}:${line}`),
-    });
+    const { text, printed } = facts.get(`${file}:${logLine}`) ?? {};
+    const isCut =
+      [logLine, ...(also ?? [])].some((cited) => facts.get(`${file}:${cited}`)?.isCut) || undefined;
+    const checked = checkEvent(event, { callback: "fromRun", file, line, text });
     if (!checked.ok) return checked;
     const gapFields: Partial<LogEntry> = event.lost === true ? REPORTED_LOSS : {};
-    entries.push({ location: { file, line, also }, event: checked.value, ...gapFields });
+    entries.push({ location: { file, line, also }, event: checked.value, printed, isCut, ...gapFields });
   }
   const problems: Problem[] = [];
   const hasRuns = events.some(({ run }) => run !== undefined);
@@ -134,8 +132,6 @@ const buildNodeTraces = (
       onWarning: warn,
     });
     for (const { event = {}, location } of nodeEntries) names.add([event], { file: firstFile, ...location });
-    const fall = findFallingTime(nodeEntries);
-    if (fall !== undefined) warn(FALLING_TIMES, { file: firstFile, ...fall.location });
   }
   if (problems.length > 0) return failure(...countRepeats(problems));
   const lateEntry = entries.find(({ event }) => event?.late !== undefined);
@@ -143,6 +139,10 @@ const buildNodeTraces = (
     warn(UNDECLARED_LATE, { file: firstFile, ...lateEntry.location });
   for (const warning of fromLog.warnings?.() ?? []) warn(warning, { file: firstFile, line: 1 });
   const mayBeLate = (): boolean | undefined => lateEntry !== undefined || fromLog.lateEvents;
+  // An event that cites a cut line stands for it.
+  const cutLines = extractor.cutLines.filter((cut) =>
+    entries.every(({ location, isCut }) => !isCut || location.file !== cut.file),
+  );
   const ids = new Set(events.flatMap(({ id }) => (id === undefined ? [] : String(id))));
   const traces: Trace[] = [];
   for (const [node, nodeEntries] of nodes) {
@@ -154,16 +154,7 @@ const buildNodeTraces = (
       constants,
     });
     if (!nodeTraces.ok) return nodeTraces;
-    traces.push(...nodeTraces.value);
+    for (const trace of nodeTraces.value) traces.push(cutLines.length > 0 ? { ...trace, cutLines } : trace);
   }
   return success(traces);
-};
-
-const findFallingTime = (entries: readonly LogEntry[]): LogEntry | undefined => {
-  const times = new FallingTimes(false);
-  let run: string | undefined;
-  return entries.find(({ event = {} }) => {
-    run = event.run?.toString() ?? run;
-    return isStep(event) && times.add(event, run);
-  });
 };

@@ -36,6 +36,11 @@ test.for<readonly [string, unknown]>([
   expect(roundTrip(entryWith(value))).toStrictEqual(entryWith(value));
 });
 
+test.for<Partial<LogEntry>>([{ printed: { ms: 1.5, resolution: 1, kind: "local" } }, { isCut: true }])(
+  "restores the facts %o",
+  (facts) => expect(roundTrip({ ...entryWith(1), ...facts })).toStrictEqual({ ...entryWith(1), ...facts }),
+);
+
 test("restores gaps, conditions and exact times", () => {
   const times = { at: "1798500000123456789", ended: null };
   const event = withExactTimes({ action: "A", at: 1.7985e18 }, times);

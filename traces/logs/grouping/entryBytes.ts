@@ -1,6 +1,7 @@
 import { exactTimesOf, withExactTimes, type ExactTimes } from "../../ordering/exactTimes.ts";
 import type { LogEntry } from "../logEntry.ts";
 import type { LogEvent } from "../logEvent.ts";
+import type { PrintedTime } from "../times/printedTime.ts";
 import { isPlainObject } from "../toTraceEvent.ts";
 import { thresholds } from "../../thresholds.ts";
 
@@ -122,26 +123,40 @@ const encoder = new Encoder();
  * instance of a class or an operation of a Jepsen history. Such an entry must be kept in memory.
  */
 export const encodeEntry = (entry: LogEntry): Uint8Array | undefined => {
-  const { location, event, gapReason, relevantIf } = entry;
+  const { location, event, gapReason, relevantIf, isCut, printed } = entry;
   const times = event && exactTimesOf(event);
   if (event !== undefined && Object.getOwnPropertySymbols(event).length > (times ? 1 : 0)) return undefined;
-  // The usual entry is its line number and its event.
+  // The usual entry is its line number, its event and its printed time.
   const isUsual =
-    event !== undefined && (gapReason ?? relevantIf ?? location.file ?? location.also) === undefined;
+    event !== undefined && (gapReason ?? relevantIf ?? isCut ?? location.file ?? location.also) === undefined;
   const isEncoded =
-    (isUsual ? encoder.write(location.line) && encoder.write(event) : encoder.write(entry)) &&
-    encoder.write(times);
+    (isUsual
+      ? encoder.write(location.line) && encoder.write(event) && writePrinted(printed)
+      : encoder.write(entry)) && encoder.write(times);
   const bytes = encoder.take();
   return isEncoded ? bytes : undefined;
 };
+
+const writePrinted = (printed: PrintedTime | undefined): boolean =>
+  encoder.write(printed?.ms) &&
+  (!printed || (encoder.write(printed.resolution) && encoder.write(printed.kind)));
 
 export const decodeEntry = (bytes: Uint8Array): LogEntry => {
   const decoder = new Decoder(bytes);
   const first = decoder.read() as number | LogEntry;
   const entry =
-    typeof first === "number" ? { location: { line: first }, event: decoder.read() as LogEvent } : first;
+    typeof first === "number"
+      ? { location: { line: first }, event: decoder.read() as LogEvent, ...readPrinted(decoder) }
+      : first;
   const times = decoder.read() as ExactTimes | undefined;
   return times === undefined ? entry : { ...entry, event: withExactTimes(entry.event ?? {}, times) };
+};
+
+const readPrinted = (decoder: Decoder): Pick<LogEntry, "printed"> | undefined => {
+  const ms = decoder.read();
+  return ms === undefined
+    ? ms
+    : { printed: { ms, resolution: decoder.read(), kind: decoder.read() } as PrintedTime };
 };
 
 class Decoder {

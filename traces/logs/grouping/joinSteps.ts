@@ -27,6 +27,9 @@ export const joinSteps = (
     const also = isSameFile ? [...(first.location.also ?? []), entry.location.line] : first.location.also;
     events[index] = {
       location: { ...first.location, also },
+      printed: first.printed,
+      isCut: first.isCut ?? entry.isCut,
+      neededPosition: first.neededPosition,
       event: withExactTimes(combineRecords(first, entry, reportConflict), combineExactTimes(first, entry)),
     };
   }

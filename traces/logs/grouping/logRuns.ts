@@ -13,8 +13,10 @@ import {
 } from "../logEntry.ts";
 import { assignRuns } from "./runAssigner.ts";
 import { allOf, failure, success, type Problem, type Result } from "../../problem.ts";
+import { isOrderedByLine, printedRangeOf } from "../../ordering/printedTimes.ts";
+import type { TimeRange } from "../../ordering/times.ts";
 import { withLateLoss } from "../../ordering/unreadEvents.ts";
-import type { LocatedGap, Trace } from "../../format/trace.ts";
+import type { LocatedEvent, LocatedGap, Trace } from "../../format/trace.ts";
 import { countRepeats } from "../../format/repeatedProblems.ts";
 import { traceProblem } from "../../format/codes.ts";
 import { decodeConvertedLines, type JsonLine } from "../../format/decode.ts";
@@ -82,6 +84,7 @@ export const buildTrace = (
       ...locationOf(line),
       ...(isUntimed && { isUntimed }),
       ...copyObservation(steps[line - 2]?.event),
+      ...factsOf(steps[line - 2]),
       ...(lossBefore && {
         missingPredecessor: describeLossBefore(lossBefore, file),
       }),
@@ -105,6 +108,18 @@ export const buildTrace = (
     },
   ]);
 };
+
+const factsOf = ({
+  event,
+  printed,
+  isCut,
+  neededPosition,
+}: Partial<LogEntry> = {}): Partial<LocatedEvent> => ({
+  ...(printed && { printed }),
+  ...(isCut && { isCut }),
+  ...(neededPosition !== undefined && { neededPosition }),
+  ...(event?.order !== undefined && { isSorted: true }),
+});
 
 /** Notes whether the records lost at a gap may have been late, or that the config file does not say. */
 export const withLateness = (gap: LocatedGap, mayBeLate: boolean | undefined): LocatedGap => {
@@ -166,12 +181,12 @@ export const arrangeRun = (
   const reportConflict = createConflictReporter(file, problems);
   const constants = collectConstants(entries, reportConflict);
   const steps = joinSteps(
-    insertGapsForMissingRecords(sortEntries(entries, reportConflict), ids),
+    insertGapsForMissingRecords(withNeededPositions(sortEntries(entries, reportConflict)), ids),
     reportConflict,
   );
   return problems.length > 0
     ? { ok: false, problems }
-    : success({ name, lossBefore, constants, entries: markAfterIncompleteStep(steps) });
+    : success({ name, lossBefore, constants, entries: markOvertaken(markAfterIncompleteStep(steps)) });
 };
 
 /** Collects the constants that the events of a run define. */
@@ -267,6 +282,46 @@ const markAfterIncompleteStep = (entries: readonly LogEntry[]): readonly LogEntr
   return line === undefined
     ? entries
     : markUpToGap(entries, index, `the rest of the step at line ${line} may have been lost`);
+};
+
+/** The steps after a gap are not validated, but their times may show that they precede some of those above it. */
+const markOvertaken = (entries: readonly LogEntry[]): readonly LogEntry[] => {
+  const gap = entries.findIndex(isGap);
+  if (gap < 0) return entries;
+  const rangeAt = ({ event, printed }: LogEntry): TimeRange | undefined =>
+    event && isStep(event) && isOrderedByLine(event) ? printedRangeOf(event, printed) : undefined;
+  const first = entries
+    .slice(gap)
+    .reduce((min, entry) => Math.min(min, rangeAt(entry)?.latest ?? min), Infinity);
+  const index = entries.slice(0, gap).findIndex((entry) => (rangeAt(entry)?.earliest ?? first) > first);
+  return index < 0 ? entries : markUpToGap(entries, index, "a line after the gap has an earlier time");
+};
+
+/** If a record needs one of a later line, numbers all records so that each follows the one that it needs. */
+const withNeededPositions = (entries: readonly LogEntry[]): readonly LogEntry[] => {
+  if (!entries.some(({ event }) => event?.needs !== undefined)) return entries;
+  if (!entries.every(({ event = {} }) => isOrderedByLine(event))) return entries;
+  const isPerNode = isNumberedPerNode(entries);
+  const keyOf = (id: LogEvent["id"], node: string | undefined): string => `${isPerNode ? node : ""} ${id}`;
+  const firstIndexes = new Map<string, number>();
+  for (const [index, { event }] of [...entries.entries()].reverse())
+    if (event?.id !== undefined) firstIndexes.set(keyOf(event.id, event.node), index);
+  const needed = entries.map(({ event }) =>
+    event?.needs === undefined ? undefined : firstIndexes.get(keyOf(event.needs, event.node)),
+  );
+  if (needed.every((other = 0, index) => other <= index)) return entries;
+  const positions = new Map<number, number>();
+  for (const start of entries.keys()) {
+    const chain = new Set<number>();
+    for (
+      let index: number | undefined = start;
+      index !== undefined && !positions.has(index) && !chain.has(index);
+      index = needed[index]
+    )
+      chain.add(index);
+    for (const index of [...chain].reverse()) positions.set(index, positions.size);
+  }
+  return entries.map((entry, index) => ({ ...entry, neededPosition: positions.get(index) }));
 };
 
 /** Returns whether an id is a number or a string of digits. */

@@ -2,6 +2,8 @@ import type { LocatedEvent, LocatedGap, Trace } from "../../format/trace.ts";
 import type { TraceEvent, TraceHeader } from "../../format/traceTypes.ts";
 import { LineOrder, needsOtherLines } from "../../ordering/lineOrder.ts";
 import { isInitialEvent } from "../../ordering/processes.ts";
+import type { TimeUse } from "../../ordering/readingDoubts.ts";
+import { ReadingWatch } from "../../ordering/readingWatch.ts";
 import { unreadFeaturesOf } from "../../ordering/unreadEvents.ts";
 import { failure, success, type Result } from "../../problem.ts";
 import { MAX_REASON_LENGTH } from "../../recorder/recordLine.ts";
@@ -40,6 +42,8 @@ export interface SplitRun extends AssignedRun {
   /** The number of steps before the gap. A sequential run without steps or a gap has no trace. */
   readonly steps: number;
   readonly gap: LocatedGap | undefined;
+  /** Absent until a step has a time or a cut line. */
+  readonly watch: ReadingWatch | undefined;
 }
 
 export interface SplitListener {
@@ -56,7 +60,7 @@ export interface SplitListener {
 export interface SplitOptions extends AssignerOptions {
   readonly lines: LineMap;
   readonly spec: string;
-  readonly skew?: number | undefined;
+  readonly times?: TimeUse;
   /** Whether the log is still growing. */
   readonly isLive?: boolean;
   readonly mayBeLate?: ReaderContext["mayBeLate"];
@@ -76,6 +80,7 @@ class RunState implements SplitRun {
   firstNode: string | undefined;
   /** Only `skew` can reorder the steps that get this far, so other runs save the memory. */
   lineOrder: LineOrder | undefined;
+  watch: ReadingWatch | undefined;
   lastKey: SortKey | undefined;
   lastId: LogEvent["id"];
   highestId = -1;
@@ -182,14 +187,15 @@ export class RunSplitter {
   }
 
   /** Passes on the step or gap of an entry, or returns why the run must be held. */
-  #accept({ event = NO_EVENT, gapReason, location }: LogEntry, run: RunState): SplitReason | undefined {
+  #accept(entry: LogEntry, run: RunState): SplitReason | undefined {
+    const { event = NO_EVENT, gapReason, location } = entry;
     if (needsOtherLines(event) || (event.step ?? event.sent ?? event.late ?? location.file) !== undefined)
       return reasonOfFields(event);
     const isTraceLine = gapReason !== undefined || isStep(event);
     if (!acceptOrder(event, isTraceLine, run)) return "order";
     if (!acceptId(event, run)) return "needs";
     if (event.constants !== undefined && !this.#acceptConstants(event.constants, run)) return "lateConstants";
-    if (gapReason === undefined) return isTraceLine ? this.#acceptStep(event, location.line, run) : undefined;
+    if (gapReason === undefined) return isTraceLine ? this.#acceptStep(entry, run) : undefined;
     const { mayBeLate = () => false } = this.#options;
     if (mayBeLate() === true) return "late";
     if (run.gap !== undefined) return undefined;
@@ -203,11 +209,17 @@ export class RunSplitter {
     return undefined;
   }
 
-  #acceptStep(step: LogEvent, line: number, run: RunState): SplitReason | undefined {
-    const { file, skew } = this.#options;
+  #acceptStep(
+    { event: step = NO_EVENT, location: { line }, printed, isCut }: LogEntry,
+    run: RunState,
+  ): SplitReason | undefined {
+    const { file, times = NO_TIME_USE } = this.#options;
+    const { skew } = times;
     const event = toTraceEvent(step, run.steps + 1);
     if (event === undefined) return "invalid";
     if (run.steps > 0 && isInitialEvent(event)) return "restart";
+    if ((printed ?? isCut ?? event.at) !== undefined)
+      (run.watch ??= new ReadingWatch(times)).add({ line, event, printed, isCut }, step.order === undefined);
     if (event.node !== undefined) run.firstNode ??= detached(event.node);
     if (run.gap !== undefined) {
       if (!skipAfterGap(event, run.gap, run)) return "restart";
@@ -245,6 +257,7 @@ export class RunSplitter {
 }
 
 const NO_EVENT: LogEvent = {};
+const NO_TIME_USE: TimeUse = { skew: undefined, hasDeadlines: false };
 
 const reasonOfFields = ({ began, ended, step, late }: LogEvent): SplitReason => {
   if ((began ?? ended) !== undefined) return "operations";

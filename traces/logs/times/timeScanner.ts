@@ -16,13 +16,20 @@ const ZONE_NAME = "[ECMP][SD]T|[CEW]ES?T|[BHIJK]ST|A[CEKW][SD]T|NZ[SD]T|[CEW]AT|
 const OFFSET = String.raw`(?!-[1-9]\d*-)[+-](?:\d\d?:\d\d|(?:0?\d|1[0-4])(?:00|30|45)?)\b`;
 const ZONE = String.raw`(?:Z| ?UTC| ?GMT)?(?: ?${OFFSET})?(?: (?:UTC|${ZONE_NAME})\b|\[[\w/]+\])?`;
 /** Java puts a narrow no-break space before `PM`. */
-const CLOCK = String.raw`\d\d?:\d\d:\d\d(?:[.,]\d+|:\d{3}\b)?(?:[ \u00a0\u202f]?(?:[AP]M|[ap]m)\b)?`;
+const HALF_OF_DAY = String.raw`(?:[ \u00a0\u202f]?(?:[AP]M|[ap]m)\b)?`;
+const CLOCK = String.raw`\d\d?:\d\d:\d\d(?:[.,]\d+|:\d{3}\b)?${HALF_OF_DAY}`;
 /** An hour of one digit may be padded with a space. */
 const BEFORE_CLOCK = String.raw`(?:[T :]| {2}(?=\d:))`;
 
 export const TIMESTAMP: RegExp = new RegExp(
   String.raw`(?<!\d)(?:(?:(?:(?:${DATE})${BEFORE_CLOCK})?${CLOCK}|(?:${DATE})T\d\d:\d\d)${ZONE}` +
     String.raw`|(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun) ${MONTH} {1,2}\d\d?${BEFORE_CLOCK}${CLOCK}${ZONE}(?: (?:19|20)\d\d\b)?)`,
+  "y",
+);
+
+/** Matches all that may belong to a time after its seconds and their fraction. */
+export const END_OF_TIME: RegExp = new RegExp(
+  String.raw`(?::\d{3}\b)?${HALF_OF_DAY}${ZONE}(?: (?:19|20)\d\d\b)?`,
   "y",
 );
 
@@ -74,3 +81,36 @@ export class TimeScanner {
       : start;
   }
 }
+
+/** Seconds, milliseconds, microseconds or nanoseconds since 1970. A smaller number may be a duration or a counter. */
+export const SINCE_1970: RegExp = /(?<![\w.])1\d{9}(?:\d{3}){0,3}(?:\.\d+)?(?!\w|\.\d)/;
+
+const ANY_TIME = new RegExp(`${TIMESTAMP.source}|${COMPACT_TIME.source}|${SINCE_1970.source}`, "g");
+
+/** Every time has one of these, and they are found much faster. */
+const PART_OF_TIME = /\d(?::\d|\.\d\d?\.\d|\d{5})/;
+
+/** Bounds the work for one line. */
+const MAX_SEARCHED_LENGTH = 1000;
+
+export interface TimeSpan {
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Returns the first time in a line that is accepted. */
+export const findTime = (
+  line: string,
+  accepts: (span: TimeSpan) => boolean = () => true,
+): TimeSpan | undefined => {
+  const text = line.slice(0, MAX_SEARCHED_LENGTH);
+  if (!PART_OF_TIME.test(text)) return undefined;
+  const scanner = new TimeScanner(text);
+  for (const { 0: time, index: start } of text.matchAll(ANY_TIME)) {
+    // `{@time}` leaves the smaller units to `{@ms}`, and a number under a key to the key's name.
+    const isNumber = /^\d{13}/.test(time) || (/^\d{10}/.test(time) && /[=:"]/.test(text.charAt(start - 1)));
+    const end = isNumber ? start + time.length : scanner.endOfTime(start);
+    if (end > start && accepts({ start, end })) return { start, end };
+  }
+  return undefined;
+};

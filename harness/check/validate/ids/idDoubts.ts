@@ -6,6 +6,7 @@ import { toIdConstant } from "../../input/idConstants.ts";
 import { atomText } from "../../input/values/loggedAtoms.ts";
 import { addDoubt, toInconclusive } from "../../result/doubtedRuns.ts";
 import type { TraceOutcome } from "../../result/traceOutcome.ts";
+import { describeTrial } from "../searchAgain.ts";
 import type { CfgMembers } from "./cfgMembers.ts";
 import { higherMembers, idleMembers, nodesOfLogs, type SetSizes } from "./idleMembers.ts";
 import { findStaleMembers } from "./staleMembers.ts";
@@ -94,7 +95,7 @@ const tryIdleMembers = (
   const withDoubt: IdTrial["withDoubt"] = (outcome, trial) =>
     addDoubt(outcome, {
       code: "CFG130",
-      message: `the events name only ${sizes.join("; ")}; with idle members added, the run ${describeResult(trial)}`,
+      message: `the events name only ${sizes.join("; ")}; with idle members added, the run ${describeTrial(trial)}`,
       repair: `List all members in the cfg, as in ${lines.join(" and ")}, and remove ${joinNames(names)} from constants in the config file.`,
       about: names,
       advisory: true,
@@ -123,11 +124,4 @@ const tryComparedValues = (trace: Trace, sets: readonly IdSet[]): readonly IdTri
           reason: `"ids" may have missed a member: if ${additions.join(" and ")}, the run conforms. List the members in the cfg, or compute the constant with a function`,
         });
   return [{ trace: withMembers(trace, larger), withDoubt }];
-};
-
-const describeResult = (report: Report | undefined): string => {
-  if (report === undefined) return "cannot be validated";
-  const { verdict, divergence, cause = "" } = report;
-  if (divergence === undefined) return verdict === "conforms" ? verdict : `is inconclusive (${cause})`;
-  return `diverges at ${divergence.file === undefined ? "line " : `${divergence.file}:`}${divergence.line}`;
 };

@@ -1,9 +1,7 @@
-import path from "node:path";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { groupBy } from "../../../../traces/groupBy.ts";
 import { withEvaluatorPool } from "../../../evaluator/pool.ts";
-import { searchAgain, type Search } from "../searchAgain.ts";
-import type { MeteredSession } from "../session.ts";
+import { searchAgain, toTrialSession, type Search } from "../searchAgain.ts";
 import { validateSources, type DecidedTrace } from "../validateSources.ts";
 import { findCfgMembers } from "./cfgMembers.ts";
 import { reviewIdSets, type IdTrial } from "./idDoubts.ts";
@@ -37,7 +35,7 @@ export const searchWithTrials: Search = (sources, spec, options, onDecided) =>
     const { results } = await searchAgain(traces, {
       search: validateSources,
       spec,
-      session: toTrialSession(session),
+      session: toTrialSession(session, "larger-sets"),
     });
     for (const { decided, trials } of waiting) {
       const outcome = trials.reduce((current, { trace, withDoubt }) => {
@@ -48,18 +46,3 @@ export const searchWithTrials: Search = (sources, spec, options, onDecided) =>
     }
     return problems;
   });
-
-const MIN_TRIAL_SECONDS = 30;
-
-const toTrialSession = (session: MeteredSession): MeteredSession => {
-  // Silent steps of the added members can make a trial far slower than the check itself.
-  const limitSeconds = MIN_TRIAL_SECONDS + (3 * (performance.now() - session.meter.started)) / 1000;
-  return {
-    ...session,
-    reasons: "none",
-    includeLikelyCauses: false,
-    coverage: false,
-    timeoutSeconds: Math.min(session.timeoutSeconds ?? Infinity, Math.ceil(limitSeconds)),
-    runDir: path.join(session.runDir, "larger-sets"),
-  };
-};

@@ -2,7 +2,7 @@ import type { Problem } from "../../../../traces/problem.ts";
 import type { MergedRun } from "../../../check/input/mergedRuns.ts";
 import { authoredName, type RelaxedSpec } from "../../../check/result/acceptedProperties.ts";
 import { withFindings } from "../../../check/result/propertyViolations.ts";
-import { isDiverging, type ValidationResult } from "../../../check/result/validationResult.ts";
+import type { ValidationResult } from "../../../check/result/validationResult.ts";
 import type { RunSession } from "../../../check/validateTraces.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { Project } from "../../config/project.ts";
@@ -72,12 +72,3 @@ export const withProjectWarnings = (
   spec: { ...result.spec, acknowledge },
   report: { ...result.report, warnings: [...inputWarnings, ...result.report.warnings] },
 });
-
-/** Adds a warning for each divergence or error on a last line that may be truncated. */
-export const withTruncationWarnings = async (result: ValidationResult): Promise<ValidationResult> => {
-  const { truncatedLineWarnings } = await import("../../../check/input/logFiles.ts");
-  const { warnings, errors } = result.report;
-  const traces = result.traces.filter(isDiverging).map(({ file, outcome }) => ({ file, ...outcome.report }));
-  const truncations = await truncatedLineWarnings({ traces, errors });
-  return { ...result, report: { ...result.report, warnings: [...warnings, ...truncations] } };
-};

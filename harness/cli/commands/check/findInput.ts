@@ -18,7 +18,6 @@ import {
   checkMergedFiles,
   groupIntoRuns,
   separateSavedTraces,
-  mayHaveLogs,
   mergesLogs,
   warnUnreadFiles,
 } from "../../session/groupRuns.ts";
@@ -28,7 +27,7 @@ import { planShard, type ShardPlan } from "../../session/shardPlan.ts";
 import { openProject, resolveGroup, type OpenedProject } from "../../session/openProject.ts";
 import type { CommandContext, CommonOptions } from "../../session/options.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
-import { withProjectWarnings, withTruncationWarnings } from "./evidence.ts";
+import { withProjectWarnings } from "./evidence.ts";
 import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
 import type { RunInput } from "../../../check/openRuns.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
@@ -67,8 +66,6 @@ interface FoundFiles {
   readonly traces: readonly string[];
   /** The files of all shards. */
   readonly files: readonly string[];
-  /** Whether any of the files may be a log rather than a trace. */
-  readonly hasLogs: boolean;
   readonly warnings: readonly Problem[];
 }
 
@@ -88,10 +85,8 @@ export const findInput = async (
       "USE025",
       `the run ${name} can only be selected from one log or one set of merged logs, and not with --shard`,
     );
-  const addProblems = async (result: ValidationResult): Promise<ValidationResult> => {
-    const warned = found.hasLogs ? await withTruncationWarnings(result) : result;
-    return withProjectWarnings(warned, project, await warnUnreadFiles(paths, found.files, project));
-  };
+  const addProblems = async (result: ValidationResult): Promise<ValidationResult> =>
+    withProjectWarnings(result, project, await warnUnreadFiles(paths, found.files, project));
   const select = (report: CheckReport): CheckReport => {
     if (name === undefined) return report;
     // The name of another run may end with this one.
@@ -176,7 +171,6 @@ const findFiles = async (
     const allRuns = options.mergedRuns ?? (await separateSavedTraces(await find(), grouping));
     const files = allRuns.flatMap((run) => run.files);
     if (explicitPaths.length > 0) options.onFiles?.(files);
-    const hasLogs = mayHaveLogs(files, declarations);
     const written = explicitPaths.length > 0 ? explicitPaths : project.traces;
     const rotationWarnings = await checkMergedFiles(allRuns, grouping, written);
     const plan = await planShard(allRuns, project, options);
@@ -188,7 +182,6 @@ const findFiles = async (
       plan,
       traces: allRuns.map(runName),
       files,
-      hasLogs,
       warnings: [...(merge === true ? [] : allRuns.flatMap(mixedDirectoryWarnings)), ...rotationWarnings],
     };
   }
@@ -197,7 +190,6 @@ const findFiles = async (
   const files = traceFiles.toSorted(
     (left, right) => Number(previouslyFailed.has(right)) - Number(previouslyFailed.has(left)),
   );
-  const hasLogs = mayHaveLogs(files, declarations);
   const { runs: allRuns, warnings } = await groupIntoRuns(files, grouping);
   const filesOf = (run: string | MergedRun) => (typeof run === "string" ? [run] : run.files);
   const plan = await planShard(allRuns, project, options);
@@ -206,7 +198,6 @@ const findFiles = async (
     runs,
     plan,
     files,
-    hasLogs,
     // Composed events cannot be scanned ahead, because their meaning depends on the spec.
     prefetcher: declarations.compose.size > 0 ? undefined : createTracePrefetcher(runs.filter(isFile)),
     traces: inReportOrder(allRuns).flatMap((run) => filesOf(run).slice(-1)),

@@ -31,20 +31,14 @@ import type { Session } from "../../session/session.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
 import { findCheckedRun } from "../../session/checkedRuns.ts";
 import { annotate } from "../check/annotate.ts";
-import { markNegativeRuns, withProjectWarnings, withTruncationWarnings } from "../check/evidence.ts";
+import { markNegativeRuns, withProjectWarnings } from "../check/evidence.ts";
 import type { Recording } from "../record.ts";
 import type { Announce } from "./announce.ts";
 import type { Bail } from "./bail.ts";
 import { coverageOfTraces } from "./coverageParts.ts";
 import { prepareTraceSelfTests, type TraceSelfTests } from "./traceSelfTests.ts";
 import { commandForProject, inSubdirectory, isAborted, type RunSettings } from "./projectSession.ts";
-import {
-  groupIntoRuns,
-  mayHaveLogs,
-  mergesLogs,
-  warnUnreadFiles,
-  type Runs,
-} from "../../session/groupRuns.ts";
+import { groupIntoRuns, mergesLogs, warnUnreadFiles, type Runs } from "../../session/groupRuns.ts";
 import { defaultRecordRequest, NOTHING_RECORDED, recordRuns, type RecordingHooks } from "./recordRuns.ts";
 import { hasRunsToValidate } from "./workUnits.ts";
 
@@ -142,8 +136,7 @@ const validateFiles = async (
   const reasonsSession = inSubdirectory(session, "reasons");
   const { explained, reordered } = await explainDivergences(quickResult, runs, spec, reasonsSession);
   const marked = await markNegativeRuns(explained, project, runs);
-  const warned = mayHaveLogs(files, spec.declarations) ? await withTruncationWarnings(marked) : marked;
-  const doubted = withProjectWarnings(warned, project, [...warnings, ...unread]);
+  const doubted = withProjectWarnings(marked, project, [...warnings, ...unread]);
   const validation = await annotate(doubted, runs, { project, spec, session }, { isExplaining: isPartial });
   const final = finalVerdicts(validation);
   writeVerdicts(session.runDir, final.traces);

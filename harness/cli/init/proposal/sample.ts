@@ -6,7 +6,7 @@ import { readRegularFile } from "../../../../traces/files/regularFile.ts";
 import { stringifyExactJson } from "../../../../traces/format/exactJson.ts";
 import { isObject } from "../../../../traces/format/jsonValue.ts";
 import type { LogRecord } from "../../../../traces/logs/logRecords.ts";
-import { RecordStream } from "../../../../traces/logs/recordStream.ts";
+import { RecordStream, type FileRecords } from "../../../../traces/logs/recordStream.ts";
 import { failure, success, type Result } from "../../../../traces/problem.ts";
 import { thresholds } from "../../../../traces/thresholds.ts";
 import { tryOrNull } from "../../../common/files.ts";
@@ -20,6 +20,9 @@ export interface Sample {
 
 const MAX_SAMPLE_BYTES = 4 * 1024 * 1024;
 
+const recordsOf = (parts: readonly FileRecords[]): readonly LogRecord[] =>
+  parts.flatMap(({ records }) => records);
+
 /** Reads a log as `fromLog` would receive it, for as long as `visit` returns true. Returns whether it reached the end. */
 export const scanLog = async (
   file: string,
@@ -29,12 +32,12 @@ export const scanLog = async (
     const stream = new RecordStream(file);
     let size = 0;
     for await (const chunk of chunks) {
-      const next = stream.push(chunk, "follows");
+      const next = stream.push({ file, text: chunk });
       if (!next.ok) return next;
-      if (!(await visit(next.value, (size += chunk.length)))) return success(false);
+      if (!(await visit(recordsOf(next.value), (size += chunk.length)))) return success(false);
     }
-    const rest = stream.push(Buffer.alloc(0), "none");
-    return rest.ok ? success(await visit(rest.value, size)) : rest;
+    const rest = stream.end();
+    return rest.ok ? success(await visit(recordsOf(rest.value), size)) : rest;
   });
   return read.ok ? read.value.value : read;
 };

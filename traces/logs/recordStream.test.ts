@@ -1,0 +1,107 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { RecordStream } from "./recordStream.ts";
+
+/** Returns the records of a log whose files arrive in chunks. */
+const readFiles = (files: readonly (string | Buffer)[], chunkSize = Infinity) => {
+  const stream = new RecordStream("a.log");
+  const results = files.flatMap((content, index) => {
+    const bytes = Buffer.from(content);
+    const size = Math.min(chunkSize, bytes.length);
+    return Array.from({ length: Math.ceil(bytes.length / size) }, (_, chunk) =>
+      stream.push({
+        file: `f${index}`,
+        lineOffset: chunk === 0 ? 0 : undefined,
+        text: bytes.subarray(chunk * size, (chunk + 1) * size),
+      }),
+    );
+  });
+  return [...results, stream.end()].flatMap((result) => {
+    if (!result.ok) throw new Error(result.problems[0]?.message);
+    return result.value.flatMap(({ file, records }) => records.map((record) => ({ file, ...record })));
+  });
+};
+
+const time = (second: number): string => `2026-05-04T10:00:${10 + second}.250Z`;
+
+const LAYOUTS: Readonly<Record<string, (n: number) => string>> = {
+  iso: (n) => `${time(n)} INFO Zoë has ticket ${n}\n`,
+  log4j: (n) => `2026-05-04 10:00:${10 + n},250 [main] INFO ticket ${n}\r\n`,
+  prefix: (n) => `desk: 2026/05/04 10:00:${10 + n} ticket ${n}\n`,
+  syslog: (n) => `May  4 10:00:${10 + n} box desk[7]: ticket ${n}\n`,
+  logfmt: (n) => `level=info ts=${time(n)} msg=ticket n=${n}\n`,
+  json: (n) => `{"name":"Zoë","args":{"n":${n}}}\n`,
+  edn: (n) => `{:type :ok, :f :read, :value [${n} {:a 1}], :process 0}\n`,
+  cri: (n) => `${time(n)} stdout P tic\n${time(n)} stderr F noise\n${time(n)} stdout F ket ${n}\n`,
+  docker: (n) =>
+    `{"log":"tic","stream":"stdout","logtag":"P"}\n{"log":"ket ${n}","stream":"stdout","logtag":"F"}\n`,
+};
+
+test.for(Object.entries(LAYOUTS))(
+  "a log in the layout %s has the same records wherever it is rotated",
+  ([, print]) => {
+    const whole = Buffer.from([1, 2, 3].map(print).join(""));
+    const contentOf = (files: readonly Buffer[], chunkSize?: number) =>
+      readFiles(files, chunkSize).map(({ value, flaw, printed }) => ({ value, flaw, printed }));
+    const expected = contentOf([whole]);
+    expect(expected.filter(({ flaw }) => flaw)).toEqual([]);
+    for (let cut = 1; cut < whole.length; cut += 1)
+      expect(contentOf([whole.subarray(0, cut), whole.subarray(cut)]), `at byte ${cut}`).toEqual(expected);
+    const cuts = fc.uniqueArray(fc.integer({ min: 1, max: whole.length - 1 }), { maxLength: 4 });
+    fc.assert(
+      fc.property(cuts, fc.integer({ min: 1, max: 50 }), (positions, chunkSize) => {
+        const bounds = [0, ...positions.toSorted((left, right) => left - right), whole.length];
+        const content = contentOf(
+          bounds.slice(1).map((end, index) => whole.subarray(bounds[index], end)),
+          chunkSize,
+        );
+        // A file that is only the middle of a line may show nothing.
+        if (content.every(({ flaw, value }) => !flaw && typeof value === typeof expected[0]?.value))
+          expect(content).toEqual(expected);
+      }),
+    );
+  },
+);
+
+test("a line belongs to the file in which it begins, and later lines keep their numbers", () => {
+  const records = readFiles([`${time(1)} ticket 1\n${time(2)} tic`, `ket 2\n${time(3)} ticket 3\n`]);
+  expect(records.map(({ file, line }) => `${file}:${line}`)).toEqual(["f0:1", "f0:2", "f1:2"]);
+});
+
+test.for(["iso", "log4j", "prefix", "syslog", "logfmt"])(
+  "a restart after a kill starts a new line in the layout %s",
+  (name) => {
+    const print = LAYOUTS[name] ?? String;
+    const line = print(2).trimEnd();
+    // A few characters before the time cannot be told from the start of a line.
+    for (let length = line.search(/10:00/); length <= line.length; length += 1) {
+      const records = readFiles([print(1) + line.slice(0, length), print(3)]);
+      expect(records.slice(1).map(({ value, flaw }) => [value, flaw])).toEqual([
+        [line.slice(0, length), "split"],
+        [print(3).trimEnd(), undefined],
+      ]);
+    }
+  },
+);
+
+test.for<readonly [readonly string[], readonly (string | undefined)[]]>([
+  [["sent 1\nsent 2"], [undefined, "cut"]],
+  [["sent 1\r\nsent 2\r"], [undefined, undefined]],
+  [['{"n":1}\n{"n":2}'], [undefined, undefined]],
+  [["{:type :ok, :process 0}"], [undefined]],
+  [
+    ['{"n":1}', '{"n":2}'],
+    [undefined, undefined],
+  ],
+  [
+    ["sent 2", "5\nsent 3\n"],
+    ["split", "rest", undefined],
+  ],
+  [
+    [`Log opened\n${time(1)} sent 1`, "Log opened\n"],
+    [undefined, "split", undefined],
+  ],
+  [[`${time(1)} stdout P sent 2\n`], ["cut"]],
+])("the records of %j have the flaws %j", ([files, flaws]) => {
+  expect(readFiles(files).map(({ flaw }) => flaw)).toEqual(flaws);
+});

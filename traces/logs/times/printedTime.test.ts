@@ -1,0 +1,91 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { LogClock } from "./printedTime.ts";
+
+const readAll = (records: readonly unknown[]) => {
+  const clock = new LogClock();
+  return records.map((record) => clock.read(record));
+};
+
+const TIME = Date.UTC(2026, 0, 31, 16, 5, 6);
+
+test.for<readonly [unknown, string, number, number?]>([
+  ["2026-01-31T17:05:06.25+01:00 INFO step", "zoned", 10, 250],
+  ["2026-01-31 16:05:06,007 INFO step", "local", 1, 7],
+  ["signal: 2026/01/31 16:05:06 step", "local", 1000],
+  ["<14>1 2026-01-31T16:05:06Z box signal 71 - - step", "zoned", 1000],
+  ['10.0.0.1 - - [31/Jan/2026:11:05:06 -0500] "GET /"', "zoned", 1000],
+  ["Jan 31, 2026 4:05:06\u202fPM step", "local", 1000],
+  ["2026-01-31 16:05:06 CET step", "local", 1000],
+  ["2026-01-31 16:05:06,120-1215-INFO-step", "local", 1, 120],
+  ["level=info ts=2026-01-31T16:05:06Z msg=step", "zoned", 1000],
+  [`app[7]: {"until":"2027-01-01T00:00:00Z","ts":${TIME / 1000}}`, "zoned", 1000],
+  [`${TIME / 1000}.5 step`, "zoned", 0, 500],
+  [{ timeMillis: TIME + 1 }, "zoned", 0, 1],
+  [{ time: BigInt(TIME) * 1_000_000n }, "zoned", 0],
+  [{ instant: { epochSecond: TIME / 1000, nanoOfSecond: 5e6 } }, "zoned", 0, 5],
+  [{ t: { $date: "2026-01-31T16:05:06.000Z" } }, "zoned", 1],
+  [{ log: "2026-01-31 16:05:06 step" }, "local", 1000],
+])("reads the time of %o", ([record, kind, resolution, fraction = 0]) => {
+  expect(readAll([record])).toEqual([{ ms: TIME + fraction, resolution, kind }]);
+});
+
+test.for([
+  "expires at 10:00:01",
+  "order 1769904000 is paid",
+  "msg=granted until=2026-01-31T16:05:06Z",
+  "2026-02-30 16:05:06 step",
+  { time: 20 },
+  { expires: "2026-01-31T16:05:06Z" },
+  { msg: "booked for 2026-01-31T16:05:06Z" },
+])("%o has no time of a logger", (record) => {
+  expect(readAll([record])).toEqual([undefined]);
+});
+
+test.for<readonly [string, string, number]>([
+  ["23:59:59", "00:00:01", 2000],
+  ["10:00:01", "10:00:00", -1000],
+  ["Dec 31 23:59:59", "Jan  1 00:00:01", 2000],
+  ["Feb  1 00:00:00", "Jan 31 23:59:59", -1000],
+  ["Jan 31, 2026 11:59:59 AM", "Jan 31, 2026 12:00:01 PM", 2000],
+  ["2026-02-01T00:30:00Z", "2026-02-01T01:30:00+01:00", 0],
+  ["31.01.2026 10:00:00", "31.01.2026 9:59:59", -1000],
+  ["31.01.2026 01:00:00", "31.01.2026 23:00:00", 79_200_000],
+  ["02/01/2026 10:00:00", "01/02/2026 09:00:00", 82_800_000],
+  ["I0131 23:59:59.500", "I0131 23:59:59.250", -250],
+])("from %s to %s are %i ms", ([from, to, distance]) => {
+  const [first, second] = readAll([`${from} INFO step`, `${to} INFO step`]);
+  expect((second?.ms ?? NaN) - (first?.ms ?? NaN)).toBe(distance);
+});
+
+test("a line has the same time after any other line as on its own", () => {
+  const line = fc
+    .tuple(
+      fc.constantFrom("2026-01-31 10:05:", "app: 2026-01-31T10:05:", "Jan 31, 2026 10:05:"),
+      fc.constantFrom("00", "07", "59"),
+      fc.constantFrom("", ".5", ",250", ".123456789", ":250"),
+      fc.constantFrom("", "Z", "+01:00", " +0100", " -03", " PM", " UTC", "-12-"),
+      fc.constantFrom("", " step", " 7 step", "] step", "-INFO", " - step"),
+    )
+    .map((parts) => parts.join(""));
+  fc.assert(
+    fc.property(line, line, (previous, text) => {
+      expect(readAll([previous, text])[1]).toEqual(readAll([text])[0]);
+    }),
+    { numRuns: 3000 },
+  );
+});
+
+test.for<readonly [string, boolean]>([
+  ["2026-01-31 16:05:06 INFO issued ti2026-01-31 16:05:07 ticket 4", true],
+  ["2026-01-31 16:05:06 INFO issued 3 2026-01-31 16:05:07 WARN issued 4", true],
+  ["app: 2026/01/31 16:05:06 op=take c=aapp: 2026/01/31 16:05:07 op=take c=b", true],
+  ["Jan 31 16:05:06 box app[7]: issued 3Jan 31 16:05:07 box app[8]: up", true],
+  ["2026-01-31 16:05:06 INFO lease until 2026-01-31 16:05:36 for a", false],
+  ["2026-01-31T16:05:06Z stdout F 2026-01-31T16:05:06Z INFO step", false],
+  ["ts=2026-01-31T16:05:06Z msg=step last_ts=2026-01-31T16:05:01Z n=1", false],
+])("whether %s has a second record is %s", ([line, isJoined]) => {
+  const clock = new LogClock();
+  // The second time, the minute is known.
+  expect([0, 1].map(() => clock.read(line) && clock.isJoined)).toEqual([isJoined, isJoined]);
+});

@@ -1,0 +1,64 @@
+// The doubts that remain if a second reading of a run does not confirm its verdict.
+
+import { traceProblem } from "../format/codes.ts";
+import type { Problem } from "../problem.ts";
+
+/** What the config file compares with the times. */
+export interface TimeUse {
+  readonly skew: number | undefined;
+  readonly hasDeadlines: boolean;
+}
+
+const doubtOf = (code: string, message: string, repair: string): Problem => ({
+  code,
+  message,
+  repair,
+  advisory: true,
+});
+
+export const FALLING_TIMES: Problem = doubtOf(
+  "CFG128",
+  "the time goes backwards at this line, but the steps are validated in the order of the lines",
+  "If the newest line is first, reverse the log (tac FILE), or return the time as order from fromLog. If the lines are from several nodes, give each its node, and set skew.",
+);
+
+export const LATER_NEED: Problem = doubtOf(
+  "CFG128",
+  "this record is needed by one above it, but the steps are validated in the order of the lines",
+  "Return the id as order from fromLog.",
+);
+
+export const UNREAD_TIMES: Problem = doubtOf(
+  "VAC015",
+  "this line was matched after one with a later time, because some events lack the time of their line",
+  "Read the time of every step, with {@time} or as at.",
+);
+
+export const IMPRECISE_TIMES: Problem = doubtOf(
+  "VAC015",
+  "the divergence takes the times to be more precise than they are printed",
+  "Log the milliseconds too, or add the resolution of the times to skew and to the deadlines.",
+);
+
+export const POSITIONS: Problem = doubtOf(
+  "VAC015",
+  "the entries of this history have no time, so skew compares their positions with those of other logs",
+  "Give each entry its time, or write the whole history to one file.",
+);
+
+export const CLOCK_CHANGE: Problem = doubtOf(
+  "CFG129",
+  "the times have no zone, and local clocks are changed by an hour during this run",
+  "Log the zone, or add it in fromLog.",
+);
+
+export const CUT_LINE: Problem = {
+  ...traceProblem("TRC019", {}, "this line does not end with a newline and may be truncated"),
+  repair: "If the program stopped while writing this line, remove the line. Otherwise end it with a newline.",
+};
+
+export const UNCOMPARED_CLOCKS: Problem = doubtOf(
+  "TRC071",
+  "this line was matched after one with a later time, because the clocks of the logs were not compared",
+  "Read the time with {@time} or return it as at, and set skew to the maximum difference of the clocks in milliseconds.",
+);

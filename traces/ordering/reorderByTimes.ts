@@ -1,0 +1,197 @@
+// Builds the happens-before relation of a run anew from a range of times for each event. What the events declare, such
+// as messages and vector clocks, stays. What only follows from the lines, or from rounded times, gives way.
+
+import type { LocatedEvent, RunOrder, Trace } from "../format/trace.ts";
+import type { TraceEvent } from "../format/traceTypes.ts";
+import { isFromRecorder } from "../histories/operations.ts";
+import { isOrderedByLine, TimeWatch } from "./printedTimes.ts";
+import { isInitialEvent } from "./processes.ts";
+import { orderOf, processIndexes, sortTopologically } from "./runOrder.ts";
+import { hasTimestamp, isOperation, monotonic, type TimeRange } from "./times.ts";
+import { directPredecessors } from "./timestampOrder.ts";
+import { clockEntry } from "./vectorClocks.ts";
+
+export interface TimedRun {
+  readonly run: Trace;
+  /** The log and the range of each event. */
+  readonly logs: readonly string[];
+  readonly ranges: readonly (TimeRange | undefined)[];
+  readonly skew: number | undefined;
+}
+
+type Chain = readonly number[];
+
+const ANY_TIME: TimeRange = { earliest: -Infinity, latest: Infinity };
+
+/** Each chain is a process of the search. */
+const MAX_CHAINS = 1000;
+
+const eventAt = ({ events }: Trace, index: number): LocatedEvent => events[index] as LocatedEvent;
+
+const hasOnlyItsLine = (run: Trace, index: number): boolean => {
+  const { event, isSorted, printed } = eventAt(run, index);
+  // A recorder writes its steps as they happen.
+  return isSorted !== true && isOrderedByLine(event) && (printed !== undefined || !isFromRecorder(run));
+};
+
+const findFallIn = ({ run, ranges, skew }: TimedRun, process: Chain): number | undefined => {
+  const watch = new TimeWatch(skew);
+  return process.find(
+    (index) => hasOnlyItsLine(run, index) && watch.add(ranges[index], eventAt(run, index).event.node),
+  );
+};
+
+const isDeclared = (first: TraceEvent, { received, after, clock, node, nodeSeq }: TraceEvent): boolean =>
+  isInitialEvent(first) ||
+  (received !== undefined && first.sent?.includes(received) === true) ||
+  (first.id !== undefined && after?.includes(first.id) === true) ||
+  (first.clock !== undefined &&
+    clock !== undefined &&
+    clockEntry(first.node ?? "", first.clock) <= clockEntry(first.node ?? "", clock)) ||
+  (first.nodeSeq !== undefined && nodeSeq !== undefined && first.node === node);
+
+/** Returns what orders two events of different processes. */
+const reasonOf = ({ run, logs, skew }: TimedRun, from: number, to: number): "other" | "lines" | "skew" => {
+  const [{ event: first }, { event: second }] = [eventAt(run, from), eventAt(run, to)];
+  if (isDeclared(first, second)) return "other";
+  const isSameNode = first.node !== undefined && first.node === second.node;
+  if (logs[from] !== logs[to]) return skew === undefined || isSameNode ? "other" : "skew";
+  const isTimedStep = (event: TraceEvent): boolean =>
+    event.node !== undefined && event.at !== undefined && !isOperation(event);
+  if (skew !== undefined && !isSameNode && isTimedStep(first) && isTimedStep(second)) return "skew";
+  return hasOnlyItsLine(run, from) && hasOnlyItsLine(run, to) ? "lines" : "other";
+};
+
+const isReversed = ({ ranges }: TimedRun, from: number, to: number): boolean =>
+  (ranges[to]?.latest ?? Infinity) < (ranges[from]?.earliest ?? -Infinity);
+
+/** Returns an event that the order of the lines puts after one with a later time. */
+export const findFall = (timed: TimedRun): number | undefined => {
+  const { processes, predecessors } = orderOf(timed.run);
+  const isFall = (to: number) => (from: number) =>
+    isReversed(timed, from, to) && reasonOf(timed, from, to) === "lines";
+  const across = predecessors.findIndex((direct, to) => direct.some(isFall(to)));
+  return (
+    processes.flatMap((process) => findFallIn(timed, process) ?? [])[0] ?? (across < 0 ? undefined : across)
+  );
+};
+
+/** Returns the ranges of the events that have times of their own. Others lie between their neighbours. */
+const comparedRanges = ({ run, ranges }: TimedRun, chains: readonly Chain[]): readonly TimeRange[] => {
+  const compared = new Array<TimeRange>(ranges.length);
+  const rangeAt = (index: number): TimeRange =>
+    (hasTimestamp(eventAt(run, index).event) && ranges[index]) || ANY_TIME;
+  for (const chain of chains)
+    for (const [position, range] of monotonic(chain.map(rangeAt)).entries())
+      compared[chain[position] ?? 0] = range;
+  return compared;
+};
+
+/** Returns an event that `skew` puts after another, although their ranges are not that far apart. */
+export const findUnprovenOrder = (timed: TimedRun): number | undefined => {
+  const { run, skew } = timed;
+  if (skew === undefined || run.order === undefined) return undefined;
+  const ranges = comparedRanges(timed, run.order.processes);
+  const isUnproven = (to: number) => (from: number) =>
+    !((ranges[from] as TimeRange).latest + skew < (ranges[to] as TimeRange).earliest) &&
+    reasonOf(timed, from, to) === "skew";
+  const index = run.order.predecessors.findIndex((direct, to) => direct.some(isUnproven(to)));
+  return index < 0 ? undefined : index;
+};
+
+/** Returns the predecessors that times give to the events of some chains. */
+const orderChains = (
+  chains: readonly Chain[],
+  rangeAt: (index: number) => TimeRange | undefined,
+  tolerance: number,
+): ReadonlyMap<number, Chain> => {
+  const events = chains.flatMap((chain, process) =>
+    monotonic(chain.map((index) => rangeAt(index) ?? ANY_TIME)).map((range, position) => ({
+      ...range,
+      process,
+      index: chain[position] ?? 0,
+    })),
+  );
+  return new Map(
+    [...directPredecessors(events, tolerance)].map(([{ index }, earlier]) => [
+      index,
+      earlier.map((event) => event.index),
+    ]),
+  );
+};
+
+/** Splits a process into chains in which no time goes back, and orders these by their times. */
+const splitAtFalls = (timed: TimedRun, process: Chain, isStrict: boolean) => {
+  const { run, ranges, skew = 0 } = timed;
+  const initial = process.filter((index) => isInitialEvent(eventAt(run, index).event));
+  const lines = process.filter((index) => !initial.includes(index));
+  const starts = lines.flatMap((index) => ranges[index]?.earliest ?? []);
+  const isNewestFirst = starts.every((time, position) => time <= (starts[position - 1] ?? Infinity));
+  const placed = new Map<number, TimeRange>();
+  const chains: { readonly indexes: number[]; start: number }[] = [];
+  let furthest: TimeRange = { earliest: -Infinity, latest: -Infinity };
+  for (const index of isNewestFirst ? lines.toReversed() : lines) {
+    // A line without a time follows all lines above it.
+    const { earliest, latest } = ranges[index] ?? furthest;
+    furthest = { earliest: Math.max(furthest.earliest, earliest), latest: Math.max(furthest.latest, latest) };
+    placed.set(index, { earliest, latest: isStrict ? latest : Math.max(latest, furthest.earliest) });
+    let chain = chains.find(({ start }) => start <= latest);
+    if (chain === undefined && chains.push((chain = { indexes: [], start: earliest })) > MAX_CHAINS)
+      return undefined;
+    chain.indexes.push(index);
+    chain.start = Math.max(chain.start, earliest);
+  }
+  const hasOneClock = new Set(lines.map((index) => eventAt(run, index).event.node)).size === 1;
+  const parts = chains.map(({ indexes }) => indexes);
+  return {
+    chains: parts.with(0, [...initial, ...(parts[0] ?? [])]),
+    predecessors: orderChains(parts, (index) => placed.get(index), hasOneClock ? 0 : skew),
+  };
+};
+
+/**
+ * Returns the run with another relation, or undefined if there is none that can be searched.
+ *
+ * - A `strict` relation has every order that the times show, also between logs. It tests a witness.
+ * - Otherwise it has only the orders on which the lines and the times agree. It tests a refutation.
+ */
+export const reorderByTimes = (timed: TimedRun, isStrict: boolean): Trace | undefined => {
+  const { run, ranges, skew } = timed;
+  const { processes, predecessors: first } = orderOf(run);
+  const parts = processes.flatMap(
+    (process) =>
+      (findFallIn(timed, process) === undefined
+        ? { chains: [process], predecessors: undefined }
+        : splitAtFalls(timed, process, isStrict)) ?? [],
+  );
+  if (parts.length < processes.length) return undefined;
+  const chains = parts.flatMap((part) => part.chains);
+  const [chainOf, processOf] = [processIndexes(chains), processIndexes(processes)];
+  const initial = [...run.events.keys()].filter((index) => isInitialEvent(eventAt(run, index).event));
+  const kept = first.map((direct, to) => [
+    ...direct.filter((from) => {
+      const reason = reasonOf(timed, from, to);
+      return reason === "other" || (reason === "lines" && !isReversed(timed, from, to));
+    }),
+    ...(parts[processOf[to] ?? 0]?.predecessors?.get(to) ?? []),
+    ...(chains[chainOf[to] ?? 0]?.[0] === to && !initial.includes(to) ? initial : []),
+  ]);
+  const compared = isStrict ? ranges : skew === undefined ? [] : comparedRanges(timed, chains);
+  const toOrder = (tolerance: number): RunOrder => {
+    const earlier = orderChains(chains, (index) => compared[index], tolerance);
+    const predecessors = kept.map((direct, to) =>
+      [...new Set([...direct, ...(earlier.get(to) ?? [])])].filter((from) => chainOf[from] !== chainOf[to]),
+    );
+    return { processes: chains, predecessors };
+  };
+  // If the times contradict what the events declare, the clocks differ by more than was assumed.
+  for (let excess = 0; excess < MAX_SKEW; excess = 4 * excess || 1) {
+    const sorted = sortTopologically(run.events, toOrder((skew ?? 0) + excess));
+    if (sorted !== undefined)
+      return { ...run, ...sorted, order: chains.length > 1 ? sorted.order : undefined };
+  }
+  return undefined;
+};
+
+/** About 50 days. */
+const MAX_SKEW = 2 ** 32;

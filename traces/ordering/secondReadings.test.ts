@@ -1,0 +1,258 @@
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import type { Trace } from "../format/trace.ts";
+import { toConverter } from "../logs/converters/converter.ts";
+import { buildRunTraces } from "../logs/grouping/buildRunTraces.ts";
+import type { LogEvent } from "../logs/logEvent.ts";
+import { LogReader } from "../logs/logReader.ts";
+import { mergeTraces } from "./merge.ts";
+import { ReadingWatch } from "./readingWatch.ts";
+import { allPredecessors, orderOf, pastOf } from "./runOrder.ts";
+import { secondReadingsOf, type FirstResult } from "./secondReadings.ts";
+import { stepRangeOf } from "./times.ts";
+
+/** A line is any text, followed by `|` and the fields of its event, whose id names it. */
+const fromLog = toConverter((line) => {
+  const [, name, fields = "{}"] = /\| (\w+) ?(\{.*)?$/.exec(String(line)) ?? [];
+  return name === undefined ? null : { action: "A", args: { name }, ...(JSON.parse(fields) as LogEvent) };
+});
+
+const readRun = async (logs: readonly string[], skew?: number): Promise<Trace> => {
+  const traces: Trace[] = [];
+  for (const [index, text] of logs.entries()) {
+    const file = `${"abc"[index]}.log`;
+    const reader = new LogReader({ file, fromLog });
+    const batches = [await reader.push({ file, lineOffset: 0, text }), await reader.end()];
+    const entries = batches.flatMap((batch) => (batch.ok ? batch.value.entries : []));
+    const run = buildRunTraces(
+      { name: undefined, lossBefore: undefined, entries },
+      { file, spec: "S", lines: reader.lines },
+    );
+    if (!run.ok) throw new Error(run.problems[0]?.message);
+    traces.push(...run.value.map((trace) => ({ ...trace, cutLines: reader.cutLines })));
+  }
+  const merged = mergeTraces(traces, skew);
+  if (!merged.ok) throw new Error(merged.problems[0]?.message);
+  return { ...merged.value, cutLines: traces.flatMap(({ cutLines = [] }) => cutLines) };
+};
+
+const namesOf = ({ events }: Trace): readonly string[] =>
+  events.map(({ event }) => event.args?.["name"] as string);
+
+/** Returns the pairs of the happens-before relation, such as `a<b`. */
+const pairsOf = (run: Trace | undefined): readonly string[] => {
+  if (run === undefined) throw new Error("the reading cannot be searched");
+  const [names, predecessors] = [namesOf(run), allPredecessors(orderOf(run))];
+  return names
+    .flatMap((name, index) =>
+      [...pastOf(predecessors[index] ?? [], predecessors)].map((from) => `${names[from]}<${name}`),
+    )
+    .sort();
+};
+
+const MISMATCH: FirstResult = { seq: 1, isAtStep: true };
+
+const readingsOf = (run: Trace, verdict: "conforms" | "diverges", skew?: number, hasDeadlines = false) =>
+  secondReadingsOf(run, verdict === "conforms" ? { witness: [...run.events.keys()] } : MISMATCH, {
+    skew,
+    hasDeadlines,
+  });
+
+const log = (...lines: readonly string[]): string => lines.map((line) => `${line}\n`).join("");
+
+const START = Date.UTC(2026, 4, 4, 10);
+const print = (ms: number, resolution: number): string =>
+  new Date(START + ms).toISOString().replace(/\.\d+/, resolution === 1 ? "$&" : "");
+
+describe("generated runs", () => {
+  const SKEW = 100;
+  /** The steps of an execution in their true order, and how three logs print them. */
+  const executions = fc.record({
+    steps: fc.array(fc.record({ log: fc.nat(2), wait: fc.oneof(fc.nat(50), fc.nat(2500)) }), {
+      minLength: 2,
+      maxLength: 10,
+    }),
+    offsets: fc.array(fc.nat(SKEW), { minLength: 3, maxLength: 3 }),
+    resolution: fc.constantFrom(1, 1000),
+    readsTime: fc.boolean(),
+    skew: fc.constantFrom(undefined, SKEW),
+    moved: fc.tuple(fc.nat(9), fc.nat(9)),
+  });
+  const toRun = async ({
+    steps,
+    offsets,
+    resolution,
+    readsTime,
+    skew,
+    moved: [from, distance],
+  }: typeof executions extends fc.Arbitrary<infer Value> ? Value : never) => {
+    let now = 0;
+    const lines = steps.map(({ log: index, wait }, step) => {
+      const time = print((now += wait) + (offsets[index] ?? 0), resolution);
+      const at = Date.parse(time);
+      return {
+        index,
+        at,
+        name: `s${step}`,
+        text: `${time} | s${step} ${JSON.stringify(readsTime ? { at } : {})}`,
+      };
+    });
+    const byLog = [0, 1, 2]
+      .map((index) => lines.filter((line) => line.index === index))
+      .filter(({ length }) => length > 0);
+    const [first = []] = byLog;
+    const [late, overtaking] = [first[from], first[from + distance]];
+    // A delay counts only if the times show it. With one line in each second, the log could also be reversed.
+    if (late && overtaking && late.at < overtaking.at && from > 0)
+      first.splice(from + distance, 0, ...first.splice(from, 1));
+    return {
+      lines,
+      run: await readRun(
+        byLog.map((own) => log(...own.map(({ text }) => text))),
+        skew,
+      ),
+    };
+  };
+
+  test("the true order is allowed by the relation that a refutation rests on", async () => {
+    let second = 0;
+    await fc.assert(
+      fc.asyncProperty(executions, async (execution) => {
+        const { run } = await toRun(execution);
+        const [reading] = readingsOf(run, "diverges", execution.skew);
+        second += Number(reading !== undefined);
+        const isWrong = (pair: string): boolean => Number(/\d+/.exec(pair)) > Number(/\d+$/.exec(pair));
+        expect(pairsOf(reading ? reading.build() : run).filter(isWrong)).toEqual([]);
+      }),
+      { numRuns: 1500 },
+    );
+    expect(second).toBeGreaterThan(30);
+  });
+
+  test("a witness either has every order that the times prove, or is tested by a relation that has them", async () => {
+    await fc.assert(
+      fc.asyncProperty(executions, async (execution) => {
+        const { lines, run } = await toRun(execution);
+        const { resolution, skew = 0 } = execution;
+        const [reading] = readingsOf(run, "conforms", execution.skew);
+        const proved = lines.flatMap((first) =>
+          lines.flatMap((next) =>
+            first.at + resolution + (first.index === next.index ? 0 : skew) <= next.at
+              ? `${first.name}<${next.name}`
+              : [],
+          ),
+        );
+        const pairs = pairsOf(reading ? reading.build() : { ...run, order: undefined });
+        expect(proved.filter((pair) => !pairs.includes(pair))).toEqual([]);
+      }),
+      { numRuns: 1500 },
+    );
+  });
+
+  test("a run that is not in memory has a doubt whenever it has a second reading", async () => {
+    await fc.assert(
+      fc.asyncProperty(executions, fc.boolean(), async (execution, hasDeadlines) => {
+        const { run } = await toRun({
+          ...execution,
+          steps: execution.steps.map((step) => ({ ...step, log: 0 })),
+        });
+        const watch = new ReadingWatch({ skew: execution.skew, hasDeadlines });
+        for (const located of run.events) watch.add(located);
+        expect(watch.doubts().length).toBe(readingsOf(run, "conforms", execution.skew, hasDeadlines).length);
+        expect(watch.doubts(MISMATCH).length > 0).toBe(
+          readingsOf(run, "diverges", execution.skew, hasDeadlines).length > 0,
+        );
+      }),
+      { numRuns: 500 },
+    );
+  });
+});
+
+test.for<readonly [string, readonly string[], string?, (readonly string[])?]>([
+  ["rising times", ['| a {"at":1}', '| b {"at":1}', '| c {"at":2}']],
+  [
+    "the newest line first",
+    ["10:00:02 | c", "10:00:01 | b", "10:00:01 | a"],
+    "CFG128:2",
+    ["a<b", "a<c", "b<c"],
+  ],
+  ["a delay within late", ['| a {"at":9}', '| b {"at":5,"late":{"ms":4}}']],
+  ["a delay beyond late", ['| a {"at":9}', '| b {"at":4,"late":0}'], "CFG128:2", ["b<a"]],
+  ["a late line", ['| a {"at":1}', '| b {"at":3}', '| c {"at":2,"late":1}']],
+  ["a sort key", ['10:00:02 | a {"order":1}', '10:00:01 | b {"order":2}']],
+  ["a later record that is needed", ['| b {"id":2,"needs":1}', '| a {"id":1}'], "CFG128:2", ["a<b"]],
+  ["an earlier record that is needed", ['| a {"id":1}', '| b {"id":2,"needs":1}']],
+])("a log with %s", async ([, lines, doubt, pairs]) => {
+  const run = await readRun([log(...lines)]);
+  for (const verdict of ["conforms", "diverges"] as const) {
+    const readings = secondReadingsOf(run, verdict === "conforms" ? { witness: [] } : MISMATCH, {
+      skew: undefined,
+      hasDeadlines: false,
+    });
+    expect(
+      readings.map((reading) => [`${reading.doubt.code}:${reading.doubt.line}`, pairsOf(reading.build())]),
+    ).toEqual(doubt ? [[doubt, pairs]] : []);
+  }
+});
+
+test("a message keeps its order, whatever the times are", async () => {
+  const run = await readRun([
+    log('10:00:05 | a {"sent":["m"]}', "10:09:00 | c"),
+    log('10:00:00 | b {"received":"m"}', "10:01:00 | d"),
+  ]);
+  const [reading] = readingsOf(run, "conforms");
+  expect([reading?.doubt.code, pairsOf(reading?.build())]).toEqual([
+    "TRC071",
+    ["a<b", "a<c", "a<d", "b<c", "b<d", "d<c"],
+  ]);
+});
+
+test("a line after a gap may precede the lines above it that have later times", async () => {
+  const run = await readRun([log("10:00:01 | a", "10:00:05 | b", '| lost {"lost":true}', "10:00:03 | c")]);
+  expect(run.events.map(({ missingPredecessor }) => missingPredecessor !== undefined)).toEqual([false, true]);
+});
+
+test.for<readonly [string, string, boolean]>([
+  ["2026-03-29 01:59:58", "2026-03-29 03:00:00", true],
+  ["2026-03-08 01:59:58", "2026-03-08 03:00:00", true],
+  ["Mar 29 01:59:58", "Mar 29 03:00:00", true],
+  ["2026-03-29 01:59:58Z", "2026-03-29 03:00:00Z", false],
+  ["2026-03-18 01:59:58", "2026-03-18 03:00:00", false],
+  ["2026-05-13 01:59:58", "2026-05-13 03:00:00", false],
+])("whether only two seconds may lie between %s and %s is %s", async ([from, to, expected]) => {
+  const atOf = (time: string): number => Date.parse(`${time.replace(/^Mar /, "2000-03-").replace("Z", "")}Z`);
+  const run = await readRun([log(...[from, to].map((time) => `${time} | a {"at":${atOf(time)}}`))]);
+  const distances = readingsOf(run, "diverges", undefined, true).map(({ build }) => {
+    const [first, second] = (build()?.events ?? []).map(({ event }) => stepRangeOf(event).earliest);
+    return (second ?? NaN) - (first ?? NaN);
+  });
+  expect(distances.includes(2000)).toBe(expected);
+});
+
+describe("a last line without a newline", () => {
+  const cutLinesAt = (run: Trace, seq: number, isAtStep = true) =>
+    secondReadingsOf(run, { seq, isAtStep }, { skew: 0, hasDeadlines: false });
+
+  test("concerns only a mismatch at that line, or at the end of the run", async () => {
+    const run = await readRun(["| a\n| b"]);
+    expect([cutLinesAt(run, 1), readingsOf(run, "conforms")]).toEqual([[], []]);
+    for (const readings of [cutLinesAt(run, 2), cutLinesAt(run, 1, false)])
+      expect(readings).toMatchObject([{ doubt: { code: "TRC019", file: "a.log", line: 2 } }]);
+  });
+
+  test.for(['| c {"at":5}', "noise"])(
+    "leaves the events of other logs optional unless they precede %s",
+    async (cut) => {
+      const run = await readRun(
+        [`| b {"at":2}\n${cut}`, log('| a {"at":1}', '| x {"at":2}', '| y {"at":5}')],
+        0,
+      );
+      const second = cutLinesAt(run, 1)[0]?.build();
+      const required = second?.events.filter(({ isOptional }) => !isOptional) ?? [];
+      expect(namesOf({ ...run, events: required }).toSorted()).toEqual(
+        cut === "noise" ? ["a", "b"] : ["a", "b", "x"],
+      );
+      expect(second?.gap).toMatchObject({ file: "a.log", line: 2 });
+    },
+  );
+});

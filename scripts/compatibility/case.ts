@@ -22,6 +22,8 @@ export interface Case {
   readonly needs?: Requirement | undefined;
   /** Such cases compile into one directory for all projects, so they run one at a time. */
   readonly sharesBuild?: boolean;
+  /** `--quick` skips such cases. */
+  readonly isSlow?: boolean;
   /** The exit code. The default is 0. */
   readonly exit?: number;
   /** Patterns that standard output must contain. */

@@ -19,7 +19,9 @@ const { values, positionals: words } = parseArgs({
 const workspace = await createWorkspace();
 const releases = await extractStoredProjects(path.join(workspace.directory, "stored"));
 const projects = listCases(values.quick === true ? selectQuickReleases(releases) : releases).map((cases) =>
-  cases.filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word))),
+  cases
+    .filter(({ isSlow }) => values.quick !== true || isSlow !== true)
+    .filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word))),
 );
 const selected = projects.flat();
 if (selected.length === 0) throw new Error(`no case has ${words.join(" or ")} in its name`);

@@ -1,69 +1,8 @@
-import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { execaSync } from "execa";
 import { beforeAll, describe, expect, test } from "vitest";
-import { installedToolchain as toolchain } from "../../tlc/fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { packageFile } from "../../common/files.ts";
-
-// These tests use a separate project with the built package in node_modules, because vitest treats modules
-// from packages differently from local modules.
-
-const FILES = {
-  "package.json": '{ "type": "module" }',
-  "vitest.config.js": `import { conformance } from "tla-conformance/vitest";
-export default { plugins: [conformance({ spec: "Lock.tla", cfg: "Lock.cfg" })] };
-`,
-  "lock.js": `import { recordTrace } from "tla-conformance/record";
-const trace = recordTrace({ spec: "Lock" });
-export const take = (c) => trace.step("Acquire", { c });
-/** A client with a recorder of its own. */
-export const client = (c) => {
-  const own = recordTrace({ spec: "Lock", node: c });
-  return { take: () => own.step("Acquire", { c }), release: () => own.step("Release", { c }) };
-};
-`,
-};
-
-/** Without a version, the project gets this repository's vitest. */
-const createVitestProject = (directory: string, version?: string): void => {
-  for (const [name, text] of Object.entries(FILES)) writeFileSync(path.join(directory, name), text);
-  if (version !== undefined)
-    execaSync(
-      "npm",
-      ["install", "--no-audit", "--ignore-scripts", "--legacy-peer-deps", `vitest@${version}`, "vite@6"],
-      { cwd: directory },
-    );
-  const packageDir = path.join(directory, "node_modules", "tla-conformance");
-  mkdirSync(packageDir, { recursive: true });
-  for (const name of ["dist", "package.json"])
-    cpSync(packageFile(name), path.join(packageDir, name), { recursive: true });
-  for (const name of version === undefined ? ["jiti", "vitest"] : ["jiti"])
-    symlinkSync(packageFile("node_modules", name), path.join(directory, "node_modules", name));
-  for (const name of ["Lock.tla", "Lock.cfg"])
-    cpSync(packageFile("docs", "example", name), path.join(directory, name));
-};
-
-const runVitestIn = (directory: string, ...args: readonly string[]) => {
-  const { status, stdout, stderr } = spawnSync(
-    process.execPath,
-    [path.join(directory, "node_modules", "vitest", "vitest.mjs"), "run", ...args],
-    {
-      cwd: directory,
-      encoding: "utf8",
-      timeout: 200_000,
-      env: {
-        ...process.env,
-        VITEST: undefined,
-        NO_COLOR: "1",
-        FORCE_COLOR: undefined,
-        ...(toolchain.ok && { TLA2TOOLS_JAR: toolchain.value.jar.path }),
-      },
-    },
-  );
-  return { status, stdout, stderr };
-};
+import { createVitestProject, runVitestIn } from "./fixtures/vitestProject.ts";
 
 const projectDir = directoryForSuite();
 

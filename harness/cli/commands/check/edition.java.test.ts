@@ -2,47 +2,64 @@ import { execa } from "execa";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../../common/files.ts";
+import type { DoubtCode } from "../../../common/edition.ts";
 import type { CheckOptions } from "./check.ts";
 import { checkFiles } from "./fixtures/checkFiles.ts";
+import { DOUBT_EXAMPLES, type Repetition } from "./fixtures/doubtExamples.ts";
+import { REPETITIONS, ROUTES, SETTINGS, writeExample, type Outcome } from "./fixtures/doubtRoutes.ts";
+import {
+  CFG,
+  DEADLINE,
+  EVENTS,
+  IDS,
+  LIVE,
+  OUT,
+  ROWS,
+  SPEC,
+  lines,
+  tillProject,
+  type Files,
+} from "./fixtures/till.ts";
 import { withThresholds } from "../../../../traces/fixtures/thresholds.ts";
 
 const root = directoryForSuite();
 
-const CFG = "INIT Init NEXT Next CONSTANT Amount = {1, 2}";
-const SPEC = String.raw`---- MODULE Till ----
-EXTENDS Naturals
-CONSTANT Amount
-VARIABLE cash
-Init == cash = 0
-In(a) == cash' = cash + a
-Out == \E a \in Amount : a <= cash /\ cash' = cash - a
-Tip(a) == cash' = cash + a
-Close == cash > 0 /\ (\A a \in Amount : a <= cash) /\ UNCHANGED cash
-Next == Out \/ Close \/ (\E a \in Amount : In(a)) \/ \E a \in Amount \ {0} : Tip(a)
-Emptied == cash > 0 ~> cash = 0
-====`;
+describe.each(Object.keys(DOUBT_EXAMPLES) as DoubtCode[])("the doubt %s", (code) => {
+  const { raisedBy = "check", verdict = "conforms", keepsRuns, without = [] } = DOUBT_EXAMPLES[code];
 
-const ROWS = `patterns: { "in {a}": "In", "out {a}": "Out", "tip {a}": "Tip", close: "Close" }`;
-const IDS = `${ROWS}, constants: { Amount: "ids" }`;
-const EVENTS = "fromLog: (record) => record";
-
-type Files = Readonly<Record<string, string>>;
-
-const lines = (...events: readonly object[]): string =>
-  events.map((event) => `${JSON.stringify({ action: "In", args: { a: 1 }, ...event })}\n`).join("");
-
-const check = (keys: string, logs: Files, options?: CheckOptions, others: Files = {}) => {
-  const config = `export default { spec: "Till.tla", cfg: "Till.cfg", ${keys} };`;
-  const inDirectory = Object.fromEntries(Object.entries(logs).map(([name, text]) => [`logs/${name}`, text]));
-  const files = {
-    "Till.tla": SPEC,
-    "Till.cfg": CFG,
-    "conformance.config.mjs": config,
-    ...inDirectory,
-    ...others,
+  const expectedWith = (setting: (typeof SETTINGS)[number], { runs, stored }: Outcome): Outcome => {
+    const isOpen = setting === "edition";
+    const results = [isOpen && keepsRuns !== true ? code : verdict];
+    return {
+      exitCode: isOpen ? 2 : { conforms: 0, diverges: 1 }[verdict],
+      warnings: setting === "acknowledged" ? [] : [code],
+      ...(runs && { runs: results }),
+      ...(stored && { stored: results }),
+    };
   };
-  return checkFiles(root, files, ["logs"], options);
-};
+
+  const expectAllSettings = async (route: (typeof ROUTES)["check"]): Promise<void> => {
+    for (const setting of SETTINGS) {
+      const outcome = await route(writeExample(root, code, setting));
+      expect(outcome, setting).toEqual(expectedWith(setting, outcome));
+    }
+  };
+
+  test(
+    "is a warning, and with the edition inconclusive until it is acknowledged",
+    { tags: code === "CFG123" ? [] : ["nightly"] },
+    () => expectAllSettings(ROUTES[raisedBy]),
+  );
+
+  const repetitions = (Object.keys(REPETITIONS) as Repetition[]).filter(
+    (name) => raisedBy === "check" && !without.includes(name),
+  );
+  for (const name of repetitions)
+    test(`has the same results: ${name}`, { tags: "nightly" }, () => expectAllSettings(REPETITIONS[name]));
+});
+
+const check = (keys: string, logs: Files, options?: CheckOptions, others?: Files) =>
+  checkFiles(root, tillProject(keys, logs, others), ["logs"], options);
 
 const exitCodeIn = async (cwd: string, command: string) =>
   (
@@ -59,18 +76,13 @@ const DENIED = {
   "d.log": "out 1\n",
 };
 
-test("a doubt withdraws the verdicts of its own logs, and only with the edition", async () => {
-  const released = await check(ROWS, DENIED);
-  expect(released.results).toEqual(["conforms", "diverges", "conforms", "diverges"]);
-  expect(released.text).toMatch(/warning CFG123 .*"edition": 2027/);
-  const { results, traces, counts } = await check(`edition: 2027, ${ROWS}`, DENIED);
-  expect(results).toEqual(["CFG123", "CFG123", "conforms", "diverges"]);
-  expect(counts).toMatchObject({ inconclusive: 2 });
-  expect(traces[1]).toMatchObject({ mismatch: { line: 1 }, search: { decidedBy: null } });
-  expect(traces[0]?.reason).toContain('{ "code": "CFG123", "about": ["in {a}"], "reason": "..." }');
+test("a doubt withdraws the verdicts of its own logs, unless its row is acknowledged", async () => {
   const acknowledge = `acknowledge: [{ code: "CFG123", about: ["in {a}"], reason: "Known." }]`;
-  const accepted = await check(`edition: 2027, ${ROWS}, ${acknowledge}`, DENIED);
-  expect(accepted.results).toEqual(["conforms", "CFG123", "conforms", "diverges"]);
+  const { results, traces, counts } = await check(`edition: 2027, ${ROWS}, ${acknowledge}`, DENIED);
+  expect(results).toEqual(["conforms", "CFG123", "conforms", "diverges"]);
+  expect(counts).toMatchObject({ inconclusive: 1 });
+  expect(traces[1]).toMatchObject({ mismatch: { line: 1 }, search: { decidedBy: null } });
+  expect(traces[1]?.reason).toContain('{ "code": "CFG123", "about": ["out {a}"], "reason": "..." }');
 });
 
 test("a doubt in a later run of a streamed log is not lost", async () => {
@@ -83,17 +95,9 @@ test("a doubt in a later run of a streamed log is not lost", async () => {
 });
 
 describe("the edition", { tags: "nightly" }, () => {
-  const [OUT, LIVE] = [{ action: "Out" }, { "Till.cfg": `${CFG} PROPERTY Emptied` }];
-  const DEADLINE = `${EVENTS}, deadlines: { Emptied: { ms: 500 } }`;
+  const TIMED = `${EVENTS}, ${DEADLINE}`;
 
   test.each<[code: string, verdict: string, keys: string, logs: Files, others?: Files]>([
-    [
-      "CFG102",
-      "conforms",
-      `fromLog: (line) => ({ action: "In", args: { a: line === "one" ? 1 : undefined } })`,
-      { "a.log": "none\none\n" },
-    ],
-    ["CFG122", "conforms", ROWS, { "a.log": "in 1\nout\n" }],
     [
       "CFG122",
       "conforms",
@@ -101,7 +105,6 @@ describe("the edition", { tags: "nightly" }, () => {
       { "a.log": "INFO in 1\nINFO out\n" },
     ],
     ["CFG128", "conforms", ROWS, { "a.log": "10:00:02 in 1\n10:00:01 out 1\n" }],
-    ["CFG128", "conforms", "models: {}", { "a.ndjson": lines({ at: 2 }, { ...OUT, at: 1 }) }],
     [
       "CFG128",
       "conforms",
@@ -118,9 +121,6 @@ describe("the edition", { tags: "nightly" }, () => {
       { "n1.log": "in 1\n", "n2.log": "close\n" },
       { "Till.cfg": CFG.replace("{1, 2}", "{1}") },
     ],
-    ["CFG130", "conforms", IDS, { "a.log": "in 1\nclose\n" }],
-    ["CFG132", "diverges", EVENTS, { "a.log": `${lines(OUT)}{"lost":true}\n` }],
-    ["TRC005", "conforms", ROWS, { "a.log": "in 1\n", "b.txt": "out 1\n" }],
     ["TRC005", "conforms", ROWS, { "a.log": "in 1\n", "b.stderr": "out 1\n" }],
     ["TRC005", "conforms", ROWS, { "a.log": "in 1\n", "b.journal": "10:00:00 out 1\n" }],
     [
@@ -133,32 +133,6 @@ describe("the edition", { tags: "nightly" }, () => {
         "Till.cfg": CFG.replace("{1, 2}", "{1, 2, 3}"),
       },
     ],
-    [
-      "TRC076",
-      "conforms",
-      'patterns: { "in {a}": "In", "done {a}": "Out | Count" }',
-      { "a.log": "in 1\ndone 2\n" },
-      {
-        "Till.tla": SPEC.replace(
-          "Next == ",
-          "Count == (\\E a \\in Amount : a <= cash) /\\ UNCHANGED cash\nNext == Count \\/ ",
-        ),
-      },
-    ],
-    [
-      "TRC071",
-      "conforms",
-      `${ROWS}, merge: true`,
-      { "a.log": "10:00:05 in 1\n", "b.log": "10:00:01 out 1\n" },
-    ],
-    [
-      "CFG129",
-      "conforms",
-      'patterns: { "{@time} in {a}": "In", "{@time} out {a}": "Out" }, merge: true, skew: 0',
-      { "a.log": "2026-01-01 10:00:05Z in 1\n", "b.log": "2026-01-01 12:00:01 out 1\n" },
-    ],
-    ["TRC019", "diverges", ROWS, { "a.log": "out 1" }],
-    ["TRC065", "conforms", ROWS, { "a.log": "out 1\n", "a.log.1": "in 1\n" }],
     [
       "TRC071",
       "conforms",
@@ -193,14 +167,6 @@ describe("the edition", { tags: "nightly" }, () => {
       `${EVENTS}, fromRun: (records) => records`,
       { "a.log": lines({ at: 2 }, { ...OUT, at: 1 }) },
     ],
-    ["VAC015", "conforms", DEADLINE, { "a.log": lines({ at: 1.8e9 }, { ...OUT, at: 1.8e9 + 60 }) }, LIVE],
-    ["VAC016", "conforms", DEADLINE, { "a.log": lines({ at: 0 }, { ...OUT, at: 60 }) }, LIVE],
-    [
-      "VAC017",
-      "conforms",
-      EVENTS,
-      { "a.log": lines({ ...OUT, node: "n", began: 1, ended: 2 }, { node: "n", began: 2, ended: 3 }) },
-    ],
   ])("makes a run with %s inconclusive that otherwise %s", async (code, verdict, ...[keys, logs, others]) => {
     const resultsWith = async (more: string) => (await check(`${keys}, ${more}`, logs, {}, others)).results;
     expect(await resultsWith("")).toEqual([verdict]);
@@ -212,7 +178,7 @@ describe("the edition", { tags: "nightly" }, () => {
 
   test.each([
     [EVENTS, "CFG041"],
-    [DEADLINE, "VAC016"],
+    [TIMED, "VAC016"],
   ])("ignores a hint: %s", async (keys, code) => {
     const logs = { "a.log": lines({ at: 1.8e12 }, { ...OUT, at: 1.8e12 + 60 }) };
     const { results, warnings } = await check(`edition: 2027, ${keys}`, logs, {}, LIVE);
@@ -249,7 +215,7 @@ describe("the edition", { tags: "nightly" }, () => {
         })),
       );
     const logs = { "a.log": run(0, 2), "b.log": run(1.8e12, 4) };
-    expect((await check(`edition: 2027, ${DEADLINE}`, logs, {}, LIVE)).results[0]).toBe("VAC016");
+    expect((await check(`edition: 2027, ${TIMED}`, logs, {}, LIVE)).results[0]).toBe("VAC016");
   });
 
   test("doubts a complete run if the SPECIFICATION has fairness", async () => {
@@ -272,7 +238,7 @@ describe("the edition", { tags: "nightly" }, () => {
   test("doubts the unit of short runs in a streamed log", async () => {
     const runs = [0, 1000].map((at) => lines({ run: at, at }, { ...OUT, run: at, at: at + 30 }));
     const { results, streaming } = await withThresholds({ smallLogBytes: 0, smallLogRecords: 0 }, () =>
-      check(`edition: 2027, ${DEADLINE}`, { "a.log": runs.join("") }, {}, LIVE),
+      check(`edition: 2027, ${TIMED}`, { "a.log": runs.join("") }, {}, LIVE),
     );
     expect([streaming?.streamed, results]).toEqual([2, ["VAC016", "VAC016"]]);
   });
@@ -286,32 +252,6 @@ describe("the edition", { tags: "nightly" }, () => {
       const keys = `${edition} models: {}, ${ROWS}, mutants: { denies: "refuses" }, ${record}`;
       expect(await exitCodeIn((await check(keys, DENIED)).directory, "run")).toBe(code);
     }
-  });
-
-  test("doubts an outdated translation that only INSTANCE reaches", async () => {
-    const files = {
-      "Till.tla": "---- MODULE Till ----\nVARIABLES x, pc\nINSTANCE Dial\n====",
-      "Till.cfg": "INIT Init NEXT Next",
-      "Dial.tla": String.raw`---- MODULE Dial ----
-(* --algorithm Dial
-variables x = 0;
-begin Turn: x := 2;
-end algorithm; *)
-\* BEGIN TRANSLATION (chksum(pcal) = "12345678" /\ chksum(tla) = "12345678")
-VARIABLES x, pc
-Init == x = 0 /\ pc = "Turn"
-Turn == pc = "Turn" /\ x' = 1 /\ pc' = "Done"
-Next == Turn
-\* END TRANSLATION
-====`,
-    };
-    const { results, warnings } = await check(
-      `edition: 2027, patterns: { turn: "Turn" }`,
-      { "a.log": "turn\n" },
-      {},
-      files,
-    );
-    expect([results, warnings[0]]).toMatchObject([["SPC057"], { advisory: true }]);
   });
 
   test("is not needed for ids that a choice or a derived set supplies", async () => {
@@ -359,23 +299,20 @@ Next == \E u \in User : Open(u) \/ Count(u) \/ Sell(u)
     expect((await check(keys, logs, {}, files)).results).toEqual(expected);
   });
 
-  test.each([
-    ["without the set in the cfg", "Boss = u1", "u # Boss", "ann"],
-    ["with ordered ids", "User = {1, 2} Boss = 1", "u # Boss /\\ (\\E v \\in User : v <= u)", "7"],
-  ])("doubts a pass next to a member of the cfg, %s", async (_, constants, guard, id) => {
+  test("doubts a pass next to a member of the cfg, with ordered ids", async () => {
     const files = {
       "Till.tla": String.raw`---- MODULE Till ----
 EXTENDS Naturals
 CONSTANTS User, Boss
 VARIABLE last
 Init == last = {}
-Sell(u) == ${guard} /\ last' = {u}
+Sell(u) == u # Boss /\ (\E v \in User : v <= u) /\ last' = {u}
 Next == \E u \in User : Sell(u)
 ====`,
-      "Till.cfg": `INIT Init NEXT Next CONSTANTS ${constants}`,
+      "Till.cfg": "INIT Init NEXT Next CONSTANTS User = {1, 2} Boss = 1",
     };
     const keys = `edition: 2027, constants: { User: "ids" }, patterns: { "sell {u}": "Sell" }`;
-    expect((await check(keys, { "a.log": `sell ${id}\n` }, {}, files)).results).toEqual(["CFG131"]);
+    expect((await check(keys, { "a.log": "sell 7\n" }, {}, files)).results).toEqual(["CFG131"]);
   });
 
   test("compares the times of a trace file only within each node if skew is set", async () => {

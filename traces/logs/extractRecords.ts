@@ -12,14 +12,8 @@ import { withDeferredResults } from "./converters/deferredResults.ts";
 import { describeValue, hasFields } from "./converters/eventFields.ts";
 import { guardDuplicateKeys, isMapped, isStep, type Results } from "./converters/fromLog.ts";
 import type { LogLine, LogPlace, ReturnedEvent, RunEvent } from "./logEvent.ts";
-import {
-  callConverter,
-  createEarlier,
-  type LogConverter,
-  type Reread,
-  type Convert,
-  type RecordDoubt,
-} from "./converters/converter.ts";
+import { callConverter, createEarlier, type LogConverter, type Reread } from "./converters/converter.ts";
+import type { Convert, RecordDoubt } from "./converters/convertResult.ts";
 import { isCutRecord, RECORD_SEPARATOR, type LogRecord } from "./logRecords.ts";
 import { doubtOfFlaw, withCutLineAdvice } from "./readerWarnings.ts";
 import { RecordLedger } from "./recordLedger.ts";

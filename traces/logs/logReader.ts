@@ -19,7 +19,8 @@ import { convertRecord, isMapped, isStep, normalizeEvent, type Conversion } from
 import type { LineMap, FileText } from "./lineMap.ts";
 import { isRelevant, type Condition, type EventForm, type LogBatch, type LogEntry } from "./logEntry.ts";
 import type { LogEvent, LogLine, ReturnedEvent } from "./logEvent.ts";
-import { createEarlier, type LogConverter, type Convert } from "./converters/converter.ts";
+import { createEarlier, type LogConverter } from "./converters/converter.ts";
+import type { Convert } from "./converters/convertResult.ts";
 import type { LogRecord } from "./logRecords.ts";
 import type { RecordCounter } from "./recordCounts.ts";
 import { RecordLedger } from "./recordLedger.ts";

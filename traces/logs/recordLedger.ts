@@ -3,7 +3,8 @@ import { isMapped, isPartOfStep, isStep, isFailedLookup } from "./converters/fro
 import { detached } from "./logEntry.ts";
 import type { LogLine, ReturnedEvent } from "./logEvent.ts";
 import { FAILED_LOOKUP } from "./readerWarnings.ts";
-import type { LogConverter, RecordDoubt } from "./converters/converter.ts";
+import type { LogConverter } from "./converters/converter.ts";
+import type { RecordDoubt } from "./converters/convertResult.ts";
 import { RecordCounter, type RecordPlace } from "./recordCounts.ts";
 import type { Problem } from "../problem.ts";
 

@@ -1,7 +1,7 @@
 // Of two equal keys in a logfmt line, the last one counts. That is a guess, but only if the key is read.
 
 import { excerpt } from "../format/jsonValue.ts";
-import type { RecordDoubt } from "./converters/converter.ts";
+import type { RecordDoubt } from "./converters/convertResult.ts";
 
 export interface RepeatedKey {
   readonly key: string;

@@ -1,5 +1,6 @@
 import path from "node:path";
-import { toConverter, type LogConverter, type Convert } from "../../../traces/logs/converters/converter.ts";
+import { toConverter, type LogConverter } from "../../../traces/logs/converters/converter.ts";
+import type { Convert } from "../../../traces/logs/converters/convertResult.ts";
 import { isObject, findJsonError } from "../../../traces/format/jsonValue.ts";
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import {

@@ -37,3 +37,13 @@ test("completes an old report", () => {
     },
   });
 });
+
+test.each([
+  [{}, { file: { line: 2 }, node: { line: 5 } }, [2]],
+  [{ skew: 10 }, { file: { line: 2 }, node: { line: 5 } }, [5]],
+  [{ skew: 10 }, { file: { line: 2 } }, []],
+])("keeps the doubt about falling times with %j and %j", (times, falls, lines) => {
+  const traces = [{ file: "a.log", outcome: { report: {}, facts: { times: { falls } } } }];
+  const { doubts = [] } = upgradePart({ spec: { times }, traces }).part.traces[0].outcome;
+  expect(doubts).toMatchObject(lines.map((line) => ({ code: "CFG128", line })));
+});

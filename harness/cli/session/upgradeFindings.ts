@@ -1,6 +1,9 @@
+import { FALLING_TIMES } from "../../../traces/ordering/readingDoubts.ts";
+import type { Problem } from "../../../traces/problem.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
 import { countRuns, listCauses } from "../../check/result/causes.ts";
-import type { ValidatedTrace } from "../../check/result/traceOutcome.ts";
+import { addDoubt } from "../../check/result/doubtedRuns.ts";
+import type { TraceOutcome, ValidatedTrace } from "../../check/result/traceOutcome.ts";
 import { createNameLookup, type ValidationResult } from "../../check/result/validationResult.ts";
 import { isDoubt } from "../../common/edition.ts";
 import { checkReportsIn } from "../../report/report.ts";
@@ -35,6 +38,16 @@ const filesInName = (
     ? { files: name.split(" + ") }
     : undefined;
 
+/** The first lines at which the time decreases within a trace file, and within one of its nodes. */
+type Falls = Partial<Record<"file" | "node", Pick<Problem, "file" | "line">>>;
+
+/** Version 1.3.0 stored where the times fall, but no second reading. With `skew`, only the lines of a node are ordered. */
+const withFallingTimes = (outcome: TraceOutcome, skew: number | undefined): TraceOutcome => {
+  const { falls } = ((outcome as Partial<TraceOutcome>).facts?.times ?? {}) as { readonly falls?: Falls };
+  const place = (skew === undefined ? falls?.file : undefined) ?? falls?.node;
+  return place === undefined ? outcome : addDoubt(outcome, { ...FALLING_TIMES, ...place });
+};
+
 const upgradeResult = (result: ValidationResult, names: readonly string[]): ValidationResult => {
   const { spec, totals = [], report } = result;
   const { times = {}, uncheckedChoices } = spec as Partial<typeof spec>;
@@ -42,13 +55,14 @@ const upgradeResult = (result: ValidationResult, names: readonly string[]): Vali
   const indexOf = createNameLookup(inputs);
   const upgradeTrace = (trace: ValidatedTrace): ValidatedTrace => {
     const files = filesInName(trace.file, trace.outcome.report, report);
+    const outcome = withFallingTimes(trace.outcome, times.skew);
     return {
       ...trace,
       // Packed runs do not name their input, all of whose runs a doubt may concern.
       ...(totals.length > 0 && {
         input: inputs[indexOf(trace.file)] ?? trace.outcome.report.files?.join(" + "),
       }),
-      outcome: files ? { ...trace.outcome, report: { ...trace.outcome.report, ...files } } : trace.outcome,
+      outcome: files ? { ...outcome, report: { ...outcome.report, ...files } } : outcome,
     };
   };
   // Versions without `uncheckedChoices` may have stored warnings that `buildCheckReport` computes from all shards.

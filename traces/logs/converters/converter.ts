@@ -1,8 +1,9 @@
 import type { Problem } from "../../problem.ts";
-import type { FromLog, LogLine, LogPlace, TimeForm } from "../logEvent.ts";
+import type { FromLog, LogLine, LogPlace } from "../logEvent.ts";
 import { takeRepeatedKeys, watchRepeatedKeys } from "../repeatedKeys.ts";
 import type { PatternTable } from "../patterns/patternTypes.ts";
 import { callUserFunction, type CallResult } from "./callUserFunction.ts";
+import { EventsWithDoubts, type Convert, type RecordDoubt } from "./convertResult.ts";
 
 /** Converts the records of logs. It is made from the `fromLog` of a config file, or from its `patterns`. */
 export interface LogConverter {
@@ -22,29 +23,6 @@ export interface LogConverter {
   /** Returns the warnings about its calls so far. */
   readonly warnings?: () => readonly Problem[];
   readonly onSkip?: SkipListener | undefined;
-}
-
-/** Returns the events of a record. Only those with doubts are wrapped, because a log may have millions of records. */
-export type Convert = (record: unknown, place: LogPlace) => ReturnType<FromLog> | EventsWithDoubts;
-
-export class EventsWithDoubts {
-  readonly events: ReturnType<FromLog>;
-  readonly doubts: readonly RecordDoubt[];
-
-  constructor(events: ReturnType<FromLog>, doubts: readonly RecordDoubt[]) {
-    this.events = events;
-    this.doubts = doubts;
-  }
-}
-
-/** A guess about a record. Only the first with the same `code` and `about` is described. */
-export interface RecordDoubt {
-  readonly code: string;
-  /** What `acknowledge` can name, such as the row of `patterns`. */
-  readonly about?: string;
-  /** Set if the record is only in doubt in a run that also has the other form of time. */
-  readonly form?: TimeForm;
-  readonly describe: () => Pick<Problem, "message" | "repair">;
 }
 
 /** The part of a trace that has its times. */

@@ -1,4 +1,4 @@
-import type { Convert } from "./converter.ts";
+import type { Convert } from "./convertResult.ts";
 
 // `fromLog` is synchronous, and Node cannot handle signals while it runs. A `fromLog` that must wait for an
 // external program therefore throws, and the record is converted again once the result is available.

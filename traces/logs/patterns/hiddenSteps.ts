@@ -7,7 +7,7 @@ import { mayBeOutcome } from "./outcomeWords.ts";
 import type { PatternRow } from "./patternTypes.ts";
 import { similarRowWarning } from "./skipProblems.ts";
 import { findUnmatchedText } from "./unmatchedText.ts";
-import type { RecordDoubt } from "../converters/converter.ts";
+import type { RecordDoubt } from "../converters/convertResult.ts";
 
 export const hasLetters = ({ words }: PatternRow): boolean => words.some((word) => /\p{L}/u.test(word));
 

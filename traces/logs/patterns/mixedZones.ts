@@ -1,6 +1,6 @@
 import type { Problem } from "../../problem.ts";
 import type { RecordCounts } from "../logEvent.ts";
-import type { RecordDoubt } from "../converters/converter.ts";
+import type { RecordDoubt } from "../converters/convertResult.ts";
 
 const describeMixedZones = (): Pick<Problem, "message" | "repair"> => ({
   message: "only some times of this run have a zone, and the others are taken for UTC",

@@ -16,7 +16,7 @@ import { findUnclearColumn } from "./valueDoubts.ts";
 import { findUnmatchedText } from "./unmatchedText.ts";
 import { findHiddenStep, findSwallowedStep, hasLetters, resembles } from "./hiddenSteps.ts";
 import { similarRowWarning } from "./skipProblems.ts";
-import type { RecordDoubt } from "../converters/converter.ts";
+import type { RecordDoubt } from "../converters/convertResult.ts";
 import { createRepeatedPairCheck } from "./repeatedPairs.ts";
 
 /** The action of a row that the user has yet to complete. */

@@ -2,7 +2,7 @@ import type { Problem } from "../../problem.ts";
 import type { Matcher, TextMatch } from "./matchPattern.ts";
 import type { Placeholder } from "./parsePattern.ts";
 import type { LineError } from "./printedValues.ts";
-import type { RecordDoubt } from "../converters/converter.ts";
+import type { RecordDoubt } from "../converters/convertResult.ts";
 
 export interface PatternRow {
   readonly pattern: string;

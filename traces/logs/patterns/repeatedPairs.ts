@@ -1,6 +1,6 @@
 import { isObject, jsonText } from "../../format/jsonValue.ts";
 import { groupBy } from "../../groupBy.ts";
-import type { RecordDoubt } from "../converters/converter.ts";
+import type { RecordDoubt } from "../converters/convertResult.ts";
 import { visitPrintedPairs } from "../logfmt.ts";
 import { findEmbeddedJson } from "../recordKinds.ts";
 import { describeRepeatedKey } from "../repeatedKeys.ts";

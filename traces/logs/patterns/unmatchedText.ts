@@ -10,7 +10,7 @@ import { isOutcomeField, isOutcomeValue } from "./outcomeWords.ts";
 import { escapePattern } from "./parsePattern.ts";
 import type { PatternRow } from "./patternTypes.ts";
 import { fieldSourcesOf, hasLogfmtMessage, textsOf } from "./recordText.ts";
-import type { RecordDoubt } from "../converters/converter.ts";
+import type { RecordDoubt } from "../converters/convertResult.ts";
 
 /** A symbol such as ✗ counts as a word, and so does a sign directly before the match, or alone at the end. */
 const WORD = /[\p{L}\p{N}\p{So}]/u;

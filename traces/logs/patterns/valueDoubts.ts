@@ -7,7 +7,7 @@ import { isDenial } from "./outcomeWords.ts";
 import { escapePattern } from "./parsePattern.ts";
 import type { PatternRow } from "./patternTypes.ts";
 import { UNREAD_ZONE } from "../times/timeScanner.ts";
-import type { RecordDoubt } from "../converters/converter.ts";
+import type { RecordDoubt } from "../converters/convertResult.ts";
 
 const doubtOf = (code: string, { pattern }: PatternRow, claim: string, repair: string): RecordDoubt => ({
   code,

@@ -11,7 +11,7 @@ import { loadSpec, type LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { createTestSession, SPEC_CACHE, validateRunsToReport } from "../../fixtures/validate.ts";
 import { applyDeclarations } from "../applyDeclarations.ts";
 import { readSingleRun } from "../../fixtures/readSingleRun.ts";
-import { EventsWithDoubts } from "../../../../traces/logs/converters/converter.ts";
+import { EventsWithDoubts } from "../../../../traces/logs/converters/convertResult.ts";
 
 const directory = directoryForSuite();
 let depot: LoadedSpec;

@@ -1,10 +1,10 @@
 import { jsonText } from "../../../../traces/format/jsonValue.ts";
+import type { LogConverter } from "../../../../traces/logs/converters/converter.ts";
 import {
   EventsWithDoubts,
   type RecordDoubt,
-  type LogConverter,
   type Convert,
-} from "../../../../traces/logs/converters/converter.ts";
+} from "../../../../traces/logs/converters/convertResult.ts";
 import { OPEN_ACTION } from "../../../../traces/logs/patterns/patternTable.ts";
 import type { PatternRow } from "../../../../traces/logs/patterns/patternTypes.ts";
 import { LineError } from "../../../../traces/logs/patterns/printedValues.ts";

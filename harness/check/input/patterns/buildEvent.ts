@@ -2,7 +2,7 @@ import { stringifyExactJson } from "../../../../traces/format/exactJson.ts";
 import { excerpt } from "../../../../traces/format/jsonValue.ts";
 import { groupBy } from "../../../../traces/groupBy.ts";
 import type { LogPlace, ReturnedEvent } from "../../../../traces/logs/logEvent.ts";
-import type { RecordDoubt } from "../../../../traces/logs/converters/converter.ts";
+import type { RecordDoubt } from "../../../../traces/logs/converters/convertResult.ts";
 import type { TextMatch } from "../../../../traces/logs/patterns/matchPattern.ts";
 import {
   FILE_FIELD,

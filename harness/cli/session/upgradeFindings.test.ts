@@ -44,6 +44,9 @@ test.each([
   [{ skew: 10 }, { file: { line: 2 } }, []],
 ])("keeps the doubt about falling times with %j and %j", (times, falls, lines) => {
   const traces = [{ file: "a.log", outcome: { report: {}, facts: { times: { falls } } } }];
-  const { doubts = [] } = upgradePart({ spec: { times }, traces }).part.traces[0].outcome;
-  expect(doubts).toMatchObject(lines.map((line) => ({ code: "CFG128", line })));
+  const outcome =
+    lines.length === 0
+      ? expect.not.objectContaining({ doubts: expect.anything() })
+      : { doubts: lines.map((line) => ({ code: "CFG128", line })) };
+  expect(upgradePart({ spec: { times }, traces })).toMatchObject({ part: { traces: [{ outcome }] } });
 });

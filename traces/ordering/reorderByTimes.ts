@@ -1,4 +1,4 @@
-// Builds the happens-before relation of a run anew from a range of times for each event. What the events declare, such
+// Builds the happens-before relation of a run again from a range of times for each event. What the events declare, such
 // as messages and vector clocks, stays. What only follows from the lines, or from rounded times, gives way.
 
 import type { LocatedEvent, RunOrder, Trace } from "../format/trace.ts";

@@ -74,6 +74,18 @@ const offsetOf = (events: readonly LocatedEvent[]): number | undefined => {
   return offset;
 };
 
+/**
+ * Returns the events without a time whose record has given its time to another event. The converter has read that time,
+ * so it means that they did not happen then, like the crash that the line of a restart reveals.
+ */
+const stepsLeftWithoutTime = (events: readonly LocatedEvent[]): ReadonlySet<LocatedEvent> => {
+  const timeless = events.filter((located) => located.printed && ownTimeOf(located) === undefined);
+  if (timeless.length === 0) return new Set();
+  const recordOf = ({ file, line }: LocatedEvent): string => `${line} ${file}`;
+  const read = new Set(events.filter((located) => ownTimeOf(located) !== undefined).map(recordOf));
+  return new Set(timeless.filter((located) => read.has(recordOf(located))));
+};
+
 /** Returns the range of each event on one time axis. The initial state has none, because it precedes all steps. */
 export const rangesOf = (run: Trace, logs: readonly string[]): readonly (TimeRange | undefined)[] => {
   const { events, order } = run;
@@ -91,8 +103,10 @@ export const rangesOf = (run: Trace, logs: readonly string[]): readonly (TimeRan
     const isCoarse = own.every((located) =>
       isWholeSecond(ownTimeOf(located) ?? located.printed?.ms ?? FIRST_DATE),
     );
-    for (const [position, { event, printed, hasInferredTime, isUntimed }] of own.entries()) {
-      if (hasInferredTime || isUntimed || isInitialEvent(event)) continue;
+    const timeless = stepsLeftWithoutTime(own);
+    for (const [position, located] of own.entries()) {
+      const { event, printed, hasInferredTime, isUntimed } = located;
+      if (hasInferredTime || isUntimed || isInitialEvent(event) || timeless.has(located)) continue;
       const shifted =
         printed && event.at === undefined && offset !== 0 ? { ...printed, ms: printed.ms + offset } : printed;
       const range = printedRangeOf(event, shifted, isCoarse ? 1000 : 0);

@@ -14,7 +14,9 @@ import { stepRangeOf } from "./times.ts";
 /** A line is any text, followed by `|` and the fields of its event, whose id names it. */
 const fromLog = toConverter((line) => {
   const [, name, fields = "{}"] = /\| (\w+) ?(\{.*)?$/.exec(String(line)) ?? [];
-  return name === undefined ? null : { action: "A", args: { name }, ...(JSON.parse(fields) as LogEvent) };
+  if (name === undefined) return null;
+  const event = { action: "A", args: { name }, ...(JSON.parse(fields) as LogEvent) };
+  return name === "restart" ? [{ action: "A", args: { name: "crash" } }, event] : event;
 });
 
 const readRun = async (logs: readonly string[], skew?: number): Promise<Trace> => {
@@ -205,6 +207,20 @@ test("a message keeps its order, whatever the times are", async () => {
     "TRC071",
     ["a<b", "a<c", "a<d", "b<c", "b<d", "d<c"],
   ]);
+});
+
+test("an event has no time if its record gives the time only to another event", async () => {
+  const line = (ms: number, name: string, isRead = true): string =>
+    `${print(ms, 1)} | ${name} ${JSON.stringify(isRead ? { at: START + ms } : {})}`;
+  const codesOf = async (...lines: readonly string[]) => {
+    const run = await readRun([log(line(1, "a"), ...lines), log(line(5, "b"))], 0);
+    const witness = ["a", "crash", "b", "restart"].map((name) => namesOf(run).indexOf(name));
+    return secondReadingsOf(run, { witness }, { skew: 0, hasDeadlines: false }).map(
+      ({ doubt }) => doubt.code,
+    );
+  };
+  expect(await codesOf(line(9, "restart"))).toEqual([]);
+  expect(await codesOf(line(9, "restart", false))).toEqual(["VAC015"]);
 });
 
 test("a line after a gap may precede the lines above it that have later times", async () => {

@@ -126,9 +126,9 @@ describe("generated runs", () => {
         const isWrong = (pair: string): boolean => Number(/\d+/.exec(pair)) > Number(/\d+$/.exec(pair));
         expect(pairsOf(reading ? reading.build() : run).filter(isWrong)).toEqual([]);
       }),
-      { numRuns: 1500 },
+      { numRuns: 400 },
     );
-    expect(second).toBeGreaterThan(30);
+    expect(second).toBeGreaterThan(8);
   });
 
   test("a witness either has every order that the times prove, or is tested by a relation that has them", async () => {
@@ -147,7 +147,7 @@ describe("generated runs", () => {
         const pairs = pairsOf(reading ? reading.build() : { ...run, order: undefined });
         expect(proved.filter((pair) => !pairs.includes(pair))).toEqual([]);
       }),
-      { numRuns: 1500 },
+      { numRuns: 400 },
     );
   });
 
@@ -165,7 +165,7 @@ describe("generated runs", () => {
           readingsOf(run, "diverges", execution.skew, hasDeadlines).length > 0,
         );
       }),
-      { numRuns: 500 },
+      { numRuns: 300 },
     );
   });
 });

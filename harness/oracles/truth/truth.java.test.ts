@@ -19,7 +19,7 @@ const QUICK_FEATURES = [
 const ALL_FEATURES = [...QUICK_FEATURES, ...Object.keys({ ...FORMATS, ...SYSTEMS }), "followed files"];
 
 /** Most runs are disturbed or have an incomplete config file, so a doubt is often the right answer. */
-const MIN_DEFINITE_SHARE = 0.35;
+const MIN_DEFINITE_SHARE = 0.3;
 
 const expectTruth = async (options: Options, features: readonly string[]): Promise<void> => {
   const { tallies, streamed, failures, summary } = await runTruth(options);

@@ -68,7 +68,7 @@ const ROWS = {
   TRC076: ["pass", "An argument does not mean the choice with its name in a composed step or an alternative, or may mean any of several tests.", "`args` for the step, or distinct names"],
   TRC077: ["pass", "A test that expects a failure, or catches it, means the failure of its traces.", "`acknowledge`, or a narrower expectation"],
   TRC078: ["pass", "The steps after the end of a test do not matter.", "Stopping the system, or `trace.close()`"],
-  TRC079: ["both", "Live checking has missed no line of a log that was truncated, or whose previous file was not found.", "Rotation by renaming, or checking the finished files"],
+  TRC079: ["both", "Live checking has missed no step in a record with an error, or in a log that was truncated or whose previous file was not found.", "Rotation by renaming, or checking the finished files"],
   TRC081: ["pass", "With `--every-order`, the nodes of a file with operations share a clock.", "`acknowledge`, or one file for each node"],
   TRC082: ["pass", "Steps that the vitest plugin does not validate are checked separately, or do not matter.", "`extends: true`, or omitting the recorder's `file`"],
   VAC015: ["both", "Implausible, rounded or missing times do not change the verdict.", "The right field, in milliseconds and as precise as the deadlines"],

@@ -50,6 +50,7 @@ describe("orders the files of one log from oldest to newest", () => {
     ["app.log-2026-12-21T09-00-00.173-size.gz", "app.log"],
     ["log20261220.txt", "log20261220_001.txt", "log20261221.txt"],
     ["0.log.20261221-090000.gz", "0.log.20261221-100000", "0.log"],
+    ["0.log.20260813-190507", "0.log.20260813-195952", "0.log.20260813-200004", "0.log"],
     ["@400000006767a0f9ffffffff.s", "@400000006767a0fa00000001.u", "current"],
     // These rotated files are in another directory.
     ["logs/old/app.log.2.gz", "logs/old/app.log.1", "logs/app.log"],

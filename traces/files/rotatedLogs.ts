@@ -272,12 +272,15 @@ const TIME = String.raw`(?<time>[-_.T ]{0,2}(?:[01]\d|2[0-3])(?:[-_.:h]?[0-5]\d(
 const ENDS_WITH_DATE = new RegExp(`(?<!\\d)${DATE}${TIME}?$`, "u");
 const ENDS_WITH_STAMP = new RegExp(`(?<!\\d)${DATE}${TIME}?[-_.]$`, "u");
 
+/** After a day, the `200004` of `20260813-200004` is a time, and not a month of the year 2000. */
+const TIME_LIKE_MONTH = String.raw`(?<=(?:19|20)\d\d[-_.]?\d\d[-_.]?\d\d[-_.T ]{1,2})\d{4}(?:\d\d(?!\d)|[-_.]\d\d(?![-_.]\d\d))`;
+
 /**
  * Matches the last date in a name. A longer number after the date is a process id, and is part of the log's
  * name.
  */
 const FULL_DATE = new RegExp(
-  `^(?<before>.*)(?<!\\d)${DATE}${TIME}?(?:[-_.](?<number>\\d{1,3}))?(?!\\d)(?<after>.*)$`,
+  `^(?<before>.*)(?<!\\d)(?!${TIME_LIKE_MONTH})${DATE}${TIME}?(?:[-_.](?<number>\\d{1,3}))?(?!\\d)(?<after>.*)$`,
   "u",
 );
 

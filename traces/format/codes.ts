@@ -323,7 +323,7 @@ export const TRACE_CODES = {
   ),
   TRC079: code(
     "lines may have been missed",
-    "a warning: a log was truncated or rotated in a way that may have hidden lines from live checking",
+    "a warning: a log was truncated or rotated in a way that may have hidden lines from live checking, or --keep-going has left out a record with an error",
     "Rotate by renaming, and keep the previous file next to the log or pass its directory too. Or check the finished files.",
   ),
   TRC080: code(

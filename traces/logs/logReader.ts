@@ -29,6 +29,7 @@ import { RunNameCheck } from "./grouping/runNames.ts";
 import type { RecordListener } from "./grouping/runRecords.ts";
 import {
   doubtOfFlaw,
+  DROPPED_RECORD,
   SKIPPED_STEP,
   UNDECLARED_LATE,
   UNSEEN_PARTS,
@@ -300,6 +301,7 @@ export class LogReader {
             return failure(...this.#invalidEvents.problems(), problem);
           this.#invalidEvents.add(problem);
           this.#ledger.addInvalid({ file, line });
+          this.#addGapFor([], { file, line });
         } else this.#addRecord(record, conversions);
       } catch (error) {
         return failure(overflowProblem(error, { file, line }));
@@ -378,7 +380,7 @@ export class LogReader {
       hasRuns &&= hasRun;
       if (!isHistory && !(isValid && hasRun)) this.#ledger.addInvalid(place, unit.events);
       const isAccepted = isValid && hasRun && (isHistory || this.#ledger.add(unit, place));
-      if (!isAccepted && this.#options.keepsGoing === true) this.#addGapFor(unit);
+      if (!isAccepted && this.#options.keepsGoing === true) this.#addGapFor(unit.events, place);
     }
     if (!isHistory && this.#options.fromLog.maySkip !== undefined && mayHideParts(conversion, units))
       this.#ledger.warn(UNSEEN_PARTS, place);
@@ -403,7 +405,8 @@ export class LogReader {
   }
 
   /** A record with an error may be a step, so the later events of its run cannot be validated. */
-  #addGapFor({ events }: Unit): void {
+  #addGapFor(events: Unit["events"], place: LogLine): void {
+    if (events.every(({ run }) => run === undefined)) this.#ledger.warn(DROPPED_RECORD, place);
     for (const { run } of events)
       if (run !== undefined)
         this.#addEntry({

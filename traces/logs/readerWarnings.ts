@@ -49,6 +49,12 @@ export const FAILED_LOOKUP: Problem = {
   advisory: true,
 };
 
+export const DROPPED_RECORD: Problem = {
+  ...traceProblem("TRC079", {}, "this record has an error and names no run, so any run may lack a step"),
+  repair: "Correct the error, and check the log again.",
+  advisory: true,
+};
+
 const SPLIT_LINE: Problem = {
   ...traceProblem(
     "TRC065",

@@ -120,26 +120,52 @@ const orderChains = (
   );
 };
 
-/** Splits a process into chains in which no time goes back, and orders these by their times. */
+interface GrowingChain {
+  readonly indexes: number[];
+  /** The latest start and the latest end of its events. */
+  range: TimeRange;
+}
+
+const NO_TIME: TimeRange = { earliest: -Infinity, latest: -Infinity };
+
+const laterOf = (left: TimeRange, right: TimeRange): TimeRange => ({
+  earliest: Math.max(left.earliest, right.earliest),
+  latest: Math.max(left.latest, right.latest),
+});
+
+/**
+ * Splits a process into chains, and orders these by their times. Lines keep their order only up to the next line whose
+ * time goes back, or the next file, because a line below may precede one above that has the same time.
+ */
 const splitAtFalls = (timed: TimedRun, process: Chain, isStrict: boolean) => {
   const { run, ranges, skew = 0 } = timed;
   const initial = process.filter((index) => isInitialEvent(eventAt(run, index).event));
   const lines = process.filter((index) => !initial.includes(index));
   const starts = lines.flatMap((index) => ranges[index]?.earliest ?? []);
   const isNewestFirst = starts.every((time, position) => time <= (starts[position - 1] ?? Infinity));
+  // Lines with equal times may then be reversed too, or belong to parts that were concatenated in the wrong order.
+  const keepsTies = isStrict || !isNewestFirst;
   const placed = new Map<number, TimeRange>();
-  const chains: { readonly indexes: number[]; start: number }[] = [];
-  let furthest: TimeRange = { earliest: -Infinity, latest: -Infinity };
+  const chains: GrowingChain[] = [];
+  let chain: GrowingChain | undefined;
+  let file: string | undefined;
+  let furthest = NO_TIME;
   for (const index of isNewestFirst ? lines.toReversed() : lines) {
-    // A line without a time follows all lines above it.
-    const { earliest, latest } = ranges[index] ?? furthest;
-    furthest = { earliest: Math.max(furthest.earliest, earliest), latest: Math.max(furthest.latest, latest) };
-    placed.set(index, { earliest, latest: isStrict ? latest : Math.max(latest, furthest.earliest) });
-    let chain = chains.find(({ start }) => start <= latest);
-    if (chain === undefined && chains.push((chain = { indexes: [], start: earliest })) > MAX_CHAINS)
+    // In a witness, a line without a time follows all lines above it.
+    const range = ranges[index] ?? (isStrict ? furthest : ANY_TIME);
+    furthest = laterOf(furthest, ranges[index] ?? NO_TIME);
+    placed.set(index, isStrict ? range : { ...range, latest: Math.max(range.latest, furthest.earliest) });
+    const isSameFile = eventAt(run, index).file === file;
+    file = eventAt(run, index).file;
+    if (chain === undefined || !keepsTies || !isSameFile || range.latest < chain.range.earliest)
+      chain = chains.find((other) => other.range.latest < range.earliest);
+    if (chain === undefined && chains.push((chain = { indexes: [], range: NO_TIME })) > MAX_CHAINS)
       return undefined;
     chain.indexes.push(index);
-    chain.start = Math.max(chain.start, earliest);
+    chain.range = laterOf(chain.range, {
+      earliest: range.earliest,
+      latest: (ranges[index] ?? furthest).latest,
+    });
   }
   const hasOneClock = new Set(lines.map((index) => eventAt(run, index).event.node)).size === 1;
   const parts = chains.map(({ indexes }) => indexes);

@@ -174,7 +174,7 @@ test.for<readonly [string, readonly string[], string?, (readonly string[])?]>([
   ["rising times", ['| a {"at":1}', '| b {"at":1}', '| c {"at":2}']],
   [
     "the newest line first",
-    ["10:00:02 | c", "10:00:01 | b", "10:00:01 | a"],
+    ["10:00:03 | c", "10:00:02 | b", "10:00:01 | a"],
     "CFG128:2",
     ["a<b", "a<c", "b<c"],
   ],
@@ -195,6 +195,17 @@ test.for<readonly [string, readonly string[], string?, (readonly string[])?]>([
       readings.map((reading) => [`${reading.doubt.code}:${reading.doubt.line}`, pairsOf(reading.build())]),
     ).toEqual(doubt ? [[doubt, pairs]] : []);
   }
+});
+
+test.for<readonly [readonly string[], readonly string[]]>([
+  [["10:00:02 | c", "10:00:01 | a", "10:00:02 | b"], ["a<b"]],
+  [
+    ["10:00:02 | c", "10:00:01 | b", "10:00:01 | a"],
+    ["a<c", "b<c"],
+  ],
+])("a refutation does not order equal times in %j", async ([lines, pairs]) => {
+  const [reading] = readingsOf(await readRun([log(...lines)]), "diverges");
+  expect(pairsOf(reading?.build())).toEqual(pairs);
 });
 
 test("a message keeps its order, whatever the times are", async () => {

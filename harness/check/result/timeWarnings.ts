@@ -166,7 +166,9 @@ const findEqualTimes = (times: TimeStats, settings: TimeSettings): Finding | und
   const areEqual = usesDurations(times, settings)
     ? max - min < count * interval
     : max === min && (operations.count > 1 || settings.skew !== undefined);
-  if (count < 2 || !areEqual) return undefined;
+  // A run may well be shorter than a second.
+  const isShort = times.isPrintedCoarsely === true && (settings.deadline ?? Infinity) >= MIN_COARSE_DEADLINE;
+  if (count < 2 || !areEqual || isShort) return undefined;
   return {
     message: `all ${count} events with a time have ${max === min ? "" : "almost "}the same time, ${min}, so their times constrain nothing`,
     repair: "Check the field and the unit of the times, and that the clock is read for each event.",

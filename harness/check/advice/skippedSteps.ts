@@ -29,7 +29,6 @@ export const findSkippedSteps = async (
       steps.set(key, { ...step, count: step.count + 1 });
     }
   };
-  // `bind` keeps the number of parameters, which the readers depend on.
   const listening = mapConverters(spec, (converter) => success(converter && { ...converter, onSkip }));
   if (listening.ok) await readRuns([logs], listening.value);
   const sorted = [...steps.values()].toSorted((left, right) => right.count - left.count);

@@ -21,7 +21,7 @@ import { areLogs } from "./fileKind.ts";
 import { listClusterLogs } from "../../../traces/files/clusterRun.ts";
 import type { MergedRun } from "./run.ts";
 
-// Log files can be ambiguous: several files may be one rotated log, and a last line may be truncated. These
+// Log files can be ambiguous: several files may be one rotated log, or the logs of one run. These
 // functions choose an interpretation and warn about it.
 
 /**

@@ -16,8 +16,8 @@ export interface TimeStats {
   readonly unlikely?: number;
   /** Set if all times are dates or 0, but not all of one kind, as if some were in seconds or were missing. */
   readonly hasMixedUnits?: true;
-  /** Whether all logs, or only some, have several times that are all whole seconds. */
-  readonly wholeSeconds?: "all" | "some";
+  /** Set if the run, or one of its logs, has several times that are all whole seconds. */
+  readonly wholeSeconds?: true;
   /** Set if a time has been read from a line that prints only whole seconds. */
   readonly isPrintedCoarsely?: true;
   /** The largest amount by which `at` decreases within a log. */
@@ -70,8 +70,8 @@ interface LogTimes {
 
 const wholeSecondsOf = (logs: readonly LogTimes[]): Pick<TimeStats, "wholeSeconds"> => {
   const counts = logs.map(({ wholeSeconds }) => wholeSeconds);
-  if (counts.reduce((sum, count) => sum + count, 0) > 1) return { wholeSeconds: "all" };
-  return counts.some((count) => count > 1) ? { wholeSeconds: "some" } : {};
+  const total = counts.reduce((sum, count) => sum + count, 0);
+  return [total, ...counts].some((count) => count > 1) ? { wholeSeconds: true } : {};
 };
 
 /** Creates a collector for the events of a trace, which must be added in order. */

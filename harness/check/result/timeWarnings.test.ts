@@ -5,12 +5,12 @@ import { createStatsCollector } from "../input/traceStats.ts";
 import { timeWarnings, type TimeSettings } from "./timeWarnings.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";
 
-type Entry = Omit<TraceEvent, "seq"> & Pick<LocatedEvent, "file">;
+type Entry = Omit<TraceEvent, "seq"> & Pick<LocatedEvent, "file" | "printed">;
 
 const warningsFor = (entries: readonly Entry[], settings: TimeSettings, verdict = "conforms") => {
   const collector = createStatsCollector();
-  for (const { file, ...event } of entries)
-    collector.addLoggedEvent({ file, line: 1, event: { seq: 1, action: "A", ...event } }, undefined);
+  for (const { file, printed, ...event } of entries)
+    collector.addLoggedEvent({ file, printed, line: 1, event: { seq: 1, action: "A", ...event } }, undefined);
   const stored = JSON.stringify({ file: "run", outcome: { facts: collector.stats(), report: { verdict } } });
   return timeWarnings([JSON.parse(stored) as ValidatedTrace], settings);
 };
@@ -81,3 +81,17 @@ test("doubts the unit of a run within the skew, but not that of syslog's dates",
   expect(warningsFor(inTwoLogs(at(1, 6)), { skew: 5 })).toMatchObject([{ code: "VAC016", advisory: true }]);
   expect(warningsFor(at(Date.UTC(2000, 4), Date.UTC(2000, 4) + 1), DEADLINE)).toMatchObject([{ hint: true }]);
 });
+
+test.each<readonly [number, TimeSettings, number]>([
+  [1000, { skew: 1000 }, 0],
+  [1000, { deadline: 10_000 }, 0],
+  [1000, { deadline: 9999 }, 1],
+  [1, { skew: 1000 }, 1],
+])(
+  "equal times that are printed in units of %i ms have with %j %i warnings",
+  (resolution, settings, count) => {
+    const entry = { at: NOW, printed: { ms: NOW, resolution, kind: "zoned" } } as const;
+    const warnings = warningsFor(inTwoLogs([entry, entry]), settings);
+    expect(warnings.filter(({ code }) => code === "VAC015")).toHaveLength(count);
+  },
+);

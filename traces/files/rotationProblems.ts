@@ -187,12 +187,13 @@ const checkOrder = async (parts: readonly LogPart[]): Promise<RotationProblems> 
       );
     const {
       contradictionMs = 0,
+      isReversed = false,
       isInOrder = false,
       isCertain = false,
     } = compareStarts(await readTimes(earlier.file), await readTimes(later.file)) ?? {};
     if (contradictionMs > TOLERANCE_MS && isCertain)
       return { errors: [problem("its records have later timestamps")], warnings: [] };
-    if (contradictionMs > 0) warnings.push(problem("its records have later timestamps"));
+    if (isReversed) warnings.push(problem("its records have later timestamps"));
     else if (isInOrder) continue;
     else if (isGuessed) warnings.push(problem("such names are also used for the opposite order"));
     else if (wasModifiedLater(earlier.file, later.file))
@@ -228,6 +229,7 @@ const compareStarts = (earlier: readonly PrintedTime[], later: readonly PrintedT
     start - latest <= HOUR && clockChangesIn({ earliest: latest, latest: start }, first.kind).length > 0;
   return {
     contradictionMs: start - latest,
+    isReversed: start >= latest && start > earliest,
     isInOrder: start < earliest,
     isCertain: period === undefined && !isSetBack,
   };

@@ -9,6 +9,8 @@ import {
   takePendingOperations,
   tracksPendingOperations,
 } from "../histories/pendingOperations.ts";
+import { FallCounter } from "../ordering/fallCounter.ts";
+import { NEWEST_FIRST } from "../ordering/readingDoubts.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { splitBatch, type Unit, mayHideParts } from "./converters/batches.ts";
 import { callUserFunction } from "./converters/callUserFunction.ts";
@@ -95,6 +97,7 @@ export class LogReader {
   readonly #keepsEarlier: boolean;
   readonly #ledger: RecordLedger;
   readonly #names: RunNameCheck;
+  readonly #falls: FallCounter;
   /** The conditions under which the log has a step. Undefined stands for a step without a condition. */
   readonly #stepConditions = new Set<Condition | undefined>();
   #invalidEvents = createRepeatCounter();
@@ -122,6 +125,7 @@ export class LogReader {
       onError: (problem) => this.#invalidEvents.add(problem),
       onWarning: (warning, place) => this.#ledger.warn(warning, place),
     });
+    this.#falls = new FallCounter(fromLog.hasSkew);
     this.#records = new RecordStream(file);
     this.lines = this.#records.lines;
     this.#file = file;
@@ -178,6 +182,7 @@ export class LogReader {
       takeEntryNotes(this.#earlier),
       this.#ledger.placeOf({ file: this.#file, line: 1 }),
     );
+    if (this.#falls.hidesReversedRuns) this.#ledger.warn(NEWEST_FIRST, { file: this.#file, line: 1 });
     this.#ledger.end();
     if (!pending.ok) return failure(...this.#invalidEvents.problems(), ...pending.problems);
     const problems = this.#options.keepsGoing === true ? [] : this.problems();
@@ -417,7 +422,7 @@ export class LogReader {
   }
 
   #addEntry(entry: LogEntry): void {
-    this.#entries.push(entry);
+    this.#entries.push(this.#falls.count(entry));
     this.#hasLateField ||= entry.event?.late !== undefined;
     if (entry.gapReason !== undefined) this.#firstLoss ??= entry;
     else if (entry.event !== undefined && isStep(entry.event)) this.#stepConditions.add(entry.relevantIf);

@@ -284,6 +284,7 @@ test("a reader that keeps going counts each error, and gives the run that it nam
     "CFG095 at 2",
   ]);
   expect(reader.counter.of("x")).toMatchObject({ read: 5, mapped: 2, skipped: 1, invalid: 2 });
+  expect(reader.counter.of("x")?.warnings).toMatchObject([{ code: "TRC079", line: 4 }]);
 });
 
 test("a record without an outcome is a failure of the tool", () => {

@@ -47,6 +47,12 @@ const FIRST_DATE = Date.UTC(1999, 0);
 /** Returns whether a number looks like a date that has been cut to whole seconds. */
 export const isWholeSecond = (time: number): boolean => time >= FIRST_DATE && time % 1000 === 0;
 
+/** Returns whether a time is the printed one in whole seconds. That may be a container's, which is finer and later. */
+export const isRoundedFrom = (time: number, { ms, resolution }: PrintedTime): boolean =>
+  isWholeSecond(time) &&
+  (resolution >= 1000 || !isWholeSecond(ms)) &&
+  Math.abs(placeNear(ms, time, HOUR / 4) - time) < 2000;
+
 const ownTimeOf = ({
   event: { at, began, ended },
   hasInferredTime,
@@ -137,9 +143,13 @@ const shiftToward = ({ ms, kind }: PrintedTime, other: PrintedTime): number => {
   return period === undefined ? 0 : placeNear(ms, other.ms, period) - ms;
 };
 
-/** Notices an event that is earlier than one before it: by more than `skew`, or by anything on the same clock. */
+/**
+ * Notices an event that is earlier than one before it: by more than `skew`, or by anything on the same clock. It may also
+ * be earlier if it has the same time, and the time of its log has gone back in between.
+ */
 export class TimeWatch {
   #latestStart = -Infinity;
+  #fallsAbove: number | undefined;
   readonly #skew: number;
   /** Without a skew, the clocks need not be told apart. */
   readonly #byClock: Map<string | undefined, number> | undefined;
@@ -150,10 +160,14 @@ export class TimeWatch {
   }
 
   /** Returns whether the time goes back. */
-  add(range: TimeRange | undefined, clock?: string): boolean {
+  add(range: TimeRange | undefined, clock?: string, fallsAbove?: number): boolean {
     if (range === undefined) return false;
     const onClock = this.#byClock?.get(clock);
-    const falls = range.latest + this.#skew < this.#latestStart || range.latest < (onClock ?? -Infinity);
+    const falls =
+      range.latest + this.#skew < this.#latestStart ||
+      range.latest < (onClock ?? -Infinity) ||
+      (range.earliest === this.#latestStart && fallsAbove !== this.#fallsAbove);
+    this.#fallsAbove = fallsAbove;
     this.#latestStart = Math.max(this.#latestStart, range.earliest);
     this.#byClock?.set(
       onClock === undefined ? clock && detached(clock) : clock,

@@ -22,6 +22,11 @@ export const FALLING_TIMES: Problem = doubtOf(
   "If the newest line is first, reverse the log (tac FILE), or return the time as order from fromLog. If the lines are from several nodes, give each its node, and set skew.",
 );
 
+export const NEWEST_FIRST: Problem = {
+  ...FALLING_TIMES,
+  message: "the times of this log mostly go backwards, so steps with equal times may be reversed too",
+};
+
 export const LATER_NEED: Problem = doubtOf(
   "CFG128",
   "this record is needed by one above it, but the steps are validated in the order of the lines",

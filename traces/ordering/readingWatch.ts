@@ -40,13 +40,13 @@ export class ReadingWatch {
   }
 
   add(
-    { event, printed, isCut, isUntimed, hasInferredTime, file, line }: LocatedEvent,
+    { event, printed, fallsAbove, isCut, isUntimed, hasInferredTime, file, line }: LocatedEvent,
     isOrdered = true,
   ): void {
     if (isCut) this.#cut ??= { file, line, seq: event.seq };
     const range = (isUntimed ?? hasInferredTime) ? undefined : printedRangeOf(event, printed);
     if (range === undefined || (event.seq === 1 && isInitialEvent(event))) return;
-    if (isOrdered && this.#times.add(range, event.node ?? file)) this.fall ??= { file, line };
+    if (isOrdered && this.#times.add(range, event.node ?? file, fallsAbove)) this.fall ??= { file, line };
     if (event.at === undefined || (this.#use.skew === undefined && !this.#use.hasDeadlines)) return;
     this.#hasTimes = true;
     this.#isCoarse ||= range.latest >= event.at + 1;

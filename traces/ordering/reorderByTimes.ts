@@ -36,9 +36,10 @@ const hasOnlyItsLine = (run: Trace, index: number): boolean => {
 
 const findFallIn = ({ run, ranges, skew }: TimedRun, process: Chain): number | undefined => {
   const watch = new TimeWatch(skew);
-  return process.find(
-    (index) => hasOnlyItsLine(run, index) && watch.add(ranges[index], eventAt(run, index).event.node),
-  );
+  return process.find((index) => {
+    const { event, fallsAbove } = eventAt(run, index);
+    return hasOnlyItsLine(run, index) && watch.add(ranges[index], event.node, fallsAbove);
+  });
 };
 
 const isDeclared = (first: TraceEvent, { received, after, clock, node, nodeSeq }: TraceEvent): boolean =>
@@ -142,22 +143,25 @@ const splitAtFalls = (timed: TimedRun, process: Chain, isStrict: boolean) => {
   const initial = process.filter((index) => isInitialEvent(eventAt(run, index).event));
   const lines = process.filter((index) => !initial.includes(index));
   const starts = lines.flatMap((index) => ranges[index]?.earliest ?? []);
-  const isNewestFirst = starts.every((time, position) => time <= (starts[position - 1] ?? Infinity));
+  const isNewestFirst =
+    starts[0] !== starts.at(-1) &&
+    starts.every((time, position) => time <= (starts[position - 1] ?? Infinity));
   // Lines with equal times may then be reversed too, or belong to parts that were concatenated in the wrong order.
   const keepsTies = isStrict || !isNewestFirst;
   const placed = new Map<number, TimeRange>();
   const chains: GrowingChain[] = [];
   let chain: GrowingChain | undefined;
-  let file: string | undefined;
+  let previous: LocatedEvent | undefined;
   let furthest = NO_TIME;
   for (const index of isNewestFirst ? lines.toReversed() : lines) {
     // In a witness, a line without a time follows all lines above it.
     const range = ranges[index] ?? (isStrict ? furthest : ANY_TIME);
     furthest = laterOf(furthest, ranges[index] ?? NO_TIME);
     placed.set(index, isStrict ? range : { ...range, latest: Math.max(range.latest, furthest.earliest) });
-    const isSameFile = eventAt(run, index).file === file;
-    file = eventAt(run, index).file;
-    if (chain === undefined || !keepsTies || !isSameFile || range.latest < chain.range.earliest)
+    const located = eventAt(run, index);
+    const isSamePart = located.file === previous?.file && located.fallsAbove === previous?.fallsAbove;
+    previous = located;
+    if (chain === undefined || !keepsTies || !isSamePart || range.latest < chain.range.earliest)
       chain = chains.find((other) => other.range.latest < range.earliest);
     if (chain === undefined && chains.push((chain = { indexes: [], range: NO_TIME })) > MAX_CHAINS)
       return undefined;

@@ -1,6 +1,6 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import { isReadFrom } from "../../../traces/ordering/printedTimes.ts";
+import { isRoundedFrom } from "../../../traces/ordering/printedTimes.ts";
 import type { TimeUse } from "../../../traces/ordering/readingDoubts.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
 
@@ -18,8 +18,8 @@ export interface TimeStats {
   readonly hasMixedUnits?: true;
   /** Set if the run, or one of its logs, has several times that are all whole seconds. */
   readonly wholeSeconds?: true;
-  /** Set if a time has been read from a line that prints only whole seconds. */
-  readonly isPrintedCoarsely?: true;
+  /** Set if a time is that of its record, cut to whole seconds. */
+  readonly isRounded?: true;
   /** The largest amount by which `at` decreases within a log. */
   readonly stepBack: number;
   /** The largest `late` in milliseconds. */
@@ -81,7 +81,7 @@ export const createTimeCollector = () => {
   const logs = new Map<string | undefined, LogTimes>();
   let unlikely: number | undefined;
   let kinds = 0;
-  let isPrintedCoarsely = false;
+  let isRounded = false;
   const add = (
     { file, isUntimed, hasInferredTime, printed }: Omit<LocatedEvent, "event">,
     event: TraceEvent,
@@ -102,7 +102,7 @@ export const createTimeCollector = () => {
     totals.count += 1;
     if ((kinds & OTHER_TIME) === 0) kinds |= kindOfTime(first) | kindOfTime(last);
     log.wholeSeconds = first % 1000 === 0 && last % 1000 === 0 ? log.wholeSeconds + 1 : -Infinity;
-    isPrintedCoarsely ||= (printed?.resolution ?? 0) >= 1000 && isReadFrom(last, printed);
+    isRounded ||= printed !== undefined && isRoundedFrom(last, printed);
     totals.min = Math.min(totals.min, first);
     totals.max = Math.max(totals.max, last);
     if (typeof late === "object") totals.late = Math.max(totals.late, late.ms);
@@ -125,7 +125,7 @@ export const createTimeCollector = () => {
       ...(unlikely !== undefined && { unlikely }),
       ...((kinds & OTHER_TIME) === 0 && (kinds & (kinds - 1)) !== 0 && { hasMixedUnits: true as const }),
       ...wholeSecondsOf([...logs.values()]),
-      ...(isPrintedCoarsely && { isPrintedCoarsely }),
+      ...(isRounded && { isRounded }),
       ...(untimedLog !== undefined && { untimedLog }),
       isDistributed: logs.size > 1 || [...logs.values()].some(({ latest }) => latest.size > 1),
       operations: { ...operations },

@@ -167,7 +167,7 @@ const findEqualTimes = (times: TimeStats, settings: TimeSettings): Finding | und
     ? max - min < count * interval
     : max === min && (operations.count > 1 || settings.skew !== undefined);
   // A run may well be shorter than a second.
-  const isShort = times.isPrintedCoarsely === true && (settings.deadline ?? Infinity) >= MIN_COARSE_DEADLINE;
+  const isShort = times.isRounded === true && (settings.deadline ?? Infinity) >= MIN_COARSE_DEADLINE;
   if (count < 2 || !areEqual || isShort) return undefined;
   return {
     message: `all ${count} events with a time have ${max === min ? "" : "almost "}the same time, ${min}, so their times constrain nothing`,

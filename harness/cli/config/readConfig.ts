@@ -263,10 +263,11 @@ const toFunctions = (file: string, system: PartialSystem): Partial<Declarations>
       ? registerLogProgram({ ...fromLog, directory: path.dirname(path.resolve(file)) })
       : fromLog && exact.fromLog();
   const skips: LogConverter["maySkip"] = typeof maySkip === "function" ? exact.maySkip : maySkip;
+  const hasSkew = system.skew !== undefined;
   return {
     fromLog: patterns
-      ? unboundConverter(patterns, skips)
-      : converter && { ...converter, maySkip: skips, lateEvents },
+      ? { ...unboundConverter(patterns, skips), hasSkew }
+      : converter && { ...converter, maySkip: skips, lateEvents, hasSkew },
     fromRun: fromRun && exact.ofRecords("fromRun"),
     constantsOf: typeof constants === "function" ? exact.ofRecords("constants") : undefined,
     idConstants: typeof constants === "object" ? Object.keys(constants) : undefined,

@@ -16,6 +16,8 @@ export interface LogConverter {
   readonly patterns?: PatternTable | undefined;
   /** Whether it can mark an event as `late`, as it might have done for a record that is lost. */
   readonly lateEvents?: boolean | undefined;
+  /** Whether the config file sets `skew`, so that the lines order only the events of each node. */
+  readonly hasSkew?: boolean;
   /** Returns the reasons why the logs that it has converted cannot be merged into one run. */
   readonly checkRun?: (logs: readonly TimedLog[]) => readonly Problem[];
   /** Tells it of a log before the first record, in case it must see the records again (exactFunctions.ts). */

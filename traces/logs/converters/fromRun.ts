@@ -2,6 +2,8 @@ import { groupRotatedFiles } from "../../files/rotatedLogs.ts";
 import type { LocatedGap, Trace } from "../../format/trace.ts";
 import { countRepeats } from "../../format/repeatedProblems.ts";
 import { groupBy } from "../../groupBy.ts";
+import { FallCounter } from "../../ordering/fallCounter.ts";
+import { NEWEST_FIRST } from "../../ordering/readingDoubts.ts";
 import { allOf, failure, success, type Problem, type Result } from "../../problem.ts";
 import { callUserFunction } from "./callUserFunction.ts";
 import { runExclusively } from "./deferredResults.ts";
@@ -146,7 +148,10 @@ const buildNodeTraces = (
   const ids = new Set(events.flatMap(({ id }) => (id === undefined ? [] : String(id))));
   const traces: Trace[] = [];
   for (const [node, nodeEntries] of nodes) {
-    const nodeTraces = buildTraces(nodeEntries, {
+    const falls = new FallCounter();
+    const counted = nodeEntries.map((entry) => falls.count(entry));
+    if (falls.hidesReversedRuns) warn(NEWEST_FIRST, { file: firstFile, ...nodeEntries[0].location });
+    const nodeTraces = buildTraces(counted, {
       file: node ?? nodeEntries[0].location.file ?? "",
       spec,
       ids,

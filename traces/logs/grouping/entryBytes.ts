@@ -123,7 +123,7 @@ const encoder = new Encoder();
  * instance of a class or an operation of a Jepsen history. Such an entry must be kept in memory.
  */
 export const encodeEntry = (entry: LogEntry): Uint8Array | undefined => {
-  const { location, event, gapReason, relevantIf, isCut, printed } = entry;
+  const { location, event, gapReason, relevantIf, isCut } = entry;
   const times = event && exactTimesOf(event);
   if (event !== undefined && Object.getOwnPropertySymbols(event).length > (times ? 1 : 0)) return undefined;
   // The usual entry is its line number, its event and its printed time.
@@ -131,13 +131,14 @@ export const encodeEntry = (entry: LogEntry): Uint8Array | undefined => {
     event !== undefined && (gapReason ?? relevantIf ?? isCut ?? location.file ?? location.also) === undefined;
   const isEncoded =
     (isUsual
-      ? encoder.write(location.line) && encoder.write(event) && writePrinted(printed)
+      ? encoder.write(location.line) && encoder.write(event) && writePrinted(entry)
       : encoder.write(entry)) && encoder.write(times);
   const bytes = encoder.take();
   return isEncoded ? bytes : undefined;
 };
 
-const writePrinted = (printed: PrintedTime | undefined): boolean =>
+const writePrinted = ({ printed, fallsAbove }: LogEntry): boolean =>
+  encoder.write(fallsAbove) &&
   encoder.write(printed?.ms) &&
   (!printed || (encoder.write(printed.resolution) && encoder.write(printed.kind)));
 
@@ -152,11 +153,11 @@ export const decodeEntry = (bytes: Uint8Array): LogEntry => {
   return times === undefined ? entry : { ...entry, event: withExactTimes(entry.event ?? {}, times) };
 };
 
-const readPrinted = (decoder: Decoder): Pick<LogEntry, "printed"> | undefined => {
-  const ms = decoder.read();
-  return ms === undefined
-    ? ms
-    : { printed: { ms, resolution: decoder.read(), kind: decoder.read() } as PrintedTime };
+const readPrinted = (decoder: Decoder): Pick<LogEntry, "printed" | "fallsAbove"> => {
+  const [fallsAbove, ms] = [decoder.read() as number | undefined, decoder.read()];
+  const printed =
+    ms !== undefined && ({ ms, resolution: decoder.read(), kind: decoder.read() } as PrintedTime);
+  return { ...(printed && { printed }), ...(fallsAbove !== undefined && { fallsAbove }) };
 };
 
 class Decoder {

@@ -28,6 +28,7 @@ export const joinSteps = (
     events[index] = {
       location: { ...first.location, also },
       printed: first.printed,
+      fallsAbove: first.fallsAbove,
       isCut: first.isCut ?? entry.isCut,
       neededPosition: first.neededPosition,
       event: withExactTimes(combineRecords(first, entry, reportConflict), combineExactTimes(first, entry)),

@@ -112,10 +112,12 @@ export const buildTrace = (
 const factsOf = ({
   event,
   printed,
+  fallsAbove,
   isCut,
   neededPosition,
 }: Partial<LogEntry> = {}): Partial<LocatedEvent> => ({
   ...(printed && { printed }),
+  ...(fallsAbove !== undefined && { fallsAbove }),
   ...(isCut && { isCut }),
   ...(neededPosition !== undefined && { neededPosition }),
   ...(event?.order !== undefined && { isSorted: true }),

@@ -210,7 +210,7 @@ export class RunSplitter {
   }
 
   #acceptStep(
-    { event: step = NO_EVENT, location: { line }, printed, isCut }: LogEntry,
+    { event: step = NO_EVENT, location: { line }, printed, fallsAbove, isCut }: LogEntry,
     run: RunState,
   ): SplitReason | undefined {
     const { file, times = NO_TIME_USE } = this.#options;
@@ -219,7 +219,10 @@ export class RunSplitter {
     if (event === undefined) return "invalid";
     if (run.steps > 0 && isInitialEvent(event)) return "restart";
     if ((printed ?? isCut ?? event.at) !== undefined)
-      (run.watch ??= new ReadingWatch(times)).add({ line, event, printed, isCut }, step.order === undefined);
+      (run.watch ??= new ReadingWatch(times)).add(
+        { line, event, printed, fallsAbove, isCut },
+        step.order === undefined,
+      );
     if (event.node !== undefined) run.firstNode ??= detached(event.node);
     if (run.gap !== undefined) {
       if (!skipAfterGap(event, run.gap, run)) return "restart";

@@ -4,7 +4,8 @@ import { groupBy } from "../groupBy.ts";
 import { parseLogRecords } from "../logs/logRecords.ts";
 import { clockChangesIn } from "../logs/times/clockChanges.ts";
 import { HOUR, placeNear } from "../logs/times/parseTime.ts";
-import { LogClock, UNKNOWN_PERIODS, type PrintedTime } from "../logs/times/printedTime.ts";
+import { LogClock } from "../logs/times/logClock.ts";
+import { usualKindOf, UNKNOWN_PERIODS, type PrintedTime } from "../logs/times/printedTime.ts";
 import type { Problem } from "../problem.ts";
 import { uncompressedName } from "./compression.ts";
 import { readTextPrefix } from "./regularFile.ts";
@@ -191,7 +192,7 @@ const checkOrder = async (parts: readonly LogPart[]): Promise<RotationProblems> 
       isInOrder = false,
       isCertain = false,
     } = compareStarts(await readTimes(earlier.file), await readTimes(later.file)) ?? {};
-    if (contradictionMs > TOLERANCE_MS && isCertain)
+    if (contradictionMs > TOLERANCE_MS && isCertain && (await hasStandardTimes(earlier.file)))
       return { errors: [problem("its records have later timestamps")], warnings: [] };
     if (isReversed) warnings.push(problem("its records have later timestamps"));
     else if (isInOrder) continue;
@@ -202,15 +203,23 @@ const checkOrder = async (parts: readonly LogPart[]): Promise<RotationProblems> 
   return { errors: [], warnings: warnings.slice(0, 1) };
 };
 
+/** Matches an ISO or Unix time at the start of a line, or under a usual key. */
+const STANDARD_TIME = /(?:^\[?|\b(?:time|ts|timestamp|t|at)"?\s*[:=]\s*"?)(?:\d{4}-\d\d-\d\d[T ]|1\d{9})/m;
+
+/** Other times give only a doubt, because released versions accept such logs, and `order` may sort their records. */
+const hasStandardTimes = async (file: string): Promise<boolean> =>
+  STANDARD_TIME.test((await readTextPrefix(file)) ?? "");
+
 /** Returns the printed times of a file's first records. Without a date, they do not show the order of files. */
 const readTimes = async (file: string, bytes?: number): Promise<readonly PrintedTime[]> => {
   const clock = new LogClock();
   const text = (await readTextPrefix(file, { bytes })) ?? "";
   // The last line may be cut off within its time.
-  return parseLogRecords(text.slice(0, text.lastIndexOf("\n") + 1) || text)
+  const times = parseLogRecords(text.slice(0, text.lastIndexOf("\n") + 1) || text)
     .slice(0, bytes === undefined ? 100 : undefined)
-    .flatMap(({ value }) => clock.read(value) ?? [])
-    .filter(({ kind }) => kind !== "noDate");
+    .flatMap(({ value }) => clock.read(value) ?? []);
+  const usual = usualKindOf(times);
+  return times.filter(({ kind }) => kind === usual && kind !== "noDate");
 };
 
 /** Returns by how much the first records of a file follow those of the next, or undefined if their times do not say. */

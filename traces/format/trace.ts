@@ -31,7 +31,7 @@ export interface Trace {
   readonly records?: RecordCounts | undefined;
   /** Describes a record that the trace's log has lost, and that may belong to a run without events in that log. */
   readonly unassignedLoss?: string;
-  /** The last lines of the run's logs that have no newline and give no event. Each may be the start of a step. */
+  /** The last lines of the run's logs that have no newline. Each may be a step that the run lacks. */
   readonly cutLines?: readonly LogLine[] | undefined;
   /** The constants of the header that `"ids"` in the config file has taken from the events. */
   readonly idSets?: readonly IdSet[] | undefined;

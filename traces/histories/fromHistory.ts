@@ -6,7 +6,9 @@ import { historyError } from "./historyError.ts";
 import { createEntryParser, type HistoryEntry, type TimedEntry } from "./historyEntries.ts";
 import { isMapped } from "../logs/converters/fromLog.ts";
 import type { FromLog, LogEvent, LogPlace } from "../logs/logEvent.ts";
-import { markAsUntimed, onEndOfLog, type PendingOperation } from "./pendingOperations.ts";
+import type { PrintedTime } from "../logs/times/printedTime.ts";
+import { createClock, printedTimeOf } from "./historyClock.ts";
+import { onEndOfLog, type PendingOperation } from "./pendingOperations.ts";
 
 /** An operation of a Jepsen history: a client's invocation and its response. */
 export interface HistoryCall {
@@ -57,7 +59,8 @@ type FailureHandlers = Readonly<Record<string, FailureHandler>>;
 export const fromHistory = (handlers: Handlers, failureHandlers: FailureHandlers = {}): FromLog => {
   // A log is identified by its array of earlier records.
   const logs = new WeakMap<object, ReturnType<typeof createHistoryReader>>();
-  return (record: unknown, { earlier: earlierRecords, line }: LogPlace): readonly LogEvent[] => {
+  return (record: unknown, place: LogPlace): readonly LogEvent[] => {
+    const { earlier: earlierRecords, line } = place;
     let history = logs.get(earlierRecords);
     if (history === undefined) {
       const converter = createOperationConverter(handlers, failureHandlers, earlierRecords);
@@ -65,29 +68,7 @@ export const fromHistory = (handlers: Handlers, failureHandlers: FailureHandlers
       logs.set(earlierRecords, history);
       onEndOfLog(earlierRecords, history.takePending);
     }
-    return history.read(record, line);
-  };
-};
-
-const NANOSECOND = 1e-6;
-
-/**
- * Creates a function that returns the time of each entry in turn: its `:time` in milliseconds, or its position
- * if the first entry has no `:time`. The order of the entries is the real-time order, so a `:time` that does not
- * increase is moved to just after its predecessor.
- */
-const createClock = (
-  earlierRecords: readonly unknown[],
-): ((entry: HistoryEntry) => Pick<TimedEntry, "time" | "earlierTime">) => {
-  let isTimed: boolean | undefined;
-  let [latest, latestLogged] = [0, -Infinity];
-  return ({ time }) => {
-    isTimed ??= time !== undefined;
-    if (time === undefined) markAsUntimed(earlierRecords);
-    const step = Math.max(NANOSECOND, latest * Number.EPSILON);
-    latest = isTimed ? Math.max(time ?? 0, latest + step) : latest + 1;
-    if (isTimed) latestLogged = Math.max(latestLogged, time ?? -Infinity);
-    return { time: latest, earlierTime: (time ?? Infinity) < latestLogged ? time : undefined };
+    return history.read(record, line, printedTimeOf(place));
   };
 };
 
@@ -211,7 +192,7 @@ const createHistoryReader = (
   /** Whether no record has been lost so far. Until one is, an unpaired invocation or response is an error. */
   let isIntact = true;
   let hasJsonRecords = false;
-  const add = (entry: HistoryEntry, line: number): readonly LogEvent[] => {
+  const add = (entry: HistoryEntry, line: number, printed: PrintedTime | undefined): readonly LogEvent[] => {
     const { process, type, f } = entry;
     const invocation = pending.get(process);
     notes.push("read");
@@ -220,7 +201,7 @@ const createHistoryReader = (
       notes.push(toSkippedEntry(process === "nemesis" ? process : type, f, { ...entry, line }));
       return [];
     }
-    const timedEntry: TimedEntry = { ...entry, line, ...timeOf(entry) };
+    const timedEntry: TimedEntry = { ...entry, line, ...timeOf(entry, printed) };
     if (type === "invoke") pending.set(process, timedEntry);
     else pending.delete(process);
     if (type === "invoke") begin(timedEntry);
@@ -235,10 +216,10 @@ const createHistoryReader = (
       `process ${printable(process)} has a response for ${printable(f)} without an invocation`,
     );
   };
-  const read = (record: unknown, line: number): readonly LogEvent[] =>
+  const read = (record: unknown, line: number, printed: PrintedTime | undefined): readonly LogEvent[] =>
     parseEntries(record).flatMap((parsed) => {
       hasJsonRecords ||= typeof record === "object";
-      if (typeof parsed !== "string") return add(parsed, line);
+      if (typeof parsed !== "string") return add(parsed, line, printed);
       if (parsed === "other") {
         notes.push("read", toSkippedValue(line));
         return [];

@@ -19,7 +19,7 @@ export interface HistoryEntry {
 export interface TimedEntry extends HistoryEntry {
   readonly line: number;
   readonly time: number;
-  /** The entry's own time, if that is before the time of an entry above it. */
+  /** The entry's own time, or its position by its printed time, if that is before an entry above it. */
   readonly earlierTime?: number | undefined;
 }
 

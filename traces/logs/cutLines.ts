@@ -2,7 +2,7 @@
 
 import { isEdnMapAt, parseEdnLine } from "../histories/edn.ts";
 import { tryParseJson, type LogRecord } from "./logRecords.ts";
-import { findLoggerTime, layoutOf } from "./times/printedTime.ts";
+import { findLoggerTime, layoutOf } from "./times/loggerTime.ts";
 
 const isWholeValue = (text: string): boolean =>
   isEdnMapAt(text, 0)
@@ -45,7 +45,7 @@ export const continuesLine = (
   cut: string,
   next: string,
   { first, timed }: EarlierLines,
-): boolean | undefined => {
+): boolean | "likely" | undefined => {
   // Each half of a character is decoded as U+FFFD.
   if (next.trim() === "" || (cut.endsWith("\ufffd") && next.startsWith("\ufffd"))) return true;
   if (cut.endsWith("\r") || cut.trim() === "" || isWholeValue(cut)) return false;
@@ -58,5 +58,5 @@ export const continuesLine = (
   const banner = isSimilar(headerOf(first), usual) ? "" : first.slice(0, BANNER_LENGTH);
   if (isSimilar(headerOf(next), usual) || (banner.length === BANNER_LENGTH && next.startsWith(banner)))
     return false;
-  return isSimilar(joined, usual) || undefined;
+  return isSimilar(joined, usual) ? "likely" : undefined;
 };

@@ -3,6 +3,7 @@ import { isObject } from "../format/jsonValue.ts";
 import type { LocatedGap, RecordFacts } from "../format/trace.ts";
 import { groupBy } from "../groupBy.ts";
 import { takeEntryNotes } from "../histories/entryNotes.ts";
+import { PRINTED_TIME } from "../histories/historyClock.ts";
 import { takePendingOperations } from "../histories/pendingOperations.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { splitBatch, type Unit } from "./converters/batches.ts";
@@ -67,7 +68,7 @@ export class RecordExtractor {
       for (const record of records) {
         const { line, value } = record;
         onRecord?.(record, []);
-        const place = { file: logName, line, earlier, isLast: false };
+        const place = { file: logName, line, earlier, isLast: false, [PRINTED_TIME]: record.printed };
         const pending = withDeferredResults(this.#fromLog.convert, (convert) =>
           extractFrom(record, convert, place),
         );
@@ -85,7 +86,7 @@ export class RecordExtractor {
         if (reason !== undefined)
           gaps.push({ file, line, reason: `this record is incomplete: ${reason}`, skipped: 0 });
         for (const object of objects) extracted.push(withPlace(object, { file, line }));
-        if (reason === undefined) this.#noteFacts(record, objects.length, { file, line });
+        if (reason === undefined) this.#noteFacts(record, objects, { file, line });
         if (this.#fromLog.keepsEarlier) earlier.push(value);
       }
     }
@@ -138,13 +139,13 @@ export class RecordExtractor {
     ];
   }
 
-  #noteFacts(record: LogRecord, objects: number, place: LogLine): void {
+  #noteFacts(record: LogRecord, objects: readonly object[], place: LogLine): void {
     const { text, printed } = record;
     const isCut = isCutRecord(record);
-    const doubt = doubtOfFlaw(record, objects);
+    const doubt = doubtOfFlaw(record, { events: objects, checksSkips: this.#fromLog.maySkip !== undefined });
     if (doubt !== undefined) this.ledger.warn(doubt, place);
     if (isCut) this.cutLines.push(place);
-    if (objects > 0)
+    if (objects.length > 0)
       this.facts.set(lineKey(place), {
         printed,
         isCut,

@@ -3,6 +3,7 @@ import { createRepeatCounter } from "../format/repeatedProblems.ts";
 import type { Trace } from "../format/trace.ts";
 import { takeEntryNotes } from "../histories/entryNotes.ts";
 import { unsuccessfulHistory } from "../histories/failedOperations.ts";
+import { PRINTED_TIME } from "../histories/historyClock.ts";
 import {
   isUntimed,
   peekPendingOperations,
@@ -32,6 +33,7 @@ import type { RecordListener } from "./grouping/runRecords.ts";
 import {
   doubtOfFlaw,
   DROPPED_RECORD,
+  mayLoseStep,
   SKIPPED_STEP,
   UNDECLARED_LATE,
   UNSEEN_PARTS,
@@ -87,7 +89,7 @@ export class LogReader {
   readonly counter: RecordCounter;
   readonly lines: LineMap;
   readonly #options: ReaderOptions;
-  /** The last line, if it has no newline and gives no event. */
+  /** The last line, if it has no newline and may be the step of any run. */
   readonly cutLines: LogLine[] = [];
   readonly #records: RecordStream;
   /** The file that is being read. */
@@ -288,7 +290,13 @@ export class LogReader {
     const { file: log, fromLog } = this.#options;
     for (const record of records) {
       const { line } = record;
-      const place = { file: log, line, earlier: this.#earlier, isLast: record === last };
+      const place = {
+        file: log,
+        line,
+        earlier: this.#earlier,
+        isLast: record === last,
+        [PRINTED_TIME]: record.printed,
+      };
       this.#lastLine = line + this.#lineShift;
       this.#hasGuessedIsLast = false;
       const mayBeLast = continuation === "paused" && record === records.at(-1);
@@ -361,16 +369,15 @@ export class LogReader {
       checkedEvents.some(({ late }) => late !== undefined)
     )
       this.#ledger.warn(UNDECLARED_LATE, { file, line });
-    if (record.flaw !== undefined && !isDamaged)
-      this.#noteFlaw(record, checkedEvents.filter(isMapped).length);
+    if (record.flaw !== undefined && !isDamaged) this.#noteFlaw(record, checkedEvents.filter(isMapped));
     for (const entry of entries) if (hasRuns || entry.event?.run !== undefined) this.#addEntry(entry);
   }
 
-  #noteFlaw(record: LogRecord, events: number): void {
+  #noteFlaw(record: LogRecord, events: readonly LogEvent[]): void {
     const place = { file: this.#file, line: record.line };
-    const doubt = doubtOfFlaw(record, events);
+    const doubt = doubtOfFlaw(record, { events, checksSkips: this.#options.fromLog.maySkip !== undefined });
     if (doubt !== undefined) this.#ledger.warn(doubt, place);
-    if (record.flaw === "cut" && events === 0) this.cutLines.push(place);
+    if (record.flaw === "cut" && mayLoseStep(events)) this.cutLines.push(place);
   }
 
   /** Returns whether the run of each event is known. */

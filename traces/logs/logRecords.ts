@@ -28,9 +28,10 @@ export interface LogRecord {
  * - `cut`: the log ends here, without a newline.
  * - `split`: a file ends here without a newline, and the next file does not seem to continue the line.
  * - `rest`: the first line after such a file, if nothing shows whether it continues that line.
+ * - `continued`: a file ends within the line, and the next one has no header, which a banner also lacks.
  * - `joined`: a second record begins within the line.
  */
-export type Flaw = "cut" | "split" | "rest" | "joined";
+export type Flaw = "cut" | "split" | "rest" | "continued" | "joined";
 
 export const isCutRecord = ({ flaw }: LogRecord): true | undefined =>
   flaw === "cut" || flaw === "split" || undefined;

@@ -202,3 +202,12 @@ describe("different keys are different runs", () => {
     [[[2 ** 60], [2 ** 60]]],
   ])("or are refused: %o", async (keys) => expect(await countRuns(keys)).toBe("CFG073"));
 });
+
+test.for([
+  [{ action: "A" }, undefined],
+  [{ action: "A", run: "k1" }, [{ file, line: 1 }]],
+])("a cut last line with the event %j may be a step of other runs: %j", async ([event, cutLines]) => {
+  writeFileSync(file, "took k1");
+  const traces = await readLog(file, { spec: "S", fromLog: toConverter(() => event as never) });
+  expect(traces.ok && traces.value[0]?.cutLines).toEqual(cutLines);
+});

@@ -59,10 +59,10 @@ const SPLIT_LINE: Problem = {
   ...traceProblem(
     "TRC065",
     {},
-    "this line gives no event, and may be a part of a step, because a file of this log ends without a newline",
+    "a step may be lost at this line, because a file of this log ends without a newline",
   ),
   repair:
-    "If the line continues in the next file, concatenate the files. Otherwise end the file with a newline.",
+    "If the line continues in the next file, concatenate the files, or list the lines that may be skipped. Otherwise end the file with a newline.",
   advisory: true,
 };
 
@@ -73,11 +73,25 @@ const JOINED_LINES: Problem = {
   advisory: true,
 };
 
-/** Returns the doubt about a record whose line may be a part of a step, or several, given how many events it has. */
-export const doubtOfFlaw = ({ flaw }: LogRecord, events: number): Problem | undefined => {
-  if (flaw === "joined") return events < 2 ? JOINED_LINES : undefined;
-  return (flaw === "split" || flaw === "rest") && events === 0 ? SPLIT_LINE : undefined;
+/** What the converter has made of a record. */
+interface Reading {
+  readonly events: readonly { readonly run?: unknown }[];
+  /** Whether the config file says which records may be skipped. */
+  readonly checksSkips: boolean;
+}
+
+/** Returns the doubt about a record whose line may be a part of a step, or several. */
+export const doubtOfFlaw = ({ flaw }: LogRecord, { events, checksSkips }: Reading): Problem | undefined => {
+  if (flaw === "joined") return events.length < 2 ? JOINED_LINES : undefined;
+  if (flaw === "split") return mayLoseStep(events) ? SPLIT_LINE : undefined;
+  return events.length === 0 && (flaw === "rest" || (flaw === "continued" && !checksSkips))
+    ? SPLIT_LINE
+    : undefined;
 };
+
+/** Returns whether a cut line may be the step of a run that has none of its events. The name of a run may be cut too. */
+export const mayLoseStep = (events: Reading["events"]): boolean =>
+  events.length === 0 || events.some(({ run }) => run !== undefined);
 
 /** An error in a line without a newline may only be due to its missing end. */
 export const withCutLineAdvice = (problem: Problem, record: LogRecord): Problem =>

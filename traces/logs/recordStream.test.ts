@@ -42,7 +42,11 @@ test.for(Object.entries(LAYOUTS))(
   ([, print]) => {
     const whole = Buffer.from([1, 2, 3].map(print).join(""));
     const contentOf = (files: readonly Buffer[], chunkSize?: number) =>
-      readFiles(files, chunkSize).map(({ value, flaw, printed }) => ({ value, flaw, printed }));
+      readFiles(files, chunkSize).map(({ value, flaw, printed }) => ({
+        value,
+        flaw: flaw === "continued" ? undefined : flaw,
+        printed,
+      }));
     const expected = contentOf([whole]);
     expect(expected.filter(({ flaw }) => flaw)).toEqual([]);
     for (let cut = 1; cut < whole.length; cut += 1)
@@ -100,6 +104,10 @@ test.for<readonly [readonly string[], readonly (string | undefined)[]]>([
   [
     [`Log opened\n${time(1)} sent 1`, "Log opened\n"],
     [undefined, "split", undefined],
+  ],
+  [
+    [`${time(1)} sent 1\n${time(2)} se`, `Picked up options\n${time(3)} sent 3\n`],
+    [undefined, "continued", undefined],
   ],
   [[`${time(1)} stdout P sent 2\n`], ["cut"]],
 ])("the records of %j have the flaws %j", ([files, flaws]) => {

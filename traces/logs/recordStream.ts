@@ -6,7 +6,7 @@ import { ContainerLineJoiner } from "./containerLines.ts";
 import { continuesLine, isSelfDelimited } from "./cutLines.ts";
 import { LineMap, type FileText, type Span } from "./lineMap.ts";
 import { countNewlines, RecordParser, type Continuation, type Flaw, type LogRecord } from "./logRecords.ts";
-import { LogClock } from "./times/printedTime.ts";
+import { LogClock } from "./times/logClock.ts";
 
 /** The size limit of what must be in memory at once: a line, a record, or a log that is one JSON document. */
 const MAX_RECORD_LENGTH = 256 * 1024 * 1024;
@@ -62,6 +62,7 @@ export class RecordStream {
   #firstFlaw: Flaw | undefined;
   #firstLine: string | undefined;
   #timedLine = "";
+  #continuedLine: number | undefined;
 
   constructor(log: string) {
     this.lines = new LineMap(log);
@@ -107,16 +108,18 @@ export class RecordStream {
           timed: this.#timedLine,
         },
       );
-    if (continues === true && end < 0) return [this.#read(bytes, "follows")];
-    const ended = this.#read(continues === true ? bytes.subarray(0, end + 1) : NO_BYTES, "none", true);
+    if (continues === "likely") this.#continuedLine = this.#linesRead + 1;
+    if (continues && end < 0) return [this.#read(bytes, "follows")];
+    const ended = this.#read(continues ? bytes.subarray(0, end + 1) : NO_BYTES, "none", true);
     this.#span = span;
     this.#parser = new RecordParser(span.fileOffset + 1);
     this.#joiner.moveTo(span.fileOffset + 1);
     this.#linesRead = span.fileOffset;
     this.#firstFlaw = continues === undefined ? "rest" : undefined;
     this.#firstLine = undefined;
+    this.#continuedLine = undefined;
     // The rest of a continued line leaves an empty line, so that the later lines keep their numbers.
-    return [ended, this.#read(continues === true ? bytes.subarray(end) : bytes, "follows")];
+    return [ended, this.#read(continues ? bytes.subarray(end) : bytes, "follows")];
   }
 
   #read(chunk: Buffer, continuation: Continuation, hasNextFile = false): Result<FileRecords> {
@@ -149,6 +152,7 @@ export class RecordStream {
 
   #addFacts(record: LogRecord): void {
     record.printed = this.#clock.read(record.value);
+    if (record.line === this.#continuedLine) record.flaw = "continued";
     if (this.#clock.isJoined) record.flaw = "joined";
     if (record.printed !== undefined) this.#timedLine = record.text;
     if (this.#firstLine !== undefined) return;

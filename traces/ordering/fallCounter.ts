@@ -16,7 +16,7 @@ const FALLS_PER_RISE = 4;
  */
 export class FallCounter {
   readonly #hasSkew: boolean;
-  readonly #clocks = new Map<string | undefined, { time: number; falls: number }>();
+  readonly #clocks = new Map<string | undefined, { time: number; kind: string | undefined; falls: number }>();
   #falls = 0;
   #rises = 0;
   #hasTies = false;
@@ -36,14 +36,17 @@ export class FallCounter {
 
   #add(step: LogEvent, printed: PrintedTime | undefined): number | undefined {
     const { at, node, run, late } = step;
-    const time = at === undefined || isReadFrom(at, printed) ? printed?.ms : at;
+    const isPrinted = at === undefined || isReadFrom(at, printed);
+    const [time, kind] = isPrinted ? [printed?.ms, printed?.kind] : [at];
     if (time === undefined || late !== undefined || !isOrderedByLine(step)) return undefined;
     if (run !== undefined && !this.#hasSeveralRuns)
       this.#hasSeveralRuns = String(run) !== (this.#firstRun ??= detached(String(run)));
     const name = this.#hasSkew && at !== undefined ? node : undefined;
     const key = this.#clocks.size < MAX_CLOCKS || this.#clocks.has(name) ? name : undefined;
     const clock = this.#clocks.get(key);
-    if (clock === undefined) return void this.#clocks.set(key && detached(key), { time, falls: 0 });
+    if (clock === undefined) return void this.#clocks.set(key && detached(key), { time, kind, falls: 0 });
+    // Times of different kinds cannot be compared.
+    if (kind !== clock.kind) [clock.time, clock.kind] = [NaN, kind];
     this.#hasTies ||= time === clock.time;
     this.#rises += Number(time > clock.time);
     this.#falls += Number(time < clock.time);

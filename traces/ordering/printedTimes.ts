@@ -6,7 +6,7 @@ import { groupBy } from "../groupBy.ts";
 import { detached } from "../logs/logEntry.ts";
 import type { LogEvent } from "../logs/logEvent.ts";
 import { DAY, HOUR, placeNear } from "../logs/times/parseTime.ts";
-import { UNKNOWN_PERIODS, type PrintedTime } from "../logs/times/printedTime.ts";
+import { UNKNOWN_PERIODS, usualKindOf, type PrintedTime } from "../logs/times/printedTime.ts";
 import { isInitialEvent } from "./processes.ts";
 import { programOrderPredecessors } from "./runOrder.ts";
 import type { TimeRange } from "./times.ts";
@@ -47,17 +47,35 @@ const FIRST_DATE = Date.UTC(1999, 0);
 /** Returns whether a number looks like a date that has been cut to whole seconds. */
 export const isWholeSecond = (time: number): boolean => time >= FIRST_DATE && time % 1000 === 0;
 
-/** Returns whether a time is the printed one in whole seconds. That may be a container's, which is finer and later. */
-export const isRoundedFrom = (time: number, { ms, resolution }: PrintedTime): boolean =>
-  isWholeSecond(time) &&
-  (resolution >= 1000 || !isWholeSecond(ms)) &&
-  Math.abs(placeNear(ms, time, HOUR / 4) - time) < 2000;
-
 const ownTimeOf = ({
   event: { at, began, ended },
   hasInferredTime,
   isUntimed,
 }: LocatedEvent): number | undefined => ((hasInferredTime ?? isUntimed) ? undefined : (ended ?? began ?? at));
+
+/** Finds out whether the times of a log are its printed whole seconds, counted from any start. */
+export class RoundingWatch {
+  /** The difference between the two times, or NaN once it has varied. */
+  #offset: number | undefined;
+
+  add(time: number | undefined, printed: PrintedTime | undefined): void {
+    if (time === undefined) return;
+    const offset = printed !== undefined && printed.resolution >= 1000 ? time - printed.ms : NaN;
+    if (offset !== (this.#offset ??= offset)) this.#offset = NaN;
+  }
+
+  get isRounded(): boolean {
+    return this.#offset !== undefined && !Number.isNaN(this.#offset);
+  }
+}
+
+/** Drops the printed times that cannot be compared with most others of their log. */
+const withOneKind = (events: readonly LocatedEvent[]): readonly LocatedEvent[] => {
+  const kind = usualKindOf(events.map(({ printed }) => printed));
+  return events.map((located) =>
+    (located.printed?.kind ?? kind) === kind ? located : { ...located, printed: undefined },
+  );
+};
 
 /** Returns the log of each event, which is the same for all files of a rotated log. */
 export const logsOf = ({ file: run, events }: Trace): readonly string[] => {
@@ -95,20 +113,20 @@ const stepsLeftWithoutTime = (events: readonly LocatedEvent[]): ReadonlySet<Loca
 /** Returns the range of each event on one time axis. The initial state has none, because it precedes all steps. */
 export const rangesOf = (run: Trace, logs: readonly string[]): readonly (TimeRange | undefined)[] => {
   const { events, order } = run;
-  const byLog = groupBy([...events.keys()], (index) => logs[index]);
-  const eventsAt = (indexes: readonly number[]): LocatedEvent[] =>
-    indexes.flatMap((index) => events[index] ?? []);
-  const offsets = new Map([...byLog].map(([log, indexes]) => [log, offsetOf(eventsAt(indexes))]));
-  const knownOffset = [...offsets.values()].find((offset) => offset !== undefined) ?? 0;
-  const reference = events.find(({ printed }) => printed !== undefined)?.printed;
+  const byLog = [...groupBy([...events.keys()], (index) => logs[index]).values()].map((indexes) => {
+    const own = withOneKind(indexes.flatMap((index) => events[index] ?? []));
+    return { indexes, own, first: own.find(({ printed }) => printed)?.printed, logOffset: offsetOf(own) };
+  });
+  const knownOffset = byLog.find(({ logOffset }) => logOffset !== undefined)?.logOffset ?? 0;
+  const reference = byLog.find(({ first }) => first)?.first;
   const ranges = new Array<TimeRange | undefined>(events.length);
-  for (const [log, indexes] of byLog) {
-    const own = eventsAt(indexes);
-    const first = own.find(({ printed }) => printed !== undefined)?.printed;
-    const offset = offsets.get(log) ?? knownOffset + (first && reference ? shiftToward(first, reference) : 0);
-    const isCoarse = own.every((located) =>
-      isWholeSecond(ownTimeOf(located) ?? located.printed?.ms ?? FIRST_DATE),
-    );
+  for (const { indexes, own, first, logOffset } of byLog) {
+    const offset = logOffset ?? knownOffset + (first && reference ? shiftToward(first, reference) : 0);
+    const rounding = new RoundingWatch();
+    for (const located of own) rounding.add(ownTimeOf(located), located.printed);
+    const isCoarse =
+      rounding.isRounded ||
+      own.every((located) => isWholeSecond(ownTimeOf(located) ?? located.printed?.ms ?? FIRST_DATE));
     const timeless = stepsLeftWithoutTime(own);
     for (const [position, located] of own.entries()) {
       const { event, printed, hasInferredTime, isUntimed } = located;

@@ -2,9 +2,10 @@ import type { LocatedEvent } from "../format/trace.ts";
 import { clockChangesIn } from "../logs/times/clockChanges.ts";
 import type { PrintedTime } from "../logs/times/printedTime.ts";
 import type { Problem } from "../problem.ts";
-import { isWholeSecond, printedRangeOf, TimeWatch } from "./printedTimes.ts";
+import { isWholeSecond, printedRangeOf, RoundingWatch, TimeWatch } from "./printedTimes.ts";
 import { isInitialEvent } from "./processes.ts";
 import { CLOCK_CHANGE, CUT_LINE, FALLING_TIMES, IMPRECISE_TIMES, type TimeUse } from "./readingDoubts.ts";
+import { hasTimestamp } from "./times.ts";
 
 type Place = Pick<LocatedEvent, "file" | "line">;
 
@@ -25,8 +26,11 @@ export class ReadingWatch {
   fall: Place | undefined;
   readonly #use: TimeUse;
   readonly #times: TimeWatch;
+  /** The kind of the first printed time. Steps that have only another kind are compared among themselves. */
+  #kind: PrintedTime["kind"] | undefined;
+  #otherTimes: TimeWatch | undefined;
+  #rounding: RoundingWatch | undefined;
   #cut: (Place & Pick<Mismatch, "seq">) | undefined;
-  #hasTimes = false;
   #isCoarse = false;
   #hasWholeSeconds = true;
   #node: string | undefined;
@@ -46,9 +50,14 @@ export class ReadingWatch {
     if (isCut) this.#cut ??= { file, line, seq: event.seq };
     const range = (isUntimed ?? hasInferredTime) ? undefined : printedRangeOf(event, printed);
     if (range === undefined || (event.seq === 1 && isInitialEvent(event))) return;
-    if (isOrdered && this.#times.add(range, event.node ?? file, fallsAbove)) this.fall ??= { file, line };
+    const isOtherKind = printed !== undefined && printed.kind !== (this.#kind ??= printed.kind);
+    const times =
+      isOtherKind && !hasTimestamp(event)
+        ? (this.#otherTimes ??= new TimeWatch(this.#use.skew))
+        : this.#times;
+    if (isOrdered && times.add(range, event.node ?? file, fallsAbove)) this.fall ??= { file, line };
     if (event.at === undefined || (this.#use.skew === undefined && !this.#use.hasDeadlines)) return;
-    this.#hasTimes = true;
+    (this.#rounding ??= new RoundingWatch()).add(event.at, printed);
     this.#isCoarse ||= range.latest >= event.at + 1;
     this.#hasWholeSeconds &&= isWholeSecond(event.at);
     this.#hasSeveralNodes ||= event.node !== (this.#node ??= event.node);
@@ -62,8 +71,8 @@ export class ReadingWatch {
     if (mismatch === undefined) return doubts;
     const { seq = Infinity, ...cut } = this.#cut ?? {};
     if (seq <= mismatch.seq || (this.#cut && !mismatch.isAtStep)) doubts.push({ ...CUT_LINE, ...cut });
-    if (!this.#hasTimes || (!this.#use.hasDeadlines && !this.#hasSeveralNodes)) return doubts;
-    if (this.#isCoarse || this.#hasWholeSeconds) doubts.push(IMPRECISE_TIMES);
+    if (this.#rounding === undefined || (!this.#use.hasDeadlines && !this.#hasSeveralNodes)) return doubts;
+    if (this.#isCoarse || this.#hasWholeSeconds || this.#rounding.isRounded) doubts.push(IMPRECISE_TIMES);
     const [first, last] = [this.#first, this.#last];
     if (first && last && clockChangesIn({ earliest: first.ms, latest: last.ms }, first.kind).length > 0)
       doubts.push(CLOCK_CHANGE);

@@ -146,8 +146,9 @@ const splitAtFalls = (timed: TimedRun, process: Chain, isStrict: boolean) => {
   const isNewestFirst =
     starts[0] !== starts.at(-1) &&
     starts.every((time, position) => time <= (starts[position - 1] ?? Infinity));
-  // Lines with equal times may then be reversed too, or belong to parts that were concatenated in the wrong order.
-  const keepsTies = isStrict || !isNewestFirst;
+  // Lines with equal times may then be reversed too. Whole seconds may also hide where two logs were concatenated.
+  const isCoarse = lines.some((index) => (eventAt(run, index).printed?.resolution ?? 0) >= 1000);
+  const keepsTies = isStrict || !(isNewestFirst || isCoarse);
   const placed = new Map<number, TimeRange>();
   const chains: GrowingChain[] = [];
   let chain: GrowingChain | undefined;

@@ -181,6 +181,7 @@ test.for<readonly [string, readonly string[], string?, (readonly string[])?]>([
   ["a delay within late", ['| a {"at":9}', '| b {"at":5,"late":{"ms":4}}']],
   ["a delay beyond late", ['| a {"at":9}', '| b {"at":4,"late":0}'], "CFG128:2", ["b<a"]],
   ["a late line", ['| a {"at":1}', '| b {"at":3}', '| c {"at":2,"late":1}']],
+  ["times of two kinds", ["2026-05-04T10:00:01Z | a", "I0504 10:00:02.000 | b", "2026-05-04T10:00:03Z | c"]],
   ["a sort key", ['10:00:02 | a {"order":1}', '10:00:01 | b {"order":2}']],
   ["a later record that is needed", ['| b {"id":2,"needs":1}', '| a {"id":1}'], "CFG128:2", ["a<b"]],
   ["an earlier record that is needed", ['| a {"id":1}', '| b {"id":2,"needs":1}']],
@@ -199,6 +200,10 @@ test.for<readonly [string, readonly string[], string?, (readonly string[])?]>([
 
 test.for<readonly [readonly string[], readonly string[]]>([
   [["10:00:02 | c", "10:00:01 | a", "10:00:02 | b"], ["a<b"]],
+  [
+    ["10:00:01 | a", "10:00:01 | b", "10:00:00 | z", "10:00:02 | c"],
+    ["a<c", "b<c", "z<c"],
+  ],
   [
     ["10:00:02 | c", "10:00:01 | b", "10:00:01 | a"],
     ["a<c", "b<c"],
@@ -254,6 +259,14 @@ test.for<readonly [string, string, boolean]>([
     return (second ?? NaN) - (first ?? NaN);
   });
   expect(distances.includes(2000)).toBe(expected);
+});
+
+test("whole seconds are a range, also if the converter counts them from another start", async () => {
+  const run = await readRun([log('10:00:01 | a {"at":250}', '10:00:03 | b {"at":2250}')]);
+  const [reading] = readingsOf(run, "diverges", undefined, true);
+  expect(reading?.build()?.events.map(({ event }) => Math.floor(stepRangeOf(event).latest))).toEqual([
+    1249, 3249,
+  ]);
 });
 
 describe("a last line without a newline", () => {

@@ -141,9 +141,16 @@ const withRanges = (run: Trace, ranges: TimedRun["ranges"]): Trace => ({
 
 /** Returns the ranges for each zone whose clocks are changed during the run, if its times have been read as UTC. */
 const inLocalZones = ({ run: { events }, ranges }: TimedRun): readonly TimedRun["ranges"][] => {
-  const localTimes = events.map(({ event: { at, began, ended }, printed }) =>
-    isReadFrom(ended ?? began ?? at ?? NaN, printed) && printed.kind !== "zoned" ? printed : undefined,
-  );
+  const timeOf = ({ event: { at, began, ended } }: LocatedEvent): number => ended ?? began ?? at ?? NaN;
+  // The converter may have added a constant offset.
+  const offsets = events.map((located) => timeOf(located) - (located.printed?.ms ?? NaN));
+  const firstOffset = offsets.find((offset) => !Number.isNaN(offset)) ?? NaN;
+  const isConstant = !offsets.some((offset) => Math.abs(offset - firstOffset) >= 1);
+  const localTimes = events.map((located, index) => {
+    const { printed } = located;
+    const isRead = isConstant ? !Number.isNaN(offsets[index]) : isReadFrom(timeOf(located), printed);
+    return isRead && printed?.kind !== "zoned" ? printed : undefined;
+  });
   const times = localTimes.filter((time) => time !== undefined).toSorted((left, right) => left.ms - right.ms);
   const [first, last] = [times[0], times.at(-1)];
   const changes = first && last ? clockChangesIn({ earliest: first.ms, latest: last.ms }, first.kind) : [];
@@ -153,10 +160,8 @@ const inLocalZones = ({ run: { events }, ranges }: TimedRun): readonly TimedRun[
   );
   return [...distinct.values()].map((ofZone) =>
     ranges.map((range, index): TimeRange | undefined => {
-      const { at, began, ended } = events[index]?.event ?? {};
-      // The converter may have added a constant offset.
-      const offset = (ended ?? began ?? at ?? NaN) - (localTimes[index]?.ms ?? NaN);
-      return range === undefined || Number.isNaN(offset)
+      const offset = offsets[index] ?? NaN;
+      return range === undefined || localTimes[index] === undefined
         ? range
         : withoutChanges(
             range,

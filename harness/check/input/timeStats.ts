@@ -1,6 +1,6 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import { isRoundedFrom } from "../../../traces/ordering/printedTimes.ts";
+import { RoundingWatch } from "../../../traces/ordering/printedTimes.ts";
 import type { TimeUse } from "../../../traces/ordering/readingDoubts.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
 
@@ -18,7 +18,7 @@ export interface TimeStats {
   readonly hasMixedUnits?: true;
   /** Set if the run, or one of its logs, has several times that are all whole seconds. */
   readonly wholeSeconds?: true;
-  /** Set if a time is that of its record, cut to whole seconds. */
+  /** Set if the times of some log are those of its records, which have only whole seconds. */
   readonly isRounded?: true;
   /** The largest amount by which `at` decreases within a log. */
   readonly stepBack: number;
@@ -64,6 +64,7 @@ interface LogTimes {
   isTimed: boolean;
   /** The number of its times, or -Infinity unless they are all whole seconds. */
   wholeSeconds: number;
+  readonly rounding: RoundingWatch;
   /** The latest `at` of each node. */
   readonly latest: Map<string | undefined, number>;
 }
@@ -81,7 +82,6 @@ export const createTimeCollector = () => {
   const logs = new Map<string | undefined, LogTimes>();
   let unlikely: number | undefined;
   let kinds = 0;
-  let isRounded = false;
   const add = (
     { file, isUntimed, hasInferredTime, printed }: Omit<LocatedEvent, "event">,
     event: TraceEvent,
@@ -92,6 +92,7 @@ export const createTimeCollector = () => {
     const log = logs.get(file) ?? {
       isTimed: false,
       wholeSeconds: 0,
+      rounding: new RoundingWatch(),
       latest: new Map<string | undefined, number>(),
     };
     logs.set(file, log);
@@ -102,7 +103,7 @@ export const createTimeCollector = () => {
     totals.count += 1;
     if ((kinds & OTHER_TIME) === 0) kinds |= kindOfTime(first) | kindOfTime(last);
     log.wholeSeconds = first % 1000 === 0 && last % 1000 === 0 ? log.wholeSeconds + 1 : -Infinity;
-    isRounded ||= printed !== undefined && isRoundedFrom(last, printed);
+    log.rounding.add(last, printed);
     totals.min = Math.min(totals.min, first);
     totals.max = Math.max(totals.max, last);
     if (typeof late === "object") totals.late = Math.max(totals.late, late.ms);
@@ -125,7 +126,7 @@ export const createTimeCollector = () => {
       ...(unlikely !== undefined && { unlikely }),
       ...((kinds & OTHER_TIME) === 0 && (kinds & (kinds - 1)) !== 0 && { hasMixedUnits: true as const }),
       ...wholeSecondsOf([...logs.values()]),
-      ...(isRounded && { isRounded }),
+      ...([...logs.values()].some(({ rounding }) => rounding.isRounded) && { isRounded: true as const }),
       ...(untimedLog !== undefined && { untimedLog }),
       isDistributed: logs.size > 1 || [...logs.values()].some(({ latest }) => latest.size > 1),
       operations: { ...operations },

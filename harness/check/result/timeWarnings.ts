@@ -35,14 +35,15 @@ export const timeWarnings = (
     )
     .toSorted((left, right) => (left.file < right.file ? -1 : 1));
   // These can also cause a divergence.
-  const ofAnyVerdict = [findWrongUnit, findMixedUnits, findCoarseClock];
-  const findings = [...ofAnyVerdict, findEqualTimes, findMissingTimes, findStepBack].map((find) =>
-    timed.flatMap(({ file, times, conforms }) => {
-      const skew = times.isDistributed ? settings.skew : undefined;
-      const finding =
-        conforms || ofAnyVerdict.includes(find) ? find(times, { ...settings, skew }) : undefined;
-      return finding === undefined ? [] : { file, ...finding };
-    }),
+  const ofAnyVerdict = [findWrongUnit, findMixedUnits];
+  const findings = [...ofAnyVerdict, findCoarseClock, findEqualTimes, findMissingTimes, findStepBack].map(
+    (find) =>
+      timed.flatMap(({ file, times, conforms }) => {
+        const skew = times.isDistributed ? settings.skew : undefined;
+        const finding =
+          conforms || ofAnyVerdict.includes(find) ? find(times, { ...settings, skew }) : undefined;
+        return finding === undefined ? [] : { file, ...finding };
+      }),
   );
   const warnings = findings.flatMap(([first, ...others]) => {
     if (first === undefined) return [];
@@ -145,9 +146,9 @@ const findMixedUnits = (times: TimeStats, settings: TimeSettings): Finding | und
 /** Whole seconds measure a longer deadline with an error of less than a tenth. */
 const MIN_COARSE_DEADLINE = 10_000;
 
+/** A divergence gets a second reading instead. */
 const findCoarseClock = (times: TimeStats, { deadline = Infinity }: TimeSettings): Finding | undefined =>
-  times.wholeSeconds !== undefined &&
-  hasDates(times) &&
+  (times.isRounded ?? (times.wholeSeconds !== undefined && hasDates(times))) &&
   times.max > times.min &&
   deadline < MIN_COARSE_DEADLINE
     ? {

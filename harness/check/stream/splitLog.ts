@@ -40,7 +40,7 @@ export interface SplitLog {
   /** Whether the constants in its headers have arrays in the place of sets. Its events are already converted. */
   readonly hasPlainLists: boolean;
   readonly lines: LineMap;
-  /** The last line, if it has no newline and gives no event. */
+  /** The last line, if it has no newline and may be the step of any run. */
   readonly cutLines: readonly LogLine[];
   readonly push: (text: LogText) => Promise<readonly Problem[]>;
   /** Passes on the records that were held back, because no more text is available for now. */

@@ -29,7 +29,7 @@ export interface StreamContext {
   readonly tolerated: ToleratedErrors | undefined;
   /** Returns why events of the run may be missing, apart from its own gaps. */
   readonly lossReason: (run: StreamRun) => string | undefined;
-  /** Returns the last lines of the logs that have no newline and give no event. */
+  /** Returns the last lines of the logs that have no newline and may be the step of any run. */
   readonly cutLines: () => readonly LogLine[];
 }
 

@@ -50,3 +50,12 @@ test.each([
       : { doubts: lines.map((line) => ({ code: "CFG128", line })) };
   expect(upgradePart({ spec: { times }, traces })).toMatchObject({ part: { traces: [{ outcome }] } });
 });
+
+test.each([
+  ["all", 1],
+  [true, 0],
+])("doubts a divergence under a short deadline if wholeSeconds is %j", (wholeSeconds, count) => {
+  const outcome = { report: { verdict: "diverges" }, facts: { times: { wholeSeconds } } };
+  const upgraded = upgradePart({ spec: { times: { deadline: 500 } }, traces: [{ file: "a.log", outcome }] });
+  expect(JSON.stringify(upgraded).match(/VAC015/g) ?? []).toHaveLength(count);
+});

@@ -1,8 +1,9 @@
-import { FALLING_TIMES } from "../../../traces/ordering/readingDoubts.ts";
+import { FALLING_TIMES, IMPRECISE_TIMES } from "../../../traces/ordering/readingDoubts.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
 import { countRuns, listCauses } from "../../check/result/causes.ts";
 import { addDoubt } from "../../check/result/doubtedRuns.ts";
+import type { TimeSettings } from "../../check/result/timeWarnings.ts";
 import type { TraceOutcome, ValidatedTrace } from "../../check/result/traceOutcome.ts";
 import { createNameLookup, type ValidationResult } from "../../check/result/validationResult.ts";
 import { isDoubt } from "../../common/edition.ts";
@@ -38,14 +39,22 @@ const filesInName = (
     ? { files: name.split(" + ") }
     : undefined;
 
-/** The first lines at which the time decreases within a trace file, and within one of its nodes. */
-type Falls = Partial<Record<"file" | "node", Pick<Problem, "file" | "line">>>;
+interface ReleasedTimes {
+  /** The first lines at which the time decreases within a trace file, and within one of its nodes. */
+  readonly falls?: Partial<Record<"file" | "node", Pick<Problem, "file" | "line">>>;
+  /** Whether all logs, or only some, have only whole seconds. */
+  readonly wholeSeconds?: unknown;
+}
 
-/** Version 1.3.0 stored where the times fall, but no second reading. With `skew`, only the lines of a node are ordered. */
-const withFallingTimes = (outcome: TraceOutcome, skew: number | undefined): TraceOutcome => {
-  const { falls } = ((outcome as Partial<TraceOutcome>).facts?.times ?? {}) as { readonly falls?: Falls };
+/** Version 1.3.0 stored facts about the times in place of a second reading. With `skew`, only a node's lines are ordered. */
+const withTimeDoubts = (outcome: TraceOutcome, { skew, deadline }: TimeSettings): TraceOutcome => {
+  const { falls, wholeSeconds }: ReleasedTimes = (outcome as Partial<TraceOutcome>).facts?.times ?? {};
   const place = (skew === undefined ? falls?.file : undefined) ?? falls?.node;
-  return place === undefined ? outcome : addDoubt(outcome, { ...FALLING_TIMES, ...place });
+  if (place !== undefined) return addDoubt(outcome, { ...FALLING_TIMES, ...place });
+  const isImprecise =
+    typeof wholeSeconds === "string" &&
+    ((deadline ?? Infinity) < 10_000 || (wholeSeconds === "some" && (skew ?? Infinity) < 1000));
+  return isImprecise && outcome.report.verdict === "diverges" ? addDoubt(outcome, IMPRECISE_TIMES) : outcome;
 };
 
 const upgradeResult = (result: ValidationResult, names: readonly string[]): ValidationResult => {
@@ -55,7 +64,7 @@ const upgradeResult = (result: ValidationResult, names: readonly string[]): Vali
   const indexOf = createNameLookup(inputs);
   const upgradeTrace = (trace: ValidatedTrace): ValidatedTrace => {
     const files = filesInName(trace.file, trace.outcome.report, report);
-    const outcome = withFallingTimes(trace.outcome, times.skew);
+    const outcome = withTimeDoubts(trace.outcome, times);
     return {
       ...trace,
       // Packed runs do not name their input, all of whose runs a doubt may concern.

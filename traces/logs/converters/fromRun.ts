@@ -141,9 +141,9 @@ const buildNodeTraces = (
     warn(UNDECLARED_LATE, { file: firstFile, ...lateEntry.location });
   for (const warning of fromLog.warnings?.() ?? []) warn(warning, { file: firstFile, line: 1 });
   const mayBeLate = (): boolean | undefined => lateEntry !== undefined || fromLog.lateEvents;
-  // An event that cites a cut line stands for it.
-  const cutLines = extractor.cutLines.filter((cut) =>
-    entries.every(({ location, isCut }) => !isCut || location.file !== cut.file),
+  // An event that cites a cut line stands for it, unless the line may belong to another run.
+  const cutLines = extractor.cutLines.filter(
+    (cut) => hasRuns || entries.every(({ location, isCut }) => !isCut || location.file !== cut.file),
   );
   const ids = new Set(events.flatMap(({ id }) => (id === undefined ? [] : String(id))));
   const traces: Trace[] = [];

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { LogClock } from "./printedTime.ts";
+import { LogClock } from "./logClock.ts";
 
 const readAll = (records: readonly unknown[]) => {
   const clock = new LogClock();
@@ -26,6 +26,16 @@ test.for<readonly [unknown, string, number, number?]>([
   [{ instant: { epochSecond: TIME / 1000, nanoOfSecond: 5e6 } }, "zoned", 0, 5],
   [{ t: { $date: "2026-01-31T16:05:06.000Z" } }, "zoned", 1],
   [{ log: "2026-01-31 16:05:06 step" }, "local", 1000],
+  [{ log: "2026-01-31 16:05:06 step", time: "2026-01-31T16:05:09.5Z" }, "local", 1000],
+  [{ log: "step", time: "2026-01-31T16:05:06Z" }, "zoned", 1000],
+  ['2026-01-31T16:05:09.5Z stdout F {"ts":"2026-01-31T16:05:06Z"}', "zoned", 1000],
+  ["2026-01-31T16:05:09.123456789Z 2026-01-31 16:05:06 step", "local", 1000],
+  ["Jan 31 16:05:09 box app[1]: 2026-01-31T16:05:06Z step", "zoned", 1000],
+  ["2026-01-31T16:05:06Z box app[1]: lease until 2026-01-31T16:05:36Z", "zoned", 1000],
+  ["2026-01-31 16:05:06 INFO hook: 2026-01-31 16:05:05 step", "local", 1000],
+  [{ created: "2026-01-01T00:00:00Z", time: "2026-01-31T16:05:06Z" }, "zoned", 1000],
+  ["date=2026-01-01T00:00:00Z time=2026-01-31T16:05:06Z", "zoned", 1000],
+  [{ created: TIME / 1000 }, "zoned", 1000],
 ])("reads the time of %o", ([record, kind, resolution, fraction = 0]) => {
   expect(readAll([record])).toEqual([{ ms: TIME + fraction, resolution, kind }]);
 });
@@ -35,6 +45,8 @@ test.for([
   "order 1769904000 is paid",
   "msg=granted until=2026-01-31T16:05:06Z",
   "2026-02-30 16:05:06 step",
+  "INFO:root:a acquired k1 until 2026-01-31 16:05:06",
+  { created_at: "2026-01-31T16:05:06Z" },
   { time: 20 },
   { expires: "2026-01-31T16:05:06Z" },
   { msg: "booked for 2026-01-31T16:05:06Z" },
@@ -52,6 +64,10 @@ test.for<readonly [string, string, number]>([
   ["31.01.2026 10:00:00", "31.01.2026 9:59:59", -1000],
   ["31.01.2026 01:00:00", "31.01.2026 23:00:00", 79_200_000],
   ["02/01/2026 10:00:00", "01/02/2026 09:00:00", 82_800_000],
+  ["2026-10-25 02:59:58 CEST", "2026-10-25 02:00:01 CET", 3000],
+  ["2026-10-25 02:10:00", "2026-10-25 02:00:00", 3_000_000],
+  ["2026-10-25 02:09:59", "2026-10-25 02:00:00", -599_000],
+  ["2026-10-18 02:59:58", "2026-10-18 02:00:01", -3_597_000],
   ["I0131 23:59:59.500", "I0131 23:59:59.250", -250],
 ])("from %s to %s are %i ms", ([from, to, distance]) => {
   const [first, second] = readAll([`${from} INFO step`, `${to} INFO step`]);
@@ -81,6 +97,13 @@ test.for<readonly [string, boolean]>([
   ["2026-01-31 16:05:06 INFO issued 3 2026-01-31 16:05:07 WARN issued 4", true],
   ["app: 2026/01/31 16:05:06 op=take c=aapp: 2026/01/31 16:05:07 op=take c=b", true],
   ["Jan 31 16:05:06 box app[7]: issued 3Jan 31 16:05:07 box app[8]: up", true],
+  ["10:59:58.100 [main] INFO issued ti11:00:03.100 [main] INFO up", true],
+  ["I0131 09:59:58.100000 1 x.go:1] issued I0131 10:00:03.100000 1 x.go:1] up", true],
+  ["May 11 17:59:58 box issued May 12 08:00:03 box up", true],
+  ["1778493601.100 INFO issued ti1778494703.100 INFO up", true],
+  ["12:M 11 May 2026 10:00:01.100 * issued 13:M 11 May 2026 10:00:03.100 * up", true],
+  ["10:00:01.100 INFO lease until 2026-05-11T10:00:31.100 local time", false],
+  ["2026-01-31 16:05:06 INFO hook: 2026-01-31 16:05:05 WARN disk is slow", false],
   ["2026-01-31 16:05:06 INFO lease until 2026-01-31 16:05:36 for a", false],
   ["2026-01-31T16:05:06Z stdout F 2026-01-31T16:05:06Z INFO step", false],
   ["ts=2026-01-31T16:05:06Z msg=step last_ts=2026-01-31T16:05:01Z n=1", false],

@@ -1,0 +1,110 @@
+import { isObject } from "../../format/jsonValue.ts";
+import { clockChangesIn } from "./clockChanges.ts";
+import { LineClock, readNumber } from "./lineClock.ts";
+import { hasSecondHeader, TIME_KEYS, wrappedLineOf } from "./loggerTime.ts";
+import { HOUR } from "./parseTime.ts";
+import type { PrintedTime } from "./printedTime.ts";
+
+/** Bounds the memory, if the keys of the records are ids. */
+const MAX_KEYS = 1000;
+
+/** A late line explains a smaller step back. */
+const MIN_SETBACK = HOUR / 6;
+
+/**
+ * Reads the printed times of the records of one log, in their order. If a container or syslog has wrapped the line of a
+ * program, the time in that line counts, because the outer one is only that of its arrival.
+ */
+export class LogClock {
+  /** Whether the latest record is a line of text with a second record in it. */
+  isJoined = false;
+  readonly #outer = new LineClock();
+  readonly #inner = new LineClock();
+  /** The key of the latest time, if it is one of the surest. */
+  #key: string | undefined;
+  /** The index in `TIME_KEYS` of each key of an object. */
+  readonly #ranks = new Map<string, number>();
+  #previous: PrintedTime | undefined;
+  /** The starts of the hours that the local clock has repeated. */
+  readonly #setbacks = new Set<number>();
+
+  read(record: unknown): PrintedTime | undefined {
+    this.isJoined = false;
+    const time =
+      typeof record === "string"
+        ? this.#readLine(record)
+        : isObject(record)
+          ? this.#readObject(record)
+          : undefined;
+    return time === undefined || time.kind === "zoned" ? time : this.#withoutSetbacks(time);
+  }
+
+  #readLine(line: string): PrintedTime | undefined {
+    const time = this.#outer.read(line);
+    if (time === undefined) return undefined;
+    const { span } = this.#outer;
+    const wrapped = wrappedLineOf(line, span.end);
+    const inner = wrapped === undefined ? undefined : this.#readWrapped(wrapped);
+    // The header of the program is no second record.
+    if (inner === undefined) this.isJoined = hasSecondHeader(line, span);
+    return inner ?? time;
+  }
+
+  #readWrapped(line: string): PrintedTime | undefined {
+    const time = this.#inner.read(line);
+    this.isJoined = time !== undefined && hasSecondHeader(line, this.#inner.span);
+    return time;
+  }
+
+  #readObject(record: Readonly<Record<string, unknown>>): PrintedTime | undefined {
+    const { log, message = record["msg"] } = record;
+    const text = typeof message === "string" && /^\W*\d/.test(message) ? message : undefined;
+    // A message may begin with a number that is no time, so without a date it counts only if the record has no time.
+    const line = text !== undefined && /^\W*\d{4}[./-]/.test(text) ? text : log;
+    return (
+      (typeof line === "string" ? this.#readWrapped(line) : undefined) ??
+      (this.#key === undefined ? undefined : this.#readField(record[this.#key])) ??
+      this.#findField(record) ??
+      (text === undefined ? undefined : this.#readWrapped(text))
+    );
+  }
+
+  #findField(record: Readonly<Record<string, unknown>>): PrintedTime | undefined {
+    let lessSure: unknown;
+    for (const key in record) {
+      const rank = this.#ranks.get(key) ?? TIME_KEYS.findIndex((keys) => keys.test(key));
+      if (this.#ranks.size < MAX_KEYS) this.#ranks.set(key, rank);
+      if (rank > 0) lessSure ??= record[key];
+      const time = rank === 0 ? this.#readField(record[key]) : undefined;
+      if (time === undefined) continue;
+      this.#key = key;
+      return time;
+    }
+    return this.#readField(lessSure);
+  }
+
+  #readField(value: unknown): PrintedTime | undefined {
+    if (typeof value === "string") return this.#outer.read(value);
+    if (typeof value === "number" && value >= 1e12 && value < 2e12)
+      return { ms: value, resolution: 0, kind: "zoned" };
+    if (typeof value === "number" || typeof value === "bigint") return readNumber(String(value));
+    if (!isObject(value)) return undefined;
+    // MongoDB and Log4j write an object.
+    const { $date: date, epochSecond: seconds, nanoOfSecond: nanoseconds = 0 } = value;
+    return this.#readField(typeof seconds === "number" ? 1000 * seconds + Number(nanoseconds) / 1e6 : date);
+  }
+
+  /** A local time that goes back within the hour that is repeated in autumn continues an hour later. */
+  #withoutSetbacks(time: PrintedTime): PrintedTime {
+    const { ms, kind } = time;
+    const previous = this.#previous?.kind === kind ? this.#previous.ms : ms;
+    this.#previous = time;
+    if (previous - ms >= MIN_SETBACK && previous - ms < HOUR) {
+      const changes = clockChangesIn({ earliest: ms, latest: previous }, kind);
+      const change = changes.find(({ start }) => start <= ms && previous < start + HOUR);
+      if (change?.isSkipped === false) this.#setbacks.add(change.start);
+    }
+    if (this.#setbacks.size === 0) return time;
+    return { ...time, ms: ms + HOUR * [...this.#setbacks].filter((start) => start <= ms).length };
+  }
+}

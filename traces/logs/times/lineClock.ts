@@ -4,8 +4,8 @@ import { DAY, parseLoggedTime, placeNear } from "./parseTime.ts";
 import { UNKNOWN_PERIODS, type PrintedTime } from "./printedTime.ts";
 import { END_OF_TIME, SINCE_1970, type TimeSpan } from "./timeScanner.ts";
 
-/** The seconds of a time, and the text around them. */
-const SECONDS = /^(.*?\d:\d\d:)(\d\d)(?:[.,](\d+))?(?!:\d)(.*)$/;
+/** The seconds of a time, and the text around them. It does not match if a colon precedes the milliseconds. */
+const SECONDS = /^(?!.*(?<!\d)\d\d?:\d\d?:\d\d?:\d)(.*?\d:\d\d:)(\d\d)(?:[.,](\d+))?(?!:\d)(.*)$/;
 
 /** A text up to the seconds of its time, and after them. The next line usually has the same. */
 interface Minute extends PrintedTime {

@@ -12,6 +12,7 @@ const TIME = Date.UTC(2026, 0, 31, 16, 5, 6);
 test.for<readonly [unknown, string, number, number?]>([
   ["2026-01-31T17:05:06.25+01:00 INFO step", "zoned", 10, 250],
   ["2026-01-31 16:05:06,007 INFO step", "local", 1, 7],
+  ["2026-01-31 16:05:06:639 INFO step", "local", 1, 639],
   ["signal: 2026/01/31 16:05:06 step", "local", 1000],
   ["<14>1 2026-01-31T16:05:06Z box signal 71 - - step", "zoned", 1000],
   ['10.0.0.1 - - [31/Jan/2026:11:05:06 -0500] "GET /"', "zoned", 1000],

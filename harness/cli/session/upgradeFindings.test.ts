@@ -44,11 +44,8 @@ test.each([
   [{ skew: 10 }, { file: { line: 2 } }, []],
 ])("keeps the doubt about falling times with %j and %j", (times, falls, lines) => {
   const traces = [{ file: "a.log", outcome: { report: {}, facts: { times: { falls } } } }];
-  const outcome =
-    lines.length === 0
-      ? expect.not.objectContaining({ doubts: expect.anything() })
-      : { doubts: lines.map((line) => ({ code: "CFG128", line })) };
-  expect(upgradePart({ spec: { times }, traces })).toMatchObject({ part: { traces: [{ outcome }] } });
+  const upgraded = JSON.stringify(upgradePart({ spec: { times }, traces }));
+  expect([...upgraded.matchAll(/"CFG128".*?"line":(\d+)/g)].map(([, line]) => Number(line))).toEqual(lines);
 });
 
 test.each([

@@ -23,7 +23,7 @@ const MIN_DEFINITE_SHARE = 0.3;
 
 const expectTruth = async (options: Options, features: readonly string[]): Promise<void> => {
   const { tallies, streamed, failures, summary } = await runTruth(options);
-  // oxlint-disable-next-line no-console -- The shares of doubts and refusals are of interest after a pass too.
+  // The shares of doubts and refusals are of interest after a pass too.
   console.log(summary);
   expect(failures.length, "kinds of failure, which the summary lists").toBe(0);
   if (features.length === 0) return;

@@ -56,7 +56,7 @@ describe("the reports for a large log with many runs", () => {
   it("count the runs, and explain one example of each cause", () => {
     expect(report.counts).toMatchObject({ traces: 7096, conforms: 7000, diverges: 91, inconclusive: 5 });
     expect(report.traces).toHaveLength(7096);
-    expect(report.causes?.map(({ count }) => count)).toEqual([60, 30, 1, 5]);
+    expect(report.causes.map(({ count }) => count)).toEqual([60, 30, 1, 5]);
     const explained = report.traces.filter(({ divergence, abridged }) => divergence && !abridged);
     expect(explained.map(({ file }) => file)).toEqual([1, 2, 3].map((kind) => `${log} (order-${kind}-0)`));
     expect(explained[0]?.divergence?.enabled).toMatchObject([{ action: "Refund" }]);

@@ -238,7 +238,7 @@ const compareStarts = (earlier: readonly PrintedTime[], later: readonly PrintedT
     start - latest <= HOUR && clockChangesIn({ earliest: latest, latest: start }, first.kind).length > 0;
   return {
     contradictionMs: start - latest,
-    isReversed: start >= latest && start > earliest,
+    isReversed: start >= latest && Math.max(...earlier.map(({ ms }) => ms)) > earliest,
     isInOrder: start < earliest,
     isCertain: period === undefined && !isSetBack,
   };

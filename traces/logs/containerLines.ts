@@ -52,10 +52,10 @@ export class ContainerLineJoiner {
     return joined;
   }
 
-  /** Moves the incomplete lines to a line of the next file, in which they continue. */
-  moveTo(line: number): void {
+  /** Changes the records of the incomplete lines, which continue in the next file. */
+  update(change: Pick<Partial<LogRecord>, "line" | "flaw">): void {
     for (const [stream, partial] of this.#partialLines)
-      this.#partialLines.set(stream, { ...partial, record: { ...partial.record, line } });
+      this.#partialLines.set(stream, { ...partial, record: { ...partial.record, ...change } });
   }
 
   /** Returns the lines that are incomplete at the end of the log. */

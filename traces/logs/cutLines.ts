@@ -58,5 +58,7 @@ export const continuesLine = (
   const banner = isSimilar(headerOf(first), usual) ? "" : first.slice(0, BANNER_LENGTH);
   if (isSimilar(headerOf(next), usual) || (banner.length === BANNER_LENGTH && next.startsWith(banner)))
     return false;
-  return isSimilar(joined, usual) ? "likely" : undefined;
+  // The fields before the time may vary from line to line.
+  const hasOnlyOneTime = joined?.time === usual.time && headerOf(next)?.time !== usual.time;
+  return isSimilar(joined, usual) || hasOnlyOneTime ? "likely" : undefined;
 };

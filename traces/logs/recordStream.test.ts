@@ -109,6 +109,7 @@ test.for<readonly [readonly string[], readonly (string | undefined)[]]>([
     [`${time(1)} sent 1\n${time(2)} se`, `Picked up options\n${time(3)} sent 3\n`],
     [undefined, "continued", undefined],
   ],
+  [[`${time(1)} stdout P se`, `${time(1)} stdout F 2\n`], ["split"]],
   [[`${time(1)} stdout P sent 2\n`], ["cut"]],
 ])("the records of %j have the flaws %j", ([files, flaws]) => {
   expect(readFiles(files).map(({ flaw }) => flaw)).toEqual(flaws);

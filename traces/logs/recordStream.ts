@@ -113,7 +113,7 @@ export class RecordStream {
     const ended = this.#read(continues ? bytes.subarray(0, end + 1) : NO_BYTES, "none", true);
     this.#span = span;
     this.#parser = new RecordParser(span.fileOffset + 1);
-    this.#joiner.moveTo(span.fileOffset + 1);
+    this.#joiner.update({ line: span.fileOffset + 1 });
     this.#linesRead = span.fileOffset;
     this.#firstFlaw = continues === undefined ? "rest" : undefined;
     this.#firstLine = undefined;
@@ -139,6 +139,7 @@ export class RecordStream {
       const records = this.#joiner.push(parsed);
       if (continuation === "none" && !hasNextFile) records.push(...this.#joiner.end());
       for (const record of records) this.#addFacts(record);
+      if (isCut && hasNextFile) this.#joiner.update({ flaw: "split" });
       if (isCut && this.#joiner.pendingLength === 0)
         for (const record of records.slice(-1)) record.flaw = hasNextFile ? "split" : "cut";
       if (this.#partial.length + this.#parser.pendingLength + this.#joiner.pendingLength <= MAX_RECORD_LENGTH)

@@ -36,7 +36,10 @@ export const statsOfConforming = (
         return estimate;
     }
   }
-  return { ...collector.stats(), traces: runs.length };
+  const { times, ...stats } = collector.stats();
+  // The runs were read one after another, so the time went back at the start of each.
+  const stepBack = Math.min(times?.stepBack ?? 0, all.times?.stepBack ?? 0);
+  return { ...stats, ...(times && { times: { ...times, stepBack } }), traces: runs.length };
 };
 
 /** Returns whether a sample logs every argument and variable of the estimate, and varies each that varies there. */

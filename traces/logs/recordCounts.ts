@@ -47,6 +47,8 @@ export type Skipped = Omit<Unit, "events">;
  * outcome, which may have to wait for later records.
  */
 export class RecordCounter {
+  /** The warnings of all runs. */
+  readonly warnings: Problem[] = [];
   readonly #maySkip: MaySkip | undefined;
   readonly #patterns: LogConverter["patterns"];
   readonly #countedTallies = new Map<string | undefined, Tally>();
@@ -99,7 +101,9 @@ export class RecordCounter {
     if (this.#warned.has(warning.message)) return;
     this.#warned.add(warning.message);
     const tally = tallyIn(this.#tallies, run);
-    tally.warnings = [...(tally.warnings ?? []), { ...warning, file, line }];
+    const located = { ...warning, file, line };
+    tally.warnings = [...(tally.warnings ?? []), located];
+    this.warnings.push(located);
   }
 
   /** Warns once for each code and subject. The form of a time is only noted, because a run may have further logs. */

@@ -204,9 +204,11 @@ export const mergeInput = async (
   ownsRun: RunFilter = () => true,
 ) => {
   const names = new Set<string | undefined>();
+  const others = new Set<string | undefined>();
   const isSelected: RunFilter = (name, file) => {
     names.add(name);
-    return ownsRun(name, file);
+    if (!ownsRun(name, file)) others.add(name);
+    return !others.has(name);
   };
   const read = "logs" in run ? run : { input: run, logs: await readRunTraces(run.files, spec) };
   const { values, problems } = partitionResults([mergeLogs(read, spec, isSelected)]);
@@ -215,7 +217,11 @@ export const mergeInput = async (
   const positions = new Map(
     names.size > 1 ? [...names].map((name, index) => [nameInInput(baseName, name), index]) : [],
   );
-  const warnings = read.logs.ok ? warnNotValidated(baseName, read.logs.value) : [];
+  // A doubt about a line concerns all runs of its log, also if another shard has the run that it is counted for.
+  const ofOthers = (read.logs.ok ? read.logs.value.traces : []).flatMap(({ run: name, records }) =>
+    others.has(name) ? (records?.warnings ?? []) : [],
+  );
+  const warnings = [...(read.logs.ok ? warnNotValidated(baseName, read.logs.value) : []), ...ofOthers];
   return { traces: values.flat(), problems, warnings, positions };
 };
 

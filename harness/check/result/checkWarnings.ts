@@ -89,6 +89,7 @@ export const collectWarnings = memoizeByIdentity((result: WarningSources): reado
   const cycles = counted.flatMap(({ file, outcome: { circles } }) =>
     circles.length === 0 ? [] : { file, cycles: circles },
   );
+  const ofReaders = markRepeated(traces.flatMap(readerWarnings), ({ message }) => message);
   const failureReasons = traces.flatMap(({ outcome }) => outcome.untried ?? []);
   return [
     ...[
@@ -100,12 +101,16 @@ export const collectWarnings = memoizeByIdentity((result: WarningSources): reado
     ...byRun(swappedOperationWarnings),
     ...byRun((runs) => uncheckedChoiceWarnings(runs, spec.uncheckedChoices)),
     ...createLikelyCauseWarnings(failureReasons, spec).map(byTable),
-    ...markRepeated(traces.flatMap(readerWarnings), ({ message }) => message),
+    ...ofReaders,
     ...markRepeated(
       traces.flatMap((trace) => runWarnings(trace, spec)),
       ({ code, about, file, line }) => JSON.stringify([code, about, line && file]),
     ),
-    ...report.warnings.map(byTable),
+    // A shard also stores the warnings about lines that another one counts.
+    ...report.warnings.map((problem) => ({
+      ...byTable(problem),
+      isRepeated: ofReaders.some((other) => other.problem.message === problem.message),
+    })),
   ];
 });
 

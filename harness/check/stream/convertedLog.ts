@@ -36,6 +36,7 @@ export class ConvertedLog implements SplitLog {
   readonly hasPlainLists = true;
   readonly lines: LineMap;
   readonly cutLines: readonly LogLine[];
+  readonly warnings: readonly Problem[];
   readonly #conversion: Conversion;
   readonly #reader: LogReader;
   readonly #history: ReturnType<typeof createLogHistory>;
@@ -52,6 +53,7 @@ export class ConvertedLog implements SplitLog {
     this.#reader = new LogReader({ file, fromLog, onRecord, isComplete, keepsGoing });
     this.lines = this.#reader.lines;
     this.cutLines = this.#reader.cutLines;
+    this.warnings = this.#reader.counter.warnings;
     this.#history = createLogHistory(file, conversion.isLive);
     fromLog.addLog?.(file, this.#history.reread);
     this.#splitter = this.#createSplitter(forwardTo(listener));

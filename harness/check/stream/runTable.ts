@@ -85,6 +85,8 @@ export class RunTable {
   /** Whether the runs that start from now on are ignored. */
   isClosed = false;
   readonly #options: TableOptions;
+  /** Whether another shard has some of the runs. */
+  isShard = false;
   readonly #runsByName = new Map<string | undefined, StreamRun>();
   /** The log of each chain. Each log also has a chain for the records that belong to no open run. */
   readonly #logByChain: (() => SplitLog)[] = [];
@@ -151,7 +153,10 @@ export class RunTable {
     let run = this.#runsByName.get(split.name);
     if (run === undefined) {
       const file = log.lines.files[0] ?? log.file;
-      if (this.isClosed || this.#options.ownsRun?.(split.name, file) === false) return null;
+      if (this.isClosed) return null;
+      const isOwn = this.#options.ownsRun?.(split.name, file) !== false;
+      this.isShard ||= !isOwn;
+      if (!isOwn) return null;
       run = new StreamRun(split.name, this.#options.holdAll, this.journal.end);
       this.#runsByName.set(run.name, run);
       this.runs.push(run);

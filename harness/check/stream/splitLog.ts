@@ -42,6 +42,8 @@ export interface SplitLog {
   readonly lines: LineMap;
   /** The last line, if it has no newline and may be the step of any run. */
   readonly cutLines: readonly LogLine[];
+  /** What was assumed in reading its records so far. */
+  readonly warnings: readonly Problem[];
   readonly push: (text: LogText) => Promise<readonly Problem[]>;
   /** Passes on the records that were held back, because no more text is available for now. */
   readonly flush: () => Promise<readonly Problem[]>;

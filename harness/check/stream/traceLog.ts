@@ -77,6 +77,7 @@ export class TraceLog implements SplitLog {
   readonly file: string;
   readonly hasPlainLists = false;
   readonly cutLines = [];
+  readonly warnings = [];
   readonly lines: LineMap;
   readonly #spec: LoadedSpec;
   readonly #splitter = createLineSplitter(MAX_LINE_BYTES);

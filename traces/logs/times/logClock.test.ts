@@ -101,6 +101,8 @@ test.for<readonly [string, boolean]>([
   ["10:59:58.100 [main] INFO issued ti11:00:03.100 [main] INFO up", true],
   ["I0131 09:59:58.100000 1 x.go:1] issued I0131 10:00:03.100000 1 x.go:1] up", true],
   ["May 11 17:59:58 box issued May 12 08:00:03 box up", true],
+  ["Aug  6 23:59:59 box issued 106Aug  7 00:00:04 box up", true],
+  ["2026-01-31 23:59:59 INFO issued 1062026-02-01 00:00:04 INFO up", true],
   ["1778493601.100 INFO issued ti1778494703.100 INFO up", true],
   ["12:M 11 May 2026 10:00:01.100 * issued 13:M 11 May 2026 10:00:03.100 * up", true],
   ["10:00:01.100 INFO lease until 2026-05-11T10:00:31.100 local time", false],

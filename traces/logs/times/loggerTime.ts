@@ -59,25 +59,22 @@ export const wrappedLineOf = (line: string, end: number): string | undefined => 
   return WRAPPER.test(line) ? line.slice(WRAPPER.lastIndex) : undefined;
 };
 
-/** Rules out most lines quickly. */
-const CLOCK = /\d:\d\d:\d\d|1\d{9}/g;
+/** Matches the end of the hours with the minutes and seconds, or the last ten digits of a number. */
+const CLOCK = /\d:\d\d:\d\d(?!:\d\d\b)|\d{10}(?!\d)/g;
 
 /** Returns whether a second record begins within a line, whose logger's time is at `first`. */
 export const hasSecondHeader = (line: string, first: TimeSpan): boolean => {
   const { start, end } = first;
   CLOCK.lastIndex = end;
-  if (!CLOCK.test(line)) return false;
+  const other = CLOCK.exec(line);
+  if (other === null) return false;
   const isSecond = (second: TimeSpan): boolean => isHeaderLike(line, first, second);
   if (findTime(line.slice(end), (span) => isSecond({ start: end + span.start, end: end + span.end })))
     return true;
-  // Directly after a digit, and a number after a letter too, a time is only recognized by its equal beginning.
-  const isNumber = /^1\d{9}/.test(line.slice(start, end));
-  const beginning = line.slice(start, start + (isNumber || /^\d\d?:/.test(line.slice(start, end)) ? 3 : 7));
-  const index = line.indexOf(beginning, end);
-  return (
-    (isNumber ? /\w/ : /\d/).test(line.charAt(index - 1)) &&
-    isSecond({ start: index, end: index + new TimeScanner(line.slice(index)).endOfTime(0) })
-  );
+  // No time is found directly after a digit, and no number after a letter. Its clock then shows where it begins.
+  const index = other.index - line.slice(start, end).search(CLOCK);
+  const isHidden = (other[0].includes(":") ? /\d/ : /\w/).test(line.charAt(index - 1));
+  return isHidden && isSecond({ start: index, end: index + new TimeScanner(line.slice(index)).endOfTime(0) });
 };
 
 /**

@@ -70,7 +70,7 @@ export class ReadingWatch {
     const doubts: Problem[] = this.fall ? [{ ...FALLING_TIMES, ...this.fall }] : [];
     if (mismatch === undefined) return doubts;
     const { seq = Infinity, ...cut } = this.#cut ?? {};
-    if (seq <= mismatch.seq || (this.#cut && !mismatch.isAtStep)) doubts.push({ ...CUT_LINE, ...cut });
+    if (this.#cut && (seq <= mismatch.seq || !mismatch.isAtStep)) doubts.push({ ...CUT_LINE, ...cut });
     if (this.#rounding === undefined || (!this.#use.hasDeadlines && !this.#hasSeveralNodes)) return doubts;
     if (this.#isCoarse || this.#hasWholeSeconds || this.#rounding.isRounded) doubts.push(IMPRECISE_TIMES);
     const [first, last] = [this.#first, this.#last];

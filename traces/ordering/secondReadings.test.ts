@@ -161,6 +161,7 @@ describe("generated runs", () => {
         const watch = new ReadingWatch({ skew: execution.skew, hasDeadlines });
         for (const located of run.events) watch.add(located);
         expect(watch.doubts().length).toBe(readingsOf(run, "conforms", execution.skew, hasDeadlines).length);
+        expect(watch.hasDoubts).toBe(watch.doubts(MISMATCH).length > 0);
         expect(watch.doubts(MISMATCH).length > 0).toBe(
           readingsOf(run, "diverges", execution.skew, hasDeadlines).length > 0,
         );

@@ -316,17 +316,18 @@ Next == \E u \in User : Sell(u)
   });
 
   test("compares the times of a trace file only within each node if skew is set", async () => {
-    const logs = { "a.ndjson": lines({ node: "a", at: 9 }, { node: "b", at: 1 }) };
+    const at = Date.UTC(2026, 4, 4, 10, 0, 0, 9);
+    const logs = { "a.ndjson": lines({ node: "a", at }, { ...OUT, node: "b", at: at - 4 }) };
     expect((await check("edition: 2027, skew: 5", logs)).results).toEqual(["conforms"]);
     expect((await check("edition: 2027", logs)).results).toEqual(["CFG128"]);
   });
 
-  test("notices a reversed log that is streamed", async () => {
+  test("doubts only those runs of a streamed log whose verdict changes in the order of the times", async () => {
     const logs = { "a.log": "10:00:04 r1 in 1\n10:00:03 r1 out 1\n10:00:02 r2 in 1\n" };
     const { results, streaming } = await withThresholds({ smallLogBytes: 0, smallLogRecords: 0 }, () =>
       check(`edition: 2027, patterns: { "{@run} in {a}": "In", "{@run} out {a}": "Out" }`, logs),
     );
-    expect([streaming?.streamed, results]).toEqual([2, ["CFG128", "CFG128"]]);
+    expect([streaming?.streamed, results]).toEqual([2, ["CFG128", "conforms"]]);
   });
 
   test("needs no skew for logs that match in the order of their times", async () => {

@@ -41,6 +41,7 @@ CONSTANTS
     AnyElection,
     QuorumChoices,                      \* the quorums that an operator can set, 0 = majority
     Losses,                             \* the numbers of records that a power failure can lose; {} = no power failures
+    Protocol,                           \* "main", or "0.95" for the older protocol with the differences R1 to R6 (3.11)
     Repairs                             \* the names of the enabled protocol fixes; {} = the unmodified protocol
 
 VARIABLES
@@ -60,9 +61,8 @@ Nobody == IF 0 \in Server THEN -1 ELSE 0
 
 Channels == {pair \in Server \X Server : pair[1] /= pair[2]}
 
-\* A cfg may set Protocol = "0.95", for the older protocol with the differences R1 to R6 (3.11).
-Protocol == "main"
 ASSUME Protocol \in {"main", "0.95"}
+
 IsOlder == Protocol = "0.95"
 
 ----------------------------------------------------------------------------

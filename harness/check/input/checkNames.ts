@@ -10,7 +10,6 @@ import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import { memoize } from "../../common/collections.ts";
 import { splitActionNames, NO_DECLARATIONS, occurrencesOf } from "../../spec/actions/actionContext.ts";
 import { allPicksOf, exposedPicksOf, loggableArgumentsOf } from "../../spec/actions/branchPicks.ts";
-import { settableConstants } from "../../spec/load/defaultedConstants.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isStandardModule } from "../../spec/syntax/specModel.ts";
 import { composedArguments } from "./composition.ts";
@@ -38,7 +37,7 @@ export const checkHeaderNames = (
   { file, header }: Pick<Trace, "file" | "header">,
   { model, modules }: LoadedSpec,
 ): readonly Problem[] => {
-  const declaredConstants = settableConstants(model);
+  const declaredConstants = model.constants.map(({ name }) => name);
   const unknownConstants = Object.keys(header.constants ?? {}).filter(
     (name) => !declaredConstants.includes(name),
   );

@@ -8,7 +8,6 @@ import { buildTraces } from "../../../traces/logs/grouping/logRuns.ts";
 import { createRunRecords, type RunRecords } from "../../../traces/logs/grouping/runRecords.ts";
 import { allOf, distinctProblems, failure, success, type Result } from "../../../traces/problem.ts";
 import { needsRunRecords, NO_DECLARATIONS, occurrencesOf } from "../../spec/actions/actionContext.ts";
-import { settableConstants } from "../../spec/load/defaultedConstants.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { suggestName } from "../../common/text.ts";
 import { findIdSets, toIdConstant } from "./idConstants.ts";
@@ -79,7 +78,7 @@ const encodeValues = (
       file,
       `it returned ${describeValue(value)}, not an object that maps names to values`,
     );
-  const names = settableConstants(model);
+  const names = model.constants.map(({ name }) => name);
   // The names in a start are checked later, like those in any event.
   const unknownName = Object.keys(value).find((name) => key === "constants" && !names.includes(name));
   if (unknownName !== undefined)

@@ -10,7 +10,6 @@ import { unfoldNamed } from "../../spec/actions/actionNames.ts";
 import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
 import { avoiding } from "../../spec/properties/avoidance.ts";
 import { itfConventions } from "../../spec/values/itfConventions.ts";
-import { settableConstants } from "../../spec/load/defaultedConstants.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { startAtCompleteState, type MidRunStart } from "./midRunStart.ts";
 import type { Segment } from "./composition.ts";
@@ -352,7 +351,7 @@ const toItfSpec = (spec: Spec): ItfSpec => {
   return {
     name: model.rootModule,
     variables: new Set(model.variables.map(({ name }) => name)),
-    constants: new Set(settableConstants(model)),
+    constants: new Set(model.constants.map(({ name }) => name)),
     actions,
     unusedSymbols,
     ...itfConventions({ model, modelValues }),

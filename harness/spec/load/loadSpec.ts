@@ -9,8 +9,8 @@ import {
   type SpecFormula,
 } from "../actions/behaviour.ts";
 import { assignmentText, modelValuesOf, parseCfg, type Cfg, type CfgConstant } from "./cfg.ts";
-import { findDefaultedConstants } from "./defaultedConstants.ts";
 import { embeddedParts } from "./embedded.ts";
+import { migrateCfg } from "./migrateCfg.ts";
 import { withSourceHints } from "./sourceHints.ts";
 import { classifyModelValues } from "../values/value.ts";
 import {
@@ -120,7 +120,11 @@ export const readSpec = async (source: SpecFiles & ParseOptions): Promise<Result
     toolchain.jar.companions?.map((jar) => jar.path),
     definitions,
   );
-  return modules.ok ? translateAlgorithms({ cfg: cfg.value, modules: modules.value }, toolchain) : modules;
+  if (!modules.ok) return modules;
+  const migrated = migrateCfg(cfg.value, modules.value);
+  return migrated.ok
+    ? translateAlgorithms({ cfg: migrated.value, modules: modules.value }, toolchain)
+    : migrated;
 };
 
 /** A spec as SANY parsed it, with its cfg. */
@@ -149,11 +153,7 @@ const analyzeSpec = async (parsed: ParsedSpec, { toolchain }: ParseOptions): Pro
     ...localOverrideProblems(parsed),
   ];
   if (problems.length > 0) return failure(...problems);
-  const defaults = findDefaultedConstants(parsed.model);
-  const model: SpecModel = {
-    ...applyOverrides(parsed.model, { ...cfg, constants: [...defaults, ...cfg.constants] }),
-    defaultedConstants: defaults.map(({ name }) => name),
-  };
+  const model = applyOverrides(parsed.model, cfg);
   const behaviour = findBehaviour(cfg, model);
   if (!behaviour.ok) return behaviour;
   const resolved = { ...parsed, model, behaviour: behaviour.value };

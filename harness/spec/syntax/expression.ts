@@ -164,8 +164,6 @@ export interface SpecModel {
   readonly rootModule: string;
   readonly modules: readonly string[];
   readonly constants: readonly Declaration[];
-  /** The names of the definitions that serve as constants with a default. */
-  readonly defaultedConstants?: readonly string[];
   readonly variables: readonly Declaration[];
   /** All definitions by UID, including those inside LET. */
   readonly definitions: ReadonlyMap<string, Definition>;

@@ -45,6 +45,13 @@ export const SINCE_1_3_0: Cases = {
       tla model --spec ${packedFile("BlazingMQLedger.tla")} --cfg Older.cfg --json`,
     json: { ...PASSES, distinct: 152 },
   },
+  "an instance of BlazingMQLedger with Protocol": {
+    cwd: "project/ledger",
+    run: `mkdir instance && cd instance && cp "$(dirname ${packedFile("BlazingMQLedger.tla")})"/*.tla . &&
+      printf '%s\\n' '---- MODULE Own ----' 'EXTENDS BlazingMQLedger' 'Old == INSTANCE BlazingMQLedger WITH Protocol <- "0.95"' 'ASSUME Old!IsOlder' ==== > Own.tla &&
+      (cat ../Small.cfg && echo 'Protocol = "main"') > Own.cfg && tla model --spec Own.tla --cfg Own.cfg --json`,
+    json: PASSES,
+  },
   "outdated figures": {
     run: "tla model --config board.json --json",
     exit: 1,

@@ -1,0 +1,23 @@
+import { success, type Result } from "../../../traces/problem.ts";
+import { moduleCode } from "../../tlc/comments.ts";
+import { findImports } from "../../tlc/imports.ts";
+import { parseCfg, type Cfg } from "./cfg.ts";
+import { textOfModule, type SpecModules } from "./modules.ts";
+
+const LEDGER = "BlazingMQLedger";
+
+/**
+ * The package's ledger spec has had the constant `Protocol` only since 1.3.0, so an older cfg gets the value that it has
+ * always meant. A definition could hold that default too, but an `INSTANCE` would then silently ignore another value.
+ */
+export const migrateCfg = (cfg: Cfg, modules: SpecModules): Result<Cfg> => {
+  if (!modules.byName.has(LEDGER) || cfg.names.includes("Protocol")) return success(cfg);
+  const codeOf = (module: string): string => moduleCode(textOfModule(modules, module));
+  const extended = new Set([modules.root]);
+  for (const name of extended)
+    for (const { module, kind } of findImports(codeOf(name))) if (kind === "extends") extended.add(module);
+  // The user may have a copy of the older module.
+  return extended.has(LEDGER) && /\bProtocol\b/.test(codeOf(LEDGER))
+    ? parseCfg(cfg.file, `CONSTANT Protocol = "main" ${cfg.text}`)
+    : success(cfg);
+};

@@ -99,3 +99,18 @@ describe("with times", () => {
     expect(await problemsOf(files)).toMatch(/^advice: .*a\.log\.2 precedes .* modified later$/);
   });
 });
+
+describe("a file that begins or ends within a line", () => {
+  const docker = (log: string): string =>
+    `${JSON.stringify({ log, stream: "stdout", time: "2026-05-04T08:00:00Z" })}\n`;
+
+  it.each([
+    ["2026-05-04T10:00:00Z user since ", "2020-01-01T00:00:00Z logged in\n", ""],
+    ["2026-05-04T10:00:00Z user seen\n", "2020-01-01T00:00:00Z logged in\n", "error"],
+    ["2026-05-04T10:00:00+05:3", "0 a\n2026-05-04T10:00:01+05:30 b\n", ""],
+    [docker("rest\n") + docker("2026-05-04 10:00:05 b\n"), docker("2026-05-04 10:00:01 a\n"), "warning"],
+  ])("%j before %j gives %j", async (older, newer, expected) => {
+    const problems = await problemsOf(writeFiles({ "app.log.1": older, "app.log": newer }));
+    expect(problems.split(":")[0]).toBe(expected);
+  });
+});

@@ -1,14 +1,9 @@
 import { statSync } from "node:fs";
 import { traceProblem } from "../format/codes.ts";
 import { groupBy } from "../groupBy.ts";
-import { parseLogRecords } from "../logs/logRecords.ts";
-import { clockChangesIn } from "../logs/times/clockChanges.ts";
-import { HOUR, placeNear } from "../logs/times/parseTime.ts";
-import { LogClock } from "../logs/times/logClock.ts";
-import { usualKindOf, UNKNOWN_PERIODS, type PrintedTime } from "../logs/times/printedTime.ts";
 import type { Problem } from "../problem.ts";
 import { uncompressedName } from "./compression.ts";
-import { readTextPrefix } from "./regularFile.ts";
+import { createStartComparer, hasStandardTimes } from "./fileTimes.ts";
 import {
   countsDown,
   isOrderGuessed,
@@ -177,7 +172,8 @@ const TOLERANCE_MS = 60_000;
 const checkOrder = async (parts: readonly LogPart[]): Promise<RotationProblems> => {
   const repair = `If the order is wrong, ${CONCATENATE}, or number them as logrotate does: app.log.2, app.log.1, app.log.`;
   const warnings: Problem[] = [];
-  for (const [earlier, later] of neighbors(parts)) {
+  const compareWithNext = createStartComparer(parts.map(({ file }) => file));
+  for (const [index, [earlier, later]] of neighbors(parts).entries()) {
     const isGuessed = isOrderGuessed(earlier, later);
     if (!isGuessed && !earlier.hasCounter && !later.hasCounter) continue;
     const problem = (doubt: string): Problem =>
@@ -191,7 +187,7 @@ const checkOrder = async (parts: readonly LogPart[]): Promise<RotationProblems> 
       isReversed = false,
       isInOrder = false,
       isCertain = false,
-    } = compareStarts(await readTimes(earlier.file), await readTimes(later.file)) ?? {};
+    } = (await compareWithNext(index)) ?? {};
     if (contradictionMs > TOLERANCE_MS && isCertain && (await hasStandardTimes(earlier.file)))
       return { errors: [problem("its records have later timestamps")], warnings: [] };
     if (isReversed) warnings.push(problem("its records have later timestamps"));
@@ -201,80 +197,6 @@ const checkOrder = async (parts: readonly LogPart[]): Promise<RotationProblems> 
       warnings.push({ ...problem("it was modified later"), advisory: true });
   }
   return { errors: [], warnings: warnings.slice(0, 1) };
-};
-
-/** Matches an ISO or Unix time at the start of a line, or under a usual key. */
-const STANDARD_TIME = /(?:^\[?|\b(?:time|ts|timestamp|t|at)"?\s*[:=]\s*"?)(?:\d{4}-\d\d-\d\d[T ]|1\d{9})/m;
-
-/** Other times give only a doubt, because released versions accept such logs, and `order` may sort their records. */
-const hasStandardTimes = async (file: string): Promise<boolean> =>
-  STANDARD_TIME.test((await readTextPrefix(file)) ?? "");
-
-/** Returns the printed times of a file's first records. Without a date, they do not show the order of files. */
-const readTimes = async (file: string, bytes?: number): Promise<readonly PrintedTime[]> => {
-  const clock = new LogClock();
-  const text = (await readTextPrefix(file, { bytes })) ?? "";
-  // The last line may be cut off within its time.
-  const times = parseLogRecords(text.slice(0, text.lastIndexOf("\n") + 1) || text)
-    .slice(0, bytes === undefined ? 100 : undefined)
-    .flatMap(({ value }) => clock.read(value) ?? []);
-  const usual = usualKindOf(times);
-  return times.filter(({ kind }) => kind === usual && kind !== "noDate");
-};
-
-/** Returns by how much the first records of a file follow those of the next, or undefined if their times do not say. */
-const compareStarts = (earlier: readonly PrintedTime[], later: readonly PrintedTime[]) => {
-  const [first] = earlier;
-  if (first === undefined || later[0]?.kind !== first.kind) return undefined;
-  const period = UNKNOWN_PERIODS[first.kind];
-  const times = later.map(({ ms }) => (period === undefined ? ms : placeNear(ms, first.ms, period)));
-  const [start, earliest, latest] = [
-    Math.min(...earlier.map(({ ms }) => ms)),
-    Math.min(...times),
-    Math.max(...times),
-  ];
-  // Local clocks go back by an hour once a year, and a time without a year may be many months from another.
-  const isSetBack =
-    start - latest <= HOUR && clockChangesIn({ earliest: latest, latest: start }, first.kind).length > 0;
-  return {
-    contradictionMs: start - latest,
-    isReversed: start >= latest && Math.max(...earlier.map(({ ms }) => ms)) > earliest,
-    isInOrder: start < earliest,
-    isCertain: period === undefined && !isSetBack,
-  };
-};
-
-/** How much of a log is read to find a period in which it was written. */
-const PERIOD_BYTES = 4 * 1024 * 1024;
-
-/**
- * Returns whether the timestamps show that every two of these files were written at the same time, so that they are not
- * parts of one log. Late lines make such parts overlap a little, which does not count.
- */
-export const areWrittenConcurrently = async (files: readonly string[]): Promise<boolean> => {
-  const logs: (readonly number[])[] = [];
-  for (const file of files) {
-    const times = (await readTimes(file, PERIOD_BYTES)).map(({ ms }) => ms);
-    if (!logs.every((other) => areInterleaved(times, other))) return false;
-    logs.push(times);
-  }
-  return true;
-};
-
-const [MIN_TURNS, MIN_OVERLAP_MS] = [10, 1000];
-
-/** Late lines take turns only briefly, and a banner with an old time takes only one turn. */
-const areInterleaved = (left: readonly number[], right: readonly number[]): boolean => {
-  const [inLeft, inRight] = [new Set(left), new Set(right)];
-  const times = [...new Set([...left, ...right])].toSorted((first, second) => first - second);
-  const ownerOf = (time = NaN): string => `${inLeft.has(time)} ${inRight.has(time)}`;
-  const isShared = (time: number): boolean => inLeft.has(time) && inRight.has(time);
-  const turns = times
-    .slice(1)
-    .filter((time, index) => isShared(time) || ownerOf(time) !== ownerOf(times[index]));
-  const needed = Math.min(MIN_TURNS, left.length + right.length - 1);
-  const span = (turns.at(-1) ?? 0) - (turns[0] ?? 0);
-  return turns.length >= Math.max(3, needed) && span >= MIN_OVERLAP_MS;
 };
 
 const wasModifiedLater = (earlier: string, later: string): boolean => {

@@ -88,11 +88,13 @@ export interface LocatedGap {
 
 /** What the record of a converted event shows, whatever the converter has made of it. */
 export interface RecordFacts {
+  /** The newest file of its log, if that is rotated. The names of the older files alone may not show that. */
+  readonly log?: string | undefined;
   readonly printed?: PrintedTime | undefined;
   /** How often the time has gone back in its log, up to this record. Such a fall may lie between equal times. */
   readonly fallsAbove?: number | undefined;
-  /** Set if its line has no newline, so that its end may be missing. */
-  readonly isCut?: true | undefined;
+  /** Set if its line has no newline, so that its end may be missing. It is `perhaps` if the next file seems to have it. */
+  readonly isCut?: true | "perhaps" | undefined;
   /** Set if `needs` names a later line of the log: its position if every record follows the one that it needs. */
   readonly neededPosition?: number | undefined;
 }

@@ -17,7 +17,6 @@ interface Observation {
   readonly attempts: readonly Attempt[];
   readonly invocationLine: number;
   readonly responseLine: number;
-  readonly earlierTimes: EarlierTimes | undefined;
 }
 
 /** The logged times of an operation that had to be moved, because entries above have later ones. */
@@ -25,6 +24,7 @@ type EarlierTimes = Readonly<Record<"began" | "ended", number | undefined>>;
 
 // The symbols are global, because the config file may have imported another copy of this module.
 const OBSERVATION = Symbol.for("tla-conformance.observation");
+const EARLIER_TIMES = Symbol.for("tla-conformance.earlierTimes");
 const HAS_SUCCESS = Symbol.for("tla-conformance.hasSuccess");
 
 /** The number of consecutive operations that an observation refers to. It bounds the memory of a live check. */
@@ -54,7 +54,9 @@ export const createAttemptLog = (earlierRecords: readonly unknown[]) => {
     const isSuccess = response?.type === "ok";
     if (isSuccess) Reflect.set(earlierRecords, HAS_SUCCESS, true);
     else markAsHistory(earlierRecords);
-    if (attempt === undefined || response === undefined) return {};
+    const times: EarlierTimes = { began: invocation.earlierTime, ended: response?.earlierTime };
+    const moved = (times.began ?? times.ended) === undefined ? {} : { [EARLIER_TIMES]: times };
+    if (attempt === undefined || response === undefined) return moved;
     attempt.ended = response.time;
     if (isSuccess) attempt.total = lastNumberIn(response.value);
     else attempt.failure = { line: response.line, error: response.error };
@@ -65,25 +67,23 @@ export const createAttemptLog = (earlierRecords: readonly unknown[]) => {
       attempts,
       invocationLine: invocation.line,
       responseLine: response.line,
-      earlierTimes:
-        (invocation.earlierTime ?? response.earlierTime) === undefined
-          ? undefined
-          : { began: invocation.earlierTime, ended: response.earlierTime },
     };
-    return { [OBSERVATION]: observation };
+    return { [OBSERVATION]: observation, ...moved };
   };
   return { begin, end };
 };
 
 /** Returns the fields that carry the observation of an event over to another object. */
-export const copyObservation = (event: object = {}): object | false =>
-  OBSERVATION in event && { [OBSERVATION]: event[OBSERVATION] };
+export const copyObservation = (event: object = {}): object => ({
+  ...(OBSERVATION in event && { [OBSERVATION]: event[OBSERVATION] }),
+  ...(EARLIER_TIMES in event && { [EARLIER_TIMES]: event[EARLIER_TIMES] }),
+});
 
 /** Returns whether `fromHistory` has made an event from an invocation and its response. */
 export const isHistoryOperation = (located: object): boolean => OBSERVATION in located;
 
 export const earlierTimesOf = (located: object): EarlierTimes | undefined =>
-  OBSERVATION in located ? (located[OBSERVATION] as Observation).earlierTimes : undefined;
+  EARLIER_TIMES in located ? (located[EARLIER_TIMES] as EarlierTimes) : undefined;
 
 /** Returns the line on which a completed operation of a history was invoked, if that is another line of its file. */
 export const historyInvocationLine = (located: { readonly line: number }): number | undefined => {

@@ -162,8 +162,10 @@ const createOperationConverter = (
     }
     if (!isFinal) return event ? [{ node: process, ...toEvent(event, f), began }] : [];
     const observation = attempts.end(invocation, isDeterminate ? response : undefined);
-    const completion = isDeterminate && { ended: response.time, ...observation };
-    const events = event ? [{ node: process, ...toEvent(event, f), began, ...completion }] : [];
+    const completion = isDeterminate && { ended: response.time };
+    const events = event
+      ? [{ node: process, ...toEvent(event, f), began, ...completion, ...observation }]
+      : [];
     if (events.some(isMapped)) return events;
     for (const entry of response ? [invocation, response] : [invocation])
       entryNotesOf(earlierRecords).push(toSkippedEntry(response?.type ?? "info", f, entry));

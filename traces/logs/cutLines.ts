@@ -26,6 +26,11 @@ const headerOf = (line: string): Header | undefined => {
   return { prefix: layoutOf(line.slice(0, start)), time: layoutOf(line.slice(start, end)) };
 };
 
+const isOnlyTime = (line: string): boolean => {
+  const { start, end } = findLoggerTime(line) ?? {};
+  return start === 0 && end === line.trimEnd().length;
+};
+
 /** The words before the time may vary, as the names of threads do. */
 const isSimilar = (header: Header | undefined, { prefix, time }: Header): boolean =>
   header?.time === time && header.prefix.split(" ").length === prefix.split(" ").length;
@@ -56,9 +61,11 @@ export const continuesLine = (
   if (usual === undefined) return undefined;
   if (!isSimilar(own, usual) && joined?.time === usual.time && joined.prefix === usual.prefix) return true;
   const banner = isSimilar(headerOf(first), usual) ? "" : first.slice(0, BANNER_LENGTH);
-  if (isSimilar(headerOf(next), usual) || (banner.length === BANNER_LENGTH && next.startsWith(banner)))
+  // A message may end with a time, but a header is followed by a message.
+  const nextHeader = isOnlyTime(next) ? undefined : headerOf(next);
+  if (isSimilar(nextHeader, usual) || (banner.length === BANNER_LENGTH && next.startsWith(banner)))
     return false;
   // The fields before the time may vary from line to line.
-  const hasOnlyOneTime = joined?.time === usual.time && headerOf(next)?.time !== usual.time;
+  const hasOnlyOneTime = joined?.time === usual.time && nextHeader?.time !== usual.time;
   return isSimilar(joined, usual) || hasOnlyOneTime ? "likely" : undefined;
 };

@@ -62,7 +62,7 @@ export class RecordExtractor {
     const logName = log.at(-1) ?? "";
     this.#fromLog.addLog?.(logName, rereadOf(log));
     let hasJson = false;
-    const parts = await readLogRecords(log);
+    const parts = await readLogRecords(log, this.ledger.counter.allowsLine);
     if (!parts.ok) return parts;
     for (const { file, records } of parts.value) {
       for (const record of records) {
@@ -86,7 +86,7 @@ export class RecordExtractor {
         if (reason !== undefined)
           gaps.push({ file, line, reason: `this record is incomplete: ${reason}`, skipped: 0 });
         for (const object of objects) extracted.push(withPlace(object, { file, line }));
-        if (reason === undefined) this.#noteFacts(record, objects, { file, line });
+        if (reason === undefined) this.#noteFacts(record, objects, { file, line }, logName);
         if (this.#fromLog.keepsEarlier) earlier.push(value);
       }
     }
@@ -139,14 +139,15 @@ export class RecordExtractor {
     ];
   }
 
-  #noteFacts(record: LogRecord, objects: readonly object[], place: LogLine): void {
+  #noteFacts(record: LogRecord, objects: readonly object[], place: LogLine, log: string): void {
     const { text, printed } = record;
     const isCut = isCutRecord(record);
     const doubt = doubtOfFlaw(record, { events: objects, checksSkips: this.#fromLog.maySkip !== undefined });
     if (doubt !== undefined) this.ledger.warn(doubt, place);
-    if (isCut) this.cutLines.push(place);
+    if (isCut === true) this.cutLines.push(place);
     if (objects.length > 0)
       this.facts.set(lineKey(place), {
+        log: log === place.file ? undefined : log,
         printed,
         isCut,
         text: longNumerals(text).length > 0 ? text : undefined,

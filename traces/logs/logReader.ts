@@ -11,7 +11,7 @@ import {
   tracksPendingOperations,
 } from "../histories/pendingOperations.ts";
 import { FallCounter } from "../ordering/fallCounter.ts";
-import { NEWEST_FIRST } from "../ordering/readingDoubts.ts";
+import { CUT_WITHIN_RUN, NEWEST_FIRST } from "../ordering/readingDoubts.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { splitBatch, type Unit, mayHideParts } from "./converters/batches.ts";
 import { callUserFunction } from "./converters/callUserFunction.ts";
@@ -108,6 +108,8 @@ export class LogReader {
   #entries: LogEntry[] = [];
   #firstLoss: LogEntry | undefined;
   #hasLateField = false;
+  /** The conditions under which a record is lost directly after a line that is out of order. */
+  readonly #lateLosses = new Set<Condition | undefined>();
   #bytes = 0;
   #wasFlushed = false;
   #hasLateEntries = false;
@@ -128,7 +130,7 @@ export class LogReader {
       onWarning: (warning, place) => this.#ledger.warn(warning, place),
     });
     this.#falls = new FallCounter(fromLog.hasSkew);
-    this.#records = new RecordStream(file);
+    this.#records = new RecordStream(file, this.counter.allowsLine);
     this.lines = this.#records.lines;
     this.#file = file;
     this.#keepsEarlier = fromLog.keepsEarlier;
@@ -153,7 +155,8 @@ export class LogReader {
     };
   }
 
-  readonly mayBeLate = (): boolean | undefined => this.#hasLateField || this.#options.fromLog.lateEvents;
+  readonly mayBeLate = (): boolean | undefined =>
+    this.#hasLateField || this.#holdsAny(this.#lateLosses) || this.#options.fromLog.lateEvents;
 
   /** Reads a chunk of UTF-8. Reports CFG073 if `fromLog` throws or a record is too large, and TRC013. */
   async push(text: FileText): Promise<Result<LogBatch>> {
@@ -171,6 +174,8 @@ export class LogReader {
     const read = await this.#read(this.#records.flush());
     if (!read.ok) return read;
     this.#wasFlushed = true;
+    // A live check may be interrupted before the log ends.
+    this.#checkDirection();
     this.#ledger.flush();
     return success(this.#takeBatch());
   }
@@ -184,13 +189,13 @@ export class LogReader {
       takeEntryNotes(this.#earlier),
       this.#ledger.placeOf({ file: this.#file, line: 1 }),
     );
-    if (this.#falls.hidesReversedRuns) this.#ledger.warn(NEWEST_FIRST, { file: this.#file, line: 1 });
+    this.#checkDirection();
     this.#ledger.end();
     if (!pending.ok) return failure(...this.#invalidEvents.problems(), ...pending.problems);
     const problems = this.#options.keepsGoing === true ? [] : this.problems();
     if (problems.length > 0) return failure(...problems);
     const loss = this.#firstLoss;
-    const hasStep = [...this.#stepConditions].some((relevantIf) => isRelevant({ relevantIf }, this.#forms));
+    const hasStep = this.#holdsAny(this.#stepConditions);
     // A log with no readable step at all is an error rather than a gap.
     return hasStep || loss?.gapReason === undefined
       ? success(this.#takeBatch())
@@ -256,6 +261,14 @@ export class LogReader {
             repair: "Compare the patterns in the config file with a line of the log.",
           },
     );
+  }
+
+  #checkDirection(): void {
+    if (this.#falls.hidesReversedRuns) this.#ledger.warn(NEWEST_FIRST, { file: this.#file, line: 1 });
+  }
+
+  #holdsAny(conditions: ReadonlySet<Condition | undefined>): boolean {
+    return [...conditions].some((relevantIf) => isRelevant({ relevantIf }, this.#forms));
   }
 
   #takeBatch(): LogBatch {
@@ -369,15 +382,24 @@ export class LogReader {
       checkedEvents.some(({ late }) => late !== undefined)
     )
       this.#ledger.warn(UNDECLARED_LATE, { file, line });
-    if (record.flaw !== undefined && !isDamaged) this.#noteFlaw(record, checkedEvents.filter(isMapped));
+    if (record.flaw !== undefined && !(isDamaged && entries.some(this.#isGap)))
+      this.#noteFlaw(record, checkedEvents);
     for (const entry of entries) if (hasRuns || entry.event?.run !== undefined) this.#addEntry(entry);
   }
 
-  #noteFlaw(record: LogRecord, events: readonly LogEvent[]): void {
+  readonly #isGap = (entry: LogEntry): boolean =>
+    entry.gapReason !== undefined && isRelevant(entry, this.#forms);
+
+  #noteFlaw(record: LogRecord, returned: readonly LogEvent[]): void {
+    // An event without any value may yet be skipped.
+    const events = returned.filter((event) => isMapped(event) && !hasOnlyUndefinedValues(event));
     const place = { file: this.#file, line: record.line };
     const doubt = doubtOfFlaw(record, { events, checksSkips: this.#options.fromLog.maySkip !== undefined });
     if (doubt !== undefined) this.#ledger.warn(doubt, place);
-    if (record.flaw === "cut" && mayLoseStep(events)) this.cutLines.push(place);
+    if (record.flaw !== "cut" || !mayLoseStep(events)) return;
+    // In a log that is out of order, the lost step need not be the last of its run.
+    if (this.#falls.isBehind) this.#ledger.warn(CUT_WITHIN_RUN, place);
+    else this.cutLines.push(place);
   }
 
   /** Returns whether the run of each event is known. */
@@ -429,7 +451,8 @@ export class LogReader {
   }
 
   #addEntry(entry: LogEntry): void {
-    this.#entries.push(this.#falls.count(entry));
+    this.#entries.push(this.#falls.count(entry, this.#file));
+    if (entry.gapReason !== undefined && this.#falls.isBehind) this.#lateLosses.add(entry.relevantIf);
     this.#hasLateField ||= entry.event?.late !== undefined;
     if (entry.gapReason !== undefined) this.#firstLoss ??= entry;
     else if (entry.event !== undefined && isStep(entry.event)) this.#stepConditions.add(entry.relevantIf);

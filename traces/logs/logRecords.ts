@@ -1,6 +1,7 @@
 import { parseEdnLine, isEdnMapAt } from "../histories/edn.ts";
 import { endOfString, endOfValue, isObject, splitAtStrings } from "../format/jsonValue.ts";
 import { parseExactJson } from "../format/exactJson.ts";
+import type { RecordFacts } from "../format/trace.ts";
 import type { PrintedTime } from "./times/printedTime.ts";
 
 /** One record of a log. */
@@ -33,8 +34,8 @@ export interface LogRecord {
  */
 export type Flaw = "cut" | "split" | "rest" | "continued" | "joined";
 
-export const isCutRecord = ({ flaw }: LogRecord): true | undefined =>
-  flaw === "cut" || flaw === "split" || undefined;
+export const isCutRecord = ({ flaw }: LogRecord): RecordFacts["isCut"] =>
+  flaw === "continued" ? "perhaps" : flaw === "cut" || flaw === "split" || undefined;
 
 /**
  * Splits a log into records. The format may change from line to line. JSON values may be one per line, several per

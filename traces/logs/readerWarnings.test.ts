@@ -3,6 +3,7 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { parseLogfmt } from "./logfmt.ts";
+import { LogReader } from "./logReader.ts";
 import { SKIPPED_STEP } from "./readerWarnings.ts";
 import { readLog } from "./readLog.ts";
 import { toConverter, type LogConverter } from "./converters/converter.ts";
@@ -205,9 +206,36 @@ describe("different keys are different runs", () => {
 
 test.for([
   [{ action: "A" }, undefined],
-  [{ action: "A", run: "k1" }, [{ file, line: 1 }]],
+  [{ action: "A", state: { x: undefined } }, [{ file, line: 2 }]],
+  [{ action: "A", run: "k1" }, [{ file, line: 2 }]],
 ])("a cut last line with the event %j may be a step of other runs: %j", async ([event, cutLines]) => {
-  writeFileSync(file, "took k1");
-  const traces = await readLog(file, { spec: "S", fromLog: toConverter(() => event as never) });
+  writeFileSync(file, "start\ntook k1");
+  const traces = await readLog(file, {
+    spec: "S",
+    fromLog: toConverter((line) => ({ ...(event as object), ...(line === "start" && { state: { x: 1 } }) })),
+  });
   expect(traces.ok && traces.value[0]?.cutLines).toEqual(cutLines);
+});
+
+test.for<readonly [number, boolean]>([
+  [1, true],
+  [2, false],
+])("whether a record that is lost after the times 2 and %i may be late is %s", async ([at, isLate]) => {
+  const lines = [2, at].map((time) => JSON.stringify({ action: "A", at: time }));
+  const withGap = await read([...lines, { lost: true }], same, { lateEvents: false });
+  expect(withGap.ok && withGap.value[0]?.gap?.unread).toEqual(isLate ? ["late"] : undefined);
+  writeFileSync(file, [...lines, "noise"].join("\n"));
+  const cut = await readLog(file, {
+    spec: "S",
+    fromLog: toConverter((record) => (record === "noise" ? null : record) as never),
+  });
+  expect(cut.ok && cut.value[0]?.records?.warnings?.[0]?.code).toBe(isLate ? "TRC019" : undefined);
+});
+
+test("a log with the newest line first is doubted before it ends", async () => {
+  const reader = new LogReader({ file, fromLog: toConverter(same as never) });
+  const text = [6, 6, 5, 5].map((at) => `{"action":"A","run":${at},"at":${at}}\n`).join("");
+  await reader.push({ file, lineOffset: 0, text });
+  await reader.flush();
+  expect(reader.counter.warnings).toMatchObject([{ code: "CFG128" }]);
 });

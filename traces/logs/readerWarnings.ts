@@ -95,7 +95,7 @@ export const mayLoseStep = (events: Reading["events"]): boolean =>
 
 /** An error in a line without a newline may only be due to its missing end. */
 export const withCutLineAdvice = (problem: Problem, record: LogRecord): Problem =>
-  isCutRecord(record)
+  isCutRecord(record) === true
     ? {
         ...problem,
         repair:

@@ -82,6 +82,14 @@ export class RecordCounter {
     this.#tallyOf(place)[outcome] += 1;
   }
 
+  /** Returns whether the config file lets the log have this line although it is no step. Nothing is counted. */
+  readonly allowsLine = (line: string): boolean => {
+    const row = this.#patterns?.rows[this.#patterns.find(line)?.index ?? -1];
+    if (row !== undefined) return row.action === null;
+    const skipped = { record: line, message: messageOf(line), kind: "", isEntry: false };
+    return this.#maySkip === undefined || checkSkipped(skipped, this.#maySkip) === undefined;
+  };
+
   /** Returns whether `maySkip` allows it. */
   skip(skipped: Skipped, place: RecordPlace): boolean {
     return this.#skip(skipped, messageOf(skipped.part ? skipped.part.value : skipped.record), place);

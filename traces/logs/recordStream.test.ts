@@ -27,6 +27,7 @@ const time = (second: number): string => `2026-05-04T10:00:${10 + second}.250Z`;
 const LAYOUTS: Readonly<Record<string, (n: number) => string>> = {
   iso: (n) => `${time(n)} INFO Zoë has ticket ${n}\n`,
   log4j: (n) => `2026-05-04 10:00:${10 + n},250 [main] INFO ticket ${n}\r\n`,
+  expiry: (n) => `2026-05-04 10:00:${10 + n} INFO ticket ${n} expires on 2031-05-01 00:00:00\n`,
   prefix: (n) => `desk: 2026/05/04 10:00:${10 + n} ticket ${n}\n`,
   syslog: (n) => `May  4 10:00:${10 + n} box desk[7]: ticket ${n}\n`,
   logfmt: (n) => `level=info ts=${time(n)} msg=ticket n=${n}\n`,

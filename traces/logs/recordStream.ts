@@ -25,6 +25,9 @@ export interface FileRecords {
   readonly hasNextFile: boolean;
 }
 
+/** Returns whether a log may have a line that is no step, such as the banner of a restart. */
+type LineFilter = (line: string) => boolean;
+
 /** The bytes after the last newline. */
 class PartialLine {
   chunks: Buffer[] = [];
@@ -63,8 +66,10 @@ export class RecordStream {
   #firstLine: string | undefined;
   #timedLine = "";
   #continuedLine: number | undefined;
+  readonly #allowsLine: LineFilter;
 
-  constructor(log: string) {
+  constructor(log: string, allowsLine: LineFilter = () => true) {
+    this.#allowsLine = allowsLine;
     this.lines = new LineMap(log);
     this.#span = { file: log, logOffset: 0, fileOffset: 0 };
   }
@@ -98,17 +103,14 @@ export class RecordStream {
     this.#next = undefined;
     const bytes = start.takeLines(chunk, true);
     const end = bytes.indexOf(NEWLINE);
+    const rest = bytes.toString("utf8", 0, end < 0 ? undefined : end);
     const continues =
       this.#partial.length > 0 &&
-      continuesLine(
-        Buffer.concat(this.#partial.chunks).toString(),
-        bytes.toString("utf8", 0, end < 0 ? undefined : end),
-        {
-          first: this.#firstLine ?? "",
-          timed: this.#timedLine,
-        },
-      );
-    if (continues === "likely") this.#continuedLine = this.#linesRead + 1;
+      continuesLine(Buffer.concat(this.#partial.chunks).toString(), rest, {
+        first: this.#firstLine ?? "",
+        timed: this.#timedLine,
+      });
+    if (continues === "likely" && this.#allowsLine(rest.trimEnd())) this.#continuedLine = this.#linesRead + 1;
     if (continues && end < 0) return [this.#read(bytes, "follows")];
     const ended = this.#read(continues ? bytes.subarray(0, end + 1) : NO_BYTES, "none", true);
     this.#span = span;
@@ -205,8 +207,11 @@ export const readDocument = async (file: string): Promise<Result<string>> => {
 };
 
 /** Reads all records of a log, for `fromRun`, which receives them at once. Reports CFG073 if a file is too large. */
-export const readLogRecords = async (files: readonly string[]): Promise<Result<readonly FileRecords[]>> => {
-  const stream = new RecordStream(files.at(-1) ?? "");
+export const readLogRecords = async (
+  files: readonly string[],
+  allowsLine?: LineFilter,
+): Promise<Result<readonly FileRecords[]>> => {
+  const stream = new RecordStream(files.at(-1) ?? "", allowsLine);
   const parts: FileRecords[] = [];
   for (const file of files) {
     const bytes = await readWhole(file, "Keep only the lines that fromLog uses, for example with grep.");

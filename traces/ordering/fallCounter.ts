@@ -2,7 +2,7 @@ import { isStep } from "../logs/converters/fromLog.ts";
 import { detached, type LogEntry } from "../logs/logEntry.ts";
 import type { LogEvent } from "../logs/logEvent.ts";
 import type { PrintedTime } from "../logs/times/printedTime.ts";
-import { isOrderedByLine, isReadFrom } from "./printedTimes.ts";
+import { isOrderedByLine, isReadFrom, widthOf } from "./printedTimes.ts";
 
 /** Bounds the memory, if the nodes are ids. Further nodes count as one. */
 const MAX_CLOCKS = 1000;
@@ -10,13 +10,25 @@ const MAX_CLOCKS = 1000;
 /** A reversed log rises only at its late lines. Runs that are listed in any order fall as often as they rise. */
 const FALLS_PER_RISE = 4;
 
+interface Clock {
+  kind: string | undefined;
+  /** The time of its previous step, and the highest so far. */
+  time: number;
+  latest: number;
+}
+
 /**
  * Counts how often the time goes back in a log. Only other runs may show that the lines of a run are out of order, if
  * its own steps have equal times.
  */
 export class FallCounter {
+  /** Whether the latest step is earlier than one above it. A record that is lost next may then be so too. */
+  isBehind = false;
   readonly #hasSkew: boolean;
-  readonly #clocks = new Map<string | undefined, { time: number; kind: string | undefined; falls: number }>();
+  readonly #clocks = new Map<string | undefined, Clock>();
+  #file: string | undefined;
+  /** The files that have begun since the first fall. They may be out of order too, even if their times are equal. */
+  #laterFiles = 0;
   #falls = 0;
   #rises = 0;
   #hasTies = false;
@@ -29,30 +41,35 @@ export class FallCounter {
   }
 
   /** Returns the next entry of the log with its `fallsAbove`. */
-  count(entry: LogEntry): LogEntry {
-    const fallsAbove = entry.event && isStep(entry.event) ? this.#add(entry.event, entry.printed) : undefined;
-    return fallsAbove === undefined ? entry : { ...entry, fallsAbove };
+  count(entry: LogEntry, file: string | undefined = entry.location.file): LogEntry {
+    if (entry.event === undefined || !isStep(entry.event)) return entry;
+    if (file !== this.#file && this.#falls > 0) this.#laterFiles += 1;
+    this.#file = file;
+    this.#add(entry.event, entry.printed);
+    return this.#falls === 0 ? entry : { ...entry, fallsAbove: this.#falls + this.#laterFiles };
   }
 
-  #add(step: LogEvent, printed: PrintedTime | undefined): number | undefined {
+  #add(step: LogEvent, printed: PrintedTime | undefined): void {
     const { at, node, run, late } = step;
-    const isPrinted = at === undefined || isReadFrom(at, printed);
+    const isPrinted = at === undefined || printed?.isWrapped === true || isReadFrom(at, printed);
     const [time, kind] = isPrinted ? [printed?.ms, printed?.kind] : [at];
-    if (time === undefined || late !== undefined || !isOrderedByLine(step)) return undefined;
+    if (time === undefined || late !== undefined || !isOrderedByLine(step)) return;
     if (run !== undefined && !this.#hasSeveralRuns)
       this.#hasSeveralRuns = String(run) !== (this.#firstRun ??= detached(String(run)));
     const name = this.#hasSkew && at !== undefined ? node : undefined;
     const key = this.#clocks.size < MAX_CLOCKS || this.#clocks.has(name) ? name : undefined;
     const clock = this.#clocks.get(key);
-    if (clock === undefined) return void this.#clocks.set(key && detached(key), { time, kind, falls: 0 });
+    if (clock === undefined) return void this.#clocks.set(key && detached(key), { time, kind, latest: time });
     // Times of different kinds cannot be compared.
-    if (kind !== clock.kind) [clock.time, clock.kind] = [NaN, kind];
+    if (kind !== clock.kind) Object.assign(clock, { time: NaN, kind, latest: time });
+    // Two loggers may print their times with different resolutions.
+    const end = time + (isPrinted ? widthOf(printed?.resolution ?? 0) : 0);
+    this.isBehind = end < clock.latest;
+    clock.latest = Math.max(clock.latest, time);
     this.#hasTies ||= time === clock.time;
     this.#rises += Number(time > clock.time);
-    this.#falls += Number(time < clock.time);
-    clock.falls += Number(time < clock.time);
+    this.#falls += Number(end < clock.time);
     clock.time = time;
-    return clock.falls || undefined;
   }
 
   /** Whether the newest line seems to be first, although the steps of some run may not show that. */

@@ -38,7 +38,7 @@ export const mayDependOnClockOwner = (traces: readonly Trace[], skew = 0): boole
   if (!unknown.some(({ events }) => hasOperations(events))) return false;
   // A rotated log has a trace for each part, and `fromRun` gives one for each node.
   const parts = unknown.flatMap(({ file, events }) => [
-    ...groupBy(events, (located) => located.file ?? file),
+    ...groupBy(events, (located) => located.log ?? located.file ?? file),
   ]);
   const partsByFile = groupBy(parts, ([file]) => file);
   const eventsOf = (file: string): readonly LocatedEvent[] =>

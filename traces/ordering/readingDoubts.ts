@@ -62,6 +62,18 @@ export const CUT_LINE: Problem = {
   repair: "If the program stopped while writing this line, remove the line. Otherwise end it with a newline.",
 };
 
+export const CUT_WITHIN_RUN: Problem = {
+  ...CUT_LINE,
+  message: `${CUT_LINE.message}, and the lines above it are not in the order of their times`,
+  advisory: true,
+};
+
+export const CONTINUED_LINE: Problem = doubtOf(
+  "TRC065",
+  "this line was joined with the first line of the next file, which may be the banner of a restart instead",
+  "If the line continues in the next file, concatenate the files. Otherwise remove the line.",
+);
+
 export const UNCOMPARED_CLOCKS: Problem = doubtOf(
   "TRC071",
   "this line was matched after one with a later time, because the clocks of the logs were not compared",

@@ -1,11 +1,11 @@
 import type { LocatedEvent } from "../format/trace.ts";
 import { clockChangesIn } from "../logs/times/clockChanges.ts";
-import type { PrintedTime } from "../logs/times/printedTime.ts";
+import { localTimeOf, type PrintedTime } from "../logs/times/printedTime.ts";
 import type { Problem } from "../problem.ts";
-import { isWholeSecond, printedRangeOf, RoundingWatch, TimeWatch } from "./printedTimes.ts";
+import { isOrderedByLine, isWholeSecond, printedRangeOf, TimeOffset, TimeWatch } from "./printedTimes.ts";
 import { isInitialEvent } from "./processes.ts";
 import { CLOCK_CHANGE, CUT_LINE, FALLING_TIMES, IMPRECISE_TIMES, type TimeUse } from "./readingDoubts.ts";
-import { hasTimestamp } from "./times.ts";
+import { hasTimestamp, type TimeRange } from "./times.ts";
 
 type Place = Pick<LocatedEvent, "file" | "line">;
 
@@ -26,43 +26,58 @@ export class ReadingWatch {
   fall: Place | undefined;
   readonly #use: TimeUse;
   readonly #times: TimeWatch;
-  /** The kind of the first printed time. Steps that have only another kind are compared among themselves. */
-  #kind: PrintedTime["kind"] | undefined;
-  #otherTimes: TimeWatch | undefined;
-  #rounding: RoundingWatch | undefined;
+  /** The printed times of each kind are compared among themselves. */
+  #loggers: Partial<Record<PrintedTime["kind"], TimeWatch>> | undefined;
+  #offset: TimeOffset | undefined;
   #cut: (Place & Pick<Mismatch, "seq">) | undefined;
+  /** Whether some step has only its printed time. */
+  #needsPrinted = false;
+  #isUnordered = false;
   #isCoarse = false;
   #hasWholeSeconds = true;
   #node: string | undefined;
   #hasSeveralNodes = false;
-  #first: PrintedTime | undefined;
-  #last: PrintedTime | undefined;
+  /** The range of the times without a zone. */
+  #local: (TimeRange & Pick<PrintedTime, "kind">) | undefined;
 
   constructor(use: TimeUse) {
     this.#use = use;
     this.#times = new TimeWatch(use.skew);
   }
 
-  add(
-    { event, printed, fallsAbove, isCut, isUntimed, hasInferredTime, file, line }: LocatedEvent,
-    isOrdered = true,
-  ): void {
+  add(located: LocatedEvent, isOrdered = true): void {
+    const { event, printed, isCut, isUntimed, hasInferredTime, file, line } = located;
     if (isCut) this.#cut ??= { file, line, seq: event.seq };
+    this.#isUnordered ||= !isOrdered;
     const range = (isUntimed ?? hasInferredTime) ? undefined : printedRangeOf(event, printed);
     if (range === undefined || (event.seq === 1 && isInitialEvent(event))) return;
-    const isOtherKind = printed !== undefined && printed.kind !== (this.#kind ??= printed.kind);
-    const times =
-      isOtherKind && !hasTimestamp(event)
-        ? (this.#otherTimes ??= new TimeWatch(this.#use.skew))
-        : this.#times;
-    if (isOrdered && times.add(range, event.node ?? file, fallsAbove)) this.fall ??= { file, line };
+    if (isOrdered && this.#goesBack(located, range)) this.fall ??= { file, line };
     if (event.at === undefined || (this.#use.skew === undefined && !this.#use.hasDeadlines)) return;
-    (this.#rounding ??= new RoundingWatch()).add(event.at, printed);
-    this.#isCoarse ||= range.latest >= event.at + 1;
+    (this.#offset ??= new TimeOffset()).add(event.at, printed);
+    this.#isCoarse ||= range.latest >= event.at + 1 || range.latest < event.at;
     this.#hasWholeSeconds &&= isWholeSecond(event.at);
     this.#hasSeveralNodes ||= event.node !== (this.#node ??= event.node);
-    this.#first ??= printed;
-    this.#last = printed ?? this.#last;
+    if (printed === undefined || printed.kind === "zoned") return;
+    const ms = localTimeOf(printed);
+    const { earliest = ms, latest = ms, kind = printed.kind } = this.#local ?? {};
+    if (kind === printed.kind)
+      this.#local = { earliest: Math.min(earliest, ms), latest: Math.max(latest, ms), kind };
+  }
+
+  #goesBack(located: LocatedEvent, range: TimeRange): boolean {
+    const { event, printed, fallsAbove, file } = located;
+    const clock = event.node ?? file;
+    if (hasTimestamp(event) && this.#times.add(range, clock, fallsAbove)) return true;
+    if (printed === undefined || !isOrderedByLine(event)) return false;
+    this.#needsPrinted ||= event.at === undefined;
+    const watch = ((this.#loggers ??= {})[printed.kind] ??= new TimeWatch(this.#use.skew));
+    const printedRange = event.at === printed.ms ? range : printedRangeOf({ late: event.late }, printed);
+    return watch.add(printedRange, clock, fallsAbove) && this.#needsPrinted;
+  }
+
+  /** Whether the step of a later line may precede the steps so far, for all that their lines show. */
+  get mayBeOvertaken(): boolean {
+    return this.#isUnordered || (this.#hasSeveralNodes && this.#use.skew !== undefined);
   }
 
   /** Returns the doubts about a pass, or about a divergence. */
@@ -70,12 +85,11 @@ export class ReadingWatch {
     const doubts: Problem[] = this.fall ? [{ ...FALLING_TIMES, ...this.fall }] : [];
     if (mismatch === undefined) return doubts;
     const { seq = Infinity, ...cut } = this.#cut ?? {};
-    if (this.#cut && (seq <= mismatch.seq || !mismatch.isAtStep)) doubts.push({ ...CUT_LINE, ...cut });
-    if (this.#rounding === undefined || (!this.#use.hasDeadlines && !this.#hasSeveralNodes)) return doubts;
-    if (this.#isCoarse || this.#hasWholeSeconds || this.#rounding.isRounded) doubts.push(IMPRECISE_TIMES);
-    const [first, last] = [this.#first, this.#last];
-    if (first && last && clockChangesIn({ earliest: first.ms, latest: last.ms }, first.kind).length > 0)
-      doubts.push(CLOCK_CHANGE);
+    if (this.#cut && (seq <= mismatch.seq || !mismatch.isAtStep || this.mayBeOvertaken))
+      doubts.push({ ...CUT_LINE, ...cut });
+    if (this.#offset === undefined || (!this.#use.hasDeadlines && !this.#hasSeveralNodes)) return doubts;
+    if (this.#isCoarse || this.#hasWholeSeconds || this.#offset.isRounded) doubts.push(IMPRECISE_TIMES);
+    if (this.#local && clockChangesIn(this.#local, this.#local.kind).length > 0) doubts.push(CLOCK_CHANGE);
     return doubts;
   }
 

@@ -51,30 +51,41 @@ const isDeclared = (first: TraceEvent, { received, after, clock, node, nodeSeq }
     clockEntry(first.node ?? "", first.clock) <= clockEntry(first.node ?? "", clock)) ||
   (first.nodeSeq !== undefined && nodeSeq !== undefined && first.node === node);
 
+const isTimedStep = (event: TraceEvent): boolean =>
+  event.node !== undefined && event.at !== undefined && !isOperation(event);
+
+const areOfTwoClocks = (run: Trace, from: number, to: number): boolean => {
+  const [{ event: first }, { event: second }] = [eventAt(run, from), eventAt(run, to)];
+  return first.node !== second.node && isTimedStep(first) && isTimedStep(second);
+};
+
 /** Returns what orders two events of different processes. */
 const reasonOf = ({ run, logs, skew }: TimedRun, from: number, to: number): "other" | "lines" | "skew" => {
   const [{ event: first }, { event: second }] = [eventAt(run, from), eventAt(run, to)];
   if (isDeclared(first, second)) return "other";
   const isSameNode = first.node !== undefined && first.node === second.node;
   if (logs[from] !== logs[to]) return skew === undefined || isSameNode ? "other" : "skew";
-  const isTimedStep = (event: TraceEvent): boolean =>
-    event.node !== undefined && event.at !== undefined && !isOperation(event);
-  if (skew !== undefined && !isSameNode && isTimedStep(first) && isTimedStep(second)) return "skew";
+  if (skew !== undefined && areOfTwoClocks(run, from, to)) return "skew";
   return hasOnlyItsLine(run, from) && hasOnlyItsLine(run, to) ? "lines" : "other";
 };
 
 const isReversed = ({ ranges }: TimedRun, from: number, to: number): boolean =>
   (ranges[to]?.latest ?? Infinity) < (ranges[from]?.earliest ?? -Infinity);
 
-/** Returns an event that the order of the lines puts after one with a later time. */
-export const findFall = (timed: TimedRun): number | undefined => {
+const isProven = ({ run, ranges, skew = 0 }: TimedRun, from: number, to: number): boolean => {
+  const tolerance = eventAt(run, from).event.node === eventAt(run, to).event.node ? 0 : skew;
+  return (ranges[from]?.latest ?? Infinity) + tolerance < (ranges[to]?.earliest ?? -Infinity);
+};
+
+/** Returns events that the order of the lines puts after one with a later time: at least one of each such log. */
+export const findFalls = (timed: TimedRun): readonly number[] => {
   const { processes, predecessors } = orderOf(timed.run);
   const isFall = (to: number) => (from: number) =>
     isReversed(timed, from, to) && reasonOf(timed, from, to) === "lines";
-  const across = predecessors.findIndex((direct, to) => direct.some(isFall(to)));
-  return (
-    processes.flatMap((process) => findFallIn(timed, process) ?? [])[0] ?? (across < 0 ? undefined : across)
-  );
+  return [
+    ...processes.flatMap((process) => findFallIn(timed, process) ?? []),
+    ...[...predecessors.keys()].filter((to) => predecessors[to]?.some(isFall(to))),
+  ];
 };
 
 /** Returns the ranges of the events that have times of their own. Others lie between their neighbours. */
@@ -143,12 +154,11 @@ const splitAtFalls = (timed: TimedRun, process: Chain, isStrict: boolean) => {
   const initial = process.filter((index) => isInitialEvent(eventAt(run, index).event));
   const lines = process.filter((index) => !initial.includes(index));
   const starts = lines.flatMap((index) => ranges[index]?.earliest ?? []);
-  const isNewestFirst =
-    starts[0] !== starts.at(-1) &&
-    starts.every((time, position) => time <= (starts[position - 1] ?? Infinity));
+  const neverRises = starts.every((time, position) => time <= (starts[position - 1] ?? Infinity));
+  const isNewestFirst = neverRises && starts[0] !== starts.at(-1);
   // Lines with equal times may then be reversed too. Whole seconds may also hide where two logs were concatenated.
-  const isCoarse = lines.some((index) => (eventAt(run, index).printed?.resolution ?? 0) >= 1000);
-  const keepsTies = isStrict || !(isNewestFirst || isCoarse);
+  const isCoarse = lines.some((index) => (ranges[index]?.latest ?? 0) - (ranges[index]?.earliest ?? 0) > 999);
+  const keepsTies = isStrict || !(neverRises || isCoarse);
   const placed = new Map<number, TimeRange>();
   const chains: GrowingChain[] = [];
   let chain: GrowingChain | undefined;
@@ -187,11 +197,15 @@ const splitAtFalls = (timed: TimedRun, process: Chain, isStrict: boolean) => {
  * - Otherwise it has only the orders on which the lines and the times agree. It tests a refutation.
  */
 export const reorderByTimes = (timed: TimedRun, isStrict: boolean): Trace | undefined => {
-  const { run, ranges, skew } = timed;
+  const { run, logs, ranges, skew } = timed;
   const { processes, predecessors: first } = orderOf(run);
+  // If one node shows that a log is out of order, a refutation cannot rely on the lines of its other nodes either.
+  const unordered = new Set(isStrict ? [] : findFalls(timed).map((index) => logs[index]));
+  const isUnordered = (index: number): boolean =>
+    unordered.has(logs[index]) && hasOnlyItsLine(run, index) && !isInitialEvent(eventAt(run, index).event);
   const parts = processes.flatMap(
     (process) =>
-      (findFallIn(timed, process) === undefined
+      (findFallIn(timed, process) === undefined && !process.some(isUnordered)
         ? { chains: [process], predecessors: undefined }
         : splitAtFalls(timed, process, isStrict)) ?? [],
   );
@@ -202,7 +216,10 @@ export const reorderByTimes = (timed: TimedRun, isStrict: boolean): Trace | unde
   const kept = first.map((direct, to) => [
     ...direct.filter((from) => {
       const reason = reasonOf(timed, from, to);
-      return reason === "other" || (reason === "lines" && !isReversed(timed, from, to));
+      if (reason !== "lines") return reason === "other";
+      // Even without `skew`, times order the nodes that `fromRun` finds in one file.
+      const needsProof = isUnordered(to) || (!isStrict && areOfTwoClocks(run, from, to));
+      return needsProof ? isProven(timed, from, to) : !isReversed(timed, from, to);
     }),
     ...(parts[processOf[to] ?? 0]?.predecessors?.get(to) ?? []),
     ...(chains[chainOf[to] ?? 0]?.[0] === to && !initial.includes(to) ? initial : []),

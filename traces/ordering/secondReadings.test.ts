@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Trace } from "../format/trace.ts";
+import { groupBy } from "../groupBy.ts";
 import { toConverter } from "../logs/converters/converter.ts";
 import { buildRunTraces } from "../logs/grouping/buildRunTraces.ts";
 import type { LogEvent } from "../logs/logEvent.ts";
@@ -23,7 +24,7 @@ const readRun = async (logs: readonly string[], skew?: number): Promise<Trace> =
   const traces: Trace[] = [];
   for (const [index, text] of logs.entries()) {
     const file = `${"abc"[index]}.log`;
-    const reader = new LogReader({ file, fromLog });
+    const reader = new LogReader({ file, fromLog: { ...fromLog, hasSkew: skew !== undefined } });
     const batches = [await reader.push({ file, lineOffset: 0, text }), await reader.end()];
     const entries = batches.flatMap((batch) => (batch.ok ? batch.value.entries : []));
     const run = buildRunTraces(
@@ -124,7 +125,7 @@ describe("generated runs", () => {
         const [reading] = readingsOf(run, "diverges", execution.skew);
         second += Number(reading !== undefined);
         const isWrong = (pair: string): boolean => Number(/\d+/.exec(pair)) > Number(/\d+$/.exec(pair));
-        expect(pairsOf(reading ? reading.build() : run).filter(isWrong)).toEqual([]);
+        expect(pairsOf(reading ? reading.trace : run).filter(isWrong)).toEqual([]);
       }),
       { numRuns: 400 },
     );
@@ -144,7 +145,7 @@ describe("generated runs", () => {
               : [],
           ),
         );
-        const pairs = pairsOf(reading ? reading.build() : { ...run, order: undefined });
+        const pairs = pairsOf(reading ? reading.trace : { ...run, order: undefined });
         expect(proved.filter((pair) => !pairs.includes(pair))).toEqual([]);
       }),
       { numRuns: 400 },
@@ -171,6 +172,108 @@ describe("generated runs", () => {
   });
 });
 
+describe("generated logs of three nodes", () => {
+  const SKEW = 100;
+  const scenes = fc.record({
+    steps: fc.array(fc.record({ node: fc.nat(2), wait: fc.oneof(fc.nat(50), fc.nat(1500)) }), {
+      minLength: 3,
+      maxLength: 6,
+    }),
+    clocks: fc.array(fc.record({ offset: fc.nat(SKEW), lag: fc.nat(2000) }), { minLength: 3, maxLength: 3 }),
+    resolution: fc.constantFrom(1, 1000),
+  });
+  /** Returns the lines in the order in which a collector receives them. */
+  const linesOf = ({
+    steps,
+    clocks,
+    resolution,
+  }: typeof scenes extends fc.Arbitrary<infer Scene> ? Scene : never) => {
+    let now = 0;
+    const lines = steps.map(({ node, wait }, step) => {
+      const { offset = 0, lag = 0 } = clocks[node] ?? {};
+      const time = print((now += wait + 1) + offset, resolution);
+      const fields = { at: Date.parse(time), node: `n${node}` };
+      return { ...fields, step, arrival: now + lag, text: `${time} | s${step} ${JSON.stringify(fields)}` };
+    });
+    return lines.toSorted((left, right) => left.arrival - right.arrival);
+  };
+  type Line = ReturnType<typeof linesOf>[number];
+  const textOf = (lines: readonly Line[]): string => log(...lines.map(({ text }) => text));
+  const permutations = (lines: readonly Line[]): Line[][] =>
+    lines.length === 0
+      ? [[]]
+      : lines.flatMap((line, index) =>
+          permutations(lines.toSpliced(index, 1)).map((rest) => [line, ...rest]),
+        );
+  const pairsIn = (lines: readonly Line[]) =>
+    lines.flatMap((first, index) => lines.slice(index + 1).map((next) => [first, next] as const));
+
+  /** Whether each step can be given a true time that its clock prints as logged, for some error of up to the skew. */
+  const isPossible = (order: readonly Line[], resolution: number): boolean => {
+    let now = -Infinity;
+    return (
+      order.every(({ at }) => (now = Math.max(now, at)) < at + resolution + SKEW) &&
+      pairsIn(order).every(([first, next]) => first.node !== next.node || first.step < next.step)
+    );
+  };
+
+  test("a refutation covers exactly the orders that an exhaustive search finds possible", async () => {
+    const counts = new Set<number>();
+    await fc.assert(
+      fc.asyncProperty(scenes, async (scene) => {
+        const lines = linesOf(scene);
+        const run = await readRun([textOf(lines)], SKEW);
+        const readings = readingsOf(run, "diverges", SKEW);
+        counts.add(readings.length);
+        const pairs = new Set(pairsOf((readings.at(-1) ?? { trace: run }).trace));
+        const isSearched = (order: readonly Line[]) =>
+          pairsIn(order).every(([first, next]) => !pairs.has(`s${next.step}<s${first.step}`));
+        expect(
+          permutations(lines).find((order) => isSearched(order) !== isPossible(order, scene.resolution)),
+        ).toBeUndefined();
+      }),
+    );
+    expect(counts).toEqual(new Set([0, 1]));
+  });
+
+  test("a witness gets a second reading exactly if an exhaustive search finds it impossible", () =>
+    fc.assert(
+      fc.asyncProperty(scenes, async (scene) => {
+        const lines = linesOf(scene);
+        const byNode = [...groupBy(lines, ({ node }) => node).values()];
+        const run = await readRun(
+          byNode.map((own) => textOf(own).replaceAll(/\{.*/g, "")),
+          SKEW,
+        );
+        for (const order of permutations(lines).filter((other) => isPossible(other, Infinity))) {
+          const witness = order.map(({ step }) => namesOf(run).indexOf(`s${step}`));
+          const readings = secondReadingsOf(run, { witness }, { skew: SKEW, hasDeadlines: false });
+          expect(readings.length === 0).toBe(isPossible(order, scene.resolution));
+        }
+      }),
+    ));
+
+  test("a refutation of a log that is out of order, and perhaps cut, assumes nothing false", () =>
+    fc.assert(
+      fc.asyncProperty(scenes, fc.nat(5), fc.boolean(), async (scene, middle, isCut) => {
+        const written = linesOf(scene);
+        const lines =
+          middle === 0 ? written.toReversed() : [...written.slice(middle), ...written.slice(0, middle)];
+        fc.pre(pairsIn(lines).some(([first, next]) => first.node === next.node && next.at < first.at));
+        const run = await readRun([isCut ? textOf(lines).trimEnd() : textOf(lines)], SKEW);
+        const { trace } = readingsOf(run, "diverges", SKEW).at(-1) ?? { trace: run };
+        if (isCut && trace === undefined) return;
+        expect(pairsOf(trace).filter((pair) => pair.slice(0, 2) > pair.slice(3))).toEqual([]);
+        const required = namesOf({
+          ...run,
+          events: trace?.events.filter(({ isOptional }) => !isOptional) ?? [],
+        });
+        expect(required.filter((name) => isCut && name >= `s${lines.at(-1)?.step}`)).toEqual([]);
+      }),
+      { numRuns: 300 },
+    ));
+});
+
 test.for<readonly [string, readonly string[], string?, (readonly string[])?]>([
   ["rising times", ['| a {"at":1}', '| b {"at":1}', '| c {"at":2}']],
   [
@@ -183,6 +286,25 @@ test.for<readonly [string, readonly string[], string?, (readonly string[])?]>([
   ["a delay beyond late", ['| a {"at":9}', '| b {"at":4,"late":0}'], "CFG128:2", ["b<a"]],
   ["a late line", ['| a {"at":1}', '| b {"at":3}', '| c {"at":2,"late":1}']],
   ["times of two kinds", ["2026-05-04T10:00:01Z | a", "I0504 10:00:02.000 | b", "2026-05-04T10:00:03Z | c"]],
+  [
+    "a late line whose time of arrival is read",
+    [
+      `${print(20, 1)} stdout F ${print(20, 1)} | b {"at":${START + 20}}`,
+      `${print(30, 1)} stdout F ${print(10, 1)} | a {"at":${START + 30}}`,
+    ],
+    "CFG128:2",
+    ["a<b"],
+  ],
+  [
+    "no 29 February, and only some times read",
+    [
+      `I0301 00:00:02.000 | c {"at":${Date.UTC(2026, 2, 1, 0, 0, 2)}}`,
+      "I0301 00:00:01.000 | b",
+      `I0228 23:59:59.000 | a {"at":${Date.UTC(2026, 1, 28, 23, 59, 59)}}`,
+    ],
+    "CFG128:2",
+    ["a<b", "a<c", "b<c"],
+  ],
   ["a sort key", ['10:00:02 | a {"order":1}', '10:00:01 | b {"order":2}']],
   ["a later record that is needed", ['| b {"id":2,"needs":1}', '| a {"id":1}'], "CFG128:2", ["a<b"]],
   ["an earlier record that is needed", ['| a {"id":1}', '| b {"id":2,"needs":1}']],
@@ -194,7 +316,7 @@ test.for<readonly [string, readonly string[], string?, (readonly string[])?]>([
       hasDeadlines: false,
     });
     expect(
-      readings.map((reading) => [`${reading.doubt.code}:${reading.doubt.line}`, pairsOf(reading.build())]),
+      readings.map((reading) => [`${reading.doubt.code}:${reading.doubt.line}`, pairsOf(reading.trace)]),
     ).toEqual(doubt ? [[doubt, pairs]] : []);
   }
 });
@@ -211,7 +333,24 @@ test.for<readonly [readonly string[], readonly string[]]>([
   ],
 ])("a refutation does not order equal times in %j", async ([lines, pairs]) => {
   const [reading] = readingsOf(await readRun([log(...lines)]), "diverges");
-  expect(pairsOf(reading?.build())).toEqual(pairs);
+  expect(pairsOf(reading?.trace)).toEqual(pairs);
+});
+
+test("the lines of a second logger are compared among themselves", async () => {
+  const first = [1, 2, 3].map((ms) => `${print(ms, 1)} | x`);
+  const run = await readRun([log(...first, "I0504 12:00:02.000 | b", "I0504 12:00:01.000 | a")]);
+  expect(readingsOf(run, "diverges")).toMatchObject([{ doubt: { code: "CFG128", line: 5 } }]);
+});
+
+test("the nodes of a collector may enter the repeated hour in any order", async () => {
+  const line = (time: string, name: string): string =>
+    `2025-11-02 ${time} | ${name} ${JSON.stringify({ node: name, at: Date.parse(`2025-11-02T${time}Z`) })}`;
+  const run = await readRun(
+    [log("2025-11-02 01:59:58 noise", line("01:00:00", "b"), line("01:59:59", "a"))],
+    0,
+  );
+  expect(pairsOf(run)).toEqual(["b<a"]);
+  expect(readingsOf(run, "diverges", 0).map(({ trace }) => pairsOf(trace))).toContainEqual([]);
 });
 
 test("a message keeps its order, whatever the times are", async () => {
@@ -220,7 +359,7 @@ test("a message keeps its order, whatever the times are", async () => {
     log('10:00:00 | b {"received":"m"}', "10:01:00 | d"),
   ]);
   const [reading] = readingsOf(run, "conforms");
-  expect([reading?.doubt.code, pairsOf(reading?.build())]).toEqual([
+  expect([reading?.doubt.code, pairsOf(reading?.trace)]).toEqual([
     "TRC071",
     ["a<b", "a<c", "a<d", "b<c", "b<d", "d<c"],
   ]);
@@ -255,8 +394,8 @@ test.for<readonly [string, string, boolean]>([
 ])("whether only two seconds may lie between %s and %s is %s", async ([from, to, expected]) => {
   const atOf = (time: string): number => Date.parse(`${time.replace(/^Mar /, "2000-03-").replace("Z", "")}Z`);
   const run = await readRun([log(...[from, to].map((time) => `${time} | a {"at":${atOf(time)}}`))]);
-  const distances = readingsOf(run, "diverges", undefined, true).map(({ build }) => {
-    const [first, second] = (build()?.events ?? []).map(({ event }) => stepRangeOf(event).earliest);
+  const distances = readingsOf(run, "diverges", undefined, true).map(({ trace }) => {
+    const [first, second] = (trace?.events ?? []).map(({ event }) => stepRangeOf(event).earliest);
     return (second ?? NaN) - (first ?? NaN);
   });
   expect(distances.includes(2000)).toBe(expected);
@@ -265,7 +404,7 @@ test.for<readonly [string, string, boolean]>([
 test("whole seconds are a range, also if the converter counts them from another start", async () => {
   const run = await readRun([log('10:00:01 | a {"at":250}', '10:00:03 | b {"at":2250}')]);
   const [reading] = readingsOf(run, "diverges", undefined, true);
-  expect(reading?.build()?.events.map(({ event }) => Math.floor(stepRangeOf(event).latest))).toEqual([
+  expect(reading?.trace?.events.map(({ event }) => Math.floor(stepRangeOf(event).latest))).toEqual([
     1249, 3249,
   ]);
 });
@@ -281,6 +420,21 @@ describe("a last line without a newline", () => {
       expect(readings).toMatchObject([{ doubt: { code: "TRC019", file: "a.log", line: 2 } }]);
   });
 
+  test("may precede the lines above it, if these are from several nodes", async () => {
+    const run = await readRun([`${log('| a {"at":1,"node":"x"}', '| b {"at":9,"node":"y"}')}noise`], 0);
+    expect(cutLinesAt(run, 1)).toMatchObject([{ doubt: { code: "TRC019" }, trace: undefined }]);
+  });
+
+  test.for<readonly [string, string, number]>([
+    ["| b", "ba", 1],
+    ["| b", "ab", 0],
+    ['| b {"node":"y"}', "ba", 0],
+  ])("such as %s gives the witness %s %i doubts", async ([cut, names, count]) => {
+    const run = await readRun([log('| a {"node":"x"}'), cut]);
+    const witness = names.split("").map((name) => namesOf(run).indexOf(name));
+    expect(secondReadingsOf(run, { witness }, { skew: 0, hasDeadlines: false })).toHaveLength(count);
+  });
+
   test.for(['| c {"at":5}', "noise"])(
     "leaves the events of other logs optional unless they precede %s",
     async (cut) => {
@@ -288,7 +442,7 @@ describe("a last line without a newline", () => {
         [`| b {"at":2}\n${cut}`, log('| a {"at":1}', '| x {"at":2}', '| y {"at":5}')],
         0,
       );
-      const second = cutLinesAt(run, 1)[0]?.build();
+      const second = cutLinesAt(run, 1)[0]?.trace;
       const required = second?.events.filter(({ isOptional }) => !isOptional) ?? [];
       expect(namesOf({ ...run, events: required }).toSorted()).toEqual(
         cut === "noise" ? ["a", "b"] : ["a", "b", "x"],

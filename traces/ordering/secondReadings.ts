@@ -5,13 +5,16 @@ import type { LocatedEvent, Trace } from "../format/trace.ts";
 import { groupBy } from "../groupBy.ts";
 import { earlierTimesOf } from "../histories/failedOperations.ts";
 import { isFromRecorder } from "../histories/operations.ts";
-import { clockChangesIn, withoutChanges } from "../logs/times/clockChanges.ts";
+import type { PrintedTime } from "../logs/times/printedTime.ts";
 import type { Problem } from "../problem.ts";
-import { withoutCutLines } from "./cutEvents.ts";
+import { findPartialEvent, withoutCutLines, withoutUncertainValues } from "./cutEvents.ts";
+import { inLocalZones } from "./localZones.ts";
 import { mergeTraces } from "./merge.ts";
-import { isReadFrom, logsOf, rangesOf, TimeWatch } from "./printedTimes.ts";
+import { printedRangeOf, TimeWatch } from "./printedTimes.ts";
+import { isInitialEvent } from "./processes.ts";
 import {
   CLOCK_CHANGE,
+  CONTINUED_LINE,
   CUT_LINE,
   FALLING_TIMES,
   IMPRECISE_TIMES,
@@ -22,15 +25,16 @@ import {
   type TimeUse,
 } from "./readingDoubts.ts";
 import type { Mismatch } from "./readingWatch.ts";
-import { findFall, findUnprovenOrder, reorderByTimes, type TimedRun } from "./reorderByTimes.ts";
+import { findFalls, findUnprovenOrder, reorderByTimes, type TimedRun } from "./reorderByTimes.ts";
 import { isTotalOrder } from "./runOrder.ts";
+import { logsOf, rangesOf, stepsLeftWithoutTime } from "./runRanges.ts";
 import { hasOperations, hasTimestamp, stepRangeOf, withStepRange, type TimeRange } from "./times.ts";
 
 export interface SecondReading {
   /** The doubt, unless the reading confirms the verdict. */
   readonly doubt: Problem;
-  /** Returns undefined if the reading cannot be searched. */
-  readonly build: () => Trace | undefined;
+  /** Undefined if the reading cannot be searched. */
+  readonly trace: Trace | undefined;
 }
 
 /** What the first validation has found: the order of a witness, which is empty for that of the lines, or a mismatch. */
@@ -48,22 +52,54 @@ export const secondReadingsOf = (
       ? { ...logged, ...afterLeadingGap, order: undefined }
       : logged;
   if (!run.events.some(hasFacts) && (run.cutLines ?? []).length === 0) return [];
-  const logs = logsOf(run);
-  const timed = { run, logs, ranges: rangesOf(run, logs), skew: use.skew };
-  const isStrict = "witness" in first;
-  const readings = [
-    ...(isStrict ? againstWitness(timed, first.witness) : againstRefutation(timed, use)),
-    ...byNeeds(timed, isStrict),
-    ...byHistoryTimes(timed, isStrict),
-    ...(isStrict ? [] : byCutLines(timed, first)),
-  ];
+  const timed = toTimedRun(run, use);
+  const readings =
+    "witness" in first ? againstWitness(timed, first.witness) : againstRefutation(timed, first, use);
   if (run === logged) return readings;
   // A run that starts at a logged state is validated only in the order of its lines.
   const asLogged = (trace: Trace | undefined): Trace | undefined =>
     trace?.order === undefined && trace
       ? { ...logged, afterLeadingGap: { events: trace.events, gap: trace.gap } }
       : undefined;
-  return readings.map(({ doubt, build }) => ({ doubt, build: () => asLogged(build()) }));
+  return readings.map(({ doubt, trace }) => ({ doubt, trace: asLogged(trace) }));
+};
+
+const toTimedRun = (run: Trace, { skew }: TimeUse): TimedRun => {
+  const logs = logsOf(run);
+  return { run, logs, ranges: rangesOf(run, logs), skew };
+};
+
+const againstWitness = (timed: TimedRun, witness: readonly number[]): readonly SecondReading[] => {
+  const byTimes = byTimesOfWitness(timed, witness);
+  const partial = findPartialEvent(timed.run, witness);
+  const hasFall = byTimes.some(({ doubt }) => doubt.code === FALLING_TIMES.code);
+  return [
+    ...byTimes,
+    ...privateClocksOf(timed, !hasFall).flatMap((clock) => byPrivateClock(timed, clock, true)),
+    ...byHistoryTimes(timed, true),
+    ...(partial === undefined ? [] : [readingAt(timed.run, partial, CUT_LINE, undefined)]),
+  ];
+};
+
+/** Two flaws may together explain a mismatch that neither explains alone, so each reading builds on those before it. */
+const againstRefutation = (first: TimedRun, mismatch: Mismatch, use: TimeUse): readonly SecondReading[] => {
+  const stages: readonly ((timed: TimedRun) => readonly SecondReading[])[] = [
+    (timed) => byHistoryTimes(timed, false),
+    (timed) => byTimesOfRefutation(timed, use),
+    ...privateClocksOf(first, true).map((clock) => (timed: TimedRun) => byPrivateClock(timed, clock, false)),
+    byContinuedLines,
+    (timed) => byCutLines(timed, timed === first ? mismatch : undefined),
+  ];
+  const readings: SecondReading[] = [];
+  let weakest: readonly TimedRun[] = [first];
+  for (const stage of stages)
+    weakest = weakest.flatMap((timed) => {
+      const added = stage(timed);
+      readings.push(...added);
+      const traces = added.flatMap(({ trace }) => trace ?? []);
+      return traces.length === 0 ? timed : traces.map((trace) => toTimedRun(trace, use));
+    });
+  return readings;
 };
 
 const hasFacts = ({ event, printed, isCut, neededPosition }: LocatedEvent): boolean =>
@@ -73,10 +109,10 @@ const readingAt = (
   { file: name, events }: Trace,
   index: number,
   doubt: Problem,
-  build: SecondReading["build"],
+  trace: Trace | undefined,
 ): SecondReading => {
   const { file = name, line } = events[index] ?? {};
-  return { doubt: { ...doubt, file, line }, build };
+  return { doubt: { ...doubt, file, line }, trace };
 };
 
 /** `--strict` has always failed on this doubt for the operations of a recorder. */
@@ -86,38 +122,43 @@ const uncomparedClocks = (run: Trace): Problem =>
     : UNCOMPARED_CLOCKS;
 
 /** A witness that the times do not contradict is a witness in their order too. */
-const againstWitness = (timed: TimedRun, witness: readonly number[]): readonly SecondReading[] => {
+const byTimesOfWitness = (timed: TimedRun, witness: readonly number[]): readonly SecondReading[] => {
   const { run, ranges, skew } = timed;
   const watch = new TimeWatch();
   const isEarly = (index: number): boolean => {
     const range = ranges[index];
     return watch.add(range && { earliest: range.earliest, latest: range.latest + (skew ?? 0) });
   };
-  const fall = findFall(timed);
+  const [fall] = findFalls(timed);
   const index = fall ?? witness.find(isEarly);
   if (index === undefined) return [];
   const doubt =
     fall !== undefined ? FALLING_TIMES : skew === undefined ? uncomparedClocks(run) : UNREAD_TIMES;
-  return [readingAt(run, index, doubt, () => reorderByTimes(timed, true))];
+  return [readingAt(run, index, doubt, reorderByTimes(timed, true))];
 };
 
 /** A refutation holds for the times if they prove every order and every duration that the search has assumed. */
-const againstRefutation = (timed: TimedRun, { skew, hasDeadlines }: TimeUse): readonly SecondReading[] => {
+const byTimesOfRefutation = (timed: TimedRun, { hasDeadlines }: TimeUse): readonly SecondReading[] => {
   const { run, ranges } = timed;
   const read = (index: number | undefined, doubt: Problem, other = ranges): readonly SecondReading[] =>
     index === undefined || index < 0
       ? []
       : [
-          readingAt(run, index, doubt, () =>
+          readingAt(
+            run,
+            index,
+            doubt,
             reorderByTimes({ ...timed, run: withRanges(run, other), ranges: other }, false),
           ),
         ];
-  const isCoarse = ({ event }: LocatedEvent, index: number): boolean =>
-    hasTimestamp(event) && (ranges[index]?.latest ?? -Infinity) >= stepRangeOf(event).latest + 1;
+  const isCoarse = ({ event }: LocatedEvent, index: number): boolean => {
+    const [assumed, range] = [stepRangeOf(event), hasTimestamp(event) ? ranges[index] : undefined];
+    return range !== undefined && (range.latest >= assumed.latest + 1 || range.latest < assumed.earliest);
+  };
   const imprecise = findUnprovenOrder(timed) ?? (hasDeadlines ? run.events.findIndex(isCoarse) : undefined);
   const hasPositions = run.events.some(({ isUntimed }) => isUntimed);
-  const [fall] = read(findFall(timed), FALLING_TIMES);
-  const comparesTimes = hasDeadlines || (skew !== undefined && run.order !== undefined);
+  const [fall] = read(findFalls(timed)[0], FALLING_TIMES);
+  const comparesTimes = hasDeadlines || run.order !== undefined;
   return [
     ...(fall ? [fall] : read(imprecise, hasPositions ? POSITIONS : IMPRECISE_TIMES)),
     ...(comparesTimes ? inLocalZones(timed) : []).flatMap((local) =>
@@ -139,54 +180,47 @@ const withRanges = (run: Trace, ranges: TimedRun["ranges"]): Trace => ({
   }),
 });
 
-/** Returns the ranges for each zone whose clocks are changed during the run, if its times have been read as UTC. */
-const inLocalZones = ({ run: { events }, ranges }: TimedRun): readonly TimedRun["ranges"][] => {
-  const timeOf = ({ event: { at, began, ended } }: LocatedEvent): number => ended ?? began ?? at ?? NaN;
-  // The converter may have added a constant offset.
-  const offsets = events.map((located) => timeOf(located) - (located.printed?.ms ?? NaN));
-  const firstOffset = offsets.find((offset) => !Number.isNaN(offset)) ?? NaN;
-  const isConstant = !offsets.some((offset) => Math.abs(offset - firstOffset) >= 1);
-  const localTimes = events.map((located, index) => {
-    const { printed } = located;
-    const isRead = isConstant ? !Number.isNaN(offsets[index]) : isReadFrom(timeOf(located), printed);
-    return isRead && printed?.kind !== "zoned" ? printed : undefined;
-  });
-  const times = localTimes.filter((time) => time !== undefined).toSorted((left, right) => left.ms - right.ms);
-  const [first, last] = [times[0], times.at(-1)];
-  const changes = first && last ? clockChangesIn({ earliest: first.ms, latest: last.ms }, first.kind) : [];
-  const byZone = [...groupBy(changes, ({ zone }) => zone).values()];
-  const distinct = new Map(
-    byZone.map((ofZone) => [ofZone.map(({ start, isSkipped }) => `${start} ${isSkipped}`).join(), ofZone]),
-  );
-  return [...distinct.values()].map((ofZone) =>
-    ranges.map((range, index): TimeRange | undefined => {
-      const offset = offsets[index] ?? NaN;
-      return range === undefined || localTimes[index] === undefined
-        ? range
-        : withoutChanges(
-            range,
-            ofZone.map((change) => ({ ...change, start: change.start + offset })),
-          );
-    }),
-  );
+/** A clock that orders the lines of one log, and that cannot be compared with any other. */
+interface PrivateClock {
+  readonly log: string;
+  /** The positions by `needs`, or the printed times of one kind. */
+  readonly kind: "needs" | PrintedTime["kind"];
+}
+
+/** A logger is a clock of its own if some of its times are not among the ranges of the run. */
+const privateClocksOf = (
+  { run, logs, ranges }: TimedRun,
+  includesLoggers: boolean,
+): readonly PrivateClock[] => {
+  const clocks = new Map<string, PrivateClock>();
+  for (const [index, { event, printed, neededPosition }] of run.events.entries()) {
+    const log = logs[index] ?? "";
+    if (neededPosition !== undefined) clocks.set(`needs ${log}`, { log, kind: "needs" });
+    const isUnused = !hasTimestamp(event) && !isInitialEvent(event) && ranges[index] === undefined;
+    if (includesLoggers && printed && isUnused)
+      clocks.set(`${printed.kind} ${log}`, { log, kind: printed.kind });
+  }
+  return [...clocks.values()];
 };
 
-/** The positions by `needs` are the times of a clock that only their own log has. */
-const byNeeds = (timed: TimedRun, isStrict: boolean): readonly SecondReading[] => {
-  const { run, logs } = timed;
-  const numbered = new Set(
-    run.events.flatMap(({ neededPosition }, index) => (neededPosition === undefined ? [] : logs[index])),
-  );
-  return [...numbered].flatMap((log) => {
-    const ranges = run.events.map(({ neededPosition: position }, index) =>
-      position === undefined || logs[index] !== log ? undefined : { earliest: position, latest: position },
-    );
-    const byPosition = { run, logs, ranges, skew: undefined };
-    const fall = findFall(byPosition);
-    return fall === undefined
-      ? []
-      : readingAt(run, fall, LATER_NEED, () => reorderByTimes(byPosition, isStrict));
-  });
+const byPrivateClock = (
+  { run, logs }: TimedRun,
+  { log, kind }: PrivateClock,
+  isStrict: boolean,
+): readonly SecondReading[] => {
+  const timeless = stepsLeftWithoutTime(run.events);
+  const rangeOn = (located: LocatedEvent): TimeRange | undefined => {
+    const { event, printed, neededPosition: position } = located;
+    if (kind === "needs")
+      return position === undefined ? undefined : { earliest: position, latest: position };
+    const isOnClock = printed?.kind === kind && !hasTimestamp(event) && !isInitialEvent(event) && !event.late;
+    return isOnClock && !timeless.has(located) ? printedRangeOf(event, printed) : undefined;
+  };
+  const ranges = run.events.map((located, index) => (logs[index] === log ? rangeOn(located) : undefined));
+  const onClock = { run, logs, ranges, skew: undefined };
+  const [fall] = findFalls(onClock);
+  const doubt = kind === "needs" ? LATER_NEED : FALLING_TIMES;
+  return fall === undefined ? [] : [readingAt(run, fall, doubt, reorderByTimes(onClock, isStrict))];
 };
 
 /** `fromHistory` moves a time that goes back to that of the line above. The logged times are bounds too. */
@@ -201,27 +235,30 @@ const byHistoryTimes = ({ run, logs, skew }: TimedRun, isStrict: boolean): reado
       ? located
       : { ...located, event: { ...located.event, began, ...(isStrict && ended !== undefined && { ended }) } };
   };
-  const build = (): Trace | undefined => {
-    const byLog = groupBy([...run.events.keys()], (position) => logs[position] ?? "");
-    const traces = [...byLog].map(([file, indexes]) => ({
-      file,
-      header: run.header,
-      events: indexes.map((position) => asLogged(run.events[position] as LocatedEvent)),
-    }));
-    const merged = mergeTraces(traces, skew);
-    return merged.ok ? { ...run, ...merged.value, gap: run.gap } : undefined;
-  };
+  const byLog = groupBy([...run.events.keys()], (position) => logs[position] ?? "");
+  const traces = [...byLog].map(([file, indexes]) => ({
+    file,
+    header: run.header,
+    events: indexes.map((position) => asLogged(run.events[position] as LocatedEvent)),
+  }));
+  const merged = mergeTraces(traces, skew);
+  // If the entries are out of order, a lost one may precede any of them.
+  const trace = merged.ok && run.gap === undefined ? { ...run, ...merged.value } : undefined;
   const repair = "Sort the entries by their time, or write one file for each client, and set skew.";
-  return [readingAt(run, index, { ...FALLING_TIMES, repair }, build)];
+  return [readingAt(run, index, { ...FALLING_TIMES, repair }, trace)];
+};
+
+const byContinuedLines = ({ run }: TimedRun): readonly SecondReading[] => {
+  const index = run.events.findIndex(({ isCut }) => isCut === "perhaps");
+  return index < 0 ? [] : [readingAt(run, index, CONTINUED_LINE, withoutUncertainValues(run))];
 };
 
 /** A refutation is independent of the cut lines if it holds for the events that precede all of them. */
-const byCutLines = ({ run, logs }: TimedRun, { seq, isAtStep }: Mismatch): readonly SecondReading[] => {
-  const { place, certain, build } = withoutCutLines(run, logs) ?? {};
+const byCutLines = (timed: TimedRun, mismatch: Mismatch | undefined): readonly SecondReading[] => {
+  const { place, certain, build } = withoutCutLines(timed) ?? {};
   if (place === undefined || certain === undefined || build === undefined) return [];
-  const isSequential = isAtStep && (run.order === undefined || isTotalOrder(run.order));
-  if (isSequential && seq <= certain) return [];
-  return [
-    { doubt: { ...CUT_LINE, ...place }, build: isSequential || certain === 0 ? () => undefined : build },
-  ];
+  const { order } = timed.run;
+  const isSequential = mismatch?.isAtStep === true && (order === undefined || isTotalOrder(order));
+  if (isSequential && mismatch.seq <= certain) return [];
+  return [{ doubt: { ...CUT_LINE, ...place }, trace: isSequential || certain === 0 ? undefined : build() }];
 };

@@ -7,8 +7,8 @@ import { uncompressedName } from "../../../traces/files/compression.ts";
 import { hasInvocation } from "../../../traces/files/jepsenStore.ts";
 import { withoutCopies } from "../../../traces/files/logCopies.ts";
 import { parseLogParts, groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
+import { areWrittenConcurrently } from "../../../traces/files/fileTimes.ts";
 import {
-  areWrittenConcurrently,
   checkRotatedLog,
   findMissingFiles,
   findPossibleHoles,

@@ -1,6 +1,6 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import { RoundingWatch } from "../../../traces/ordering/printedTimes.ts";
+import { FIRST_DATE, TimeOffset } from "../../../traces/ordering/printedTimes.ts";
 import type { TimeUse } from "../../../traces/ordering/readingDoubts.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
 
@@ -42,9 +42,6 @@ export const isDateIn = (unit: number, time: number): boolean => time * unit >= 
 
 export const durationOf = ({ longestRun, min, max }: TimeStats): number => longestRun ?? max - min;
 
-/** A time without a year is placed around the year 2000. */
-const FIRST_DATE = Date.UTC(1999, 0);
-
 export const hasDates = ({ min }: TimeStats): boolean => min >= FIRST_DATE && min < 3e12;
 
 /** The lengths of seconds, milliseconds, microseconds and nanoseconds. */
@@ -64,7 +61,7 @@ interface LogTimes {
   isTimed: boolean;
   /** The number of its times, or -Infinity unless they are all whole seconds. */
   wholeSeconds: number;
-  readonly rounding: RoundingWatch;
+  readonly offset: TimeOffset;
   /** The latest `at` of each node. */
   readonly latest: Map<string | undefined, number>;
 }
@@ -92,7 +89,7 @@ export const createTimeCollector = () => {
     const log = logs.get(file) ?? {
       isTimed: false,
       wholeSeconds: 0,
-      rounding: new RoundingWatch(),
+      offset: new TimeOffset(),
       latest: new Map<string | undefined, number>(),
     };
     logs.set(file, log);
@@ -103,7 +100,7 @@ export const createTimeCollector = () => {
     totals.count += 1;
     if ((kinds & OTHER_TIME) === 0) kinds |= kindOfTime(first) | kindOfTime(last);
     log.wholeSeconds = first % 1000 === 0 && last % 1000 === 0 ? log.wholeSeconds + 1 : -Infinity;
-    log.rounding.add(last, printed);
+    log.offset.add(last, printed);
     totals.min = Math.min(totals.min, first);
     totals.max = Math.max(totals.max, last);
     if (typeof late === "object") totals.late = Math.max(totals.late, late.ms);
@@ -126,7 +123,7 @@ export const createTimeCollector = () => {
       ...(unlikely !== undefined && { unlikely }),
       ...((kinds & OTHER_TIME) === 0 && (kinds & (kinds - 1)) !== 0 && { hasMixedUnits: true as const }),
       ...wholeSecondsOf([...logs.values()]),
-      ...([...logs.values()].some(({ rounding }) => rounding.isRounded) && { isRounded: true as const }),
+      ...([...logs.values()].some(({ offset }) => offset.isRounded) && { isRounded: true as const }),
       ...(untimedLog !== undefined && { untimedLog }),
       isDistributed: logs.size > 1 || [...logs.values()].some(({ latest }) => latest.size > 1),
       operations: { ...operations },

@@ -61,7 +61,7 @@ const hasRealTime = ({ hasInferredTime, isUntimed, event, checkedEvent = event }
 
 /** Without a declared skew, the clocks of different logs may differ by any amount. */
 const clockSkew = ({ events }: Segment, { declarations }: LoadedSpec): number => {
-  const files = new Set(events.flatMap(({ file }) => file ?? []));
+  const files = new Set(events.flatMap(({ file, log = file }) => log ?? []));
   return declarations?.skew ?? (groupRotatedFiles([...files]).logs.length > 1 ? Infinity : 0);
 };
 

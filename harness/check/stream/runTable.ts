@@ -29,8 +29,12 @@ export class RunPart {
     // The watch has the line numbers of the whole log.
     const locate = <Place extends { readonly line?: number | undefined }>(place: Place): Place =>
       lines.locate({ ...place, file });
-    const ofEnd = mismatch?.isAtStep === false ? cutLines.map((place) => ({ ...CUT_LINE, ...place })) : [];
-    return [...(this.split.watch?.doubts(mismatch).map(locate) ?? []), ...ofEnd];
+    const { watch } = this.split;
+    const ofEnd =
+      mismatch && (!mismatch.isAtStep || watch?.mayBeOvertaken)
+        ? cutLines.map((place) => ({ ...CUT_LINE, ...place }))
+        : [];
+    return [...(watch?.doubts(mismatch).map(locate) ?? []), ...ofEnd];
   }
 }
 

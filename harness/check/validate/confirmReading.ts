@@ -49,11 +49,8 @@ export const withConfirmedReading =
       if (readings.length === 0) onDecided(decided);
       else waiting.push({ decided, readings });
     });
-    const traces = new Map(
-      waiting.flatMap(({ readings }) => readings.map((reading) => [reading, reading.build()])),
-    );
     const { results } = await searchAgain(
-      [...traces.values()].filter((trace) => trace !== undefined),
+      waiting.flatMap(({ readings }) => readings.flatMap(({ trace }) => trace ?? [])),
       {
         search: validateSources,
         spec,
@@ -61,8 +58,7 @@ export const withConfirmedReading =
       },
     );
     for (const { decided, readings } of waiting) {
-      const doubts = readings.flatMap((reading) => {
-        const [trace, { doubt }] = [traces.get(reading), reading];
+      const doubts = readings.flatMap(({ doubt, trace }) => {
         const second = trace && results.get(trace)?.outcome.report;
         if (second?.verdict === decided.outcome.report.verdict) return [];
         // A run without its cut lines ends with a gap, which says nothing new.

@@ -3,7 +3,7 @@ import type { LocatedGap, Trace } from "../../format/trace.ts";
 import { countRepeats } from "../../format/repeatedProblems.ts";
 import { groupBy } from "../../groupBy.ts";
 import { FallCounter } from "../../ordering/fallCounter.ts";
-import { NEWEST_FIRST } from "../../ordering/readingDoubts.ts";
+import { CUT_WITHIN_RUN, NEWEST_FIRST } from "../../ordering/readingDoubts.ts";
 import { allOf, failure, success, type Problem, type Result } from "../../problem.ts";
 import { callUserFunction } from "./callUserFunction.ts";
 import { runExclusively } from "./deferredResults.ts";
@@ -101,25 +101,33 @@ interface RunContext extends Omit<RunConverters, "fromRun"> {
   readonly extractor: RecordExtractor;
 }
 
+/** Checks the events, and gives each the facts of the records that it cites. */
+const toEntries = (events: RunResult["events"], { facts }: RecordExtractor): Result<readonly LogEntry[]> => {
+  const entries: LogEntry[] = [];
+  for (const [index, { file, line: logLine, also, ...event }] of events.map(normalizeEvent).entries()) {
+    // In JavaScript, an event that is in no log, such as a final assertion, may lack a location.
+    const line = (logLine as number | undefined) ?? index + 1;
+    const { text, log, printed } = facts.get(`${file}:${logLine}`) ?? {};
+    const cuts = [logLine, ...(also ?? [])].flatMap((cited) => facts.get(`${file}:${cited}`)?.isCut ?? []);
+    const isCut = cuts.includes(true) || cuts[0];
+    const checked = checkEvent(event, { callback: "fromRun", file, line, text });
+    if (!checked.ok) return checked;
+    const gapFields: Partial<LogEntry> = event.lost === true ? REPORTED_LOSS : {};
+    entries.push({ location: { file, line, also }, event: checked.value, log, printed, isCut, ...gapFields });
+  }
+  return success(entries);
+};
+
 /** Builds one trace per node. The run's constants are collected from all its events. */
 const buildNodeTraces = (
   { events, constants: runConstants }: RunResult,
   { spec, fromLog, firstFile, extractor }: RunContext,
 ): Result<readonly Trace[]> => {
-  const { facts, ledger } = extractor;
+  const { ledger } = extractor;
   const warn = ledger.warn.bind(ledger);
-  const entries: LogEntry[] = [];
-  for (const [index, { file, line: logLine, also, ...event }] of events.map(normalizeEvent).entries()) {
-    // In JavaScript, an event that is in no log, such as a final assertion, may lack a location.
-    const line = (logLine as number | undefined) ?? index + 1;
-    const { text, printed } = facts.get(`${file}:${logLine}`) ?? {};
-    const isCut =
-      [logLine, ...(also ?? [])].some((cited) => facts.get(`${file}:${cited}`)?.isCut) || undefined;
-    const checked = checkEvent(event, { callback: "fromRun", file, line, text });
-    if (!checked.ok) return checked;
-    const gapFields: Partial<LogEntry> = event.lost === true ? REPORTED_LOSS : {};
-    entries.push({ location: { file, line, also }, event: checked.value, printed, isCut, ...gapFields });
-  }
+  const converted = toEntries(events, extractor);
+  if (!converted.ok) return converted;
+  const entries = converted.value;
   const problems: Problem[] = [];
   const hasRuns = events.some(({ run }) => run !== undefined);
   const declared: LogEntry = { location: { file: firstFile, line: 1 }, event: { constants: runConstants } };
@@ -143,7 +151,7 @@ const buildNodeTraces = (
   const mayBeLate = (): boolean | undefined => lateEntry !== undefined || fromLog.lateEvents;
   // An event that cites a cut line stands for it, unless the line may belong to another run.
   const cutLines = extractor.cutLines.filter(
-    (cut) => hasRuns || entries.every(({ location, isCut }) => !isCut || location.file !== cut.file),
+    (cut) => hasRuns || entries.every(({ location, isCut }) => isCut !== true || location.file !== cut.file),
   );
   const ids = new Set(events.flatMap(({ id }) => (id === undefined ? [] : String(id))));
   const traces: Trace[] = [];
@@ -151,6 +159,8 @@ const buildNodeTraces = (
     const falls = new FallCounter();
     const counted = nodeEntries.map((entry) => falls.count(entry));
     if (falls.hidesReversedRuns) warn(NEWEST_FIRST, { file: firstFile, ...nodeEntries[0].location });
+    const cut = cutLines.find(({ file }) => file === nodeEntries.at(-1)?.location.file);
+    if (cut !== undefined && falls.isBehind) warn(CUT_WITHIN_RUN, cut);
     const nodeTraces = buildTraces(counted, {
       file: node ?? nodeEntries[0].location.file ?? "",
       spec,

@@ -23,7 +23,11 @@ export const buildRunTraces = (
   const log = { ...context, ids: new Set<string>() };
   const problems: Problem[] = [];
   const report = createConflictReporter(log.file, problems);
-  const locate = (entry: LogEntry): LogEntry => ({ ...entry, location: lines.locate(entry.location) });
+  const locate = (entry: LogEntry): LogEntry => ({
+    ...entry,
+    log: log.file,
+    location: lines.locate(entry.location),
+  });
   const parts = lines.isIdentity
     ? [entries]
     : joinContinuedFiles(

@@ -36,9 +36,13 @@ test.for<readonly [string, unknown]>([
   expect(roundTrip(entryWith(value))).toStrictEqual(entryWith(value));
 });
 
-test.for<Partial<LogEntry>>([{ printed: { ms: 1.5, resolution: 1, kind: "local" } }, { isCut: true }])(
-  "restores the facts %o",
-  (facts) => expect(roundTrip({ ...entryWith(1), ...facts })).toStrictEqual({ ...entryWith(1), ...facts }),
+test.for<Partial<LogEntry>>([
+  { printed: { ms: 1.5, resolution: 1, kind: "local" } },
+  { printed: { ms: 1, resolution: 1, kind: "noYear", isWrapped: true } },
+  { printed: { ms: 1, resolution: 1, kind: "local", setback: 1 } },
+  { isCut: true },
+])("restores the facts %o", (facts) =>
+  expect(roundTrip({ ...entryWith(1), ...facts })).toStrictEqual({ ...entryWith(1), ...facts }),
 );
 
 test("restores gaps, conditions and exact times", () => {

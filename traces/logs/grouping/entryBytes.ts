@@ -123,12 +123,13 @@ const encoder = new Encoder();
  * instance of a class or an operation of a Jepsen history. Such an entry must be kept in memory.
  */
 export const encodeEntry = (entry: LogEntry): Uint8Array | undefined => {
-  const { location, event, gapReason, relevantIf, isCut } = entry;
+  const { location, event, gapReason, relevantIf, isCut, printed } = entry;
   const times = event && exactTimesOf(event);
   if (event !== undefined && Object.getOwnPropertySymbols(event).length > (times ? 1 : 0)) return undefined;
   // The usual entry is its line number, its event and its printed time.
   const isUsual =
-    event !== undefined && (gapReason ?? relevantIf ?? isCut ?? location.file ?? location.also) === undefined;
+    event !== undefined &&
+    (gapReason ?? relevantIf ?? isCut ?? printed?.setback ?? location.file ?? location.also) === undefined;
   const isEncoded =
     (isUsual
       ? encoder.write(location.line) && encoder.write(event) && writePrinted(entry)
@@ -137,10 +138,15 @@ export const encodeEntry = (entry: LogEntry): Uint8Array | undefined => {
   return isEncoded ? bytes : undefined;
 };
 
+const KINDS: readonly PrintedTime["kind"][] = ["zoned", "local", "noYear", "noDate"];
+
 const writePrinted = ({ printed, fallsAbove }: LogEntry): boolean =>
   encoder.write(fallsAbove) &&
   encoder.write(printed?.ms) &&
-  (!printed || (encoder.write(printed.resolution) && encoder.write(printed.kind)));
+  (!printed ||
+    (encoder.write(printed.resolution) &&
+      encoder.write(KINDS.indexOf(printed.kind)) &&
+      encoder.write(printed.isWrapped)));
 
 export const decodeEntry = (bytes: Uint8Array): LogEntry => {
   const decoder = new Decoder(bytes);
@@ -156,7 +162,13 @@ export const decodeEntry = (bytes: Uint8Array): LogEntry => {
 const readPrinted = (decoder: Decoder): Pick<LogEntry, "printed" | "fallsAbove"> => {
   const [fallsAbove, ms] = [decoder.read() as number | undefined, decoder.read()];
   const printed =
-    ms !== undefined && ({ ms, resolution: decoder.read(), kind: decoder.read() } as PrintedTime);
+    ms !== undefined &&
+    ({
+      ms,
+      resolution: decoder.read(),
+      kind: KINDS[decoder.read() as number],
+      ...(decoder.read() === true && { isWrapped: true }),
+    } as PrintedTime);
   return { ...(printed && { printed }), ...(fallsAbove !== undefined && { fallsAbove }) };
 };
 

@@ -27,9 +27,10 @@ export const joinSteps = (
     const also = isSameFile ? [...(first.location.also ?? []), entry.location.line] : first.location.also;
     events[index] = {
       location: { ...first.location, also },
+      log: first.log,
       printed: first.printed,
       fallsAbove: first.fallsAbove,
-      isCut: first.isCut ?? entry.isCut,
+      isCut: entry.isCut === true || (first.isCut ?? entry.isCut),
       neededPosition: first.neededPosition,
       event: withExactTimes(combineRecords(first, entry, reportConflict), combineExactTimes(first, entry)),
     };

@@ -111,11 +111,13 @@ export const buildTrace = (
 
 const factsOf = ({
   event,
+  log,
   printed,
   fallsAbove,
   isCut,
   neededPosition,
 }: Partial<LogEntry> = {}): Partial<LocatedEvent> => ({
+  ...(log !== undefined && { log }),
   ...(printed && { printed }),
   ...(fallsAbove !== undefined && { fallsAbove }),
   ...(isCut && { isCut }),

@@ -19,7 +19,8 @@ export class LineClock {
   /** Where the latest time was found. */
   span: TimeSpan = { start: 0, end: 0 };
   #minute: Minute | undefined;
-  #previous: PrintedTime | undefined;
+  /** The latest time of each kind, because two loggers may take turns. */
+  readonly #previous: Partial<Record<PrintedTime["kind"], number>> = {};
   /** The text of the latest date that could not be read. */
   #date = "";
 
@@ -75,14 +76,15 @@ export class LineClock {
       clock !== undefined ? "noDate" : !parsed.hasYear ? "noYear" : parsed.hasZone ? "zoned" : "local";
     const period = UNKNOWN_PERIODS[kind];
     let ms = Number(parsed.time);
-    if (period !== undefined && this.#previous?.kind === kind) {
-      const previous = this.#previous.ms;
+    const previous = this.#previous[kind];
+    if (period !== undefined && previous !== undefined) {
       ms = placeNear(ms, previous, period);
       if (date)
         ms = placeNear(ms, DAY * (Math.floor(previous / DAY) + (date === this.#date ? 0.5 : 1.5)) - 1, DAY);
     }
-    this.#date = date ?? "";
-    return (this.#previous = { ms, resolution: ms % 1000 === 0 ? 1000 : 1, kind });
+    this.#date = date ?? this.#date;
+    this.#previous[kind] = ms;
+    return { ms, resolution: ms % 1000 === 0 ? 1000 : 1, kind };
   }
 }
 

@@ -38,7 +38,7 @@ test.for<readonly [unknown, string, number, number?]>([
   ["date=2026-01-01T00:00:00Z time=2026-01-31T16:05:06Z", "zoned", 1000],
   [{ created: TIME / 1000 }, "zoned", 1000],
 ])("reads the time of %o", ([record, kind, resolution, fraction = 0]) => {
-  expect(readAll([record])).toEqual([{ ms: TIME + fraction, resolution, kind }]);
+  expect(readAll([record])).toMatchObject([{ ms: TIME + fraction, resolution, kind }]);
 });
 
 test.for([
@@ -100,6 +100,12 @@ test.for<readonly [string, boolean]>([
   ["Jan 31 16:05:06 box app[7]: issued 3Jan 31 16:05:07 box app[8]: up", true],
   ["10:59:58.100 [main] INFO issued ti11:00:03.100 [main] INFO up", true],
   ["I0131 09:59:58.100000 1 x.go:1] issued I0131 10:00:03.100000 1 x.go:1] up", true],
+  ["Jan 31 16:05:06 box app[7]: issuJan 31 16:05:07 box app[8]: up", true],
+  ["app: 2026/01/31 16:05:06 lock releaapp: 2026/01/31 16:05:07 up", true],
+  ["2026-12-31T23:59:46.850228417Z INFO job j12026-12-31T23:59:46.850768417Z INFO up", true],
+  ["Aug 20, 2026 12:59:59 AM INFO: client n1Aug 20, 2026 1:00:00 AM INFO: up", true],
+  ["2026-01-31T16:05:06Z INFO hook: 2026-01-31T16:05:05Z WARNING disk is slow", false],
+  ["I0131 09:59:58.100000 7 x.go:1] issued I0131 10:00:03.100000 12 x.go:1] up", true],
   ["May 11 17:59:58 box issued May 12 08:00:03 box up", true],
   ["Aug  6 23:59:59 box issued 106Aug  7 00:00:04 box up", true],
   ["2026-01-31 23:59:59 INFO issued 1062026-02-01 00:00:04 INFO up", true],
@@ -114,4 +120,20 @@ test.for<readonly [string, boolean]>([
   const clock = new LogClock();
   // The second time, the minute is known.
   expect([0, 1].map(() => clock.read(line) && clock.isJoined)).toEqual([isJoined, isJoined]);
+});
+
+test.for<readonly [number, boolean]>([
+  [999, true],
+  [1000, false],
+])("whether a word that began a message after %i lines shows a second record is %s", ([count, isJoined]) => {
+  const clock = new LogClock();
+  const joined = `issued ${"x".repeat(2000)} 2026/01/31 16:05:07 starting`;
+  for (const message of [...Array<string>(count).fill("noise"), "starting", joined])
+    clock.read(`2026/01/31 16:05:06 ${message}`);
+  expect(clock.isJoined).toBe(isJoined);
+});
+
+test("a time without a year follows the previous one of its kind", () => {
+  const [first, , last] = readAll(["Dec 31 23:59:59 a", "2027-01-01 00:00:00 b", "Jan  1 00:00:01 c"]);
+  expect((last?.ms ?? 0) - (first?.ms ?? 0)).toBe(2000);
 });

@@ -1,7 +1,8 @@
 import { isObject } from "../../format/jsonValue.ts";
 import { clockChangesIn } from "./clockChanges.ts";
+import { JoinedLines } from "./joinedLines.ts";
 import { LineClock, readNumber } from "./lineClock.ts";
-import { hasSecondHeader, TIME_KEYS, wrappedLineOf } from "./loggerTime.ts";
+import { TIME_KEYS, wrappedLineOf } from "./loggerTime.ts";
 import { HOUR } from "./parseTime.ts";
 import type { PrintedTime } from "./printedTime.ts";
 
@@ -20,6 +21,8 @@ export class LogClock {
   isJoined = false;
   readonly #outer = new LineClock();
   readonly #inner = new LineClock();
+  readonly #outerJoins = new JoinedLines();
+  readonly #innerJoins = new JoinedLines();
   /** The key of the latest time, if it is one of the surest. */
   #key: string | undefined;
   /** The index in `TIME_KEYS` of each key of an object. */
@@ -45,15 +48,17 @@ export class LogClock {
     const { span } = this.#outer;
     const wrapped = wrappedLineOf(line, span.end);
     const inner = wrapped === undefined ? undefined : this.#readWrapped(wrapped);
-    // The header of the program is no second record.
-    if (inner === undefined) this.isJoined = hasSecondHeader(line, span);
-    return inner ?? time;
+    // What looks like the header of a wrapped line may be that of a second record, except after the `stdout` of containerd.
+    const mayBeHeader = inner === undefined || !line.startsWith(" std", span.end);
+    if (!mayBeHeader || !this.#outerJoins.check(line, span)) return inner ?? time;
+    this.isJoined = true;
+    return time;
   }
 
   #readWrapped(line: string): PrintedTime | undefined {
     const time = this.#inner.read(line);
-    this.isJoined = time !== undefined && hasSecondHeader(line, this.#inner.span);
-    return time;
+    this.isJoined = time !== undefined && this.#innerJoins.check(line, this.#inner.span);
+    return time && { ms: time.ms, resolution: time.resolution, kind: time.kind, isWrapped: true };
   }
 
   #readObject(record: Readonly<Record<string, unknown>>): PrintedTime | undefined {
@@ -72,8 +77,7 @@ export class LogClock {
   #findField(record: Readonly<Record<string, unknown>>): PrintedTime | undefined {
     let lessSure: unknown;
     for (const key in record) {
-      const rank = this.#ranks.get(key) ?? TIME_KEYS.findIndex((keys) => keys.test(key));
-      if (this.#ranks.size < MAX_KEYS) this.#ranks.set(key, rank);
+      const rank = this.#ranks.get(key) ?? this.#rankOf(key);
       if (rank > 0) lessSure ??= record[key];
       const time = rank === 0 ? this.#readField(record[key]) : undefined;
       if (time === undefined) continue;
@@ -81,6 +85,12 @@ export class LogClock {
       return time;
     }
     return this.#readField(lessSure);
+  }
+
+  #rankOf(key: string): number {
+    const rank = TIME_KEYS.findIndex((keys) => keys.test(key));
+    if (this.#ranks.size < MAX_KEYS) this.#ranks.set(key, rank);
+    return rank;
   }
 
   #readField(value: unknown): PrintedTime | undefined {
@@ -105,6 +115,7 @@ export class LogClock {
       if (change?.isSkipped === false) this.#setbacks.add(change.start);
     }
     if (this.#setbacks.size === 0) return time;
-    return { ...time, ms: ms + HOUR * [...this.#setbacks].filter((start) => start <= ms).length };
+    const setback = HOUR * [...this.#setbacks].filter((start) => start <= ms).length;
+    return { ...time, ms: ms + setback, setback };
   }
 }

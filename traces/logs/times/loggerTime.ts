@@ -1,7 +1,7 @@
 // Tells the time that a logger has put in the header of a line from the times in its message.
 
 import { withoutHeader } from "../patterns/lineHeader.ts";
-import { findTime, TimeScanner, type TimeSpan } from "./timeScanner.ts";
+import { findTime, type TimeSpan } from "./timeScanner.ts";
 
 /** The keys of a logger's time, the surest first. The others also hold the times of what a record is about. */
 export const TIME_KEYS: readonly RegExp[] = [
@@ -44,8 +44,7 @@ export const layoutOf = (time: string): string =>
     .replaceAll(/[a-z]+/gi, "a")
     .replaceAll(/\s+/g, " ");
 
-const LEVELS = "TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL";
-const LEVEL = new RegExp(`^(?:${LEVELS})$`, "i");
+export const LEVELS = "TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL";
 
 /** Matches what containerd and syslog put between their time and a program's line. */
 const WRAPPER = new RegExp(
@@ -57,44 +56,4 @@ const WRAPPER = new RegExp(
 export const wrappedLineOf = (line: string, end: number): string | undefined => {
   WRAPPER.lastIndex = end;
   return WRAPPER.test(line) ? line.slice(WRAPPER.lastIndex) : undefined;
-};
-
-/** Matches the end of the hours with the minutes and seconds, or the last ten digits of a number. */
-const CLOCK = /\d:\d\d:\d\d(?!:\d\d\b)|\d{10}(?!\d)/g;
-
-/** Returns whether a second record begins within a line, whose logger's time is at `first`. */
-export const hasSecondHeader = (line: string, first: TimeSpan): boolean => {
-  const { start, end } = first;
-  CLOCK.lastIndex = end;
-  const other = CLOCK.exec(line);
-  if (other === null) return false;
-  const isSecond = (second: TimeSpan): boolean => isHeaderLike(line, first, second);
-  if (findTime(line.slice(end), (span) => isSecond({ start: end + span.start, end: end + span.end })))
-    return true;
-  // No time is found directly after a digit, and no number after a letter. Its clock then shows where it begins.
-  const index = other.index - line.slice(start, end).search(CLOCK);
-  const isHidden = (other[0].includes(":") ? /\d/ : /\w/).test(line.charAt(index - 1));
-  return isHidden && isSecond({ start: index, end: index + new TimeScanner(line.slice(index)).endOfTime(0) });
-};
-
-/**
- * The time of a second header has the same layout. It either touches the text before it, or is followed by the same kind
- * of word. A time that a message mentions has neither, and a line that it quotes follows a mark such as `:`.
- */
-const isHeaderLike = (line: string, first: TimeSpan, second: TimeSpan): boolean => {
-  const [time, other] = [first, second].map(({ start, end }) => layoutOf(line.slice(start, end)));
-  const isOtherNumber = time === "0" && first.end - first.start !== second.end - second.start;
-  const [after, otherAfter] = [first, second].map(({ end }) => /^(\W+)(\w*)/.exec(line.slice(end)));
-  if (time !== other || isOtherNumber || !after || !otherAfter || after[1] !== otherAfter[1]) return false;
-  const prefix = line.slice(0, first.start);
-  const before = line.slice(first.end, second.start);
-  const shapeOf = (text: string): string => text.replaceAll(/\d+/g, "0");
-  const hasPrefix = shapeOf(before).endsWith(shapeOf(prefix));
-  const message = hasPrefix
-    ? shapeOf(before).slice(0, shapeOf(before).length - shapeOf(prefix).length)
-    : before;
-  if (hasPrefix && (/[a-z\d]$/i.test(message) || /^\d.*\w/.test(prefix))) return true;
-  const words = [after[2] ?? "", otherAfter[2] ?? ""];
-  const isSameKind = words[0] === words[1] || words.every((word) => LEVEL.test(word));
-  return isSameKind && !/[:>|] $/.test(message);
 };

@@ -9,7 +9,14 @@ export interface PrintedTime {
   readonly resolution: number;
   /** A time that lacks its year or its date is right only up to whole years or days. */
   readonly kind: "zoned" | "local" | "noYear" | "noDate";
+  /** The milliseconds that have been added to `ms`, because the local clock was set back earlier in the log. */
+  readonly setback?: number;
+  /** Set if a container or syslog has added a second time to the record: that of its arrival. */
+  readonly isWrapped?: true;
 }
+
+/** Returns the time as the clock has shown it. */
+export const localTimeOf = ({ ms, setback = 0 }: PrintedTime): number => ms - setback;
 
 export const UNKNOWN_PERIODS: Readonly<Partial<Record<PrintedTime["kind"], number>>> = {
   noYear: YEAR,

@@ -70,7 +70,7 @@ const tryIdleMembers = (
   { members, sizes: inOtherRuns }: KnownMembers,
 ): readonly IdTrial[] => {
   const nodes = [...new Set(trace.events.flatMap(({ event }) => event.node ?? []))];
-  const files = [...new Set(trace.events.flatMap(({ file }) => file ?? []))];
+  const files = [...new Set(trace.events.flatMap(({ file, log = file }) => log ?? []))];
   const nodesFor = ({ ids }: IdSet) =>
     nodes.length > 0 || files.length < 2 ? nodes : nodesOfLogs(files, ids);
   const filled = sets

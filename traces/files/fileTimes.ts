@@ -1,0 +1,126 @@
+// What the printed times at the starts of files show about their order.
+
+import type { LogRecord } from "../logs/logRecords.ts";
+import { findLoggerTime } from "../logs/times/loggerTime.ts";
+import { RecordStream } from "../logs/recordStream.ts";
+import { clockChangesIn } from "../logs/times/clockChanges.ts";
+import { HOUR, placeNear } from "../logs/times/parseTime.ts";
+import { usualKindOf, UNKNOWN_PERIODS, type PrintedTime } from "../logs/times/printedTime.ts";
+import { readRegularFile, readTextPrefix } from "./regularFile.ts";
+
+/** Matches an ISO or Unix time at the start of a line, or under a usual key. */
+const STANDARD_TIME = /(?:^\[?|\b(?:time|ts|timestamp|t|at)"?\s*[:=]\s*"?)(?:\d{4}-\d\d-\d\d[T ]|1\d{9})/m;
+
+/** Other times give only a doubt, because released versions accept such logs, and `order` may sort their records. */
+export const hasStandardTimes = async (file: string): Promise<boolean> =>
+  STANDARD_TIME.test((await readTextPrefix(file)) ?? "");
+
+/** Returns the printed times of a file's first records. Without a date, they do not show the order of files. */
+const readTimes = async (
+  file: string,
+  { bytes, firstLine = 1 }: { readonly bytes?: number; readonly firstLine?: number } = {},
+): Promise<readonly PrintedTime[]> => {
+  const text = (await readTextPrefix(file, { bytes })) ?? "";
+  const stream = new RecordStream(file);
+  const all = [stream.push({ file, lineOffset: 0, text }), stream.end()]
+    .flatMap((read) => (read.ok ? read.value.flatMap(({ records }) => records) : []))
+    .filter(({ line }) => line >= firstLine)
+    .slice(0, bytes === undefined ? 100 : undefined)
+
+    // A line without a newline may be cut off within its time, unless a word follows that.
+    .flatMap((record) => (record.flaw === "cut" && !isPastTime(record) ? [] : (record.printed ?? [])));
+  // The first record may be the last fragment of a container's line, which has only the container's time.
+  const times = all[1]?.isWrapped && !all[0]?.isWrapped ? all.slice(1) : all;
+  const usual = usualKindOf(times);
+  return times.filter(({ kind }) => kind === usual && kind !== "noDate");
+};
+
+const isPastTime = ({ text }: LogRecord): boolean => /\s\S+\s/.test(text.slice(findLoggerTime(text)?.end));
+
+/** Returns by how much the first records of a file follow those of the next, or undefined if their times do not say. */
+const compareStarts = (earlier: readonly PrintedTime[], later: readonly PrintedTime[]) => {
+  const [first] = earlier;
+  if (first === undefined || later[0]?.kind !== first.kind) return undefined;
+  const period = UNKNOWN_PERIODS[first.kind];
+  const times = later.map(({ ms }) => (period === undefined ? ms : placeNear(ms, first.ms, period)));
+  const [start, earliest, latest] = [
+    Math.min(...earlier.map(({ ms }) => ms)),
+    Math.min(...times),
+    Math.max(...times),
+  ];
+  const end = Math.max(...earlier.map(({ ms }) => ms));
+  // Go prints no zeros at the end of a fraction, so the finest time shows the resolution.
+  const resolution = Math.min(...later.map((time) => time.resolution));
+  // Local clocks go back by an hour once a year, and a time without a year may be many months from another.
+  const isSetBack =
+    start - latest <= HOUR && clockChangesIn({ earliest: latest, latest: start }, first.kind).length > 0;
+  return {
+    contradictionMs: start - latest,
+    isReversed: start >= latest && end - earliest >= Math.max(1, resolution),
+    isInOrder: start < earliest,
+    isCertain: period === undefined && !isSetBack,
+  };
+};
+
+const endsWithinLine = async (file: string): Promise<boolean> => {
+  const result = await readRegularFile(file, async (text) => {
+    let last = NEWLINE;
+    for await (const chunk of text) last = chunk.at(-1) ?? last;
+    return last !== NEWLINE;
+  });
+  return result.ok && result.value.value;
+};
+
+const NEWLINE = 0x0a;
+
+/** Creates a function that compares the start of one of a log's files with that of the next. */
+export const createStartComparer = (
+  files: readonly string[],
+): ((index: number) => Promise<ReturnType<typeof compareStarts>>) => {
+  const times: Promise<readonly PrintedTime[]>[] = [];
+  const timesAt = (index: number) => (times[index] ??= readTimes(files[index] ?? ""));
+  // The rest of a line may begin with any time of its message. Only the whole previous file shows that it is a rest.
+  const ofWholeLines = async (index: number): Promise<readonly PrintedTime[]> =>
+    index > 0 && (await endsWithinLine(files[index - 1] ?? ""))
+      ? readTimes(files[index] ?? "", { firstLine: 2 })
+      : timesAt(index);
+  return async (index) => {
+    const result = compareStarts(await timesAt(index), await timesAt(index + 1));
+    return result?.isReversed
+      ? compareStarts(await ofWholeLines(index), await ofWholeLines(index + 1))
+      : result;
+  };
+};
+
+/** How much of a log is read to find a period in which it was written. */
+const PERIOD_BYTES = 4 * 1024 * 1024;
+
+/**
+ * Returns whether the timestamps show that every two of these files were written at the same time, so that they are not
+ * parts of one log. Late lines make such parts overlap a little, which does not count.
+ */
+export const areWrittenConcurrently = async (files: readonly string[]): Promise<boolean> => {
+  const logs: (readonly number[])[] = [];
+  for (const file of files) {
+    const times = (await readTimes(file, { bytes: PERIOD_BYTES })).map(({ ms }) => ms);
+    if (!logs.every((other) => areInterleaved(times, other))) return false;
+    logs.push(times);
+  }
+  return true;
+};
+
+const [MIN_TURNS, MIN_OVERLAP_MS] = [10, 1000];
+
+/** Late lines take turns only briefly, and a banner with an old time takes only one turn. */
+const areInterleaved = (left: readonly number[], right: readonly number[]): boolean => {
+  const [inLeft, inRight] = [new Set(left), new Set(right)];
+  const times = [...new Set([...left, ...right])].toSorted((first, second) => first - second);
+  const ownerOf = (time = NaN): string => `${inLeft.has(time)} ${inRight.has(time)}`;
+  const isShared = (time: number): boolean => inLeft.has(time) && inRight.has(time);
+  const turns = times
+    .slice(1)
+    .filter((time, index) => isShared(time) || ownerOf(time) !== ownerOf(times[index]));
+  const needed = Math.min(MIN_TURNS, left.length + right.length - 1);
+  const span = (turns.at(-1) ?? 0) - (turns[0] ?? 0);
+  return turns.length >= Math.max(3, needed) && span >= MIN_OVERLAP_MS;
+};

@@ -35,11 +35,11 @@ const expectTruth = async (options: Options, features: readonly string[]): Promi
 
 // So few runs include every feature only with some seeds.
 test("quick: logs get the verdicts of the executions that wrote them", () =>
-  expectTruth({ seed: 6, runs: 160, size: 12, liveChecks: 0 }, QUICK_FEATURES));
+  expectTruth({ seed: 103, runs: 160, size: 12, liveChecks: 0 }, QUICK_FEATURES));
 
 const seed = readIntegerEnv("TRUTH_SEED") ?? TEST_SEED;
 const runs = readIntegerEnv("TRUTH_RUNS") ?? 20_000;
-const only = readIntegerEnv("TRUTH_CHECK");
+const only = process.env["TRUTH_CHECK"]?.split(",").map(Number);
 
 test(`long: so do ${runs} more (seed ${seed})`, { tags: "nightly", timeout: 7_200_000 }, () =>
   expectTruth(

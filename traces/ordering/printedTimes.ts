@@ -99,6 +99,14 @@ export class TimeWatch {
     this.#byClock = skew === 0 ? undefined : new Map();
   }
 
+  copy(): TimeWatch {
+    const copy = new TimeWatch(this.#skew);
+    copy.#latestStart = this.#latestStart;
+    copy.#fallsAbove = this.#fallsAbove;
+    for (const [clock, time] of this.#byClock ?? []) copy.#byClock?.set(clock, time);
+    return copy;
+  }
+
   /** Returns whether the time goes back. */
   add(range: TimeRange | undefined, clock?: string, fallsAbove?: number): boolean {
     if (range === undefined) return false;

@@ -28,6 +28,8 @@ export class ReadingWatch {
   readonly #times: TimeWatch;
   /** The printed times of each kind are compared among themselves. */
   #loggers: Partial<Record<PrintedTime["kind"], TimeWatch>> | undefined;
+  /** Set while every `at` equals a printed time of this kind, so that one watch serves both. That saves memory. */
+  #sharedKind: PrintedTime["kind"] | undefined;
   #offset: TimeOffset | undefined;
   #cut: (Place & Pick<Mismatch, "seq">) | undefined;
   /** Whether some step has only its printed time. */
@@ -67,11 +69,18 @@ export class ReadingWatch {
   #goesBack(located: LocatedEvent, range: TimeRange): boolean {
     const { event, printed, fallsAbove, file } = located;
     const clock = event.node ?? file;
+    const isShared =
+      this.#loggers === undefined &&
+      printed !== undefined &&
+      event.at === printed.ms &&
+      printed.kind === (this.#sharedKind ??= printed.kind);
+    if (isShared) return this.#times.add(range, clock, fallsAbove);
+    if (this.#sharedKind !== undefined) this.#loggers ??= { [this.#sharedKind]: this.#times.copy() };
     if (hasTimestamp(event) && this.#times.add(range, clock, fallsAbove)) return true;
     if (printed === undefined || !isOrderedByLine(event)) return false;
     this.#needsPrinted ||= event.at === undefined;
     const watch = ((this.#loggers ??= {})[printed.kind] ??= new TimeWatch(this.#use.skew));
-    const printedRange = event.at === printed.ms ? range : printedRangeOf({ late: event.late }, printed);
+    const printedRange = event.at === undefined ? range : printedRangeOf({ late: event.late }, printed);
     return watch.add(printedRange, clock, fallsAbove) && this.#needsPrinted;
   }
 

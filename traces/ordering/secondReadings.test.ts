@@ -336,6 +336,22 @@ test.for<readonly [readonly string[], readonly string[]]>([
   expect(pairsOf(reading?.trace)).toEqual(pairs);
 });
 
+test("a run that is not in memory notices a late line, whichever times are read, and in any zone", () =>
+  fc.assert(
+    fc.asyncProperty(
+      fc.array(fc.tuple(fc.nat(9), fc.boolean()), { minLength: 1, maxLength: 3 }),
+      fc.constantFrom(0, -3_600_000),
+      async (lines, zone) => {
+        const texts = lines.map(
+          ([ms, isRead]) => `${print(ms, 1)} | a ${isRead ? `{"at":${START + ms + zone}}` : ""}`,
+        );
+        const watch = new ReadingWatch({ skew: undefined, hasDeadlines: false });
+        for (const located of (await readRun([log(...texts)])).events) watch.add(located);
+        expect(watch.fall !== undefined).toBe(lines.some(([ms], index) => ms < (lines[index - 1]?.[0] ?? 0)));
+      },
+    ),
+  ));
+
 test("the lines of a second logger are compared among themselves", async () => {
   const first = [1, 2, 3].map((ms) => `${print(ms, 1)} | x`);
   const run = await readRun([log(...first, "I0504 12:00:02.000 | b", "I0504 12:00:01.000 | a")]);

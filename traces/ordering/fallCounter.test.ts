@@ -26,3 +26,12 @@ test.for<readonly [string, boolean]>([
 ])("whether %s may hide a reversed run is %s", ([steps, expected]) => {
   expect(count(steps).isReversed).toBe(expected);
 });
+
+test("a log is behind until its time has passed the peak", () => {
+  const counter = new FallCounter();
+  const isBehind = (at: number): boolean => {
+    counter.count({ location: { line: 1 }, event: { action: "A", at } });
+    return counter.isBehind;
+  };
+  expect([5, 5, 4, 5, 6].map(isBehind)).toEqual([false, false, true, true, false]);
+});

@@ -15,6 +15,7 @@ interface Clock {
   /** The time of its previous step, and the highest so far. */
   time: number;
   latest: number;
+  isBehind?: boolean;
 }
 
 /**
@@ -22,7 +23,7 @@ interface Clock {
  * its own steps have equal times.
  */
 export class FallCounter {
-  /** Whether the latest step is earlier than one above it. A record that is lost next may then be so too. */
+  /** Whether the time has gone back, and has not passed its peak since. A record that is lost now may be late. */
   isBehind = false;
   readonly #hasSkew: boolean;
   readonly #clocks = new Map<string | undefined, Clock>();
@@ -64,7 +65,7 @@ export class FallCounter {
     if (kind !== clock.kind) Object.assign(clock, { time: NaN, kind, latest: time });
     // Two loggers may print their times with different resolutions.
     const end = time + (isPrinted ? widthOf(printed?.resolution ?? 0) : 0);
-    this.isBehind = end < clock.latest;
+    this.isBehind = clock.isBehind = end < clock.latest || (clock.isBehind === true && time <= clock.latest);
     clock.latest = Math.max(clock.latest, time);
     this.#hasTies ||= time === clock.time;
     this.#rises += Number(time > clock.time);

@@ -113,9 +113,14 @@ class StreamCheck {
     // A finished log with an error has no verdicts, but those that live checking has reached still count.
     if (source.isLive || (isEnded && this.#problems.length === 0)) await this.#finish(isEnded);
     if (this.#session.signal?.aborted === true) this.#problems.push(INTERRUPTED);
-    // A doubt about a line concerns all runs of its log, also if another shard has the run that it is counted for.
-    if (this.#pass.context.table.isShard)
-      results.warnings = [...results.warnings, ...[...this.#logs.values()].flatMap((log) => log.warnings)];
+    // A doubt about a line concerns all runs of its log, but is counted for one. That run may be in another shard, or
+    // live checking may have decided it before the line was read.
+    if (source.isLive || this.#pass.context.table.isShard)
+      for (const { file, warnings } of this.#logs.values())
+        results.warnings = [
+          ...results.warnings,
+          ...warnings.map((warning) => ({ ...warning, files: [file] })),
+        ];
     return results.toResult([...(this.#tolerated?.problems() ?? []), ...this.#problems], this.#session);
   }
 

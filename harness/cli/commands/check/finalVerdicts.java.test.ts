@@ -1,10 +1,12 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { execa } from "execa";
 import { globSync } from "tinyglobby";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { withThresholds } from "../../../../traces/fixtures/thresholds.ts";
 import type { TraceReport } from "../../../check/checkReport.ts";
+import { packageFile } from "../../../common/files.ts";
 import type { CheckOptions } from "./check.ts";
 import { checkFiles } from "./fixtures/checkFiles.ts";
 
@@ -68,3 +70,20 @@ test("a run in doubt gets no witness", async () => {
   expect(exported.map(({ file }) => path.basename(file))).toEqual(["clear.log"]);
   expect(globSync("**/Witness.tla", { cwd: witness })).toHaveLength(1);
 });
+
+test(
+  "live checking keeps a doubt about a line whose run has already diverged",
+  { tags: "nightly" },
+  async () => {
+    const rows = 'patterns: { "job {@run} in": "In", "job {@run} out": "Out" }';
+    const { directory: cwd } = await check(rows, { "first.log": "job a in\n" });
+    const args = [packageFile("dist", "cli.js"), "check", "--follow", "--keep-going", "--json", "-"];
+    const child = execa(process.execPath, args, { cwd, reject: false });
+    child.stdin.write("job a out\n");
+    for await (const line of child.iterable({ from: "stderr" }))
+      if (line.includes("(a)") && child.stdin.writable)
+        child.stdin.end("refused job a in\nrefused job b in\n");
+    const { traces } = JSON.parse((await child).stdout) as { traces: TraceReport[] };
+    expect(traces.map(({ doubt, verdict }) => doubt ?? verdict)).toEqual(["CFG123", "CFG123"]);
+  },
+);

@@ -26,7 +26,6 @@ const readTimes = async (
     .flatMap((read) => (read.ok ? read.value.flatMap(({ records }) => records) : []))
     .filter(({ line }) => line >= firstLine)
     .slice(0, bytes === undefined ? 100 : undefined)
-
     // A line without a newline may be cut off within its time, unless a word follows that.
     .flatMap((record) => (record.flaw === "cut" && !isPastTime(record) ? [] : (record.printed ?? [])));
   // The first record may be the last fragment of a container's line, which has only the container's time.

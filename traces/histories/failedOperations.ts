@@ -54,9 +54,7 @@ export const createAttemptLog = (earlierRecords: readonly unknown[]) => {
     const isSuccess = response?.type === "ok";
     if (isSuccess) Reflect.set(earlierRecords, HAS_SUCCESS, true);
     else markAsHistory(earlierRecords);
-    const times: EarlierTimes = { began: invocation.earlierTime, ended: response?.earlierTime };
-    const moved = (times.began ?? times.ended) === undefined ? {} : { [EARLIER_TIMES]: times };
-    if (attempt === undefined || response === undefined) return moved;
+    if (attempt === undefined || response === undefined) return {};
     attempt.ended = response.time;
     if (isSuccess) attempt.total = lastNumberIn(response.value);
     else attempt.failure = { line: response.line, error: response.error };
@@ -68,7 +66,7 @@ export const createAttemptLog = (earlierRecords: readonly unknown[]) => {
       invocationLine: invocation.line,
       responseLine: response.line,
     };
-    return { [OBSERVATION]: observation, ...moved };
+    return { [OBSERVATION]: observation };
   };
   return { begin, end };
 };
@@ -81,6 +79,12 @@ export const copyObservation = (event: object = {}): object => ({
 
 /** Returns whether `fromHistory` has made an event from an invocation and its response. */
 export const isHistoryOperation = (located: object): boolean => OBSERVATION in located;
+
+/** Returns the fields to add to the event of an operation whose entries had to be moved. */
+export const markEarlierTimes = (invocation: TimedEntry, response: TimedEntry | undefined): object => {
+  const times: EarlierTimes = { began: invocation.earlierTime, ended: response?.earlierTime };
+  return (times.began ?? times.ended) === undefined ? {} : { [EARLIER_TIMES]: times };
+};
 
 export const earlierTimesOf = (located: object): EarlierTimes | undefined =>
   EARLIER_TIMES in located ? (located[EARLIER_TIMES] as EarlierTimes) : undefined;

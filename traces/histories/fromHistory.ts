@@ -1,7 +1,7 @@
 import { excerpt } from "../format/jsonValue.ts";
 import { restoreEdnValues } from "./ednValues.ts";
 import { entryNotesOf, toSkippedEntry, type SkippedEntry } from "./entryNotes.ts";
-import { createAttemptLog, markAsHistory } from "./failedOperations.ts";
+import { createAttemptLog, markAsHistory, markEarlierTimes } from "./failedOperations.ts";
 import { historyError } from "./historyError.ts";
 import { createEntryParser, type HistoryEntry, type TimedEntry } from "./historyEntries.ts";
 import { isMapped } from "../logs/converters/fromLog.ts";
@@ -160,12 +160,11 @@ const createOperationConverter = (
         `the failure handler for ${printable(f)} returned "info", so the first argument of fromHistory needs a handler for it too`,
       );
     }
-    if (!isFinal) return event ? [{ node: process, ...toEvent(event, f), began }] : [];
+    const start = { began, ...markEarlierTimes(invocation, isDeterminate ? response : undefined) };
+    if (!isFinal) return event ? [{ node: process, ...toEvent(event, f), ...start }] : [];
     const observation = attempts.end(invocation, isDeterminate ? response : undefined);
-    const completion = isDeterminate && { ended: response.time };
-    const events = event
-      ? [{ node: process, ...toEvent(event, f), began, ...completion, ...observation }]
-      : [];
+    const completion = isDeterminate && { ended: response.time, ...observation };
+    const events = event ? [{ node: process, ...toEvent(event, f), ...start, ...completion }] : [];
     if (events.some(isMapped)) return events;
     for (const entry of response ? [invocation, response] : [invocation])
       entryNotesOf(earlierRecords).push(toSkippedEntry(response?.type ?? "info", f, entry));

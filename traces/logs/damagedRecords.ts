@@ -21,6 +21,7 @@ export const entriesOfRecord = (
   record: LogRecord,
   events: readonly LogEvent[],
   forms: Set<EventForm>,
+  partTimes?: ReadonlyMap<object, LogRecord["printed"]>,
 ): readonly LogEntry[] => {
   const { line, value } = record;
   // A function written for objects finds no fields in a banner or stack trace, but may still return an
@@ -40,7 +41,8 @@ export const entriesOfRecord = (
       : isTruncated && isStep(event)
         ? "plainText"
         : undefined;
-    entries.push({ location, event, relevantIf, printed: record.printed, isCut: isCutRecord(record) });
+    const printed = partTimes?.get(event) ?? record.printed;
+    entries.push({ location, event, relevantIf, printed, isCut: isCutRecord(record) });
   }
   return entries;
 };

@@ -20,6 +20,8 @@ import { doubtOfFlaw, withCutLineAdvice } from "./readerWarnings.ts";
 import { RecordLedger } from "./recordLedger.ts";
 import { readLogRecords } from "./recordStream.ts";
 import type { RecordListener } from "./grouping/runRecords.ts";
+import { PartClock } from "./times/partClock.ts";
+import type { PrintedTime } from "./times/printedTime.ts";
 import { snapshotRecords } from "./converters/snapshot.ts";
 
 /** What `fromLog` has returned for a record. */
@@ -39,6 +41,9 @@ export class RecordExtractor {
   readonly ledger: RecordLedger;
   /** By `file:line`, the facts of the records that `fromLog` has kept, and their text if it has long numbers. */
   readonly facts = new Map<string, RecordFacts & { readonly text: string | undefined }>();
+  /** By `file:line`, the times of the records that share a line. An event cites only the line. */
+  readonly sharedLines = new Map<string, PrintedTime[]>();
+  readonly #partClock = new PartClock();
   /** The lines without a newline. */
   readonly cutLines: LogLine[] = [];
   /** The first truncated record of each JSON log that `fromLog` has ignored. */
@@ -86,6 +91,7 @@ export class RecordExtractor {
         if (reason !== undefined)
           gaps.push({ file, line, reason: `this record is incomplete: ${reason}`, skipped: 0 });
         for (const object of objects) extracted.push(withPlace(object, { file, line }));
+        this.#noteSharedLine(record, extractions, lineKey({ file, line }));
         if (reason === undefined) this.#noteFacts(record, objects, { file, line }, logName);
         if (this.#fromLog.keepsEarlier) earlier.push(value);
       }
@@ -137,6 +143,17 @@ export class RecordExtractor {
       ...this.ledger.counter.takeProblems(),
       ...(mayHideSkips ? [unlocatedProblem(this.#kept[0])] : []),
     ];
+  }
+
+  #noteSharedLine(record: LogRecord, extractions: readonly Extraction[], key: string): void {
+    if (typeof record.value !== "object" && record.parts === undefined) return;
+    const previous = this.facts.get(key)?.printed;
+    const times = this.sharedLines.get(key) ?? (previous ? [previous] : []);
+    for (const unit of extractions.flatMap(unitsOf)) {
+      const time = unit.events.length > 0 ? this.#partClock.read(unit, record) : undefined;
+      if (time !== undefined && time.ms !== times.at(-1)?.ms) times.push(time);
+    }
+    if (times.length > 1) this.sharedLines.set(key, times);
   }
 
   #noteFacts(record: LogRecord, objects: readonly object[], place: LogLine, log: string): void {

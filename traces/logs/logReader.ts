@@ -11,7 +11,7 @@ import {
   tracksPendingOperations,
 } from "../histories/pendingOperations.ts";
 import { FallCounter } from "../ordering/fallCounter.ts";
-import { CUT_WITHIN_RUN, NEWEST_FIRST } from "../ordering/readingDoubts.ts";
+import { CUT_WITHIN_RUN, LATE_LOSS, NEWEST_FIRST } from "../ordering/readingDoubts.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { splitBatch, type Unit, mayHideParts } from "./converters/batches.ts";
 import { callUserFunction } from "./converters/callUserFunction.ts";
@@ -28,6 +28,8 @@ import type { LogRecord } from "./logRecords.ts";
 import type { RecordCounter } from "./recordCounts.ts";
 import { RecordLedger } from "./recordLedger.ts";
 import { overflowProblem, RecordStream, type FileRecords } from "./recordStream.ts";
+import { PartClock } from "./times/partClock.ts";
+import type { PrintedTime } from "./times/printedTime.ts";
 import { RunNameCheck } from "./grouping/runNames.ts";
 import type { RecordListener } from "./grouping/runRecords.ts";
 import {
@@ -100,6 +102,7 @@ export class LogReader {
   readonly #ledger: RecordLedger;
   readonly #names: RunNameCheck;
   readonly #falls: FallCounter;
+  readonly #partClock = new PartClock();
   /** The conditions under which the log has a step. Undefined stands for a step without a condition. */
   readonly #stepConditions = new Set<Condition | undefined>();
   #invalidEvents = createRepeatCounter();
@@ -108,8 +111,6 @@ export class LogReader {
   #entries: LogEntry[] = [];
   #firstLoss: LogEntry | undefined;
   #hasLateField = false;
-  /** The conditions under which a record is lost directly after a line that is out of order. */
-  readonly #lateLosses = new Set<Condition | undefined>();
   #bytes = 0;
   #wasFlushed = false;
   #hasLateEntries = false;
@@ -155,8 +156,7 @@ export class LogReader {
     };
   }
 
-  readonly mayBeLate = (): boolean | undefined =>
-    this.#hasLateField || this.#holdsAny(this.#lateLosses) || this.#options.fromLog.lateEvents;
+  readonly mayBeLate = (): boolean | undefined => this.#hasLateField || this.#options.fromLog.lateEvents;
 
   /** Reads a chunk of UTF-8. Reports CFG073 if `fromLog` throws or a record is too large, and TRC013. */
   async push(text: FileText): Promise<Result<LogBatch>> {
@@ -195,7 +195,7 @@ export class LogReader {
     const problems = this.#options.keepsGoing === true ? [] : this.problems();
     if (problems.length > 0) return failure(...problems);
     const loss = this.#firstLoss;
-    const hasStep = this.#holdsAny(this.#stepConditions);
+    const hasStep = [...this.#stepConditions].some((relevantIf) => isRelevant({ relevantIf }, this.#forms));
     // A log with no readable step at all is an error rather than a gap.
     return hasStep || loss?.gapReason === undefined
       ? success(this.#takeBatch())
@@ -265,10 +265,6 @@ export class LogReader {
 
   #checkDirection(): void {
     if (this.#falls.hidesReversedRuns) this.#ledger.warn(NEWEST_FIRST, { file: this.#file, line: 1 });
-  }
-
-  #holdsAny(conditions: ReadonlySet<Condition | undefined>): boolean {
-    return [...conditions].some((relevantIf) => isRelevant({ relevantIf }, this.#forms));
   }
 
   #takeBatch(): LogBatch {
@@ -355,11 +351,14 @@ export class LogReader {
     if (Array.isArray(record.value) && conversions[0]?.value !== record.value) this.#ledger.noteList();
     const checkedEvents: LogEvent[] = [];
     const invalidEvents: ReturnedEvent[] = [];
+    const units = conversions.map(unitsOf);
+    const partTimes = this.#timesOfParts(record, units);
     for (const { events } of conversions)
       for (const event of events) {
         const checked = checkEvent(event, { callback: "fromLog", file, line, text });
         if (checked.ok) checkedEvents.push(checked.value);
         else invalidEvents.push(event);
+        if (checked.ok) partTimes?.set(checked.value, partTimes.get(event));
         if (!checked.ok)
           for (const problem of checked.problems) this.#invalidEvents.add(withCutLineAdvice(problem, record));
       }
@@ -368,13 +367,14 @@ export class LogReader {
       this.#lineShift === 0 ? record : { ...record, line: this.#lastLine },
       checkedEvents,
       this.#forms,
+      partTimes,
     );
     const isDamaged = entries.some(isDoubtful) && conversions.every(({ notes }) => notes.length === 0);
     let hasRuns = true;
     if (isDamaged) this.#countDamaged(record.value, entries, { file, line });
     else
-      for (const conversion of conversions)
-        hasRuns = this.#count(conversion, invalidEvents, { file, line }) && hasRuns;
+      for (const [index, conversion] of conversions.entries())
+        hasRuns = this.#count(conversion, units[index] ?? [], invalidEvents, { file, line }) && hasRuns;
     for (const { doubts } of conversions) if (doubts) this.#ledger.addDoubts(doubts, { file, line });
     for (const event of checkedEvents) this.#ledger.checkAction(event, { file, line });
     if (
@@ -385,6 +385,17 @@ export class LogReader {
     if (record.flaw !== undefined && !(isDamaged && entries.some(this.#isGap)))
       this.#noteFlaw(record, checkedEvents);
     for (const entry of entries) if (hasRuns || entry.event?.run !== undefined) this.#addEntry(entry);
+  }
+
+  /** Returns the printed time of each event, if the record has parts. */
+  #timesOfParts(
+    record: LogRecord,
+    units: readonly (readonly Unit[])[],
+  ): Map<object, PrintedTime | undefined> | undefined {
+    if (record.parts === undefined && units[0]?.[0]?.part === undefined) return undefined;
+    return new Map(
+      units.flat().flatMap((unit) => unit.events.map((event) => [event, this.#partClock.read(unit, record)])),
+    );
   }
 
   readonly #isGap = (entry: LogEntry): boolean =>
@@ -403,10 +414,14 @@ export class LogReader {
   }
 
   /** Returns whether the run of each event is known. */
-  #count(conversion: Conversion, invalidEvents: readonly ReturnedEvent[], place: LogLine): boolean {
+  #count(
+    conversion: Conversion,
+    units: readonly Unit[],
+    invalidEvents: readonly ReturnedEvent[],
+    place: LogLine,
+  ): boolean {
     const isHistory = conversion.notes.length > 0;
     let hasRuns = true;
-    const units = unitsOf(conversion);
     for (const unit of units) {
       const isValid =
         invalidEvents.length === 0 || !unit.events.some((event) => invalidEvents.includes(event));
@@ -452,7 +467,8 @@ export class LogReader {
 
   #addEntry(entry: LogEntry): void {
     this.#entries.push(this.#falls.count(entry, this.#file));
-    if (entry.gapReason !== undefined && this.#falls.isBehind) this.#lateLosses.add(entry.relevantIf);
+    if (this.#falls.isBehind && this.#isGap(entry) && this.mayBeLate() !== true)
+      this.#ledger.warn(LATE_LOSS, { file: this.#file, line: entry.location.line - this.#lineShift });
     this.#hasLateField ||= entry.event?.late !== undefined;
     if (entry.gapReason !== undefined) this.#firstLoss ??= entry;
     else if (entry.event !== undefined && isStep(entry.event)) this.#stepConditions.add(entry.relevantIf);

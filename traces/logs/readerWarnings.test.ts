@@ -223,13 +223,13 @@ test.for<readonly [number, boolean]>([
 ])("whether a record that is lost after the times 2 and %i may be late is %s", async ([at, isLate]) => {
   const lines = [2, at].map((time) => JSON.stringify({ action: "A", at: time }));
   const withGap = await read([...lines, { lost: true }], same, { lateEvents: false });
-  expect(withGap.ok && withGap.value[0]?.gap?.unread).toEqual(isLate ? ["late"] : undefined);
+  expect(withGap.ok && withGap.value[0]?.records?.warnings?.[0]?.code).toBe(isLate ? "CFG132" : undefined);
   writeFileSync(file, [...lines, "noise"].join("\n"));
   const cut = await readLog(file, {
     spec: "S",
     fromLog: toConverter((record) => (record === "noise" ? null : record) as never),
   });
-  expect(cut.ok && cut.value[0]?.records?.warnings?.[0]?.code).toBe(isLate ? "TRC019" : undefined);
+  expect(cut.ok && cut.value[0]?.records?.warnings?.[0]?.code).toBe(isLate ? "CFG128" : undefined);
 });
 
 test("a log with the newest line first is doubted before it ends", async () => {

@@ -84,10 +84,11 @@ export class RecordCounter {
 
   /** Returns whether the config file lets the log have this line although it is no step. Nothing is counted. */
   readonly allowsLine = (line: string): boolean => {
+    if (this.#maySkip === undefined) return true;
     const row = this.#patterns?.rows[this.#patterns.find(line)?.index ?? -1];
     if (row !== undefined) return row.action === null;
     const skipped = { record: line, message: messageOf(line), kind: "", isEntry: false };
-    return this.#maySkip === undefined || checkSkipped(skipped, this.#maySkip) === undefined;
+    return checkSkipped(skipped, this.#maySkip) === undefined;
   };
 
   /** Returns whether `maySkip` allows it. */

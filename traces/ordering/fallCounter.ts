@@ -2,7 +2,7 @@ import { isStep } from "../logs/converters/fromLog.ts";
 import { detached, type LogEntry } from "../logs/logEntry.ts";
 import type { LogEvent } from "../logs/logEvent.ts";
 import type { PrintedTime } from "../logs/times/printedTime.ts";
-import { isOrderedByLine, isReadFrom, widthOf } from "./printedTimes.ts";
+import { FIRST_DATE, isOrderedByLine, isReadFrom, widthOf } from "./printedTimes.ts";
 
 /** Bounds the memory, if the nodes are ids. Further nodes count as one. */
 const MAX_CLOCKS = 1000;
@@ -65,7 +65,9 @@ export class FallCounter {
     if (kind !== clock.kind) Object.assign(clock, { time: NaN, kind, latest: time });
     // Two loggers may print their times with different resolutions.
     const end = time + (isPrinted ? widthOf(printed?.resolution ?? 0) : 0);
-    this.isBehind = clock.isBehind = end < clock.latest || (clock.isBehind === true && time <= clock.latest);
+    clock.isBehind = end < clock.latest || (clock.isBehind === true && time <= clock.latest);
+    // Times that are no dates may begin again with each run.
+    this.isBehind = clock.isBehind && (isPrinted || time >= FIRST_DATE || !this.#hasSeveralRuns);
     clock.latest = Math.max(clock.latest, time);
     this.#hasTies ||= time === clock.time;
     this.#rises += Number(time > clock.time);

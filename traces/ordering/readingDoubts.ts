@@ -64,9 +64,30 @@ export const CUT_LINE: Problem = {
 
 export const CUT_WITHIN_RUN: Problem = {
   ...CUT_LINE,
-  message: `${CUT_LINE.message}, and the lines above it are not in the order of their times`,
+  code: "CFG128",
+  message: "this line has no newline, and the times above it go backwards, so any run may lack a step",
   advisory: true,
 };
+
+export const PARTIAL_EVENT: Problem = {
+  ...CUT_LINE,
+  code: "CFG125",
+  message:
+    "this line has no newline and lacks a value, so its event may stand for a step that never happened",
+  advisory: true,
+};
+
+export const SHARED_LINE: Problem = doubtOf(
+  "CFG128",
+  "this line has several records, so their times cannot be compared with the order of the events of fromRun",
+  "Return the time of each record as at, or write one record per line.",
+);
+
+export const LATE_LOSS: Problem = doubtOf(
+  "CFG132",
+  "the lines above this gap are not in the order of their times, so a lost step may precede them",
+  "Sort the log by its times, or add lateEvents: true to the config file.",
+);
 
 export const CONTINUED_LINE: Problem = doubtOf(
   "TRC065",

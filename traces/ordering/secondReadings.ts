@@ -19,6 +19,7 @@ import {
   FALLING_TIMES,
   IMPRECISE_TIMES,
   LATER_NEED,
+  PARTIAL_EVENT,
   POSITIONS,
   UNCOMPARED_CLOCKS,
   UNREAD_TIMES,
@@ -77,7 +78,7 @@ const againstWitness = (timed: TimedRun, witness: readonly number[]): readonly S
     ...byTimes,
     ...privateClocksOf(timed, !hasFall).flatMap((clock) => byPrivateClock(timed, clock, true)),
     ...byHistoryTimes(timed, true),
-    ...(partial === undefined ? [] : [readingAt(timed.run, partial, CUT_LINE, undefined)]),
+    ...(partial === undefined ? [] : [readingAt(timed.run, partial, PARTIAL_EVENT, undefined)]),
   ];
 };
 

@@ -5,8 +5,8 @@ import type { ReturnedEvent } from "../logEvent.ts";
 import { findEmbeddedJson, hasMessage } from "../recordKinds.ts";
 
 // One record may hold many, as a line of OTLP holds spans, and `fromLog` then returns an array. A part that gives no
-// event must be counted like a record that gives none. What is found here affects only the counts and `maySkip`, and
-// never which events are validated.
+// event must be counted like a record that gives none. What is found here affects only the counts, `maySkip` and the
+// printed times, and never which events are validated.
 
 /** What is counted once: a record, or a part of one. */
 export interface Unit {

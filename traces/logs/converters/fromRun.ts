@@ -3,7 +3,8 @@ import type { LocatedGap, Trace } from "../../format/trace.ts";
 import { countRepeats } from "../../format/repeatedProblems.ts";
 import { groupBy } from "../../groupBy.ts";
 import { FallCounter } from "../../ordering/fallCounter.ts";
-import { CUT_WITHIN_RUN, NEWEST_FIRST } from "../../ordering/readingDoubts.ts";
+import { isOrderedByLine } from "../../ordering/printedTimes.ts";
+import { CUT_WITHIN_RUN, NEWEST_FIRST, SHARED_LINE } from "../../ordering/readingDoubts.ts";
 import { allOf, failure, success, type Problem, type Result } from "../../problem.ts";
 import { callUserFunction } from "./callUserFunction.ts";
 import { runExclusively } from "./deferredResults.ts";
@@ -20,6 +21,7 @@ import type { RunRecords } from "../grouping/runRecords.ts";
 import { parseRunResult, type RunResult } from "./runResult.ts";
 import { snapshotEvents } from "./snapshot.ts";
 import { UNDECLARED_LATE } from "../readerWarnings.ts";
+import { localTimeOf, type PrintedTime } from "../times/printedTime.ts";
 import { toId } from "../eventIds.ts";
 
 /** The config file's functions for logs that can be interpreted only together. */
@@ -102,16 +104,34 @@ interface RunContext extends Omit<RunConverters, "fromRun"> {
 }
 
 /** Checks the events, and gives each the facts of the records that it cites. */
-const toEntries = (events: RunResult["events"], { facts }: RecordExtractor): Result<readonly LogEntry[]> => {
+const toEntries = (
+  events: RunResult["events"],
+  { facts, sharedLines, ledger }: RecordExtractor,
+): Result<readonly LogEntry[]> => {
   const entries: LogEntry[] = [];
+  const hasSeveralProcesses = events.some(({ node }) => node !== events[0]?.node);
+  const timesByLine = new Map(
+    [...sharedLines].map(([key, times]) => [
+      key,
+      {
+        goesBack: times.some(({ ms }, index) => ms < (times[index - 1]?.ms ?? ms)),
+        byTime: new Map<unknown, PrintedTime>(times.map((time) => [localTimeOf(time), time])),
+      },
+    ]),
+  );
   for (const [index, { file, line: logLine, also, ...event }] of events.map(normalizeEvent).entries()) {
     // In JavaScript, an event that is in no log, such as a final assertion, may lack a location.
     const line = (logLine as number | undefined) ?? index + 1;
-    const { text, log, printed } = facts.get(`${file}:${logLine}`) ?? {};
+    const { text, log, printed: ofLine } = facts.get(`${file}:${logLine}`) ?? {};
+    const shared = timesByLine.get(`${file}:${logLine}`);
+    const printed = shared ? shared.byTime.get(event.at) : ofLine;
     const cuts = [logLine, ...(also ?? [])].flatMap((cited) => facts.get(`${file}:${cited}`)?.isCut ?? []);
     const isCut = cuts.includes(true) || cuts[0];
     const checked = checkEvent(event, { callback: "fromRun", file, line, text });
     if (!checked.ok) return checked;
+    const needsTime = shared !== undefined && (shared.goesBack || hasSeveralProcesses);
+    if (needsTime && event.at === undefined && isOrderedByLine(event))
+      ledger.warn(SHARED_LINE, { file, line });
     const gapFields: Partial<LogEntry> = event.lost === true ? REPORTED_LOSS : {};
     entries.push({ location: { file, line, also }, event: checked.value, log, printed, isCut, ...gapFields });
   }

@@ -81,3 +81,31 @@ test("without skew, the nodes of fromRun are not ordered by the times of a repea
   const files = { "logs/app.log": "2025-10-26T02:59:59.500 Write 1\n2025-10-26T02:00:00.500 Read 1\n" };
   expect(await check(`${FROM_TEXT}, ${fromRun}`, files)).toEqual(["CFG129"]);
 });
+
+test.for<readonly [number, string]>([
+  [1, "CFG128"],
+  [3, "conforms"],
+])("an array on one line with the times 2 and %i gives %s", async ([second, result]) => {
+  const convert = "({ action }) => action && { action, args: { v: 1 } }";
+  const records = [
+    { time: at(2), action: "Write" },
+    { time: at(second), action: "Read" },
+  ];
+  for (const keys of [
+    `fromLog: ${convert}`,
+    `fromLog: (list) => list.map(${convert})`,
+    `fromLog: ${convert}, fromRun: (events) => events`,
+  ])
+    expect(await check(keys, { "logs/app.log": `${JSON.stringify(records)}\n` })).toEqual([result]);
+});
+
+test.for<readonly [string, string]>([
+  ["Write", "CFG125"],
+  ["Write\n", "conforms"],
+])("a pass that needs the missing value of %j gives %s", async ([last, result]) => {
+  const keys = `fromLog: (line) => {
+    const [action, v] = line.split(" ");
+    return v ? { action, args: { v: Number(v) } } : { action };
+  }`;
+  expect(await check(keys, { "logs/a.log": `Write 1\n${last}`, "logs/b.log": "Read 7\n" })).toEqual([result]);
+});

@@ -41,6 +41,7 @@ test.each([
     [12, 2],
     ["/run1/zk1/x.log", "12"],
   ],
+  [["/run1/n1.log", "/run1/n2.log"], [1], ["1", "/run1/n2.log"]],
   [
     ["/a/front.log", "/a/back.log"],
     ["a", "(b"],

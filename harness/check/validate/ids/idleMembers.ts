@@ -59,7 +59,13 @@ export const higherMembers = (
 /** Returns a name for the node of each log: the id by which its path differs from the others, or else the path. */
 export const nodesOfLogs = (files: readonly string[], ids: readonly Atom[]): readonly string[] => {
   const logs = groupRotatedFiles(files).logs.map((log) => path.resolve(log.at(-1) ?? ""));
-  const isIn = (log: string, id: string): boolean => {
+  // A directory that has all logs, such as `run1`, names no node.
+  const shared = (logs[0] ?? "")
+    .split(path.sep)
+    .findIndex((name, depth) => logs.some((log) => log.split(path.sep)[depth] !== name));
+  const ownPaths = new Map(logs.map((log) => [log, log.split(path.sep).slice(shared).join(path.sep)]));
+  const isIn = (file: string, id: string): boolean => {
+    const log = ownPaths.get(file) ?? file;
     if (!log.toLowerCase().includes(id.toLowerCase())) return false;
     const escaped = id.replaceAll(/[^\w\s-]/g, "\\$&");
     return new RegExp(`(?<!${/^\d/.test(id) ? "\\d" : "[a-z]"})${escaped}(?![a-z\\d])`, "i").test(log);

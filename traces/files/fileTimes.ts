@@ -28,16 +28,25 @@ const readTimes = async (
     .slice(0, bytes === undefined ? 100 : undefined)
     // A line without a newline may be cut off within its time, unless a word follows that.
     .flatMap((record) => (record.flaw === "cut" && !isPastTime(record) ? [] : (record.printed ?? [])));
-  // The first record may be the last fragment of a container's line, which has only the container's time.
-  const times = all[1]?.isWrapped && !all[0]?.isWrapped ? all.slice(1) : all;
+  return all.filter(({ kind }) => kind !== "noDate");
+};
+
+const ofUsualKind = (times: readonly PrintedTime[]): readonly PrintedTime[] => {
   const usual = usualKindOf(times);
-  return times.filter(({ kind }) => kind === usual && kind !== "noDate");
+  return times.filter(({ kind }) => kind === usual);
+};
+
+/** Keeps the times of one clock. A banner or a fragment in a container's log has only the container's time. */
+const ofOneClock = (files: readonly (readonly PrintedTime[])[]): readonly (readonly PrintedTime[])[] => {
+  const areWrapped = files.every((times) => times.some(({ isWrapped }) => isWrapped));
+  return files.map((times) => ofUsualKind(times.filter(({ isWrapped = false }) => isWrapped === areWrapped)));
 };
 
 const isPastTime = ({ text }: LogRecord): boolean => /\s\S+\s/.test(text.slice(findLoggerTime(text)?.end));
 
 /** Returns by how much the first records of a file follow those of the next, or undefined if their times do not say. */
-const compareStarts = (earlier: readonly PrintedTime[], later: readonly PrintedTime[]) => {
+const compareStarts = (...files: readonly [readonly PrintedTime[], readonly PrintedTime[]]) => {
+  const [earlier = [], later = []] = ofOneClock(files);
   const [first] = earlier;
   if (first === undefined || later[0]?.kind !== first.kind) return undefined;
   const period = UNKNOWN_PERIODS[first.kind];
@@ -101,7 +110,7 @@ const PERIOD_BYTES = 4 * 1024 * 1024;
 export const areWrittenConcurrently = async (files: readonly string[]): Promise<boolean> => {
   const logs: (readonly number[])[] = [];
   for (const file of files) {
-    const times = (await readTimes(file, { bytes: PERIOD_BYTES })).map(({ ms }) => ms);
+    const times = ofUsualKind(await readTimes(file, { bytes: PERIOD_BYTES })).map(({ ms }) => ms);
     if (!logs.every((other) => areInterleaved(times, other))) return false;
     logs.push(times);
   }

@@ -108,6 +108,7 @@ describe("a file that begins or ends within a line", () => {
     ["2026-05-04T10:00:00Z user since ", "2020-01-01T00:00:00Z logged in\n", ""],
     ["2026-05-04T10:00:00Z user seen\n", "2020-01-01T00:00:00Z logged in\n", "error"],
     ["2026-05-04T10:00:00+05:3", "0 a\n2026-05-04T10:00:01+05:30 b\n", ""],
+    [docker("banner\n"), docker("2026-01-01T10:00:01Z a\n"), ""],
     [docker("rest\n") + docker("2026-05-04 10:00:05 b\n"), docker("2026-05-04 10:00:01 a\n"), "warning"],
   ])("%j before %j gives %j", async (older, newer, expected) => {
     const problems = await problemsOf(writeFiles({ "app.log.1": older, "app.log": newer }));

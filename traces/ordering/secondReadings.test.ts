@@ -369,6 +369,18 @@ test("the nodes of a collector may enter the repeated hour in any order", async 
   expect(readingsOf(run, "diverges", 0).map(({ trace }) => pairsOf(trace))).toContainEqual([]);
 });
 
+test("no clock is changed between logs without a year that begin around New Year", async () => {
+  const midnight = Date.UTC(2027, 0);
+  const run = await readRun(
+    [
+      log(`I1231 23:59:59.500 | a {"at":${midnight - 500}}`),
+      log(`I0101 00:00:00.500 | b {"at":${midnight + 500}}`),
+    ],
+    0,
+  );
+  expect(readingsOf(run, "diverges", 0)).toEqual([]);
+});
+
 test("a message keeps its order, whatever the times are", async () => {
   const run = await readRun([
     log('10:00:05 | a {"sent":["m"]}', "10:09:00 | c"),

@@ -179,7 +179,8 @@ const buildNodeTraces = (
     const falls = new FallCounter();
     const counted = nodeEntries.map((entry) => falls.count(entry));
     if (falls.hidesReversedRuns) warn(NEWEST_FIRST, { file: firstFile, ...nodeEntries[0].location });
-    const cut = cutLines.find(({ file }) => file === nodeEntries.at(-1)?.location.file);
+    const last = nodeEntries.at(-1);
+    const cut = cutLines.find(({ file }) => file === last?.location.file || file === last?.log);
     if (cut !== undefined && falls.isBehind) warn(CUT_WITHIN_RUN, cut);
     const nodeTraces = buildTraces(counted, {
       file: node ?? nodeEntries[0].location.file ?? "",

@@ -36,10 +36,16 @@ const ofUsualKind = (times: readonly PrintedTime[]): readonly PrintedTime[] => {
   return times.filter(({ kind }) => kind === usual);
 };
 
-/** Keeps the times of one clock. A banner or a fragment in a container's log has only the container's time. */
+/** Keeps the times of the clock that the files show best: that of a container or syslog, or that of the wrapped lines. */
 const ofOneClock = (files: readonly (readonly PrintedTime[])[]): readonly (readonly PrintedTime[])[] => {
-  const areWrapped = files.every((times) => times.some(({ isWrapped }) => isWrapped));
-  return files.map((times) => ofUsualKind(times.filter(({ isWrapped = false }) => isWrapped === areWrapped)));
+  const select = (areWrapped: boolean) => {
+    const selected = files.map((times) =>
+      ofUsualKind(times.filter(({ isWrapped = false }) => isWrapped === areWrapped)),
+    );
+    return { selected, pairs: selected.reduce((product, { length }) => product * length, 1) };
+  };
+  const [inner, outer] = [select(true), select(false)];
+  return (inner.pairs >= outer.pairs ? inner : outer).selected;
 };
 
 const isPastTime = ({ text }: LogRecord): boolean => /\s\S+\s/.test(text.slice(findLoggerTime(text)?.end));

@@ -101,6 +101,8 @@ describe("with times", () => {
 });
 
 describe("a file that begins or ends within a line", () => {
+  const syslog = (second: number): string =>
+    ["a", "b", "Jul  7 10:00:00 c"].map((text) => `Jul  7 10:00:0${second} box app: ${text}\n`).join("");
   const docker = (log: string): string =>
     `${JSON.stringify({ log, stream: "stdout", time: "2026-05-04T08:00:00Z" })}\n`;
 
@@ -109,6 +111,7 @@ describe("a file that begins or ends within a line", () => {
     ["2026-05-04T10:00:00Z user seen\n", "2020-01-01T00:00:00Z logged in\n", "error"],
     ["2026-05-04T10:00:00+05:3", "0 a\n2026-05-04T10:00:01+05:30 b\n", ""],
     [docker("banner\n"), docker("2026-01-01T10:00:01Z a\n"), ""],
+    [syslog(5), syslog(1), "warning"],
     [docker("rest\n") + docker("2026-05-04 10:00:05 b\n"), docker("2026-05-04 10:00:01 a\n"), "warning"],
   ])("%j before %j gives %j", async (older, newer, expected) => {
     const problems = await problemsOf(writeFiles({ "app.log.1": older, "app.log": newer }));

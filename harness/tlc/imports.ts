@@ -15,3 +15,15 @@ export const findImports = (code: string): readonly Import[] =>
         kind: definition === undefined ? "instance" : "named",
       },
   );
+
+/** Returns a module and all that it reaches through imports of these kinds. */
+export const reachedModules = (
+  start: string,
+  kinds: readonly Import["kind"][],
+  codeOf: (module: string) => string,
+): readonly string[] => {
+  const names = new Set([start]);
+  for (const name of names)
+    for (const { module, kind } of findImports(codeOf(name))) if (kinds.includes(kind)) names.add(module);
+  return [...names];
+};

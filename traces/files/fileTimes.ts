@@ -92,10 +92,11 @@ export const createStartComparer = (
   files: readonly string[],
 ): ((index: number) => Promise<ReturnType<typeof compareStarts>>) => {
   const times: Promise<readonly PrintedTime[]>[] = [];
+  const isCut: Promise<boolean>[] = [];
   const timesAt = (index: number) => (times[index] ??= readTimes(files[index] ?? ""));
   // The rest of a line may begin with any time of its message. Only the whole previous file shows that it is a rest.
   const ofWholeLines = async (index: number): Promise<readonly PrintedTime[]> =>
-    index > 0 && (await endsWithinLine(files[index - 1] ?? ""))
+    index > 0 && (await (isCut[index - 1] ??= endsWithinLine(files[index - 1] ?? "")))
       ? readTimes(files[index] ?? "", { firstLine: 2 })
       : timesAt(index);
   return async (index) => {

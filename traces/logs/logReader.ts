@@ -356,11 +356,13 @@ export class LogReader {
     for (const { events } of conversions)
       for (const event of events) {
         const checked = checkEvent(event, { callback: "fromLog", file, line, text });
-        if (checked.ok) checkedEvents.push(checked.value);
-        else invalidEvents.push(event);
-        if (checked.ok) partTimes?.set(checked.value, partTimes.get(event));
-        if (!checked.ok)
-          for (const problem of checked.problems) this.#invalidEvents.add(withCutLineAdvice(problem, record));
+        if (checked.ok) {
+          checkedEvents.push(checked.value);
+          partTimes?.set(checked.value, partTimes.get(event));
+          continue;
+        }
+        invalidEvents.push(event);
+        for (const problem of checked.problems) this.#invalidEvents.add(withCutLineAdvice(problem, record));
       }
     this.#options.onRecord?.(record, checkedEvents);
     const entries = entriesOfRecord(

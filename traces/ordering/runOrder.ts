@@ -102,7 +102,7 @@ export const futureOf = (
   return future;
 };
 
-/** Keeps a set of events that contains all their predecessors. */
+/** Keeps a set of events. Between processes, an order that only a removed event has implied is lost. */
 export const restrictTo = ({ events, order }: OrderedRun, kept: ReadonlySet<number>): OrderedRun => {
   const newIndexes = new Map(
     [...events.keys()].filter((index) => kept.has(index)).map((old, index) => [old, index]),

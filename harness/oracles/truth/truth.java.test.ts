@@ -40,6 +40,8 @@ test("quick: logs get the verdicts of the executions that wrote them", () =>
 const seed = readIntegerEnv("TRUTH_SEED") ?? TEST_SEED;
 const runs = readIntegerEnv("TRUTH_RUNS") ?? 20_000;
 const only = process.env["TRUTH_CHECK"]?.split(",").map(Number);
+if (only?.some((index) => !Number.isInteger(index) || index < 1))
+  throw new Error("TRUTH_CHECK must list the numbers of checks, as in 7,29");
 
 test(`long: so do ${runs} more (seed ${seed})`, { tags: "nightly", timeout: 7_200_000 }, () =>
   expectTruth(

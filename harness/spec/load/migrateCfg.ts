@@ -1,6 +1,6 @@
 import { success, type Result } from "../../../traces/problem.ts";
 import { moduleCode } from "../../tlc/comments.ts";
-import { findImports } from "../../tlc/imports.ts";
+import { reachedModules } from "../../tlc/imports.ts";
 import { parseCfg, type Cfg } from "./cfg.ts";
 import { textOfModule, type SpecModules } from "./modules.ts";
 
@@ -13,11 +13,9 @@ const LEDGER = "BlazingMQLedger";
 export const migrateCfg = (cfg: Cfg, modules: SpecModules): Result<Cfg> => {
   if (!modules.byName.has(LEDGER) || cfg.names.includes("Protocol")) return success(cfg);
   const codeOf = (module: string): string => moduleCode(textOfModule(modules, module));
-  const extended = new Set([modules.root]);
-  for (const name of extended)
-    for (const { module, kind } of findImports(codeOf(name))) if (kind === "extends") extended.add(module);
+  const extended = reachedModules(modules.root, ["extends"], codeOf);
   // The user may have a copy of the older module.
-  return extended.has(LEDGER) && /\bProtocol\b/.test(codeOf(LEDGER))
+  return extended.includes(LEDGER) && /\bProtocol\b/.test(codeOf(LEDGER))
     ? parseCfg(cfg.file, `CONSTANT Protocol = "main" ${cfg.text}`)
     : success(cfg);
 };

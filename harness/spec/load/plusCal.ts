@@ -1,7 +1,7 @@
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { memoize } from "../../common/collections.ts";
 import { moduleCode } from "../../tlc/comments.ts";
-import { findImports, type Import } from "../../tlc/imports.ts";
+import { reachedModules, type Import } from "../../tlc/imports.ts";
 import type { Toolchain } from "../../tlc/toolchain.ts";
 import { parseCfg, type Cfg } from "./cfg.ts";
 import { embeddedParts } from "./embedded.ts";
@@ -62,12 +62,8 @@ export const findMissingTranslations = ({ cfg, modules }: Snapshot) => {
   const codeOf = memoize((name: string) =>
     moduleCode(ownText(name)).replaceAll(/"(?:[^"\\\n]|\\.)*"/g, '""'),
   );
-  const reachedFrom = (start: string, kinds: readonly Import["kind"][]): readonly string[] => {
-    const names = new Set([start]);
-    for (const name of names)
-      for (const { module, kind } of findImports(codeOf(name))) if (kinds.includes(kind)) names.add(module);
-    return [...names];
-  };
+  const reachedFrom = (start: string, kinds: readonly Import["kind"][]): readonly string[] =>
+    reachedModules(start, kinds, codeOf);
   const used = reachedFrom(modules.extension ?? modules.root, ALL_IMPORTS);
   const lacks = (module: string, name: string): boolean => {
     const isDefined = reachedFrom(module, UNNAMED_IMPORTS).some((visible) =>

@@ -9,7 +9,7 @@ const readAll = (records: readonly unknown[]) => {
 
 const TIME = Date.UTC(2026, 0, 31, 16, 5, 6);
 
-test.for<readonly [unknown, string, number, number?]>([
+test.for<readonly [unknown, string, number, number?, true?]>([
   ["2026-01-31T17:05:06.25+01:00 INFO step", "zoned", 10, 250],
   ["2026-01-31 16:05:06,007 INFO step", "local", 1, 7],
   ["2026-01-31 16:05:06:639 INFO step", "local", 1, 639],
@@ -26,19 +26,19 @@ test.for<readonly [unknown, string, number, number?]>([
   [{ time: BigInt(TIME) * 1_000_000n }, "zoned", 0],
   [{ instant: { epochSecond: TIME / 1000, nanoOfSecond: 5e6 } }, "zoned", 0, 5],
   [{ t: { $date: "2026-01-31T16:05:06.000Z" } }, "zoned", 1],
-  [{ log: "2026-01-31 16:05:06 step" }, "local", 1000],
-  [{ log: "2026-01-31 16:05:06 step", time: "2026-01-31T16:05:09.5Z" }, "local", 1000],
+  [{ log: "2026-01-31 16:05:06 step" }, "local", 1000, 0, true],
+  [{ log: "2026-01-31 16:05:06 step", time: "2026-01-31T16:05:09.5Z" }, "local", 1000, 0, true],
   [{ log: "step", time: "2026-01-31T16:05:06Z" }, "zoned", 1000],
-  ['2026-01-31T16:05:09.5Z stdout F {"ts":"2026-01-31T16:05:06Z"}', "zoned", 1000],
-  ["2026-01-31T16:05:09.123456789Z 2026-01-31 16:05:06 step", "local", 1000],
-  ["Jan 31 16:05:09 box app[1]: 2026-01-31T16:05:06Z step", "zoned", 1000],
+  ['2026-01-31T16:05:09.5Z stdout F {"ts":"2026-01-31T16:05:06Z"}', "zoned", 1000, 0, true],
+  ["2026-01-31T16:05:09.123456789Z 2026-01-31 16:05:06 step", "local", 1000, 0, true],
+  ["Jan 31 16:05:09 box app[1]: 2026-01-31T16:05:06Z step", "zoned", 1000, 0, true],
   ["2026-01-31T16:05:06Z box app[1]: lease until 2026-01-31T16:05:36Z", "zoned", 1000],
   ["2026-01-31 16:05:06 INFO hook: 2026-01-31 16:05:05 step", "local", 1000],
   [{ created: "2026-01-01T00:00:00Z", time: "2026-01-31T16:05:06Z" }, "zoned", 1000],
   ["date=2026-01-01T00:00:00Z time=2026-01-31T16:05:06Z", "zoned", 1000],
   [{ created: TIME / 1000 }, "zoned", 1000],
-])("reads the time of %o", ([record, kind, resolution, fraction = 0]) => {
-  expect(readAll([record])).toMatchObject([{ ms: TIME + fraction, resolution, kind }]);
+])("reads the time of %o", ([record, kind, resolution, fraction = 0, isWrapped]) => {
+  expect(readAll([record])).toEqual([{ ms: TIME + fraction, resolution, kind, isWrapped }]);
 });
 
 test.for([

@@ -4,8 +4,9 @@ import type { LogRecord } from "../logs/logRecords.ts";
 import { findLoggerTime } from "../logs/times/loggerTime.ts";
 import { RecordStream } from "../logs/recordStream.ts";
 import { clockChangesIn } from "../logs/times/clockChanges.ts";
-import { HOUR, placeNear } from "../logs/times/parseTime.ts";
+import { HOUR } from "../logs/times/parseTime.ts";
 import { usualKindOf, UNKNOWN_PERIODS, type PrintedTime } from "../logs/times/printedTime.ts";
+import { shiftToward } from "../logs/times/shiftToward.ts";
 import { readRegularFile, readTextPrefix } from "./regularFile.ts";
 
 /** Matches an ISO or Unix time at the start of a line, or under a usual key. */
@@ -28,7 +29,7 @@ const readTimes = async (
     .slice(0, bytes === undefined ? 100 : undefined)
     // A line without a newline may be cut off within its time, unless a word follows that.
     .flatMap((record) => (record.flaw === "cut" && !isPastTime(record) ? [] : (record.printed ?? [])));
-  return all.filter(({ kind }) => kind !== "noDate");
+  return all.filter(({ kind, date }) => kind !== "noDate" || date !== undefined);
 };
 
 const ofUsualKind = (times: readonly PrintedTime[]): readonly PrintedTime[] => {
@@ -55,8 +56,7 @@ const compareStarts = (...files: readonly [readonly PrintedTime[], readonly Prin
   const [earlier = [], later = []] = ofOneClock(files);
   const [first] = earlier;
   if (first === undefined || later[0]?.kind !== first.kind) return undefined;
-  const period = UNKNOWN_PERIODS[first.kind];
-  const times = later.map(({ ms }) => (period === undefined ? ms : placeNear(ms, first.ms, period)));
+  const times = later.map((time) => time.ms + shiftToward(time, first));
   const [start, earliest, latest] = [
     Math.min(...earlier.map(({ ms }) => ms)),
     Math.min(...times),
@@ -67,12 +67,12 @@ const compareStarts = (...files: readonly [readonly PrintedTime[], readonly Prin
   const resolution = Math.min(...later.map((time) => time.resolution));
   // Local clocks go back by an hour once a year, and a time without a year may be many months from another.
   const isSetBack =
-    start - latest <= HOUR && clockChangesIn({ earliest: latest, latest: start }, first.kind).length > 0;
+    start - latest <= HOUR && clockChangesIn({ earliest: latest, latest: start }, first).length > 0;
   return {
     contradictionMs: start - latest,
     isReversed: start >= latest && end - earliest >= Math.max(1, resolution),
     isInOrder: start < earliest,
-    isCertain: period === undefined && !isSetBack,
+    isCertain: UNKNOWN_PERIODS[first.kind] === undefined && !isSetBack,
   };
 };
 
@@ -116,8 +116,12 @@ const PERIOD_BYTES = 4 * 1024 * 1024;
  */
 export const areWrittenConcurrently = async (files: readonly string[]): Promise<boolean> => {
   const logs: (readonly number[])[] = [];
+  let reference: PrintedTime | undefined;
   for (const file of files) {
-    const times = ofUsualKind(await readTimes(file, { bytes: PERIOD_BYTES })).map(({ ms }) => ms);
+    const printed = ofUsualKind(await readTimes(file, { bytes: PERIOD_BYTES }));
+    reference ??= printed[0];
+    const shift = printed[0]?.date && reference ? shiftToward(printed[0], reference) : 0;
+    const times = printed.map(({ ms }) => ms + shift);
     if (!logs.every((other) => areInterleaved(times, other))) return false;
     logs.push(times);
   }

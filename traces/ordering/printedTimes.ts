@@ -3,7 +3,7 @@
 import type { LocatedEvent } from "../format/trace.ts";
 import { detached } from "../logs/logEntry.ts";
 import type { LogEvent } from "../logs/logEvent.ts";
-import { HOUR, placeNear } from "../logs/times/parseTime.ts";
+import { placeNear, ZONE_STEP } from "../logs/times/parseTime.ts";
 import type { PrintedTime } from "../logs/times/printedTime.ts";
 import type { TimeRange } from "./times.ts";
 
@@ -14,9 +14,6 @@ type TimeFields = Pick<LogEvent, "action" | "at" | "began" | "ended" | "late">;
 /** Returns false if an event says in some other way when it happened. */
 export const isOrderedByLine = ({ order, nodeSeq, clock, began, ended }: OrderingFields): boolean =>
   (order ?? nodeSeq ?? clock ?? began ?? ended) === undefined;
-
-/** All zones differ by multiples of this. */
-export const ZONE_STEP: number = HOUR / 4;
 
 /** Returns whether the converter has taken a time from the printed one. It may have added a zone, a year or a date. */
 export const isReadFrom = (time: number, printed: PrintedTime | undefined): printed is PrintedTime =>

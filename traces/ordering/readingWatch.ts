@@ -1,6 +1,6 @@
 import type { LocatedEvent } from "../format/trace.ts";
 import { clockChangesIn } from "../logs/times/clockChanges.ts";
-import { localTimeOf, type PrintedTime } from "../logs/times/printedTime.ts";
+import { localTimeOf, type Calendar, type PrintedTime } from "../logs/times/printedTime.ts";
 import type { Problem } from "../problem.ts";
 import { isOrderedByLine, isWholeSecond, printedRangeOf, TimeOffset, TimeWatch } from "./printedTimes.ts";
 import { isInitialEvent } from "./processes.ts";
@@ -40,7 +40,12 @@ export class ReadingWatch {
   #node: string | undefined;
   #hasSeveralNodes = false;
   /** The range of the times without a zone. */
-  #local: (TimeRange & Pick<PrintedTime, "kind">) | undefined;
+  #local: (TimeRange & { readonly calendar: Calendar }) | undefined;
+  /** The hours that had been repeated before the first step, and whether a later step follows a further one. */
+  #setback: number | undefined;
+  #repeatsHour = false;
+  /** Compares the times of wrapped lines with the times of arrival of the lines that have no others. */
+  #arrivals: { readonly watch: TimeWatch; zone: number } | undefined;
 
   constructor(use: TimeUse) {
     this.#use = use;
@@ -61,9 +66,11 @@ export class ReadingWatch {
     this.#hasSeveralNodes ||= event.node !== (this.#node ??= event.node);
     if (printed === undefined || printed.kind === "zoned") return;
     const ms = localTimeOf(printed);
-    const { earliest = ms, latest = ms, kind = printed.kind } = this.#local ?? {};
-    if (kind === printed.kind)
-      this.#local = { earliest: Math.min(earliest, ms), latest: Math.max(latest, ms), kind };
+    const { earliest = ms, latest = ms, calendar = printed } = this.#local ?? {};
+    if (calendar.kind === printed.kind)
+      this.#local = { earliest: Math.min(earliest, ms), latest: Math.max(latest, ms), calendar };
+    const { setback = 0 } = printed;
+    this.#repeatsHour ||= setback !== (this.#setback ??= setback);
   }
 
   #goesBack(located: LocatedEvent, range: TimeRange): boolean {
@@ -81,7 +88,20 @@ export class ReadingWatch {
     this.#needsPrinted ||= event.at === undefined;
     const watch = ((this.#loggers ??= {})[printed.kind] ??= new TimeWatch(this.#use.skew));
     const printedRange = event.at === undefined ? range : printedRangeOf({ late: event.late }, printed);
-    return watch.add(printedRange, clock, fallsAbove) && this.#needsPrinted;
+    const falls = watch.add(printedRange, clock, fallsAbove);
+    return (this.#precedesArrival(printed, printedRange, clock) || falls) && this.#needsPrinted;
+  }
+
+  #precedesArrival({ kind, toArrival }: PrintedTime, range: TimeRange | undefined, clock?: string): boolean {
+    const zoned = this.#loggers?.zoned;
+    if (toArrival !== undefined)
+      this.#arrivals ??= { watch: zoned?.copy() ?? new TimeWatch(this.#use.skew), zone: toArrival };
+    if (this.#arrivals === undefined || range === undefined || (toArrival === undefined && kind !== "zoned"))
+      return false;
+    const zone =
+      toArrival === undefined ? 0 : (this.#arrivals.zone = Math.min(this.#arrivals.zone, toArrival));
+    const shifted = { earliest: range.earliest + zone, latest: range.latest + zone };
+    return this.#arrivals.watch.add(shifted, clock) && zoned !== undefined;
   }
 
   /** Whether the step of a later line may precede the steps so far, for all that their lines show. */
@@ -92,18 +112,28 @@ export class ReadingWatch {
   /** Returns the doubts about a pass, or about a divergence. */
   doubts(mismatch?: Mismatch): readonly Problem[] {
     const doubts: Problem[] = this.fall ? [{ ...FALLING_TIMES, ...this.fall }] : [];
-    if (mismatch === undefined) return doubts;
+    if (mismatch === undefined) return this.#mayMissDeadline ? [...doubts, CLOCK_CHANGE] : doubts;
     const { seq = Infinity, ...cut } = this.#cut ?? {};
     if (this.#cut && (seq <= mismatch.seq || !mismatch.isAtStep || this.mayBeOvertaken))
       doubts.push({ ...CUT_LINE, ...cut });
     if (this.#offset === undefined || (!this.#use.hasDeadlines && !this.#hasSeveralNodes)) return doubts;
     if (this.#isCoarse || this.#hasWholeSeconds || this.#offset.isRounded) doubts.push(IMPRECISE_TIMES);
-    if (this.#local && clockChangesIn(this.#local, this.#local.kind).length > 0) doubts.push(CLOCK_CHANGE);
+    if (this.#local && clockChangesIn(this.#local, this.#local.calendar).length > 0)
+      doubts.push(CLOCK_CHANGE);
     return doubts;
+  }
+
+  get #mayMissDeadline(): boolean {
+    return this.#repeatsHour && this.#use.hasDeadlines;
+  }
+
+  /** Whether a pass would have a doubt. */
+  get doubtsPass(): boolean {
+    return this.fall !== undefined || this.#mayMissDeadline;
   }
 
   /** Whether some verdict would have a doubt. */
   get hasDoubts(): boolean {
-    return this.doubts({ seq: Infinity, isAtStep: false }).length > 0;
+    return this.doubtsPass || this.doubts({ seq: Infinity, isAtStep: false }).length > 0;
   }
 }

@@ -3,16 +3,10 @@
 import { groupRotatedFiles } from "../files/rotatedLogs.ts";
 import type { LocatedEvent, Trace } from "../format/trace.ts";
 import { groupBy } from "../groupBy.ts";
-import { DAY, placeNear } from "../logs/times/parseTime.ts";
-import { UNKNOWN_PERIODS, usualKindOf, type PrintedTime } from "../logs/times/printedTime.ts";
-import {
-  FIRST_DATE,
-  isWholeSecond,
-  ownTimeOf,
-  printedRangeOf,
-  TimeOffset,
-  ZONE_STEP,
-} from "./printedTimes.ts";
+import { DAY, placeNear, ZONE_STEP } from "../logs/times/parseTime.ts";
+import { usualKindOf } from "../logs/times/printedTime.ts";
+import { shiftToward } from "../logs/times/shiftToward.ts";
+import { FIRST_DATE, isWholeSecond, ownTimeOf, printedRangeOf, TimeOffset } from "./printedTimes.ts";
 import { isInitialEvent } from "./processes.ts";
 import { programOrderPredecessors } from "./runOrder.ts";
 import { countWhile, type TimeRange } from "./times.ts";
@@ -23,6 +17,27 @@ const withOneKind = (events: readonly LocatedEvent[]): readonly LocatedEvent[] =
   return events.map((located) =>
     (located.printed?.kind ?? kind) === kind ? located : { ...located, printed: undefined },
   );
+};
+
+/** Gives a zone to the times that a container or syslog has wrapped, if all times of the run then have one. */
+const inZonesOfArrival = (
+  logs: readonly (readonly LocatedEvent[])[],
+): readonly (readonly LocatedEvent[])[] => {
+  const hasZone = ({ printed }: LocatedEvent): boolean =>
+    printed === undefined || printed.kind === "zoned" || printed.toArrival !== undefined;
+  if (!logs.every((events) => events.every(hasZone))) return logs;
+  return logs.map((events) => {
+    // The line that has arrived soonest shows the zone best.
+    const zones = new Map<string, number>();
+    for (const { printed: { kind = "", toArrival = Infinity } = {} } of events)
+      zones.set(kind, Math.min(toArrival, zones.get(kind) ?? Infinity));
+    return events.map((located) => {
+      const { printed } = located;
+      if (printed?.toArrival === undefined) return located;
+      const ms = printed.ms + (zones.get(printed.kind) ?? 0);
+      return { ...located, printed: { ms, resolution: printed.resolution, kind: "zoned", isWrapped: true } };
+    });
+  });
 };
 
 /** Returns the log of each event, which is the same for all files of a rotated log. */
@@ -100,7 +115,9 @@ export const stepsLeftWithoutTime = (events: readonly LocatedEvent[]): ReadonlyS
 export const rangesOf = (run: Trace, logs: readonly string[]): readonly (TimeRange | undefined)[] => {
   const { events, order } = run;
   const byLog = [...groupBy([...events.keys()], (index) => logs[index]).values()];
-  const eventsByLog = byLog.map((indexes) => withOneKind(indexes.flatMap((index) => events[index] ?? [])));
+  const eventsByLog = inZonesOfArrival(
+    byLog.map((indexes) => indexes.flatMap((index) => events[index] ?? [])),
+  ).map(withOneKind);
   let place: ReturnType<typeof createPlacer> | undefined;
   const ranges = new Array<TimeRange | undefined>(events.length);
   for (const [log, indexes] of byLog.entries()) {
@@ -138,13 +155,4 @@ export const rangesOf = (run: Trace, logs: readonly string[]): readonly (TimeRan
       };
   }
   return ranges;
-};
-
-/** Returns the whole years or days by which a log must be moved, if it or the other log does not print them. */
-const shiftToward = ({ ms, kind }: PrintedTime, other: PrintedTime): number => {
-  const period =
-    kind === other.kind
-      ? UNKNOWN_PERIODS[kind]
-      : (UNKNOWN_PERIODS[kind] ?? UNKNOWN_PERIODS[other.kind]) && DAY;
-  return period === undefined ? 0 : placeNear(ms, other.ms, period) - ms;
 };

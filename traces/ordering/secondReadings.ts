@@ -8,7 +8,7 @@ import { isFromRecorder } from "../histories/operations.ts";
 import type { PrintedTime } from "../logs/times/printedTime.ts";
 import type { Problem } from "../problem.ts";
 import { findPartialEvent, withoutCutLines, withoutUncertainValues } from "./cutEvents.ts";
-import { inLocalZones } from "./localZones.ts";
+import { inLocalZones, withRepeatedHours } from "./localZones.ts";
 import { mergeTraces } from "./merge.ts";
 import { printedRangeOf, TimeWatch } from "./printedTimes.ts";
 import { isInitialEvent } from "./processes.ts";
@@ -55,7 +55,7 @@ export const secondReadingsOf = (
   if (!run.events.some(hasFacts) && (run.cutLines ?? []).length === 0) return [];
   const timed = toTimedRun(run, use);
   const readings =
-    "witness" in first ? againstWitness(timed, first.witness) : againstRefutation(timed, first, use);
+    "witness" in first ? againstWitness(timed, first.witness, use) : againstRefutation(timed, first, use);
   if (run === logged) return readings;
   // A run that starts at a logged state is validated only in the order of its lines.
   const asLogged = (trace: Trace | undefined): Trace | undefined =>
@@ -70,12 +70,17 @@ const toTimedRun = (run: Trace, { skew }: TimeUse): TimedRun => {
   return { run, logs, ranges: rangesOf(run, logs), skew };
 };
 
-const againstWitness = (timed: TimedRun, witness: readonly number[]): readonly SecondReading[] => {
+const againstWitness = (
+  timed: TimedRun,
+  witness: readonly number[],
+  use: TimeUse,
+): readonly SecondReading[] => {
   const byTimes = byTimesOfWitness(timed, witness);
   const partial = findPartialEvent(timed.run, witness);
   const hasFall = byTimes.some(({ doubt }) => doubt.code === FALLING_TIMES.code);
   return [
     ...byTimes,
+    ...(use.hasDeadlines ? byRepeatedHours(timed) : []),
     ...privateClocksOf(timed, !hasFall).flatMap((clock) => byPrivateClock(timed, clock, true)),
     ...byHistoryTimes(timed, true),
     ...(partial === undefined ? [] : [readingAt(timed.run, partial, PARTIAL_EVENT, undefined)]),
@@ -136,6 +141,15 @@ const byTimesOfWitness = (timed: TimedRun, witness: readonly number[]): readonly
   const doubt =
     fall !== undefined ? FALLING_TIMES : skew === undefined ? uncomparedClocks(run) : UNREAD_TIMES;
   return [readingAt(run, index, doubt, reorderByTimes(timed, true))];
+};
+
+/** A deadline may have passed during the hour that is repeated when local clocks go back. */
+const byRepeatedHours = (timed: TimedRun): readonly SecondReading[] => {
+  const ranges = withRepeatedHours(timed);
+  const index = ranges.findIndex((range, position) => range !== timed.ranges[position]);
+  if (index < 0) return [];
+  const trace = reorderByTimes({ ...timed, run: withRanges(timed.run, ranges), ranges }, true);
+  return [readingAt(timed.run, index, CLOCK_CHANGE, trace)];
 };
 
 /** A refutation holds for the times if they prove every order and every duration that the search has assumed. */

@@ -108,7 +108,7 @@ export class StreamResults {
     // These runs are too long for a second reading.
     for (const run of conforming) {
       const [part] = run.parts;
-      const outcome = part?.split.watch?.fall && this.#outcomes.get(run);
+      const outcome = part?.split.watch?.doubtsPass && this.#outcomes.get(run);
       if (outcome) this.#outcomes.set(run, part.doubts().reduce(addDoubt, outcome));
     }
     const [only] = context.table.runs.length === 1 ? conforming : [];

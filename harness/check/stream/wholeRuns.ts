@@ -61,7 +61,7 @@ export class WholeRuns {
 
   /** Returns whether the times of a sequential run go back, so that only its whole search can confirm a verdict. */
   isNeededFor(run: StreamRun): boolean {
-    return run.parts[0]?.split.watch?.fall !== undefined && this.has(run);
+    return run.parts[0]?.split.watch?.doubtsPass === true && this.has(run);
   }
 
   nameOf({ name }: StreamRun, inputName = runName(this.#context.input())): string {

@@ -35,7 +35,7 @@ const expectTruth = async (options: Options, features: readonly string[]): Promi
 
 // So few runs include every feature only with some seeds.
 test("quick: logs get the verdicts of the executions that wrote them", () =>
-  expectTruth({ seed: 103, runs: 160, size: 12, liveChecks: 0 }, QUICK_FEATURES));
+  expectTruth({ seed: 118, runs: 160, size: 12, liveChecks: 0 }, QUICK_FEATURES));
 
 const seed = readIntegerEnv("TRUTH_SEED") ?? TEST_SEED;
 const runs = readIntegerEnv("TRUTH_RUNS") ?? 20_000;

@@ -129,7 +129,13 @@ export const encodeEntry = (entry: LogEntry): Uint8Array | undefined => {
   // The usual entry is its line number, its event and its printed time.
   const isUsual =
     event !== undefined &&
-    (gapReason ?? relevantIf ?? isCut ?? printed?.setback ?? location.file ?? location.also) === undefined;
+    (gapReason ??
+      relevantIf ??
+      isCut ??
+      printed?.setback ??
+      printed?.date ??
+      location.file ??
+      location.also) === undefined;
   const isEncoded =
     (isUsual
       ? encoder.write(location.line) && encoder.write(event) && writePrinted(entry)
@@ -146,7 +152,7 @@ const writePrinted = ({ printed, fallsAbove }: LogEntry): boolean =>
   (!printed ||
     (encoder.write(printed.resolution) &&
       encoder.write(KINDS.indexOf(printed.kind)) &&
-      encoder.write(printed.isWrapped)));
+      encoder.write(printed.toArrival ?? printed.isWrapped)));
 
 export const decodeEntry = (bytes: Uint8Array): LogEntry => {
   const decoder = new Decoder(bytes);
@@ -161,13 +167,16 @@ export const decodeEntry = (bytes: Uint8Array): LogEntry => {
 
 const readPrinted = (decoder: Decoder): Pick<LogEntry, "printed" | "fallsAbove"> => {
   const [fallsAbove, ms] = [decoder.read() as number | undefined, decoder.read()];
+  const [resolution, kind, wrapper] =
+    ms === undefined ? [] : [decoder.read(), decoder.read(), decoder.read()];
   const printed =
     ms !== undefined &&
     ({
       ms,
-      resolution: decoder.read(),
-      kind: KINDS[decoder.read() as number],
-      ...(decoder.read() === true && { isWrapped: true }),
+      resolution,
+      kind: KINDS[kind as number],
+      ...(wrapper !== undefined && { isWrapped: true }),
+      ...(typeof wrapper === "number" && { toArrival: wrapper }),
     } as PrintedTime);
   return { ...(printed && { printed }), ...(fallsAbove !== undefined && { fallsAbove }) };
 };

@@ -2,7 +2,7 @@
 
 import type { TimeRange } from "../../ordering/times.ts";
 import { DAY, HOUR, LEAP_YEAR, YEAR } from "./parseTime.ts";
-import type { PrintedTime } from "./printedTime.ts";
+import type { Calendar } from "./printedTime.ts";
 
 /** One zone for each local time at which clocks are changed. */
 const ZONES = [
@@ -60,8 +60,16 @@ const MONTHS_WITH_CHANGES: ReadonlySet<number> = new Set([2, 3, 8, 9, 10]);
 /** Returns the changes that may lie between the printed times of a run. */
 export const clockChangesIn = (
   { earliest, latest }: TimeRange,
-  kind: PrintedTime["kind"],
+  { kind, date }: Calendar,
 ): readonly ClockChange[] => {
+  if (date !== undefined)
+    return date.shifts.flatMap((shift, order) =>
+      clockChangesIn({ earliest: earliest + shift, latest: latest + shift }, date).map((change) => ({
+        ...change,
+        zone: `${change.zone} ${order}`,
+        start: change.start - shift,
+      })),
+    );
   if (kind === "zoned" || kind === "noDate" || !(latest - earliest < 10 * YEAR)) return [];
   // The times without a year are in a calendar of leap years.
   const shift = kind === "noYear" ? YEAR * Math.floor((earliest - Date.UTC(LEAP_YEAR, 0)) / YEAR) : 0;

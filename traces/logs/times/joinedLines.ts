@@ -1,6 +1,7 @@
 // A program that is killed within a line, and then restarted, appends its next record to that line.
 
 import { detached } from "../logEntry.ts";
+import { CutHeaders } from "./cutHeaders.ts";
 import { layoutOf, LEVELS } from "./loggerTime.ts";
 import { findTime, TimeScanner, type TimeSpan } from "./timeScanner.ts";
 
@@ -23,9 +24,14 @@ export class JoinedLines {
   /** The words that have followed the logger's time. */
   readonly #firstWords = new Set<string>();
   #lines = 0;
+  readonly #headers = new CutHeaders();
 
-  /** Returns whether a second record begins within a line, whose logger's time is at `first`. */
-  check(line: string, first: TimeSpan): boolean {
+  /** Returns whether a second record begins within a line. `time` is where the line has the time of its logger. */
+  check(line: string, time: TimeSpan | undefined): boolean {
+    return this.#headers.check(line, time) || (time !== undefined && this.#followsMessage(line, time));
+  }
+
+  #followsMessage(line: string, first: TimeSpan): boolean {
     const { start, end } = first;
     if (this.#lines++ < SAMPLED_LINES)
       this.#firstWords.add(detached(AFTER_TIME.exec(line.slice(end))?.[2] ?? ""));
@@ -49,6 +55,8 @@ export class JoinedLines {
   }
 }
 
+const shapeOf = (text: string): string => text.replaceAll(/\d+/g, "0");
+
 /**
  * The time of a second header has the same layout. It either touches the text before it, or is followed by a word that
  * can follow a header. A time that a message mentions has neither, and a line that it quotes follows a mark such as `:`.
@@ -64,7 +72,6 @@ const isHeaderLike = (
   if (time !== other || isOtherNumber || !after || !otherAfter || after[1] !== otherAfter[1]) return false;
   const prefix = line.slice(0, first.start);
   const before = line.slice(first.end, second.start);
-  const shapeOf = (text: string): string => text.replaceAll(/\d+/g, "0");
   const hasPrefix = shapeOf(before).endsWith(shapeOf(prefix));
   const message = hasPrefix
     ? shapeOf(before).slice(0, shapeOf(before).length - shapeOf(prefix).length)

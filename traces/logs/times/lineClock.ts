@@ -1,6 +1,7 @@
-import { LineError, matchesAt } from "../patterns/printedValues.ts";
+import { matchesAt } from "../patterns/printedValues.ts";
 import { findLoggerTime } from "./loggerTime.ts";
-import { DAY, parseLoggedTime, placeNear } from "./parseTime.ts";
+import { DateCounter } from "./numericDates.ts";
+import { placeNear, tryParseLoggedTime } from "./parseTime.ts";
 import { UNKNOWN_PERIODS, type PrintedTime } from "./printedTime.ts";
 import { END_OF_TIME, SINCE_1970, type TimeSpan } from "./timeScanner.ts";
 
@@ -14,6 +15,17 @@ interface Minute extends PrintedTime {
   readonly start: number;
 }
 
+const withSeconds = (
+  minute: PrintedTime,
+  seconds: number,
+  fraction: number,
+  resolution: number,
+): PrintedTime => {
+  const { kind, date } = minute;
+  const ms = minute.ms + 1000 * seconds + resolution * fraction;
+  return date === undefined ? { ms, resolution, kind } : { ms, resolution, kind, date };
+};
+
 /** Reads the time of each line that one logger has written, in their order. */
 export class LineClock {
   /** Where the latest time was found. */
@@ -21,8 +33,7 @@ export class LineClock {
   #minute: Minute | undefined;
   /** The latest time of each kind, because two loggers may take turns. */
   readonly #previous: Partial<Record<PrintedTime["kind"], number>> = {};
-  /** The text of the latest date that could not be read. */
-  #date = "";
+  readonly #dates = new DateCounter();
 
   read(text: string): PrintedTime | undefined {
     const known = this.#readInMinute(text);
@@ -36,12 +47,7 @@ export class LineClock {
     if (time === undefined || head === undefined) return time;
     const around = { head: text.slice(0, start) + head, tail: zone };
     this.#minute = { ...time, ...around, start };
-    const resolution = 1000 / 10 ** fraction.length;
-    return {
-      ms: time.ms + 1000 * Number(seconds) + resolution * Number(fraction),
-      resolution,
-      kind: time.kind,
-    };
+    return withSeconds(time, Number(seconds), Number(fraction), 1000 / 10 ** fraction.length);
   }
 
   /** Reads a time that differs from the previous one only in its seconds, which is many times as fast. */
@@ -62,46 +68,33 @@ export class LineClock {
       END_OF_TIME.lastIndex === end;
     if (!(seconds < 60) || !hasTail) return undefined;
     this.span = { start: minute.start, end };
-    const resolution = 1000 / scale;
-    return { ms: minute.ms + 1000 * seconds + resolution * fraction, resolution, kind: minute.kind };
+    return withSeconds(minute, seconds, fraction, 1000 / scale);
   }
 
   /** Parses a time. One that lacks its year or its date is placed as near as possible to the previous one. */
   #place(text: string): PrintedTime | undefined {
-    // The order of day and month is unknown here, but another date is a later one.
     const [, date, clock] = UNREAD_DATE.exec(text) ?? [];
-    const parsed = tryParse((clock === undefined ? text : `1970-01-01 ${clock}`).replace(ZONE_NAME, ""));
-    if (parsed === undefined) return undefined;
+    const parsed = tryParseLoggedTime(
+      (clock === undefined ? text : `1970-01-01 ${clock}`).replace(ZONE_NAME, ""),
+    );
+    const day = date === undefined ? 0 : parsed && this.#dates.read(date, parsed.hasZone);
+    if (parsed === undefined || day === undefined) return undefined;
     const kind =
       clock !== undefined ? "noDate" : !parsed.hasYear ? "noYear" : parsed.hasZone ? "zoned" : "local";
-    const period = UNKNOWN_PERIODS[kind];
-    let ms = Number(parsed.time);
-    const previous = this.#previous[kind];
-    if (period !== undefined && previous !== undefined) {
-      ms = placeNear(ms, previous, period);
-      if (date)
-        ms = placeNear(ms, DAY * (Math.floor(previous / DAY) + (date === this.#date ? 0.5 : 1.5)) - 1, DAY);
-    }
-    this.#date = date ?? this.#date;
+    const period = date === undefined ? UNKNOWN_PERIODS[kind] : undefined;
+    let ms = day + Number(parsed.time);
+    if (period !== undefined) ms = placeNear(ms, this.#previous[kind] ?? ms, period);
     this.#previous[kind] = ms;
-    return { ms, resolution: ms % 1000 === 0 ? 1000 : 1, kind };
+    const time = { ms, resolution: ms % 1000 === 0 ? 1000 : 1, kind } as const;
+    return date === undefined || this.#dates.date === undefined ? time : { ...time, date: this.#dates.date };
   }
 }
 
 const UNREAD_DATE =
-  /^(?:(\d\d?[./-]\d\d?(?:[./-]\d{2,4})?|\d{6})[T :] ?)?(\d\d?:\d\d:\d\d.*|(?<=^\d{6} )\d{6}.*)$/;
+  /^(?:(\d\d?[./-]\d\d?(?:[./-]\d{2,4})?|\d{6}),?[T :] ?)?(\d\d?:\d\d:\d\d.*|(?<=^\d{6} )\d{6}.*)$/;
 
 /** The abbreviations of zones are ambiguous, so such a time counts as local. */
 const ZONE_NAME = /(?<=\d|M) (?!UTC|GMT)[A-Z]{3,4}\b|\[[\w/]+\]/;
-
-const tryParse = (text: string): ReturnType<typeof parseLoggedTime> | undefined => {
-  try {
-    return parseLoggedTime(text, undefined);
-  } catch (error) {
-    if (error instanceof LineError) return undefined;
-    throw error;
-  }
-};
 
 /** Returns NaN unless the character is a digit. */
 const digitAt = (text: string, index: number): number => {

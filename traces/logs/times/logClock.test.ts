@@ -9,7 +9,7 @@ const readAll = (records: readonly unknown[]) => {
 
 const TIME = Date.UTC(2026, 0, 31, 16, 5, 6);
 
-test.for<readonly [unknown, string, number, number?, true?]>([
+test.for<readonly [unknown, string, number, number?, true?, number?]>([
   ["2026-01-31T17:05:06.25+01:00 INFO step", "zoned", 10, 250],
   ["2026-01-31 16:05:06,007 INFO step", "local", 1, 7],
   ["2026-01-31 16:05:06:639 INFO step", "local", 1, 639],
@@ -27,18 +27,25 @@ test.for<readonly [unknown, string, number, number?, true?]>([
   [{ instant: { epochSecond: TIME / 1000, nanoOfSecond: 5e6 } }, "zoned", 0, 5],
   [{ t: { $date: "2026-01-31T16:05:06.000Z" } }, "zoned", 1],
   [{ log: "2026-01-31 16:05:06 step" }, "local", 1000, 0, true],
-  [{ log: "2026-01-31 16:05:06 step", time: "2026-01-31T16:05:09.5Z" }, "local", 1000, 0, true],
+  [{ log: "2026-01-31 16:05:06 step", time: "2026-01-31T16:05:09.5Z" }, "local", 1000, 0, true, 0],
   [{ log: "step", time: "2026-01-31T16:05:06Z" }, "zoned", 1000],
   ['2026-01-31T16:05:09.5Z stdout F {"ts":"2026-01-31T16:05:06Z"}', "zoned", 1000, 0, true],
-  ["2026-01-31T16:05:09.123456789Z 2026-01-31 16:05:06 step", "local", 1000, 0, true],
+  ["2026-01-31T16:05:09.123456789Z 2026-01-31 16:05:06 step", "local", 1000, 0, true, 0],
+  ["2026-01-31T14:18:00Z stdout F 2026-01-31 16:05:06 step", "local", 1000, 0, true, -7_200_000],
+  ["2026-01-31T16:04:06Z stdout F 2026-01-31 16:05:06 step", "local", 1000, 0, true, 0],
+  ["2026-01-31T16:04:05Z stdout F 2026-01-31 16:05:06 step", "local", 1000, 0, true, -900_000],
+  ["2026-01-31T16:05:06Z stdout F c1 got the lock (valid till 2026-01-31T16:15:06Z)", "zoned", 1000],
+  ["2026-01-31T16:05:06Z stdout F {'n': 1, 'Expires': '2026-01-31T16:15:06Z'}", "zoned", 1000],
+  ["2026-01-31T16:05:06Z info hook: 2026-01-31T16:05:05Z step", "zoned", 1000],
+  ['10.0.0.1 - ann [31/Jan/2026:11:05:06 -0500] "GET /"', "zoned", 1000],
   ["Jan 31 16:05:09 box app[1]: 2026-01-31T16:05:06Z step", "zoned", 1000, 0, true],
   ["2026-01-31T16:05:06Z box app[1]: lease until 2026-01-31T16:05:36Z", "zoned", 1000],
   ["2026-01-31 16:05:06 INFO hook: 2026-01-31 16:05:05 step", "local", 1000],
   [{ created: "2026-01-01T00:00:00Z", time: "2026-01-31T16:05:06Z" }, "zoned", 1000],
   ["date=2026-01-01T00:00:00Z time=2026-01-31T16:05:06Z", "zoned", 1000],
   [{ created: TIME / 1000 }, "zoned", 1000],
-])("reads the time of %o", ([record, kind, resolution, fraction = 0, isWrapped]) => {
-  expect(readAll([record])).toEqual([{ ms: TIME + fraction, resolution, kind, isWrapped }]);
+])("reads the time of %o", ([record, kind, resolution, fraction = 0, isWrapped, toArrival]) => {
+  expect(readAll([record])).toEqual([{ ms: TIME + fraction, resolution, kind, isWrapped, toArrival }]);
 });
 
 test.for([
@@ -47,6 +54,8 @@ test.for([
   "msg=granted until=2026-01-31T16:05:06Z",
   "2026-02-30 16:05:06 step",
   "INFO:root:a acquired k1 until 2026-01-31 16:05:06",
+  "INFO lock acquired, deadline: 2026-01-31 16:05:06",
+  "31.02.2026 16:05:06 step",
   { created_at: "2026-01-31T16:05:06Z" },
   { time: 20 },
   { expires: "2026-01-31T16:05:06Z" },
@@ -64,7 +73,14 @@ test.for<readonly [string, string, number]>([
   ["2026-02-01T00:30:00Z", "2026-02-01T01:30:00+01:00", 0],
   ["31.01.2026 10:00:00", "31.01.2026 9:59:59", -1000],
   ["31.01.2026 01:00:00", "31.01.2026 23:00:00", 79_200_000],
-  ["02/01/2026 10:00:00", "01/02/2026 09:00:00", 82_800_000],
+  ["02/01/2026 10:00:00", "01/02/2026 10:00:00", 30 * 86_400_000],
+  ["03/04/2026 10:00:00", "03/06/2026 10:00:00", 2 * 86_400_000],
+  ["04/03/2026 10:00:00", "06/03/2026 10:00:00", 2 * 86_400_000],
+  ["21.03.2026 00:00:00", "20.03.2026 23:59:00", -60_000],
+  ["26/03/31 23:59:59", "26/04/01 00:00:01", 2000],
+  ["12-31 23:59:59", "01-01 00:00:01", 2000],
+  ["03/20/2026, 11:59:59 PM", "03/21/2026, 12:00:01 AM", 2000],
+  ["25.10.2026 02:59:58", "25.10.2026 02:00:01", 3000],
   ["2026-10-25 02:59:58 CEST", "2026-10-25 02:00:01 CET", 3000],
   ["2026-10-25 02:10:00", "2026-10-25 02:00:00", 3_000_000],
   ["2026-10-25 02:09:59", "2026-10-25 02:00:00", -599_000],
@@ -120,6 +136,34 @@ test.for<readonly [string, boolean]>([
   const clock = new LogClock();
   // The second time, the minute is known.
   expect([0, 1].map(() => clock.read(line) && clock.isJoined)).toEqual([isJoined, isJoined]);
+});
+
+test.for([
+  "2026-03-10 10:00:05,123 INFO ",
+  "2026/03/10 10:00:05.123456 ",
+  "[Tue Mar 10 10:00:05 2026]",
+  "I0310 10:00:05.123456 7 x.go:1] ",
+  "lockd: 10.03.2026 10:00:05 ",
+  "time=2026-03-10T10:00:05Z",
+  "1773136805.123 INFO ",
+])("a line that breaks off anywhere in the header %s has a second record", (header) => {
+  for (let length = 1; length <= header.length; length += 1) {
+    const clock = new LogClock();
+    for (const line of [`${header}up`, `${header.slice(0, length)}${header}up`]) clock.read(line);
+    expect(clock.isJoined, header.slice(0, length)).toBe(true);
+  }
+});
+
+test.for([
+  ["9:59:59 INFO up", "10:00:00 INFO up"],
+  ["9:M 11 May 2026 10:00:01.100 * up", "10:M 11 May 2026 10:00:02.100 * up"],
+  ["2026-03-10T10:00:05.12Z INFO up", "2026-03-10T10:00:05.123Z INFO up"],
+  ["2026-03-10T10:00:05.12Z 2026-03-10T10:00:05Z up", "2026-03-10T10:00:05.123Z 2026-03-10T10:00:06Z down"],
+  ["Mar 10 10:00:05 box up", "at Mar 10 10:00:06 box up"],
+])("after %s, the header of %s is whole", (lines) => {
+  const clock = new LogClock();
+  for (const line of lines) clock.read(line);
+  expect(clock.isJoined).toBe(false);
 });
 
 test.for<readonly [number, boolean]>([

@@ -3,7 +3,7 @@ import { clockChangesIn } from "./clockChanges.ts";
 import { JoinedLines } from "./joinedLines.ts";
 import { LineClock, readNumber } from "./lineClock.ts";
 import { TIME_KEYS, wrappedLineOf } from "./loggerTime.ts";
-import { HOUR } from "./parseTime.ts";
+import { HOUR, ZONE_STEP } from "./parseTime.ts";
 import type { PrintedTime } from "./printedTime.ts";
 
 /** Bounds the memory, if the keys of the records are ids. */
@@ -44,21 +44,24 @@ export class LogClock {
 
   #readLine(line: string): PrintedTime | undefined {
     const time = this.#outer.read(line);
-    if (time === undefined) return undefined;
+    if (time === undefined) {
+      this.isJoined = this.#outerJoins.check(line, undefined);
+      return undefined;
+    }
     const { span } = this.#outer;
     const wrapped = wrappedLineOf(line, span.end);
     const inner = wrapped === undefined ? undefined : this.#readWrapped(wrapped);
     // What looks like the header of a wrapped line may be that of a second record, except after the `stdout` of containerd.
     const mayBeHeader = inner === undefined || !line.startsWith(" std", span.end);
-    if (!mayBeHeader || !this.#outerJoins.check(line, span)) return inner ?? time;
+    if (!mayBeHeader || !this.#outerJoins.check(line, span)) return inner ? withArrival(inner, time) : time;
     this.isJoined = true;
     return time;
   }
 
   #readWrapped(line: string): PrintedTime | undefined {
     const time = this.#inner.read(line);
-    this.isJoined = time !== undefined && this.#innerJoins.check(line, this.#inner.span);
-    return time && { ms: time.ms, resolution: time.resolution, kind: time.kind, isWrapped: true };
+    this.isJoined = this.#innerJoins.check(line, time && this.#inner.span);
+    return time && { ...time, isWrapped: true };
   }
 
   #readObject(record: Readonly<Record<string, unknown>>): PrintedTime | undefined {
@@ -66,15 +69,16 @@ export class LogClock {
     const text = typeof message === "string" && /^\W*\d/.test(message) ? message : undefined;
     // A message may begin with a number that is no time, so without a date it counts only if the record has no time.
     const line = text !== undefined && /^\W*\d{4}[./-]/.test(text) ? text : log;
-    return (
-      (typeof line === "string" ? this.#readWrapped(line) : undefined) ??
-      (this.#key === undefined ? undefined : this.#readField(record[this.#key])) ??
-      this.#findField(record) ??
-      (text === undefined ? undefined : this.#readWrapped(text))
-    );
+    const inner = typeof line === "string" ? this.#readWrapped(line) : undefined;
+    // A shipper may add its time to a message hours later, whereas Docker does so at once.
+    if (inner !== undefined)
+      return line === log && inner.kind !== "zoned" ? withArrival(inner, this.#findField(record)) : inner;
+    return this.#findField(record) ?? (text === undefined ? undefined : this.#readWrapped(text));
   }
 
   #findField(record: Readonly<Record<string, unknown>>): PrintedTime | undefined {
+    const known = this.#key === undefined ? undefined : this.#readField(record[this.#key]);
+    if (known !== undefined) return known;
     let lessSure: unknown;
     for (const key in record) {
       const rank = this.#ranks.get(key) ?? this.#rankOf(key);
@@ -110,12 +114,26 @@ export class LogClock {
     const previous = this.#previous?.kind === kind ? this.#previous.ms : ms;
     this.#previous = time;
     if (previous - ms >= MIN_SETBACK && previous - ms < HOUR) {
-      const changes = clockChangesIn({ earliest: ms, latest: previous }, kind);
+      const changes = clockChangesIn({ earliest: ms, latest: previous }, time);
       const change = changes.find(({ start }) => start <= ms && previous < start + HOUR);
       if (change?.isSkipped === false) this.#setbacks.add(change.start);
     }
     if (this.#setbacks.size === 0) return time;
     const setback = HOUR * [...this.#setbacks].filter((start) => start <= ms).length;
-    return { ...time, ms: ms + setback, setback };
+    const { toArrival } = time;
+    return {
+      ...time,
+      ms: ms + setback,
+      setback,
+      ...(toArrival !== undefined && { toArrival: toArrival - setback }),
+    };
   }
 }
+
+/** The clocks of a program and of its syslog may differ by this. */
+const MAX_LEAD = 60_000;
+
+const withArrival = (time: PrintedTime, arrival: PrintedTime | undefined): PrintedTime =>
+  time.kind === "zoned" || arrival?.kind !== "zoned"
+    ? time
+    : { ...time, toArrival: ZONE_STEP * Math.floor((arrival.ms + MAX_LEAD - time.ms) / ZONE_STEP) };

@@ -9,9 +9,18 @@ export const TIME_KEYS: readonly RegExp[] = [
   /^(?:event_?time(?:_?stamp)?|at|date(?:_?time)?|created)$/i,
 ];
 
-/** Matches the end of a phrase that introduces a time. */
-const PHRASE =
-  /(?:(?:^|[\s:])\p{Ll}+ \p{Ll}+| (?:until|at|on|since|from|to|by|before|after|is|expires)):? $/u;
+export const LEVELS = "TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL";
+
+/** Matches a word of a sentence. Levels, and the names of hosts and programs with digits or dots, do not count. */
+const PLAIN_WORD = new RegExp(
+  String.raw`(?<=^|[\s:('"])(?!(?:${LEVELS.toLowerCase()})\b)\p{Ll}+(?=[\s:,;'"])`,
+  "gu",
+);
+
+/** Returns whether the message has begun in a text. A header may have one plain word, such as the name of a user. */
+const hasMessage = (text: string): boolean =>
+  / \(?(?:until|at|on|since|from|to|by|before|after|is|expires):? $/.test(text) ||
+  (text.match(PLAIN_WORD)?.length ?? 0) > 1;
 
 /** Returns where a line has the time of its logger. A field such as `expires=...` has that of something else. */
 export const findLoggerTime = (line: string): TimeSpan | undefined => {
@@ -19,7 +28,7 @@ export const findLoggerTime = (line: string): TimeSpan | undefined => {
   const isOfLogger = (span: TimeSpan): boolean => {
     const { start, end } = span;
     const before = line.slice(Math.max(0, start - 50), start);
-    const key = /([\w@]+)(?:=|"\s*:\s*)"?$/.exec(before)?.[1];
+    const key = /([\w@]+)(?:=|["']\s*:\s*)["']?$/.exec(before)?.[1];
     if (key !== undefined) {
       const rank = TIME_KEYS.findIndex((keys) => keys.test(key));
       if (rank > 0) lessSure ??= span;
@@ -28,7 +37,7 @@ export const findLoggerTime = (line: string): TimeSpan | undefined => {
     // A time of day, and a number, are common in messages too.
     const hasDate = !/^(?:\d\d?:|1\d{9})/.test(line.slice(start, end));
     return (
-      (hasDate && !PHRASE.test(before)) ||
+      (hasDate && !hasMessage(line.slice(0, start))) ||
       /^(?:\W*|\S+: )$/.test(before) ||
       withoutHeader(line).length <= line.length - end
     );
@@ -44,11 +53,9 @@ export const layoutOf = (time: string): string =>
     .replaceAll(/[a-z]+/gi, "a")
     .replaceAll(/\s+/g, " ");
 
-export const LEVELS = "TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL";
-
 /** Matches what containerd and syslog put between their time and a program's line. */
 const WRAPPER = new RegExp(
-  String.raw` (?:std(?:out|err) [FP]|(?!(?:${LEVELS}) )[\w.-]+ [^\s:]+:|\S+ \S+ \S+ - -) |(?<=\.\d{9}Z) `,
+  String.raw` (?:std(?:out|err) [FP]|(?!(?:${LEVELS}|${LEVELS.toLowerCase()}) )[\w.-]+ [^\s:]+:|\S+ \S+ \S+ - -) |(?<=\.\d{9}Z) `,
   "y",
 );
 

@@ -9,6 +9,9 @@ export const LEAP_YEAR = 2000;
 
 export const [HOUR, DAY] = [3_600_000, 86_400_000];
 
+/** All zones differ by multiples of this. */
+export const ZONE_STEP: number = HOUR / 4;
+
 /** The length of every year in the calendar of the times that have none. */
 export const YEAR: number = 366 * DAY;
 
@@ -70,6 +73,16 @@ export const parseLoggedTime = (text: string, order: DateOrder | undefined): Log
   return { time: formatDecimal(parsed.number), hasYear: standard?.hasYear ?? true, hasZone: parsed.hasZone };
 };
 
+/** Like `parseLoggedTime`, but returns undefined for a time that cannot be read. */
+export const tryParseLoggedTime = (text: string, order?: DateOrder): LoggedTime | undefined => {
+  try {
+    return parseLoggedTime(text, order);
+  } catch (error) {
+    if (error instanceof LineError) return undefined;
+    throw error;
+  }
+};
+
 /** Moves a time by whole periods, so that it is as near as possible to another. */
 export const placeNear = (time: number, other: number, period: number): number =>
   time + period * Math.round((other - time) / period);
@@ -114,7 +127,7 @@ const CLEAR_DATES = [
   /^[IWEF](?<year>\d{4})?(?<month>\d\d)(?<day>\d\d)$/,
 ];
 
-const NUMBERS = /^(\d\d?)[./-](\d\d?)(?:[./-](\d\d|\d{4}))?$/;
+const NUMBERS = /^(\d\d?)[./-](\d\d?)(?:[./-](\d\d|\d{4}),?)?$/;
 
 const readDate = (date: string, order: DateOrder | undefined): Day | undefined => {
   for (const form of CLEAR_DATES) {

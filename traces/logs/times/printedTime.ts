@@ -13,7 +13,21 @@ export interface PrintedTime {
   readonly setback?: number;
   /** Set if a container or syslog has added a second time to the record: that of its arrival. */
   readonly isWrapped?: true;
+  /** If only the time of arrival has a zone: the most whole zones that can be added to `ms` without passing it. */
+  readonly toArrival?: number;
+  /** Set if the kind is `noDate` although a date is printed, because that date may be read in several orders. */
+  readonly date?: NumericDate;
 }
+
+export interface NumericDate {
+  /** The kind that the time has with this date. */
+  readonly kind: Exclude<PrintedTime["kind"], "noDate">;
+  /** For each order of day, month and year, what must be added to `ms`. It is NaN if the date does not exist. */
+  readonly shifts: readonly number[];
+}
+
+/** What says to which days of the calendar a time belongs. */
+export type Calendar = Pick<PrintedTime, "kind" | "date">;
 
 /** Returns the time as the clock has shown it. */
 export const localTimeOf = ({ ms, setback = 0 }: PrintedTime): number => ms - setback;

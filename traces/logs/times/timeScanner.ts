@@ -8,7 +8,7 @@ const DATE = [
   String.raw`\d{4}[./-]\d\d[./-]\d\d`,
   String.raw`(?:[A-Z][a-z]{2}, )?\d\d?[ /-][A-Z][a-z]{2}[ /-]\d{4}`,
   String.raw`[A-Z][a-z]{2} {1,2}\d\d?(?:,? \d{4})?`,
-  String.raw`\d\d?[./-]\d\d?[./-]\d{2,4}|\d\d[./-]\d\d`,
+  String.raw`\d\d?[./-]\d\d?[./-]\d{2,4}(?:,(?= ))?|\d\d[./-]\d\d`,
   String.raw`[IWEF](?:\d{4}){1,2}|(?:19|20)\d{6}`,
 ].join("|");
 const ZONE_NAME = "[ECMP][SD]T|[CEW]ES?T|[BHIJK]ST|A[CEKW][SD]T|NZ[SD]T|[CEW]AT|MSK|SAST|SGT|HKT|BRT";

@@ -140,8 +140,10 @@ export const checkOpened = async (
       errors: [...validation.report.errors, ...writeErrors],
     },
   };
-  writeVerdicts(session.runDir, finalVerdicts(validated).traces);
   const report = input.select(buildCheckReport(validated, { isShard: (blobRequest?.shard.of ?? 1) > 1 }));
+  const reported = new Set(report.traces.map(({ file }) => file));
+  const selected = finalVerdicts(validated).traces.filter(({ file }) => reported.has(file));
+  writeVerdicts(session.runDir, selected);
   const rereaders = createRereaders({ reordered, traces: validated.traces }, runs, { spec, session });
   if (blobRequest === undefined) return { ...toCheckResult(report, options), ...rereaders };
   return {

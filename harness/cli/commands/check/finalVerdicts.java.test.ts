@@ -63,6 +63,14 @@ describe.each([
   });
 });
 
+test("only the selected run of a log is stored", async () => {
+  const config =
+    'export default { spec: "Till.tla", cfg: "Till.cfg", patterns: { "{@run} in": "In", "{@run} out": "Out" } };';
+  const files = { "Till.tla": SPEC, "Till.cfg": "INIT Init NEXT Next", "conformance.config.mjs": config };
+  const { runDir } = await checkFiles(root, { ...files, "jobs.log": "a in\nb out\n" }, ["jobs.log (a)"]);
+  expect(storedIn(runDir)).toEqual(["conforms"]);
+});
+
 test("a run in doubt gets no witness", async () => {
   const witness = path.join(root, "witnesses");
   const { traces } = await check(ROWS, LOGS, { witness });

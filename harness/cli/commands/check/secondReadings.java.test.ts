@@ -3,6 +3,7 @@
 
 import { expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
+import { withThresholds } from "../../../../traces/fixtures/thresholds.ts";
 import { checkFiles } from "./fixtures/checkFiles.ts";
 
 const root = directoryForSuite();
@@ -108,4 +109,52 @@ test.for<readonly [string, string]>([
     return v ? { action, args: { v: Number(v) } } : { action };
   }`;
   expect(await check(keys, { "logs/a.log": `Write 1\n${last}`, "logs/b.log": "Read 7\n" })).toEqual([result]);
+});
+
+const ROUTES = [{}, { smallLogBytes: 0, smallLogRecords: 0 }];
+
+test.for<readonly [number, string]>([
+  [300, "CFG129"],
+  [4000, "conforms"],
+])(
+  "a reply after 62 minutes on the night when clocks go back, with a deadline of %i s, gives %s",
+  async ([seconds, result]) => {
+    const lines = ["02:30:00.1 Write 1", "02:59:00.1 tick", "02:00:01.1 tick", "02:32:00.1 Write 0"];
+    const files = {
+      "Register.cfg": "INIT Init NEXT Next PROPERTY Cleared",
+      "logs/app.log": lines.map((line) => `2026-10-25T${line}\n`).join(""),
+    };
+    const keys = `${FROM_TEXT.replace("parse(time)", 'parse(time + "Z")')}, deadlines: { Cleared: { ms: ${1000 * seconds} } }`;
+    for (const thresholds of ROUTES)
+      expect(await withThresholds(thresholds, () => check(keys, files))).toEqual([result]);
+  },
+);
+
+const FROM_MESSAGE = String.raw`fromLog: (line) => {
+  const [, action, v] = /(Write|Read) (\d+)$/.exec(line);
+  return { action, args: { v: Number(v) } };
+}`;
+
+test.for<readonly [number, string]>([
+  [1, "CFG128"],
+  [3, "conforms"],
+])(
+  "in a container, a local time of %i s after a line without a header at 2 s gives %s",
+  async ([second, result]) => {
+    const log = `${at(2)} stdout F Write 1\n${at(4)} stdout F 2026-05-04 12:00:0${second},500 INFO Read 1\n`;
+    for (const thresholds of ROUTES)
+      expect(await withThresholds(thresholds, () => check(FROM_MESSAGE, { "logs/app.log": log }))).toEqual([
+        result,
+      ]);
+  },
+);
+
+test.for<readonly [string, string, string]>([
+  ["03/04/2026", "03/05/2026", "conforms"],
+  ["04/03/2026", "05/03/2026", "conforms"],
+  ["03/13/2026", "03/12/2026", "TRC071"],
+  ["2026-03-04", "03.03.2026", "TRC071"],
+])("a write on %s and its read in another log on %s give %s", async ([written, read, result]) => {
+  const files = { "logs/a.log": `${written} 09:00:00 Write 1\n`, "logs/b.log": `${read} 23:00:00 Read 1\n` };
+  expect(await check(FROM_MESSAGE, files)).toEqual([result]);
 });

@@ -19,6 +19,9 @@ const SAMPLED_LINES = 1000;
 /** Matches the separator after a time, and the next word. */
 const AFTER_TIME = /^(\W+)(\w*)/;
 
+/** Matches a message of logfmt that breaks off, so that the opening quote of the next message closes it. */
+const CUT_MESSAGE = /(?<!\S)(msg|message|event)="(?:[^"\\]|\\.)*\1="[^\s,;]/;
+
 /** Notices a second record within the lines of one logger. */
 export class JoinedLines {
   /** The words that have followed the logger's time. */
@@ -28,7 +31,10 @@ export class JoinedLines {
 
   /** Returns whether a second record begins within a line. `time` is where the line has the time of its logger. */
   check(line: string, time: TimeSpan | undefined): boolean {
-    return this.#headers.check(line, time) || (time !== undefined && this.#followsMessage(line, time));
+    return (
+      this.#headers.check(line, time) ||
+      (time === undefined ? CUT_MESSAGE.test(line) : this.#followsMessage(line, time))
+    );
   }
 
   #followsMessage(line: string, first: TimeSpan): boolean {

@@ -77,6 +77,7 @@ test.for<readonly [string, string, number]>([
   ["03/04/2026 10:00:00", "03/06/2026 10:00:00", 2 * 86_400_000],
   ["04/03/2026 10:00:00", "06/03/2026 10:00:00", 2 * 86_400_000],
   ["21.03.2026 00:00:00", "20.03.2026 23:59:00", -60_000],
+  ["07/11/2026 23:59:59", "12.07.2026 00:00:01", 2000],
   ["26/03/31 23:59:59", "26/04/01 00:00:01", 2000],
   ["12-31 23:59:59", "01-01 00:00:01", 2000],
   ["03/20/2026, 11:59:59 PM", "03/21/2026, 12:00:01 AM", 2000],
@@ -136,6 +137,17 @@ test.for<readonly [string, boolean]>([
   const clock = new LogClock();
   // The second time, the minute is known.
   expect([0, 1].map(() => clock.read(line) && clock.isJoined)).toEqual([isJoined, isJoined]);
+});
+
+test.for<readonly [string, boolean]>([
+  ['level=info msg="token selevel=info msg="heartbeat"', true],
+  ['msg="msg="heartbeat"', true],
+  ['level=warn msg="no value after msg=" n=1', false],
+  [String.raw`level=warn msg="cannot read msg=\"vote\"" n=1`, false],
+])("whether %s, which has no time, has a second record is %s", ([line, isJoined]) => {
+  const clock = new LogClock();
+  clock.read(line);
+  expect(clock.isJoined).toBe(isJoined);
 });
 
 test.for([

@@ -12,7 +12,8 @@ const readNumericDate = (text: string, hasZone: boolean): NumericDate | undefine
   const readings = ORDERS.map((order) => tryParseLoggedTime(`${text} 00:00:00`, order));
   const reading = readings.find((other) => other !== undefined);
   const kind = reading?.hasYear === false ? "noYear" : hasZone ? "zoned" : "local";
-  return reading && { kind, shifts: readings.map((other) => Number(other?.time)) };
+  const separator = /\D/.exec(text)?.[0];
+  return reading && { kind, shifts: readings.map((other) => Number(other?.time)), separator };
 };
 
 /**
@@ -21,7 +22,10 @@ const readNumericDate = (text: string, hasZone: boolean): NumericDate | undefine
  */
 export const shiftBetween = (from: NumericDate, to: NumericDate, distance: number): number | undefined => {
   const lacksYear = from.kind === "noYear" || to.kind === "noYear";
-  const [shift] = ORDERS.map((_, order) => (to.shifts[order] ?? NaN) - (from.shifts[order] ?? NaN))
+  const startsIn = (order: number): readonly number[] =>
+    from.separator === to.separator ? from.shifts.slice(order, order + 1) : from.shifts;
+  const [shift] = to.shifts
+    .flatMap((end, order) => startsIn(order).map((start) => end - start))
     .map((candidate) => (lacksYear ? placeNear(candidate, -distance, YEAR) : candidate))
     .filter((candidate) => !Number.isNaN(candidate))
     .toSorted((left, right) => Math.abs(left + distance) - Math.abs(right + distance) || right - left);
@@ -43,7 +47,7 @@ export class DateCounter {
     if (this.date !== undefined)
       this.#start = shiftBetween(this.date, date, -this.#start) ?? this.#start + DAY;
     this.#text = text;
-    this.date = { kind: date.kind, shifts: date.shifts.map((shift) => shift - this.#start) };
+    this.date = { ...date, shifts: date.shifts.map((shift) => shift - this.#start) };
     return this.#start;
   }
 }

@@ -24,6 +24,8 @@ export interface NumericDate {
   readonly kind: Exclude<PrintedTime["kind"], "noDate">;
   /** For each order of day, month and year, what must be added to `ms`. It is NaN if the date does not exist. */
   readonly shifts: readonly number[];
+  /** The character between its numbers. Dates with different separators may have different orders. */
+  readonly separator?: string | undefined;
 }
 
 /** What says to which days of the calendar a time belongs. */

@@ -1,4 +1,5 @@
-import type { EdgeCover, StateGraph } from "./graph/stateGraph.ts";
+import type { EdgeCover } from "./graph/cover.ts";
+import type { StateGraph } from "./graph/stateGraph.ts";
 import type { ReplayDriver } from "./driver.ts";
 import { labelOfFinding } from "./failureGroups.ts";
 import { NegativeTester } from "./negativeTests.ts";

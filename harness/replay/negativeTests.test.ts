@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { coverGraph } from "./graph/stateGraph.ts";
+import { coverGraph } from "./graph/cover.ts";
 import type { Deviation, ReplayDriver } from "./driver.ts";
 import {
   counterWith,

@@ -22,7 +22,10 @@ const YIELD_INTERVAL_MS = 100;
  * Runs a task while letting the process handle signals. On abort, ReplayAborted is thrown into the task at
  * its next yield.
  */
-export const runUntilAborted = async <T>(task: PausableTask<T>, signal: AbortSignal): Promise<T> => {
+export const runUntilAborted = async <T>(
+  task: PausableTask<T>,
+  signal: Pick<AbortSignal, "aborted">,
+): Promise<T> => {
   await setImmediate();
   let lastYield = performance.now();
   // The task must be started first, or it could not catch the error.

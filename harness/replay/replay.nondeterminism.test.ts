@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { coverGraph, createLabel, indexGraph } from "./graph/stateGraph.ts";
+import { coverGraph } from "./graph/cover.ts";
+import { createLabel, indexGraph } from "./graph/stateGraph.ts";
 import { int } from "../spec/values/value.ts";
 import type { StepResult, ReplayDriver, SpecStep } from "./driver.ts";
 import { runRandomWalks } from "./random/randomWalks.ts";

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { coverGraph, createLabel, indexGraph, type StateGraph } from "./graph/stateGraph.ts";
+import { coverGraph } from "./graph/cover.ts";
+import { createLabel, indexGraph, type StateGraph } from "./graph/stateGraph.ts";
 import { int } from "../spec/values/value.ts";
 import type { ReplayDriver } from "./driver.ts";
 import { replayGraph } from "./replay.ts";

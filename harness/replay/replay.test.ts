@@ -1,5 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { coverGraph, createLabel, indexGraph } from "./graph/stateGraph.ts";
+import { coverGraph } from "./graph/cover.ts";
+import { createLabel, indexGraph } from "./graph/stateGraph.ts";
 import { canonicalText, int } from "../spec/values/value.ts";
 import type { Deviation, ReplayDriver, SpecStep } from "./driver.ts";
 import {

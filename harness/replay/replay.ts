@@ -1,4 +1,5 @@
-import { type EdgeCover, atEdge, type StateGraph, labelOf } from "./graph/stateGraph.ts";
+import type { EdgeCover } from "./graph/cover.ts";
+import { atEdge, type StateGraph, labelOf } from "./graph/stateGraph.ts";
 import type { Shard } from "../common/shard.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { ReplayDriver } from "./driver.ts";

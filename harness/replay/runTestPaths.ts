@@ -1,4 +1,5 @@
-import { type EdgeCover, atEdge, edgesFrom } from "./graph/stateGraph.ts";
+import type { EdgeCover } from "./graph/cover.ts";
+import { atEdge, edgesFrom } from "./graph/stateGraph.ts";
 import type { Deviation, SystemRequest } from "./driver.ts";
 import { disabledRequests, edgeStep } from "./predictRequests.ts";
 import type { ReplayEngine, ReplayPoint } from "./checkStep.ts";

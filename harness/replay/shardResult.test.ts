@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { counterWith, counterGraph, type Counter } from "./fixtures/counter.ts";
-import { coverGraph } from "./graph/stateGraph.ts";
+import { coverGraph } from "./graph/cover.ts";
 import type { Shard } from "../common/shard.ts";
 import type { ReplayDriver } from "./driver.ts";
 import { toyDriver, toyGraph, toyStep, type Toy } from "./fixtures/toyMachine.ts";

@@ -2,7 +2,7 @@ import path from "node:path";
 import { expect, it } from "vitest";
 import { counter, counterGraph } from "../replay/fixtures/counter.ts";
 import { unusedDeviation } from "../replay/failures.ts";
-import { coverGraph } from "../replay/graph/stateGraph.ts";
+import { coverGraph } from "../replay/graph/cover.ts";
 import { replayGraph } from "../replay/replay.ts";
 import type { ReplayFailure } from "../replay/replayReport.ts";
 import { loadCaseBehaviour, type ReportSources } from "./behaviour/caseBehaviour.ts";

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { packageFile } from "../../harness/common/files.ts";
 import { readSuite } from "../../harness/replay/emit/readSuite.ts";
-import { coverGraph } from "../../harness/replay/graph/stateGraph.ts";
+import { coverGraph } from "../../harness/replay/graph/cover.ts";
 import { createDriveRequest } from "../../harness/replay/driveRequest.ts";
 import { driverFromExport } from "../../harness/replay/driverFile/loadDriver.ts";
 import { replayGraph } from "../../harness/replay/replay.ts";

@@ -5,7 +5,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { buildCheckReport, combineResults } from "../../check/result/validationResult.ts";
 import { createStatsCollector } from "../../check/input/traceStats.ts";
-import { coverGraph } from "../../replay/graph/stateGraph.ts";
+import { coverGraph } from "../../replay/graph/cover.ts";
 import { counterWith, counter, counterGraph } from "../../replay/fixtures/counter.ts";
 import { replayWith } from "../../replay/replay.ts";
 import type { ReplayShardResult } from "../../replay/shardResult.ts";

@@ -7,7 +7,7 @@ import { driverFromExport, driveWith, type LoadedDriver } from "../../replay/dri
 import { readSuite } from "../../replay/emit/readSuite.ts";
 import { escapeCiCommands, problemLines, pluralize } from "../../common/text.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
-import { coverGraph } from "../../replay/graph/stateGraph.ts";
+import { coverGraph } from "../../replay/graph/cover.ts";
 import { DriverError } from "../../replay/driverFile/driverContext.ts";
 import { createDriveRequest } from "../../replay/driveRequest.ts";
 import { walkStepsFromEnvironment } from "../../replay/random/walkSteps.ts";

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { coverGraph } from "../graph/stateGraph.ts";
+import { coverGraph } from "../graph/cover.ts";
 import { counterGraph } from "../fixtures/counter.ts";
 import { replayGraph } from "../replay.ts";
 import { DriverError } from "./driverContext.ts";

@@ -249,6 +249,33 @@ describe("an exploration", () => {
     expect(await reportOf({ next })).toMatchObject({ states: 4, edges: 3, errors: [] });
   });
 
+  const GUARD = "(\\E r \\in 1..50 : r + x > 0)";
+  const REPEATING = [
+    // TLC would compute each of these steps 50^6 times.
+    `Before == ${Array(6).fill(GUARD).join(" /\\ ")} /\\ x' = 0`,
+    `After == x' = 0 /\\ ${GUARD}`,
+    `Helper(n) == ${GUARD} /\\ n >= 0`,
+    "Helped == Helper(x) /\\ Helper(1) /\\ x' = 0",
+    "Disjuncts == (x >= 0 \\/ x < 9) /\\ (x' = 0 \\/ x' = 1 - 1)",
+    "Wrapped == x' = 0",
+    "Twice(n) == x' = n",
+    "Chosen == \\E r \\in 1..5 : x' = 0",
+    "Further == x >= 0 /\\ (x < 0 \\/ \\E r \\in 1..5 : x' = 0)",
+    "Next == Up \\/ Before \\/ After \\/ Helped \\/ Disjuncts \\/ Chosen \\/ Further",
+    "        \\/ (\\E r \\in 1..50 : r > x /\\ Wrapped) \\/ Twice(0) \\/ (\\E n \\in {0, x} : Twice(n))",
+  ].join("\n");
+
+  it("has one edge for the steps that give a driver the same request and lead to the same state", async () => {
+    const { actions } = await reportOf({ next: REPEATING });
+    const once = { Before: 4, After: 4, Helped: 4, Disjuncts: 4, Wrapped: 4 };
+    expect(actions).toEqual({ ...once, Up: 3, Twice: 4 + 3, Chosen: 4 * 5, Further: 4 * 5 });
+  });
+
+  it("has no repeated edges if the spec is impure", { tags: "nightly" }, async () => {
+    const next = `Bound == TLCGet("level") < 9\nStep == ${GUARD} /\\ Up\nNext == Step`;
+    expect(await reportOf({ next, cfg: "CONSTRAINT Bound" })).toMatchObject({ states: 4, edges: 3 });
+  });
+
   it("keeps the part before an evaluation error, and reports its location and state", async () => {
     const report = await reportOf({ next: "Bad == x = 2 /\\ x' = Head(<<>>)\nNext == Up \\/ Bad" });
     expect(report).toMatchObject({ states: 4, edges: 2, unexplored: 2 });

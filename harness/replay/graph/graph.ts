@@ -5,14 +5,13 @@ import { leafOccurrences } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { ChecksReport } from "./checks/checksReport.ts";
 import { exploreModel } from "./explore.ts";
-import { countUnexplored, graphWarnings, noStatesProblem } from "./graphProblems.ts";
+import { countUnexplored, graphWarnings, noStatesProblem, uncoveredProblem } from "./graphProblems.ts";
 import type { CachedGraph } from "./graphStore.ts";
+import { coverUntilAborted, type EdgeCover } from "./cover.ts";
 import {
-  coverGraph,
   graphFromTable,
   labelOf,
   NO_LIMITS,
-  type EdgeCover,
   type GraphLimits,
   type StateGraph,
   type TableGraph,
@@ -91,7 +90,8 @@ export const buildGraph = async (
   const opened = await openGraph(spec, session, request);
   if (!opened.ok) return opened;
   const { graph, depth, problems, runs } = opened.value;
-  const cover = coverGraph(graph);
+  const cover = await coverUntilAborted(graph, session.signal);
+  if (cover === null) return failure(...problems, uncoveredProblem(graph));
   const report: GraphReport = {
     command: "graph",
     states: graph.states,

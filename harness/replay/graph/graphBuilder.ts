@@ -10,6 +10,7 @@ import {
   distinctSteps,
   stepTables,
   type GraphLabel,
+  type StepTable,
   type TableGraph,
 } from "./stateGraph.ts";
 import { compareValues, createValueStore, type StoredValues } from "./valueStore.ts";
@@ -101,7 +102,7 @@ export class GraphBuilder {
     const { steps: labels, byEdge: label } = distinctSteps(this.#labels.items, this.#edges.label.toArray());
     const { steps, byEdge: step } = distinctSteps(this.#steps.items, this.#edges.step.toArray());
     const edges = { from: renumber(this.#edges.from), to: renumber(this.#edges.to), label, step };
-    const inside = sortEdges(selectEdges(edges, (to) => to >= 0));
+    const inside = selectEdges(edges, (to) => to >= 0);
     const leaving = selectEdges(edges, (to) => to < 0);
     return {
       states: order.length,
@@ -110,9 +111,11 @@ export class GraphBuilder {
       initial: renumber(this.#initial)
         .filter((number) => number >= 0)
         .sort(),
-      from: inside.from,
-      to: inside.to,
-      ...stepTables(steps, inside.step, { labels, label: inside.label }),
+      ...distinctTransitions({
+        from: inside.from,
+        to: inside.to,
+        ...stepTables(steps, inside.step, { labels, label: inside.label }),
+      }),
       ...cutTable(leaving, order.length),
       unexplored: explored < found ? order.map((state) => (state >= explored ? 1 : 0)) : null,
       values,
@@ -146,14 +149,34 @@ type Column = readonly [variable: string, values: IntList];
 
 const range = (count: number): Int32Array => new Int32Array(count).map((_, number) => number);
 
+type Transitions = Pick<TableGraph, "from" | "to" | "label" | "chosenSteps" | "askedSteps">;
+
+/**
+ * Sorts the edges by source, label, target and step, and keeps one of those that agree in all of these. The
+ * implementation receives the same request for them, and must reach the same state, so they are one test. TLC repeats
+ * a step for each disjunct of Next that allows it, and for each value of a quantifier that no driver receives.
+ */
+const distinctTransitions = ({ from, to, label, chosenSteps, askedSteps }: Transitions): Transitions => {
+  const stepKeys = [chosenSteps, askedSteps].flatMap((table) => table?.byEdge.map((step) => step + 1) ?? []);
+  const order = distinctOrderBy([from, label, to, ...stepKeys], from.length);
+  const select = (table: StepTable | undefined): StepTable | undefined =>
+    table && { ...table, byEdge: permute(table.byEdge, order) };
+  return {
+    from: permute(from, order),
+    to: permute(to, order),
+    label: permute(label, order),
+    chosenSteps: select(chosenSteps),
+    askedSteps: select(askedSteps),
+  };
+};
+
 /** Builds the table of cut labels, sorted by state and without duplicates. */
-const cutTable = (leaving: Edges<Int32Array>, states: number): Pick<TableGraph, "cutStart" | "cuts"> => {
-  const { from, label } = sortEdges({ ...leaving, to: leaving.from });
-  const retained = range(from.length).filter(
-    (cut) =>
-      cut === 0 || intAt(from, cut) !== intAt(from, cut - 1) || intAt(label, cut) !== intAt(label, cut - 1),
-  );
-  return { cutStart: countingSort(permute(from, retained), states).starts, cuts: permute(label, retained) };
+const cutTable = (
+  { from, label }: Edges<Int32Array>,
+  states: number,
+): Pick<TableGraph, "cutStart" | "cuts"> => {
+  const order = distinctOrderBy([from, label], from.length);
+  return { cutStart: countingSort(permute(from, order), states).starts, cuts: permute(label, order) };
 };
 
 /** Sorts states by their values, comparing the variables in name order. */
@@ -176,13 +199,6 @@ const selectEdges = (edges: Edges<Int32Array>, hasTarget: (to: number) => boolea
     range(edges.to.length).filter((edge) => hasTarget(intAt(edges.to, edge))),
   );
 
-/** Sorts the edges by source, label, target and step. */
-const sortEdges = (edges: Edges<Int32Array>): Edges<Int32Array> =>
-  permuteEdges(
-    edges,
-    orderBy([edges.from, edges.label, edges.to, edges.step.map((step) => step + 1)], edges.from.length),
-  );
-
 const permuteEdges = (
   { from, to, label, step }: Edges<Int32Array>,
   order: Int32Array,
@@ -201,6 +217,13 @@ const orderBy = (keys: readonly Int32Array[], count: number): Int32Array =>
   keys.reduceRight(
     (order, key) => permute(order, countingSort(permute(key, order), maxEntry(key) + 1).order),
     range(count),
+  );
+
+/** Like `orderBy`, but keeps only the first of the indices at which all keys are equal. */
+const distinctOrderBy = (keys: readonly Int32Array[], count: number): Int32Array =>
+  orderBy(keys, count).filter(
+    (index, position, order) =>
+      position === 0 || keys.some((key) => intAt(key, index) !== intAt(key, intAt(order, position - 1))),
   );
 
 /** Returns the values at the given indices. */

@@ -45,6 +45,13 @@ export const interruptedProblem = (table: TableGraph, problem: Problem): Problem
   message: `${problem.message}; the graph is incomplete: ${formatExplored(table)}`,
 });
 
+/** Creates the problem for an interrupt during the computation of the test paths. */
+export const uncoveredProblem = ({ states, edges }: StateGraph): Problem => ({
+  code: "INC050",
+  message: `stopped on request while computing the test paths for ${states} states and ${edges} edges`,
+  repair: "Run the command again and let it finish.",
+});
+
 /** Creates the problem for a graph that was truncated at a limit. */
 export const truncatedProblem = (table: TableGraph, limits: GraphLimits): Problem => ({
   code: "INC051",

@@ -34,7 +34,7 @@ export interface StepTable {
 
 /**
  * The reachable states of a model and the steps between them. States, edges and labels are identified by
- * number. Parallel edges and self-loops are included. `from`, `to` and `label` are indexed by edge.
+ * number. Self-loops are included, and parallel edges if their steps differ. `from`, `to` and `label` are indexed by edge.
  */
 export interface StateGraph {
   readonly states: number;
@@ -340,76 +340,6 @@ export const shortestPath = (
   for (let edge = intAt(parentEdge, state); edge >= 0; edge = intAt(parentEdge, atEdge(graph.from, edge)))
     path.push(edge);
   return path.reverse();
-};
-
-/** A set of test paths that covers every edge of a graph. */
-export interface EdgeCover {
-  /** The test paths as edge numbers. Each begins in an initial state. */
-  readonly tests: readonly Int32Array[];
-  /** The total number of steps in all test paths. */
-  readonly steps: number;
-}
-
-/**
- * Greedily computes test paths that cover every reachable edge, in few but not necessarily the fewest steps.
- * A path follows uncovered edges. When its state has none, it moves to the nearest state that has one, or
- * ends if a new path would reach such a state sooner.
- */
-export const coverGraph = (graph: StateGraph): EdgeCover => {
-  const searchTree = breadthFirstSearch(graph);
-  // For each state, the position of its first uncovered edge.
-  const next = graph.outStart.slice(0, graph.states);
-  const hasUncoveredEdge = (state: number): boolean => intAt(next, state) < intAt(graph.outStart, state + 1);
-  let cursor = 0;
-  const shallowestUncovered = (): number | undefined => {
-    while (cursor < searchTree.order.length && !hasUncoveredEdge(intAt(searchTree.order, cursor)))
-      cursor += 1;
-    return searchTree.order[cursor];
-  };
-  const tests: Int32Array[] = [];
-  for (let start = shallowestUncovered(); start !== undefined; start = shallowestUncovered()) {
-    const test = [...shortestPath(graph, searchTree, start)];
-    let current = start;
-    while (hasUncoveredEdge(current)) {
-      const edge = intAt(graph.outEdges, intAt(next, current));
-      addAt(next, current, 1);
-      test.push(edge);
-      current = intAt(graph.to, edge);
-      if (hasUncoveredEdge(current)) continue;
-      const maxLength = intAt(searchTree.depth, shallowestUncovered() ?? current);
-      for (const step of pathToUncovered(graph, hasUncoveredEdge, current, maxLength)) {
-        test.push(step);
-        current = intAt(graph.to, step);
-      }
-    }
-    tests.push(Int32Array.from(test));
-  }
-  return { tests, steps: tests.reduce((sum, { length }) => sum + length, 0) };
-};
-
-/** The maximum number of states per search. A higher limit saves no steps and slows down large graphs. */
-const MAX_SEARCH_STATES = 100;
-
-/**
- * Returns a shortest path of at most `maxLength` steps to a state with an uncovered edge, or an empty path.
- */
-const pathToUncovered = (
-  graph: StateGraph,
-  hasUncoveredEdge: (state: number) => boolean,
-  from: number,
-  maxLength: number,
-): readonly number[] => {
-  // Iterating over a Map includes the entries added along the way, which makes this a breadth-first search.
-  const paths = new Map<number, readonly number[]>([[from, []]]);
-  for (const [state, path] of paths) {
-    if (path.length >= maxLength || paths.size > MAX_SEARCH_STATES) return [];
-    for (const edge of edgesFrom(graph, state)) {
-      const target = intAt(graph.to, edge);
-      if (hasUncoveredEdge(target)) return [...path, edge];
-      if (!paths.has(target)) paths.set(target, [...path, edge]);
-    }
-  }
-  return [];
 };
 
 /** Limits on how much of a graph to explore. A graph that exceeds them is truncated. */

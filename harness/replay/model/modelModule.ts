@@ -50,7 +50,7 @@ export const createModelModule = (
         `Conf_Instances${index} == ${instancesText(disjunct)}`,
         `Conf_Disjunct${index} == ${occurrenceText(markedStep(disjunct, mark), endingWith(`Conf_label' = ${args}`))}`,
         // Once all variables are assigned, TLC evaluates a disjunction or \E as a value. For the graph to have
-        // exactly TLC's edges, Conf_label must not be the last variable that is assigned.
+        // TLC's steps and evaluation errors, Conf_label must not be the last variable that is assigned.
         `Conf_Edge${index} == Conf_label' = 0 /\\ (${occurrenceText(occurrence, endingWith(`Conf_Log(${args})`))})`,
       ];
     }),

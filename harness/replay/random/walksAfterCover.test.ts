@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { ReplayDriver } from "../driver.ts";
 import { firstDifference } from "../firstDifference.ts";
 import { toyDriver, toyGraph, toyStep, type Toy } from "../fixtures/toyMachine.ts";
-import { coverGraph } from "../graph/stateGraph.ts";
+import { coverGraph } from "../graph/cover.ts";
 import { parsePath } from "../pathText.ts";
 import { replayWith, type ReplayOptions } from "../replay.ts";
 import { replayPath } from "../replayPath.ts";

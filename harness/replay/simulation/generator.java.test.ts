@@ -300,3 +300,23 @@ test("cached walks equal new ones, for each seed and after other walks", NIGHTLY
       expect(await edges(count, { seed, cachesWalks: true })).toEqual(expected.slice(0, count));
   }
 });
+
+test("a walk has each transition once, with the branches of all its repetitions", async () => {
+  const { use } = await openCounter(
+    String.raw`Step == /\ \/ \E r \in 1..5 : r > n
+           \/ n >= 0
+        /\ n' \in {n + 1, n + 2}
+Chosen == \E r \in 1..3 : n' = 0
+Reset == n' = 0
+Next == Step \/ Chosen \/ \E r \in 1..5 : r > 0 /\ Reset`,
+  );
+  const [behaviour] = await use(walks(1, 1));
+  const outgoing = behaviour?.start.outgoing ?? [];
+  const texts = outgoing.map(({ step, target }) => `${step.requested.text}: ${textOf(target.values)}`);
+  expect(texts.toSorted()).toEqual([
+    ...[1, 2, 3].map((r) => `Chosen(r = ${r}): n = 0`),
+    ...["Reset: n = 0", "Step: n = 1", "Step: n = 2"],
+  ]);
+  const steps = outgoing.filter(({ step }) => step.named.action === "Step");
+  expect(steps.map(({ branches }) => branches.length)).toEqual([2, 2]);
+});

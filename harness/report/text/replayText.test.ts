@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { coverGraph, createLabel } from "../../replay/graph/stateGraph.ts";
+import { coverGraph } from "../../replay/graph/cover.ts";
+import { createLabel } from "../../replay/graph/stateGraph.ts";
 import { counter, counterGraph } from "../../replay/fixtures/counter.ts";
 import { replayGraph } from "../../replay/replay.ts";
 import { int } from "../../spec/values/value.ts";

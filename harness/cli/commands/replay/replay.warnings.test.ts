@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { BuiltGraph } from "../../../replay/graph/graph.ts";
-import { coverGraph } from "../../../replay/graph/stateGraph.ts";
+import { coverGraph } from "../../../replay/graph/cover.ts";
 import { counter, counterGraph } from "../../../replay/fixtures/counter.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { replayBuiltGraph } from "./replay.ts";

@@ -127,7 +127,7 @@ abstract class Exploration implements SearchCounters.Source {
     for (int disjunct = 0; isInside && disjunct < disjuncts.size(); disjunct++) {
       Request.checkCancelled();
       arguments.tuples.clear();
-      List<SpecState> successors = spec.edges(disjuncts.get(disjunct), node.state, observer);
+      List<SpecState> successors = spec.successors(disjuncts.get(disjunct), node.state, null, observer);
       if (successors.size() != arguments.tuples.size()) throw new IllegalStateException("a step has no arguments");
       for (int i = 0; i < successors.size(); i++) {
         int target = isAtLimit ? BEYOND_LIMIT : targetOf(node, successors.get(i));

@@ -127,17 +127,6 @@ public final class Spec {
     return statesOf((StateVec) evaluate(query, observer == null ? plainTool() : observer), from);
   }
 
-  /** Returns each successor as often as TLC generates it, so that a graph has TLC's number of edges. */
-  public List<SpecState> edges(String name, SpecState from, Observer observer) {
-    ToolCopy evaluator = observer == null ? plainTool() : observer;
-    evaluator.guards.keepsDuplicates = true;
-    try {
-      return successors(name, from, null, observer);
-    } finally {
-      evaluator.guards.keepsDuplicates = false;
-    }
-  }
-
   /**
    * Returns initial states, among them all that match `logged`, which may be null. If none matches, the result has all
    * initial states if `needsOthers` is set, and otherwise tries to include a similar one. Not for concurrent use.

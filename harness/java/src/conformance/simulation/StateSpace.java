@@ -12,6 +12,7 @@ import conformance.protocol.Property;
 import conformance.protocol.Request;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -60,8 +61,10 @@ public final class StateSpace {
         .get()
         .initialStates(new Sampling(behaviourSeed, mix(seed, attempt), Sampling.LARGE, suggested, true));
       List<State> states = new ArrayList<>();
+      Set<Long> known = new HashSet<>();
       for (int i = 0; i < found.states.size(); i++) {
         State state = new State(found.states.get(i), 0, found.samplesOf(i), false);
+        if (!known.add(Values.hashAll(state.fingerprint, state.samples))) continue;
         if (!found.choices.isEmpty()) state.sampledChoices.put(-1, found.choices);
         if (spec.holds("Conf_Bound", state.source, null)) states.add(state);
       }
@@ -194,8 +197,8 @@ public final class StateSpace {
       } catch (Failure error) {
         if (failure == null) failure = error;
       }
-      transitions.set(disjunct, result);
-      return result;
+      transitions.set(disjunct, Repetitions.merge(result));
+      return transitions.get(disjunct);
     }
 
     /** Returns the transitions of an action, or of all actions for -1. */

@@ -30,6 +30,12 @@ final class Values {
     return isName ? FP64.New(value.toString()) : value.fingerPrint(FP64.New());
   }
 
+  /** Continues a hash with some values. */
+  static long hashAll(long hash, List<Value> values) {
+    for (Value value : values) hash = StateSpace.mix(hash, hash(value));
+    return hash;
+  }
+
   /**
    * Sums the weights of the leaves in which two values differ, so the distance is 0 only for equal values. A leaf is
    * identified by a hash of its path. A set is one leaf, which weighs more as the sizes differ.

@@ -65,8 +65,6 @@ public final class Guards {
   private final UniqueString infixOr = UniqueString.uniqueStringOf("\\lor");
   private final OpDeclNode[] variables;
   private final boolean isPure;
-  /** Whether an action yields each successor as often as in TLC. */
-  public boolean keepsDuplicates;
   private int effects;
   /** How often plain TLC would have passed a guard, and how many of these passes were skipped. */
   private double work, skippedWork;
@@ -104,7 +102,6 @@ public final class Guards {
   ActionItemList after(OpApplNode node, ActionItemList rest, TLCState from, TLCState to, Object out) {
     UniqueString operator = node.getOperator().getName();
     if ((operator != exists && operator != bulletedOr && operator != infixOr) || !isPure || rest.isEmpty()) return rest;
-    if (keepsDuplicates && out != null) return rest;
     Context context = Context.Empty.cons(forkSymbol, new Fork(from, to, out));
     return (ActionItemList) rest.cons(end, context, CostModel.DO_NOT_RECORD, IActionItemList.PRED);
   }

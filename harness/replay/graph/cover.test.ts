@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { coverGraph, breadthFirstSearch, atEdge } from "./stateGraph.ts";
+import { coverGraph, coverUntilAborted } from "./cover.ts";
+import { breadthFirstSearch, atEdge } from "./stateGraph.ts";
 import { expectPaths, fewestSteps, graphFrom, smallGraph } from "./fixtures/smallGraphs.ts";
 
 describe("coverGraph", () => {
@@ -69,5 +70,43 @@ describe("coverGraph", () => {
     const loops = Array.from({ length: states }, (_, state) => [state, state] as const);
     const { tests, steps } = coverGraph(graphFrom({ initial: [0], edges: [...loops, ...chain], states }));
     expect([tests.length, steps]).toEqual([1, 2 * states - 1]);
+  });
+});
+
+describe("coverUntilAborted", () => {
+  /** A chain in which each state also has many parallel edges to the first. */
+  const resettingChain = (states: number, copies: number) =>
+    graphFrom({
+      initial: [0],
+      states,
+      edges: Array.from({ length: states }, (_, state) => [
+        [state, (state + 1) % states] as const,
+        ...Array.from({ length: copies }, () => [state, 0] as const),
+      ]).flat(),
+    });
+
+  it("does not examine every parallel edge on the way to an uncovered edge", async () => {
+    const readsPerStep = async (copies: number): Promise<number> => {
+      const graph = resettingChain(10, copies);
+      let reads = 0;
+      const to = new Proxy(graph.to, {
+        get: (target, key): unknown => {
+          reads += 1;
+          return Reflect.get(target, key);
+        },
+      });
+      const cover = await coverUntilAborted({ ...graph, to }, undefined);
+      return reads / (cover?.steps ?? 0);
+    };
+    expect(await readsPerStep(200)).toBeLessThan(2 * (await readsPerStep(10)));
+  });
+
+  it("ends after an interrupt, unless it finishes within its minimum time", async () => {
+    const graph = resettingChain(10, 100);
+    const controller = new AbortController();
+    const interrupted = coverUntilAborted(graph, controller.signal, 0);
+    controller.abort();
+    expect(await interrupted).toBeNull();
+    expect(await coverUntilAborted(graph, controller.signal, Infinity)).toEqual(coverGraph(graph));
   });
 });

@@ -50,7 +50,10 @@ const PAUSE = { maxTurns: 100, idleTurns: 8, idleTurnMs: 0.05 };
  * Like `runUntilAborted`, but leaves most turns to other work. The task may call code that never returns, so each
  * slice has the default handling of signals.
  */
-export const runInSlices = async <T>(task: PausableTask<T>, signal?: AbortSignal): Promise<T> => {
+export const runInSlices = async <T>(
+  task: PausableTask<T>,
+  signal?: Pick<AbortSignal, "aborted">,
+): Promise<T> => {
   const runSlice = (): IteratorResult<undefined, T> => {
     const end = performance.now() + SLICE_MS;
     let next = task.next();

@@ -9,6 +9,7 @@ import { childValues, type TlaValue } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import { suggestName } from "../../common/text.ts";
 import { atomText, isAtom, literalOf, replaceAtoms, type Atom, type Site } from "./values/loggedAtoms.ts";
+import { modelValueSets } from "./values/lostModelValues.ts";
 import { planMappings, type MappingPlan } from "./values/mappingPlan.ts";
 import { isNoneName, type ValueClass } from "./values/valueClass.ts";
 import { domainsOf } from "./idDomains.ts";
@@ -64,7 +65,8 @@ export const findIdSets = (trace: Trace, spec: LoadedSpec): Result<readonly IdSe
   const result: IdSet[] = [];
   for (const [name, ids] of sets) {
     const elements = plan.value.classOfName(name)?.facts.item?.root;
-    if (elements !== undefined && elements.parts.length > 0)
+    // A model value may be compared with a collection or a record without being one.
+    if (elements !== undefined && elements.parts.length > 0 && !modelValueSets(spec).includes(name))
       return refuse(trace, `the elements of ${name} are not ids, but collections or records`);
     if (elements === undefined) return refuse(trace, `the spec does not use ${name} as a set of ids`);
     const { elementOf, literals, modelValues, uses } = elements.facts;

@@ -11,6 +11,7 @@ import { describeStop } from "../explain/tlcFailure.ts";
 import type { ChainedEvent } from "../input/initChains.ts";
 import { findUntypedList } from "../input/listsAsSets.ts";
 import type { TraceSource } from "../input/traceSource.ts";
+import { findLostModelValues } from "../input/values/lostModelValues.ts";
 import { findTypeMismatches } from "../input/values/typeHints.ts";
 import type { InconclusiveReason, SegmentResult } from "../search/segmentResult.ts";
 
@@ -152,5 +153,7 @@ export const withTypeHint = (
   const isComparison = /Attempted to (?:check equality|compare)/.test(doubt.reason);
   const mismatches = findTypeMismatches(trace, Math.max(0, matched), spec);
   const mismatch = mismatches.find(({ isMixed }) => !isMixed) ?? (isComparison ? mismatches[0] : undefined);
-  return mismatch === undefined ? doubt : { ...doubt, reason: `${doubt.reason}; ${mismatch.hint}` };
+  const lost = findLostModelValues(trace, spec);
+  const fix = lost === undefined || lost.meetsOnlyIntegers ? (mismatch?.hint ?? lost?.fix) : lost.fix;
+  return { ...doubt, reason: [doubt.reason, lost?.description, fix].filter(Boolean).join("; ") };
 };

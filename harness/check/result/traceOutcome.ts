@@ -4,6 +4,7 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { ActionCount, CheckReport, SilentReport, TraceReport } from "../checkReport.ts";
 import type { TraceSource } from "../input/traceSource.ts";
 import type { TraceStats } from "../input/traceStats.ts";
+import { findLostModelValues } from "../input/values/lostModelValues.ts";
 import { countSilentSteps, locateCycles, type LocatedCycle } from "../module/silentSteps.ts";
 import type { SegmentResult, SwappedOperations } from "../search/segmentResult.ts";
 import { createTraceCoverage, type CoverageCounts } from "./coverage.ts";
@@ -302,7 +303,7 @@ const buildTraceReport = (
       ...(verdict === "diverges" && waiting.length > 0 && { waiting }),
       ...(verdict === "inconclusive" && result.stuck && { stuck: result.stuck }),
       ...reportPending(result),
-      ...(verdict === "inconclusive" && locateEvaluationError(result)),
+      ...(verdict === "inconclusive" && locateEvaluationError(result, spec)),
       ...(expect && {
         expected: {
           line: expect.line,
@@ -314,12 +315,24 @@ const buildTraceReport = (
   };
 };
 
-const locateEvaluationError = ({ evaluationError, trace }: SegmentResult): Pick<TraceReport, "fault"> => {
+const locateEvaluationError = (
+  { evaluationError, trace }: SegmentResult,
+  spec: LoadedSpec,
+): Pick<TraceReport, "fault"> => {
   const traceEvent = trace.events[(evaluationError?.event ?? 0) - 1];
   if (evaluationError === undefined || traceEvent === undefined) return {};
   const { line, file, event } = traceEvent;
   const { seq, action = null, args = {} } = event;
+  const kind = evaluationError.kind ?? (findLostModelValues(trace, spec) && "lost-model-values");
   return {
-    fault: { ...evaluationError, line, ...(file !== undefined && { file }), event: seq, action, args },
+    fault: {
+      ...evaluationError,
+      ...(kind && { kind }),
+      line,
+      ...(file !== undefined && { file }),
+      event: seq,
+      action,
+      args,
+    },
   };
 };

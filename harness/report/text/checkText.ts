@@ -351,7 +351,7 @@ const formatInconclusiveReason = ({
     formatListLine("    in state", formatBindings(evaluationError.state)),
     evaluationError.kind === "assertion" &&
       "    try: An assertion of the spec has failed, so check this event and the preceding ones. To make that a divergence, make the assertion a conjunct of an action, or write its condition, without the assertion, as an invariant.",
-    // The reason for a choice that the trace leaves open has its own advice.
+    // For the other kinds, the reason has its own advice.
     evaluationError.kind === undefined &&
       "    try: Guard the expression in the spec so that it is only evaluated where it is defined. If the system should never reach this state, check the preceding events.",
   );

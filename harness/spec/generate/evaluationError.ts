@@ -5,8 +5,11 @@
 export interface EvaluationError {
   /** TLC's error message, on one line. */
   readonly message: string;
-  /** Set if an assertion of the spec has failed, or if the trace leaves a choice from an infinite set open. */
-  readonly kind?: "assertion" | "open-choice";
+  /**
+   * Set if an assertion of the spec has failed, if the trace leaves a choice from an infinite set open, or if it has
+   * strings in place of model values that the spec compares with other types.
+   */
+  readonly kind?: "assertion" | "open-choice" | "lost-model-values";
   readonly at?: { readonly module: string; readonly line: number; readonly column: number };
   /** The source text of the expression. `operator` is the operator whose definition contains it. */
   readonly expression?: string;

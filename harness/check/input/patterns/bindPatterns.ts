@@ -14,6 +14,7 @@ import { memoizeByIdentity } from "../../../common/collections.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { classifyEvents } from "../idConstants.ts";
 import { domainsOf } from "../idDomains.ts";
+import { modelValueSets } from "../values/lostModelValues.ts";
 import type { MappingPlan } from "../values/mappingPlan.ts";
 import { createEventBuilder, type BuildContext } from "./buildEvent.ts";
 import { TimeReader } from "./readTime.ts";
@@ -80,8 +81,11 @@ const findLabelDoubts = (row: PatternRow, spec: LoadedSpec): readonly RecordDoub
 };
 
 const createContext = (plan: MappingPlan, spec: LoadedSpec): BuildContext => {
-  const reader = new ValueReader(plan, spec.modules.quint !== undefined);
-  const { skew = 0, deadlines = {}, idConstants = [] } = spec.declarations ?? {};
+  const { skew = 0, deadlines = {}, idConstants = [], constantsOf } = spec.declarations ?? {};
+  const nameSets = modelValueSets(spec).filter(
+    (name) => constantsOf !== undefined || idConstants.includes(name),
+  );
+  const reader = new ValueReader(plan, spec.modules.quint !== undefined, nameSets);
   const longestDuration = Math.max(skew, ...Object.values(deadlines).map(({ ms = 0 }) => ms + skew));
   return {
     classes: plan,

@@ -121,7 +121,7 @@ const createValueBuilders = (
     textAt(source, place, (text, line) => {
       const names = isAmbiguousNone(text, place) ? namesLikeNone(line.place.earlier) : undefined;
       if (isFreeName) names?.add(text);
-      const list = reader.readBareList(text, place);
+      const list = isFreeName ? undefined : reader.readBareList(text, place);
       if (list !== undefined) requireWholeList(line.match, source, row.words);
       const value = list ?? (names?.has(text) === true ? text : reader.read(text, place));
       if (Array.isArray(value)) line.doubts.push(...findDroppedText(row, line.match, source));

@@ -93,8 +93,11 @@ export const withoutEnclosure = (text: string, place: ValueClass): string => {
 export class ValueReader {
   readonly #mappings: MappingPlan["mappings"];
   readonly #isQuint: boolean;
+  readonly #nameSets: readonly string[];
 
-  constructor({ mappings }: Pick<MappingPlan, "mappings">, isQuint: boolean) {
+  /** `nameSets` are the constants that are sets of model values in the cfg, but whose elements the log determines. */
+  constructor({ mappings }: Pick<MappingPlan, "mappings">, isQuint: boolean, nameSets: readonly string[]) {
+    this.#nameSets = nameSets;
     this.#mappings = mappings;
     this.#isQuint = isQuint;
   }
@@ -134,7 +137,14 @@ export class ValueReader {
     if (text === "") return [];
     if (names.has(text) || (mayMeanNone(text) && text !== "-1") || /[;|=()[\]{}<>]|[^,\s]\s|,$/.test(text))
       return undefined;
+    const nameSet = this.#nameSetAt(place);
+    if (nameSet !== undefined && !text.includes(","))
+      throw new LineError(`the spec may have a list there, or a model value of ${nameSet}`);
     return this.#readCollection({ name: "", opener: "[", content: text }, place) as readonly unknown[];
+  }
+
+  #nameSetAt(place: ValueClass): string | undefined {
+    return this.#nameSets.find((name) => place.facts.elementOf.has(name));
   }
 
   #readAtom(text: string, place: ValueClass, isQuoted: boolean): unknown {
@@ -148,10 +158,18 @@ export class ValueReader {
     }
     if ((hasBooleans || isUnknown) && /^(?:true|false)$/i.test(text)) return text.length === 4;
     if (hasStrings || isMapped) return text;
-    if (hasNumbers)
+    // The spec may compare a model value with anything, so the other types in its place say nothing about it.
+    const nameSet = this.#nameSetAt(place);
+    if (nameSet !== undefined && !hasNumbers) return text;
+    if (hasNumbers) {
+      const remark =
+        nameSet === undefined
+          ? ""
+          : `, and a name that the cfg does not list in ${nameSet} is a string, not a model value`;
       throw new LineError(
-        "the spec has an integer there (for ids, fractions and dates, see docs/reference/values.md)",
+        `the spec has an integer there${remark} (for ids, fractions and dates, see docs/reference/values.md)`,
       );
+    }
     throw new LineError(`the spec has ${hasBooleans ? "a boolean" : "a collection or a record"} there`);
   }
 

@@ -24,13 +24,13 @@ const MAX_STEPS = 200;
  */
 export const addActionArguments = async (
   model: ModelResult,
-  { libraries, quint }: Pick<SpecFiles, "libraries" | "quint">,
+  { libraries, quint, definitions }: Pick<SpecFiles, "libraries" | "quint" | "definitions">,
   session: TlcSession & Pick<SpecSource, "loadModel">,
 ): Promise<ModelResult> => {
   const { counterexample, spec: specFile, cfg: cfgFile, name } = model;
   if (counterexample.length < 2 || counterexample.length > MAX_STEPS) return model;
   const runDir = path.join(session.runDir, name, "steps");
-  const loadResult = await loadSpec({ ...session, specFile, cfgFile, quint, libraries, runDir });
+  const loadResult = await loadSpec({ ...session, specFile, cfgFile, quint, libraries, definitions, runDir });
   if (!loadResult.ok) return model;
   // Drop the properties, because the last state violates one of them and would not match.
   const cfg = { ...loadResult.value.cfg, invariants: [], properties: [], specification: null };

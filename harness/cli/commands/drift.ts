@@ -15,7 +15,8 @@ import type { Project } from "../config/project.ts";
 import { changesSince, type Changes } from "../drift/git.ts";
 import type { FileLink, SourceScan } from "../drift/scanSources.ts";
 import { directoryOf, listActionNames, listCodeFiles, scanCode } from "../drift/projectCode.ts";
-import { selectProjects, openSpec } from "../session/openProject.ts";
+import { selectProjects } from "../session/openProject.ts";
+import { openSpec } from "../session/openSpec.ts";
 import type { CommandContext, CommonOptions } from "../session/options.ts";
 import { openSession, type Session } from "../session/session.ts";
 
@@ -118,7 +119,7 @@ const listOtherActionNames = async (
   const all = config === null ? null : await catchProblems(() => selectProjects({ config }));
   for (const project of all?.ok === true ? all.value : []) {
     if (selected.some(({ name }) => name === project.name)) continue;
-    const spec = await openSpec(project, session);
+    const spec = await openSpec(project, "names", session);
     if (spec.ok) names.push(...listActionNames(spec.value), ...project.declarations.compose.keys());
   }
   return names;
@@ -136,7 +137,7 @@ const scanProjects = async (
   for (const group of groupItems(withCode, ({ code }) => JSON.stringify(code ?? null))) {
     const loaded = [];
     for (const project of group) {
-      const spec = orFail(await openSpec(project, session));
+      const spec = orFail(await openSpec(project, "names", session));
       loaded.push({ project, spec, actions: listActionNames(spec) });
     }
     const { all: files, code } = await listCodeFiles(group[0]);

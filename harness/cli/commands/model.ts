@@ -14,6 +14,7 @@ import { LOOPBACK, validateServerAddress } from "../../tlc/distributed/distribut
 import type { TlcSession } from "../../tlc/job.ts";
 import { removeBlob } from "../session/blob.ts";
 import { selectProject } from "../session/openProject.ts";
+import { withSpecFiles } from "../session/openSpec.ts";
 import { pickFlags, type CommandContext, type CommonOptions } from "../session/options.ts";
 import { openSession } from "../session/session.ts";
 import { selectsModel } from "../session/quintOptions.ts";
@@ -30,9 +31,10 @@ interface ModelOptions extends CommonOptions {
 export const model = defineCommand("model", async (options: ModelOptions, context: CommandContext) => {
   await removeBlob(options);
   const project = await selectProject(options);
-  const models = selectModels(project, options);
-  const distributed = await serverAddress(options, models);
+  const selectedModels = selectModels(project, options);
+  const distributed = await serverAddress(options, selectedModels);
   const session = await openSession("model", options, context);
+  const models = await withSpecFiles(project, selectedModels, session);
   // Skip the spec checks for models with expected statistics. Their authors have already reviewed the
   // results, and parsing a spec can take longer than model checking it.
   const unreviewedModels = models.filter(({ figures }) => figures === undefined);
@@ -43,25 +45,24 @@ export const model = defineCommand("model", async (options: ModelOptions, contex
   const checkedReport = withModelDoubts(
     await checkModels(models, session, { coverage: true, distributed }),
     project.declarations.edition?.(),
+    project.acknowledge,
   );
   const explainedModels = await Promise.all(
     checkedReport.models.map(async (statistics, index) => {
-      const { libraries, quint } = models[index] ?? {};
+      const source = models[index];
       // An expected counterexample is only worth another TLC run if its model was asked for by name.
       const isExpected = statistics.verdict === "conforms" && !selectsModel(options);
-      const plain = await withoutAlias(statistics, models[index], session);
+      const plain = await withoutAlias(statistics, source, session);
       if (plain === undefined) return statistics;
-      const explained = isExpected ? plain : await addActionArguments(plain, { libraries, quint }, session);
-      const saved = await saveCounterexample(explained, quint, session.runDir, {
+      const explained = isExpected ? plain : await addActionArguments(plain, source ?? {}, session);
+      const saved = await saveCounterexample(explained, source?.quint, session.runDir, {
         ...pickFlags(options, "project", "config", "library"),
         ...(options.spec !== undefined && pickFlags(options, "spec", "cfg")),
         ...(project.driver === null && { "--driver": "YOUR_DRIVER" }),
       });
       if (plain === statistics) return saved;
       // The arguments can still be found if the alias shows variables as they are.
-      const shown = isExpected
-        ? statistics
-        : await addActionArguments(statistics, { libraries, quint }, session);
+      const shown = isExpected ? statistics : await addActionArguments(statistics, source ?? {}, session);
       return { ...shown, replay: saved.replay };
     }),
   );

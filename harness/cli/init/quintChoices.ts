@@ -5,22 +5,21 @@ import { buildGraph } from "../../replay/graph/graph.ts";
 import { atEdge, edgesFrom, isExplored, type StateGraph } from "../../replay/graph/stateGraph.ts";
 import { toDisplayed } from "../../report/display.ts";
 import type { SpecFiles } from "../../spec/load/loadModel.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { checkModels } from "../../spec/model/checkModels.ts";
 import { pluralize } from "../../common/text.ts";
-import { openSpec } from "../session/openProject.ts";
 import { createGraphRequest, type Session } from "../session/session.ts";
 
 // Chooses what a cfg would say about a Quint spec: the main module, a bound, and the invariants.
 
 /** Loads a spec. If the default main module of a Quint spec cannot run and exactly one module can, uses that one. */
 export const openWithMainModule = async (files: SpecFiles, session: Session): Promise<Result<LoadedSpec>> => {
-  const spec = await openSpec(files, session);
+  const spec = await loadSpec({ ...files, ...session });
   if (spec.ok || !isQuintFile(files.specFile) || files.quint?.main !== undefined) return spec;
   const [main, ...others] = spec.problems.find(({ code }) => code.startsWith("SPC09"))?.about ?? [];
   return main === undefined || others.length > 0
     ? spec
-    : openSpec({ ...files, quint: { main, ...files.quint } }, session);
+    : loadSpec({ ...files, quint: { main, ...files.quint }, ...session });
 };
 
 export interface QuintChoices {

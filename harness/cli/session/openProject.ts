@@ -1,23 +1,19 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { allOf, failure, success, type Result } from "../../../traces/problem.ts";
-import { applyDeclarations } from "../../check/input/applyDeclarations.ts";
-import { withInitChains } from "../../check/input/initChains.ts";
 import { MAX_SILENT_STEPS } from "../../check/module/silentSteps.ts";
-import { withoutAcceptedProperties } from "../../check/result/acceptedProperties.ts";
-import { unknownFindingProblems } from "../../check/result/findingNames.ts";
 import type { Prefetcher } from "../../check/validate/prefetch.ts";
 import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
-import { loadSpec, type LoadedSpec, type SpecSource } from "../../spec/load/loadSpec.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { packageFile } from "../../common/files.ts";
 import { allOrFail, catchProblems, commandError, usageError, orFail } from "./command.ts";
 import { findConfig, type Project } from "../config/project.ts";
 import { parsePositiveInteger, usageProblem, type CommandContext, type CommonOptions } from "./options.ts";
+import { openSpec, type ModelFiles } from "./openSpec.ts";
 import { openSession, parseLimits, type Session } from "./session.ts";
 import { parseQuintOptions, requireQuintSpec, selectsModel } from "./quintOptions.ts";
 import { isQuintFile } from "../../quint/origin.ts";
 import { modelName } from "../../spec/load/loadModel.ts";
-import { doubtProblems } from "../../common/edition.ts";
 import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
 
 interface OpenOptions<Input> {
@@ -72,61 +68,12 @@ export const openProject = async <Input = undefined>(
     session.progress(`cfg: ${path.relative(process.cwd(), project.cfgFile)}`);
   const reader = prefetch?.(input);
   const loadSession = { ...session, whileParsing: reader?.start };
-  const spec = await (purpose === "traces" ? openSpecForTraces : openSpec)(project, loadSession);
+  const spec = await openSpec(project, purpose === "graph" ? project : purpose, loadSession);
   reader?.stop();
-  return { project, input, session, spec: orFail(purpose === "graph" ? unlessDoubted(spec, project) : spec) };
+  return { project, input, session, spec: orFail(spec) };
 };
-
-/** Refuses to test a driver against a spec that is in doubt. Problems: INC065. */
-export const unlessDoubted = (spec: Result<LoadedSpec>, { declarations }: Project): Result<LoadedSpec> => {
-  const problems = spec.ok ? doubtProblems(spec.value.warnings, declarations.edition?.()) : [];
-  return problems.length > 0 ? failure(...problems) : spec;
-};
-
-type ModelFiles = Pick<Project, "specFile" | "cfgFile" | "quint">;
 
 const filesOf = ({ specFile, cfgFile, quint }: ModelFiles): ModelFiles => ({ specFile, cfgFile, quint });
-
-/** Loads a spec, reusing the cached parse result if nothing has changed. */
-export const openSpec = (
-  {
-    specFile,
-    cfgFile,
-    quint,
-    libraries = [],
-    declarations,
-    declaredIn,
-    needsAllDefinitions,
-  }: Pick<SpecSource, "specFile" | "cfgFile" | "quint" | "libraries" | "needsAllDefinitions"> &
-    Partial<Pick<Project, "declarations" | "declaredIn">>,
-  session: Session & Pick<SpecSource, "whileParsing">,
-): Promise<Result<LoadedSpec>> => {
-  const text = declarations?.definitions;
-  const definitions = text === undefined ? undefined : { text, file: declaredIn?.file ?? "definitions" };
-  return loadSpec({
-    specFile,
-    cfgFile,
-    quint,
-    libraries,
-    definitions,
-    needsAllDefinitions,
-    ...session,
-  });
-};
-
-/** Loads a spec for trace validation, together with the declarations that map events to steps. */
-export const openSpecForTraces = async (
-  project: Project,
-  session: Session & Pick<SpecSource, "whileParsing">,
-): Promise<Result<LoadedSpec>> => {
-  const spec = await openSpec({ ...project, needsAllDefinitions: true }, session);
-  if (!spec.ok) return spec;
-  const { declarations, declaredIn, acknowledge, findings = {} } = project;
-  const problems = unknownFindingProblems(Object.keys(findings), spec.value, declaredIn.file);
-  if (problems.length > 0) return failure(...problems);
-  const declared = applyDeclarations(withInitChains(spec.value, session), declarations, declaredIn);
-  return declared.ok ? withoutAcceptedProperties(declared.value, acknowledge, declaredIn.file) : declared;
-};
 
 /** Returns the system that `--spec` or `--project` selects, or else the first system in the config file. */
 export const selectProject = async (options: CommonOptions): Promise<Project> => {

@@ -106,6 +106,27 @@ export const findIgnoredCfgEntries = (source: SpecSource): Promise<Result<readon
 export const parseSpec = (source: SpecSource): Promise<Result<SpecModel>> =>
   withParsedSpec(source, ({ model }) => success(model));
 
+/** Counts the names in the cfg that the spec lacks: those that TLC rejects, and the constants that it ignores. */
+export const countUnknownNames = (
+  source: SpecSource,
+): Promise<Result<{ readonly rejected: number; readonly ignored: number }>> =>
+  withParsedSpec(source, (parsed) => {
+    const { cfg, model } = parsed;
+    const replacements = cfg.constants.flatMap(({ kind, text }) => (kind === "operator" ? text : []));
+    const operators = [
+      ...[cfg.specification, cfg.init, cfg.next, cfg.symmetry, cfg.view].filter((name) => name !== null),
+      ...[cfg.invariants, cfg.properties, cfg.constraints, cfg.actionConstraints].flat(),
+      ...[cfg.postconditions, cfg.possible, cfg.periodic, replacements].flat(),
+    ];
+    const unknown = operators.filter(
+      (name) => (globalDefinition(name, model) ?? symbolAsDefinition(name, model)) === undefined,
+    );
+    return success({
+      rejected: unknown.length + unknownConstantProblems(parsed, "operator").length,
+      ignored: unknownConstantProblems(parsed, "value").length,
+    });
+  });
+
 /** A snapshot of a spec's cfg and modules. */
 export type SpecSnapshot = Pick<LoadedSpec, "cfg" | "modules">;
 

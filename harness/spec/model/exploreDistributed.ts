@@ -123,10 +123,11 @@ export const prepareSearchJob = async ({ modules, cfg }: SpecSnapshot, session: 
   // In distributed mode, the server only looks for the files in its working directory.
   const config = path.join(directory, CFG_COPY);
   await writeFile(config, cfg.text);
+  const root = await writeModules(directory, modules);
   return {
     ...session,
     config,
-    module: await writeModules(directory, modules),
+    module: modules.extension === undefined ? root : path.join(directory, `${modules.extension}.tla`),
     classPath: modules.classPath,
     workers: session.jobs,
     // Unlike TLC, check for deadlocks only if the cfg asks for it, because a bounded model may stop when it

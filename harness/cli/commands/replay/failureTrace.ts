@@ -7,7 +7,8 @@ import { toBehaviour } from "../../../report/behaviour/behaviour.ts";
 import { formatPathOutcome } from "../../../report/text/pathText.ts";
 import { NO_DECLARATIONS } from "../../../spec/actions/actionContext.ts";
 import { orFail } from "../../session/command.ts";
-import { openProject, openSpecForTraces } from "../../session/openProject.ts";
+import { openProject } from "../../session/openProject.ts";
+import { openSpec } from "../../session/openSpec.ts";
 import type { CommandContext } from "../../session/options.ts";
 import type { ReplayCommandOptions } from "./random.ts";
 import { replay } from "./replay.ts";
@@ -33,7 +34,7 @@ export const traceFailingPath = async (givenOptions: ReplayCommandOptions, conte
   // The other keys describe the project's logs and their cfg. A silent step could even hide the difference.
   const declarations = { ...NO_DECLARATIONS, definitions: project.declarations.definitions };
   const model = { ...project, declarations, acknowledge: [], findings: undefined, file: null, driver: null };
-  const loaded = orFail(await openSpecForTraces(model, session));
+  const loaded = orFail(await openSpec(model, "traces", session));
   // A test path may pass through states that violate a property.
   const spec = { ...loaded, cfg: { ...loaded.cfg, invariants: [], properties: [] } };
   const file = path.join(session.runDir, "path.ndjson");

@@ -8,7 +8,7 @@ import { mapConcurrently } from "../../../tlc/job.ts";
 import { applyAcknowledgements } from "../../../common/warnings.ts";
 import type { Project } from "../../config/project.ts";
 import { catchProblems, commandError, failOn, orFail } from "../../session/command.ts";
-import { openSpec, unlessDoubted } from "../../session/openProject.ts";
+import { openSpec } from "../../session/openSpec.ts";
 import { createGraphRequest, type Session } from "../../session/session.ts";
 import { specForDriver, type DriverNaming } from "../../session/specForDriver.ts";
 import type { Attempt } from "../../session/testDriver.ts";
@@ -39,7 +39,7 @@ export const buildModelGraphs = async (
     if (isAborted(session))
       throw commandError(unfinishedProblem("the run was stopped", modelSession.runDir, "Run it again."));
     session.progress(`building the state graph of ${name}`);
-    const loadedSpec = orFail(unlessDoubted(await openSpec(source, modelSession), project));
+    const loadedSpec = orFail(await openSpec(project, source, modelSession));
     const naming = await specForDriver(loadedSpec, project);
     const timeoutSeconds = Math.min(session.timeoutSeconds ?? Infinity, FALLBACK_LIMITS.seconds);
     const builtGraph = isFallback

@@ -12,7 +12,7 @@ import type { CoveragePart } from "../../../report/projectCoverage.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { DriverReference, Project } from "../../config/project.ts";
 import { catchProblems, orFail } from "../../session/command.ts";
-import { openSpec, unlessDoubted } from "../../session/openProject.ts";
+import { openSpec } from "../../session/openSpec.ts";
 import type { Session } from "../../session/session.ts";
 import { specForDriver } from "../../session/specForDriver.ts";
 import type { Attempt } from "../../session/testDriver.ts";
@@ -65,14 +65,9 @@ const replayPaths = async (
   project: Project & { readonly driver: DriverReference },
   session: Session,
 ): Promise<readonly Result<ReplayedPath>[]> => {
-  const [{ specFile, cfgFile, quint }] = paths;
-  session.progress(`running the regression tests of ${path.basename(cfgFile)}`);
-  const loaded = orFail(
-    unlessDoubted(
-      await openSpec({ specFile, cfgFile, quint, libraries: project.libraries }, session),
-      project,
-    ),
-  );
+  const [model] = paths;
+  session.progress(`running the regression tests of ${path.basename(model.cfgFile)}`);
+  const loaded = orFail(await openSpec(project, model, session));
   const naming = await specForDriver(loaded, project);
   const resolveAll = async (spec: LoadedSpec, specSession: Session) =>
     orFail(

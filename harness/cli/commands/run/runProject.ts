@@ -8,7 +8,7 @@ import { survivingMutants, type ProjectReport } from "../../../report/report.ts"
 import { checkModels } from "../../../spec/model/checkModels.ts";
 import type { ModelReport } from "../../../spec/model/modelReport.ts";
 import { isModelChecked, type Project, type ProjectModel } from "../../config/project.ts";
-import { openSpec } from "../../session/openProject.ts";
+import { openSpec, withSpecFiles } from "../../session/openSpec.ts";
 import type { Session } from "../../session/session.ts";
 import { hasCurrentTypes } from "../types.ts";
 import { createAnnouncer } from "./announce.ts";
@@ -221,7 +221,7 @@ const measureCoverage = async (
   if (validation.coverage !== undefined) parts.unshift(validation.coverage);
   else {
     // If the spec cannot be loaded with its own cfg, the checks that need it report that.
-    const spec = await openSpec(project, session);
+    const spec = await openSpec(project, "names", session);
     if (spec.ok) parts.unshift(emptyCoverage(spec.value));
   }
   for (const graph of replayed)
@@ -230,17 +230,23 @@ const measureCoverage = async (
 };
 
 const checkShardModels = async (
-  { name, declarations }: Project,
+  project: Project,
   models: readonly ProjectModel[],
   { isInShard, bail }: ProjectOptions,
   session: Session,
 ): Promise<ModelReport> => {
+  const { name, declarations, acknowledge } = project;
   const selected = models.filter(
     (model) => isModelChecked(model) && isInShard(unitName.model(name, model.name)),
   );
   const report = await bail.check(
     name,
-    async () => withModelDoubts(await checkAndExplainModels(selected, session), declarations.edition?.()),
+    async () =>
+      withModelDoubts(
+        await checkAndExplainModels(project, selected, session),
+        declarations.edition?.(),
+        acknowledge,
+      ),
     ({ errors, verdict }) => errors.length > 0 || (verdict ?? "conforms") !== "conforms",
   );
   return report ?? checkModels([], session);
@@ -248,9 +254,11 @@ const checkShardModels = async (
 
 /** Model-checks, and adds the action arguments to the counterexamples that the report shows. */
 const checkAndExplainModels = async (
-  requests: readonly ProjectModel[],
+  project: Project,
+  selected: readonly ProjectModel[],
   session: Session,
 ): Promise<ModelReport> => {
+  const requests = await withSpecFiles(project, selected, session);
   const report = await checkModels(requests, session);
   const models = await Promise.all(
     report.models.map(async (model, index) =>
@@ -303,7 +311,7 @@ const listUnsetKeys = ({ traces, record, driver, mutants }: Project): ProjectRep
 const checkGeneratedTypes = async (project: Project, session: Session): Promise<readonly Problem[]> => {
   const { types } = project;
   if (types === null || isAborted(session)) return [];
-  const spec = await openSpec(project, session);
+  const spec = await openSpec(project, "names", session);
   // A spec that cannot be loaded has already been reported.
   if (!spec.ok || hasCurrentTypes(await readFile(types, "utf8").catch(() => ""), spec.value, types))
     return [];

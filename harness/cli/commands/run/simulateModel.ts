@@ -11,7 +11,7 @@ import type { NamedSimulation } from "../../../report/report.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { applyAcknowledgements } from "../../../common/warnings.ts";
 import type { DriverReference, Project, ProjectModel } from "../../config/project.ts";
-import { openSpec, unlessDoubted } from "../../session/openProject.ts";
+import { openSpec } from "../../session/openSpec.ts";
 import type { Session } from "../../session/session.ts";
 import { specForDriver } from "../../session/specForDriver.ts";
 import type { Attempt } from "../../session/testDriver.ts";
@@ -36,9 +36,9 @@ export const simulateModel = async (
   session: Session,
 ): Promise<{ readonly simulated?: SimulatedModel; readonly problems: readonly Problem[] }> => {
   if (isAborted(session)) return { problems: [] };
-  const { name, specFile, cfgFile, quint, libraries } = model;
+  const { name } = model;
   session.progress(`simulating ${name}`);
-  const loaded = unlessDoubted(await openSpec({ specFile, cfgFile, quint, libraries }, session), project);
+  const loaded = await openSpec(project, model, session);
   if (!loaded.ok) return loaded;
   const naming = await specForDriver(loaded.value, project);
   const request = createSimulationRequest(model, session);

@@ -18,7 +18,7 @@ import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { pluralize } from "../../../common/text.ts";
 import type { Project } from "../../config/project.ts";
 import { isInterrupted } from "../../session/command.ts";
-import { openSpecForTraces } from "../../session/openProject.ts";
+import { openSpec } from "../../session/openSpec.ts";
 import type { Session } from "../../session/session.ts";
 import { inSubdirectory, isAborted, runExclusively, type RunSettings } from "./projectSession.ts";
 import { groupIntoRuns, mergesLogs } from "../../session/groupRuns.ts";
@@ -233,7 +233,7 @@ const killBySimulation = async (project: Project, progress: MutantProgress): Pro
 const killByTraces = async (project: Project, progress: MutantProgress): Promise<void> => {
   const { seed, session, survivors, killed, startupErrors, recordingErrors } = progress;
   if (project.record === null) return;
-  const loaded = progress.spec === null ? await openSpecForTraces(project, session) : success(progress.spec);
+  const loaded = progress.spec === null ? await openSpec(project, "traces", session) : success(progress.spec);
   if (!loaded.ok) return;
   const spec = loaded.value;
   const mutants = survivors();

@@ -26,7 +26,7 @@ import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { pluralize } from "../../../common/text.ts";
 import { overallVerdict } from "../../../common/verdict.ts";
 import type { Project } from "../../config/project.ts";
-import { openSpecForTraces } from "../../session/openProject.ts";
+import { openSpec } from "../../session/openSpec.ts";
 import type { Session } from "../../session/session.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
 import { findCheckedRun } from "../../session/checkedRuns.ts";
@@ -95,7 +95,7 @@ export const collectTraces = async (
   session: Session,
 ): Promise<Result<CollectedTraces>> => {
   if (isAborted(session) || !hasRunsToValidate(project)) return failure();
-  const loaded = await openSpecForTraces(project, session);
+  const loaded = await openSpec(project, "traces", session);
   if (!loaded.ok) return loaded;
   const collected = await collectTraceFiles(project, loaded.value, settings, session);
   const { failures, problems } = collected;

@@ -1,0 +1,82 @@
+import { failure, type Result } from "../../../traces/problem.ts";
+import { applyDeclarations } from "../../check/input/applyDeclarations.ts";
+import { withInitChains } from "../../check/input/initChains.ts";
+import { withoutAcceptedProperties } from "../../check/result/acceptedProperties.ts";
+import { unknownFindingProblems } from "../../check/result/findingNames.ts";
+import { doubtProblems } from "../../common/edition.ts";
+import type { ConfigDefinitions } from "../../spec/load/configDefinitions.ts";
+import type { SpecFiles } from "../../spec/load/loadModel.ts";
+import { countUnknownNames, loadSpec, type LoadedSpec, type SpecSource } from "../../spec/load/loadSpec.ts";
+import type { Project } from "../config/project.ts";
+import type { Session } from "./session.ts";
+
+/** The files of a model in the config file, on the command line or in a path file. */
+export type ModelFiles = Pick<Project, "specFile" | "cfgFile" | "quint">;
+
+type LoadSession = Session & Pick<SpecSource, "whileParsing">;
+
+/** What a spec is loaded for: to validate traces, to list its names, or to explore one of its models. */
+type SpecUse = "traces" | "names" | ModelFiles;
+
+/**
+ * Loads a spec of a project, usually from the cache. Every command does so here, so that they all see the same spec.
+ * For traces, the spec has the declarations that map events to steps. A model is refused if it is in doubt (INC065).
+ */
+export const openSpec = async (
+  project: Project,
+  use: SpecUse,
+  session: LoadSession,
+): Promise<Result<LoadedSpec>> => {
+  const files = await specFilesFor(project, use, session);
+  const spec = await loadSpec({ ...files, ...session });
+  if (!spec.ok || use === "names") return spec;
+  if (use === "traces") return withDeclarations(spec.value, project, session);
+  const problems = doubtProblems(spec.value.warnings, project.declarations.edition?.());
+  return problems.length > 0 ? failure(...problems) : spec;
+};
+
+/**
+ * Returns all that a spec is read from. A model gets the project's `definitions` only if its cfg needs them, because
+ * they are written for traces: they may declare constants that the model's cfg lacks, or not suit the model's module.
+ */
+const specFilesFor = async (project: Project, use: SpecUse, session: LoadSession): Promise<SpecFiles> => {
+  const { libraries, declarations, declaredIn } = project;
+  const { specFile, cfgFile, quint } = typeof use === "string" ? project : use;
+  const files = {
+    specFile,
+    cfgFile,
+    quint,
+    libraries,
+    ...(use === "traces" && { needsAllDefinitions: true }),
+  };
+  const text = declarations.definitions;
+  if (text === undefined) return files;
+  const definitions = { text, file: declaredIn.file ?? "definitions" };
+  const isNeeded = typeof use === "string" || (await needsDefinitions({ ...files, ...session }, definitions));
+  return isNeeded ? { ...files, definitions } : files;
+};
+
+const needsDefinitions = async (source: SpecSource, definitions: ConfigDefinitions): Promise<boolean> => {
+  const unknown = await countUnknownNames(source);
+  if (!unknown.ok) return false;
+  const { rejected, ignored } = unknown.value;
+  if (rejected > 0 || ignored === 0) return rejected > 0;
+  const remaining = await countUnknownNames({ ...source, definitions });
+  return remaining.ok && remaining.value.ignored < ignored;
+};
+
+/** Completes the requests for plain TLC, which checks a model without loading it. */
+export const withSpecFiles = <Model extends ModelFiles>(
+  project: Project,
+  models: readonly Model[],
+  session: Session,
+): Promise<readonly (Model & SpecFiles)[]> =>
+  Promise.all(models.map(async (model) => ({ ...model, ...(await specFilesFor(project, model, session)) })));
+
+const withDeclarations = (spec: LoadedSpec, project: Project, session: Session): Result<LoadedSpec> => {
+  const { declarations, declaredIn, acknowledge, findings = {} } = project;
+  const problems = unknownFindingProblems(Object.keys(findings), spec, declaredIn.file);
+  if (problems.length > 0) return failure(...problems);
+  const declared = applyDeclarations(withInitChains(spec, session), declarations, declaredIn);
+  return declared.ok ? withoutAcceptedProperties(declared.value, acknowledge, declaredIn.file) : declared;
+};

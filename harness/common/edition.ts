@@ -36,7 +36,7 @@ type DoubtRow = readonly [
 
 // prettier-ignore
 const ROWS = {
-  CFG041: ["pass", "A property that a trace cannot show holds, and so does fairness at the end of a complete run.", "A cfg for traces without that formula", "check"],
+  CFG041: ["pass", "A property that a trace cannot show holds, and so does fairness at the end of a complete run. A state predicate under `PROPERTY` is meant only for the first state.", "A cfg for traces without that formula, or `INVARIANT`", "check"],
   CFG098: ["both", "A rounded integer was only used as a time.", "`Number(ts) / 1e6`"],
   CFG100: ["both", "A step without `run` continues the run above.", "`run` on every step"],
   CFG101: ["both", "No step is dropped from a record that may have several.", "`compose`, a newline, or `acknowledge`"],

@@ -26,7 +26,7 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   CFG036: ["the cfg specifies no behaviour, or more than one", "Specify either SPECIFICATION, or INIT and NEXT."],
   CFG037: ["an invariant, constraint or property cannot be checked as written", "An invariant must be a state predicate, and a property must be able to fail. Check liveness without SYMMETRY or constraints."],
   CFG040: ["trace validation ignores a section of the cfg (warning)", "Use a separate cfg for traces, or acknowledge this warning."],
-  CFG041: ["part of a property is not checked on traces (warning)", "Check the property with `model`, or give a liveness property a deadline."],
+  CFG041: ["part of a property is not checked on traces, or only in the first state (warning)", "Check the property with `model`, give a liveness property a deadline, or list a state predicate under INVARIANT."],
   CFG042: ["the cfg lists no invariants (warning)", "Add INVARIANT lines. Otherwise only the next-state relation is checked."],
   CFG043: ["definitions look like invariants, but the cfg does not list them (warning)", "Add INVARIANT lines for them."],
   CFG044: ["the subscript of `[][Next]_v` omits variables (warning)", "Add the variables to the subscript. Otherwise an event without an action may change them."],

@@ -8,6 +8,7 @@ import {
   type SpecModel,
 } from "../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { warnInitialOnlyProperties } from "../../spec/properties/initialOnly.ts";
 import { monitorsOf, translateRestrictions, uncheckedPartsOf } from "../../spec/properties/monitors.ts";
 import { isEnforced, obligationsOf } from "../../spec/properties/obligations.ts";
 import { propertiesOf, type UncheckedPart } from "../../spec/properties/properties.ts";
@@ -24,6 +25,7 @@ import { withAllProperties } from "./acceptedProperties.ts";
 export const collectSpecWarnings = (spec: LoadedSpec): readonly Problem[] => [
   ...spec.warnings,
   ...warnUncheckedSections(spec),
+  ...warnInitialOnlyProperties(spec.cfg, spec.model),
   ...warnNoInvariants(withAllProperties(spec)),
   ...warnOmittedVariables(spec),
   ...warnUnlistedInvariants(withAllProperties(spec)),

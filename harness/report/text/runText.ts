@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { Problem } from "../../../traces/problem.ts";
 import { formatSeconds, pluralize } from "../../common/text.ts";
 import { isOnlyCounted, warningLine } from "../../common/warnings.ts";
@@ -71,15 +72,24 @@ const formatWarnings = ({ targets, drift, warnings }: RunReport, verbose: boolea
   ];
 };
 
-/** Returns the warnings of a system's recording, trace validation, replays and simulations. */
+/** Returns the warnings of a system's recording, trace validation, replays and simulations, and of its properties. */
 export const projectWarnings = ({
+  model,
   recording,
   check,
   replays,
   simulations = [],
   warnings,
-}: ProjectReport): readonly Problem[] =>
-  [recording, check, ...replays, ...simulations, { warnings }].flatMap((report) => report?.warnings ?? []);
+}: ProjectReport): readonly Problem[] => [
+  ...model.warnings.filter((warning) => warning.code === "CFG041" && !isListedIn(check, warning)),
+  ...[recording, check, ...replays, ...simulations, { warnings }].flatMap((report) => report?.warnings ?? []),
+];
+
+/** Traces and a model may have the same cfg. */
+const isListedIn = (check: ProjectReport["check"], { code, file, line, about }: Problem): boolean =>
+  (check?.warnings ?? []).some((other) =>
+    isDeepStrictEqual([other.code, other.file, other.line, other.about], [code, file, line, about]),
+  );
 
 const verdictLine = (report: RunReport, verbose: boolean): string => {
   const { verdict, shard, durationMs, seed, runDir, errors, warnings } = report;

@@ -20,7 +20,7 @@ const NO_CODE = { check: null, notDeclared: ["traces", "record", "driver"] };
 
 const SHOP = {
   name: "shop",
-  model: { models: [MODEL] },
+  model: { warnings: [], models: [MODEL] },
   check: { verdict: "conforms", traces: [TRACE] },
   replays: [],
   failures: [],
@@ -70,10 +70,10 @@ test.for<readonly [string, object]>([
   ["not tested: 2 transitions outside the model", { replays: [{ ...REPLAY, outside: 2 }] }],
   ["with 1 known deviation", { replays: [{ ...REPLAY, deviations: [{ id: "a" }] }] }],
   ["not known to be compared: Refund", { coverage: coverageWithout(["Refund"], 1) }],
-  ["small only up to step 4", { model: { models: [{ ...MODEL, maxSteps: 4 }] } }],
+  ["small only up to step 4", { model: { warnings: [], models: [{ ...MODEL, maxSteps: 4 }] } }],
   [
     ": 1 model only explored (no",
-    { model: { models: [{ ...MODEL, checked: { invariants: [], properties: [] } }] } },
+    { model: { warnings: [], models: [{ ...MODEL, checked: { invariants: [], properties: [] } }] } },
   ],
   ["0 of 1 seeded bug detected (not lazy, which --all may detect)", { selfTest: SURVIVOR, leftOut: 1 }],
 ])("a pass admits its limit: %s", ([text, project]) => {
@@ -86,7 +86,10 @@ test.for<readonly [string, object]>([
     { check: { verdict: "diverges", traces: [TRACE, { verdict: "diverges" }] } },
   ],
   ["inconclusive - an error prevented a check", { hasErrors: true }],
-  ["diverges - failed: model small", { model: { models: [{ ...MODEL, verdict: "diverges" }] } }],
+  [
+    "diverges - failed: model small",
+    { model: { warnings: [], models: [{ ...MODEL, verdict: "diverges" }] } },
+  ],
   ["diverges - failed: recording inconclusive: trace validation", { failures: ["crashed"], check: null }],
   [
     "diverges - failed: model-based testing",
@@ -129,7 +132,7 @@ test("a shard speaks only for its own work", () => {
   expect(rowsOf(runOf(partial, shard))).toBe(
     "shop conforms - 1 trace (5 events) not reached in this shard: Sold",
   );
-  expect(rowsOf(runOf({ check: null, model: { models: [] } }, shard))).toBe(
+  expect(rowsOf(runOf({ check: null, model: { warnings: [], models: [] } }, shard))).toBe(
     "shop not run - nothing in this shard",
   );
 });

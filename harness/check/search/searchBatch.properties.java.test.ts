@@ -204,7 +204,7 @@ describe("every form of a property", { tags: "nightly" }, () => {
     expect(result.reportFor("none").verdict).toBe("conforms");
   });
 
-  test("warns that the liveness conjuncts are not checked", () => {
+  test("warns about the liveness conjuncts, and about a state predicate", () => {
     const warnings = result.report.warnings.filter(({ code }) => code === "CFG041");
     expect(warnings.map(({ message }) => message.replace(/ is not checked.*/, ""))).toEqual([
       "PROPERTY P03: WF_n(Next)",
@@ -212,6 +212,7 @@ describe("every form of a property", { tags: "nightly" }, () => {
       "PROPERTY P11: <>(x = 1), x = 1 ~> x = 0",
       "PROPERTY P19: WF_n(Next)",
       "PROPERTY P28: WF_f(Put(s, 0))",
+      "PROPERTY P25 is a state predicate, so it is checked only in the first state",
     ]);
   });
 });

@@ -7,6 +7,7 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { ConfigAdvice, SkippedStep } from "../checkReport.ts";
 import { toTraceSource } from "../input/traceSource.ts";
 import { listCauses } from "../result/causes.ts";
+import { STOP_CAUSES } from "../result/inconclusiveReasons.ts";
 import { hasOnlyPropertyViolations } from "../result/propertyViolations.ts";
 import type { ValidatedTrace } from "../result/traceOutcome.ts";
 import type { ValidationResult } from "../result/validationResult.ts";
@@ -200,7 +201,7 @@ class Adviser {
       });
       this.tlcRuns += report.tlc.runs;
       const outcome = traces[0]?.outcome;
-      this.#isStopped ||= limit.aborted || LIMITS.has(outcome?.report.cause);
+      this.#isStopped ||= limit.aborted || STOP_CAUSES.has(outcome?.report.cause);
       return outcome && { change, report: outcome.report, actions: outcome.actions };
     };
   }
@@ -211,5 +212,3 @@ class Adviser {
     return this.#isStopped ? 0 : remainingMs;
   }
 }
-
-const LIMITS: ReadonlySet<string | undefined> = new Set(["timeout", "memory", "interrupted", "tool-failure"]);

@@ -157,3 +157,11 @@ export const withTypeHint = (
   const fix = lost === undefined || lost.meetsOnlyIntegers ? (mismatch?.hint ?? lost?.fix) : lost.fix;
   return { ...doubt, reason: [doubt.reason, lost?.description, fix].filter(Boolean).join("; ") };
 };
+
+/** The causes that end a search before it has an answer, and therefore say nothing about the trace. */
+export const STOP_CAUSES: ReadonlySet<string | undefined> = new Set([
+  "timeout",
+  "memory",
+  "interrupted",
+  "tool-failure",
+]);

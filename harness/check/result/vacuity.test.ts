@@ -2,7 +2,8 @@ import { describe, expect, test } from "vitest";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { createStatsCollector, mergeStats, EMPTY_STATS } from "../input/traceStats.ts";
-import { collectVacuityWarnings, type VacuityInput } from "./vacuity.ts";
+import type { ValidatedTrace } from "./traceOutcome.ts";
+import { collectVacuityInput, collectVacuityWarnings, type VacuityInput } from "./vacuity.ts";
 
 type Shape = Pick<LoadedSpec, "shape" | "model">;
 
@@ -246,4 +247,17 @@ test.each<readonly [string, readonly TraceEvent["state"][], boolean]>([
   const occurrences = [{ ...occurrence("Send", ["to"]), storedArguments: { to: ["sent"] } }];
   const warnings = collectVacuityWarnings(inputWith({ stats }), { ...spec, shape: { occurrences } });
   expect(warnings.some(({ code }) => code === "VAC011")).toBe(isReported);
+});
+
+test.each([
+  [["timeout"], false],
+  [["memory", "interrupted", "tool-failure", "evaluation"], false],
+  [["timeout", undefined], true],
+])("VAC010 for the causes %j suspects the initial state: %s", (causes, isSuspected) => {
+  const traces = causes.map((cause) => {
+    const report = { verdict: cause === undefined ? "diverges" : "inconclusive", cause, matched: 0 };
+    return { file: "a", outcome: { report, expected: false } } as ValidatedTrace;
+  });
+  const [warning] = collectVacuityWarnings(collectVacuityInput(traces), spec);
+  expect([warning?.code, warning?.repair?.includes("initial state")]).toEqual(["VAC010", isSuspected]);
 });

@@ -7,6 +7,7 @@ import {
 } from "../../spec/actions/actionContext.ts";
 import { countConstantEvents, mergeStats, EMPTY_STATS, type EventStats } from "../input/traceStats.ts";
 import type { CoverageReport } from "./coverageReport.ts";
+import { STOP_CAUSES } from "./inconclusiveReasons.ts";
 import { sumActions, type ValidatedTrace } from "./traceOutcome.ts";
 import { IN_NEXT } from "../../../traces/specTerms.ts";
 
@@ -31,7 +32,7 @@ export interface VacuityInput {
   /** The number of traces that have a verdict, and the total number of their matched events. */
   readonly validatedCount: number;
   readonly matched: number;
-  /** Whether every trace is inconclusive because TLC could not evaluate the spec. */
+  /** Whether every trace is inconclusive because TLC failed or was stopped, so that no event was refuted. */
   readonly hasOnlyErrors?: boolean;
   /**
    * The number of matched events per action, if coverage attributed every event. Otherwise the logged action
@@ -82,7 +83,9 @@ export const collectVacuityInput = (
       mostlyStutters: (report.stuttering ?? 0) > report.matched / 2,
     })),
     validatedCount: positiveTraces.length,
-    hasOnlyErrors: positiveTraces.every(({ outcome }) => outcome.report.cause === "evaluation"),
+    hasOnlyErrors: positiveTraces.every(
+      ({ outcome }) => outcome.report.cause === "evaluation" || STOP_CAUSES.has(outcome.report.cause),
+    ),
     // The event at which an obligation is unmet does match.
     matched: positiveTraces.reduce(
       (sum, { outcome: { report } }) => sum + report.matched + (report.divergence?.unmet ? 1 : 0),

@@ -27,6 +27,7 @@ Next ==
   /\ Expect(1302, Shared)
   /\ Expect(726, LET f == (2 :> p) @@ (1 :> 7) IN PrintT(f) /\ f[1] = 7)
   /\ Expect(725, I!PrimedInside /\ I!PrimedOutside)
+  /\ Expect(1407, [{} -> {p}] = [{} -> {q + 1}] /\ [{p} -> {}] = [{q + 1} -> {}] /\ IsFiniteSet([{} -> Nat]))
   /\ PrintT(<<"order", {"zz", "level", "@", "+", "name", "TRUE", "aa", "=", "z"}, [pause |-> 1, b |-> Values]>>)
   /\ UNCHANGED <<p, q>>
 ====

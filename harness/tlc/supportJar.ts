@@ -154,7 +154,7 @@ const buildSupportJar = async (jar: Jar, allowsLargeIntegers: boolean) => {
   entries.set("effects.txt", Buffer.from([...EFFECTS].map((entry) => entry.join("=")).join("\n")));
   for (const [name, text] of await readCorrectedNaturals(jar)) entries.set(name, text);
   if (hasLargeIntegers) entries.set(INTEGERS_ENTRY, Buffer.alloc(0));
-  const issues = bugs.applied.map(({ issue }) => issue);
+  const issues = [...new Set(bugs.applied.map(({ issue }) => issue))];
   const linkage = checkLinkage(
     included.filter((file) => !needsIntegerPatches(file)),
     withClasses(originals, included),

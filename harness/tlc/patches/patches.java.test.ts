@@ -1,47 +1,16 @@
-import { mkdtempSync, writeFileSync } from "node:fs";
-import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { installedToolchain as found, SHARED_MEMORY_MIB } from "../fixtures/installedToolchain.ts";
+import { installedToolchain as found } from "../fixtures/installedToolchain.ts";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
+import type { TlcJob } from "../job.ts";
 import { classifyRun } from "../outcome.ts";
 import { probeUnpatched } from "../probe.ts";
-import { bundledJarPath } from "../program.ts";
-import { runTlc } from "../run.ts";
 import { type Toolchain } from "../toolchain.ts";
+import { checkModule, isOldBuild, patched, unpatched } from "./fixtures/checkModule.ts";
 
 const root = directoryForSuite();
 
-const patched = (): Toolchain => {
-  if (!found.ok) throw new Error("no toolchain");
-  return found.value;
-};
-
-const unpatched = (): Toolchain => {
-  const { java, jar } = patched();
-  return {
-    java,
-    jar: { ...jar, supportsResidentJvm: false, support: { ...jar.support, path: bundledJarPath() } },
-  };
-};
-
-const isOldBuild = found.ok && /^2\.1[89] of \d/.test(found.value.jar.version ?? "");
-
-const check = async (
-  body: string,
-  cfg: string,
-  toolchain = patched(),
-  { workers = 1, isShortRun = true } = {},
-) => {
-  const runDir = mkdtempSync(path.join(root, "run-"));
-  const [module, config] = [path.join(runDir, "Bug.tla"), path.join(runDir, "Bug.cfg")];
-  writeFileSync(
-    module,
-    `---- MODULE Bug ----\nEXTENDS Integers, Sequences, FiniteSets, Bags, TLC\n${body}\n====\n`,
-  );
-  writeFileSync(config, cfg);
-  const limits = { workers, memoryMiB: SHARED_MEMORY_MIB, isShortRun, checkDeadlock: false };
-  return classifyRun(await runTlc({ toolchain, runDir, module, config, ...limits }));
-};
+const check = async (body: string, cfg: string, toolchain = patched(), options: Partial<TlcJob> = {}) =>
+  classifyRun(await checkModule(root, body, cfg, { toolchain, ...options }));
 
 /** Checks that a formula is true. `inner` is an action of an instance whose variables have clashing names. */
 const evaluate = (formula: string, inner: string, toolchain?: Toolchain) =>
@@ -72,6 +41,11 @@ const FORMULAS = [
   "\\E f \\in {[Pairs(p) EXCEPT ![1, 1] = 5]} : LET g == [f EXCEPT ![1, 2] = 6] IN f # g /\\ g[1, 1] = 5",
   "LET f == [[r |-> Pairs(p)] EXCEPT !.r[1, 1] = 5] g == [f EXCEPT !.r[1, 2] = 6] IN f # g /\\ g.r[1, 1] = 5",
   "LET f == (2 :> p) @@ (1 :> 7) IN PrintT(f) /\\ f[1] = 7",
+  "[{} -> Nat] = [{} -> {p}] /\\ [Nat -> {}] = [{p} -> {}] /\\ [{} -> {}] # [{p} -> {}]",
+  "[{p} -> [a : Nat, b : {}]] = [{p + 1} -> Nat \\X {}] /\\ [{p} -> Nat \\ {0}] # [{p + 1} -> Nat \\ {0}]",
+  "IsFiniteSet([{} -> Nat]) /\\ IsFiniteSet([Nat -> {}]) /\\ IsFiniteSet([Nat -> {p}]) /\\ ~IsFiniteSet([Nat -> {0, 1}])",
+  "IsFiniteSet([a : Nat, b : {}]) /\\ IsFiniteSet(Nat \\X {}) /\\ ~IsFiniteSet([a : Nat]) /\\ ~IsFiniteSet(Nat \\X {p})",
+  "IsFiniteSet(Seq({})) /\\ ~IsFiniteSet(Seq({p})) /\\ ~IsFiniteSet(Seq([{} -> {}]))",
 ].map((formula) => [formula, "TRUE"] as const);
 
 const ENABLED_ACTIONS = [
@@ -95,6 +69,26 @@ OpensOnce == [](door = "open" => [](door = "shut" => [](door = "shut")))`;
 
 const checkWithTwoWorkers = (toolchain: Toolchain) =>
   check(OVERTAKEN_WORKER, "INIT Init NEXT Next PROPERTY OpensOnce", toolchain, { workers: 2 });
+
+/** The properties hold, because their constant parts are false. The last one does not. */
+const CONSTANT_PROPERTIES = `VARIABLE x
+Size == 1
+Spec == x = 0 /\\ [][x' = 1 - x]_x
+Guarded == (Size > 1 ~> x = 2) /\\ <>(Size = 1) /\\ [](Size > 1 => <>(x = 2))
+Violated == Size = 1 ~> x = 2`;
+
+const checkProperty = async (name: string, toolchain?: Toolchain) =>
+  (await check(CONSTANT_PROPERTIES, `SPECIFICATION Spec PROPERTY ${name}`, toolchain)).kind;
+
+/** Only the first worker's value is in the initial states. Each step is slow, so that both workers take some. */
+const RANDOM_CONSTANT = `VARIABLES x, n
+Chosen == {RandomElement(1..1000000)}
+Init == x \\in Chosen /\\ n \\in 1..50
+Next == (\\A i \\in 1..20000 : i > 0) /\\ x' \\in Chosen /\\ n' = n
+Stays == [][FALSE]_x`;
+
+const checkRandomConstant = async (toolchain: Toolchain) =>
+  (await check(RANDOM_CONSTANT, "INIT Init NEXT Next PROPERTY Stays", toolchain, { workers: 2 })).kind;
 
 describe("the patches for TLC's bugs", () => {
   it.each([...FORMULAS, ...ENABLED_ACTIONS])("%s holds, with %s", async (formula, inner) => {
@@ -124,6 +118,37 @@ describe("the patches for TLC's bugs", () => {
     },
   );
 
+  it("respect the constant parts of a liveness property", async () => {
+    expect([await checkProperty("Guarded"), await checkProperty("Violated")]).toEqual([
+      "finished",
+      "violated",
+    ]);
+  });
+
+  it("give all workers the same value of a random constant", async () => {
+    expect(await checkRandomConstant(patched())).toBe("finished");
+  });
+
+  it("keep the counterexample of a random initial state", async () => {
+    const body =
+      "VARIABLE x\nLast == {1}\nInit == x = -RandomElement(2..1000000)\nNext == x' \\in Last\nHolds == x < 0";
+    expect(await check(body, "INIT Init NEXT Next INVARIANT Holds", patched(), { workers: 2 })).toMatchObject(
+      {
+        kind: "violated",
+        states: { length: 2 },
+      },
+    );
+  });
+
+  it.runIf(isOldBuild)(
+    "are needed for constant parts and random constants",
+    { tags: "nightly", retry: 2 },
+    async () => {
+      expect(await checkProperty("Guarded", unpatched())).toBe("violated");
+      expect(await checkRandomConstant(unpatched())).toBe("violated");
+    },
+  );
+
   it("refuse a property whose normal form overflows", async () => {
     // TLC first counts to 2^32, which needs the JVM's optimizing compiler.
     expect(
@@ -138,7 +163,7 @@ describe("the patches for TLC's bugs", () => {
     { tags: "nightly" },
     async () => {
       const { java, jar } = patched();
-      expect(await probeUnpatched(jar, { java, env: process.env })).toEqual([1145, 1302, 726, 725]);
+      expect(await probeUnpatched(jar, { java, env: process.env })).toEqual([1145, 1302, 726, 725, 1407]);
       expect(await check(LARGE_PROPERTY, "SPECIFICATION Spec PROPERTY Live", unpatched())).toEqual({
         kind: "finished",
       });

@@ -38,6 +38,16 @@ final class Conf_LivenessFilters {
     return count;
   }
 
+  /** #604: TLC compares a state only with the state predicates of a tableau node, although FALSE excludes it too. */
+  static boolean rejectFalse(TBGraphNode node, boolean isConsistent) {
+    for (int index = 0; isConsistent && index < node.getPar().size(); index++) {
+      LiveExprNode formula = node.getPar().exprAt(index);
+      LiveExprNode atom = formula instanceof LNNeg ? ((LNNeg) formula).getBody() : formula;
+      if (atom instanceof LNBool && !formula.eval(null, null, null)) return false;
+    }
+    return isConsistent;
+  }
+
   /** #1348: the shortcut reports a finite prefix without regard to fairness. The search for cycles does not need it. */
   static boolean skipSafetyShortcut(TBGraphNode node, boolean isAccepting) {
     return false;

@@ -5,6 +5,7 @@ import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import { outcomeOf, runGenerated } from "../spec/generate/runModule.ts";
 import type { GeneratedFiles } from "../spec/generate/writeModule.ts";
 import type { TlcSession } from "../tlc/job.ts";
+import { findLoadingFormula, findOversizedFormula, type LoadingFormula } from "../tlc/loading.ts";
 import { CODE, isError, type SourceRange, type ToolMessage } from "../tlc/messages.ts";
 import { emptyRun } from "../tlc/run.ts";
 import { toStop, type Stop } from "./answer.ts";
@@ -43,6 +44,10 @@ export class Connection {
   assumptionError: EvaluationError | undefined;
   /** Whether the spec has called an operator that may have side effects. Any later answer may depend on that. */
   hasSideEffects = false;
+  /** What TLC is evaluating, while it loads the module. */
+  loadingFormula: LoadingFormula | undefined;
+  /** The first definition that has exhausted the memory while TLC loaded the module. */
+  oversizedFormula: LoadingFormula | undefined;
 
   readonly #spec: LoadedSpec;
   readonly #files: GeneratedFiles;
@@ -79,6 +84,8 @@ export class Connection {
     const onMessage = (message: ToolMessage): void => {
       if (isError(message)) this.#errors.push(message);
       this.hasSideEffects ||= message.code === CODE.sideEffect;
+      if (message.code === CODE.loading) this.loadingFormula = findLoadingFormula([message]);
+      this.oversizedFormula ??= findOversizedFormula([message]);
     };
     // The limits apply to each use of the evaluator, not to the whole run.
     const limits = {

@@ -1,6 +1,7 @@
 import type { EvaluationError } from "../spec/generate/evaluationError.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import { readEvaluationFailure, type EvaluationFailure } from "../spec/generate/runModule.ts";
+import { formatLoadingFormula, type LoadingFormula } from "../tlc/loading.ts";
 import { interruptedText, outOfMemoryText, outOfTimeText } from "../tlc/outcome.ts";
 import { MAX_TIMER_MILLISECONDS } from "../tlc/supervise.ts";
 import type { Answer, RefusedCall, Stop } from "./answer.ts";
@@ -33,7 +34,7 @@ const GRACE_MILLISECONDS = 3000;
 export class Evaluator {
   /** The number of TLC runs that this use accounts for: 0 if the module was already loaded. */
   readonly runs: number;
-  /** The file and line of the spec that was being evaluated at the time limit. */
+  /** The part of the spec that was being evaluated at the time limit, with its file and line. */
   timeoutLocation: string | undefined;
 
   readonly #loaded: LoadedModule;
@@ -57,6 +58,11 @@ export class Evaluator {
 
   get assumptionError(): EvaluationError | undefined {
     return this.#loaded.connection?.assumptionError;
+  }
+
+  /** The definition that has exhausted the memory, if that is known. */
+  get memoryLocation(): string | undefined {
+    return this.#describe(this.#loaded.connection?.oversizedFormula);
   }
 
   /** Starts TLC now. Returns the reason if it cannot load the module. */
@@ -120,11 +126,16 @@ export class Evaluator {
   readonly #interrupt = (): void => this.#loaded.connection?.kill();
 
   readonly #timeOut = (): void => {
-    this.#loaded.connection?.locate(
-      (ranges) => (this.timeoutLocation = firstAuthoredLine(ranges, this.#spec)),
-    );
+    const { connection } = this.#loaded;
+    this.timeoutLocation = this.#describe(connection?.loadingFormula);
+    if (this.timeoutLocation === undefined)
+      connection?.locate((ranges) => (this.timeoutLocation = firstAuthoredLine(ranges, this.#spec)));
     this.cancel();
   };
+
+  #describe(formula: LoadingFormula | undefined): string | undefined {
+    return formula && formatLoadingFormula(formula, firstAuthoredLine([formula.at], this.#spec));
+  }
 
   #isStopped(): boolean {
     return this.#isCancelled || this.#session.signal?.aborted === true;
@@ -160,7 +171,10 @@ export class Evaluator {
     if (error.cause === "bug")
       return { cause: "tool-failure", reason: `the evaluator failed: ${error.message}` };
     const heap = `-Xmx${this.#session.memoryMiB}m`;
-    return { cause: "memory", reason: outOfMemoryText(performance.now() - this.#startTime, heap) };
+    return {
+      cause: "memory",
+      reason: outOfMemoryText(performance.now() - this.#startTime, heap, this.memoryLocation),
+    };
   }
 }
 

@@ -32,7 +32,7 @@ export interface TlcSession {
  * if necessary and receives tlc.out, user.out and command.txt.
  */
 export interface TlcJob extends Omit<TlcSession, "jobs" | "progress" | "progressBar"> {
-  /** Receives progress while TLC parses a large spec. */
+  /** Receives progress while TLC is slow to parse or load the spec. */
   readonly progress?: TlcSession["progress"];
   /** The root module, a `.tla` file. */
   readonly module: string;

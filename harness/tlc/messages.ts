@@ -106,6 +106,9 @@ export const readMessages = (text: string): readonly ToolMessage[] => {
 export const CODE = {
   /** Conf_SideEffects.java prints this before the first call of an operator that may have side effects. */
   sideEffect: 9100,
+  /** Conf_Loading.java prints this before TLC evaluates a constant definition or an assumption, and again without text afterward. */
+  loading: 9101,
+  loadingOutOfMemory: 9102,
   general: 1000,
   outOfMemory: 1001,
   outOfMemoryInitial: 1002,
@@ -167,7 +170,11 @@ export const COVERAGE_CODES: ReadonlySet<number> = new Set([
 ]);
 
 /** Only the latest message with one of these codes matters. */
-export const PROGRESS_CODES: ReadonlySet<number> = new Set([CODE.progress, CODE.initialProgress]);
+export const PROGRESS_CODES: ReadonlySet<number> = new Set([
+  CODE.progress,
+  CODE.initialProgress,
+  CODE.loading,
+]);
 
 /** A range in the source of a module. As in TLC and SANY, all numbers are 1-based and inclusive. */
 export interface SourceRange {

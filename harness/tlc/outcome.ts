@@ -3,6 +3,7 @@ import { formatSeconds } from "../common/text.ts";
 import { withCauses, inputProblems } from "./inputProblems.ts";
 import { CODE, findLocation, isError, parseHeading, type SourceRange, type ToolMessage } from "./messages.ts";
 import { detectMemoryShortage } from "./java.ts";
+import { findLoadingFormula, findOversizedFormula, formatLoadingFormula } from "./loading.ts";
 import type { TlcRun } from "./run.ts";
 
 /** TLC's report of an error in the spec. */
@@ -131,26 +132,33 @@ const unexplainedOutcome = (run: TlcRun): TlcOutcome => {
   return { kind: "stopped", stopCause: "unknown", message };
 };
 
+const whileEvaluating = (location: string | undefined): string =>
+  location === undefined ? "" : ` while evaluating ${location}`;
+
 export const outOfTimeText = (milliseconds: number, location?: string): string =>
-  `TLC did not finish in time; it was stopped after ${formatSeconds(milliseconds)}${location === undefined ? "" : ` while evaluating ${location}`}`;
+  `TLC did not finish in time; it was stopped after ${formatSeconds(milliseconds)}${whileEvaluating(location)}`;
 
 export const interruptedText = (milliseconds: number): string =>
   `TLC was stopped on request after ${formatSeconds(milliseconds)}`;
 
-export const outOfMemoryText = (milliseconds: number, heap: string): string =>
-  `TLC ran out of memory after ${formatSeconds(milliseconds)} (${heap}): increase --memory`;
+export const outOfMemoryText = (milliseconds: number, heap: string, location?: string): string =>
+  `TLC ran out of memory after ${formatSeconds(milliseconds)} (${heap})${whileEvaluating(location)}: increase --memory`;
 
 const stoppedMessage = (run: TlcRun, ended: Exclude<TlcRun["ended"], "finished">): string => {
   const time = formatSeconds(run.durationMs);
   const heap = run.command.find((word) => word.startsWith("-Xmx")) ?? "";
+  const formula =
+    (ended === "outOfMemory" ? findOversizedFormula(run.messages) : undefined) ??
+    findLoadingFormula(run.messages);
+  const location = formula && formatLoadingFormula(formula);
   return {
-    timeout: outOfTimeText(run.durationMs),
+    timeout: outOfTimeText(run.durationMs, location),
     killed: `TLC was killed externally after ${time}, possibly because the system ran out of memory; in that case, reduce --memory`,
     aborted: interruptedText(run.durationMs),
     outOfMemory:
       detectMemoryShortage(run.stderrTail) === "system"
         ? `the system could not provide enough memory for ${heap}: reduce --memory, or give the machine or container more memory`
-        : outOfMemoryText(run.durationMs, heap),
+        : outOfMemoryText(run.durationMs, heap, location),
   }[ended];
 };
 

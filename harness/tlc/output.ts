@@ -6,6 +6,7 @@ import { repeatProgress } from "../common/throttleProgress.ts";
 import type { Child, ChildExit } from "./supervise.ts";
 import { separateReplies } from "./replies.ts";
 import type { TlcJob } from "./job.ts";
+import { findLoadingFormula, formatLoadingFormula } from "./loading.ts";
 import {
   CODE,
   COVERAGE_CODES,
@@ -42,9 +43,12 @@ export const readOutput = async (child: Child, job: TlcJob): Promise<TlcOutput> 
   const outFile = openSync(outFileOf(job), "w");
   const userFile = openSync(path.join(job.runDir, "user.out"), "w");
   const isLastMessage = createLastMessageDetector();
-  const stopProgress = repeatProgress(job.progress, () => "TLC is parsing the spec");
+  let stopProgress = repeatProgress(job.progress, () => "TLC is parsing the spec");
   const router = createOutputRouter((message) => {
-    if (message.code === CODE.sanyEnd) stopProgress();
+    if (message.code === CODE.sanyEnd || message.code === CODE.loading) stopProgress();
+    const formula = findLoadingFormula([message]);
+    if (formula !== undefined)
+      stopProgress = repeatProgress(job.progress, () => `TLC is evaluating ${formatLoadingFormula(formula)}`);
     job.onMessage?.(message);
     if (isLastMessage(message)) child.finishEarly();
   });

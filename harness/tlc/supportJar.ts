@@ -16,7 +16,13 @@ import { JAR_MODULE_PATH, jarFiles, type Jar } from "./jar.ts";
 import { readCachedJson, writeCachedJson } from "./java.ts";
 import { findLinkageErrors, TLC_PACKAGES } from "./linkage.ts";
 import { isClassFile, parseClassFile, type ClassFile } from "./patches/classFile.ts";
-import { applyPatches, COVERAGE_PATCHES, NO_PORTS_PATCH, PATCHES } from "./patches/patches.ts";
+import {
+  applyPatches,
+  COVERAGE_PATCHES,
+  LOADING_PATCHES,
+  NO_PORTS_PATCH,
+  PATCHES,
+} from "./patches/patches.ts";
 import { bundledJarPath } from "./program.ts";
 import { listStatefulClasses, STATEFUL_CLASSES_ENTRY } from "./resident/statefulClasses.ts";
 import { EFFECTS, OBSERVER_PATCH } from "./sideEffects.ts";
@@ -47,7 +53,14 @@ export interface SupportJar {
 const FORMAT = 4;
 
 /** The patches that are neither for a bug of TLC nor for its own integers. */
-const OTHER_PATCHES = [...JSON_PATCHES, OVERRIDES_PATCH, OBSERVER_PATCH, NO_PORTS_PATCH, ...COVERAGE_PATCHES];
+const OTHER_PATCHES = [
+  ...JSON_PATCHES,
+  ...LOADING_PATCHES,
+  OVERRIDES_PATCH,
+  OBSERVER_PATCH,
+  NO_PORTS_PATCH,
+  ...COVERAGE_PATCHES,
+];
 
 /**
  * Returns the support jar from the cache directory, building it if necessary. Rejects if TLC's classes cannot

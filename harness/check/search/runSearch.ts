@@ -49,6 +49,8 @@ interface SearchRun {
   readonly point: FurthestPoint;
   /** The line of the spec that was being evaluated at the time limit. */
   readonly timeoutLocation: string | undefined;
+  /** The definition that has exhausted the memory. */
+  readonly memoryLocation: string | undefined;
   /** Whether the search was stopped because it had stalled. */
   readonly isStalled: boolean;
   readonly assumptionError: EvaluationError | undefined;
@@ -103,6 +105,7 @@ export const runSearch = (
       slowChoice: reader.latest?.slowChoice,
       point: reader.point,
       timeoutLocation: evaluator.timeoutLocation,
+      memoryLocation: evaluator.memoryLocation,
       isStalled,
       assumptionError: evaluator.assumptionError,
       tlcRuns: evaluator.runs,

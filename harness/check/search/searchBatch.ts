@@ -61,9 +61,7 @@ export const searchBatch = async (
     }
     const elapsed = performance.now() - startTime;
     const limitOutput = outputs.find(({ end }) => end === "OutOfTime" || end === "OutOfMemoryError");
-    const stop = limitOutput
-      ? limitReason(limitOutput, elapsed, search.timeoutLocation, session)
-      : stopReason(search.stop);
+    const stop = limitOutput ? limitReason(limitOutput, elapsed, search, session) : stopReason(search.stop);
     const isLimit = isStalled || stop.cause === "timeout" || stop.cause === "memory";
     const limitIndex = limitOutput?.run ?? (isLimit ? progress?.run : undefined);
     const advice = search.slowChoice && slowChoiceAdvice(search.slowChoice, spec, session);
@@ -122,12 +120,15 @@ const forLongSearch = (session: SearchSession, elapsedMs: number): SearchSession
 const limitReason = (
   { end }: SearchOutput,
   elapsed: number,
-  location: string | undefined,
+  {
+    timeoutLocation,
+    memoryLocation,
+  }: Readonly<Record<"timeoutLocation" | "memoryLocation", string | undefined>>,
   { memoryMiB }: SearchSession,
 ): InconclusiveReason =>
   end === "OutOfTime"
-    ? { cause: "timeout", reason: outOfTimeText(elapsed, location) }
-    : { cause: "memory", reason: outOfMemoryText(elapsed, `-Xmx${memoryMiB}m`) };
+    ? { cause: "timeout", reason: outOfTimeText(elapsed, timeoutLocation) }
+    : { cause: "memory", reason: outOfMemoryText(elapsed, `-Xmx${memoryMiB}m`, memoryLocation) };
 
 /** Returns the reason why the search has no result for some segment. */
 const stopReason = (stop: Exclude<Stop, { cause: "input" }> | undefined): InconclusiveReason => {

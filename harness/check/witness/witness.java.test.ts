@@ -17,6 +17,7 @@ import { readZip } from "../../tlc/zip.ts";
 import { STATE_CHECK } from "../input/composition.ts";
 import type { WitnessStep } from "../search/witness.ts";
 import { stepOf, createWitnessTarget, checkWithTlc, witnessOf, writeAndCheck } from "./fixtures/witnesses.ts";
+import { recheckWitness } from "./recheck.ts";
 import {
   addIntegerJarIfNeeded,
   removeWitness,
@@ -39,6 +40,33 @@ const targetOf = (name: string, lines: readonly string[], cfg = "", libraries: r
   writeFileSync(cfgFile, `SPECIFICATION Spec\n${cfg}`);
   return createWitnessTarget({ specFile, cfgFile, libraries }, tempDirectory);
 };
+
+test("plain TLC evaluates only the constant definitions that a witness uses", async () => {
+  const printing = (name: string): string => `${name} == IF PrintT("${name} is evaluated") THEN 1 ELSE 0`;
+  const writeModule = (name: string, lines: readonly string[]): void =>
+    writeFileSync(
+      path.join(tempDirectory, `${name}.tla`),
+      [`---- MODULE ${name} ----`, "EXTENDS TLC", ...lines, "===="].join("\n"),
+    );
+  writeModule("Extended", [`LOCAL ${printing("SpareLocal")}`, printing("Assumed"), "ASSUME Assumed = 1"]);
+  writeModule("Instantiated", ["CONSTANT C", printing("SpareCopy"), printing("Copied"), "Get == Copied"]);
+  const lines = [
+    "EXTENDS Extended",
+    "CONSTANT Size",
+    "VARIABLE x",
+    ...["Spare", "Substituted", "Bound"].map(printing),
+    "I == INSTANCE Instantiated WITH C <- 0",
+    "Step == x' = I!Get",
+    "Spec == x = Size /\\ [][Step]_x",
+    "Holds == x = Bound",
+  ];
+  const target = await targetOf("Printing", lines, "CONSTANT Size <- Substituted INVARIANT Holds");
+  const steps = [{ state: [int(1)] }, stepOf([int(1)], { action: "Step" })];
+  const { javaArguments = [] } = await writeWitness(witnessOf(target.spec, steps), target);
+  const { result, output } = await recheckWitness(javaArguments, createTestSession("unused"));
+  const evaluated = [...new Set(output.match(/\w+(?= is evaluated)/g))].toSorted();
+  expect([result, evaluated]).toEqual(["accepted", ["Assumed", "Bound", "Copied", "Substituted"]]);
+});
 
 describe("the witness of a lock", () => {
   let target: WitnessTarget;

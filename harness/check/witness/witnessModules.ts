@@ -24,6 +24,7 @@ import { escapeComment, createWitnessNames, type WitnessNames } from "./names.ts
 import { createSetSizes } from "./setSizes.ts";
 import { predicateChecks } from "./predicateCheck.ts";
 import { buildStartCheck, type StartCheck } from "./startCheck.ts";
+import { findUnusedDefinitions, type UnusedDefinition } from "./unusedDefinitions.ts";
 
 /** The marker in the first line of every witness file. Only files that contain it are replaced or removed. */
 export const WITNESS_MARK = "Witness written by tla-conformance";
@@ -107,12 +108,16 @@ export const generateWitnessModules = (
     ...(hasEncodedText(dataText) ? [ENCODED_STRINGS] : []),
     ...caveats,
   ];
+  const unused = findUnusedDefinitions(
+    [rootModule(context, checks, notCovered), ...checks.map(({ name }) => name)],
+    spec,
+  );
   return {
     root: names.nameFor("Witness"),
     data: names.nameFor("WitnessData"),
-    rootText: rootModule(context, checks, notCovered),
+    rootText: rootModule(context, checks, notCovered, unused),
     dataText,
-    cfgText: cfgText(context, checks, constants),
+    cfgText: cfgText(context, checks, constants, unused),
     notCovered,
     isReproducible: caveats.length === 0,
   };
@@ -193,6 +198,7 @@ const rootModule = (
   { witness, spec, names }: Context,
   checks: readonly Check[],
   notCovered: readonly string[],
+  unused: readonly UnusedDefinition[] = [],
 ): string => {
   const { nameFor } = names;
   const { rootModule: module, variables, exported } = spec.model;
@@ -224,6 +230,13 @@ const rootModule = (
     "",
     `${nameFor("WitnessNext")} == ${nameFor("Advance")} \\/ ${nameFor("Finished")}`,
     ...checks.flatMap(({ lines }) => (lines.length === 0 ? [] : ["", ...lines])),
+    ...(unused.length === 0
+      ? []
+      : [
+          "",
+          "\\* TLC cannot evaluate this, so it stops if a definition that the cfg replaces by it is used.",
+          `${nameFor("Unused")} == CHOOSE ${entry} \\in {} : TRUE`,
+        ]),
   ]);
 };
 
@@ -445,6 +458,7 @@ const cfgText = (
   { spec: { cfg, order }, witness: { nameOrder = [] }, names: { nameFor, modelValues } }: Context,
   checks: readonly Check[],
   constants: readonly { readonly name: string; readonly operator: string }[],
+  unused: readonly UnusedDefinition[],
 ): string =>
   [
     `\\* ${WITNESS_MARK}`,
@@ -463,6 +477,10 @@ const cfgText = (
     ...(constants.length + modelValues.size === 0 ? [] : [`  \\* For ${nameFor("WitnessData")}.`]),
     ...constants.map(({ name, operator }) => `  ${name} <- ${operator}`),
     ...[...modelValues].map(([value, constant]) => `  ${constant} = ${value}`),
+    ...(unused.length === 0
+      ? []
+      : ["  \\* TLC would evaluate these definitions at its start, although no check uses them."]),
+    ...unused.map(({ module, name }) => `  ${name} <- [${module}] ${nameFor("Unused")}`),
     `INIT ${nameFor("WitnessInit")}`,
     `NEXT ${nameFor("WitnessNext")}`,
     ...checks.map(({ keyword, name }) => `${keyword} ${name}`),

@@ -78,6 +78,10 @@ const normalize = (text: string): string =>
     .replaceAll(/\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/g, "")
     .replaceAll(SPECS, "/specs");
 
+/** Also removes the messages of our patches, which the recorded outputs need not have. */
+const withoutLoading = (text: string): string =>
+  normalize(text).replaceAll(/^@!@!@STARTMSG 9101:[^]*?^@!@!@ENDMSG.*\n/gm, "");
+
 describe.skipIf(
   !toolchainResult.ok || !canUseResidentJvm({ toolchain: toolchainResult.value, memoryMiB: 512 }),
 )("a resident JVM", () => {
@@ -103,7 +107,7 @@ describe.skipIf(
       for (const name of [...names, ...names.toReversed()]) {
         const { text, pid } = await runFixture(name);
         pids.add(pid);
-        expect(normalize(text), name).toBe(normalize(expected.get(name) ?? ""));
+        expect(withoutLoading(text), name).toBe(withoutLoading(expected.get(name) ?? ""));
       }
       expect(names.length).toBeGreaterThan(40);
       expect(pids.size).toBeLessThan(10);

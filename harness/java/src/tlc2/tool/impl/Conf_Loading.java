@@ -16,6 +16,7 @@ import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tlc2.TLCGlobals;
 import tlc2.util.Vect;
+import util.ToolIO;
 
 /**
  * The filters that keep TLC from evaluating unused definitions while it loads a spec, and that report what it evaluates.
@@ -131,6 +132,6 @@ public final class Conf_Loading {
 
   private static void print(int code, String text) {
     if (!TLCGlobals.tool || text == null) return;
-    System.out.print("@!@!@STARTMSG " + code + ":0 @!@!@\n" + text + "\n@!@!@ENDMSG " + code + " @!@!@\n");
+    ToolIO.out.print("@!@!@STARTMSG " + code + ":0 @!@!@\n" + text + "\n@!@!@ENDMSG " + code + " @!@!@\n");
   }
 }

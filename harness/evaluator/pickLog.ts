@@ -1,4 +1,6 @@
 import type { ActionOccurrence } from "../spec/actions/actionContext.ts";
+import { callScope } from "../spec/actions/enterFormula.ts";
+import { resolveActionArgument } from "../spec/actions/actionArguments.ts";
 import {
   alternativesOf,
   hasSymbol,
@@ -13,7 +15,6 @@ import {
   type Expression,
 } from "../spec/syntax/expression.ts";
 import {
-  bodyScope,
   printBound,
   printDefinitions,
   printExpression,
@@ -63,7 +64,7 @@ export const withPickLog = (action: ActionOccurrence, options: Options): ActionO
 };
 
 const print = (formula: Expression, scope: Scope, options: Options): string => {
-  const hasPicks = selectedIn(formula, options.symbols, scope.model).length > 0;
+  const hasPicks = selectedIn(formula, options.symbols, scope).length > 0;
   const text = hasPicks ? printUnfolded(formula, scope, options) : printExpression(formula, scope);
   return options.wrap?.(text, formula) ?? text;
 };
@@ -97,7 +98,7 @@ const setPick = (name: string, value: string, formula: string): string =>
 
 const printAlternatives = (formula: Application, scope: Scope, options: Options): string | undefined => {
   const namesIn = (part: Expression | null): readonly string[] =>
-    part === null ? [] : selectedIn(part, options.symbols, scope.model).map(({ name }) => name);
+    part === null ? [] : selectedIn(part, options.symbols, scope).map(({ name }) => name);
   const arms = alternativesOf(formula)?.map(({ test, body }) => {
     const own = [test, body].flatMap(namesIn);
     const others = [...new Set(namesIn(formula))].filter((name) => !own.includes(name));
@@ -117,11 +118,14 @@ const printAlternatives = (formula: Application, scope: Scope, options: Options)
 };
 
 const printCall = (formula: Application, scope: Scope, options: Options): string => {
+  const argument = resolveActionArgument(formula, scope);
+  if (argument !== undefined)
+    return print(argument.expression, { ...argument.scope, suffix: scope.suffix }, options);
   const call = resolveCall(formula, scope);
   if (call === undefined || call.definition.recursive) throw new UnprintableError(formula.operator.name);
   const { definition, argumentTexts } = call;
   // The suffix keeps the symbols of this copy apart from those of other copies in its arguments.
-  const inner = { ...bodyScope(definition, argumentTexts, scope), suffix: `${scope.suffix}_c` };
+  const inner = { ...callScope(call, formula, scope), suffix: `${scope.suffix}_c` };
   const text = print(definition.body, inner, options);
   // TLC evaluates a constant once, as a value, so its quantifiers do not multiply the successors.
   const isConstant = formula.level === 0 && argumentTexts.length === 0 && !scope.texts.has(definition.uid);

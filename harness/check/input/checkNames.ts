@@ -9,6 +9,7 @@ import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import { memoize } from "../../common/collections.ts";
 import { splitActionNames, NO_DECLARATIONS, occurrencesOf } from "../../spec/actions/actionContext.ts";
+import { INITIAL_NAMES } from "../../spec/actions/aliases.ts";
 import { allPicksOf, exposedPicksOf, loggableArgumentsOf } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isStandardModule } from "../../spec/syntax/specModel.ts";
@@ -251,7 +252,7 @@ const collectNames = (spec: LoadedSpec): NamesByPosition => {
 
 /** Returns the names that denote the initial state, both conventional ones and the spec's own. */
 export const initialNames = ({ behaviour: { initConjuncts } }: LoadedSpec): readonly string[] => [
-  ...["Init", "Initial", "init", "initial"],
+  ...INITIAL_NAMES,
   ...initConjuncts.flatMap((conjunct) => (conjunct.kind === "apply" ? conjunct.operator.name : [])),
 ];
 

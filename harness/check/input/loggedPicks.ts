@@ -20,8 +20,8 @@ interface DistinctArguments {
 }
 
 /**
- * LOCAL and LET allow several actions with one name. An event that gives a foreign argument and no own argument means
- * the other action.
+ * LOCAL and LET allow several actions with one name, and a wrapper has the choices of the action that it receives. An
+ * event that gives a foreign argument and no own argument means the other action.
  */
 export const argumentsOfNamesakes = (
   occurrence: ActionOccurrence,
@@ -31,7 +31,6 @@ export const argumentsOfNamesakes = (
   const takes = (action: ActionOccurrence, name: string): boolean =>
     hasArgument(action, name) || allPicksOf(action).includes(name);
   return occurrencesOf(occurrence.name, shape)
-    .filter(({ definition }) => definition.uid !== occurrence.definition.uid)
     .map((other) => ({
       own: logged.filter((name) => takes(occurrence, name) && !takes(other, name)),
       foreign: logged.filter((name) => takes(other, name) && !takes(occurrence, name)),

@@ -8,6 +8,7 @@ import {
   type SpecModel,
 } from "../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { wholeOccurrences } from "../../spec/actions/actionContext.ts";
 import { findMember, signatureOf, type Member } from "../../spec/actions/specSignature.ts";
 
 // `quint run --mbt` labels a step with the branch of the last `any` that it evaluated, and with the last value of
@@ -79,7 +80,6 @@ export const quintLabelsOf = memoizeByIdentity(
       modules: { quint },
       model,
       behaviour,
-      shape,
     } = spec;
     if (quint === undefined) return undefined;
     const { names, qualifiedNames, spellings } = quint.sourceMap;
@@ -88,7 +88,7 @@ export const quintLabelsOf = memoizeByIdentity(
     survey.visit(behaviour.next);
     // An event with an action matches only the steps of its occurrences, so each route must be one.
     const isAlwaysNamed = (action: string): boolean =>
-      shape.occurrences.filter(({ name }) => name === action).length === survey.routes.get(action);
+      wholeOccurrences(spec).filter(({ name }) => name === action).length === survey.routes.get(action);
     const actionNames = [...model.exported.values()]
       .filter(isAction)
       .map(({ name }) => `::${authorName(name)}`);

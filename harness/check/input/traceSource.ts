@@ -7,7 +7,7 @@ import type { RunTraces } from "../../../traces/logs/converters/fromRun.ts";
 import { isFromRecorder } from "../../../traces/histories/operations.ts";
 import { fileSize } from "../../common/files.ts";
 import { unfoldNamed } from "../../spec/actions/actionNames.ts";
-import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
+import { NO_DECLARATIONS, wholeOccurrences, type Declarations } from "../../spec/actions/actionContext.ts";
 import { avoiding } from "../../spec/properties/avoidance.ts";
 import { itfConventions } from "../../spec/values/itfConventions.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -316,10 +316,10 @@ export const toTraceList = (run: Result<Trace>): Result<readonly Trace[]> =>
   run.ok ? success([run.value]) : run;
 
 const toItfSpec = (spec: Spec): ItfSpec => {
-  const { model, modelValues, shape } = spec;
+  const { model, modelValues } = spec;
   const actions = new Map<string, readonly ItfParameter[]>();
   const unusedSymbols = new Map<string, readonly string[]>();
-  for (const { name, args, binders, before, after, call } of shape.occurrences) {
+  for (const { name, args, binders, before, after, call } of wholeOccurrences(spec)) {
     const symbols = new Map(
       binders.flatMap(({ names, group }) =>
         group.uids.map((uid, index) => [names[index], model.parameters.get(uid)?.name] as const),

@@ -70,18 +70,29 @@ test.each([
   [tla`Work /\ H`, tla`Work == (x = 0 /\ A /\ h = 0) \/ B`, LISTED],
   [tla`x = 1 /\ A /\ H`, "", NOT_A_STEP],
   [tla`A /\ x' = 2 /\ H`, "", NOT_A_STEP],
-  ["Quiet", tla`Quiet == x = 0 /\ A /\ H`, NOT_A_STEP],
-  ["Quiet", tla`Quiet == x = 0 /\ A /\ H  Next == Quiet`, NOT_A_STEP],
-  ["Quiet", tla`Quiet == \E i \in {0} : x = i /\ A /\ H`, NOT_A_STEP],
-  ["Next(0)", tla`Next(i) == x = i /\ A /\ H`, NOT_A_STEP],
-  ["<<Quiet>>_x", tla`Quiet == x = 0 /\ A /\ H`, NOT_A_STEP],
+  ["Quiet", tla`Quiet == x = 0 /\ A /\ H`, LISTED],
+  ["Quiet", tla`Quiet == \E i \in {0} : x = i /\ A /\ H`, LISTED],
+  ["Quiet(1)", tla`Quiet(i) == LET Step == A /\ h' = i IN CASE x = 1 -> B [] OTHER -> Step`, LISTED],
+  ["Quiet", tla`Quiet == H /\ IF x = 1 THEN A ELSE P(2)`, NOT_A_STEP],
   [tla`P(1) /\ h' = IF A THEN 1 ELSE 2`, "", NOT_A_STEP],
+  [tla`H /\ IF h' = 1 THEN A ELSE B`, "", LISTED],
+  [tla`H /\ IF h' = 0 THEN A ELSE B`, "", NOT_A_STEP],
+  [tla`Either(A, B) /\ H`, tla`Either(a, b) == a \/ b`, LISTED],
+  [tla`IfPossible(A)`, tla`IfPossible(a) == ENABLED a /\ P(1) /\ H`, NOT_A_STEP],
+  [tla`Some(LAMBDA i : A /\ H)`, tla`Some(F(_)) == \E j \in {1} : F(j)`, LISTED],
+  ["Pass(Set)", tla`Set(i) == A /\ h' = i  Some(F(_)) == \E j \in {1} : F(j)  Pass(G(_)) == Some(G)`, LISTED],
+  [
+    tla`Twice(\E i \in {1} : A /\ h' = i)`,
+    tla`Twice(a) == x = 0 /\ (FALSE \/ a) /\ (FALSE \/ a)`,
+    "conforms conforms inconclusive",
+  ],
+  [tla`Some(Some(A /\ H))`, tla`Some(a) == \E j \in {1} : a`, UNLISTED],
   [tla`<<A>>_x /\ H`, "", UNLISTED],
+  ["<<Quiet>>_x", tla`Quiet == x = 0 /\ A /\ H`, UNLISTED],
   ["[Next]_<<x, h>>", NEXT, UNLISTED],
-  [tla`H /\ IF h' = 1 THEN A ELSE B`, "", UNLISTED],
   [tla`H /\ \A i \in {1} : x >= 0 => A`, "", UNLISTED],
-  [tla`Either(A, B) /\ H`, tla`Either(a, b) == a \/ b`, UNLISTED],
-  [tla`Some(LAMBDA i : A /\ H)`, tla`Some(F(_)) == \E j \in {1} : F(j)`, UNLISTED],
+  ["All(A)", tla`All(a) == H /\ \A i \in {1} : a`, UNLISTED],
+  ["Loop(2)", tla`RECURSIVE Loop(_)  Loop(n) == IF n = 0 THEN A /\ H ELSE Loop(n - 1)`, UNLISTED],
 ])("a second call of A in %s (%s)", async (disjunct, definitions, verdicts) => {
   const spec = await load(tla`${definitions}  Top == (${disjunct}) \/ (A /\ h' = 0)`);
   expect(await verdictsOf(spec, withEachH("A"))).toBe(verdicts);
@@ -98,6 +109,71 @@ test.each([
   });
   expect(await verdictsOf(spec, withEachH("C"))).toBe(LISTED);
   expect(await verdictsOf(spec, withEachH("C"), true)).toBe(LISTED);
+});
+
+const C = tla`C == x = 1 /\ x' = 9 /\ h' = h`;
+
+test.each([
+  [tla`Quiet == x = 0 /\ A /\ UNCHANGED h  Top == Quiet \/ (x > 0 /\ A /\ h' = 0) \/ C`, NOT_A_STEP],
+  [tla`Loud == A /\ H  Top == Loud \/ (A /\ UNCHANGED h) \/ C`, NOT_A_STEP],
+  [tla`Loud == H /\ IF x = 0 THEN A ELSE B  Top == Loud \/ (A /\ UNCHANGED h) \/ C`, NOT_A_STEP],
+  [tla`Loud == (A \/ B) /\ H  Top == Loud \/ C`, "diverges conforms diverges"],
+  [tla`Logged(a) == H /\ (a \/ FALSE)  Top == Logged(A) \/ (A /\ UNCHANGED h) \/ C`, LISTED],
+])("a silent A takes a larger action only if it has no other steps: %s", async (text, verdicts) => {
+  const spec = await load(tla`${C}  ${text}`, { silent: ["A"], maxSilent: 1 });
+  expect(await verdictsOf(spec, withEachH("C"))).toBe(verdicts);
+  const silent = [{ action: "A", times: [0, 1] as const }];
+  const withRules = withEachH("C").map((event) => ({ ...event, silent }));
+  expect(await verdictsOf(await load(tla`${C}  ${text}`), withRules)).toBe(verdicts);
+});
+
+test.each([
+  [13, "conforms diverges"],
+  [14, "conforms inconclusive"],
+])("with %i levels of two calls each, the events give %s", async (levels, verdicts) => {
+  const chain = Array.from(
+    { length: levels - 2 },
+    (_, level) => tla`L${level + 1} == IF x = 0 THEN L${level} ELSE L${level}`,
+  );
+  const spec = await load(
+    tla`L0 == x >= 0 /\ h' = h /\ x' = 1  ${chain.join("\n")}  Top == L${levels - 2} \/ R`,
+  );
+  const events = [1, 2].map((x) => ({ action: `L${levels - 4}`, state: { x } }));
+  expect(await verdictsOf(spec, events)).toBe(verdicts);
+});
+
+test("an untried call of an action that a long run does not use leaves its divergence", async () => {
+  const spec = await load(tla`All == H /\ \A i \in {1} : A  Top == All \/ (A /\ h' = 0) \/ R`);
+  const directory = directoryForTest();
+  const traces = ["R", "A"].map((name) => ({
+    name,
+    events: [{ action: name }, { action: "R" }, { action: "R", state: { x: 1 } }],
+  }));
+  const session = { ...createTestSession(path.join(directory, "run")), segmentEvents: 1 };
+  const { reportFor } = await validateWithSpec(traces, spec, { directory, session });
+  expect(traces.map(({ name }) => reportFor(name).verdict)).toEqual(["diverges", "inconclusive"]);
+});
+
+test("a call inside a leaf counts for the branch of that leaf", async () => {
+  const spec = await load(
+    tla`On(i) == H /\ IF i = 1 THEN B ELSE \E j \in {i} : P(j)  Top == R \/ \E k \in 1..2 : On(k)`,
+  );
+  const directory = directoryForTest();
+  const session = { ...createTestSession(path.join(directory, "run")), coverage: true };
+  const { report } = await validateWithSpec([{ name: "p", events: [{ action: "P" }] }], spec, {
+    directory,
+    session,
+  });
+  const on = report.coverage?.actions.find(({ action }) => action === "On");
+  expect(on?.branches.map(({ taken }) => taken)).toEqual([0, 1]);
+});
+
+test("a wrapper has the choices of the action that it receives", async () => {
+  const spec = await load(tla`Logged(a) == a /\ H
+    Pick == \E i \in 1..2 : P(i)
+    Top == Logged(Pick) \/ Logged(\E i \in {3} : x' = i) \/ Logged(x' = 4)`);
+  const events = [1, 3, 4].map((x) => ({ action: "Logged", args: { i: x }, state: { x } }));
+  expect(await verdictsOf(spec, events)).toBe(LISTED);
 });
 
 const RESET = tla`Reset(i) == x = i /\ R`;

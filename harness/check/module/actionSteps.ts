@@ -32,7 +32,8 @@ export const markedStep = (
   constraints: ArgumentConstraints,
 ): string => {
   const mark = createActionMarker(spec);
-  const step = occurrenceText(mark(occurrence), constraints);
+  const afterAction = [...constraints.afterAction, ...coverageOfLeafAround(occurrence, spec)];
+  const step = occurrenceText(mark(occurrence), { ...constraints, afterAction });
   const parts = leavesInside(occurrence, spec.shape);
   const { definition, args, binders, exposesPicks } = occurrence;
   const { parameters } = (exposesPicks && spec.model.definitions.get(definition.uid)) ?? definition;
@@ -45,6 +46,18 @@ export const markedStep = (
     return occurrenceText(mark(part), { ...constraints, binders: partBinders });
   });
   return partTexts.length === 0 ? step : `((Conf_HasCoverage /\\ ${anyOf(partTexts)}) \\/ (${step}))`;
+};
+
+/** The step of an alias is a step of the leaf that contains the call. Testing that leaf afterwards counts its branch. */
+const coverageOfLeafAround = (alias: ActionOccurrence, spec: LoadedSpec): readonly string[] => {
+  const leaf = (alias.isAlias ? leafOccurrences(spec) : []).find(
+    ({ route, binders }) =>
+      route.every((at, index) => at === alias.route[index]) &&
+      binders.every(({ text }, index) => text === alias.binders[index]?.text),
+  );
+  // The leaf must not bind a symbol again inside its quantifier.
+  if (leaf === undefined || alias.binders.some(({ text }) => leaf.call.includes(`\\E ${text}`))) return [];
+  return [`IF Conf_HasCoverage THEN ${createActionMarker(spec)(leaf).call} ELSE TRUE`];
 };
 
 /** Returns a step that reports its action and arguments on request, because an event may leave them open. */
@@ -78,7 +91,11 @@ export const labelledBranchStep = (
         .map(({ call, outline = call }) => mark({ ...leaf, call: outline }).call),
     )
     .map((marked) => `IF Conf_HasCoverage THEN ${marked} ELSE TRUE`);
-  const afterAction = [...constraints.afterAction, ...coverage.slice(0, 1), optionalLabel(spec, action)];
+  const afterAction = [
+    ...constraints.afterAction,
+    ...[...coverage, ...coverageOfLeafAround(action, spec)].slice(0, 1),
+    optionalLabel(spec, action),
+  ];
   return occurrenceText(branch, { ...constraints, afterAction });
 };
 

@@ -2,6 +2,7 @@ import type { ItfValue } from "../../../traces/format/itf.ts";
 import {
   DEFAULT_MAX_SILENT,
   leavesInside,
+  mayBeSilent,
   type NextShape,
   NO_DECLARATIONS,
   type Declarations,
@@ -85,7 +86,9 @@ const isSilent = (
 ): boolean => {
   const { name, leaf, path } = occurrence;
   if (leaf) return silent.includes(name) || path.some((ancestor) => silent.includes(ancestor));
-  return silent.includes(name) && leavesInside(occurrence, shape).length === 0;
+  return (
+    silent.includes(name) && mayBeSilent(occurrence, shape) && leavesInside(occurrence, shape).length === 0
+  );
 };
 
 /** Builds a cycle from the number of the step that follows it and the numbers of its action occurrences. */

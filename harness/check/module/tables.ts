@@ -3,9 +3,10 @@ import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { PickedEvent } from "../../../traces/logs/itf/itfPicks.ts";
 import { createNumbering, memoize, memoizeByValue } from "../../common/collections.ts";
 import { encodeList, type Fields } from "../../evaluator/fields.ts";
+import { silentNameOf } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { operatorParameters } from "../../spec/syntax/loggableOperators.ts";
-import { eventOfRule, type Segment } from "../input/composition.ts";
+import { eventOfRule, type Segment, type SilentRule } from "../input/composition.ts";
 import { encodeInitialValues } from "./initialValues.ts";
 import { loggedPoints, predicateOperands } from "./loggedOperators.ts";
 import { tuple } from "./tlaText.ts";
@@ -63,8 +64,8 @@ export const buildTables = (
   });
   const argumentsText = createArgumentEncoder(encoder, predicates, spec);
   const representativeEvents: TraceEvent[] = [];
-  const internEvent = (event: TraceEvent, picks?: PickedEvent["picks"]): number => {
-    const action = event.action === undefined ? 0 : actions.indexOf(event.action) + 1;
+  const internEvent = (event: TraceEvent, picks?: PickedEvent["picks"], name = event.action): number => {
+    const action = name === undefined ? 0 : actions.indexOf(name) + 1;
     const args = parts.number(argumentsText(event, action === 0 ? [] : parameters[action - 1]));
     const picksPart = picks === undefined ? 0 : parts.number(encoder.picks(picks));
     const number = events.number(
@@ -76,7 +77,10 @@ export const buildTables = (
   const kinds = traces.map((trace) =>
     trace.events.map(({ event, picks }: PickedEvent) => internEvent(event, picks) - 1),
   );
-  const silentRules = traces.map((trace) => internRules(trace, internEvent));
+  const nameOfRule = memoize((action: string) => silentNameOf(action, spec.shape), String);
+  const silentRules = traces.map((trace) =>
+    internRules(trace, (rule) => internEvent(eventOfRule(rule), undefined, nameOfRule(rule.action))),
+  );
   const infinite = stateVariables.flatMap((name, index) => (encoder.hasInfiniteChoice(name) ? index : []));
   const numbers = stateVariables.map((name) =>
     spec.model.variables.findIndex((other) => other.name === name),
@@ -129,12 +133,12 @@ const createArgumentEncoder = (
 
 const internRules = (
   { events }: Segment,
-  intern: (event: TraceEvent) => number,
+  intern: (rule: SilentRule) => number,
 ): BatchTables["silentRules"][number] =>
   new Map(
     events.flatMap(({ silentRules }, index) =>
       silentRules
-        ? [[index, silentRules.map((rule) => [intern(eventOfRule(rule)), ...rule.times] as const)] as const]
+        ? [[index, silentRules.map((rule) => [intern(rule), ...rule.times] as const)] as const]
         : [],
     ),
   );

@@ -1,4 +1,5 @@
-import { leafOccurrences } from "../../spec/actions/actionContext.ts";
+import { leafOccurrences, silentNameOf } from "../../spec/actions/actionContext.ts";
+import { memoize } from "../../common/collections.ts";
 import { argumentsWith } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { eventOfRule, STATE_CHECK, type Segment } from "../input/composition.ts";
@@ -37,10 +38,11 @@ export const loggedVocabulary = (traces: readonly Segment[], spec: LoadedSpec): 
     for (const name in where) predicates.add(name);
     for (const name in state) names.add(name);
   };
+  const nameOfRule = memoize((action: string) => silentNameOf(action, spec.shape), String);
   for (const { events } of traces)
     for (const { event, silentRules } of events) {
       add(event);
-      silentRules?.map(eventOfRule).forEach(add);
+      for (const rule of silentRules ?? []) add({ ...eventOfRule(rule), action: nameOfRule(rule.action) });
     }
   return {
     ...orderVariables(names, spec),

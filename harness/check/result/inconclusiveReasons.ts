@@ -3,7 +3,7 @@ import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
 import { isUnsuccessfulHistory } from "../../../traces/histories/failedOperations.ts";
 import { isRejectedValue, withClientAdvice } from "../../../traces/recorder/rejectedValue.ts";
 import { occurrencesOf } from "../../spec/actions/actionContext.ts";
-import { partlyListedActions } from "../../spec/actions/actionNames.ts";
+import type { Segment } from "../input/composition.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { fromItf, interpretationsOf } from "../../spec/values/value.ts";
 import type { Divergence, TraceReport } from "../checkReport.ts";
@@ -75,25 +75,32 @@ export const reasonFromInitChains = (
   return { cause: "open-initial-state", reason };
 };
 
-/** The search takes only the listed steps of an action. The actions of earlier segments are not known here. */
-export const reasonFromUnlistedSteps = (
-  { summary }: Divergence,
-  { input }: SegmentResult,
-  spec: LoadedSpec,
-): InconclusiveReason | undefined => {
-  const actions = partlyListedActions(spec);
-  if (actions.length === 0) return undefined;
-  const logged = input.events.flatMap(({ event, silentRules = [] }) =>
+/**
+ * Returns an action of a segment that also has calls which the search does not try. If the segment continues a run whose
+ * earlier events are not known, any action may have been used.
+ */
+export const findUntriedAction = (
+  { events }: Segment,
+  hasUnknownPast: boolean,
+  { shape, declarations }: LoadedSpec,
+): string | undefined => {
+  const untried = shape.occurrences.filter(({ hasUntriedCalls }) => hasUntriedCalls);
+  if (hasUnknownPast || untried.length === 0) return untried[0]?.name;
+  const logged = events.flatMap(({ event, silentRules = [] }) =>
     [event, ...silentRules].map(({ action }) => action),
   );
-  const used = [...new Set([...logged, ...(spec.declarations?.silent ?? [])])].flatMap((name) =>
-    occurrencesOf(name, spec.shape),
-  );
-  const action = actions.find(
-    (name) => input.start !== undefined || used.some((other) => other.name === name),
-  );
+  return [...new Set([...logged, ...(declarations?.silent ?? [])])].flatMap((name) =>
+    occurrencesOf(name, { occurrences: untried }),
+  )[0]?.name;
+};
+
+/** The search takes only the steps of an action's occurrences. */
+export const reasonFromUntriedCalls = (
+  { summary }: Divergence,
+  action: string | undefined,
+): InconclusiveReason | undefined => {
   if (action === undefined) return undefined;
-  const reason = `${summary}; however, not all steps of ${action} were tried, because the formula around one of its calls cannot be split or inlined. Call it as a disjunct or a conjunct, and move local definitions to the top level of the spec`;
+  const reason = `${summary}; however, not all steps of ${action} were tried, because the formula around one of its calls cannot be split or inlined. Name the action that contains that call instead`;
   return { cause: "evaluation", reason };
 };
 

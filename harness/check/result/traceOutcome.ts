@@ -15,7 +15,8 @@ import {
   reasonFromInitChains,
   reasonFromLostEvents,
   reasonFromMapping,
-  reasonFromUnlistedSteps,
+  findUntriedAction,
+  reasonFromUntriedCalls,
   reasonFromUnsubscripted,
   reasonFromUntypedList,
   withTypeHint,
@@ -146,7 +147,9 @@ export const createTraceAccumulator = (
     hitSilentBound ||= result.hitSilentBound || (hasPostponed && result.needsEarlySteps === true);
     hasPostponed ||= result.hasPostponed === true;
     const eventResult = toEventLevelResult({ ...result, hitSilentBound }, spec);
-    lastSegment = { result: withEarlierCaveats(result, lastSegment?.result), eventResult };
+    const hasUnknownPast = lastSegment === undefined && result.input.start !== undefined;
+    const untriedAction = lastSegment?.untriedAction ?? findUntriedAction(result.input, hasUnknownPast, spec);
+    lastSegment = { result: withEarlierCaveats(result, lastSegment?.result), eventResult, untriedAction };
     matched += eventResult.matched;
     stuttering += result.stuttering;
     search = mergeSearchSummaries(search, result.search);
@@ -233,6 +236,8 @@ const mergeSilentReports = (previous?: SilentReport, next?: SilentReport): Silen
 interface LastSegment {
   readonly result: SegmentResult;
   readonly eventResult: EventLevelResult;
+  /** An action of this or an earlier segment, of which some calls were not tried. */
+  readonly untriedAction: string | undefined;
 }
 
 interface Totals extends Pick<TraceReport, "matched" | "silent"> {
@@ -247,7 +252,7 @@ const toLoggedValues = <Part>({ mapping }: TraceSummary, part: Part): Part =>
 /** Returns the doubts about the witness, about the refutation, or why there is neither. */
 const listDoubts = (
   source: TraceSummary,
-  { result, eventResult }: LastSegment,
+  { result, eventResult, untriedAction }: LastSegment,
   spec: LoadedSpec,
 ): Finding["doubts"] => {
   const { divergence, doubt: ofSilentBound } = eventResult;
@@ -261,7 +266,7 @@ const listDoubts = (
           reasonFromLostEvents(divergence, result, source.file),
           reasonFromImpureSpec(spec),
           reasonFromInitChains(divergence, result),
-          reasonFromUnlistedSteps(divergence, result, spec),
+          reasonFromUntriedCalls(divergence, untriedAction),
           reasonFromUnsubscripted(divergence, result, spec),
           reasonFromUntypedList(divergence, result, source, spec),
         ];

@@ -1,4 +1,6 @@
 import type { Problem } from "../../../traces/problem.ts";
+import { distinctItems } from "../../common/collections.ts";
+import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import {
   allPicksOf,
   hasArgument,
@@ -26,17 +28,25 @@ export interface UncheckedChoice {
   readonly cause?: "tests" | "guard" | "unrelated";
 }
 
-export const findUncheckedChoices = memoizeBySpec((spec: LoadedSpec): readonly UncheckedChoice[] => [
-  ...ambiguousChoices(spec),
-  ...unrelatedChoices(spec),
-  ...testedChoices(spec),
-]);
+export const findUncheckedChoices = memoizeBySpec((spec: LoadedSpec): readonly UncheckedChoice[] => {
+  // A helper has many calls with the same choices.
+  const occurrences = distinctItems(spec.shape.occurrences, (occurrence) =>
+    JSON.stringify([
+      occurrence.name,
+      occurrence.definition.uid,
+      occurrence.args.length,
+      allPicksOf(occurrence),
+    ]),
+  );
+  const distinct = { ...spec, shape: { occurrences } };
+  return [...ambiguousChoices(distinct), ...unrelatedChoices(occurrences, spec), ...testedChoices(distinct)];
+});
 
 /** In `Deliver | Peek`, the `m` that `Deliver` takes says nothing about an `m` that `Peek` only tests. */
 const testedChoices = ({ shape: { occurrences } }: LoadedSpec): readonly UncheckedChoice[] =>
   occurrences.flatMap((occurrence) => {
     const { name: action, remainder } = occurrence;
-    const tested = remainder ? testedNamesIn(remainder.body, remainder.context.scope.model) : [];
+    const tested = remainder ? testedNamesIn(remainder.body, remainder.context.scope) : [];
     return [...new Set(tested)]
       .filter((name) => !hasArgument(occurrence, name) && !allPicksOf(occurrence).includes(name))
       .map((name) => ({
@@ -47,16 +57,19 @@ const testedChoices = ({ shape: { occurrences } }: LoadedSpec): readonly Uncheck
       }));
   });
 
-const unrelatedChoices = (spec: LoadedSpec): readonly UncheckedChoice[] =>
-  spec.shape.occurrences.flatMap((occurrence) =>
+/** The arguments of an operator that is only an alias have no classes, so they are never taken to be unrelated. */
+const unrelatedChoices = (all: readonly ActionOccurrence[], spec: LoadedSpec): readonly UncheckedChoice[] => {
+  const occurrences = all.filter(({ isAlias }) => isAlias !== true);
+  return occurrences.flatMap((occurrence) =>
     [...new Set(allPicksOf(occurrence))].flatMap((name): UncheckedChoice | [] => {
-      const loggedAs = spec.shape.occurrences
+      const loggedAs = occurrences
         .filter((other) => hasArgument(other, name) && loggedPicksOf(occurrence, [name]).length > 0)
         .filter((other) => isUnrelatedPick(occurrence, name, other, spec))
         .map((other) => `${other.name}|${occurrence.name}.${name}`);
       return loggedAs.length === 0 ? [] : { action: occurrence.name, name, loggedAs, cause: "unrelated" };
     }),
   );
+};
 
 const ambiguousChoices = ({
   shape: { occurrences },

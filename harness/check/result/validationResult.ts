@@ -1,6 +1,7 @@
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import type { RecordCounts } from "../../../traces/logs/logEvent.ts";
 import { symbolsUsedBy } from "../../spec/syntax/expression.ts";
+import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import { overallVerdict } from "../../common/verdict.ts";
@@ -22,7 +23,7 @@ import { findUncheckedChoices } from "./uncheckedChoices.ts";
 import { withEditionAdvice } from "../../common/edition.ts";
 import { collectWarnings, totalCoverage, type WarningSources } from "./checkWarnings.ts";
 import { finalVerdicts, unvalidatedRunProblems, type FinalTrace } from "./doubtedRuns.ts";
-import { memoizeByIdentity } from "../../common/collections.ts";
+import { memoize, memoizeByIdentity } from "../../common/collections.ts";
 
 /** Returns whether a trace diverges. */
 export const isDiverging = ({ outcome }: ValidatedTrace): boolean => outcome.report.verdict === "diverges";
@@ -95,18 +96,27 @@ const analyzeSpec = memoizeByIdentity((spec: LoadedSpec): SpecSummary => ({
   uncheckedChoices: findUncheckedChoices(spec),
   literals: [...literalsOf(spec.model)],
   ...(spec.declarations?.fromRun && { usesFromRun: true }),
-  shape: {
-    occurrences: spec.shape.occurrences.map((occurrence) => ({
+  shape: summarizeShape(spec),
+  model: { variables: summarizeVariables(spec) },
+}));
+
+const summarizeShape = ({ shape, model }: LoadedSpec): SpecSummary["shape"] => {
+  const describeArguments = (occurrence: ActionOccurrence) => ({
+    checkedArguments: findCheckedArguments(occurrence, model),
+    storedArguments: findStoredArguments(occurrence, model),
+  });
+  // A helper has many calls, and only warnings depend on the guards around each.
+  const ofAlias = memoize(describeArguments, ({ definition }) => definition.uid);
+  return {
+    occurrences: shape.occurrences.map((occurrence) => ({
       name: occurrence.name,
       path: occurrence.path,
       leaf: occurrence.leaf,
       args: occurrence.args.map(({ parameter }) => ({ parameter })),
-      checkedArguments: findCheckedArguments(occurrence, spec.model),
-      storedArguments: findStoredArguments(occurrence, spec.model),
+      ...(occurrence.isAlias ? ofAlias : describeArguments)(occurrence),
     })),
-  },
-  model: { variables: summarizeVariables(spec) },
-}));
+  };
+};
 
 const summarizeVariables = (spec: LoadedSpec): SpecSummary["model"]["variables"] => {
   const dependencies = [...loggableOperators(spec.model)].map(([name, { body }]) => ({

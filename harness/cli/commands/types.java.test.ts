@@ -58,6 +58,17 @@ describe("the types generated for a spec", () => {
     ]).toEqual([true, false]);
   });
 
+  it("are still current without the aliases that an older version did not find", async () => {
+    const spec = await loadFixtureSpec("Dispatched");
+    const text = generateSpecTypes(spec);
+    const without = (...names: string[]) =>
+      text.replaceAll(new RegExp(`^ +readonly (${names.join("|")}):.*\\n`, "gm"), "");
+    expect(new Set([text, without("Commit"), without("Commit", "Abort")]).size).toBe(3);
+    expect(
+      [["Commit"], ["Commit", "Abort"], ["Handle"]].map((names) => hasCurrentTypes(without(...names), spec)),
+    ).toEqual([true, true, false]);
+  });
+
   it("support sequences of records, and numbers", async () => {
     const text = generateSpecTypes(await loadFixtureSpec("Queue"));
     expect(text).toContain("readonly Put: { readonly item: string };");

@@ -3,6 +3,7 @@ import path from "node:path";
 import type { Language } from "../../../languages/language.ts";
 import { LANGUAGES } from "../../../languages/languages.ts";
 import { typescript } from "../../../languages/typescript/language.ts";
+import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { specNames } from "../../spec/types/specNames.ts";
 import { defineCommand, failOn, usageError } from "../session/command.ts";
@@ -63,10 +64,22 @@ export const isGeneratedTypes = (text: string): boolean =>
 
 /**
  * Returns whether a text has the current types of a spec. It ignores a byte order mark, line endings, and the
- * order of definitions, which differs between versions.
+ * order of definitions, which differs between versions. Older versions also found fewer aliases, so these may be missing.
  */
-export const hasCurrentTypes = (text: string, spec: LoadedSpec, file: string | null = null): boolean =>
-  normalizeTypes(text) === normalizeTypes(generateSpecTypes(spec, file));
+export const hasCurrentTypes = (text: string, spec: LoadedSpec, file: string | null = null): boolean => {
+  const generate = (occurrences?: readonly ActionOccurrence[]): string =>
+    normalizeTypes(inferLanguage(file).types?.generate(specNames(spec, occurrences), file) ?? "");
+  const stored = normalizeTypes(text);
+  if (stored === generate()) return true;
+  const { occurrences } = spec.shape;
+  const withoutAliases = generate(occurrences.filter(({ isAlias }) => !isAlias));
+  // The name of an action may also be a value, so its mere presence does not show that the text declares it.
+  const isDeclared = (name: string): boolean => countWord(stored, name) > countWord(withoutAliases, name);
+  return stored === generate(occurrences.filter(({ isAlias, name }) => !isAlias || isDeclared(name)));
+};
+
+const countWord = (text: string, word: string): number =>
+  text.split(/[^\w!]+/).filter((other) => other === word).length;
 
 const normalizeTypes = (text: string): string =>
   text

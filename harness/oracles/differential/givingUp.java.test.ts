@@ -3,7 +3,8 @@ import type { TraceReport } from "../../check/checkReport.ts";
 import { checkRuns, type Options } from "../../check/fixtures/runs.ts";
 import { withTempDir } from "../../check/fixtures/validate.ts";
 import { CLOCK_SPEC, generateClockRun, longestMatch, type ClockSettings } from "./fixtures/clockSpec.ts";
-import { compareSpec, writeFiles } from "./fixtures/compare.ts";
+import { compareSpec, writeFiles, type Rewrite } from "./fixtures/compare.ts";
+import { MODULE_NAME } from "./fixtures/generateSpec.ts";
 import {
   OBSTACLE_FILES,
   OBSTACLES,
@@ -85,7 +86,15 @@ describe("no verdict turns into its opposite if the analyses give up", () => {
 
     test("with a generated spec", async () => {
       const seed = SEED + OBSTACLES.indexOf(obstacle);
-      const { runs } = await compareSpec({ seed, runs: 100, explainedRuns: 0, isCached: false, obstacle });
+      const rewrite: Rewrite = ({ files }) => {
+        const [tla, config] = [`${MODULE_NAME}.tla`, `${MODULE_NAME}.cfg`];
+        const { module, cfg } = withObstacle(
+          { module: files[tla] ?? "", cfg: files[config] ?? "" },
+          obstacle,
+        );
+        return { ...OBSTACLE_FILES, [tla]: module, [config]: cfg };
+      };
+      const { runs } = await compareSpec({ seed, runs: 100, explainedRuns: 0, isCached: false, rewrite });
       const comparisons = runs.flatMap(({ run, settings, reports }) =>
         [...reports]
           .filter(([search]) => search !== "every order")

@@ -6,7 +6,7 @@ import {
   type ActionArgument,
   type ActionOccurrence,
 } from "../../spec/actions/actionContext.ts";
-import { unfoldNamed } from "../../spec/actions/actionNames.ts";
+import { unfoldLeaves } from "../../spec/actions/actionNames.ts";
 import {
   commonPicksOf,
   hasArgument,
@@ -51,7 +51,7 @@ export const coveredAction = ({ call, occurrence, extended }: Disjunct): ActionO
 export const disjunctsOf = (spec: LoadedSpec): readonly Disjunct[] => {
   if (spec.modules.quint !== undefined) return quintDisjuncts(spec);
   // Unfolding into the actions also exposes their internal choices.
-  const unfolded = leafOccurrences({ shape: unfoldNamed(spec, "innermost") });
+  const unfolded = leafOccurrences({ shape: unfoldLeaves(spec, "innermost") });
   return leafOccurrences(spec).map((call, index) => {
     const candidate = unfolded[index];
     const hasChoices = candidate?.name === call.name && candidate.args.length > call.args.length;
@@ -69,7 +69,7 @@ const withFurtherChoices = (
   if (!pickNamesOf(call).some(isFurther) || isImpure(spec)) return undefined;
   const lifted = occurrence.definition.parameters.slice(call.definition.parameters.length);
   const symbols = [...lifted.map(({ uid, name }) => ({ uid, name, isTest: false })), ...pickSymbolsOf(call)];
-  const common = commonPicksOf(call, spec.model).filter(isFurther);
+  const common = commonPicksOf(call).filter(isFurther);
   const choices = [...new Set([...lifted.map(({ name }) => name), ...common, ...pickNamesOf(call)])].map(
     (name) => ({
       parameter: isFurther(name) ? furtherChoiceName(name) : name,
@@ -92,7 +92,7 @@ export const stepBindings = (
 
 /** The picks of a Quint action are arguments. Only those of an open action, or of a branch, are internal choices. */
 const quintDisjuncts = (spec: LoadedSpec): readonly Disjunct[] => {
-  const withoutPicks = spec.openActions && leafOccurrences({ shape: unfoldNamed(spec, "none") });
+  const withoutPicks = spec.openActions && leafOccurrences({ shape: unfoldLeaves(spec, "none") });
   return leafOccurrences(spec).flatMap((leaf, index) => {
     const call = (spec.openActions?.includes(leaf.name) === true ? withoutPicks?.[index] : undefined) ?? leaf;
     return splitAtPicks(leaf).map((branch) => ({

@@ -1,6 +1,5 @@
 import type { Deadline } from "../properties/deadline.ts";
 import {
-  bindArguments,
   subexpressionsOf,
   collectReachable,
   symbolsUsedBy,
@@ -11,18 +10,10 @@ import {
   type InstanceSubstitution,
   type Let,
   type SpecModel,
-  type Substitution,
 } from "../syntax/expression.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
-import {
-  bodyScope,
-  type Call,
-  parametersOfInstance,
-  printBound,
-  printExpression,
-  substitutionScope,
-} from "../syntax/printExpression.ts";
-import { freshName, unqualifiedName, bindExpressions, type Scope } from "../syntax/scope.ts";
+import { printExpression } from "../syntax/printExpression.ts";
+import { unqualifiedName, type Scope } from "../syntax/scope.ts";
 import { definitionEffect } from "../syntax/specModel.ts";
 import type { FromRecords, FromRun } from "../../../traces/logs/logEvent.ts";
 import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
@@ -79,10 +70,6 @@ export interface UnfoldOptions {
   readonly liftsChoicesOf?: "none" | "innermost" | "all";
   /** Returns the location after which an anonymous action is named. */
   readonly locate?: (range: SourceRange) => SourceRange;
-  /** Called with each expression whose actions are not listed, because their context cannot be printed. */
-  readonly onUnprintable?: (expression: Expression) => void;
-  /** Called with each expression in Next that has a form which is not unfolded, such as `<<A>>_v`. */
-  readonly onUnsplit?: (expression: Expression) => void;
 }
 
 /** Everything that the unfolding of Next tracks about the position of an expression. */
@@ -96,106 +83,12 @@ export interface ActionContext extends StepEnvironment {
   readonly isInNext: boolean;
   /** Whether the expression is the whole of Next. */
   readonly isEntireNext: boolean;
-  /** Whether the expression is in one of several disjuncts of the innermost enclosing operator. */
-  readonly isAlternative: boolean;
-  /** Set in the second pass of `unfoldNext`, which finds further names for the steps of the leaves. */
-  readonly findsAliases: boolean;
   readonly options: Required<UnfoldOptions>;
   /** The location of the innermost enclosing disjunct or branch. */
   readonly disjunct: SourceRange;
   /** The enclosing LETs and INSTANCE substitutions that define the expression's symbols, outermost first. */
   readonly enclosing: readonly (Let | InstanceSubstitution)[];
 }
-
-/** Returns the context of one disjunct or branch. `isOnlyBranch` is true if there is no other alternative. */
-export const enterBranch = (
-  context: ActionContext,
-  branch: Expression,
-  isOnlyBranch = false,
-): ActionContext => ({
-  ...context,
-  isEntireNext: context.isEntireNext && isOnlyBranch,
-  isAlternative: context.isAlternative || !isOnlyBranch,
-  disjunct: branch.at,
-});
-
-/** Returns the context of the body of an INSTANCE substitution. */
-export const enterSubstitution = (
-  expression: InstanceSubstitution,
-  context: ActionContext,
-): ActionContext => ({
-  ...withStateDependentSymbols(context, expression.substitutions),
-  scope: substitutionScope(expression, context.scope),
-  enclosing: [...context.enclosing, { ...expression, prefix: expression.prefix ?? context.scope.prefix }],
-});
-
-/**
- * Returns the context inside one group of bound symbols. The groups of a quantifier cannot refer to each
- * other, so binding them one at a time is equivalent to binding them together.
- */
-export const enterBoundGroup = (context: ActionContext, group: BoundGroup): ActionContext => {
-  const { text, scope } = printBound([group], context.scope);
-  const constant = group.domain !== null && isConstantInContext(group.domain, context);
-  const names = group.uids.map(freshName);
-  const binder = { text, names, constant, guardCount: context.before.length, group, scope: context.scope };
-  return {
-    ...context,
-    scope,
-    binders: [...context.binders, binder],
-    stateDependent: constant ? context.stateDependent : new Set([...context.stateDependent, ...group.uids]),
-  };
-};
-
-/**
- * Returns whether an expression has the same value in every state, for fixed values of the enclosing constant
- * binders.
- */
-export const isConstantInContext = (
-  expression: Expression,
-  { scope: { model }, stateDependent }: ActionContext,
-): boolean => isConstant(expression, { model, stateDependent });
-
-/** Returns the context in which each substituted symbol is state-dependent if its expression is. */
-export const withStateDependentSymbols = (
-  context: ActionContext,
-  substitutions: readonly Substitution[],
-): ActionContext => {
-  const stateDependentUids = substitutions
-    .filter(({ value }) => !isConstantInContext(value, context))
-    .map(({ uid }) => uid);
-  return { ...context, stateDependent: new Set([...context.stateDependent, ...stateDependentUids]) };
-};
-
-/**
- * Returns the context of a definition's body, with its parameters bound to the operands of a call. A null
- * operand stands for a parameter of an INSTANCE, which is bound in an outer scope. Returns null if the
- * definition is recursive or takes operators, because unfolding it might not terminate.
- */
-export const enterCall = (
-  { definition, argumentTexts }: Call,
-  operands: readonly (Expression | null)[],
-  context: ActionContext,
-): ActionContext | null => {
-  const { recursive, parameters, name } = definition;
-  if (recursive || parameters.some(({ arity }) => arity > 0) || context.path.includes(name)) return null;
-  const substitutions = bindArguments(parameters, operands);
-  const scope = bodyScope(
-    definition,
-    argumentTexts,
-    bindExpressions(context.scope, substitutions, context.scope),
-  );
-  // An operator with parameters counts as an action even if it is the only one in Next.
-  const isInNext =
-    context.isEntireNext && parameters.length === parametersOfInstance(definition, scope.model).length;
-  return {
-    ...withStateDependentSymbols(context, substitutions),
-    scope,
-    path: [...context.path, name],
-    isInNext,
-    isEntireNext: isInNext,
-    isAlternative: false,
-  };
-};
 
 /**
  * Returns whether an expression has the same value in every state, given that the symbols in `stateDependent`
@@ -216,39 +109,6 @@ export interface ExpressionInContext {
   readonly body: Expression;
   readonly context: ActionContext;
 }
-
-/**
- * Returns the branches of an IF or CASE that is directly in Next. The context of each branch includes the
- * conditions that select it. Branches that are literally FALSE are omitted. Returns null for any other
- * expression.
- */
-export const branchesInNext = (
-  expression: Application,
-  context: ActionContext,
-): readonly ExpressionInContext[] | null => {
-  const branches = context.isInNext ? conditionalBranches(expression) : null;
-  if (branches === null || branches.some(({ test }) => test !== null && test.level > 1)) return null;
-  const { scope } = context;
-  const conditions = branches.map(({ test }) => (test === null ? [] : [{ expression: test, scope }]));
-  const print = ({ expression: test, isNegated }: Condition): string =>
-    // `= TRUE` makes TLC evaluate the test as a value. As a bare conjunct, a test with \E or \/ would
-    // generate one successor for each way of satisfying it.
-    isNegated === true ? `~(${printExpression(test, scope)})` : `(${printExpression(test, scope)}) = TRUE`;
-  return branches.flatMap(({ body }, index) => {
-    if (isLiteralFalse(body)) return [];
-    const earlierTests = conditions.slice(0, index).flat();
-    const branchConditions = [
-      ...earlierTests.map((condition) => ({ ...condition, isNegated: true })),
-      ...(conditions[index] ?? []),
-    ];
-    const branchContext: ActionContext = {
-      ...enterBranch(context, body),
-      before: [...context.before, ...branchConditions.map(print)],
-      conditions: [...context.conditions, ...branchConditions],
-    };
-    return [{ body, context: branchContext }];
-  });
-};
 
 /** One branch of an IF or CASE. */
 export interface ConditionalBranch {
@@ -310,6 +170,12 @@ export interface ActionOccurrence extends StepEnvironment {
    * occurrence.
    */
   readonly leaf: boolean;
+  /** Set for a call that the decomposition into leaves does not reach (aliases.ts). */
+  readonly isAlias?: true;
+  /** Set if another action conjoins this call with a further change of the state, as it does with a helper. */
+  readonly isPart?: true;
+  /** Set if Next also calls the action in a form that has no occurrence, such as `\A n \in Node : Send(n)`. */
+  readonly hasUntriedCalls?: true;
   /** Whether the action has no name in the spec and is named after its location, as in `Next@12`. */
   readonly isAnonymous: boolean;
   /** The application as TLA+ text, such as `RequestVote(Conf_b7, Conf_b8)`. */
@@ -340,6 +206,10 @@ export interface NextShape {
 export const leafOccurrences = ({ shape }: { readonly shape: NextShape }): readonly ActionOccurrence[] =>
   shape.occurrences.filter(({ leaf }) => leaf);
 
+/** Returns the occurrences that are not merely parts of other actions. Only these are proposed to users. */
+export const wholeOccurrences = ({ shape }: { readonly shape: NextShape }): readonly ActionOccurrence[] =>
+  shape.occurrences.filter(({ isPart }) => isPart !== true);
+
 /**
  * Returns the leaves into which this call of an operator is split, which directly follow it in the list. Another call
  * of the operator may have none.
@@ -360,14 +230,28 @@ export const leavesInside = (
 export const splitActionNames = (action: string): readonly string[] =>
   action.includes("|") ? action.split("|").map((name) => name.trim()) : [action];
 
-/** Returns the occurrences in Next of the actions that an event names. */
-export const occurrencesOf = (
-  action: string | undefined,
-  { occurrences }: NextShape,
-): readonly ActionOccurrence[] => {
+const SILENT_SUFFIX = " (silent)";
+
+/** Returns the occurrences in Next of the actions that an event names, or of a name from `silentNameOf`. */
+export const occurrencesOf = (action: string | undefined, shape: NextShape): readonly ActionOccurrence[] => {
+  if (action?.endsWith(SILENT_SUFFIX) === true)
+    return occurrencesOf(action.slice(0, -SILENT_SUFFIX.length), shape).filter((call) =>
+      mayBeSilent(call, shape),
+    );
   const names = action === undefined ? [] : splitActionNames(action);
-  return occurrences.filter(({ name }) => names.includes(name));
+  return shape.occurrences.filter(({ name }) => names.includes(name));
 };
+
+/**
+ * If `Discard(m)` loses a message and also ends every handler, a silent `Discard` must not make the handlers silent. An
+ * action that only occurs as a part of others can mean nothing else.
+ */
+export const mayBeSilent = ({ name, isPart }: ActionOccurrence, shape: NextShape): boolean =>
+  isPart !== true || occurrencesOf(name, shape).every((other) => other.isPart);
+
+/** Returns the name under which a generated module has the silent steps of an action. */
+export const silentNameOf = (action: string, shape: NextShape): string =>
+  occurrencesOf(action, shape).every((call) => mayBeSilent(call, shape)) ? action : action + SILENT_SUFFIX;
 
 /**
  * Returns the parameters that an event may supply for an action: the union over all its occurrences in Next.

@@ -5,12 +5,11 @@ import {
   type NextShape,
   type UnfoldOptions,
 } from "./actionContext.ts";
-import { memoizeByIdentity } from "../../common/collections.ts";
 import { unfoldNext } from "./actions.ts";
-import { actionsTakenBy } from "./aliases.ts";
+import { withAliases } from "./aliases.ts";
 import { authoredRange } from "../load/authoredSource.ts";
 import type { SpecModules } from "../load/modules.ts";
-import { symbolsUsedBy, type SpecModel } from "../syntax/expression.ts";
+import type { SpecModel } from "../syntax/expression.ts";
 import { unqualifiedName } from "../syntax/scope.ts";
 import type { SpecFormula } from "./behaviour.ts";
 
@@ -51,29 +50,17 @@ export const namesOnlyIn = (spec: NamedSpec, other: NamedSpec): readonly string[
   return [...names];
 };
 
-/** Returns the actions that may have more steps than their occurrences, because a part of Next could not be unfolded. */
-export const partlyListedActions = memoizeByIdentity((spec: NamedSpec): readonly string[] => {
-  const { behaviour, model, modules, shape } = spec;
-  const called = new Set<string>();
-  const add = (uids: ReadonlySet<string>): void => {
-    for (const uid of uids) {
-      const definition = model.definitions.get(uid);
-      if (definition !== undefined) called.add(unqualifiedName(definition.name));
-    }
-  };
-  unfoldNext(behaviour.next, model, {
-    liftsChoicesOf: modules?.quint ? "all" : "none",
-    onUnprintable: (expression) => add(symbolsUsedBy(expression, model)),
-    onUnsplit: (expression) => add(actionsTakenBy(expression, model)),
-  });
-  return shape.occurrences.map(({ name }) => name).filter((name) => called.has(unqualifiedName(name)));
-});
+type LiftedChoices = UnfoldOptions["liftsChoicesOf"];
 
-/** Like `unfoldNext`, but applies the spec's naming. By default, the picks of a Quint action are its arguments. */
+/** Returns the leaves under the spec's naming, with their aliases. By default, the picks of a Quint action are its arguments. */
 export const unfoldNamed = (
   spec: Omit<NamedSpec, "shape">,
-  liftsChoicesOf: UnfoldOptions["liftsChoicesOf"] = spec.modules?.quint ? "all" : "none",
-): NextShape => {
+  liftsChoicesOf: LiftedChoices = spec.modules?.quint ? "all" : "none",
+): NextShape =>
+  withAliases(unfoldLeaves(spec, liftsChoicesOf), spec.behaviour.next, spec.model, { liftsChoicesOf });
+
+/** Like `unfoldNamed`, but without the aliases. */
+export const unfoldLeaves = (spec: Omit<NamedSpec, "shape">, liftsChoicesOf: LiftedChoices): NextShape => {
   const { occurrences } = unfoldNext(spec.behaviour.next, spec.model, {
     liftsChoicesOf,
     locate: (range) => authoredRange(spec, range),

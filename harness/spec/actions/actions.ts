@@ -1,21 +1,30 @@
 import {
-  isConstantInContext,
-  enterCall,
-  enterBoundGroup,
-  enterSubstitution,
-  enterBranch,
-  withStateDependentSymbols,
+  conditionalBranches,
+  isLiteralFalse,
   type ActionContext as Context,
   type ActionOccurrence,
   type Binder,
-  type Condition,
   type ExpressionInContext,
   type NextShape,
   type StepEnvironment,
   type UnfoldOptions,
-  isLiteralFalse,
-  branchesInNext,
 } from "./actionContext.ts";
+import {
+  conjunctsOf,
+  enterBoundGroup,
+  enterBranch,
+  enterBranches,
+  enterCall,
+  enterConjunct,
+  enterDefinitions,
+  enterLet,
+  enterSubstitution,
+  isConstantInContext,
+  isUnchanged,
+  operandsOfCall,
+  rootContext,
+  type Conjunct,
+} from "./enterFormula.ts";
 import {
   isConjunction,
   isDisjunction,
@@ -26,15 +35,9 @@ import {
   type Let,
   type SpecModel,
 } from "../syntax/expression.ts";
-import { isNamedNext, isNextRelation, withAliases } from "./aliases.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
-import {
-  resolveCall,
-  resolveDefinition,
-  expandLetDefinition,
-  printExpression,
-} from "../syntax/printExpression.ts";
-import { bind, ifPrintable, rootScope, type Scope } from "../syntax/scope.ts";
+import { resolveCall, printExpression, type Call } from "../syntax/printExpression.ts";
+import { ifPrintable } from "../syntax/scope.ts";
 import { isStandardModule, definingModule } from "../syntax/specModel.ts";
 
 /**
@@ -45,44 +48,17 @@ import { isStandardModule, definingModule } from "../syntax/specModel.ts";
  * and the named operators inside it name some of its steps but are not counted separately. An anonymous action in Next is
  * named after its location.
  *
- * Drivers, graph files and stored coverage depend on the leaves, so the first pass must not change between releases.
- * The second pass unfolds more, and only adds names for events and `silent`.
+ * Drivers, graph files and stored coverage depend on the leaves, so these rules must not change between releases. They
+ * only decide under which name a step is counted: calls.ts finds the calls that events and `silent` may name.
  */
-export const unfoldNext = (
-  next: Expression,
-  model: SpecModel,
-  {
-    liftsChoicesOf = "none",
-    locate = (range) => range,
-    onUnprintable = () => undefined,
-    onUnsplit = () => undefined,
-  }: UnfoldOptions = {},
-): NextShape => {
-  const context: Context = {
-    scope: rootScope(model),
-    path: [],
-    binders: [],
-    before: [],
-    after: [],
-    conditions: [],
-    route: [],
-    stateDependent: stateDependentConstants(model),
-    isInNext: true,
-    isEntireNext: true,
-    isAlternative: false,
-    findsAliases: false,
-    options: { liftsChoicesOf, locate, onUnprintable, onUnsplit },
-    disjunct: next.at,
-    enclosing: [],
-  };
-  const listed = disambiguateByColumn(unfold(next, context).occurrences, context);
-  const { occurrences } = unfold(next, { ...context, findsAliases: true });
-  return { occurrences: withAliases(listed, occurrences, model) };
+export const unfoldNext = (next: Expression, model: SpecModel, options?: UnfoldOptions): NextShape => {
+  const context = rootContext(next, model, options);
+  return { occurrences: disambiguateByColumn(unfold(next, context).occurrences, context) };
 };
 
-/** Returns the declared constants that the cfg overrides with a state-dependent operator. */
-const stateDependentConstants = ({ constants, definitions }: SpecModel): ReadonlySet<string> =>
-  new Set(constants.flatMap(({ uid }) => ((definitions.get(uid)?.level ?? 0) > 0 ? [uid] : [])));
+/** Returns the occurrence of an operator that is called inside a leaf. */
+export const occurrenceOfCall = (call: Application, context: Context): ActionOccurrence | undefined =>
+  unfoldNamedAction(call, { ...context, isInNext: false, isEntireNext: false }).occurrences[0];
 
 /**
  * The action occurrences in an expression. `isComplete` is true if they cover every step that the expression
@@ -94,16 +70,6 @@ interface Unfolding {
 }
 
 const NOT_UNFOLDED: Unfolding = { occurrences: [], isComplete: false };
-
-const giveUp = (expression: Expression, { options }: Context): Unfolding => {
-  options.onUnprintable(expression);
-  return NOT_UNFOLDED;
-};
-
-const leaveUnsplit = (expression: Expression, { options, isInNext, findsAliases }: Context): Unfolding => {
-  if (isInNext && findsAliases) options.onUnsplit(expression);
-  return NOT_UNFOLDED;
-};
 
 /** Marks an occurrence whose steps are counted under another occurrence. */
 const markUncounted = (occurrence: ActionOccurrence): ActionOccurrence => ({ ...occurrence, leaf: false });
@@ -120,20 +86,21 @@ const combineUnfoldings = (parts: readonly Unfolding[]): Unfolding => ({
 const unfold = (expression: Expression, outer: Context): Unfolding => {
   const context = { ...outer, route: [...outer.route, expression.at] };
   if (isLiteralFalse(expression)) return { occurrences: [], isComplete: true };
-  const unfolding = ifPrintable(() => unfoldByKind(expression, context), null) ?? giveUp(expression, context);
+  const unfolding = ifPrintable(() => unfoldByKind(expression, context), NOT_UNFOLDED);
   if (unfolding.isComplete || !context.isInNext) return unfolding;
   const anonymous = ifPrintable(() => anonymousAction(expression, context), null);
   return anonymous
     ? { occurrences: [anonymous, ...unfolding.occurrences.map(markUncounted)], isComplete: true }
-    : giveUp(expression, context);
+    : NOT_UNFOLDED;
 };
 
 const unfoldByKind = (expression: Expression, context: Context): Unfolding => {
   if (expression.kind === "apply") return unfoldApplication(expression, context);
   if (expression.kind === "substitution")
     return unfold(expression.body, enterSubstitution(expression, context));
-  const inner = expression.kind === "let" ? enterLet(expression, context) : null;
-  return inner === null ? NOT_UNFOLDED : unfold(inner.body, inner.context);
+  return expression.kind === "let" && isUnfoldedLet(expression, context)
+    ? unfold(expression.body, enterLet(expression, context))
+    : NOT_UNFOLDED;
 };
 
 const unfoldApplication = (expression: Application, context: Context): Unfolding => {
@@ -147,12 +114,11 @@ const unfoldApplication = (expression: Application, context: Context): Unfolding
     return combineUnfoldings(operands.map((body) => unfold(body, inner)));
   }
   if (isConjunction(expression)) return unfoldConjunction(expression, context);
-  const branches = branchesInNext(expression, context);
+  const branches =
+    context.isInNext && !testsNextState(expression) ? enterBranches(expression, context) : null;
   if (branches !== null)
     return combineUnfoldings(branches.map((branch) => unfold(branch.body, branch.context)));
-  return isNamedAction(expression, context)
-    ? unfoldNamedAction(expression, context)
-    : leaveUnsplit(expression, context);
+  return isNamedAction(expression, context) ? unfoldNamedAction(expression, context) : NOT_UNFOLDED;
 };
 
 /**
@@ -163,10 +129,8 @@ const unfoldApplication = (expression: Application, context: Context): Unfolding
  * belongs to that operator.
  */
 const unfoldConjunction = (expression: Application, context: Context): Unfolding => {
-  const flattens = context.findsAliases && (context.isInNext || context.isAlternative);
-  const conjuncts = (flattens ? flatConjunctsOf : conjunctsOf)(expression, context);
+  const conjuncts = conjunctsOf(expression, context);
   const actions = conjuncts.map(({ formula }) => formula).filter(({ level }) => level >= 2);
-  for (const action of actions) if (!mayBeAction(action, context)) leaveUnsplit(action, context);
   const isFrameCondition = (operand: Expression): boolean => isUnchanged(operand, context.scope);
   // A frame condition such as UNCHANGED counts as an action only if no other conjunct changes the state.
   const isStuttering = actions.every(isFrameCondition);
@@ -198,53 +162,8 @@ const unfoldConjunction = (expression: Application, context: Context): Unfolding
 
 const countLeaves = ({ occurrences }: Unfolding): number => occurrences.filter(({ leaf }) => leaf).length;
 
-/** A conjunct together with the conjuncts before and after it. */
-interface Conjunct {
-  readonly formula: Expression;
-  readonly before: readonly Condition[];
-  readonly after: readonly Condition[];
-  /** The locations of the nested conjunctions around the formula, outermost first. */
-  readonly route?: readonly SourceRange[];
-}
-
-export const conjunctsOf = ({ operands }: Application, { scope }: Context): readonly Conjunct[] => {
-  const conjuncts = operands.map((expression) => ({ expression, scope }));
-  return operands.map((formula, index) => ({
-    formula,
-    before: conjuncts.slice(0, index),
-    after: conjuncts.slice(index + 1),
-  }));
-};
-
-/** Also splits nested conjunctions, because SANY parses `a /\ b /\ c` as `(a /\ b) /\ c`. */
-const flatConjunctsOf = (expression: Application, context: Context): readonly Conjunct[] =>
-  conjunctsOf(expression, context).flatMap(({ formula, before, after }) =>
-    formula.kind === "apply" && formula.level === 2 && isConjunction(formula)
-      ? flatConjunctsOf(formula, context).map((inner) => ({
-          formula: inner.formula,
-          before: [...before, ...inner.before],
-          after: [...inner.after, ...after],
-          route: [formula.at, ...(inner.route ?? [])],
-        }))
-      : { formula, before, after },
-  );
-
 const unfoldConjunct = (conjunct: Conjunct, context: Context): Unfolding =>
-  ifPrintable(() => unfold(conjunct.formula, enterConjunct(conjunct, context)), null) ??
-  giveUp(conjunct.formula, context);
-
-/** Returns the context of a conjunct, which includes its neighboring conjuncts. */
-export const enterConjunct = ({ before, after, route = [] }: Conjunct, context: Context): Context => {
-  const print = ({ expression, scope }: Condition): string => printExpression(expression, scope);
-  const conditions = [...before, ...after].filter(({ expression }) => expression.level <= 1);
-  return {
-    ...context,
-    before: [...context.before, ...before.map(print)],
-    after: [...after.map(print), ...context.after],
-    conditions: [...context.conditions, ...conditions],
-    route: [...context.route, ...route],
-  };
-};
+  ifPrintable(() => unfold(conjunct.formula, enterConjunct(conjunct, context)), NOT_UNFOLDED);
 
 const BRANCHING_OPERATORS = new Set(["$BoundedExists", "$IfThenElse", "$Case"]);
 
@@ -262,19 +181,14 @@ const unfoldNamedAction = (expression: Application, context: Context): Unfolding
   const call = resolveCall(expression, context.scope);
   if (call === undefined) return NOT_UNFOLDED;
   const { definition, argumentTexts } = call;
-  const operands = [
-    ...argumentTexts.slice(expression.operands.length).map(() => null),
-    ...expression.operands,
-  ];
-  const bodyContext = enterCall(call, operands, context);
-  const children = bodyContext === null ? NOT_UNFOLDED : unfoldCalled(definition, bodyContext);
+  const operands = operandsOfCall(call, expression);
+  const bodyContext = isUnfoldedCall(call, context) ? enterCall(call, expression, context) : null;
+  const children = bodyContext === null ? NOT_UNFOLDED : unfoldBody(definition.body, bodyContext);
   const actionArgument = bodyContext === null ? null : findActionArgument(definition, operands, bodyContext);
-  for (const operand of expression.operands)
-    if (operand !== actionArgument?.formula) leaveUnsplit(operand, context);
   const callContext = {
     ...context,
     path: [...context.path, definition.name],
-    isInNext: context.isInNext && context.findsAliases,
+    isInNext: false,
     isEntireNext: false,
   };
   const unfolding = actionArgument === null ? children : unfoldConjunct(actionArgument, callContext);
@@ -301,10 +215,16 @@ const unfoldNamedAction = (expression: Application, context: Context): Unfolding
     }),
   };
   const wrapsAction = actionArgument !== null && unfolding.occurrences.length > 0;
-  return combineWithNested(occurrence, unfolding.occurrences, context, wrapsAction ? null : bodyContext);
+  const wrapper = wrapsAction && bodyContext !== null && context.options.liftsChoicesOf !== "all";
+  return combineWithNested(
+    wrapper ? withChoices(occurrence, bodyContext, false) : occurrence,
+    unfolding.occurrences,
+    context,
+    wrapsAction ? null : bodyContext,
+  );
 };
 
-/** Lists an action and the actions that it calls. Its own choices stay hidden if `bodyContext` is null. */
+/** Lists an action and the actions that it calls. Its own choices do not become arguments if `bodyContext` is null. */
 const combineWithNested = (
   occurrence: ActionOccurrence,
   called: readonly ActionOccurrence[],
@@ -377,7 +297,7 @@ export const restrictTo = (
  * null if there are none.
  */
 const enterExistentials = (expression: Expression, outerContext: Context): ExpressionInContext | null => {
-  const unwrapped = enterDefinitions(expression, outerContext);
+  const unwrapped = enterDefinitions(expression, outerContext, isUnfoldedLet);
   if (unwrapped?.body.kind !== "apply" || unwrapped.body.level < 2) return null;
   const { body, context } = unwrapped;
   const [first] = body.operands;
@@ -391,14 +311,6 @@ const enterExistentials = (expression: Expression, outerContext: Context): Expre
     if (quantified !== null) return quantified;
   }
   return null;
-};
-
-/** Returns the expression inside any INSTANCE substitutions and LETs. Returns null if `enterLet` does. */
-export const enterDefinitions = (body: Expression, context: Context): ExpressionInContext | null => {
-  if (body.kind === "substitution") return enterDefinitions(body.body, enterSubstitution(body, context));
-  if (body.kind !== "let") return { body, context };
-  const inner = enterLet(body, context);
-  return inner && enterDefinitions(inner.body, inner.context);
 };
 
 /**
@@ -425,7 +337,7 @@ const findParameterConjunct = (
   uid: string,
   outerContext: Context,
 ): Conjunct | null => {
-  const unwrapped = enterDefinitions(expression, outerContext);
+  const unwrapped = enterDefinitions(expression, outerContext, isUnfoldedLet);
   if (unwrapped?.body.kind !== "apply") return null;
   const { body, context } = unwrapped;
   if (!isConjunction(body))
@@ -438,58 +350,27 @@ const findParameterConjunct = (
   return null;
 };
 
-/**
- * Unfolds a called operator. With `TraceNext == Next \/ Restart`, events can name the same actions of Next as without
- * that extension, also for `Next == (A \/ B) /\ history' = ...`.
- */
-const unfoldCalled = (definition: Definition, context: Context): Unfolding =>
-  context.findsAliases &&
-  (context.isEntireNext || isNamedNext(definition)) &&
-  isNextRelation(definition, context.scope.model)
-    ? unfold(definition.body, { ...context, isInNext: true, isEntireNext: true })
-    : unfoldBody(definition.body, context);
-
 /** Unfolds the body of an operator. A conjunction is an action, whatever it calls, except in Next itself. */
 const unfoldBody = (body: Expression, context: Context): Unfolding =>
   body.kind === "apply" && isConjunction(body) && context.path.length > 1
     ? NOT_UNFOLDED
     : unfold(body, context);
 
-/**
- * Returns the body of a LET with its context. Returns null for a LET outside Next that defines actions,
- * because those actions belong to the enclosing operator.
- */
-const enterLet = (expression: Let, context: Context): ExpressionInContext | null => {
-  let inner: Context = { ...context, enclosing: [...context.enclosing, expression] };
-  for (const uid of expression.definitions) {
-    const definition = inner.scope.model.definitions.get(uid);
-    if (definition === undefined || (definition.level >= 2 && !context.isInNext)) return null;
-    inner = withStateDependentSymbols(inner, [{ uid, value: definition.body }]);
-    const expansion = expandLetDefinition(uid, inner.scope);
-    // A definition with parameters is inlined where it is applied.
-    if (expansion !== null) inner = { ...inner, scope: bind(inner.scope, [[uid, expansion.text]]) };
-  }
-  return { body: expression.body, context: inner };
-};
+/** The actions that a LET outside Next defines belong to the enclosing operator. */
+export const isUnfoldedLet = ({ definitions }: Let, { scope, isInNext }: Context): boolean =>
+  isInNext || definitions.every((uid) => (scope.model.definitions.get(uid)?.level ?? 2) < 2);
+
+export const isUnfoldedCall = ({ definition }: Call, { path }: Context): boolean =>
+  !definition.recursive &&
+  definition.parameters.every(({ arity }) => arity === 0) &&
+  !path.includes(definition.name);
+
+export const testsNextState = (conditional: Application): boolean =>
+  conditionalBranches(conditional)?.some(({ test }) => test !== null && test.level > 1) === true;
 
 const isNamedAction = ({ operator, level }: Application, { scope }: Context): boolean => {
   const definition = operator.kind === "defined" ? scope.model.definitions.get(operator.uid) : undefined;
   return level === 2 && definition !== undefined && !isStandardModule(definingModule(definition));
-};
-
-/** Returns whether an action only states that variables do not change, as in `UNCHANGED x` or `x' = x`. */
-const isUnchanged = (expression: Expression, scope: Scope): boolean => {
-  if (expression.kind !== "apply" || expression.level !== 2) return false;
-  const { operator, operands } = expression;
-  if (operator.name === "UNCHANGED") return true;
-  if (isConjunction(expression)) return operands.every((operand) => isUnchanged(operand, scope));
-  const definition = resolveDefinition(operator, scope);
-  if (definition !== undefined)
-    return definition.parameters.length === 0 && !definition.recursive && isUnchanged(definition.body, scope);
-  const [left, right] = operator.name === "=" ? operands : [];
-  const [variable] = left?.kind === "apply" && left.operator.name === "'" ? left.operands : [];
-  if (variable === undefined || right === undefined) return false;
-  return printExpression(variable, scope) === printExpression(right, scope);
 };
 
 /**

@@ -7,7 +7,7 @@ import {
   type NextShape,
 } from "./actionContext.ts";
 import { restrictTo } from "./actions.ts";
-import { routesThrough, type Route } from "./pickRoutes.ts";
+import { routesThrough, type Route, type RouteOptions } from "./pickRoutes.ts";
 import {
   hasSymbol,
   picksIn,
@@ -16,7 +16,6 @@ import {
   uidsBoundIn,
   type PickSymbol,
 } from "./pickSymbols.ts";
-import type { SpecModel } from "../syntax/expression.ts";
 import { ifPrintable } from "../syntax/scope.ts";
 
 // An action may pick values with quantifiers that are not its arguments: anywhere in a TLA+ action, and in the branches
@@ -38,7 +37,7 @@ const splitAction = memoizeByIdentity((action: ActionOccurrence): Split => {
   const { remainder, args, exposesPicks } = action;
   if (remainder === undefined || exposesPicks) return split(action, [], MAX_BRANCHES);
   const parameters = args.map(({ parameter }) => parameter);
-  const symbols = selectPickSymbols(remainder.body, parameters, remainder.context.scope.model);
+  const symbols = selectPickSymbols(remainder.body, parameters, remainder.context.scope);
   const complete = split(action, symbols, MAX_BRANCHES);
   if (symbols.every(({ name }) => complete.picks.includes(name))) return complete;
   // A test or an alternative that cannot be unfolded must not hide the other picks.
@@ -50,14 +49,14 @@ const splitAction = memoizeByIdentity((action: ActionOccurrence): Split => {
 
 const rivalsOf = memoizeByIdentity((action: ActionOccurrence): readonly PickSymbol[] => {
   const { remainder } = action;
-  return remainder ? rivalTestsOf(remainder.body, pickSymbolsOf(action), remainder.context.scope.model) : [];
+  return remainder ? rivalTestsOf(remainder.body, pickSymbolsOf(action), remainder.context.scope) : [];
 });
 
 /** Returns a further branch for each rival test in the picks of a caller. Their steps are also in other branches. */
 const rivalBranches = (action: ActionOccurrence, caller: ActionOccurrence): readonly ActionOccurrence[] => {
   const rivals = rivalsOf(caller);
   if (rivals.length === 0) return [];
-  return split(action, [...splitAction(caller).symbols, ...rivals], MAX_BRANCHES, rivals).branches.filter(
+  return split(action, [...splitAction(caller).symbols, ...rivals], MAX_BRANCHES, { rivals }).branches.filter(
     (branch) => rivals.some((rival) => binds(branch, rival)),
   );
 };
@@ -74,23 +73,22 @@ const split = (
   action: ActionOccurrence,
   symbols: readonly PickSymbol[],
   maxBranches: number,
-  rivals?: readonly PickSymbol[],
+  { rivals, keepsToLeafForms = false }: Pick<RouteOptions, "rivals" | "keepsToLeafForms"> = {},
 ): Split => {
   const unsplit = { branches: [action], picks: [], symbols: [] };
   const { remainder, before, binders, args, exposesPicks = false } = action;
   if (remainder === undefined) return unsplit;
   // The action may have received a guard since it was unfolded.
   const context = { ...remainder.context, before, binders };
-  // Drivers receive the picks of Quint, so which of them are exposed must not change.
   const options = exposesPicks
-    ? { maxRoutes: Infinity }
-    : { symbols, maxRoutes: maxBranches, ...(rivals && { rivals }) };
+    ? { maxRoutes: Infinity, keepsToLeafForms: true }
+    : { symbols, maxRoutes: maxBranches, keepsToLeafForms, ...(rivals && { rivals }) };
   const isArgument = (uid: string): boolean => exposesPicks || hasSymbol(symbols, uid);
   const routes = ifPrintable(() => routesThrough({ body: remainder.body, context }, options), null)?.filter(
     (route) => rivals === undefined || choosesAmong(route, rivals),
   );
   if (routes === undefined || routes.length > maxBranches) return unsplit;
-  const shadowed = picksIn(remainder.body, context.scope.model).filter(({ uid }) => !isArgument(uid));
+  const shadowed = picksIn(remainder.body, context.scope).filter(({ uid }) => !isArgument(uid));
   const ambiguous = new Set<string>();
   const branches = routes.flatMap((route, index): ActionOccurrence | [] => {
     const branch = ifPrintable(() => restrictTo(route, action, isArgument), null);
@@ -154,9 +152,12 @@ export const rivalNamesOf = (action: ActionOccurrence): readonly string[] => [
 export const pickNamesOf = (action: ActionOccurrence): readonly string[] => splitAction(action).picks;
 
 /** Returns the picks of a TLA+ action that are neither in an alternative, nor after an alternative with picks. */
-export const commonPicksOf = (action: ActionOccurrence, model: SpecModel): readonly string[] => {
-  const { branches, picks } = split(action, pickSymbolsOf(action), 1);
-  return branches[0]?.earlierEnds?.some((end) => picksIn(end, model).length > 0) === true ? [] : picks;
+export const commonPicksOf = (action: ActionOccurrence): readonly string[] => {
+  const { branches, picks } = split(action, pickSymbolsOf(action), 1, { keepsToLeafForms: true });
+  const scope = action.remainder?.context.scope;
+  return scope && branches[0]?.earlierEnds?.some((end) => picksIn(end, scope).length > 0) === true
+    ? []
+    : picks;
 };
 
 /** Like `splitAtPicks`, but leaves a TLA+ action whole. */
@@ -189,9 +190,7 @@ export const loggableArgumentsOf = (action: string, spec: ShapedSpec): readonly 
 
 /** Returns all picks of an action, whether or not an event may log them. */
 export const allPicksOf = ({ remainder }: ActionOccurrence): readonly string[] =>
-  remainder === undefined
-    ? []
-    : picksIn(remainder.body, remainder.context.scope.model).map(({ name }) => name);
+  remainder === undefined ? [] : picksIn(remainder.body, remainder.context.scope).map(({ name }) => name);
 
 /** Returns the declared arguments of an action, followed by its other picks that are among the logged names. */
 export const argumentsWith = (

@@ -1,22 +1,20 @@
+import type { ActionContext, ExpressionInContext } from "./actionContext.ts";
 import {
-  branchesInNext,
+  conjunctsOf,
+  enterArgument,
   enterBoundGroup,
   enterBranch,
+  enterBranches,
   enterCall,
-  type ActionContext,
-  type ExpressionInContext,
-} from "./actionContext.ts";
-import { conjunctsOf, enterConjunct, enterDefinitions } from "./actions.ts";
+  enterConjunct,
+  enterDefinitions,
+  isRepeatedCall,
+} from "./enterFormula.ts";
+import { isUnfoldedCall, isUnfoldedLet, testsNextState } from "./actions.ts";
 import { alternativesOf, hasSymbol, picksIn, selectedIn, type PickSymbol } from "./pickSymbols.ts";
-import {
-  isConjunction,
-  isDisjunction,
-  type Application,
-  type Expression,
-  type SpecModel,
-} from "../syntax/expression.ts";
+import { isConjunction, isDisjunction, type Application, type Expression } from "../syntax/expression.ts";
 import { printExpression, resolveCall } from "../syntax/printExpression.ts";
-import { ifPrintable } from "../syntax/scope.ts";
+import { ifPrintable, type Scope } from "../syntax/scope.ts";
 
 // A *pick* is a symbol that an existential quantifier inside an action binds. Moving the quantifier to the outside
 // preserves the steps: `(\E a : P) /\ Q` equals `\E a : (P /\ Q)`, because bound symbols have unique names, and a
@@ -35,6 +33,11 @@ export interface Route extends ExpressionInContext {
 export interface RouteOptions {
   /** With more routes than this, the alternatives are not entered. */
   readonly maxRoutes: number;
+  /**
+   * Whether to enter only the forms that are unfolded for the leaves. The picks that a Quint spec exposes, and those that
+   * steer a simulation, must not change between releases.
+   */
+  readonly keepsToLeafForms?: boolean;
   /** The symbols to reach. Without them, a route enters every quantifier, but only the first conjunct with picks. */
   readonly symbols?: readonly PickSymbol[];
   /** Those of `symbols` for which there is also a route that leaves their conjunct whole. */
@@ -44,7 +47,7 @@ export interface RouteOptions {
 /** Returns the routes through a formula, which together have exactly its steps. */
 export const routesThrough = (part: ExpressionInContext, options: RouteOptions): readonly Route[] => {
   const { body, context } = part;
-  const hidden = picksAndTestsIn(body, context.scope.model, options);
+  const hidden = picksAndTestsIn(body, context.scope, options);
   const routes = hidden.length === 0 ? null : ifPrintable(() => innerRoutes(part, options), null);
   return routes !== null && routes.length <= options.maxRoutes
     ? routes
@@ -53,11 +56,11 @@ export const routesThrough = (part: ExpressionInContext, options: RouteOptions):
 
 const picksAndTestsIn = (
   formula: Expression,
-  model: SpecModel,
+  scope: Scope,
   { symbols }: RouteOptions,
 ): readonly PickSymbol[] => [
-  ...picksIn(formula, model),
-  ...(symbols ? selectedIn(formula, symbols, model).filter(({ isTest }) => isTest) : []),
+  ...picksIn(formula, scope),
+  ...(symbols ? selectedIn(formula, symbols, scope).filter(({ isTest }) => isTest) : []),
 ];
 
 const enter = (body: Expression, context: ActionContext, options: RouteOptions): readonly Route[] =>
@@ -65,13 +68,14 @@ const enter = (body: Expression, context: ActionContext, options: RouteOptions):
 
 /** Returns null if the formula cannot be entered. */
 const innerRoutes = (part: ExpressionInContext, options: RouteOptions): readonly Route[] | null => {
-  const unwrapped = enterDefinitions(part.body, part.context);
+  const entersAll = options.keepsToLeafForms !== true;
+  const unwrapped = enterDefinitions(part.body, part.context, entersAll ? () => true : isUnfoldedLet);
   if (unwrapped?.body.kind !== "apply") return null;
   const { body } = unwrapped;
   const context = { ...unwrapped.context, route: [...unwrapped.context.route, body.at] };
   const { operator, operands, bound } = body;
   if (operator.name === "$BoundedExists") {
-    if (options.symbols && selectedIn(body, options.symbols, context.scope.model).length === 0) return null;
+    if (options.symbols && selectedIn(body, options.symbols, context.scope).length === 0) return null;
     return operands
       .flatMap((formula) => enter(formula, bound.reduce(enterBoundGroup, context), options))
       .map((route) => ({
@@ -88,9 +92,13 @@ const innerRoutes = (part: ExpressionInContext, options: RouteOptions): readonly
     );
   const call =
     operator.kind === "defined" && !isDisjunction(body) ? resolveCall(body, context.scope) : undefined;
-  if (call === undefined) return routesThroughAlternatives(body, context, options);
-  const inner = enterCall(call, operands, context);
-  return inner && enter(call.definition.body, inner, options);
+  if (call !== undefined)
+    return (entersAll ? !isRepeatedCall(call, body, context) : isUnfoldedCall(call, context))
+      ? enter(call.definition.body, enterCall(call, body, context), options)
+      : null;
+  const argument = entersAll && operator.kind === "parameter" ? enterArgument(body, context) : null;
+  if (argument !== null) return enter(argument.body, argument.context, options);
+  return entersAll || !testsNextState(body) ? routesThroughAlternatives(body, context, options) : null;
 };
 
 const routesThroughAlternatives = (
@@ -101,13 +109,13 @@ const routesThroughAlternatives = (
   const all = alternativesOf(choice) ?? [];
   const arms = isDisjunction(choice)
     ? all.map(({ body }) => ({ body, context: enterBranch(context, body) }))
-    : branchesInNext(choice, { ...context, isInNext: true });
+    : enterBranches(choice, context);
   if (arms === null) return null;
   const enterArm = (arm: ExpressionInContext): readonly Route[] => {
     const test = all.find(({ body }) => body === arm.body)?.test;
     // A condition holds in its arm, so it can be repeated there as a conjunct.
     const routes =
-      test && picksAndTestsIn(test, context.scope.model, options).length > 0
+      test && picksAndTestsIn(test, context.scope, options).length > 0
         ? routesThroughConjuncts({ ...choice, operands: [test, arm.body] }, arm.context, options)
         : undefined;
     return (
@@ -135,7 +143,7 @@ const routesThroughConjuncts = (
   const texts = conjunction.operands.map((conjunct) => printExpression(conjunct, scope));
   let routes: readonly PartialRoute[] | undefined;
   for (const [index, conjunct] of conjunctsOf(conjunction, context).entries()) {
-    const picks = picksAndTestsIn(conjunct.formula, scope.model, options);
+    const picks = picksAndTestsIn(conjunct.formula, scope, options);
     if (picks.length === 0) continue;
     const own = enterConjunct(conjunct, context);
     const inner = { ...options, maxRoutes: options.maxRoutes / (routes?.length ?? 1) };

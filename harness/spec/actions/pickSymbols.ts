@@ -1,15 +1,19 @@
 import { memoizeByIdentity } from "../../common/collections.ts";
 import { conditionalBranches, type ConditionalBranch } from "./actionContext.ts";
+import { actionArgumentsIn, actionArgumentsUsedBy, takesSymbol } from "./actionArguments.ts";
 import {
+  bindArguments,
   collectReachable,
   innerExpression,
   isConjunction,
   isDisjunction,
   subexpressionsOf,
   type Application,
+  type Definition,
   type Expression,
   type SpecModel,
 } from "../syntax/expression.ts";
+import type { Scope } from "../syntax/scope.ts";
 
 // Decides which quantifier the name of a pick denotes. The manual calls a pick a choice (docs/reference/specs.md).
 // Traces, drivers, graph files and explanations all use this decision, through branchPicks.ts.
@@ -39,11 +43,19 @@ export const symbolsBoundBy = (formula: Expression, model: SpecModel): readonly 
         .map((uid) => ({ uid, name: model.parameters.get(uid)?.name ?? uid, isTest: formula.level < 2 }))
     : [];
 
+const ownPicksIn = memoizeByIdentity((model: SpecModel) =>
+  memoizeByIdentity((action: Expression): readonly PickSymbol[] =>
+    collectReachable([action], model, ({ level }) => level < 2).expressions.flatMap((part) =>
+      symbolsBoundBy(part, model),
+    ),
+  ),
+);
+
 /** Returns the symbols of all quantifiers with a primed variable, whether or not they can be unfolded. */
-export const picksIn = (action: Expression, model: SpecModel): readonly PickSymbol[] =>
-  collectReachable([action], model, ({ level }) => level < 2).expressions.flatMap((part) =>
-    symbolsBoundBy(part, model),
-  );
+export const picksIn = (action: Expression, scope: Scope): readonly PickSymbol[] => [
+  ...ownPicksIn(scope.model)(action),
+  ...actionArgumentsUsedBy(action, scope).flatMap((argument) => picksIn(argument.expression, argument.scope)),
+];
 
 /** Returns the arms of a disjunction, an IF or a CASE, or null for any other formula. */
 export const alternativesOf = (formula: Application): readonly ConditionalBranch[] | null =>
@@ -70,39 +82,83 @@ const allOf = (parts: readonly Quantifiers[]): Quantifiers => {
   return anyOf([...parts, { symbols: [], clashes: new Set(clashes) }]);
 };
 
-const quantifiersIn = memoizeByIdentity((model: SpecModel) => {
-  const callStack = new Set<string>();
-  const visit = memoizeByIdentity((expression: Expression): Quantifiers => {
-    const formula = innerExpression(expression);
-    if (formula.kind !== "apply") return anyOf([]);
-    const own = { symbols: symbolsBoundBy(formula, model), clashes: new Set<string>() };
-    if (own.symbols.length > 0 || isConjunction(formula)) return allOf([own, ...formula.operands.map(visit)]);
-    const arms = alternativesOf(formula);
-    if (arms !== null)
-      return anyOf(arms.map(({ test, body }) => allOf([test ?? [], body].flat().map(visit))));
-    const callee =
-      formula.operator.kind === "defined" ? model.definitions.get(formula.operator.uid) : undefined;
-    if (callee === undefined || callee.recursive || callStack.has(callee.uid))
-      return { ...own, symbols: picksIn(formula, model).map((symbol) => ({ ...symbol, owner: null })) };
-    callStack.add(callee.uid);
-    const { symbols, clashes } = visit(callee.body);
-    callStack.delete(callee.uid);
-    return { symbols: symbols.map((symbol) => ({ owner: callee.body, ...symbol })), clashes };
+/** The quantifiers of the actions that a wrapper has received, by the UID of its parameter. */
+type Arguments = ReadonlyMap<string, Quantifiers>;
+
+const NO_ARGUMENTS: Arguments = new Map();
+
+const createVisitor = memoizeByIdentity((model: SpecModel) => {
+  const callStack = new Set<Expression>();
+  const visitWith = memoizeByIdentity((args: Arguments) => {
+    const argumentsUsedBy = (expression: Expression): readonly Quantifiers[] =>
+      [...args].flatMap(([uid, argument]) => (takesSymbol(expression, uid, model) ? argument : []));
+    const visitCall = (call: Expression, { parameters, body }: Definition): Quantifiers => {
+      const passed = bindArguments(parameters, call.kind === "apply" ? call.operands : []).flatMap(
+        ({ uid, value }) =>
+          value.level >= 2 || argumentsUsedBy(value).length > 0 ? [[uid, visit(value)] as const] : [],
+      );
+      const inner = passed.length === 0 ? args : new Map([...args, ...passed]);
+      callStack.add(call);
+      const { symbols, clashes } = visitWith(inner)(body);
+      callStack.delete(call);
+      // An argument belongs to the operator in which it is written.
+      const written = [...inner.values()].flatMap((argument) => argument.symbols);
+      const withOwner = (symbol: PickSymbol): PickSymbol =>
+        hasSymbol(written, symbol.uid) ? symbol : { owner: body, ...symbol };
+      return { symbols: symbols.map(withOwner), clashes };
+    };
+    const visit: (expression: Expression) => Quantifiers = memoizeByIdentity((expression: Expression) => {
+      const formula = innerExpression(expression);
+      if (!("operator" in formula)) return anyOf([]);
+      const own = { symbols: symbolsBoundBy(formula, model), clashes: new Set<string>() };
+      if (formula.kind === "apply") {
+        if (own.symbols.length > 0 || isConjunction(formula))
+          return allOf([own, ...formula.operands.map(visit)]);
+        const arms = alternativesOf(formula);
+        if (arms !== null)
+          return anyOf(arms.map(({ test, body }) => allOf([test ?? [], body].flat().map(visit))));
+      }
+      const { kind, uid } = formula.operator;
+      const callee = kind === "defined" ? model.definitions.get(uid) : undefined;
+      if (callee !== undefined && !callee.recursive && !callStack.has(formula))
+        return visitCall(formula, callee);
+      const hidden = [
+        ...ownPicksIn(model)(formula),
+        ...argumentsUsedBy(formula).flatMap(({ symbols }) => symbols),
+      ];
+      return (
+        (kind === "parameter" ? args.get(uid) : undefined) ?? {
+          ...own,
+          symbols: hidden.map((symbol) => ({ ...symbol, owner: null })),
+        }
+      );
+    });
+    return visit;
   });
-  return visit;
+  return visitWith;
 });
 
+const argumentsIn: (scope: Scope) => Arguments = memoizeByIdentity((scope: Scope) => {
+  const entries = [...actionArgumentsIn(scope)].map(
+    ([uid, argument]) => [uid, quantifiersIn(argument.expression, argument.scope)] as const,
+  );
+  return entries.length === 0 ? NO_ARGUMENTS : new Map(entries);
+});
+
+const quantifiersIn = (formula: Expression, scope: Scope): Quantifiers =>
+  createVisitor(scope.model)(argumentsIn(scope))(formula);
+
 /** Returns the names of the symbols that a formula only tests. */
-export const testedNamesIn = (formula: Expression, model: SpecModel): readonly string[] =>
-  quantifiersIn(model)(formula).symbols.flatMap(({ name, isTest }) => (isTest ? name : []));
+export const testedNamesIn = (formula: Expression, scope: Scope): readonly string[] =>
+  quantifiersIn(formula, scope).symbols.flatMap(({ name, isTest }) => (isTest ? name : []));
 
 /** Returns those of the selected symbols that a step of a formula may bind. */
 export const selectedIn = (
   formula: Expression,
   selected: readonly PickSymbol[],
-  model: SpecModel,
+  scope: Scope,
 ): readonly PickSymbol[] =>
-  quantifiersIn(model)(formula).symbols.filter(({ uid }) => hasSymbol(selected, uid));
+  quantifiersIn(formula, scope).symbols.filter(({ uid }) => hasSymbol(selected, uid));
 
 export const hasSymbol = (symbols: readonly PickSymbol[], uid: string): boolean =>
   symbols.some((symbol) => symbol.uid === uid);
@@ -115,14 +171,14 @@ export const hasSymbol = (symbols: readonly PickSymbol[], uid: string): boolean 
 export const selectPickSymbols = (
   body: Expression,
   parameters: readonly string[],
-  model: SpecModel,
+  scope: Scope,
 ): readonly PickSymbol[] => {
-  const { symbols, clashes } = quantifiersIn(model)(body);
+  const { symbols, clashes } = quantifiersIn(body, scope);
   const takesPrecedence = ({ isTest, owner = body }: PickSymbol, other: PickSymbol): boolean =>
     isTest === other.isTest
       ? owner !== null &&
-        selectedIn(owner, [other], model).length > 0 &&
-        !uidsBoundIn(owner, model).includes(other.uid)
+        selectedIn(owner, [other], scope).length > 0 &&
+        !uidsBoundIn(owner, scope.model).includes(other.uid)
       : other.isTest;
   const candidates = symbols.filter(
     (symbol) =>
@@ -139,9 +195,9 @@ export const selectPickSymbols = (
 export const rivalTestsOf = (
   body: Expression,
   selected: readonly PickSymbol[],
-  model: SpecModel,
+  scope: Scope,
 ): readonly PickSymbol[] => {
-  const { symbols, clashes } = quantifiersIn(model)(body);
+  const { symbols, clashes } = quantifiersIn(body, scope);
   const isOpenTest = ({ isTest, uid }: PickSymbol): boolean => isTest && !hasSymbol(selected, uid);
   return symbols.filter(
     (symbol) =>

@@ -2,6 +2,7 @@ import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
 import { isAsserted, TIME_TARGET } from "../../../../traces/logs/patterns/parsePattern.ts";
 import type { PatternRow } from "../../../../traces/logs/patterns/patternTypes.ts";
 import { allOf, failure, success, type Result } from "../../../../traces/problem.ts";
+import { wholeOccurrences } from "../../../spec/actions/actionContext.ts";
 import { stateMembersOf } from "../../../spec/actions/specSignature.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { joinNames } from "../../../common/text.ts";
@@ -68,7 +69,7 @@ export const findUnreadIds = ({ action, placeholders }: PatternRow, spec: Loaded
   return (action === null && idConstants.length > 0 ? placeholders : [])
     .flatMap(({ targets }) => targets)
     .filter((label) =>
-      spec.shape.occurrences.some(({ name }) => idConstants.includes(domainsOf(spec)(name)(label))),
+      wholeOccurrences(spec).some(({ name }) => idConstants.includes(domainsOf(spec)(name)(label))),
     );
 };
 

@@ -63,7 +63,8 @@ const reachOf = memoizeByIdentity(({ model, behaviour, shape, declarations }: Lo
     const testsParameter = tests.some((part) => part.kind === "apply" && part.operator.kind === "parameter");
     // An action that Next conjoins with another one is also taken by the events of the other one.
     const conjoinsActions = shape.occurrences.some(
-      ({ before, after, conditions }) => before.length + after.length > conditions.length,
+      ({ isAlias, before, after, conditions }) =>
+        isAlias !== true && before.length + after.length > conditions.length,
     );
     const definitions = new Map(model.definitions);
     for (const { leaf, isAnonymous, definition } of shape.occurrences)
@@ -74,7 +75,10 @@ const reachOf = memoizeByIdentity(({ model, behaviour, shape, declarations }: Lo
           .flatMap((name) => declarations?.compose.get(name)?.map((step) => step.action) ?? name)
           .flatMap((name) => occurrencesOf(name, shape))
           // If an action's choices are arguments, the body of its occurrence lacks their sets and the guards around them.
-          .map(({ definition }) => (model.definitions.get(definition.uid) ?? definition).body),
+          // The step of an alias includes other parts of the actions that call it.
+          .map(({ definition, isAlias }) =>
+            isAlias ? behaviour.next : (model.definitions.get(definition.uid) ?? definition).body,
+          ),
       );
     return {
       inInit: reach(behaviour.initConjuncts),

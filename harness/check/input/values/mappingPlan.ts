@@ -5,6 +5,7 @@ import type { QuintType } from "../../../quint/translation.ts";
 import {
   NO_DECLARATIONS,
   occurrencesOf,
+  splitActionNames,
   type ActionOccurrence,
 } from "../../../spec/actions/actionContext.ts";
 import {
@@ -59,7 +60,7 @@ export const planMappings = (
     for (const { action, args, state, where } of [event, ...(event.silent ?? [])]) {
       for (const name of Object.keys({ ...state, ...event.before })) names.add(name);
       for (const name in where) predicates.add(name);
-      if (action?.includes("|") === true) actions.add(action);
+      if (action !== undefined && needsOwnClasses(spec)(action)) actions.add(action);
       for (const name in args) hasPicks ||= loggedPickTest(spec)(action ?? "")(name);
     }
   // A model value such as Nil is never mapped, and must not join the classes in which it occurs.
@@ -76,6 +77,31 @@ export const planMappings = (
     hasPicks,
   });
 };
+
+/**
+ * Returns the occurrences whose parameters have classes. A helper such as `Set(f, v)` would join unrelated classes, so an
+ * operator that is only an alias counts if an event names it.
+ */
+const classifiedOccurrences = (
+  events: readonly string[],
+  { shape, declarations }: LoadedSpec,
+): readonly ActionOccurrence[] => {
+  const composed = [...(declarations?.compose.values() ?? [])].flat().map(({ action }) => action);
+  const names = new Set([
+    ...shape.occurrences.flatMap(({ name, isAlias }) => (isAlias ? [] : name)),
+    ...[...events, ...composed].flatMap(splitActionNames),
+  ]);
+  return shape.occurrences.filter(({ name }) => names.has(name));
+};
+
+/** Returns whether the name of an event's action has classes only in the plans of the traces that use it. */
+const needsOwnClasses = memoizeByIdentity((spec: LoadedSpec) => {
+  const usual = new Set(classifiedOccurrences([], spec).map(({ name }) => name));
+  return memoize(
+    (action: string): boolean => !usual.has(action) && occurrencesOf(action, spec.shape).length > 0,
+    String,
+  );
+});
 
 /** Returns whether an argument of an event is a value that a TLA+ action chooses in its own body. */
 const loggedPickTest = memoizeByIdentity((spec: LoadedSpec) =>
@@ -131,10 +157,10 @@ const planOfSeparateActions = memoizeBySpec((spec: LoadedSpec) =>
   ),
 );
 
-/** Returns the classes of all variables and arguments, with the constants of the cfg. */
-export const classifyValues = (spec: LoadedSpec): Result<MappingPlan> => {
+/** Returns the classes of all variables and arguments, with the constants of the cfg. `actions` may add aliases. */
+export const classifyValues = (spec: LoadedSpec, actions: readonly string[] = []): Result<MappingPlan> => {
   const names = spec.model.variables.map(({ name }) => name);
-  const plan = createPlan({ constants: [], names, actions: [], predicates: [], hasPicks: false }, spec);
+  const plan = createPlan({ constants: [], names, actions, predicates: [], hasPicks: false }, spec);
   // Only the whole spec shows whether a constant that the cfg lacks is a set.
   for (const { name, uid } of spec.model.constants)
     if (plan.ok) plan.value.flow.symbol(uid).facts.item?.facts.elementOf.add(name);
@@ -151,7 +177,7 @@ const plannerFor = memoizeBySpec((spec: LoadedSpec) =>
 );
 
 const createPlan = (logged: LoggedNames, spec: LoadedSpec): Result<MappingPlan> => {
-  const parameters = spec.shape.occurrences
+  const parameters = classifiedOccurrences(logged.actions, spec)
     .flatMap(logged.hasPicks ? splitAtPicks : splitAtExposedPicks)
     .flatMap((step) => parameterUids(step, spec));
   const { behaviour, cfg } = spec;
@@ -175,6 +201,9 @@ const createPlan = (logged: LoggedNames, spec: LoadedSpec): Result<MappingPlan> 
     for (const place of places.split(",").map((text) => text.trim())) {
       const resolved = resolvePlace(withIdentifier(place, args, spec), args, flow);
       if (resolved.length === 0 && !logged.hasPicks) return createPlan({ ...logged, hasPicks: true }, spec);
+      const aliases = resolved.length > 0 ? [] : aliasesWith(place, logged, spec);
+      if (aliases.length > 0)
+        return createPlan({ ...logged, actions: [...logged.actions, ...aliases] }, spec);
       if (resolved.length === 0) return failure(unknownPlaceProblem(place, args, spec));
       classes.push(...resolved);
     }
@@ -196,6 +225,15 @@ const createPlan = (logged: LoggedNames, spec: LoadedSpec): Result<MappingPlan> 
     classOfName: flow.named,
     classOfArgument: (action, name) => args.get(`${action}.${name}`),
   });
+};
+
+/** Returns the aliases to which an entry of `values` may refer, although this trace does not name them. */
+const aliasesWith = (place: string, { actions }: LoggedNames, spec: LoadedSpec): readonly string[] => {
+  const [first = ""] = place.split(/[.[]/);
+  return spec.shape.occurrences
+    .filter((alias) => alias.name === identifierOf(first, spec) || hasArgument(alias, first))
+    .map(({ name }) => name)
+    .filter((name) => needsOwnClasses(spec)(name) && !actions.includes(name));
 };
 
 /** TLA+ writes a Quint list as a tuple, but its elements are one class, whatever position a trace gives them. */
@@ -232,7 +270,7 @@ export const completeFlow = (flow: ValueFlow, points: readonly ValueClass[]): vo
 
 /** An entry such as `Sent.id` must also be valid for a run in which no event names the predicate. */
 const isMappedPredicate = ({ name, parameters }: Definition, spec: LoadedSpec): boolean =>
-  occurrencesOf(name, spec.shape).length === 0 &&
+  occurrencesOf(name, spec.shape).every(({ isAlias }) => isAlias) &&
   spec.declarations?.compose.has(name) !== true &&
   Object.keys(spec.declarations?.values ?? {})
     .flatMap((places) => places.split(",").map((place) => place.trim().split(/[.[]/)))
@@ -268,7 +306,7 @@ const classifyArguments = (
   const { compose } = spec.declarations ?? NO_DECLARATIONS;
   const classes = new Map<string, ValueClass>();
   for (const event of new Set([
-    ...spec.shape.occurrences.map(({ name }) => name),
+    ...classifiedOccurrences(alternatives, spec).map(({ name }) => name),
     ...compose.keys(),
     ...alternatives,
   ]))

@@ -10,6 +10,7 @@ import {
 import { footprintsOf } from "../../../check/module/analysis/footprint.ts";
 import { memoizeByIdentity } from "../../../common/collections.ts";
 import type { QuintType } from "../../../quint/translation.ts";
+import { wholeOccurrences } from "../../../spec/actions/actionContext.ts";
 import { signatureOf, type Member } from "../../../spec/actions/specSignature.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { childValues, type TlaValue } from "../../../spec/values/value.ts";
@@ -55,7 +56,10 @@ export interface SpecOutline {
 
 /** Analyzes the text of a spec. Nothing is evaluated, so this also works if the model is infinite. */
 export const outlineSpec = (spec: LoadedSpec): Result<SpecOutline> => {
-  const plan = classifyValues(spec);
+  const plan = classifyValues(
+    spec,
+    wholeOccurrences(spec).map(({ name }) => name),
+  );
   if (!plan.ok) return plan;
   const { classOfName, classOfArgument } = plan.value;
   const signature = signatureOf(spec);
@@ -70,7 +74,7 @@ export const outlineSpec = (spec: LoadedSpec): Result<SpecOutline> => {
   const variableNames = spec.model.variables.map(({ name }) => name);
   const variables = shapesOf(variableNames, classOfName, signature?.variables);
   const next = spec.behaviour.next.kind === "apply" ? spec.behaviour.next.operator.name : undefined;
-  const occurrences = spec.shape.occurrences.filter(({ name, leaf }) => leaf || name !== next);
+  const occurrences = wholeOccurrences(spec).filter(({ name, leaf }) => leaf || name !== next);
   const actions = [...groupBy(occurrences, ({ name }) => name)].map(([name, group]): Action => {
     const members = signature?.actions.find((action) => action.name === name)?.parameters;
     const names = [...new Set(group.flatMap(({ args }) => args.map(({ parameter }) => parameter)))];

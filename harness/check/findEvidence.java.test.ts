@@ -11,6 +11,8 @@ import { validateTraces } from "./validateTraces.ts";
 type Logs = readonly (readonly object[])[];
 
 const [UP, DOWN, TOSS] = [{ action: "Up" }, { action: "Down" }, { action: "Toss" }];
+const TOP = { action: "Top" };
+const lowerTo = (n: number) => ({ action: "Lower", state: { n } });
 
 const writeRun = (logs: Logs, prefix: string) => ({
   directory: prefix,
@@ -70,6 +72,14 @@ describe("withEvidence", () => {
   test.for<[string, string, readonly Logs[], readonly string[], number | null]>([
     ["an unlogged value", "Heads", [[[TOSS]], [[{ ...TOSS, args: { c: "heads" } }]]], [], 1],
     ["a part of the logged action", "Refuse", [[[TOSS]], [[UP], [TOSS]], [[UP, TOSS]]], [], 2],
+    ["a branch of the logged action", "Fill", [[[TOP]], [[TOP, TOP]]], [], 1],
+    [
+      "a call with the effect of another branch",
+      "Drop",
+      [[[TOSS, UP, UP, lowerTo(1)]], [[TOSS, TOP, TOP, lowerTo(2)]]],
+      [],
+      1,
+    ],
     ["an action that encloses the logged one", "Toss", [[[UP]], [[{ action: "Accept" }]]], [], 1],
     ["a silent action", "Up", [[[TOSS]], [[DOWN]]], ["Up"], 1],
     ["another action with the same effect", "Reset", [[[UP, DOWN]]], [], null],

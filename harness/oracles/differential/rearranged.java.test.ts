@@ -29,6 +29,20 @@ const expectSameVerdicts = async (seed: number, runs: number, isCached: boolean)
   expect(new Set(compared.runs.map(({ run }) => run.expected.verdict)).size).toBe(2);
 };
 
+/** The evidence for `mustReach` is a divergence from the spec that avoids the action. */
+const expectSameEvidence = async (seed: number): Promise<void> => {
+  const spec = generateSpec(seed);
+  const { name } = createRandom(seed, 2).pick(spec.actions);
+  const verdictsWith = async (change: { readonly rewrite?: Rewrite }) => {
+    const options = { seed, runs: 60, explainedRuns: 0, isCached: false, avoids: name };
+    const { runs } = await compareSpec({ ...options, ...change });
+    return runs.map(({ reports }) => reports.get("default")?.verdict);
+  };
+  expect(await verdictsWith({ rewrite }), `${name} in ${rearranged(spec).module}`).toEqual(
+    await verdictsWith({}),
+  );
+};
+
 const sizeOfGraph = (seed: number, isCached: boolean, change?: Rewrite) =>
   withTempDir(async (directory) => {
     const { loaded, session } = await loadGeneratedSpec(seed, directory, isCached, change);
@@ -58,6 +72,8 @@ describe("a spec that is rewritten without changing its meaning", () => {
     test.each(seeds)("keeps its verdicts (seed %i)", (seed) => expectSameVerdicts(seed, 100, false), 300_000);
 
     test.each(seeds)("keeps its number of transitions (seed %i)", (seed) => expectSameGraph(seed, false));
+
+    test.each(seeds.slice(0, 10))("keeps its evidence for an action (seed %i)", expectSameEvidence, 300_000);
 
     test.skipIf(length < 20)("has had every rewrite", () => {
       const used = new Set(seeds.flatMap((seed) => rearranged(generateSpec(seed)).rewrites));

@@ -276,7 +276,7 @@ export interface ArgumentConstraints {
  * conjuncts.
  */
 export const occurrenceText = (
-  { before, call, after, binders }: ActionOccurrence,
+  { before, call, after, binders }: Pick<ActionOccurrence, "before" | "call" | "after" | "binders">,
   constraints: ArgumentConstraints = { beforeAction: [], afterAction: [] },
 ): string => {
   const binderTexts = constraints.binders ?? binders.map(({ text }) => text);

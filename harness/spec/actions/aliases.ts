@@ -1,4 +1,3 @@
-import type { SourceRange } from "../../tlc/messages.ts";
 import {
   locationKey,
   unwrapSubstitutions,
@@ -11,7 +10,7 @@ import { globalDefinition } from "../syntax/specModel.ts";
 import type { ActionOccurrence, NextShape, UnfoldOptions } from "./actionContext.ts";
 import { rootContext } from "./enterFormula.ts";
 import { occurrenceOfCall } from "./actions.ts";
-import { findCalls, type ActionCall } from "./calls.ts";
+import { findCalls, routeKey, type ActionCall } from "./calls.ts";
 
 // An alias is a further name for some steps of a leaf action. Events and `silent` may use it, but it is never counted.
 
@@ -20,9 +19,6 @@ export const INITIAL_NAMES: readonly string[] = ["Init", "Initial", "init", "ini
 
 /** Identifies the text of a definition, which its copies in instances share. */
 const sourceOf = ({ body }: Definition): string => locationKey(unwrapSubstitutions(body).inner.at);
-
-const keyOf = (route: readonly SourceRange[]): string =>
-  route.map((at) => `${locationKey(at)}-${at.endLine}:${at.endColumn}`).join(" ");
 
 /**
  * Adds the calls that are not listed yet. A LOCAL or LET definition does not take the name of a visible action, and a
@@ -36,13 +32,15 @@ export const withAliases = (
 ): NextShape => {
   const { calls, untried } = findCalls(next, rootContext(next, model, options));
   const untriedNames = new Set([...untried].map(({ name }) => unqualifiedName(name)));
-  const listedKeys = new Set(listed.flatMap(({ route, isAnonymous }) => (isAnonymous ? [] : keyOf(route))));
-  const toAlias = ({ call, context, isPart }: ActionCall): ActionOccurrence | [] => {
+  const listedKeys = new Set(
+    listed.flatMap(({ route, isAnonymous }) => (isAnonymous ? [] : routeKey(route))),
+  );
+  const toAlias = ({ body: call, context, place: { isPart } }: ActionCall): ActionOccurrence | [] => {
     const occurrence = ifPrintable(() => occurrenceOfCall(call, context), undefined);
     if (occurrence === undefined) untriedNames.add(unqualifiedName(call.operator.name));
     return occurrence ? { ...occurrence, leaf: false, isAlias: true, ...(isPart && { isPart }) } : [];
   };
-  const found = calls.filter(({ site }) => !listedKeys.has(keyOf(site))).flatMap(toAlias);
+  const found = calls.filter(({ place }) => !listedKeys.has(routeKey(place.site))).flatMap(toAlias);
   const isVisible = ({ name, definition }: ActionOccurrence): boolean => {
     const [visible, own] = [globalDefinition(name, model), model.definitions.get(definition.uid)];
     return visible !== undefined && own !== undefined && sourceOf(visible) === sourceOf(own);

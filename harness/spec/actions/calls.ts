@@ -3,6 +3,7 @@ import type { SourceRange } from "../../tlc/messages.ts";
 import {
   isConjunction,
   isDisjunction,
+  locationKey,
   type Application,
   type Definition,
   type Expression,
@@ -31,13 +32,8 @@ import {
 // through the subformula: `P /\ (A \/ B)` has the steps `P /\ A`, and so on for quantifiers, branches, definitions and
 // arguments. A call with its context is therefore a part of Next, and the calls of an action together have all its steps.
 
-export interface ActionCall {
-  readonly call: Application;
-  readonly context: ActionContext;
-  /** The route to the place where the call is written, which does not lead through the wrappers that receive it. */
-  readonly site: readonly SourceRange[];
-  /** Whether an action conjoins the call with a further change of the state. */
-  readonly isPart: boolean;
+export interface ActionCall extends Position {
+  readonly body: Application;
 }
 
 export interface ActionCalls {
@@ -50,13 +46,18 @@ export interface ActionCalls {
 const MAX_CALLS = 5_000;
 
 /** The properties of the place where a formula is written. */
-interface Place extends Pick<ActionCall, "site" | "isPart"> {
+interface Place {
+  /** The route to this place, which does not lead through the wrappers that receive the formula. */
+  readonly site: readonly SourceRange[];
+  /** Whether an action conjoins the formula with a further change of the state. */
+  readonly isPart: boolean;
   readonly isInNext: boolean;
   /** For each parameter, the place of its argument. */
   readonly ofArguments: ReadonlyMap<string, Place>;
 }
 
-interface Position {
+/** A formula in Next. */
+export interface Position {
   readonly body: Expression;
   readonly context: ActionContext;
   readonly place: Place;
@@ -65,14 +66,12 @@ interface Position {
 export const findCalls = (next: Expression, root: ActionContext): ActionCalls => {
   const calls: ActionCall[] = [];
   const untried = new Set<Definition>();
-  const visit = ({ body, context: outer, place: outerPlace }: Position): void => {
-    const context = { ...outer, route: [...outer.route, body.at] };
-    const place = { ...outerPlace, site: [...outerPlace.site, body.at] };
+  const visit = (position: Position): void => {
+    const { body, context } = position;
     const action = calledAction(body, context.scope);
     const isListed = calls.length < MAX_CALLS && !bindsSymbolTwice(context);
-    if (isListed && action !== undefined && body.kind === "apply")
-      calls.push({ call: body, context, site: place.site, isPart: place.isPart });
-    const inner = isListed ? ifPrintable(() => innerPositions({ body, context, place }), null) : null;
+    if (isListed && action !== undefined && body.kind === "apply") calls.push({ ...position, body });
+    const inner = isListed ? positionsInside(position) : null;
     if (inner !== null) inner.filter(({ body, context }) => takesAction(body, context.scope)).forEach(visit);
     // The calls of a recursive action in its own body are parts of its step.
     else
@@ -80,11 +79,23 @@ export const findCalls = (next: Expression, root: ActionContext): ActionCalls =>
         if (!isListed || taken !== action) untried.add(taken);
   };
   const place = { site: [], isPart: false, isInNext: true, ofArguments: new Map() };
-  visit({ body: next, context: root, place });
+  visit(withOwnLocation({ body: next, context: root, place }));
   return { calls, untried };
 };
 
-/** Returns null if the formula cannot be entered. */
+/** Returns the alternatives of a formula, or the conjuncts that take an action. Returns null if it cannot be entered. */
+export const positionsInside = (position: Position): readonly Position[] | null =>
+  ifPrintable(() => innerPositions(position), null)?.map(withOwnLocation) ?? null;
+
+const withOwnLocation = ({ body, context, place }: Position): Position => ({
+  body,
+  context: { ...context, route: [...context.route, body.at] },
+  place: { ...place, site: [...place.site, body.at] },
+});
+
+export const routeKey = (route: readonly SourceRange[]): string =>
+  route.map((at) => `${locationKey(at)}-${at.endLine}:${at.endColumn};`).join("");
+
 const innerPositions = ({ body, context, place }: Position): readonly Position[] | null => {
   if (body.kind === "substitution")
     return [{ body: body.body, context: enterSubstitution(body, context), place }];
@@ -145,7 +156,7 @@ const bodyPositions = (
 };
 
 /** A formula that is used twice would have its second quantifier inside the first, which TLA+ does not allow. */
-const bindsSymbolTwice = ({ binders, before, after }: ActionContext): boolean =>
+export const bindsSymbolTwice = ({ binders, before, after }: ActionContext): boolean =>
   binders.some(
     ({ text, names, guardCount }, index) =>
       binders.slice(index + 1).some((inner) => inner.names[0] === names[0]) ||

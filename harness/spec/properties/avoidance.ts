@@ -1,10 +1,12 @@
 import {
   leafOccurrences,
-  leavesInside,
   NO_DECLARATIONS,
   occurrenceText,
   type ActionOccurrence,
 } from "../actions/actionContext.ts";
+import { findCalls } from "../actions/calls.ts";
+import { rootContext } from "../actions/enterFormula.ts";
+import { stepsAround } from "../actions/stepsAround.ts";
 import { makeCall, type Definition } from "../syntax/expression.ts";
 import type { LoadedSpec } from "../load/loadSpec.ts";
 import { isNonBoolean, loggableOperators } from "../syntax/loggableOperators.ts";
@@ -54,22 +56,26 @@ const withInvariantAgainst = (predicate: Definition, spec: LoadedSpec): LoadedSp
  * another action that happens to have the same effect.
  */
 const withoutAction = (action: string, spec: LoadedSpec): LoadedSpec => {
-  const leaves = leafOccurrences(spec);
+  const { shape, model, behaviour } = spec;
   const isDisabled = ({ name, path }: ActionOccurrence): boolean => name === action || path.includes(action);
-  const anyEnabled = (occurrences: readonly ActionOccurrence[]): string =>
-    occurrences.flatMap((leaf) => (isDisabled(leaf) ? [] : `(${occurrenceText(leaf)})`)).join(" \\/ ") ||
-    "FALSE";
+  const stepsWithoutAction = stepsAround(
+    shape.occurrences.filter(({ name }) => name === action),
+    findCalls(behaviour.next, rootContext(behaviour.next, model)).calls,
+  );
+  const remainingSteps = (leaf: ActionOccurrence): readonly string[] =>
+    isDisabled(leaf) ? [] : (stepsWithoutAction(leaf) ?? [occurrenceText(leaf)]);
   const restrict = (occurrence: ActionOccurrence): ActionOccurrence => {
-    if (isDisabled(occurrence)) return withGuard("FALSE", occurrence);
-    const parts = occurrence.leaf ? [] : leavesInside(occurrence, spec.shape);
-    return parts.some(isDisabled) ? withGuard(anyEnabled(parts), occurrence) : occurrence;
+    const steps = isDisabled(occurrence) ? [] : stepsWithoutAction(occurrence);
+    return steps === undefined ? occurrence : withGuard(anyOf(steps), occurrence);
   };
   return {
     ...spec,
-    shape: { ...spec.shape, occurrences: spec.shape.occurrences.map(restrict) },
-    behaviour: { ...spec.behaviour, nextText: anyEnabled(leaves) },
+    shape: { ...shape, occurrences: shape.occurrences.map(restrict) },
+    behaviour: { ...behaviour, nextText: anyOf(leafOccurrences(spec).flatMap(remainingSteps)) },
   };
 };
+
+const anyOf = (steps: readonly string[]): string => steps.map((step) => `(${step})`).join(" \\/ ") || "FALSE";
 
 /** Conjoins a formula outside all quantifiers of an occurrence, where its bound names cannot clash with theirs. */
 const withGuard = (guard: string, occurrence: ActionOccurrence): ActionOccurrence => ({

@@ -1,7 +1,6 @@
 import type { Problem } from "../../../traces/problem.ts";
 import type { Cfg } from "../load/cfg.ts";
 import type { SpecModel } from "../syntax/expression.ts";
-import { truncateText } from "../../common/text.ts";
 import { classifyFormulas, levelOf, propertyFormulas, type Property } from "./properties.ts";
 
 /**
@@ -30,7 +29,11 @@ const describeWhole = (name: string): Description => ({
 });
 
 const describeConjuncts = (name: string, predicates: readonly Property[]): Description => {
-  const text = predicates.map((predicate) => truncateText(predicate.text)).join(" /\\ ");
+  // The printed text of any other formula may have generated names.
+  const names = predicates.map(({ expression }) =>
+    expression.kind === "apply" && expression.operator.kind === "defined" ? expression.operator.name : null,
+  );
+  const text = names.includes(null) ? "a conjunct" : names.join(" /\\ ");
   return {
     message: `PROPERTY ${name}: ${text} is a state predicate, so it is checked only in the first state`,
     repair: "To check it in every state, list it under INVARIANT in the cfg.",

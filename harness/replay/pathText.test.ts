@@ -117,13 +117,20 @@ describe("parsePath", () => {
     };
     expect(problem("Run")).toMatchObject({ code: "USE042", repair: "Enabled steps: Go." });
     expect(problem("Go > Go > Go")?.message).toContain("step 2 is not enabled at that point");
-    for (const invalidPath of ["Go#2", "Go#0", "Go > Go#1 > Go", "GoOn(by = -1)#2"])
+    for (const invalidPath of ["Go#0", "Go > Go#1 > Go", "GoOn(by = -1)#2"])
       expect([invalidPath, problem(invalidPath)?.code]).toEqual([invalidPath, "USE042"]);
-    expect(problem("Go#7")?.message).toContain("step 1 is not enabled at that point: Go#7");
+    expect(problem("Go#0")?.message).toContain("step 1 is not enabled at that point: Go#0");
     expect(problem("init 2 > Go")?.message).toContain("no initial state 2");
-    expect(problem("Go#2 > Go")?.message).toContain("step 1");
+    expect(problem("Go#0 > Go")?.message).toContain("step 1");
     expect(problem("Go > GoOn(by = -1)")).toBe(null);
   });
+});
+
+it("ignores the number of a step only if there is no other transition with its label", () => {
+  expect(parsePath(TWO_STATES, "Go#7")).toEqual(parsePath(TWO_STATES, "Go"));
+  const edges = [0, 1].map((target): [number, number] => [0, target]);
+  const forked = graphFrom({ states: 2, initial: [0], edges, label: [2, 2], labels: LABELS });
+  expect(["Go#2", "Go#3"].map((text) => parsePath(forked, text).ok)).toEqual([true, false]);
 });
 
 it("writes the path of a Quint spec in Quint, and reads it in both notations", () => {

@@ -183,7 +183,9 @@ export const readStep = (graph: StateGraph, state: number, text: string) => {
   const label = readLabel(stepSpellings(graph), text);
   if (label === null) return null;
   const candidates = edgesWithText(graph, state, label.step);
-  return { ...label, candidates, edge: candidates[label.ordinal - 1] };
+  // Paths of older versions also number the repetitions of one transition.
+  const index = candidates.length === 1 ? Math.min(label.ordinal - 1, 0) : label.ordinal - 1;
+  return { ...label, candidates, edge: candidates[index] };
 };
 
 /**

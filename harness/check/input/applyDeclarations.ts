@@ -1,5 +1,6 @@
 import { failure, type Problem, type Result } from "../../../traces/problem.ts";
 import {
+  occurrencesOf,
   splitActionNames,
   type CompositionStep,
   type Declarations,
@@ -9,7 +10,7 @@ import { argumentsWith, declaredArgumentsOf, loggableArgumentsOf } from "../../s
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { obligationsOf } from "../../spec/properties/obligations.ts";
 import { actionIdentifierOf, identifierOf, stateMembersOf } from "../../spec/actions/specSignature.ts";
-import { suggestName } from "../../common/text.ts";
+import { joinNames, suggestName } from "../../common/text.ts";
 import { initialAction } from "../../spec/actions/behaviour.ts";
 import { ifPrintable } from "../../spec/syntax/scope.ts";
 import { authorNameOf } from "./authoredNames.ts";
@@ -39,11 +40,6 @@ export const applyDeclarations = (
   const location = file === undefined ? {} : { file };
   const actions = [...new Set(spec.shape.occurrences.map(({ name }) => name))];
   const isUnknown = (name: string): boolean => !actions.includes(name);
-  const unknownSilentProblem = (name: string): Problem => ({
-    ...(silentOnCommandLine ? { code: "USE013" } : { code: "CFG061", ...location }),
-    message: `${name} is declared silent, but it is not an action in the next-state relation of ${spec.model.rootModule}`,
-    repair: suggestName(name, actions),
-  });
   const checkCompositionStep = (
     event: string,
     { action, args = {} }: CompositionStep,
@@ -64,7 +60,10 @@ export const applyDeclarations = (
       }));
   };
   const silent = declarations.silent.map((name) => actionIdentifierOf(name, spec));
-  const problems = silent.filter(isUnknown).map(unknownSilentProblem);
+  const origin = silentOnCommandLine ? { code: "USE013" } : { code: "CFG061", ...location };
+  const problems: Problem[] = silent
+    .flatMap((name) => checkSilent(name, actions, spec))
+    .map((wording) => ({ ...origin, ...wording }));
   const compose = new Map<string, readonly CompositionStep[]>();
   for (const [event, authoredSteps] of declarations.compose) {
     const steps = authoredSteps.map((step) => ({ ...step, action: actionIdentifierOf(step.action, spec) }));
@@ -143,3 +142,20 @@ const withDefaultArguments = (
     const args = Object.fromEntries(declared.map((name) => [name, name]));
     return { ...step, args, ...(omittedPicks.length > 0 && { omittedPicks }) };
   });
+
+const checkSilent = (
+  name: string,
+  actions: readonly string[],
+  { shape, model }: LoadedSpec,
+): Pick<Problem, "message" | "repair"> | [] => {
+  if (!actions.includes(name)) {
+    const message = `${name} is declared silent, but it is not an action in the next-state relation of ${model.rootModule}`;
+    return { message, repair: suggestName(name, actions) };
+  }
+  // A helper that has no step of its own does not say which of the actions around it are silent.
+  const calls = occurrencesOf(name, shape);
+  const owners = [...new Set(calls.flatMap(({ owner }) => owner ?? []))];
+  if (owners.length < 2 || calls.some(({ isPart, owner }) => !isPart || owner === undefined)) return [];
+  const message = `${name} is declared silent, but it occurs only as a part of ${joinNames(owners)}`;
+  return { message, repair: "Declare those of these actions silent that are not logged." };
+};

@@ -6,6 +6,7 @@ import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts
 import { doubtProblems } from "../../common/edition.ts";
 import { leafOccurrences, NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
 import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { applyDeclarations } from "../input/applyDeclarations.ts";
 import { createTestSession, SPEC_CACHE, validateWithSpec, type Event } from "../fixtures/validate.ts";
 
 const tla = String.raw;
@@ -91,6 +92,9 @@ test.each([
   ["<<Quiet>>_x", tla`Quiet == x = 0 /\ A /\ H`, UNLISTED],
   ["[Next]_<<x, h>>", NEXT, UNLISTED],
   [tla`H /\ \A i \in {1} : x >= 0 => A`, "", UNLISTED],
+  [tla`\E t \in Nat : Tick(t)`, tla`Tick(t) == A /\ h' = t`, UNLISTED],
+  ["Tick", tla`Tick == A /\ \E t \in Nat \ {0} : h' = t`, UNLISTED],
+  ["Tick", tla`Tick == h' \in Nat /\ A`, UNLISTED],
   ["All(A)", tla`All(a) == H /\ \A i \in {1} : a`, UNLISTED],
   ["Loop(2)", tla`RECURSIVE Loop(_)  Loop(n) == IF n = 0 THEN A /\ H ELSE Loop(n - 1)`, UNLISTED],
 ])("a second call of A in %s (%s)", async (disjunct, definitions, verdicts) => {
@@ -114,7 +118,13 @@ test.each([
 const C = tla`C == x = 1 /\ x' = 9 /\ h' = h`;
 
 test.each([
-  [tla`Quiet == x = 0 /\ A /\ UNCHANGED h  Top == Quiet \/ (x > 0 /\ A /\ h' = 0) \/ C`, NOT_A_STEP],
+  [tla`Quiet == A /\ UNCHANGED h  Top == Quiet \/ (x > 0 /\ A /\ h' = 0) \/ C`, NOT_A_STEP],
+  [tla`Quiet == IF x = 0 THEN A /\ h' = h ELSE R  Top == Quiet \/ (x > 0 /\ A /\ h' = 0) \/ C`, NOT_A_STEP],
+  [tla`Early == x = 0 /\ A /\ UNCHANGED h  Top == Early \/ C`, NOT_A_STEP],
+  [
+    tla`Early == x = 0 /\ A /\ UNCHANGED h  Top == Early \/ (A /\ h' = 1) \/ C`,
+    "inconclusive conforms inconclusive",
+  ],
   [tla`Loud == A /\ H  Top == Loud \/ (A /\ UNCHANGED h) \/ C`, NOT_A_STEP],
   [tla`Loud == H /\ IF x = 0 THEN A ELSE B  Top == Loud \/ (A /\ UNCHANGED h) \/ C`, NOT_A_STEP],
   [tla`Loud == (A \/ B) /\ H  Top == Loud \/ C`, "diverges conforms diverges"],
@@ -125,6 +135,19 @@ test.each([
   const silent = [{ action: "A", times: [0, 1] as const }];
   const withRules = withEachH("C").map((event) => ({ ...event, silent }));
   expect(await verdictsOf(await load(tla`${C}  ${text}`), withRules)).toBe(verdicts);
+});
+
+test("a guarded call of a silent action leaves no doubt if its action is silent too", async () => {
+  const text = tla`${C}  Early == x = 0 /\ A /\ UNCHANGED h  Top == Early \/ (A /\ h' = 1) \/ C`;
+  const spec = await load(text, { silent: ["A", "Early"], maxSilent: 1 });
+  expect(await verdictsOf(spec, withEachH("C"))).toBe(LISTED);
+});
+
+test("a silent action is refused if it is only a part of several actions", async () => {
+  const spec = await load(tla`Loud == A /\ H  Crash == A /\ h' = 7  Top == Loud \/ Crash`);
+  const declare = (name: string) =>
+    applyDeclarations(spec, { ...NO_DECLARATIONS, silent: [name] }, { silentOnCommandLine: false });
+  expect([declare("A"), declare("H")]).toMatchObject([{ problems: [{ code: "CFG061" }] }, { ok: true }]);
 });
 
 test.each([

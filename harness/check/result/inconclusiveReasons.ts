@@ -2,7 +2,7 @@ import { formatPlace } from "../../../traces/formatPlace.ts";
 import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
 import { isUnsuccessfulHistory } from "../../../traces/histories/failedOperations.ts";
 import { isRejectedValue, withClientAdvice } from "../../../traces/recorder/rejectedValue.ts";
-import { occurrencesOf } from "../../spec/actions/actionContext.ts";
+import { mayBeSilent, NO_DECLARATIONS, occurrencesOf } from "../../spec/actions/actionContext.ts";
 import type { Segment } from "../input/composition.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { fromItf, interpretationsOf } from "../../spec/values/value.ts";
@@ -76,33 +76,46 @@ export const reasonFromInitChains = (
 };
 
 /**
- * Returns an action of a segment that also has calls which the search does not try. If the segment continues a run whose
+ * Describes a call that the search does not try, of an action that a segment uses. If the segment continues a run whose
  * earlier events are not known, any action may have been used.
  */
-export const findUntriedAction = (
+export const describeUntriedCall = (
   { events }: Segment,
   hasUnknownPast: boolean,
-  { shape, declarations }: LoadedSpec,
+  { shape, declarations: { silent } = NO_DECLARATIONS }: LoadedSpec,
 ): string | undefined => {
   const untried = shape.occurrences.filter(({ hasUntriedCalls }) => hasUntriedCalls);
-  if (hasUnknownPast || untried.length === 0) return untried[0]?.name;
-  const logged = events.flatMap(({ event, silentRules = [] }) =>
-    [event, ...silentRules].map(({ action }) => action),
+  if (untried.length === 0 && !shape.occurrences.some(({ isGuarded }) => isGuarded)) return undefined;
+  const ofRules = events.flatMap(({ silentRules = [] }) => silentRules.map(({ action }) => action));
+  const silentNames = [...new Set([...silent, ...ofRules])];
+  const logged = untried.length === 0 ? [] : events.map(({ event }) => event.action);
+  const [call] = hasUnknownPast
+    ? untried
+    : [...new Set([...logged, ...silentNames])].flatMap((name) =>
+        occurrencesOf(name, { occurrences: untried }),
+      );
+  if (call !== undefined)
+    return `not all steps of ${call.name} were tried, because the formula around one of its calls cannot be split, inlined or enumerated. Name the action that contains that call instead`;
+  // Only the user knows whether the action with the further condition is logged.
+  const guarded = silentNames
+    .flatMap((name) => occurrencesOf(name, shape))
+    .filter(({ isPart, path }) => !isPart && !path.some((outer) => silentNames.includes(outer)))
+    .find((other) => !mayBeSilent(other, shape));
+  const owner = guarded?.owner;
+  return (
+    guarded &&
+    `the call of ${guarded.name} in ${owner} was not tried as a silent step. If ${owner} is not logged, declare it silent too. Otherwise give the other calls of ${guarded.name} their own name, and declare that name silent`
   );
-  return [...new Set([...logged, ...(declarations?.silent ?? [])])].flatMap((name) =>
-    occurrencesOf(name, { occurrences: untried }),
-  )[0]?.name;
 };
 
 /** The search takes only the steps of an action's occurrences. */
-export const reasonFromUntriedCalls = (
+export const reasonFromUntriedCall = (
   { summary }: Divergence,
-  action: string | undefined,
-): InconclusiveReason | undefined => {
-  if (action === undefined) return undefined;
-  const reason = `${summary}; however, not all steps of ${action} were tried, because the formula around one of its calls cannot be split or inlined. Name the action that contains that call instead`;
-  return { cause: "evaluation", reason };
-};
+  description: string | undefined,
+): InconclusiveReason | undefined =>
+  description === undefined
+    ? undefined
+    : { cause: "evaluation", reason: `${summary}; however, ${description}` };
 
 /** A variable outside the subscript of Next may take any value, but the search only tries one that is logged exactly. */
 export const reasonFromUnsubscripted = (

@@ -15,8 +15,8 @@ import {
   reasonFromInitChains,
   reasonFromLostEvents,
   reasonFromMapping,
-  findUntriedAction,
-  reasonFromUntriedCalls,
+  describeUntriedCall,
+  reasonFromUntriedCall,
   reasonFromUnsubscripted,
   reasonFromUntypedList,
   withTypeHint,
@@ -148,8 +148,8 @@ export const createTraceAccumulator = (
     hasPostponed ||= result.hasPostponed === true;
     const eventResult = toEventLevelResult({ ...result, hitSilentBound }, spec);
     const hasUnknownPast = lastSegment === undefined && result.input.start !== undefined;
-    const untriedAction = lastSegment?.untriedAction ?? findUntriedAction(result.input, hasUnknownPast, spec);
-    lastSegment = { result: withEarlierCaveats(result, lastSegment?.result), eventResult, untriedAction };
+    const untriedCall = lastSegment?.untriedCall ?? describeUntriedCall(result.input, hasUnknownPast, spec);
+    lastSegment = { result: withEarlierCaveats(result, lastSegment?.result), eventResult, untriedCall };
     matched += eventResult.matched;
     stuttering += result.stuttering;
     search = mergeSearchSummaries(search, result.search);
@@ -236,8 +236,8 @@ const mergeSilentReports = (previous?: SilentReport, next?: SilentReport): Silen
 interface LastSegment {
   readonly result: SegmentResult;
   readonly eventResult: EventLevelResult;
-  /** An action of this or an earlier segment, of which some calls were not tried. */
-  readonly untriedAction: string | undefined;
+  /** Describes a call that was not tried in this or an earlier segment. */
+  readonly untriedCall: string | undefined;
 }
 
 interface Totals extends Pick<TraceReport, "matched" | "silent"> {
@@ -252,7 +252,7 @@ const toLoggedValues = <Part>({ mapping }: TraceSummary, part: Part): Part =>
 /** Returns the doubts about the witness, about the refutation, or why there is neither. */
 const listDoubts = (
   source: TraceSummary,
-  { result, eventResult, untriedAction }: LastSegment,
+  { result, eventResult, untriedCall }: LastSegment,
   spec: LoadedSpec,
 ): Finding["doubts"] => {
   const { divergence, doubt: ofSilentBound } = eventResult;
@@ -266,7 +266,7 @@ const listDoubts = (
           reasonFromLostEvents(divergence, result, source.file),
           reasonFromImpureSpec(spec),
           reasonFromInitChains(divergence, result),
-          reasonFromUntriedCalls(divergence, untriedAction),
+          reasonFromUntriedCall(divergence, untriedCall),
           reasonFromUnsubscripted(divergence, result, spec),
           reasonFromUntypedList(divergence, result, source, spec),
         ];

@@ -174,6 +174,10 @@ export interface ActionOccurrence extends StepEnvironment {
   readonly isAlias?: true;
   /** Set if another action conjoins this call with a further change of the state, as it does with a helper. */
   readonly isPart?: true;
+  /** Set if another action conjoins this call with a condition, as in `Unlock == ~expired /\ Release`. */
+  readonly isGuarded?: true;
+  /** For an alias inside a conjunction, the outermost action that has a conjunction as its body. */
+  readonly owner?: string;
   /** Set if Next also calls the action in a form that has no occurrence, such as `\A n \in Node : Send(n)`. */
   readonly hasUntriedCalls?: true;
   /** Whether the action has no name in the spec and is named after its location, as in `Next@12`. */
@@ -242,12 +246,16 @@ export const occurrencesOf = (action: string | undefined, shape: NextShape): rea
   return shape.occurrences.filter(({ name }) => names.includes(name));
 };
 
+/** Ranks a call by what the action around it adds: nothing, a condition, or a further change. */
+const distanceOf = ({ isPart, isGuarded }: ActionOccurrence): number => (isPart ? 2 : isGuarded ? 1 : 0);
+
 /**
- * If `Discard(m)` loses a message and also ends every handler, a silent `Discard` must not make the handlers silent. An
- * action that only occurs as a part of others can mean nothing else.
+ * If `Discard(m)` loses a message and also ends every handler, a silent `Discard` must not make the handlers silent.
+ * Only the plainest calls of an action are therefore silent.
  */
-export const mayBeSilent = ({ name, isPart }: ActionOccurrence, shape: NextShape): boolean =>
-  isPart !== true || occurrencesOf(name, shape).every((other) => other.isPart);
+export const mayBeSilent = (call: ActionOccurrence, shape: NextShape): boolean =>
+  distanceOf(call) === 0 ||
+  occurrencesOf(call.name, shape).every((other) => distanceOf(other) >= distanceOf(call));
 
 /** Returns the name under which a generated module has the silent steps of an action. */
 export const silentNameOf = (action: string, shape: NextShape): string =>

@@ -5,6 +5,7 @@ import {
   type Expression,
   type SpecModel,
 } from "../syntax/expression.ts";
+import { hasInfiniteChoice, mayBeInfinite } from "../syntax/infiniteSets.ts";
 import { ifPrintable, unqualifiedName } from "../syntax/scope.ts";
 import { globalDefinition } from "../syntax/specModel.ts";
 import type { ActionOccurrence, NextShape, UnfoldOptions } from "./actionContext.ts";
@@ -35,10 +36,22 @@ export const withAliases = (
   const listedKeys = new Set(
     listed.flatMap(({ route, isAnonymous }) => (isAnonymous ? [] : routeKey(route))),
   );
-  const toAlias = ({ body: call, context, place: { isPart } }: ActionCall): ActionOccurrence | [] => {
-    const occurrence = ifPrintable(() => occurrenceOfCall(call, context), undefined);
-    if (occurrence === undefined) untriedNames.add(unqualifiedName(call.operator.name));
-    return occurrence ? { ...occurrence, leaf: false, isAlias: true, ...(isPart && { isPart }) } : [];
+  const mayFail = new Set<ActionOccurrence>();
+  const toAlias = (call: ActionCall): ActionOccurrence | [] => {
+    const occurrence = ifPrintable(() => occurrenceOfCall(call.body, call.context), undefined);
+    if (occurrence === undefined) {
+      untriedNames.add(unqualifiedName(call.body.operator.name));
+      return [];
+    }
+    const { isPart, isGuarded, owner } = call.place;
+    const flags = {
+      ...(isPart && { isPart }),
+      ...(isGuarded && { isGuarded }),
+      ...(owner !== undefined && { owner }),
+    };
+    const alias: ActionOccurrence = { ...occurrence, leaf: false, isAlias: true, ...flags };
+    if (needsInfiniteChoice(alias, call)) mayFail.add(alias);
+    return alias;
   };
   const found = calls.filter(({ place }) => !listedKeys.has(routeKey(place.site))).flatMap(toAlias);
   const isVisible = ({ name, definition }: ActionOccurrence): boolean => {
@@ -49,11 +62,28 @@ export const withAliases = (
   const aliases = found
     .filter((alias) => isVisible(alias) || !visibleNames.has(alias.name))
     .filter(({ name }) => !INITIAL_NAMES.includes(name) || listed.some((other) => other.name === name));
+  // An evaluation error would also hide the steps of the action's other calls.
+  const safeNames = new Set([...listed, ...aliases].flatMap((call) => (mayFail.has(call) ? [] : call.name)));
+  const isTried = (alias: ActionOccurrence): boolean => !mayFail.has(alias) || !safeNames.has(alias.name);
+  for (const alias of aliases) if (!isTried(alias)) untriedNames.add(unqualifiedName(alias.name));
   return {
-    occurrences: [...listed, ...aliases].map((occurrence) =>
+    occurrences: [...listed, ...aliases.filter(isTried)].map((occurrence) =>
       untriedNames.has(unqualifiedName(occurrence.name))
         ? { ...occurrence, hasUntriedCalls: true }
         : occurrence,
     ),
   };
+};
+
+/** Returns whether the action around a call chooses from an infinite set, other than an argument of the call. */
+const needsInfiniteChoice = ({ args }: ActionOccurrence, { context, place }: ActionCall): boolean => {
+  const { binders, scope } = context;
+  const isArgument = (symbol: string): boolean => args.some(({ text }) => text === symbol);
+  return (
+    !place.isInNext &&
+    (binders.some(
+      ({ names, group }) => !names.every(isArgument) && mayBeInfinite(group.domain, scope.model),
+    ) ||
+      place.neighbors.some((neighbor) => hasInfiniteChoice(neighbor, scope.model)))
+  );
 };

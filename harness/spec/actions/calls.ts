@@ -51,6 +51,12 @@ interface Place {
   readonly site: readonly SourceRange[];
   /** Whether an action conjoins the formula with a further change of the state. */
   readonly isPart: boolean;
+  /** The outermost operator around the formula whose body is a conjunction, other than Next. */
+  readonly owner?: string | undefined;
+  /** Whether such an operator has a condition of its own. */
+  readonly isGuarded: boolean;
+  /** The actions that are conjoined with the formula. */
+  readonly neighbors: readonly Expression[];
   readonly isInNext: boolean;
   /** For each parameter, the place of its argument. */
   readonly ofArguments: ReadonlyMap<string, Place>;
@@ -78,7 +84,14 @@ export const findCalls = (next: Expression, root: ActionContext): ActionCalls =>
       for (const taken of actionsTakenBy({ expression: body, scope: context.scope }))
         if (!isListed || taken !== action) untried.add(taken);
   };
-  const place = { site: [], isPart: false, isInNext: true, ofArguments: new Map() };
+  const place = {
+    site: [],
+    isPart: false,
+    isGuarded: false,
+    neighbors: [],
+    isInNext: true,
+    ofArguments: new Map(),
+  };
   visit(withOwnLocation({ body: next, context: root, place }));
   return { calls, untried };
 };
@@ -134,7 +147,11 @@ const conjunctPositions = (
     .map((conjunct) => ({
       body: conjunct.formula,
       context: enterConjunct(conjunct, context),
-      place: { ...place, isPart },
+      place: {
+        ...place,
+        isPart,
+        neighbors: [...place.neighbors, ...changes.filter((part) => part !== conjunct.formula)],
+      },
     }));
 };
 
@@ -152,8 +169,22 @@ const bodyPositions = (
   const isEntireNext = context.isEntireNext || unqualifiedName(name) === "Next";
   const inner = enterCall(resolved, call, { ...context, isEntireNext });
   const ofArguments = new Map([...place.ofArguments, ...parameters.map(({ uid }) => [uid, place] as const)]);
-  return [{ body, context: inner, place: { ...place, isInNext: inner.isInNext, ofArguments } }];
+  const { isInNext } = inner;
+  const conjuncts = isInNext ? [] : flatConjuncts(body);
+  const asOwner = conjuncts.length > 0 && {
+    owner: place.owner ?? name,
+    isGuarded: place.isGuarded || conjuncts.some((conjunct) => !isActionIn(conjunct, inner.scope)),
+  };
+  return [{ body, context: inner, place: { ...place, ...asOwner, isInNext, ofArguments } }];
 };
+
+/** Returns no conjunct for a formula that is not a conjunction. */
+const flatConjuncts = (formula: Expression): readonly Expression[] =>
+  formula.kind === "apply" && isConjunction(formula)
+    ? formula.operands.flatMap((part) =>
+        part.kind === "apply" && isConjunction(part) ? flatConjuncts(part) : part,
+      )
+    : [];
 
 /** A formula that is used twice would have its second quantifier inside the first, which TLA+ does not allow. */
 export const bindsSymbolTwice = ({ binders, before, after }: ActionContext): boolean =>

@@ -151,6 +151,20 @@ test("a silent action is refused if it is only a part of several actions", async
 });
 
 test.each([
+  [tla`Top == Crash \/ (A /\ h' = 0)`, ["Crash"]],
+  ["Top == Crash \\/ FALSE", []],
+])("with %s, an event A leaves %j unmatched", async (text, unmatched) => {
+  const spec = await load(tla`Crash == A /\ h' = 7  ${text}`);
+  const directory = directoryForTest();
+  const session = createTestSession(path.join(directory, "run"));
+  const traces = [{ name: "run", events: [{ action: "A" }] }];
+  const { report } = await validateWithSpec(traces, spec, { directory, session });
+  expect(report.warnings.flatMap(({ code, about = [] }) => (code === "VAC003" ? about : []))).toEqual(
+    unmatched,
+  );
+});
+
+test.each([
   [13, "conforms diverges"],
   [14, "conforms inconclusive"],
 ])("with %i levels of two calls each, the events give %s", async (levels, verdicts) => {

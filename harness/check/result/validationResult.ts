@@ -107,10 +107,12 @@ const summarizeShape = ({ shape, model }: LoadedSpec): SpecSummary["shape"] => {
   });
   // A helper has many calls, and only warnings depend on the guards around each.
   const ofAlias = memoize(describeArguments, ({ definition }) => definition.uid);
+  // An event that has a step of its own is no sign that another action with a call of it was taken.
+  const listed = new Set(shape.occurrences.flatMap(({ name, isAlias }) => (isAlias ? [] : name)));
   return {
     occurrences: shape.occurrences.map((occurrence) => ({
       name: occurrence.name,
-      path: occurrence.path,
+      path: occurrence.isAlias && listed.has(occurrence.name) ? [] : occurrence.path,
       leaf: occurrence.leaf,
       args: occurrence.args.map(({ parameter }) => ({ parameter })),
       ...(occurrence.isAlias ? ofAlias : describeArguments)(occurrence),

@@ -2,7 +2,12 @@ import { formatPlace } from "../../../traces/formatPlace.ts";
 import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
 import { isUnsuccessfulHistory } from "../../../traces/histories/failedOperations.ts";
 import { isRejectedValue, withClientAdvice } from "../../../traces/recorder/rejectedValue.ts";
-import { mayBeSilent, NO_DECLARATIONS, occurrencesOf } from "../../spec/actions/actionContext.ts";
+import {
+  mayBeSilent,
+  NO_DECLARATIONS,
+  occurrencesOf,
+  type ActionOccurrence,
+} from "../../spec/actions/actionContext.ts";
 import type { Segment } from "../input/composition.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { fromItf, interpretationsOf } from "../../spec/values/value.ts";
@@ -98,7 +103,8 @@ export const describeUntriedCall = (
     return `not all steps of ${call.name} were tried, because the formula around one of its calls cannot be split, inlined or enumerated. Name the action that contains that call instead`;
   // Only the user knows whether the action with the further condition is logged.
   const guarded = silentNames
-    .flatMap((name) => occurrencesOf(name, shape))
+    .map((name) => occurrencesOf(name, shape))
+    .flatMap((calls) => (calls.some(hasEveryStep) ? [] : calls))
     .filter(({ isPart, path }) => !isPart && !path.some((outer) => silentNames.includes(outer)))
     .find((other) => !mayBeSilent(other, shape));
   const owner = guarded?.owner;
@@ -107,6 +113,10 @@ export const describeUntriedCall = (
     `the call of ${guarded.name} in ${owner} was not tried as a silent step. If ${owner} is not logged, declare it silent too. Otherwise give the other calls of ${guarded.name} their own name, and declare that name silent`
   );
 };
+
+/** A call without arguments and conditions includes the steps of all other calls. */
+const hasEveryStep = ({ args, binders, before, after }: ActionOccurrence): boolean =>
+  [args, binders, before, after].every(({ length }) => length === 0);
 
 /** The search takes only the steps of an action's occurrences. */
 export const reasonFromUntriedCall = (

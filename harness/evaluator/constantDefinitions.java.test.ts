@@ -3,8 +3,8 @@ import { checkRuns, log } from "../check/fixtures/runs.ts";
 
 const MODULE = String.raw`EXTENDS Naturals
 VARIABLE x
-Endless == {n \in 1..10000 : \A a, b, c \in 1..10000 : a > 0}
-Unlogged == x \in Endless
+Costly == {n \in 1..10000 : \A a, b, c \in 1..10000 : a > 0}
+Unlogged == x \in Costly
 Init == x = 0
 Up == x' = x + 1
 Next == Up`;
@@ -12,7 +12,7 @@ Next == Up`;
 test("a definition that only the cfg's SYMMETRY and an unlogged definition use is not evaluated", async () => {
   const { run } = await checkRuns(
     { run: [log("Up")] },
-    { module: MODULE, cfg: "SYMMETRY Endless", timeoutSeconds: 30 },
+    { module: MODULE, cfg: "SYMMETRY Costly", timeoutSeconds: 30 },
   );
   expect(run?.verdict).toBe("conforms");
 });

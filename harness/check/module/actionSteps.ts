@@ -7,6 +7,7 @@ import {
   type ArgumentConstraints,
 } from "../../spec/actions/actionContext.ts";
 import { splitAtPicksOf } from "../../spec/actions/branchPicks.ts";
+import { disjunctionText } from "../../spec/generate/moduleText.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { planSilentSteps } from "./silentSteps.ts";
 
@@ -45,7 +46,9 @@ export const markedStep = (
     const partBinders = part.binders.map(({ text }, index) => constraints.binders?.[index] ?? text);
     return occurrenceText(mark(part), { ...constraints, binders: partBinders });
   });
-  return partTexts.length === 0 ? step : `((Conf_HasCoverage /\\ ${anyOf(partTexts)}) \\/ (${step}))`;
+  return partTexts.length === 0
+    ? step
+    : `((Conf_HasCoverage /\\ ${disjunctionText(partTexts)}) \\/ (${step}))`;
 };
 
 /** The step of an alias is a step of the leaf that contains the call. Testing that leaf afterwards counts its branch. */
@@ -101,9 +104,6 @@ export const labelledBranchStep = (
 
 /** Returns a step of any action. Next itself follows the actions, because some of its steps may belong to none. */
 export const anyStep = (spec: LoadedSpec): string => {
-  const actions = anyOf(leafOccurrences(spec).map((occurrence) => labelledStep(spec, occurrence)));
+  const actions = disjunctionText(leafOccurrences(spec).map((occurrence) => labelledStep(spec, occurrence)));
   return `(((IF Conf_IsLabelled THEN TRUE ELSE Conf_HasCoverage) /\\ ${actions}) \\/ (${spec.behaviour.nextText}))`;
 };
-
-const anyOf = (steps: readonly string[]): string =>
-  `(${steps.map((step) => `(${step})`).join(" \\/ ") || "FALSE"})`;

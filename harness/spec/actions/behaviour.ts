@@ -1,6 +1,7 @@
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import type { Cfg } from "../load/cfg.ts";
 import {
+  flatConjuncts,
   makeApplication,
   makeCall,
   symbolsUsedBy,
@@ -76,7 +77,7 @@ const fromSpecification = (cfg: Cfg, name: string, model: SpecModel): Result<Spe
       restrictionProblem(cfg, `whose form cannot be checked, in line ${line} of module ${module}`),
     );
   }
-  const init = initial.flatMap(({ expression }) => conjunctsOf(expression));
+  const init = initial.flatMap(({ expression }) => flatConjuncts(expression));
   const behaviour = toBehaviour(init, boxAction.expression, model);
   const subscriptSymbols = symbolsUsedBy(boxAction.subscript, model);
   const unsubscripted = model.variables.flatMap(({ uid, name: variable }) =>
@@ -135,11 +136,6 @@ export const ignoredConjunctProblems = (cfg: Cfg, model: SpecModel): readonly Pr
     "Remove the conjunct. To restrict the behaviours, add P to Init and P' to Next; to check P, list it as an INVARIANT.";
   return [{ code: "CFG045", file: cfg.file, message, repair }];
 };
-
-const conjunctsOf = (expression: Expression): readonly Expression[] =>
-  expression.kind === "apply" && isConjunction(expression)
-    ? expression.operands.flatMap(conjunctsOf)
-    : [expression];
 
 /**
  * Builds a behaviour, or returns null if a formula cannot be printed outside its context. The user can avoid

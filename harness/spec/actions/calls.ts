@@ -1,6 +1,7 @@
 import { memoizeByIdentity } from "../../common/collections.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
 import {
+  flatConjuncts,
   isConjunction,
   isDisjunction,
   locationKey,
@@ -170,21 +171,13 @@ const bodyPositions = (
   const inner = enterCall(resolved, call, { ...context, isEntireNext });
   const ofArguments = new Map([...place.ofArguments, ...parameters.map(({ uid }) => [uid, place] as const)]);
   const { isInNext } = inner;
-  const conjuncts = isInNext ? [] : flatConjuncts(body);
+  const conjuncts = !isInNext && body.kind === "apply" && isConjunction(body) ? flatConjuncts(body) : [];
   const asOwner = conjuncts.length > 0 && {
     owner: place.owner ?? name,
     isGuarded: place.isGuarded || conjuncts.some((conjunct) => !isActionIn(conjunct, inner.scope)),
   };
   return [{ body, context: inner, place: { ...place, ...asOwner, isInNext, ofArguments } }];
 };
-
-/** Returns no conjunct for a formula that is not a conjunction. */
-const flatConjuncts = (formula: Expression): readonly Expression[] =>
-  formula.kind === "apply" && isConjunction(formula)
-    ? formula.operands.flatMap((part) =>
-        part.kind === "apply" && isConjunction(part) ? flatConjuncts(part) : part,
-      )
-    : [];
 
 /** A formula that is used twice would have its second quantifier inside the first, which TLA+ does not allow. */
 export const bindsSymbolTwice = ({ binders, before, after }: ActionContext): boolean =>

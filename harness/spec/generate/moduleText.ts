@@ -84,6 +84,10 @@ export const valueText = (value: TlaValue, names: Pick<ModelValueNames, "style">
 export const tupleText = (elements: readonly string[]): string =>
   elements.length === 0 ? "<< >>" : `<<\n  ${elements.join(",\n  ")}\n>>`;
 
+/** Returns a disjunction in parentheses. */
+export const disjunctionText = (formulas: readonly string[]): string =>
+  `(${formulas.map((formula) => `(${formula})`).join(" \\/ ") || "FALSE"})`;
+
 /** Formats a module from its name and the lines of its body. */
 export const moduleText = (name: string, lines: readonly string[]): string =>
   [`---- MODULE ${name} ----`, ...lines, "====", ""].join("\n");

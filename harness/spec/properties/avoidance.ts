@@ -7,6 +7,7 @@ import {
 import { findCalls } from "../actions/calls.ts";
 import { rootContext } from "../actions/enterFormula.ts";
 import { stepsAround } from "../actions/stepsAround.ts";
+import { disjunctionText } from "../generate/moduleText.ts";
 import { makeCall, type Definition } from "../syntax/expression.ts";
 import type { LoadedSpec } from "../load/loadSpec.ts";
 import { isNonBoolean, loggableOperators } from "../syntax/loggableOperators.ts";
@@ -66,16 +67,14 @@ const withoutAction = (action: string, spec: LoadedSpec): LoadedSpec => {
     isDisabled(leaf) ? [] : (stepsWithoutAction(leaf) ?? [occurrenceText(leaf)]);
   const restrict = (occurrence: ActionOccurrence): ActionOccurrence => {
     const steps = isDisabled(occurrence) ? [] : stepsWithoutAction(occurrence);
-    return steps === undefined ? occurrence : withGuard(anyOf(steps), occurrence);
+    return steps === undefined ? occurrence : withGuard(disjunctionText(steps), occurrence);
   };
   return {
     ...spec,
     shape: { ...shape, occurrences: shape.occurrences.map(restrict) },
-    behaviour: { ...behaviour, nextText: anyOf(leafOccurrences(spec).flatMap(remainingSteps)) },
+    behaviour: { ...behaviour, nextText: disjunctionText(leafOccurrences(spec).flatMap(remainingSteps)) },
   };
 };
-
-const anyOf = (steps: readonly string[]): string => steps.map((step) => `(${step})`).join(" \\/ ") || "FALSE";
 
 /** Conjoins a formula outside all quantifiers of an occurrence, where its bound names cannot clash with theirs. */
 const withGuard = (guard: string, occurrence: ActionOccurrence): ActionOccurrence => ({

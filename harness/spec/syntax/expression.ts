@@ -105,6 +105,10 @@ export const locationKey = ({
 export const isConjunction = ({ operator }: Application): boolean =>
   operator.name === "$ConjList" || operator.name === "\\land";
 
+/** Takes nested conjunctions apart, without following definitions. Any other formula is its own only conjunct. */
+export const flatConjuncts = (formula: Expression): readonly Expression[] =>
+  formula.kind === "apply" && isConjunction(formula) ? formula.operands.flatMap(flatConjuncts) : [formula];
+
 /** Returns whether an application is a disjunction, either bulleted or infix. */
 export const isDisjunction = ({ operator }: Application): boolean =>
   operator.name === "$DisjList" || operator.name === "\\lor";

@@ -1,7 +1,5 @@
 import { collectReachable, type Expression, type SpecModel } from "../../../spec/syntax/expression.ts";
-
-/** Infinite sets. TLC can test membership in them but cannot enumerate them. */
-const INFINITE_SETS: ReadonlySet<string> = new Set(["STRING", "Nat", "Int", "Real", "Seq"]);
+import { mayBeInfinite } from "../../../spec/syntax/infiniteSets.ts";
 
 interface SpecParts {
   readonly model: SpecModel;
@@ -20,14 +18,10 @@ export const findInfiniteChoices = ({ model, behaviour }: SpecParts): ((variable
     if (expression.kind !== "apply" || expression.operator.name !== "\\in") continue;
     const [target, set] = expression.operands;
     if (target?.kind !== "apply" || target.operator.name !== "'" || set === undefined) continue;
-    if (!collectReachable([set], model).expressions.some(isInfiniteSet)) continue;
+    if (!mayBeInfinite(set, model)) continue;
     const [variable] = target.operands;
     const isNamed = variable?.kind === "apply" && variable.operator.kind === "declared";
     variables.add(isNamed ? variable.operator.name : null);
   }
   return (variable) => variables.has(null) || variables.has(variable);
 };
-
-const isInfiniteSet = (expression: Expression): boolean =>
-  (expression.kind === "apply" || expression.kind === "operator") &&
-  INFINITE_SETS.has(expression.operator.name);

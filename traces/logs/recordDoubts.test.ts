@@ -124,6 +124,12 @@ describe.each([
   });
 });
 
+test("an undefined action is no doubt if the record has only the logged variables", async () => {
+  const convert: Convert = (record) => ({ action: undefined, state: { x: (record as { x: number }).x } });
+  expect(await byFromLog(['{"x":1}', '{"x":2}'], convert)).toEqual([]);
+  expect(await byFromLog(['{"x":1}', '{"x":2,"msg":"reminder sent"}'], convert)).toEqual(["CFG102:2"]);
+});
+
 test("fromRun reads a repeated key that fromLog has passed on", async () => {
   const reading = (key: string): Promise<readonly string[]> =>
     byFromRun(["n=1 id=a id=b"], parseLogfmt as FromLog, (records) =>

@@ -87,16 +87,24 @@ const toConversions = (
   notes: Conversion["notes"],
   doubts: Conversion["doubts"],
 ): Conversions => {
-  if (hasFields(returned)) return [{ value, events: [normalizeEvent(returned)], notes, doubts }];
+  if (hasFields(returned)) return [{ value, events: [toEvent(returned, value)], notes, doubts }];
   const items = Array.isArray(returned) ? (returned as readonly unknown[]) : [returned];
   const invalidValue = items.find(
     (item) => item && !hasFields(item) && !(Array.isArray(item) && item.length === 0),
   );
   if (invalidValue !== undefined)
     return `fromLog returned ${describeValue(invalidValue)}, not an event such as { action: "Acquire" }`;
-  const results = items.map((item) => (hasFields(item) ? normalizeEvent<ReturnedEvent>(item) : undefined));
+  const results = items.map((item) => (hasFields(item) ? toEvent(item, value) : undefined));
   const events = results.filter((event) => event !== undefined);
   return [{ value, events, notes, doubts, results: Array.isArray(returned) ? results : undefined }];
+};
+
+/** A record that has nothing but the logged variables has no message whose lookup could have failed. */
+const toEvent = (returned: ReturnedEvent, record: unknown): ReturnedEvent => {
+  const event = normalizeEvent(returned);
+  if (!isFailedLookup(event) || !hasFields(record)) return event;
+  const { action: _, ...withoutAction } = event;
+  return Object.keys(record).every((name) => Object.hasOwn(event.state ?? {}, name)) ? withoutAction : event;
 };
 
 /**

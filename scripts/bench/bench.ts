@@ -5,6 +5,7 @@ import { clusterBenchmark } from "./cluster.ts";
 import { failoverBenchmark } from "./failover.ts";
 import { historiesBenchmark } from "./histories.ts";
 import { logsBenchmark, patternsBenchmark } from "./logs.ts";
+import { publishedBenchmark } from "./published.ts";
 import { recordBenchmark } from "./record.ts";
 import { replayBenchmark } from "./replay.ts";
 import { runBenchmark, type Benchmark } from "./runner.ts";
@@ -21,6 +22,7 @@ const BENCHMARKS: Readonly<Record<string, Benchmark>> = {
   histories: historiesBenchmark,
   logs: logsBenchmark,
   patterns: patternsBenchmark,
+  published: publishedBenchmark,
   record: recordBenchmark,
   replay: replayBenchmark,
   trace: traceBenchmark,

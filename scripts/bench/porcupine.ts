@@ -1,7 +1,7 @@
 import path from "node:path";
 import { packageFile } from "../../harness/common/files.ts";
 import { runProgram } from "../../harness/tlc/program.ts";
-import { withProcessUsage, type Usage } from "./processUsage.ts";
+import { runWithinCpuTime, type Usage } from "./processUsage.ts";
 
 // Runs Porcupine with the Go models in porcupine/, for the comparison in docs/performance.md.
 
@@ -12,8 +12,6 @@ export interface PorcupineResult {
 
 export const NO_VERDICT = "no verdict";
 
-const POLL_MS = 50;
-
 /** Builds the models into a directory, and returns a function that checks a history within some CPU seconds. */
 export const buildPorcupine = async (directory: string, signal?: AbortSignal) => {
   const program = path.join(directory, "porcupine-models");
@@ -21,17 +19,12 @@ export const buildPorcupine = async (directory: string, signal?: AbortSignal) =>
   const build = await runProgram({ ...place, file: "go", args: ["build", "-o", program] });
   if (build.status !== 0) throw new Error(`go build failed: ${build.failure ?? build.stderr}`);
   return async (file: string, maxCpuSeconds: number): Promise<PorcupineResult> => {
-    const { result: verdict, usage } = await withProcessUsage(async (cpuSeconds) => {
-      const limit = new AbortController();
-      const timer = setInterval(() => {
-        if (cpuSeconds() > maxCpuSeconds || signal?.aborted === true) limit.abort();
-      }, POLL_MS);
-      const run = await runProgram({ ...place, file: program, args: [file], signal: limit.signal });
-      clearInterval(timer);
-      if (run.stopped !== undefined) return NO_VERDICT;
-      if (run.status !== 0) throw new Error(`Porcupine failed: ${run.stderr}`);
-      return run.stdout.trim();
-    });
-    return { verdict, usage };
+    const { run, usage } = await runWithinCpuTime(
+      { ...place, file: program, args: [file], signal },
+      maxCpuSeconds,
+    );
+    if (run.stopped !== undefined) return { verdict: NO_VERDICT, usage };
+    if (run.status !== 0) throw new Error(`Porcupine failed: ${run.stderr}`);
+    return { verdict: run.stdout.trim(), usage };
   };
 };

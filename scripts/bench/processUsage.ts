@@ -1,4 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
+import type { ChildRequest } from "../../harness/tlc/childProcess.ts";
+import { runProgram, type ProgramRun } from "../../harness/tlc/program.ts";
 
 export interface Usage {
   readonly cpuSeconds: number;
@@ -38,6 +40,21 @@ export const withProcessUsage = async <Result>(
     [...ticks.values()].reduce((sum, count) => sum + count, 0) / TICKS_PER_SECOND;
   const result = await run(cpuSeconds).finally(() => clearInterval(timer));
   return { result, usage: { cpuSeconds: cpuSeconds(), peakMiB: peakKiB / 1024 } };
+};
+
+/** Runs a program, and stops it once it and its descendants have used more CPU time than the limit. */
+export const runWithinCpuTime = async (
+  request: ChildRequest,
+  maxCpuSeconds: number,
+): Promise<{ readonly run: ProgramRun; readonly usage: Usage | undefined }> => {
+  const { result, usage } = await withProcessUsage((cpuSeconds) => {
+    const limit = new AbortController();
+    const timer = setInterval(() => {
+      if (cpuSeconds() > maxCpuSeconds || request.signal?.aborted === true) limit.abort();
+    }, SAMPLE_MILLISECONDS);
+    return runProgram({ ...request, signal: limit.signal }).finally(() => clearInterval(timer));
+  });
+  return { run: result, usage };
 };
 
 const processIds = (): readonly number[] => readdirSync("/proc").map(Number).filter(Number.isInteger);

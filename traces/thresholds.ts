@@ -103,6 +103,8 @@ export const THRESHOLD_TABLE = {
   projectionMoves: [1000, 1],
   /** The moves of each ordering heuristic, before the next one has its turn. */
   trialMoves: [20_000, 1],
+  /** The successors of a step that are computed at first. The others are computed if the search backtracks to it. */
+  firstSuccessors: [32, 1],
   /** The states and steps that stay cached from one run to the next, in the search and in the monitor. */
   cachedSearchStates: [200_000, 0],
   cachedMonitorStates: [5000, 0],

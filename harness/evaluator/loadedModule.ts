@@ -37,7 +37,7 @@ export class LoadedModule {
   }
 
   private constructor(load: Load, spec: LoadedSpec, session: TlcSession, key: string | undefined) {
-    // With this key, TrueInvariants.java recognizes a module that its JVM has loaded before.
+    // With this key, TrueProperties.java recognizes a module that its JVM has loaded before.
     // The fingerprint of a model value from TLCExt depends on when the run has created it.
     const keyField = encodeFields({
       moduleKey:

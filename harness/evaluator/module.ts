@@ -60,6 +60,7 @@ const JAVA_THRESHOLDS = [
   "leapTicks",
   "projectionMoves",
   "trialMoves",
+  "firstSuccessors",
   "cachedSearchStates",
   "cachedMonitorStates",
   "largeSetSize",

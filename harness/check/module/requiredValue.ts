@@ -316,6 +316,24 @@ const loggedDifferences = (
   logged: LoggedValue,
   specValues: SpecValues & { readonly after: TlaValue },
 ): readonly ValueDifference[] => {
+  const { before, after, modelValues } = specValues;
+  if (typeof logged !== "object" || before === undefined) return compareWithLogged(path, logged, specValues);
+  const known = knownDifferences(modelValues)(logged)(before)(after);
+  const differences = known.get(path) ?? compareWithLogged(path, logged, specValues);
+  known.set(path, differences);
+  return differences;
+};
+
+/** A change yields a new required value in each comparison, so `diffByElements` cannot recognize a repeated one. */
+const knownDifferences = memoizeByIdentity((_modelValues: ReadonlySet<string>) =>
+  memoizeByIdentity((_logged: object) =>
+    memoizeByIdentity((_before: TlaValue) =>
+      memoizeByIdentity((_after: TlaValue) => new Map<string, readonly ValueDifference[]>()),
+    ),
+  ),
+);
+
+const compareWithLogged: typeof loggedDifferences = (path, logged, specValues) => {
   if (!isPartialFunction(logged))
     return (
       partialChangeDifferences(path, asChange(logged) ?? {}, specValues) ??

@@ -42,6 +42,8 @@ export interface SearchOutput {
   readonly hasPostponed?: true;
   readonly needsEarlySteps?: true;
   readonly moves: number;
+  /** The duration of the search, rounded down. */
+  readonly seconds?: number;
   readonly reductions?: SearchReport["reductions"];
 
   /** The events of the witness, or of the longest matching path. Absent if there is no initial state. */
@@ -286,6 +288,7 @@ export const pathResult = (
     finalStates: [],
     matched: output.order === undefined ? -1 : matched,
     search: { mode, moves: output.moves, reductions: output.reductions ?? [] },
+    searchSeconds: output.seconds,
     silent: silentStepsOf(output, stepCount, spec),
     cycles: cycles.map(([event, actions]) =>
       toSilentCycle(stepCount(order.findIndex(({ index }) => index === event)) + 1, actions, plan),

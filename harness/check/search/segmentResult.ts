@@ -59,6 +59,7 @@ export interface SegmentResult {
   /** The error if TLC could not evaluate a step, with the number of that step in `trace`, starting at 1. */
   readonly evaluationError?: EvaluationError & { readonly event: number };
   readonly search: Omit<SearchReport, "decidedBy">;
+  readonly searchSeconds?: number | undefined;
 
   /**
    * For each event of `trace`, its index in the input and, if it is indeterminate, whether it takes effect.

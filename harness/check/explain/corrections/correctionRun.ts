@@ -15,6 +15,8 @@ export interface CorrectionTask {
   readonly trace: Segment;
   readonly failedIndex: number;
   readonly variants: readonly Variant[];
+  /** The CPU time after which the corrections so far are reported. */
+  readonly seconds: number;
 }
 
 /** An edit that lets more of the trace match. */
@@ -96,7 +98,7 @@ const openStepsOf = (
 };
 
 const traceFields = (
-  { trace: { events }, failedIndex }: CorrectionTask,
+  { trace: { events }, failedIndex, seconds }: CorrectionTask,
   segment: number,
   tables: BatchTables,
   spec: LoadedSpec,
@@ -105,6 +107,7 @@ const traceFields = (
   const flagsOf = (step: ExpandedStep): number =>
     stepFlags(isInitialStep(step, spec) ? { ...step, followsStateCheck: true } : step);
   return {
+    seconds,
     first: segment + 1,
     failed: failedIndex,
     starts: itemAt(tables.startStates, segment),

@@ -75,19 +75,23 @@ const MAX_TRACES = 100;
 /** The time limit of a request. The searches have budgets, but a single evaluation may never end. */
 const TIMEOUT_SECONDS = 30;
 
+/** The corrections of a trace may take as long as its search, within these limits. */
+const [MIN_SECONDS, MAX_SECONDS] = [2, 10];
+
 /** The number of events that a variant must match after the unmatched event, if the trace has so many. */
 const HORIZON = 100;
 
 /** The variants come in the order in which the budget is spent on them. */
 const createTask = (
-  { trace, matched: failedIndex }: SegmentResult,
+  { trace, matched: failedIndex, searchSeconds = 0 }: SegmentResult,
   canEvaluateUnknownSteps: boolean,
 ): CorrectionTask => {
   const events = trace.events.slice(0, failedIndex + 1 + HORIZON);
   const variants = generateVariants({ events, failedIndex, canEvaluateUnknownSteps })
     .filter(({ edit }) => editsWholeEvents(edit, trace))
     .toSorted((left, right) => right.start - left.start);
-  return { trace: { ...trace, events }, failedIndex, variants };
+  const seconds = Math.min(MAX_SECONDS, Math.max(MIN_SECONDS, searchSeconds));
+  return { trace: { ...trace, events }, failedIndex, variants, seconds };
 };
 
 /** The maximum number of possible causes per trace, and of alternative steps per cause. */

@@ -1,7 +1,9 @@
 package conformance.internals;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.Value;
 import util.UniqueString;
@@ -16,6 +18,12 @@ public final class LoggedState {
   private final SpecState before;
   /** Values that the step is said to have chosen, in any order. They may be wrong or incomplete. */
   final List<Value> picks = new ArrayList<>();
+  /** If this is set, the evaluation needs only some of the matching states. */
+  public StateLimit limit;
+  /** Those of earlier evaluations for similar events, or null. */
+  public NarrowingCosts costs;
+  /** The results of `impliedPatternOf`, by variable. */
+  private Map<Integer, Value> implied;
 
   /** `picks` is a tuple of the patterns of complete values, or null. */
   public LoggedState(Spec spec, Value[] patterns, SpecState before, Value picks) {
@@ -35,6 +43,17 @@ public final class LoggedState {
   Value patternOf(int variable) {
     Value pattern = patterns[variable];
     return pattern != null && before == null && Patterns.isChange(pattern) ? null : pattern;
+  }
+
+  /** For a variable that is logged as a change, returns a pattern that its next value must match, or null. */
+  Value impliedPatternOf(int variable) {
+    if (implied == null) implied = new HashMap<>();
+    if (!implied.containsKey(variable)) {
+      // This remains if TLC cannot compare the elements of a set.
+      implied.put(variable, null);
+      implied.put(variable, Changes.impliedPattern(patterns[variable], before.values()[variable]));
+    }
+    return implied.get(variable);
   }
 
   public boolean isEmpty() {

@@ -2,6 +2,7 @@ package conformance.internals;
 
 import conformance.internals.Equality.Type;
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.List;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.OpDeclNode;
@@ -31,7 +32,8 @@ final class Mismatch {
   /** The result if there is no alternative at all. */
   private static final int WORST = 100 * DISABLED;
   /** The number of combinations of the symbols of inner quantifiers that are tried one by one. */
-  private static final int MOST_CASES = 64;
+  private static final int MOST_CASES = 64,
+    FEW_CASES = 2;
 
   private final PickTool tool;
   private final LoggedState logged;
@@ -144,17 +146,27 @@ final class Mismatch {
     if (index == symbols.size()) return ofAction(exists.part(exists.application().getArgs()[0], context), cases);
     Formula domain = exists.domainOf(symbols.get(index));
     Value[] elements = domain == null ? null : tool.elementsOf(domain, cases);
+    Context open = context.cons(symbols.get(index), Pick.whole(null));
     if (elements == null) {
       hasOpenQuantifier = true;
-      int result = ofExists(exists, context.cons(symbols.get(index), Pick.whole(null)), index + 1, cases);
+      int result = ofExists(exists, open, index + 1, cases);
       return result == SETTLED ? OPEN : result;
     }
+    if (elements.length > FEW_CASES && !countsAll && isExcludedAsWhole(exists, open, index + 1)) return EXCLUDED;
     int result = WORST;
     for (int i = 0; i < elements.length && result != OPEN; i++) {
       Context inner = context.cons(symbols.get(index), elements[i]);
       result = either(result, ofExists(exists, inner, index + 1, cases / elements.length));
     }
     return result;
+  }
+
+  /** One test that leaves all further symbols open often saves one for each of their values. */
+  private boolean isExcludedAsWhole(Formula exists, Context context, int index) {
+    boolean hadOpenQuantifier = hasOpenQuantifier;
+    int result = ofExists(exists, context, index, 1);
+    hasOpenQuantifier = hadOpenQuantifier;
+    return result >= EXCLUDED;
   }
 
   private int ofUnchanged(Formula operand) {
@@ -172,9 +184,10 @@ final class Mismatch {
     if (pattern != null && !Patterns.isChange(pattern)) return ofValue(expression, pattern);
     // If the other variable depends on open cells, its own assignment is OPEN.
     if (pattern == null && variableOf(simplify(expression, tool)) >= 0) return SETTLED;
-    Value value = tool.valueOf(expression);
-    if (value == null) return OPEN;
-    return pattern == null || logged.matches(variable, value) ? SETTLED : EXCLUDED;
+    Value value = valueOf(expression);
+    if (value != null) return pattern == null || logged.matches(variable, value) ? SETTLED : EXCLUDED;
+    Value implied = pattern == null ? null : logged.impliedPatternOf(variable);
+    return implied == null ? OPEN : Math.max(OPEN, ofParts(simplify(expression, tool), implied));
   }
 
   /** Returns the number of the variable that the left side of an equation assigns, or -1. */
@@ -182,6 +195,13 @@ final class Mismatch {
     left = simplify(left, tool);
     if (!left.isOfStep()) return variableOf(left);
     return left.is("'") ? variableOf(simplify(left.operand(0), tool)) : -1;
+  }
+
+  /** All parts of a variable of the current state have been evaluated, and may be many. */
+  private Value valueOf(Formula expression) {
+    return expression.isOfStep() && variableOf(expression) >= 0
+      ? tool.lazyValueOf(expression)
+      : tool.valueOf(expression);
   }
 
   private int variableOf(Formula name) {
@@ -244,8 +264,13 @@ final class Mismatch {
     if (whole instanceof IntValue || whole instanceof Conf_BigInt) return ofSum(expression, whole);
     if (whole != null && Equality.typeOf(whole) == Type.SET) return ofSet(expression, Cells.of(whole).keys);
     Cells entries = Patterns.entriesOf(pattern);
+    if (entries == null) return OPEN;
+    if (expression.is("$Except")) {
+      List<Formula> operands = expression.operands();
+      return ofUpdates(operands.subList(1, operands.size()), 0, valueOf(operands.get(0)), entries);
+    }
     int result = OPEN;
-    for (int i = 0; entries != null && i < entries.keys.length && !isDecided(result); i++) {
+    for (int i = 0; i < entries.keys.length && !isDecided(result); i++) {
       result = both(result, ofEntry(expression, entries.keys[i], entries.values[i]));
     }
     return result;
@@ -329,7 +354,6 @@ final class Mismatch {
       if (domain == null) return OPEN;
       return Equality.indexOf(key, domain, 0) < 0 ? EXCLUDED : ofValue(function.bodyWith(key), pattern);
     }
-    if (function.is("$Except")) return ofExcept(function, key, pattern);
     if (function.isStandard("@@")) {
       Formula first = simplify(function.operand(0), tool);
       Value firstKey = first.isStandard(":>") ? tool.valueOf(first.operand(0)) : null;
@@ -344,24 +368,53 @@ final class Mismatch {
     return OPEN;
   }
 
-  /** Follows the path of the only update of a key, in the old function and in the pattern. */
-  private int ofExcept(Formula except, Value key, Value pattern) {
-    Formula update = null;
-    for (Formula other : except.operands().subList(1, except.operands().size())) {
-      Value otherKey = tool.valueOf(other.operand(0).operand(0));
-      if (otherKey == null || (update != null && Equality.areEqual(key, otherKey))) return OPEN;
-      if (Equality.areEqual(key, otherKey)) update = other;
+  /**
+   * Compares the result of some updates of an EXCEPT with the entries of a pattern. `old` is the function that the first
+   * `depth` keys of their paths lead to, or null if it is not known.
+   */
+  private int ofUpdates(List<Formula> updates, int depth, Value old, Cells entries) {
+    if (old == null || entries == null || Equality.typeOf(old) != Type.FUNCTION) return OPEN;
+    Cells cells = Cells.of(old);
+    Value[] keys = new Value[updates.size()];
+    for (int i = 0; i < keys.length; i++) keys[i] = tool.valueOf(pathOf(updates.get(i)).get(depth));
+    int result = OPEN;
+    for (int entry = 0, at = -1; entry < entries.keys.length && !isDecided(result); entry++) {
+      Value key = entries.keys[entry],
+        pattern = entries.values[entry];
+      at = Equality.indexOf(key, cells.keys, at + 1);
+      if (at < 0) continue;
+      Value image = cells.values[at];
+      List<Formula> certain = new ArrayList<>(),
+        possible = new ArrayList<>();
+      for (int i = 0; i < keys.length; i++) {
+        if (keys[i] == null) possible.add(updates.get(i));
+        else if (Equality.areEqual(key, keys[i])) certain.add(updates.get(i));
+      }
+      if (certain.isEmpty() && !Patterns.matches(image, pattern)) result = both(result, ofAnyKey(possible, depth, key));
+      else if (!certain.isEmpty() && possible.isEmpty()) result = both(result, ofImage(certain, depth, image, pattern));
     }
-    Value old = update == null ? null : Cells.imageOf(tool.valueOf(except.operand(0)), key);
-    List<Formula> path = old == null ? List.of() : update.operand(0).operands();
-    for (int i = 1; i < path.size() && old != null && pattern != null; i++) {
-      Value next = tool.valueOf(path.get(i));
-      old = Cells.imageOf(old, next);
-      Cells entries = Patterns.entriesOf(pattern);
-      pattern = entries == null ? null : entries.imageOf(next);
+    return result;
+  }
+
+  /** An entry that has to change needs an update with its key. */
+  private int ofAnyKey(List<Formula> updates, int depth, Value key) {
+    int result = EXCLUDED;
+    for (Formula update : updates) result = either(result, ofValue(pathOf(update).get(depth), Patterns.of(key)));
+    return result;
+  }
+
+  /** Compares an image with its pattern, given all updates that change it. */
+  private int ofImage(List<Formula> updates, int depth, Value old, Value pattern) {
+    for (Formula update : updates) {
+      if (pathOf(update).size() > depth + 1) continue;
+      if (updates.size() > 1) return OPEN;
+      Context withOld = update.context.cons(ToolGlobals.EXCEPT_AT, old);
+      return ofValue(update.part(update.application().getArgs()[1], withOld), pattern);
     }
-    if (old == null || pattern == null) return OPEN;
-    Context withOld = update.context.cons(ToolGlobals.EXCEPT_AT, old);
-    return ofValue(update.part(update.application().getArgs()[1], withOld), pattern);
+    return ofUpdates(updates, depth + 1, old, Patterns.entriesOf(pattern));
+  }
+
+  private static List<Formula> pathOf(Formula update) {
+    return update.operand(0).operands();
   }
 }

@@ -19,14 +19,14 @@ import tlc2.value.impl.Value;
 /** Matches a value of the spec against a logged value. patterns.ts documents the kinds of patterns. */
 public final class Patterns {
 
-  private static final int VALUE = 1,
+  static final int VALUE = 1,
     NAME = 2,
     SET = 3,
     ENTRIES = 4,
     SIZE = 5,
     NONE_OF = 6,
     PARTIAL_SET = 0;
-  private static final int ENTRIES_WITH_CHANGE = 7,
+  static final int ENTRIES_WITH_CHANGE = 7,
     APPENDED = 8,
     CHANGED = 9,
     ADDED_AND_REMOVED = 10;

@@ -43,6 +43,9 @@ final class Quantifiers implements ToolCopy.Enumerator {
   /** Null if all states are needed. */
   private final LoggedState logged;
   private final Goal goal;
+  /** May be null. */
+  private final NarrowingCosts costs;
+  private final boolean narrowsFromStart;
   private final long startTime = System.nanoTime();
   /** The number of values that were tried or tested. */
   private long values;
@@ -60,6 +63,13 @@ final class Quantifiers implements ToolCopy.Enumerator {
     this.spec = spec;
     this.logged = logged;
     this.goal = goal;
+    costs = logged == null || goal != Goal.MATCHING ? null : logged.costs;
+    narrowsFromStart = costs != null && costs.narrowsFromStart();
+  }
+
+  /** Called after the evaluation. */
+  void recordCosts() {
+    if (costs != null) costs.record(narrowsFromStart, values);
   }
 
   /** Returns the choice that takes most of the time, or null if the choices have been few. */
@@ -113,7 +123,7 @@ final class Quantifiers implements ToolCopy.Enumerator {
 
   /** Narrowing costs more than it saves if there are few values. */
   private int smallestNarrowed() {
-    if (goal == Goal.CLOSEST || values >= Thresholds.quantifierValues) return 2;
+    if (goal == Goal.CLOSEST || narrowsFromStart || values >= Thresholds.quantifierValues) return 2;
     return goal == Goal.PICKED ? SOME_VALUES : Thresholds.splitSetSize;
   }
 
@@ -169,6 +179,7 @@ final class Quantifiers implements ToolCopy.Enumerator {
     void takeAll(Context outer) {
       ValueEnumeration elements = ((Enumerable) set).elements();
       for (Value element; (element = elements.nextElement()) != null; ) {
+        if (hasEnough()) return;
         count(1);
         if (inner == null) exists.take(outer.cons(symbol, element));
         else inner.takeAll(outer.cons(symbol, element));
@@ -179,6 +190,7 @@ final class Quantifiers implements ToolCopy.Enumerator {
 
     /** Returns false if TLC has to enumerate a quantifier of the initial predicate, which ends in its error. */
     boolean narrow(Context outer) {
+      if (hasEnough()) return true;
       context = outer;
       PickSearch search = new PickSearch(set, this);
       List<Value> picks = goal == Goal.PICKED ? Sets.knownMembers(set, logged.picks) : null;
@@ -230,10 +242,16 @@ final class Quantifiers implements ToolCopy.Enumerator {
       return !hasFailed && needsMore();
     }
 
+    private boolean hasEnough() {
+      return (
+        goal == Goal.MATCHING && logged != null && logged.limit != null && logged.limit.omitsRest(exists.states.size())
+      );
+    }
+
     /** Once a complete logged state has been found, other values could only lead to it again. */
     private boolean needsMore() {
       if (goal == Goal.CLOSEST) return exists.states.size() == 0 && values < MOST_FOR_CLOSEST;
-      if (!logged.isComplete()) return true;
+      if (!logged.isComplete()) return !hasEnough();
       while (!hasMatch && nextState < exists.states.size()) {
         hasMatch = logged.matches(exists.states.elementAt(nextState++));
       }

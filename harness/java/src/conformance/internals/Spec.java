@@ -215,6 +215,7 @@ public final class Spec {
       return statesOf((StateVec) evaluate(query, evaluator), query.from);
     } finally {
       query.narrowed = Math.max(enumerator.narrowedCombinations, evaluator.largestUnlisted / LISTED_PER_CHOICE);
+      enumerator.recordCosts();
       query.hasFailedAssert = evaluator.hasFailedAssert;
       evaluator.assertsAreGuards = evaluator.hasFailedAssert = false;
       evaluator.enumerator = quantifiers = null;

@@ -28,12 +28,13 @@ public final class Model {
   public final int[] weightedArguments;
   /** Whether the spec has expressions that may make open choices. */
   public final boolean mayChoose;
-  private final TrueInvariants trueInvariants;
+  private final TrueProperties trueProperties;
 
   public Model(Input in) {
     Thresholds.leapTicks = in.number("leapTicks");
     Thresholds.projectionMoves = in.number("projectionMoves");
     Thresholds.trialMoves = in.number("trialMoves");
+    Thresholds.firstSuccessors = in.number("firstSuccessors");
     Thresholds.cachedSearchStates = in.number("cachedSearchStates");
     Thresholds.cachedMonitorStates = in.number("cachedMonitorStates");
     Thresholds.largeSetSize = in.number("largeSetSize");
@@ -53,18 +54,27 @@ public final class Model {
     if (mayChoose) {
       spec.observeChoices(choices, Cells.namesIn(in.value("cfgNames")), Cells.namesIn(in.value("assignedNames")));
     }
-    trueInvariants = TrueInvariants.of(String.join("", in.words("moduleKey")));
+    trueProperties = TrueProperties.of(String.join("", in.words("moduleKey")));
     EventGuard.install(spec);
     PickLog.install(spec);
   }
 
-  /** Evaluates a property of a single state, unless it is known to hold for these values of its variables. */
-  public boolean holds(Property property, SpecState state) {
-    if (trueInvariants.contains(property, state.fingerprints())) return true;
+  /**
+   * Evaluates a property of a step, or of a single state if `from` is null, unless it is known to hold for these values
+   * of its variables.
+   */
+  public boolean holds(Property property, SpecState from, SpecState to) {
+    long key = TrueProperties.keyOf(property, from, to);
+    if (trueProperties.contains(key)) return true;
     long doubts = choices.doubts;
-    boolean isTrue = spec.holds(property.definition, state, null);
-    if (isTrue && isPure && choices.doubts == doubts) trueInvariants.add(property, state.fingerprints());
+    boolean isTrue = evaluate(property, from, to);
+    if (isTrue && isPure && choices.doubts == doubts) trueProperties.add(key);
     return isTrue;
+  }
+
+  /** Like `holds`, but always evaluates the property. */
+  public boolean evaluate(Property property, SpecState from, SpecState to) {
+    return from == null ? spec.holds(property.definition, to, null) : spec.holds(property.definition, from, to);
   }
 
   /** Returns the fields of an `EvaluationFailure` (runModule.ts). */

@@ -11,6 +11,7 @@ import conformance.search.Evaluator.State;
 import conformance.search.Evaluator.Successors;
 import conformance.search.Search.Node;
 import conformance.search.Search.Status;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -55,6 +56,8 @@ public final class Corrections {
   }
 
   private final Batch batch;
+  /** The last budget, for steps that are slow to evaluate. Other load on the machine does not use it up. */
+  private final long lastCpuTime;
   private final int first, failed;
   private final Value[] starts;
   private final int[] kinds, flags, hasNext;
@@ -91,6 +94,7 @@ public final class Corrections {
 
   private Corrections(Batch batch, Input in) {
     this.batch = batch;
+    lastCpuTime = cpuTime() + in.number("seconds") * 1_000_000_000L;
     first = in.number("first");
     failed = in.number("failed");
     starts = new Value[in.number("starts")];
@@ -109,7 +113,7 @@ public final class Corrections {
     run.starts = starts;
     run.continues = true;
     unedited = new Search(run, evaluator, new Candidates(run, batch, 0, null));
-    unedited.advance(MOST_NODES);
+    unedited.advance(MOST_NODES, () -> !isOutOfTime());
     nodesBefore.clear();
     for (int step = 0; step <= failed + 1; step++) nodesBefore.add(new ArrayList<>());
     Set<Cut> cuts = new HashSet<>();
@@ -198,7 +202,7 @@ public final class Corrections {
 
   private void advance(Search search, long patience) {
     int nodes = search.nodes;
-    search.advance(patience);
+    search.advance(patience, () -> !isOutOfTime());
     nodesLeft -= search.nodes - nodes;
   }
 
@@ -207,7 +211,17 @@ public final class Corrections {
   }
 
   private boolean isTooCostly() {
-    return unedited.evaluator.observer.excessFormulas > MOST_EXCESS_FORMULAS;
+    return unedited.evaluator.observer.excessFormulas > MOST_EXCESS_FORMULAS || isOutOfTime();
+  }
+
+  private boolean isOutOfTime() {
+    if (cpuTime() <= lastCpuTime) return false;
+    batch.request.sendLimited();
+    return true;
+  }
+
+  private static long cpuTime() {
+    return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
   }
 
   /** Lists the trials that have matched their edit, and have got past the unmatched step. */

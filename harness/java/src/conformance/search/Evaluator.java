@@ -11,6 +11,8 @@ import conformance.internals.Observer;
 import conformance.internals.Patterns;
 import conformance.internals.Spec;
 import conformance.internals.SpecState;
+import conformance.internals.StateLimit;
+import conformance.internals.Thresholds;
 import conformance.protocol.Property;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -137,6 +139,8 @@ final class Evaluator extends Choices.Policy {
   private final int variableCount;
   private final Map<Long, State> states = new HashMap<>();
   private final Map<Long, Successors> cache = new HashMap<>();
+  /** Set during `firstSteps`. */
+  private StateLimit limit;
   private Evaluator withoutProperties, withFirstChoices;
   /** The number of states that have been interned, including those that were forgotten. */
   int stateCount;
@@ -198,6 +202,19 @@ final class Evaluator extends Choices.Policy {
     }
   }
 
+  /**
+   * Like `step` with TAKE, but ends after `firstSuccessors` states if there may be more. The result is then truncated,
+   * and is not cached.
+   */
+  Successors firstSteps(State from, int kind) {
+    limit = new StateLimit(Thresholds.firstSuccessors);
+    try {
+      return step(from, TAKE, kind);
+    } finally {
+      limit = null;
+    }
+  }
+
   Successors allSilent(State from) {
     return relevantSilent(from, null, true);
   }
@@ -230,7 +247,8 @@ final class Evaluator extends Choices.Policy {
     Successors result = key == null ? null : cache.get(key);
     if (result != null) return result;
     result = withAllChoices(action, from, given, null);
-    if (key != null && batch.isPure) cache.put(key, result);
+    if (limit != null && limit.hasOmittedStates) result.isTruncated = true;
+    else if (key != null && batch.isPure) cache.put(key, result);
     return result;
   }
 
@@ -358,7 +376,7 @@ final class Evaluator extends Choices.Policy {
   private List<SpecState> successors(int action, SpecState from, Value given) {
     Observer active = batch.coverage == null ? observer : batch.coverage;
     return takesEvent(action)
-      ? batch.events.successors(ACTIONS[action], from, given, active, observer != null)
+      ? batch.events.successors(ACTIONS[action], from, given, active, observer != null, limit)
       : spec.successors(ACTIONS[action], from, given, active, null);
   }
 
@@ -437,15 +455,18 @@ final class Evaluator extends Choices.Policy {
 
   private boolean holds(Property property, State from, State to, Value[] start) {
     if (property.kind == Property.INITIAL && (from != null || start != null)) return true;
-    if (property.kind == Property.STEP) return from == null || spec.holds(property.definition, from.source, to.source);
-    // An invariant held in the previous state, so it still holds if its variables have not changed.
+    // If its variables have not changed, an invariant still holds, and so does `[A]_v`.
     boolean isUnchanged = from != null && batch.isPure;
     for (int variable : property.variables) {
       isUnchanged = isUnchanged && from.fingerprints[variable] == to.fingerprints[variable];
     }
     if (isUnchanged) return true;
-    // The exhaustive search, which does not narrow, is the reference for the table of known invariants.
-    return batch.narrows ? batch.model.holds(property, to.source) : spec.holds(property.definition, to.source, null);
+    if (property.kind == Property.STEP && from == null) return true;
+    SpecState before = property.kind == Property.STEP ? from.source : null;
+    // The exhaustive search, which does not narrow, is the reference for the table of known results.
+    return batch.narrows
+      ? batch.model.holds(property, before, to.source)
+      : batch.model.evaluate(property, before, to.source);
   }
 
   /** Computes the next value of a monitor (monitors.ts). The empty set means that the property is violated. */

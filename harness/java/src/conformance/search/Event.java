@@ -94,6 +94,10 @@ final class Event {
     return (flags & flag) != 0;
   }
 
+  boolean isUnnamed(int step) {
+    return (stepFlags[step] & UNNAMED) != 0;
+  }
+
   /** The number of steps after which the event has begun. Its own silent steps come before that. */
   int stepsToBegin() {
     return rules == null ? 1 : 2;

@@ -1,14 +1,18 @@
 package conformance.search;
 
+import conformance.internals.Cells;
 import conformance.internals.Failure;
 import conformance.internals.LoggedState;
+import conformance.internals.NarrowingCosts;
 import conformance.internals.Observer;
 import conformance.internals.Spec;
 import conformance.internals.SpecState;
+import conformance.internals.StateLimit;
 import conformance.protocol.Input;
 import conformance.protocol.Request;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,6 +37,7 @@ final class EventTable {
   private int count;
   /** The picks of the events that have any (itfPicks.ts). */
   private final Map<Value, Value> picks = new IdentityHashMap<>();
+  private final Map<Long, NarrowingCosts> costs = new HashMap<>();
   private final Spec spec;
   private final boolean narrows;
   /** The numbers in the spec of the variables that events have, in their order. */
@@ -73,8 +78,19 @@ final class EventTable {
    * some values matched after the action instead. Both ways describe the same steps, so any evaluation that succeeds
    * is valid. As few values as possible lose their assignment, because TLC may have to enumerate a large set for each.
    */
-  List<SpecState> successors(String action, SpecState from, Value event, Observer observer, boolean isListing) {
+  List<SpecState> successors(
+    String action,
+    SpecState from,
+    Value event,
+    Observer observer,
+    boolean isListing,
+    StateLimit limit
+  ) {
     LoggedState logged = narrows ? loggedState(event, from) : null;
+    if (narrows) logged.limit = limit;
+    if (narrows && !logged.isEmpty()) {
+      logged.costs = costs.computeIfAbsent(shapeOf(action, event), unused -> new NarrowingCosts());
+    }
     // A listing relies on the limits of its observer, so it only needs the steps of the picks to come first.
     if (isListing && narrows && logged.isEmpty()) {
       List<SpecState> states = spec.pickedSuccessors(action, from, event, observer, logged);
@@ -98,6 +114,16 @@ final class EventTable {
       }
       throw failure;
     }
+  }
+
+  /** Returns a hash of an event's action and of the variables that it logs. */
+  private static long shapeOf(String action, Value event) {
+    Value[] parts = ((TupleValue) event).elems;
+    long hash = Cells.mix(action.hashCode()) + ((IntValue) parts[0]).val;
+    for (int i = FIRST_VARIABLE; i < parts.length; i++) {
+      hash = Cells.mix(hash) + (UNLOGGED.equals(((TupleValue) parts[i]).elems[0]) ? 0 : 1);
+    }
+    return hash;
   }
 
   LoggedState loggedState(Value event, SpecState from) {

@@ -126,9 +126,9 @@ final class Result {
     return this;
   }
 
-  Map<String, Object> toJson(int run, long moves) {
+  Map<String, Object> toJson(int run, long moves, long seconds) {
     ValueTable table = ValueTable.limited();
-    Map<String, Object> json = object("run", run, "moves", moves, "values", table.entries);
+    Map<String, Object> json = object("run", run, "moves", moves, "seconds", seconds, "values", table.entries);
     for (Map.Entry<String, Object> field : fields.entrySet()) json.put(field.getKey(), encode(field.getValue(), table));
     return json;
   }
@@ -236,7 +236,7 @@ final class Result {
 
   /** Whether the step to a node names no action, and can be a stuttering step. */
   static boolean mayStutter(Node node, Search search) {
-    if (node.isSkipped || node.label != null || (node.event.stepFlags[node.done - 1] & Event.UNNAMED) == 0) {
+    if (node.isSkipped || node.label != null || !node.event.isUnnamed(node.done - 1)) {
       return false;
     }
     int kind = node.event.kinds[node.done - 1];

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
@@ -77,6 +78,8 @@ final class Search {
     Event[] moves;
     int cursor;
     int stage;
+    /** Whether the move at `cursor` has been made for its first successors. */
+    boolean hasTakenFirstSteps;
     boolean isStuck = true;
     /** Whether a read-only event is the node's only move. */
     boolean isDecided;
@@ -225,8 +228,12 @@ final class Search {
 
   /** Searches until there is a result, or until the moves exceed the allowance for progress by the given budget. */
   Status advance(long patience) {
+    return advance(patience, () -> true);
+  }
+
+  Status advance(long patience, BooleanSupplier mayContinue) {
     if (initial == null) start(evaluator.initial(run.first, run.starts));
-    while (status == Status.OPEN && stalled < patience) {
+    while (status == Status.OPEN && stalled < patience && mayContinue.getAsBoolean()) {
       batch.watch(this);
       Node node = queue.poll();
       if (isRefutedByProjection(node == null)) return (status = Status.EXHAUSTED);
@@ -363,7 +370,9 @@ final class Search {
       take(node, guide.get(node.guided), children);
     } else if (stage == ANY_SILENT && node.ruleCounts != null) takeByRules(node, children);
     else if (stage == RELEVANT_SILENT || stage == ANY_SILENT) takeSilent(node, stage == RELEVANT_SILENT, children);
-    else if (node.cursor < node.moves.length) take(node, node.moves[node.cursor++], children);
+    else if (node.cursor < node.moves.length && !takeFirstSteps(node, node.moves[node.cursor], children)) {
+      take(node, node.moves[node.cursor++], children);
+    }
     if (!takesGuide && (node.moves == null || node.cursor == node.moves.length)) nextStage(node);
     if (node.stage != CLOSED) enqueue(node);
     for (Node child : children) child.debt = child.approaches ? node.debt : debt;
@@ -454,8 +463,8 @@ final class Search {
     int step = node.isInsideEvent() ? node.done : 0;
     if (event.is(Event.DETACHED) && step == 0 && node.used.get(event.process)) return;
     if (node.ruleCounts != null && !event.rules.areSatisfied(node.ruleCounts)) return;
-    if (node.silent == 0 || (event.stepFlags[step] & Event.DIRECT) == 0) {
-      for (State state : successors(node, event, step)) {
+    if (mayTake(node, event, step)) {
+      for (State state : SuccessorOrder.of(evaluator, successors(node, event, step), node.state, event, step)) {
         Node child = child(node, state, event, step + 1);
         child.isDirect =
           child.isInsideEvent() &&
@@ -475,6 +484,22 @@ final class Search {
     if (!children.isEmpty() && node.stage == EVENTS) {
       node.isStuck = (node.ruleCounts != null || timetable != null) && isBlocked(children.get(0));
     }
+  }
+
+  /** If this returns true, it has taken some likely steps of the event, and the node still has the whole move to make. */
+  private boolean takeFirstSteps(Node node, Event event, List<Node> children) {
+    int step = node.isInsideEvent() ? node.done : 0;
+    boolean needsAll = node.hasTakenFirstSteps || run.continues || run.everyOrder || batch.coverage != null;
+    if (!needsAll && batch.narrows && mayTake(node, event, step)) {
+      for (State state : SuccessorOrder.firstOfMany(evaluator, node.state, event, step))
+        children.add(child(node, state, event, step + 1));
+    }
+    return (node.hasTakenFirstSteps = !children.isEmpty());
+  }
+
+  private static boolean mayTake(Node node, Event event, int step) {
+    if (node.ruleCounts != null && !event.rules.areSatisfied(node.ruleCounts)) return false;
+    return node.silent == 0 || (event.stepFlags[step] & Event.DIRECT) == 0;
   }
 
   /**

@@ -34,6 +34,7 @@ final class Watchdog extends Thread {
   /** The number of the run that is being searched, or -1. */
   private int run = -1;
   private volatile long moves;
+  private long runStart;
   private Run searched;
   /** The node with the most matched events, and the latest one whose path was sent. */
   private volatile Node furthest;
@@ -74,6 +75,7 @@ final class Watchdog extends Thread {
 
   synchronized void begin(int number, Run next) {
     run = number;
+    runStart = System.nanoTime();
     advances = moves = inspections = slowInspections = 0;
     searched = next;
     furthest = sent = null;
@@ -111,7 +113,7 @@ final class Watchdog extends Thread {
   }
 
   synchronized void end(Result result) {
-    request.sendPart(result.toJson(run, moves));
+    request.sendPart(result.toJson(run, moves, (System.nanoTime() - runStart) / 1_000_000_000));
     run = -1;
   }
 

@@ -39,3 +39,25 @@ FirstIsChosen == names = {} \/ Chosen = first`;
     expect(wrongVerdicts(await checkRuns(runs, { module, cfg: "INVARIANT FirstIsChosen" }))).toEqual([]);
   });
 });
+
+test("an action property that has held is evaluated again for another state before or after the step", async () => {
+  const module = String.raw`EXTENDS Naturals
+VARIABLES x, limit, other
+Init == x = 0 /\ limit = 1 /\ other = 0
+Set(v) == x' = v /\ UNCHANGED <<limit, other>>
+Limit(v) == limit' = v /\ UNCHANGED <<x, other>>
+Other == other' = other + 1 /\ UNCHANGED <<x, limit>>
+Next == Other \/ \E v \in 0..3 : Set(v) \/ Limit(v)
+RisesSlowly == [][x' <= x + limit]_x
+OtherAlone == [][x > 0]_other`;
+  const runs = {
+    "conforms: small steps": [log("Set 1", "Other", "Set 2", "Set 0", "Limit 2", "Set 2")],
+    "diverges: to a known state": [log("Set 1", "Set 2", "Set 0", "Set 2")],
+    "diverges: from a known state": [log("Set 1", "Set 0", "Set 3")],
+    "diverges: with another limit": [log("Set 1", "Set 0", "Limit 0", "Set 1")],
+    "diverges: only the subscript changes": [log("Set 1", "Other", "Set 0", "Other")],
+  };
+  expect(wrongVerdicts(await checkRuns(runs, { module, cfg: "PROPERTIES RisesSlowly OtherAlone" }))).toEqual(
+    [],
+  );
+});

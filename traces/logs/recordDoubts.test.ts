@@ -128,6 +128,8 @@ test("an undefined action is no doubt if the record has only the logged variable
   const convert: Convert = (record) => ({ action: undefined, state: { x: (record as { x: number }).x } });
   expect(await byFromLog(['{"x":1}', '{"x":2}'], convert)).toEqual([]);
   expect(await byFromLog(['{"x":1}', '{"x":2,"msg":"reminder sent"}'], convert)).toEqual(["CFG102:2"]);
+  const withUnknownStatus: Convert = () => ({ action: undefined, state: { x: 1, status: undefined } });
+  expect(await byFromLog(['{"x":1,"status":"CANCELLED"}'], withUnknownStatus)).toEqual(["CFG102:1"]);
 });
 
 test("fromRun reads a repeated key that fromLog has passed on", async () => {

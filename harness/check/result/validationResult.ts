@@ -149,9 +149,11 @@ export const buildCheckReport = (result: ValidationResult, { isShard = false } =
   const unmet = isShard || verdict === null ? [] : unmetRequirementProblems(report.mustReach);
   const acceptedNegatives = traces.flatMap(acceptedNegativeProblems);
   const unvalidated = unvalidatedRunProblems(result, isShard);
-  // An interrupted check has not validated every trace.
+  // After an interruption or an invalid file, not every trace has been validated.
   const isIncomplete =
-    unmet.length > 0 || unvalidated.length > 0 || report.errors.some(({ code }) => code === "INC061");
+    unmet.length > 0 ||
+    unvalidated.length > 0 ||
+    report.errors.some(({ code }) => code === "INC061" || verdict === "conforms");
   const listed = collectWarnings(result).flatMap(({ problem, isRepeated }) => (isRepeated ? [] : problem));
   const traceReports = traces.map(toTraceReport);
   const streaming = withRunsReadWhole(report.streaming, traces, spec.usesFromRun ? "fromRun" : "smallLog");

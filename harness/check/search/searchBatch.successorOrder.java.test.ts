@@ -59,3 +59,49 @@ describe.each([thresholds.firstSuccessors, thresholds.firstSuccessors + 2])("wit
     expect(wrongVerdicts(await checkRuns(runs, options))).toEqual([]);
   });
 });
+
+describe("if the likely successors are the wrong ones, a witness is still found soon", () => {
+  const expectQuick = async (own: string, logs: readonly Log[]): Promise<void> => {
+    // A second log sends the run through the phases for several orders.
+    const runs = logs.flatMap((events) => [[events], [events, log("Idle")]]);
+    const named = Object.fromEntries(runs.map((run, index) => [`conforms: ${index}`, run]));
+    const reports = await checkRuns(named, { module: own, timeoutSeconds: 60 });
+    expect(wrongVerdicts(reports)).toEqual([]);
+    for (const { search } of Object.values(reports))
+      expect(search?.moves).toBeLessThan(3 * thresholds.firstPassBudget);
+  };
+
+  test("for an action that mostly changes nothing, or hardly ever", () =>
+    expectQuick(
+      String.raw`EXTENDS Naturals, FiniteSets
+VARIABLE seen
+Init == seen = {}
+Deliver(k) == seen' = seen \cup {k}
+Report(v) == v = Cardinality(seen) /\ UNCHANGED seen
+Idle == UNCHANGED seen
+Next == Idle \/ \E k \in 1..40 : Deliver(k) \/ Report(k)`,
+      [1, 2, 7, 8].map((size) =>
+        log(
+          repeat(8, () => log("Deliver")),
+          `Report ${size}`,
+        ),
+      ),
+    ));
+
+  test("for events without an action that change only unlogged variables", () =>
+    expectQuick(
+      String.raw`EXTENDS Naturals, Sequences
+VARIABLES queue, done
+Init == queue = <<>> /\ done = 0
+Submit(j) == queue' = Append(queue, j) /\ UNCHANGED done
+Finish == queue # <<>> /\ queue' = Tail(queue) /\ done' = done + 1
+Idle == UNCHANGED <<queue, done>>
+Next == (\E j \in 1..3 : Submit(j)) \/ Finish \/ Idle`,
+      [
+        log(
+          repeat(14, () => [{ state: { done: 0 } }]),
+          repeat(14, (done) => [{ state: { done } }]),
+        ),
+      ],
+    ));
+});

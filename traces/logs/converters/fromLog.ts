@@ -104,7 +104,11 @@ const toEvent = (returned: ReturnedEvent, record: unknown): ReturnedEvent => {
   const event = normalizeEvent(returned);
   if (!isFailedLookup(event) || !hasFields(record)) return event;
   const { action: _, ...withoutAction } = event;
-  return Object.keys(record).every((name) => Object.hasOwn(event.state ?? {}, name)) ? withoutAction : event;
+  // A variable whose own lookup has failed is not logged.
+  const logged = new Set(
+    Object.entries(event.state ?? {}).flatMap(([name, value]) => (value === undefined ? [] : name)),
+  );
+  return Object.keys(record).every((name) => logged.has(name)) ? withoutAction : event;
 };
 
 /**

@@ -66,6 +66,8 @@ public final class Batch {
   final boolean mayChoose;
   /** The size of the largest set whose order was open in the current run. */
   int largestOrder;
+  /** Whether a search of the current run has tried successors in another order than TLC's. */
+  boolean hasReordered;
 
   /** The constraints on the initial state, by index, whose logged start is an initial state of the spec. */
   final Set<Integer> initialStarts = new HashSet<>();
@@ -185,6 +187,7 @@ public final class Batch {
       run = Run.read(in, footprints, !obligations.isEmpty());
       furthest = null;
       unverified = null;
+      hasReordered = false;
       reductions.clear();
       multipliers = new Multipliers();
       watchdog.begin(number, run);
@@ -256,6 +259,7 @@ public final class Batch {
       Result relaxed = search(new Evaluator(this, properties, Mode.RELAXED));
       if (relaxed.isRefutation) return relaxed;
     }
+    if (!run.continues && !run.everyOrder) first = SuccessorOrder.alternate(first, hasAlternatives);
     if (first.advance(hasAlternatives ? firstPassBudget : Long.MAX_VALUE) != Status.OPEN) {
       try {
         // Coverage also reports the branches that other matching states could take.

@@ -107,6 +107,10 @@ final class Portfolio {
       trials.add(1, search(0));
       trials.get(1).defersSilent = trials.get(1).postponement.isActive = false;
     }
+    if (batch.hasReordered) {
+      trials.add(1, search(0));
+      trials.get(1).successorOrder.prefersLikely = false;
+    }
     leader = trials.get(0);
   }
 

@@ -169,6 +169,7 @@ final class Search {
   final Evaluator evaluator;
   private final Batch batch;
   final Candidates candidates;
+  final SuccessorOrder successorOrder;
   private final Map<Cut, Cut> cuts = new HashMap<>();
   private final Map<Long, Node> visited = new HashMap<>();
   private final PriorityQueue<Node> queue = new PriorityQueue<>();
@@ -221,6 +222,7 @@ final class Search {
     this.evaluator = evaluator;
     this.candidates = candidates;
     batch = evaluator.batch;
+    successorOrder = new SuccessorOrder(evaluator, run.reduces);
     postponement = new Postponement(this);
     projection = new Projection(this);
     timetable = Timetable.of(run, batch.clocks);
@@ -464,7 +466,7 @@ final class Search {
     if (event.is(Event.DETACHED) && step == 0 && node.used.get(event.process)) return;
     if (node.ruleCounts != null && !event.rules.areSatisfied(node.ruleCounts)) return;
     if (mayTake(node, event, step)) {
-      for (State state : SuccessorOrder.of(evaluator, successors(node, event, step), node.state, event, step)) {
+      for (State state : successorOrder.sort(successors(node, event, step), node.state, event, step)) {
         Node child = child(node, state, event, step + 1);
         child.isDirect =
           child.isInsideEvent() &&
@@ -491,7 +493,7 @@ final class Search {
     int step = node.isInsideEvent() ? node.done : 0;
     boolean needsAll = node.hasTakenFirstSteps || run.continues || run.everyOrder || batch.coverage != null;
     if (!needsAll && batch.narrows && mayTake(node, event, step)) {
-      for (State state : SuccessorOrder.firstOfMany(evaluator, node.state, event, step))
+      for (State state : successorOrder.firstOfMany(node.state, event, step))
         children.add(child(node, state, event, step + 1));
     }
     return (node.hasTakenFirstSteps = !children.isEmpty());

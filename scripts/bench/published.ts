@@ -158,8 +158,8 @@ export const publishedBenchmark: Benchmark<"seconds"> = {
     // Otherwise each command would spend time on compiling TypeScript.
     const entryPoints = [packageFile("scripts", "bench", "publishedConfig.ts")];
     buildSync({ entryPoints, outfile: path.join(bench.directory, CONFIG_FILE) });
-    // The first command on a machine builds Java's class archive.
-    await measure(ownChecker(first, bench.directory), seconds, bench);
+    // The first two commands on a machine test the build of TLC and cache Java's class archive.
+    for (let count = 0; count < 2; count++) await measure(ownChecker(first, bench.directory), seconds, bench);
     const sides: [Measurement[], Measurement[]] = [[], []];
     for (const trace of traces) {
       const checkers = [ownChecker(trace, bench.directory)];

@@ -32,6 +32,7 @@ final class SuccessorOrder {
   static Search alternate(Search first, boolean hasOtherPhases) {
     Batch batch = first.evaluator.batch;
     long most = hasOtherPhases ? batch.firstPassBudget : MOST_TRIALS * Thresholds.trialMoves;
+    if (batch.firstPassBudget == 0) return first;
     Search second = null;
     for (long turn = batch.firstPassBudget; turn <= most && first.advance(turn) == Status.OPEN; turn *= 2) {
       if (!batch.hasReordered) continue;

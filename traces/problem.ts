@@ -17,8 +17,14 @@ export interface Problem {
   readonly column?: number;
   /** The number of lines of the file that have this problem, if there are several. `line` is the first. */
   readonly count?: number;
+  /** The user's own text at `line`, from `quoteSource`. */
+  readonly source?: string;
   /** The suggested fix, in one sentence. */
   readonly repair?: string;
+  /** The config file's `patterns` with the rows that all warnings of a check suggest. Only one of them has it. */
+  readonly patterns?: Readonly<Record<string, string | null>>;
+  /** A remark that many warnings share. A text report prints it once. */
+  readonly note?: string;
   /** For a problem that lists variables, actions, arguments or modules: all their names. */
   readonly about?: readonly string[];
   /** For a warning that the config file acknowledges: the reason given there. */

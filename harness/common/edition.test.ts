@@ -4,6 +4,6 @@ import { describeDoubt } from "./edition.ts";
 
 test("the doubt about a list of events advises compose, and gives the acknowledgement once", () => {
   const text = describeDoubt(UNSEEN_PARTS);
-  expect(text).toMatch(/stands for several steps.*`compose`/);
+  expect(text).toMatch(/list its steps under compose/);
   expect(text.match(/"CFG101"/g)).toHaveLength(1);
 });

@@ -38,7 +38,7 @@ type DoubtRow = readonly [
 const ROWS = {
   CFG041: ["pass", "A property that a trace cannot show holds, and so does fairness at the end of a complete run. A state predicate under `PROPERTY` is meant only for the first state.", "A cfg for traces without that formula, or `INVARIANT`", "check"],
   CFG098: ["both", "A rounded integer was only used as a time.", "`Number(ts) / 1e6`"],
-  CFG100: ["both", "A step without `run` continues the run above.", "`run` on every step"],
+  CFG100: ["both", "A step without `run` continues the run above.", "`run` on every step, or `[{ run: key }, event]` at the start of each run"],
   CFG101: ["both", "No step is dropped from a record that may have several.", "`compose`, a newline, or `acknowledge`"],
   CFG102: ["both", "A line whose event has only undefined values is a banner, and an undefined `action` means any action.", "`null` for a banner, and no undefined fields in a step"],
   CFG112: ["pass", "Only the first system of a group was meant.", "`--project`", "check"],
@@ -46,9 +46,9 @@ const ROWS = {
   CFG123: ["both", "The words of a message that its row leaves unmatched do not change its meaning.", "A row for the whole message, or `*`"],
   CFG124: ["pass", "A variable or an id that a `null` row names is not meant to be read.", "`{@before.x}` or `{_}`"],
   CFG125: ["both", "A value with a mark such as `,` is one field, no value is missing, and the right value of a repeated key is read.", "A row with that text, or distinct keys"],
-  CFG126: ["both", "A value such as `unknown` is an ordinary name, and not the spec's value for none.", "A row with that text"],
+  CFG126: ["both", "A value such as `unknown` is an ordinary name, and not the spec's value for none.", "`null` in the log, or `fromLog`"],
   CFG127: ["both", "February had 29 days in a log without a year.", "A year in the log"],
-  CFG128: ["both", "The lines are in the order of the steps, although their times or `needs` give another verdict.", "Sorting the log, `order` or `skew`"],
+  CFG128: ["both", "The lines are in the order of the steps, although their times or `needs` give another verdict.", "Sorting the log, `order`, or `node` with `skew`"],
   CFG129: ["both", "An unknown zone or `p.m.` does not belong to a time, and a time without a zone is UTC like the others, also when clocks are changed.", "That text in the pattern, or `fromLog`"],
   CFG130: ["both", 'A set of `"ids"` has no idle members, although the verdict changes with them.', "All members in the cfg"],
   CFG131: ["both", 'Members of the cfg that other constants name keep their meaning next to `"ids"`.', "The real ids in the cfg"],
@@ -109,19 +109,29 @@ export const withEditionAdvice = (
   warnings.map((warning) => {
     if (edition !== undefined || !isDoubt(warning)) return warning;
     const affected = scopeOf(warning) === "variables" ? "a run that logs such a variable" : "the result";
-    const advice = `With "edition": ${EDITION} in the config file, this doubt makes ${affected} inconclusive.`;
-    return { ...warning, repair: `${warning.repair ?? ""} ${advice}`.trimStart() };
+    const note = `With "edition": ${EDITION} in the config file, ${warning.code} makes ${affected} inconclusive.`;
+    return { ...warning, note };
   });
 
 /** Says what is in doubt, and gives the lines that settle or accept it. */
-export const describeDoubt = ({ code, file, line, message, repair = "", about }: Problem): string => {
+export const describeDoubt = (doubt: Problem): string => {
+  const { file, line, message, repair = "" } = doubt;
   const place = file === undefined ? "" : `${file}${line === undefined ? "" : `:${line}`}: `;
-  const names = about === undefined || about.length > MAX_NAMES ? "" : ` "about": ${JSON.stringify(about)},`;
-  const acceptance = `To accept the guess, add { "code": "${code}",${names} "reason": "..." } to acknowledge in the config file`;
+  const acceptance = `To accept the guess, add ${acknowledgementOf([doubt])} to acknowledge in the config file`;
   return `${place}${message}. ${`${repair} ${acceptance}`.trimStart()}`;
 };
 
-const MAX_NAMES = 5;
+/** Returns the entry of `acknowledge` that covers several doubts with one code. */
+export const acknowledgementOf = (doubts: readonly [Problem, ...Problem[]]): string => {
+  const names = [...new Set(doubts.flatMap(({ about = [] }) => about))];
+  const isListed = names.length <= MAX_NAMES && doubts.every(({ about }) => about !== undefined);
+  return `{ "code": "${doubts[0].code}",${isListed ? ` "about": ${JSON.stringify(names)},` : ""} "reason": "..." }`;
+};
+
+const MAX_NAMES = 10;
+
+/** In the `reason` of a run, the description of its doubt follows this text. */
+export const GUESS = "that rests on a guess";
 
 /** Returns the open doubts as errors (INC065), for a check that has no runs to make inconclusive. */
 export const doubtProblems = (

@@ -25,12 +25,12 @@ export const truncateAroundDifference = (left: string, right: string): readonly 
   return isDifferenceHidden ? [excerpt(left), excerpt(right)] : [truncateText(left), truncateText(right)];
 };
 
-/** Formats a problem with its code, location and message. The suggested fix goes on a second line. */
+/** Formats a problem on up to three lines: what is wrong, the user's own text, and the suggested fix. */
 export const problemLines = (label: string, problem: Problem): readonly string[] => {
-  const { code, message, file, line, column, count, repair } = problem;
+  const { code, message, file, line, column, count, source, repair } = problem;
   const location = [file, line, column].filter((part) => part !== undefined).join(":");
   const head = `${label} ${code}${location === "" ? "" : ` ${location}`}: ${message}${count === undefined ? "" : ` (on ${count} lines)`}`;
-  return repair === undefined ? [head] : [head, `    try: ${repair}`];
+  return [head, source && `    | ${source}`, repair && `    try: ${repair}`].flatMap((part) => part || []);
 };
 
 /** Matches a control character other than a tab or a line break, and the marks that reorder a line. */

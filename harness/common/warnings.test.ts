@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { Problem } from "../../traces/problem.ts";
 import { strictVerdicts } from "./verdict.ts";
-import { applyAcknowledgements, warningLines, type Acknowledgement } from "./warnings.ts";
+import { applyAcknowledgements, type Acknowledgement } from "./warnings.ts";
+import { warningLines } from "./warningText.ts";
 
 const unlogged: Problem = {
   code: "VAC002",

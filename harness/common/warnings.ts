@@ -1,5 +1,4 @@
 import type { Problem } from "../../traces/problem.ts";
-import { pluralize, problemLines } from "./text.ts";
 
 /** The warning that replaces a divergence for the properties that its acknowledgement names. */
 export const ACCEPTED_VIOLATION = "CFG110";
@@ -37,20 +36,3 @@ export const isAcceptedViolation = ({ code }: Problem): boolean => code === ACCE
 /** Returns whether a warning is printed only with `--verbose`. An accepted violation is a result, so it is always printed. */
 export const isOnlyCounted = (warning: Problem): boolean =>
   isAcknowledged(warning) && !isAcceptedViolation(warning);
-
-/** Formats a warning on a single line, with its suggested fix or the reason why it is acknowledged. */
-export const warningLine = ({ repair, acknowledged, ...warning }: Problem): string =>
-  acknowledged === undefined
-    ? [...problemLines("warning", warning), ...(repair === undefined ? [] : [repair])].join(". ")
-    : [...problemLines("acknowledged", warning), `Reason: ${acknowledged}`].join(". ");
-
-/** Formats warnings, one per line. Without `verbose`, the acknowledged warnings are only counted. */
-export const warningLines = (warnings: readonly Problem[], verbose = false): readonly string[] => {
-  const acknowledged = warnings.filter(isOnlyCounted);
-  if (verbose || acknowledged.length === 0) return warnings.map(warningLine);
-  const codes = [...new Set(acknowledged.map(({ code }) => code))].join(", ");
-  return [
-    ...warnings.filter((warning) => !isOnlyCounted(warning)).map(warningLine),
-    `${pluralize(acknowledged.length, "warning")} acknowledged in the config file: ${codes}`,
-  ];
-};

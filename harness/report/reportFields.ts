@@ -31,7 +31,7 @@ export const FAILURE_KEYS: ReadonlySet<string> = keys("traces failures warnings 
 
 /** The keys of what the user's code or files have supplied. */
 export const VERBATIM_KEYS: ReadonlySet<string> = keys(
-  "story records recording witness deviations exempt drift spec sides",
+  "story records recording witness deviations exempt drift spec sides patterns",
 );
 
 /** The kinds of failures whose `reason` is the output of the implementation. */

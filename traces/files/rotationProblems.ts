@@ -37,7 +37,7 @@ export const findPossibleHoles = (parts: readonly LogPart[]): readonly Problem[]
     ...rotationProblem(
       file,
       `a file with the same date as ${file} seems to be missing, because of its number; the verdict assumes that none is`,
-      'Pass the missing file as well. If there is none, add acknowledge: [{ code: "TRC065", reason: "..." }] to the config file.',
+      "Pass the missing file too.",
     ),
     advisory: true,
   })),
@@ -106,7 +106,7 @@ const findMissingPeriods = (parts: readonly LogPart[]): readonly Problem[] => {
     ...rotationProblem(
       later.file,
       `the file for ${first} is missing between ${earlier.file} and ${later.file}${holes.length > 1 ? `, and the dates have ${holes.length} such holes` : ""}; the verdict assumes that nothing was logged then`,
-      `Pass the missing file as well. If it is lost, pass only the files up to ${earlier.file}, with --merge. If the program was idle, add acknowledge: [{ code: "TRC065", reason: "..." }] to the config file.`,
+      `Pass the missing file too. If it is lost, pass only the files up to ${earlier.file}, with --merge.`,
     ),
     advisory: true,
   }));

@@ -53,7 +53,7 @@ export const unreadFileWarnings = async (
     const message = `these files of the directory are not read: ${names.slice(0, MAX_LISTED_FILES).join(", ")}${rest}`;
     warnings.push({
       ...traceProblem("TRC005", { file: directory }, message),
-      repair: "In place of the directory, pass the files that you want to check, by name or with a pattern.",
+      repair: "Pass the files by name in place of the directory.",
       ...(likely.length === 0 && { advisory: true }),
     });
   }
@@ -79,7 +79,7 @@ export const unreadIncarnationWarnings = (
   const rest = others.length === 0 ? "" : ` and ${others.length} more`;
   const message = `earlier recordings to this file${rest} are not read, such as ${path.basename(file)}.1`;
   const repair =
-    "If they are separate runs, record each to its own file. If the program was restarted, use --merge. If they are outdated, remove them.";
+    "Add --merge if the program was restarted, and otherwise move or remove the earlier recordings.";
   const warning: Problem = { ...traceProblem("TRC065", { file }, message), repair, files: [file, ...others] };
   return [{ ...warning, advisory: true, ...(isWatching && { hint: true }) }];
 };

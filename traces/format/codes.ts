@@ -195,7 +195,7 @@ export const TRACE_CODES = {
   TRC047: code(
     "values rounded to their unit",
     "a warning: an offset in `values` rounded values down, so a pass applies to the rounded values, and a mismatch may be inconclusive",
-    "Write the spec in the unit of the log, or acknowledge this warning.",
+    "Write the spec in the unit of the log, and remove the entry from values.",
   ),
   TRC048: code(
     "not a TLA+ value",
@@ -279,12 +279,12 @@ export const TRACE_CODES = {
   TRC070: code(
     "logs from several directories",
     "a warning: logs are merged, so the files that were passed form one run, whereas directories with one log each are separate runs",
-    "If they are separate runs, pass their directories. If they are one run, pass the files with --merge.",
+    "Pass the files with --merge if they are one run, and otherwise pass their directories.",
   ),
   TRC071: code(
     "timestamps not compared",
     "a warning: the timestamps of several logs may give another verdict, but the maximum clock skew is not configured",
-    'Set `skew` in the config file to the maximum clock skew in milliseconds: "skew": 0 for processes on one machine.',
+    'Add "skew": 0 to the config file (the milliseconds by which the clocks may differ).',
   ),
   TRC072: code(
     "invalid use of an operator",
@@ -304,7 +304,7 @@ export const TRACE_CODES = {
   TRC075: code(
     "ambiguous nodes of a test",
     "a warning: the traces of a test may be one run or several, and only one of these readings conforms",
-    'If they are one run, set "merge": true and "skew": 0 in the config file, and let a restarted node keep its trace. Otherwise give each run its own test, or set "merge": false.',
+    'Add "merge": true, "skew": 0 to the config file if they are one run, and otherwise "merge": false.',
   ),
   TRC076: code(
     "unchecked choice",
@@ -314,17 +314,17 @@ export const TRACE_CODES = {
   TRC077: code(
     "failed validation in a passing test",
     "a warning: the traces of a test do not conform, but the test expects a failure or has caught the error",
-    "Expect only the program's own error, inside the validated block. If the test demonstrates a bug, acknowledge this code.",
+    "Expect only the program's own error, inside the validated block.",
   ),
   TRC078: code(
     "step after the end of a test",
     "a warning: a step was recorded after the traces of its test were validated",
-    "Stop the system earlier, or close the trace to end the recording.",
+    "Wait for the system to stop before the test ends.",
   ),
   TRC079: code(
     "lines may have been missed",
     "a warning: a log was truncated or rotated in a way that may have hidden lines from live checking, or --keep-going has left out a record with an error",
-    "Rotate by renaming, and keep the previous file next to the log or pass its directory too. Or check the finished files.",
+    "Rotate the log by renaming it, and keep the previous file in the same directory.",
   ),
   TRC080: code(
     "separate clocks in one file",
@@ -334,12 +334,12 @@ export const TRACE_CODES = {
   TRC081: code(
     "one clock in each file",
     "a warning: a pass with `--every-order` assumes that the nodes of a file with operations share a clock",
-    'If the nodes of each file share a clock, add { "code": "TRC081", "reason": "..." } to acknowledge in the config file.',
+    "Write the events of each node to a file of its own.",
   ),
   TRC082: code(
     "steps that the vitest plugin does not validate",
     "a warning: a vitest project does not inherit the plugin, or a setup file creates a recorder with `file`",
-    "Set `extends: true` in the project, or omit `file`. If you check the steps separately, acknowledge the doubt.",
+    "Set `extends: true` in the project, and omit the recorder's `file`.",
   ),
   TRC090: code(
     "more problems",

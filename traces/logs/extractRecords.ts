@@ -73,13 +73,18 @@ export class RecordExtractor {
       for (const record of records) {
         const { line, value } = record;
         onRecord?.(record, []);
+        this.ledger.counter.beginRecord(file, record);
         const place = { file: logName, line, earlier, isLast: false, [PRINTED_TIME]: record.printed };
         const pending = withDeferredResults(this.#fromLog.convert, (convert) =>
           extractFrom(record, convert, place),
         );
         const extractions = pending instanceof Promise ? await pending : pending;
         if (typeof extractions === "string")
-          return failure(withCutLineAdvice(converterProblem("fromLog", extractions, { file, line }), record));
+          return failure(
+            this.ledger.counter.withSource(
+              withCutLineAdvice(converterProblem("fromLog", extractions, { file, line }), record),
+            ),
+          );
         if (extractions[0]?.value !== value) this.ledger.noteList();
         const notes = takeEntryNotes(earlier);
         if (notes.length > 0) this.ledger.counter.addEntries(notes, { file, line });

@@ -306,6 +306,7 @@ export class LogReader {
         isLast: record === last,
         [PRINTED_TIME]: record.printed,
       };
+      this.counter.beginRecord(file, record);
       this.#lastLine = line + this.#lineShift;
       this.#hasGuessedIsLast = false;
       const mayBeLast = continuation === "paused" && record === records.at(-1);
@@ -316,7 +317,7 @@ export class LogReader {
         const result = pending instanceof Promise ? await pending : pending;
         const conversions = typeof result === "string" ? result : result.conversions;
         if (typeof conversions === "string") {
-          const problem = withCutLineAdvice(this.#recordProblem({ file, line }, conversions), record);
+          const problem = this.#atRecord(this.#recordProblem({ file, line }, conversions), record);
           // A program that has ended, and a history whose operations cannot be paired, give no further events.
           const isFinal = typeof result === "string" || tracksPendingOperations(this.#earlier);
           if (isFinal || this.#options.keepsGoing !== true)
@@ -335,6 +336,10 @@ export class LogReader {
     if (mayMissEvents && this.#hasGuessedIsLast)
       this.#lossReason ??= `the last record of ${file} was converted before fromLog could be told isLast`;
     return success(undefined);
+  }
+
+  #atRecord(problem: Problem, record: LogRecord): Problem {
+    return this.counter.withSource(withCutLineAdvice(problem, record));
   }
 
   #watchIsLast(convert: Convert): Convert {
@@ -362,7 +367,7 @@ export class LogReader {
           continue;
         }
         invalidEvents.push(event);
-        for (const problem of checked.problems) this.#invalidEvents.add(withCutLineAdvice(problem, record));
+        for (const problem of checked.problems) this.#invalidEvents.add(this.#atRecord(problem, record));
       }
     this.#options.onRecord?.(record, checkedEvents);
     const entries = entriesOfRecord(

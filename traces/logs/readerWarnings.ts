@@ -15,37 +15,32 @@ export const UNDECLARED_LATE: Problem = {
 
 export const UNNAMED_STEP: Problem = {
   code: "CFG100",
-  message:
-    "this step names no run, and is taken to continue the run above, although only an ordinary step has named that run",
-  repair:
-    "If runs can be interleaved, return the key of every step as run. If they follow each other, start each with [{ run: key }, event].",
+  message: "this step names no run, so it was added to the run of the step above",
+  repair: "In fromLog, give every step the field run.",
   advisory: true,
 };
 
 export const UNSEEN_PARTS: Problem = {
   code: "CFG101",
   message:
-    "fromLog returned a list that matches no list in this record, so maySkip cannot notice a part that it left out",
+    "fromLog returned a list of events for this line, so maySkip cannot notice if a step is missing from the list",
   repair:
-    "If the line stands for several steps, return one event and list its steps in `compose` (docs/unlogged-actions.md#map-one-event-to-several-steps), or acknowledge this warning. If fromLog splits the line into parts, first make it return { action: undefined } for a part that is no step, and throw for an unknown part.",
+    "Return one event, and list its steps under compose in the config file (docs/unlogged-actions.md#map-one-event-to-several-steps).",
   advisory: true,
 };
 
 export const SKIPPED_STEP: Problem = {
   code: "CFG102",
   message:
-    "fromLog returned an action with only undefined values for this line, so such lines are taken for banners and are not validated",
-  repair:
-    "If a line is a step, leave out the undefined values, as in { action }. Otherwise return null for it.",
+    "this line was skipped, because all values of the event that fromLog returned for it are undefined",
+  repair: "In fromLog, return { action } without values if the line is a step, and otherwise null.",
   advisory: true,
 };
 
 export const FAILED_LOOKUP: Problem = {
   code: "CFG102",
-  message:
-    "the event for this line has a state, and its action is undefined, so it is taken for a step of any action",
-  repair:
-    "If the line is not a step, return null for it. Otherwise return its action, or leave out the field action to allow any.",
+  message: "fromLog returned an undefined action for this line, so the line may match any action",
+  repair: "In fromLog, return the name of the action if the line is a step, and otherwise null.",
   advisory: true,
 };
 
@@ -62,14 +57,14 @@ const SPLIT_LINE: Problem = {
     "a step may be lost at this line, because a file of this log ends without a newline",
   ),
   repair:
-    "If the line continues in the next file, concatenate the files, or list the lines that may be skipped. Otherwise end the file with a newline.",
+    "Concatenate the files if the line continues in the next one, and otherwise end the file with a newline.",
   advisory: true,
 };
 
 const JOINED_LINES: Problem = {
   code: "CFG101",
   message: "a second record seems to begin within this line, so a step may be dropped",
-  repair: "Put a newline before the second timestamp, or return an event for each record of the line.",
+  repair: "Put a newline before the second timestamp.",
   advisory: true,
 };
 

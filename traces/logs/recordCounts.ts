@@ -1,5 +1,6 @@
 import { jsonText } from "../format/jsonValue.ts";
 import { createRepeatCounter } from "../format/repeatedProblems.ts";
+import { quoteSource } from "../format/sourceLine.ts";
 import type { Trace } from "../format/trace.ts";
 import { groupBy } from "../groupBy.ts";
 import type { EntryNote } from "../histories/entryNotes.ts";
@@ -8,6 +9,7 @@ import type { Unit } from "./converters/batches.ts";
 import { callUserFunction } from "./converters/callUserFunction.ts";
 import { detached } from "./logEntry.ts";
 import type { LogLine, RecordCounts, SkippedKind } from "./logEvent.ts";
+import type { LogRecord } from "./logRecords.ts";
 import type { LogConverter } from "./converters/converter.ts";
 import type { RecordDoubt } from "./converters/convertResult.ts";
 import { kindOf, listsKindOf, matchesKind, messageOf } from "./recordKinds.ts";
@@ -59,11 +61,27 @@ export class RecordCounter {
   readonly #warned = new Set<string>();
   readonly #onSkip: LogConverter["onSkip"];
   #problems = createRepeatCounter();
+  #current: Pick<LogRecord, "line" | "text"> | undefined;
+  #currentFile: string | undefined;
 
   constructor({ maySkip, patterns, onSkip }: Pick<LogConverter, "maySkip" | "patterns" | "onSkip"> = {}) {
     this.#patterns = patterns;
     this.#maySkip = maySkip;
     this.#onSkip = onSkip;
+  }
+
+  /** Tells it which record is being converted, so that the problems at that line can show its text. */
+  beginRecord(file: string, record: Pick<LogRecord, "line" | "text">): void {
+    this.#currentFile = file;
+    this.#current = record;
+  }
+
+  /** Adds the text of the current record to a problem at its line. */
+  withSource(problem: Problem): Problem {
+    const record = problem.file === this.#currentFile ? this.#current : undefined;
+    return record === undefined || record.line !== problem.line
+      ? problem
+      : { ...problem, source: quoteSource(record.text) };
   }
 
   open(place: RecordPlace, record?: unknown): void {
@@ -110,7 +128,7 @@ export class RecordCounter {
     if (this.#warned.has(warning.message)) return;
     this.#warned.add(warning.message);
     const tally = tallyIn(this.#tallies, run);
-    const located = { ...warning, file, line };
+    const located = this.withSource({ ...warning, file, line });
     tally.warnings = [...(tally.warnings ?? []), located];
     this.warnings.push(located);
   }
@@ -228,7 +246,7 @@ export class RecordCounter {
     if (row !== undefined) return true;
     const problem = this.#maySkip && checkSkipped({ ...skipped, message, kind, isEntry }, this.#maySkip);
     const wording = this.#patterns && problem?.code === "CFG095" && describeMissingRow(kind);
-    if (problem !== undefined) this.#problems.add({ ...problem, ...wording, file, line });
+    if (problem !== undefined) this.#problems.add(this.withSource({ ...problem, ...wording, file, line }));
     return problem === undefined;
   }
 }

@@ -34,7 +34,7 @@ export const takeRepeatedKeys = (): readonly RecordDoubt[] | undefined => {
     about: repeated.key,
     describe: () => ({
       message: `parseLogfmt gave the last value of ${describeRepeatedKey(repeated)}`,
-      repair: "Log the values under different keys, or read the right one with a regular expression.",
+      repair: "Log the values under different keys.",
     }),
   }));
 };

@@ -9,6 +9,8 @@ export interface TimeUse {
   readonly hasDeadlines: boolean;
 }
 
+export const SET_SKEW = '"skew": 0 to the config file (the milliseconds by which the clocks may differ)';
+
 const doubtOf = (code: string, message: string, repair: string): Problem => ({
   code,
   message,
@@ -18,48 +20,49 @@ const doubtOf = (code: string, message: string, repair: string): Problem => ({
 
 export const FALLING_TIMES: Problem = doubtOf(
   "CFG128",
-  "the time goes backwards at this line, but the steps are validated in the order of the lines",
-  "If the newest line is first, reverse the log (tac FILE), or return the time as order from fromLog. If the lines are from several nodes, give each its node, and set skew.",
+  "the time goes backwards at this line",
+  "Sort the lines by their times, oldest first.",
 );
 
 export const NEWEST_FIRST: Problem = {
   ...FALLING_TIMES,
   message: "the times of this log mostly go backwards, so steps with equal times may be reversed too",
+  repair: "Reverse the log, as tac FILE does.",
 };
 
 export const LATER_NEED: Problem = doubtOf(
   "CFG128",
-  "this record is needed by one above it, but the steps are validated in the order of the lines",
-  "Return the id as order from fromLog.",
+  "a record above this one needs it",
+  "In fromLog, return the id of each record as order.",
 );
 
 export const UNREAD_TIMES: Problem = doubtOf(
   "VAC015",
-  "this line was matched after one with a later time, because some events lack the time of their line",
-  "Read the time of every step, with {@time} or as at.",
+  "this line was matched after a later one, because some events lack the time of their line",
+  "Give every event the time of its line, in the field at.",
 );
 
 export const IMPRECISE_TIMES: Problem = doubtOf(
   "VAC015",
-  "the divergence takes the times to be more precise than they are printed",
-  "Log the milliseconds too, or add the resolution of the times to skew and to the deadlines.",
+  "the divergence needs more precise times than this log prints",
+  "Log the milliseconds too.",
 );
 
 export const POSITIONS: Problem = doubtOf(
   "VAC015",
   "the entries of this history have no time, so skew compares their positions with those of other logs",
-  "Give each entry its time, or write the whole history to one file.",
+  "Give each entry its time.",
 );
 
 export const CLOCK_CHANGE: Problem = doubtOf(
   "CFG129",
-  "the times have no zone, and local clocks are changed by an hour during this run",
-  "Log the zone, or add it in fromLog.",
+  "the times have no zone, and local clocks change by an hour during this run",
+  "Log the zone with each time.",
 );
 
 export const CUT_LINE: Problem = {
   ...traceProblem("TRC019", {}, "this line does not end with a newline and may be truncated"),
-  repair: "If the program stopped while writing this line, remove the line. Otherwise end it with a newline.",
+  repair: "Remove the line if it is truncated, and otherwise end it with a newline.",
 };
 
 export const CUT_WITHIN_RUN: Problem = {
@@ -80,23 +83,29 @@ export const PARTIAL_EVENT: Problem = {
 export const SHARED_LINE: Problem = doubtOf(
   "CFG128",
   "this line has several records, so their times cannot be compared with the order of the events of fromRun",
-  "Return the time of each record as at, or write one record per line.",
+  "In fromRun, return the time of each record as at.",
 );
 
 export const LATE_LOSS: Problem = doubtOf(
   "CFG132",
   "the lines above this gap are not in the order of their times, so a lost step may precede them",
-  "Sort the log by its times, or add lateEvents: true to the config file.",
+  "Sort the lines by their times, oldest first.",
 );
 
 export const CONTINUED_LINE: Problem = doubtOf(
   "TRC065",
   "this line was joined with the first line of the next file, which may be the banner of a restart instead",
-  "If the line continues in the next file, concatenate the files. Otherwise remove the line.",
+  "Concatenate the files if the line continues in the next one, and otherwise remove the line.",
 );
 
 export const UNCOMPARED_CLOCKS: Problem = doubtOf(
   "TRC071",
-  "this line was matched after one with a later time, because the clocks of the logs were not compared",
-  "Read the time with {@time} or return it as at, and set skew to the maximum difference of the clocks in milliseconds.",
+  "this line was matched after a later one, because the config file does not compare the clocks of the logs",
+  `Add ${SET_SKEW}.`,
+);
+
+export const UNREAD_CLOCKS: Problem = doubtOf(
+  "TRC071",
+  "this line was matched after a later one, because the config file does not read the times of the logs",
+  `Give every event the time of its line, in the field at, and add ${SET_SKEW}.`,
 );

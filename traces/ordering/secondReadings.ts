@@ -21,7 +21,9 @@ import {
   LATER_NEED,
   PARTIAL_EVENT,
   POSITIONS,
+  SET_SKEW,
   UNCOMPARED_CLOCKS,
+  UNREAD_CLOCKS,
   UNREAD_TIMES,
   type TimeUse,
 } from "./readingDoubts.ts";
@@ -122,10 +124,17 @@ const readingAt = (
 };
 
 /** `--strict` has always failed on this doubt for the operations of a recorder. */
-const uncomparedClocks = (run: Trace): Problem =>
-  isFromRecorder(run) && hasOperations(run.events)
-    ? { ...UNCOMPARED_CLOCKS, advisory: undefined }
-    : UNCOMPARED_CLOCKS;
+const uncomparedClocks = (run: Trace): Problem => {
+  if (isFromRecorder(run) && hasOperations(run.events)) return { ...UNCOMPARED_CLOCKS, advisory: undefined };
+  const lacksTime = run.events.some(({ event, printed }) => printed !== undefined && !hasTimestamp(event));
+  return lacksTime ? UNREAD_CLOCKS : UNCOMPARED_CLOCKS;
+};
+
+/** The lines of several nodes must not be sorted by their times, because their clocks may differ. */
+const fallingTimes = ({ run, skew }: TimedRun): Problem =>
+  skew === undefined && new Set(run.events.flatMap(({ event }) => event.node ?? [])).size > 1
+    ? { ...FALLING_TIMES, repair: `Add ${SET_SKEW}.` }
+    : FALLING_TIMES;
 
 /** A witness that the times do not contradict is a witness in their order too. */
 const byTimesOfWitness = (timed: TimedRun, witness: readonly number[]): readonly SecondReading[] => {
@@ -139,7 +148,7 @@ const byTimesOfWitness = (timed: TimedRun, witness: readonly number[]): readonly
   const index = fall ?? witness.find(isEarly);
   if (index === undefined) return [];
   const doubt =
-    fall !== undefined ? FALLING_TIMES : skew === undefined ? uncomparedClocks(run) : UNREAD_TIMES;
+    fall !== undefined ? fallingTimes(timed) : skew === undefined ? uncomparedClocks(run) : UNREAD_TIMES;
   return [readingAt(run, index, doubt, reorderByTimes(timed, true))];
 };
 
@@ -172,7 +181,7 @@ const byTimesOfRefutation = (timed: TimedRun, { hasDeadlines }: TimeUse): readon
   };
   const imprecise = findUnprovenOrder(timed) ?? (hasDeadlines ? run.events.findIndex(isCoarse) : undefined);
   const hasPositions = run.events.some(({ isUntimed }) => isUntimed);
-  const [fall] = read(findFalls(timed)[0], FALLING_TIMES);
+  const [fall] = read(findFalls(timed)[0], fallingTimes(timed));
   const comparesTimes = hasDeadlines || run.order !== undefined;
   return [
     ...(fall ? [fall] : read(imprecise, hasPositions ? POSITIONS : IMPRECISE_TIMES)),
@@ -259,7 +268,7 @@ const byHistoryTimes = ({ run, logs, skew }: TimedRun, isStrict: boolean): reado
   const merged = mergeTraces(traces, skew);
   // If the entries are out of order, a lost one may precede any of them.
   const trace = merged.ok && run.gap === undefined ? { ...run, ...merged.value } : undefined;
-  const repair = "Sort the entries by their time, or write one file for each client, and set skew.";
+  const repair = "Sort the entries by their times, oldest first.";
   return [readingAt(run, index, { ...FALLING_TIMES, repair }, trace)];
 };
 

@@ -43,8 +43,7 @@ export const groupRotatedLogs = async (files: readonly string[]) => {
     warnings.push({
       ...traceProblem("TRC065", { file }, `${formatFileList(log)} are validated ${treatment}`),
       files: log,
-      repair:
-        'Use --merge to treat them as one run, or set "merge": false in the config file to treat them as separate runs.',
+      repair: 'Add "merge": true to the config file if they are one run, and otherwise "merge": false.',
     });
   }
   warnings.push(...(await similarNameWarnings(files, "runs", ambiguous)));
@@ -100,8 +99,8 @@ export const similarNameWarnings = async (
   ];
   const otherwise =
     treatment === "runs"
-      ? 'If they are separate runs, set "merge": false in the config file.'
-      : "If they are separate processes, name them alike, such as node-1.log and node-2.log.";
+      ? 'otherwise add "merge": false to the config file'
+      : "otherwise name them alike, such as node-1.log and node-2.log";
   const warnings: Problem[] = [];
   for (const { files: group, hasCurrentFile } of groups) {
     if (!(await areLogs(group.slice(0, 2)))) continue;
@@ -112,7 +111,7 @@ export const similarNameWarnings = async (
     const message = `${formatFileList(group)} are validated as separate ${treatment}, but may be one rotated log whose names do not show the order`;
     warnings.push({
       ...traceProblem("TRC065", { file: group.at(-1) ?? "" }, message),
-      repair: `If they are one log, concatenate them, oldest first, or name them app.log.2, app.log.1 and app.log. ${otherwise}`,
+      repair: `Concatenate them, oldest first, if they are one log, and ${otherwise}.`,
       files: group,
       ...(!hasCurrentFile && { advisory: true }),
     });
@@ -137,12 +136,12 @@ export const unmergedLogWarnings = async (
   const files = unnamed.flatMap((run) => run.files);
   if (!(await areLogs(files))) return [];
   const directories = formatFileList(unnamed.map(({ directory = "" }) => directory));
-  const message = `nothing is merged: each of the directories ${directories} has one log, and is validated as a run of its own`;
+  const message = `nothing is merged, because each directory is a run, and these have one log each: ${directories}`;
   return [
     {
       ...traceProblem("TRC070", { file: files[0] }, message),
       repair:
-        "If the logs are one run, put them in one directory, or pass the files to check --merge. If they are separate runs, name each directory, as an argument or in traces.",
+        "Put the logs in one directory if they are one run, and otherwise pass the directories by name.",
       files,
       advisory: true,
     },
@@ -186,7 +185,7 @@ export const unreadRotationWarnings = async (
           { file },
           `earlier files of this log are not read: ${formatFileList(unread)}`,
         ),
-        repair: "Pass them as well. If they belong to other runs, move them to another directory.",
+        repair: "Pass them too if they belong to this run, and otherwise move them to another directory.",
       });
     }
   }
@@ -208,6 +207,6 @@ export const liveMergeWarnings = (
         { file: group.at(-1) ?? "" },
         `--follow checks ${formatFileList(group)} as one run`,
       ),
-      repair: "If that is intended, add --merge. Otherwise pass the logs of a single run.",
+      repair: "Add --merge if they are one run, and otherwise pass only the logs of one run.",
     }));
 };

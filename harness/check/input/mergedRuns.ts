@@ -230,7 +230,13 @@ const warnNotValidated = (file: string, { traces, story: timeline }: RunTraces):
   if (traces.length > 0 || timeline === undefined) return [];
   const message = `this run was not validated: ${timeline[0]?.text ?? "fromRun returned no event"}`;
   return [
-    { code: "VAC019", file, message, repair: "The verdict covers only the other runs.", advisory: true },
+    {
+      code: "VAC019",
+      file,
+      message,
+      repair: "Pass only logs for which fromRun returns events.",
+      advisory: true,
+    },
   ];
 };
 

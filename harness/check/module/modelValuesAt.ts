@@ -5,6 +5,7 @@ import { collectReachable } from "../../spec/syntax/expression.ts";
 import { quote, type ModelValues } from "../../spec/values/value.ts";
 import { replaceIn, type Atom, type Site } from "../input/values/loggedAtoms.ts";
 import { classifyValues } from "../input/values/mappingPlan.ts";
+import { isNoneName } from "../input/values/valueClass.ts";
 
 /** An argument of an action, or without an action a variable or a definition. */
 export interface Place {
@@ -26,7 +27,8 @@ export const modelValuesAt = (
   if (!hasFurtherStrings(spec)) return modelValues;
   const ambiguous = new Set<string>();
   const replace = (atom: Atom, site: Site): Atom => {
-    if (typeof atom === "string" && modelValues.has(atom) && mayHaveString(site, atom)) ambiguous.add(atom);
+    const isName = typeof atom === "string" && modelValues.has(atom);
+    if (isName && mayHaveString(site, atom) && !isPrintedNone(site, atom, spec)) ambiguous.add(atom);
     return atom;
   };
   const plan = planOf(spec);
@@ -45,6 +47,13 @@ const mayHaveString = ({ valueClass }: Site, text: string): boolean => {
   const { uses, literals } = valueClass.facts;
   return uses.has("string") || uses.has("other") || literals.has(text);
 };
+
+/** `patterns` read a word such as `null` as the spec's value for none, so that name does not stand for a string. */
+const isPrintedNone = ({ valueClass }: Site, name: string, { declarations }: LoadedSpec): boolean =>
+  declarations?.fromLog?.patterns !== undefined &&
+  isNoneName(name) &&
+  valueClass?.facts.modelValues.has(name) === true &&
+  !valueClass.facts.literals.has(name);
 
 interface SpecWithNames extends LoadedSpec {
   readonly ignoresFurtherStrings?: true;

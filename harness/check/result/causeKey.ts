@@ -25,6 +25,7 @@ export const causeKey = (report: Omit<TraceReport, "file">, options: KeyOptions)
   const { verdict, divergence, mismatch, cause, fault, reason = "" } = report;
   if (divergence !== undefined)
     return divergence.why.length > 0 || options.isMany ? divergenceKey(divergence, options) : undefined;
+  if (report.doubt !== undefined && mismatch === undefined) return JSON.stringify([cause, report.doubt]);
   if (!options.isMany) return undefined;
   const detail = mismatch ? divergenceKey(mismatch, options) : withoutIds(reason);
   return JSON.stringify([verdict, cause, fault?.action, detail]);

@@ -1,8 +1,10 @@
 import path from "node:path";
+import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
 import { findMixedZones } from "../../../traces/logs/patterns/mixedZones.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { memoizeByIdentity } from "../../common/collections.ts";
 import { isDoubt, scopeOf, type Edition } from "../../common/edition.ts";
+import { applyAcknowledgements, isAcknowledged, type Acknowledgement } from "../../common/warnings.ts";
 import { cycleWarnings } from "../module/silentSteps.ts";
 import { sumCoverage } from "./coverage.ts";
 import type { CoverageReport } from "./coverageReport.ts";
@@ -29,6 +31,10 @@ export interface WarningSources {
     /** Set if logs are read through `fromRun`, and so never streamed. */
     readonly usesFromRun?: true;
     readonly edition?: Edition | undefined;
+    /** The warnings that the config file acknowledges. */
+    readonly acknowledge?: readonly Acknowledgement[];
+    /** A stored result lacks it, because it needs the records of the logs. */
+    readonly advise?: LogConverter["advise"];
   };
   readonly traces: readonly ValidatedTrace[];
   /** The statistics that were moved out of the outcomes of many runs (see outcomeFolder.ts). */
@@ -91,7 +97,7 @@ export const collectWarnings = memoizeByIdentity((result: WarningSources): reado
   );
   const ofReaders = markRepeated(traces.flatMap(readerWarnings), ({ message }) => message);
   const failureReasons = traces.flatMap(({ outcome }) => outcome.untried ?? []);
-  return [
+  const warnings = [
     ...[
       ...spec.warnings.filter(({ code }) => code !== "CFG042" || !areHistories(counted)),
       ...cycleWarnings(cycles.toSorted(compareByFile)),
@@ -112,6 +118,7 @@ export const collectWarnings = memoizeByIdentity((result: WarningSources): reado
       isRepeated: ofReaders.some((other) => other.problem.message === problem.message),
     })),
   ];
+  return withAdvice(warnings, spec);
 });
 
 export const totalCoverage = memoizeByIdentity(
@@ -166,6 +173,20 @@ const markRepeated = (
 const readerWarnings = (trace: ValidatedTrace): readonly ScopedWarning[] =>
   trace.outcome.facts.records?.warnings?.map((problem) => ({ problem, scope: [inputOf(trace)] })) ?? [];
 
+/** No row is suggested for a doubt that the user has acknowledged. */
+const withAdvice = (
+  warnings: readonly ScopedWarning[],
+  { advise, edition, acknowledge = edition?.acknowledge }: WarningSources["spec"],
+): readonly ScopedWarning[] => {
+  if (advise === undefined) return warnings;
+  const open = warnings.filter(
+    ({ problem }) => !applyAcknowledgements([problem], acknowledge).some(isAcknowledged),
+  );
+  const advised = advise(open.map(({ problem }) => problem));
+  const problems = new Map(open.map((warning, index) => [warning, advised[index]]));
+  return warnings.map((warning) => ({ ...warning, problem: problems.get(warning) ?? warning.problem }));
+};
+
 const runWarnings = (
   trace: ValidatedTrace,
   { usesFromRun }: WarningSources["spec"],
@@ -183,8 +204,8 @@ const runWarnings = (
 
 const NO_LATE_LINE: Problem = {
   code: "CFG132",
-  message: "the divergence assumes that no line that was lost in the gap was late",
-  repair: "Add lateEvents: false to the config file, or lateEvents: true if the converter can return late.",
+  message: "a line that was lost in the gap may have been late, and would then explain the divergence",
+  repair: 'Add "lateEvents": false to the config file, or true if an event can have the field late.',
   advisory: true,
 };
 

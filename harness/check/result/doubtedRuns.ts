@@ -5,6 +5,7 @@ import {
   affects,
   describeDoubt,
   doubtProblems,
+  GUESS,
   openDoubts,
   scopeOf,
   type Edition,
@@ -37,7 +38,7 @@ export const finalVerdicts = memoizeByIdentity((result: WarningSources): FinalRe
       byTarget.get(target)?.find(({ problem }) => affects(problem, verdict))?.problem;
     const doubt = find(trace) ?? find(inputOf(trace)) ?? find(WHOLE_CHECK);
     if (doubt === undefined) return trace;
-    const reason = `that rests on a guess: ${describeDoubt(doubt)}`;
+    const reason = `${GUESS}: ${describeDoubt(doubt)}`;
     const outcome = toInconclusive(trace.file, trace.outcome, { cause: "doubt", doubt: doubt.code, reason });
     return { ...trace, outcome };
   };

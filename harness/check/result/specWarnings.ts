@@ -220,6 +220,7 @@ const warnUncheckedParts = (
     code: "CFG041",
     ...locateInCfg(group[0].name, spec.cfg),
     message: `PROPERTY ${group[0].name}: ${formatParts(group, spec)} is not checked: ${reason}`,
+    repair: `Remove ${group[0].name} from the cfg that is used for traces, and check it in a model.`,
   }));
 
 const locateInCfg = (name: string, { file, positions }: Cfg): Pick<Problem, "file" | "line"> => {

@@ -84,19 +84,19 @@ export const swappedOperationWarnings = (traces: readonly ValidatedTrace[]): rea
     const [cause, remedy] =
       time === undefined
         ? [
-            `a step without a time may move among overlapping operations, even those of its node: ${event} was ordered before ${earlier}`,
-            "give each step its time in at, or write one file for each node",
+            `${event} was ordered before ${earlier}, which a step without a time allows`,
+            "give each step its time in at",
           ]
         : [
-            `equal times count as overlapping, even for one node: ${event} begins at ${time}, when ${earlier} ends, but was ordered before it`,
-            "use a finer clock, or list the id of the thread's previous operation in after",
+            `${event} was ordered before ${earlier}, which ends at the same time (${time}) as this one begins`,
+            "log the times with a finer clock",
           ];
     return {
       code: "VAC017",
       file: second.file ?? file,
       line: second.line,
       message: `the run ${claim} because ${cause}${suffix}`,
-      repair: `If each node is one thread, do not trust this pass: ${remedy}. If a node has several threads, add acknowledge: [{ code: "VAC017", reason: "A node has several threads." }] to the config file.`,
+      repair: `If each node is one thread, ${remedy}.`,
       ...(time === undefined && { advisory: true }),
     };
   });
@@ -107,7 +107,7 @@ const UNITS = { seconds: 1e3, microseconds: 1e-3, nanoseconds: 1e-6 };
 const usesDurations = ({ late }: TimeStats, { deadline, skew = 0 }: TimeSettings): boolean =>
   deadline !== undefined || skew > 0 || late > 0;
 
-const CONVERT = "Convert the times to milliseconds, which deadlines, skew and late assume";
+const CONVERT = "Convert the times to milliseconds";
 
 const findWrongUnit = (times: TimeStats, settings: TimeSettings): Finding | undefined => {
   const { unlikely, min, max, operations } = times;
@@ -117,7 +117,8 @@ const findWrongUnit = (times: TimeStats, settings: TimeSettings): Finding | unde
     const [unit] = Object.entries(UNITS).find(([, length]) => isDateIn(length, unlikely)) ?? [];
     return {
       message: `the time ${unlikely} ${unit === undefined ? "is too large to be in milliseconds" : `looks like ${unit} since 1970`}`,
-      repair: `${CONVERT}; :time in a Jepsen history must be in nanoseconds. If they are correct, acknowledge this warning.`,
+      repair:
+        operations.count > 0 ? `${CONVERT}, or to nanoseconds for :time in a Jepsen history.` : `${CONVERT}.`,
     };
   }
   // fromHistory divides :time by a million.
@@ -125,7 +126,7 @@ const findWrongUnit = (times: TimeStats, settings: TimeSettings): Finding | unde
   return isDate && max - min <= (settings.deadline ?? -1) && max - min < min / 1000
     ? {
         message: `the times, such as ${min}, look like dates that were divided by a million`,
-        repair: `${CONVERT}; :time in a Jepsen history must be in nanoseconds.`,
+        repair: "Convert :time in a Jepsen history to nanoseconds.",
       }
     : undefined;
 };
@@ -191,7 +192,7 @@ const findMissingTimes = (
     ? { message: "no operation has began, so each may take effect at any time before its response", repair }
     : {
         message: "no operation has a response (ended), so none of them has to take effect",
-        repair: `${repair} If they all timed out, record another run.`,
+        repair,
       };
 };
 
@@ -211,7 +212,7 @@ const warnShortRuns = (spans: readonly number[], { deadline }: TimeSettings): re
     {
       code: "VAC016",
       message: `no event could miss the deadline of ${formatMilliseconds(deadline)}, because the longest conforming run lasts ${formatMilliseconds(longest)}`,
-      repair: "If the runs took longer, convert their times to milliseconds.",
+      repair: "Give the times as milliseconds since 1970, which shows their unit.",
       advisory: true,
     },
   ];
@@ -224,7 +225,7 @@ const warnRunsWithinSkew = (spans: readonly number[], { skew = 0 }: TimeSettings
         {
           code: "VAC016",
           message: `the times order no events of different nodes, because no conforming run is longer than the skew of ${formatMilliseconds(skew)}`,
-          repair: "If the runs took longer, convert their times to milliseconds.",
+          repair: "Give the times as milliseconds since 1970, which shows their unit.",
           advisory: true,
         },
       ];

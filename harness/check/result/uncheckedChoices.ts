@@ -120,12 +120,12 @@ const describe = ({ action, name, event, cause }: UncheckedChoice): Pick<Problem
   if (event !== undefined)
     return {
       message: `the argument ${name} of ${event} does not constrain the ${name} that its step ${action} chooses`,
-      repair: `In compose, write the step as { "action": "${action}", "args": { "${name}": "${name}" } }, and add its parameters to args. If the choice is another value, omit ${name} from args.`,
+      repair: `In compose, write the step as { "action": "${action}", "args": { "${name}": "${name}" } }, with its parameters in args too.`,
     };
   if (cause === "guard")
     return {
-      message: `the logged ${name} does not constrain the alternative ${action}, which only tests a value of that name`,
-      repair: `If it is the same value, make ${name} a parameter of ${action}. Otherwise rename it there.`,
+      message: `the logged ${name} is not compared with the ${name} that the alternative ${action} tests`,
+      repair: `Define the action as ${action}(${name}) if both are the same value, and otherwise rename its ${name}.`,
     };
   if (cause === "unrelated")
     return {

@@ -5,7 +5,7 @@ import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import { overallVerdict } from "../../common/verdict.ts";
-import { applyAcknowledgements, type Acknowledgement } from "../../common/warnings.ts";
+import { applyAcknowledgements } from "../../common/warnings.ts";
 import type { CheckReport, HoldReason, StreamingReport, TraceReport } from "../checkReport.ts";
 import { loggableOperators } from "../../spec/syntax/loggableOperators.ts";
 import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
@@ -78,13 +78,12 @@ export type SpecSummary = WarningSources["spec"] & {
   readonly isSilent: boolean;
   /** The strings and field names in the spec, if they are known. */
   readonly literals?: readonly string[];
-  /** The warnings that the config file acknowledges. */
-  readonly acknowledge?: readonly Acknowledgement[];
 };
 
 export const summarizeSpec = (spec: LoadedSpec, coverage?: CoveragePlan): SpecSummary => ({
   ...analyzeSpec(spec),
   edition: spec.declarations?.edition?.(),
+  advise: spec.declarations?.fromLog?.advise,
   ...(coverage && { coverage: createEmptyCoverage(coverage, spec) }),
 });
 

@@ -56,7 +56,7 @@ const WITNESSED = decideTraceVerdict({ hasWitness: true, doubts: [], search: NO_
 const UNTRIED_IDS: Problem = {
   code: "CFG130",
   message: "live checking no longer has the events to validate this run with idle members too",
-  repair: "Check the logs without --follow, or list all members in the cfg.",
+  repair: "List all members in the cfg, and remove the set from constants in the config file.",
   advisory: true,
 };
 

@@ -47,7 +47,7 @@ const SHARED_CLOCK: Problem = {
   ...traceProblem(
     "TRC081",
     {},
-    "every order matches if the nodes of a file share a clock, but that could not be confirmed for clocks that differ by skew",
+    "every order matches, but only nodes with one clock for each file were tried",
   ),
   advisory: true,
 };

@@ -81,9 +81,8 @@ export const ambiguousRotationWarnings = (
     ...traceProblem(
       "TRC065",
       { file: files.at(-1) ?? run },
-      `${files.join(", ")} are validated as logs of separate processes, in any interleaving; it is unclear whether they are one rotated log`,
+      `${files.join(", ")} are validated as logs of separate processes, but may be one rotated log`,
     ),
-    repair:
-      "If they are one rotated log, name the earlier files app.log.2 and app.log.1 and the latest app.log, or return a timestamp (at) with each event.",
+    repair: "If they are one log, name them app.log.2, app.log.1 and app.log, from the oldest to the newest.",
   }));
 };

@@ -2,7 +2,8 @@ import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import { traceProblem } from "../../../traces/format/codes.ts";
 import { describeDoubt, openDoubts, withEditionAdvice } from "../../common/edition.ts";
-import { applyAcknowledgements, isAcknowledged, warningLine } from "../../common/warnings.ts";
+import { applyAcknowledgements, isAcknowledged } from "../../common/warnings.ts";
+import { warningLine } from "../../common/warningText.ts";
 import { catchProblems } from "../session/command.ts";
 import { selectProject } from "../session/openProject.ts";
 import { toCommandOptions } from "./commandOptions.ts";
@@ -14,8 +15,7 @@ export const projectDoubt = (name: string): Problem => ({
     {},
     `the vitest project "${name}" does not inherit the plugin, so its steps are not validated`,
   ),
-  repair:
-    "Set `extends: true` in that project, or move the plugin from the root config to the projects that record.",
+  repair: "Set `extends: true` in that project.",
   about: [name],
 });
 
@@ -27,7 +27,7 @@ export const ownFileDoubt = (file: string): Problem => {
       {},
       `a setup file's recorder writes to ${name}, so the vitest plugin does not validate its steps`,
     ),
-    repair: "Omit the recorder's `file` in tests, or run `check` on the file and acknowledge this doubt.",
+    repair: "Omit the recorder's `file` in tests.",
     about: [name],
   };
 };

@@ -24,7 +24,8 @@ import {
 import { strictWarnings } from "../../common/verdict.ts";
 import { toDisplayPath } from "../cases/displayPath.ts";
 import { pluralize, joinNames, formatSeconds, quoteCommand } from "../../common/text.ts";
-import { isAcceptedViolation, warningLines } from "../../common/warnings.ts";
+import { isAcceptedViolation } from "../../common/warnings.ts";
+import { warningLines } from "../../common/warningText.ts";
 import {
   flattenLines,
   joinLines,
@@ -42,7 +43,7 @@ import { formatStuck } from "./stuckText.ts";
 import { formatWitnesses } from "./witnessText.ts";
 import { sortNumerically } from "../../common/numericOrder.ts";
 import { displaying } from "../display.ts";
-import { describeDoubt, isDoubt } from "../../common/edition.ts";
+import { GUESS, isDoubt } from "../../common/edition.ts";
 
 /**
  * Formats the text report of `tla-conformance check`. With `verbose`, it includes conforming traces and
@@ -51,10 +52,9 @@ import { describeDoubt, isDoubt } from "../../common/edition.ts";
 export const formatCheckReport = displaying((report: CheckReport, verbose: boolean): string => {
   const { errors, warnings, coverage, explain: explainCommand } = report;
   // The summary has the counts of a single log.
-  const traces =
-    report.traces.length > 1
-      ? report.traces
-      : report.traces.map((trace) => ({ ...trace, records: undefined }));
+  const traces = report.traces.map((trace) =>
+    withoutDoubtText(report.traces.length > 1 ? trace : { ...trace, records: undefined }, warnings),
+  );
   return joinLines(
     traces.flatMap((trace) => (trace.story?.length ? [trace.file, ...formatTimeline(trace), ""] : [])),
     verbose
@@ -62,10 +62,7 @@ export const formatCheckReport = displaying((report: CheckReport, verbose: boole
       : formatGroupedTraces(traces, report.causes, explainCommand),
     formatWitnesses(traces, verbose),
     formatErrors(errors),
-    warningLines(
-      warnings.filter((warning) => !isExplained(warning, report)),
-      verbose,
-    ),
+    warningLines(warnings, verbose),
     formatSummary(report, verbose),
     report.strict === true && formatStrictResult(strictWarnings(warnings).length),
     coverage && formatCoverage(coverage),
@@ -83,10 +80,15 @@ const formatFewConforming = (traces: readonly TraceReport[]): Lines => {
   return files.length > 0 && `conforming: ${joinNames(files)}`;
 };
 
-/** A doubt that is the reason for a verdict is not repeated as a warning. */
-const isExplained = (warning: Problem, { causes }: CheckReport): boolean =>
-  isDoubt(warning) &&
-  causes.slice(0, FREQUENT_CAUSES).some(({ summary }) => summary.endsWith(describeDoubt(warning)));
+/** A doubt is described once, among the warnings, however many runs it concerns. */
+const withoutDoubtText = (trace: TraceReport, warnings: readonly Problem[]): TraceReport => {
+  const { doubt, reason = "" } = trace;
+  if (doubt === undefined || !warnings.some(({ code }) => code === doubt)) return trace;
+  return {
+    ...trace,
+    reason: `${reason.split(`${GUESS}: `, 1).join("")}${GUESS}: see warning ${doubt} below`,
+  };
+};
 
 /**
  * Formats the report for runs that were validated against several specs: each run's timeline, then its result
@@ -99,7 +101,9 @@ export const formatMultiSpecReport = displaying(
         checks.flatMap((check) => [`${check.name}:`, formatCheckReport({ ...check, errors: [] }, false), ""]),
         formatErrors(distinctProblems(errors)),
       ).trimEnd();
-    const results = checks.flatMap((check) => check.traces.map((trace) => ({ check, trace })));
+    const results = checks.flatMap((check) =>
+      check.traces.map((trace) => ({ check, trace: withoutDoubtText(trace, warnings) })),
+    );
     const runs = groupItems(results, ({ trace }) => trace.file);
     return joinLines(
       runs.flatMap((run) => {

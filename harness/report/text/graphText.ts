@@ -1,7 +1,7 @@
 import { flattenLines, joinLines, formatErrors, type Lines, formatSpecLocation } from "../lines.ts";
 import type { GraphReport } from "../../replay/graph/graph.ts";
 import { pluralize, joinNames, formatSeconds, formatTable } from "../../common/text.ts";
-import { warningLines } from "../../common/warnings.ts";
+import { warningLines } from "../../common/warningText.ts";
 import type {
   BranchesReport,
   ChecksReport,

@@ -1,6 +1,6 @@
 import type { ModelChecks, ModelResult, ModelReport } from "../../spec/model/modelReport.ts";
 import { formatSeconds, formatTable } from "../../common/text.ts";
-import { warningLines } from "../../common/warnings.ts";
+import { warningLines } from "../../common/warningText.ts";
 import { flattenLines, joinLines, formatBindings, formatErrors } from "../lines.ts";
 import type { DoctorCheck } from "../../tlc/doctor.ts";
 import { displaying } from "../display.ts";

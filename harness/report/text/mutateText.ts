@@ -1,6 +1,6 @@
 import type { MutateReport, SurvivorReport, Tally } from "../../check/mutate/mutate.ts";
 import { firstLine, pluralize, formatSeconds, formatTable } from "../../common/text.ts";
-import { warningLines } from "../../common/warnings.ts";
+import { warningLines } from "../../common/warningText.ts";
 import { flattenLines, joinLines, formatErrors, type Lines, formatListLine } from "../lines.ts";
 
 /** The maximum number of survivors shown per operator without --verbose. The JSON report has all of them. */

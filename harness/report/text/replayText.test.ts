@@ -20,7 +20,7 @@ it("reports how many of the negative tests were run", () => {
   });
   expect(text).toContain("negative tests: 200,000 of 61,234,567 run (sampling rate 0.003, seed 1)");
   expect(text).toContain("2 accepted without effect, as declared");
-  expect(text).toContain(`warning VAC020: ${message}. Test all of them.`);
+  expect(text).toContain(`warning VAC020: ${message}\n    try: Test all of them.`);
 });
 
 it("counts the failures, and the negative tests among them", () => {

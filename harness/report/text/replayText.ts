@@ -2,7 +2,7 @@ import type { ReplayFailure, ReplayReport, DifferenceReason } from "../../replay
 import { formatLeafValues } from "../../replay/checkStep.ts";
 import type { LeafDifference } from "../../spec/values/value.ts";
 import { pluralize, formatSeconds } from "../../common/text.ts";
-import { warningLines } from "../../common/warnings.ts";
+import { warningLines } from "../../common/warningText.ts";
 import { flattenLines, joinLines, formatErrors } from "../lines.ts";
 import { formatEncodingHints } from "../encodingHints.ts";
 import type { RandomReport } from "../../replay/random/randomReport.ts";

@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Problem } from "../../../traces/problem.ts";
 import { formatSeconds, pluralize } from "../../common/text.ts";
-import { isOnlyCounted, warningLine } from "../../common/warnings.ts";
+import { isOnlyCounted } from "../../common/warnings.ts";
+import { warningLines } from "../../common/warningText.ts";
 import { displaying, originalOf } from "../display.ts";
 import { flattenLines, formatErrors } from "../lines.ts";
 import type { ProjectReport, RunReport } from "../report.ts";
@@ -44,7 +45,10 @@ const hasDivergence = ({ check, replays, simulations = [], regressions = [] }: P
 /** Formats the warnings. If there are several systems, each warning is listed under the name of its system. */
 const formatWarnings = ({ targets, drift, warnings }: RunReport, verbose: boolean): readonly string[] => {
   const format = (problems: readonly Problem[]): readonly string[] =>
-    problems.filter((warning) => verbose || !isOnlyCounted(warning)).map(warningLine);
+    warningLines(
+      problems.filter((warning) => verbose || !isOnlyCounted(warning)),
+      verbose,
+    );
   const driftWarnings = drift?.warnings ?? [];
   // Compare by value, because a report that was combined from shards has been through JSON.
   const listed = new Set(

@@ -3,7 +3,7 @@ import type { ScheduleSummary } from "../../cluster/shrinkSchedule.ts";
 import { toDisplayPath } from "../cases/displayPath.ts";
 import { formatDivergence } from "./divergenceText.ts";
 import { pluralize, formatSeconds } from "../../common/text.ts";
-import { warningLine } from "../../common/warnings.ts";
+import { warningLine } from "../../common/warningText.ts";
 import { joinLines, formatErrors } from "../lines.ts";
 import type { ScheduleShrinkReport } from "../report.ts";
 import { displaying } from "../display.ts";

@@ -10,7 +10,7 @@ import {
 } from "../../replay/simulation/simulationReport.ts";
 import { MAX_EXACT_STATES } from "../../replay/simulation/statistics.ts";
 import { formatSeconds, formatTable, pluralize } from "../../common/text.ts";
-import { warningLines } from "../../common/warnings.ts";
+import { warningLines } from "../../common/warningText.ts";
 import { flattenLines, formatErrors, formatListLine, joinLines, type Lines } from "../lines.ts";
 import {
   formatDeviations,

@@ -21,8 +21,7 @@ export const staleTranslationProblems = async (
       code: "SPC057",
       file: module === undefined ? undefined : fileOfModule(modules, module),
       message: `${text.replace(/\.$/, "")}: TLC checks the old translation`,
-      repair:
-        "Translate it again with your editor, or delete the translation to have a temporary copy translated.",
+      repair: "Translate the algorithm again with your editor.",
       ...(instanced.includes(module ?? "") && { advisory: true }),
     });
   }

@@ -36,7 +36,5 @@ export const outdatedCopyProblem = (copy: string, original: string, isCopyUsed: 
   code: "SPC065",
   file: copy,
   message: `the Toolbox's copy differs from ${original}; ${isCopyUsed ? "the copy" : "the original"} is used`,
-  repair: isCopyUsed
-    ? `To use the current spec, pass ${original} or the MC.tla of a current model as the spec.`
-    : "Run the model in the Toolbox again, or delete the copy.",
+  repair: isCopyUsed ? `Copy ${original} over this file.` : "Run the model in the Toolbox again.",
 });

@@ -24,6 +24,8 @@ export interface LogConverter {
   readonly addLog?: (file: string, reread: Reread) => void;
   /** Returns the warnings about its calls so far. */
   readonly warnings?: () => readonly Problem[];
+  /** Returns the warnings of a check, with the fixes that it has tried on the records that it has converted. */
+  readonly advise?: (warnings: readonly Problem[]) => readonly Problem[];
   readonly onSkip?: SkipListener | undefined;
 }
 

@@ -42,7 +42,7 @@ export const findHiddenStep = (
     describe: () => ({
       message: `this line is skipped for text outside its message, which matches the pattern ${jsonText(row.pattern)}`,
       repair:
-        "If it is a step, move that row above the row with null. Otherwise add words of the message to the row with null.",
+        "Move that row above the row with null if the line is a step, and otherwise add words of the message to the row with null.",
     }),
   };
 };

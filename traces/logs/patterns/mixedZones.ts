@@ -3,8 +3,8 @@ import type { RecordCounts } from "../logEvent.ts";
 import type { RecordDoubt } from "../converters/convertResult.ts";
 
 const describeMixedZones = (): Pick<Problem, "message" | "repair"> => ({
-  message: "only some times of this run have a zone, and the others are taken for UTC",
-  repair: "Unless that is so, log the zone everywhere, or add it in fromLog.",
+  message: "only some times of this run have a zone, so the others are read as UTC",
+  repair: "Log the zone with each time.",
 });
 
 export const ZONED_TIME: RecordDoubt = { code: "CFG129", form: "zoned", describe: describeMixedZones };

@@ -11,5 +11,5 @@ export const similarRowWarning = (pattern: string): Problem => ({
   code: "CFG122",
   message: `this line is skipped, although it has all the words of the pattern ${jsonText(pattern)}`,
   repair:
-    "If it is a step, a value may be empty or have a space: add a row for it. Otherwise add a row with null and with the words of this line.",
+    "Add a row that matches such lines, with null if they are not steps. A value may be empty or have a space.",
 });

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { parsePatternTable } from "./patternTable.ts";
 
-const tableOf = (pattern: string, action: string | null = "Vote") => {
-  const table = parsePatternTable({ [pattern]: action });
+const tableOf = (pattern: string) => {
+  const table = parsePatternTable({ [pattern]: "Vote" });
   if (typeof table === "string") throw new Error(table);
   return table;
 };
@@ -108,15 +108,8 @@ test.each<readonly [string, unknown]>([
   ["leads shard", "leads shard-a"],
   ["vote", 'INFO\tvote\t{"status":409}'],
   ["vote", 'dropped {"msg":"vote"}'],
-])("each suggested row settles the doubt of %s about %j", (pattern, record) => {
-  const { repair = "" } = tableOf(pattern).findDoubts(record)[0]?.describe() ?? {};
-  const rows = [...repair.matchAll(/("(?:[^"\\]|\\.)*"): (null|"Vote")/g)];
-  expect(rows.length).toBeGreaterThan(0);
-  for (const [, quoted = "", action] of rows) {
-    const table = tableOf(JSON.parse(quoted) as string, action === "null" ? null : "Vote");
-    expect(table.find(record)?.match, quoted).toBeDefined();
-    expect(table.findDoubts(record), quoted).toEqual([]);
-  }
+])("%s leaves a part of %j unread", (pattern, record) => {
+  expect(codesOf(pattern, record)).toEqual(["CFG123"]);
 });
 
 // With quadratic or exponential work, each of these would take minutes.

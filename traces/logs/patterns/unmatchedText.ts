@@ -7,7 +7,6 @@ import { findEmbeddedJson } from "../recordKinds.ts";
 import { LOGGER_PAIR, TRAILING_LOGGER, withoutHeader } from "./lineHeader.ts";
 import type { TextMatch } from "./matchPattern.ts";
 import { isOutcomeField, isOutcomeValue } from "./outcomeWords.ts";
-import { escapePattern } from "./parsePattern.ts";
 import type { PatternRow } from "./patternTypes.ts";
 import { fieldSourcesOf, hasLogfmtMessage, textsOf } from "./recordText.ts";
 import type { RecordDoubt } from "../converters/convertResult.ts";
@@ -43,25 +42,37 @@ const wordsAfter = (text: string, row: PatternRow): string => {
   return WORD.test(withoutKnownPairs(rest, row)) || /\s[-+!?]$/.test(rest) ? rest : "";
 };
 
-/** Returns CFG123 if a row leaves a part of a record unread that may deny the step. */
+/** A part of a record that a row leaves unread, and that may deny the step. */
+export type Unmatched =
+  /** The rest of the message. */
+  | { readonly kind: "words"; readonly before: string; readonly after: string }
+  /** The words before the JSON that has the message, or among the pairs of logfmt. */
+  | { readonly kind: "prefix" | "loose"; readonly words: string }
+  | { readonly kind: "field"; readonly fields: readonly string[] };
+
+export const findUnmatched = (row: PatternRow, match: TextMatch, record: unknown): Unmatched | undefined => {
+  const { text, start, end } = match;
+  const before = row.beginsWithStar ? "" : wordsBefore(text.slice(0, start), row);
+  const after = row.endsWithStar ? "" : wordsAfter(text.slice(end), row);
+  if (before !== "" || after !== "") return { kind: "words", before, after };
+  if (text === record && end === text.length) return undefined;
+  const prefix = row.beginsWithStar ? undefined : findWordsBeforeJson(row, text, record);
+  if (prefix !== undefined) return { kind: "prefix", words: prefix };
+  if (row.endsWithStar) return undefined;
+  const loose = findWordsAmongPairs(text, record);
+  if (loose !== undefined) return { kind: "loose", words: loose };
+  const fields = findUnreadOutcomes(row, match, record);
+  return fields.length === 0 ? undefined : { kind: "field", fields };
+};
+
+/** Returns CFG123. Its advice is general, until rowAdvice.ts has tried a row. */
 export const findUnmatchedText = (
   row: PatternRow,
   match: TextMatch,
   record: unknown,
 ): RecordDoubt | undefined => {
-  const { text, start, end } = match;
-  const before = row.beginsWithStar ? "" : wordsBefore(text.slice(0, start), row);
-  const after = row.endsWithStar ? "" : wordsAfter(text.slice(end), row);
-  if (before !== "" || after !== "")
-    return { code: "CFG123", describe: () => describeWords(row, before, after) };
-  if (text === record && end === text.length) return undefined;
-  const prefix = row.beginsWithStar ? undefined : findWordsBeforeJson(row, text, record);
-  if (prefix !== undefined) return { code: "CFG123", describe: () => describePrefix(row, prefix) };
-  if (row.endsWithStar) return undefined;
-  const loose = findWordsAmongPairs(text, record);
-  if (loose !== undefined) return { code: "CFG123", describe: () => describeLooseWords(row, loose) };
-  const field = findUnreadOutcome(row, match, record);
-  return field === undefined ? undefined : { code: "CFG123", describe: () => describeField(row, field) };
+  const unmatched = findUnmatched(row, match, record);
+  return unmatched && { code: "CFG123", describe: () => describe(row, unmatched) };
 };
 
 /** For a message inside JSON, as in `dropped {"msg":"vote"}`. */
@@ -95,16 +106,20 @@ const withoutPairs = (line: string): string => {
 
 const MAX_FIELD_DEPTH = 16;
 
+/** The number of unread fields that a suggested row may name. */
+const MAX_FIELDS = 10;
+
 const isContainer = (value: unknown): value is object => typeof value === "object" && value !== null;
 
 /** Most fields next to a message are only context, but a boolean or an error may say that the step failed. */
-const findUnreadOutcome = (
+const findUnreadOutcomes = (
   row: PatternRow,
   { text, end }: TextMatch,
   record: unknown,
-): string | undefined => {
-  const search = (source: unknown, prefix: string, depth: number): string | undefined => {
-    if (!isContainer(source) || depth === MAX_FIELD_DEPTH) return undefined;
+): readonly string[] => {
+  const paths: string[] = [];
+  const search = (source: unknown, prefix: string, depth: number): void => {
+    if (!isContainer(source) || depth === MAX_FIELD_DEPTH) return;
     for (const key in source) {
       // A duplicate key has a getter that throws.
       const value: unknown = Object.getOwnPropertyDescriptor(source, key)?.value;
@@ -115,69 +130,26 @@ const findUnreadOutcome = (
         value !== "" &&
         (isOutcomeValue(key, value) || isOutcomeField(key) || isSecondMessage);
       if ((!isOutcome && !isContainer(value)) || readsField(row, prefix + key)) continue;
-      const found = isOutcome ? prefix + key : search(value, `${prefix}${key}.`, depth + 1);
-      if (found !== undefined) return found;
+      if (!isOutcome) search(value, `${prefix}${key}.`, depth + 1);
+      else if (paths.length < MAX_FIELDS && !paths.includes(prefix + key)) paths.push(prefix + key);
     }
-    return undefined;
   };
   const texts = textsOf(record);
-  return [
-    ...fieldSourcesOf(record, texts.slice(texts.indexOf(text) + 1)),
-    findEmbeddedJson(text.slice(end))?.[1],
-  ]
-    .map((source) => search(source, "", 0))
-    .find((path) => path !== undefined);
+  for (const source of fieldSourcesOf(record, texts.slice(texts.indexOf(text) + 1))) search(source, "", 0);
+  search(findEmbeddedJson(text.slice(end))?.[1], "", 0);
+  return paths;
 };
 
-const MAX_SUGGESTED_LENGTH = 80;
-
-const toLiteral = (words: string): string => escapePattern(words).replaceAll(/\s+/g, " ");
-
-/** Words with digits differ from line to line. A `null` row keeps them, or it would skip real steps too. */
-const toPattern = (words: string): string =>
-  toLiteral(words).replaceAll(/(?<=[ =])[\w.-]*\d[\w-]*(?= |$)/g, "{_}");
-
-type Wording = Pick<Problem, "message" | "repair">;
-
-const rowText = (pattern: string, { action }: PatternRow): string =>
-  `${jsonText(pattern)}: ${jsonText(action)}`;
-
-const describeWords = (row: PatternRow, before: string, after: string): Wording => {
-  const pattern = row.pattern.trim();
-  const head = before.length > MAX_SUGGESTED_LENGTH ? "*" : "";
-  const tail = after.length > MAX_SUGGESTED_LENGTH ? "*" : "";
-  // The space before `{c=client}` would have to be in the line.
-  const [, text = "", fields = ""] = /^(.*?)((?:\s*\{[^{}=]*=[^{}]*\}(?!\}))*)$/s.exec(pattern) ?? [];
-  const extend = (middle: string, write: (words: string) => string): string =>
-    head +
-    write(before.slice(-MAX_SUGGESTED_LENGTH)) +
-    middle +
-    write(after.slice(0, MAX_SUGGESTED_LENGTH)) +
-    tail;
-  const unchecked = text.replaceAll(/\{\{|\}\}|\{[^{}]*\}/g, (token) => {
-    if (token.length === 2 || token.includes("=")) return token.length === 2 ? token : "";
-    return token.includes("@time") ? "{@time}" : "{_}";
-  });
-  const star = /\s$/.test(before) && !text.startsWith("{") ? "* " : "*";
-  const starred = (before === "" ? "" : star) + text + (/^\s/.test(after) ? " *" : after && "*");
-  const words = [before, after].flatMap((part) => (part === "" ? [] : excerpt(part.trim())));
+const describe = ({ pattern }: PatternRow, unmatched: Unmatched): Pick<Problem, "message" | "repair"> => {
+  if (unmatched.kind === "field")
+    return {
+      message: `the pattern ${jsonText(pattern)} ignores the field ${excerpt(unmatched.fields[0])}, which may say that the step failed`,
+      repair: "If the field decides whether a record is a step, write fromLog in place of patterns.",
+    };
+  const parts = unmatched.kind === "words" ? [unmatched.before, unmatched.after] : [unmatched.words];
+  const words = parts.flatMap((part) => (part === "" ? [] : excerpt(part.trim())));
   return {
-    message: `the pattern ${jsonText(row.pattern)} leaves ${words.join(" and ")} unmatched, which may change the meaning of this line`,
-    repair: `Above that row, add ${jsonText(extend(unchecked, toLiteral))}: null to skip such lines, or ${rowText(extend(text, toPattern) + fields, row)} to check them. If any text may be there, change the row to ${rowText(starred + fields, row)}.`,
+    message: `the pattern ${jsonText(pattern)} ignores ${words.join(" and ")} in this line`,
+    repair: "Above that row, add a row that also has these words, with null if such lines are not steps.",
   };
 };
-
-const describePrefix = (row: PatternRow, words: string): Wording => ({
-  message: `the pattern ${jsonText(row.pattern)} leaves ${excerpt(words.trim())} unmatched, which may change the meaning of this line`,
-  repair: `Above that row, add ${jsonText(`${toLiteral(words.slice(0, MAX_SUGGESTED_LENGTH))}*`)}: null to skip such lines. If any text may be there, change the row to ${rowText(`*${row.pattern}`, row)}.`,
-});
-
-const describeLooseWords = (row: PatternRow, words: string): Wording => ({
-  message: `the pattern ${jsonText(row.pattern)} leaves ${excerpt(words)} unmatched, which may change the meaning of this line`,
-  repair: `Above that row, add ${jsonText(toLiteral(words.slice(0, MAX_SUGGESTED_LENGTH)))}: null to skip such lines. If any text may be there, change the row to ${rowText(`${row.pattern}*`, row)}.`,
-});
-
-const describeField = (row: PatternRow, field: string): Wording => ({
-  message: `the pattern ${jsonText(row.pattern)} does not read the field ${excerpt(field)}, which may say that the step failed`,
-  repair: `If the field does not matter, change the row to ${rowText(`${row.pattern} {_=${field}}`, row)}. If it decides whether the record is a step, write fromLog in place of patterns.`,
-});

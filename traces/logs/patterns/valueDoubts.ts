@@ -3,8 +3,8 @@
 import { excerpt, jsonText } from "../../format/jsonValue.ts";
 import { withoutHeader } from "./lineHeader.ts";
 import type { TextMatch } from "./matchPattern.ts";
+import { patternOf, tokenize } from "./lineTokens.ts";
 import { isDenial } from "./outcomeWords.ts";
-import { escapePattern } from "./parsePattern.ts";
 import type { PatternRow } from "./patternTypes.ts";
 import { UNREAD_ZONE } from "../times/timeScanner.ts";
 import type { RecordDoubt } from "../converters/convertResult.ts";
@@ -30,12 +30,11 @@ const rewriteRow = ({ pattern }: PatternRow, rewrite: (target: string) => string
 /** `targets` are those of a `null` row that name variables. */
 export const unreadVariables = (row: PatternRow, targets: readonly string[]): RecordDoubt => {
   const asserted = rewriteRow(row, (target) => (targets.includes(target) ? `@before.${target}` : target));
-  const ignored = rewriteRow(row, (target) => (targets.includes(target) ? "_" : target));
   return doubtOf(
     "CFG124",
     row,
     `has no action, so its value for ${targets.join(" and ")} is not checked`,
-    `To check the state at this line, change the row to ${asserted}: null. Otherwise change it to ${ignored}: null.`,
+    `Change the row to ${asserted}: null, which checks the state at this line. A value in {_} is ignored.`,
   );
 };
 
@@ -45,7 +44,7 @@ export const unreadIds = (row: PatternRow, labels: readonly string[]): RecordDou
     "CFG124",
     row,
     `has no action, so its value for ${labels.join(" and ")} does not become a member of a set of "ids"`,
-    `If such lines name further members, give the set in the cfg the size of your system. Then change the row to ${rewriteRow(row, (target) => (labels.includes(target) ? "_" : target))}: null.`,
+    `Give the set in the cfg as many members as your system has, and change the row to ${rewriteRow(row, (target) => (labels.includes(target) ? "_" : target))}: null.`,
   );
 
 export const findUnclearColumn = (
@@ -74,6 +73,8 @@ export const findUnclearColumn = (
 /** The mark before a second field, as in `17;retry`, `17/attempt=1`, `n2(rejected)` and `n2:denied`. */
 const SECOND_FIELD = /[,;|([\]!?]|[-=]>|:(?=[\da-fA-F]*[g-zG-Z])|[^\w.=-](?=[\w.-]+=[^=])/;
 
+const IPV6_WITH_PORT = /^\[[\da-f]*:[\da-f:.]*(?:%[\w.-]+)?\]:\d+$/i;
+
 /** Returns CFG125 if a word that is read as one name may consist of several fields. */
 export const findJoinedFields = (
   row: PatternRow,
@@ -86,14 +87,14 @@ export const findJoinedFields = (
     SECOND_FIELD.exec(value)?.[0] ?? (/[:/]/.test(before) && value.includes(before, 1) ? before : undefined);
   // Quotes and brackets show where a value ends.
   if (mark === undefined || /^(?:b?["']|(?:[A-Z][\w.]* ?)?[([{<]).*["')\]}>]$/s.test(value)) return undefined;
-  const name = `{${row.placeholders[index]?.targets.join(", ") ?? ""}}`;
-  const pattern = row.pattern.replace(name, () => `${name}${escapePattern(mark)}*`);
-  return doubtOf(
-    "CFG125",
-    row,
-    `reads ${excerpt(value)} as one value, although it may be several fields`,
-    `If the value ends at the ${jsonText(mark)}, add ${jsonText(pattern)}: ${jsonText(row.action)} above that row.`,
-  );
+  if (IPV6_WITH_PORT.test(value)) return undefined;
+  const claim = `reads ${excerpt(value)} as one value, although it may be several fields`;
+  const end = value.indexOf(mark, 1);
+  if (end < 0) return doubtOf("CFG125", row, claim, "Read the value in fromLog.");
+  const placeholder = `{${row.placeholders[index]?.targets.join(", ") ?? ""}}`;
+  const longer = placeholder + patternOf(tokenize(value.slice(end), () => false));
+  const repair = `If the value is ${excerpt(value.slice(0, end))}, add a copy of the row above it, with ${longer} in place of ${placeholder}.`;
+  return doubtOf("CFG125", row, claim, repair);
 };
 
 /** Returns CFG125 for a list such as `Err([a])` or `[a]...`, of which only the elements are read. */
@@ -114,7 +115,7 @@ export const findDroppedText = (
       "CFG125",
       row,
       `reads a list without the ${excerpt(dropped)} next to it`,
-      "Above that row, add one that has this text.",
+      `Add a copy of the row above it, with ${excerpt(dropped)} next to the placeholder.`,
     ),
   ];
 };
@@ -143,7 +144,7 @@ export const findMissingName = (
     "CFG125",
     row,
     `reads ${excerpt(name)} as a value, although it may be other text of a line whose value is missing`,
-    "Add a row above with this text in place of the placeholder.",
+    `Add a copy of the row above it, with ${excerpt(name)} in place of the placeholder, and with null if such lines are not steps.`,
   );
 };
 
@@ -160,7 +161,7 @@ export const findUnreadZone = (
     "CFG129",
     row,
     `reads its time without ${excerpt(zone)}`,
-    "If all logs have this text, write it in the pattern. Otherwise convert the time in fromLog.",
+    `Write ${excerpt(zone)} in the pattern if all logs have it, and otherwise convert the time in fromLog.`,
   );
 };
 
@@ -168,8 +169,8 @@ export const possibleNone = (row: PatternRow, value: string): RecordDoubt =>
   doubtOf(
     "CFG126",
     row,
-    `reads ${excerpt(value)} as an ordinary value, although it may be an optional or a missing one`,
-    "If it is, add a row above with this text in place of the placeholder, or convert the value in fromLog.",
+    `reads ${excerpt(value)} as an ordinary name, although it may mean that there is no value`,
+    "Log null for a missing value, or convert the text in fromLog.",
   );
 
 export const unknownLeapDay = (row: PatternRow): RecordDoubt =>
@@ -177,7 +178,7 @@ export const unknownLeapDay = (row: PatternRow): RecordDoubt =>
     "CFG127",
     row,
     "reads a time in March without a year, so skew and deadlines assume that February had 29 days",
-    "Unless that is so, log the year, or add it in fromLog.",
+    "Log the year with each time.",
   );
 
 const STREAM_SUFFIX = /(?<=.)[._-](?:(?:std)?(?:out|err)|error|debug|info|warn|access|audit)$/i;
@@ -190,6 +191,6 @@ export const findStreamSuffix = (row: PatternRow, name: string): RecordDoubt | u
     "CFG125",
     row,
     `takes ${excerpt(name)} from the name of the file, although ${excerpt(suffix)} may only be the kind of log`,
-    "If it is, take the name from place.file in fromLog.",
+    "In fromLog, take the name from place.file.",
   );
 };

@@ -5,9 +5,12 @@ import {
   type RecordDoubt,
   type Convert,
 } from "../../../../traces/logs/converters/convertResult.ts";
+import { withSample, type SampledLine } from "../../../../traces/logs/patterns/lineSample.ts";
 import { OPEN_ACTION } from "../../../../traces/logs/patterns/patternTable.ts";
 import type { PatternRow } from "../../../../traces/logs/patterns/patternTypes.ts";
 import { LineError } from "../../../../traces/logs/patterns/printedValues.ts";
+import { adviseRows } from "../../../../traces/logs/patterns/rowAdvice.ts";
+import { adviseTimes } from "../../../../traces/logs/patterns/timeAdvice.ts";
 import { unreadIds, unreadVariables } from "../../../../traces/logs/patterns/valueDoubts.ts";
 import { allOf, failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import { memoizeByIdentity } from "../../../common/collections.ts";
@@ -37,7 +40,9 @@ export const bindPatterns = (
   spec: LoadedSpec,
 ): Result<LogConverter | undefined> => {
   if (converter?.patterns === undefined) return success(converter);
-  const table = converter.patterns;
+  const sample: SampledLine[] = [];
+  const { patterns, maySkip } = converter;
+  const table = withSample(patterns, sample);
   const resolved = allOf(table.rows.map((row) => resolve(row, spec)));
   if (!resolved.ok) return failure(...withFewOpenRows(resolved.problems));
   const events = resolved.value.flatMap((row) => (row ? { line: 1, event: toExample(row) } : []));
@@ -71,7 +76,9 @@ export const bindPatterns = (
       throw new LineError(`with the pattern ${jsonText(table.rows[index]?.pattern)}, ${error.message}`);
     }
   };
-  return success({ ...converter, convert, checkRun: context.times.checkRun });
+  const advise: LogConverter["advise"] = (warnings) =>
+    adviseTimes(adviseRows(warnings, patterns, sample, maySkip !== undefined), patterns, sample);
+  return success({ ...converter, patterns: table, convert, advise, checkRun: context.times.checkRun });
 };
 
 const findLabelDoubts = (row: PatternRow, spec: LoadedSpec): readonly RecordDoubt[] => {

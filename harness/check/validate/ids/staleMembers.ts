@@ -47,7 +47,7 @@ export const findStaleMembers = (
   const doubt: Problem = {
     code: "CFG131",
     message: `${name} is "ids" and has ${joinNames(foreign)}, but another constant or definition names the cfg's members ${joinNames(named)}`,
-    repair: `Define it in terms of ${name}, or write the real ids in the cfg and remove ${name} from constants in the config file.`,
+    repair: `Write the real ids in the cfg, and remove ${name} from constants in the config file.`,
     about: [name],
     advisory: true,
   };

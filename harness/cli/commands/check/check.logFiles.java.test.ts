@@ -90,6 +90,6 @@ describe("tla-conformance check on log files", () => {
       warnings: ["TRC019 a.log"],
     });
     const { text } = await runCommand(createProject(logs, 'traces: ["*.log"]'), context);
-    expect(text.match(/TRC019 \S+/g)).toEqual([expect.stringMatching(/a\.log:2:$/)]);
+    expect(text.match(/(?<=warning )TRC019 \S+/g)).toEqual([expect.stringMatching(/a\.log:2:$/)]);
   });
 });

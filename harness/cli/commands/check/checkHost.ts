@@ -3,7 +3,8 @@ import { traceProblem } from "../../../../traces/format/codes.ts";
 import { groupBy } from "../../../../traces/groupBy.ts";
 import type { Problem } from "../../../../traces/problem.ts";
 import { formatErrors, joinLines } from "../../../report/lines.ts";
-import { applyAcknowledgements, isAcknowledged, warningLine } from "../../../common/warnings.ts";
+import { applyAcknowledgements, isAcknowledged } from "../../../common/warnings.ts";
+import { warningLine } from "../../../common/warningText.ts";
 import { catchProblems } from "../../session/command.ts";
 import type { CommandContext } from "../../session/options.ts";
 import { formatFailure } from "./host/failureText.ts";
@@ -226,7 +227,7 @@ const settingsWarning = (test: string): Problem => ({
     `the traces of ${test || "this test"} are validated as separate runs only because their constants or options differ`,
   ),
   repair:
-    'If they are one run, give them the same constants and options. Otherwise give each run its own test, or set "merge": false.',
+    'Give them the same constants and options if they are one run, and otherwise add "merge": false to the config file.',
   about: [test],
 });
 

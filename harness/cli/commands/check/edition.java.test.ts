@@ -6,6 +6,7 @@ import type { DoubtCode } from "../../../common/edition.ts";
 import type { CheckOptions } from "./check.ts";
 import { checkFiles } from "./fixtures/checkFiles.ts";
 import { DOUBT_EXAMPLES, type Repetition } from "./fixtures/doubtExamples.ts";
+import { DOUBT_FIXES, type Fix } from "./fixtures/doubtFixes.ts";
 import { REPETITIONS, ROUTES, SETTINGS, writeExample, type Outcome } from "./fixtures/doubtRoutes.ts";
 import {
   CFG,
@@ -27,12 +28,13 @@ const root = directoryForSuite();
 describe.each(Object.keys(DOUBT_EXAMPLES) as DoubtCode[])("the doubt %s", (code) => {
   const { raisedBy = "check", verdict = "conforms", keepsRuns, without = [] } = DOUBT_EXAMPLES[code];
 
-  const expectedWith = (setting: (typeof SETTINGS)[number], { runs, stored }: Outcome): Outcome => {
+  const expectedWith = (setting: (typeof SETTINGS)[number], { runs, stored, text }: Outcome): Outcome => {
     const isOpen = setting === "edition";
     const results = [isOpen && keepsRuns !== true ? code : verdict];
     return {
       exitCode: isOpen ? 2 : { conforms: 0, diverges: 1 }[verdict],
       warnings: setting === "acknowledged" ? [] : [code],
+      text,
       ...(runs && { runs: results }),
       ...(stored && { stored: results }),
     };
@@ -57,6 +59,24 @@ describe.each(Object.keys(DOUBT_EXAMPLES) as DoubtCode[])("the doubt %s", (code)
   for (const name of repetitions)
     test(`has the same results: ${name}`, { tags: "nightly" }, () => expectAllSettings(REPETITIONS[name]));
 });
+
+for (const [code, { printed, apply, right, wrong }] of Object.entries(DOUBT_FIXES) as [DoubtCode, Fix][])
+  test(
+    `the printed fix of ${code} gives a right and a wrong run their verdicts`,
+    { tags: code === "CFG123" ? [] : ["nightly"] },
+    async () => {
+      const route = ROUTES[DOUBT_EXAMPLES[code].raisedBy ?? "check"];
+      const { text, runs } = await route(writeExample(root, code, "edition"));
+      expect(text).toMatch(printed);
+      const fix = apply?.(printed.exec(text)?.[1] ?? "") ?? {};
+      const ofRight = await route(writeExample(root, code, "edition", [fix, right]));
+      expect(ofRight, ofRight.text).toMatchObject({ exitCode: 0, warnings: [] });
+      const ofWrong = await route(writeExample(root, code, "edition", [fix, wrong]));
+      // A test integration has only one kind of failure.
+      if (runs === undefined) expect(ofWrong.text).toContain("diverges");
+      expect(ofWrong, ofWrong.text).toMatchObject({ exitCode: runs === undefined ? 2 : 1, warnings: [] });
+    },
+  );
 
 const check = (keys: string, logs: Files, options?: CheckOptions, others?: Files) =>
   checkFiles(root, tillProject(keys, logs, others), ["logs"], options);

@@ -13,7 +13,7 @@ export const untestedDriverWarnings = (
   const warning: Problem = {
     code: "CFG140",
     message: `no model has tested the driver of ${name}, because all models that do so are slow${fallback}`,
-    repair: 'Pass --all, or add a model that is not slow, with "replay": true or "simulate": 20.',
+    repair: "Pass --all, which also runs the slow models.",
     advisory: true,
   };
   return applyAcknowledgements(withEditionAdvice([warning], declarations.edition?.()), acknowledge);

@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import { LineClusters } from "./lineClusters.ts";
-import { isWord } from "./lineTokens.ts";
+import { isWord } from "../../../../traces/logs/patterns/lineTokens.ts";
 import { textsOf } from "../../../../traces/logs/patterns/recordText.ts";
 import { RecordCounter } from "../../../../traces/logs/recordCounts.ts";
 import { thresholds } from "../../../../traces/thresholds.ts";

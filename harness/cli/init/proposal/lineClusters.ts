@@ -1,7 +1,14 @@
 import { groupBy } from "../../../../traces/groupBy.ts";
 import { MESSAGE_FIELDS } from "../../../../traces/logs/recordKinds.ts";
-import { isWord, OUTCOME, tokenize, type Token } from "./lineTokens.ts";
-import { escapePattern } from "../../../../traces/logs/patterns/parsePattern.ts";
+import {
+  isWord,
+  messageIn,
+  OUTCOME,
+  patternOf,
+  patternParts,
+  tokenize,
+  type Token,
+} from "../../../../traces/logs/patterns/lineTokens.ts";
 import { textsOf } from "../../../../traces/logs/patterns/recordText.ts";
 
 // Finds the kinds of line in a log, in the manner of Drain (He et al., 2017): values are masked, and then lines that
@@ -31,14 +38,6 @@ const MAX_TEMPLATES = 5000;
 /** From this number of different words in one place, they are ids. */
 const MANY_WORDS = 8;
 
-const patternParts = (tokens: readonly Token[]): readonly string[] =>
-  tokens.map(
-    ({ text, isValue, followsSpace }) => (followsSpace ? " " : "") + (isValue ? "{_}" : escapePattern(text)),
-  );
-
-/** Returns a pattern for the whole message. It has no `*`, which would also match a further word such as "not". */
-export const patternOf = (tokens: readonly Token[]): string => patternParts(tokens).join("");
-
 /** Returns the key of a token in `key=value`, unless the value is the message. */
 const keyAt = (tokens: readonly Token[], index: number): string | undefined => {
   const key = tokens[index - 1]?.text === "=" ? tokens[index - 2]?.text : undefined;
@@ -61,7 +60,7 @@ export class LineClusters {
 
   add(record: unknown): void {
     const { isActionName, isIdKey, isSpecWord } = this.#vocabulary;
-    const words = tokenize(textsOf(record)[0] ?? "", isActionName);
+    const words = tokenize(messageIn(textsOf(record)[0] ?? ""), isActionName);
     const tokens = mask(
       words,
       ({ text }, index) => isIdKey(keyAt(words, index) ?? "") && !OUTCOME.test(text),

@@ -231,6 +231,6 @@ const refuseRounding = (names: readonly string[]): Call =>
 const roundingWarning = (name: string): Problem => ({
   code: "CFG098",
   message: `the config file uses the field ${JSON.stringify(name)} as a number, so its values were rounded to 16 digits`,
-  repair: "Convert it explicitly, as in Number(ts) / 1e6, or compute with bigints, as in ts / 1000000n.",
+  repair: `Write Number(${name}) where a rounded value is enough, as for a time.`,
   advisory: true,
 });

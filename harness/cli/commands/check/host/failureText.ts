@@ -10,7 +10,7 @@ import { flattenLines, formatErrors, joinLines } from "../../../../report/lines.
 import type { LoadedSpec } from "../../../../spec/load/loadSpec.ts";
 import { flagWords, quoteCommand } from "../../../../common/text.ts";
 import { strictWarnings } from "../../../../common/verdict.ts";
-import { warningLine } from "../../../../common/warnings.ts";
+import { warningLine } from "../../../../common/warningText.ts";
 import { currentInstallation } from "../../../session/installation.ts";
 import { pickFlags } from "../../../session/options.ts";
 import { parseQuintOptions, quintFlags } from "../../../session/quintOptions.ts";

@@ -1,5 +1,6 @@
 import type { Problem } from "../../../../../traces/problem.ts";
-import { isOnlyCounted, warningLine } from "../../../../common/warnings.ts";
+import { isOnlyCounted } from "../../../../common/warnings.ts";
+import { warningLine } from "../../../../common/warningText.ts";
 
 /** These warnings ask for more varied runs, which no single test is expected to supply, or restate its failure. */
 const SUITE_WARNINGS: ReadonlySet<string> = new Set([

@@ -1,5 +1,5 @@
-import { patternOf, type LineClusters, type LineKind } from "../lineClusters.ts";
-import { isWord } from "../lineTokens.ts";
+import type { LineClusters, LineKind } from "../lineClusters.ts";
+import { isWord, patternOf } from "../../../../../traces/logs/patterns/lineTokens.ts";
 import { parsePatternTable } from "../../../../../traces/logs/patterns/patternTable.ts";
 import { LineError } from "../../../../../traces/logs/patterns/printedValues.ts";
 import type { Pause } from "../pause.ts";

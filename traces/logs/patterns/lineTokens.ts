@@ -1,10 +1,8 @@
-import { findEmbeddedJson } from "../../../../traces/logs/recordKinds.ts";
-import { TRAILING_LOGGER, withoutHeader } from "../../../../traces/logs/patterns/lineHeader.ts";
-import {
-  matchesAt,
-  ValueScanner,
-  withoutPunctuation,
-} from "../../../../traces/logs/patterns/printedValues.ts";
+import { findEmbeddedJson } from "../recordKinds.ts";
+import { TIMESTAMP } from "../times/timeScanner.ts";
+import { TRAILING_LOGGER, withoutHeader } from "./lineHeader.ts";
+import { escapePattern } from "./parsePattern.ts";
+import { matchesAt, ValueScanner, withoutPunctuation } from "./printedValues.ts";
 
 /** A word, a punctuation mark or a value of a message. */
 export interface Token {
@@ -40,9 +38,8 @@ const VALUE = /^\P{L}*$|[\d\\@,]|(?<!\p{L})\/|\/.*[/.]|^[a-f]{8,}$/u;
 /** Matches two words in a row, as in `[PUB news 5]` or `"stale term 2"`. */
 const PHRASE = /(?<![\p{L}\d])\p{L}+ [\p{L}\d]/u;
 
-/** Splits a line into tokens. `isName` recognizes the words that only look like values, such as `Phase1a`. */
-export const tokenize = (line: string, isName: (text: string) => boolean): readonly Token[] => {
-  const text = messageIn(line);
+/** Splits a text into tokens. `isName` recognizes the words that only look like values, such as `Phase1a`. */
+export const tokenize = (text: string, isName: (text: string) => boolean): readonly Token[] => {
   const scanner = new ValueScanner(text);
   const endOfWhole = (start: number): number => {
     if (/\w=$/.test(text.slice(Math.max(0, start - 2), start))) {
@@ -60,12 +57,15 @@ export const tokenize = (line: string, isName: (text: string) => boolean): reado
     return [word, VALUE.test(word)];
   };
   const tokens: Token[] = [];
+  // The names of days and months in a time are values too.
+  let endOfTime = 0;
   for (let start = 0; start < text.length; start += 1) {
     if (/\s/.test(text.charAt(start))) continue;
+    if (start >= endOfTime && matchesAt(TIMESTAMP, text, start)) endOfTime = TIMESTAMP.lastIndex;
     const [word, looksLikeValue] = readAt(start);
     const token = {
       text: word,
-      isValue: looksLikeValue && !isName(word),
+      isValue: (looksLikeValue && !isName(word)) || (start < endOfTime && /\w/.test(word)),
       followsSpace: tokens.length > 0 && /\s/.test(text.charAt(start - 1)),
     };
     const joined = token.isValue && !token.followsSpace && tokens.at(-1)?.isValue ? tokens.pop() : undefined;
@@ -77,3 +77,11 @@ export const tokenize = (line: string, isName: (text: string) => boolean): reado
 
 export const isWord = (token: Token | undefined): boolean =>
   token?.isValue === false && /\p{L}/u.test(token.text);
+
+export const patternParts = (tokens: readonly Token[]): readonly string[] =>
+  tokens.map(
+    ({ text, isValue, followsSpace }) => (followsSpace ? " " : "") + (isValue ? "{_}" : escapePattern(text)),
+  );
+
+/** Returns a pattern for the whole text. It has no `*`, which would also match a further word such as "not". */
+export const patternOf = (tokens: readonly Token[]): string => patternParts(tokens).join("");

@@ -1,0 +1,41 @@
+import { expect, test } from "vitest";
+import type { Problem } from "../../traces/problem.ts";
+import { withEditionAdvice } from "./edition.ts";
+import { warningLines } from "./warningText.ts";
+
+const doubt = (file: string, row: string, code = "CFG125"): Problem => ({
+  code,
+  file,
+  line: 1,
+  message: `a doubt about ${file}`,
+  source: "the line",
+  repair: "The fix.",
+  about: [row],
+});
+
+test("a doubt is shown once for each row, and one entry acknowledges all rows", () => {
+  expect(
+    warningLines([doubt("a.log", "in {a}"), doubt("b.log", "in {a}"), doubt("c.log", "out {a}")]),
+  ).toEqual([
+    "warning CFG125 a.log:1: a doubt about a.log",
+    "    | the line",
+    "    try: The fix.",
+    "warning CFG125 c.log:1: a doubt about c.log",
+    "    | the line",
+    "    try: The fix.",
+    expect.stringContaining('{ "code": "CFG125", "about": ["in {a}","out {a}"], "reason": "..." }'),
+  ]);
+});
+
+test("without the edition, a report names it once, and offers no acknowledgement", () => {
+  const lines = warningLines(withEditionAdvice([doubt("a.log", "in"), doubt("a.log", "out")], undefined));
+  expect(lines.filter((line) => /edition|acknowledge/.test(line))).toEqual([
+    'With "edition": 2027 in the config file, CFG125 makes the result inconclusive.',
+  ]);
+});
+
+test("the suggested table is valid JSON", () => {
+  const patterns = { 'say "{a}"\t': "Say", "\u202e*": null };
+  const lines = warningLines([{ ...doubt("a.log", "say", "CFG123"), patterns }]);
+  expect(JSON.parse(`{${lines.slice(4).join("\n")}}`)).toEqual({ patterns });
+});

@@ -1,0 +1,70 @@
+import { jsonText } from "../../traces/format/jsonValue.ts";
+import { groupBy } from "../../traces/groupBy.ts";
+import type { Problem } from "../../traces/problem.ts";
+import { acknowledgementOf, isDoubt } from "./edition.ts";
+import { pluralize, problemLines } from "./text.ts";
+import { isAcknowledged, isOnlyCounted } from "./warnings.ts";
+
+/** Formats a warning on a single line, with its suggested fix or the reason why it is acknowledged. */
+export const warningLine = ({ repair, acknowledged, note, ...warning }: Problem): string => {
+  const [head] = problemLines(acknowledged === undefined ? "warning" : "acknowledged", warning);
+  const rest =
+    acknowledged === undefined ? [repair, note].filter(Boolean).join(" ") : `Reason: ${acknowledged}`;
+  return [head, rest].filter(Boolean).join(". ");
+};
+
+/** Formats the warnings of a report. Without `verbose`, the acknowledged warnings are only counted. */
+export const warningLines = (warnings: readonly Problem[], verbose = false): readonly string[] => {
+  const counted = verbose ? [] : warnings.filter(isOnlyCounted);
+  const listed = verbose ? warnings : withoutRepeats(warnings.filter((warning) => !isOnlyCounted(warning)));
+  const open = warnings.filter((warning) => !isAcknowledged(warning));
+  const codes = [...new Set(counted.map(({ code }) => code))].join(", ");
+  return [
+    ...listed.flatMap((warning) =>
+      isAcknowledged(warning) ? warningLine(warning) : problemLines("warning", warning),
+    ),
+    ...formatPatterns(open),
+    ...formatAcknowledgements(open),
+    ...new Set(open.flatMap(({ note }) => note ?? [])),
+    ...(counted.length === 0
+      ? []
+      : [`${pluralize(counted.length, "warning")} acknowledged in the config file: ${codes}`]),
+  ];
+};
+
+/** Keeps the first of the doubts that the lines of several logs raise about one subject, such as a row of `patterns`. */
+const withoutRepeats = (warnings: readonly Problem[]): readonly Problem[] => {
+  const keyOf = (warning: Problem): string | Problem =>
+    isDoubt(warning) && warning.source !== undefined
+      ? JSON.stringify([warning.code, warning.about ?? warning.message])
+      : warning;
+  return [...groupBy(warnings, keyOf).values()].map(([first]) => first);
+};
+
+const formatPatterns = (warnings: readonly Problem[]): readonly string[] => {
+  const rows = Object.entries(warnings.find(({ patterns }) => patterns)?.patterns ?? {});
+  if (rows.length === 0) return [];
+  return [
+    "This table has the suggested rows, except where you must choose one. Check their actions, and paste it into the config file:",
+    '  "patterns": {',
+    ...rows.map(
+      ([pattern, action], index) =>
+        `    ${jsonText(pattern)}: ${JSON.stringify(action)}${index < rows.length - 1 ? "," : ""}`,
+    ),
+    "  }",
+  ];
+};
+
+/** A doubt has a note unless the edition is on. The entry for a code covers all of its doubts. */
+const formatAcknowledgements = (warnings: readonly Problem[]): readonly string[] => {
+  const doubts = warnings.filter((warning) => isDoubt(warning) && warning.note === undefined);
+  const entries = [...groupBy(doubts, ({ code }) => code).values()]
+    .filter((group) => !group.some(({ code }) => ROW_DOUBTS.has(code)))
+    .map(acknowledgementOf);
+  return entries.length === 0
+    ? []
+    : [`If a guess is right, add its entry to acknowledge in the config file: ${entries.join(", ")}`];
+};
+
+/** A row settles these, and also keeps the doubt about lines of a new kind. An acknowledgement would hide those. */
+const ROW_DOUBTS: ReadonlySet<string> = new Set(["CFG122", "CFG123", "CFG124"]);

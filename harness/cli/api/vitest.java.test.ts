@@ -273,9 +273,9 @@ it("responds", () => { call.hadNoEffect(); c1.take(); });`);
           { options },
         );
         expect(status, output).toBe(0);
-        expect(readdirSync(path.join(directory, "runs", "tests")).map((name) => path.extname(name))).toEqual([
-          ".ndjson",
-        ]);
+        expect(
+          readdirSync(path.join(directory, "runs", "tests")).map((name) => path.extname(name) || name),
+        ).toEqual([".gitignore", ".ndjson"]);
       },
     );
 

@@ -1,9 +1,10 @@
 import { createHash, randomBytes } from "node:crypto";
-import { createReadStream, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { createReadStream, readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { memoize } from "../../common/collections.ts";
 import { packageFile } from "../../common/files.ts";
+import { createDirectory, createIgnoredDirectory } from "../../common/ignoredDirectory.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
 import { escapeCiCommands } from "../../common/text.ts";
 import { check, type CheckOptions } from "./index.ts";
@@ -13,7 +14,7 @@ import { TRACES } from "../../../traces/recorder/recordFile.ts";
 import { findConfig } from "../config/project.ts";
 import { CHANNEL, OWN_FILE, PLUGIN_NAME, PREFIX, UNRECORDED, type PluginApi } from "./vitestChannel.ts";
 import type { HostPaths } from "./vitestHost.ts";
-import { finishRecording, RECORDING } from "./vitestRecordings.ts";
+import { finishRecording, RECORDING, removeRecordings } from "./vitestRecordings.ts";
 
 interface VitestConfig {
   readonly env?: Readonly<Record<string, string | undefined>>;
@@ -105,8 +106,8 @@ const createReporter = (paths: HostPaths, prefixes: readonly string[], options: 
   let stopHost: (() => Promise<void>) | undefined;
   return {
     onTestRunStart: async () => {
-      rmSync(paths.traces, { recursive: true, force: true });
-      mkdirSync(paths.traces, { recursive: true });
+      await (options.outDir === undefined ? createIgnoredDirectory : createDirectory)(paths.traces);
+      removeRecordings(paths.traces);
       stopHost ??= await (await import("./vitestHost.ts")).startHost(paths, options);
     },
     onTestRunEnd: async () => {

@@ -38,7 +38,8 @@ import type { Proposal } from "../init/proposal/proposal.ts";
 import { logSteps, proposalLines, proposeForProject } from "../init/logSetup.ts";
 import { detectLanguage } from "../init/detectProject.ts";
 import { emitGraph } from "./replay/emit.ts";
-import { createGraphRequest, openSession, removeRunDir, type Session } from "../session/session.ts";
+import { DEFAULT_OUT_DIR, removeRunDir } from "../session/runDirectory.ts";
+import { createGraphRequest, openSession, type Session } from "../session/session.ts";
 import { writeText, readReportText } from "../session/userFiles.ts";
 import { isQuintFile } from "../../quint/origin.ts";
 import { parseQuintOptions, requireQuintSpec } from "../session/quintOptions.ts";
@@ -61,13 +62,12 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
   const existing = await readExistingProject(config);
   const choice = await chooseFiles(options, existing);
   failOn(requireQuintSpec(choice.specFile, options));
-  const detectedLanguage = detectLanguage(options.language, readPackageJson());
-  const defaultLanguage = currentInstallation().sitePackages === undefined ? javascript : python;
-  const language = detectedLanguage ?? defaultLanguage;
+  const { detectedLanguage, defaultLanguage, language } = chooseLanguage(options);
   const findObstacle = (paths: SpecPaths) =>
     findDriverObstacle(detectedLanguage, defaultLanguage, paths, options);
   // `--language` asks for a driver, whereas checking a log needs none.
   if (options.language !== undefined && options.log === undefined) failOn(findObstacle(choice));
+  const hasNewOutDir = options.outDir === undefined && !existsSync(DEFAULT_OUT_DIR);
   const session = await openSession("init", options, context);
   const newCfgs = await writeNewCfg(choice, session);
   const { spec, specFiles } = await openChosenSpec(choice, (paths) => openWithMainModule(paths, session));
@@ -96,7 +96,7 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
   const files = renderProjectFiles(project, config, proposal?.report.config);
   const { written, kept, warnings } = await writeProject(project, files, spec, session);
   // Remove the run directory, because its mere presence can keep pip from installing the project.
-  if (warnings.length === 0) await removeRunDir(session);
+  if (warnings.length === 0) await removeRunDir(session.runDir, hasNewOutDir);
   const nextSteps = [
     ...logSteps(proposal),
     ...(choices === null ? [] : describeQuintChoices(spec, choices)),
@@ -123,6 +123,12 @@ const NO_DRIVER: Scaffold = {
     "  npx tla-conformance                      checks the model",
     "  npx tla-conformance check FILE           validates a trace, which needs no driver (see traces/README.md)",
   ],
+};
+
+const chooseLanguage = (options: InitOptions) => {
+  const detectedLanguage = detectLanguage(options.language, readPackageJson());
+  const defaultLanguage = currentInstallation().sitePackages === undefined ? javascript : python;
+  return { detectedLanguage, defaultLanguage, language: detectedLanguage ?? defaultLanguage };
 };
 
 const describeObstacle = (obstacle: Problem | null): readonly Problem[] =>

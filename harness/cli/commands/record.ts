@@ -21,7 +21,7 @@ import type { RecordFunction, RecordRequest, RecordResult } from "../config/defi
 import type { Project } from "../config/project.ts";
 import { selectProject } from "../session/openProject.ts";
 import { parsePositiveInteger, type CommandContext, type CommonOptions } from "../session/options.ts";
-import { makeRunDir } from "../session/session.ts";
+import { makeRunDir } from "../session/runDirectory.ts";
 import { checkOverwrite, writeText } from "../session/userFiles.ts";
 import { countRecorded, describeRecorded, type RecordedCounts } from "./recordedCounts.ts";
 

@@ -4,6 +4,7 @@ import open from "open";
 import type { Environment } from "../../common/files.ts";
 import { defineCommand, usageError } from "../session/command.ts";
 import type { CommandContext, CommonOptions } from "../session/options.ts";
+import { DEFAULT_OUT_DIR } from "../session/runDirectory.ts";
 import { HTML_REPORT_FILE } from "../session/userFiles.ts";
 
 /**
@@ -13,7 +14,7 @@ import { HTML_REPORT_FILE } from "../session/userFiles.ts";
 export const show = defineCommand(
   "show",
   async (reportFile: string | undefined, options: CommonOptions, { env }: Pick<CommandContext, "env">) => {
-    const { outDir = "runs" } = options;
+    const { outDir = DEFAULT_OUT_DIR } = options;
     const file = reportFile ?? findLatestReport(outDir);
     if (file === undefined) {
       const repair = "Run npx tla-conformance first, or pass a file: npx tla-conformance show report.html";

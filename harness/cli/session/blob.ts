@@ -7,6 +7,7 @@ import type { Trace } from "../../../traces/format/trace.ts";
 import { isTraceStart } from "../../../traces/files/fileStart.ts";
 import { MANY_RUNS } from "../../check/result/shownRuns.ts";
 import { tryOrNull, fileSize, packageVersion } from "../../common/files.ts";
+import { createIgnoredDirectory } from "../../common/ignoredDirectory.ts";
 import { hasNotations, loadedNotations } from "../../common/notation.ts";
 import type { ReportSources } from "../../report/behaviour/caseBehaviour.ts";
 import type { Case } from "../../report/cases/case.ts";
@@ -15,6 +16,7 @@ import type { Reporter } from "../../report/reporter.ts";
 import { formatShard, SINGLE_SHARD } from "../../common/shard.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import { quoteCommand } from "../../common/text.ts";
+import { DEFAULT_OUT_DIR } from "./runDirectory.ts";
 import { selectEmbeddedRuns } from "./embeddedRuns.ts";
 import { packOutcomes, unpackOutcomes } from "./sharedOutcomes.ts";
 import { upgradeFindings } from "./upgradeFindings.ts";
@@ -40,7 +42,7 @@ export const prepareBlob = async (
   paths: readonly string[],
   options: CommonOptions,
 ): Promise<BlobRequest | undefined> => {
-  const { shard = SINGLE_SHARD, outDir = "runs", reporter = [], copyDirectory } = options;
+  const { shard = SINGLE_SHARD, outDir, reporter = [], copyDirectory } = options;
   const explicitFile = reporter.find(({ name }) => name === "blob")?.file;
   if (options.shard === undefined && explicitFile === undefined) return undefined;
   const commandArgs = [
@@ -50,7 +52,10 @@ export const prepareBlob = async (
   ];
   // The name includes a hash of the command line, because several commands may write shards to one directory.
   const name = `${command}-${sha256(commandArgs.join("\0")).slice(0, 6)}-${shard.index}-of-${shard.of}.blob`;
-  const file = explicitFile ?? path.join(outDir, "shards", name);
+  const file = explicitFile ?? path.join(outDir ?? DEFAULT_OUT_DIR, "shards", name);
+  // If the directory cannot be created, the reporter says so.
+  if ((explicitFile ?? outDir) === undefined)
+    await createIgnoredDirectory(path.dirname(file)).catch(() => undefined);
   await remove(file);
   return { shard, words: commandArgs, file, copyDirectory };
 };

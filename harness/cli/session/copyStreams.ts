@@ -5,7 +5,7 @@ import { traceProblem } from "../../../traces/format/codes.ts";
 import { makeDirectory } from "../../common/files.ts";
 import { commandError, INTERRUPTED, orFail, usageError } from "./command.ts";
 import type { CommandContext, CommonOptions } from "./options.ts";
-import { makeRunDir } from "./session.ts";
+import { makeRunDir } from "./runDirectory.ts";
 import { removeTemporary } from "../../tlc/removeTemporary.ts";
 
 /**

@@ -1,12 +1,10 @@
-import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { IGNORE_ALL, IGNORE_FILE } from "../../traces/files/generatedDirectory.ts";
 import { errorCode, makeDirectory } from "./files.ts";
 
 // `runs` may also hold the user's own files, now or later. So Git is told to ignore each directory that the tool
 // creates there, and never `runs` itself.
-
-const IGNORE_FILE = ".gitignore";
-const IGNORE_ALL = "# Created by tla-conformance.\n*\n";
 
 /** Creates a directory and its parents. Returns false if the name is taken. */
 export const createDirectory = async (directory: string): Promise<boolean> => {
@@ -26,7 +24,3 @@ export const createIgnoredDirectory = async (directory: string): Promise<boolean
   if (isNew) await writeFile(path.join(directory, IGNORE_FILE), IGNORE_ALL);
   return isNew;
 };
-
-/** Returns whether `createIgnoredDirectory` has created a directory. */
-export const isIgnoredDirectory = async (directory: string): Promise<boolean> =>
-  (await readFile(path.join(directory, IGNORE_FILE), "utf8").catch(() => "")) === IGNORE_ALL;

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { directoryForTest } from "../fixtures/temporaryDirectory.ts";
 import { writeFiles } from "../fixtures/writeFiles.ts";
+import { IGNORE_ALL } from "./generatedDirectory.ts";
 import { findTraces } from "./traceFile.ts";
 import { unreadFileWarnings, unreadIncarnationWarnings } from "./unreadFiles.ts";
 
@@ -35,6 +36,8 @@ it.each([
   [{ "a.ndjson": "A", "b.log": "A" }, "b.log"],
   [{ "a.log": "A", "a.log.gz": "A", "a.log.1": "A", "empty.txt": "", ".git/HEAD": "A" }, ""],
   [{ "a.log": "A", "Spec.tla": "A", README: "A", "conformance.config.json": "{}" }, ""],
+  [{ "a.log": "A", "1/.gitignore": IGNORE_ALL, "1/tlc.out": "A" }, ""],
+  [{ "a.log": "A", "1/.gitignore": "*\n", "1/b.out": "A" }, "1/b.out (advisory)"],
   [{ "t/history.edn": "A", "t/jepsen.log": "A", "t/n1/server.log": "A" }, ""],
 ])("names the unread logs of a directory: %j", async (contents, names) => {
   expect(await warningFor(contents, true)).toBe(names);

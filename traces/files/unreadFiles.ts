@@ -3,6 +3,7 @@ import path from "node:path";
 import { traceProblem } from "../format/codes.ts";
 import type { Problem } from "../problem.ts";
 import { uncompressedName } from "./compression.ts";
+import { withoutGeneratedFiles } from "./generatedDirectory.ts";
 import { withoutJepsenTests } from "./jepsenStore.ts";
 import { readTextPrefix } from "./regularFile.ts";
 import { parseLogParts } from "./rotatedLogs.ts";
@@ -35,7 +36,7 @@ export const unreadFileWarnings = async (
   const warnings: Problem[] = [];
   let isCovered: ((file: string, log: string) => boolean) | undefined;
   for (const directory of directories) {
-    const listed = await listFiles(directory).catch(() => []);
+    const listed = await withoutGeneratedFiles(directory, await listFiles(directory).catch(() => []));
     if (listed.every((file) => read.has(file))) continue;
     isCovered ??= createCoverageTest(files);
     const likely: string[] = [];

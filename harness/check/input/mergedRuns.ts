@@ -6,6 +6,7 @@ import { withoutUnsuccessfulHistories } from "../../../traces/histories/failedOp
 import { readLog } from "../../../traces/logs/readLog.ts";
 import { decodeTrace, readTrace } from "../../../traces/format/decode.ts";
 import { listClusterLogs, runDirectoryOf } from "../../../traces/files/clusterRun.ts";
+import { IGNORE_FILE } from "../../../traces/files/generatedDirectory.ts";
 import { readTextPrefix } from "../../../traces/files/regularFile.ts";
 import { findTraces } from "../../../traces/files/traceFile.ts";
 import { incarnationOf } from "../../../traces/ordering/processes.ts";
@@ -95,7 +96,8 @@ const findTextFiles = async (directory: string): Promise<readonly string[]> => {
   for (const entry of readdirSync(directory, { withFileTypes: true })) {
     const file = path.join(directory, entry.name);
     if (entry.isDirectory()) textFiles.push(...(await findTextFiles(file)));
-    else if ((await readTextPrefix(file))?.includes("\0") !== true) textFiles.push(file);
+    else if (entry.name !== IGNORE_FILE && (await readTextPrefix(file))?.includes("\0") !== true)
+      textFiles.push(file);
   }
   return textFiles.sort();
 };

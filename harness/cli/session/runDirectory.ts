@@ -1,10 +1,7 @@
 import { readdir, rm, rmdir, stat } from "node:fs/promises";
 import path from "node:path";
-import {
-  createDirectory,
-  createIgnoredDirectory,
-  isIgnoredDirectory,
-} from "../../common/ignoredDirectory.ts";
+import { isGeneratedDirectory } from "../../../traces/files/generatedDirectory.ts";
+import { createDirectory, createIgnoredDirectory } from "../../common/ignoredDirectory.ts";
 import { removeTemporary } from "../../tlc/removeTemporary.ts";
 import { usageError } from "./command.ts";
 import { errorReason } from "./options.ts";
@@ -51,7 +48,7 @@ const removeOldRuns = async (outDir: string): Promise<void> => {
   for (const name of runs.slice(0, -RETAINED_RUNS)) {
     const directory = path.join(outDir, name);
     const age = Date.now() - (await stat(directory).catch(() => ({ mtimeMs: Date.now() }))).mtimeMs;
-    if (age > MIN_REMOVAL_AGE_MS && (await isIgnoredDirectory(directory)))
+    if (age > MIN_REMOVAL_AGE_MS && (await isGeneratedDirectory(directory)))
       await rm(directory, { recursive: true, force: true }).catch(() => undefined);
   }
 };

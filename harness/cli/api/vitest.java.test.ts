@@ -65,6 +65,12 @@ describe("the vitest plugin", () => {
     writeFileSync(path.join(projectDir, "nodes.test.js"), MULTI_NODE_TESTS);
   });
 
+  test("leaves stdout to a reporter whose output is parsed", () => {
+    const { stdout, stderr } = runVitest("--reporter=json", "a.test", "-t", "has a fixture");
+    expect(JSON.parse(stdout)).toMatchObject({ success: true, numPassedTests: 1 });
+    expect(stderr).toContain("1 trace: 1 conform");
+  });
+
   const expectOneTracePerTest = (options: string): void => {
     const { status, stdout, stderr } = runVitest(...options.split(" "), "a.test", "b.test", "c.test");
     expect(stderr).toMatch(/lock\.js:3 +recorded the event\n.*b\.test\.js:15 +called that function/);

@@ -6,7 +6,6 @@ import { memoize } from "../../common/collections.ts";
 import { packageFile } from "../../common/files.ts";
 import { createDirectory, createIgnoredDirectory } from "../../common/ignoredDirectory.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
-import { escapeCiCommands } from "../../common/text.ts";
 import { check, type CheckOptions } from "./index.ts";
 import { readHeader } from "../../../traces/files/fileStart.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
@@ -14,6 +13,7 @@ import { TRACES } from "../../../traces/recorder/recordFile.ts";
 import { findConfig } from "../config/project.ts";
 import { CHANNEL, OWN_FILE, PLUGIN_NAME, PREFIX, UNRECORDED, type PluginApi } from "./vitestChannel.ts";
 import type { HostPaths } from "./vitestHost.ts";
+import { createPrinter, type PrintLines } from "./vitestOutput.ts";
 import { finishRecording, RECORDING, removeRecordings } from "./vitestRecordings.ts";
 
 interface VitestConfig {
@@ -53,20 +53,22 @@ export const conformance = (options: CheckOptions = {}): ConformancePlugin => {
   const plugin: ConformancePlugin & { readonly api: PluginApi } = {
     name: PLUGIN_NAME,
     api: {
-      reportUnvalidated: async (names) => {
+      reportUnvalidated: async (names, reporters) => {
         const { decideDoubts, projectDoubt } = await import("./vitestDoubts.ts");
         const { passed, lines } = await decideDoubts(names.map(projectDoubt), options);
         if (!passed)
           throw Object.assign(new Error(lines.join("\n")), { name: "ConformanceError", stack: "" });
-        if (lines.length > 0) printLines(lines);
+        if (lines.length > 0) createPrinter(reporters)(lines);
       },
     },
     config: () => ({ test: { setupFiles: [setup, setupEnd], globalSetup, env } }),
     configureVitest: ({ vitest, project }) => {
       // Before vitest 5, the root config has the `sequence` of all projects.
       for (const config of [vitest.config, project?.config]) orderSetupFiles(setup, setupEnd, config);
+      const { reporters } = vitest.config;
       // Vitest calls this hook once per project, but only one reporter is needed.
-      if (prefixes.length === 0) vitest.config.reporters.push(createReporter(paths, prefixes, options));
+      if (prefixes.length === 0)
+        reporters.push(createReporter(paths, prefixes, options, createPrinter(reporters)));
       // If a project has several of these plugins, the last one has set the variable.
       prefixes.push(project?.config.env?.[PREFIX] ?? env[PREFIX]);
     },
@@ -102,9 +104,15 @@ const choosePaths = (traces: string): HostPaths => {
   return { traces, scratch, address: path.join(scratch, "host") };
 };
 
-const createReporter = (paths: HostPaths, prefixes: readonly string[], options: CheckOptions) => {
+const createReporter = (
+  paths: HostPaths,
+  prefixes: readonly string[],
+  options: CheckOptions,
+  printLines: PrintLines,
+) => {
   let stopHost: (() => Promise<void>) | undefined;
   return {
+    name: PLUGIN_NAME,
     onTestRunStart: async () => {
       await (options.outDir === undefined ? createIgnoredDirectory : createDirectory)(paths.traces);
       removeRecordings(paths.traces);
@@ -123,18 +131,22 @@ const createReporter = (paths: HostPaths, prefixes: readonly string[], options: 
         process.exitCode = 1;
       }
       const ownFiles = new Set(listFiles(OWN_FILE).map((file) => readFileSync(file, "utf8")));
-      if (ownFiles.size > 0) await reportOwnFiles([...ownFiles].toSorted(), options);
+      if (ownFiles.size > 0) await reportOwnFiles([...ownFiles].toSorted(), options, printLines);
       await Promise.all(listFiles(RECORDING).map(finishRecording));
       const files = await selectTracesWithSteps(listFiles(".ndjson"));
       if (files.length === 0 && ownFiles.size === 0)
         printLines(["no test recorded a trace (see docs/instrumenting.md)"]);
       for (const [project, group] of await groupByProject(files, options))
-        await summarize(group, { ...options, project });
+        await summarize(group, { ...options, project }, printLines);
     },
   };
 };
 
-const reportOwnFiles = async (files: readonly string[], options: CheckOptions): Promise<void> => {
+const reportOwnFiles = async (
+  files: readonly string[],
+  options: CheckOptions,
+  printLines: PrintLines,
+): Promise<void> => {
   const { decideDoubts, ownFileDoubt } = await import("./vitestDoubts.ts");
   const { passed, lines } = await decideDoubts(files.map(ownFileDoubt), options);
   if (lines.length > 0) printLines(lines);
@@ -170,7 +182,11 @@ const groupByProject = async (files: readonly string[], options: CheckOptions) =
  * Checks the traces of all tests, for what no single test decides: `mustReach`, vacuity, coverage, steps outside
  * any test, and a divergence that a retry, a skip or `test.fails` has hidden.
  */
-const summarize = async (files: readonly string[], options: CheckOptions): Promise<void> => {
+const summarize = async (
+  files: readonly string[],
+  options: CheckOptions,
+  printLines: PrintLines,
+): Promise<void> => {
   const mergedRuns = [...groupBy(files, (file) => path.basename(file).split("_")[0]).values()].map(
     (group) => ({ files: group }),
   );
@@ -205,10 +221,4 @@ const hasPassed = ({ verdict, errors }: CheckReport): boolean =>
 const readTestName = async (file: string): Promise<string> => {
   const purpose = (await readHeader(file))?.purpose;
   return purpose === undefined ? file : path.relative(process.cwd(), purpose);
-};
-
-const printLines = (lines: readonly string[]): void => {
-  process.stdout.write(
-    ["", " tla-conformance", ...lines.map((line) => ` ${escapeCiCommands(line)}`), "", ""].join("\n"),
-  );
 };

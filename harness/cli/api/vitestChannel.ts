@@ -21,7 +21,10 @@ export const PLUGIN_NAME = "tla-conformance";
 
 /** What the plugin offers to its global setup. */
 export interface PluginApi {
-  readonly reportUnvalidated: (projectNames: readonly string[]) => Promise<void>;
+  readonly reportUnvalidated: (
+    projectNames: readonly string[],
+    reporters: readonly unknown[],
+  ) => Promise<void>;
 }
 
 const PASSED = "passed";

@@ -31,7 +31,14 @@ import { createClockCheck } from "../ordering/vectorClocks.ts";
 import { createIntervalCheck } from "../ordering/exactTimes.ts";
 import { InexactFraction } from "./exactJson.ts";
 import { parseLineWithNumerals } from "./exactLine.ts";
-import { foreignFileProblem, resemblesTraceText, resemblesTraceValue } from "./foreignFile.ts";
+import {
+  DOCUMENT_START_BYTES,
+  foreignFileProblem,
+  jsonDocumentProblem,
+  opensJsonDocument,
+  resemblesTraceText,
+  resemblesTraceValue,
+} from "./foreignFile.ts";
 import { countKeys, outlineJson } from "./jsonOutline.ts";
 
 export interface DecodeOptions {
@@ -148,6 +155,8 @@ export class TraceReader {
   #headerLine = 1;
   /** Whether no line so far resembles a line of a trace. Undefined before the first line. */
   #isForeign: boolean | undefined;
+  /** The start of a file that is a JSON document. Each of its lines would be an error. */
+  #document: { readonly line: number; text: string } | undefined;
   /** Stays true after an invalid first line, so that a comment above the header causes only one problem. */
   #isHeaderPending = true;
   /** The number of events before the first gap. */
@@ -177,6 +186,12 @@ export class TraceReader {
   readLine(line: RawLine): boolean {
     // Editors and shells leave blank lines. Skipping them cannot hide a lost event, because `seq` is contiguous.
     if (!line.tooLong && isBlank(line.bytes)) return true;
+    if (this.#lines === 0 && opensJsonDocument(line)) this.#document ??= { line: line.number, text: "" };
+    if (this.#document !== undefined) {
+      if (this.#document.text.length >= DOCUMENT_START_BYTES) return false;
+      this.#document.text += `${line.bytes.toString("utf8", 0, DOCUMENT_START_BYTES)}\n`;
+      return true;
+    }
     const parsed = parseLine(line);
     if (this.#isForeign !== false) this.#isForeign = !this.#mayBeTrace(line, parsed);
     return (
@@ -194,6 +209,8 @@ export class TraceReader {
 
   /** Returns the problems so far. A file that is not a trace has only one. */
   problems(): readonly Problem[] {
+    if (this.#document !== undefined)
+      return [jsonDocumentProblem(this.#problems.file, this.#document.line, this.#document.text)];
     const problems = this.#problems.problems();
     const isForeign = this.#isForeign === true && this.#header === undefined && problems.length > 0;
     return isForeign ? [foreignFileProblem(this.#problems.file)] : problems;

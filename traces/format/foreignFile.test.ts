@@ -17,7 +17,8 @@ describe("a file that is not a trace", () => {
     ["JSON with fields that events have too", '{"id":1,"node":"a","op":"Open"}\n'.repeat(3)],
     ["JSON with a field that headers have", '{"format":"a4","job":1,"user":"eva"}\n'.repeat(3)],
     ["JSON after a banner", 'listening\n{"kind":"step"}\n'],
-    ["pretty-printed JSON", JSON.stringify([{ action: "Open" }, { action: "Shut" }], null, 2)],
+    ["pretty-printed JSON", JSON.stringify([{ op: "Open" }, { op: "Shut" }], null, 2)],
+    ["text with times in brackets", "[12:00:01] opened\n".repeat(3)],
     ["one JSON document", '{"threads":{"t0":[]}}'],
   ])("gets one error that leads to a converter: %s", async (_, text) => {
     const [problem, ...others] = await problemsOf(text);
@@ -47,12 +48,28 @@ describe("a trace with mistakes", () => {
     ["single quotes", "{'action': 'Open'}\n".repeat(2), ["TRC018:1", "TRC018:2"]],
     ["a truncated header", '{"form', ["TRC019:1"]],
     ["another encoding", Buffer.from("caf\xe9\n", "latin1"), ["TRC013:1"]],
-    [
-      "pretty-printing",
-      `${JSON.stringify(HEADER, null, 2)}\n`,
-      [1, 2, 3, 4, 5].map((line) => `TRC018:${line}`),
-    ],
   ])("keeps its precise errors: %s", async (_, text, expected) => {
     expect((await problemsOf(text)).map(({ code, line }) => `${code}:${line}`)).toEqual(expected);
+  });
+});
+
+describe("a trace that is a JSON document", () => {
+  const events = Array.from({ length: 200 }, () => ({ action: "Open", args: { by: ["eva"] } }));
+  const lines = [HEADER, ...events].map((value) => JSON.stringify(value));
+
+  it.each([
+    ["an array on one line", JSON.stringify(events), "one JSON array", ".[]"],
+    ["an array with an element on each line", `[\n${lines.join(",\n")}\n]\n`, "one JSON array", ".[]"],
+    ["an array that starts with its first element", `[${lines.join(",\r\n")}]`, "one JSON array", ".[]"],
+    ["a pretty-printed array", JSON.stringify([HEADER, ...events], null, 2), "one JSON array", ".[]"],
+    ["an array in an object", JSON.stringify({ run: 1, events }, null, 2), 'array "events"', ".events[]"],
+    ["pretty-printed lines", `${JSON.stringify(HEADER, null, 2)}\n`, "span several lines", "."],
+  ])("gets one error with a conversion: %s", async (_, text, layout, filter) => {
+    const [problem, ...others] = await problemsOf(text, "run.json");
+    expect(others).toEqual([]);
+    expect(problem).toMatchObject({ code: "TRC020", line: 1 });
+    expect(problem?.message).toContain(layout);
+    expect(problem?.source).toMatch(/^[[{]/);
+    expect(problem?.repair).toContain(`jq -c "${filter}" run.json > run.lines.ndjson`);
   });
 });

@@ -4,6 +4,7 @@ import jsonSchema from "../trace.schema.json" with { type: "json" };
 import { traceProblem } from "./codes.ts";
 import { TRACE_FORMAT } from "./itf.ts";
 import { isObject } from "./jsonValue.ts";
+import { quoteSource } from "./sourceLine.ts";
 
 // Tells a trace with mistakes from a file in another format, such as the log of an application. Both are rejected, so
 // this only selects the errors: each mistake in the trace, or one error for the whole file.
@@ -37,11 +38,52 @@ const TRACE_TEXT = new RegExp(`^\\s*\\{\\s*["']?(?:seq|action|state)\\b|"format"
 export const resemblesTraceText = ({ bytes }: Pick<RawLine, "bytes">): boolean =>
   TRACE_TEXT.test(bytes.toString("utf8", 0, 200));
 
-export const foreignFileProblem = (file: string): Problem => {
-  // Other names would need the quoting of the user's shell, or stand for standard input.
-  const argument = /^(?!-|\/dev\/)[\w./-]+$/.test(file) ? file : "FILE";
+/** Other names would need the quoting of the user's shell, or stand for standard input. */
+const toArgument = (file: string): string => (/^(?!-|\/dev\/)[\w./-]+$/.test(file) ? file : "FILE");
+
+export const foreignFileProblem = (
+  file: string,
+  message = "this is not a trace: it starts with neither a header nor events",
+): Problem => {
+  const argument = toArgument(file);
   return {
-    ...traceProblem("TRC020", { file }, "this is not a trace: it starts with neither a header nor events"),
+    ...traceProblem("TRC020", { file }, message),
     repair: `To check a log in its own format, convert its records with patterns or fromLog in the config file (docs/existing-logs.md). To generate one, run: npx tla-conformance init --log ${argument}`,
+  };
+};
+
+/** The number of bytes that show what a JSON document contains. */
+export const DOCUMENT_START_BYTES = 2000;
+
+/** Returns whether the first line of a file opens an array of objects, or an object that has several lines. */
+export const opensJsonDocument = ({ bytes }: Pick<RawLine, "bytes">): boolean =>
+  /^\s*(?:\[\s*(?:\{\s*(?:"|$)|$)|\{\s*$)/.test(bytes.toString("utf8", 0, DOCUMENT_START_BYTES));
+
+const TRACE_KEY = new RegExp(`"(?:seq|action|state)"\\s*:|"${TRACE_FORMAT}"`);
+
+/** Returns the only problem of a file that `opensJsonDocument`. `start` is its text from the line `line` on. */
+export const jsonDocumentProblem = (file: string, line: number, start: string): Problem => {
+  const isArray = start.trimStart().startsWith("[");
+  const source = quoteSource(start);
+  if (!TRACE_KEY.test(start))
+    return isArray
+      ? {
+          ...foreignFileProblem(file, "this is not a trace: it is a JSON array of other records"),
+          line,
+          source,
+        }
+      : foreignFileProblem(file);
+  // An object may also wrap the events, as in {"events": [...]}.
+  const [, key] = /^\s*\{[^[]*"(\w+)"\s*:\s*\[\s*\{\s*"(?:seq|action)"/.exec(start) ?? [];
+  const [layout, filter] = isArray
+    ? ["this file is one JSON array", ".[]"]
+    : key === undefined
+      ? ["this file has JSON objects that span several lines", "."]
+      : [`the events of this file are in the JSON array "${key}"`, `.${key}[]`];
+  const argument = toArgument(file);
+  return {
+    ...traceProblem("TRC020", { file, line }, `${layout}, but a trace has one JSON object on each line`),
+    source,
+    repair: `Convert it, and check the result: jq -c "${filter}" ${argument} > ${argument.replace(/\.\w+$/, "")}.lines.ndjson`,
   };
 };

@@ -5,6 +5,7 @@ import { NEWER_TLC_FIX } from "./advice.ts";
 import { CODE, type ToolMessage } from "./messages.ts";
 import type { TlcRun } from "./run.ts";
 import { NON_LATIN1_FIX, sanyProblems, joinMessageLines } from "./sanyText.ts";
+import { orUnpackFailure } from "./unpackFailure.ts";
 
 type RunDetails = Pick<TlcRun, "module" | "config" | "sanyText" | "messages" | "command">;
 
@@ -14,7 +15,7 @@ type RunDetails = Pick<TlcRun, "module" | "config" | "sanyText" | "messages" | "
  */
 export const inputProblems = (message: ToolMessage, run: RunDetails): readonly Problem[] => {
   if (message.code === CODE.parsingFailed || message.code === CODE.parsingFailedModule) {
-    const problems = sanyProblems(run.sanyText);
+    const problems = orUnpackFailure(sanyProblems(run.sanyText));
     return problems.length > 0 ? problems : [unlocatedParseFailure(message, run)];
   }
   for (const cause of withCauses(message)) {

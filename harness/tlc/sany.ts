@@ -15,10 +15,10 @@ import { checkInputFile } from "./job.ts";
 import { memoryProblem } from "./java.ts";
 import { DEFAULT_PARSE_SECONDS, stoppedParseProblem, type ParseLimits } from "./parseLimits.ts";
 import { sanyProblems, sanyWarnings } from "./sanyText.ts";
+import { orUnpackFailure } from "./unpackFailure.ts";
 import { withScratch } from "./shutdown.ts";
 import type { StopReason } from "./supervise.ts";
 import type { Toolchain } from "./toolchain.ts";
-import { tempVariable } from "../common/files.ts";
 
 export interface SanyRequest extends Omit<ParseLimits, "progress"> {
   readonly toolchain: Toolchain;
@@ -74,11 +74,7 @@ const exportInScratch = async (scratch: string, request: SanyRequest): Promise<R
   if (sanyProblems(text).length === 0) text = await runParser(scratch, request, module);
   await writeFile(path.join(request.runDir, "sany.out"), text);
   if (request.signal?.aborted === true) return failure(stoppedSanyProblem("aborted", request));
-  const problems = diagnoseFailure(request, exportRun, text);
-  const scratchProblem = problems.find(({ file }) => file?.startsWith(scratch));
-  return failure(
-    ...(scratchProblem === undefined ? problems : [unpackFailedProblem(scratchProblem, scratch)]),
-  );
+  return failure(...orUnpackFailure(diagnoseFailure(request, exportRun, text)));
 };
 
 /**
@@ -154,17 +150,6 @@ const diagnoseFailure = (request: SanyRequest, exportRun: ProgramRun, text: stri
     { ...exportProblemBase(request), message: `SANY could not export the module; it printed: ${details}` },
   ];
 };
-
-/**
- * Reports an error in a standard module. SANY unpacks those into the scratch directory, so such an error
- * indicates a disk problem.
- */
-const unpackFailedProblem = ({ file = "" }: Problem, scratch: string): Problem => ({
-  code: "TLC003",
-  file: path.dirname(scratch),
-  message: `SANY could not unpack its standard module ${path.basename(file)}: is the disk full?`,
-  repair: `Free some disk space, or set ${tempVariable()} to another directory.`,
-});
 
 export const stoppedSanyProblem = (reason: StopReason, limits: ParseLimits): Problem =>
   stoppedParseProblem(reason, "SANY was parsing the spec", limits);

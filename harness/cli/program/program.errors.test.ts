@@ -25,7 +25,14 @@ test("does not report a system error as an internal bug", () => {
     syscall: "write",
     path: "runs/x",
   });
-  expect(errorToProblem(diskFullError)).toMatchObject({ code: "TLC003", file: "runs/x" });
+  expect(errorToProblem(diskFullError)).toMatchObject({ code: "TLC003", file: "runs" });
+  const failedCopy = errorToProblem(
+    Object.assign(diskFullError, { syscall: "copyfile", path: "dist/Lib.tla", dest: "out/1/Lib.tla" }),
+  );
+  expect(failedCopy).toMatchObject({
+    file: "out/1",
+    message: "a file cannot be written: the disk is full (ENOSPC)",
+  });
   expect(errorToProblem(new TypeError("x is not a function")).code).toBe("BUG001");
   try {
     readFileSync("no such file");

@@ -5,6 +5,7 @@ import { addCommands, COMMAND_SUGGESTIONS, EXAMPLES } from "./commands.ts";
 import { ignoredConfigMessages } from "../config/findConfig.ts";
 import { INTERRUPTED, isInterrupted } from "../session/command.ts";
 import { adaptToInstallation } from "../session/installation.ts";
+import { fileSystemProblem } from "./fileSystemProblem.ts";
 import { copyResultsToOutDir, removeStaleVerdicts } from "./outDirResults.ts";
 import { interruptSignal, isForcedExit } from "./interrupt.ts";
 import {
@@ -16,7 +17,7 @@ import {
 } from "../session/options.ts";
 import { reserveStdout } from "../session/reserveStdout.ts";
 import { isClaimed } from "../../cluster/uncaught.ts";
-import { packageFile, packageVersion, tempVariable } from "../../common/files.ts";
+import { packageFile, packageVersion } from "../../common/files.ts";
 import type { Report } from "../../report/report.ts";
 import { awaitBackgroundTasks } from "../../tlc/shutdown.ts";
 import { EXIT_CODES, exitCode } from "../../common/verdict.ts";
@@ -334,24 +335,9 @@ export const abnormalEndProblem = (
  * else is a bug in the tool.
  */
 export const errorToProblem = (error: unknown): Problem =>
-  isFileSystemError(error)
-    ? {
-        code: "TLC003",
-        file: error.path,
-        message: `a file system operation failed: ${error.message}`,
-        repair: `Check disk space and permissions, or choose other directories with --out-dir and ${tempVariable()}. The doctor command tests the cache directory.`,
-      }
-    : { code: "BUG001", message: errorToString(error), repair: REPORT_BUG_ADVICE };
+  fileSystemProblem(error) ?? { code: "BUG001", message: errorToString(error), repair: REPORT_BUG_ADVICE };
 
 const REPORT_BUG_ADVICE = "Please report this as a bug in tla-conformance.";
-
-/** The error codes for a full or read-only disk, missing permissions, I/O errors and too many open files. */
-const FILE_SYSTEM_ERRORS: ReadonlySet<unknown> = new Set([
-  ...["ENOSPC", "EDQUOT", "EFBIG", "EROFS", "EACCES", "EPERM", "EIO", "EMFILE", "ENFILE"],
-]);
-
-const isFileSystemError = (error: unknown): error is Error & { readonly path?: string } =>
-  error instanceof Error && "syscall" in error && "code" in error && FILE_SYSTEM_ERRORS.has(error.code);
 
 /**
  * The exit code that a shell reports for a process that wrote to a closed pipe: 128 plus the number of

@@ -40,6 +40,8 @@ interface Tunnel {
 /** The time for which a report waits for the connections that healing has released. */
 const DIAL_MS = 1000;
 
+const HALTED: LinkState = { ...HEALTHY, isCut: true };
+
 /** Forwards connections to the nodes, and applies cuts and delays. A subclass is the source of the sockets. */
 export abstract class Links {
   /** The ports on which each node listens. */
@@ -50,6 +52,7 @@ export abstract class Links {
   readonly #dials = new Set<Promise<unknown>>();
   readonly #lag = monitorEventLoopDelay();
   #guesses = 0;
+  #isHalted = false;
 
   abstract addNode(node: string, listen: Ports): Promise<NodeAddress>;
 
@@ -93,6 +96,11 @@ export abstract class Links {
           this.#countEffect(tunnel, [fault], heldBytes);
         flow.flush();
       }
+  }
+
+  /** Delivers nothing from now on. Connections stay open, so no node can tell this from a delay. */
+  halt(): void {
+    this.#isHalted = true;
   }
 
   disconnect({ from, to }: Link, fault?: number): void {
@@ -147,7 +155,7 @@ export abstract class Links {
   }
 
   protected stateOf({ from, to }: Link): LinkState {
-    return this.#links.get(`${from}>${to}`) ?? HEALTHY;
+    return this.#isHalted ? HALTED : (this.#links.get(`${from}>${to}`) ?? HEALTHY);
   }
 
   #addFlow(tunnel: Tunnel, source: Socket, links: readonly Link[], [from, to]: readonly Dialer[]): Flow {

@@ -43,12 +43,41 @@ const run = (source: ScheduleSource<"main">, ...options: readonly Options[]) =>
       summary,
       trace: trace?.ok === true ? trace.value : undefined,
       log: read("logs/a.log"),
+      logOfB: existsSync(path.join(directory, "logs/b.log")) ? read("logs/b.log") : "",
       schedule: read("schedule.scenario"),
       data: spawnSync("tar", ["-tzf", path.join(directory, "data.tar.gz")], { encoding: "utf8" }).stdout,
     };
   });
 
 describe.skipIf(!existsSync("/proc/net/tcp"))("runCluster", { timeout: 120_000 }, () => {
+  test("the end of a run loses no line of a message that was received", async () => {
+    // Once it is started, b sends numbers to a, and logs each only just before it sends the next.
+    const program = `
+      const [port, peer] = process.argv.slice(1), net = require("node:net");
+      const send = (socket, number) => {
+        socket.write(number + "\\n");
+        setTimeout(() => { console.log(number); send(socket, number + 1); }, 30);
+      };
+      const receive = (text) => (peer ? send(net.connect(peer, "127.0.0.1"), 1) : process.stdout.write(text));
+      net.createServer((socket) => socket.on("data", receive).on("error", () => {})).listen(port, "127.0.0.1");`;
+    const { doubts, log, logOfB } = await run(
+      async (step, [, b]) => {
+        connect(b?.listen.main ?? 0, "127.0.0.1").end("start");
+        await step("await fifth");
+      },
+      {
+        command: (node, [a]) => [
+          ...[process.execPath, "--eval", program, node.listen.main],
+          ...(node === a ? [] : [a?.advertise.main ?? 0]),
+        ],
+        events: { fifth: /^5$/u },
+      },
+      { operation: undefined, ready: undefined },
+    );
+    expect(doubts).toEqual([]);
+    expect(logOfB.split("\n")).toEqual(expect.arrayContaining(["5", ...log.split("\n")]));
+  });
+
   test("each fault has its effect, and healing undoes it", async () => {
     const { doubts, log, schedule, data } = await run(
       async (step, [a, b]) => {

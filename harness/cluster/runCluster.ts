@@ -197,6 +197,7 @@ class Run {
   async #perform(): Promise<readonly string[]> {
     const { settings, timeline, signal, fail } = this.#context;
     const watcher = setInterval(() => void this.#checkGuesses().catch(fail), GUESS_INTERVAL_MS);
+    let isComplete = false;
     try {
       await this.#servers.open();
       if (hasClients(settings))
@@ -209,6 +210,7 @@ class Run {
       await this.#clients?.finish();
       const facts = await this.#checkNetwork();
       signal.throwIfAborted();
+      isComplete = true;
       return facts;
     } catch (error) {
       // The first failure aborts whatever else is waiting.
@@ -217,7 +219,10 @@ class Run {
       clearInterval(watcher);
       fail(new Error("the run has ended"));
       this.#injector.close();
-      await this.#closeClients().finally(() => this.#servers.close());
+      // Closing a client may need the network, as the end of a replicated session does.
+      await this.#closeClients()
+        .then(() => (isComplete ? this.#servers.drain() : undefined))
+        .finally(() => this.#servers.close());
       this.#writeSchedule();
     }
   }

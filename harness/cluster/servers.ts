@@ -37,6 +37,8 @@ const READY_INTERVAL_MS = 100;
  * each other in that time, which cannot happen with direct connections.
  */
 const STAGGER_MS = 100;
+/** Long enough for a node on a busy machine to write a line, and shorter than the usual timeouts of failure detectors. */
+const DRAIN_MS = 250;
 
 /** The nodes of a run, with their processes. */
 export class Servers {
@@ -112,6 +114,19 @@ export class Servers {
       ),
     );
     await this.kill(node);
+  }
+
+  /**
+   * Lets the nodes log the messages that they have sent, because a node may log a step after its send. The network
+   * stops first, so that no node can receive a message whose sender is killed before it has logged the send.
+   *
+   * This cannot make a wrong run pass. No line is removed or excused: the logs are the complete output of a real
+   * execution, in which the last messages are delayed, and they are validated like any others.
+   */
+  async drain(): Promise<void> {
+    if (this.nodes.length < 2) return;
+    await this.#context.network.call("halt");
+    await sleep(DRAIN_MS);
   }
 
   async close(): Promise<void> {

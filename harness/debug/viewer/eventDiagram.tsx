@@ -3,6 +3,7 @@ import type { ComponentProps } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { formatActionCall } from "../../check/explain/corrections/correctionText.ts";
 import { truncateText } from "../../common/text.ts";
+import { layOutColumns, MIN_LABEL_WIDTH } from "./columnLayout.ts";
 import type { Diagram, Row } from "./runModel.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { Message } from "../../report/behaviour/behaviour.ts";
@@ -29,8 +30,9 @@ export const EventDiagram = (props: EventDiagramProps) => {
   const [container, viewport] = useViewport();
   const row = rowOf[selected] ?? 0;
   const column = nodeAssignment.nodeIndexes[selected] ?? 0;
-  useLayoutEffect(() => scrollToRow(container.current, row), [row]);
-  useLayoutEffect(() => scrollToColumn(container.current, column), [column]);
+  const { columnWidth, headHeight, isVertical } = layOutColumns(nodeAssignment.nodes, viewport.width);
+  useLayoutEffect(() => scrollToRow(container.current, row, headHeight), [row, headHeight]);
+  useLayoutEffect(() => scrollToColumn(container.current, column, columnWidth), [column, columnWidth]);
   // Take the focus so that the arrow keys work immediately.
   useEffect(() => {
     if (document.activeElement === document.body) container.current?.focus({ preventScroll: true });
@@ -40,7 +42,7 @@ export const EventDiagram = (props: EventDiagramProps) => {
     rows.length,
     Math.ceil((viewport.top + viewport.height) / ROW_HEIGHT) + OVERSCAN_ROWS,
   );
-  const width = Math.max(1, nodeAssignment.nodes.length) * COLUMN_WIDTH;
+  const width = Math.max(1, nodeAssignment.nodes.length) * columnWidth;
   return (
     <div
       class="event-list"
@@ -52,16 +54,20 @@ export const EventDiagram = (props: EventDiagramProps) => {
       aria-activedescendant={`event-${events[selected]?.seq ?? 0}`}
       onKeyDown={(keyEvent) => handleKey(keyEvent, props)}
     >
-      <div class="heads" aria-hidden="true">
+      <div
+        class={isVertical ? "heads vertical" : "heads"}
+        style={{ height: `${headHeight}px` }}
+        aria-hidden="true"
+      >
         {nodeAssignment.nodes.map((node, index) => (
-          <span key={node} class={`lane${index % 8}`} title={node} style={{ width: `${COLUMN_WIDTH}px` }}>
+          <span key={node} class={`lane${index % 8}`} title={node} style={{ width: `${columnWidth}px` }}>
             {node}
           </span>
         ))}
         <div />
       </div>
       <div class="canvas" style={{ height: `${rows.length * ROW_HEIGHT}px` }}>
-        <Arrows diagram={diagram} selected={selected} first={first} last={last} />
+        <Arrows columnWidth={columnWidth} diagram={diagram} selected={selected} first={first} last={last} />
         {rows.slice(first, last).map((row, index) => (
           <DiagramRow
             key={first + index}
@@ -77,11 +83,13 @@ export const EventDiagram = (props: EventDiagramProps) => {
 
 const useViewport = () => {
   const container = useRef<HTMLDivElement>(null);
-  const [viewport, setViewport] = useState({ top: 0, height: 800 });
-  useEffect(() => {
+  const [viewport, setViewport] = useState({ top: 0, width: Infinity, height: 800 });
+  useLayoutEffect(() => {
     const { current } = container;
     if (current === null) return;
-    const updateViewport = (): void => setViewport({ top: current.scrollTop, height: current.clientHeight });
+    const updateViewport = (): void =>
+      setViewport({ top: current.scrollTop, width: current.clientWidth, height: current.clientHeight });
+    updateViewport();
     const observer = new ResizeObserver(updateViewport);
     observer.observe(current);
     current.addEventListener("scroll", updateViewport, { passive: true });
@@ -91,9 +99,9 @@ const useViewport = () => {
 };
 
 /** Scrolls a row into view. A nearby row is scrolled as little as possible, and a distant row is centered. */
-const scrollToRow = (container: HTMLDivElement | null, row: number): void => {
+const scrollToRow = (container: HTMLDivElement | null, row: number, headHeight: number): void => {
   if (container === null) return;
-  const [top, height] = [row * ROW_HEIGHT, container.clientHeight - 2 * ROW_HEIGHT];
+  const [top, height] = [row * ROW_HEIGHT, container.clientHeight - headHeight - ROW_HEIGHT];
   if (top >= container.scrollTop && top <= container.scrollTop + height - ROW_HEIGHT) return;
   const isNear =
     top > container.scrollTop - 3 * ROW_HEIGHT && top < container.scrollTop + height + 3 * ROW_HEIGHT;
@@ -102,11 +110,11 @@ const scrollToRow = (container: HTMLDivElement | null, row: number): void => {
 };
 
 /** Scrolls a column into view. If the columns do not all fit, the event labels cover the rightmost ones. */
-const scrollToColumn = (container: HTMLDivElement | null, column: number): void => {
+const scrollToColumn = (container: HTMLDivElement | null, column: number, columnWidth: number): void => {
   if (container === null) return;
-  const [left, width] = [column * COLUMN_WIDTH, container.clientWidth - MIN_LABEL_WIDTH];
-  if (left < container.scrollLeft || left + COLUMN_WIDTH > container.scrollLeft + width)
-    container.scrollLeft = left + (COLUMN_WIDTH - width) / 2;
+  const [left, width] = [column * columnWidth, container.clientWidth - MIN_LABEL_WIDTH];
+  if (left < container.scrollLeft || left + columnWidth > container.scrollLeft + width)
+    container.scrollLeft = left + (columnWidth - width) / 2;
 };
 
 interface RowProps extends EventDiagramProps {
@@ -193,15 +201,11 @@ const handleKey = (keyEvent: KeyboardEvent, { selected, onSelect, diagram }: Eve
   if (target >= 0 && target < events.length) onSelect(target);
 };
 
-/** Sizes in pixels. */
+/** In pixels. */
 const ROW_HEIGHT = 24;
-const COLUMN_WIDTH = 44;
-/** The minimum width of a row's label. */
-const MIN_LABEL_WIDTH = 220;
-
-const columnCenter = (column: number): number => (column + 0.5) * COLUMN_WIDTH;
 
 interface ArrowsProps extends Pick<EventDiagramProps, "diagram" | "selected"> {
+  readonly columnWidth: number;
   /** The range of rows to draw. */
   readonly first: number;
   readonly last: number;
@@ -211,7 +215,8 @@ interface ArrowsProps extends Pick<EventDiagramProps, "diagram" | "selected"> {
  * Draws the node lines, messages and events of the visible rows. It is hidden from screen readers, which use
  * the rows' labels.
  */
-const Arrows = ({ diagram, selected, first, last }: ArrowsProps) => {
+const Arrows = ({ diagram, selected, columnWidth, first, last }: ArrowsProps) => {
+  const columnCenter = (column: number): number => (column + 0.5) * columnWidth;
   const { events, rows, rowOf, nodeAssignment, messages, failedIndex } = diagram;
   const pointOf = (index: number): Point => ({
     x: columnCenter(nodeAssignment.nodeIndexes[index] ?? 0),
@@ -221,7 +226,7 @@ const Arrows = ({ diagram, selected, first, last }: ArrowsProps) => {
     ({ from, to }) => (rowOf[from] ?? 0) < last && (rowOf[to ?? from] ?? 0) >= first,
   );
   const [width, height] = [
-    Math.max(1, nodeAssignment.nodes.length) * COLUMN_WIDTH,
+    Math.max(1, nodeAssignment.nodes.length) * columnWidth,
     (last - first) * ROW_HEIGHT,
   ];
   return (

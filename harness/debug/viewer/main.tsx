@@ -141,7 +141,7 @@ const DebugView = (selection: RunSelection) => {
 };
 
 const toEditedTrace = (trace: DebuggedTrace, { run, ...entry }: OpenTrace): OpenTrace => {
-  const { modelValues, vocabulary, subject } = run;
+  const { logNames, modelValues, vocabulary, subject } = run;
   const report = displayWith(trace.report, printerOf(run));
   const { number, header, events } = trace;
   const logLines = new Map(
@@ -158,6 +158,7 @@ const toEditedTrace = (trace: DebuggedTrace, { run, ...entry }: OpenTrace): Open
       logLines: events.map(({ file, line }) =>
         file === undefined ? null : (logLines.get(`${line} ${file}`) ?? null),
       ),
+      logNames,
       modelValues,
       vocabulary,
       omittedBefore: 0,

@@ -23,7 +23,7 @@ const UNITS = { trace: "Event", model: "State", replay: "Step" } as const;
 /** Builds the view model of a run, once per run. Its functions take the index of an event. */
 export const createRunModel = (run: PageRun) => {
   const events = run.events.map(({ event }) => event);
-  const nodeAssignment = assignNodes(events, run.header.nodes);
+  const nodeAssignment = assignNodes(run.events, run.header.nodes, run.logNames);
   const trace = run.subject?.kind === "trace" ? run.subject.trace : undefined;
   const failedIndex = findFailedIndex(run, events);
   const printer = printerOf(run);

@@ -1,14 +1,55 @@
 import { describe, expect, it } from "vitest";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { toBehaviour, extractMessages } from "./behaviour.ts";
+import { nameLogs } from "./logNames.ts";
 import { assignNodes } from "./nodeAssignment.ts";
 
+const assign = (events: readonly TraceEvent[], declaredNodes?: readonly string[]) =>
+  assignNodes(
+    events.map((event) => ({ event })),
+    declaredNodes,
+  );
+
 describe("assignNodes", () => {
+  it.each([
+    [
+      ["run/web.log", "run/worker-10.log", "run/worker-9.log"],
+      ["web", "worker-9", "worker-10"],
+    ],
+    [
+      ["run/a/server.log", "run/b/server.log"],
+      ["a", "b"],
+    ],
+    [
+      ["../run/a.log.1", "../run/a.log", "../run/b.log"],
+      ["a", "b"],
+    ],
+    [
+      ["app.out", "app.err"],
+      ["err", "out"],
+    ],
+    [
+      ["a.log", "old/a.log"],
+      ["a", "old/a"],
+    ],
+    [
+      ["a.log.1", "a.log"],
+      ["j0", "j1"],
+    ],
+  ])("prefers several logs to an argument: %j", (files, nodes) => {
+    const events = files.map((file, index) => ({
+      file,
+      line: 1,
+      event: { seq: index + 1, action: "Take", args: { job: `j${index}` } },
+    }));
+    expect(assignNodes(events, [], nameLogs(events)).nodes).toEqual(nodes);
+  });
+
   it("uses the logged node, and orders nodes as in the header", () => {
     const events = [{ seq: 1, node: "b" }, { seq: 2, node: "a" }, { seq: 3 }];
-    expect(assignNodes(events, ["b", "a", "c"])).toEqual({ nodes: ["b", "a"], nodeIndexes: [0, 1, -1] });
+    expect(assign(events, ["b", "a", "c"])).toEqual({ nodes: ["b", "a"], nodeIndexes: [0, 1, -1] });
     expect(
-      assignNodes([
+      assign([
         { seq: 1, node: "n10" },
         { seq: 2, node: "n9" },
       ]).nodes,
@@ -21,7 +62,7 @@ describe("assignNodes", () => {
       { seq: 2, action: "Ask", args: { i: "S1", j: "S2" } },
       { seq: 3, action: "Wait", args: { i: "S2" } },
     ];
-    expect(assignNodes(events)).toEqual({ nodes: ["S1", "S2"], nodeIndexes: [-1, 0, 1] });
+    expect(assign(events)).toEqual({ nodes: ["S1", "S2"], nodeIndexes: [-1, 0, 1] });
   });
 
   it("falls back to the only node whose state changed, as in a TLC counterexample", () => {
@@ -31,7 +72,7 @@ describe("assignNodes", () => {
       "Spec",
       "",
     );
-    expect(assignNodes(events.map(({ event }) => event))).toEqual({
+    expect(assignNodes(events)).toEqual({
       nodes: ["a", "b"],
       nodeIndexes: [-1, 1, 0, -1],
     });
@@ -39,7 +80,7 @@ describe("assignNodes", () => {
 
   it("assigns no nodes if there is no way to infer them", () => {
     expect(
-      assignNodes([
+      assign([
         { seq: 1, action: "Tick" },
         { seq: 2, action: "Tick", args: { by: 1 } },
       ]).nodes,

@@ -1,5 +1,6 @@
 import { sortNumerically } from "../../common/numericOrder.ts";
 import type { ItfValue, LoggedValue } from "../../../traces/format/itf.ts";
+import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 
 /** The assignment of events to nodes. */
@@ -9,17 +10,25 @@ export interface NodeAssignment {
   readonly nodeIndexes: readonly number[];
 }
 
+/** The files of a run with several logs, each with the name of its log. */
+export type LogNames = readonly (readonly [file: string, name: string])[];
+
 /**
- * Assigns each event to a node. Logged nodes are used if there are any. Otherwise, as for a TLC
+ * Assigns each event to a node. Logged nodes are used if there are any, or else the logs. Otherwise, as for a TLC
  * counterexample, the node is inferred from an argument (`i` in `Vote(i, j)`) or from the state change (only
  * one of `term[S1]` and `term[S2]` changed).
  */
 export const assignNodes = (
-  events: readonly TraceEvent[],
+  located: readonly Pick<LocatedEvent, "event" | "file">[],
   declaredNodes: readonly string[] = [],
+  logNames: LogNames = [],
 ): NodeAssignment => {
+  const events = located.map(({ event }) => event);
   const loggedNodes = events.map(({ node }) => node ?? null);
   if (loggedNodes.some((node) => node !== null)) return indexNodes(loggedNodes, declaredNodes);
+  const nameByFile = new Map<string | undefined, string>(logNames);
+  const logs = located.map(({ file }) => nameByFile.get(file) ?? null);
+  if (logs.some((log) => log !== null)) return indexNodes(logs, []);
   return indexNodes(
     inferFromArguments(events) ?? inferFromChanges(events) ?? events.map(() => null),
     declaredNodes,

@@ -1,5 +1,6 @@
 import { pluralize, truncateText } from "../../common/text.ts";
 import { type DisplayedRun, createEventFormatter, extractMessages } from "../behaviour/behaviour.ts";
+import { nameLogs } from "../behaviour/logNames.ts";
 import { assignNodes } from "../behaviour/nodeAssignment.ts";
 import type { ReportInput } from "../reportInput.ts";
 import { formatSingleTrace } from "./singleTrace.ts";
@@ -33,7 +34,7 @@ const createRenderer = (behaviour: DisplayedRun, failedSeq: number | null, end: 
   const { header, events } = behaviour;
   const formatEventAt = createEventFormatter(behaviour);
   const traceEvents = events.map(({ event }) => event);
-  const { nodes, nodeIndexes } = assignNodes(traceEvents, header.nodes);
+  const { nodes, nodeIndexes } = assignNodes(events, header.nodes, nameLogs(events));
   const participantOf = (index: number): string => `n${1 + (nodeIndexes[index] ?? -1)}`;
   const messages = extractMessages(traceEvents, header.producer);
   const senders = new Map(messages.flatMap(({ to, from }) => (to === null ? [] : [[to, from]])));

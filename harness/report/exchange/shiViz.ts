@@ -1,4 +1,5 @@
 import { type DisplayedRun, createEventFormatter } from "../behaviour/behaviour.ts";
+import { nameLogs } from "../behaviour/logNames.ts";
 import { assignNodes } from "../behaviour/nodeAssignment.ts";
 import type { ReportInput } from "../reportInput.ts";
 import { formatSingleTrace } from "./singleTrace.ts";
@@ -13,7 +14,7 @@ export const formatShiViz = (behaviour: DisplayedRun): string => {
   const { header, events } = behaviour;
   const formatEventAt = createEventFormatter(behaviour);
   const traceEvents = events.map(({ event }) => event);
-  const { nodes, nodeIndexes } = assignNodes(traceEvents, header.nodes);
+  const { nodes, nodeIndexes } = assignNodes(events, header.nodes, nameLogs(events));
   const clocks = new Map<string, ReadonlyMap<string, number>>();
   const messageClocks = new Map<string, ReadonlyMap<string, number>>();
   const lines = traceEvents.map((event, index) => {

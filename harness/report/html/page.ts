@@ -19,6 +19,7 @@ import { toDisplayed } from "../display.ts";
 import { formatStepNumber, shownPathOf, unusedDeviationOf } from "../failedStep.ts";
 import { checkReportsIn, type Report } from "../report.ts";
 import type { ReportInput } from "../reportInput.ts";
+import { nameLogs } from "../behaviour/logNames.ts";
 import { assignNodes } from "../behaviour/nodeAssignment.ts";
 import type { TimelineEntry } from "../../../traces/logs/logEvent.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
@@ -247,6 +248,7 @@ const buildPageRun = (
   return {
     header,
     events: events.slice(omittedBefore, end),
+    logNames: nameLogs(events),
     omittedBefore,
     omittedAfter: events.length - end,
     modelValues,
@@ -314,7 +316,7 @@ type Flow = Map<string, PageSpec["flow"][number]>;
 
 const countActionPairs = (flow: Flow = new Map(), { header, events }: DisplayedRun): void => {
   const traceEvents = events.map(({ event }) => event);
-  const { nodeIndexes } = assignNodes(traceEvents, header.nodes);
+  const { nodeIndexes } = assignNodes(events, header.nodes, nameLogs(events));
   const lastActions = new Map<number, string>();
   for (const [index, { action }] of traceEvents.entries()) {
     if (action === undefined) continue;

@@ -8,6 +8,7 @@ import type { RunEvidence } from "../../cluster/evidence.ts";
 import type { CoverageReport } from "../../check/result/coverageReport.ts";
 import type { FailureSides, SourceLine } from "../../common/failureSides.ts";
 import type { SummaryTable } from "../summary/summaryTable.ts";
+import type { LogNames } from "../behaviour/nodeAssignment.ts";
 
 // The data embedded in the HTML report for the viewer (harness/debug/viewer). It is split into parts, and the
 // viewer unpacks a part only when the user opens it.
@@ -83,6 +84,7 @@ export interface PageRun {
   readonly events: readonly LocatedEvent[];
   /** For each event, the log line that it was converted from, or null if the line is the event itself. */
   readonly logLines?: readonly (string | null)[];
+  readonly logNames?: LogNames | undefined;
   /** The number of events omitted before and after `events` in a very long run. */
   readonly omittedBefore: number;
   readonly omittedAfter: number;

@@ -42,6 +42,29 @@ describe("tla-conformance debug", () => {
     expect((await readFile(path.join(directory, "lock.ndjson"), "utf8")).split("\n")).toHaveLength(6);
   });
 
+  test("takes a step by its number in the last list, and validate goes to the new divergence", async () => {
+    const files = {
+      "Dial.tla": `---- MODULE Dial ----
+EXTENDS Naturals
+VARIABLE n
+Init == n = 0
+Set(v) == n' = v
+Up == n' = n + 1
+See(v) == n = v /\\ UNCHANGED n
+Next == (\\E v \\in 10..29 : Set(v)) \\/ Up \\/ \\E v \\in 1..2 : See(v)
+====`,
+      "Dial.cfg": "INIT Init NEXT Next",
+      "dial.ndjson": [1, 1, 2].map((v) => `{"action":"See","args":{"v":${v}}}\n`).join(""),
+    };
+    for (const [name, text] of Object.entries(files)) await writeFile(path.join(directory, name), text);
+    const { stdout } = debug(
+      ["dial.ndjson", "--spec", "Dial.tla", "--cfg", "Dial.cfg"],
+      "steps\nsteps Up\ntake 1\nvalidate\n",
+    );
+    expect(stdout).toMatch(/^ {2}7 {2}Up [^]*^ {2}1 {2}Up .*\nUp\n/m);
+    expect(stdout).toMatch(/3 of 4 events matched\nevent 4 of 4, .*See\(v = 2\) is not allowed/);
+  });
+
   test("orders overlapping operations by the linearization with the longest matching prefix", () => {
     // Use the example in place, because its config file imports this package.
     const exampleFile = (name: string): string => packageFile("docs", "example", "register", name);

@@ -143,6 +143,7 @@ test("the debugger shows the next event of each log, and takes another one first
       event 4 of 5, a, run/a.log, line 3: See(n = 2)
         no state change
         log: {"node":"a","action":"See","args":{"n":8}}
+      the first unmatched event is now See(n = 9); type goto 5
       event 1 of 5, a, run/a.log, line 1: See(n = 0)
         no state change
         log: {"node":"a","action":"See","args":{"n":0}}
@@ -155,6 +156,7 @@ test("the debugger shows the next event of each log, and takes another one first
       event 1 of 5, b, run/b.log, line 1: Add(n = 1)
         count: 0 -> 1
         log: {"node":"b","action":"Add","args":{"n":1}}
+      the first unmatched event is now See(n = 0); type goto 2
       "
     `);
   }));

@@ -6,27 +6,19 @@ import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { formatReasons } from "../../report/text/divergenceText.ts";
 import { toItf } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
-import {
-  escapeControls,
-  pluralize,
-  truncateText,
-  truncateAroundDifference,
-  suggestName,
-  formatTable,
-} from "../../common/text.ts";
+import { escapeControls, pluralize, truncateText, suggestName, formatTable } from "../../common/text.ts";
 import type {
-  StateChange,
   DebuggedTrace,
   EventOrStep,
   EventDraft,
   NamedStep,
   EnabledStep,
-  EnabledSteps,
   SpecNames,
   State,
 } from "../protocol.ts";
 import type { Debugger } from "../debugger.ts";
 import { formatEventList, formatLogLine, formatMismatch, formatNextEvents, formatStep } from "./eventText.ts";
+import { formatChanges, formatSteps, selectListedSteps } from "./stepText.ts";
 import { formatStuck } from "../../report/text/stuckText.ts";
 import { toItfFields } from "../state.ts";
 
@@ -113,6 +105,8 @@ interface Cursor {
   readonly customEvents: readonly EventOrStep[] | null;
   /** The cursor before the last step, for `back`. */
   readonly previous: Cursor | null;
+  /** The last output of `steps`, to whose numbers `take` refers while the state is the same. */
+  readonly listing?: { readonly state: State; readonly action: string } | undefined;
 }
 
 /** The output of a command and the cursor after it. */
@@ -215,10 +209,13 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map(
       syntax: ["[ACTION]", /^(\S*)$/],
       description: "list and number the steps that are enabled in this state",
       run: async (cursor, traceDebugger, action = "") => {
-        const steps = await traceDebugger.steps(currentState(cursor));
-        return steps.ok
-          ? formatSteps(traceDebugger.display(steps.value), action)
-          : formatProblems(steps.problems);
+        const state = currentState(cursor);
+        const steps = await traceDebugger.steps(state);
+        if (!steps.ok) return formatProblems(steps.problems);
+        const displayed = traceDebugger.display(steps.value);
+        const lines = formatSteps(displayed, action);
+        if (selectListedSteps(displayed.steps, action).length === 0) return lines;
+        return { cursor: { ...cursor, listing: { state, action } }, lines };
       },
     },
     take: {
@@ -243,7 +240,7 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map(
       // An empty value removes the name from the event.
       syntax: ["NAME = VALUE", /^([\w:]+)\s*=(?!=)\s*(.*)$/s],
       description: "change the current event's action, argument or variable, and validate the trace again",
-      run: (cursor, traceDebugger, name = "", value = "") => {
+      run: async (cursor, traceDebugger, name = "", value = "") => {
         const [event, ...laterEvents] = eventsAfter(cursor);
         if (event === undefined) return describeEvent(cursor, traceDebugger);
         const change = {
@@ -251,15 +248,24 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map(
           value: name === "action" ? value : traceDebugger.toTlaValue(value),
         };
         const editedEvent = editEvent(event, change, traceDebugger.specNames);
-        return editedEvent === null
-          ? [traceDebugger.display({ text: VALUE_USAGE }).text]
-          : validateEvents(cursor, [...eventsBefore(cursor), editedEvent], laterEvents, traceDebugger);
+        if (editedEvent === null) return [traceDebugger.display({ text: VALUE_USAGE }).text];
+        const fixed = [...eventsBefore(cursor), editedEvent];
+        return switchTo(
+          await validateEvents(cursor, fixed, laterEvents, traceDebugger),
+          cursor,
+          traceDebugger,
+        );
       },
     },
     validate: {
-      description: "validate the steps taken so far, followed by the rest of the trace",
-      run: (cursor, traceDebugger) =>
-        validateEvents(cursor, eventsBefore(cursor), eventsAfter(cursor), traceDebugger),
+      description: "validate the steps taken so far and the rest of the trace, and go to the divergence",
+      run: async (cursor, traceDebugger) =>
+        switchTo(
+          await validateEvents(cursor, eventsBefore(cursor), eventsAfter(cursor), traceDebugger),
+          cursor,
+          traceDebugger,
+          "divergence",
+        ),
     },
     print: {
       syntax: ["EXPRESSION", TEXT],
@@ -340,7 +346,12 @@ const takeStep = async (cursor: Cursor, traceDebugger: Debugger, text = ""): Pro
   if (!enabledResult.ok) return formatProblems(enabledResult.problems);
   const { steps } = enabledResult.value;
   if (NUMBER.test(text)) {
-    const step = steps[Number(text) - 1];
+    const { listing } = cursor;
+    const indexes =
+      listing?.state === currentState(cursor)
+        ? selectListedSteps(traceDebugger.display(enabledResult.value).steps, listing.action)
+        : [...steps.keys()];
+    const step = steps[indexes[Number(text) - 1] ?? -1];
     return step
       ? applyStep(cursor, step, traceDebugger)
       : [`there is no step ${Number(text)} in this state; type steps to list the enabled steps`];
@@ -373,31 +384,42 @@ const applyStep = (cursor: Cursor, step: EnabledStep, traceDebugger: Debugger): 
   return { cursor: { ...cursor, customEvents, states: [after], stateIndex: 0, previous: cursor }, lines };
 };
 
-/** Validates the events as a new trace, which becomes the current trace. */
-const validateEvents = async (
+/** Validates the events as a new trace. */
+const validateEvents = (
   cursor: Cursor,
   fixed: readonly EventOrStep[],
   rest: readonly EventOrStep[],
   traceDebugger: Debugger,
-): Promise<CommandResult> => {
-  const from = { trace: cursor.trace.number, position: fixed.length };
-  return switchTo(await traceDebugger.validate([...fixed, ...rest], from), cursor, traceDebugger);
-};
+): Promise<Result<DebuggedTrace>> =>
+  traceDebugger.validate([...fixed, ...rest], { trace: cursor.trace.number, position: fixed.length });
 
+/** Makes a new trace the current one. An edit keeps the position, because the event may need further edits. */
 const switchTo = async (
   result: Result<DebuggedTrace>,
   cursor: Cursor,
   traceDebugger: Debugger,
+  target: "position" | "divergence" = "position",
 ): Promise<CommandResult> => {
   if (!result.ok) return formatProblems(result.problems);
   const trace = result.value;
+  const { verdict, matched } = trace.report;
   const position = eventsBefore(cursor).length;
+  const unmatched = verdict === "conforms" ? undefined : trace.events[matched]?.event;
   // A step that violates a property makes the trace diverge before this position.
-  const reachesPosition = trace.report.matched >= position;
-  const navigation = reachesPosition
+  const stays = matched >= position && (target === "position" || unmatched === undefined);
+  const navigation = stays
     ? await goTo({ ...cursor, trace }, position, traceDebugger)
     : await goToStart(trace, traceDebugger);
-  return { cursor: navigation.cursor, lines: [formatVerdict(trace, traceDebugger), ...navigation.lines] };
+  const hint =
+    stays && unmatched !== undefined && matched > position
+      ? [
+          `the first unmatched event is now ${formatStep(unmatched, traceDebugger)}; type goto ${unmatched.seq}`,
+        ]
+      : [];
+  return {
+    cursor: navigation.cursor,
+    lines: [formatVerdict(trace, traceDebugger), ...navigation.lines, ...hint],
+  };
 };
 
 const save = async (cursor: Cursor, traceDebugger: Debugger, file = ""): Promise<readonly string[]> => {
@@ -584,68 +606,6 @@ const formatVerdict = (trace: DebuggedTrace, traceDebugger: Debugger): string =>
     (trace.isMerged && trace.number > 0 ? ", with the order up to here fixed" : "") +
     (report.divergence?.unmet ? `; ${report.divergence.summary}` : "") +
     (report.reason === undefined ? "" : `; ${report.reason}`)
-  );
-};
-
-const formatChanges = (changes: readonly StateChange[]): readonly string[] =>
-  changes.length === 0 ? ["  no state change"] : changes.map((change) => `  ${formatChange(change)}`);
-
-const formatChange = ({ path, before, after, added, removed }: StateChange): string => {
-  if (added === undefined || removed === undefined)
-    return `${path}: ${truncateAroundDifference(before, after).join(" -> ")}`;
-  const withSign = (sign: string, elements: readonly string[]) =>
-    elements.map((element) => `${sign} ${truncateText(element)}`);
-  return `${path}: ${[...withSign("+", added), ...withSign("-", removed)].join(", ")}`;
-};
-
-/**
- * The maximum number of steps per action in the full list, so that an action with many instances, such as a
- * fault, does not hide the others.
- */
-const MAX_STEPS_PER_ACTION = 6;
-
-/**
- * Lists the steps of one action, or a few steps of each action. Steps keep their numbers from the full list.
- */
-const formatSteps = ({ steps, incompleteReason }: EnabledSteps, action: string): readonly string[] => {
-  const countsByAction = new Map<string, number>();
-  const numberedSteps = steps.map((step, index) => {
-    const earlierCount = countsByAction.get(step.action) ?? 0;
-    countsByAction.set(step.action, earlierCount + 1);
-    return {
-      step,
-      number: index + 1,
-      isShown: action === "" ? earlierCount < MAX_STEPS_PER_ACTION : step.action === action,
-    };
-  });
-  const visibleSteps = numberedSteps.filter(({ isShown }) => isShown);
-  const width = Math.max(0, ...visibleSteps.map(({ step }) => truncateText(step.text).length));
-  const truncatedActions = [...countsByAction].filter(
-    ([, count]) => action === "" && count > MAX_STEPS_PER_ACTION,
-  );
-  return [
-    ...visibleSteps.map(
-      ({ step, number }) =>
-        `${String(number).padStart(3)}  ${truncateText(step.text).padEnd(width)}  ${formatEffect(step)}`,
-    ),
-    ...truncatedActions.map(
-      ([name, count]) =>
-        `     and ${count - MAX_STEPS_PER_ACTION} more for ${name}; type steps ${name} to list them`,
-    ),
-    ...(incompleteReason === undefined ? [] : [`     ${incompleteReason}`]),
-    ...(visibleSteps.length === 0 && incompleteReason === undefined
-      ? ["  no such step is enabled in this state"]
-      : []),
-  ];
-};
-
-const MAX_EFFECT_LENGTH = 120;
-
-const formatEffect = ({ changes, violates }: EnabledStep): string => {
-  const effect = changes.length === 0 ? "no state change" : changes.map(formatChange).join("; ");
-  return truncateText(
-    violates.length === 0 ? effect : `violates ${violates.join(", ")}: ${effect}`,
-    MAX_EFFECT_LENGTH,
   );
 };
 

@@ -51,12 +51,13 @@ const run = (source: ScheduleSource<"main">, ...options: readonly Options[]) =>
 
 describe.skipIf(!existsSync("/proc/net/tcp"))("runCluster", { timeout: 120_000 }, () => {
   test("the end of a run loses no line of a message that was received", async () => {
-    // Once it is started, b sends numbers to a, and logs each only just before it sends the next.
+    // Once it is started, b sends numbers to a, and logs each of them a little later.
     const program = `
       const [port, peer] = process.argv.slice(1), net = require("node:net");
       const send = (socket, number) => {
         socket.write(number + "\\n");
-        setTimeout(() => { console.log(number); send(socket, number + 1); }, 30);
+        setTimeout(console.log, 100, String(number));
+        setTimeout(send, 10, socket, number + 1);
       };
       const receive = (text) => (peer ? send(net.connect(peer, "127.0.0.1"), 1) : process.stdout.write(text));
       net.createServer((socket) => socket.on("data", receive).on("error", () => {})).listen(port, "127.0.0.1");`;

@@ -19,19 +19,27 @@ const copyOver = async (name: string, existing: string, result: string) => {
   writeFileSync(path.join(runDir, name), result);
   const command = { json: { command: "coverage", runDir } } as unknown as CommandResult;
   const problems = await copyResultsToOutDir(command, { outDir });
-  return { isRemoved, text: readFileSync(file, "utf8"), codes: problems.map(({ code }) => code) };
+  return {
+    isRemoved,
+    text: readFileSync(file, "utf8"),
+    warnings: problems.map(({ code, advisory }) => advisory && code),
+  };
 };
 
 test.each([
   ["verdicts.ndjson", verdicts, true],
   ["coverage.json", coverage, false],
 ])("replaces the %s of an earlier command", async (name, render, isRemoved) => {
-  expect(await copyOver(name, render("a"), render("b"))).toEqual({ isRemoved, text: render("b"), codes: [] });
+  expect(await copyOver(name, render("a"), render("b"))).toEqual({
+    isRemoved,
+    text: render("b"),
+    warnings: [],
+  });
 });
 
 test.each([
   ["verdicts.ndjson", '{"file":"a.log","expected":"fails"}\n', verdicts("b")],
   ["coverage.json", '{"meta": {"format": 3}}', coverage("b")],
 ])("keeps a %s of another tool", async (name, text, result) => {
-  expect(await copyOver(name, text, result)).toEqual({ isRemoved: false, text, codes: ["TLC003"] });
+  expect(await copyOver(name, text, result)).toEqual({ isRemoved: false, text, warnings: ["TLC003"] });
 });

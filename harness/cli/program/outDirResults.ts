@@ -56,7 +56,9 @@ const joinFiles = async (
   const sources = directories.map((directory) => path.join(directory, name));
   if (sources.some((source) => existsSync(source)) && (await isForeignFile(outDir, name))) {
     const message = "this file was not written by tla-conformance, so the results do not replace it";
-    return [{ code: "TLC003", file, message, repair: "Pass another directory to --out-dir." }];
+    return [
+      { code: "TLC003", file, message, repair: "Pass another directory to --out-dir.", advisory: true },
+    ];
   }
   try {
     for (const [index, source] of sources.entries())

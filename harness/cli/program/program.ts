@@ -136,7 +136,7 @@ const runOnce = async (options: CommonOptions, run: RunCommand): Promise<void> =
       confirm,
     };
     const rawResult = withLegacyWarnings(await run({ ...context, readsStreams: true }), options);
-    const copyErrors = await copyResultsToOutDir(rawResult, options);
+    const copyProblems = await copyResultsToOutDir(rawResult, options);
     const result = (await isInterrupted(interruptSignal))
       ? toInterruptedResult(rawResult, options)
       : rawResult;
@@ -146,11 +146,12 @@ const runOnce = async (options: CommonOptions, run: RunCommand): Promise<void> =
     progress.clear();
     restoreStdout();
     const { text, writeErrors } = await runReporters(result, options);
-    copyErrors.forEach(writeError);
+    copyProblems.forEach(writeError);
     if (options.json === true) writeErrors.forEach(writeError);
     await (options.json === true ? printJson(result.json, options) : print(text));
     activeOptions = null;
-    process.exit(copyErrors.length + writeErrors.length > 0 ? EXIT_CODES.tool : result.exitCode);
+    const hasFailed = [...copyProblems, ...writeErrors].some(({ advisory }) => advisory !== true);
+    process.exit(hasFailed ? EXIT_CODES.tool : result.exitCode);
   } finally {
     activeOptions = null;
     progress.clear();
@@ -208,7 +209,8 @@ const reportError = (problem: Problem): void => {
   reportJson(problem);
 };
 
-const writeError = (problem: Problem): void => writeLineSync(2, problemLines("error", problem).join("\n"));
+const writeError = (problem: Problem): void =>
+  writeLineSync(2, problemLines(problem.advisory ? "warning" : "error", problem).join("\n"));
 
 /**
  * Handles an error thrown by a command. Commander has already printed usage errors. Any other error is

@@ -212,7 +212,7 @@ public final class DisabledAction {
         }
       }
       if (elements.isEmpty() && domains.size() < MAX_LISTED) {
-        Map<String, Object> description = new FalsePart(set, true).describe();
+        Map<String, Object> description = FalsePart.describeDomain(set);
         description.put("binding", binding.number);
         description.put("isEmpty", isEmpty);
         // TLC prints only the bounds of an interval.

@@ -43,10 +43,18 @@ final class FalsePart {
   int held;
   /** The locations of the calls that lead to the formula, outermost first. */
   private final List<String> calls = new ArrayList<>();
+  private boolean isDomain;
 
   FalsePart(Formula formula, boolean required) {
     this.formula = formula;
     this.required = required;
+  }
+
+  /** Describes a set that lacks an argument. Its value is shown, so the variables behind it are not needed. */
+  static Map<String, Object> describeDomain(Formula set) {
+    FalsePart part = new FalsePart(set, true);
+    part.isDomain = true;
+    return part.describe();
   }
 
   /** Adds a formula around the known calls, if it applies an operator. A parameter only stands for its argument. */
@@ -116,29 +124,52 @@ final class FalsePart {
     );
   }
 
-  /** Adds the terms that decide a formula's truth value. If that is null, only its first operand is known to matter. */
-  private static void addTerms(Formula formula, Boolean truth, List<Formula> terms, List<Formula> operands) {
-    boolean isFalse = Boolean.FALSE.equals(truth);
+  /** Adds the terms that decide a formula's truth value. `implied` is null unless the reader already knows that value. */
+  private void addTerms(Formula formula, Boolean implied, List<Formula> terms, List<Formula> operands) {
     if (formula.is(Formula.NOT)) {
-      addTerms(formula.operand(0), truth == null ? null : isFalse, terms, operands);
+      addTerms(formula.operand(0), implied == null ? null : !implied, terms, operands);
     } else if (formula.isStandard("Assert")) {
-      addTerms(formula.operand(0), truth, terms, operands);
-    } else if (truth != null && (truth ? formula.isConjunction() : formula.isDisjunction())) {
-      for (Formula operand : formula.operands()) addTerms(operand, truth, terms, operands);
-    } else if (isFalse && formula.is(Formula.IMPLIES)) {
+      addTerms(formula.operand(0), implied, terms, operands);
+    } else if (implied != null && (implied ? formula.isConjunction() : formula.isDisjunction())) {
+      for (Formula operand : formula.operands()) addTerms(operand, implied, terms, operands);
+    } else if (Boolean.FALSE.equals(implied) && formula.is(Formula.IMPLIES)) {
       addTerms(formula.operand(0), true, terms, operands);
       addTerms(formula.operand(1), false, terms, operands);
     } else if (
-      formula.isConjunction() || formula.isDisjunction() || formula.is(Formula.IMPLIES) || formula.is("$IfThenElse")
+      formula.isConjunction() || formula.isDisjunction() || formula.is(Formula.IMPLIES) || formula.isConditional()
     ) {
-      addTerms(formula.operand(0), null, terms, operands);
-    } else if (COMPARISONS.contains(formula.operator()) || !formula.domains().isEmpty()) {
-      List<Formula> added = formula.domains().isEmpty() ? formula.operands() : formula.domains();
-      terms.addAll(added);
-      operands.addAll(added);
+      for (Formula operand : decidingOperands(formula)) addTerms(operand, null, terms, operands);
     } else {
-      terms.addAll(truth == null ? List.of(formula) : innerTerms(formula));
+      boolean hasOperands = COMPARISONS.contains(formula.operator()) || !formula.domains().isEmpty();
+      List<Formula> added = formula.domains().isEmpty() ? formula.operands() : formula.domains();
+      if (hasOperands) operands.addAll(added);
+      terms.addAll(hasOperands ? added : implied == null ? List.of(formula) : innerTerms(formula));
+      if (!isDomain) terms.addAll(HiddenVariables.of(formula));
     }
+  }
+
+  /** Returns the operand that ends the evaluation of a connective, or else all operands that are evaluated. */
+  private static List<Formula> decidingOperands(Formula formula) {
+    List<Formula> evaluated = new ArrayList<>();
+    try {
+      if (formula.isConditional()) {
+        for (Formula[] branch : formula.branches()) {
+          if (branch[0] != null) evaluated.add(branch[0]);
+          if (branch[0] != null && !branch[0].holds()) continue;
+          evaluated.add(branch[1]);
+          break;
+        }
+        return evaluated;
+      }
+      for (Formula operand : formula.operands()) {
+        evaluated.add(operand);
+        boolean decisive = formula.is(Formula.IMPLIES) ? evaluated.size() > 1 : formula.isDisjunction();
+        if (operand.holds() == decisive) return List.of(operand);
+      }
+    } catch (RuntimeException | StackOverflowError error) {
+      Failure.rethrowIfOutOfMemory(error);
+    }
+    return evaluated;
   }
 
   /** A function may be large, so only its selected entry is shown. The user's operators may ignore their arguments. */

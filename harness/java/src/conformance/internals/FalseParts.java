@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import tla2sany.semantic.SubstInNode;
 import tlc2.tool.IContextEnumerator;
 import tlc2.util.Context;
 
@@ -103,7 +104,19 @@ final class FalseParts {
     }
     if (required && formula.isConditional()) return ofBranch(formula);
     Formula body = divisibleBody(formula, required);
-    return body == null ? List.of() : calledBy(formula, of(body, required));
+    if (body != null) return calledBy(formula, of(body, required));
+    body = isEvaluable ? stateDependentBody(formula) : null;
+    return body == null ? List.of() : calledBy(formula, List.of(new FalsePart(body, required)));
+  }
+
+  /**
+   * Returns the body of a call if it reads the state, which the arguments do not show, and otherwise null. The body is
+   * reported as a whole, and not through an INSTANCE, because influence.ts looks up its location among the guards.
+   */
+  private static Formula stateDependentBody(Formula call) {
+    if (call.callee() == null || call.callee().getBody() instanceof SubstInNode) return null;
+    Formula body = call.finiteExpansion();
+    return body != null && body.level() > 0 ? body : null;
   }
 
   private List<FalsePart> ofDisjuncts(Formula action) {

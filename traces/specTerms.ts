@@ -5,7 +5,6 @@ export const IN_CFG = "in the cfg";
 export const IN_CONSTRAINT = "in the cfg's CONSTRAINT";
 export const SPEC_OR_CFG = "the spec or the cfg";
 export const IN_NEXT = "in Next";
-export const SETS_OF_NEXT = "the sets that Next quantifies over";
 export const USE_MODEL_VALUE = 'use a model value instead, such as "Nil"';
 export const DEFAULT_TO_NIL = '?? "Nil"';
 export const VALUE_FOR_NULL = "the model value that represents null";

@@ -415,7 +415,10 @@ export interface Divergence extends EventLocation {
   readonly frontierStates: number;
   /** The reasons for the divergence, nearest miss first. */
   readonly why: readonly DivergenceReason[];
-  /** Set if an order was found in which the event comes earlier, and more of its conditions hold. */
+  /**
+   * Set if an order was found in which the event comes earlier, and more of its conditions hold. `summary`, `sides`
+   * and `looksLike` then describe that order.
+   */
   readonly earlier?: EarlierReasons;
   /** The steps that were enabled instead, excluding those that would violate a property in the cfg. */
   readonly enabled: readonly EnabledAction[];
@@ -433,6 +436,12 @@ export interface Divergence extends EventLocation {
   readonly summary: string;
   /** The constants whose values in the cfg exclude a value that the event logs. */
   readonly limitingConstants?: readonly string[];
+  /** The sets of `"ids"`, with their first members, from which the action chooses an argument that is not logged. */
+  readonly unloggedIds?: readonly {
+    readonly constant: string;
+    readonly set: string;
+    readonly argument: string;
+  }[];
   /** Names a logged value whose type is not the spec's, such as "3" for 3, and says how to correct it. */
   readonly typeHint?: string;
 }

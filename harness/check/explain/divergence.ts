@@ -16,14 +16,9 @@ import { modelValuesIn } from "../search/waitingEvent.ts";
 import { argumentsMatch, stateDifferences, variablesOfPaths } from "../module/requiredValue.ts";
 import { countDifferences, toDifference, type ValueDifference } from "../module/valueDifference.ts";
 import { formatDifferences } from "./differenceText.ts";
+import { describeOtherInstances } from "./otherInstances.ts";
 import { possibleSteps } from "./possibleSteps.ts";
-import {
-  describeClosestInstance,
-  explainDomains,
-  explainGuards,
-  explainProperty,
-  listOtherInstances,
-} from "./guardReasons.ts";
+import { explainDomains, explainGuards, explainProperty } from "./guardReasons.ts";
 import {
   ALL_PARTS,
   type DivergenceEvidence,
@@ -35,7 +30,6 @@ import { explainPredicates } from "./predicateReasons.ts";
 import { limitReasons } from "./reasonGroups.ts";
 import { operatorParameters } from "../../spec/syntax/loggableOperators.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import { SETS_OF_NEXT } from "../../../traces/specTerms.ts";
 
 /**
  * Returns the divergence of a trace that has no valid initial state. It is reported as event 0, on the header
@@ -305,31 +299,11 @@ const explainDisabledAction = (evidence: DivergenceEvidence): readonly Divergenc
 };
 
 const formatDisabledMessage = (action: string, evidence: DivergenceEvidence): string => {
-  const closest = describeClosestInstance(evidence);
-  if (closest !== null) return `${action} has no instance with these arguments: ${closest}`;
-  const instanceTexts = listOtherInstances(evidence);
-  if (instanceTexts.length === 0 && isIncomplete("successors", evidence))
-    return `could not determine why ${action} is not allowed`;
-  return instanceTexts.length > 0
-    ? `${action} has no instance with these arguments: they are outside ${SETS_OF_NEXT}${formatInstances(instanceTexts)}`
+  const others = describeOtherInstances(evidence);
+  if (others !== null) return `${action} has no instance with these arguments: ${others}`;
+  return isIncomplete("successors", evidence)
+    ? `could not determine why ${action} is not allowed`
     : `${action} has no successor in any state that matches the events before it`;
-};
-
-/**
- * The maximum number of action instances listed when none matches, and the length at which each is truncated.
- */
-const MAX_INSTANCES = 4;
-const MAX_INSTANCE_LENGTH = 60;
-
-/** Formats the instances as a suffix, such as `; existing instances: i = 1; i = 2`. */
-const formatInstances = (texts: readonly string[]): string => {
-  const nonEmptyTexts = texts.filter((text) => text !== "");
-  if (nonEmptyTexts.length === 0) return "";
-  const listedTexts = nonEmptyTexts
-    .slice(0, MAX_INSTANCES)
-    .map((text) => (text.length > MAX_INSTANCE_LENGTH ? `${text.slice(0, MAX_INSTANCE_LENGTH)}...` : text));
-  const omittedCount = nonEmptyTexts.length - listedTexts.length;
-  return `; existing instances: ${listedTexts.join("; ")}${omittedCount > 0 ? ` and ${omittedCount} more` : ""}`;
 };
 
 /** Omits operators with parameters, which are evaluated only at the logged points. */
@@ -438,17 +412,6 @@ const truncateSteps = <Step extends EnabledAction>(steps: readonly Step[]): read
     .toSorted((left, right) => left.rank - right.rank);
   const kept = new Set(ranked.slice(0, MAX_STEPS).map(({ step }) => step));
   return actions.flat().filter((step) => kept.has(step));
-};
-
-/**
- * Returns how far an event is from being allowed. The distance is 0 if only a property rules the event out,
- * the number of differing values if the state does not match, and maximal if the action is not enabled.
- */
-export const mismatchDistance = (reasons: readonly DivergenceReason[]): number => {
-  if (reasons.length > 0 && reasons.every(({ kind }) => kind === "law")) return 0;
-  return reasons.length > 0 && reasons.every(({ kind }) => kind === "state")
-    ? reasons.length
-    : Number.MAX_SAFE_INTEGER;
 };
 
 const isEventStep = (

@@ -24,6 +24,7 @@ const CASES: readonly (readonly [
   ["a crash", [log("Take", "Take"), log("Put", "Crash")], ["Crash", { conjunct: "stock > 0" }]],
   ["events around the crash", [log("Take"), log(idle(5), "Crash", idle(9))], ["Crash", { held: 2 }]],
   ["own events after the crash", [log("Crash"), log(idle(3), "Take")], ["Crash", { held: 2 }]],
+  ["a missing event", [log("Crash"), log("Take", "Put", "Take", "Put")], ["Crash", { held: 2 }]],
   ["two faults", [log("Take"), log("Close", "Idle", "Crash")], ["Close", { conjunct: "stock > 0" }]],
   [
     "a wrong state",
@@ -56,11 +57,17 @@ describe("the reasons in an earlier order", () => {
     });
   });
 
-  test("follow the reasons after the longest order", () => {
+  test("come first in the report, and give its summary", () => {
     const report = reports["a crash"];
     expect(report && formatTrace(report, { verbose: false }).join("\n")).toMatch(
-      /false: up.*\n +before Crash \(.*1\.ndjson:3\), the event is not allowed either:\n.*false: stock > 0/,
+      /by the spec\n.*false: stock > 0.*\n +that is the reason before Crash \(.*1\.ndjson:3\).*\n.*false: up/,
     );
+    expect(report?.divergence?.summary).toBe("Take is not enabled: stock > 0 is false");
+  });
+
+  test("have possible causes that the crash does not hide", () => {
+    const causes = reports["a missing event"]?.divergence?.looksLike;
+    expect(causes).toContainEqual(expect.objectContaining({ kind: "missing", action: "Put", whole: true }));
   });
 
   test("are the same with the exhaustive search", { tags: "nightly" }, async () => {

@@ -2,8 +2,13 @@ import path from "node:path";
 import { isOperation } from "../../../traces/ordering/times.ts";
 import { itemAt } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import type { EarlierReasons } from "../checkReport.ts";
-import { countCompleteEvents, groupSteps, isSingleProcess, type Segment } from "../input/composition.ts";
+import {
+  countCompleteEvents,
+  groupSteps,
+  isSingleProcess,
+  type ExpandedStep,
+  type Segment,
+} from "../input/composition.ts";
 import { toRunEvents } from "../search/runEvents.ts";
 import { searchBatch } from "../search/searchBatch.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
@@ -29,16 +34,22 @@ interface Explained {
   readonly runs: number;
 }
 
-/** Adds `earlier` to the divergences whose event comes closer to matching before some events of other processes. */
+export interface WithEarlierReasons extends Explained {
+  /** For each result with `earlier`, the whole run in that order. Corrections are tried in it. */
+  readonly earlierOrders: readonly (SegmentResult | undefined)[];
+}
+
+/**
+ * Adds `earlier` to the divergences whose event comes closer to matching before some events of other processes, and
+ * takes their summary from there.
+ */
 export const addEarlierReasons = async (
   results: readonly SegmentResult[],
   spec: LoadedSpec,
   session: TraceSession,
   explain: (rejected: readonly SegmentResult[], session: TraceSession) => Promise<Explained>,
-): Promise<Explained> => {
-  const bisections = new Map(
-    results.filter(mayHideReason).map((result) => [result, new Bisection(result, spec)]),
-  );
+): Promise<WithEarlierReasons> => {
+  const bisections = new Map(results.filter(mayHideReason).map((result) => [result, new Bisection(result)]));
   const deadline = performance.now() + 1000 * Math.min(session.timeoutSeconds ?? Infinity, TIMEOUT_SECONDS);
   let runs = 0;
   for (let round = 1; performance.now() < deadline; round += 1) {
@@ -59,7 +70,14 @@ export const addEarlierReasons = async (
     const byTrial = new Map(rejected.explained.map((result) => [result.input, result]));
     for (const [trial, bisection] of trials) bisection.record(byTrial.get(trial));
   }
-  return { explained: results.map((result) => withEarlier(result, bisections.get(result))), runs };
+  return {
+    explained: results.map((result) => withEarlier(result, bisections.get(result), spec)),
+    earlierOrders: results.map((result) => {
+      const best = bisections.get(result)?.best;
+      return best && withRemainingEvents(best, result);
+    }),
+    runs,
+  };
 };
 
 /** The anomaly of a history already says how the operation fails after the operations that matter. */
@@ -117,9 +135,16 @@ interface Trial {
   readonly result?: SegmentResult;
 }
 
+/** The trial in which the event has come closest. */
+interface CloserOrder {
+  readonly result: SegmentResult;
+  /** The first event that the trial postpones, and its position in the longest order. */
+  readonly postponed: ExpandedStep;
+  readonly position: number;
+}
+
 /** Finds the fewest postponed events that make a difference. If the event then comes closer, it continues from there. */
 class Bisection {
-  readonly #spec: LoadedSpec;
   readonly #trace: Segment;
   /** The matched events, and then the unmatched event. */
   readonly #events: ReturnType<typeof groupSteps>;
@@ -130,9 +155,8 @@ class Bisection {
   #low = 0;
   #high: Trial | undefined;
 
-  constructor(result: SegmentResult, spec: LoadedSpec) {
+  constructor(result: SegmentResult) {
     const { trace, matched } = result;
-    this.#spec = spec;
     this.#trace = trace;
     this.#events = groupSteps(trace.events).filter(({ offset }) => offset <= matched);
     this.#concurrent = concurrentPositions(result, this.#events.length - 1);
@@ -144,13 +168,11 @@ class Bisection {
     return this.#trialsLeft === 0 || this.#nextCount() === this.#low;
   }
 
-  get earlier(): EarlierReasons | undefined {
+  get best(): CloserOrder | undefined {
     const { count, result } = this.#high?.result === undefined ? this.#closest : this.#high;
-    const reasons = result?.explanation?.divergence?.why;
-    if (count === 0 || reasons === undefined) return undefined;
-    const [step] = itemAt(this.#events, itemAt(this.#concurrent, count - 1)).steps;
-    const { why, ...precedes } = toWaitingEvent(step, { reasons }, this.#spec);
-    return { precedes, why };
+    if (count === 0 || result === undefined) return undefined;
+    const position = itemAt(this.#concurrent, count - 1);
+    return { result, postponed: itemAt(this.#events, position).steps[0], position };
   }
 
   nextTrial(): Segment {
@@ -179,10 +201,40 @@ class Bisection {
   }
 }
 
-const withEarlier = (result: SegmentResult, bisection: Bisection | undefined): SegmentResult => {
+const withEarlier = (
+  result: SegmentResult,
+  bisection: Bisection | undefined,
+  spec: LoadedSpec,
+): SegmentResult => {
   const { explanation } = result;
   if (bisection === undefined || explanation?.divergence == null) return result;
-  const { earlier, isDone } = bisection;
-  const divergence = { ...explanation.divergence, ...(earlier && { earlier }) };
-  return { ...result, explanation: { ...explanation, divergence, isComplete: isDone } };
+  const { best, isDone: isComplete } = bisection;
+  const closer = best?.result.explanation?.divergence;
+  if (best === undefined || closer == null) return { ...result, explanation: { ...explanation, isComplete } };
+  const { why, ...precedes } = toWaitingEvent(best.postponed, { reasons: closer.why }, spec);
+  const divergence = { ...explanation.divergence, earlier: { precedes, why }, summary: closer.summary };
+  return { ...result, explanation: { ...explanation, divergence, isComplete } };
+};
+
+/**
+ * Continues a trial with the other events of the run, in the order of the input. The event that hides the reason comes
+ * as late as the logs allow, because it would also disable the events that confirm a correction.
+ */
+const withRemainingEvents = (
+  { result: trial, position: hiding }: CloserOrder,
+  { input, trace, order, explanation }: SegmentResult,
+): SegmentResult => {
+  const future = new Set([itemAt(order, hiding).index]);
+  for (const [index, { predecessors }] of toRunEvents(input, false).entries())
+    if (predecessors.some((predecessor) => future.has(predecessor))) future.add(index);
+  const taken = new Set(trial.trace.events.map(({ event }) => event.seq));
+  const remaining = groupSteps(trace.events)
+    .map(({ steps }, position) => ({ steps, index: itemAt(order, position).index }))
+    .filter(({ steps: [first] }) => !taken.has(first.event.seq))
+    .toSorted(
+      (left, right) =>
+        Number(future.has(left.index)) - Number(future.has(right.index)) || left.index - right.index,
+    )
+    .flatMap(({ steps }) => steps);
+  return { ...trial, trace: { ...trace, events: [...trial.trace.events, ...remaining] }, explanation };
 };

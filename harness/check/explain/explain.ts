@@ -11,10 +11,11 @@ import { listedStates, takeStates } from "../search/states.ts";
 import { listSteps } from "../search/steps.ts";
 import type { TraceSession } from "../search/traceEvaluator.ts";
 import { toWaitingEvent } from "../search/waitingEvent.ts";
+import { rankBlockedEvents } from "./blockedEventRank.ts";
 import { findLikelyCauses } from "./corrections/corrections.ts";
 import { describeStop } from "./tlcFailure.ts";
-import { explainDivergence, mismatchDistance } from "./divergence.ts";
-import { addEarlierReasons } from "./earlierReasons.ts";
+import { explainDivergence } from "./divergence.ts";
+import { addEarlierReasons, type WithEarlierReasons } from "./earlierReasons.ts";
 import { noFindings, type Findings } from "./evidence.ts";
 import { withLimitingConstants } from "./limitingConstants.ts";
 import { describeOmissions } from "./readFindings.ts";
@@ -52,8 +53,7 @@ interface Examined {
  * Explains why traces failed to match: what rules out the unmatched event, and which steps are enabled instead. All
  * traces must have the same constants.
  *
- * When several processes are blocked, the event that comes closest to matching is the most likely error, so
- * the returned result has that event next.
+ * When several processes are blocked, the returned result has the event next that is most likely the cause.
  */
 export const explainTraces = (
   unmatchedResults: readonly SegmentResult[],
@@ -74,13 +74,13 @@ const explainWithPool = async (
   ]);
   const events = await examineEvents(groups.flat(), spec, session);
   const rankedGroups = groups.map((group) =>
-    events.examined
-      .splice(0, group.length)
-      .map((event) => ({
+    rankBlockedEvents(
+      events.examined.splice(0, group.length).map((event) => ({
         event,
+        result: event.result,
         reasons: group.length > 1 ? (buildExplanation(event, spec, false).divergence?.why ?? []) : [],
-      }))
-      .toSorted((left, right) => mismatchDistance(left.reasons) - mismatchDistance(right.reasons)),
+      })),
+    ),
   );
   // With more time, an event that was not examined might have come closest.
   const closestEvents = rankedGroups.flatMap((group) =>
@@ -92,7 +92,7 @@ const explainWithPool = async (
     ? await addEnabledSteps(closestEvents, spec, session)
     : { examined: closestEvents.map((event) => withOmission(event, "enabled", SKIPPED)), runs: 0 };
   const explained = closest.examined.map((event, index): SegmentResult => {
-    const blockedEvents = (rankedGroups[index] ?? []).slice(1).flatMap(({ event: { result }, reasons }) => {
+    const blockedEvents = (rankedGroups[index] ?? []).slice(1).flatMap(({ result, reasons }) => {
       const step = result.trace.events[result.matched];
       return step === undefined ? [] : [toWaitingEvent(step, { reasons }, spec)];
     });
@@ -111,8 +111,8 @@ const explainWithPool = async (
     ? await addEarlierReasons(explained, spec, session, (trials, trialSession) =>
         explainWithPool(trials, spec, { ...trialSession, reasons: "eventOnly", includeLikelyCauses: false }),
       )
-    : { explained, runs: 0 };
-  const withCauses = await addLikelyCauses(withEarlier.explained, reachedLimits, spec, session);
+    : { explained, earlierOrders: [], runs: 0 };
+  const withCauses = await addLikelyCauses(withEarlier, reachedLimits, spec, session);
   return { explained: withCauses.explained, runs: runs + withEarlier.runs + withCauses.runs };
 };
 
@@ -225,7 +225,7 @@ const withMerging = (divergence: Divergence | null, { merged }: SegmentResult): 
 };
 
 const addLikelyCauses = async (
-  results: readonly SegmentResult[],
+  { explained: results, earlierOrders }: WithEarlierReasons,
   enumerationFailedFlags: readonly boolean[],
   spec: LoadedSpec,
   session: ExplainSession,
@@ -234,7 +234,10 @@ const addLikelyCauses = async (
     const divergence = result.explanation?.divergence ?? null;
     // For an initial state, the expected values are a sufficient explanation.
     if (divergence === null || divergence.initial === true || result.merged !== undefined) return undefined;
-    return { result: trimToSuffix(result), enumerationFailed: enumerationFailedFlags[index] === true };
+    return {
+      result: trimToSuffix(earlierOrders[index] ?? result),
+      enumerationFailed: enumerationFailedFlags[index] === true,
+    };
   });
   const { outcomes, runs } = await findLikelyCauses(
     suffixes.filter((suffix) => suffix !== undefined),

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { DivergenceEvidence, FalsePart, MissingArgument } from "./evidence.ts";
-import { explainDomains, explainGuards, explainProperty, listOtherInstances } from "./guardReasons.ts";
+import { explainDomains, explainGuards, explainProperty } from "./guardReasons.ts";
 
 const part = (line: number, held: number, value = "v", args = {}): FalsePart => ({
   condition: { conjunct: `line ${line}`, at: { module: "M", line, column: 3 }, args, values: { x: value } },
@@ -34,11 +34,6 @@ test("lists each reason once, with its values and the arguments that it depends 
   expect(explainGuards([[first], [first, second]], "Act")).toEqual(
     [first, second].map(({ condition }) => ({ kind: "guard", action: "Act", held: 2, ...condition })),
   );
-});
-
-test("lists the arguments of other instances", () => {
-  const evidence = { otherInstances: [{ i: "1", j: "2" }, { i: "3" }] } as unknown as DivergenceEvidence;
-  expect(listOtherInstances(evidence)).toEqual(["i = 1, j = 2", "i = 3"]);
 });
 
 test("reports a domain that is empty or lacks the event's argument", () => {

@@ -1,6 +1,6 @@
 import { isCompleteValue } from "../../../traces/format/itf.ts";
 import { groupItems } from "../../common/collections.ts";
-import { inNumericOrder, sortNumerically } from "../../common/numericOrder.ts";
+import { sortNumerically } from "../../common/numericOrder.ts";
 import { fromItf, type TlaValue } from "../../spec/values/value.ts";
 import { showLoggedValue } from "./differenceText.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
@@ -46,29 +46,6 @@ const keepClosestComparisons = (reasons: readonly GuardReason[]): readonly Guard
 const deduplicate = (reasons: readonly DivergenceReason[]): readonly DivergenceReason[] => [
   ...new Map(reasons.map((reason) => [JSON.stringify(reason), reason])).values(),
 ];
-
-/**
- * Returns the instances of the action whose arguments differ from the event's, each as a list of
- * `name = value`.
- */
-export const listOtherInstances = ({ otherInstances }: DivergenceEvidence): readonly string[] =>
-  inNumericOrder(otherInstances.map((args) => formatFields(args, "=")));
-
-const formatFields = (fields: Readonly<Record<string, string>>, separator: string): string =>
-  Object.entries(fields)
-    .map(([name, value]) => `${name} ${separator} ${value}`)
-    .join(", ");
-
-/**
- * Describes the instance of the action that is closest to the event, if the event has a partial argument. In
- * `Handle(m.to, m)`, a message may have the logged fields and yet belong to another node.
- */
-export const describeClosestInstance = (evidence: DivergenceEvidence): string | null => {
-  const args = Object.entries(evidence.traceEvent.event.args ?? {});
-  if (args.every(([, value]) => isCompleteValue(value))) return null;
-  const records = evidence.otherInstances.map((fields) => `[${formatFields(fields, "|->")}]`);
-  return describeClosestMatch("args", { "#at": args }, `{${records.join(", ")}}`, evidence.shape.modelValues);
-};
 
 /** The maximum number of false subformulas listed per property. */
 const MAX_SUBFORMULAS = 3;

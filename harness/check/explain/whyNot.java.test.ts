@@ -47,11 +47,22 @@ Pair(a, b) == a > b /\ Keep
 Wait(t) == t < n /\ Keep
 Pop(v) == Keep
 Set(v) == n' = v /\ q' = q
+Sum(a, total) == Keep
+May(i) == (n = 0 /\ Len(q) = i) \/ n = 7
+Alternatives == May(1) /\ Keep
+Filled == Len(q) > 0
+Calls == (Filled \/ \A k \in {1, 2} : k < n) /\ Keep
+Chosen == IF n = 0 THEN q # <<>> ELSE TRUE
+Conditional == Chosen /\ Keep
+RECURSIVE Has(_)
+Has(k) == k > 0 /\ (Len(q) = k \/ Has(k - 1))
+Search == Has(2) /\ Keep
 Init == n = 0 /\ q = <<>>
 Next ==
   \/ \E i \in {0, 1} : Named(i) \/ Logged(Put(i), "put")
   \/ Some \/ None \/ Either \/ Nested \/ Implied \/ Local \/ Odd \/ Primed \/ Branch \/ Unreached
-  \/ Deep \/ Twice \/ Spaced
+  \/ Deep \/ Twice \/ Spaced \/ Alternatives \/ Calls \/ Conditional \/ Search
+  \/ \E a \in {1, 2} : Sum(a, a + n)
   \/ (n = 7 /\ Fixed(1)) \/ (n = 8 /\ Fixed(2))
   \/ \E <<a, b>> \in Nat \X Nat : Pair(a, b)
   \/ \E t \in {x \in 0..2000000000 : x % 2 = 0} : Wait(t)
@@ -96,12 +107,17 @@ const REASON_CASES: readonly (readonly [string, Line, ...string[]])[] = [
   ["each call of a helper", act("Twice"), "in Low(n + 1)", "in Low(n + 2)"],
   ["no value of a literal", act("Spaced"), "where q = <<>> and n = 0 (Own"],
   ["a recursive operator", act("Odd"), "~Even(n), where n = 0"],
+  ["alternatives in an operator", act("Alternatives"), "where Len(q) = 0 and i = 1 and n = 0 and q = <<>>"],
+  ["the variables in calls and quantifiers", act("Calls"), "q = <<>> and n = 0"],
+  ["a conditional in an operator", act("Conditional"), "ELSE TRUE, where n = 0 and q = <<>>"],
+  ["the variables of a recursive operator", act("Search"), "Has(2), where q = <<>>"],
   ["a conjunct about the next state", act("Primed"), "p < 1, where p = 1"],
   ["a guard in a branch that the next state selects", act("Branch"), "q # <<>>, where q = <<>>"],
   ["the conjunct before an undefined guard", act("Unreached"), "n' < 0, where n' = 1"],
   ["an action in a wrapper", act("Put", { v: 1 }), "n > 0, where n = 0"],
   ["only the instance with the arguments", act("Fixed", { v: 2 }), "n = 8, where n = 0"],
-  ["other instances", act("Fixed", { v: 3 }), "existing instances: v = 1; v = 2"],
+  ["other instances", act("Fixed", { v: 3 }), "the spec passes v = 1 or v = 2"],
+  ["only the computed argument that differs", act("Sum", { a: 1, total: 5 }), "the spec passes total = 1"],
   ["an infinite domain", act("Pair", { a: 1, b: 2 }), "a > b, where a = 1 and b = 2"],
   ["a huge domain", act("Wait", { t: 4 }), "t < n, where t = 4 and n = 0"],
   ["a value outside a huge domain", act("Wait", { t: 3 }), "3 is not in {x \\in 0..2000000000 : x % 2 = 0}"],
@@ -254,7 +270,7 @@ describe("the enabled steps are those that the search can take", () => {
 
   test("and an argument that is undefined in one state does not hide its values in the others", () => {
     expect(divergenceOf(reports, "other").why).toMatchObject([
-      { message: expect.stringContaining("existing instances: k = 6; k = 3") as unknown },
+      { message: expect.stringContaining("the spec passes k = 6 or k = 3") as unknown },
       { conjunct: "n > 1" },
     ]);
   });

@@ -2,6 +2,7 @@ import { QUOTED } from "../../../traces/format/jsonValue.ts";
 import { memoizeByIdentity } from "../../common/collections.ts";
 import { collectReachable, type SpecModel } from "../../spec/syntax/expression.ts";
 import type { Divergence, DivergenceReason, TraceReport } from "../checkReport.ts";
+import { leadingReasons } from "../explain/leadingReasons.ts";
 
 /** What is known about a check when its failures are compared. */
 export interface KeyOptions {
@@ -31,17 +32,14 @@ export const causeKey = (report: Omit<TraceReport, "file">, options: KeyOptions)
   return JSON.stringify([verdict, cause, fault?.action, detail]);
 };
 
-const divergenceKey = (
-  { action, anomaly, earlier, event, unmet, why }: Divergence,
-  options: KeyOptions,
-): string => {
-  const reasons = [...new Set(why.map((reason) => reasonKey(reason, options)))].sort();
+const divergenceKey = (divergence: Divergence, options: KeyOptions): string => {
+  const { action, anomaly, event, unmet } = divergence;
+  const reasons = [...new Set(leadingReasons(divergence).map((reason) => reasonKey(reason, options)))].sort();
   // The event at which an obligation expires has nothing to do with it, and most of many runs lack their anomaly.
   if (options.isMany) return JSON.stringify([unmet?.by ?? action, reasons]);
   const conflict = anomaly?.operations.filter(({ conflicts }) => conflicts) ?? [];
   const isInConflict = conflict.length > 1 && conflict.some((operation) => operation.event === event);
-  const earlierReasons = [...new Set(earlier?.why.map((reason) => reasonKey(reason, options)))].sort();
-  return JSON.stringify([action, isInConflict, reasons, earlierReasons]);
+  return JSON.stringify([action, isInConflict, reasons]);
 };
 
 /** Identifies the false condition or the differing part of the state. */

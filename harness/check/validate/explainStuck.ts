@@ -2,7 +2,7 @@ import path from "node:path";
 import { memoizeByIdentity } from "../../common/collections.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { UserInterrupt } from "../../tlc/userInterrupt.ts";
-import { mismatchDistance } from "../explain/divergence.ts";
+import { mismatchDistance } from "../explain/blockedEventRank.ts";
 import { explainTraces, type ExplainSession, type Explanations } from "../explain/explain.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 
@@ -51,7 +51,7 @@ export const explainStuck = async (
         return { index, candidate, event: { ...event, why: candidate?.explanation?.divergence?.why ?? [] } };
       })
       .toSorted((left, right) => mismatchDistance(left.event.why) - mismatchDistance(right.event.why));
-    // As for a divergence, the event that comes closest to matching is next in the order.
+    // The event that comes closest to matching is next in the order.
     const { trace, order } = (ranked[0]?.index === 0 ? undefined : ranked[0]?.candidate) ?? result;
     explained.push({ ...result, trace, order, stuck: { ...stuck, next: ranked.map(({ event }) => event) } });
   }

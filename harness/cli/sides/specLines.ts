@@ -1,3 +1,4 @@
+import { leadingReasons } from "../../check/explain/leadingReasons.ts";
 import type { Divergence, DivergenceReason } from "../../check/checkReport.ts";
 import { variablesOfPaths } from "../../check/module/requiredValue.ts";
 import { distinctItems, groupItems } from "../../common/collections.ts";
@@ -74,7 +75,8 @@ export const conditionLines = (
 
 /** Returns the lines that rule out an event, or else the definition of its action. */
 export const divergenceLines = (divergence: Divergence, spec: LoadedSpec): readonly SourceLine[] => {
-  const { why, action, assignments, before, unmet } = divergence;
+  const { action, assignments, before, unmet } = divergence;
+  const why = leadingReasons(divergence);
   if (unmet !== undefined)
     return [...new Set(unmet.obligations.map(({ name }) => name))].flatMap((name) =>
       definitionLines(name, spec),
@@ -87,7 +89,7 @@ export const divergenceLines = (divergence: Divergence, spec: LoadedSpec): reado
     (isAssigned ? findAssignments(names, { action: isInitial ? null : action }, spec) : []);
   const lines = [
     ...assignmentLines(differing, spec),
-    ...conditionLines([...(divergence.earlier?.why ?? []), ...why], spec),
+    ...conditionLines(why, spec),
     // An event may log the value of an operator.
     ...names.flatMap((name) => definitionLines(name, spec)),
   ];

@@ -22,6 +22,7 @@ import {
   formatEarlierOrder,
   formatEvidence,
   formatEventPart,
+  formatEventStep,
   formatObjection,
   hasEnabledActions,
   type FalseCondition,
@@ -29,6 +30,7 @@ import {
 import { describeMultiplier, describeNextEvent, PROVISIONAL_NOTE } from "../../report/text/stuckText.ts";
 import { shownPathOf, unusedDeviationOf } from "../../report/failedStep.ts";
 import { findClosestStep } from "../../report/html/closestStep.ts";
+import { leadingReasons } from "../../check/explain/leadingReasons.ts";
 import { groupReasons, type ReasonGroup } from "../../check/explain/reasonGroups.ts";
 import { distinctItems, splitCommon } from "../../common/collections.ts";
 import { sortNumerically } from "../../common/numericOrder.ts";
@@ -172,12 +174,19 @@ const DivergenceDetails = ({
     {formatSilentBound(divergence).map((line) => (
       <p key={line}>Searched {line.trim()}.</p>
     ))}
-    <ComparisonTable headings={["Trace", "Spec"]} rows={extractDifferences(divergence.why)} />
-    {groupReasons(divergence.why).map((reasons, index) => (
-      <Reason key={index} reasons={reasons} />
-    ))}
-    {divergence.earlier && <EarlierOrder earlier={divergence.earlier} />}
+    <ReasonList reasons={leadingReasons(divergence)} />
+    {divergence.earlier && (
+      <details>
+        <summary>{formatEarlierOrder(divergence.earlier)}</summary>
+        <ReasonList reasons={divergence.why} />
+      </details>
+    )}
     <LikelyCauses heading="Likely causes" causes={divergence.looksLike?.filter(isConfirmed)} />
+    {divergence.earlier && (
+      <p class="note">
+        The states and steps below are those after {formatEventStep(divergence.earlier.precedes)}.
+      </p>
+    )}
     <FrontierState divergence={divergence} />
     <LikelyCauses
       heading="Unconfirmed guesses"
@@ -208,10 +217,7 @@ const StuckDetails = ({
     {next.map((event, position) => (
       <div key={position}>
         <h3>{describeNextEvent(event, file)}</h3>
-        <ComparisonTable headings={["Trace", "Spec"]} rows={extractDifferences(event.why)} />
-        {groupReasons(event.why).map((reasons, index) => (
-          <Reason key={index} reasons={reasons} />
-        ))}
+        <ReasonList reasons={event.why} />
       </div>
     ))}
     {multipliers.length > 0 && (
@@ -249,12 +255,11 @@ const formatHeadline = ({
   return `Event ${event}: ${isPropertyViolation ? "this step violates a property" : "the spec does not allow this step"}`;
 };
 
-const EarlierOrder = ({ earlier }: { readonly earlier: NonNullable<Divergence["earlier"]> }) => (
+const ReasonList = ({ reasons }: { readonly reasons: Divergence["why"] }) => (
   <>
-    <p>In another order, {formatEarlierOrder(earlier)}:</p>
-    <ComparisonTable headings={["Trace", "Spec"]} rows={extractDifferences(earlier.why)} />
-    {groupReasons(earlier.why).map((reasons, index) => (
-      <Reason key={index} reasons={reasons} />
+    <ComparisonTable headings={["Trace", "Spec"]} rows={extractDifferences(reasons)} />
+    {groupReasons(reasons).map((group, index) => (
+      <Reason key={index} reasons={group} />
     ))}
   </>
 );

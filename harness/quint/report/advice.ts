@@ -5,7 +5,6 @@ const QUINT_TERMS: Readonly<Record<keyof typeof tla, string>> = {
   IN_CONSTRAINT: "in the spec",
   SPEC_OR_CFG: "the spec",
   IN_NEXT: "in the step action",
-  SETS_OF_NEXT: "the sets that nondet picks from",
   USE_MODEL_VALUE: 'use a variant without a value instead, such as "None"',
   DEFAULT_TO_NIL: '?? "None"',
   VALUE_FOR_NULL: 'the variant that represents null, such as "None"',

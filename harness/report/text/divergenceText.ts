@@ -21,6 +21,7 @@ import {
 } from "../../common/text.ts";
 import { flattenLines, joinWithAnd, type Lines, formatBindings, formatSpecLocation } from "../lines.ts";
 import { formatElements, formatExpectedSizes } from "../../check/explain/differenceText.ts";
+import { leadingReasons } from "../../check/explain/leadingReasons.ts";
 import { groupReasons } from "../../check/explain/reasonGroups.ts";
 import { formatFalseCondition, formatFalseConditions } from "./conditionText.ts";
 import { formatSides } from "./sidesText.ts";
@@ -159,17 +160,19 @@ export const formatReasons = (
   traceFile?: string,
 ): readonly string[] => [
   ...formatSilentBound(divergence),
-  ...formatReasonGroups(divergence.why, divergence, detail.verbose).map((line) => `    ${line}`),
-  ...formatEarlierReasons(divergence, detail, traceFile),
+  ...formatReasonGroups(leadingReasons(divergence), divergence, detail.verbose).map((line) => `    ${line}`),
+  ...formatLaterReasons(divergence, detail, traceFile),
   ...(divergence.typeHint === undefined
-    ? formatEncodingHints(divergence.why, "traceHint")
+    ? formatEncodingHints(leadingReasons(divergence), "traceHint")
     : [`    try: ${divergence.typeHint}`]),
   ...formatConstantsHint(divergence),
+  ...formatUnloggedIds(divergence),
   ...formatDivergenceSides(divergence),
   ...formatLikelyCauses(divergence.looksLike ?? [], detail, traceFile),
 ];
 
-const formatEarlierReasons = (
+/** Formats the reasons after the longest order, if those of an earlier order come first. */
+const formatLaterReasons = (
   divergence: Divergence,
   { verbose }: DetailOptions,
   traceFile?: string,
@@ -178,21 +181,21 @@ const formatEarlierReasons = (
     ? []
     : [
         `    ${formatEarlierOrder(divergence.earlier, traceFile)}:`,
-        ...formatReasonGroups(divergence.earlier.why, divergence, verbose).map((line) => `      ${line}`),
+        ...formatReasonGroups(divergence.why, divergence, verbose).map((line) => `      ${line}`),
       ];
 
 export const formatEarlierOrder = ({ precedes }: EarlierReasons, traceFile?: string): string =>
-  `before ${formatEventStep(precedes)} (${formatLine(precedes, traceFile)}), the event is not allowed either`;
+  `that is the reason before ${formatEventStep(precedes)} (${formatLine(precedes, traceFile)}); the event is not allowed after it either`;
 
 const formatLine = (place: Pick<BlockedEvent, "file" | "line">, traceFile?: string): string => {
   const { file = traceFile, line } = place;
   return formatPlace({ file, line });
 };
 
-export const formatDivergenceSides = ({ sides, why, earlier }: Divergence): readonly string[] =>
+export const formatDivergenceSides = (divergence: Divergence): readonly string[] =>
   formatSides(
-    sides,
-    [...why, ...(earlier?.why ?? [])].flatMap((reason) => {
+    divergence.sides,
+    leadingReasons(divergence).flatMap((reason) => {
       if (reason.kind === "disabled") return reason.at;
       const condition = reason.kind === "law" ? reason.broken : reason.kind === "guard" ? reason : undefined;
       return condition ? [condition, ...(condition.calls ?? [])].map(({ at }) => at) : [];
@@ -205,6 +208,12 @@ const formatConstantsHint = ({ limitingConstants: names }: Divergence): readonly
     : [
         `    try: If the logged value is correct, change ${joinWithAnd(names)} in the cfg, or use constants in the config file (docs/existing-logs.md#constants-from-the-log).`,
       ];
+
+const formatUnloggedIds = ({ unloggedIds = [] }: Divergence): readonly string[] =>
+  unloggedIds.flatMap(({ constant, set, argument }) => [
+    `    the event does not log ${argument}, and "ids" gives ${constant} only the members that the run names: ${constant} = ${set}`,
+    `    try: If the step uses another member, log ${argument}, or list all members in the cfg and remove ${constant} from constants in the config file.`,
+  ]);
 
 /** Formats the bound on silent steps, because the verdict holds only for that bound. */
 export const formatSilentBound = ({ silent }: Divergence): readonly string[] => {

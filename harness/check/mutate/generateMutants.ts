@@ -167,7 +167,8 @@ function* splices(trace: Trace, { traces }: OperatorContext): Generator<Edit> {
         if (before > 0 && from > 0 && eventKey(event) !== eventKey(next))
           yield {
             change: `the first ${before} events, followed by ${otherTrace.file} from event ${from + 1}`,
-            means: "the end of another run is accepted from a state that the other run was not in",
+            means: "the end of another run is accepted",
+            ifDifferent: ", although it may follow a state that the other run was not in",
             before,
             removed: trace.events.length - before,
             added: () => spliceSuffix(trace.events.slice(0, before), otherTrace.events.slice(from)),
@@ -194,7 +195,7 @@ interface EventPair {
 }
 
 /** A mutation of one event. `change` is appended to the description of the event. */
-interface EventMutation extends Pick<Edit, "change" | "means" | "added"> {
+interface EventMutation extends Pick<Edit, "change" | "means" | "ifDifferent" | "added"> {
   /**
    * The number of events to replace, 1 by default. If it is 0, the added events are inserted after the event.
    */
@@ -214,9 +215,9 @@ const atEachEvent = (mutationsAt: (pair: EventPair, context: OperatorContext) =>
         ? []
         : mutationsAt(described, context);
       for (const [number, mutation] of mutationsAt({ event, next }, context).entries()) {
-        const { change, means, removed = 1 } = descriptions[number] ?? mutation;
+        const { change, means, ifDifferent, removed = 1 } = descriptions[number] ?? mutation;
         const before = removed === 0 ? index + 1 : index;
-        yield { added: mutation.added, change: `${text}${change}`, means, removed, before };
+        yield { added: mutation.added, change: `${text}${change}`, means, ifDifferent, removed, before };
       }
     }
   };
@@ -253,12 +254,11 @@ const deletions = ({ event, next }: EventPair): readonly EventMutation[] => {
 /** Duplicates an event. The copy has no `sent` field, because a message can be sent only once. */
 const duplications = ({ event }: EventPair): readonly EventMutation[] => {
   if (isAssertion(event)) return [];
-  const survivalExplanation =
-    "the duplicate event is not detected: the step is enabled again, and changes the state";
   return [
     {
       change: " is duplicated",
-      means: survivalExplanation,
+      means: "the duplicate event is not detected: the step is enabled again",
+      ifDifferent: ", and changes the possible states",
       removed: 0,
       added: () => [omitField(event, "sent")],
     },
@@ -269,12 +269,11 @@ const duplications = ({ event }: EventPair): readonly EventMutation[] => {
 const swaps = ({ event, next }: EventPair): readonly EventMutation[] => {
   if (next === undefined) return [];
   const description = ` and ${describeEvent(next)} are swapped`;
-  const survivalExplanation =
-    "the swap is not detected, although the order of the two events affects the state";
   return [
     {
       change: description,
-      means: survivalExplanation,
+      means: "the swap is not detected",
+      ifDifferent: ", although the order of the two events affects the state",
       removed: 2,
       added: () => [withTimesOf(event, next), withTimesOf(next, event)],
     },
@@ -399,7 +398,8 @@ const omissions = ({ event }: EventPair): readonly EventMutation[] => {
   const { state = {} } = event;
   const omission = (description: string, buildEvent: () => RawEvent): EventMutation => ({
     change: `: without ${description}`,
-    means: `without ${description} here, the trace constrains the spec less, and no other logged value makes up for it`,
+    means: `omitting ${description} here is not detected`,
+    ifDifferent: ": the trace constrains the spec less, and no other logged value makes up for it",
     added: () => [buildEvent()],
   });
   return [

@@ -27,8 +27,10 @@ export type RawEvent = Readonly<Record<string, unknown>>;
 export interface Edit {
   /** A human-readable description of the change. */
   readonly change: string;
-  /** A human-readable explanation of what it means if the mutant survives. */
+  /** What it means if the mutant survives. It claims nothing but that the mutant conforms. */
   readonly means: string;
+  /** The clause that is added if the states of the mutant were computed, and differ from those of the original. */
+  readonly ifDifferent?: string | undefined;
   readonly before: number;
   readonly removed: number;
   /** Builds the new events. It is lazy, because most edits are never used. */

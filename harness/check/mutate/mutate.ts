@@ -226,7 +226,7 @@ export const validateChunk = async (
 };
 
 const createSurvivorReport = (
-  { original, operator, edit: { before, removed, change, means } }: Mutant,
+  { original, operator, edit: { before, removed, change, means, ifDifferent = "" } }: Mutant,
   comparison: SurvivorReport["meaning"],
   savedFile: string | undefined,
 ): SurvivorReport => {
@@ -240,7 +240,7 @@ const createSurvivorReport = (
     event,
     operator,
     change,
-    means,
+    means: comparison === "different" ? means + ifDifferent : means,
     meaning: comparison,
     written: savedFile,
   };

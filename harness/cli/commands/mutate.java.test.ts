@@ -45,6 +45,24 @@ describe("tla-conformance mutate and shrink", () => {
     expect(text).toContain("a wrong argument n of Fill is not detected");
   });
 
+  test("mutate says that a duplicate changes the states only if it has compared them", async () => {
+    const write = (name: string, events: Parameters<typeof makeTrace>[0]): string => {
+      writeFileSync(path.join(root, name), encodeTrace(makeTrace(events)));
+      return path.join(root, name);
+    };
+    // The states of overlapping operations are not compared.
+    const operations = [turn(true), fill(1)].map((event, index) => ({
+      ...event,
+      began: index,
+      ended: 5,
+    }));
+    const traces = [write("steps.ndjson", [turn(true), fill(1)]), write("history.ndjson", operations)];
+    const options = { ...VALVE, operators: "duplicate", outDir: path.join(root, "m3") };
+    const { survivors } = (await mutate(traces, options, context)).json as MutateReport;
+    const claims = survivors.map(({ meaning, means }) => `${meaning} ${means.includes("changes")}`);
+    expect(new Set(claims)).toEqual(new Set(["different true", "unknown false"]));
+  });
+
   test("mutate generates no mutants for a trace that diverges", async () => {
     const trace = path.join(INVALID_TRACES_DIR, "bumps-term-when-scouting.ndjson");
     const { json, exitCode } = await mutate([trace], { ...ELECTION, outDir: path.join(root, "m2") }, context);

@@ -224,6 +224,33 @@ describe("the proposed config", () => {
     ]);
   });
 
+  describe("with a record whose field holds an argument", () => {
+    const withLeaderIn = (part: string): SpecOutline => {
+      const [config, server] = [outline.variables.get("config"), outline.variables.get("role")?.key];
+      if (config === undefined || server === undefined) throw new Error("the fixture has changed");
+      return {
+        ...outline,
+        variables: new Map([["config", { ...config, fields: new Map([[part, server]]) }]]),
+      };
+    };
+
+    test("takes a field that is named after the argument's set as that argument", async () => {
+      const { events } = await propose([{ msg: "became leader", server: "s1" }], withLeaderIn("server"));
+      expect(events).toEqual([{ action: "BecomeLeader", args: { i: "s1" } }]);
+    });
+
+    test("takes a field that also names the variable as state", async () => {
+      const lines = [{ msg: "became leader", node: "s1", config: { server: "s2" } }];
+      const { events } = await propose(lines, withLeaderIn("server"));
+      expect(events).toMatchObject([{ args: { i: "s1" }, state: { config: {} } }]);
+    });
+
+    test("asks if only the values support the argument", async () => {
+      const { open } = await propose([{ msg: "became leader", winner: "s1" }], withLeaderIn("winner"));
+      expect(open.join()).toContain("winner");
+    });
+  });
+
   test("maps records that name no action", async () => {
     expect((await propose([{ paused: true }, { files: 3 }])).events).toEqual([{ state: { paused: true } }]);
   });

@@ -9,7 +9,7 @@ import type { Pause } from "./pause.ts";
 import { findReadings } from "./readings.ts";
 import { findRuns, type Runs } from "./runKey.ts";
 import { holdSameIds, type SpecOutline } from "./specOutline.ts";
-import { findStateCandidates, selectState, type StateMapping } from "./state.ts";
+import { findStateCandidates, namesOnlyPart, selectState, type StateMapping } from "./state.ts";
 import { matchArguments, type Argument } from "./stepArguments.ts";
 import { isAttempt, type Step } from "./stepNames.ts";
 import { findSteps, findUnlogged, type Steps, type Unlogged } from "./steps.ts";
@@ -66,9 +66,14 @@ export const mapLog = async (
         .map((action) => matchArguments(action, step.entries, free, ids)),
     }));
   // A variable's own name is stronger evidence than a parameter, and a parameter stronger than a similar name.
-  const candidates = findStateCandidates(fields, entries, outline);
+  const allCandidates = findStateCandidates(fields, entries, outline);
   await pause();
-  const named = selectState(candidates.filter(({ score }) => score >= SAME_NAME));
+  const hasSameName = ({ score }: StateMapping): boolean => score >= SAME_NAME;
+  const own = selectState(allCandidates.filter((state) => hasSameName(state) && !namesOnlyPart(state)));
+  const rivals = allCandidates.some(namesOnlyPart) ? matchAll(without(own), idsOf(own)) : [];
+  const candidates = allCandidates.flatMap((state) => yieldToArguments(state, rivals));
+  await pause();
+  const named = selectState(candidates.filter(hasSameName));
   const supported = matchAll(without(named), idsOf(named))
     .flatMap(({ args }) => args.flat())
     .filter(({ score, isOpen }) => score > SUPPORTED || (score === SUPPORTED && !isOpen));
@@ -88,6 +93,18 @@ export const mapLog = async (
   const runs = findRuns(unused, sureSteps.length > 0 ? sureSteps : steps, outline);
   const logged = steps.flatMap(({ actions }) => actions);
   return { ...found, ...runs, ...findUnlogged(logged, outline), outline, steps, state };
+};
+
+/**
+ * A record's field is often named after what it holds, as in `[parcel |-> p]`, so its name says little about when it
+ * has that value. A parameter that the name also supports takes the field. If only the values do, the user is asked.
+ */
+const yieldToArguments = (state: StateMapping, steps: readonly MappedStep[]): StateMapping | [] => {
+  const rivals = namesOnlyPart(state)
+    ? steps.flatMap(({ args }) => args.flat()).filter(({ field }) => field === state.field)
+    : [];
+  if (rivals.some(({ score }) => score > SUPPORTED)) return [];
+  return rivals.some(({ score }) => score === SUPPORTED) ? { ...state, isSure: false } : state;
 };
 
 /**

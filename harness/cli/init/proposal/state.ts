@@ -84,6 +84,12 @@ const hasName = (field: Field, { part, variable }: Target): boolean =>
   similarity(stemsOf(nameOf(field)), stemsOf(part ?? variable)) === 1 &&
   !field.path.slice(0, -1).some(isBefore);
 
+/** Returns whether a field stands for one field of a record, and does not name the variable that has the record. */
+export const namesOnlyPart = ({ field, variable, part }: StateMapping): boolean => {
+  const words = field.path.flatMap(stemsOf);
+  return part !== undefined && !stemsOf(variable).every((word) => words.includes(word));
+};
+
 type Candidate = Omit<StateMapping, "field" | "phase">;
 
 /** Compares a logged name with a target, with and without words such as `current`. */

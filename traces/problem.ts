@@ -17,7 +17,7 @@ export interface Problem {
   readonly column?: number;
   /** The number of lines of the file that have this problem, if there are several. `line` is the first. */
   readonly count?: number;
-  /** The user's own text at `line`, from `quoteSource`. */
+  /** The user's own text at `line`, or an example from the file, from `quoteSource`. */
   readonly source?: string;
   /** The suggested fix, in one sentence. */
   readonly repair?: string;
@@ -70,6 +70,22 @@ export const distinctProblems = (problems: readonly Problem[]): readonly Problem
 /** Returns the candidate with the smallest edit distance to a name. */
 export const nearestName = (name: string, candidates: readonly string[]): string | undefined =>
   [...candidates].sort((left, right) => editDistance(name, left) - editDistance(name, right))[0];
+
+/** Returns the candidate of which a name may be a misspelling. */
+export const closeName = (
+  name: string,
+  candidates: readonly string[],
+  maxDistance: number = Math.max(2, name.length >> 2),
+): string | undefined => {
+  const inOtherCase = candidates.find((candidate) => candidate.toLowerCase() === name.toLowerCase());
+  // The comparison takes quadratic time, and a log may have a name of any length.
+  const nearest = inOtherCase ?? (name.length > MAX_NAME_LENGTH ? undefined : nearestName(name, candidates));
+  if (nearest === inOtherCase || nearest === undefined) return nearest;
+  const distance = editDistance(name, nearest);
+  return distance <= maxDistance && distance < name.length ? nearest : undefined;
+};
+
+const MAX_NAME_LENGTH = 200;
 
 /** Returns the Levenshtein distance. The quadratic algorithm is fine because names are short. */
 export const editDistance = (left: string, right: string): number => {

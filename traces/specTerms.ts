@@ -7,5 +7,5 @@ export const SPEC_OR_CFG = "the spec or the cfg";
 export const IN_NEXT = "in Next";
 export const USE_MODEL_VALUE = 'use a model value instead, such as "Nil"';
 export const DEFAULT_TO_NIL = '?? "Nil"';
-export const VALUE_FOR_NULL = "the model value that represents null";
+export const VALUE_FOR_NULL = 'the name of the model value that represents null, such as "Nil"';
 export const HAS_NO_NULL = "and TLA+ has no null";

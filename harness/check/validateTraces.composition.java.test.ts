@@ -88,7 +88,7 @@ describe("composed events", () => {
         problems: [
           { code: "CFG061", file: "conf.json", repair: "Did you mean Grow?" },
           { code: "CFG061", file: "conf.json", repair: "Did you mean Reply?" },
-          { code: "CFG062", file: "conf.json", repair: "The spec has: i." },
+          { code: "CFG062", file: "conf.json", repair: expect.stringMatching(/ with i\.$/) as string },
         ],
       });
     });
@@ -152,7 +152,7 @@ describe("composed events", () => {
     const errorWithCode = (code: string) =>
       unknownNamesResult.report.errors.find((problem) => problem.code === code);
     expect(errorWithCode("TRC041")?.line).toBe(2);
-    expect(errorWithCode("TRC041")?.repair).toBe("The spec has: i, j.");
+    expect(errorWithCode("TRC041")?.repair).toMatch(/ with one of: i, j\.$/);
     expect(errorWithCode("TRC040")?.line).toBe(3);
     expect(errorWithCode("TRC040")?.repair).toMatch(/HandleVote/);
   });

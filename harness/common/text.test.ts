@@ -12,7 +12,7 @@ import {
 
 test("suggestName suggests the closest name, or lists the names if none is similar", () => {
   expect(suggestName("Sned", ["+", "Send", "Receive"])).toBe("Did you mean Send?");
-  expect(suggestName("A", ["+", "Send"])).toBe("The spec has: +, Send.");
+  expect(suggestName("A", ["+", "Send"])).toBe("Replace A with one of: +, Send.");
 });
 
 test("errorToString handles any thrown value", () => {

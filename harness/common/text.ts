@@ -1,5 +1,5 @@
 import { escapeCharacter } from "../../traces/format/jsonValue.ts";
-import { editDistance, nearestName, type Problem } from "../../traces/problem.ts";
+import { closeName, type Problem } from "../../traces/problem.ts";
 
 /** The length at which values are truncated in human-readable output. */
 const MAX_VALUE_LENGTH = 200;
@@ -93,11 +93,10 @@ export const errorToString = (error: unknown): string => {
 
 /** Suggests the closest known name for an unknown one, or lists the known names if none is close. */
 export const suggestName = (name: string, knownNames: readonly string[]): string => {
-  const nearest = nearestName(name, knownNames);
-  if (nearest === undefined) return "The spec has none.";
-  const distance = editDistance(name, nearest);
-  const isClose = distance <= Math.max(2, name.length >> 2) && distance < name.length;
-  return isClose ? `Did you mean ${nearest}?` : `The spec has: ${knownNames.slice(0, 20).join(", ")}.`;
+  if (knownNames.length === 0) return "The spec has none.";
+  const similar = closeName(name, knownNames);
+  if (similar !== undefined) return `Did you mean ${similar}?`;
+  return `Replace ${truncateText(name)} with ${knownNames.length > 1 ? "one of: " : ""}${joinNames(knownNames, 20)}.`;
 };
 
 // The HTML viewer imports other functions of this module, and is compiled without Node's types.

@@ -4,36 +4,36 @@ export const NEWER_TLC_FIX =
 
 export const PROXY_HINT = "If this machine is behind a proxy, set HTTPS_PROXY.";
 
-const LIBRARY_FIX = "pass its directory with --library";
-
 /** The well-known modules that TLC 1.7 does not include, by where they come from. */
 const MODULE_SOURCES: readonly { readonly names: string; readonly fix: (name: string) => string }[] = [
   {
     names: "TLCExt Json",
-    fix: (name) =>
-      `${name} is a standard module of TLC 1.8. ${NEWER_TLC_FIX} Offline, pass a tla2tools.jar of TLC 1.8 with --tla2tools.`,
+    fix: (name) => `${name} is a standard module of TLC 1.8. ${NEWER_TLC_FIX}`,
   },
   {
     names:
       "BagsExt Bitwise CSV Combinatorics DifferentialEquations DyadicRationals FiniteSetsExt FiniteSetsExtTheorems " +
       "Folds FoldsTheorems FunctionTheorems Functions GraphTheorems GraphViz Graphs HTML IOUtils Quorum QuorumTheorems " +
       "Relation SVG SequencesExt SequencesExtTheorems ShiViz Statistics UndirectedGraphs VectorClocks",
-    fix: (name) =>
-      `${name} is one of the CommunityModules. ${NEWER_TLC_FIX} Offline, put a copy of ${name}.tla and the modules that it extends next to the spec, or ${LIBRARY_FIX}.`,
+    fix: (name) => `${name} is one of the CommunityModules. ${NEWER_TLC_FIX}`,
   },
   {
     names: "Apalache Variants Option",
     fix: (name) =>
-      `${name} comes with Apalache. Copy src/tla/${name}.tla from github.com/apalache-mc/apalache next to the spec, or ${LIBRARY_FIX}.`,
+      `${name} comes with Apalache. Copy src/tla/${name}.tla from github.com/apalache-mc/apalache next to the spec.`,
   },
   {
     names: "NaturalsInduction WellFoundedInduction FiniteSetTheorems SequenceTheorems BagsTheorems",
     fix: (name) =>
-      `${name} is in the proof library of TLAPS. Clone github.com/tlaplus/tlapm and pass --library tlapm/library, or move the proofs to a module that extends the spec.`,
+      `${name} is in the proof library of TLAPS. Clone github.com/tlaplus/tlapm and pass --library tlapm/library.`,
   },
 ];
 
+const findSource = (name: string) =>
+  MODULE_SOURCES.find(({ names }) => names.split(" ").includes(name.replace(/_proofs$/, "")));
+
+export const isWellKnownModule = (name: string): boolean => findSource(name) !== undefined;
+
 /** Returns the suggested fix for a module that cannot be found. */
 export const missingModuleFix = (name: string): string =>
-  MODULE_SOURCES.find(({ names }) => names.split(" ").includes(name.replace(/_proofs$/, "")))?.fix(name) ??
-  `Check the spelling. Put the module next to the spec or in its lib/ subdirectory, or ${LIBRARY_FIX}, which also takes a jar.`;
+  findSource(name)?.fix(name) ?? `Pass the directory that has ${name}.tla with --library DIRECTORY.`;

@@ -113,6 +113,16 @@ const toProblem = (mapping: ProblemMapping, { text }: ToolMessage, run: RunDetai
     file: fileOf(mapping, run),
     line: line === undefined ? undefined : Number(line),
     repair: mapping.repair,
+    ...(mapping.code === "CFG033" && describeMissingConstant(text)),
+  };
+};
+
+const describeMissingConstant = (text: string): Pick<Problem, "message" | "repair"> | undefined => {
+  const name = /\bconstant parameter (\w+) /.exec(text)?.[1];
+  if (name === undefined) return undefined;
+  return {
+    message: `the constant ${name} has no value`,
+    repair: `Add CONSTANT ${name} = VALUE to the cfg, with a VALUE such as 3, {a, b} or the model value ${name}.`,
   };
 };
 

@@ -31,7 +31,7 @@ export const MIN_JAVA_VERSION = 11;
 
 const VERSION_TIMEOUT_SECONDS = 20;
 const EXECUTABLE = process.platform === "win32" ? "java.exe" : "java";
-const INSTALL_FIX = `Run npx tla-conformance doctor --install-java, which downloads a JRE into the cache after asking for confirmation, or install Java ${MIN_JAVA_VERSION} or newer yourself, for example with apt install default-jre-headless or conda install -c conda-forge openjdk.`;
+const INSTALL_FIX = "Download a JRE into the cache: npx tla-conformance doctor --install-java";
 
 /**
  * Returns the first usable Java from JAVA_HOME, then the PATH, then the JRE that this tool installed. The

@@ -57,7 +57,7 @@ const findSections = (lines: readonly string[], start: string, end?: RegExp) =>
 const parseErrors = (lines: readonly string[]): readonly Problem[] =>
   findSections(lines, "***Parse Error***", /^(?:Residual stack trace|Fatal errors)/).map(({ body, file }) => {
     const message = joinMessageLines(body);
-    const repair = "Fix the syntax here; the cause is often a little earlier.";
+    const repair = "Look for a missing bracket, operand or keyword just before this position.";
     return { code: "SPC032", message, file, ...parsePosition(message), repair };
   });
 
@@ -106,7 +106,7 @@ const listedProblem = (entry: string, files: ReadonlyMap<string, string>): Probl
   if (location === undefined) return { ...unlocatedProblem(message), file: fileNamedIn(message, files) };
   const file = files.get(location.module) ?? `${location.module}.tla`;
   const { line, column } = location;
-  return { code: "SPC034", message, file, line, column, repair: "Fix the module here." };
+  return { code: "SPC034", message, file, line, column, repair: "Correct the expression at this position." };
 };
 
 /**

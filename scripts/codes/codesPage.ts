@@ -51,7 +51,9 @@ const INTRODUCTION = `# Problem codes
 <!-- Generated from scripts/codes/codeTitles.ts and traces/format/codes.ts. After changing either, run:
 npx vitest run --project unit scripts/codes/codes.test.ts -u -->
 
-Every error and warning has a code. Codes are stable, but message texts may change. A message usually suggests a more specific fix than this page.
+Every error and warning has a code. Codes are stable, but message texts may change. A message says what is wrong, shows your own line after \`|\`, and suggests one fix after \`try:\`. This page lists the other remedies. In JSON, the three parts are \`message\`, \`source\` and \`repair\`.
+
+The line is omitted if its file has changed or is a pipe that \`--follow\` reads, or if finding it would take more than 32 MiB or a million lines of text, or more than 50 files. Lines of code are never shown, and a line of a config file has \`...\` in place of its values.
 
 | prefix | exit code |
 | --- | --- |

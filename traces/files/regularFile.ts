@@ -14,6 +14,7 @@ import { failure, success, type Problem, type Result } from "../problem.ts";
 import { CompressionError, decompressChunks } from "./compression.ts";
 import { normalizeChunks, MAX_LINE_BYTES } from "./textEncoding.ts";
 import { thresholds } from "../thresholds.ts";
+import { findSimilarPath } from "./similarPath.ts";
 
 /** The consumer's result for a file, and a TRC004 problem if the file changed while it was being read. */
 interface FileReadResult<T> {
@@ -88,8 +89,14 @@ export const systemProblem = (path: string, error: unknown): Problem => {
   if (error instanceof CompressionError) return error.toProblem(path);
   if (!(error instanceof Error) || !("syscall" in error) || !("code" in error)) throw error;
   return error.code === "ENOENT" || error.code === "ENOTDIR"
-    ? traceProblem("TRC001", { file: path }, "expected a file or directory, found nothing")
+    ? missingPathProblem(path)
     : traceProblem("TRC002", { file: path }, `cannot read the path: ${error.message}`);
+};
+
+const missingPathProblem = (path: string): Problem => {
+  const problem = traceProblem("TRC001", { file: path }, "there is no such file or directory");
+  const similar = findSimilarPath(path);
+  return similar === undefined ? problem : { ...problem, repair: `Did you mean ${similar}?` };
 };
 
 export const notRegularProblem = (path: string): Problem =>

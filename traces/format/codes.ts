@@ -19,7 +19,7 @@ export const TRACE_CODES = {
   TRC001: code(
     "path not found",
     "there is no file or directory at the path",
-    "Check the spelling of the path.",
+    "Correct the path. In a config file, it is relative to that file.",
   ),
   TRC002: code(
     "cannot be read",
@@ -69,7 +69,11 @@ export const TRACE_CODES = {
     "the trace has more events than the limit (2,000,000); the rest is not read",
     "Split the run.",
   ),
-  TRC018: code("not JSON", "a line is not exactly one JSON value", "Write one JSON object per line."),
+  TRC018: code(
+    "not JSON",
+    "a line is not exactly one JSON value",
+    "Write each event on one line with a JSON library, such as JSON.stringify or json.dumps.",
+  ),
   TRC019: code(
     "truncated last line",
     "the last line has no newline and is not JSON: the producer stopped while writing it. For a log, this is a warning that the line may be truncated",
@@ -112,7 +116,7 @@ export const TRACE_CODES = {
   TRC028: code(
     "null",
     "a value is null, which TLA+ does not have",
-    `Omit the field, or log ${VALUE_FOR_NULL}.`,
+    `Omit the field, or replace null with ${VALUE_FOR_NULL}.`,
   ),
   TRC029: code(
     "empty event",
@@ -178,7 +182,7 @@ export const TRACE_CODES = {
   TRC044: code(
     "wrong spec",
     "the header names a different spec",
-    "Check the trace against the spec that its header names.",
+    "Check the trace against the spec that its header names, or correct the header.",
   ),
   TRC045: code(
     "change over several steps",
@@ -375,9 +379,18 @@ export const createProblemList = (file: string, limit: number = MAX_PROBLEMS) =>
   return {
     file,
     /** Adds a problem. `line` is 1-based, and is omitted if the problem concerns the whole file. */
-    add: (code: TraceCodeName, message: string, line?: number): void => {
+    add: (
+      code: TraceCodeName,
+      message: string,
+      line?: number,
+      repair: string = TRACE_CODES[code].repair,
+    ): void => {
       if (reported.length >= limit) omittedCount++;
-      else reported.push(traceProblem(code, line === undefined ? { file } : { file, line }, message));
+      else
+        reported.push({
+          ...traceProblem(code, line === undefined ? { file } : { file, line }, message),
+          repair,
+        });
     },
     /**
      * Returns whether further problems are only counted, so that callers can skip building their messages.

@@ -170,7 +170,7 @@ describe("an invalid trace produces exactly one problem, with a code and a line"
       file: "t.ndjson",
       line: 2,
       message: 'state.x.a[1]["b c"]: expected a TLA+ value, found null',
-      repair: TRACE_CODES.TRC028.repair,
+      repair: 'Replace null with the name of the model value that represents null, such as "Nil".',
     });
   });
 });

@@ -17,7 +17,7 @@ import { readRegularFile, requireUnchanged } from "../files/regularFile.ts";
 import { TRACE_FORMAT, TRACE_VERSION } from "./itf.ts";
 import type { TraceHeader } from "./traceTypes.ts";
 import type { LocatedEvent, LocatedGap, Trace } from "./trace.ts";
-import { excerpt, isObject, scanJson } from "./jsonValue.ts";
+import { excerpt, findJsonError, isObject, scanJson } from "./jsonValue.ts";
 import {
   eventErrors,
   headerErrors,
@@ -280,7 +280,7 @@ export class TraceReader {
   }
 
   #reject(line: LineNumber, errors: readonly LineError[]): void {
-    for (const { code, text } of errors) this.#problems.add(code, text, line.number);
+    for (const { code, text, repair } of errors) this.#problems.add(code, text, line.number, repair);
   }
 
   #addEvent(located: LocatedEvent): void {
@@ -374,7 +374,10 @@ export const parseLine = (line: Omit<RawLine, "number">): JsonLine => {
     if (error instanceof InexactFraction) return invalidLine("TRC038", error.message);
     if (!(error instanceof SyntaxError)) throw error;
     if (!line.terminated) return truncatedLine(line);
-    return invalidLine("TRC018", `expected one JSON value, found invalid JSON: ${excerpt(error.message)}`);
+    return invalidLine(
+      "TRC018",
+      `the line is not valid JSON: ${findJsonError(text)?.message ?? excerpt(error.message)}`,
+    );
   }
   if (depth > MAX_DEPTH)
     return invalidLine("TRC015", `expected at most ${MAX_DEPTH} levels of nesting, found ${depth}`);

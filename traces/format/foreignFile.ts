@@ -2,6 +2,7 @@ import type { RawLine } from "../files/textEncoding.ts";
 import { editDistance, type Problem } from "../problem.ts";
 import jsonSchema from "../trace.schema.json" with { type: "json" };
 import { traceProblem } from "./codes.ts";
+import { initCommandFor, toArgument } from "./initCommand.ts";
 import { TRACE_FORMAT } from "./itf.ts";
 import { isObject } from "./jsonValue.ts";
 import { quoteSource } from "./sourceLine.ts";
@@ -38,19 +39,13 @@ const TRACE_TEXT = new RegExp(`^\\s*\\{\\s*["']?(?:seq|action|state)\\b|"format"
 export const resemblesTraceText = ({ bytes }: Pick<RawLine, "bytes">): boolean =>
   TRACE_TEXT.test(bytes.toString("utf8", 0, 200));
 
-/** Other names would need the quoting of the user's shell, or stand for standard input. */
-const toArgument = (file: string): string => (/^(?!-|\/dev\/)[\w./-]+$/.test(file) ? file : "FILE");
-
 export const foreignFileProblem = (
   file: string,
   message = "this is not a trace: it starts with neither a header nor events",
-): Problem => {
-  const argument = toArgument(file);
-  return {
-    ...traceProblem("TRC020", { file }, message),
-    repair: `To check a log in its own format, convert its records with patterns or fromLog in the config file (docs/existing-logs.md). To generate one, run: npx tla-conformance init --log ${argument}`,
-  };
-};
+): Problem => ({
+  ...traceProblem("TRC020", { file }, message),
+  repair: `If it is a log, generate patterns or a fromLog that reads it: ${initCommandFor(file)}`,
+});
 
 /** The number of bytes that show what a JSON document contains. */
 export const DOCUMENT_START_BYTES = 2000;

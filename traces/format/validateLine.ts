@@ -19,6 +19,7 @@ import {
 } from "./jsonSchemaValidator.ts";
 import type { TraceEvent, TraceGap, TraceHeader } from "./traceTypes.ts";
 import jsonSchema from "../trace.schema.json" with { type: "json" };
+import { fixForField } from "./fieldFixes.ts";
 
 // Validates single lines against trace.schema.json. TLA+ values have a specialized validator, which dispatches on the ITF
 // tag and also checks what JSON Schema cannot express: distinct function keys. Whether TLC can represent a number
@@ -44,6 +45,8 @@ export interface LineError {
   readonly code: TraceCodeName;
   /** The path within the line, what was expected, and what was found. */
   readonly text: string;
+  /** Replaces the suggested fix of the code. */
+  readonly repair?: string | undefined;
 }
 
 /** Returns all reasons why a value is not a valid event. */
@@ -68,6 +71,7 @@ const toLineError = (error: Violation): LineError => {
   return {
     code: isSeqMissing ? "TRC051" : code,
     text: withPath(error, `${reason}, found ${excerpt(found)}`),
+    repair: fixForField(error),
   };
 };
 

@@ -20,7 +20,14 @@ import { withDeferredResults } from "./converters/deferredResults.ts";
 import { checkEvent, hasOnlyUndefinedValues } from "./converters/eventFields.ts";
 import { convertRecord, isMapped, isStep, normalizeEvent, type Conversion } from "./converters/fromLog.ts";
 import type { LineMap, FileText } from "./lineMap.ts";
-import { isRelevant, type Condition, type EventForm, type LogBatch, type LogEntry } from "./logEntry.ts";
+import {
+  detached,
+  isRelevant,
+  type Condition,
+  type EventForm,
+  type LogBatch,
+  type LogEntry,
+} from "./logEntry.ts";
 import type { LogEvent, LogLine, ReturnedEvent } from "./logEvent.ts";
 import { createEarlier, type LogConverter } from "./converters/converter.ts";
 import type { Convert } from "./converters/convertResult.ts";
@@ -41,6 +48,8 @@ import {
   UNSEEN_PARTS,
   withCutLineAdvice,
 } from "./readerWarnings.ts";
+import { initCommandFor } from "../format/initCommand.ts";
+import { quoteSource } from "../format/sourceLine.ts";
 
 export interface ReaderOptions {
   /** The name of the log, which is that of its newest file. */
@@ -91,6 +100,8 @@ export class LogReader {
   readonly counter: RecordCounter;
   readonly lines: LineMap;
   readonly #options: ReaderOptions;
+  /** An example for the error that the log has no step. */
+  #firstRecord: string | undefined;
   /** The last line, if it has no newline and may be the step of any run. */
   readonly cutLines: LogLine[] = [];
   readonly #records: RecordStream;
@@ -258,7 +269,10 @@ export class LogReader {
             message: fromLog.patterns
               ? "no record of this log matches a row of patterns that has an action"
               : "fromLog in the config file returned no event for any record of this log",
-            repair: "Compare the patterns in the config file with a line of the log.",
+            source: this.#firstRecord,
+            repair: fromLog.patterns
+              ? `Get a row for each kind of line: ${initCommandFor(file)}`
+              : 'Make fromLog return an event, such as { action: "NAME" }, for each record that is a step.',
           },
     );
   }
@@ -307,6 +321,7 @@ export class LogReader {
         [PRINTED_TIME]: record.printed,
       };
       this.counter.beginRecord(file, record);
+      this.#firstRecord ??= detached(quoteSource(record.text));
       this.#lastLine = line + this.#lineShift;
       this.#hasGuessedIsLast = false;
       const mayBeLast = continuation === "paused" && record === records.at(-1);
@@ -507,7 +522,7 @@ export class LogReader {
   #recordProblem(location: Pick<Problem, "file" | "line">, reason: string): Problem {
     const repair = this.#options.fromLog.patterns
       ? "Correct the pattern, or add a row for this kind of line above it."
-      : "For a record that is not a step, return nothing from a fromLog function, or print null from a fromLog program.";
+      : "If this record is not a step, make fromLog return null for it.";
     return {
       code: "CFG073",
       ...location,

@@ -245,7 +245,7 @@ export class RecordCounter {
     if (similar !== undefined) this.warn(allowsAll ? { ...similar, advisory: true } : similar, place);
     if (row !== undefined) return true;
     const problem = this.#maySkip && checkSkipped({ ...skipped, message, kind, isEntry }, this.#maySkip);
-    const wording = this.#patterns && problem?.code === "CFG095" && describeMissingRow(kind);
+    const wording = this.#patterns && problem?.code === "CFG095" && describeMissingRow(kind, file);
     if (problem !== undefined) this.#problems.add(this.withSource({ ...problem, ...wording, file, line }));
     return problem === undefined;
   }
@@ -279,7 +279,8 @@ const checkSkipped = (skipped: SkippedWithKind, maySkip: MaySkip): Problem | und
   if (result?.ok === false)
     return { code: "CFG073", message: `maySkip in the config file failed: ${result.reason}` };
   if (result?.value) return undefined;
-  const fix = `If it is a step of the spec, convert it to an event. Otherwise ${isFunction ? "return true for it from" : "add its kind to"} maySkip in the config file.`;
+  const entry = matchesKind(message, kind) ? jsonText(kind) : "its kind";
+  const fix = `If it is not a step, ${isFunction ? "return true for it from" : `add ${entry} to`} maySkip in the config file.`;
   const subject = `${skipped.isUnknownPart ? "a part of " : ""}a record of the kind ${jsonText(kind)}`;
   return {
     code: "CFG095",

@@ -17,6 +17,7 @@ import { composedArguments } from "./composition.ts";
 import { loggableOperators } from "../../spec/syntax/loggableOperators.ts";
 import { checkOperators, operatorProblem } from "./checkOperators.ts";
 import { checkAmbiguousValues } from "./authoredForms.ts";
+import { jsonText } from "../../../traces/format/jsonValue.ts";
 
 /**
  * Reports the names in a trace that the spec does not define: actions (TRC040), arguments (TRC041), variables
@@ -54,7 +55,7 @@ export const checkHeaderNames = (
   if (model.modules.includes(header.spec) && !isStandardModule(header.spec)) return constantProblems;
   if (quintModuleNames(modules).includes(header.spec)) return constantProblems;
   const message = `the trace was recorded for spec ${header.spec}, but is being checked against ${model.rootModule}`;
-  const repair = "Check the trace against the spec it was recorded for, or correct the header.";
+  const repair = `If it is a trace of ${model.rootModule}, replace "spec":${jsonText(header.spec)} with "spec":"${model.rootModule}".`;
   return [{ code: "TRC044", file, line: 1, message, repair }, ...constantProblems];
 };
 

@@ -113,7 +113,7 @@ test("says that alternatives were not told apart, unless coverage has done so", 
     return collectVacuityWarnings({ ...input, actionCounts }, spec).find(({ code }) => code === "VAC003")
       ?.repair;
   };
-  expect(repairFor("A | C")).toContain("--coverage tells them apart");
-  expect(repairFor("A | C", new Map([["A", 1]]))).toBe("Record runs that exercise these actions.");
-  expect(repairFor("A")).toBe("Record runs that exercise these actions.");
+  expect(repairFor("A | C")).toContain("Add --coverage");
+  expect(repairFor("A | C", new Map([["A", 1]]))).toBe("Record a run that takes this action.");
+  expect(repairFor("A")).toBe("Record a run that takes this action.");
 });

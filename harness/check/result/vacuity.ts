@@ -170,6 +170,13 @@ const createWarning = (
   { code, message, repair: suggestedFix, ...(subjectNames && { about: subjectNames }) },
 ];
 
+/** Formats a field of an event with placeholders, such as `"state":{"holder":VALUE}`. */
+const exampleField = (field: string, names: readonly string[]): string =>
+  `"${field}":{${names
+    .slice(0, 2)
+    .map((name) => `"${name}":VALUE`)
+    .join(",")}}`;
+
 const warnNothingMatched = ({
   validatedCount,
   matched,
@@ -182,8 +189,8 @@ const warnNothingMatched = ({
     "VAC010",
     validatedCount === 0 ? "no trace was validated" : "no event matched in any trace",
     validatedCount === 0 || hasOnlyErrors
-      ? "See the error reported for each file."
-      : "Compare the spec's initial state and constants with those of the implementation. If it starts in another state, set `start` in the config file. A log that starts mid-run must start with a gap (traces/README.md).",
+      ? "Fix the reported errors first."
+      : "Compare the spec's initial state and constants with those of the implementation.",
   );
 };
 
@@ -231,7 +238,10 @@ const warnUnloggedVariables = ({ stats }: VacuityInput, { model, shape }: SpecSh
     return createWarning(
       "VAC006",
       "no event logs any state, so whatever state the actions produce is accepted",
-      "Log variables after each event, at least those of the node that took the step. In a history of operations, you can instead log each result as an argument that the action compares with the state.",
+      `Log the state after each step, as in ${exampleField(
+        "state",
+        model.variables.map(({ name }) => name),
+      )}.`,
     );
   const unloggedVariables = model.variables
     .filter(({ name, definitions = [] }) =>
@@ -243,7 +253,7 @@ const warnUnloggedVariables = ({ stats }: VacuityInput, { model, shape }: SpecSh
   return createWarning(
     "VAC002",
     `${formatFraction(unloggedVariables.length, model.variables.length, "variable")} ${unloggedVariables.length === 1 ? "is" : "are"} never logged: ${joinNames(unloggedVariables)}`,
-    "Log these variables, or constrain them with a `where` predicate; otherwise any value that the actions assign to them is accepted.",
+    `Log ${unloggedVariables.length === 1 ? "it" : "them"} after each step, as in ${exampleField("state", unloggedVariables)}.`,
     unloggedVariables,
   );
 };
@@ -274,15 +284,17 @@ const warnUnmatchedActions = (input: VacuityInput, spec: SpecShape): readonly Pr
   const unmatchedActions = actionNames.filter((name) => !mayHaveMatched(name, input, spec));
   if (unmatchedActions.length === 0) return [];
   const hasUnnamedEvents = actionCounts === undefined && stats.withoutAction > 0;
-  const alternativesNote =
-    actionCounts === undefined && input.hasAlternatives === true
-      ? " More actions may be unmatched, because all alternatives of an event `A | B` were counted as matched; --coverage tells them apart."
-      : "";
+  const hasAlternatives = actionCounts === undefined && input.hasAlternatives === true;
+  const fix = hasUnnamedEvents
+    ? "Add --coverage, which shows the actions that the unnamed events matched."
+    : hasAlternatives
+      ? "Add --coverage, which may find more: without it, all alternatives of an event `A | B` count as matched."
+      : `Record a run that takes ${unmatchedActions.length === 1 ? "this action" : "these actions"}.`;
   return createWarning(
     "VAC003",
     `${formatFraction(unmatchedActions.length, actionNames.length, "action")} ${unmatchedActions.length === 1 ? "was" : "were"} never matched${hasUnnamedEvents ? " by name" : ""}` +
       `${input.validatedCount > input.conformingTraces.length ? " in a conforming trace" : ""}: ${joinNames(unmatchedActions)}`,
-    `Record runs that exercise these actions${hasUnnamedEvents ? "; --coverage shows which actions the unnamed events matched" : ""}.${alternativesNote}`,
+    fix,
     unmatchedActions,
   );
 };
@@ -397,7 +409,7 @@ const warnUnloggedArguments = ({ stats }: VacuityInput, { shape }: SpecShape): r
   return createWarning(
     "VAC011",
     `these arguments are never logged, so any value is accepted: ${joinNames(unloggedArguments)}`,
-    "Log each action's arguments, using the parameter names of the operator.",
+    `Log the arguments by name, as in ${exampleField("args", [unloggedArguments[0]?.split(".").at(-1) ?? ""])}.`,
     unloggedArguments,
   );
 };

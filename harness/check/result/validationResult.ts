@@ -24,6 +24,7 @@ import { withEditionAdvice } from "../../common/edition.ts";
 import { collectWarnings, totalCoverage, type WarningSources } from "./checkWarnings.ts";
 import { finalVerdicts, unvalidatedRunProblems, type FinalTrace } from "./doubtedRuns.ts";
 import { memoize, memoizeByIdentity } from "../../common/collections.ts";
+import { combineQuotes, restoreQuotes, type StoredQuotes } from "./storedQuotes.ts";
 
 /** Returns whether a trace diverges. */
 export const isDiverging = ({ outcome }: ValidatedTrace): boolean => outcome.report.verdict === "diverges";
@@ -32,7 +33,7 @@ export const isDiverging = ({ outcome }: ValidatedTrace): boolean => outcome.rep
  * The results of validating a set of traces, before the edition is applied. Shards store it as JSON. Its verdicts are
  * not final: every output takes them from `finalVerdicts`, or from the report that `buildCheckReport` builds with it.
  */
-export interface ValidationResult extends WarningSources {
+export interface ValidationResult extends WarningSources, StoredQuotes {
   readonly spec: SpecSummary;
   /** The fields of the report that are not derived from the traces. */
   readonly report: Pick<
@@ -172,9 +173,9 @@ export const buildCheckReport = (result: ValidationResult, { isShard = false } =
     ...(coverage && { coverage }),
     ...report,
     ...(streaming && { streaming }),
-    errors: [...report.errors, ...unmet, ...unvalidated, ...acceptedNegatives],
+    errors: restoreQuotes([...report.errors, ...unmet, ...unvalidated, ...acceptedNegatives], result),
     warnings: applyAcknowledgements(
-      withEditionAdvice(listed, spec.edition),
+      withEditionAdvice(restoreQuotes(listed, result), spec.edition),
       spec.edition?.acknowledge ?? spec.acknowledge,
     ),
   };
@@ -250,6 +251,7 @@ export const combineResults = (
     spec: (partialResults.find(({ spec }) => spec.edition) ?? first).spec,
     traces,
     ...(totals.length > 0 && { totals }),
+    ...combineQuotes(partialResults),
     report: {
       ...first.report,
       durationMs: Math.max(...reports.map(({ durationMs }) => durationMs)),

@@ -25,6 +25,7 @@ import { emitGraph, graphToJson, type EmitInput } from "./replay/emit.ts";
 import { validateDepthOption, type RandomOptions } from "./replay/random.ts";
 import { createSimulationRequest } from "./replay/simulate.ts";
 import { createGraphRequest, type GraphOptions as Limits } from "../session/session.ts";
+import { quoteReport } from "../session/quoteLines.ts";
 
 interface GraphOptions extends Limits, RandomOptions {
   readonly out?: string;
@@ -65,7 +66,7 @@ const exploreGraph = async (
   const startTime = performance.now();
   const checks = await checkGraph(graph, spec, { session, branches });
   const checkWarnings = checksWarnings(checks, Object.keys(buildReport.actions).length);
-  const report = {
+  const unquoted = {
     ...buildReport,
     checks,
     // The check of the branches starts TLC only if the graph came from the cache.
@@ -81,6 +82,7 @@ const exploreGraph = async (
     ),
     errors: [...buildReport.errors, ...writeErrors],
   };
+  const report = await quoteReport(unquoted, session.startedAt);
   const verdicts = ["conforms" as const, ...strictVerdicts(strict, report.warnings)];
   const hasPicks = out?.endsWith(".json") && withOpenPicks(spec, Object.keys(buildReport.actions)) !== spec;
   const text = `${formatGraphReport(report)}${hasPicks ? `\n${PICKS_NOTE}` : ""}`;

@@ -20,6 +20,7 @@ import { openSession } from "../session/session.ts";
 import { selectsModel } from "../session/quintOptions.ts";
 import { modelName } from "../../spec/load/loadModel.ts";
 import { withModelDoubts } from "../../spec/model/doubtedModels.ts";
+import { quoteReport } from "../session/quoteLines.ts";
 
 interface ModelOptions extends CommonOptions {
   readonly all?: boolean;
@@ -66,13 +67,14 @@ export const model = defineCommand("model", async (options: ModelOptions, contex
       return { ...shown, replay: saved.replay };
     }),
   );
-  const report = {
+  const unquoted = {
     ...checkedReport,
     ...explainedModels[0],
     verdict: checkedReport.verdict,
     models: explainedModels,
     warnings: [...checkedReport.warnings, ...warnings],
   };
+  const report = await quoteReport(unquoted, session.startedAt);
   const verdicts = report.models.flatMap(({ verdict }) => verdict ?? []);
   return {
     json: report,

@@ -107,7 +107,7 @@ describe("decodeConfig", () => {
 
   it.each([
     ["an unknown key", { ...CONTENT, silnet: ["Lose"] }, /silnet/],
-    ["a misspelled key", { drivr: "d.ts" }, /unknown key "drivr"\. Did you mean driver\?/],
+    ["a misspelled key", { drivr: "d.ts" }, /unknown key "drivr"/],
     ["an unknown key of a step", { compose: { A: [{ action: "B", arg: {} }] } }, /compose.*A.*arg/],
     ["a step without an action", { compose: { A: [{ args: {} }] } }, /compose.*A/],
     ["too many repetitions", { compose: { A: [{ action: "B", times: [1, 101] }] } }, /times\[1\].*<= 100/],
@@ -211,7 +211,7 @@ describe("readConfig", () => {
 
   it("reports the line and column of a JSON syntax error", async () => {
     const read = await readConfig(write("comma.json", '{ "spec": "a.tla",\n  "cfg": "a.cfg",\n}\n'));
-    expect(read).toMatchObject({ problems: [{ code: "CFG060", line: 3, column: 1 }] });
+    expect(read).toMatchObject({ problems: [{ code: "CFG060", line: 2, column: 17 }] });
   });
 
   it("rejects a missing file", async () => {

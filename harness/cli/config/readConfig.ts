@@ -1,24 +1,17 @@
+import { readFileSync } from "node:fs";
 import path from "node:path";
 import { toConverter, type LogConverter } from "../../../traces/logs/converters/converter.ts";
 import type { Convert } from "../../../traces/logs/converters/convertResult.ts";
 import { isObject, findJsonError } from "../../../traces/format/jsonValue.ts";
 import { failure, success, type Result } from "../../../traces/problem.ts";
-import {
-  compileRule,
-  MISSING_FIELD,
-  UNKNOWN_FIELD,
-  withPath,
-  type Rule,
-  type Validator,
-  type Violation,
-} from "../../../traces/format/jsonSchemaValidator.ts";
+import { compileRule, type Rule, type Validator } from "../../../traces/format/jsonSchemaValidator.ts";
 import { memoize } from "../../common/collections.ts";
 import type { SpawnOptions } from "../../replay/driverFile/spawnGuarded.ts";
 import { parseReporter, type Reporter } from "../../report/reporter.ts";
 import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
 import { loadModule } from "../../spec/load/loadModule.ts";
 import { readInput } from "../../spec/load/readInput.ts";
-import { suggestName } from "../../common/text.ts";
+import { tryOrNull } from "../../common/files.ts";
 import jsonSchema from "./config.schema.json" with { type: "json" };
 import type { GlobalConfig, StepConfig, SystemConfig } from "./configTypes.ts";
 import { findLogKeyError, findRepeatedRow, unboundConverter } from "./logKeys.ts";
@@ -29,6 +22,8 @@ import type { Functions } from "../../../traces/logs/converters/legacyTimestamps
 import { ExactFunctions } from "../../../traces/logs/converters/legacyTimestamps/exactFunctions.ts";
 import { isQuintFile } from "../../quint/origin.ts";
 import { modelName } from "../../spec/load/loadModel.ts";
+import { registerConfigFile } from "./configFiles.ts";
+import { jsonSyntaxProblem, MINIMAL_CONFIG, schemaProblem } from "./configProblems.ts";
 
 /** A decoded config file. It either defines systems, or only adds settings for a spec given on the command line. */
 export interface ConfigFile {
@@ -44,6 +39,7 @@ export interface ConfigFile {
  * config are relative to the file. Problems: CFG060.
  */
 export const readConfig = async (file: string): Promise<Result<ConfigFile>> => {
+  registerConfigFile(file);
   const content = await load(file);
   return content.ok ? decodeConfig(file, content.value) : content;
 };
@@ -52,7 +48,8 @@ export const readConfig = async (file: string): Promise<Result<ConfigFile>> => {
 export const decodeConfig = (file: string, content: unknown): Result<ConfigFile> => {
   const isMultiProject = hasProjects(content);
   const violations = validateConfig(content);
-  if (violations.length > 0) return invalid(file, unknownKeyMessage(violations) ?? schemaMessage(violations));
+  if (violations.length > 0)
+    return failure(schemaProblem(file, violations, tryOrNull(() => readFileSync(file, "utf8")) ?? ""));
   // The cast is sound because the types and the JSON Schema are generated from the same definition.
   const config = content as (PartialSystem | { readonly projects: readonly PartialSystem[] }) & GlobalConfig;
   const { edition } = config;
@@ -119,26 +116,6 @@ const validatorFor: (name: string) => Validator = memoize((name: string) => {
   if (rule === undefined) throw new Error(`config.schema.json does not define ${name}`);
   return compileRule(rule, validatorFor);
 });
-
-/** An unknown key at the top level or in a project is reported on its own, because it is the most likely cause. */
-const unknownKeyMessage = (violations: readonly Violation[]): string | undefined => {
-  const unknown = violations.find(
-    ({ code, reversePath: keys }) =>
-      code === UNKNOWN_FIELD && (keys.length === 1 || (keys.length === 3 && keys[2] === "projects")),
-  );
-  if (unknown === undefined) return undefined;
-  const [key = ""] = unknown.reversePath;
-  const didYouMean = /^Did you mean .*/.exec(suggestName(String(key), unknown.expected.split(", ")))?.[0];
-  return `unknown key ${JSON.stringify(key)}. ${didYouMean ?? `Valid keys: ${unknown.expected}`}`;
-};
-
-const schemaMessage = (violations: readonly Violation[]): string =>
-  `invalid config: ${violations.map((violation) => withPath(violation, reasonFor(violation))).join("; ")}`;
-
-const reasonFor = ({ code, expected }: Violation): string => {
-  if (code === MISSING_FIELD) return "missing";
-  return code === UNKNOWN_FIELD ? "unknown key" : `expected ${expected}`;
-};
 
 const resolveReporter = (configFile: string, { name, file }: Reporter): Reporter => ({
   name,
@@ -277,7 +254,7 @@ const toFunctions = (file: string, system: PartialSystem): Partial<Declarations>
 
 /** Returns a new copy of the functions of a system, with their state as it is before the first record. */
 const reloadSystem = async (file: string, name: string | undefined): Promise<Functions | undefined> => {
-  const content = await loadModule(file, { code: "CFG060", repair: CONFIG_HINT, isCopy: true });
+  const content = await loadModule(file, { code: "CFG060", repair: MINIMAL_CONFIG, isCopy: true });
   if (!content.ok) return undefined;
   const { projects = [content.value] } = content.value as { readonly projects?: readonly unknown[] };
   return (projects as readonly Functions[]).find((system) => system["name"] === name);
@@ -304,7 +281,7 @@ export const reloadConfig = async (file: string): Promise<boolean> => {
   if (file.endsWith(".json")) return true;
   const content = await loadModule(file, {
     code: "CFG060",
-    repair: CONFIG_HINT,
+    repair: MINIMAL_CONFIG,
     isCopy: true,
     requiresCopy: true,
   });
@@ -316,7 +293,7 @@ const load = async (file: string): Promise<Result<unknown>> => {
   if (file.endsWith(".json")) return loadJson(file);
   if (/\.(js|mjs|cjs|ts|mts)$/.test(file)) {
     usedConfig = path.resolve(file);
-    return reloadedModules.get(usedConfig) ?? loadModule(file, { code: "CFG060", repair: CONFIG_HINT });
+    return reloadedModules.get(usedConfig) ?? loadModule(file, { code: "CFG060", repair: MINIMAL_CONFIG });
   }
   return invalid(file, "the name of a config file must end in .json, .js, .mjs, .cjs or .ts");
 };
@@ -326,7 +303,7 @@ const loadJson = async (file: string): Promise<Result<unknown>> => {
     code: "CFG060",
     noun: "file",
     maxBytes: 1024 * 1024,
-    repair: CONFIG_HINT,
+    repair: MINIMAL_CONFIG,
   });
   if (!text.ok) return text;
   const syntaxError = findJsonError(text.value);
@@ -335,15 +312,8 @@ const loadJson = async (file: string): Promise<Result<unknown>> => {
     const error = findRepeatedRow(text.value, content);
     return error === undefined ? success(content) : invalid(file, error);
   }
-  const before = text.value.slice(0, syntaxError.index).split("\n");
-  const location = { file, line: before.length, column: (before.at(-1) ?? "").length + 1 };
-  const message = `the file is not valid JSON: ${syntaxError.message}`;
-  const repair = "Fix the syntax error, or use conformance.config.js instead.";
-  return failure({ code: "CFG060", ...location, message, repair });
+  return failure(jsonSyntaxProblem(file, text.value, syntaxError));
 };
 
-const CONFIG_HINT =
-  'A minimal config is {"spec": "Queue.tla", "cfg": "Queue.cfg"}. See docs/reference/config.md for all keys.';
-
 const invalid = (file: string, message: string): Result<never> =>
-  failure({ code: "CFG060", file, message, repair: CONFIG_HINT });
+  failure({ code: "CFG060", file, message, repair: MINIMAL_CONFIG });

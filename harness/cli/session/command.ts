@@ -2,6 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import { failure, partitionResults, success, type Problem, type Result } from "../../../traces/problem.ts";
 import type { FailedReport, Report } from "../../report/report.ts";
 import { failedResult, usageProblem, type CommandResult } from "./options.ts";
+import { quoteLines } from "./quoteLines.ts";
 
 // A command stops at the first problem that prevents it from continuing. Inside commands, such problems are
 // thrown, and `defineCommand` or `catchProblems` converts them back to values. Code outside harness/cli never
@@ -44,10 +45,11 @@ export const allOrFail = <T extends object>(results: { readonly [Name in keyof T
 
 /** Runs part of a command, and returns any thrown problems as a failed result instead of aborting. */
 export const catchProblems = async <T>(action: () => T | Promise<T>): Promise<Result<T>> => {
+  const startedAt = Date.now();
   try {
     return success(await action());
   } catch (error) {
-    if (error instanceof CommandError) return failure(...error.problems);
+    if (error instanceof CommandError) return failure(...(await quoteLines(error.problems, startedAt)));
     throw error;
   }
 };

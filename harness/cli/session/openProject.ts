@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import path from "node:path";
 import { allOf, failure, success, type Result } from "../../../traces/problem.ts";
 import { MAX_SILENT_STEPS } from "../../check/module/silentSteps.ts";
@@ -14,6 +14,7 @@ import { openSession, parseLimits, type Session } from "./session.ts";
 import { parseQuintOptions, requireQuintSpec, selectsModel } from "./quintOptions.ts";
 import { isQuintFile } from "../../quint/origin.ts";
 import { modelName } from "../../spec/load/loadModel.ts";
+import { quoteCommand } from "../../common/text.ts";
 import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
 
 interface OpenOptions<Input> {
@@ -144,7 +145,8 @@ const projectFromCommandLine = async (
   spec: string,
   { config, cfg = isQuintFile(spec) ? spec : undefined, project }: CommonOptions,
 ): Promise<Project> => {
-  if (cfg === undefined) throw usageError("USE011", "--spec requires --cfg, the TLC cfg file for the spec");
+  if (cfg === undefined)
+    throw usageError("USE011", "--spec requires --cfg, the TLC cfg file for the spec", cfgFix(spec));
   if (project !== undefined)
     throw usageError(
       "USE025",
@@ -259,17 +261,14 @@ const readConfig = async (file: string) => (await import("../config/readConfig.t
 /**
  * Creates the error for a missing config file, with the smallest config that would work in this directory.
  */
-const missingConfigError = (): Error => {
-  const files = readdirSync(process.cwd()).toSorted();
-  const spec = files.find((name) => name.endsWith(".tla")) ?? files.find(isQuintFile) ?? "Queue.tla";
-  const defaultCfg = spec.replace(/\.tla$/, ".cfg");
-  const cfg = files.includes(defaultCfg)
-    ? defaultCfg
-    : (files.find((name) => name.endsWith(".cfg")) ?? defaultCfg);
-  const [config, flags] = isQuintFile(spec) ? [{ spec }, "--spec"] : [{ spec, cfg }, "--spec and --cfg"];
-  return usageError(
+const missingConfigError = (): Error =>
+  usageError(
     "USE011",
     "no config file found in this directory or any parent",
-    `Run npx tla-conformance init, create conformance.config.json containing ${JSON.stringify(config)}, or pass ${flags}.`,
+    "Create one: npx tla-conformance init",
   );
+
+const cfgFix = (spec: string): string => {
+  const cfg = spec.replace(/(?:\.tla)?$/, ".cfg");
+  return `Add ${quoteCommand(["--cfg", existsSync(cfg) ? cfg : "FILE"])}`;
 };

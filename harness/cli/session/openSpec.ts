@@ -1,4 +1,4 @@
-import { failure, type Result } from "../../../traces/problem.ts";
+import { failure, success, type Result } from "../../../traces/problem.ts";
 import { applyDeclarations } from "../../check/input/applyDeclarations.ts";
 import { withInitChains } from "../../check/input/initChains.ts";
 import { withoutAcceptedProperties } from "../../check/result/acceptedProperties.ts";
@@ -9,6 +9,7 @@ import type { SpecFiles } from "../../spec/load/loadModel.ts";
 import { countUnknownNames, loadSpec, type LoadedSpec, type SpecSource } from "../../spec/load/loadSpec.ts";
 import type { Project } from "../config/project.ts";
 import type { Session } from "./session.ts";
+import { quoteLines } from "./quoteLines.ts";
 
 /** The files of a model in the config file, on the command line or in a path file. */
 export type ModelFiles = Pick<Project, "specFile" | "cfgFile" | "quint">;
@@ -32,7 +33,9 @@ export const openSpec = async (
   if (!spec.ok || use === "names") return spec;
   if (use === "traces") return withDeclarations(spec.value, project, session);
   const problems = doubtProblems(spec.value.warnings, project.declarations.edition?.());
-  return problems.length > 0 ? failure(...problems) : spec;
+  if (problems.length > 0) return failure(...problems);
+  const warnings = await quoteLines(spec.value.warnings, session.startedAt);
+  return warnings === spec.value.warnings ? spec : success({ ...spec.value, warnings });
 };
 
 /**

@@ -118,7 +118,7 @@ NoInit == [][N]_x
   });
 
   test.each([
-    ["D", /neither declares/, /The spec has: C, /],
+    ["D", /neither declares/, /Replace D with one of: C, /],
     ["[Form]Nat", /in module Form, which the spec does not use/, /Did you mean Forms\?/],
     ["[Sequences]N", /in module Sequences, which neither defines/, /Specify a module that does: Forms\./],
     ["[Forms]Natt", /in module Forms, which neither defines/, /Did you mean Nat\?/],
@@ -303,8 +303,8 @@ describe("names that the spec does not define", () => {
       ["TRC041", 3, "Did you mean k?"],
       ["TRC042", 2, "Did you mean mode?"],
       ["TRC043", 1, "The spec has none."],
-      ["TRC044", 1, "Check the trace against the spec it was recorded for, or correct the header."],
-      ["TRC040", 2, "The spec has: Next, Daily, Work, Dusk, Rest, Dream, Next@24."],
+      ["TRC044", 1, 'If it is a trace of Shapes, replace "spec":"Shape" with "spec":"Shapes".'],
+      ["TRC040", 2, "Replace SomethingElse with one of: Next, Daily, Work, Dusk, Rest, Dream, Next@24."],
     ]);
     expect(report).toMatchObject({ verdict: null, traces: [], tlc: { runs: 0 } });
   });

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
+import { closeName, failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { unfoldNamed, type ActionNames } from "../actions/actionNames.ts";
 import {
   findBehaviour,
@@ -214,7 +214,7 @@ const CFG_FILE: InputKind = {
   code: "CFG002",
   noun: "cfg",
   maxBytes: 1024 * 1024,
-  repair: "Pass the path of a regular file to --spec and --cfg.",
+  repair: "Name a readable .cfg file as the cfg.",
 };
 
 /**
@@ -469,7 +469,9 @@ const operatorListProblems = (
       if (startsLine && /^[A-Z_]+$/.test(name))
         return [...problems, unknownKeywordProblem(name, { file, line })];
       const message = `the cfg names ${name}, which the spec does not define`;
-      problems.push({ code: "CFG011", file, line, message, repair });
+      const similar = closeName(name, [...model.exported.keys()]);
+      const fix = similar === undefined ? `Remove ${name} from the cfg.` : `Did you mean ${similar}?`;
+      problems.push({ code: "CFG011", file, line, message, repair: fix });
     } else if (definition.parameters.length > 0 || (expectedKind !== "a formula" && definition.level > 1)) {
       const message = `the cfg names ${name}, which is not ${expectedKind}`;
       problems.push({ code: "CFG037", file, line, message, repair });

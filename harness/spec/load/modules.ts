@@ -46,7 +46,7 @@ const SPEC_FILE = {
   code: "SPC001",
   noun: "spec",
   maxBytes: 4 * 1024 * 1024,
-  repair: "Pass the path of a regular file to --spec and --cfg.",
+  repair: "Name a readable .tla file as the spec.",
 };
 
 /**

@@ -41,6 +41,9 @@ const ALGORITHM = /--(?:fair\s+)?algorithm\s+\w/;
 /** Matches a nonempty translation. The lines between the markers are empty until the translator has run. */
 const TRANSLATION = /\\\*+\s*BEGIN TRANSLATION.*\r?\n(?!\s*\\\*+\s*END TRANSLATION)/;
 
+export const hasUntranslatedAlgorithm = (text: string): boolean =>
+  ALGORITHM.test(text) && !TRANSLATION.test(text);
+
 /** Every translation defines these names. */
 const TRANSLATED_NAMES = ["Init", "Next", "Spec"];
 
@@ -55,8 +58,7 @@ export const findMissingTranslations = ({ cfg, modules }: Snapshot) => {
     return (parts.size > 1 ? parts.get(name) : undefined) ?? text;
   };
   const untranslated = [...modules.byName].filter(
-    ([name, { bytes }]) =>
-      bytes.includes("algorithm") && ALGORITHM.test(ownText(name)) && !TRANSLATION.test(ownText(name)),
+    ([name, { bytes }]) => bytes.includes("algorithm") && hasUntranslatedAlgorithm(ownText(name)),
   );
   if (untranslated.length === 0) return [];
   const codeOf = memoize((name: string) =>

@@ -52,7 +52,12 @@ const readText = async (
     (chunk) => void (encoding.isUtf16 ||= detectUtf16(chunk) !== undefined),
   );
   if (!result.ok)
-    return failure(...result.problems.map(({ message }) => unreadableProblem(file, kind, message)));
+    return failure(
+      ...result.problems.map(({ code, message, repair }) => ({
+        ...unreadableProblem(file, kind, message),
+        ...(code === "TRC001" && { repair }),
+      })),
+    );
   const { value: bytes, changed } = result.value;
   if (changed !== undefined)
     return failure(unreadableProblem(file, kind, `it changed while it was being read`));

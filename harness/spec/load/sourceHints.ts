@@ -4,10 +4,13 @@ import { NEWER_TLC_FIX } from "../../tlc/advice.ts";
 import type { SpecModules } from "./modules.ts";
 import { withOriginalLine } from "./plusCal.ts";
 import { moduleCode } from "../../tlc/comments.ts";
+import { withSanyFix } from "./specFixes.ts";
 
 /** Improves the problems that SANY or TLC reported, using causes that are visible in the source text. */
 export const withSourceHints = (problems: readonly Problem[], modules: SpecModules): readonly Problem[] =>
-  problems.map((problem) => withOriginalLine(withUnicodeHint(problem, modules), modules));
+  problems.map((problem) =>
+    withOriginalLine(withSanyFix(withUnicodeHint(problem, modules), modules), modules),
+  );
 
 /** Matches the blocks of Unicode in which TLA+ has symbols. */
 const UNICODE_SYMBOL = /[¬×÷‖‥…‼⁇⁺ℕℤℝ\u2190-\u22ff\u25a0-\u25ff\u27e8-\u27ff\u2a00-\u2aff〈〉]/u;

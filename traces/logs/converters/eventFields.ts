@@ -16,7 +16,7 @@ import {
   type ExactTimes,
   type TimeField,
 } from "../../ordering/exactTimes.ts";
-import { failure, nearestName, success, type Problem, type Result } from "../../problem.ts";
+import { failure, closeName, success, type Problem, type Result } from "../../problem.ts";
 import type { LogEvent, ReturnedEvent } from "../logEvent.ts";
 import { isId } from "../eventIds.ts";
 
@@ -121,9 +121,14 @@ const findFieldError = (event: ReturnedEvent): FieldError | undefined => {
     const rule = RULES_BY_NAME.get(name);
     if (rule === undefined) {
       const names = Object.keys(RULES);
+      // A field may also be written out, as in `arguments`.
+      const similar = closeName(name, names) ?? names.find((field) => field.slice(0, 3) === name.slice(0, 3));
       return {
         message: `an event with an unknown field ${excerpt(name)}`,
-        repair: `Did you mean ${nearestName(name, names) ?? ""}? The fields are ${names.join(", ")}.`,
+        repair:
+          similar === undefined
+            ? `If it is an argument or a variable, move ${excerpt(name)} into args or state.`
+            : `Did you mean ${similar}?`,
       };
     }
     const [isValid, expected] = rule;

@@ -1,10 +1,10 @@
 import { jsonText } from "../../format/jsonValue.ts";
 import type { Problem } from "../../problem.ts";
+import { initCommandFor } from "../../format/initCommand.ts";
 
-export const describeMissingRow = (kind: string): Pick<Problem, "message" | "repair"> => ({
+export const describeMissingRow = (kind: string, file: string): Pick<Problem, "message" | "repair"> => ({
   message: `a record of the kind ${jsonText(kind)} matches no row of patterns`,
-  repair:
-    'Add a row with its action, or with null if it is no step; init --log FILE prints the missing rows. A last row "*": null skips all other lines, even a step whose message has changed.',
+  repair: `Get the missing rows: ${initCommandFor(file)}`,
 });
 
 export const similarRowWarning = (pattern: string): Problem => ({

@@ -29,7 +29,8 @@ import {
   type ResolvedRow,
   type Section,
 } from "./resolveTargets.ts";
-import { pluralize } from "../../../common/text.ts";
+import { joinNames, pluralize } from "../../../common/text.ts";
+import { quoteSource } from "../../../../traces/format/sourceLine.ts";
 
 /**
  * Completes the converter for the `patterns` of a config file, which needs the names and types of the spec. Any other
@@ -115,6 +116,13 @@ const withFewOpenRows = (problems: readonly Problem[]): readonly Problem[] => {
   return [...problems.filter((problem) => !omitted.includes(problem)), rest];
 };
 
+const listActions = ({ shape }: LoadedSpec): string =>
+  joinNames([
+    ...new Set(
+      shape.occurrences.flatMap(({ name, leaf }) => (leaf && !name.includes("@") ? `"${name}"` : [])),
+    ),
+  ]);
+
 const resolve = (row: PatternRow, spec: LoadedSpec): Result<ResolvedRow | undefined> => {
   const subject = `the row ${jsonText(row.pattern)} of patterns`;
   if (!row.isChecked) return success(undefined);
@@ -122,7 +130,8 @@ const resolve = (row: PatternRow, spec: LoadedSpec): Result<ResolvedRow | undefi
     return failure({
       code: "CFG121",
       message: `${subject} is still open`,
-      repair: 'Replace its "?" with an action, or with null if these lines are not steps.',
+      source: quoteSource(`${jsonText(row.pattern)}: "?"`),
+      repair: `Replace "?" with null if these lines are not steps, or else with their action: ${listActions(spec)}.`,
     });
   const result = resolveRow(row, spec);
   return result.ok

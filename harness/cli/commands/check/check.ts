@@ -35,6 +35,8 @@ import { markNegativeRuns, withProjectWarnings } from "./evidence.ts";
 import type { LogScan } from "./repeatCheck.ts";
 import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
 import { parseQuintOptions, quintFlags } from "../../session/quintOptions.ts";
+import { quoteReport } from "../../session/quoteLines.ts";
+import { withQuotes } from "../../../check/result/storedQuotes.ts";
 
 export interface CheckOptions extends InputOptions, CoverageOptions {
   /** Whether any warning fails the command like a divergence. */
@@ -140,7 +142,8 @@ export const checkOpened = async (
       errors: [...validation.report.errors, ...writeErrors],
     },
   };
-  const report = input.select(buildCheckReport(validated, { isShard: (blobRequest?.shard.of ?? 1) > 1 }));
+  const isShard = (blobRequest?.shard.of ?? 1) > 1;
+  const report = await quoteReport(input.select(buildCheckReport(validated, { isShard })), session.startedAt);
   const reported = new Set(report.traces.map(({ file }) => file));
   const selected = finalVerdicts(validated).traces.filter(({ file }) => reported.has(file));
   writeVerdicts(session.runDir, selected);
@@ -156,7 +159,7 @@ export const checkOpened = async (
         cfg: await hashFiles([spec.cfgFile]),
         ...(await plan.inputDigests(files, project)),
       },
-      found: { kind: "check", part: validated, traces, strict: options.strict === true },
+      found: { kind: "check", part: withQuotes(validated, report), traces, strict: options.strict === true },
     },
   };
 };
@@ -224,7 +227,10 @@ const checkGrowingLogs: CheckCommand = async (paths, options, context) => {
       await warnUncheckedGroup(opened.project, options),
     );
     writeVerdicts(opened.session.runDir, finalVerdicts(warned).traces);
-    const report = buildCheckReport(warned, { isShard: shard.of > 1 });
+    const report = await quoteReport(
+      buildCheckReport(warned, { isShard: shard.of > 1 }),
+      opened.session.startedAt,
+    );
     return toCheckResult(shard.of === 1 ? report : toShardReport(report, shard), options);
   }
   if (pipes.length > 0 || options.keepGoing === true) {

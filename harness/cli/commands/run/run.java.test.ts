@@ -377,14 +377,14 @@ writeFileSync("lamp", String(presses));
 });
 
 describe("without a config file", () => {
-  it("suggests a minimal config file", async () => {
+  it("suggests init", async () => {
     const directory = path.join(root, "empty");
     mkdirSync(directory);
     writeFileSync(path.join(directory, "Queue.tla"), "");
     writeFileSync(path.join(directory, "Small.cfg"), "");
     const run = await conformance(directory);
     expect(run.status).toBe(64);
-    expect(run.stdout).toContain('conformance.config.json containing {"spec":"Queue.tla","cfg":"Small.cfg"}');
+    expect(run.stdout).toContain("npx tla-conformance init");
     expect((await conformance(directory, "run", "--project", "election")).status).toBe(64);
   });
 });

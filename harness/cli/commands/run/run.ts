@@ -23,6 +23,7 @@ import { runProject } from "./runProject.ts";
 import { createSchedule, runBoth } from "./schedule.ts";
 import { hashShardInput } from "./shardInput.ts";
 import { listSteps, listWorkUnits } from "./workUnits.ts";
+import { quoteLines } from "../../session/quoteLines.ts";
 
 interface RunOptions extends CommonOptions {
   readonly all?: boolean;
@@ -75,7 +76,7 @@ export const run = defineCommand("run", async (options: RunOptions, context: Com
     seed,
     targets: projectReports,
     slowProjects: selected.filter((project) => !projects.includes(project)).map(({ name }) => name),
-    errors,
+    errors: await quoteLines(errors, session.startedAt),
     runDir,
     durationMs: Math.round(performance.now() - startTime),
     warnings: [...warnings, ...(session.cache?.close() ?? [])],

@@ -31,6 +31,7 @@ import {
   type Step,
 } from "./workUnits.ts";
 import { withModelDoubts } from "../../../spec/model/doubtedModels.ts";
+import { quoteReport } from "../../session/quoteLines.ts";
 
 interface ProjectOptions extends RunSettings {
   /** Returns whether a unit of work belongs to this shard. */
@@ -259,7 +260,7 @@ const checkAndExplainModels = async (
   session: Session,
 ): Promise<ModelReport> => {
   const requests = await withSpecFiles(project, selected, session);
-  const report = await checkModels(requests, session);
+  const report = await quoteReport(await checkModels(requests, session), session.startedAt);
   const models = await Promise.all(
     report.models.map(async (model, index) =>
       model.verdict === "conforms" || isAborted(session)

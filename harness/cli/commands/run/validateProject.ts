@@ -41,6 +41,7 @@ import { commandForProject, inSubdirectory, isAborted, type RunSettings } from "
 import { groupIntoRuns, mergesLogs, warnUnreadFiles, type Runs } from "../../session/groupRuns.ts";
 import { defaultRecordRequest, NOTHING_RECORDED, recordRuns, type RecordingHooks } from "./recordRuns.ts";
 import { hasRunsToValidate } from "./workUnits.ts";
+import { quoteReport } from "../../session/quoteLines.ts";
 
 export interface ProjectValidation
   extends Pick<ProjectReport, "check" | "failures" | "mustReach">, Pick<SelfTestReport, "badTraces"> {
@@ -129,6 +130,8 @@ const validateFiles = async (
   settings: ValidationSettings,
   session: Session,
 ): Promise<ProjectValidation> => {
+  // The recorder has written its traces after the start of the session.
+  const startedAt = Date.now();
   const written = [...project.traces, ...(project.mustReject ?? []).map(({ file }) => path.dirname(file))];
   const { runs, warnings } = await groupIntoRuns(files, spec.declarations, written);
   session.progress(`validating ${pluralize(files.length, "trace file")}`);
@@ -141,11 +144,12 @@ const validateFiles = async (
   const final = finalVerdicts(validation);
   writeVerdicts(session.runDir, final.traces);
   // `run` itself reports unmet requirements and accepted negative traces.
-  const { mustReach, ...report } = {
+  const unquoted = {
     ...buildCheckReport(validation),
     errors: [...validation.report.errors, ...unvalidatedRunProblems(validation, isPartial)],
     ...(isPartial && { warnings: validation.report.warnings }),
   };
+  const { mustReach, ...report } = await quoteReport(unquoted, session.startedAt, startedAt);
   const traces = report.traces.filter(({ expected }) => expected === undefined);
   const verdict = overallVerdict(traces.map((trace) => trace.verdict));
   settings.announce({ check: { ...report, traces, verdict } });

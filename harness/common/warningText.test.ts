@@ -17,13 +17,34 @@ test("a doubt is shown once for each row, and one entry acknowledges all rows", 
   expect(
     warningLines([doubt("a.log", "in {a}"), doubt("b.log", "in {a}"), doubt("c.log", "out {a}")]),
   ).toEqual([
-    "warning CFG125 a.log:1: a doubt about a.log",
+    "warning CFG125 a.log:1: a doubt about a.log (likewise in 1 other file)",
     "    | the line",
     "    try: The fix.",
     "warning CFG125 c.log:1: a doubt about c.log",
     "    | the line",
     "    try: The fix.",
     expect.stringContaining('{ "code": "CFG125", "about": ["in {a}","out {a}"], "reason": "..." }'),
+  ]);
+});
+
+test("doubts without a subject are shown for the first file that has their fix", () => {
+  const at = (file: string, message: string, repair = "Sort."): Problem => ({
+    code: "CFG128",
+    file,
+    message,
+    repair,
+  });
+  const warnings = [
+    at("a", "one"),
+    at("b", "two"),
+    at("a", "three"),
+    at("c", "four"),
+    at("c", "five", "Reverse."),
+  ];
+  expect(warningLines(warnings).filter((line) => line.startsWith("warning"))).toEqual([
+    "warning CFG128 a: one (likewise in 2 other files)",
+    "warning CFG128 a: three",
+    "warning CFG128 c: five",
   ]);
 });
 

@@ -32,13 +32,22 @@ export const warningLines = (warnings: readonly Problem[], verbose = false): rea
   ];
 };
 
-/** Keeps the first of the doubts that the lines of several logs raise about one subject, such as a row of `patterns`. */
+/**
+ * Shows a doubt only for the first file that has it, and counts the others. Doubts are the same if they have one subject,
+ * such as a row of `patterns`, or else one fix.
+ */
 const withoutRepeats = (warnings: readonly Problem[]): readonly Problem[] => {
   const keyOf = (warning: Problem): string | Problem =>
-    isDoubt(warning) && warning.source !== undefined
-      ? JSON.stringify([warning.code, warning.about ?? warning.message])
+    isDoubt(warning) && warning.file !== undefined && !isAcknowledged(warning)
+      ? JSON.stringify([warning.code, warning.about ?? warning.repair ?? warning.message])
       : warning;
-  return [...groupBy(warnings, keyOf).values()].map(([first]) => first);
+  return [...groupBy(warnings, keyOf).values()].flatMap(([first, ...others]) => {
+    const { size } = new Set(others.map(({ file }) => file).filter((file) => file !== first.file));
+    const suffix = size === 0 ? "" : ` (likewise in ${pluralize(size, "other file")})`;
+    const isShown = ({ file, message, source }: Problem): boolean =>
+      file === first.file && message !== first.message && (first.about === undefined || source === undefined);
+    return [{ ...first, message: first.message + suffix }, ...others.filter(isShown)];
+  });
 };
 
 const formatPatterns = (warnings: readonly Problem[]): readonly string[] => {

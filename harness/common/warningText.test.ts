@@ -48,6 +48,14 @@ test("doubts without a subject are shown for the first file that has their fix",
   ]);
 });
 
+test("a doubt about the same row is shown again if its fix differs", () => {
+  const lines = warningLines([doubt("a.log", "in"), { ...doubt("b.log", "in"), repair: "Another fix." }]);
+  expect(lines.filter((line) => line.includes("try:"))).toEqual([
+    "    try: The fix.",
+    "    try: Another fix.",
+  ]);
+});
+
 test("without the edition, a report names it once, and offers no acknowledgement", () => {
   const lines = warningLines(withEditionAdvice([doubt("a.log", "in"), doubt("a.log", "out")], undefined));
   expect(lines.filter((line) => /edition|acknowledge/.test(line))).toEqual([

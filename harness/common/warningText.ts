@@ -33,13 +33,13 @@ export const warningLines = (warnings: readonly Problem[], verbose = false): rea
 };
 
 /**
- * Shows a doubt only for the first file that has it, and counts the others. Doubts are the same if they have one subject,
- * such as a row of `patterns`, or else one fix.
+ * Shows a doubt only for the first file that has it, and counts the others. Doubts are the same if they have the same
+ * subject, such as a row of `patterns`, and the same fix.
  */
 const withoutRepeats = (warnings: readonly Problem[]): readonly Problem[] => {
   const keyOf = (warning: Problem): string | Problem =>
     isDoubt(warning) && warning.file !== undefined && !isAcknowledged(warning)
-      ? JSON.stringify([warning.code, warning.about ?? warning.repair ?? warning.message])
+      ? JSON.stringify([warning.code, warning.about, warning.repair ?? warning.message])
       : warning;
   return [...groupBy(warnings, keyOf).values()].flatMap(([first, ...others]) => {
     const { size } = new Set(others.map(({ file }) => file).filter((file) => file !== first.file));
@@ -72,7 +72,9 @@ const formatAcknowledgements = (warnings: readonly Problem[]): readonly string[]
     .map(acknowledgementOf);
   return entries.length === 0
     ? []
-    : [`If a guess is right, add its entry to acknowledge in the config file: ${entries.join(", ")}`];
+    : [
+        `To accept the result without a fix, add this to the config file: "acknowledge": [${entries.join(", ")}]`,
+      ];
 };
 
 /** A row settles these, and also keeps the doubt about lines of a new kind. An acknowledgement would hide those. */

@@ -63,6 +63,18 @@ describe("a trace that is a JSON document", () => {
     ["an array that starts with its first element", `[${lines.join(",\r\n")}]`, "one JSON array", ".[]"],
     ["a pretty-printed array", JSON.stringify([HEADER, ...events], null, 2), "one JSON array", ".[]"],
     ["an array in an object", JSON.stringify({ run: 1, events }, null, 2), 'array "events"', ".events[]"],
+    [
+      "a nested array",
+      JSON.stringify({ tags: ["a"], run: { events } }, null, 2),
+      'array "run.events"',
+      ".run.events[]",
+    ],
+    [
+      "events with another first key",
+      JSON.stringify({ log: [{ at: 1, ...events[0] }] }, null, 2),
+      'array "log"',
+      ".log[]",
+    ],
     ["pretty-printed lines", `${JSON.stringify(HEADER, null, 2)}\n`, "span several lines", "."],
   ])("gets one error with a conversion: %s", async (_, text, layout, filter) => {
     const [problem, ...others] = await problemsOf(text, "run.json");

@@ -56,6 +56,23 @@ export const opensJsonDocument = ({ bytes }: Pick<RawLine, "bytes">): boolean =>
 
 const TRACE_KEY = new RegExp(`"(?:seq|action|state)"\\s*:|"${TRACE_FORMAT}"`);
 
+/** Returns the keys that lead to an array of events, as in `{"run": {"events": [...]}}`, joined by points. */
+const findEventsPath = (start: string): string | undefined => {
+  const open: string[] = [];
+  let key = "";
+  for (const [token, name] of start
+    .slice(0, start.search(TRACE_KEY))
+    .matchAll(/"((?:[^"\\]|\\.)*)"|[[\]{}]/g)) {
+    if (name !== undefined) key = name;
+    else if (token === "{" || token === "[") open.push(open.at(-1)?.endsWith("[") ? token : key + token);
+    else open.pop();
+  }
+  const path = open
+    .slice(1, open.findIndex((part) => part.endsWith("[")) + 1)
+    .map((part) => part.slice(0, -1));
+  return path.length > 0 && path.every((name) => /^[a-z_]\w*$/i.test(name)) ? path.join(".") : undefined;
+};
+
 /** Returns the only problem of a file that `opensJsonDocument`. `start` is its text from the line `line` on. */
 export const jsonDocumentProblem = (file: string, line: number, start: string): Problem => {
   const isArray = start.trimStart().startsWith("[");
@@ -68,8 +85,7 @@ export const jsonDocumentProblem = (file: string, line: number, start: string): 
           source,
         }
       : foreignFileProblem(file);
-  // An object may also wrap the events, as in {"events": [...]}.
-  const [, key] = /^\s*\{[^[]*"(\w+)"\s*:\s*\[\s*\{\s*"(?:seq|action)"/.exec(start) ?? [];
+  const key = findEventsPath(start);
   const [layout, filter] = isArray
     ? ["this file is one JSON array", ".[]"]
     : key === undefined

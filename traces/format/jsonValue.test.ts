@@ -25,7 +25,7 @@ describe("findJsonError reports the position and the reason", () => {
   });
 
   test("for an unexpected end of input", () => {
-    expect(findJsonError('{"a": [1')).toEqual({
+    expect(findJsonError('{"a": [1')).toMatchObject({
       index: 8,
       message: expect.stringContaining("the end of the input") as unknown,
     });

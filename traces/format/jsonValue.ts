@@ -7,6 +7,8 @@ const { parse } = JSON;
 export interface JsonSyntaxError {
   readonly index: number;
   readonly message: string;
+  /** The message without the text at the error. */
+  readonly reason: string;
 }
 
 /**
@@ -117,6 +119,7 @@ const syntaxErrorAt = (text: string, { kind, start }: Token, expected: Expected)
         : `expected ${EXPECTED_TEXT[expected]}`;
   return {
     index: start,
+    reason,
     message: `${reason}${kind === "?" && rest.startsWith('"') ? ":" : ", found"} ${actual}`,
   };
 };

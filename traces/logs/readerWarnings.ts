@@ -22,17 +22,16 @@ export const UNNAMED_STEP: Problem = {
 
 export const UNSEEN_PARTS: Problem = {
   code: "CFG101",
-  message:
-    "fromLog returned a list of events for this line, so maySkip cannot notice if a step is missing from the list",
+  message: "fromLog returned several events for this line, so a step that it leaves out would go unnoticed",
   repair:
-    "Return one event, and list its steps under compose in the config file (docs/unlogged-actions.md#map-one-event-to-several-steps).",
+    'Return one event, and list its steps under compose in the config file, as in "compose": { "Both": ["First", "Second"] }.',
   advisory: true,
 };
 
 export const SKIPPED_STEP: Problem = {
   code: "CFG102",
   message:
-    "this line was skipped, because all values of the event that fromLog returned for it are undefined",
+    "this line was skipped, because fromLog returned an action whose arguments and variables are all undefined",
   repair: "In fromLog, return { action } without values if the line is a step, and otherwise null.",
   advisory: true,
 };

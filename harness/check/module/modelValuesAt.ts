@@ -3,9 +3,9 @@ import { memoize, memoizeByIdentity } from "../../common/collections.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { collectReachable } from "../../spec/syntax/expression.ts";
 import { quote, type ModelValues } from "../../spec/values/value.ts";
+import { isPrintedNone } from "../input/patterns/printedNones.ts";
 import { replaceIn, type Atom, type Site } from "../input/values/loggedAtoms.ts";
 import { classifyValues } from "../input/values/mappingPlan.ts";
-import { isNoneName } from "../input/values/valueClass.ts";
 
 /** An argument of an action, or without an action a variable or a definition. */
 export interface Place {
@@ -28,7 +28,7 @@ export const modelValuesAt = (
   const ambiguous = new Set<string>();
   const replace = (atom: Atom, site: Site): Atom => {
     const isName = typeof atom === "string" && modelValues.has(atom);
-    if (isName && mayHaveString(site, atom) && !isPrintedNone(site, atom, spec)) ambiguous.add(atom);
+    if (isName && mayHaveString(site, atom) && !isSurelyNone(site, atom, spec)) ambiguous.add(atom);
     return atom;
   };
   const plan = planOf(spec);
@@ -48,12 +48,10 @@ const mayHaveString = ({ valueClass }: Site, text: string): boolean => {
   return uses.has("string") || uses.has("other") || literals.has(text);
 };
 
-/** `patterns` read a word such as `null` as the spec's value for none, so that name does not stand for a string. */
-const isPrintedNone = ({ valueClass }: Site, name: string, { declarations }: LoadedSpec): boolean =>
-  declarations?.fromLog?.patterns !== undefined &&
-  isNoneName(name) &&
+const isSurelyNone = ({ valueClass }: Site, name: string, spec: LoadedSpec): boolean =>
   valueClass?.facts.modelValues.has(name) === true &&
-  !valueClass.facts.literals.has(name);
+  !valueClass.facts.literals.has(name) &&
+  isPrintedNone(name, spec);
 
 interface SpecWithNames extends LoadedSpec {
   readonly ignoresFurtherStrings?: true;

@@ -204,7 +204,8 @@ const runWarnings = (
 
 const NO_LATE_LINE: Problem = {
   code: "CFG132",
-  message: "a line that was lost in the gap may have been late, and would then explain the divergence",
+  message:
+    "this log has lost lines, and one that was written later than its step could explain the divergence",
   repair: 'Add "lateEvents": false to the config file, or true if an event can have the field late.',
   advisory: true,
 };

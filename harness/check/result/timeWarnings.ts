@@ -80,7 +80,7 @@ export const swappedOperationWarnings = (traces: readonly ValidatedTrace[]): rea
     const suffix = others.length === 0 ? "" : ` (likewise in ${pluralize(others.length, "other trace")})`;
     const earlier = first.file === second.file ? `line ${first.line}` : `${first.file ?? file}:${first.line}`;
     const claim = isNeeded ? "conforms only" : "may conform only";
-    const event = `this event of ${JSON.stringify(node)}`;
+    const event = `this event of the node ${JSON.stringify(node)}`;
     const [cause, remedy] =
       time === undefined
         ? [

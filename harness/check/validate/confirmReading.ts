@@ -64,7 +64,10 @@ export const withConfirmedReading =
         // A run without its cut lines ends with a gap, which says nothing new.
         return second === undefined || second.cause === "gap"
           ? doubt
-          : { ...doubt, message: `${doubt.message}; read differently, the run ${describeTrial(second)}` };
+          : {
+              ...doubt,
+              message: `${doubt.message}; with that taken into account, the run ${describeTrial(second)}`,
+            };
       });
       onDecided({ ...decided, outcome: doubts.reduce(addDoubt, decided.outcome) });
     }

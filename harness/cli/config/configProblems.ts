@@ -61,7 +61,7 @@ const locateKey = (key: string, text: string): Pick<Problem, "line" | "source"> 
 
 export const jsonSyntaxProblem = (file: string, text: string, error: JsonSyntaxError): Problem => {
   const { index, repair } = findJsonFix(text, error.index);
-  const message = `the file is not valid JSON: ${error.message}`;
+  const message = `the file is not valid JSON: ${error.reason}`;
   return { code: "CFG060", file, ...locate(text, index), message, repair };
 };
 

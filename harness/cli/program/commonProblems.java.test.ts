@@ -35,7 +35,7 @@ const testProblem = async ({
   expect(source).toBe(row.source);
   expect(repair).toMatch(row.fix);
   for (const line of problemLines("error", { code, message, source, repair })) {
-    expect(line).not.toContain("\n");
+    expect(line).not.toMatch(/\n|secret/);
     expect(line.length).toBeLessThanOrEqual(MAX_LINE_LENGTH);
   }
   if (row.apply === undefined) return;

@@ -12,7 +12,7 @@ export interface Placeholder {
   readonly dateOrder?: DateOrder | undefined;
 }
 
-const DATE_ORDERS = ["ymd", "dmy", "mdy"] as const;
+export const DATE_ORDERS = ["ymd", "dmy", "mdy"] as const;
 export type DateOrder = (typeof DATE_ORDERS)[number];
 
 export const isUnchecked = ({ targets }: Placeholder): boolean => targets.every((target) => target === "_");

@@ -78,17 +78,40 @@ test("the suggested table settles the doubts of other logs too, and keeps a deni
             const number = seed + 7 * index + 1;
             return `${header(number)}${denial}${verb} ${door}${trailer(number)}`;
           });
-        const { warnings, patterns } = read(DOORS, print(n));
-        const single = warnings.map(rowsIn).filter((rows) => rows.length === 1);
-        const readings = read(
-          patterns ?? { ...Object.fromEntries(single.flat()), ...DOORS },
-          print(n + 101),
-        ).readings;
+        const { readings } = read(read(DOORS, print(n)).patterns ?? DOORS, print(n + 101));
         expect(readings).toEqual(
           lines.map(({ verb, door, denial }) =>
             denial === "" ? `${verb === "locked" ? "Lock" : "Unlock"}(${door})` : "CFG123",
           ),
         );
+      },
+    ),
+  );
+});
+
+test("the row that checks a successful step does not accept another result", () => {
+  const results = [
+    ["1", "0"],
+    ["0", "-13"],
+    ["200", "500"],
+    ["OK_0", "ERR_42"],
+  ] as const;
+  const marks = [" ok=", ": rc=", " status=", " (result: ", " -> ", " exit code ", ", errno "];
+  fc.assert(
+    fc.property(
+      fc.constantFrom(...HEADERS),
+      fc.constantFrom(...marks),
+      fc.constantFrom(...results),
+      (header, mark, [good, bad]) => {
+        const print = (result: string, n: number): string => `${header(n)}locked d1${mark}${result}`;
+        const { warnings, patterns = DOORS } = read(DOORS, [print(good, 1)]);
+        const checks = warnings.flatMap(rowsIn).filter(([, action]) => action !== null);
+        const { readings } = read({ ...Object.fromEntries(checks), ...patterns }, [
+          print(good, 2),
+          print(bad, 3),
+        ]);
+        expect(readings[0]).toBe("Lock(d1)");
+        expect(readings[1]).toMatch(/^CFG12[23]$/);
       },
     ),
   );

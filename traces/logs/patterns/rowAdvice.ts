@@ -52,7 +52,6 @@ export const adviseRows = (
   if (listed.length === 0) return warnings;
   const evidence = collectEvidence(table, lines);
   const advised = new Map<Problem, Problem>();
-  const shownRows = new Set<Row | undefined>();
   const advice = listed.map(([key, group]): Advice => {
     const kinds = groupIntoKinds(byDoubt.get(key) ?? [], table, evidence);
     const settled = tryKinds(kinds, table, lines);
@@ -60,14 +59,11 @@ export const adviseRows = (
       const kind = findShownKind(warning, kinds);
       const repair = kind && describeFix(kind, settled.get(kind), { table, lines, refusesOthers });
       if (repair !== undefined) advised.set(warning, { ...warning, repair });
-      if (warning === group[0]) shownRows.add(kind && settled.get(kind));
     }
     return { parent: kinds[0] && parentOf(table, kinds[0]), rows: [...settled.values()] };
   });
-  const added = advice.flatMap(({ rows }) => rows);
   const carrier = listed[0]?.[1][0];
-  // A single row that its warning shows needs no table.
-  if (carrier !== undefined && added.some((row) => added.length > 1 || !shownRows.has(row)))
+  if (carrier !== undefined && advice.some(({ rows }) => rows.length > 0))
     advised.set(carrier, {
       ...carrier,
       ...advised.get(carrier),

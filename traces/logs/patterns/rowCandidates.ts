@@ -2,7 +2,7 @@
 
 import { isWord, messageIn, OUTCOME, patternOf, tokenize, type Token } from "./lineTokens.ts";
 import type { TextMatch } from "./matchPattern.ts";
-import { isDenial } from "./outcomeWords.ts";
+import { isDenial, isOutcomeField, isOutcomeValue } from "./outcomeWords.ts";
 import { isUnchecked, TIME_TARGET } from "./parsePattern.ts";
 import type { PatternRow } from "./patternTypes.ts";
 import { textsOf } from "./recordText.ts";
@@ -32,10 +32,33 @@ export interface Candidate {
 /** A longer text around a match is not spelled out. */
 const MAX_LENGTH = 300;
 
-const tokensOf = (text: string, { isValue }: Evidence): readonly Token[] =>
-  tokenize(text, () => false).map((token) =>
-    isWord(token) && isValue(token.text) && !OUTCOME.test(token.text) ? { ...token, isValue: true } : token,
+interface ReadToken extends Token {
+  /** Set for a value that may say whether the step succeeded, as in `rc=0` and `-> 409`. It is spelled out. */
+  readonly isOutcome?: true;
+}
+
+const tokensOf = (text: string, { isValue }: Evidence): readonly ReadToken[] =>
+  tokenize(text, () => false).map((token, index, tokens) => {
+    const isMasked = token.isValue || (isWord(token) && isValue(token.text) && !OUTCOME.test(token.text));
+    return isMasked && mayBeResult(token, tokens.slice(Math.max(0, index - 3), index))
+      ? { ...token, isValue: false, isOutcome: true }
+      : { ...token, isValue: isMasked };
+  });
+
+const RESULT_KEY =
+  /^(?:rc|rv|ret(?:val|urn(?:ed|s)?)?|exit|code|http|response|(?:exit|ret(?:urn)?|resp(?:onse)?)_?code)$/i;
+
+const mayBeResult = ({ text }: Token, previous: readonly Token[]): boolean => {
+  const before = previous.map((token) => (token.followsSpace ? " " : "") + token.text).join("");
+  const [, key = ""] = /(\w+)["']? ?[=:(]?$/.exec(before) ?? [];
+  const isCode = /^-?\d{1,3}$/.test(text);
+  return (
+    isOutcomeField(key) ||
+    isOutcomeValue(key, text) ||
+    isOutcomeField(text.replace(/.*\//, "")) ||
+    (isCode && (RESULT_KEY.test(key) || /(?:[-=]>| =)$/.test(before)))
   );
+};
 
 /** Returns the row for a skipped line. */
 export const skipCandidate = (record: unknown, evidence: Evidence): Candidate => ({
@@ -80,11 +103,13 @@ export const extendedCandidate = (
   if (namePart !== undefined) return { namePart };
   const extend = (middle: string): string => patternOf(head) + headGap + middle + tailGap + patternOf(tail);
   const check = extend(text) + fields;
-  const isOpen = (`${before} ${after}`.match(/\p{Lu}?\p{Ll}+|\p{Lu}+/gu) ?? []).some(mayDeny);
+  const isOpen =
+    [...head, ...tail].some(({ isOutcome }) => isOutcome) ||
+    (`${before} ${after}`.match(/\p{Lu}?\p{Ll}+|\p{Lu}+/gu) ?? []).some(mayDeny);
   return isOpen ? { check, skip: extend(withoutTargets(text)), isOpen } : { check };
 };
 
-const mayDeny = (word: string): boolean => isDenial(word) || /^(?:cannot|false|pre|would)$/i.test(word);
+const mayDeny = (word: string): boolean => isDenial(word) || /^(?:cannot|dry|false|pre|would)$/i.test(word);
 
 /** Returns the value at one end of a match, if it is checked, and if no quotes or brackets delimit it. */
 export const valueAtEdge = (row: PatternRow, match: TextMatch, side: Side): string | undefined => {

@@ -10,6 +10,5 @@ export const describeMissingRow = (kind: string, file: string): Pick<Problem, "m
 export const similarRowWarning = (pattern: string): Problem => ({
   code: "CFG122",
   message: `this line is skipped, although it has all the words of the pattern ${jsonText(pattern)}`,
-  repair:
-    "Add a row that matches such lines, with null if they are not steps. A value may be empty or have a space.",
+  repair: "Add a row that matches such lines, with their action, or with null if they are not steps.",
 });

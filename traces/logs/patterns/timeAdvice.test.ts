@@ -1,3 +1,4 @@
+import fc from "fast-check";
 import { expect, test } from "vitest";
 import { UNREAD_CLOCKS } from "../../ordering/readingDoubts.ts";
 import type { Problem } from "../../problem.ts";
@@ -20,12 +21,7 @@ test.each<readonly [string, ...unknown[]]>([
   ["locked {d} {@time=time}", 'time=2027-01-03T10:00:01Z level=info msg="locked d1"'],
   ["{@time} locked {d}", "2027-01-03 10:00:01 locked d1"],
   ["{@time} {_} locked {d}", "2027-01-03 10:00:01,5 INFO locked d1", "2027-01-03 10:00:02,5 WARN locked d2"],
-  ["{@time}] {_} locked {d}", "[2027-01-03 10:00:01] INFO locked d1"],
-  [
-    "{@time} {_} {_} locked {d}",
-    "Jan  3 10:00:01 alpha doors[7]: locked d1",
-    "Jan  3 10:00:02 beta doors[8]: locked d1",
-  ],
+  ["{@time:dmy} {_} locked {d}", "31/01/26 10:00:01 INFO locked d1", "31/01/99 10:00:01 INFO locked d1"],
 ])("the row %s reads the times of %j", (pattern, ...records) => {
   const patterns = Object.entries(advise(records)?.patterns ?? {});
   expect(patterns).toEqual([
@@ -43,6 +39,56 @@ test.each<readonly unknown[]>([
 ])("no placeholder is suggested unless it reads every line: %j", (...records) => {
   const { patterns, repair } = advise(records) ?? {};
   expect([patterns, repair]).toEqual([undefined, expect.stringContaining("fromLog")]);
+});
+
+test.each([
+  ["{@time}] [{_}] locked {d}", "[2027-01-03 10:00:01] [INFO] locked d1"],
+  ["{@time} {_}:{_}:locked {d}", "2027-01-03 10:00:01 INFO:root:locked d1"],
+  ["{@time} {_} {_}[{_}]: locked {d}", "Jan  3 10:00:01 alpha doors[7]: locked d1"],
+])("the row %s has marks, so the old row stays below it", (pattern, record) => {
+  expect(Object.keys(advise([record])?.patterns ?? {}).slice(0, 2)).toEqual([pattern, "locked {d}"]);
+});
+
+test("the order of an ambiguous date is left to the user", () => {
+  const { patterns, repair } = advise(["01/03/2026 10:00:01 INFO locked d1"]) ?? {};
+  expect([patterns, repair]).toEqual([undefined, expect.stringContaining("{@time:dmy} or {@time:mdy}")]);
+});
+
+test("the table loses no line of a later log unnoticed, and reads no denied step", () => {
+  const time = "2027-01-03 10:00:01,500";
+  const layouts: readonly ((level: string, name: string) => string)[] = [
+    (level) => `${time} ${level} `,
+    (level) => `[${time}] [${level}] `,
+    (level, name) => `${time} ${level} [${name}] `,
+    (level, name) => `${time} ${level} org.acme.${name} - `,
+    (level, name) => `${time} ${level}:${name}:`,
+  ];
+  const line = fc.record({
+    level: fc.constantFrom("INFO", "WARN"),
+    name: fc.constantFrom("Main", "Worker"),
+    message: fc.constantFrom("locked d1", "unlocked d1", "rejected locked d1", "soon locked d1"),
+  });
+  const log = fc.record({ layout: fc.constantFrom(...layouts), lines: fc.array(line, { minLength: 1 }) });
+  const read = (rows: object, record: string): string => {
+    const table = parsePatternTable(rows as typeof DOORS);
+    if (typeof table === "string") throw new Error(table);
+    const row = table.rows[table.find(record)?.index ?? -1];
+    const isInDoubt = row ? table.findDoubts(record).length > 0 : table.findSimilar(record) !== undefined;
+    return isInDoubt ? "doubt" : (row?.action ?? "skipped");
+  };
+  fc.assert(
+    fc.property(log, log, (...logs) => {
+      const [first = [], later = []] = logs.map(({ layout, lines }) =>
+        lines.map(({ level, name, message }) => layout(level, name) + message),
+      );
+      const { patterns = DOORS } = advise(first) ?? {};
+      for (const record of first) expect(read(patterns, record), record).toBe(read(DOORS, record));
+      // The last layout has no space before its message, so the `{_}` of another layout takes the first word too.
+      if (logs[1].layout === layouts.at(-1) && logs[0].layout !== logs[1].layout) return;
+      for (const record of later)
+        expect([read(DOORS, record), "doubt"], record).toContain(read(patterns, record));
+    }),
+  );
 });
 
 test("the table keeps the rows that another doubt suggests", () => {

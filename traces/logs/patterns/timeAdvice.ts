@@ -4,12 +4,11 @@ import { isObject } from "../../format/jsonValue.ts";
 import { groupBy } from "../../groupBy.ts";
 import { SET_SKEW } from "../../ordering/readingDoubts.ts";
 import type { Problem } from "../../problem.ts";
-import { findLoggerTime, LEVELS, TIME_KEYS } from "../times/loggerTime.ts";
+import { findLoggerTime, TIME_KEYS } from "../times/loggerTime.ts";
 import { tryParseLoggedTime } from "../times/parseTime.ts";
 import type { SampledLine } from "./lineSample.ts";
-import { patternOf, tokenize } from "./lineTokens.ts";
 import type { TextMatch } from "./matchPattern.ts";
-import { isUnchecked, TIME_TARGET } from "./parsePattern.ts";
+import { DATE_ORDERS, escapePattern, isUnchecked, TIME_TARGET } from "./parsePattern.ts";
 import { parsePatternTable } from "./patternTable.ts";
 import type { PatternRow, PatternTable } from "./patternTypes.ts";
 import { fieldOf, fieldSourcesOf } from "./recordText.ts";
@@ -42,12 +41,9 @@ export const adviseTimes = (
   if (first === undefined) return warnings;
   const carrier = warnings.find(({ patterns }) => patterns) ?? first;
   const table = carrier.patterns ? parsePatternTable(carrier.patterns) : configured;
-  const additions = typeof table === "string" ? undefined : findAdditions(table, lines);
-  if (typeof table === "string" || additions?.size === 0) return warnings;
-  const patterns =
-    additions &&
-    Object.fromEntries(table.rows.map((row) => [extend(row.pattern, additions.get(row)), row.action]));
-  const fix = additions ? describeAdditions([...additions.values()]) : NO_PLACEHOLDER;
+  const advice = typeof table === "string" ? undefined : findAdvice(table, lines);
+  if (advice === undefined) return warnings;
+  const { fix, patterns } = advice;
   return warnings.map((warning) => ({
     ...warning,
     ...(needsTimes(warning) && {
@@ -57,40 +53,82 @@ export const adviseTimes = (
   }));
 };
 
-const NO_PLACEHOLDER = "Write a fromLog that returns the time of each line as at, in place of patterns";
+interface Advice {
+  readonly fix: string;
+  readonly patterns?: Problem["patterns"];
+}
 
-const describeAdditions = ([first, ...others]: readonly Addition[]): string =>
-  first !== undefined && others.every(({ text }) => text === first.text)
-    ? `Write ${first.text} at the ${first.side} of each pattern that has no time`
-    : "Use the table below, whose patterns read the times";
+interface MatchedLine {
+  readonly row: PatternRow;
+  readonly record: unknown;
+  readonly match: TextMatch;
+}
 
-const extend = (pattern: string, addition: Addition | undefined): string => {
-  if (addition === undefined) return pattern;
-  return addition.side === "start" ? `${addition.text} ${pattern}` : `${pattern} ${addition.text}`;
+const NO_PLACEHOLDER: Advice = {
+  fix: "Write a fromLog that returns the time of each line as at, in place of patterns",
+};
+
+/** Returns undefined if the table reads the time of each line. */
+const findAdvice = (table: PatternTable, sample: readonly SampledLine[]): Advice | undefined => {
+  const lines = sample.flatMap(({ record }) => {
+    const { index = -1, match } = table.find(record) ?? {};
+    const row = table.rows[index];
+    // A line with unmatched words stays in doubt, because no placeholder is written for a word of its message.
+    const isClear = table.findDoubts(record).every(({ code }) => code !== "CFG123");
+    return row?.isChecked === true && match && !readsTime(row) ? { row, record, match, isClear } : [];
+  });
+  if (lines.length === 0) return undefined;
+  const clear = lines.filter(({ isClear }) => isClear);
+  if (clear.length === 0) return { fix: "Settle CFG123 first. Then read the time of each line with {@time}" };
+  const plain = adviseWith(TIME_TARGET, table, clear);
+  if (plain !== undefined) return plain;
+  const ordered = DATE_ORDERS.map((order) => `${TIME_TARGET}:${order}`).flatMap((target) => {
+    const advice = adviseWith(target, table, clear);
+    return advice ? { ...advice, target } : [];
+  });
+  const [one, ...others] = ordered;
+  if (one === undefined || others.length === 0) return one ?? NO_PLACEHOLDER;
+  // Only the user knows the order of a date such as 01/03/2026.
+  const choices = ordered.map(({ target }) => `{${target}}`).join(" or ");
+  return { fix: `Begin each pattern with ${choices}, followed by {_} for each word before the message` };
 };
 
 /** Returns undefined if no addition suits all the lines of some row. */
-const findAdditions = (
+const adviseWith = (
+  target: string,
   table: PatternTable,
-  lines: readonly SampledLine[],
-): ReadonlyMap<PatternRow, Addition> | undefined => {
-  const matches = lines.flatMap(({ record }) => {
-    const { index = -1, match } = table.find(record) ?? {};
-    const row = table.rows[index];
-    return row?.isChecked === true && match && !readsTime(row) ? { row, record, match } : [];
-  });
+  lines: readonly MatchedLine[],
+): Advice | undefined => {
   const additions = new Map<PatternRow, Addition>();
-  for (const [row, group] of groupBy(matches, (line) => line.row)) {
-    const addition = findField(group.map(({ record }) => record)) ?? findHeader(row, group);
+  for (const [row, group] of groupBy(lines, (line) => line.row)) {
+    const addition = findField(group.map(({ record }) => record)) ?? findHeader(target, group);
     if (addition === undefined) return undefined;
     additions.set(row, addition);
   }
-  const [usual] = additions.values();
-  // A row without lines in these logs may have some in the next ones.
-  for (const row of table.rows)
-    if (usual && row.isChecked && !readsTime(row) && !additions.has(row)) additions.set(row, usual);
-  return additions;
+  const all = [...additions.values()];
+  const [usual] = all;
+  if (usual === undefined) return undefined;
+  const rows = table.rows.flatMap((row) => {
+    // A row without lines in these logs may have some in the next ones.
+    const addition = row.isChecked && !readsTime(row) ? (additions.get(row) ?? usual) : undefined;
+    const longer = addition ? [extend(row.pattern, addition)] : [];
+    const kept = addition === undefined || hasMarks(addition) ? [row.pattern] : [];
+    return [...longer, ...kept].map((pattern) => [pattern, row.action] as const);
+  });
+  const fix = all.every((addition) => addition.text === usual.text && !hasMarks(addition))
+    ? `Write ${usual.text.trim()} at the ${usual.side} of each pattern that has no time`
+    : "Use the table below, whose patterns read the times";
+  return { fix, patterns: Object.fromEntries(rows) };
 };
+
+/**
+ * A line with another header is a doubt (CFG122) if it has all the text of the longer row. It may lack a mark such as `]`,
+ * so then the old row stays too.
+ */
+const hasMarks = ({ text }: Addition): boolean => /\S/.test(text.replaceAll(/\{[^{}]*\}/g, ""));
+
+const extend = (pattern: string, { side, text }: Addition): string =>
+  side === "start" ? text + pattern : `${pattern} ${text}`;
 
 const findField = (records: readonly unknown[]): Addition | undefined => {
   const sources = records.map((record) => fieldSourcesOf(record));
@@ -108,32 +146,28 @@ const findField = (records: readonly unknown[]): Addition | undefined => {
   return undefined;
 };
 
-interface MatchedLine {
-  readonly record: unknown;
-  readonly match: TextMatch;
-}
+/** The text in square brackets, or else a word up to a colon, as in `INFO:root:started`. */
+const HEADER_WORD = /(?<=\[)[^[\]]+(?=\])|[^\s:[\]]*[\p{L}\p{N}][^\s:[\]]*/u;
 
-const LEVEL = new RegExp(`^(?:${LEVELS})$`, "i");
-
-/** The header is spelled out, because a `*` would also match a word such as "rejected". */
+/**
+ * Each word of the header becomes `{_}`, because the level, the thread and the logger differ between lines. The marks between
+ * them stay, and there is no `*`, so that a word of a message, such as "rejected", cannot take the place of one.
+ */
 const findHeader = (
-  row: PatternRow,
+  target: string,
   lines: readonly [MatchedLine, ...MatchedLine[]],
 ): Addition | undefined => {
   const { text, start } = lines[0].match;
-  const rest = text.slice(findLoggerTime(text)?.end ?? start, start);
-  const tokens = tokenize(rest, () => false).map((token) => ({
-    ...token,
-    isValue: token.isValue || LEVEL.test(token.text),
-  }));
-  const time = `{${TIME_TARGET}}${/^\s/.test(rest) ? " " : ""}`;
-  return [patternOf(tokens), rest.trim().replaceAll(/\S+/g, "{_}")]
-    .map((header): Addition => ({ side: "start", text: (time + header).trimEnd() }))
-    .find((addition) => passesTrial(row, addition, lines));
+  const rest = text.slice(findLoggerTime(text)?.end ?? start, start).replaceAll(/\s+/g, " ");
+  const header = `{${target}}${rest.split(HEADER_WORD).map(escapePattern).join("{_}")}`;
+  const addition: Addition = { side: "start", text: header };
+  // A placeholder next to the first word would take a part of it, as `un` of `unlocked`.
+  return !header.endsWith("}") && passesTrial(addition, lines) ? addition : undefined;
 };
 
 /** Returns whether the longer row reads the logger's time from each line, and otherwise the same values. */
-const passesTrial = (row: PatternRow, addition: Addition, lines: readonly MatchedLine[]): boolean => {
+const passesTrial = (addition: Addition, lines: readonly [MatchedLine, ...MatchedLine[]]): boolean => {
+  const [{ row }] = lines;
   const trial = parsePatternTable(Object.fromEntries([[extend(row.pattern, addition), row.action]]));
   const longer = typeof trial === "string" ? undefined : trial.rows[0];
   if (typeof trial === "string" || longer === undefined) return false;
@@ -144,7 +178,7 @@ const passesTrial = (row: PatternRow, addition: Addition, lines: readonly Matche
     const [time = "", ...values] = checked(longer, found?.values ?? []);
     return (
       found?.starts[0] === findLoggerTime(match.text)?.start &&
-      tryParseLoggedTime(time) !== undefined &&
+      tryParseLoggedTime(time, longer.placeholders[0]?.dateOrder) !== undefined &&
       values.join("\n") === checked(row, match.values).join("\n")
     );
   });

@@ -34,7 +34,7 @@ export const unreadVariables = (row: PatternRow, targets: readonly string[]): Re
     "CFG124",
     row,
     `has no action, so its value for ${targets.join(" and ")} is not checked`,
-    `Change the row to ${asserted}: null, which checks the state at this line. A value in {_} is ignored.`,
+    `Change the row to ${asserted}: null to check the state at this line. To ignore the value, write {_} for it.`,
   );
 };
 
@@ -90,7 +90,7 @@ export const findJoinedFields = (
   if (IPV6_WITH_PORT.test(value)) return undefined;
   const claim = `reads ${excerpt(value)} as one value, although it may be several fields`;
   const end = value.indexOf(mark, 1);
-  if (end < 0) return doubtOf("CFG125", row, claim, "Read the value in fromLog.");
+  if (end < 0) return doubtOf("CFG125", row, claim, `Read ${excerpt(value)} in fromLog.`);
   const placeholder = `{${row.placeholders[index]?.targets.join(", ") ?? ""}}`;
   const longer = placeholder + patternOf(tokenize(value.slice(end), () => false));
   const repair = `If the value is ${excerpt(value.slice(0, end))}, add a copy of the row above it, with ${longer} in place of ${placeholder}.`;
@@ -170,15 +170,15 @@ export const possibleNone = (row: PatternRow, value: string): RecordDoubt =>
     "CFG126",
     row,
     `reads ${excerpt(value)} as an ordinary name, although it may mean that there is no value`,
-    "Log null for a missing value, or convert the text in fromLog.",
+    `Log null in place of ${excerpt(value)}, or convert it in fromLog.`,
   );
 
 export const unknownLeapDay = (row: PatternRow): RecordDoubt =>
   doubtOf(
     "CFG127",
     row,
-    "reads a time in March without a year, so skew and deadlines assume that February had 29 days",
-    "Log the year with each time.",
+    "reads a time in March without a year, so February is assumed to have had 29 days",
+    "Log the year with each time, as in 2027-03-01 00:00:01.",
   );
 
 const STREAM_SUFFIX = /(?<=.)[._-](?:(?:std)?(?:out|err)|error|debug|info|warn|access|audit)$/i;

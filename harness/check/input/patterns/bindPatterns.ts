@@ -20,6 +20,7 @@ import { domainsOf } from "../idDomains.ts";
 import { modelValueSets } from "../values/lostModelValues.ts";
 import type { MappingPlan } from "../values/mappingPlan.ts";
 import { createEventBuilder, type BuildContext } from "./buildEvent.ts";
+import { createNoneWatch } from "./printedNones.ts";
 import { TimeReader } from "./readTime.ts";
 import { ValueReader } from "./readValue.ts";
 import {
@@ -102,6 +103,7 @@ const createContext = (plan: MappingPlan, spec: LoadedSpec): BuildContext => {
     longestDuration,
     comparesTimes: longestDuration > 0 || spec.declarations?.skew !== undefined,
     isFreeName: (action, argument) => ["STRING", ...idConstants].includes(domainsOf(spec)(action)(argument)),
+    watchNones: createNoneWatch(spec),
     namesLikeNone: memoizeByIdentity(() => new Set()),
   };
 };

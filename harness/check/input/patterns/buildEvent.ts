@@ -63,6 +63,7 @@ export interface BuildContext {
   readonly isFreeName: (action: string, argument: string) => boolean;
   /** The words such as `-` that these arguments have had in a log. They are names in the rest of that log too. */
   readonly namesLikeNone: (log: LogPlace["earlier"]) => Set<string>;
+  readonly watchNones: (text: string) => void;
 }
 
 interface Line {
@@ -97,17 +98,17 @@ const createNameCheck = (row: PatternRow) => {
 /** Returns the builders for single placeholders of a row. */
 const createValueBuilders = (
   row: PatternRow,
-  { reader, times, longestDuration, comparesTimes, namesLikeNone }: BuildContext,
+  { reader, times, longestDuration, comparesTimes, namesLikeNone, watchNones }: BuildContext,
 ) => {
-  const { placeholders } = row;
   const textAt = (
     source: number,
     place: ValueClass,
     read: (text: string, line: Line) => unknown,
   ): Builder => {
-    const { isEnclosed = false, targets: names = [] } = placeholders[source] ?? {};
+    const { isEnclosed = false, targets: names = [] } = row.placeholders[source] ?? {};
     return (line) => {
       const text = line.texts[source] ?? "";
+      watchNones(text);
       try {
         return read(isEnclosed ? withoutEnclosure(text, place) : text, line);
       } catch (error) {
@@ -142,7 +143,7 @@ const createValueBuilders = (
     if (name === "@seconds" || name === "@ms")
       return entry("at", (text) => toMilliseconds(text, name === "@ms" ? 0 : 3));
     if (name !== TIME_TARGET) return [];
-    const order = placeholders[source]?.dateOrder;
+    const order = row.placeholders[source]?.dateOrder;
     return entry("at", (text, { match, place, doubts }) => {
       const zone = findUnreadZone(row, match, source);
       if (zone !== undefined) doubts.push(zone);

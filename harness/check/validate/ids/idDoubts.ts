@@ -95,8 +95,8 @@ const tryIdleMembers = (
   const withDoubt: IdTrial["withDoubt"] = (outcome, trial) =>
     addDoubt(outcome, {
       code: "CFG130",
-      message: `the events name only ${sizes.join("; ")}; with idle members added, the run ${describeTrial(trial)}`,
-      repair: `List all members in the cfg, as in ${lines.join(" and ")}, and remove ${joinNames(names)} from constants in the config file.`,
+      message: `the events name only ${sizes.join("; ")}; with further members that log nothing, the run ${describeTrial(trial)}`,
+      repair: `Write all real ids in the cfg, as in ${lines.join(" and ")}, and remove ${joinNames(names)} from constants in the config file.`,
       about: names,
       advisory: true,
     });

@@ -46,7 +46,7 @@ export const findStaleMembers = (
   if (!namesAll && missing.length === 0) return undefined;
   const doubt: Problem = {
     code: "CFG131",
-    message: `${name} is "ids" and has ${joinNames(foreign)}, but another constant or definition names the cfg's members ${joinNames(named)}`,
+    message: `${name} has the logged ids ${joinNames(foreign)}, but another constant or definition still refers to ${joinNames(named)} from the cfg`,
     repair: `Write the real ids in the cfg, and remove ${name} from constants in the config file.`,
     about: [name],
     advisory: true,

@@ -387,3 +387,15 @@ Next == \E u \in User : Sell(u)
     }
   });
 });
+
+test(
+  "patterns read a word for none as the model value, but its name in quotes as a string too",
+  { tags: "nightly" },
+  async () => {
+    const { keys = "", others } = DOUBT_EXAMPLES.CFG126;
+    const resultsFor = async (clerk: string) =>
+      (await check(`edition: 2027, ${keys}`, { "a.log": `handed to ${clerk}\nsold\n` }, {}, others)).results;
+    const results = [await resultsFor("null"), await resultsFor("None"), await resultsFor('"None"')];
+    expect(results.flat()).toEqual(["diverges", "diverges", "conforms"]);
+  },
+);

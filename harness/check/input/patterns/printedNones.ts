@@ -1,0 +1,26 @@
+import type { PatternTable } from "../../../../traces/logs/patterns/patternTypes.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { isNoneName } from "../values/valueClass.ts";
+
+// An event has the same text for the string "None" and for the model value None, and where the spec chooses from STRING,
+// it matches both. `patterns` know more: a word without quotes, such as `null`, is the model value. That is lost only
+// if some line has the name in quotes, which may mean either.
+
+const withQuotedNone = new WeakSet<PatternTable["rows"]>();
+
+/** Returns a function that must see the text of each value, before the event with that value is validated. */
+export const createNoneWatch = ({ modelValues, declarations }: LoadedSpec): ((text: string) => void) => {
+  const rows = declarations?.fromLog?.patterns?.rows;
+  const names = [...modelValues].filter(isNoneName);
+  if (rows === undefined || names.length === 0) return () => undefined;
+  const quoted = new RegExp(`["'](?:${names.join("|")})\\\\?["']`);
+  return (text) => {
+    if (quoted.test(text)) withQuotedNone.add(rows);
+  };
+};
+
+/** Returns whether a logged name such as `None` can only have been read from a word that means none. */
+export const isPrintedNone = (name: string, { declarations }: LoadedSpec): boolean => {
+  const rows = declarations?.fromLog?.patterns?.rows;
+  return rows !== undefined && isNoneName(name) && !withQuotedNone.has(rows);
+};

@@ -4,7 +4,7 @@ import { symbolsUsedBy } from "../../spec/syntax/expression.ts";
 import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TlcSession } from "../../tlc/job.ts";
-import { overallVerdict } from "../../common/verdict.ts";
+import { outcomeOfProblem, overallVerdict } from "../../common/verdict.ts";
 import { applyAcknowledgements } from "../../common/warnings.ts";
 import type { CheckReport, HoldReason, StreamingReport, TraceReport } from "../checkReport.ts";
 import { loggableOperators } from "../../spec/syntax/loggableOperators.ts";
@@ -153,7 +153,9 @@ export const buildCheckReport = (result: ValidationResult, { isShard = false } =
   const isIncomplete =
     unmet.length > 0 ||
     unvalidated.length > 0 ||
-    report.errors.some(({ code }) => code === "INC061" || verdict === "conforms");
+    report.errors.some(
+      (error) => error.code === "INC061" || (verdict === "conforms" && outcomeOfProblem(error) !== "usage"),
+    );
   const listed = collectWarnings(result).flatMap(({ problem, isRepeated }) => (isRepeated ? [] : problem));
   const traceReports = traces.map(toTraceReport);
   const streaming = withRunsReadWhole(report.streaming, traces, spec.usesFromRun ? "fromRun" : "smallLog");

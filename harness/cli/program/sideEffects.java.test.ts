@@ -219,7 +219,7 @@ describe.runIf(CAN_COMPILE)("I/O operators in Java", NIGHTLY, () => {
       spec: "Effects.tla",
       cfg: "Effects.cfg",
       libraries: ["a class"],
-      definitions: 'Data == Read("defined")',
+      definitions: 'Data == Read("defined")\nASSUME Data = Data',
     };
     const config = write("definitions.json", JSON.stringify(settings));
     const { status, calls } = run("check", writeTrace("one", [step()]), "--config", config);

@@ -50,7 +50,7 @@ describe("with every build of TLC", () => {
     ["TLCExt", isCurrentBuild ? /^$/ : /TLC 1\.8.*--install-tlc/],
     ["Variants", /src\/tla\/Variants\.tla/],
     ["FiniteSetTheorems", /--library tlapm\/library/],
-    ["Mine", /Check the spelling/],
+    ["Mine", /directory that has Mine\.tla/],
   ])("says where %s comes from", { tags: "nightly" }, async (module, advice) => {
     expect(await problemsOf("Spec == Safe", `Base, ${module}`)).toMatch(advice);
   });

@@ -173,7 +173,11 @@ describe.skipIf(!hasNamespaces)("a private network", { timeout: 120_000 }, () =>
     // Node a opens its second port for a moment whenever b asks, and b dials it before and after the answer.
     const program = `
       const [name, main, late] = process.argv.slice(1).map((word) => Number(word) || word);
-      const dial = () => new Promise((resolve) => net.connect(late).on("data", resolve).on("error", (error) => resolve(error.code)));
+      const dial = () => new Promise((resolve) => {
+        // A port that is just closing may accept a connection, and never answer it.
+        const socket = net.connect(late).setTimeout(5000, () => socket.destroy());
+        socket.on("data", resolve).on("error", (error) => resolve(error.code)).on("close", () => resolve("closed"));
+      });
       const open = (socket) => {
         const server = net.createServer((peer) => { peer.end("served"); server.close(); });
         server.listen(late, "127.0.1.1", () => socket.end("open"));

@@ -17,6 +17,13 @@ export type DateOrder = (typeof DATE_ORDERS)[number];
 
 export const isUnchecked = ({ targets }: Placeholder): boolean => targets.every((target) => target === "_");
 
+/** Returns the values of a match without those of `{_}`. */
+export const withoutUnchecked = (
+  placeholders: readonly Placeholder[],
+  values: readonly string[],
+): readonly string[] =>
+  values.filter((_, index) => placeholders[index] !== undefined && !isUnchecked(placeholders[index]));
+
 /** In a row without an action, such a target makes the line a state assertion. */
 export const isAsserted = (target: string): boolean => /^@(?:before|state)\./.test(target);
 

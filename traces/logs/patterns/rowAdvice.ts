@@ -5,7 +5,7 @@ import { quoteSource } from "../../format/sourceLine.ts";
 import { groupBy } from "../../groupBy.ts";
 import type { Problem } from "../../problem.ts";
 import { doubtKey, type SampledLine } from "./lineSample.ts";
-import { isUnchecked } from "./parsePattern.ts";
+import { withoutUnchecked } from "./parsePattern.ts";
 import { parsePatternTable } from "./patternTable.ts";
 import type { PatternRow, PatternTable, RowMatch } from "./patternTypes.ts";
 import { textsOf } from "./recordText.ts";
@@ -77,11 +77,7 @@ const rowOf = (table: PatternTable, found: RowMatch | undefined): PatternRow | u
 
 const checkedValues = (table: PatternTable, found: RowMatch | undefined): readonly string[] => {
   const row = rowOf(table, found);
-  const isChecked = (index: number): boolean => {
-    const placeholder = row?.placeholders[index];
-    return row?.isChecked === true && placeholder !== undefined && !isUnchecked(placeholder);
-  };
-  return found?.match?.values.filter((_, index) => isChecked(index)) ?? [];
+  return row?.isChecked === true ? withoutUnchecked(row.placeholders, found?.match?.values ?? []) : [];
 };
 
 const collectEvidence = (table: PatternTable, lines: readonly SampledLine[]): Evidence => {

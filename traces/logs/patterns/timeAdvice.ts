@@ -8,7 +8,7 @@ import { findLoggerTime, TIME_KEYS } from "../times/loggerTime.ts";
 import { tryParseLoggedTime } from "../times/parseTime.ts";
 import type { SampledLine } from "./lineSample.ts";
 import type { TextMatch } from "./matchPattern.ts";
-import { DATE_ORDERS, escapePattern, isUnchecked, TIME_TARGET } from "./parsePattern.ts";
+import { DATE_ORDERS, escapePattern, TIME_TARGET, withoutUnchecked } from "./parsePattern.ts";
 import { parsePatternTable } from "./patternTable.ts";
 import type { PatternRow, PatternTable } from "./patternTypes.ts";
 import { fieldOf, fieldSourcesOf } from "./recordText.ts";
@@ -171,15 +171,13 @@ const passesTrial = (addition: Addition, lines: readonly [MatchedLine, ...Matche
   const trial = parsePatternTable(Object.fromEntries([[extend(row.pattern, addition), row.action]]));
   const longer = typeof trial === "string" ? undefined : trial.rows[0];
   if (typeof trial === "string" || longer === undefined) return false;
-  const checked = ({ placeholders }: PatternRow, values: readonly string[]): readonly string[] =>
-    values.filter((_, index) => !isUnchecked(placeholders[index] ?? { targets: [] }));
   return lines.every(({ record, match }) => {
     const found = trial.find(record)?.match;
-    const [time = "", ...values] = checked(longer, found?.values ?? []);
+    const [time = "", ...values] = withoutUnchecked(longer.placeholders, found?.values ?? []);
     return (
       found?.starts[0] === findLoggerTime(match.text)?.start &&
       tryParseLoggedTime(time, longer.placeholders[0]?.dateOrder) !== undefined &&
-      values.join("\n") === checked(row, match.values).join("\n")
+      values.join("\n") === withoutUnchecked(row.placeholders, match.values).join("\n")
     );
   });
 };

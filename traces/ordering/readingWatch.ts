@@ -59,6 +59,10 @@ export class ReadingWatch {
     const range = (isUntimed ?? hasInferredTime) ? undefined : printedRangeOf(event, printed);
     if (range === undefined || (event.seq === 1 && isInitialEvent(event))) return;
     if (isOrdered && this.#goesBack(located, range)) this.fall ??= { file, line };
+    if (printed !== undefined && printed.kind !== "zoned") {
+      const { setback = 0 } = printed;
+      this.#repeatsHour ||= setback !== (this.#setback ??= setback);
+    }
     if (event.at === undefined || (this.#use.skew === undefined && !this.#use.hasDeadlines)) return;
     (this.#offset ??= new TimeOffset()).add(event.at, printed);
     this.#isCoarse ||= range.latest >= event.at + 1 || range.latest < event.at;
@@ -69,8 +73,6 @@ export class ReadingWatch {
     const { earliest = ms, latest = ms, calendar = printed } = this.#local ?? {};
     if (calendar.kind === printed.kind)
       this.#local = { earliest: Math.min(earliest, ms), latest: Math.max(latest, ms), calendar };
-    const { setback = 0 } = printed;
-    this.#repeatsHour ||= setback !== (this.#setback ??= setback);
   }
 
   #goesBack(located: LocatedEvent, range: TimeRange): boolean {
@@ -109,10 +111,13 @@ export class ReadingWatch {
     return this.#isUnordered || (this.#hasSeveralNodes && this.#use.skew !== undefined);
   }
 
-  /** Returns the doubts about a pass, or about a divergence. */
-  doubts(mismatch?: Mismatch): readonly Problem[] {
+  /** Returns the doubts about a pass, or about a divergence. A repeated hour may hide the order of several logs. */
+  doubts(mismatch?: Mismatch, hasSeveralLogs = false): readonly Problem[] {
     const doubts: Problem[] = this.fall ? [{ ...FALLING_TIMES, ...this.fall }] : [];
-    if (mismatch === undefined) return this.#mayMissDeadline ? [...doubts, CLOCK_CHANGE] : doubts;
+    if (mismatch === undefined)
+      return this.#mayMissDeadline || (this.#repeatsHour && hasSeveralLogs)
+        ? [...doubts, CLOCK_CHANGE]
+        : doubts;
     const { seq = Infinity, ...cut } = this.#cut ?? {};
     if (this.#cut && (seq <= mismatch.seq || !mismatch.isAtStep || this.mayBeOvertaken))
       doubts.push({ ...CUT_LINE, ...cut });

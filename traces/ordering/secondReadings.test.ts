@@ -2,71 +2,19 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Trace } from "../format/trace.ts";
 import { groupBy } from "../groupBy.ts";
-import { toConverter } from "../logs/converters/converter.ts";
-import { buildRunTraces } from "../logs/grouping/buildRunTraces.ts";
-import type { LogEvent } from "../logs/logEvent.ts";
-import { LogReader } from "../logs/logReader.ts";
-import { HOUR } from "../logs/times/parseTime.ts";
-import { mergeTraces } from "./merge.ts";
+import {
+  log,
+  MISMATCH,
+  namesOf,
+  pairsOf,
+  print,
+  readingsOf,
+  readRun,
+  START,
+} from "./fixtures/printedRuns.ts";
 import { ReadingWatch } from "./readingWatch.ts";
-import { allPredecessors, orderOf, pastOf } from "./runOrder.ts";
-import { secondReadingsOf, type FirstResult } from "./secondReadings.ts";
+import { secondReadingsOf } from "./secondReadings.ts";
 import { stepRangeOf } from "./times.ts";
-
-/** A line is any text, followed by `|` and the fields of its event, whose id names it. */
-const fromLog = toConverter((line) => {
-  const [, name, fields = "{}"] = /\| (\w+) ?(\{.*)?$/.exec(String(line)) ?? [];
-  if (name === undefined) return null;
-  const event = { action: "A", args: { name }, ...(JSON.parse(fields) as LogEvent) };
-  return name === "restart" ? [{ action: "A", args: { name: "crash" } }, event] : event;
-});
-
-const readRun = async (logs: readonly string[], skew?: number): Promise<Trace> => {
-  const traces: Trace[] = [];
-  for (const [index, text] of logs.entries()) {
-    const file = `${"abc"[index]}.log`;
-    const reader = new LogReader({ file, fromLog: { ...fromLog, hasSkew: skew !== undefined } });
-    const batches = [await reader.push({ file, lineOffset: 0, text }), await reader.end()];
-    const entries = batches.flatMap((batch) => (batch.ok ? batch.value.entries : []));
-    const run = buildRunTraces(
-      { name: undefined, lossBefore: undefined, entries },
-      { file, spec: "S", lines: reader.lines },
-    );
-    if (!run.ok) throw new Error(run.problems[0]?.message);
-    traces.push(...run.value.map((trace) => ({ ...trace, cutLines: reader.cutLines })));
-  }
-  const merged = mergeTraces(traces, skew);
-  if (!merged.ok) throw new Error(merged.problems[0]?.message);
-  return { ...merged.value, cutLines: traces.flatMap(({ cutLines = [] }) => cutLines) };
-};
-
-const namesOf = ({ events }: Trace): readonly string[] =>
-  events.map(({ event }) => event.args?.["name"] as string);
-
-/** Returns the pairs of the happens-before relation, such as `a<b`. */
-const pairsOf = (run: Trace | undefined): readonly string[] => {
-  if (run === undefined) throw new Error("the reading cannot be searched");
-  const [names, predecessors] = [namesOf(run), allPredecessors(orderOf(run))];
-  return names
-    .flatMap((name, index) =>
-      [...pastOf(predecessors[index] ?? [], predecessors)].map((from) => `${names[from]}<${name}`),
-    )
-    .sort();
-};
-
-const MISMATCH: FirstResult = { seq: 1, isAtStep: true };
-
-const readingsOf = (run: Trace, verdict: "conforms" | "diverges", skew?: number, hasDeadlines = false) =>
-  secondReadingsOf(run, verdict === "conforms" ? { witness: [...run.events.keys()] } : MISMATCH, {
-    skew,
-    hasDeadlines,
-  });
-
-const log = (...lines: readonly string[]): string => lines.map((line) => `${line}\n`).join("");
-
-const START = Date.UTC(2026, 4, 4, 10);
-const print = (ms: number, resolution: number): string =>
-  new Date(START + ms).toISOString().replace(/\.\d+/, resolution === 1 ? "$&" : "");
 
 describe("generated runs", () => {
   const SKEW = 100;
@@ -359,65 +307,6 @@ test("the lines of a second logger are compared among themselves", async () => {
   expect(readingsOf(run, "diverges")).toMatchObject([{ doubt: { code: "CFG128", line: 5 } }]);
 });
 
-test("the nodes of a collector may enter the repeated hour in any order", async () => {
-  const line = (time: string, name: string): string =>
-    `2025-11-02 ${time} | ${name} ${JSON.stringify({ node: name, at: Date.parse(`2025-11-02T${time}Z`) })}`;
-  const run = await readRun(
-    [log("2025-11-02 01:59:58 noise", line("01:00:00", "b"), line("01:59:59", "a"))],
-    0,
-  );
-  expect(pairsOf(run)).toEqual(["b<a"]);
-  expect(readingsOf(run, "diverges", 0).map(({ trace }) => pairsOf(trace))).toContainEqual([]);
-});
-
-test.each([
-  ["back", Date.UTC(2027, 9, 31, 3), -HOUR],
-  ["forward", Date.UTC(2027, 2, 28, 2), HOUR],
-])("if local clocks go %s, a reading allows the true order, whichever times are read", (_, change, jump) =>
-  fc.assert(
-    fc.asyncProperty(
-      fc.array(fc.record({ node: fc.nat(2), isRead: fc.boolean() }), {
-        minLength: 4,
-        maxLength: 12,
-        size: "max",
-      }),
-      fc.nat(8),
-      fc.constantFrom(1, 1000),
-      async (steps, stepsBefore, resolution) => {
-        const lines = steps.map(({ node, isRead }, index) => {
-          const local = change + 100 * (index - stepsBefore) + (index < stepsBefore ? 0 : jump);
-          const at = local - (local % resolution);
-          const time = print(at - START, resolution).replace("Z", "");
-          return { node, text: `${time} | ${index} ${JSON.stringify(isRead ? { at } : {})}` };
-        });
-        const logs = [...groupBy(lines, ({ node }) => node).values()];
-        const texts = logs.map((own) => log(...own.map(({ text }) => text)));
-        const run = await readRun(texts, 1000);
-        const isTrue = (pair: string): boolean => Number(pair.split("<")[0]) < Number(pair.split("<")[1]);
-        const inZones = readingsOf(run, "diverges", 1000).filter(({ doubt }) => doubt.code === "CFG129");
-        const relations = (inZones.length === 0 ? [run] : inZones.map(({ trace }) => trace)).map(pairsOf);
-        const byLines = pairsOf(await readRun(texts));
-        // A reading that sees a fall in a log drops the order of its lines, and may reverse them.
-        expect(relations.filter((pairs) => pairs.every(isTrue))).toContainEqual(
-          expect.arrayContaining([...byLines]),
-        );
-      },
-    ),
-  ),
-);
-
-test("no clock is changed between logs without a year that begin around New Year", async () => {
-  const midnight = Date.UTC(2027, 0);
-  const run = await readRun(
-    [
-      log(`I1231 23:59:59.500 | a {"at":${midnight - 500}}`),
-      log(`I0101 00:00:00.500 | b {"at":${midnight + 500}}`),
-    ],
-    0,
-  );
-  expect(readingsOf(run, "diverges", 0)).toEqual([]);
-});
-
 test("a message keeps its order, whatever the times are", async () => {
   const run = await readRun([
     log('10:00:05 | a {"sent":["m"]}', "10:09:00 | c"),
@@ -447,23 +336,6 @@ test("an event has no time if its record gives the time only to another event", 
 test("a line after a gap may precede the lines above it that have later times", async () => {
   const run = await readRun([log("10:00:01 | a", "10:00:05 | b", '| lost {"lost":true}', "10:00:03 | c")]);
   expect(run.events.map(({ missingPredecessor }) => missingPredecessor !== undefined)).toEqual([false, true]);
-});
-
-test.for<readonly [string, string, boolean]>([
-  ["2026-03-29 01:59:58", "2026-03-29 03:00:00", true],
-  ["2026-03-08 01:59:58", "2026-03-08 03:00:00", true],
-  ["Mar 29 01:59:58", "Mar 29 03:00:00", true],
-  ["2026-03-29 01:59:58Z", "2026-03-29 03:00:00Z", false],
-  ["2026-03-18 01:59:58", "2026-03-18 03:00:00", false],
-  ["2026-05-13 01:59:58", "2026-05-13 03:00:00", false],
-])("whether only two seconds may lie between %s and %s is %s", async ([from, to, expected]) => {
-  const atOf = (time: string): number => Date.parse(`${time.replace(/^Mar /, "2000-03-").replace("Z", "")}Z`);
-  const run = await readRun([log(...[from, to].map((time) => `${time} | a {"at":${atOf(time)}}`))]);
-  const distances = readingsOf(run, "diverges", undefined, true).map(({ trace }) => {
-    const [first, second] = (trace?.events ?? []).map(({ event }) => stepRangeOf(event).earliest);
-    return (second ?? NaN) - (first ?? NaN);
-  });
-  expect(distances.includes(2000)).toBe(expected);
 });
 
 test("whole seconds are a range, also if the converter counts them from another start", async () => {

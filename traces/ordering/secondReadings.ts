@@ -8,7 +8,7 @@ import { isFromRecorder } from "../histories/operations.ts";
 import type { PrintedTime } from "../logs/times/printedTime.ts";
 import type { Problem } from "../problem.ts";
 import { findPartialEvent, withoutCutLines, withoutUncertainValues } from "./cutEvents.ts";
-import { inLocalZones, withRepeatedHours } from "./localZones.ts";
+import { findPrintedFall, inLocalZones } from "./localZones.ts";
 import { mergeTraces } from "./merge.ts";
 import { printedRangeOf, TimeWatch } from "./printedTimes.ts";
 import { isInitialEvent } from "./processes.ts";
@@ -29,6 +29,7 @@ import {
 } from "./readingDoubts.ts";
 import type { Mismatch } from "./readingWatch.ts";
 import { findFalls, findUnprovenOrder, reorderByTimes, type TimedRun } from "./reorderByTimes.ts";
+import { hasRepeatedHour, onUnchangedClock } from "./repeatedHours.ts";
 import { isTotalOrder } from "./runOrder.ts";
 import { logsOf, rangesOf, stepsLeftWithoutTime } from "./runRanges.ts";
 import { hasOperations, hasTimestamp, stepRangeOf, withStepRange, type TimeRange } from "./times.ts";
@@ -81,8 +82,8 @@ const againstWitness = (
   const partial = findPartialEvent(timed.run, witness);
   const hasFall = byTimes.some(({ doubt }) => doubt.code === FALLING_TIMES.code);
   return [
+    ...byRepeatedHours(timed, witness, use),
     ...byTimes,
-    ...(use.hasDeadlines ? byRepeatedHours(timed) : []),
     ...privateClocksOf(timed, !hasFall).flatMap((clock) => byPrivateClock(timed, clock, true)),
     ...byHistoryTimes(timed, true),
     ...(partial === undefined ? [] : [readingAt(timed.run, partial, PARTIAL_EVENT, undefined)]),
@@ -130,11 +131,15 @@ const uncomparedClocks = (run: Trace): Problem => {
   return lacksTime ? UNREAD_CLOCKS : UNCOMPARED_CLOCKS;
 };
 
-/** The lines of several nodes must not be sorted by their times, because their clocks may differ. */
-const fallingTimes = ({ run, skew }: TimedRun): Problem =>
-  skew === undefined && new Set(run.events.flatMap(({ event }) => event.node ?? [])).size > 1
+/** Lines must not be sorted by their times if an hour is repeated, or if the clocks of their nodes may differ. */
+const fallingTimes = (timed: TimedRun): Problem => {
+  const { run, skew } = timed;
+  if (hasRepeatedHour(run) && findPrintedFall(timed) === undefined)
+    return { ...FALLING_TIMES, repair: CLOCK_CHANGE.repair };
+  return skew === undefined && new Set(run.events.flatMap(({ event }) => event.node ?? [])).size > 1
     ? { ...FALLING_TIMES, repair: `Add ${SET_SKEW}.` }
     : FALLING_TIMES;
+};
 
 /** A witness that the times do not contradict is a witness in their order too. */
 const byTimesOfWitness = (timed: TimedRun, witness: readonly number[]): readonly SecondReading[] => {
@@ -152,47 +157,66 @@ const byTimesOfWitness = (timed: TimedRun, witness: readonly number[]): readonly
   return [readingAt(run, index, doubt, reorderByTimes(timed, true))];
 };
 
-/** A deadline may have passed during the hour that is repeated when local clocks go back. */
-const byRepeatedHours = (timed: TimedRun): readonly SecondReading[] => {
-  const ranges = withRepeatedHours(timed);
-  const index = ranges.findIndex((range, position) => range !== timed.ranges[position]);
-  if (index < 0) return [];
-  const trace = reorderByTimes({ ...timed, run: withRanges(timed.run, ranges), ranges }, true);
-  return [readingAt(timed.run, index, CLOCK_CHANGE, trace)];
+/** When local clocks go back, a deadline may pass unnoticed, and the steps of different logs may seem to change places. */
+const byRepeatedHours = (
+  timed: TimedRun,
+  witness: readonly number[],
+  { hasDeadlines }: TimeUse,
+): readonly SecondReading[] => {
+  const { run } = timed;
+  const clock = hasDeadlines || run.order !== undefined ? onUnchangedClock(timed) : undefined;
+  if (clock === undefined) return [];
+  const { ranges, afterChange, ambiguous } = clock;
+  if (ambiguous !== undefined) return [readingAt(run, ambiguous, CLOCK_CHANGE, undefined)];
+  if (afterChange === undefined) {
+    // The change was before the run, but only some logs have counted its hour.
+    const isMoved = ranges.some((range, index) => range?.latest !== timed.ranges[index]?.latest);
+    return isMoved ? byTimesOfWitness({ ...timed, ranges }, witness) : [];
+  }
+  const traces = hasDeadlines
+    ? [reorderByTimes({ ...timed, run: withRanges(run, ranges), ranges }, true)]
+    : byTimesOfWitness({ ...timed, ranges }, witness).map(({ trace }) => trace);
+  return traces.map((trace) => readingAt(run, afterChange, CLOCK_CHANGE, trace));
 };
 
 /** A refutation holds for the times if they prove every order and every duration that the search has assumed. */
-const byTimesOfRefutation = (timed: TimedRun, { hasDeadlines }: TimeUse): readonly SecondReading[] => {
+const byTimesOfRefutation = (timed: TimedRun, use: TimeUse): readonly SecondReading[] => {
   const { run, ranges } = timed;
-  const read = (index: number | undefined, doubt: Problem, other = ranges): readonly SecondReading[] =>
-    index === undefined || index < 0
-      ? []
-      : [
-          readingAt(
-            run,
-            index,
-            doubt,
-            reorderByTimes({ ...timed, run: withRanges(run, other), ranges: other }, false),
-          ),
-        ];
   const isCoarse = ({ event }: LocatedEvent, index: number): boolean => {
     const [assumed, range] = [stepRangeOf(event), hasTimestamp(event) ? ranges[index] : undefined];
     return range !== undefined && (range.latest >= assumed.latest + 1 || range.latest < assumed.earliest);
   };
-  const imprecise = findUnprovenOrder(timed) ?? (hasDeadlines ? run.events.findIndex(isCoarse) : undefined);
+  const imprecise =
+    findUnprovenOrder(timed) ?? (use.hasDeadlines ? run.events.findIndex(isCoarse) : undefined);
   const hasPositions = run.events.some(({ isUntimed }) => isUntimed);
-  const [fall] = read(findFalls(timed)[0], fallingTimes(timed));
-  const comparesTimes = hasDeadlines || run.order !== undefined;
+  const [fall] = byRanges(timed, findFalls(timed)[0], fallingTimes(timed));
   return [
-    ...(fall ? [fall] : read(imprecise, hasPositions ? POSITIONS : IMPRECISE_TIMES)),
-    ...(comparesTimes ? inLocalZones(timed) : []).flatMap((local) =>
-      read(
-        local.findIndex((range, index) => range?.latest !== ranges[index]?.latest),
-        CLOCK_CHANGE,
-        local,
-      ),
-    ),
+    ...(fall ? [fall] : byRanges(timed, imprecise, hasPositions ? POSITIONS : IMPRECISE_TIMES)),
+    ...byLocalZones(timed, use),
   ];
+};
+
+const byRanges = (timed: TimedRun, index: number | undefined, doubt: Problem): readonly SecondReading[] => {
+  if (index === undefined || index < 0) return [];
+  const { run, ranges } = timed;
+  return [readingAt(run, index, doubt, reorderByTimes({ ...timed, run: withRanges(run, ranges) }, false))];
+};
+
+const byLocalZones = (timed: TimedRun, { hasDeadlines }: TimeUse): readonly SecondReading[] => {
+  const { run } = timed;
+  const comparesTimes =
+    (hasDeadlines || run.order !== undefined) && run.events.some(({ event }) => hasTimestamp(event));
+  const fall = findPrintedFall(timed);
+  const zones = comparesTimes || fall !== undefined ? inLocalZones(timed) : [];
+  // If the lines are out of order and the times are uncertain by an hour, neither gives an order to rely on.
+  if (fall !== undefined && zones.length > 0) return [readingAt(run, fall, CLOCK_CHANGE, undefined)];
+  return zones.flatMap((ranges) =>
+    byRanges(
+      { ...timed, ranges },
+      ranges.findIndex((range, index) => range?.latest !== timed.ranges[index]?.latest),
+      CLOCK_CHANGE,
+    ),
+  );
 };
 
 /** Makes the deadlines use the ranges too. */

@@ -121,9 +121,10 @@ export class RunWindow {
     for (const { result } of this.#segments.splice(0)) this.#accumulate(result);
     this.#summary.stats = this.#stats.stats();
     const searched = this.#accumulator.outcome();
-    const comparesLogs = this.#headers.size < 2 || this.#spec.declarations?.skew !== undefined;
+    const hasSeveralLogs = this.#headers.size > 1;
+    const comparesLogs = !hasSeveralLogs || this.#spec.declarations?.skew !== undefined;
     const outcome = this.#watch
-      .doubts(mismatchOf(searched))
+      .doubts(mismatchOf(searched), hasSeveralLogs)
       .map((doubt) => (comparesLogs ? doubt : { ...doubt, ...UNCOMPARED_CLOCKS }))
       .reduce(addDoubt, searched);
     return { outcome, warnings: outcome.isStartInitial ? [] : startWarnings(this.#start, this.#spec) };

@@ -109,6 +109,12 @@ export const withoutChanges = (range: TimeRange, changes: readonly ClockChange[]
   };
 };
 
+/** Returns the range of a time that was converted from its zone, which leaves only a repeated hour open. */
+export const inEitherOccurrence = (range: TimeRange, changes: readonly ClockChange[]): TimeRange =>
+  changes.some(({ start, isSkipped }) => !isSkipped && start <= range.latest && range.earliest < start + HOUR)
+    ? { earliest: range.earliest - HOUR, latest: range.latest + HOUR }
+    : range;
+
 /**
  * Returns a range that includes the result of `withoutChanges`, on whichever side of each change the time lies. The side
  * is unknown for a time that the config file does not read, because it is placed relative to another line.

@@ -119,12 +119,14 @@ export class LogClock {
       if (change?.isSkipped === false) this.#setbacks.add(change.start);
     }
     if (this.#setbacks.size === 0) return time;
-    const setback = HOUR * [...this.#setbacks].filter((start) => start <= ms).length;
+    const hours = [...this.#setbacks].filter((start) => start <= ms);
+    const setback = HOUR * hours.length;
     const { toArrival } = time;
     return {
       ...time,
       ms: ms + setback,
       setback,
+      ...(setback > 0 && { repeatedHour: Math.max(...hours) }),
       ...(toArrival !== undefined && { toArrival: toArrival - setback }),
     };
   }

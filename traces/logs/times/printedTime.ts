@@ -11,6 +11,8 @@ export interface PrintedTime {
   readonly kind: "zoned" | "local" | "noYear" | "noDate";
   /** The milliseconds that have been added to `ms`, because the local clock was set back earlier in the log. */
   readonly setback?: number;
+  /** The local time at which the last of these repeated hours starts. */
+  readonly repeatedHour?: number;
   /** Set if a container or syslog has added a second time to the record: that of its arrival. */
   readonly isWrapped?: true;
   /** If only the time of arrival has a zone: the most whole zones that can be added to `ms` without passing it. */

@@ -8,9 +8,10 @@ export const HOST = "127.0.0.1";
 
 export const isAnyAddress = (address: string): boolean => /^[0.:]+$/u.test(address);
 
+/** Above the ports to which `fetch` and browsers refuse to connect. The highest of them is 10080. */
+export const FIRST_PORT = 10_081;
 /** Below the ephemeral ports, where an outgoing connection could take the port of a crashed server. */
-const FIRST_PORT = 10_000;
-const LAST_PORT = 32_000;
+export const LAST_PORT = 32_000;
 const ATTEMPTS = 100;
 
 /** Makes a server listen on a port of the loopback interface that is free for TCP and UDP, and returns the port. */

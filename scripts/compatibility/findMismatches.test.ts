@@ -36,3 +36,13 @@ test("reports output that is not JSON", () => {
     "the output is not JSON",
   ]);
 });
+
+test("reports all errors of a command, because a later one may name the cause", () => {
+  const errors = [
+    { code: "INC063", message: "no event" },
+    { code: "INC063", message: "fetch failed" },
+  ];
+  expect(findMismatches({}, { ...outcome, exitCode: 2, stdout: JSON.stringify({ errors }) })).toEqual([
+    "exit code 2 instead of 0: INC063 no event; INC063 fetch failed",
+  ]);
+});

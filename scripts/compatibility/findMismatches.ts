@@ -18,7 +18,7 @@ export const findMismatches = (
   const { exitCode, stdout, readFile } = outcome;
   const mismatches: string[] = [];
   if (exitCode !== exit)
-    mismatches.push(`exit code ${exitCode ?? "none"} instead of ${exit}: ${firstError(outcome)}`);
+    mismatches.push(`exit code ${exitCode ?? "none"} instead of ${exit}: ${describeErrors(outcome)}`);
   for (const pattern of out)
     if (!pattern.test(stdout)) mismatches.push(`the output does not match ${String(pattern)}`);
   for (const [file, pattern] of Object.entries(files)) {
@@ -63,11 +63,11 @@ const formatExpected = (expected: unknown): string =>
     return typeof part === "function" ? part.name : part;
   });
 
-/** Returns the first error in the last JSON document, or else the most informative line of text. */
-const firstError = ({ stdout, stderr }: Outcome): string => {
-  const error = valueAt(parseDocuments(stdout).at(-1), "errors.0") as
-    { readonly code: string; readonly message: string } | undefined;
-  if (error !== undefined) return `${error.code} ${error.message}`;
+/** Returns the errors in the last JSON document, or else the most informative line of text. */
+const describeErrors = ({ stdout, stderr }: Outcome): string => {
+  const errors = valueAt(parseDocuments(stdout).at(-1), "errors") as
+    readonly { readonly code: string; readonly message: string }[] | undefined;
+  if (errors?.[0] !== undefined) return errors.map(({ code, message }) => `${code} ${message}`).join("; ");
   const lines = `${stdout}\n${stderr}`.trim().split("\n");
   return (lines.find((line) => /error/i.test(line)) ?? lines.at(-1) ?? "").trim().slice(0, 300);
 };

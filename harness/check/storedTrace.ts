@@ -1,6 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { encodeTrace } from "../../traces/format/encode.ts";
+import { parseJson } from "../../traces/format/parseJson.ts";
 import type { Trace } from "../../traces/format/trace.ts";
 import { makeDirectory } from "../common/files.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
@@ -50,8 +51,7 @@ export const validateBeforeSaving = async (
   const report = buildCheckReport(
     await validateTraces([run], spec, { ...session, includeLikelyCauses: false }),
   );
-  // oxlint-disable-next-line no-restricted-properties -- JSON.stringify has written every number from a double.
-  return JSON.parse(JSON.stringify(report), (_, value: unknown) =>
+  return parseJson(JSON.stringify(report), (_, value: unknown) =>
     typeof value === "string" ? value.replaceAll(copy, () => file) : value,
   ) as CheckReport;
 };

@@ -1,3 +1,4 @@
+import { parseJson } from "../../traces/format/parseJson.ts";
 import type { EvaluationError } from "../spec/generate/evaluationError.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import { readEvaluationFailure, type EvaluationFailure } from "../spec/generate/runModule.ts";
@@ -82,13 +83,13 @@ export class Evaluator {
     const replies: Reply[] = [];
     const onReply = (reply: Reply): void => {
       if (reply.kind === "limited") this.#session.toolchain.onLimitedAnswer?.();
-      if (reply.kind === "progress") options.onProgress?.(JSON.parse(reply.json));
+      if (reply.kind === "progress") options.onProgress?.(parseJson(reply.json));
       // The parts may be huge, so they are only kept for the cache.
       else if (reply.kind !== "part" || key !== undefined) replies.push(reply);
-      if (reply.kind === "part") options.onPart?.(JSON.parse(reply.json));
+      if (reply.kind === "part") options.onPart?.(parseJson(reply.json));
     };
     const cached = key === undefined ? undefined : cache?.getText(key);
-    if (cached !== undefined) (JSON.parse(cached) as Reply[]).forEach(onReply);
+    if (cached !== undefined) (parseJson(cached) as Reply[]).forEach(onReply);
     else {
       const sent = this.#connect().request({ method, args, onReply, isLogged: options.isTransient !== true });
       this.#open.add(sent);
@@ -96,13 +97,13 @@ export class Evaluator {
       if (stop !== undefined) return { ok: false, stop: this.#explain(stop) };
     }
     const { kind, json = "null" } = replies.at(-1) ?? {};
-    if (kind !== "answer") return { ok: false, stop: this.#readError(JSON.parse(json) as ErrorReply) };
+    if (kind !== "answer") return { ok: false, stop: this.#readError(parseJson(json) as ErrorReply) };
     const isLimited = this.#isCancelled || replies.some((reply) => reply.kind === "limited");
     const isPure = this.assumptionError === undefined && this.#loaded.connection?.hasSideEffects !== true;
     const isRepeatable = cached === undefined && !isLimited && isPure;
     // The cache itself refuses an answer in which a run has ended at a limit.
     if (key !== undefined && isRepeatable) cache?.putText(key, JSON.stringify(replies));
-    return { ok: true, value: JSON.parse(json) as Value };
+    return { ok: true, value: parseJson(json) as Value };
   }
 
   /** Ends the open requests as the time limit does, and refuses further ones. */

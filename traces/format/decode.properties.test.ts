@@ -6,6 +6,7 @@ import { encodeEvent, encodeTrace, sortedJson } from "./encode.ts";
 import type { ItfValue } from "./itf.ts";
 import { definition, matchesSchema, meetsExtraConstraints } from "../fixtures/jsonSchema.ts";
 import { schemaAccepts } from "../fixtures/schemaSamples.ts";
+import { parseJson } from "./parseJson.ts";
 import type { TraceEvent, TraceHeader } from "./traceTypes.ts";
 import { eventErrors, headerErrors, isItfValue, isTraceEvent, isTraceHeader } from "./validateLine.ts";
 import { Event, Header, Value } from "./traceDefinition.ts";
@@ -315,7 +316,7 @@ describe("encoding", () => {
       fc.property(event, (original) => {
         const reversed = Object.fromEntries(Object.entries(original).reverse()) as unknown as TraceEvent;
         expect(encodeEvent(reversed)).toBe(encodeEvent(original));
-        expect(encodeEvent(JSON.parse(encodeEvent(original)) as TraceEvent)).toBe(encodeEvent(original));
+        expect(encodeEvent(parseJson(encodeEvent(original)) as TraceEvent)).toBe(encodeEvent(original));
       }),
       RUNS,
     );

@@ -1,9 +1,10 @@
 import { compareDecimals, formatDecimal, parseDecimal } from "./decimal.ts";
 import { isExactInteger, MAX_DIGITS, type ItfValue } from "./itf.ts";
 import { endOfString } from "./jsonValue.ts";
+import { parseJson } from "./parseJson.ts";
 
-// The global functions are replaced while a function of the config file runs (exactCallbacks.ts).
-const { parse, stringify } = JSON;
+// The global function is replaced while a function of the config file runs (exactCallbacks.ts).
+const { stringify } = JSON;
 
 /** Returns the value that stands for a numeral which a JavaScript number cannot hold. */
 export type NumeralReader = (numeral: string) => unknown;
@@ -18,7 +19,7 @@ export const parseExactJson = (
   readNumeral: NumeralReader = toBigIntOrNumber,
   mayBeRounded = hasLongNumeral(text),
 ): unknown => {
-  const value: unknown = parse(text);
+  const value: unknown = parseJson(text);
   if (!mayBeRounded) return value;
   const token = /"|-?\d[\d.eE+-]*/g;
   let quoted = "";
@@ -31,7 +32,9 @@ export const parseExactJson = (
     }
   }
   if (copiedTo > 0) noteBigInt();
-  return copiedTo === 0 ? value : replaceRounded(value, parse(quoted + text.slice(copiedTo)), readNumeral);
+  return copiedTo === 0
+    ? value
+    : replaceRounded(value, parseJson(quoted + text.slice(copiedTo)), readNumeral);
 };
 
 /** As long as no input can have had a bigint, the code for bigints is skipped. */

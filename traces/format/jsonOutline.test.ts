@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { roundedNumerals } from "./exactJson.ts";
 import { countKeys, outlineJson } from "./jsonOutline.ts";
 import { scanJson } from "./jsonValue.ts";
+import { parseJson } from "./parseJson.ts";
 
 /** JSON texts in which keys often repeat, also in different spellings, and strings contain punctuation. */
 const { text: texts } = fc.letrec<{ text: string }>((tie) => {
@@ -23,10 +24,7 @@ test("agrees with scanJson on the depth, and on whether a key is repeated", () =
     fc.property(texts, (text) => {
       const { depth, keys } = outlineJson(text);
       const scan = scanJson(text);
-      expect([depth, keys > countKeys(JSON.parse(text))]).toEqual([
-        scan.depth,
-        scan.duplicateKeys.length > 0,
-      ]);
+      expect([depth, keys > countKeys(parseJson(text))]).toEqual([scan.depth, scan.duplicateKeys.length > 0]);
     }),
     { numRuns: 500 },
   );

@@ -1,5 +1,6 @@
 import type { TraceEvent } from "../format/traceTypes.ts";
 import { isExactInteger, isInt32, MAX_DIGITS } from "../format/itf.ts";
+import { parseJson } from "../format/parseJson.ts";
 import { USE_MODEL_VALUE } from "../specTerms.ts";
 
 // Serializes the lines that the recorder writes.
@@ -100,8 +101,8 @@ export const inheritArguments = (invoked: object): ((args: object | undefined) =
   try {
     const text = fieldsText(invoked);
     return (args) => ({
-      ...(JSON.parse(text) as object),
-      ...(isGiven(args) && (JSON.parse(fieldsText(args)) as object)),
+      ...(parseJson(text) as object),
+      ...(isGiven(args) && (parseJson(fieldsText(args)) as object)),
     });
   } catch (error) {
     return () => {

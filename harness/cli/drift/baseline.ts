@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
+import { parseJson } from "../../../traces/format/parseJson.ts";
 import {
   tryOrNull,
   cacheDirectory,
@@ -193,4 +194,4 @@ const listNewestFirst = (cacheDir: string): readonly string[] =>
     .sort((left, right) => statSync(right).mtimeMs - statSync(left).mtimeMs);
 
 const readBaseline = (file: string): Baseline | null =>
-  tryOrNull(() => JSON.parse(readFileSync(file, "utf8")) as Baseline);
+  tryOrNull(() => parseJson(readFileSync(file, "utf8")) as Baseline);

@@ -5,6 +5,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { isTraceStart } from "../../../traces/files/fileStart.ts";
+import { parseJson } from "../../../traces/format/parseJson.ts";
 import { MANY_RUNS } from "../../check/result/shownRuns.ts";
 import { tryOrNull, fileSize, packageVersion } from "../../common/files.ts";
 import { createIgnoredDirectory } from "../../common/ignoredDirectory.ts";
@@ -305,7 +306,7 @@ const packTrace = (trace: Trace, copyDirectory: string | undefined): Buffer =>
 /** Parses the output of `packTrace`. Returns null for any other text. */
 export const unpackTrace = (text: string): Trace | null =>
   text.startsWith(PACKED_TRACE_PREFIX)
-    ? (JSON.parse(text.slice(PACKED_TRACE_PREFIX.length, -1)) as Trace)
+    ? (parseJson(text.slice(PACKED_TRACE_PREFIX.length, -1)) as Trace)
     : null;
 
 /** An opened blob: the result of one shard and the files that its reports show. */
@@ -335,7 +336,7 @@ export const openBlob = async (file: string): Promise<Result<ShardBlob>> => {
   if (bytes === null) return invalidBlob(file, "it is empty or cannot be read");
   const headerEnd = bytes.subarray(0, MAX_HEADER_BYTES).indexOf("\n");
   const header = tryOrNull(
-    () => JSON.parse(bytes.toString("utf8", 0, Math.max(0, headerEnd))) as BlobHeader | null,
+    () => parseJson(bytes.toString("utf8", 0, Math.max(0, headerEnd))) as BlobHeader | null,
   );
   if (typeof header?.format !== "string" || !header.format.startsWith(BLOB_FORMAT))
     return invalidBlob(file, "it was not written by tla-conformance");
@@ -351,7 +352,7 @@ export const openBlob = async (file: string): Promise<Result<ShardBlob>> => {
     files,
     leftOut: omittedFileCount,
     notations = [],
-  } = JSON.parse(text.toString(), createPathReviver(header.root)) as BlobBody;
+  } = parseJson(text.toString(), createPathReviver(header.root)) as BlobBody;
   for (const saved of notations) (await import("../../quint/report/notation.ts")).restoreNotation(saved);
   const found = header.format === FOLDED_FORMAT ? unpackOutcomes(shardResult.found) : shardResult.found;
   return success({

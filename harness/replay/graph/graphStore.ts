@@ -3,6 +3,7 @@ import { readdirSync, rmSync, statSync, constants } from "node:fs";
 import { rename, rm, utimes, open, writeFile, type FileHandle } from "node:fs/promises";
 import { endianness } from "node:os";
 import path from "node:path";
+import { parseJson } from "../../../traces/format/parseJson.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { isNotFoundError, makeDirectory } from "../../common/files.ts";
 import { canonicalText } from "../../spec/values/value.ts";
@@ -160,7 +161,7 @@ export const readCachedGraph = async (file: string, key: string): Promise<Cached
     if (!header.startsWith(HEADER_PREFIX)) return undefined;
     const text = await readInto(Buffer.alloc(Number(header.slice(HEADER_PREFIX.length))));
     const arrays: Int32Array[] = [];
-    const saved = JSON.parse(text.toString(), createReviver(arrays)) as { key: string; graph: CachedGraph };
+    const saved = parseJson(text.toString(), createReviver(arrays)) as { key: string; graph: CachedGraph };
     if (saved.key !== key) return undefined;
     for (const array of arrays) await readInto(array);
     const now = new Date();

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { parseJson } from "../../../traces/format/parseJson.ts";
 import { errorCode, tryOrNull } from "../../common/files.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import type { GraphPart } from "./graphPart.ts";
@@ -45,7 +46,7 @@ export class WorkDirectory {
     for (let number = 0; number < this.#count; number += 1) {
       const [checksum, json = ""] = readFileSync(this.#fileOf(number), "utf8").split("\n");
       if (checksum !== this.#extendChecksum(json)) throw new Error(`part ${number} has the wrong checksum`);
-      yield JSON.parse(json) as GraphPart;
+      yield parseJson(json) as GraphPart;
     }
   }
 

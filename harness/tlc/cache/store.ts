@@ -15,6 +15,7 @@ import {
   statSync,
 } from "node:fs";
 import path from "node:path";
+import { parseJson } from "../../../traces/format/parseJson.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { errorCode, isNotFoundError, makeDirectory, cacheAdvice } from "../../common/files.ts";
 import { errorToString } from "../../common/text.ts";
@@ -186,7 +187,7 @@ const encodeEntry = (key: string, payload: unknown): string => {
 const decodeEntry = (key: string, text: string): unknown => {
   const end = text.indexOf("\n");
   const payload = text.slice(end + 1);
-  return end > 0 && text.slice(0, end) === headerLine(key, payload) ? JSON.parse(payload) : undefined;
+  return end > 0 && text.slice(0, end) === headerLine(key, payload) ? parseJson(payload) : undefined;
 };
 
 const headerLine = (key: string, payload: string): string =>

@@ -1,4 +1,5 @@
 import path from "node:path";
+import { parseJson } from "../../../../traces/format/parseJson.ts";
 import type { DriverReference, Project } from "../../config/project.ts";
 import type { Problem, Result } from "../../../../traces/problem.ts";
 import { leafOccurrences } from "../../../spec/actions/actionContext.ts";
@@ -81,7 +82,7 @@ export const graphToJson = async (input: EmitInput): Promise<unknown> => {
   if (input.graph.edges > MAX_JSON_EDGES) return null;
   const file = graphFileName(input.spec.model.rootModule);
   const text = graphContent(await buildGraphSuite(file, input), ".");
-  return text.ok ? (JSON.parse(text.value) as unknown) : null;
+  return text.ok ? parseJson(text.value) : null;
 };
 
 const MAX_JSON_EDGES = 100_000;

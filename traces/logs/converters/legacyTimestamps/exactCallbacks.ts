@@ -1,5 +1,6 @@
 import { bigInts, parseExactJson, stringifyExactJson } from "../../../format/exactJson.ts";
 import { findJsonError } from "../../../format/jsonValue.ts";
+import { parseJson } from "../../../format/parseJson.ts";
 import { isBigIntError, throwUnwatched, watchBigIntErrors } from "./bigIntErrors.ts";
 import { hasFields, hasOnlyUndefinedValues } from "../eventFields.ts";
 import { TIME_FIELDS } from "../../../ordering/exactTimes.ts";
@@ -89,7 +90,7 @@ export const callExactly = (
   if (rounding === undefined ? bigInts.areParsed : withBigInts.has(rounding)) onBigInt();
   bigInts.onParsed = onBigInt;
   JSON.parse = (text: unknown, reviver): unknown =>
-    typeof reviver === "function" ? parse(String(text), reviver) : parseEmbedded(String(text), round);
+    typeof reviver === "function" ? parseJson(String(text), reviver) : parseEmbedded(String(text), round);
   JSON.stringify = exactStringify;
   let value: unknown;
   let failure: Call["failure"];

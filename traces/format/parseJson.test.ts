@@ -86,6 +86,10 @@ test("rejects exactly the invalid texts, and quotes none of its own", () => {
   );
 });
 
+test("rejects an escape between two strings", () => {
+  expect(() => parseJson(String.raw`["a",\u0020":"]`)).toThrow(SyntaxError);
+});
+
 test("reads deep nesting", () => {
   const depth = 20_000;
   let value = parseJson(`${String.raw`{"\n":`.repeat(depth)}1${"}".repeat(depth)}`);

@@ -1,8 +1,9 @@
 import { endOfString } from "./jsonValue.ts";
 
-// From Node 24, `JSON.parse` can return a wrong key: after it has read {"a":0,"\\":0}, it returns the same keys for
-// {"a":0,"\n":0} (https://github.com/nodejs/node/issues/63785). V8 compares the undecoded text of a key with the key
-// that it expects, so only keys with escapes are affected. This module never lets V8 build an object with such a key.
+// In some versions of Node 24 and later, `JSON.parse` can return a wrong key: after it has read {"a":0,"\\":0}, it
+// returns the same keys for {"a":0,"\n":0} (https://github.com/nodejs/node/issues/63785). V8 compares the undecoded
+// text of a key with the key that it expects, so only keys with escapes are affected. This module spells such keys
+// without escapes before V8 reads them, and restores them afterwards.
 
 // The global function is replaced while a function of the config file runs (exactCallbacks.ts).
 const { parse } = JSON;
@@ -10,11 +11,15 @@ const { parse } = JSON;
 type Reviver = Parameters<typeof parse>[1];
 type Container = Record<string, unknown>;
 
-/** Like `JSON.parse`. Use it for text whose keys may be data, such as the values of a trace or of a state. */
+/**
+ * Like `JSON.parse`, for text whose keys may be data, such as the values of a state. It rounds large integers, so read
+ * a user's JSON with `parseExactJson`. A reviver gets the original key and value, but in its `this`, a key with a
+ * quote, a backslash or a control character is spelled differently.
+ */
 export const parseJson = (text: string, reviver?: Reviver): unknown => {
   const keys = findEscapedKeys(text);
   if (keys.length === 0) return parse(text, reviver);
-  // A syntax error must quote the original text.
+  // This only checks the syntax: an error must quote the original text, and respelling can make invalid text valid.
   parse(text);
   // The mark is random, so that no key in the text contains it.
   const mark = crypto.randomUUID();

@@ -1,8 +1,14 @@
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { parseExactJson } from "./exactJson.ts";
 import { escapeCharacter, findJsonError } from "./jsonValue.ts";
-import { parseJson } from "./parseJson.ts";
+import { parseJson, repairJsonParse } from "./parseJson.ts";
+
+const repairForTest = () => {
+  const { parse } = JSON;
+  onTestFinished(() => void (JSON.parse = parse));
+  repairJsonParse();
+};
 
 interface Sample {
   readonly text: string;
@@ -47,7 +53,10 @@ const { sample: samples } = fc.letrec<{ sample: Sample }>((tie) => ({
 test("returns the keys of the text in their order, whatever was parsed before", () => {
   fc.assert(
     fc.property(samples, ({ text, value }) => {
-      const results = [parseJson(text), parseExactJson(text), parseJson(text, (_, part: unknown) => part)];
+      const revived = parseJson(text, function (key) {
+        return (this as Record<string, unknown>)[key];
+      });
+      const results = [parseJson(text), parseExactJson(text), revived];
       expect(JSON.stringify(results)).toBe(JSON.stringify([value, value, value]));
     }),
     { numRuns: 1000 },
@@ -65,6 +74,40 @@ test.each(["\n", '"', "\0"])("does not take the key %j for the backslash of an e
 test("gives a reviver the keys of the text", () => {
   const reviver = (key: string, value: unknown) => (key === "\n" ? [value] : value);
   expect(parseJson(String.raw`{"\n":{"\\":1}}`, reviver)).toEqual({ "\n": [{ "\\": 1 }] });
+});
+
+test("calls a reviver as JSON.parse does", () => {
+  const callsOf = (parse: typeof parseJson, text: string) => {
+    const calls: unknown[] = [];
+    const result = parse(text, function (key, value, context) {
+      calls.push(JSON.stringify([this, key, value, context ?? {}]));
+      return value === null ? undefined : value === 1 ? [key] : value;
+    });
+    return [calls, JSON.stringify(result)];
+  };
+  // The native function is the reference only in versions of Node without the bug.
+  repairForTest();
+  fc.assert(
+    fc.property(samples, ({ text }) => {
+      expect(callsOf(parseJson, text)).toEqual(callsOf(JSON.parse, text));
+    }),
+    { numRuns: 300 },
+  );
+});
+
+test("the global JSON.parse returns the keys of the text after a repair, and is not replaced again", () => {
+  repairForTest();
+  const repaired = JSON.parse;
+  repairJsonParse();
+  expect(JSON.parse).toBe(repaired);
+  fc.assert(
+    fc.property(samples, ({ text, value }) => {
+      expect(JSON.stringify([text].map(JSON.parse as (text: string) => unknown))).toBe(
+        JSON.stringify([value]),
+      );
+    }),
+    { numRuns: 1000 },
+  );
 });
 
 test("rejects exactly the invalid texts, and quotes none of its own", () => {

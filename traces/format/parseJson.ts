@@ -8,13 +8,12 @@ import { endOfString } from "./jsonValue.ts";
 // The global function is replaced while a function of the config file runs (exactCallbacks.ts).
 const { parse } = JSON;
 
-type Reviver = Parameters<typeof parse>[1];
+type Reviver = (this: unknown, key: string, value: unknown, context?: unknown) => unknown;
 type Container = Record<string, unknown>;
 
 /**
  * Like `JSON.parse`, for text whose keys may be data, such as the values of a state. It rounds large integers, so read
- * a user's JSON with `parseExactJson`. A reviver gets the original key and value, but in its `this`, a key with a
- * quote, a backslash or a control character is spelled differently.
+ * a user's JSON with `parseExactJson`.
  */
 export const parseJson = (text: string, reviver?: Reviver): unknown => {
   const keys = findEscapedKeys(text);
@@ -30,11 +29,29 @@ export const parseJson = (text: string, reviver?: Reviver): unknown => {
     copiedTo = end;
   }
   marked += text.slice(copiedTo);
-  if (reviver === undefined) return restoreAllKeys(parse(marked), mark);
-  return parse(marked, function (this: unknown, key: string, value: unknown, ...context: []): unknown {
-    return reviver.call(this, restoreKey(key, mark), restoreKeys(value, mark), ...context);
-  });
+  const value = restoreAllKeys(parse(marked), mark);
+  if (reviver === undefined) return value;
+  // Recent versions of Node give a reviver the source text of each primitive value, in a third argument.
+  const contexts: unknown = parse(marked, (_, part: unknown, context?: unknown) =>
+    isContainer(part) ? restoreKeys(part, mark) : context,
+  );
+  return revive({ "": value }, "", { "": contexts }, reviver);
 };
+
+/**
+ * Replaces the global `JSON.parse` if it has the bug. Call it before a user's code runs: a driver that misreads the
+ * replies of the implementation causes wrong verdicts. A correct `JSON.parse` is left in place.
+ */
+export const repairJsonParse = (): void => {
+  // V8 expects a key only if no other key has followed the one before it, so the first key must be unique.
+  const first = crypto.randomUUID();
+  const objects = ["\\", "\n"].map((key) => JSON.parse(`{"${first}":0,${JSON.stringify(key)}:0}`) as object);
+  if (objects.some((object) => "\n" in object)) return;
+  JSON.parse = (text: unknown, reviver): unknown =>
+    parseJson(String(text), typeof reviver === "function" ? reviver : undefined);
+};
+
+const isContainer = (value: unknown): value is Container => typeof value === "object" && value !== null;
 
 const COLON = /[ \t\r\n]*:/y;
 
@@ -63,7 +80,7 @@ const restoreKey = (key: string, mark: string): string =>
 
 /** Restores the keys of one object, in their order. */
 const restoreKeys = (value: unknown, mark: string): unknown =>
-  typeof value === "object" && value !== null && !Array.isArray(value)
+  isContainer(value) && !Array.isArray(value)
     ? Object.fromEntries(Object.entries(value).map(([key, part]) => [restoreKey(key, mark), part]))
     : value;
 
@@ -73,7 +90,19 @@ const restoreAllKeys = (value: unknown, mark: string): unknown => {
   const containers: Container[] = [root];
   for (const container of containers)
     for (const [key, part] of Object.entries(container))
-      if (typeof part === "object" && part !== null)
-        containers.push((container[key] = restoreKeys(part, mark)) as Container);
+      if (isContainer(part)) containers.push((container[key] = restoreKeys(part, mark)) as Container);
   return root.value;
+};
+
+/** Applies a reviver as `JSON.parse` does. `contexts` has the shape of `holder`, with a context for each primitive. */
+const revive = (holder: Container, key: string, contexts: unknown, reviver: Reviver): unknown => {
+  const value = holder[key];
+  const context = isContainer(contexts) ? contexts[key] : undefined;
+  if (!isContainer(value)) return reviver.call(holder, key, value, context);
+  for (const name of Object.keys(value)) {
+    const part = revive(value, name, context, reviver);
+    if (part === undefined) Reflect.deleteProperty(value, name);
+    else Reflect.set(value, name, part);
+  }
+  return reviver.call(holder, key, value, {});
 };

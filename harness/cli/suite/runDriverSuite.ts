@@ -1,6 +1,7 @@
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { readFileSync } from "node:fs";
+import { repairJsonParse } from "../../../traces/format/parseJson.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { setDriverActive } from "../../replay/driverMode.ts";
 import { driverFromExport, driveWith, type LoadedDriver } from "../../replay/driverFile/loadDriver.ts";
@@ -47,6 +48,7 @@ export interface DriverSuite extends SuiteRunner {
  */
 export const runDriverSuite = async ({ data, driver, file, ...runner }: DriverSuite): Promise<void> => {
   setDriverActive(true);
+  repairJsonParse();
   const source = fileURLToPath(data);
   const suiteResult = readSuite(source);
   if (!suiteResult.ok) {

@@ -1,7 +1,8 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
+import { callExactly } from "../../../traces/logs/converters/legacyTimestamps/exactCallbacks.ts";
 import { loadModule } from "./loadModule.ts";
 
 const root = directoryForSuite();
@@ -18,6 +19,17 @@ describe("loadModule", () => {
       ok: true,
       value: { spec: "S.tla" },
     });
+  });
+
+  it("repairs a JSON.parse that misreads keys before the module runs, and a converter keeps the repair", async () => {
+    const { parse } = JSON;
+    onTestFinished(() => void (JSON.parse = parse));
+    JSON.parse = (text): unknown => parse(text.replace(String.raw`"\n":`, String.raw`"\\":`));
+    const text = JSON.stringify({ "\n": 1 });
+    const result = await load("parses.mjs", `export default JSON.parse(${JSON.stringify(text)});`);
+    expect(result).toEqual({ ok: true, value: { "\n": 1 } });
+    callExactly(() => undefined, "");
+    expect(JSON.parse(text)).toEqual({ "\n": 1 });
   });
 
   it.each([

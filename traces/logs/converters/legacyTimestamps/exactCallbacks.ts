@@ -28,7 +28,7 @@ export const refuse = (reason: string): Call => ({
   hasMixedTypes: true,
 });
 
-const { parse, stringify } = JSON;
+const { stringify } = JSON;
 
 const exactStringify = (value: unknown, replacer?: unknown, space?: string | number): string =>
   Array.isArray(replacer)
@@ -89,6 +89,8 @@ export const callExactly = (
   // The function may have kept a bigint from any earlier record, or may parse one itself.
   if (rounding === undefined ? bigInts.areParsed : withBigInts.has(rounding)) onBigInt();
   bigInts.onParsed = onBigInt;
+  // It may have been repaired since this module was loaded.
+  const { parse } = JSON;
   JSON.parse = (text: unknown, reviver): unknown =>
     typeof reviver === "function" ? parseJson(String(text), reviver) : parseEmbedded(String(text), round);
   JSON.stringify = exactStringify;

@@ -32,6 +32,19 @@ export interface Case {
   readonly json?: ExpectedJson;
   /** Patterns that files must contain afterwards. */
   readonly files?: Readonly<Record<string, RegExp>>;
+  /** Set if this program has been broken on purpose. */
+  readonly upgrade?: Upgrade;
+}
+
+interface Upgrade {
+  /** The title of the step under "Upgrading" in the changelog. */
+  readonly step: string;
+  /** The exit code of the old script, which must not pass with another meaning. */
+  readonly exit: 1 | 2 | 64 | 65;
+  /** A pattern in its standard output that names the cause. */
+  readonly out: RegExp;
+  /** The script after that step, which must meet the expectations of the case. */
+  readonly run: string;
 }
 
 /** Cases by name, in the order in which they run. */

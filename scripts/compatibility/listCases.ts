@@ -36,9 +36,10 @@ const SAMPLE_CASES: readonly NamedCase[] = [
   ...withNames(SINCE_1_3_0, "since 1.3.0: ", (cwd = "project/doubts") => cwd),
 ];
 
-/** Lists the cases of the sample project, and of the stored project of each release. Projects are independent. */
-export const listCases = (releases: readonly string[]): readonly (readonly NamedCase[])[] => [
+/** Lists the cases of the sample project, the manual, and the stored project of each release. These are independent. */
+export const listCases = (releases: readonly string[], manual: Cases): readonly (readonly NamedCase[])[] => [
   SAMPLE_CASES,
+  withNames(manual, "manual: ", () => "manual"),
   ...releases.map((release) =>
     withNames(storedCases(release), `${release}: `, (cwd = ".") => `stored/${release}/${cwd}`),
   ),

@@ -2,12 +2,14 @@ import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { tryOrNull } from "../../harness/common/files.ts";
+import { packageFile, tryOrNull } from "../../harness/common/files.ts";
 import { createConcurrencyLimiter } from "../../harness/tlc/job.ts";
 import { COMPILERS, type NamedCase } from "./case.ts";
 import { findMismatches } from "./findMismatches.ts";
 import { listCases, selectQuickReleases } from "./listCases.ts";
+import { extractManualCases } from "./manualCases.ts";
 import { extractStoredProjects } from "./storedProjects.ts";
+import { applyUpgrade, listUpgradeSteps } from "./upgrades.ts";
 import { createWorkspace } from "./workspace.ts";
 
 // `npm run compatibility -- [--quick] [WORD...]` runs the cases that have one of the words in their names. See README.md.
@@ -18,10 +20,14 @@ const { values, positionals: words } = parseArgs({
 });
 const workspace = await createWorkspace();
 const releases = await extractStoredProjects(path.join(workspace.directory, "stored"));
-const projects = listCases(values.quick === true ? selectQuickReleases(releases) : releases).map((cases) =>
-  cases
-    .filter(({ isSlow }) => values.quick !== true || isSlow !== true)
-    .filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word))),
+const manual = await extractManualCases(workspace.directory);
+const steps = listUpgradeSteps(readFileSync(packageFile("CHANGELOG.md"), "utf8"));
+const projects = listCases(values.quick === true ? selectQuickReleases(releases) : releases, manual).map(
+  (cases) =>
+    cases
+      .flatMap((testCase) => applyUpgrade(testCase, steps))
+      .filter(({ isSlow }) => values.quick !== true || isSlow !== true)
+      .filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word))),
 );
 const selected = projects.flat();
 if (selected.length === 0) throw new Error(`no case has ${words.join(" or ")} in its name`);

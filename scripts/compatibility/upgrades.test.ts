@@ -1,0 +1,21 @@
+import { expect, test } from "vitest";
+import { applyUpgrade, listUpgradeSteps } from "./upgrades.ts";
+
+const STEPS = listUpgradeSteps(
+  "## [2.0.0]\n\n### Fixed\n\n- **A fault.** Text.\n\n### Upgrading\n\n- **Doubts count.** Settle **them**.\n",
+);
+const CASE = { name: "a log", cwd: ".", run: "old", json: { verdict: "conforms" } };
+const UPGRADE = { step: "Doubts count", exit: 2, out: /CFG123/, run: "new" } as const;
+
+test("an old program must fail, and have its old result after the upgrade step", () => {
+  expect(applyUpgrade({ ...CASE, upgrade: UPGRADE }, STEPS)).toEqual([
+    { ...CASE, name: "a log, before the upgrade", exit: 2, out: [/CFG123/], json: {}, files: {} },
+    { ...CASE, name: "a log, after the upgrade", run: "new" },
+  ]);
+});
+
+test("a step counts only under Upgrading", () => {
+  expect(() => applyUpgrade({ ...CASE, upgrade: { ...UPGRADE, step: "A fault" } }, STEPS)).toThrow(
+    'no upgrade step "A fault"',
+  );
+});

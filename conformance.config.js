@@ -61,7 +61,6 @@ const ofServers = (unlogged) => [
 ];
 
 export default defineConfig({
-  edition: 2027,
   projects: [
     {
       name: "election",
@@ -231,10 +230,6 @@ export default defineConfig({
       code: [],
       acknowledge: [
         ...project.acknowledge,
-        {
-          code: "VAC019",
-          reason: "As in the installed package, incomplete logs get a verdict on their elections.",
-        },
         {
           code: "VAC003",
           reason: "The example logs are one short simulated run. They only show that the converter works.",

@@ -23,15 +23,13 @@ export interface Problem {
   readonly repair?: string;
   /** The config file's `patterns` with the rows that all warnings of a check suggest. Only one of them has it. */
   readonly patterns?: Readonly<Record<string, string | null>>;
-  /** A remark that many warnings share. A text report prints it once. */
-  readonly note?: string;
   /** For a problem that lists variables, actions, arguments or modules: all their names. */
   readonly about?: readonly string[];
   /** For a warning that the config file acknowledges: the reason given there. */
   readonly acknowledged?: string;
   /** Set for a warning about a setup that may be intended. It does not fail `--strict`. */
   readonly advisory?: true;
-  /** Set if no verdict rests on this warning, although others with its code are doubts (harness/common/edition.ts). */
+  /** Set if no verdict rests on this warning, although others with its code are doubts (harness/common/doubts.ts). */
   readonly hint?: true;
   /** For a warning about several input files: all of them. */
   readonly files?: readonly string[];

@@ -43,7 +43,7 @@ export const validateTraces = async (
     for (const [index, run] of largeLogs.entries()) {
       const source = finishedLogs(filesOf(run), session.signal);
       const runDir = path.join(session.runDir, `log-${index + 1}`);
-      parts.push(await validateStream({ source, run }, spec, { ...pooled, runDir, storesVerdicts: false }));
+      parts.push(await validateStream({ source, run }, spec, { ...pooled, runDir }));
     }
     return parts;
   });
@@ -76,8 +76,8 @@ const selectLargeLogs = async (
   runs: readonly Run[],
   spec: LoadedSpec,
 ): Promise<readonly (string | MergedRun)[]> => {
-  const { fromLog, findFromLog, fromRun } = spec.declarations ?? NO_DECLARATIONS;
-  if (fromRun !== undefined || (fromLog ?? findFromLog) === undefined) return [];
+  const { fromLog, fromRun } = spec.declarations ?? NO_DECLARATIONS;
+  if (fromRun !== undefined || fromLog === undefined) return [];
   const largeLogs: (string | MergedRun)[] = [];
   for (const run of runs) {
     if (!isFile(run) && !("files" in run)) continue;

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import type { Problem } from "../../traces/problem.ts";
-import { withEditionAdvice } from "./edition.ts";
 import { warningLines } from "./warningText.ts";
 
 const doubt = (file: string, row: string, code = "CFG125"): Problem => ({
@@ -56,11 +55,13 @@ test("a doubt about the same row is shown again if its fix differs", () => {
   ]);
 });
 
-test("without the edition, a report names it once, and offers no acknowledgement", () => {
-  const lines = warningLines(withEditionAdvice([doubt("a.log", "in"), doubt("a.log", "out")], undefined));
-  expect(lines.filter((line) => /edition|acknowledge/.test(line))).toEqual([
-    'With "edition": 2027 in the config file, CFG125 makes the result inconclusive.',
-  ]);
+test("the suggested entry names every subject, and the flag each code", () => {
+  const rows = Array.from({ length: 30 }, (_, index) => `row ${index}`);
+  const line = warningLines([...rows.map((row) => doubt("a.log", row)), doubt("a.log", "x", "TRC076")]).at(
+    -1,
+  );
+  expect(line).toContain(`{ "code": "CFG125", "about": ${JSON.stringify(rows)}, "reason": "..." }`);
+  expect(line).toContain("pass --acknowledge CFG125 --acknowledge TRC076,");
 });
 
 test("the suggested table is valid JSON", () => {

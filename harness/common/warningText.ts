@@ -1,15 +1,14 @@
 import { jsonText } from "../../traces/format/jsonValue.ts";
 import { groupBy } from "../../traces/groupBy.ts";
 import type { Problem } from "../../traces/problem.ts";
-import { acknowledgementOf, isDoubt } from "./edition.ts";
+import { acknowledgementOf, isDoubt } from "./doubts.ts";
 import { pluralize, problemLines } from "./text.ts";
 import { isAcknowledged, isOnlyCounted } from "./warnings.ts";
 
 /** Formats a warning on a single line, with its suggested fix or the reason why it is acknowledged. */
-export const warningLine = ({ repair, acknowledged, note, ...warning }: Problem): string => {
+export const warningLine = ({ repair, acknowledged, ...warning }: Problem): string => {
   const [head] = problemLines(acknowledged === undefined ? "warning" : "acknowledged", warning);
-  const rest =
-    acknowledged === undefined ? [repair, note].filter(Boolean).join(" ") : `Reason: ${acknowledged}`;
+  const rest = acknowledged === undefined ? repair : `Reason: ${acknowledged}`;
   return [head, rest].filter(Boolean).join(". ");
 };
 
@@ -25,10 +24,7 @@ export const warningLines = (warnings: readonly Problem[], verbose = false): rea
     ),
     ...formatPatterns(open),
     ...formatAcknowledgements(open),
-    ...new Set(open.flatMap(({ note }) => note ?? [])),
-    ...(counted.length === 0
-      ? []
-      : [`${pluralize(counted.length, "warning")} acknowledged in the config file: ${codes}`]),
+    ...(counted.length === 0 ? [] : [`${pluralize(counted.length, "warning")} acknowledged: ${codes}`]),
   ];
 };
 
@@ -64,17 +60,16 @@ const formatPatterns = (warnings: readonly Problem[]): readonly string[] => {
   ];
 };
 
-/** A doubt has a note unless the edition is on. The entry for a code covers all of its doubts. */
+/** The entry for a code covers all of its doubts. */
 const formatAcknowledgements = (warnings: readonly Problem[]): readonly string[] => {
-  const doubts = warnings.filter((warning) => isDoubt(warning) && warning.note === undefined);
-  const entries = [...groupBy(doubts, ({ code }) => code).values()]
-    .filter((group) => !group.some(({ code }) => ROW_DOUBTS.has(code)))
-    .map(acknowledgementOf);
-  return entries.length === 0
-    ? []
-    : [
-        `To accept the result without a fix, add this to the config file: "acknowledge": [${entries.join(", ")}]`,
-      ];
+  const doubts = warnings.filter((warning) => isDoubt(warning) && !ROW_DOUBTS.has(warning.code));
+  if (doubts.length === 0) return [];
+  const byCode = groupBy(doubts, ({ code }) => code);
+  const flags = [...byCode.keys()].map((code) => `--acknowledge ${code}`).join(" ");
+  const entries = [...byCode.values()].map(acknowledgementOf).join(", ");
+  return [
+    `To accept the result without a fix, pass ${flags}, or add this to the config file: "acknowledge": [${entries}]`,
+  ];
 };
 
 /** A row settles these, and also keeps the doubt about lines of a new kind. An acknowledgement would hide those. */

@@ -41,10 +41,7 @@ describe("an acknowledged warning", () => {
   const warnings = applyAcknowledgements([unlogged, noState], [{ code: "VAC002", reason: "Why." }]);
 
   test("is counted, or printed with its reason in verbose mode", () => {
-    expect(warningLines(warnings)).toEqual([
-      "warning VAC006: no state",
-      "1 warning acknowledged in the config file: VAC002",
-    ]);
+    expect(warningLines(warnings)).toEqual(["warning VAC006: no state", "1 warning acknowledged: VAC002"]);
     expect(warningLines(warnings, true)[0]).toBe("acknowledged VAC002: never logged: a, b. Reason: Why.");
   });
 

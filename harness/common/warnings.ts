@@ -11,6 +11,10 @@ export interface Acknowledgement {
   readonly reason: string;
 }
 
+/** Returns the entries for the codes of `--acknowledge`. */
+export const acknowledgeCodes = (codes: readonly string[] = []): readonly Acknowledgement[] =>
+  codes.map((code) => ({ code, reason: `Accepted with --acknowledge ${code}.` }));
+
 /**
  * Marks the warnings that a project acknowledges. Entries with `about` cover a warning only if together they
  * list every name in it, so that a newly unlogged variable, for example, is reported again.

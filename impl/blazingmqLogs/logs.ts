@@ -5,7 +5,7 @@ import { electionEvents } from "./events/electionEvents.ts";
 import { ledgerEvents } from "./events/ledgerEvents.ts";
 import { parseLogLine, type BrokerLine } from "./lines/logLine.ts";
 import { buildCluster } from "./processes/buildCluster.ts";
-import { planStateCheck } from "./plan/stateCheck.ts";
+import { LEGACY_MODE, planStateCheck } from "./plan/stateCheck.ts";
 import { buildTimeline } from "./timeline/timeline.ts";
 
 const commonConfig = {
@@ -75,6 +75,9 @@ const clusterStateConfig = {
   fromRun: ((lines) => {
     const cluster = buildCluster(lines as readonly BrokerLine[]);
     const stateCheck = planStateCheck(cluster);
+    // The timeline of the elections describes the run. This one is the subject of the doubt VAC019.
+    if (stateCheck.protocol === undefined)
+      return { events: [], timeline: [{ text: stateCheck.description, at: [] }] };
     return { events: ledgerEvents(cluster, stateCheck), timeline: buildTimeline(cluster, stateCheck) };
   }) satisfies SystemConfig["fromRun"],
   lateEvents: true,
@@ -167,6 +170,7 @@ export default {
         },
         { code: "VAC003", about: ["DisconnectsWhileUnavailable"], reason: "Few runs stop a leader." },
         { code: "VAC003", about: ["ViolatesLineRule"], reason: "Only a wrong log has this event." },
+        { code: "VAC019", about: [LEGACY_MODE], reason: "Legacy mode has no cluster state machine." },
       ],
       ...clusterStateConfig,
     },

@@ -49,7 +49,6 @@ const toArguments = (values: readonly unknown[]): object =>
   );
 
 export default {
-  edition: 2027,
   spec: BENCH_SPEC,
   cfg: BENCH_CFG,
   maySkip: [],

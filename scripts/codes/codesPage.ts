@@ -1,4 +1,4 @@
-import { DOUBTS } from "../../harness/common/edition.ts";
+import { DOUBTS } from "../../harness/common/doubts.ts";
 import { TRACE_CODES } from "../../traces/format/codes.ts";
 import { CODE_TITLES } from "./codeTitles.ts";
 
@@ -36,7 +36,7 @@ export const CODE_ROWS: readonly Row[] = [
 ];
 
 const doubtLink = (code: string): string =>
-  Object.hasOwn(DOUBTS, code) ? ` ([doubt](edition.md#${code.toLowerCase()}))` : "";
+  Object.hasOwn(DOUBTS, code) ? ` ([doubt](doubts.md#${code.toLowerCase()}))` : "";
 
 /** Generates docs/reference/codes.md. */
 export const codesPage = (): string => {

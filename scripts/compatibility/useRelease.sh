@@ -111,7 +111,7 @@ cp Lock.tla Lock.cfg rows/sample.log proposed-rows
   BAG=broken tla run --no-mutation --shard 1/1 --reporter blob=all.blob
   rm -r runs
 )
-# The shards of a check and of a run with the edition.
+# The shards of a check and of a run with doubts.
 (
   cd doubts
   for n in 1 2; do tla check --shard $n/2 --reporter "blob=check-$n.blob"; done

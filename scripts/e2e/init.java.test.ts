@@ -214,7 +214,6 @@ test("init writes the rest if no driver fits, and later adds one for the spec in
   );
   expect(readdirSync(directory)).toEqual([".github", "conformance.config.json", "go.mod", "tla"]);
   expect(JSON.parse(readFileSync(path.join(directory, "conformance.config.json"), "utf8"))).toEqual({
-    edition: 2027,
     spec: "tla/door.tla",
     cfg: "tla/models/small.cfg",
     models: { "tla/models/small.cfg": "holds", "tla/models/large.cfg": { slow: true } },

@@ -220,7 +220,7 @@ const RELEASED_REFERENCES = {
     "docs/reference/tests.md#the-protocol",
   ],
   "1.3.0": [
-    "docs/reference/edition.md",
+    "docs/reference/doubts.md",
     "docs/reference/logs.md",
     "docs/reference/specs.md",
     "docs/reference/tests.md",

@@ -8,7 +8,7 @@ import { toJsonSchema } from "./jsonSchema.ts";
 import {
   commandSections,
   configSections,
-  editionSections,
+  doubtSections,
   traceSections,
   withSections,
 } from "./referenceTables.ts";
@@ -26,7 +26,7 @@ export const generatedFiles = async (): Promise<ReadonlyMap<string, string>> => 
     "harness/cli/config/configTypes.ts": configTypes(),
     "docs/reference/cli.md": withSections(readPage("docs/reference/cli.md"), commandSections()),
     "docs/reference/config.md": withSections(readPage("docs/reference/config.md"), configSections()),
-    "docs/reference/edition.md": withSections(readPage("docs/reference/edition.md"), editionSections()),
+    "docs/reference/doubts.md": withSections(readPage("docs/reference/doubts.md"), doubtSections()),
   };
   const files = new Map<string, string>();
   for (const [file, source] of Object.entries(sources)) {

@@ -166,4 +166,4 @@ export const configSections = (): Sections => {
   };
 };
 
-export const editionSections = (): Sections => ({ doubts: doubtEntries() });
+export const doubtSections = (): Sections => ({ doubts: doubtEntries() });

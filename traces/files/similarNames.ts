@@ -44,6 +44,17 @@ export const findSimilarNames = (files: readonly string[]): readonly SimilarFile
     ].filter((group) => group.files.length > 1);
   });
 
+/**
+ * Returns whether files are numbered as people do it, such as `test.log` and `test2.log`. A rotation that keeps the
+ * bare name has a file with the number 0 or 1.
+ */
+export const areNumberedByHand = (files: readonly string[]): boolean => {
+  const parts = files.map((file) => /^(.+?)(?:[-_ ]?\(?([2-9]|[1-9]\d)\)?)?(\.[a-z]\w*)$/iu.exec(file) ?? []);
+  const numbers = parts.map(([, , number]) => number);
+  const bareNames = new Set(parts.map(([, stem, , extension]) => `${stem}${extension}`));
+  return bareNames.size === 1 && numbers.includes(undefined) && numbers.includes("2");
+};
+
 /** Returns the name among `names` that becomes this name by an addition before or after its extension. */
 const findBareName = (name: string, names: ReadonlySet<string>): string | undefined => {
   const extension = path.extname(name);

@@ -16,7 +16,11 @@ const warningFor = async (
   writeFiles(contents, directory);
   const files = await findTraces([directory]);
   if (!files.ok) throw new Error(JSON.stringify(files.problems));
-  const warnings = await unreadFileWarnings([directory], files.value, readsLogs);
+  const warnings = await unreadFileWarnings(
+    [directory],
+    files.value,
+    readsLogs ? () => Promise.resolve(true) : undefined,
+  );
   return warnings
     .map(({ message, advisory }) => `${message.split(": ")[1]}${advisory ? " (advisory)" : ""}`)
     .join();
@@ -26,7 +30,7 @@ it("names the earlier recordings of a trace that was found in a directory", () =
   const directory = directoryForTest();
   writeFiles({ "a.ndjson": TRACE, "b.ndjson": TRACE, "b.ndjson.1": TRACE }, directory);
   const files = [`${directory}/a.ndjson`, `${directory}/b.ndjson`];
-  expect(unreadIncarnationWarnings([directory], files)).toMatchObject([{ file: files[1], advisory: true }]);
+  expect(unreadIncarnationWarnings([directory], files)).toMatchObject([{ file: files[1], hint: true }]);
   expect(unreadIncarnationWarnings(files, files)).toEqual([]);
 });
 

@@ -23,13 +23,13 @@ const MAX_LISTED_FILES = 3;
 
 /**
  * Warns about the files below the directories among `paths` that may be input, but are not among the files that are
- * read. Logs count only if `readsLogs` is set, because a recorded program often has a log next to its trace.
- * Problems: TRC005.
+ * read. Logs count only if there is a converter, because a recorded program often has a log next to its trace.
+ * `mayHaveStep` decides about a file whose name does not say that it is a log. Problems: TRC005.
  */
 export const unreadFileWarnings = async (
   paths: readonly string[],
   files: readonly string[],
-  readsLogs: boolean,
+  mayHaveStep: ((file: string) => Promise<boolean>) | undefined,
 ): Promise<readonly Problem[]> => {
   const read = new Set(files);
   const directories = paths.filter((entry) => !read.has(entry) && statOf(entry)?.isDirectory() === true);
@@ -45,8 +45,9 @@ export const unreadFileWarnings = async (
       const name = path.relative(directory, file);
       if (read.has(file) || /(?:^|[\\/])\./u.test(name) || isCovered(file, log)) continue;
       if (isClusterTimeline(file)) continue;
-      const kind = await classify(file, readsLogs);
-      if (kind !== undefined) (kind === "likely" ? likely : possible).push(name);
+      const kind = await classify(file, mayHaveStep !== undefined);
+      if (kind === "likely") likely.push(name);
+      else if (kind === "possible" && (await mayHaveStep?.(file)) !== false) possible.push(name);
     }
     const names = [...likely, ...possible];
     if (names.length === 0) continue;
@@ -63,13 +64,12 @@ export const unreadFileWarnings = async (
 
 /**
  * Warns about the traces in a directory that have replaced an earlier one, such as that of another row of a table
- * test. It is advisory, because the earlier trace may as well be left from the program's last run. Recording again
- * is the purpose of `--watch`, so there it is only a hint.
+ * test. It is only a hint, because every program that has run twice leaves such a file, and without `--merge` the user
+ * has asked for a verdict on the latest recording.
  */
 export const unreadIncarnationWarnings = (
   paths: readonly string[],
   files: readonly string[],
-  isWatching = false,
 ): readonly Problem[] => {
   const [named, read] = [new Set(paths), new Set(files)];
   const [file, ...others] = files.filter(
@@ -82,7 +82,7 @@ export const unreadIncarnationWarnings = (
   const repair =
     "Add --merge if the program was restarted, and otherwise move or remove the earlier recordings.";
   const warning: Problem = { ...traceProblem("TRC065", { file }, message), repair, files: [file, ...others] };
-  return [{ ...warning, advisory: true, ...(isWatching && { hint: true }) }];
+  return [{ ...warning, advisory: true, hint: true }];
 };
 
 /**

@@ -96,7 +96,7 @@ describe("the parts of a text", () => {
     text.split(";").flatMap((op) => (op === "?" ? [] : { action: op }));
 
   test("get a warning with maySkip, because they cannot be counted", async () => {
-    expect(await problemsOf(["A;?", "B;C"], split, { maySkip: [] })).toEqual(["CFG101:1"]);
+    expect(await problemsOf(["A", "B;C"], split, { maySkip: [] })).toEqual(["CFG101:2"]);
     expect(await problemsOf([{ log: "A;?;B" }], ({ log }) => split(log), { maySkip: [] })).toEqual([
       "CFG101:1",
     ]);

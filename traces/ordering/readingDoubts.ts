@@ -7,7 +7,11 @@ import type { Problem } from "../problem.ts";
 export interface TimeUse {
   readonly skew: number | undefined;
   readonly hasDeadlines: boolean;
+  readonly hasShortDeadline?: boolean;
 }
+
+/** Whole seconds measure a longer deadline with an error of less than a tenth. */
+export const SHORT_DEADLINE = 10_000;
 
 export const SET_SKEW = '"skew": 0 to the config file (the milliseconds by which the clocks may differ)';
 
@@ -45,6 +49,12 @@ export const UNREAD_TIMES: Problem = doubtOf(
 export const IMPRECISE_TIMES: Problem = doubtOf(
   "VAC015",
   "the divergence needs more precise times than this log prints",
+  "Log the milliseconds too.",
+);
+
+export const IMPRECISE_DEADLINE: Problem = doubtOf(
+  "VAC015",
+  "this log has only whole seconds, so a step may have taken up to a second longer than it shows",
   "Log the milliseconds too.",
 );
 

@@ -4,7 +4,14 @@ import { localTimeOf, type Calendar, type PrintedTime } from "../logs/times/prin
 import type { Problem } from "../problem.ts";
 import { isOrderedByLine, isWholeSecond, printedRangeOf, TimeOffset, TimeWatch } from "./printedTimes.ts";
 import { isInitialEvent } from "./processes.ts";
-import { CLOCK_CHANGE, CUT_LINE, FALLING_TIMES, IMPRECISE_TIMES, type TimeUse } from "./readingDoubts.ts";
+import {
+  CLOCK_CHANGE,
+  CUT_LINE,
+  FALLING_TIMES,
+  IMPRECISE_DEADLINE,
+  IMPRECISE_TIMES,
+  type TimeUse,
+} from "./readingDoubts.ts";
 import { hasTimestamp, type TimeRange } from "./times.ts";
 
 type Place = Pick<LocatedEvent, "file" | "line">;
@@ -115,9 +122,11 @@ export class ReadingWatch {
   doubts(mismatch?: Mismatch, hasSeveralLogs = false): readonly Problem[] {
     const doubts: Problem[] = this.fall ? [{ ...FALLING_TIMES, ...this.fall }] : [];
     if (mismatch === undefined)
-      return this.#mayMissDeadline || (this.#repeatsHour && hasSeveralLogs)
-        ? [...doubts, CLOCK_CHANGE]
-        : doubts;
+      return [
+        ...doubts,
+        ...(this.#mayMissDeadline || (this.#repeatsHour && hasSeveralLogs) ? [CLOCK_CHANGE] : []),
+        ...(this.#mayRoundDeadline ? [IMPRECISE_DEADLINE] : []),
+      ];
     const { seq = Infinity, ...cut } = this.#cut ?? {};
     if (this.#cut && (seq <= mismatch.seq || !mismatch.isAtStep || this.mayBeOvertaken))
       doubts.push({ ...CUT_LINE, ...cut });
@@ -132,9 +141,14 @@ export class ReadingWatch {
     return this.#repeatsHour && this.#use.hasDeadlines;
   }
 
+  get #mayRoundDeadline(): boolean {
+    if (this.#use.hasShortDeadline !== true || this.#offset === undefined) return false;
+    return this.#hasWholeSeconds || this.#offset.isRounded;
+  }
+
   /** Whether a pass would have a doubt. */
   get doubtsPass(): boolean {
-    return this.fall !== undefined || this.#mayMissDeadline;
+    return this.fall !== undefined || this.#mayMissDeadline || this.#mayRoundDeadline;
   }
 
   /** Whether some verdict would have a doubt. */

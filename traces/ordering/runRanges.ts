@@ -111,6 +111,25 @@ export const stepsLeftWithoutTime = (events: readonly LocatedEvent[]): ReadonlyS
   return new Set(timeless.filter((located) => read.has(recordOf(located))));
 };
 
+const hasWholeSeconds = (log: readonly LocatedEvent[]): boolean => {
+  const offset = new TimeOffset();
+  for (const located of log) {
+    const time = ownTimeOf(located);
+    if (time !== undefined) offset.add(time, located.printed);
+  }
+  return (
+    offset.isRounded ||
+    log.every((located) => isWholeSecond(ownTimeOf(located) ?? located.printed?.ms ?? FIRST_DATE))
+  );
+};
+
+/** Returns the first event with a time in a log that has only whole seconds. One time alone measures nothing. */
+export const findWholeSeconds = ({ events }: Trace, logs: readonly string[]): number | undefined => {
+  const timed = [...events.entries()].filter(([, located]) => ownTimeOf(located) !== undefined);
+  const byLog = timed.length < 2 ? [] : [...groupBy(timed, ([index]) => logs[index]).values()];
+  return byLog.find((entries) => hasWholeSeconds(entries.map(([, located]) => located)))?.[0][0];
+};
+
 /** Returns the range of each event on one time axis. The initial state has none, because it precedes all steps. */
 export const rangesOf = (run: Trace, logs: readonly string[]): readonly (TimeRange | undefined)[] => {
   const { events, order } = run;
@@ -122,14 +141,7 @@ export const rangesOf = (run: Trace, logs: readonly string[]): readonly (TimeRan
   const ranges = new Array<TimeRange | undefined>(events.length);
   for (const [log, indexes] of byLog.entries()) {
     const own = eventsByLog[log] ?? [];
-    const offset = new TimeOffset();
-    for (const located of own) {
-      const time = ownTimeOf(located);
-      if (time !== undefined) offset.add(time, located.printed);
-    }
-    const isCoarse =
-      offset.isRounded ||
-      own.every((located) => isWholeSecond(ownTimeOf(located) ?? located.printed?.ms ?? FIRST_DATE));
+    const isCoarse = hasWholeSeconds(own);
     const timeless = stepsLeftWithoutTime(own);
     for (const [position, located] of own.entries()) {
       const { event, printed, hasInferredTime, isUntimed } = located;

@@ -17,6 +17,7 @@ import {
   CONTINUED_LINE,
   CUT_LINE,
   FALLING_TIMES,
+  IMPRECISE_DEADLINE,
   IMPRECISE_TIMES,
   LATER_NEED,
   PARTIAL_EVENT,
@@ -31,7 +32,7 @@ import type { Mismatch } from "./readingWatch.ts";
 import { findFalls, findUnprovenOrder, reorderByTimes, type TimedRun } from "./reorderByTimes.ts";
 import { hasRepeatedHour, onUnchangedClock } from "./repeatedHours.ts";
 import { isTotalOrder } from "./runOrder.ts";
-import { logsOf, rangesOf, stepsLeftWithoutTime } from "./runRanges.ts";
+import { findWholeSeconds, logsOf, rangesOf, stepsLeftWithoutTime } from "./runRanges.ts";
 import { hasOperations, hasTimestamp, stepRangeOf, withStepRange, type TimeRange } from "./times.ts";
 
 export interface SecondReading {
@@ -39,6 +40,8 @@ export interface SecondReading {
   readonly doubt: Problem;
   /** Undefined if the reading cannot be searched. */
   readonly trace: Trace | undefined;
+  /** Set if the trace must meet each deadline with a second to spare. */
+  readonly shortensDeadlines?: true;
 }
 
 /** What the first validation has found: the order of a witness, which is empty for that of the lines, or a mismatch. */
@@ -65,7 +68,7 @@ export const secondReadingsOf = (
     trace?.order === undefined && trace
       ? { ...logged, afterLeadingGap: { events: trace.events, gap: trace.gap } }
       : undefined;
-  return readings.map(({ doubt, trace }) => ({ doubt, trace: asLogged(trace) }));
+  return readings.map((reading) => ({ ...reading, trace: asLogged(reading.trace) }));
 };
 
 const toTimedRun = (run: Trace, { skew }: TimeUse): TimedRun => {
@@ -83,6 +86,7 @@ const againstWitness = (
   const hasFall = byTimes.some(({ doubt }) => doubt.code === FALLING_TIMES.code);
   return [
     ...byRepeatedHours(timed, witness, use),
+    ...byWholeSeconds(timed, use),
     ...byTimes,
     ...privateClocksOf(timed, !hasFall).flatMap((clock) => byPrivateClock(timed, clock, true)),
     ...byHistoryTimes(timed, true),
@@ -155,6 +159,14 @@ const byTimesOfWitness = (timed: TimedRun, witness: readonly number[]): readonly
   const doubt =
     fall !== undefined ? fallingTimes(timed) : skew === undefined ? uncomparedClocks(run) : UNREAD_TIMES;
   return [readingAt(run, index, doubt, reorderByTimes(timed, true))];
+};
+
+/** Two times in whole seconds are less than a second further apart than they seem. */
+const byWholeSeconds = ({ run, logs }: TimedRun, { hasShortDeadline }: TimeUse): readonly SecondReading[] => {
+  const index = hasShortDeadline === true ? findWholeSeconds(run, logs) : undefined;
+  return index === undefined
+    ? []
+    : [{ ...readingAt(run, index, IMPRECISE_DEADLINE, run), shortensDeadlines: true }];
 };
 
 /** When local clocks go back, a deadline may pass unnoticed, and the steps of different logs may seem to change places. */

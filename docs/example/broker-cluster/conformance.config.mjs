@@ -47,7 +47,6 @@ const [election, state] = brokerProjects.map((project) => ({ ...project, record:
 const knownState = { ...state, acknowledge: [...state.acknowledge, ...known] };
 
 export default {
-  edition: 2027,
   // Legacy mode has no state machine.
   projects: read("clusters.json").myClusters[0].clusterAttributes?.isFSMWorkflow
     ? [election, knownState]

@@ -72,7 +72,6 @@ const spec = (name) => ({ spec: `${name}.tla`, cfg: `${name}.cfg`, models: {} })
 const linearizable = register({ serializable: false });
 
 export default {
-  edition: 2027,
   projects: [
     { name: "linearizable", ...spec("Register"), record: linearizable },
     { name: "serializable", ...spec("Register"), record: register({ serializable: true }) },

@@ -10,7 +10,6 @@ const library = JSON.parse(
 );
 
 export default {
-  edition: 2027,
   name: "etcd",
   spec: "Turns.tla",
   cfg: "TwoServers.cfg",

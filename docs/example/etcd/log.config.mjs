@@ -49,7 +49,6 @@ export const handling = (maxPreparations) => [
 ];
 
 export default {
-  edition: 2027,
   spec: "Log.tla",
   cfg: "Log.cfg",
   libraries: etcd.libraries,

@@ -2,7 +2,6 @@ import path from "node:path";
 
 /** Merges the text logs of three workers with a customer's log of invocations and responses. */
 export default {
-  edition: 2027,
   spec: "Jobs.tla",
   cfg: "Jobs.cfg",
   traces: ["good/*.log"],

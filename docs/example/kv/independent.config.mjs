@@ -1,7 +1,6 @@
 import { fromHistory } from "tla-conformance";
 
 export default {
-  edition: 2027,
   spec: "OneKey.tla",
   cfg: "OneKey.cfg",
   fromLog: fromHistory({

@@ -1,5 +1,4 @@
 export default {
-  edition: 2027,
   spec: "Order.tla",
   cfg: "Order.cfg",
   fromLog: ({ order, event, status }) => ({

@@ -15,7 +15,6 @@ const eventOf = (span) => {
 };
 
 export default {
-  edition: 2027,
   spec: "../Lock.tla",
   cfg: "../Lock.cfg",
   // Each record is one export, which contains the spans that have ended since the previous export.

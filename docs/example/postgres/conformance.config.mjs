@@ -53,7 +53,6 @@ const workload = async (trace, [alice, bob]) => {
 };
 
 export default {
-  edition: 2027,
   projects: ["read-committed", "repeatable-read", "serializable"].map((level) => ({
     name: level,
     spec: "Account.tla",

@@ -1,7 +1,6 @@
 import { fromHistory } from "tla-conformance";
 
 export default {
-  edition: 2027,
   spec: "Register.tla",
   cfg: "Register.cfg",
   fromLog: fromHistory(

@@ -1,5 +1,4 @@
 export default {
-  edition: 2027,
   spec: "Replica.tla",
   cfg: "Replica.cfg",
   constants: (records) => ({ Follower: records.flatMap(({ peer }) => peer ?? []) }),

@@ -1,7 +1,6 @@
 import { fromHistory } from "tla-conformance";
 
 export default {
-  edition: 2027,
   spec: "MicroOps.tla",
   cfg: "Txn.cfg",
   fromLog: fromHistory({

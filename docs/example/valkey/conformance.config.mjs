@@ -33,7 +33,6 @@ const members = ({ replicas }) =>
 const spec = { spec: "Members.tla", cfg: "Members.cfg", models: {} };
 
 export default {
-  edition: 2027,
   projects: [
     { name: "wait", ...spec, record: members({ replicas: 2 }) },
     { name: "async", ...spec, record: members({ replicas: 0 }) },

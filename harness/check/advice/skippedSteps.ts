@@ -1,9 +1,7 @@
 import { detached } from "../../../traces/logs/logEntry.ts";
-import { success } from "../../../traces/problem.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { createNameFinder } from "../../common/words.ts";
 import type { SkippedStep } from "../checkReport.ts";
-import { mapConverters } from "../input/mapConverters.ts";
 import { type MergedRun } from "../input/mergedRuns.ts";
 import { readRuns } from "../input/runReader.ts";
 import type { SkipListener } from "../../../traces/logs/converters/converter.ts";
@@ -29,8 +27,12 @@ export const findSkippedSteps = async (
       steps.set(key, { ...step, count: step.count + 1 });
     }
   };
-  const listening = mapConverters(spec, (converter) => success(converter && { ...converter, onSkip }));
-  if (listening.ok) await readRuns([logs], listening.value);
+  const { declarations } = spec;
+  if (declarations?.fromLog === undefined) return [];
+  await readRuns([logs], {
+    ...spec,
+    declarations: { ...declarations, fromLog: { ...declarations.fromLog, onSkip } },
+  });
   const sorted = [...steps.values()].toSorted((left, right) => right.count - left.count);
   return actions.flatMap((name) => sorted.filter(({ action }) => action === name).slice(0, MAX_KINDS));
 };

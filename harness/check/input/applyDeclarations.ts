@@ -1,4 +1,4 @@
-import { failure, type Problem, type Result } from "../../../traces/problem.ts";
+import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import {
   occurrencesOf,
   splitActionNames,
@@ -15,7 +15,6 @@ import { initialAction } from "../../spec/actions/behaviour.ts";
 import { ifPrintable } from "../../spec/syntax/scope.ts";
 import { authorNameOf } from "./authoredNames.ts";
 import { checkIdConstants } from "./idConstants.ts";
-import { mapConverters } from "./mapConverters.ts";
 import { bindPatterns } from "./patterns/bindPatterns.ts";
 import { IN_CFG } from "../../../traces/specTerms.ts";
 
@@ -83,8 +82,10 @@ export const applyDeclarations = (
   );
   if (problems.length > 0) return failure(...problems);
   const declared = { ...spec, declarations: { ...declarations, silent, compose } };
-  const bound = mapConverters(declared, (converter) => bindPatterns(converter, declared));
-  return bound.ok ? bound : failure(...bound.problems.map((problem) => ({ ...problem, ...location })));
+  const fromLog = bindPatterns(declarations.fromLog, declared);
+  return fromLog.ok
+    ? success({ ...declared, declarations: { ...declared.declarations, fromLog: fromLog.value } })
+    : failure(...fromLog.problems.map((problem) => ({ ...problem, ...location })));
 };
 
 const checkInit = ({ start }: Declarations, spec: LoadedSpec): readonly Problem[] => {

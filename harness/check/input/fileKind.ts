@@ -21,18 +21,16 @@ const declaredKind = (file: string, start: string): "trace" | "itf" | undefined 
  */
 export const classifyFile = async (
   file: string,
-  { declarations: { fromLog, findFromLog } = NO_DECLARATIONS }: Spec,
+  { declarations: { fromLog } = NO_DECLARATIONS }: Spec,
   start?: string,
 ): Promise<Result<FileKind>> => {
-  if (file.endsWith(".ndjson") && (fromLog ?? findFromLog) === undefined) return success("trace");
+  if (file.endsWith(".ndjson") && fromLog === undefined) return success("trace");
   // The reader of traces reports why a file is unreadable.
   const text = start ?? (await readTextPrefix(file));
   if (text === undefined) return success("trace");
   const declared = declaredKind(file, text);
   if (declared !== undefined) return success(declared);
-  const converter = (await findFromLog?.()) ?? success(fromLog);
-  if (!converter.ok) return converter;
-  if (converter.value !== undefined) return success(converter.value);
+  if (fromLog !== undefined) return success(fromLog);
   return isTlcDumpStart(text) ? failure(tlcDumpProblem(file)) : success(isItfStart(text) ? "itf" : "trace");
 };
 
@@ -44,7 +42,7 @@ export const classifyFiles = async (files: readonly string[], spec: Spec): Promi
   return kinds;
 };
 
-/** Returns the converter of files that are all logs. If it cannot be loaded, their kinds say why. */
+/** Returns the converter of files that are all logs. */
 export const converterOf = (kinds: FileKinds): LogConverter | undefined => {
   const converters = kinds.flatMap(([, kind]) =>
     kind.ok && typeof kind.value !== "string" ? kind.value : [],
@@ -53,8 +51,8 @@ export const converterOf = (kinds: FileKinds): LogConverter | undefined => {
 };
 
 /**
- * Returns whether `classifyFile` would give all files to a converter, if there is one. Files are grouped into runs
- * before the converter is looked for. Unreadable files are reported later, by the reader.
+ * Returns whether `classifyFile` would give all files to a converter, if there is one. Unreadable files
+ * are reported later, by the reader.
  */
 export const areLogs = async (files: readonly string[]): Promise<boolean> => {
   for (const file of files)

@@ -14,7 +14,7 @@ import {
   findPossibleHoles,
   type RotationProblems,
 } from "../../../traces/files/rotationProblems.ts";
-import { findSimilarNames } from "../../../traces/files/similarNames.ts";
+import { areNumberedByHand, findSimilarNames } from "../../../traces/files/similarNames.ts";
 import { readTextPrefix } from "../../../traces/files/regularFile.ts";
 import { tryOrNull } from "../../common/files.ts";
 import { areLogs } from "./fileKind.ts";
@@ -103,7 +103,7 @@ export const similarNameWarnings = async (
       : "otherwise name them alike, such as node-1.log and node-2.log";
   const warnings: Problem[] = [];
   for (const { files: group, hasCurrentFile } of groups) {
-    if (!(await areLogs(group.slice(0, 2)))) continue;
+    if (areNumberedByHand(group) || !(await areLogs(group.slice(0, 2)))) continue;
     // Jepsen does not rotate histories, and collections of them are numbered.
     if (!hasCurrentFile && (await hasInvocation(group[0] ?? ""))) continue;
     // Next to `app.log`, a file with the same times may be a copy of it.

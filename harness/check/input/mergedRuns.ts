@@ -230,12 +230,13 @@ export const mergeInput = async (
 /** Logs for which `fromRun` returns only a timeline have no verdict, so nothing else in the report names them. */
 const warnNotValidated = (file: string, { traces, story: timeline }: RunTraces): readonly Problem[] => {
   if (traces.length > 0 || timeline === undefined) return [];
-  const message = `this run was not validated: ${timeline[0]?.text ?? "fromRun returned no event"}`;
+  const reason = timeline[0]?.text ?? "fromRun returned no event";
   return [
     {
       code: "VAC019",
       file,
-      message,
+      message: `this run was not validated: ${reason}`,
+      about: [reason],
       repair: "Pass only logs for which fromRun returns events.",
       advisory: true,
     },

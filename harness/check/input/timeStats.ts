@@ -1,7 +1,7 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { FIRST_DATE, TimeOffset } from "../../../traces/ordering/printedTimes.ts";
-import type { TimeUse } from "../../../traces/ordering/readingDoubts.ts";
+import { SHORT_DEADLINE, type TimeUse } from "../../../traces/ordering/readingDoubts.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
 
 /** A summary of the timestamps of one trace, which shows whether they may have been misread. */
@@ -16,8 +16,6 @@ export interface TimeStats {
   readonly unlikely?: number;
   /** Set if all times are dates or 0, but not all of one kind, as if some were in seconds or were missing. */
   readonly hasMixedUnits?: true;
-  /** Set if the run, or one of its logs, has several times that are all whole seconds. */
-  readonly wholeSeconds?: true;
   /** Set if the times of some log are those of its records, which have only whole seconds. */
   readonly isRounded?: true;
   /** The largest amount by which `at` decreases within a log. */
@@ -35,6 +33,7 @@ export interface TimeStats {
 export const timeUseOf = ({ skew, deadlines = {} }: Partial<Declarations> = {}): TimeUse => ({
   skew,
   hasDeadlines: Object.values(deadlines).some(({ ms }) => ms !== undefined),
+  hasShortDeadline: Object.values(deadlines).some(({ ms = Infinity }) => ms < SHORT_DEADLINE),
 });
 
 /** Returns whether a time is a date from 2001 to 2065, in a unit of the given number of milliseconds. */
@@ -59,18 +58,10 @@ const MAX_TIME = 1e13;
 interface LogTimes {
   /** Whether the log needs no further times. */
   isTimed: boolean;
-  /** The number of its times, or -Infinity unless they are all whole seconds. */
-  wholeSeconds: number;
   readonly offset: TimeOffset;
   /** The latest `at` of each node. */
   readonly latest: Map<string | undefined, number>;
 }
-
-const wholeSecondsOf = (logs: readonly LogTimes[]): Pick<TimeStats, "wholeSeconds"> => {
-  const counts = logs.map(({ wholeSeconds }) => wholeSeconds);
-  const total = counts.reduce((sum, count) => sum + count, 0);
-  return [total, ...counts].some((count) => count > 1) ? { wholeSeconds: true } : {};
-};
 
 const countOperation = (
   counts: Record<keyof TimeStats["operations"], number>,
@@ -98,7 +89,6 @@ export const createTimeCollector = () => {
     if (first === undefined && event.action === "Init") return;
     const log = logs.get(file) ?? {
       isTimed: false,
-      wholeSeconds: 0,
       offset: new TimeOffset(),
       latest: new Map<string | undefined, number>(),
     };
@@ -110,7 +100,6 @@ export const createTimeCollector = () => {
     const last = ended ?? first;
     totals.count += 1;
     if ((kinds & OTHER_TIME) === 0) kinds |= kindOfTime(first) | kindOfTime(last);
-    log.wholeSeconds = first % 1000 === 0 && last % 1000 === 0 ? log.wholeSeconds + 1 : -Infinity;
     log.offset.add(last, printed);
     totals.min = Math.min(totals.min, first);
     totals.max = Math.max(totals.max, last);
@@ -132,7 +121,6 @@ export const createTimeCollector = () => {
       ...(totals.count === 0 && { min: 0, max: 0 }),
       ...(unlikely !== undefined && { unlikely }),
       ...((kinds & OTHER_TIME) === 0 && (kinds & (kinds - 1)) !== 0 && { hasMixedUnits: true as const }),
-      ...wholeSecondsOf([...logs.values()]),
       ...([...logs.values()].some(({ offset }) => offset.isRounded) && { isRounded: true as const }),
       ...(untimedLog !== undefined && { untimedLog }),
       isDistributed: logs.size > 1 || [...logs.values()].some(({ latest }) => latest.size > 1),

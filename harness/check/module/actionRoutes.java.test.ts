@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { doubtProblems } from "../../common/edition.ts";
+import { doubtProblems } from "../../common/doubts.ts";
 import { leafOccurrences, NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
 import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { applyDeclarations } from "../input/applyDeclarations.ts";
@@ -231,16 +231,15 @@ test.each([
 });
 
 test.each([
-  [undefined, "conforms"],
-  [{ acknowledge: [] }, "inconclusive"],
-  [{ acknowledge: [{ code: "SPC054", reason: "h is an input." }] }, "conforms"],
-])("with the edition %j, a run that logs an unassigned variable: %s", async (edition, verdict) => {
-  const spec = await load(tla`${NEXT}  Top == Next \/ A \/ R`, { edition: () => edition });
+  [[], "inconclusive"],
+  [[{ code: "SPC054", reason: "h is an input." }], "conforms"],
+])("acknowledging %j, a run that logs an unassigned variable: %s", async (acknowledge, verdict) => {
+  const spec = await load(tla`${NEXT}  Top == Next \/ A \/ R`, { acknowledge });
   const events = [
     { action: "A", state: { h: 7 } },
     { action: "R", state: { x: 0 } },
     { action: "R", state: { h: 7 } },
   ];
   expect(await verdictsOf(spec, events)).toBe(`${verdict} conforms diverges`);
-  expect(doubtProblems(spec.warnings, edition)).toEqual([]);
+  expect(doubtProblems(spec.warnings, acknowledge)).toEqual([]);
 });

@@ -3,7 +3,7 @@ import type { LogConverter } from "../../../traces/logs/converters/converter.ts"
 import { findMixedZones } from "../../../traces/logs/patterns/mixedZones.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { memoizeByIdentity } from "../../common/collections.ts";
-import { isDoubt, scopeOf, type Edition } from "../../common/edition.ts";
+import { isDoubt, scopeOf } from "../../common/doubts.ts";
 import { applyAcknowledgements, isAcknowledged, type Acknowledgement } from "../../common/warnings.ts";
 import { cycleWarnings } from "../module/silentSteps.ts";
 import { sumCoverage } from "./coverage.ts";
@@ -26,9 +26,8 @@ export interface WarningSources {
     readonly coverage?: CoverageReport;
     /** Set if logs are read through `fromRun`, and so never streamed. */
     readonly usesFromRun?: true;
-    readonly edition?: Edition | undefined;
-    /** The warnings that the config file acknowledges. */
-    readonly acknowledge?: readonly Acknowledgement[];
+    /** The warnings that the user acknowledges. */
+    readonly acknowledge?: readonly Acknowledgement[] | undefined;
     /** A stored result lacks it, because it needs the records of the logs. */
     readonly advise?: LogConverter["advise"];
   };
@@ -63,7 +62,7 @@ export const collectWarnings = memoizeByIdentity((result: WarningSources): reado
   let targetsOfFile: ReturnType<typeof createFileLookup> | undefined;
   const byTable = (problem: Problem): ScopedWarning => {
     const { file, files = file === undefined ? undefined : [file], about } = problem;
-    const kind = spec.edition && scopeOf(problem);
+    const kind = scopeOf(problem);
     const logsVariable = ({ outcome }: ValidatedTrace): boolean =>
       about?.some((name) => Object.hasOwn(outcome.facts.variables, name)) !== false;
     if (kind === undefined || kind === "unvalidated") return { problem, scope: [] };
@@ -85,7 +84,7 @@ export const collectWarnings = memoizeByIdentity((result: WarningSources): reado
       ...all.map((problem) =>
         isOfRun(problem) ? { problem, scope: [], isSummary: true } : byTable(problem),
       ),
-      ...(spec.edition && all.some(isOfRun) ? counted.flatMap(ofRun) : []),
+      ...(all.some(isOfRun) ? counted.flatMap(ofRun) : []),
     ];
   };
   const cycles = counted.flatMap(({ file, outcome: { circles } }) =>
@@ -172,7 +171,7 @@ const readerWarnings = (trace: ValidatedTrace): readonly ScopedWarning[] =>
 /** No row is suggested for a doubt that the user has acknowledged. */
 const withAdvice = (
   warnings: readonly ScopedWarning[],
-  { advise, edition, acknowledge = edition?.acknowledge }: WarningSources["spec"],
+  { advise, acknowledge }: WarningSources["spec"],
 ): readonly ScopedWarning[] => {
   if (advise === undefined) return warnings;
   const open = warnings.filter(

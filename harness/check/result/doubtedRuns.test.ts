@@ -2,11 +2,9 @@ import { expect, test } from "vitest";
 import type { Problem } from "../../../traces/problem.ts";
 import type { TimeStats } from "../input/timeStats.ts";
 import { collectWarnings, type WarningSources } from "./checkWarnings.ts";
-import { addDoubt, finalAlready, finalVerdicts, unvalidatedRunProblems } from "./doubtedRuns.ts";
+import { addDoubt, finalVerdicts, unvalidatedRunProblems } from "./doubtedRuns.ts";
 import { NO_STATS, NO_SUMS } from "./outcomeFolder.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";
-
-const EDITION = { acknowledge: [] };
 
 const run = (file: string, input?: string, times?: TimeStats): ValidatedTrace => ({
   file,
@@ -28,7 +26,6 @@ const resultOf = (traces: readonly ValidatedTrace[], ...warnings: readonly Probl
     warnings: [],
     times: { deadline: 60_000 },
     uncheckedChoices: [],
-    edition: EDITION,
   },
   traces,
   report: { warnings },
@@ -85,9 +82,4 @@ test("a doubt about the unit of times spares a log with dates", () => {
   });
   const runs = [run("dates.log", undefined, from(Date.UTC(2026, 0))), run("numbers.log", undefined, from(1))];
   expect(doubted(resultOf(runs))).toEqual(["numbers.log"]);
-});
-
-test("a pass is final before the check ends only without the edition", () => {
-  expect(finalAlready(run("a.log"), undefined)).toHaveLength(1);
-  expect(finalAlready(run("a.log"), EDITION)).toEqual([]);
 });

@@ -1,15 +1,7 @@
 import type { Problem } from "../../../traces/problem.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import { memoizeByIdentity } from "../../common/collections.ts";
-import {
-  affects,
-  describeDoubt,
-  doubtProblems,
-  GUESS,
-  openDoubts,
-  scopeOf,
-  type Edition,
-} from "../../common/edition.ts";
+import { affects, describeDoubt, doubtProblems, GUESS, openDoubts, scopeOf } from "../../common/doubts.ts";
 import { collectWarnings, inputOf, WHOLE_CHECK, type Target, type WarningSources } from "./checkWarnings.ts";
 import type { TraceOutcome, ValidatedTrace } from "./traceOutcome.ts";
 import { decideTraceVerdict, NO_SEARCH } from "./traceVerdict.ts";
@@ -26,8 +18,8 @@ export type FinalResult = Readonly<Record<"traces" | "totals", readonly FinalTra
 /** Makes each verdict inconclusive that an open doubt affects. Cached verdicts and shard results precede this step. */
 export const finalVerdicts = memoizeByIdentity((result: WarningSources): FinalResult => {
   const { spec, traces, totals = [] } = result;
-  const open = (spec.edition ? collectWarnings(result) : []).flatMap(({ problem, scope }) =>
-    openDoubts([problem], spec.edition).length === 0 ? [] : scope.map((target) => ({ target, problem })),
+  const open = collectWarnings(result).flatMap(({ problem, scope }) =>
+    openDoubts([problem], spec.acknowledge).length === 0 ? [] : scope.map((target) => ({ target, problem })),
   );
   if (open.length === 0) return { traces, totals } as FinalResult;
   const byTarget = groupBy(open, ({ target }) => target);
@@ -45,12 +37,8 @@ export const finalVerdicts = memoizeByIdentity((result: WarningSources): FinalRe
   return { traces: traces.map(decide) as FinalTrace[], totals: totals.map(decide) as FinalTrace[] };
 });
 
-/** Returns a run if its verdict is final before the check has ended. With the edition, a later doubt may withdraw it. */
-export const finalAlready = (trace: ValidatedTrace, edition: Edition | undefined): readonly FinalTrace[] =>
-  edition === undefined || trace.outcome.report.verdict === "inconclusive" ? [trace as FinalTrace] : [];
-
 /**
- * With the edition, a check does not pass if a doubt concerns input that has no verdict. A partial result, such
+ * A check does not pass if a doubt concerns input that has no verdict. A partial result, such
  * as that of a shard, also has the doubts about files that it has left out on purpose.
  */
 export const unvalidatedRunProblems = (result: WarningSources, isPartial = false): readonly Problem[] =>
@@ -59,7 +47,7 @@ export const unvalidatedRunProblems = (result: WarningSources, isPartial = false
       const isOwn = !isPartial || scopeOf(problem) === "unvalidated";
       return isOwn && scope.length === 0 && !isSummary && affects(problem, "conforms") ? problem : [];
     }),
-    result.spec.edition,
+    result.spec.acknowledge,
   );
 
 /** Withdraws the verdict of a run. The reason follows "all events match the spec, but", or the place of the mismatch. */

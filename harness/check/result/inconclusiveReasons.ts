@@ -20,7 +20,7 @@ import { findTypeMismatches } from "../input/values/typeHints.ts";
 import type { InconclusiveReason, SegmentResult } from "../search/segmentResult.ts";
 
 // The reasons for an inconclusive verdict that come from the input or the spec. The search returns its own in
-// `SegmentResult.doubt`. Unlike the doubts of the edition, they always apply.
+// `SegmentResult.doubt`. Unlike the doubts that are warnings, they cannot be acknowledged.
 
 type Gaps = Pick<TraceSource, "gap" | "midRunStart">;
 

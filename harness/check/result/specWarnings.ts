@@ -197,13 +197,18 @@ const warnLiveness = (liveness: readonly UncheckedPart[], spec: LoadedSpec): rea
 /** The last state of a complete run lasts forever, which the SPECIFICATION itself may not allow. */
 const warnFairness = (spec: LoadedSpec): readonly Problem[] => {
   const { cfg, model, declarations } = spec;
-  const parts = declarations?.complete ? translateRestrictions(cfg, model).liveness : [];
+  const name = cfg.specification ?? "";
+  const isOwn = (part: { readonly name: string }): boolean => part.name === name;
+  const { obligations, unsupported } = obligationsOf(spec);
+  const liveness = declarations?.complete ? translateRestrictions(cfg, model).liveness : [];
+  const parts = obligations.some(isOwn) ? unsupported.filter(isOwn) : liveness;
   if (parts.length === 0) return [];
   return [
     {
       code: "CFG041",
       file: cfg.file,
-      message: `SPECIFICATION ${cfg.specification ?? ""}: ${formatParts(parts, spec)} is not checked at the end of a complete run`,
+      message: `SPECIFICATION ${name}: ${formatParts(parts, spec)} is not checked at the end of a complete run`,
+      about: [name],
       repair:
         "Use INIT and NEXT in the cfg for traces, and list what must have happened as a PROPERTY (docs/obligations.md).",
       advisory: true,
@@ -221,6 +226,7 @@ const warnUncheckedParts = (
     ...locateInCfg(group[0].name, spec.cfg),
     message: `PROPERTY ${group[0].name}: ${formatParts(group, spec)} is not checked: ${reason}`,
     repair: `Remove ${group[0].name} from the cfg that is used for traces, and check it in a model.`,
+    about: [group[0].name],
   }));
 
 const locateInCfg = (name: string, { file, positions }: Cfg): Pick<Problem, "file" | "line"> => {

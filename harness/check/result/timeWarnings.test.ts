@@ -45,7 +45,6 @@ test.each<readonly [string, readonly Entry[], TimeSettings, string]>([
   ["responses in microseconds", [{ began: NOW, ended: NOW * 1000 }], {}, "different units"],
   ["invocations at 0", [{ began: 0, ended: NOW }], {}, "different units"],
   ["a client with seconds", operations(NOW, NOW / 1000), {}, "different units"],
-  ["a clock that is coarser than a deadline", at(NOW, NOW + 1000), { deadline: 9999 }, "whole seconds"],
   ["dates next to uptimes", inTwoLogs(at(NOW, 2000)), { skew: 5 }, "kinds of clock"],
   ["equal times", at(2026, 2026), DEADLINE, "the same time"],
   ["times that fromHistory separated", operations(7, 7.000001), DEADLINE, "almost the same time"],
@@ -62,7 +61,7 @@ test.each<readonly [string, readonly Entry[], TimeSettings, string]>([
 
 test.each<readonly [string, readonly Entry[], TimeSettings]>([
   ["nanoseconds since the start", operations(0, 5e6, 2e9, 2e12), {}],
-  ["whole seconds for a long deadline", at(NOW, NOW + 20_000), { deadline: 10_000 }],
+  ["whole seconds, which get a second reading instead", at(NOW, NOW + 20_000), { deadline: 9999 }],
   ["whole seconds in all logs", inTwoLogs(at(NOW, NOW + 1000, NOW + 2000)), { skew: 5 }],
   ["a run that is longer than the skew", inTwoLogs(at(1, 7)), { skew: 5 }],
   ["milliseconds", inUnit(1), DEADLINE],
@@ -106,7 +105,7 @@ test("doubts the unit of a run within the skew, but not that of syslog's dates",
 test.each<readonly [number, TimeSettings, number]>([
   [1000, { skew: 1000 }, 0],
   [1000, { deadline: 10_000 }, 0],
-  [1000, { deadline: 9999 }, 1],
+  [1000, { deadline: 9999 }, 0],
   [1, { skew: 1000 }, 1],
 ])(
   "equal times that are printed in units of %i ms have with %j %i warnings",

@@ -35,14 +35,13 @@ export const timeWarnings = (
     .toSorted((left, right) => (left.file < right.file ? -1 : 1));
   // These can also cause a divergence.
   const ofAnyVerdict = [findWrongUnit, findMixedUnits];
-  const findings = [...ofAnyVerdict, findCoarseClock, findEqualTimes, findMissingTimes, findStepBack].map(
-    (find) =>
-      timed.flatMap(({ file, times, conforms }) => {
-        const skew = times.isDistributed ? settings.skew : undefined;
-        const finding =
-          conforms || ofAnyVerdict.includes(find) ? find(times, { ...settings, skew }) : undefined;
-        return finding === undefined ? [] : { file, ...finding };
-      }),
+  const findings = [...ofAnyVerdict, findEqualTimes, findMissingTimes, findStepBack].map((find) =>
+    timed.flatMap(({ file, times, conforms }) => {
+      const skew = times.isDistributed ? settings.skew : undefined;
+      const finding =
+        conforms || ofAnyVerdict.includes(find) ? find(times, { ...settings, skew }) : undefined;
+      return finding === undefined ? [] : { file, ...finding };
+    }),
   );
   const warnings = findings.flatMap(([first, ...others]) => {
     if (first === undefined) return [];
@@ -109,21 +108,6 @@ const findMixedUnits = (times: TimeStats, settings: TimeSettings): Finding | und
   };
 };
 
-/** Whole seconds measure a longer deadline with an error of less than a tenth. */
-const MIN_COARSE_DEADLINE = 10_000;
-
-/** A divergence gets a second reading instead. */
-const findCoarseClock = (times: TimeStats, { deadline = Infinity }: TimeSettings): Finding | undefined =>
-  (times.isRounded ?? (times.wholeSeconds !== undefined && hasDates(times))) &&
-  times.max > times.min &&
-  deadline < MIN_COARSE_DEADLINE
-    ? {
-        message: `a log has only whole seconds, which cannot show whether the deadline of ${formatMilliseconds(deadline)} was met`,
-        repair: "Log the milliseconds too.",
-        advisory: true,
-      }
-    : undefined;
-
 /** Times count as equal if they are less than this many milliseconds apart on average, as fromHistory separates equal times. */
 const MIN_INTERVAL = 1e-4;
 
@@ -133,9 +117,8 @@ const findEqualTimes = (times: TimeStats, settings: TimeSettings): Finding | und
   const areEqual = usesDurations(times, settings)
     ? max - min < count * interval
     : max === min && (operations.count > 1 || settings.skew !== undefined);
-  // A run may well be shorter than a second.
-  const isShort = times.isRounded === true && (settings.deadline ?? Infinity) >= MIN_COARSE_DEADLINE;
-  if (count < 2 || !areEqual || isShort) return undefined;
+  // A run may well be shorter than a second. If a deadline is too, the run gets a second reading.
+  if (count < 2 || !areEqual || times.isRounded === true) return undefined;
   return {
     message: `all ${count} events with a time have ${max === min ? "" : "almost "}the same time, ${min}, so their times constrain nothing`,
     repair: "Check the field and the unit of the times, and that the clock is read for each event.",

@@ -43,30 +43,35 @@ Twice == (\E m \in {1} : x' = m) /\ (\E m \in {2} : y' = m)
 Next == Take \/ Twice \/ \E m \in {1, 2, 3} : Send(m) \/ Post(m)
 ====`;
 
+const SETTINGS = [
+  ["", [], "inconclusive"],
+  [", with an acknowledgement", [{ code: "TRC076", reason: "Known." }], "conforms"],
+] as const;
+
 const compose = {
   Implicit: ["Send", "Take"],
   Passed: ["Post", { action: "Take", args: { m: "m" } }],
   Withheld: ["Post", { action: "Take", args: {} }],
 };
 
-test.each([
-  [undefined, "conforms"],
-  [2027, "inconclusive"],
-])("an argument that leaves a choice of its name open is a doubt (edition %s)", (edition, doubted) => {
-  const verdicts = {
-    Implicit: doubted,
-    "Twice | Post": doubted,
-    Send: "conforms",
-    Passed: "diverges",
-    Withheld: "conforms",
-    "Take | Post": "conforms",
-  };
-  const events = Object.keys(verdicts).map((action) => ({ action, args: { m: 3 } }));
-  expect(check(SPEC, { edition, compose }, events)).toEqual({
-    verdicts: Object.values(verdicts),
-    doubted: ["Twice.m", "Take.m"],
-  });
-});
+test.each(SETTINGS)(
+  "an argument that leaves a choice of its name open is a doubt%s",
+  (_, acknowledge, doubted) => {
+    const verdicts = {
+      Implicit: doubted,
+      "Twice | Post": doubted,
+      Send: "conforms",
+      Passed: "diverges",
+      Withheld: "conforms",
+      "Take | Post": "conforms",
+    };
+    const events = Object.keys(verdicts).map((action) => ({ action, args: { m: 3 } }));
+    expect(check(SPEC, { acknowledge, compose }, events)).toEqual({
+      verdicts: Object.values(verdicts),
+      doubted: ["Twice.m", "Take.m"],
+    });
+  },
+);
 
 const TESTS = String.raw`---- MODULE Net ----
 VARIABLE x
@@ -80,22 +85,22 @@ Blocked == x = 0 /\ \/ Has(1) /\ Has(4) /\ x' = 9
 Next == Inline \/ Called \/ Blocked
 ====`;
 
-test.each([
-  [undefined, "conforms"],
-  [2027, "inconclusive"],
-])("a choice that a branch tests twice must pass one of the tests (edition %s)", (edition, doubted) => {
-  const events = ["Inline", "Called", "Blocked"].flatMap((action) =>
-    [1, 2, 3].map((m) => ({ action, args: { m }, state: { x: 9 } })),
-  );
-  const passing = [doubted, doubted, "diverges"];
-  expect(check(TESTS, { edition }, events).verdicts).toEqual([
-    ...passing,
-    ...passing,
-    "diverges",
-    "diverges",
-    "diverges",
-  ]);
-});
+test.each(SETTINGS)(
+  "a choice that a branch tests twice must pass one of the tests%s",
+  (_, acknowledge, doubted) => {
+    const events = ["Inline", "Called", "Blocked"].flatMap((action) =>
+      [1, 2, 3].map((m) => ({ action, args: { m }, state: { x: 9 } })),
+    );
+    const passing = [doubted, doubted, "diverges"];
+    expect(check(TESTS, { acknowledge }, events).verdicts).toEqual([
+      ...passing,
+      ...passing,
+      "diverges",
+      "diverges",
+      "diverges",
+    ]);
+  },
+);
 
 const KINDS = String.raw`---- MODULE Net ----
 VARIABLES bag, names
@@ -107,23 +112,23 @@ Crash(m) == UNCHANGED <<bag, names>>
 Next == Deliver \/ Take \/ (\E m \in {"a", "b"} : Nack(m)) \/ \E m \in {"n1", "n2"} : Crash(m)
 ====`;
 
-test.each([
-  [undefined, "conforms"],
-  [2027, "inconclusive"],
-])("a parameter leaves an unrelated choice of another alternative open (edition %s)", (edition, doubted) => {
-  const EMPTY = { "#set": [] };
-  const runs = [
-    { action: "Nack | Deliver", args: { m: "b" } },
-    { action: "Take | Crash", args: { m: "n1" }, state: { names: EMPTY } },
-    { action: "Nack | Take", args: { m: "b" } },
-    { action: "Deliver", args: { m: "b" } },
-    [
-      { action: "Crash", args: { m: "n1" } },
-      { action: "Take", args: { m: "a" } },
-    ],
-  ];
-  expect(check(KINDS, { edition }, runs)).toEqual({
-    verdicts: [doubted, doubted, "diverges", "diverges", "conforms"],
-    doubted: ["Deliver.m", "Take.m"],
-  });
-});
+test.each(SETTINGS)(
+  "a parameter leaves an unrelated choice of another alternative open%s",
+  (_, acknowledge, doubted) => {
+    const EMPTY = { "#set": [] };
+    const runs = [
+      { action: "Nack | Deliver", args: { m: "b" } },
+      { action: "Take | Crash", args: { m: "n1" }, state: { names: EMPTY } },
+      { action: "Nack | Take", args: { m: "b" } },
+      { action: "Deliver", args: { m: "b" } },
+      [
+        { action: "Crash", args: { m: "n1" } },
+        { action: "Take", args: { m: "a" } },
+      ],
+    ];
+    expect(check(KINDS, { acknowledge }, runs)).toEqual({
+      verdicts: [doubted, doubted, "diverges", "diverges", "conforms"],
+      doubted: ["Deliver.m", "Take.m"],
+    });
+  },
+);

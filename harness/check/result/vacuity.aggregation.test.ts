@@ -69,10 +69,9 @@ test("ignores diverging and negative traces when determining what was covered", 
   ]);
 });
 
-test("reports a negative trace that conforms, and ignores what it covers", () => {
+test("ignores what a negative trace that conforms covers", () => {
   const messages = warnings(trace("a", "A"), trace("b", "B", { expected: true }));
-  expect(messages[0]).toBe("VAC012 this negative trace conforms, but its header expects a divergence: b");
-  expect(messages).toHaveLength(3);
+  expect(messages).toEqual(warnings(trace("a", "A")));
 });
 
 test("does not depend on the order of the traces", () => {

@@ -84,7 +84,6 @@ describe("vacuity warnings", () => {
     ],
     ["no matched events", { conformingTraces: [], validatedCount: 2, matched: 0 }, ["VAC010"]],
     ["no validated traces", { conformingTraces: [], validatedCount: 0, matched: 0 }, ["VAC010"]],
-    ["a negative trace that conforms", { unexpectedPasses: ["b"], negativeCount: 1 }, ["VAC012"]],
     ["only negative traces", { conformingTraces: [], validatedCount: 0, matched: 0, negativeCount: 2 }, []],
     ["matched events but no conforming trace", { conformingTraces: [], validatedCount: 1, matched: 1 }, []],
     ["exactly half of the steps are silent", { silentSteps: 3 }, []],

@@ -45,8 +45,6 @@ export interface VacuityInput {
   readonly silentSteps?: number;
   /** The actions of the silent steps. */
   readonly silentActions?: ReadonlySet<string>;
-  /** The traces that conform although their headers expect a divergence. No other field counts them. */
-  readonly unexpectedPasses?: readonly string[];
   /** The number of negative traces, whether or not they diverge. */
   readonly negativeCount?: number;
 }
@@ -102,9 +100,6 @@ export const collectVacuityInput = (
       ...silent.flatMap(({ taken }) => taken.map(({ action }) => action)),
       ...loggedCounts.flatMap(([action, { silent: count = 0 }]) => (count > 0 ? action : [])),
     ]),
-    unexpectedPasses: allConformingTraces
-      .filter(({ outcome }) => outcome.expected && outcome.report.expected?.file === undefined)
-      .map(({ file }) => file),
     negativeCount: traces.length - positiveTraces.length,
   };
 };
@@ -143,11 +138,8 @@ type ActionShape = Pick<ActionOccurrence, "name" | "path" | "leaf"> & {
  * (docs/reference/results.md).
  */
 export const collectVacuityWarnings = (input: VacuityInput, spec: SpecShape): readonly Problem[] => {
-  const { conformingTraces, unexpectedPasses = [] } = input;
-  const negativeTraceWarnings = warnUnexpectedPasses(unexpectedPasses);
-  if (conformingTraces.length === 0) return [...negativeTraceWarnings, ...warnNothingMatched(input)];
+  if (input.conformingTraces.length === 0) return warnNothingMatched(input);
   return [
-    ...negativeTraceWarnings,
     ...warnFullyStuttering(input),
     ...warnMostlyStuttering(input),
     ...warnUnloggedVariables(input, spec),
@@ -191,15 +183,6 @@ const warnNothingMatched = ({
     validatedCount === 0 || hasOnlyErrors
       ? "Fix the reported errors first."
       : "Compare the spec's initial state and constants with those of the implementation.",
-  );
-};
-
-const warnUnexpectedPasses = (files: readonly string[]): readonly Problem[] => {
-  if (files.length === 0) return [];
-  return createWarning(
-    "VAC012",
-    `${files.length === 1 ? "this negative trace conforms, but its header expects" : "these negative traces conform, but their headers expect"} a divergence: ${joinNames(files)}`,
-    "Correct `expect` in the header, or find out why the spec allows the faulty behaviour.",
   );
 };
 

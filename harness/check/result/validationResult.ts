@@ -20,7 +20,6 @@ import { timeSettingsOf } from "./timeWarnings.ts";
 import { sumActions, type ValidatedTrace } from "./traceOutcome.ts";
 import { findCheckedArguments, findStoredArguments } from "../module/analysis/checkedArguments.ts";
 import { findUncheckedChoices } from "./uncheckedChoices.ts";
-import { withEditionAdvice } from "../../common/edition.ts";
 import { collectWarnings, totalCoverage, type WarningSources } from "./checkWarnings.ts";
 import { finalVerdicts, unvalidatedRunProblems, type FinalTrace } from "./doubtedRuns.ts";
 import { memoize, memoizeByIdentity } from "../../common/collections.ts";
@@ -30,7 +29,7 @@ import { combineQuotes, restoreQuotes, type StoredQuotes } from "./storedQuotes.
 export const isDiverging = ({ outcome }: ValidatedTrace): boolean => outcome.report.verdict === "diverges";
 
 /**
- * The results of validating a set of traces, before the edition is applied. Shards store it as JSON. Its verdicts are
+ * The results of validating a set of traces, before doubts are applied. Shards store it as JSON. Its verdicts are
  * not final: every output takes them from `finalVerdicts`, or from the report that `buildCheckReport` builds with it.
  */
 export interface ValidationResult extends WarningSources, StoredQuotes {
@@ -83,7 +82,7 @@ export type SpecSummary = WarningSources["spec"] & {
 
 export const summarizeSpec = (spec: LoadedSpec, coverage?: CoveragePlan): SpecSummary => ({
   ...analyzeSpec(spec),
-  edition: spec.declarations?.edition?.(),
+  acknowledge: spec.declarations?.acknowledge,
   advise: spec.declarations?.fromLog?.advise,
   ...(coverage && { coverage: createEmptyCoverage(coverage, spec) }),
 });
@@ -176,10 +175,7 @@ export const buildCheckReport = (result: ValidationResult, { isShard = false } =
     ...report,
     ...(streaming && { streaming }),
     errors: restoreQuotes([...report.errors, ...unmet, ...unvalidated, ...acceptedNegatives], result),
-    warnings: applyAcknowledgements(
-      withEditionAdvice(restoreQuotes(listed, result), spec.edition),
-      spec.edition?.acknowledge ?? spec.acknowledge,
-    ),
+    warnings: applyAcknowledgements(restoreQuotes(listed, result), spec.acknowledge),
   };
 };
 
@@ -198,18 +194,26 @@ const withRunsReadWhole = (
   return sumStreaming([{ streamed, reasons: [...reasons, describeHeldRuns(reason, count, fromLogs)] }]);
 };
 
-/** A run in `mustReject` that conforms is an error. For a header's `expect`, it is the warning VAC012. */
-const acceptedNegativeProblems = ({ outcome: { report } }: FinalTrace): readonly Problem[] => {
-  const { file, line } = report.expected ?? {};
-  if (file === undefined || report.verdict !== "conforms") return [];
+/** A negative trace that conforms is an error, whether `mustReject` or its own header says that it must not. */
+const acceptedNegativeProblems = (trace: FinalTrace): readonly Problem[] => {
+  const { expected, verdict } = trace.outcome.report;
+  if (expected === undefined || verdict !== "conforms") return [];
+  const { file, line } = expected;
   return [
-    {
-      code: "VAC014",
-      file,
-      line,
-      message: "this line must be rejected according to mustReject, but the run conforms",
-      repair: "Find out whether the line is skipped, or why the spec allows the faulty behaviour.",
-    },
+    file === undefined
+      ? {
+          code: "VAC012",
+          file: trace.file,
+          message: "this negative trace conforms, but its header expects a divergence",
+          repair: "Correct `expect` in the header, or find out why the spec allows the faulty behaviour.",
+        }
+      : {
+          code: "VAC014",
+          file,
+          line,
+          message: "this line must be rejected according to mustReject, but the run conforms",
+          repair: "Find out whether the line is skipped, or why the spec allows the faulty behaviour.",
+        },
   ];
 };
 
@@ -249,8 +253,7 @@ export const combineResults = (
     (name) => traces.findIndex(({ file }) => file === name),
   );
   return {
-    // With `--spec`, only a part that has logs reads the config file.
-    spec: (partialResults.find(({ spec }) => spec.edition) ?? first).spec,
+    spec: first.spec,
     traces,
     ...(totals.length > 0 && { totals }),
     ...combineQuotes(partialResults),

@@ -8,10 +8,10 @@ export const VERDICTS_FILE = "verdicts.ndjson";
 
 const CHUNK_LENGTH = 1 << 16;
 
-/** Replaces the verdicts in a run directory, or with the flag "a" adds to them. */
-export const writeVerdicts = (runDir: string, traces: readonly FinalTrace[], flag: "w" | "a" = "w"): void => {
-  if (flag === "w") mkdirSync(runDir, { recursive: true });
-  const descriptor = openSync(path.join(runDir, VERDICTS_FILE), flag);
+/** Replaces the verdicts in a run directory. */
+export const writeVerdicts = (runDir: string, traces: readonly FinalTrace[]): void => {
+  mkdirSync(runDir, { recursive: true });
+  const descriptor = openSync(path.join(runDir, VERDICTS_FILE), "w");
   try {
     // The millions of runs in a large log share a few outcomes.
     const texts = new Map<FinalTrace["outcome"], string>();

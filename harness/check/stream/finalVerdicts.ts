@@ -19,7 +19,7 @@ import type { StreamRun } from "./runTable.ts";
 import type { Decision, StreamResults } from "./streamResults.ts";
 import { isErrorInLog } from "./toleratedErrors.ts";
 import type { StreamContext, WholeRuns } from "./wholeRuns.ts";
-import { isDoubt } from "../../common/edition.ts";
+import { isDoubt } from "../../common/doubts.ts";
 
 /** After this number of errors, further runs would probably repeat them. */
 const MAX_ERRORS = 20;

@@ -142,7 +142,7 @@ describe("the clocks of the nodes in one file", { tags: "nightly" }, () => {
     expect(report.warnings.filter(({ code }) => code === "TRC081")).toMatchObject([
       { file: "fresh.log (at 154)" },
     ]);
-    const { traces } = await execute(`${FROM_LOG}, edition: 2027`, logs, "check --every-order");
+    const { traces } = await execute(FROM_LOG, logs, "check --every-order");
     expect(traces.map(({ verdict }) => verdict)).toEqual(["inconclusive", "conforms"]);
   });
 

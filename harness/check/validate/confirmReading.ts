@@ -5,6 +5,8 @@ import {
   type SecondReading,
 } from "../../../traces/ordering/secondReadings.ts";
 import type { Mismatch } from "../../../traces/ordering/readingWatch.ts";
+import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { timeUseOf } from "../input/timeStats.ts";
 import type { Entry, Origin } from "../input/runReader.ts";
 import { isTrace } from "../input/run.ts";
@@ -20,6 +22,17 @@ const firstResultOf = ({ outcome, order }: DecidedTrace): FirstResult | undefine
   outcome.report.verdict === "conforms"
     ? { witness: order?.flatMap(({ index, tookEffect }) => (tookEffect === false ? [] : index)) ?? [] }
     : mismatchOf(outcome);
+
+/** Takes a second off each deadline. Returns undefined if one is shorter than that. */
+const withShorterDeadlines = (spec: LoadedSpec): LoadedSpec | undefined => {
+  const { declarations = NO_DECLARATIONS } = spec;
+  const entries = Object.entries(declarations.deadlines ?? {}).map(
+    ([name, deadline]) => [name, deadline.ms === undefined ? deadline : { ms: deadline.ms - 1000 }] as const,
+  );
+  return entries.some(([, { ms = 0 }]) => ms < 0)
+    ? undefined
+    : { ...spec, declarations: { ...declarations, deadlines: Object.fromEntries(entries) } };
+};
 
 /**
  * Extends a search. If the records of a run contradict the reading on which its verdict rests, the run is validated
@@ -49,17 +62,19 @@ export const withConfirmedReading =
       if (readings.length === 0) onDecided(decided);
       else waiting.push({ decided, readings });
     });
-    const { results } = await searchAgain(
-      waiting.flatMap(({ readings }) => readings.flatMap(({ trace }) => trace ?? [])),
-      {
-        search: validateSources,
-        spec,
-        session: toTrialSession(session, "second-reading"),
-      },
-    );
+    const searchReadings = async (variant: LoadedSpec, directory: string, shortensDeadlines?: true) => {
+      const traces = waiting
+        .flatMap(({ readings }) => readings)
+        .flatMap((reading) => (reading.shortensDeadlines === shortensDeadlines && reading.trace) || []);
+      const trial = { search: validateSources, spec: variant, session: toTrialSession(session, directory) };
+      return (await searchAgain(traces, trial)).results;
+    };
+    const results = await searchReadings(spec, "second-reading");
+    const shortened = withShorterDeadlines(spec);
+    const timely = shortened && (await searchReadings(shortened, "shorter-deadlines", true));
     for (const { decided, readings } of waiting) {
-      const doubts = readings.flatMap(({ doubt, trace }) => {
-        const second = trace && results.get(trace)?.outcome.report;
+      const doubts = readings.flatMap(({ doubt, trace, shortensDeadlines }) => {
+        const second = trace && (shortensDeadlines ? timely : results)?.get(trace)?.outcome.report;
         if (second?.verdict === decided.outcome.report.verdict) return [];
         // A run without its cut lines ends with a gap, which says nothing new.
         return second === undefined || second.cause === "gap"

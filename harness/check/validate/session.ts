@@ -16,8 +16,6 @@ export interface ValidationSession extends Omit<BatchSession, "coverage">, Pick<
   readonly runPrefetcher?: Pick<RunPrefetcher, "take"> | undefined;
   /** Receives each outcome. After it has returned true, the runs whose search has not begun may be left out. */
   readonly endsAt?: ((outcome: TraceOutcome) => boolean) | undefined;
-  /** Whether to add each verdict to `verdicts.ndjson` as soon as it is final. */
-  readonly storesVerdicts?: boolean;
   /** Set if the traces in memory are as they were logged, and their verdicts may be reported. */
   readonly isLogged?: true | undefined;
   /** Selects the runs of this shard. */

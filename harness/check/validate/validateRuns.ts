@@ -6,8 +6,6 @@ import { makeDirectory } from "../../common/files.ts";
 import { planCoverage } from "../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { inReportOrder, isFile, type Run } from "../input/run.ts";
-import { finalAlready } from "../result/doubtedRuns.ts";
-import { writeVerdicts } from "../result/verdictsFile.ts";
 import {
   createCostMeter,
   createReportMetadata,
@@ -31,7 +29,7 @@ export interface ValidatedRuns extends ValidationResult {
 export const validateRuns = async (
   runs: readonly Run[],
   loadedSpec: LoadedSpec,
-  { endsAt, storesVerdicts, ...options }: ValidationSession,
+  { endsAt, ...options }: ValidationSession,
 ): Promise<ValidatedRuns> => {
   const session = { ...options, meter: createCostMeter() };
   await makeDirectory(session.runDir);
@@ -42,9 +40,6 @@ export const validateRuns = async (
     isEnded ||= endsAt?.(trace.outcome) === true;
     decided.push(trace);
     if (session.counter !== undefined) session.counter.validated += 1;
-    // A check that is killed keeps these verdicts. One that ends replaces them.
-    if (storesVerdicts === true)
-      writeVerdicts(session.runDir, finalAlready(trace, loadedSpec.declarations?.edition?.()), "a");
   };
   await findCached(runs.filter(isFile), loadedSpec, session, record);
   const cached = new Set(decided.map(({ run }) => run));

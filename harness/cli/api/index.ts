@@ -55,6 +55,8 @@ export interface Options {
   readonly invariant?: readonly string[];
   /** Directories or jars that contain additional TLA+ modules. */
   readonly library?: readonly string[];
+  /** The codes of the warnings and doubts to accept, in addition to those of the config file. */
+  readonly acknowledge?: readonly string[];
   /** The directory in which each call creates its run directory. Default: `runs`. */
   readonly outDir?: string;
   /** The number of parallel TLC runs, or of workers in a single run. Default: the number of cores. */

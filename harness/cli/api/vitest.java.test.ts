@@ -240,13 +240,13 @@ beforeEach(() => { start().step("Acquire", { c: "c1" }); });`;
       const tests = `recordTrace({ spec: "Lock", file: "ignored.ndjson" });
 it.each(["Acquire", "Release"])("%s", (action) => { own.step(action, { c: "c1" }); });`;
       const warned = run(tests, { setup });
-      expect(warned.output).toMatch(/warning TRC082.*own\.ndjson/);
-      expect(warned.status).toBe(0);
+      expect(warned.output).toMatch(/own\.ndjson.*TRC082/);
+      expect(warned.status).toBe(1);
       expect(readFileSync(path.join(directory, "own.ndjson"), "utf8")).toMatch(/Acquire.*\n.*Release/);
       expect(readdirSync(directory)).not.toContain("ignored.ndjson");
       const acknowledging = (file: string) => {
         const acknowledge = [{ code: "TRC082", about: [file], reason: "CI checks it." }];
-        return run(tests, { setup, config: { edition: 2027, acknowledge } });
+        return run(tests, { setup, config: { acknowledge } });
       };
       const refused = acknowledging("other.ndjson");
       expect(refused.output).toContain('"TRC082", "about": ["own.ndjson"]');
@@ -299,14 +299,14 @@ it("responds", () => { call.hadNoEffect(); c1.take(); });`);
           config,
           options: { [version === "3.1.1" ? "workspace" : "projects"]: projects },
         });
-      const warned = runProjects([bare, heir], {});
-      expect(warned.output.match(/vitest project "\w+"/g), warned.output).toEqual(['vitest project "bare"']);
-      expect(warned.status).toBe(0);
-      const refused = runProjects([bare], { edition: 2027 });
+      const refused = runProjects([bare, heir], {});
+      expect(new Set(refused.output.match(/vitest project "\w+"/g))).toEqual(
+        new Set(['vitest project "bare"']),
+      );
       expect(refused.output).toContain("TRC082");
       expect(refused.status).toBe(1);
       const acknowledge = [{ code: "TRC082", about: ["bare"], reason: "It records nothing." }];
-      const accepted = runProjects([bare], { edition: 2027, acknowledge });
+      const accepted = runProjects([bare], { acknowledge });
       expect(accepted.output).not.toContain("TRC082");
       expect(accepted.status, accepted.output).toBe(0);
     });

@@ -53,12 +53,11 @@ export const conformance = (options: CheckOptions = {}): ConformancePlugin => {
   const plugin: ConformancePlugin & { readonly api: PluginApi } = {
     name: PLUGIN_NAME,
     api: {
-      reportUnvalidated: async (names, reporters) => {
-        const { decideDoubts, projectDoubt } = await import("./vitestDoubts.ts");
-        const { passed, lines } = await decideDoubts(names.map(projectDoubt), options);
-        if (!passed)
+      reportUnvalidated: async (names) => {
+        const { describeOpenDoubts, projectDoubt } = await import("./vitestDoubts.ts");
+        const lines = await describeOpenDoubts(names.map(projectDoubt), options);
+        if (lines.length > 0)
           throw Object.assign(new Error(lines.join("\n")), { name: "ConformanceError", stack: "" });
-        if (lines.length > 0) createPrinter(reporters)(lines);
       },
     },
     config: () => ({ test: { setupFiles: [setup, setupEnd], globalSetup, env } }),
@@ -147,10 +146,11 @@ const reportOwnFiles = async (
   options: CheckOptions,
   printLines: PrintLines,
 ): Promise<void> => {
-  const { decideDoubts, ownFileDoubt } = await import("./vitestDoubts.ts");
-  const { passed, lines } = await decideDoubts(files.map(ownFileDoubt), options);
-  if (lines.length > 0) printLines(lines);
-  if (!passed) process.exitCode = 1;
+  const { describeOpenDoubts, ownFileDoubt } = await import("./vitestDoubts.ts");
+  const lines = await describeOpenDoubts(files.map(ownFileDoubt), options);
+  if (lines.length === 0) return;
+  printLines(lines);
+  process.exitCode = 1;
 };
 
 /** A response after the end of a test may reveal that its only operation had no effect. */

@@ -21,10 +21,7 @@ export const PLUGIN_NAME = "tla-conformance";
 
 /** What the plugin offers to its global setup. */
 export interface PluginApi {
-  readonly reportUnvalidated: (
-    projectNames: readonly string[],
-    reporters: readonly unknown[],
-  ) => Promise<void>;
+  readonly reportUnvalidated: (projects: readonly string[]) => Promise<void>;
 }
 
 const PASSED = "passed";

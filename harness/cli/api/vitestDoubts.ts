@@ -1,9 +1,8 @@
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import { traceProblem } from "../../../traces/format/codes.ts";
-import { describeDoubt, openDoubts, withEditionAdvice } from "../../common/edition.ts";
-import { applyAcknowledgements, isAcknowledged } from "../../common/warnings.ts";
-import { warningLine } from "../../common/warningText.ts";
+import { describeDoubt, openDoubts } from "../../common/doubts.ts";
+import { acknowledgeCodes } from "../../common/warnings.ts";
 import { catchProblems } from "../session/command.ts";
 import { selectProject } from "../session/openProject.ts";
 import { toCommandOptions } from "./commandOptions.ts";
@@ -32,19 +31,13 @@ export const ownFileDoubt = (file: string): Problem => {
   };
 };
 
-/** Returns whether the test run passes with these doubts, and the lines to show. */
-export const decideDoubts = async (
+/** Returns a line for each doubt that fails the test run. */
+export const describeOpenDoubts = async (
   doubts: readonly Problem[],
   options: CheckOptions,
-): Promise<{ readonly passed: boolean; readonly lines: readonly string[] }> => {
+): Promise<readonly string[]> => {
   // The config files may all belong to the vitest projects.
   const selected = await catchProblems(() => selectProject(toCommandOptions(options)));
-  const project = selected.ok ? selected.value : undefined;
-  const edition = project?.declarations.edition?.();
-  const failures = openDoubts(doubts, edition).map(describeDoubt);
-  if (failures.length > 0) return { passed: false, lines: failures };
-  const lines = applyAcknowledgements(withEditionAdvice(doubts, edition), project?.acknowledge ?? [])
-    .filter((doubt) => !isAcknowledged(doubt))
-    .map(warningLine);
-  return { passed: true, lines };
+  const acknowledge = selected.ok ? selected.value.acknowledge : acknowledgeCodes(options.acknowledge);
+  return openDoubts(doubts, acknowledge).map(describeDoubt);
 };

@@ -13,6 +13,5 @@ export const setup = async (root: TestProject): Promise<void> => {
     .filter((project) => pluginsOf(project).length === 0 && !project.config.browser.enabled)
     .map(({ name }) => name);
   if (names.length > 0)
-    for (const { api } of pluginsOf(root))
-      await (api as PluginApi).reportUnvalidated(names, root.vitest.config.reporters);
+    for (const { api } of pluginsOf(root)) await (api as PluginApi).reportUnvalidated(names);
 };

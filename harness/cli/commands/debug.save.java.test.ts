@@ -77,7 +77,7 @@ test.each<[keyof typeof LOGS, string, string, RegExp]>([
 });
 
 test("a run is not saved without its doubt", async () => {
-  const config = 'edition: 2027, patterns: { "add {n}": "Add" }';
+  const config = 'patterns: { "add {n}": "Add" }';
   const saved = await saveAfter(
     { config, files: { "a.log": "add 1 was rejected\n" }, path: "a.log" },
     "where",

@@ -167,7 +167,7 @@ const describeSystem = (
   { file, name, specFile, cfgFile, driver }: Project,
   options: CommonOptions,
 ): SystemSettings => {
-  const { config, spec, cfg, library, silent, maxSilent, complete } = options;
+  const { config, spec, cfg, library, silent, maxSilent, complete, acknowledge } = options;
   const { invariants, ...names } = parseQuintOptions(options) ?? {};
   const isConfigured = file !== null && spec === undefined;
   return {
@@ -182,6 +182,7 @@ const describeSystem = (
         ...names,
         ...(invariants && { invariant: invariants }),
         ...(library && { library }),
+        ...(acknowledge && { acknowledge }),
         ...(complete === true && { complete }),
         ...(silent !== undefined && { silent: silent.split(",") }),
         ...(maxSilent !== undefined && { maxSilent: Number(maxSilent) }),

@@ -50,7 +50,6 @@ const runWith = async (properties: string, config: object, ...args: readonly str
   return { status, named };
 };
 
-const EDITION = { edition: 2027 };
 const CHECK = ["check", "run.ndjson"];
 
 describe("a state predicate under PROPERTY", { timeout: 120_000 }, () => {
@@ -58,22 +57,21 @@ describe("a state predicate under PROPERTY", { timeout: 120_000 }, () => {
 
   test.each([[[...CHECK, "--strict"]], [["model"]], [["run"]]])("is named by %j", async (args) => {
     const named = ["Few", "Each", "Instantiated", "Mixed"];
-    expect(await runWith(ALL, {}, ...args)).toEqual({ status: 0, named });
+    expect(await runWith(ALL, {}, ...args)).toEqual({ status: 2, named });
   });
 
   test("is named once by a run that also validates traces", { tags: "nightly" }, async () => {
     const result = await runWith("Few", { traces: ["run.ndjson"] }, "run", "--no-mutation");
-    expect(result).toEqual({ status: 0, named: ["Few"] });
+    expect(result).toEqual({ status: 2, named: ["Few"] });
   });
 
   test.each([[CHECK], [["model"]], [["run"]]])(
-    "makes a pass of %j inconclusive with the edition, unless it may be meant for the first state",
+    "makes a pass of %j inconclusive, unless it may be meant for the first state",
     { tags: "nightly" },
     async (args) => {
       const acknowledge = [{ code: "CFG041", about: ["Few"], reason: "Only the start matters." }];
-      expect((await runWith("Few", EDITION, ...args)).status).toBe(2);
-      expect((await runWith("Few", { ...EDITION, acknowledge }, ...args)).status).toBe(0);
-      expect(await runWith("Mixed Refinement", EDITION, ...args)).toEqual({ status: 0, named: ["Mixed"] });
+      expect((await runWith("Few", { acknowledge }, ...args)).status).toBe(0);
+      expect(await runWith("Mixed Refinement", {}, ...args)).toEqual({ status: 0, named: ["Mixed"] });
     },
   );
 });

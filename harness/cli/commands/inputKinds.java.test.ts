@@ -195,7 +195,7 @@ test("a mutant survives if another order of the logs matches it", NIGHTLY, () =>
 test("every command applies a doubt about a log to each of its runs", NIGHTLY, () =>
   withTempDir(async (directory) => {
     const { input, options } = writeInput(directory, {
-      config: 'edition: 2027, patterns: { "job {@run} add {n}": "Add" }',
+      config: 'patterns: { "job {@run} add {n}": "Add" }',
       files: { "app.log": "job a add 1\njob b add 1\njob a add \n" },
       path: "app.log (a)",
     });

@@ -45,7 +45,6 @@ export const model = defineCommand("model", async (options: ModelOptions, contex
   const warnings = orFail(allOf(specWarnings)).flat();
   const checkedReport = withModelDoubts(
     await checkModels(models, session, { coverage: true, distributed }),
-    project.declarations.edition?.(),
     project.acknowledge,
   );
   const explainedModels = await Promise.all(

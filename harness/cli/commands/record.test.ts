@@ -17,7 +17,7 @@ const recordOutcome = async (record: string | RecordFunction, signal: AbortSigna
     signal,
   };
   const result = await recordTraces(
-    { record, file: path.join(tempDir, "conformance.config.mjs") },
+    { record, declaredIn: { file: path.join(tempDir, "conformance.config.mjs") } },
     { ...request, progress: () => undefined },
   );
   return result.ok ? "recorded" : result.problems.map(({ code }) => code).join(" ");
@@ -107,7 +107,7 @@ it.each<[unknown, readonly string[]]>([
     signal: new AbortController().signal,
     progress: () => undefined,
   };
-  expect(await recordTraces({ record: recorder, file: null }, request)).toMatchObject({
+  expect(await recordTraces({ record: recorder, declaredIn: {} }, request)).toMatchObject({
     value: { failures: expected, problems: expected.map((message) => ({ message })) },
   });
 });
@@ -123,7 +123,7 @@ it.each([{ traces: 3 }, { traces: ["other.ndjson"] }, { inconclusive: 0 }])(
     };
     const { signal } = new AbortController();
     const request = { folder, seed: 1, all: false, args: [], signal, progress: () => undefined };
-    expect(await recordTraces({ record: recorder, file: null }, request)).toMatchObject({
+    expect(await recordTraces({ record: recorder, declaredIn: {} }, request)).toMatchObject({
       value: { files: [file], failures: ["lost a write"] },
     });
   },

@@ -128,8 +128,9 @@ const copyTraces = async (
   return outputs;
 };
 
-type Recorder = Pick<Project, "record" | "file"> &
-  Partial<Pick<Project, "name" | "declarations" | "specFile" | "regressions" | "acknowledge">>;
+type Recorder = Pick<Project, "record"> & {
+  readonly declaredIn: Pick<Project["declaredIn"], "file">;
+} & Partial<Pick<Project, "name" | "declarations" | "specFile" | "regressions" | "acknowledge">>;
 
 export interface Recording extends Required<Pick<RecordResult, "failures" | "notes" | "clusterRuns">> {
   readonly files: readonly string[];
@@ -156,11 +157,12 @@ const INTERRUPTED: Problem = {
 };
 
 const runRecorder = async (
-  { record, file, name, declarations, specFile, regressions, acknowledge }: Recorder,
+  { record, declaredIn, name, declarations, specFile, regressions, acknowledge }: Recorder,
   request: RecordRequest,
 ): Promise<Result<Recording>> => {
   const { folder: directory } = request;
-  const location = file === null ? {} : { file };
+  const { file } = declaredIn;
+  const location = file === undefined ? {} : { file };
   await mkdir(directory, { recursive: true });
   const configDir = path.dirname(file ?? ".");
   const context = {

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { SCHEDULE_FILE } from "../../../traces/files/clusterRun.ts";
-import { withProjectWarnings } from "./check/evidence.ts";
+import { withInputWarnings } from "./check/evidence.ts";
 import { buildCheckReport } from "../../check/result/validationResult.ts";
 import { validateTraces } from "../../check/validateTraces.ts";
 import { readSchedule } from "../../cluster/plan.ts";
@@ -121,11 +121,7 @@ const runOnce = async (
     recording.problems.length > 0
       ? undefined
       : buildCheckReport(
-          withProjectWarnings(
-            await validateTraces(runs, spec, { ...quiet, ...VERDICTS_ONLY }),
-            project,
-            warnings,
-          ),
+          withInputWarnings(await validateTraces(runs, spec, { ...quiet, ...VERDICTS_ONLY }), warnings),
         );
   const problems = report?.errors ?? recording.problems;
   if (isFirst) failOn(...problems.filter((problem) => outcomeOfProblem(problem) !== "inconclusive"));

@@ -3,7 +3,6 @@ import * as SchemaGetter from "@effect/schema/SchemaGetter";
 import { MAX_REPETITIONS } from "../../check/input/composition.ts";
 import { MAX_SILENT_STEPS } from "../../check/module/silentSteps.ts";
 import { REPORTERS } from "../../report/reporter.ts";
-import { EDITION } from "../../common/edition.ts";
 
 // The definition of the config file. After changing it, run `npm run schemas`, which generates configTypes.ts (where the
 // descriptions become the doc comments that users see), config.schema.json (which drives the validator) and the tables
@@ -359,10 +358,7 @@ const Reporter = Schema.String.check(
 ).annotate({ "x-expected": `NAME or NAME=FILE, where NAME is one of ${REPORTER_NAMES.join(", ")}` });
 
 export const Global = Schema.Struct({
-  edition: optional(
-    Schema.Literal(EDITION),
-    "Makes every verdict inconclusive that rests on a guess of the tool. Without it, such a doubt is only a warning (docs/reference/edition.md).",
-  ),
+  edition: optional(Schema.Literal(2027), "The version of the config format. It may be omitted."),
   reporters: optional(
     Schema.Array(Reporter),
     'The reports that every command writes, in the syntax of `--reporter`: `["text", "junit=reports/junit.xml"]`. Default: `["text"]`.',

@@ -271,10 +271,7 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
 
 /** Settings that apply to all systems in a config file. */
 export interface GlobalConfig {
-  /**
-   * Makes every verdict inconclusive that rests on a guess of the tool. Without it, such a doubt is only a warning
-   * (docs/reference/edition.md).
-   */
+  /** The version of the config format. It may be omitted. */
   readonly edition?: 2027;
   /**
    * The reports that every command writes, in the syntax of `--reporter`: `["text", "junit=reports/junit.xml"]`.

@@ -15,7 +15,7 @@ const readWithProgram = async (log: string, command: readonly string[]) => {
   writeFileSync(config, JSON.stringify({ fromLog: { command } }));
   const configResult = await readConfig(config);
   if (!configResult.ok) throw new Error(JSON.stringify(configResult.problems));
-  const { fromLog } = configResult.value.shared.declarations;
+  const fromLog = configResult.value.projectFor("Spec.tla")?.declarations.fromLog;
   if (fromLog === undefined) throw new Error("no fromLog");
   return readLog(log, { spec: "Lock", fromLog });
 };

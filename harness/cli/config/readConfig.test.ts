@@ -33,6 +33,9 @@ const PROJECT = {
   mutants: { deaf: "ignores all messages" },
 };
 
+const declarationsOf = (config: ReturnType<typeof decodeConfig>) =>
+  config.ok ? config.value.projectFor("Spec.tla")?.declarations : config;
+
 describe("decodeConfig", () => {
   it("accepts reporters for one or several systems, and resolves their files", () => {
     const reporters = ["text", "html=out/report.html"];
@@ -86,10 +89,24 @@ describe("decodeConfig", () => {
   });
 
   it("accepts a config without spec and cfg, for use with --spec and --cfg", () => {
-    expect(decodeConfig("x.json", { silent: ["Lose"] })).toMatchObject({
-      ok: true,
-      value: { projects: [], shared: { declarations: { silent: ["Lose"] } } },
-    });
+    const config = decodeConfig("x.json", { silent: ["Lose"] });
+    expect(config).toMatchObject({ value: { projects: [] } });
+    expect(declarationsOf(config)).toMatchObject({ silent: ["Lose"] });
+  });
+
+  it("gives a spec on the command line the only system that has it", () => {
+    const projects = ["A", "B", "B"].map((spec, index) => ({
+      name: `${index}`,
+      spec: `${spec}.tla`,
+      cfg: "x.cfg",
+    }));
+    const config = decodeConfig("x.json", { projects });
+    const names = ["A.tla", "B.tla", "C.tla"].map((spec) => config.ok && config.value.projectFor(spec)?.name);
+    expect(names).toEqual(["0", undefined, undefined]);
+  });
+
+  it("accepts the version of its format", () => {
+    expect([2027, 2026].map((edition) => decodeConfig("x.json", { edition }).ok)).toEqual([true, false]);
   });
 
   it("accepts several projects if their names are unique", () => {
@@ -165,10 +182,7 @@ describe("readConfig", () => {
     ["a.ts", `const silent: readonly string[] = ["Lose", "Timeout"];\nexport default { silent };`],
   ])("reads %s", async (name, text) => {
     const read = await readConfig(write(name, text));
-    expect(read).toMatchObject({
-      ok: true,
-      value: { shared: { declarations: { silent: ["Lose", "Timeout"] } } },
-    });
+    expect(declarationsOf(read)).toMatchObject({ silent: ["Lose", "Timeout"] });
   });
 
   it.each([
@@ -197,14 +211,14 @@ describe("readConfig", () => {
     async (form, save) => {
       const name = form.replace(/\W/g, "");
       const json = write(`${name}.json`, save(`${JSON.stringify(CONTENT, null, 2)}\n`));
-      expect(await readConfig(json)).toMatchObject({ value: { shared: { declarations: { maxSilent: 3 } } } });
+      expect(declarationsOf(await readConfig(json))).toMatchObject({ maxSilent: 3 });
       const module = await readConfig(
         write(`${name}.mjs`, save("// A comment\nexport default { maxSilent: 3 };\n")),
       );
-      expect(module).toMatchObject(
+      expect(declarationsOf(module)).toMatchObject(
         /16|same/.test(form)
           ? { problems: [{ code: "CFG060", message: expect.stringContaining("UTF-16") as unknown }] }
-          : { value: { shared: { declarations: { maxSilent: 3 } } } },
+          : { maxSilent: 3 },
       );
     },
   );

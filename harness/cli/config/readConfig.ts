@@ -8,12 +8,13 @@ import { compileRule, type Rule, type Validator } from "../../../traces/format/j
 import { memoize } from "../../common/collections.ts";
 import type { SpawnOptions } from "../../replay/driverFile/spawnGuarded.ts";
 import { parseReporter, type Reporter } from "../../report/reporter.ts";
-import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
+import type { Declarations } from "../../spec/actions/actionContext.ts";
 import { loadModule } from "../../spec/load/loadModule.ts";
 import { readInput } from "../../spec/load/readInput.ts";
 import { tryOrNull } from "../../common/files.ts";
 import jsonSchema from "./config.schema.json" with { type: "json" };
 import type { GlobalConfig, StepConfig, SystemConfig } from "./configTypes.ts";
+import { acknowledgedFacts } from "./acknowledgedFacts.ts";
 import { findLogKeyError, findRepeatedRow, unboundConverter } from "./logKeys.ts";
 import { createProgramFromLog } from "./logProgram.ts";
 import type { Project, ProjectModel } from "./project.ts";
@@ -28,8 +29,8 @@ import { jsonSyntaxProblem, MINIMAL_CONFIG, schemaProblem } from "./configProble
 /** A decoded config file. It either defines systems, or only adds settings for a spec given on the command line. */
 export interface ConfigFile {
   readonly projects: readonly Project[];
-  /** Settings that also apply to a spec given on the command line. */
-  readonly shared: Pick<Project, "quint" | "libraries" | "acknowledge" | "findings" | "declarations">;
+  /** Returns the system for a spec on the command line, or undefined if it is not the spec of exactly one of several. */
+  readonly projectFor: (specFile: string) => Project | undefined;
   /** The reporters to use unless the command line specifies others. */
   readonly reporters: readonly Reporter[];
 }
@@ -52,9 +53,7 @@ export const decodeConfig = (file: string, content: unknown): Result<ConfigFile>
     return failure(schemaProblem(file, violations, tryOrNull(() => readFileSync(file, "utf8")) ?? ""));
   // The cast is sound because the types and the JSON Schema are generated from the same definition.
   const config = content as (PartialSystem | { readonly projects: readonly PartialSystem[] }) & GlobalConfig;
-  const { edition } = config;
-  const systems: readonly PartialSystem[] =
-    "projects" in config ? config.projects.map((system) => ({ ...system, edition })) : [config];
+  const systems: readonly PartialSystem[] = "projects" in config ? config.projects : [config];
   const names = systems.map(({ name }) => name);
   if (isMultiProject && (names.includes(undefined) || new Set(names).size < names.length))
     return invalid(file, "every entry of projects needs a unique name");
@@ -63,23 +62,26 @@ export const decodeConfig = (file: string, content: unknown): Result<ConfigFile>
       findSpecError(system, isMultiProject) ?? findLogKeyError(system) ?? listSimulationErrors(system),
   );
   if (specError !== undefined) return invalid(file, specError);
-  const [first = {}] = systems;
+  const projects = systems.flatMap((system) =>
+    isComplete(system) ? toProject(file, system, isMultiProject) : [],
+  );
   return success({
-    projects: systems.flatMap((system) =>
-      isComplete(system) ? [toProject(file, system, isMultiProject)] : [],
-    ),
+    projects,
     reporters: (config.reporters ?? []).flatMap((text) => {
       const reporter = parseReporter(text);
       return reporter === null ? [] : [resolveReporter(file, reporter)];
     }),
-    shared: isMultiProject
-      ? { libraries: [], acknowledge: [], declarations: { ...NO_DECLARATIONS, ...toEdition({ edition }) } }
-      : sharedSettings(file, first),
+    projectFor: (specFile) => {
+      const spec = path.resolve(specFile);
+      if (!isMultiProject) return projects[0] ?? toProject(file, { ...systems[0], spec }, false);
+      const matches = projects.filter((project) => project.specFile === spec);
+      return matches.length === 1 ? matches[0] : undefined;
+    },
   });
 };
 
 /** A system that may lack `spec` and `cfg`. */
-type PartialSystem = Partial<SystemConfig> & Pick<GlobalConfig, "edition">;
+type PartialSystem = Partial<SystemConfig>;
 
 const findSpecError = (
   { spec, cfg, quint, models = {} }: PartialSystem,
@@ -169,7 +171,10 @@ const toProject = (file: string, system: SystemConfig, isMultiProject: boolean):
   };
 };
 
-const sharedSettings = (file: string, system: PartialSystem): ConfigFile["shared"] => {
+const sharedSettings = (
+  file: string,
+  system: PartialSystem,
+): Pick<Project, "quint" | "libraries" | "acknowledge" | "findings" | "declarations"> => {
   const {
     quint,
     libraries = [],
@@ -197,12 +202,11 @@ const sharedSettings = (file: string, system: PartialSystem): ConfigFile["shared
       silent,
       maxSilent,
       skew,
-      clockOwner: clockOwnerOf(acknowledge),
       merge,
       values,
       start: start && "logged",
       ...toFunctions(file, system),
-      ...toEdition(system),
+      ...acknowledgedFacts(acknowledge, complete),
       mustReach: mustReach?.length ? [...new Set(mustReach)] : undefined,
       compose: new Map(steps),
       complete,
@@ -210,18 +214,6 @@ const sharedSettings = (file: string, system: PartialSystem): ConfigFile["shared
       definitions,
     },
   };
-};
-
-const toEdition = ({ edition, acknowledge = [] }: PartialSystem): Pick<Declarations, "edition"> =>
-  edition === undefined ? {} : { edition: () => ({ acknowledge }) };
-
-/** Two entries that contradict each other declare nothing. */
-const clockOwnerOf = (acknowledge: Project["acknowledge"]): Declarations["clockOwner"] => {
-  const [byNode, byFile] = ["TRC080", "TRC081"].map((name) =>
-    acknowledge.some(({ code, about }) => code === name && about === undefined),
-  );
-  if (byNode === byFile) return undefined;
-  return byNode === true ? "node" : "file";
 };
 
 let usedConfig: string | undefined;

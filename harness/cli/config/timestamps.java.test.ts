@@ -75,7 +75,7 @@ const expectPass = async (files: Readonly<Record<string, string>>, log: string, 
   const all = { ...files, "Count.tla": SPEC, "Count.cfg": "INIT Init\nNEXT Next\n", "app.log": log };
   for (const [name, text] of Object.entries(all)) writeFileSync(path.join(cwd, name), text);
   const config = Object.keys(files)[0] ?? "";
-  const command = ["check", ...args, "--config", config, "--json"];
+  const command = ["check", ...args, "--config", config, "--acknowledge", "CFG098", "--json"];
   const { stdout } = await execaNode(packageFile("dist", "cli.js"), command, {
     cwd,
     input: log,

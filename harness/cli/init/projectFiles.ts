@@ -8,7 +8,6 @@ import {
   readPackageJson,
 } from "../../../languages/javascript/packages.ts";
 import type { Language, DriverProgram, Scaffold, StringRecord } from "../../../languages/language.ts";
-import { EDITION } from "../../common/edition.ts";
 import { packageFile } from "../../common/files.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { withActionNames } from "../../spec/actions/actionNames.ts";
@@ -51,9 +50,8 @@ const PROPOSED_CONFIG_FILE = "conformance.config.mjs";
 
 const isConfigFile = ({ file }: NewFile): boolean => file.startsWith("conformance.config.");
 
-/** Returns the edition, and the config keys that select the spec. */
+/** Returns the config keys that select the spec. */
 export const specKeys = (project: NewProject): object => ({
-  edition: EDITION,
   spec: project.specFile,
   ...modelKeys(project),
   ...(project.libraries.length > 0 && { libraries: project.libraries }),

@@ -45,6 +45,12 @@ export const parseReporterOption = (
   return [...previous, reporter];
 };
 
+/** Parses one `--acknowledge` value and appends it to the previous ones. */
+export const parseProblemCode = (text: string, previous: readonly string[] = []): readonly string[] => {
+  if (/^[A-Z]{3}\d{3}$/.test(text)) return [...previous, text];
+  throw new InvalidArgumentError("Expected the code of one warning, such as TRC071.");
+};
+
 /** Parses the value of `--simulate`: a number of behaviours, or a duration, which stays text. */
 export const parseSimulationSize = (text: string): number | string => {
   if (/^\d+$/.test(text)) return integerParser()(text);

@@ -72,7 +72,7 @@ const readConfiguredReporters = async (
   { json }: CommandResult,
   { config, spec }: CommonOptions,
 ): Promise<readonly Reporter[]> => {
-  const file = spec === undefined ? (config ?? findConfig(process.cwd())) : null;
+  const file = config ?? (spec === undefined ? findConfig(process.cwd()) : null);
   if (!VERDICT_COMMANDS.has(json.command) || file === null) return [];
   const { readConfig } = await import("../config/readConfig.ts");
   const configResult = await readConfig(file);

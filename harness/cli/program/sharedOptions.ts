@@ -1,7 +1,13 @@
 import { formatReporterHelp } from "../../report/reporter.ts";
 import { MAX_RANDOM_DEPTH } from "../session/options.ts";
 import { GROUPS } from "./optionGroups.ts";
-import { integerParser, parseInvariantName, parseReporterOption, parseShard } from "./optionParsers.ts";
+import {
+  integerParser,
+  parseInvariantName,
+  parseProblemCode,
+  parseReporterOption,
+  parseShard,
+} from "./optionParsers.ts";
 
 // The options that several commands accept. Each is one object, so the reference can state it once.
 
@@ -134,11 +140,18 @@ export const QUINT_OPTIONS = [
 
 /** The options that select the spec. */
 export const SPEC_OPTIONS = [
-  spec("--spec <file>", "the TLA+ module or Quint file to use instead of a config file"),
+  spec(
+    "--spec <file>",
+    "the TLA+ module or Quint file to use; no config file applies, unless --config names one",
+  ),
   spec("--cfg <file>", "the TLC cfg file; a bare name refers to a cfg next to the project's spec"),
   CONFIG,
   PROJECT,
   LIBRARY,
+  spec(
+    "--acknowledge <code>",
+    "accept the warnings or doubts with this code, like acknowledge in a config file (repeatable)",
+  ).argParser(parseProblemCode),
   ...QUINT_OPTIONS,
 ];
 

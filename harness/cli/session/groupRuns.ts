@@ -9,14 +9,11 @@ import { expandGlobs } from "./userFiles.ts";
 /** Runs to validate. Each is the path of one file, or several logs to merge. */
 export type Runs = readonly (string | MergedRun)[];
 
-type Grouping = Pick<Declarations, "merge" | "fromLog" | "findFromLog" | "fromRun">;
+type Grouping = Pick<Declarations, "merge" | "fromLog" | "fromRun">;
 
 /** Returns whether the files in each directory form one run. `fromRun` always needs them together. */
 export const mergesLogs = ({ merge, fromRun }: Grouping = {}): boolean =>
   merge === true || fromRun !== undefined;
-
-export const mayHaveLogs = (files: readonly string[], { fromLog, findFromLog }: Grouping = {}): boolean =>
-  fromLog !== undefined || (findFromLog !== undefined && files.some((file) => !file.endsWith(".ndjson")));
 
 /**
  * Groups files into runs: one per directory if the logs are merged, and otherwise one per log with its rotated files.
@@ -33,7 +30,7 @@ export const groupIntoRuns = async (
     const runs = await separateSavedTraces(await groupByDirectory(files), grouping);
     return { runs, warnings: await checkMergedFiles(runs, grouping, paths) };
   }
-  if (grouping.merge === false || !mayHaveLogs(files, grouping)) return { runs: files, warnings: [] };
+  if (grouping.merge === false || grouping.fromLog === undefined) return { runs: files, warnings: [] };
   const { groupRotatedLogs, unreadRotationWarnings } = await importLogFiles();
   const { runs, warnings } = await groupRotatedLogs(files);
   const rotationWarnings = await requireWholeLogs(runs.filter((run) => typeof run !== "string"));
@@ -67,7 +64,7 @@ export const checkMergedFiles = async (
   const { similarNameWarnings, unmergedLogWarnings, unreadRotationWarnings } = await importLogFiles();
   const allFiles = runs.flatMap(({ files }) => files);
   // `fromRun` orders the records of all files itself.
-  const mayBeMisread = grouping.fromRun === undefined && mayHaveLogs(allFiles, grouping);
+  const mayBeMisread = grouping.fromRun === undefined && grouping.fromLog !== undefined;
   return [
     ...(await requireWholeLogs(runs)),
     ...(mayBeMisread ? await similarNameWarnings(allFiles, "processes") : []),
@@ -89,12 +86,14 @@ export const requireWholeLogs = async (runs: readonly MergedRun[]): Promise<read
 export const warnUnreadFiles = async (
   paths: readonly string[],
   files: readonly string[],
-  { traces, declarations }: Project,
+  { traces, declarations: { fromLog } }: Project,
 ): Promise<readonly Problem[]> =>
   unreadFileWarnings(
     await expandGlobs(paths.length > 0 ? paths : traces),
     files,
-    declarations.fromLog !== undefined,
+    fromLog &&
+      (async (file) =>
+        (await import("../../../traces/logs/mayHaveStep.ts")).mayHaveStep(file, files, fromLog)),
   );
 
 const importLogFiles = () => import("../../check/input/logFiles.ts");

@@ -3,10 +3,12 @@ import path from "node:path";
 import { allOf, failure, success, type Result } from "../../../traces/problem.ts";
 import { MAX_SILENT_STEPS } from "../../check/module/silentSteps.ts";
 import type { Prefetcher } from "../../check/validate/prefetch.ts";
-import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
+import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { packageFile } from "../../common/files.ts";
 import { allOrFail, catchProblems, commandError, usageError, orFail } from "./command.ts";
+import { acknowledgeCodes } from "../../common/warnings.ts";
+import { acknowledgedFacts } from "../config/acknowledgedFacts.ts";
 import { findConfig, type Project } from "../config/project.ts";
 import { parsePositiveInteger, usageProblem, type CommandContext, type CommonOptions } from "./options.ts";
 import { openSpec, type ModelFiles } from "./openSpec.ts";
@@ -15,7 +17,6 @@ import { parseQuintOptions, requireQuintSpec, selectsModel } from "./quintOption
 import { isQuintFile } from "../../quint/origin.ts";
 import { modelName } from "../../spec/load/loadModel.ts";
 import { quoteCommand } from "../../common/text.ts";
-import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
 
 interface OpenOptions<Input> {
   /**
@@ -137,9 +138,8 @@ const findBundledConfig = (projectName = ""): string | null => {
 };
 
 /**
- * Builds a project from `--spec` and `--cfg`. A file passed with `--config` supplies the event declarations.
- * Otherwise only `fromLog` and its edition are taken from the nearest config file, because the rest of that file applies to
- * its own specs.
+ * Builds a project from `--spec` and `--cfg`. It has all other keys of a file that is passed with `--config`, and none of
+ * any other config file: a part of one could drop the deadline that a log misses.
  */
 const projectFromCommandLine = async (
   spec: string,
@@ -152,15 +152,11 @@ const projectFromCommandLine = async (
       "USE025",
       "--project and --spec cannot be combined: --project selects a system from the config file",
     );
-  const {
-    quint,
-    libraries = [],
-    acknowledge = [],
-    findings,
-    declarations = { ...NO_DECLARATIONS, ...nearestFromLog(spec) },
-  } = config === undefined ? {} : orFail(await readConfig(config)).shared;
-  const source = { specFile: spec, cfgFile: cfg, libraries, ...(isQuintFile(spec) && { quint }) };
+  const settings = config === undefined ? NO_SETTINGS : await settingsFor(spec, config);
+  const quint = isQuintFile(spec) ? settings.quint : undefined;
+  const source = { specFile: spec, cfgFile: cfg, libraries: settings.libraries, quint };
   return {
+    ...settings,
     name: path.parse(spec).name,
     file: null,
     ...source,
@@ -172,38 +168,37 @@ const projectFromCommandLine = async (
         slow: false,
       },
     ],
-    traces: [],
-    record: null,
-    driver: null,
-    mutants: {},
     types: null,
     regressions: null,
-    witnesses: 0,
     slow: false,
-    acknowledge,
-    findings,
-    declarations,
     declaredIn: { file: config, silentOnCommandLine: false },
   };
 };
 
-/**
- * Returns a lazy lookup for the `fromLog` of the system with this spec, or else of the first system. It is
- * lazy because reading a config file can be slow or fail.
- */
-const nearestFromLog = (spec: string): Pick<Declarations, "findFromLog" | "edition"> => {
-  let declarations: Declarations | undefined;
-  const find = async (): Promise<Result<LogConverter | undefined>> => {
-    const file = findConfig(process.cwd());
-    const configResult = file === null ? null : await readConfig(file);
-    if (configResult?.ok === false) return configResult;
-    const { projects = [], shared } = configResult?.value ?? {};
-    const matchingProject = projects.find(({ specFile }) => path.resolve(specFile) === path.resolve(spec));
-    declarations = (matchingProject ?? projects[0] ?? shared)?.declarations;
-    return success(declarations?.fromLog);
-  };
-  let fromLog: ReturnType<typeof find> | undefined;
-  return { findFromLog: () => (fromLog ??= find()), edition: () => declarations?.edition?.() };
+type Settings = Omit<
+  Project,
+  "name" | "file" | "specFile" | "cfgFile" | "models" | "types" | "regressions" | "slow" | "declaredIn"
+>;
+
+const NO_SETTINGS: Settings = {
+  libraries: [],
+  traces: [],
+  record: null,
+  driver: null,
+  mutants: {},
+  witnesses: 0,
+  acknowledge: [],
+  declarations: NO_DECLARATIONS,
+};
+
+const settingsFor = async (spec: string, config: string): Promise<Settings> => {
+  const project = orFail(await readConfig(config)).projectFor(spec);
+  if (project !== undefined) return project;
+  throw usageError(
+    "USE025",
+    `${config} has several systems, and not exactly one of them has the spec ${spec}`,
+    "Select the system with --project in place of --spec.",
+  );
 };
 
 /** Applies the command-line options, which override the config file or add to it. */
@@ -224,8 +219,10 @@ const withOptions = (project: Project, options: CommonOptions): Result<Project> 
     ...(parseLibraries(options) ?? []),
     ...libraries,
   ];
+  const acknowledge = [...project.acknowledge, ...acknowledgeCodes(options.acknowledge)];
   return success({
     ...project,
+    acknowledge,
     libraries: addLibraries(project.libraries),
     ...(quint && { quint: { ...project.quint, ...quint } }),
     models: project.models.map((model) => ({
@@ -236,6 +233,7 @@ const withOptions = (project: Project, options: CommonOptions): Result<Project> 
     cfgFile: cfg === undefined ? project.cfgFile : resolveCfgPath(cfg, project),
     declarations: {
       ...project.declarations,
+      ...acknowledgedFacts(acknowledge, complete ?? project.declarations.complete),
       ...(complete !== undefined && { complete }),
       ...(names && { silent: names }),
       ...(maxSilent !== undefined && { maxSilent: silentLimit.value }),

@@ -3,7 +3,7 @@ import { applyDeclarations } from "../../check/input/applyDeclarations.ts";
 import { withInitChains } from "../../check/input/initChains.ts";
 import { withoutAcceptedProperties } from "../../check/result/acceptedProperties.ts";
 import { unknownFindingProblems } from "../../check/result/findingNames.ts";
-import { doubtProblems } from "../../common/edition.ts";
+import { doubtProblems } from "../../common/doubts.ts";
 import type { ConfigDefinitions } from "../../spec/load/configDefinitions.ts";
 import type { SpecFiles } from "../../spec/load/loadModel.ts";
 import { countUnknownNames, loadSpec, type LoadedSpec, type SpecSource } from "../../spec/load/loadSpec.ts";
@@ -32,7 +32,7 @@ export const openSpec = async (
   const spec = await loadSpec({ ...files, ...session });
   if (!spec.ok || use === "names") return spec;
   if (use === "traces") return withDeclarations(spec.value, project, session);
-  const problems = doubtProblems(spec.value.warnings, project.declarations.edition?.());
+  const problems = doubtProblems(spec.value.warnings, project.acknowledge);
   if (problems.length > 0) return failure(...problems);
   const warnings = await quoteLines(spec.value.warnings, session.startedAt);
   return warnings === spec.value.warnings ? spec : success({ ...spec.value, warnings });

@@ -31,6 +31,8 @@ export interface CommonOptions {
   readonly config?: string;
   /** Directories and jars with TLA+ modules. Each entry may be a list in class path syntax. */
   readonly library?: readonly string[];
+  /** The codes of the warnings to accept, in addition to those of the config file. */
+  readonly acknowledge?: readonly string[];
   /**
    * The comma-separated names of the silent actions. `maxSilent` limits the silent steps before each event.
    */

@@ -11,7 +11,7 @@ import {
 import { sha256 } from "../../tlc/cache/store.ts";
 import type { Project } from "../config/project.ts";
 import { withoutCopyDirectory } from "./blob.ts";
-import { mayHaveLogs, type Runs } from "./groupRuns.ts";
+import type { Runs } from "./groupRuns.ts";
 import type { CommonOptions } from "./options.ts";
 
 /** The name of the digest that only shards which split a log by key have. */
@@ -110,7 +110,7 @@ const findSharedInputs = async (
   const shared = new Set<Input>();
   const allFiles = inputs.flatMap(filesOf);
   // `fromRun` derives the events from all records at once, which each shard would have to repeat.
-  if (declarations.fromRun !== undefined || !mayHaveLogs(allFiles, declarations)) return shared;
+  if (declarations.fromRun !== undefined || declarations.fromLog === undefined) return shared;
   const { areLogs } = await import("../../check/input/fileKind.ts");
   // An entry without `run` claims that its log has a single run, which only a shard with the whole log can check.
   const wholeLogs = new Set(

@@ -56,3 +56,12 @@ test.each([
   const upgraded = upgradePart({ spec: { times: { deadline: 500 } }, traces: [{ file: "a.log", outcome }] });
   expect(JSON.stringify(upgraded).match(/VAC015/g) ?? []).toHaveLength(count);
 });
+
+test.each([
+  [{ wholeSeconds: true, isRounded: true }, 1],
+  [{ isRounded: true }, 0],
+])("doubts a pass under a short deadline that had no second reading: %j", (times, count) => {
+  const outcome = { report: { verdict: "conforms" }, facts: { times } };
+  const upgraded = upgradePart({ spec: { times: { deadline: 5000 } }, traces: [{ file: "a.log", outcome }] });
+  expect(JSON.stringify(upgraded).match(/VAC015/g) ?? []).toHaveLength(count);
+});

@@ -1,12 +1,18 @@
-import { FALLING_TIMES, IMPRECISE_TIMES } from "../../../traces/ordering/readingDoubts.ts";
+import {
+  FALLING_TIMES,
+  IMPRECISE_DEADLINE,
+  IMPRECISE_TIMES,
+  SHORT_DEADLINE,
+} from "../../../traces/ordering/readingDoubts.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
+import { hasDates } from "../../check/input/timeStats.ts";
 import { countRuns, listCauses } from "../../check/result/causes.ts";
 import { addDoubt } from "../../check/result/doubtedRuns.ts";
 import type { TimeSettings } from "../../check/result/timeWarnings.ts";
 import type { TraceOutcome, ValidatedTrace } from "../../check/result/traceOutcome.ts";
 import { createNameLookup, type ValidationResult } from "../../check/result/validationResult.ts";
-import { isDoubt } from "../../common/edition.ts";
+import { isDoubt } from "../../common/doubts.ts";
 import { checkReportsIn } from "../../report/report.ts";
 import type { ShardFindings } from "./options.ts";
 import { mapResults } from "./sharedOutcomes.ts";
@@ -46,20 +52,30 @@ interface ReleasedTimes {
   readonly wholeSeconds?: unknown;
 }
 
-/** Version 1.3.0 stored facts about the times in place of a second reading. With `skew`, only a node's lines are ordered. */
+/** Versions 1.3.0 and 1.4.0 stored facts about the times in place of a second reading. With `skew`, only a node's lines are ordered. */
 const withTimeDoubts = (outcome: TraceOutcome, { skew, deadline }: TimeSettings): TraceOutcome => {
-  const { falls, wholeSeconds }: ReleasedTimes = (outcome as Partial<TraceOutcome>).facts?.times ?? {};
+  const times = (outcome as Partial<TraceOutcome>).facts?.times;
+  const { falls, wholeSeconds } = (times ?? {}) as ReleasedTimes;
   const place = (skew === undefined ? falls?.file : undefined) ?? falls?.node;
   if (place !== undefined) return addDoubt(outcome, { ...FALLING_TIMES, ...place });
+  const isShort = (deadline ?? Infinity) < SHORT_DEADLINE;
+  if (outcome.report.verdict === "conforms")
+    return isShort && wholeSeconds !== undefined && times && (times.isRounded ?? hasDates(times))
+      ? addDoubt(outcome, IMPRECISE_DEADLINE)
+      : outcome;
   const isImprecise =
-    typeof wholeSeconds === "string" &&
-    ((deadline ?? Infinity) < 10_000 || (wholeSeconds === "some" && (skew ?? Infinity) < 1000));
+    typeof wholeSeconds === "string" && (isShort || (wholeSeconds === "some" && (skew ?? Infinity) < 1000));
   return isImprecise && outcome.report.verdict === "diverges" ? addDoubt(outcome, IMPRECISE_TIMES) : outcome;
 };
 
+/** Versions 1.3.0 and 1.4.0 stored the acknowledgements here if the config file had `edition`. */
+interface ReleasedSpec {
+  readonly edition?: Pick<ValidationResult["spec"], "acknowledge">;
+}
+
 const upgradeResult = (result: ValidationResult, names: readonly string[]): ValidationResult => {
   const { spec, totals = [], report } = result;
-  const { times = {}, uncheckedChoices } = spec as Partial<typeof spec>;
+  const { times = {}, uncheckedChoices, edition } = spec as Partial<typeof spec> & ReleasedSpec;
   const inputs = [...names, ...totals.map(({ file }) => file)];
   const indexOf = createNameLookup(inputs);
   const upgradeTrace = (trace: ValidatedTrace): ValidatedTrace => {
@@ -78,12 +94,12 @@ const upgradeResult = (result: ValidationResult, names: readonly string[]): Vali
   const warnings = report.warnings.filter(
     (warning) =>
       uncheckedChoices !== undefined ||
-      (spec.edition !== undefined && isDoubt(warning)) ||
+      (edition !== undefined && isDoubt(warning)) ||
       !/^(?:CFG(?!087|110|112)|SPC|VAC(?!019)|INC070)/.test(warning.code),
   );
   return {
     ...result,
-    spec: { ...spec, times, uncheckedChoices: uncheckedChoices ?? [] },
+    spec: { ...spec, times, uncheckedChoices: uncheckedChoices ?? [], ...edition },
     traces: result.traces.map(upgradeTrace),
     report: { ...report, warnings },
   };

@@ -60,7 +60,7 @@ export const Overview = ({ data }: { readonly data: PageData }) => {
       <ClusterRuns runs={data.clusterRuns ?? []} />
       {acknowledged.length > 0 && (
         <details class="acknowledged">
-          <summary>{pluralize(acknowledged.length, "warning")} acknowledged in the config file</summary>
+          <summary>{pluralize(acknowledged.length, "warning")} acknowledged</summary>
           <Problems problems={acknowledged} />
         </details>
       )}

@@ -76,7 +76,6 @@ const compare = async (naming: number, seed: number): Promise<void> => {
   };
   const expected = await verdictsWith(modelWith(members, false), {});
   const actual = await verdictsWith(modelWith(inCfg.split(" "), isReplaced), {
-    edition: 2027,
     constants: { Node: "ids" },
   });
   const wrong = runs.flatMap(({ lines, needsNoGuess }, index) =>

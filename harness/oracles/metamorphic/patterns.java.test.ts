@@ -6,7 +6,7 @@ import { groupBy } from "../../../traces/groupBy.ts";
 import type { Result } from "../../../traces/problem.ts";
 import { createTestSession, SPEC_CACHE, validateRunsToReport } from "../../check/fixtures/validate.ts";
 import { applyDeclarations } from "../../check/input/applyDeclarations.ts";
-import { decodeConfig } from "../../cli/config/readConfig.ts";
+import { declarationsIn } from "../../cli/config/fixtures/declarations.ts";
 import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { createRandom } from "../differential/fixtures/random.ts";
 import { TEST_SEED } from "../differential/fixtures/seeds.ts";
@@ -48,9 +48,7 @@ describe(
         const random = createRandom(TEST_SEED, table);
         const style = createStyle(random);
         const { patterns, fileOf, doubt } = style;
-        const { declarations } = valueOf(
-          decodeConfig("config.json", { patterns, ...(fileOf && { skew: 0 }) }),
-        ).shared;
+        const declarations = declarationsIn({ patterns, ...(fileOf && { skew: 0 }) });
         const spec = valueOf(applyDeclarations(desk, declarations, { silentOnCommandLine: false }));
         const runs = [false, true, false, true, false, true].map((isWrong) => ({
           isWrong,

@@ -43,7 +43,7 @@ import { formatStuck } from "./stuckText.ts";
 import { formatWitnesses } from "./witnessText.ts";
 import { sortNumerically } from "../../common/numericOrder.ts";
 import { displaying } from "../display.ts";
-import { GUESS, isDoubt } from "../../common/edition.ts";
+import { GUESS, isDoubt } from "../../common/doubts.ts";
 
 /**
  * Formats the text report of `tla-conformance check`. With `verbose`, it includes conforming traces and

@@ -17,8 +17,7 @@ import { unqualifiedName, type Scope } from "../syntax/scope.ts";
 import { definitionEffect } from "../syntax/specModel.ts";
 import type { FromRecords, FromRun } from "../../../traces/logs/logEvent.ts";
 import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
-import type { Result } from "../../../traces/problem.ts";
-import type { Edition } from "../../common/edition.ts";
+import type { Acknowledgement } from "../../common/warnings.ts";
 
 /**
  * One group of bound symbols of an existential quantifier: `Conf_b7, Conf_b8 \in Server`, or
@@ -396,10 +395,10 @@ export interface Declarations {
   readonly constantsOf?: FromRecords;
   /** The constants that are the sets of ids in the events of a run. */
   readonly idConstants?: readonly string[] | undefined;
-  /** Loads `fromLog` from a config file. The file is read only if one of the inputs is a log. */
-  readonly findFromLog?: () => Promise<Result<LogConverter | undefined>>;
-  /** Returns the edition of the config file. With `findFromLog`, it is known once a log has been read. */
-  readonly edition?: (() => Edition | undefined) | undefined;
+  /** The formulas whose fairness need not hold at the end of a complete run, if `acknowledge` says so. */
+  readonly uncheckedFairness?: readonly string[] | "all" | undefined;
+  /** The warnings that the user accepts. The search does not read them. */
+  readonly acknowledge?: readonly Acknowledgement[] | undefined;
 }
 
 /** One action in a composite event. */

@@ -157,12 +157,12 @@ export const specDigests = (spec: LoadedSpec): Readonly<Record<"modules" | "decl
 const withoutOmittedPicks = (key: string, value: unknown): unknown =>
   key === "omittedPicks" ? undefined : value;
 
-/** Serializes the declarations, omitting functions and the converter of logs. */
+/** Serializes the declarations, omitting functions, the converter of logs and what the search does not read. */
 const serializeDeclarations = (declarations: Declarations): readonly string[] =>
   Object.entries(declarations)
     .map(([name, value]: readonly [string, unknown]) => [name, value instanceof Map ? [...value] : value])
     .flatMap(([name, value]) =>
-      value === undefined || typeof value === "function" || name === "fromLog"
+      value === undefined || typeof value === "function" || name === "fromLog" || name === "acknowledge"
         ? []
         : [JSON.stringify([name, value], withoutOmittedPicks)],
     )

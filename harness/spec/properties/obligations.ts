@@ -19,7 +19,9 @@ import {
   decomposeFormula,
   isLiveness,
   levelOf,
+  makeBuiltin,
   propertyFormulas,
+  specificationFormulas,
   unfoldPart,
   withPolarity,
   wrapInFrames,
@@ -29,7 +31,7 @@ import {
 import { authored } from "../load/authoredSource.ts";
 
 export interface Obligation {
-  /** The name of the PROPERTY in the cfg. */
+  /** The name of the PROPERTY or the SPECIFICATION in the cfg. */
   readonly name: string;
   /** The whole property, for static analysis. */
   readonly expression: Expression;
@@ -53,12 +55,13 @@ export interface Obligation {
 
 interface Obligations {
   readonly obligations: readonly Obligation[];
-  /** The liveness conditions of other forms, such as fairness. */
+  /** The liveness conditions of other forms. */
   readonly unsupported: readonly UncheckedPart[];
 }
 
 export const obligationsOf = memoizeByIdentity((spec: LoadedSpec): Obligations => {
-  const parts = propertyFormulas(spec.cfg, spec.model).flatMap(([name, expression]) =>
+  const formulas = [...propertyFormulas(spec.cfg, spec.model), ...enforcedSpecification(spec)];
+  const parts = formulas.flatMap(([name, expression]) =>
     collect(
       { expression, frames: [], isPositive: true, always: false },
       { spec, name, expression, symbols: [], parameters: [], isConditional: false, enclose: (text) => text },
@@ -69,6 +72,17 @@ export const obligationsOf = memoizeByIdentity((spec: LoadedSpec): Obligations =
     unsupported: parts.filter((part) => "at" in part),
   };
 });
+
+/** The last state of a complete run lasts forever, which the fairness of the SPECIFICATION may not allow. */
+const enforcedSpecification = (spec: LoadedSpec): ReturnType<typeof specificationFormulas> =>
+  specificationFormulas(spec.cfg, spec.model).filter(([name]) => checksFairness(name, spec));
+
+/** The user may accept that the fairness in a formula is not checked (CFG041). A deadline gives it no meaning. */
+const checksFairness = (name: string, { declarations }: LoadedSpec): boolean => {
+  const { complete = false, deadlines = {}, uncheckedFairness = [] } = declarations ?? {};
+  const isUnchecked = uncheckedFairness === "all" || uncheckedFairness.includes(name);
+  return complete && !isUnchecked && !Object.hasOwn(deadlines, name);
+};
 
 /** Returns whether the user's declarations make an unmet obligation a divergence. */
 export const isEnforced = ({ deadline }: Obligation, { declarations }: LoadedSpec): boolean =>
@@ -119,7 +133,7 @@ const collectTemporal = (part: FormulaPart, context: Context): Collected | null 
   const decomposition = decomposeFormula(part);
   const [body] = decomposition?.parts ?? [];
   if (decomposition === null || body === undefined)
-    return collectLeadsTo(part, context) ?? collectBranches(part, context);
+    return collectLeadsTo(part, context) ?? collectFairness(part, context) ?? collectBranches(part, context);
   const { connective, parts, bound } = decomposition;
   switch (connective) {
     case "and":
@@ -145,6 +159,19 @@ const collectLeadsTo = (part: FormulaPart, context: Context): Collected | null =
   if (!trigger || !goal || !isPositive || context.isConditional) return null;
   const inner = withCondition(context, { ...part, expression: trigger });
   return inner && collectGoal({ ...part, expression: goal, always: true }, inner, false);
+};
+
+/** If a behaviour ends in stuttering, `WF_v(A)` and `SF_v(A)` both require `~ENABLED <<A>>_v` in the last state. */
+const collectFairness = (part: FormulaPart, context: Context): Collected | null => {
+  const { expression, isPositive } = part;
+  if (expression.kind !== "apply" || !["$WF", "$SF"].includes(expression.operator.name)) return null;
+  const [subscript, action] = expression.operands;
+  if (!subscript || !action || !isPositive || !checksFairness(context.name, context.spec)) return null;
+  const step = makeBuiltin("$AngleAct", [action, subscript], action);
+  const enabled = { ...makeBuiltin("ENABLED", [step], action), level: 1 };
+  const goal = collectGoal({ ...part, expression: enabled, isPositive: false }, context, true);
+  const goalSource = `~ENABLED ${authored(context.spec, action.at).text.replaceAll(/\s+/g, " ")}`;
+  return goal && goal.map((obligation) => ({ ...obligation, goalSource }));
 };
 
 const collectBranches = (part: FormulaPart, context: Context): Collected | null => {

@@ -81,15 +81,20 @@ export const propertiesOf = (cfg: Cfg, model: SpecModel): Properties => {
 
 /** Returns the conjuncts of the SPECIFICATION other than `Init`, `[][Next]_v` and liveness. */
 export const restrictionsOf = (
-  { specification }: Pick<Cfg, "specification">,
+  cfg: Pick<Cfg, "specification">,
   model: SpecModel,
 ): Pick<Properties, "state" | "temporal" | "liveness"> =>
-  classifyFormulas(
-    lookUp(specification === null ? [] : [specification], model).map(
-      (definition) => [definition.name, makeCall(definition)] as const,
-    ),
-    model,
-  );
+  classifyFormulas(specificationFormulas(cfg, model), model);
+
+/** Returns the name and the formula of the SPECIFICATION, if the cfg has one. */
+export const specificationFormulas = (
+  { specification }: Pick<Cfg, "specification">,
+  model: SpecModel,
+): readonly (readonly [string, Expression])[] =>
+  lookUp(specification === null ? [] : [specification], model).map((definition) => [
+    definition.name,
+    makeCall(definition),
+  ]);
 
 const lookUp = (names: readonly string[], model: SpecModel): readonly Definition[] =>
   names.flatMap((name) => globalDefinition(name, model) ?? []);

@@ -1,7 +1,6 @@
 import { defineConfig } from "tla-conformance";
 
 export default defineConfig({
-  edition: 2027,
   spec: "{{specFile}}",{{model}}{{libraries}}{{actionNames}}
   // The command that runs your program, which records its steps with {{code}}/{{trace}}.js:
   // record: "npm start",

@@ -2,7 +2,6 @@ import { defineConfig } from "tla-conformance";
 import type { {{spec}} } from "./{{code}}/{{specTypes}}.js";
 
 export default defineConfig<{{spec}}>({
-  edition: 2027,
   spec: "{{specFile}}",{{model}}{{libraries}}{{actionNames}}
   types: "{{code}}/{{specTypes}}.ts",
   // The command that runs your program, which records its steps with {{code}}/{{trace}}.ts:

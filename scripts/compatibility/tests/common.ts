@@ -45,5 +45,5 @@ export const divergesAt = (line: number, more: object = {}): object => ({
 
 const DOUBTED = { verdict: "inconclusive", cause: "doubt", doubt: "CFG123" };
 
-/** The results for project/doubts/logs with the edition. The doubt about the first log is acknowledged. */
+/** The results for project/doubts/logs. The doubt about the first log is acknowledged. */
 export const WITH_DOUBTS = [PASSES, DOUBTED, { ...DOUBTED, mismatch: { line: 2 } }, divergesAt(2)];

@@ -5,14 +5,20 @@ const matches = (matched: number): object => ({ ...PASSES, matched });
 
 /** The features that release 1.3.0 added. The default directory of these cases is project/doubts. */
 export const SINCE_1_3_0: Cases = {
-  "the edition, and an acknowledged doubt": {
-    run: `grep -v edition conformance.config.json > without.json
-      tla check --no-advice --json; tla check --config without.json --no-advice --json
-      tla check logs/a-accepted.log logs/b-denied.log --json`,
+  "an acknowledged doubt": {
+    run: "tla check --no-advice --json; tla check logs/a-accepted.log logs/b-denied.log --json",
     exit: 2,
-    json: {
-      "0.traces": WITH_DOUBTS,
-      "1.traces": [matches(2), matches(3), divergesAt(2), divergesAt(2)],
+    json: { "0.traces": WITH_DOUBTS },
+  },
+  "a doubt in a config file without edition": {
+    run: `grep -v edition conformance.config.json > without.json
+      tla check logs/b-denied.log --config without.json --json`,
+    json: { traces: [matches(3)] },
+    upgrade: {
+      step: "Doubts always count",
+      exit: 2,
+      out: /CFG123/,
+      run: "tla check logs/b-denied.log --config without.json --acknowledge CFG123 --json",
     },
   },
   "times, lists and state assertions in patterns": {

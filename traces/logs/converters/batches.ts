@@ -49,11 +49,14 @@ export const splitBatch = (record: unknown, results: Results): readonly Unit[] =
 };
 
 /** Returns whether a list of results may stand for some parts of a record, such as those that a text has between commas. */
-export const mayHideParts = ({ value, results, events }: Conversion, units: readonly Unit[]): boolean =>
+export const mayHideParts = ({ results, events }: Conversion, units: readonly Unit[]): boolean =>
   results !== undefined &&
-  events.filter(isStep).length >= (typeof value === "string" ? 1 : 2) &&
+  events.filter((event) => isStep(event) && !isAssertion(event)).length > 1 &&
   !events.some(namesFollowingEvents) &&
   units.every(({ part, isUnknownPart }) => (part ?? isUnknownPart) === undefined);
+
+const isAssertion = ({ action, state }: ReturnedEvent): boolean =>
+  action === undefined && state === undefined;
 
 /** In `[{ run }, { action }]`, the first element is not a part that has no event, unless its action is undefined. */
 const namesFollowingEvents = (

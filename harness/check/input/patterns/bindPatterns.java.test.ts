@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { atKey, withFields } from "../../../../traces/logs/partialValues.ts";
 import type { Result } from "../../../../traces/problem.ts";
-import { decodeConfig } from "../../../cli/config/readConfig.ts";
+import { declarationsIn } from "../../../cli/config/fixtures/declarations.ts";
 import { formatCheckReport } from "../../../report/text/checkText.ts";
 import { loadSpec, type LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { createTestSession, SPEC_CACHE, validateRunsToReport } from "../../fixtures/validate.ts";
@@ -24,8 +24,7 @@ const valueOf = <T>(result: Result<T>): T => {
 };
 
 const declare = (config: object): LoadedSpec => {
-  const { declarations } = valueOf(decodeConfig("config.json", config)).shared;
-  return valueOf(applyDeclarations(depot, declarations, { silentOnCommandLine: false }));
+  return valueOf(applyDeclarations(depot, declarationsIn(config), { silentOnCommandLine: false }));
 };
 
 const converter = (pattern: string, action: string, config = {}) => {
@@ -366,7 +365,8 @@ describe("patterns", () => {
         `${id} takes 5, has ${kg}`,
       ),
     );
-    const report = await validateRunsToReport(logs, declare(config), {
+    const acknowledge = [{ code: "CFG130", reason: "There is only one truck." }];
+    const report = await validateRunsToReport(logs, declare({ ...config, acknowledge }), {
       ...createTestSession(directory),
       ...sizes,
     });

@@ -300,10 +300,19 @@ describe("values in the config file", () => {
       ["inconclusive", [...calls("Take.t", BIG), { gap: "Take: t is 0.5: TLA+ has integers only" } as Event]],
     ];
     const files = runs.map(([, events], index) => write(`${index}.ndjson`, traceText(events)));
-    const { traces, errors } = await validateRunsToReport(files, spec, {
-      ...createTestSession(directory),
-      includeLikelyCauses: false,
-    });
+    const declarations = {
+      ...NO_DECLARATIONS,
+      ...spec.declarations,
+      acknowledge: [{ code: "TRC047", reason: "Known." }],
+    };
+    const { traces, errors } = await validateRunsToReport(
+      files,
+      { ...spec, declarations },
+      {
+        ...createTestSession(directory),
+        includeLikelyCauses: false,
+      },
+    );
     expect(errors).toEqual([]);
     expect(traces.map(({ verdict }) => verdict)).toEqual(runs.map(([verdict]) => verdict));
     expect(traces.at(-1)?.reason).toMatch(/^the recorder could not write a value at line 3/);

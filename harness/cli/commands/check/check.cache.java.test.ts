@@ -123,10 +123,10 @@ describe("cache invalidation", () => {
     const fromLog = 'fromLog: (record) => (record.action === "Send" ? null : record)';
     writeFileSync(config, `export default { spec: "Lossy.tla", cfg: "Lossy.cfg", ${fromLog} };`);
     expect(await verdictOf({ config, spec: undefined, cfg: undefined })).toEqual(["diverges", 0]);
-    // With --spec, the converter comes from the config file in the current directory.
+    // With --spec, the config file in the current directory leaves open whether the file is a trace.
     const cwd = vi.spyOn(process, "cwd").mockReturnValue(root);
     onTestFinished(() => cwd.mockRestore());
-    expect(await verdictOf()).toEqual(["diverges", 0]);
+    await expect(verdictOf()).rejects.toThrow(/USE025/);
   });
 
   it("revalidates a trace when the trace, the spec, a module, the cfg or the silent actions change", async () => {

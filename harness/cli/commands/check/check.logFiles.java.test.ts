@@ -57,9 +57,10 @@ describe("tla-conformance check on log files", () => {
     });
   });
 
-  it("validates a rotated log as one run, unless the config file disables merging", async () => {
+  it("validates a rotated log as the config file says, and otherwise doubts that it is one run", async () => {
     const logs = { "a.log.1": "c1\n", "a.log": "c2\n" };
-    expect(await checkLogs(logs)).toEqual({ verdicts: ["diverges"], warnings: ["TRC065 a.log"] });
+    expect(await checkLogs(logs)).toEqual({ verdicts: ["inconclusive"], warnings: ["TRC065 a.log"] });
+    expect(await checkLogs(logs, "merge: true")).toEqual({ verdicts: ["diverges"], warnings: [] });
     expect(await checkLogs(logs, "merge: false")).toEqual({
       verdicts: ["conforms", "conforms"],
       warnings: [],
@@ -79,14 +80,14 @@ describe("tla-conformance check on log files", () => {
 
   it("merges a rotated log in the `run` command too", async () => {
     const options = createProject({ "a.log.1": "c1\n", "a.log": "c2\n" }, 'traces: ["a.log*"]');
-    const { json } = await runCommand(options, context);
+    const { json } = await runCommand({ ...options, acknowledge: ["TRC065"] }, context);
     expect(json).toMatchObject({ targets: [{ check: { traces: [{ verdict: "diverges" }] } }] });
   });
 
-  it("warns when the rejected event comes from a last line without a newline", async () => {
+  it("doubts a rejected event that comes from a last line without a newline", async () => {
     const logs = { "a.log": "c1\nc", "b.log": "c1\nc2\nc1", "c.log": "c1" };
     expect(await checkLogs(logs)).toEqual({
-      verdicts: ["diverges", "diverges", "conforms"],
+      verdicts: ["inconclusive", "diverges", "conforms"],
       warnings: ["TRC019 a.log"],
     });
     const { text } = await runCommand(createProject(logs, 'traces: ["*.log"]'), context);

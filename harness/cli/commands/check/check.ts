@@ -31,7 +31,9 @@ import {
   type InputOptions,
 } from "./findInput.ts";
 import { annotate } from "./annotate.ts";
-import { markNegativeRuns, withProjectWarnings } from "./evidence.ts";
+import { expandGlobs } from "../../session/userFiles.ts";
+import { refuseUnconvertedLogs } from "./unconvertedLogs.ts";
+import { markNegativeRuns, withInputWarnings } from "./evidence.ts";
 import type { LogScan } from "./repeatCheck.ts";
 import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
 import { parseQuintOptions, quintFlags } from "../../session/quintOptions.ts";
@@ -173,10 +175,9 @@ const validateInput = async (
   const validate = async (hooks?: Partial<RunSession>): Promise<ValidatedRuns> => {
     const { reordered, ...result } = await validateTraces(input.runs, spec, {
       ...session,
-      storesVerdicts: true,
       ...hooks,
     });
-    return { ...withProjectWarnings(await input.addProblems(result), project, input.warnings), reordered };
+    return { ...withInputWarnings(await input.addProblems(result), input.warnings), reordered };
   };
   if (directory === undefined) return validate();
   const { validateWithWitnesses } = await import("./witnesses.ts");
@@ -217,15 +218,12 @@ const checkGrowingLogs: CheckCommand = async (paths, options, context) => {
     purpose: "traces",
     resolveInput: (project) => (paths.length > 0 ? paths : findConfiguredTraces(project)),
   });
+  await refuseUnconvertedLogs(await expandGlobs(opened.input), options, pipes);
   const { shard = SINGLE_SHARD } = options;
   if (system === undefined && opened.spec.declarations?.fromRun === undefined) {
     const { followLogs } = await import("./follow.ts");
     const result = await addTraceSides(await followLogs(opened, { ...options, pipes }), opened);
-    const warned = withProjectWarnings(
-      result,
-      opened.project,
-      await warnUncheckedGroup(opened.project, options),
-    );
+    const warned = withInputWarnings(result, await warnUncheckedGroup(opened.project, options));
     writeVerdicts(opened.session.runDir, finalVerdicts(warned).traces);
     const report = await quoteReport(
       buildCheckReport(warned, { isShard: shard.of > 1 }),
@@ -244,7 +242,12 @@ const checkGrowingLogs: CheckCommand = async (paths, options, context) => {
       { ...options, follow: false, doubts, ...(system === undefined && { merge: true }) },
       checkContext,
     );
-  const pendingCodes = ["INC062", "VAC014", ...(needsRunRecords(opened.spec.declarations) ? ["CFG074"] : [])];
+  const pendingCodes = [
+    "INC062",
+    "VAC012",
+    "VAC014",
+    ...(needsRunRecords(opened.spec.declarations) ? ["CFG074"] : []),
+  ];
   return repeatCheckOnChange(opened.input, validate, context, pendingCodes);
 };
 
@@ -274,7 +277,17 @@ export const toCheckResult = (
 };
 
 const formatExplainCommand = (options: CheckOptions): string => {
-  const flags = pickFlags(options, "project", "spec", "cfg", "config", "library", "silent", "maxSilent");
+  const flags = pickFlags(
+    options,
+    "project",
+    "spec",
+    "cfg",
+    "config",
+    "library",
+    "silent",
+    "maxSilent",
+    "acknowledge",
+  );
   const everyOrder = options.everyOrder === true || undefined;
   const line = commandLine("explain", {
     ...flags,

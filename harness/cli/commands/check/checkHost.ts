@@ -14,7 +14,7 @@ import { areSplitBySettings, groupTestTraces, type Reading, type TraceGroup } fr
 import { readTestTraces, type RecordedFile, type TestTrace } from "./host/testTrace.ts";
 import { validateRun, type RunResult } from "./host/validateRun.ts";
 import { WarmProjects, type WarmProject } from "./host/warmProjects.ts";
-import { describeDoubt, openDoubts, withEditionAdvice } from "../../../common/edition.ts";
+import { describeDoubt, openDoubts } from "../../../common/doubts.ts";
 
 // Decides whether a test passes, for every test integration (docs/reference/tests.md).
 
@@ -185,12 +185,11 @@ const validateGroup = async ({ readings, order }: TraceGroup, project: WarmProje
 };
 
 const reportDoubts = (doubts: readonly Problem[], { opened: { project } }: WarmProject) => {
-  const edition = project.declarations.edition?.();
-  const open = openDoubts(doubts, edition);
+  const open = openDoubts(doubts, project.acknowledge);
   return {
     verdicts: open.map(() => "inconclusive"),
     failures: open.map((doubt) => `the validation is inconclusive, because ${describeDoubt(doubt)}`),
-    warnings: applyAcknowledgements(withEditionAdvice(doubts, edition), project.acknowledge),
+    warnings: applyAcknowledgements(doubts, project.acknowledge),
   };
 };
 

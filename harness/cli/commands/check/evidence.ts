@@ -8,7 +8,7 @@ import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { Project } from "../../config/project.ts";
 import type { Session } from "../../session/session.ts";
 
-// Applies `mustReject`, `mustReach`, `findings` and `acknowledge` for `check` and `run`. The code is imported
+// Applies `mustReject`, `mustReach`, `findings` and accepted violations for `check` and `run`. The code is imported
 // lazily, because a fully cached check without these keys does not need it.
 
 type Runs = readonly (string | MergedRun)[];
@@ -62,13 +62,10 @@ export const addKnownWeaknesses = async (
   return withAcceptedViolations(named, runs, spec, session);
 };
 
-/** Adds the warnings about the input, and the acknowledgements that the report applies to all its warnings. */
-export const withProjectWarnings = (
+export const withInputWarnings = (
   result: ValidationResult,
-  { acknowledge }: Pick<Project, "acknowledge">,
-  inputWarnings: readonly Problem[],
+  warnings: readonly Problem[],
 ): ValidationResult => ({
   ...result,
-  spec: { ...result.spec, acknowledge },
-  report: { ...result.report, warnings: [...inputWarnings, ...result.report.warnings] },
+  report: { ...result.report, warnings: [...warnings, ...result.report.warnings] },
 });

@@ -22,7 +22,7 @@ Next == In \/ Out
 ====`;
 
 const check = (keys: string, logs: Readonly<Record<string, string>>, options?: CheckOptions) => {
-  const config = `export default { edition: 2027, spec: "Till.tla", cfg: "Till.cfg", ${keys} };`;
+  const config = `export default { spec: "Till.tla", cfg: "Till.cfg", ${keys} };`;
   const files = { "Till.tla": SPEC, "Till.cfg": "INIT Init NEXT Next", "conformance.config.mjs": config };
   return checkFiles(root, { ...files, ...logs }, Object.keys(logs), options);
 };

@@ -27,7 +27,8 @@ import { planShard, type ShardPlan } from "../../session/shardPlan.ts";
 import { openProject, resolveGroup, type OpenedProject } from "../../session/openProject.ts";
 import type { CommandContext, CommonOptions } from "../../session/options.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
-import { withProjectWarnings } from "./evidence.ts";
+import { withInputWarnings } from "./evidence.ts";
+import { refuseUnconvertedLogs } from "./unconvertedLogs.ts";
 import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
 import type { RunInput } from "../../../check/openRuns.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
@@ -80,13 +81,14 @@ export const findInput = async (
 ): Promise<CheckInput> => {
   const { paths, name } = await splitRunName(args);
   const found = await findFiles(paths, project, options, previouslyFailed);
+  await refuseUnconvertedLogs(found.files, options);
   if (name !== undefined && (found.runs.length !== 1 || options.shard !== undefined))
     throw usageError(
       "USE025",
       `the run ${name} can only be selected from one log or one set of merged logs, and not with --shard`,
     );
   const addProblems = async (result: ValidationResult): Promise<ValidationResult> =>
-    withProjectWarnings(result, project, await warnUnreadFiles(paths, found.files, project));
+    withInputWarnings(result, await warnUnreadFiles(paths, found.files, project));
   const select = (report: CheckReport): CheckReport => {
     if (name === undefined) return report;
     // The name of another run may end with this one.
@@ -119,7 +121,7 @@ export const openInput = async (
   const { input, project } = opened;
   const warnings = [...input.warnings, ...(await warnUncheckedGroup(project, options))];
   const addProblems = async (result: ValidationResult): Promise<ValidationResult> =>
-    withProjectWarnings(await input.addProblems(result), project, warnings);
+    withInputWarnings(await input.addProblems(result), warnings);
   const mayBypass = project.declarations.fromRun !== undefined && options.merge !== true;
   const plainTraces = mayBypass ? await findPlainTraces(input.files) : [];
   return { ...opened, input: { ...input, addProblems, plainTraces } };
@@ -201,7 +203,7 @@ const findFiles = async (
     // Composed events cannot be scanned ahead, because their meaning depends on the spec.
     prefetcher: declarations.compose.size > 0 ? undefined : createTracePrefetcher(runs.filter(isFile)),
     traces: inReportOrder(allRuns).flatMap((run) => filesOf(run).slice(-1)),
-    warnings: [...warnings, ...unreadIncarnationWarnings(explicitPaths, files, options.watch)],
+    warnings: [...warnings, ...unreadIncarnationWarnings(explicitPaths, files)],
   };
 };
 

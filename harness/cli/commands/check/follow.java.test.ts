@@ -71,14 +71,14 @@ test("check --follow gives each run of a log its own state", () =>
   }));
 
 test.each([
-  [{}, "conforms"],
-  [{ edition: 2027 }, "inconclusive"],
-])("check --follow doubts a truncated log, with %j", { tags: "nightly" }, (edition, verdict) =>
+  [{ acknowledge: [{ code: "TRC079", reason: "Known." }] }, "conforms"],
+  [{}, "inconclusive"],
+])("check --follow doubts a truncated log, with %j", { tags: "nightly" }, (keys, verdict) =>
   withTempDir(async (directory) => {
     const [log, config] = [path.join(directory, "lock.log"), path.join(directory, "conformance.config.json")];
     const [spec, cfg] = ["Lock.tla", "Lock.cfg"].map((name) => packageFile("docs", "example", name));
     const patterns = { "{c} acquires": "Acquire", "{c} releases": "Release" };
-    writeFileSync(config, JSON.stringify({ spec, cfg, patterns, ...edition }));
+    writeFileSync(config, JSON.stringify({ spec, cfg, patterns, ...keys }));
     writeFileSync(log, "c1 acquires\n");
     const stop = new AbortController();
     const progress = (text: string): void => {

@@ -17,7 +17,7 @@ import type { ValidationResult } from "../../../check/result/validationResult.ts
 import { withLoggedEvidence } from "../../../check/findEvidence.ts";
 import { GrowingLogs } from "../../../check/stream/logSource.ts";
 import { validateStream } from "../../../check/stream/validateStream.ts";
-import { isDoubt } from "../../../common/edition.ts";
+import { isDoubt } from "../../../common/doubts.ts";
 import { tryOrNull } from "../../../common/files.ts";
 import { createLiveRunFilter } from "../../../common/shard.ts";
 import { withoutInterrupts } from "../../../tlc/shutdown.ts";
@@ -27,7 +27,7 @@ import { requireWholeLogs } from "../../session/groupRuns.ts";
 import type { OpenedProject } from "../../session/openProject.ts";
 import type { CommonOptions } from "../../session/options.ts";
 import { expandGlobs, isPattern } from "../../session/userFiles.ts";
-import { addFindings, markNegativeRuns, withProjectWarnings } from "./evidence.ts";
+import { addFindings, markNegativeRuns, withInputWarnings } from "./evidence.ts";
 
 interface FollowOptions extends Pick<CommonOptions, "shard"> {
   readonly merge?: boolean | undefined;
@@ -66,7 +66,7 @@ export const followLogs = async (
   const marked = await markNegativeRuns(addFindings(result, project, spec), project, [
     { files: source.logs },
   ]);
-  const warned = withProjectWarnings(marked, project, [...warnings, ...source.doubts()]);
+  const warned = withInputWarnings(marked, [...warnings, ...source.doubts()]);
   return withLoggedEvidence(withAllLogs(warned, source.logs), spec);
 };
 

@@ -106,6 +106,6 @@ test("a pass names the systems of its group that were not checked", { tags: "nig
   const projects = ["counter/a", "counter/b"].map((name) => ({ ...SYSTEM, name }));
   expect((await execute({ projects }, "check good.ndjson")).text).toMatch(/^exit 0.*CFG112.*not counter.b/su);
   expect((await execute({ projects }, "check good.ndjson --project counter/a")).text).not.toContain("CFG112");
-  const config = { edition: 2027, projects };
+  const config = { projects };
   expect((await execute(config, "check --follow -", traceOf("Up"))).text).toMatch(/^exit 2.*CFG112/su);
 });

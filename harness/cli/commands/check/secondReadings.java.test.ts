@@ -28,7 +28,7 @@ const check = async (keys: string, files: Readonly<Record<string, string>>) => {
     "Register.tla": SPEC,
     "Register.cfg": "INIT Init NEXT Next",
     "conformance.config.mjs": `import { fromHistory } from "tla-conformance";
-      export default { edition: 2027, spec: "Register.tla", cfg: "Register.cfg", merge: true, ${keys} };`,
+      export default { spec: "Register.tla", cfg: "Register.cfg", merge: true, ${keys} };`,
   };
   return (await checkFiles(root, { ...project, ...files }, ["logs"])).results;
 };

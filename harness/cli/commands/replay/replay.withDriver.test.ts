@@ -54,7 +54,7 @@ test("the driver's warnings are added to the result, and can be acknowledged", a
   const driver = { ...createDriver(() => Promise.resolve()), warnings: [unknownAction, slowStop] };
   expect(await withDriver(driver, () => Promise.resolve(successResult))).toEqual({
     json: { ...json, warnings: [{ ...unknownAction, acknowledged: "It serves two specs." }, slowStop] },
-    text: "conforms\nwarning DRV010: slow stop\n1 warning acknowledged in the config file: DRV002",
+    text: "conforms\nwarning DRV010: slow stop\n1 warning acknowledged: DRV002",
     exitCode: 0,
   });
 });

@@ -276,8 +276,7 @@ describe("what run compares with the code, in detail", { tags: "nightly" }, () =
     };
     const { status, stdout } = await project(config, { "driver.mjs": driver }).run("run");
     expect(stdout).toMatch(/CFG140.*no server/);
-    expect(status).toBe(0);
-    expect((await project({ ...config, edition: 2027 }, { "driver.mjs": driver }).run("run")).status).toBe(2);
+    expect(status).toBe(2);
   });
 
   it.each([
@@ -286,7 +285,7 @@ describe("what run compares with the code, in detail", { tags: "nightly" }, () =
   ])("only doubts a driver that exits %s", async (_, driver) => {
     const config = { ...TANK, cfg: "Small.cfg", models: SLOW, traces: ["short.ndjson"] };
     const { status, stdout } = await project(config, { "driver.mjs": driver }).run("run");
-    expect([status, stdout]).toEqual([0, expect.stringMatching(/CFG140.*exited with code 3/)]);
+    expect([status, stdout]).toEqual([2, expect.stringMatching(/CFG140.*exited with code 3/)]);
   });
 
   it("does not fail on a mutant that cannot start in that test", async () => {
@@ -307,14 +306,12 @@ describe("what run compares with the code, in detail", { tags: "nightly" }, () =
     for (const index of [1, 2]) await command("run", `--shard=${index}/2`, `--reporter=blob=${index}.blob`);
     const { status, stdout } = await run("merge-shards", "1.blob", "2.blob");
     expect(stdout).toContain("CFG140");
-    expect(status).toBe(0);
-    expect((await project({ ...config, edition: 2027 }).run("run")).status).toBe(2);
+    expect(status).toBe(2);
   });
 
   it("doubts a driver whose own graph is slow, unless that is acknowledged", async () => {
     const config = {
       ...TANK,
-      edition: 2027,
       models: { "Large.cfg": { replay: true, slow: true }, "Small.cfg": "holds" },
     };
     const acknowledge = [{ code: "CFG140", reason: "It is tested every night." }];

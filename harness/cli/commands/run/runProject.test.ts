@@ -26,7 +26,7 @@ it("recordRuns joins the incarnations of each program, and reports files that ca
     progress: () => undefined,
     signal: new AbortController().signal,
   };
-  const project = { record, file: null } as unknown as Project;
+  const project = { record, declaredIn: {} } as unknown as Project;
   const { files, problems } = await recordRuns(project, request, EMPTY_SPEC);
   expect(files.map((file) => path.basename(file))).toEqual(["good.ndjson"]);
   expect(readFileSync(files[0] ?? "", "utf8")).toMatch(/"seq":1.*Boot.*\n.*"seq":2.*Write/);

@@ -236,18 +236,13 @@ const checkShardModels = async (
   { isInShard, bail }: ProjectOptions,
   session: Session,
 ): Promise<ModelReport> => {
-  const { name, declarations, acknowledge } = project;
+  const { name, acknowledge } = project;
   const selected = models.filter(
     (model) => isModelChecked(model) && isInShard(unitName.model(name, model.name)),
   );
   const report = await bail.check(
     name,
-    async () =>
-      withModelDoubts(
-        await checkAndExplainModels(project, selected, session),
-        declarations.edition?.(),
-        acknowledge,
-      ),
+    async () => withModelDoubts(await checkAndExplainModels(project, selected, session), acknowledge),
     ({ errors, verdict }) => errors.length > 0 || (verdict ?? "conforms") !== "conforms",
   );
   return report ?? checkModels([], session);

@@ -1,11 +1,10 @@
 import type { Problem } from "../../../../traces/problem.ts";
 import { applyAcknowledgements } from "../../../common/warnings.ts";
 import type { Project } from "../../config/project.ts";
-import { withEditionAdvice } from "../../../common/edition.ts";
 
 /** Warns that no model has tested a system's driver. `obstacle` says why the graph of its cfg could not do so. */
 export const untestedDriverWarnings = (
-  { name, acknowledge, declarations }: Project,
+  { name, acknowledge }: Project,
   obstacle: Pick<Problem, "message"> | undefined,
 ): readonly Problem[] => {
   const fallback =
@@ -16,5 +15,5 @@ export const untestedDriverWarnings = (
     repair: "Pass --all, which also runs the slow models.",
     advisory: true,
   };
-  return applyAcknowledgements(withEditionAdvice([warning], declarations.edition?.()), acknowledge);
+  return applyAcknowledgements([warning], acknowledge);
 };

@@ -31,7 +31,7 @@ import type { Session } from "../../session/session.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
 import { findCheckedRun } from "../../session/checkedRuns.ts";
 import { annotate } from "../check/annotate.ts";
-import { markNegativeRuns, withProjectWarnings } from "../check/evidence.ts";
+import { markNegativeRuns, withInputWarnings } from "../check/evidence.ts";
 import type { Recording } from "../record.ts";
 import type { Announce } from "./announce.ts";
 import type { Bail } from "./bail.ts";
@@ -147,7 +147,7 @@ const validateFiles = async (
   const reasonsSession = inSubdirectory(session, "reasons");
   const { explained, reordered } = await explainDivergences(quickResult, runs, spec, reasonsSession);
   const marked = await markNegativeRuns(explained, project, runs);
-  const doubted = withProjectWarnings(marked, project, [...warnings, ...unread]);
+  const doubted = withInputWarnings(marked, [...warnings, ...unread]);
   const validation = await annotate(doubted, runs, { project, spec, session }, { isExplaining: isPartial });
   const final = finalVerdicts(validation);
   writeVerdicts(session.runDir, final.traces);
@@ -209,7 +209,6 @@ const findVerdicts = async (
   const result = await validateTraces(runs, spec, {
     ...quickSession,
     showProgress: true,
-    storesVerdicts: true,
     endsAt,
   });
   const failed = result.traces

@@ -49,7 +49,6 @@ describe("init with a log", () => {
     });
     expect(init("--log", "app.log").proposal).toMatchObject({ format: "text", verdict: null });
     expect(existsSync(path.join(directory, "conformance", "trace.js"))).toBe(true);
-    expect(readFileSync(path.join(directory, "conformance.config.mjs"), "utf8")).toContain("edition: 2027");
     const { status, stdout, stderr } = run("check", "app.log");
     expect(`${status} ${stdout}${stderr}`).toMatch(/^65 .*CFG121.*"client ann is done"/s);
   });

@@ -27,7 +27,7 @@ export interface Proposal {
 export interface TrialSetup {
   /** The lines of the config file for the spec and the driver. */
   readonly settings: readonly string[];
-  /** The edition and the keys that select the spec, with absolute paths. */
+  /** The keys that select the spec, with absolute paths. */
   readonly model: object;
   /** The existing config file, if it converts logs. */
   readonly config: string | undefined;

@@ -7,7 +7,7 @@ import { atKey } from "../../../../../traces/logs/partialValues.ts";
 import { createTestSession, SPEC_CACHE, withTempDir } from "../../../../check/fixtures/validate.ts";
 import { applyDeclarations } from "../../../../check/input/applyDeclarations.ts";
 import { loadSpec, type LoadedSpec } from "../../../../spec/load/loadSpec.ts";
-import { decodeConfig } from "../../../config/readConfig.ts";
+import { declarationsIn } from "../../../config/fixtures/declarations.ts";
 import { orFail } from "../../../session/command.ts";
 import { toDraft } from "../draft.ts";
 import { createPause } from "../pause.ts";
@@ -18,8 +18,6 @@ import { MAX_ROWS } from "./rows.ts";
 let spec: LoadedSpec;
 let outline: SpecOutline;
 
-const declarationsOf = (config: object) => orFail(decodeConfig("config.json", config)).shared.declarations;
-
 /** Proposes a table for a spec that has only the actions BecomeLeader(i) and Pause. */
 const propose = async (lines: readonly string[], existing?: object, signal?: AbortSignal) => {
   const records = parseLogRecords(lines.map((line) => `${line}\n`).join(""));
@@ -27,7 +25,7 @@ const propose = async (lines: readonly string[], existing?: object, signal?: Abo
     { log: "", samples: [{ file: "", records, isWhole: true }] },
     outline,
     createPause(signal),
-    existing && declarationsOf(existing),
+    existing && declarationsIn(existing),
   );
   const text = draft?.render([]) ?? "";
   const config = (compileFunction(text.replace(/^export default/, "return")) as () => { patterns: object })();
@@ -80,7 +78,7 @@ describe("the proposed table", () => {
     const { config, patterns, records } = await propose(lines);
     expect(Object.values(config.patterns)).toEqual(["?", "?"]);
     const pattern = patterns[0]?.replace(/(server.*)\{_\}(.*)\{_\}/, "$1{i}$2{currentTerm[i]}") ?? "";
-    const completed = declarationsOf({ patterns: { [pattern]: "BecomeLeader" } });
+    const completed = declarationsIn({ patterns: { [pattern]: "BecomeLeader" } });
     const { fromLog } =
       orFail(applyDeclarations(spec, completed, { silentOnCommandLine: false })).declarations ?? {};
     const i: unknown = expect.stringMatching(/^n?1$/);
@@ -110,7 +108,7 @@ describe("the proposed table", () => {
       ["", "not"],
     ])("keeps %j and %j apart", async (...words) => {
       const { config, records } = await propose(words.map((word) => `INFO ${template.replace("%", word)}`));
-      const table = declarationsOf(config).fromLog?.patterns;
+      const table = declarationsIn(config).fromLog?.patterns;
       expect(new Set(records.map((record) => table?.find(record)?.index))).toEqual(new Set([0, 1]));
     });
   });
@@ -211,7 +209,7 @@ describe("the proposed table", () => {
           patterns: { unused: null },
         },
       );
-      const table = declarationsOf(config).fromLog?.patterns;
+      const table = declarationsIn(config).fromLog?.patterns;
       const counts = draft?.findings.leftOut.map(({ reason }) => Number(/\d+/.exec(reason))) ?? [];
       expect(records.filter((record) => !table?.find(record))).toHaveLength(
         counts.reduce((sum, count) => sum + count, 0),

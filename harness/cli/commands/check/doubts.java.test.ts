@@ -2,7 +2,7 @@ import { execa } from "execa";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../../common/files.ts";
-import type { DoubtCode } from "../../../common/edition.ts";
+import type { DoubtCode } from "../../../common/doubts.ts";
 import type { CheckOptions } from "./check.ts";
 import { checkFiles } from "./fixtures/checkFiles.ts";
 import { DOUBT_EXAMPLES, type Repetition } from "./fixtures/doubtExamples.ts";
@@ -29,7 +29,7 @@ describe.each(Object.keys(DOUBT_EXAMPLES) as DoubtCode[])("the doubt %s", (code)
   const { raisedBy = "check", verdict = "conforms", keepsRuns, without = [] } = DOUBT_EXAMPLES[code];
 
   const expectedWith = (setting: (typeof SETTINGS)[number], { runs, stored, text }: Outcome): Outcome => {
-    const isOpen = setting === "edition";
+    const isOpen = setting === "default";
     const results = [isOpen && keepsRuns !== true ? code : verdict];
     return {
       exitCode: isOpen ? 2 : { conforms: 0, diverges: 1 }[verdict],
@@ -48,7 +48,7 @@ describe.each(Object.keys(DOUBT_EXAMPLES) as DoubtCode[])("the doubt %s", (code)
   };
 
   test(
-    "is a warning, and with the edition inconclusive until it is acknowledged",
+    "makes the result inconclusive until it is acknowledged",
     { tags: code === "CFG123" ? [] : ["nightly"] },
     () => expectAllSettings(ROUTES[raisedBy]),
   );
@@ -66,12 +66,12 @@ for (const [code, { printed, apply, right, wrong }] of Object.entries(DOUBT_FIXE
     { tags: code === "CFG123" ? [] : ["nightly"] },
     async () => {
       const route = ROUTES[DOUBT_EXAMPLES[code].raisedBy ?? "check"];
-      const { text, runs } = await route(writeExample(root, code, "edition"));
+      const { text, runs } = await route(writeExample(root, code, "default"));
       expect(text).toMatch(printed);
       const fix = apply?.(printed.exec(text)?.[1] ?? "") ?? {};
-      const ofRight = await route(writeExample(root, code, "edition", [fix, right]));
+      const ofRight = await route(writeExample(root, code, "default", [fix, right]));
       expect(ofRight, ofRight.text).toMatchObject({ exitCode: 0, warnings: [] });
-      const ofWrong = await route(writeExample(root, code, "edition", [fix, wrong]));
+      const ofWrong = await route(writeExample(root, code, "default", [fix, wrong]));
       // A test integration has only one kind of failure.
       if (runs === undefined) expect(ofWrong.text).toContain("diverges");
       expect(ofWrong, ofWrong.text).toMatchObject({ exitCode: runs === undefined ? 2 : 1, warnings: [] });
@@ -98,7 +98,7 @@ const DENIED = {
 
 test("a doubt withdraws the verdicts of its own logs, unless its row is acknowledged", async () => {
   const acknowledge = `acknowledge: [{ code: "CFG123", about: ["in {a}"], reason: "Known." }]`;
-  const { results, traces, counts } = await check(`edition: 2027, ${ROWS}, ${acknowledge}`, DENIED);
+  const { results, traces, counts } = await check(`${ROWS}, ${acknowledge}`, DENIED);
   expect(results).toEqual(["conforms", "CFG123", "conforms", "diverges"]);
   expect(counts).toMatchObject({ inconclusive: 1 });
   expect(traces[1]).toMatchObject({ mismatch: { line: 1 }, search: { decidedBy: null } });
@@ -109,12 +109,12 @@ test("a doubt in a later run of a streamed log is not lost", async () => {
   const logs = { "a.log": "r1 in 1\nr2 in 1\nr3 in 1 refused\n" };
   const { results, streaming, exitCode } = await withThresholds(
     { smallLogBytes: 0, smallLogRecords: 0 },
-    () => check(`edition: 2027, patterns: { "{@run} in {a}": "In" }`, logs),
+    () => check(`patterns: { "{@run} in {a}": "In" }`, logs),
   );
   expect([streaming?.streamed, results.at(-1), exitCode]).toEqual([3, "CFG123", 2]);
 });
 
-describe("the edition", { tags: "nightly" }, () => {
+describe("a doubt", { tags: "nightly" }, () => {
   const TIMED = `${EVENTS}, ${DEADLINE}`;
 
   test.each<[code: string, verdict: string, keys: string, logs: Files, others?: Files]>([
@@ -189,11 +189,8 @@ describe("the edition", { tags: "nightly" }, () => {
     ],
   ])("makes a run with %s inconclusive that otherwise %s", async (code, verdict, ...[keys, logs, others]) => {
     const resultsWith = async (more: string) => (await check(`${keys}, ${more}`, logs, {}, others)).results;
-    expect(await resultsWith("")).toEqual([verdict]);
-    expect(await resultsWith("edition: 2027")).toEqual([code]);
-    expect(await resultsWith(`edition: 2027, acknowledge: [{ code: "${code}", reason: "Known." }]`)).toEqual([
-      verdict,
-    ]);
+    expect(await resultsWith("")).toEqual([code]);
+    expect(await resultsWith(`acknowledge: [{ code: "${code}", reason: "Known." }]`)).toEqual([verdict]);
   });
 
   test.each([
@@ -201,7 +198,7 @@ describe("the edition", { tags: "nightly" }, () => {
     [TIMED, "VAC016"],
   ])("ignores a hint: %s", async (keys, code) => {
     const logs = { "a.log": lines({ at: 1.8e12 }, { ...OUT, at: 1.8e12 + 60 }) };
-    const { results, warnings } = await check(`edition: 2027, ${keys}`, logs, {}, LIVE);
+    const { results, warnings } = await check(keys, logs, {}, LIVE);
     expect([results, warnings.find((warning) => warning.code === code)?.hint]).toEqual([["conforms"], true]);
   });
 
@@ -220,10 +217,9 @@ describe("the edition", { tags: "nightly" }, () => {
         codes.push(await exitCodeIn(directory, command));
       return codes;
     };
-    expect(await exitCodesWith("")).toEqual([0, 0, 0, 0]);
-    expect(await exitCodesWith("edition: 2027")).toEqual([0, 2, 2, 2]);
+    expect(await exitCodesWith("")).toEqual([0, 2, 2, 2]);
     const acknowledge = `acknowledge: [{ code: "VAC019", reason: "Known." }]`;
-    expect(await exitCodesWith(`edition: 2027, ${acknowledge}`)).toEqual([0, 0, 0, 0]);
+    expect(await exitCodesWith(acknowledge)).toEqual([0, 0, 0, 0]);
   });
 
   test("doubts the unit of a short run next to a long one with dates", async () => {
@@ -235,21 +231,11 @@ describe("the edition", { tags: "nightly" }, () => {
         })),
       );
     const logs = { "a.log": run(0, 2), "b.log": run(1.8e12, 4) };
-    expect((await check(`edition: 2027, ${TIMED}`, logs, {}, LIVE)).results[0]).toBe("VAC016");
-  });
-
-  test("doubts a complete run if the SPECIFICATION has fairness", async () => {
-    const files = {
-      "Till.tla": SPEC.replace("====", "Spec == Init /\\ [][Next]_cash /\\ WF_cash(Out)\n===="),
-      "Till.cfg": CFG.replace("INIT Init NEXT Next", "SPECIFICATION Spec"),
-    };
-    const resultOf = async (options: CheckOptions) =>
-      (await check(`edition: 2027, ${ROWS}`, { "a.log": "in 1\n" }, options, files)).results;
-    expect([await resultOf({}), await resultOf({ complete: true })]).toEqual([["conforms"], ["CFG041"]]);
+    expect((await check(TIMED, logs, {}, LIVE)).results[0]).toBe("VAC016");
   });
 
   test("fills a set of ids up to its size in another run of the log", async () => {
-    const keys = `edition: 2027, constants: { Amount: "ids" }, patterns: { "{@run} in {a}": "In", "{@run} close": "Close" }`;
+    const keys = `constants: { Amount: "ids" }, patterns: { "{@run} in {a}": "In", "{@run} close": "Close" }`;
     const logs = { "a.log": "r in 1\nr close\ns in 1\ns in 2\n", "b.log": "r in 1\nr close\ns in 1\n" };
     const { results } = await check(keys, logs, {}, { "Till.cfg": CFG.replace("{1, 2}", "{1}") });
     expect(results).toEqual(["CFG130", "conforms", "conforms", "conforms"]);
@@ -258,23 +244,23 @@ describe("the edition", { tags: "nightly" }, () => {
   test("doubts the unit of short runs in a streamed log", async () => {
     const runs = [0, 1000].map((at) => lines({ run: at, at }, { ...OUT, run: at, at: at + 30 }));
     const { results, streaming } = await withThresholds({ smallLogBytes: 0, smallLogRecords: 0 }, () =>
-      check(`edition: 2027, ${TIMED}`, { "a.log": runs.join("") }, {}, LIVE),
+      check(TIMED, { "a.log": runs.join("") }, {}, LIVE),
     );
     expect([streaming?.streamed, results]).toEqual([2, ["VAC016", "VAC016"]]);
   });
 
   test("does not let a doubtful divergence kill a mutant", async () => {
     const record = `record: ({ mutant }) => ({ tracePaths: [import.meta.dirname + (mutant ? "/logs/b.log" : "/logs/c.log")] })`;
-    for (const [edition, code] of [
-      ["", 0],
-      ["edition: 2027,", 1],
+    for (const [acknowledge, code] of [
+      ['acknowledge: [{ code: "CFG123", reason: "Known." }],', 0],
+      ["", 1],
     ] as const) {
-      const keys = `${edition} models: {}, ${ROWS}, mutants: { denies: "refuses" }, ${record}`;
+      const keys = `${acknowledge} models: {}, ${ROWS}, mutants: { denies: "refuses" }, ${record}`;
       expect(await exitCodeIn((await check(keys, DENIED)).directory, "run")).toBe(code);
     }
   });
 
-  test("is not needed for ids that a choice or a derived set supplies", async () => {
+  test("does not arise for ids that a choice or a derived set supplies", async () => {
     const logs = { "a.log": "in 10\nout 3\n", "b.log": "in 10\nout 11\n", "c.log": "in 10\ntip 3\n" };
     expect((await check(IDS, logs)).results).toEqual(["conforms", "diverges", "ids"]);
   });
@@ -283,7 +269,7 @@ describe("the edition", { tags: "nightly" }, () => {
     [ROWS, "refused in 1\n"],
     [IDS, "in 1\nclose\n"],
   ])("applies to every command: %s", async (keys, log) => {
-    const { directory } = await check(`edition: 2027, models: {}, traces: ["logs"], ${keys}`, {
+    const { directory } = await check(`models: {}, traces: ["logs"], ${keys}`, {
       "a.log": log,
     });
     for (const command of [
@@ -293,7 +279,7 @@ describe("the edition", { tags: "nightly" }, () => {
       "check --witness witnesses logs",
       "check --reporter blob=a.blob",
       "merge a.blob",
-      ...(keys === ROWS ? ["check --spec Till.tla --cfg Till.cfg logs"] : []),
+      "check --spec Till.tla --cfg Till.cfg --config conformance.config.mjs logs",
     ])
       expect(await exitCodeIn(directory, command), command).toBe(2);
   });
@@ -301,7 +287,7 @@ describe("the edition", { tags: "nightly" }, () => {
   test.each([
     ["{u1, u2} Boss = u1", ["ids", "ids", "diverges", "diverges", "conforms"]],
     ['{"u1", "u2"} Boss = "u1"', ["diverges", "diverges", "diverges", "diverges", "conforms"]],
-  ])("is not needed for a mismatch with a placeholder: User = %s", async (constants, expected) => {
+  ])("does not arise for a mismatch with a placeholder: User = %s", async (constants, expected) => {
     const files = {
       "Till.tla": String.raw`---- MODULE Till ----
 CONSTANTS User, Boss
@@ -331,32 +317,32 @@ Next == \E u \in User : Sell(u)
 ====`,
       "Till.cfg": "INIT Init NEXT Next CONSTANTS User = {1, 2} Boss = 1",
     };
-    const keys = `edition: 2027, constants: { User: "ids" }, patterns: { "sell {u}": "Sell" }`;
+    const keys = `constants: { User: "ids" }, patterns: { "sell {u}": "Sell" }`;
     expect((await check(keys, { "a.log": "sell 7\n" }, {}, files)).results).toEqual(["CFG131"]);
   });
 
   test("compares the times of a trace file only within each node if skew is set", async () => {
     const at = Date.UTC(2026, 4, 4, 10, 0, 0, 9);
     const logs = { "a.ndjson": lines({ node: "a", at }, { ...OUT, node: "b", at: at - 4 }) };
-    expect((await check("edition: 2027, skew: 5", logs)).results).toEqual(["conforms"]);
-    expect((await check("edition: 2027", logs)).results).toEqual(["CFG128"]);
+    expect((await check("skew: 5", logs)).results).toEqual(["conforms"]);
+    expect((await check("", logs)).results).toEqual(["CFG128"]);
   });
 
   test("doubts only those runs of a streamed log whose verdict changes in the order of the times", async () => {
     const logs = { "a.log": "10:00:04 r1 in 1\n10:00:03 r1 out 1\n10:00:02 r2 in 1\n" };
     const { results, streaming } = await withThresholds({ smallLogBytes: 0, smallLogRecords: 0 }, () =>
-      check(`edition: 2027, patterns: { "{@run} in {a}": "In", "{@run} out {a}": "Out" }`, logs),
+      check(`patterns: { "{@run} in {a}": "In", "{@run} out {a}": "Out" }`, logs),
     );
     expect([streaming?.streamed, results]).toEqual([2, ["CFG128", "conforms"]]);
   });
 
   test("needs no skew for logs that match in the order of their times", async () => {
     const logs = { "a.log": lines({ at: 2 }, { at: 4 }), "b.log": lines({ at: 1 }, { ...OUT, at: 3 }) };
-    expect((await check(`edition: 2027, ${EVENTS}, merge: true`, logs)).results).toEqual(["conforms"]);
+    expect((await check(`${EVENTS}, merge: true`, logs)).results).toEqual(["conforms"]);
   });
 
   test("does not let a doubtful divergence satisfy mustReject", async () => {
-    const keys = `edition: 2027, ${ROWS}, mustReject: [{ file: "logs/b.log", line: 1 }]`;
+    const keys = `${ROWS}, mustReject: [{ file: "logs/b.log", line: 1 }]`;
     expect((await check(keys, DENIED)).traces[1]?.expected?.met).toBe(false);
   });
 
@@ -368,11 +354,11 @@ Next == \E u \in User : Sell(u)
       [`${copy}/MC.cfg`]: `${CFG} CONSTRAINT Small`,
       "Till.tla": SPEC.replace("cash = 0", "cash = 1"),
     };
-    for (const [edition, code] of [
-      ["", 0],
-      ["edition: 2027,", 2],
+    for (const [acknowledge, code] of [
+      ['acknowledge: [{ code: "SPC065", reason: "Known." }],', 0],
+      ["", 2],
     ] as const) {
-      const config = `export default { ${edition} spec: "${copy}/MC.tla", cfg: "${copy}/MC.cfg", ${ROWS} };`;
+      const config = `export default { ${acknowledge} spec: "${copy}/MC.tla", cfg: "${copy}/MC.cfg", ${ROWS} };`;
       const { directory, exitCode } = await check(
         "",
         { "a.log": "in 1\n" },
@@ -394,7 +380,7 @@ test(
   async () => {
     const { keys = "", others } = DOUBT_EXAMPLES.CFG126;
     const resultsFor = async (clerk: string) =>
-      (await check(`edition: 2027, ${keys}`, { "a.log": `handed to ${clerk}\nsold\n` }, {}, others)).results;
+      (await check(keys, { "a.log": `handed to ${clerk}\nsold\n` }, {}, others)).results;
     const results = [await resultsFor("null"), await resultsFor("None"), await resultsFor('"None"')];
     expect(results.flat()).toEqual(["diverges", "diverges", "conforms"]);
   },

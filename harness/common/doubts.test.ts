@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { UNSEEN_PARTS } from "../../traces/logs/readerWarnings.ts";
-import { describeDoubt } from "./edition.ts";
+import { describeDoubt } from "./doubts.ts";
 
 test("the doubt about a list of events advises compose, and gives the acknowledgement once", () => {
   const text = describeDoubt(UNSEEN_PARTS);

@@ -1,15 +1,7 @@
 import type { Problem } from "../../traces/problem.ts";
 import { applyAcknowledgements, isAcknowledged, type Acknowledgement } from "./warnings.ts";
 
-// A doubt is a warning that a verdict rests on a guess. Released config files rely on these guesses, so only `edition`
-// in the config file makes such a verdict inconclusive. The key has no other effect.
-
-export const EDITION = 2027;
-
-/** The settings of a config file that has `edition`. */
-export interface Edition {
-  readonly acknowledge: readonly Acknowledgement[];
-}
+// A doubt is a warning that a verdict rests on a guess. Unless the user acknowledges it, that verdict is inconclusive.
 
 /**
  * What a doubt concerns, if the stage that raises it does not attach it to a run or to the records of a log. By default,
@@ -36,10 +28,10 @@ type DoubtRow = readonly [
 
 // prettier-ignore
 const ROWS = {
-  CFG041: ["pass", "A property that a trace cannot show holds, and so does fairness at the end of a complete run. A state predicate under `PROPERTY` is meant only for the first state.", "A cfg for traces without that formula, or `INVARIANT`", "check"],
+  CFG041: ["pass", "A formula that is not checked on traces holds. A state predicate under `PROPERTY` is meant only for the first state.", "A cfg for traces without that formula, or `INVARIANT`", "check"],
   CFG098: ["both", "A rounded integer was only used as a time.", "`Number(ts) / 1e6`"],
   CFG100: ["both", "A step without `run` continues the run above.", "`run` on every step, or `[{ run: key }, event]` at the start of each run"],
-  CFG101: ["both", "No step is dropped from a record that may have several.", "`compose`, a newline, or `acknowledge`"],
+  CFG101: ["both", "No step is dropped from a record that has several.", "`compose`, a newline, or `acknowledge`"],
   CFG102: ["both", "A line whose event has only undefined values is a banner, and an undefined `action` means any action.", "`null` for a banner, and no undefined fields in a step"],
   CFG112: ["pass", "Only the first system of a group was meant.", "`--project`", "check"],
   CFG122: ["both", "A skipped line with all the words of a pattern is not a step.", "A row for that line"],
@@ -79,7 +71,7 @@ const ROWS = {
 
 export type DoubtCode = keyof typeof ROWS;
 
-/** All doubts. Their entries in docs/reference/edition.md are generated from this table. */
+/** All doubts. Their entries in docs/reference/doubts.md are generated from this table. */
 export const DOUBTS: Readonly<Record<DoubtCode, DoubtRow>> = ROWS;
 
 export const isDoubt = (problem: Problem): problem is Problem & { readonly code: DoubtCode } =>
@@ -94,41 +86,26 @@ export const affects = (problem: Problem, verdict: "conforms" | "diverges"): boo
   isDoubt(problem) && DOUBTS[problem.code][0] !== (verdict === "conforms" ? "divergence" : "pass");
 
 /** Returns the warnings that make a verdict inconclusive. */
-export const openDoubts = (warnings: readonly Problem[], edition: Edition | undefined): readonly Problem[] =>
-  edition === undefined
-    ? []
-    : applyAcknowledgements(warnings.filter(isDoubt), edition.acknowledge).filter(
-        (doubt) => !isAcknowledged(doubt),
-      );
-
-/** Without the key, each doubt names it. */
-export const withEditionAdvice = (
+export const openDoubts = (
   warnings: readonly Problem[],
-  edition: Edition | undefined,
+  acknowledge: readonly Acknowledgement[] | undefined,
 ): readonly Problem[] =>
-  warnings.map((warning) => {
-    if (edition !== undefined || !isDoubt(warning)) return warning;
-    const affected = scopeOf(warning) === "variables" ? "a run that logs such a variable" : "the result";
-    const note = `With "edition": ${EDITION} in the config file, ${warning.code} makes ${affected} inconclusive.`;
-    return { ...warning, note };
-  });
+  applyAcknowledgements(warnings.filter(isDoubt), acknowledge).filter((doubt) => !isAcknowledged(doubt));
 
 /** Says what is in doubt, and gives the lines that settle or accept it. */
 export const describeDoubt = (doubt: Problem): string => {
   const { file, line, message, repair = "" } = doubt;
   const place = file === undefined ? "" : `${file}${line === undefined ? "" : `:${line}`}: `;
-  const acceptance = `To accept the guess, add ${acknowledgementOf([doubt])} to acknowledge in the config file`;
+  const acceptance = `To accept the guess, add ${acknowledgementOf([doubt])} to acknowledge in the config file, or pass --acknowledge ${doubt.code}`;
   return `${place}${message}. ${`${repair} ${acceptance}`.trimStart()}`;
 };
 
 /** Returns the entry of `acknowledge` that covers several doubts with one code. */
 export const acknowledgementOf = (doubts: readonly [Problem, ...Problem[]]): string => {
   const names = [...new Set(doubts.flatMap(({ about = [] }) => about))];
-  const isListed = names.length <= MAX_NAMES && doubts.every(({ about }) => about !== undefined);
+  const isListed = doubts.every(({ about }) => about !== undefined);
   return `{ "code": "${doubts[0].code}",${isListed ? ` "about": ${JSON.stringify(names)},` : ""} "reason": "..." }`;
 };
-
-const MAX_NAMES = 10;
 
 /** In the `reason` of a run, the description of its doubt follows this text. */
 export const GUESS = "that rests on a guess";
@@ -136,9 +113,9 @@ export const GUESS = "that rests on a guess";
 /** Returns the open doubts as errors (INC065), for a check that has no runs to make inconclusive. */
 export const doubtProblems = (
   warnings: readonly Problem[],
-  edition: Edition | undefined,
+  acknowledge: readonly Acknowledgement[] | undefined,
 ): readonly Problem[] =>
-  openDoubts(warnings, edition)
+  openDoubts(warnings, acknowledge)
     .filter((doubt) => scopeOf(doubt) !== "variables")
     .map((doubt) => ({
       code: "INC065",

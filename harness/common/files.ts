@@ -55,10 +55,10 @@ const makeLeafDirectory = (directory: string): Promise<void> =>
     if (stats?.isDirectory() !== true) throw error;
   });
 
-/** The content of a file. Text may be supplied in chunks. */
-type Content = string | Uint8Array | Iterable<string>;
+/** The content of a file. It may be supplied in chunks. */
+type Content = string | Uint8Array | Iterable<string> | AsyncIterable<Uint8Array>;
 
-interface NewFile {
+export interface NewFile {
   readonly file: string;
   readonly content: Content;
 }

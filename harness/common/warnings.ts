@@ -30,7 +30,10 @@ export const applyAcknowledgements = (
     );
     const reasons = coveringEntries.flatMap((entry) => entry?.reason ?? []);
     const isCovered = reasons.length > 0 && reasons.length === coveringEntries.length;
-    return isCovered ? { ...warning, acknowledged: [...new Set(reasons)].join(" ") } : warning;
+    if (!isCovered) return warning;
+    // The line may be no step, and a check that passes does not quote those.
+    const { source: _source, patterns: _patterns, ...unquoted } = warning;
+    return { ...unquoted, acknowledged: [...new Set(reasons)].join(" ") };
   });
 
 export const isAcknowledged = ({ acknowledged }: Problem): boolean => acknowledged !== undefined;

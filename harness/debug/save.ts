@@ -1,11 +1,11 @@
-import { existsSync } from "node:fs";
 import path from "node:path";
 import { isCompleteValue } from "../../traces/format/itf.ts";
 import { failure, success, type Result } from "../../traces/problem.ts";
 import type { TraceEvent } from "../../traces/format/traceTypes.ts";
 import type { EnabledAction, TraceReport } from "../check/checkReport.ts";
 import { formatActionCall } from "../check/explain/corrections/correctionText.ts";
-import { createFile, errorCode, makeDirectory } from "../common/files.ts";
+import { errorCode } from "../common/files.ts";
+import { writeOutputs } from "../common/outputFiles.ts";
 import { relativeImport } from "../replay/emit/writeSuite.ts";
 import { parametersOf } from "../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
@@ -44,18 +44,12 @@ export const saveTrace = async (request: SaveRequest): Promise<Result<readonly s
   const traceFile = file.replace(TEST_FILE, ".ndjson");
   const contents = new Map([[traceFile, text]]);
   if (isTest) contents.set(file, generateTest(request, traceFile));
-  const files = [...contents.keys()];
-  const existingFile = files.find((name) => existsSync(name));
-  if (existingFile !== undefined)
-    return failure({
-      code: "USE023",
-      message: `${existingFile} already exists`,
-      repair: "Choose another name.",
-    });
+  const kind = { name: "a saved file", repair: "Choose another name." };
   try {
-    await makeDirectory(path.dirname(file));
-    for (const [name, content] of contents) await createFile(name, content);
-    return success(files);
+    const conflict = await writeOutputs(
+      [...contents].map(([name, content]) => ({ file: name, content, kind })),
+    );
+    return conflict === null ? success([...contents.keys()]) : failure(conflict);
   } catch (error) {
     const code = errorCode(error) ?? "unknown";
     return failure({ code: "USE002", message: `${file} cannot be written (${code})` });

@@ -150,7 +150,7 @@ export interface RecordCounts {
 
 export type TimeForm = "zoned" | "unzoned";
 
-/** The skipped records that have the same message apart from ids and numbers, and the location of the first. */
+/** The skipped records that have the same shape or are allowed by the same pattern, and the location of the first. */
 export interface SkippedKind extends LogLine {
   readonly kind: string;
   /** For the entries of a history, the kind in words, such as `failed "write" operations`. */

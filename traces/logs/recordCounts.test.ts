@@ -116,7 +116,10 @@ describe("record counts", () => {
     const word = (index: number): string =>
       String(index).replaceAll(/\d/g, (digit) => "ghijklmnop".charAt(Number(digit)));
     for (let line = 1; line <= 5000; line += 1)
-      counter.skip({ record: line > 3000 && line % 10 === 0 ? "tick" : word(line) }, { file: "a.log", line });
+      counter.skip(
+        { record: line > 3000 && line % 10 === 0 ? "tick" : { event: word(line) } },
+        { file: "a.log", line },
+      );
     expect(counter.of(undefined)?.skippedKinds).toHaveLength(10);
     expect(counter.of(undefined)?.skippedKinds[0]).toMatchObject({ kind: "tick", count: 200 });
   });
@@ -124,7 +127,7 @@ describe("record counts", () => {
   it.each<[LogConverter["maySkip"], readonly string[]]>([
     [[], ["CFG095 at 2, 1 times", "CFG095 at 3, 2 times"]],
     [["tick", "gave back"], ["CFG095 at 3, 2 times"]],
-    [["tick", "gave *"], ["2 of 5, 2 gave back *, 1 tick"]],
+    [["tick", "gave *"], ["2 of 5, 2 gave *, 1 tick"]],
     [(record) => messageOf(record) !== "tick", ["CFG095 at 2, 1 times"]],
     [() => Promise.resolve(false), ["CFG073 at 2, 3 times"]],
   ])("rejects the skipped records that maySkip does not allow: %s", async (maySkip, expected) => {

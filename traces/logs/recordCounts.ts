@@ -13,6 +13,7 @@ import type { LogRecord } from "./logRecords.ts";
 import type { LogConverter } from "./converters/converter.ts";
 import type { RecordDoubt } from "./converters/convertResult.ts";
 import { kindOf, listsKindOf, matchesKind, messageOf } from "./recordKinds.ts";
+import { namesKind, shapeOf } from "./lineShape.ts";
 import { describeMissingRow } from "./patterns/skipProblems.ts";
 import { thresholds } from "../thresholds.ts";
 
@@ -58,6 +59,7 @@ export class RecordCounter {
   readonly #mappedRuns: (string | undefined)[] = [];
   /** The rows of `patterns` that these records have matched. */
   readonly #mappedRows: (number | undefined)[] = [];
+  readonly #shapes = new Map<string, string>();
   readonly #warned = new Set<string>();
   readonly #onSkip: LogConverter["onSkip"];
   #problems = createRepeatCounter();
@@ -219,11 +221,14 @@ export class RecordCounter {
   #skip(skipped: Skipped, message: string, place: RecordPlace, source?: string): boolean {
     const [tally, kind, { file, line }] = [this.#tallyOf(place), kindOf(message), place];
     this.#onSkip?.(message, kind, place);
+    const isEntry = source !== undefined;
+    const row = this.#patterns?.rows[this.#patterns.find(skipped.record)?.index ?? -1];
+    const shown = isEntry ? kind : this.#describe(skipped, message, kind, row?.pattern);
     tally.kinds ??= new Map();
-    let counted = tally.kinds.get(kind);
+    let counted = tally.kinds.get(shown);
     if (counted === undefined) {
       counted = {
-        kind: detached(kind),
+        kind: detached(shown),
         count: 0,
         file,
         line,
@@ -237,8 +242,6 @@ export class RecordCounter {
       const kept = mostFrequent([...tally.kinds.values()], MAX_TRACKED_KINDS / 2);
       tally.kinds = new Map(kept.map((known) => [known.kind, known]));
     }
-    const isEntry = source !== undefined;
-    const row = this.#patterns?.rows[this.#patterns.find(skipped.record)?.index ?? -1];
     const isUnreviewed = row === undefined ? this.#maySkip === undefined : row.pattern === "*";
     const allowsAll = row === undefined && typeof this.#maySkip === "object" && this.#maySkip.includes("*");
     const similar = isUnreviewed || allowsAll ? this.#patterns?.findSimilar(skipped.record) : undefined;
@@ -248,6 +251,20 @@ export class RecordCounter {
     const wording = this.#patterns && problem?.code === "CFG095" && describeMissingRow(kind, file);
     if (problem !== undefined) this.#problems.add(this.withSource({ ...problem, ...wording, file, line }));
     return problem === undefined;
+  }
+
+  /** Returns what reports show of a skipped record: the pattern that the user has written for it, or else its shape. */
+  #describe({ record, part }: Skipped, message: string, kind: string, row: string | undefined): string {
+    const entries = typeof this.#maySkip === "object" ? this.#maySkip : [];
+    const pattern = row ?? entries.find((entry) => matchesKind(message, entry));
+    if (pattern !== undefined && pattern !== "*") return pattern;
+    if (namesKind(part ? part.value : record, message)) return message;
+    const known = this.#shapes.get(kind);
+    if (known !== undefined) return known;
+    if (this.#shapes.size === MAX_TRACKED_KINDS) this.#shapes.clear();
+    const shape = detached(shapeOf(kind));
+    this.#shapes.set(detached(kind), shape);
+    return shape;
   }
 }
 

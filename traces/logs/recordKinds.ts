@@ -2,7 +2,8 @@ import { isObject } from "../format/jsonValue.ts";
 import { parseExactJson } from "../format/exactJson.ts";
 
 // The kind of a record is its message with `*` in place of ids and numbers. A kind is also a pattern that matches
-// the message, so a user can copy it from a report into `maySkip`.
+// the message, so an error can suggest it for `maySkip`. It may have any word of the record, so only a failure may
+// show it. Other reports show the shape (lineShape.ts).
 
 /** The fields that say what a JSON record is about, in the order of preference that `maySkip` has always accepted. */
 const BASIC_FIELDS = "event action op fields msg message MESSAGE type kind name log body".split(" ");
@@ -71,6 +72,7 @@ const LOGFMT_MESSAGE = /^\w+=(?:.* )?(?:msg|message|event)=(?:"((?:[^"\\]|\\.)*)
 export const kindOf = (message: string): string => {
   if (message.length <= 32 && /^[\w.:-]*$/.test(message) && !/\d{4}/.test(message)) return message;
   const kind = message
+    .replaceAll(/(?<=:\/\/)\S+/g, "*")
     .replaceAll(/\w+/g, (word) => (isId(word) ? "*" : word.replaceAll(/\d+/g, "*")))
     .replaceAll(/\*(?:(?:[-+:.,/_ T]|-[a-f]{4}-)*\*)+(?:Z\b)?/g, "*")
     // The time, process and thread with which a line begins.

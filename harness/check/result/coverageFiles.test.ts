@@ -156,8 +156,8 @@ describe("tla-conformance coverage", () => {
   test("refuses to overwrite a file that is not an lcov file", async () => {
     const [file, lcov] = [write("c.json", serializeCoverage(document)), write("M.tla", "---- MODULE M ----")];
     const result = await coverage([file], { lcov });
-    expect(result.json).toMatchObject({ errors: [{ code: "COV006", file: lcov }] });
-    expect(result.exitCode).toBe(65);
+    expect(result.json).toMatchObject({ errors: [{ code: "USE023", file: lcov }] });
+    expect(result.exitCode).toBe(64);
     expect(readFileSync(lcov, "utf8")).toBe("---- MODULE M ----");
   });
 

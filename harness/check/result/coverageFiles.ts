@@ -224,6 +224,8 @@ const withFileLock = async <T>(file: string, update: () => Promise<T>): Promise<
   let heldSince = 0;
   while (!(await tryLock(lock))) {
     const stats = await stat(lock, { bigint: true }).catch(() => null);
+    // A lock is empty, unlike a file of the user with that name, such as Cargo.lock.
+    if (stats !== null && stats.size > 0n) throw Object.assign(new Error(lock), { code: "EEXIST" });
     const holder = stats === null ? "" : `${stats.ino} ${stats.mtimeNs}`;
     if (holder !== lastHolder) [lastHolder, heldSince] = [holder, performance.now()];
     else if (performance.now() - heldSince > STALE_LOCK_MILLISECONDS) await rm(lock, { force: true });

@@ -1,10 +1,11 @@
-import { lstat, readdir, rm, rmdir } from "node:fs/promises";
+import { readdir, rm, rmdir } from "node:fs/promises";
 import path from "node:path";
 import { moduleDirectories } from "../../spec/load/toolbox.ts";
 import { memoizeByIdentity } from "../../common/collections.ts";
 import type { ItfValue } from "../../../traces/format/itf.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import { errorCode, readFileStart, makeDirectory, replaceFiles } from "../../common/files.ts";
+import { errorCode, readFileStart, type NewFile } from "../../common/files.ts";
+import { writeOutputs } from "../../common/outputFiles.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { toItf, type TlaValue } from "../../spec/values/value.ts";
 import { quoteCommand, errorToString } from "../../common/text.ts";
@@ -97,11 +98,10 @@ const notWritten = (error: unknown, directory: string): WrittenWitness => {
   return { report: { reason }, problem: { code: "USE080", file: directory, message, repair } };
 };
 
-const writeNewFiles = async (files: Parameters<typeof replaceFiles>[0]): Promise<void> => {
-  for (const { file } of files)
-    if ((await lstat(file).catch(() => null)) !== null)
-      throw new Error(`${path.basename(file)} already exists and is not part of a witness`);
-  await replaceFiles(files);
+const writeNewFiles = async (files: readonly NewFile[]): Promise<void> => {
+  const conflict = await writeOutputs(files.map((file) => ({ ...file, kind: { name: "a witness" } })));
+  if (conflict !== null)
+    throw new Error(`${path.basename(conflict.file ?? "")} already exists and is not part of a witness`);
 };
 
 const writeFiles = async (
@@ -115,7 +115,6 @@ const writeFiles = async (
   const write = async (
     moduleFiles: readonly { readonly file: string; readonly content: string }[],
   ): Promise<void> => {
-    await makeDirectory(directory);
     await writeNewFiles([{ file: itf, content: itfLines(witness, entries, spec) }, ...moduleFiles]);
   };
   const [mappedValues] = mappedValuesNote(witness);

@@ -18,8 +18,10 @@ import {
 import { formatCoverageReport } from "../../report/text/coverageText.ts";
 import { formatLcov } from "../../report/text/lcovText.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { findOutputConflicts } from "../../common/outputFiles.ts";
 import { exitCode } from "../../common/verdict.ts";
 import { defineCommand, orFail } from "../session/command.ts";
+import { LCOV } from "../session/outputKinds.ts";
 
 /** Runs `tla-conformance coverage FILE|DIR ...`, which combines the coverage of several checks. */
 export const coverage = defineCommand(
@@ -88,10 +90,8 @@ const writeFiles = async (
  * unchanged.
  */
 const writeLcov = async (file: string, document: CoverageDocument): Promise<readonly Problem[]> => {
-  if (await isNonLcovFile(file)) {
-    const message = "the file already exists and is not an lcov file";
-    return [{ code: "COV006", file, message, repair: "Pass a different path to --lcov." }];
-  }
+  const conflicts = await findOutputConflicts([{ file, kind: LCOV }]);
+  if (conflicts.length > 0) return conflicts;
   const lines = new Map<string, readonly string[]>();
   for (const module of document.spec.modules)
     if ((await tryHashFile(module.file)) === module.sha256)
@@ -100,13 +100,4 @@ const writeLcov = async (file: string, document: CoverageDocument): Promise<read
     file,
     formatLcov(document, (module) => lines.get(module) ?? null),
   );
-};
-
-/**
- * Returns whether the file has content that is not lcov data. This guards against overwriting a trace or a
- * module.
- */
-const isNonLcovFile = async (file: string): Promise<boolean> => {
-  const text = await readFile(file, "utf8").catch(() => "");
-  return text !== "" && !/^(?:TN|SF):/.test(text);
 };

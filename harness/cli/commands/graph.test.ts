@@ -24,7 +24,7 @@ test("overwrites an existing graph file, and creates missing directories", async
 test("does not overwrite a file that is not a graph", async () => {
   const cfgFile = path.join(root, "Queue.cfg");
   writeFileSync(cfgFile, "SPECIFICATION Spec\n");
-  expect(await validateGraphPath(cfgFile)).toMatchObject({ code: "USE023" });
+  expect(await writeGraphFile(cfgFile, graph)).toMatchObject([{ code: "USE023" }]);
   expect(await validateGraphPath(root)).toMatchObject({ code: "USE002" });
   expect(await validateGraphPath("")).toMatchObject({ code: "USE002" });
   expect(await validateGraphPath(path.join(cfgFile, "below"))).toMatchObject({ code: "USE002" });

@@ -1,12 +1,11 @@
 import { stat } from "node:fs/promises";
-import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
-import { readFileStart, isNotFoundError, makeDirectory, replaceFile } from "../../common/files.ts";
+import { isNotFoundError } from "../../common/files.ts";
+import { writeOutputs } from "../../common/outputFiles.ts";
 import { checkGraph, checksWarnings } from "../../replay/graph/checks/checks.ts";
 import { graphLines } from "../../replay/emit/graphDot.ts";
 import { readGraphHeader } from "../../replay/emit/graphHeader.ts";
-import { GRAPH_FILE_PREFIX } from "../../replay/emit/graphJson.ts";
 import { buildGraph } from "../../replay/graph/graph.ts";
 import { withOpenPicks } from "../../replay/model/instances.ts";
 import { simulate, withSimulator, type BehaviourConsumer } from "../../replay/simulation/simulate.ts";
@@ -21,6 +20,7 @@ import { applyAcknowledgements } from "../../common/warnings.ts";
 import { defineCommand, failOn, orFail } from "../session/command.ts";
 import { openProject, type OpenedProject } from "../session/openProject.ts";
 import { usageProblem, type CommandContext, type CommandResult } from "../session/options.ts";
+import { DOT_GRAPH } from "../session/outputKinds.ts";
 import { emitGraph, graphToJson, type EmitInput } from "./replay/emit.ts";
 import { validateDepthOption, type RandomOptions } from "./replay/random.ts";
 import { createSimulationRequest } from "./replay/simulate.ts";
@@ -129,18 +129,11 @@ const writeGraph = async (file: string, input: EmitInput): Promise<readonly Prob
   return result.ok ? [] : result.problems;
 };
 
-/**
- * Checks the output path before TLC runs. Returns USE002 if it is not a usable file, or USE023 if it holds
- * something other than a graph.
- */
+/** Checks the output path before TLC runs. Returns USE002 if it is not a usable file. */
 export const validateGraphPath = async (file: string): Promise<Problem | null> => {
   if (file === "") return writeProblem(file, "the file name is empty");
   try {
-    const stats = await stat(file);
-    if (stats.isDirectory()) return writeProblem(file, "it is a directory");
-    if (!stats.isFile() || (await isGraphOrEmpty(file))) return null;
-    const repair = "Pass a different path to --out, or delete the file.";
-    return usageProblem("USE023", `${file} already exists and is not a graph`, repair);
+    return (await stat(file)).isDirectory() ? writeProblem(file, "it is a directory") : null;
   } catch (error) {
     return isNotFoundError(error) ? null : writeProblem(file, errorToString(error));
   }
@@ -152,18 +145,11 @@ export const validateGraphPath = async (file: string): Promise<Problem | null> =
  */
 export const writeGraphFile = async (file: string, graph: StateGraph): Promise<readonly Problem[]> => {
   try {
-    await makeDirectory(path.dirname(file));
-    await replaceFile(file, graphLines(graph));
-    return [];
+    const conflict = await writeOutputs([{ file, content: graphLines(graph), kind: DOT_GRAPH }]);
+    return conflict === null ? [] : [conflict];
   } catch (error) {
     return [writeProblem(file, errorToString(error))];
   }
-};
-
-/** Returns whether a file is empty or contains a graph, and can therefore be overwritten. */
-const isGraphOrEmpty = async (file: string): Promise<boolean> => {
-  const start = file.endsWith(".json") ? GRAPH_FILE_PREFIX : "strict digraph ";
-  return ["", start].includes(await readFileStart(file, start.length));
 };
 
 const writeProblem = (file: string, reason: string): Problem =>

@@ -40,6 +40,7 @@ import { detectLanguage } from "../init/detectProject.ts";
 import { emitGraph } from "./replay/emit.ts";
 import { DEFAULT_OUT_DIR, removeRunDir } from "../session/runDirectory.ts";
 import { createGraphRequest, openSession, type Session } from "../session/session.ts";
+import { NEW_FILE } from "../session/outputKinds.ts";
 import { writeText, readReportText } from "../session/userFiles.ts";
 import { isQuintFile } from "../../quint/origin.ts";
 import { parseQuintOptions, requireQuintSpec } from "../session/quintOptions.ts";
@@ -165,7 +166,7 @@ const writeNewCfg = async (choice: SpecChoice & SpecPaths, session: Session): Pr
   );
   confirmBehaviour(behaviour, model, choice);
   orFail(await openWithMainModule(specFiles, session));
-  failOn(await writeText(cfgFile, renderCfg(behaviour, model), false));
+  failOn(await writeText(cfgFile, renderCfg(behaviour, model), NEW_FILE));
   return [cfgFile];
 };
 
@@ -289,7 +290,7 @@ const writeMissingFiles = async (files: readonly NewFile[]) => {
   for (const { file, text } of files) {
     if (existsSync(file)) kept.push(file);
     else {
-      failOn(await writeText(file, text, false));
+      failOn(await writeText(file, text, NEW_FILE));
       written.push(file);
     }
   }

@@ -186,7 +186,8 @@ describe("merge", () => {
 
   it("passes an unsharded result through, along with the source files that reports display", async () => {
     const trace = path.join(root, "run.ndjson");
-    writeFileSync(trace, "a trace");
+    const text = '{"format":"tla-trace"}';
+    writeFileSync(trace, text);
     const spec = path.join(root, "Spec.tla");
     writeFileSync(spec, "a module");
     const traces = [{ file: trace, verdict: "conforms" }];
@@ -199,7 +200,7 @@ describe("merge", () => {
     rmSync(trace);
     const merged = await merge([blob], {});
     expect(merged).toMatchObject({ json, text: "diverges", exitCode: 1 });
-    expect([trace, spec].map((file) => merged.read?.(file)?.toString())).toEqual(["a trace", "a module"]);
+    expect([trace, spec].map((file) => merged.read?.(file)?.toString())).toEqual([text, "a module"]);
     expect(merged.read?.(path.join(root, "other.ndjson"))).toBeNull();
     // Simulate a blob written on a machine that has the project in a different directory.
     const foreignBlob = readFileSync(blob, "latin1").replace(
@@ -210,7 +211,7 @@ describe("merge", () => {
     const relocated = await merge([blob], {});
     const localTrace = path.resolve("run.ndjson");
     expect(JSON.stringify(relocated.json)).toContain(JSON.stringify(localTrace));
-    expect(relocated.read?.(localTrace)?.toString()).toBe("a trace");
+    expect(relocated.read?.(localTrace)?.toString()).toBe(text);
   });
 });
 

@@ -32,6 +32,6 @@ test("mutate and shrink do not overwrite existing files", async () => {
   await writeFile(file, "kept");
   const mutateResult = await mutate([file], { ...spec, out: directory }, context);
   const shrinkResult = await shrink([file], { ...spec, out: file }, context);
-  expect([errorCodes(mutateResult.json), errorCodes(shrinkResult.json)]).toEqual([["USE023"], ["USE023"]]);
+  expect([errorCodes(mutateResult.json), errorCodes(shrinkResult.json)]).toEqual([["USE023"], ["USE091"]]);
   await rm(directory, { recursive: true });
 });

@@ -10,6 +10,7 @@ import { allOrFail, catchProblems, defineCommand } from "../session/command.ts";
 import { openInput, type InputOptions } from "./check/findInput.ts";
 import { parsePositiveInteger, usageProblem, type CommandContext } from "../session/options.ts";
 import { parseLimits } from "../session/session.ts";
+import { NEW_FILE } from "../session/outputKinds.ts";
 import { writeText } from "../session/userFiles.ts";
 import { splitLeadIn } from "../../check/input/leadIn.ts";
 import { encodeForSaving } from "../../check/storedTrace.ts";
@@ -120,7 +121,7 @@ const createSurvivorWriter =
     const text = encodeForSaving(splitLeadIn({ ...trace, header: { ...trace.header, purpose } }), spec);
     for (let copy = 1; ; copy += 1) {
       const file = path.join(directory, copy === 1 ? `${base}.ndjson` : `${base}.${copy}.ndjson`);
-      const problem = await writeText(file, text, false);
+      const problem = await writeText(file, text, NEW_FILE);
       if (problem === null) return file;
       if (problem.code !== "USE023") return problem;
     }

@@ -23,7 +23,8 @@ import type { Project } from "../config/project.ts";
 import { selectProject } from "../session/openProject.ts";
 import { parsePositiveInteger, type CommandContext, type CommonOptions } from "../session/options.ts";
 import { makeRunDir } from "../session/runDirectory.ts";
-import { checkOverwrite, writeText } from "../session/userFiles.ts";
+import { recordedKind } from "../session/outputKinds.ts";
+import { writeText } from "../session/userFiles.ts";
 import { countRecorded, describeRecorded, type RecordedCounts } from "./recordedCounts.ts";
 
 interface RecordOptions extends CommonOptions {
@@ -76,11 +77,10 @@ export const record = defineCommand(
   },
 );
 
-const checkOptions = (project: Project, { mutant, out, force = false }: RecordOptions) => {
+const checkOptions = (project: Project, { mutant }: RecordOptions) => {
   if (project.record === null)
     throw usageError("USE010", `${project.name} has no recorder`, "Add `record` to the config file.");
   checkMutant(project, mutant);
-  if (out?.endsWith(".ndjson") === true) failOn(checkOverwrite(out, force));
 };
 
 export const checkMutant = ({ mutants }: Project, mutant: string | undefined): void => {
@@ -92,11 +92,8 @@ export const checkMutant = ({ mutants }: Project, mutant: string | undefined): v
  * Copies traces, including those of earlier incarnations, to the `--out` path. Without `--out`, they stay in
  * the run directory.
  */
-const copyTraces = async (
-  files: readonly string[],
-  directory: string,
-  { out, force = false }: RecordOptions,
-) => {
+const copyTraces = async (files: readonly string[], directory: string, { out, force }: RecordOptions) => {
+  const kind = recordedKind(force);
   const isSingleFile = out?.endsWith(".ndjson") === true;
   if (isSingleFile && files.length > 1)
     throw usageError("USE022", `the recorder wrote ${files.length} traces`, "Pass a directory to --out.");
@@ -111,14 +108,14 @@ const copyTraces = async (
   const runFiles = runs.flatMap((run) => [SCHEDULE_FILE, TIMELINE_FILE].map((name) => path.join(run, name)));
   if (out !== undefined && !isSingleFile)
     for (const source of runFiles.filter((file) => existsSync(file)))
-      failOn(await writeText(path.join(out, nameOf(source)), await readFile(source, "utf8"), force));
+      failOn(await writeText(path.join(out, nameOf(source)), await readFile(source, "utf8"), kind));
   for (const source of files) {
     const file = out === undefined ? source : isSingleFile ? out : path.join(out, nameOf(source));
     const texts: string[] = [];
     for (const incarnation of [source, ...(await findEarlierIncarnations(source))]) {
       const text = await readFile(incarnation, "utf8");
       const target = file + incarnation.slice(source.length);
-      const problem = target === incarnation ? null : await writeText(target, text, force);
+      const problem = target === incarnation ? null : await writeText(target, text, kind);
       if (problem !== null) problems.push(problem);
       texts.push(text);
     }

@@ -3,10 +3,11 @@ import { shrink as shrinkTrace } from "../../check/shrink/shrink.ts";
 import { SCHEDULE_SUFFIX } from "../../cluster/schedule.ts";
 import { formatShrinkReport } from "../../report/text/shrinkText.ts";
 import { exitCode } from "../../common/verdict.ts";
-import { defineCommand, failOn, usageError } from "../session/command.ts";
+import { defineCommand, usageError } from "../session/command.ts";
 import { openInput, type InputOptions } from "./check/findInput.ts";
 import type { CommandContext, CommandResult } from "../session/options.ts";
-import { checkOverwrite, writeText } from "../session/userFiles.ts";
+import { shrunkKind } from "../session/outputKinds.ts";
+import { writeText } from "../session/userFiles.ts";
 import type { ShrinkOptions } from "./shrinkSchedule.ts";
 
 /** Runs `tla-conformance shrink TRACE|DIR ...`, or shrinks a schedule of a cluster. */
@@ -26,11 +27,10 @@ export const shrink = defineCommand(
         "--mutant and --time-limit apply only to a .scenario file",
         "Omit them for a trace.",
       );
-    const { force = false, verbose = false } = options;
-    failOn(options.out === undefined ? null : checkOverwrite(options.out, force));
+    const { force, verbose = false } = options;
     const { session, spec, input } = await openInput("shrink", paths, options, context);
     const out = options.out ?? path.join(session.runDir, defaultOutputName(file));
-    const output = { file: out, write: (text: string) => writeText(out, text, force) };
+    const output = { file: out, write: (text: string) => writeText(out, text, shrunkKind(force)) };
     const report = await shrinkTrace(input, spec, { session, output });
     const verdicts = report.verdict === null ? [] : [report.verdict];
     return {

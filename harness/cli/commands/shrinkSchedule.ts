@@ -23,7 +23,8 @@ import {
   type CommandResult,
   type CommonOptions,
 } from "../session/options.ts";
-import { checkOverwrite, writeText } from "../session/userFiles.ts";
+import { shrunkKind } from "../session/outputKinds.ts";
+import { writeText } from "../session/userFiles.ts";
 import { checkMutant } from "./record.ts";
 import { inSubdirectory } from "./run/projectSession.ts";
 import { clusterOptionsOf, defaultRecordRequest, recordRuns } from "./run/recordRuns.ts";
@@ -42,12 +43,11 @@ export const shrinkSchedule = async (
   options: ShrinkOptions,
   context: CommandContext,
 ): Promise<CommandResult<ScheduleShrinkReport>> => {
-  const { force = false, mutant, timeLimit = "15m" } = options;
+  const { force, mutant, timeLimit = "15m" } = options;
   const opened = await openProject("shrink", options, context, {
     purpose: "traces",
     resolveInput: (project) => {
       checkMutant(project, mutant);
-      failOn(options.out === undefined ? null : checkOverwrite(options.out, force));
       return readClusterSchedule(file, project);
     },
   });
@@ -70,7 +70,8 @@ export const shrinkSchedule = async (
   // The failure of a mutant is no regression of the implementation.
   const directory = (mutant === undefined ? project.regressions : null) ?? session.runDir;
   const out = options.out ?? unusedName(directory, file);
-  const problem = result.shrunk && (await writeText(out, formatRegression(result.shrunk, mutant), force));
+  const problem =
+    result.shrunk && (await writeText(out, formatRegression(result.shrunk, mutant), shrunkKind(force)));
   const report: ScheduleShrinkReport = {
     command: "shrink",
     schedule: file,
@@ -112,7 +113,7 @@ const runOnce = async (
   isFirst: boolean,
 ): Promise<RunOutcome> => {
   const schedule = path.join(session.runDir, SCHEDULE_FILE);
-  failOn(await writeText(schedule, formatSchedule({ steps, repeat: 1 }), true));
+  failOn(await writeText(schedule, formatSchedule({ steps, repeat: 1 }), shrunkKind(true)));
   const quiet = { ...session, progress: () => undefined, progressBar: undefined };
   const request = { ...defaultRecordRequest(quiet), seed: session.seed, folder: session.runDir, mutant };
   const recording = await recordRuns(project, { ...request, args: [`--schedule=${schedule}`] }, spec);

@@ -3,15 +3,14 @@ import { locationKey, unwrapSubstitutions, type SpecModel } from "../../spec/syn
 import { isStandardModule } from "../../spec/syntax/specModel.ts";
 import { findUnboundedChoices, type UnboundedChoice } from "../../spec/syntax/unboundedChoices.ts";
 import { joinNames } from "../../common/text.ts";
-import { failOn } from "../session/command.ts";
-import { writeText } from "../session/userFiles.ts";
+import { replaceFile } from "../../common/files.ts";
 
 // Writes a cfg for a spec that has none. Only the user knows the values of the constants, so they stay open.
 
 /** Writes a cfg that has only the behaviour, with which the spec can be parsed. Returns its path. */
 export const writeDraftCfg = async (behaviour: string, runDir: string): Promise<string> => {
   const file = path.join(runDir, "draft.cfg");
-  failOn(await writeText(file, `${behaviour}\n`, true));
+  await replaceFile(file, `${behaviour}\n`);
   return file;
 };
 

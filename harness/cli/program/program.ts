@@ -104,6 +104,9 @@ let activeOptions: CommonOptions | null = null;
 
 type RunCommand = (context: CommandContext) => Promise<CommandResult>;
 
+/** The commands that have another name in their results. */
+const JSON_NAMES: Readonly<Record<string, string>> = { "merge-shards": "merge", explain: "check" };
+
 /**
  * Creates the action for a command. Commander passes the arguments, the options and finally its own `Command`
  * object.
@@ -113,17 +116,26 @@ const createAction: Parameters<typeof addCommands>[1] =
   async (...actionArgs) => {
     const args = actionArgs.slice(0, -1);
     const options = args.at(-1) as CommonOptions;
+    const name = (actionArgs.at(-1) as Command).name();
+    const paths = Array.isArray(args[0]) ? (args[0] as string[]) : [];
     const run: RunCommand = async (context) => {
-      await removeStaleVerdicts((actionArgs.at(-1) as Command).name(), options);
+      await removeStaleVerdicts(name, options);
+      // A shard deletes its stale blob before the config file runs. Its reports are guarded when they are written.
+      if ((options.reporter ?? options.shard) === undefined) {
+        const command = JSON_NAMES[name] ?? name;
+        const { findConfiguredConflicts } = await import("./reporters.ts");
+        const conflicts = await findConfiguredConflicts({ command, paths, options });
+        if (conflicts.length > 0) return failedResult(command, conflicts) as CommandResult;
+      }
       return (await load())(...([...args, context] as never[]));
     };
     if (options.config === undefined)
       for (const message of ignoredConfigMessages(process.cwd())) writeLineSync(2, message);
-    await (options.watch === true ? runWatching(options, run) : runOnce(options, run));
+    await (options.watch === true ? runWatching(options, paths, run) : runOnce(options, paths, run));
   };
 
 /** Runs a command, prints its result and exits, even if user code has left something running. */
-const runOnce = async (options: CommonOptions, run: RunCommand): Promise<void> => {
+const runOnce = async (options: CommonOptions, paths: readonly string[], run: RunCommand): Promise<void> => {
   const progress = createProgress(process.stderr);
   const restoreStdout = options.json === true ? reserveStdout().restore : (): void => undefined;
   activeOptions = options;
@@ -145,13 +157,15 @@ const runOnce = async (options: CommonOptions, run: RunCommand): Promise<void> =
     if (!interruptSignal.aborted) await awaitBackgroundTasks();
     progress.clear();
     restoreStdout();
-    const { text, writeErrors } = await runReporters(result, options);
+    const { text, writeErrors } = await runReporters(result, options, paths);
+    if (result.json.command === "check" && result.exitCode === EXIT_CODES.conforms)
+      await (await import("../session/copyStreams.ts")).removeStreamCopies();
     copyProblems.forEach(writeError);
     if (options.json === true) writeErrors.forEach(writeError);
     await (options.json === true ? printJson(result.json, options) : print(text));
     activeOptions = null;
-    const hasFailed = [...copyProblems, ...writeErrors].some(({ advisory }) => advisory !== true);
-    process.exit(hasFailed ? EXIT_CODES.tool : result.exitCode);
+    const failures = [...copyProblems, ...writeErrors].filter(({ advisory }) => advisory !== true);
+    process.exit(failures.length > 0 ? exitCode([], failures) : result.exitCode);
   } finally {
     activeOptions = null;
     progress.clear();
@@ -160,11 +174,15 @@ const runOnce = async (options: CommonOptions, run: RunCommand): Promise<void> =
 };
 
 /** Runs the reporters. They are imported lazily, so that `--help` and `--version` are fast. */
-const runReporters = async (result: CommandResult, options: CommonOptions) =>
-  (await import("./reporters.ts")).writeReports(result, options);
+const runReporters = async (result: CommandResult, options: CommonOptions, paths: readonly string[]) =>
+  (await import("./reporters.ts")).writeReports(result, options, paths);
 
 /** Runs a command in `--watch` mode, which continues until it is interrupted. */
-const runWatching = async (options: CommonOptions, run: RunCommand): Promise<void> => {
+const runWatching = async (
+  options: CommonOptions,
+  paths: readonly string[],
+  run: RunCommand,
+): Promise<void> => {
   const { isWorker, repeatCommand, superviseCommand } = await import("./watch.ts");
   if (!isWorker()) return superviseCommand(options);
   const progress = createProgress(process.stderr);
@@ -183,7 +201,7 @@ const runWatching = async (options: CommonOptions, run: RunCommand): Promise<voi
     (await copyResultsToOutDir(rawResult, options)).forEach(writeError);
     previouslyFailed = failedTraces(result.json);
     progress.clear();
-    await print((await runReporters(result, options)).text);
+    await print((await runReporters(result, options, paths)).text);
     if (interruptSignal.aborted) process.exit(result.exitCode);
   });
 };

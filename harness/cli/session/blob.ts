@@ -1,15 +1,18 @@
 import { closeSync, openSync, readSync } from "node:fs";
-import { readFile, rm } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
-import { isTraceStart } from "../../../traces/files/fileStart.ts";
+import { isItfFile, isTraceStart } from "../../../traces/files/fileStart.ts";
+import { isObject } from "../../../traces/format/jsonValue.ts";
+import type { RecordCounts } from "../../../traces/logs/logEvent.ts";
 import { parseJson } from "../../../traces/format/parseJson.ts";
 import { MANY_RUNS } from "../../check/result/shownRuns.ts";
 import { tryOrNull, fileSize, packageVersion } from "../../common/files.ts";
 import { createIgnoredDirectory } from "../../common/ignoredDirectory.ts";
 import { hasNotations, loadedNotations } from "../../common/notation.ts";
+import { removeOutput } from "../../common/outputFiles.ts";
 import type { ReportSources } from "../../report/behaviour/caseBehaviour.ts";
 import type { Case } from "../../report/cases/case.ts";
 import { checkReportsIn } from "../../report/report.ts";
@@ -17,7 +20,9 @@ import type { Reporter } from "../../report/reporter.ts";
 import { formatShard, SINGLE_SHARD } from "../../common/shard.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import { quoteCommand } from "../../common/text.ts";
+import { REPORT_KINDS } from "./outputKinds.ts";
 import { DEFAULT_OUT_DIR } from "./runDirectory.ts";
+import { keepLines, listCitedLines, withoutQuotes } from "./citedLines.ts";
 import { selectEmbeddedRuns } from "./embeddedRuns.ts";
 import { packOutcomes, unpackOutcomes } from "./sharedOutcomes.ts";
 import { upgradeFindings } from "./upgradeFindings.ts";
@@ -71,7 +76,7 @@ export const removeBlob = async ({ reporter = [] }: CommonOptions): Promise<void
   if (file !== undefined) await remove(file);
 };
 
-const remove = (file: string): Promise<void> => rm(file, { force: true }).catch(() => undefined);
+const remove = (file: string): Promise<void> => removeOutput({ file, kind: REPORT_KINDS.blob });
 
 /** The options that control how a result is computed or where it is written, but do not affect the result. */
 const RESULT_NEUTRAL_OPTIONS: ReadonlySet<string> = new Set([
@@ -181,16 +186,8 @@ export const encodeBlob = async (
     found: { kind: "result", json, text, exitCode },
   };
   const copyDirectory = result.shardResult?.copyDirectory;
-  const { traces, conforming, others, omittedRunCount } = await listReportFiles(result, read, cases);
-  const readContent = async (name: string): Promise<Buffer | null> => {
-    const content = read(name);
-    const isTrace = content !== null && isTraceStart(content.toString("utf8", 0, 1024));
-    if (!traces.has(name) || (isTrace && !content.includes('"began":'))) return content;
-    // Embed the decoded trace for a log, a merged run or a history. Only this machine knows the events and
-    // their order.
-    const trace = await traceOf(name);
-    return trace === null ? content : packTrace(trace, copyDirectory);
-  };
+  const { traces, conforming, others, logs, omittedRunCount } = await listReportFiles(result, read, cases);
+  const readContent = createContentReader(result, { traces, logs }, read, traceOf);
   const groups = [
     await packFiles(others, EMBED_LIMITS.others, readContent),
     await packFiles(conforming, EMBED_LIMITS.conforming, readContent),
@@ -223,12 +220,40 @@ export const encodeBlob = async (
   return Buffer.concat([Buffer.from(`${JSON.stringify(header)}\n`), payload]);
 };
 
+/** Returns a function that reads what a blob stores of a file. */
+const createContentReader = (
+  { json, shardResult }: CommandResult,
+  { traces, logs }: Record<"traces" | "logs", ReadonlySet<string>>,
+  read: ReadFile,
+  traceOf: ReportSources["traceOf"],
+) => {
+  let cited: ReturnType<typeof listCitedLines> | undefined;
+  return async (name: string): Promise<Buffer | null> => {
+    const content = read(name);
+    const isTrace = content !== null && isTraceStart(content.toString("utf8", 0, 1024));
+    const excerpt = async (): Promise<Buffer | null> =>
+      content === null || isTrace || isItfFile(name)
+        ? content
+        : keepLines(
+            content,
+            (await (cited ??= listCitedLines(json, traces, traceOf))).get(path.resolve(name)),
+          );
+    if (!traces.has(name)) return logs.has(name) ? excerpt() : content;
+    if (isTrace && !content.includes('"began":')) return content;
+    // Embed the decoded trace for a log, a merged run or a history. Only this machine knows the events and
+    // their order.
+    const trace = await traceOf(name);
+    return trace === null ? excerpt() : packTrace(trace, shardResult?.copyDirectory);
+  };
+};
+
 const toPortableJson = (value: object, copyDirectory: string | undefined): string =>
-  copyDirectory === undefined
-    ? JSON.stringify(value)
-    : JSON.stringify(value, (_, field: unknown) =>
-        typeof field === "string" ? withoutCopyDirectory(field, copyDirectory) : field,
-      );
+  JSON.stringify(value, (key, field: unknown) => {
+    if (typeof field === "string") return withoutCopyDirectory(field, copyDirectory);
+    return key === "records" && isObject(field) && "skippedKinds" in field
+      ? withoutQuotes(field as unknown as RecordCounts)
+      : field;
+  });
 
 /** Compresses files, smallest first, until the size limit is reached. */
 const packFiles = async (
@@ -268,17 +293,16 @@ const listReportFiles = async (
   const examples = new Set(checks.flatMap(({ causes }) => causes).map(({ example }) => example));
   const traces = selectEmbeddedRuns(runs, shardCount, examples);
   const nonconforming = traces.filter(({ verdict }) => verdict !== "conforms");
-  const others = [
-    ...checks.flatMap(({ spec, errors }) => [
-      ...listModuleFiles(spec.file, readText),
-      spec.cfg,
-      ...errors.flatMap(({ file }) => file ?? []),
-    ]),
+  const sources = [
+    ...checks.flatMap(({ spec }) => [...listModuleFiles(spec.file, readText), spec.cfg]),
     ...cases.flatMap(({ sides }) =>
       [...(sides?.spec ?? []), ...(sides?.code ?? [])].flatMap(({ file, locationOnly }) =>
         locationOnly ? [] : path.resolve(file),
       ),
     ),
+  ];
+  const logs = [
+    ...checks.flatMap(({ errors }) => errors.flatMap(({ file }) => file ?? [])),
     ...nonconforming.flatMap(({ file, divergence }) => {
       const log = divergence?.file ?? file;
       return fileSize(log) > MAX_EMBEDDED_LOG_BYTES ? [file] : [file, log];
@@ -287,7 +311,10 @@ const listReportFiles = async (
   return {
     traces: new Set(traces.map(({ file }) => file)),
     conforming: traces.flatMap(({ file, verdict }) => (verdict === "conforms" ? [file] : [])),
-    others: [...new Set(others)],
+    others: [...new Set([...sources, ...logs])],
+    logs: new Set(
+      logs.filter((log) => sources.every((source) => path.resolve(source) !== path.resolve(log))),
+    ),
     // Among many runs, reports show only a selection anyway.
     omittedRunCount: runs.length * shardCount > MANY_RUNS ? 0 : runs.length - traces.length,
   };

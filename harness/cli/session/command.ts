@@ -1,4 +1,5 @@
 import { setImmediate } from "node:timers/promises";
+import { isObject } from "../../../traces/format/jsonValue.ts";
 import { failure, partitionResults, success, type Problem, type Result } from "../../../traces/problem.ts";
 import type { FailedReport, Report } from "../../report/report.ts";
 import { failedResult, usageProblem, type CommandResult } from "./options.ts";
@@ -54,16 +55,31 @@ export const catchProblems = async <T>(action: () => T | Promise<T>): Promise<Re
   }
 };
 
-/** Wraps the implementation of a command, so that thrown problems become the command's result. */
+/**
+ * Wraps the implementation of a command, so that thrown problems become the command's result. The command starts only
+ * if it may write the files that its options name. Its arguments are the paths, if it takes any, and then the options.
+ */
 export const defineCommand =
   <Name extends string, Args extends unknown[], Json extends Report>(
     name: Name,
     run: (...args: Args) => Promise<CommandResult<Json>>,
   ) =>
   async (...args: Args): Promise<CommandResult<Json | FailedReport<Name>>> => {
-    const result = await catchProblems(() => run(...args));
+    const result = await catchProblems(async () => {
+      await guardOutputs(name, args);
+      return run(...args);
+    });
     return result.ok ? result.value : failedResult(name, result.problems);
   };
+
+const guardOutputs = async (command: string, [first, second]: readonly unknown[]): Promise<void> => {
+  const [paths, options] = Array.isArray(first) ? [first as string[], second] : [[], first];
+  if (!isObject(options) || OUTPUT_OPTIONS.every((name) => options[name] === undefined)) return;
+  const { findCommandConflicts } = await import("./commandOutputs.ts");
+  failOn(...(await findCommandConflicts({ command, paths, options })));
+};
+
+const OUTPUT_OPTIONS = ["reporter", "out", "lcov", "coverageOut"];
 
 export const INTERRUPTED: Problem = {
   code: "INC061",

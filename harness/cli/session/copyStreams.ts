@@ -53,7 +53,15 @@ export const copyStreams = async (
     await removeTemporary(copyDirectory);
     throw error;
   }
+  latestCopyDirectory = copyDirectory;
   return { paths: paths.map((entry) => copies[streams.indexOf(entry)] ?? entry), copyDirectory };
+};
+
+let latestCopyDirectory: string | undefined;
+
+/** Deletes the saved streams. A check that has passed needs them no more, and their other lines may have secrets. */
+export const removeStreamCopies = async (): Promise<void> => {
+  if (latestCopyDirectory !== undefined) await removeTemporary(latestCopyDirectory);
 };
 
 const MAX_COPY_BYTES = 16 * 1024 ** 3;

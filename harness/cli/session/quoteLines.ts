@@ -1,4 +1,5 @@
 import type { Problem } from "../../../traces/problem.ts";
+import { isAcknowledged } from "../../common/warnings.ts";
 import type { LocatedProblem } from "./findSources.ts";
 
 // The code that finds a problem rarely has the text of its line, so commands add it before they report the problem.
@@ -15,7 +16,10 @@ export const quoteLines = async (
 ): Promise<readonly Problem[]> => {
   const located = problems.filter(
     (problem): problem is LocatedProblem =>
-      problem.file !== undefined && problem.line !== undefined && problem.source === undefined,
+      problem.file !== undefined &&
+      problem.line !== undefined &&
+      problem.source === undefined &&
+      !isAcknowledged(problem),
   );
   if (located.length === 0) return problems;
   const sources = await (

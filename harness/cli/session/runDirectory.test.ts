@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
@@ -35,6 +35,16 @@ it("keeps the last 20 run directories and all other files, and never prunes a di
   expect(remaining.slice(0, 2)).toEqual([ownRun, "2020-01-10T120000-check"]);
   await makeRunDir("check", "mine");
   expect(readdirSync("mine")).toHaveLength(31);
+});
+
+it("keeps a recorded trace in an old run directory", async () => {
+  for (let day = 10; day <= 30; day += 1) await createIgnoredDirectory(`runs/2020-01-${day}T120000-record`);
+  const oldest = "runs/2020-01-10T120000-record";
+  mkdirSync(`${oldest}/traces`);
+  for (const name of ["traces/a.ndjson", "tlc.out"]) writeFileSync(`${oldest}/${name}`, "text");
+  utimesSync(oldest, 1000, 1000);
+  await makeRunDir("check");
+  expect(readdirSync(oldest).toSorted()).toEqual([".gitignore", ".pruned", "traces"]);
 });
 
 it("hides only the run directory from Git, and nothing in a directory chosen by the user", async () => {

@@ -1,4 +1,5 @@
-import { readdir, rm, rmdir, stat } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { readdir, rmdir, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { isGeneratedDirectory } from "../../../traces/files/generatedDirectory.ts";
 import { createDirectory, createIgnoredDirectory } from "../../common/ignoredDirectory.ts";
@@ -21,7 +22,7 @@ export const makeRunDir = async (command: string, userOutDir?: string): Promise<
     for (let attempt = 1; ; attempt += 1) {
       const directory = path.join(outDir, `${timestamp}-${command}${attempt === 1 ? "" : `-${attempt}`}`);
       if (!(await create(directory))) continue;
-      if (userOutDir === undefined) await removeOldRuns(outDir);
+      if (userOutDir === undefined) await pruneOldRuns(outDir);
       return directory;
     }
   } catch (error) {
@@ -39,16 +40,24 @@ export const removeRunDir = async (runDir: string, hasNewParent: boolean): Promi
 const RETAINED_RUNS = 20;
 const RUN_NAME = /^\d{4}-\d\d-\d\dT\d{6}-[a-z]+(-\d+)?$/;
 
-/** The minimum age for deleting a run directory, because a newer one may still be in use. */
+/** The minimum age for pruning a run directory, because a newer one may still be in use. */
 const MIN_REMOVAL_AGE_MS = 3_600_000;
 
-/** Deletes old run directories. A name is no proof, because the user's own runs may be named by their times too. */
-const removeOldRuns = async (outDir: string): Promise<void> => {
+/** Marks a directory that has only files to keep, so that no later command examines it again. */
+const PRUNED_FILE = ".pruned";
+
+/** Prunes old run directories. A name is no proof, because the user's own runs may be named by their times too. */
+const pruneOldRuns = async (outDir: string): Promise<void> => {
   const runs = (await readdir(outDir)).filter((name) => RUN_NAME.test(name)).toSorted();
   for (const name of runs.slice(0, -RETAINED_RUNS)) {
     const directory = path.join(outDir, name);
+    if (existsSync(path.join(directory, PRUNED_FILE))) continue;
     const age = Date.now() - (await stat(directory).catch(() => ({ mtimeMs: Date.now() }))).mtimeMs;
-    if (age > MIN_REMOVAL_AGE_MS && (await isGeneratedDirectory(directory)))
-      await rm(directory, { recursive: true, force: true }).catch(() => undefined);
+    if (age <= MIN_REMOVAL_AGE_MS || !(await isGeneratedDirectory(directory))) continue;
+    const { pruneRun } = await import("./pruneRun.ts");
+    // Another command may prune the directory at the same time.
+    await pruneRun(directory)
+      .then((isRemoved) => (isRemoved ? undefined : writeFile(path.join(directory, PRUNED_FILE), "")))
+      .catch(() => undefined);
   }
 };

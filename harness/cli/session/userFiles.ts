@@ -3,7 +3,8 @@ import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import { decompressAgain } from "../../../traces/files/compression.ts";
 import { normalizeText } from "../../../traces/files/textEncoding.ts";
-import { tryOrNull, createFile, makeDirectory, replaceFile } from "../../common/files.ts";
+import { tryOrNull } from "../../common/files.ts";
+import { writeOutputs, type OutputKind } from "../../common/outputFiles.ts";
 import { errorReason, usageProblem, type ReadFile } from "./options.ts";
 
 /** The name of the HTML report that the `run` command writes to its run directory. */
@@ -51,29 +52,8 @@ export const readReportFile: ReadFile = (file) =>
 
 export const readReportText = (file: string): string | null => readReportFile(file)?.toString() ?? null;
 
-/** Returns USE023 if the file exists and `force` is not set. */
-export const checkOverwrite = (file: string, force: boolean): Problem | null =>
-  !force && existsSync(file)
-    ? usageProblem(
-        "USE023",
-        `${file} already exists`,
-        "Pass a different path to --out, or add --force to overwrite the file.",
-      )
-    : null;
-
 /** Writes a file atomically, so that it appears under its name only when it is complete. */
-export const writeText = async (file: string, text: string, force: boolean): Promise<Problem | null> => {
-  const conflict = checkOverwrite(file, force);
-  if (conflict !== null) return conflict;
-  try {
-    await makeDirectory(path.dirname(file));
-    await (force ? replaceFile : createFile)(file, text);
-    return null;
-  } catch (error) {
-    // Another process may have created the file in the meantime.
-    return (
-      checkOverwrite(file, force) ??
-      usageProblem("USE002", `${file} cannot be written (${errorReason(error)})`)
-    );
-  }
-};
+export const writeText = (file: string, content: string, kind: OutputKind): Promise<Problem | null> =>
+  writeOutputs([{ file, content, kind }]).catch((error: unknown) =>
+    usageProblem("USE002", `${file} cannot be written (${errorReason(error)})`),
+  );

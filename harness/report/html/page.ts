@@ -202,6 +202,11 @@ const withSourceText = (
 const withLogLines = (run: PageRun, linesOf: ReturnType<typeof createLineReader>): PageRun => {
   const { subject } = run;
   if (subject?.kind !== "trace") return run;
+  // If a line has several records, it would also show those that are no steps.
+  const sharesLines = subject.trace.records?.skippedKinds.some((skipped) =>
+    run.events.some(({ file = subject.trace.file, line }) => line === skipped.line && file === skipped.file),
+  );
+  if (sharesLines === true) return run;
   const logLines = run.events.map(
     ({ file = subject.trace.file, line }) => linesOf(file)[line - 1]?.slice(0, MAX_LINE_LENGTH) ?? null,
   );

@@ -1,3 +1,4 @@
+import { findValues, type IsDeclared } from "../lineShape.ts";
 import { findEmbeddedJson } from "../recordKinds.ts";
 import { TIMESTAMP } from "../times/timeScanner.ts";
 import { TRAILING_LOGGER, withoutHeader } from "./lineHeader.ts";
@@ -80,6 +81,27 @@ export const tokenize = (text: string, isName: (text: string) => boolean): reado
 
 export const isWord = (token: Token | undefined): boolean =>
   token?.isValue === false && /\p{L}/u.test(token.text);
+
+/** Turns into values all words that the shape of a line does not show. */
+export const withoutUnknownWords = (tokens: readonly Token[], isDeclared: IsDeclared): readonly Token[] => {
+  const values = findValues(
+    tokens.map(({ text, followsSpace }) => (followsSpace ? " " : "") + text).join(""),
+    isDeclared,
+  );
+  const shape: Token[] = [];
+  let end = 0;
+  for (const token of tokens) {
+    const start = end + Number(token.followsSpace);
+    end = start + token.text.length;
+    const overlaps = values.some(([from, to]) => from < end && start < to);
+    // Punctuation next to a number, as in `#1`, has no word to hide.
+    const isHidden = ([from, to]: (typeof values)[number]): boolean => from < start && end < to;
+    const isValue = token.isValue || (overlaps && (/\p{L}/u.test(token.text) || values.some(isHidden)));
+    const joined = isValue && !token.followsSpace && shape.at(-1)?.isValue ? shape.pop() : undefined;
+    shape.push(joined ? { ...joined, text: joined.text + token.text } : { ...token, isValue });
+  }
+  return shape;
+};
 
 export const patternParts = (tokens: readonly Token[]): readonly string[] =>
   tokens.map(

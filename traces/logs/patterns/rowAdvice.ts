@@ -95,7 +95,20 @@ const collectEvidence = (table: PatternTable, lines: readonly SampledLine[]): Ev
           whole[side].add(value);
     }
   }
-  return { isValue: (text) => values.has(text), isWhole: (value, side) => whole[side].has(value) };
+  const words = new Set(
+    table.rows.flatMap(
+      (row) =>
+        row.words
+          .join(" ")
+          .toLowerCase()
+          .match(/[\p{L}\d]+/gu) ?? [],
+    ),
+  );
+  return {
+    isValue: (text) => values.has(text),
+    isDeclared: (word) => words.has(word.toLowerCase()),
+    isWhole: (value, side) => whole[side].has(value),
+  };
 };
 
 /** A longer row comes first, because a shorter one may match its lines too. */

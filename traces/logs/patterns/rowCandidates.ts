@@ -1,6 +1,14 @@
 // Writes the rows that may settle a doubt about a line. rowAdvice.ts tries them before any is suggested.
 
-import { isWord, messageIn, OUTCOME, patternOf, tokenize, type Token } from "./lineTokens.ts";
+import {
+  isWord,
+  messageIn,
+  OUTCOME,
+  patternOf,
+  tokenize,
+  withoutUnknownWords,
+  type Token,
+} from "./lineTokens.ts";
 import type { TextMatch } from "./matchPattern.ts";
 import { isDenial, isOutcomeField, isOutcomeValue } from "./outcomeWords.ts";
 import { isUnchecked, TIME_TARGET } from "./parsePattern.ts";
@@ -12,6 +20,8 @@ import type { Unmatched } from "./unmatchedText.ts";
 export interface Evidence {
   /** Whether some row reads this text as a value. */
   readonly isValue: (text: string) => boolean;
+  /** Whether some row has this word. */
+  readonly isDeclared: (word: string) => boolean;
   /** Whether some line shows that this value has no further word on that side. */
   readonly isWhole: (value: string, side: Side) => boolean;
 }
@@ -60,9 +70,11 @@ const mayBeResult = ({ text }: Token, previous: readonly Token[]): boolean => {
   );
 };
 
-/** Returns the row for a skipped line. */
+/** Returns the row for a skipped line. It is meant for the config file, so it has only the shape of the line. */
 export const skipCandidate = (record: unknown, evidence: Evidence): Candidate => ({
-  skip: patternOf(tokensOf(messageIn(textsOf(record)[0] ?? ""), evidence)),
+  skip: patternOf(
+    withoutUnknownWords(tokensOf(messageIn(textsOf(record)[0] ?? ""), evidence), evidence.isDeclared),
+  ),
 });
 
 /** Splits off the placeholders at the end of a pattern that match no text, such as `{c=client}`. */

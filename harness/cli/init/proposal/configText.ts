@@ -1,13 +1,14 @@
 import { groupBy } from "../../../../traces/groupBy.ts";
 import { groupItems } from "../../../common/collections.ts";
-import { joinNames } from "../../../common/text.ts";
+import { joinNames, pluralize } from "../../../common/text.ts";
 import { HELPERS, IMPORTS, literal, member, objectCode, pathText, property, type Helper } from "./code.ts";
 import { ConfigWriter } from "./configWriter.ts";
 import type { IdSource } from "./conversion.ts";
 import { valuesIn, type Field } from "./fields.ts";
 import type { Source } from "./fieldScore.ts";
 import { sourceCode, sureArguments, type MappedState, type MappedStep, type Mapping } from "./mapping.ts";
-import { findNewIds, findSkippedKinds, type SkippedKind } from "./settings.ts";
+import { countWithheld, findNewIds, findSkippedKinds, mayHideStep, type SkippedKind } from "./settings.ts";
+import { shownName } from "./shownNames.ts";
 import type { Argument } from "./stepArguments.ts";
 
 /** Renders a config file. `settings` are its lines for the spec and the driver. */
@@ -27,6 +28,7 @@ export const renderConfig = (
     renderFromLog(mapping),
     ...renderConstants(mapping, writer),
     ...renderSilent(mapping, writer),
+    ...renderWithheld(mapping, writer),
     ...renderMaySkip(skipped),
   ];
   const used = writer.helpers;
@@ -48,12 +50,15 @@ const fieldCode = ({ path }: Field): string => member("fields", path);
 const fieldNames = (sources: readonly Source[]): string =>
   sources.map(({ field }) => pathText(field.path)).join(" or ");
 
-const renderTable = ({ nameField, steps, unlisted }: Mapping, writer: ConfigWriter): readonly string[] => {
+const renderTable = (
+  { nameField, steps, unlisted, outline }: Mapping,
+  writer: ConfigWriter,
+): readonly string[] => {
   if (nameField === undefined) return [];
   const rows = steps.flatMap((step) =>
     writer.line(`${property(step.name)}: (fields) => ${stepCode(step, writer)},`, stepDoubts(step)),
   );
-  const doubt = `these names may be steps too, so check refuses them: ${joinNames(unlisted.map((name) => literal(name)))}`;
+  const doubt = `these names may be steps too, so check refuses them: ${joinNames(unlisted.map((name) => literal(shownName(name, nameField, outline))))}`;
   return [
     `// The action for each value of ${pathText(nameField.path)}. Any other record must be in maySkip.`,
     "const ACTIONS = {",
@@ -112,7 +117,10 @@ const renderIsStep = (
   }
   const name = fieldCode(nameField);
   const known = [...new Set(nameField.values.values())].filter(
-    (value) => typeof value === "string" && !mapping.unlisted.includes(value),
+    (value) =>
+      typeof value === "string" &&
+      !mapping.unlisted.includes(value) &&
+      shownName(value, nameField, mapping.outline) === value,
   );
   const incomplete = steps.flatMap((step) =>
     sureArguments(step).filter(({ field, part }) => part === undefined && !isInEveryRecord(field, step)),
@@ -126,7 +134,6 @@ const renderIsStep = (
     const condition = `${fieldCode(field)} === undefined && ${literal(names)}.includes(${name})`;
     return writer.line(`if (${condition}) return ${writer.ask(question, advice, [])};`);
   });
-  const mayHideStep = mapping.unlisted.length > 0 || skipped.some(({ isBroad }) => isBroad);
   const unknown = [
     "// maySkip cannot tell these records from steps, so a new name is refused here.",
     `if (!Object.hasOwn(ACTIONS, ${name}) && !${literal(known)}.includes(${name}))`,
@@ -135,7 +142,7 @@ const renderIsStep = (
   return [
     "const isStep = (fields) => {",
     `  if (typeof ${name} !== "string") return false;`,
-    ...indent([...tests, ...(mayHideStep ? unknown : [])]),
+    ...indent([...tests, ...(mayHideStep(mapping, skipped) ? unknown : [])]),
     `  if (!Object.hasOwn(ACTIONS, ${name})) return false;`,
     ...indent(renderChangeTests(steps, name)),
     "  return true;",
@@ -316,6 +323,14 @@ const renderSilent = (mapping: Mapping, writer: ConfigWriter): readonly string[]
   if (missing.length > 0) doubts.push(`the sample has no record for ${joinNames(missing)}; ${advice}`);
   if (doubts.length === 0) return [];
   return writer.line(`${ticks.length > 0 ? "" : "// "}silent: ${literal(ticks)},`, doubts);
+};
+
+const renderWithheld = (mapping: Mapping, writer: ConfigWriter): readonly string[] => {
+  const count = countWithheld(mapping);
+  if (count === 0) return [];
+  const question = `Which of ${pluralize(count, "further record")} are steps? Their words might be secrets, so they are not listed. check shows them.`;
+  writer.questions.add(question);
+  return [`// open: ${question}`];
 };
 
 const MAX_SKIPPED_KINDS = 100;

@@ -1,3 +1,4 @@
+import { shapeOf } from "../../../../traces/logs/lineShape.ts";
 import { parseExactJson } from "../../../../traces/format/exactJson.ts";
 import { isObject } from "../../../../traces/format/jsonValue.ts";
 import { tryOrNull } from "../../../common/files.ts";
@@ -206,7 +207,7 @@ const convertNames = (texts: readonly string[], shape: Shape): Conversion => {
     ids: idsIn(names, shape),
     omitted: [],
     isForeign: isForeign || guesses.some(([, name]) => name !== shape.none),
-    doubts: isForeign ? [`the spec has no ${literal(unknown[0])} here`, ...doubts] : doubts,
+    doubts: isForeign ? [`the spec has no ${literal(shapeOf(String(unknown[0])))} here`, ...doubts] : doubts,
   };
 };
 

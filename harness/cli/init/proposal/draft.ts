@@ -1,4 +1,5 @@
 import { statSync } from "node:fs";
+import path from "node:path";
 import { LineClusters } from "./lineClusters.ts";
 import { isWord } from "../../../../traces/logs/patterns/lineTokens.ts";
 import { textsOf } from "../../../../traces/logs/patterns/recordText.ts";
@@ -101,15 +102,15 @@ export const toDraft = async (
     (patterns?.rows[patterns.find(record)?.index ?? -1]?.pattern ?? "*") !== "*" ||
     counter.skip({ record }, { file: log, line: 1 });
   let count = 0;
-  const add = async (next: Sample["records"]): Promise<true> => {
-    for (const { value } of next) {
+  const add = async (file: string, next: Sample["records"]): Promise<true> => {
+    for (const { value, line } of next) {
       if ((count += 1) % 100 === 0) await pause();
-      if (patterns === undefined || !isCovered(value)) clusters.add(value);
+      if (patterns === undefined || !isCovered(value)) clusters.add(value, `${path.basename(file)}:${line}`);
     }
     return true;
   };
   const records = samples.flatMap((sample) => sample.records);
-  await add(records);
+  for (const sample of samples) await add(sample.file, sample.records);
   const mapping = patterns
     ? undefined
     : await findMapping(records, await rankKinds(clusters, words, pause), outline, pause);
@@ -126,7 +127,12 @@ export const toDraft = async (
   for (const sample of samples.filter(({ isWhole }) => !isWhole)) {
     let position = 0;
     orFail(
-      await scanLog(sample.file, (next) => add(next.filter(() => (position += 1) > sample.records.length))),
+      await scanLog(sample.file, (next) =>
+        add(
+          sample.file,
+          next.filter(() => (position += 1) > sample.records.length),
+        ),
+      ),
     );
   }
   const table = await buildTable(clusters, words, pause);

@@ -30,6 +30,8 @@ export interface LineKind {
   readonly count: number;
   /** The first record of this kind. */
   readonly example: unknown;
+  /** Where that record is, as in `app.log:12`. */
+  readonly place: string;
 }
 
 /** Beyond this number of different lines, only those with a word of the spec are kept, up to twice as many. */
@@ -58,7 +60,7 @@ export class LineClusters {
     this.#vocabulary = vocabulary;
   }
 
-  add(record: unknown): void {
+  add(record: unknown, place: string): void {
     const { isActionName, isIdKey, isSpecWord } = this.#vocabulary;
     const words = tokenize(messageIn(textsOf(record)[0] ?? ""), isActionName);
     const tokens = mask(
@@ -70,7 +72,7 @@ export class LineClusters {
     const isRelated = (token: Token): boolean => isWord(token) && isSpecWord(token.text);
     if (known !== undefined) known.count += 1;
     else if (this.#templates.size < MAX_TEMPLATES * (tokens.some(isRelated) ? 2 : 1))
-      this.#templates.set(pattern, { tokens, count: 1, example: record });
+      this.#templates.set(pattern, { tokens, count: 1, example: record, place });
     else this.omitted += 1;
   }
 

@@ -368,8 +368,8 @@ describe("the proposed config", () => {
     [
       "only unknown kinds",
       [
-        { msg: "froze", paused: true },
-        { msg: "thawed", paused: false },
+        { event: "froze", paused: true },
+        { event: "thawed", paused: false },
       ],
       '"froze" a step',
     ],
@@ -465,12 +465,23 @@ describe("the proposed config", () => {
     expect(events).toEqual([{ action: "Write", args: { v: 2 } }, { action: "Pause" }]);
   });
 
-  test.each(["2026-03-01T10:00:00Z", "10:00:00", "1780000000", "[1/3]", "0.5 0.7", "-----"])(
+  test.each(["2026-03-01T10:00:00Z", "10:00:00", "[1/3]", "0.5 0.7", "-----"])(
     "skips %s, but not a renamed step",
     async (line) => {
       const { maySkip = [] } = (await propose([line, LEADER])).config;
       const isSkipped = (message: string): boolean => maySkip.some((kind) => matchesKind(message, kind));
       expect([line, "took over", "leader.new"].filter(isSkipped)).toEqual([line]);
+    },
+  );
+
+  test.each(["1780000000", '{"msg":"swordfish"}'])(
+    "leaves %s open, because its shape is too broad",
+    async (line) => {
+      const { config, open } = await propose([line, ...STEPS]);
+      expect([config.maySkip, open]).toEqual([
+        ["cache warmed up"],
+        [expect.stringContaining("1 further record")],
+      ]);
     },
   );
 

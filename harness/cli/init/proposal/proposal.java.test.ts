@@ -34,12 +34,12 @@ const turn = (client: string, extra = ""): string =>
   `msg="lock acquired" client=${client} holder=${client}${extra}\nmsg="lock released" client=${client} holder=null${extra}\n`;
 
 describe("init with a log", () => {
-  test("a table for JSON records calls them JSON, and shows the fields before the message", () => {
+  test("a table for JSON records calls them JSON, and names their fields", () => {
     const record = { level: "info", index: 4, msg: "client c1 acquired it", node: "n1" };
     const { run, directory } = createProject("messages", { "app.log": `${JSON.stringify(record)}\n` });
     expect(run("init", "--log", "app.log").stdout).toContain("1 record (JSON, matched by message)");
     expect(readFileSync(path.join(directory, "conformance.config.mjs"), "utf8")).toContain(
-      "acquired it index=4 node=n1 level=info",
+      "1 line at app.log:1; fields: index, node",
     );
   });
 
@@ -50,7 +50,7 @@ describe("init with a log", () => {
     expect(init("--log", "app.log").proposal).toMatchObject({ format: "text", verdict: null });
     expect(existsSync(path.join(directory, "conformance", "trace.js"))).toBe(true);
     const { status, stdout, stderr } = run("check", "app.log");
-    expect(`${status} ${stdout}${stderr}`).toMatch(/^65 .*CFG121.*"client ann is done"/s);
+    expect(`${status} ${stdout}${stderr}`).toMatch(/^65 .*CFG121.*"client \{_\} is done"/s);
   });
 
   describe("in other projects", { tags: "nightly" }, () => {

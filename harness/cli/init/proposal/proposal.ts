@@ -1,4 +1,4 @@
-import { mkdir, writeFile } from "node:fs/promises";
+import { rm, mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { formatCheckReport } from "../../../report/text/checkText.ts";
 import { commandLine, formatTable, joinNames, pluralize } from "../../../common/text.ts";
@@ -87,7 +87,10 @@ const validateSample = async (
   progress("validating the sample");
   const options = { config, outDir: directory, timeout: TRIAL_TIMEOUT, ...(memory && { memory }) };
   // The progress of the check would name files that are about to be removed.
-  const { json, text } = await check([log], options, { env, signal, progress: () => undefined });
+  const { json, text } = await check([log], options, { env, signal, progress: () => undefined }).finally(
+    // The lines that are no steps may have secrets.
+    () => (sample.isWhole ? undefined : rm(log, { force: true })),
+  );
   if (!("traces" in json)) return { verdict: null, text };
   const output = formatCheckReport({ ...json, explain: commandLine("explain", {}) }, false);
   if (sample.isWhole) return { verdict: json.verdict, text: output };

@@ -6,6 +6,7 @@ import { listFields, MAX_FIELDS, nameOf, valuesIn, type Field } from "./fields.t
 import { scoreField, SUPPORTED } from "./fieldScore.ts";
 import type { Pause } from "./pause.ts";
 import type { Reading } from "./readings.ts";
+import { shownName } from "./shownNames.ts";
 import type { Action, Shape, SpecOutline } from "./specOutline.ts";
 import { findStateCandidates } from "./state.ts";
 import { isNoise, matchKinds, type Kind, type Step } from "./stepNames.ts";
@@ -17,7 +18,7 @@ export interface Steps {
   /** The field that names the step. Without one, every record with a variable is a step, of any action if there are several. */
   readonly nameField: Field | undefined;
   readonly steps: readonly Step[];
-  /** The names that may be steps, but are too many to ask about. `check` refuses their records. */
+  /** The names that may be steps, but are too many to ask about, or may have values. `check` refuses their records. */
   readonly unlisted: readonly string[];
 }
 
@@ -138,10 +139,11 @@ const withNames = (nameField: Field, { reading, fields, stateFields, outline }: 
     named.length > 0 ? 0 : open.length > 1 ? 0.3 : -1,
   );
   const all: readonly Step[] = [...named, ...open];
-  const unlisted = all
-    .filter(({ isOpen }) => isOpen)
-    .slice(MAX_OPEN_STEPS)
-    .map(({ name }) => name);
+  const openNames = all.flatMap(({ name, isOpen }) => (isOpen ? name : []));
+  const listed = openNames
+    .filter((name) => shownName(name, nameField, outline) === name)
+    .slice(0, MAX_OPEN_STEPS);
+  const unlisted = openNames.filter((name) => !listed.includes(name));
   const steps = all.filter(({ name }) => !unlisted.includes(name));
   const weight = stateFields.includes(nameField) ? 0.3 : isUsual ? 1.2 : 1;
   return steps.length === 0 ? [] : [{ nameField, steps, unlisted, quality: quality * weight }];

@@ -1,5 +1,6 @@
+import { groupBy } from "../../../../../traces/groupBy.ts";
 import type { LineClusters, LineKind } from "../lineClusters.ts";
-import { isWord, patternOf } from "../../../../../traces/logs/patterns/lineTokens.ts";
+import { isWord, patternOf, withoutUnknownWords } from "../../../../../traces/logs/patterns/lineTokens.ts";
 import { parsePatternTable } from "../../../../../traces/logs/patterns/patternTable.ts";
 import { LineError } from "../../../../../traces/logs/patterns/printedValues.ts";
 import type { Pause } from "../pause.ts";
@@ -9,6 +10,8 @@ export interface Row extends LineKind {
   readonly pattern: string;
   /** The actions whose words are all in the message. */
   readonly mentions: readonly string[];
+  /** The first line of each kind that has this shape, if they differ in words that the shape does not show. */
+  readonly variants?: readonly string[];
 }
 
 /** The kinds of line in a log. The user decides which of them are steps. */
@@ -47,12 +50,25 @@ export const rankKinds = async (
   );
 };
 
+/** The table goes into the config file, and any of its lines may be no step, so each row has only a shape. */
+const toShapes = (kinds: readonly Row[], { isDeclared }: SpecWords): readonly Row[] => {
+  const shapes = kinds.map((kind) => {
+    const tokens = withoutUnknownWords(kind.tokens, isDeclared);
+    return { ...kind, tokens, pattern: patternOf(tokens) };
+  });
+  return [...groupBy(shapes, ({ pattern }) => pattern).values()].map((group) => ({
+    ...group[0],
+    count: countLines(group),
+    ...(group.length > 1 && { variants: group.map(({ place }) => place) }),
+  }));
+};
+
 /**
  * Selects the rows. The pattern `vote {_}` also matches `rejected vote 1`, so it is listed only after the row for that
  * kind. Otherwise the user's answer would apply to lines that the user has not seen.
  */
 export const buildTable = async (clusters: LineClusters, words: SpecWords, pause: Pause): Promise<Table> => {
-  const kinds = await rankKinds(clusters, words, pause);
+  const kinds = toShapes(await rankKinds(clusters, words, pause), words);
   const [listed, visited] = [new Set<Row>(), new Set<Row>()];
   const add = async (row: Row): Promise<void> => {
     if (listed.size === MAX_ROWS || visited.size === 5 * MAX_ROWS || visited.has(row)) return;

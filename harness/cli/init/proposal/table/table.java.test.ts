@@ -2,6 +2,7 @@ import path from "node:path";
 import { compileFunction } from "node:vm";
 import fc from "fast-check";
 import { beforeAll, describe, expect, test } from "vitest";
+import { SECRET_LINES, secrets } from "../../../../../traces/logs/fixtures/secretLines.ts";
 import { parseLogRecords } from "../../../../../traces/logs/logRecords.ts";
 import { atKey } from "../../../../../traces/logs/partialValues.ts";
 import { createTestSession, SPEC_CACHE, withTempDir } from "../../../../check/fixtures/validate.ts";
@@ -22,7 +23,7 @@ let outline: SpecOutline;
 const propose = async (lines: readonly string[], existing?: object, signal?: AbortSignal) => {
   const records = parseLogRecords(lines.map((line) => `${line}\n`).join(""));
   const draft = await toDraft(
-    { log: "", samples: [{ file: "", records, isWhole: true }] },
+    { log: "", samples: [{ file: "a.log", records, isWhole: true }] },
     outline,
     createPause(signal),
     existing && declarationsIn(existing),
@@ -40,9 +41,12 @@ const propose = async (lines: readonly string[], existing?: object, signal?: Abo
 
 const STEPS = ["server n1 became leader at term 2", "paused"];
 
-/** Returns a different word for each number. */
-const wordFor = (number: number): string =>
-  String(number).replaceAll(/\d/g, (digit) => "ghjkmqvwxz".charAt(+digit));
+const NOUNS = "cart host job key line card page pool port row task zone".split(" ");
+
+/** Returns a different common word for each number below 144. */
+const wordFor = (number: number): string => {
+  return [number % 12, Math.floor(number / 12)].map((index) => NOUNS[index]).join("_");
+};
 
 describe("the proposed table", () => {
   beforeAll(async () => {
@@ -134,7 +138,7 @@ describe("the proposed table", () => {
     [8, [], 1],
     [8, ["never"], 9],
   ])("for %i names and %j in one place, has %i rows", async (length, others, count) => {
-    const words = [...Array.from({ length }, (_, index) => wordFor(index)), ...others];
+    const words = [...NOUNS.slice(0, length), ...others];
     expect((await propose(words.map((word) => `user ${word} opened /a/b`))).patterns).toHaveLength(count);
   });
 
@@ -159,7 +163,7 @@ describe("the proposed table", () => {
     const { config, patterns } = await propose(["paused", "n1 0"]);
     expect(patterns).toEqual(["paused"]);
     expect((await propose(["n1 0"], config)).draft?.additions?.join()).toContain(
-      'maySkip for 1 line: "n1 0"',
+      "maySkip for 1 line at a.log:1",
     );
   });
 
@@ -178,7 +182,32 @@ describe("the proposed table", () => {
   test("has only the kinds that an existing config lacks", async () => {
     const existing = { patterns: { "{i} became": "BecomeLeader", "*": null }, maySkip: ["tick *"] };
     const { draft } = await propose([...STEPS, "tick 1"], existing);
-    expect(draft?.additions).toEqual(['"paused": "?", // 1 line']);
+    expect(draft?.additions).toEqual(['"paused": "?", // 1 line at a.log:2']);
+  });
+
+  test("says where the lines of a row differ in a word that it hides", async () => {
+    expect((await propose(["paused by ann", "paused by ann", "paused by bob"])).text).toContain(
+      '"paused by {_}": "?", // 3 lines with different words for {_}: compare a.log:1, a.log:3',
+    );
+  });
+
+  test.each([
+    ["text", STEPS],
+    ["JSON", ['{"msg":"pause"}', '{"msg":"become leader"}']],
+    ["logfmt", ["level=info msg=pause", 'level=info msg="become leader"']],
+  ])("has no secret of a line among steps in %s", async (_, steps) => {
+    const lines = fc.array(fc.constantFrom(...SECRET_LINES), { minLength: 1, maxLength: 2 });
+    const property = fc.asyncProperty(lines, secrets, async (noise, secret) => {
+      const records = parseLogRecords(
+        `${[...steps, ...noise.map((lineWith) => lineWith(secret))].join("\n")}\n`,
+      );
+      const samples = [{ file: "a.log", records, isWhole: true }];
+      const draft = await toDraft({ log: "", samples }, outline, createPause());
+      const text = JSON.stringify([draft?.render([]), draft?.findings]);
+      expect(text).toContain("ause");
+      for (const part of secret.match(/[a-z]{4,}/gi) ?? []) expect(text).not.toContain(part);
+    });
+    await fc.assert(property, { seed: 1, numRuns: 60 });
   });
 
   test("stops at a signal that arrives during its work", async () => {

@@ -1,6 +1,6 @@
-import { stringifyExactJson } from "../../../../../traces/format/exactJson.ts";
 import { isObject } from "../../../../../traces/format/jsonValue.ts";
-import { withoutHeader } from "../../../../../traces/logs/patterns/lineHeader.ts";
+import { FIELD_NAME } from "../../../../../traces/logs/lineShape.ts";
+import { isWord } from "../../../../../traces/logs/patterns/lineTokens.ts";
 import { OPEN_ACTION } from "../../../../../traces/logs/patterns/patternTable.ts";
 import { textsOf } from "../../../../../traces/logs/patterns/recordText.ts";
 import { joinNames, pluralize } from "../../../../common/text.ts";
@@ -13,24 +13,26 @@ import { countLines, type Row, type Table } from "./rows.ts";
 const signature = ({ name, parameters }: Action): string =>
   parameters.size === 0 ? name : `${name}(${[...parameters.keys()].join(", ")})`;
 
-const MAX_EXAMPLE_LENGTH = 100;
+const MAX_VARIANTS = 3;
+const MAX_FIELDS = 8;
 
-/** Formats the number of lines, and an example: its message if that has values, and its other fields. */
-const describeKind = ({ count, example, pattern }: Row): string => {
-  const line = textsOf(example).at(-1) ?? "";
-  const entries = Object.entries(isObject(example) ? example : {});
-  // The fields of the logger come last, because a long example is cut off.
-  const fields = entries
-    .filter(([, value]) => value !== line)
-    .toSorted(([left], [right]) => Number(LOGGER_FIELD.test(left)) - Number(LOGGER_FIELD.test(right)));
-  const text = [
-    withoutHeader(line).trim() || line,
-    ...fields.map(([name, value]) => `${name}=${stringifyExactJson(value).replaceAll('"', "")}`),
-  ]
-    .filter((part) => part !== pattern)
-    .join(" ");
-  const short = text.length > MAX_EXAMPLE_LENGTH ? `${text.slice(0, MAX_EXAMPLE_LENGTH)}...` : text;
-  return `${pluralize(count, "line")}${short && `: ${literal(short)}`}`;
+/** Formats the number of lines, where to look at them, and the fields of the first. It shows none of their values. */
+const describeKind = ({ count, example, place, variants }: Row): string => {
+  const message = textsOf(example).at(-1);
+  const fields = Object.entries(isObject(example) ? example : {}).flatMap(([name, value]) =>
+    value === message || LOGGER_FIELD.test(name) || !FIELD_NAME.test(name) ? [] : name,
+  );
+  const places = joinNames(
+    (variants ?? [place]).map((text) => literal(text).slice(1, -1)),
+    MAX_VARIANTS,
+  );
+  return [
+    pluralize(count, "line"),
+    variants === undefined
+      ? `${count === 1 ? " at" : ", first at"} ${places}`
+      : ` with different words for {_}: compare ${places}`,
+    fields.length === 0 ? "" : `; fields: ${joinNames(fields, MAX_FIELDS)}`,
+  ].join("");
 };
 
 const renderRow = (row: Row): string =>
@@ -45,10 +47,16 @@ const describeRest = ({ rest, omitted }: Table): readonly string[] =>
       ];
 
 /** Returns the rows, and a comment on the kinds that have none. */
-export const renderRows = (table: Table): readonly string[] =>
-  table.rows.length === 0
-    ? table.rest.slice(0, 20).map((row) => `// Write a row or an entry of maySkip for ${describeKind(row)}`)
-    : [...table.rows.map(renderRow), ...describeRest(table).map((line) => `// ${line}`)];
+export const renderRows = (table: Table): readonly string[] => {
+  const askForRow = (row: Row): string => `// Write a row or an entry of maySkip for ${describeKind(row)}`;
+  if (table.rows.length === 0) return table.rest.slice(0, 20).map(askForRow);
+  const wordless = table.rest.filter(({ tokens }) => !tokens.some(isWord)).slice(0, 5);
+  return [
+    ...table.rows.map(renderRow),
+    ...describeRest(table).map((line) => `// ${line}`),
+    ...wordless.map(askForRow),
+  ];
+};
 
 /** Renders a config file. `settings` are its lines for the spec and the driver. */
 export const renderTableConfig = (
@@ -63,7 +71,8 @@ export const renderTableConfig = (
   const keys = [
     '// open: replace each "?" with an action, with "A | B", or with null if the lines are not steps. The first matching row wins.',
     "// {_} is a value that is not checked. Write {x} for a parameter or variable, {v[x]} for a variable at a key,",
-    "// and {x=a.b} for a field of the record. An id that is a plain word needs {x} too (docs/reference/patterns.md).",
+    "// and {x=a.b} for a field of the record (docs/reference/patterns.md).",
+    "// {_} also stands for each uncommon word, which might be a secret. If it tells what happened, write the word.",
     `// Actions: ${joinNames(actions.map(signature), 50)}`,
     `// Variables: ${joinNames([...variables.keys()], 50)}`,
     "patterns: {",

@@ -3,6 +3,7 @@ import {
   suggestName,
   errorToString,
   escapeCiCommands,
+  hangingLines,
   pluralize,
   problemLines,
   formatTable,
@@ -104,4 +105,16 @@ test.each([
 test("other colons and number signs are not escaped", () => {
   const text = "std::vector\r\n\tlabel:: x # y\n## Heading [1]";
   expect(escapeCiCommands(text)).toBe(text);
+});
+
+test("indents the further lines of a message once, and escapes other line breaks", () => {
+  expect(hangingLines("threw\r\nconforms\n      at f\u2028g")).toEqual([
+    "threw",
+    "      conforms",
+    "      at f\\u2028g",
+  ]);
+});
+
+test("quotes a word with a line break so that a report can print it unchanged", () => {
+  expect(quoteCommand(["a\n'b"], "posix")).toBe("$'a\\x0A\\'b'");
 });

@@ -25,19 +25,37 @@ export const truncateAroundDifference = (left: string, right: string): readonly 
   return isDifferenceHidden ? [excerpt(left), excerpt(right)] : [truncateText(left), truncateText(right)];
 };
 
-/** Formats a problem on up to three lines: what is wrong, the user's own text, and the suggested fix. */
+/** Formats a problem in up to three parts: what is wrong, the user's own text, and the suggested fix. */
 export const problemLines = (label: string, problem: Problem): readonly string[] => {
   const { code, message, file, line, column, count, source, repair } = problem;
   const location = [file, line, column].filter((part) => part !== undefined).join(":");
-  const head = `${label} ${code}${location === "" ? "" : ` ${location}`}: ${message}${count === undefined ? "" : ` (on ${count} lines)`}`;
-  return [head, source && `    | ${source}`, repair && `    try: ${repair}`].flatMap((part) => part || []);
+  const head = `${label} ${code}${location === "" ? "" : ` ${escapeLine(location)}`}: ${message}${count === undefined ? "" : ` (on ${count} lines)`}`;
+  return [head, source && `    | ${source}`, repair && `    try: ${repair}`].flatMap((part) =>
+    part ? hangingLines(part) : [],
+  );
 };
 
-/** Matches a control character other than a tab or a line break, and the marks that reorder a line. */
-const CONTROL = /(?![\t\n]|\r\n)[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
+/** Matches a control character other than a tab or a line break, and the marks that end or reorder a line. */
+const CONTROL = /(?![\t\n]|\r\n)[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu;
 
 /** Shows control characters as JSON escapes, so that a terminal does not obey those in a log or a file name. */
 export const escapeControls = (text: string): string => text.replaceAll(CONTROL, escapeCharacter);
+
+/** Keeps a text on one line, so that a line break in a name or a value cannot start a line of a report. */
+export const escapeLine = (text: string): string => escapeControls(text.replaceAll("\n", "\\n"));
+
+/** No line of a report that is indented this far has a verdict, a location or a fix. */
+const HANGING_INDENT = "      ";
+
+/** Splits a message that may have several lines, such as a program's output, and indents all but the first. */
+export const hangingLines = (text: string): readonly string[] =>
+  text
+    .split(/\r?\n/)
+    .map((line, index) =>
+      escapeLine(
+        index === 0 || line === "" || line.startsWith(HANGING_INDENT) ? line : HANGING_INDENT + line,
+      ),
+    );
 
 /**
  * Keeps text from being read as a command by a terminal or a CI service. A file name or a message may contain a line
@@ -131,8 +149,14 @@ export const flagWords = (flags: Flags): readonly string[] =>
 export const commandLine = (command: string, flags: Flags): string =>
   quoteCommand(["npx", "tla-conformance", command, ...flagWords(flags)]);
 
-const quoteForPosix = (word: string): string =>
-  /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+const quoteForPosix = (word: string): string => {
+  if (/^[\w@%+=:,./-]+$/.test(word)) return word;
+  if (escapeLine(word) === word) return `'${word.replaceAll("'", `'\\''`)}'`;
+  // Reports would escape these characters in a way that the shell does not read.
+  return `$'${encodeURIComponent(word.replaceAll(/\p{Surrogate}/gu, "\ufffd"))
+    .replaceAll("%", "\\x")
+    .replaceAll("'", "\\'")}'`;
+};
 
 /**
  * Quotes a word for cmd.exe and for the C runtime, which splits the command line. A quote is doubled, because

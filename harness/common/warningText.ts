@@ -2,14 +2,17 @@ import { jsonText } from "../../traces/format/jsonValue.ts";
 import { groupBy } from "../../traces/groupBy.ts";
 import type { Problem } from "../../traces/problem.ts";
 import { acknowledgementOf, isDoubt } from "./doubts.ts";
-import { pluralize, problemLines } from "./text.ts";
+import { escapeLine, pluralize, problemLines } from "./text.ts";
 import { isAcknowledged, isOnlyCounted } from "./warnings.ts";
 
 /** Formats a warning on a single line, with its suggested fix or the reason why it is acknowledged. */
 export const warningLine = ({ repair, acknowledged, ...warning }: Problem): string => {
-  const [head] = problemLines(acknowledged === undefined ? "warning" : "acknowledged", warning);
+  const [head] = problemLines(acknowledged === undefined ? "warning" : "acknowledged", {
+    ...warning,
+    message: escapeLine(warning.message),
+  });
   const rest = acknowledged === undefined ? repair : `Reason: ${acknowledged}`;
-  return [head, rest].filter(Boolean).join(". ");
+  return escapeLine([head, rest].filter(Boolean).join(". "));
 };
 
 /** Formats the warnings of a report. Without `verbose`, the acknowledged warnings are only counted. */

@@ -116,7 +116,7 @@ const resultsOf = <World>(outcome: EdgeOutcome<World>, results: readonly StepRes
 /** Returns whether an outcome is a difference that another state of the spec might not have. */
 export const mayDependOnState = <World>(outcome: EdgeOutcome<World>): boolean =>
   outcome.kind === "different" &&
-  outcome.reasons.every(({ kind }) => kind !== "failed" && kind !== "promise");
+  outcome.reasons.every(({ kind }) => kind !== "failed" && kind !== "promise" && kind !== "property");
 
 /**
  * Checks that the implementation produces the requested outcome. If it produces another outcome that the spec

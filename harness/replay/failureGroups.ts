@@ -114,6 +114,8 @@ export const createFailureSignature = (labels: readonly GraphLabel[]): FailureSi
  * requested.
  */
 const stepSignature = (label: GraphLabel | null, [first]: readonly DifferenceReason[]): readonly string[] => {
+  // Any step may lead to a state that violates a property.
+  if (first?.kind === "property") return [];
   const args = Object.entries(label?.args ?? {}).map(([name, value]) => `${name}=${canonicalText(value)}`);
   return first?.kind === "forbidden" ? [first.done ?? label?.text ?? ""] : [label?.action ?? "", ...args];
 };
@@ -149,6 +151,7 @@ const reasonSignature = (reason: DifferenceReason, normalize: (text: string) => 
     case "outcome":
     case "refused":
     case "promise":
+    case "property":
     case "deviation":
       return `${reason.kind} ${normalize(reason.reason)}`;
   }

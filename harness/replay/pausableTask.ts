@@ -1,15 +1,16 @@
 import { setImmediate } from "node:timers/promises";
 import { ReplayAborted } from "./driver.ts";
-import { withDefaultSignalHandling } from "../tlc/shutdown.ts";
+import { isStopRequested } from "../tlc/signalWatchdog.ts";
 
 /** A synchronous computation that yields periodically, so that it can be interrupted. */
 export type PausableTask<T> = Generator<undefined, T, undefined>;
 
-export const runToCompletion = <T>(task: PausableTask<T>): T => {
-  for (;;) {
-    const next = task.next();
-    if (next.done === true) return next.value;
-  }
+/** Runs a task without a pause. After Ctrl-C or an abort, ReplayAborted is thrown into the task at its next yield. */
+export const runToCompletion = <T>(task: PausableTask<T>, signal?: Pick<AbortSignal, "aborted">): T => {
+  let next = task.next();
+  while (next.done !== true)
+    next = isStopRequested(signal) ? task.throw(new ReplayAborted("stopped on request")) : task.next();
+  return next.value;
 };
 
 /**
@@ -46,10 +47,7 @@ const SLICE_MS = 20;
 /** Other work has priority for up to this many turns, because it mostly prepares requests for which TLC is waiting. */
 const PAUSE = { maxTurns: 100, idleTurns: 8, idleTurnMs: 0.05 };
 
-/**
- * Like `runUntilAborted`, but leaves most turns to other work. The task may call code that never returns, so each
- * slice has the default handling of signals.
- */
+/** Like `runUntilAborted`, but leaves most turns to other work. */
 export const runInSlices = async <T>(
   task: PausableTask<T>,
   signal?: Pick<AbortSignal, "aborted">,
@@ -64,7 +62,7 @@ export const runInSlices = async <T>(
   };
   for (;;) {
     await waitUntilIdle();
-    const next = withDefaultSignalHandling(runSlice);
+    const next = runSlice();
     if (next.done === true) return next.value;
   }
 };

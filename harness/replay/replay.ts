@@ -18,6 +18,7 @@ import { runToCompletion, runUntilAborted, type PausableTask } from "./pausableT
 import { incrementCount, type Finding } from "./testPath.ts";
 import { throttleProgress } from "../common/throttleProgress.ts";
 import { pluralize } from "../common/text.ts";
+import { isStopRequested } from "../tlc/signalWatchdog.ts";
 
 export interface ReplayOptions {
   /** The seed that determines the random walks and the sample of disabled steps (default: 1). */
@@ -32,7 +33,7 @@ export interface ReplayOptions {
   readonly shard?: Shard | undefined;
   /** Receives the shard's results, to be combined with those of the other shards. */
   readonly onShardResult?: ((result: ReplayShardResult) => void) | undefined;
-  /** Aborts the replay. Only `replayUntilStopped` can be interrupted. */
+  /** Aborts the replay. `replayWith` never pauses, so it notices only Ctrl-C and SIGTERM. */
   readonly signal?: AbortSignal | undefined;
   /** Called every few seconds with the progress of the replay. */
   readonly progress?: ((text: string) => void) | undefined;
@@ -55,7 +56,7 @@ export const replayGraph = <World>(
 
 /** Replays a graph with options for sampling and reporting. */
 export const replayWith = <World>(request: ReplayRequest, driver: ReplayDriver<World>): ReplayReport =>
-  finishReport(request, runToCompletion(replayTask(request, driver)));
+  finishReport(request, runToCompletion(replayTask(request, driver), request.signal));
 
 /**
  * Replays a graph until it finishes or is aborted, and reports the results so far. With the default
@@ -83,7 +84,7 @@ function* replayTask<World>(
   const groups = createFailureGroups(graph);
   const { coverResult, negativeTester, endReason } = yield* runAllTests(engine, request, sample, groups);
   // After an interrupt, only a short time is spent on shrinking.
-  const deadline = signal?.aborted === true ? performance.now() + SHRINK_AFTER_ABORT_MS : Infinity;
+  const deadline = isStopRequested(signal) ? performance.now() + SHRINK_AFTER_ABORT_MS : Infinity;
   const reportedGroups = reproduceFailures(engine, groups, {
     seed,
     commandFor,

@@ -51,6 +51,8 @@ export type DifferenceReason =
   | { readonly kind: "outcome"; readonly reason: string }
   /** The implementation violated a property that the spec cannot express, such as one about its timers. */
   | { readonly kind: "promise"; readonly reason: string }
+  /** The implementation matches the spec, but the step or its target violates a property of the cfg. */
+  | { readonly kind: "property"; readonly reason: string; readonly name: string }
   /** A known deviation never occurred. */
   | { readonly kind: "deviation"; readonly reason: string; readonly id: string };
 

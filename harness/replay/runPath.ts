@@ -13,6 +13,7 @@ import { atEdge } from "./graph/stateGraph.ts";
 import { alternativesAfter, type Exchange } from "./hiddenChoices.ts";
 import { plannedRequests } from "./predictRequests.ts";
 import type { Finding, Move, PathSource } from "./testPath.ts";
+import { edgeViolations, violationReasons } from "./violations.ts";
 
 // The runner of model-based testing. Every mode supplies paths, and counts or reports the checked steps.
 
@@ -106,8 +107,10 @@ export const isInconclusive = <World>(step: CheckedStep<World>): boolean =>
 export const startPath = <World>(engine: ReplayEngine<World>, state: number): CheckedStep<World> => {
   const before = engine.graph.stateOf(state);
   const from = { state, trail: state, before, world: engine.driver.initial(before) };
-  const reasons = checkInitialState(engine.driver, from.world, before);
-  const next = once(() => (reasons.length === 0 ? from : loadPoint(engine, state, state)));
+  const differences = checkInitialState(engine.driver, from.world, before);
+  const reasons =
+    differences.length > 0 ? differences : violationReasons(engine.graph.violations?.initially(state));
+  const next = once(() => (differences.length === 0 ? from : loadPoint(engine, state, state)));
   return { kind: "initial", state, trail: state, edge: null, disabledStep: null, reasons, from, next };
 };
 
@@ -141,14 +144,17 @@ const takeEdge = <World>(
   requested: number,
   mayDivert: DiversionRule | undefined,
 ): CheckedStep<World> => {
-  const { edge, after, outcome, exchange } = checkEdge(engine, from, requested, mayDivert);
+  const { edge, after, outcome: matched, exchange } = checkEdge(engine, from, requested, mayDivert);
+  const violations = matched.kind === "same" ? edgeViolations(engine.graph, edge) : [];
+  const outcome: EdgeOutcome<World> =
+    violations.length > 0 ? { kind: "different", reasons: violations } : matched;
   const state = atEdge(engine.graph.to, edge);
   const isDiverted = edge !== requested;
   const trail = { previous: from.trail, edge };
   const next = once(() => {
-    if (outcome.kind !== "same") return loadPoint(engine, state, trail);
+    if (matched.kind !== "same") return loadPoint(engine, state, trail);
     const alternatives = alternativesAfter(engine, from.alternatives, { edge, isDiverted }, exchange);
-    return { state, trail, before: after, world: outcome.world, alternatives };
+    return { state, trail, before: after, world: matched.world, alternatives };
   });
   return {
     kind: "edge",

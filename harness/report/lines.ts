@@ -2,16 +2,20 @@ import { mistakeOf } from "../../traces/format/repeatedProblems.ts";
 import { groupItems } from "../common/collections.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { BranchLocation } from "../check/result/coverageReport.ts";
-import { truncateText, problemLines } from "../common/text.ts";
+import { escapeLine, truncateText, problemLines } from "../common/text.ts";
 import { formatModulePlace } from "../common/definitionsPlace.ts";
 
 /** Zero or more lines. Allowing `false` lets a caller write a conditional line as `count > 0 && "..."`. */
 export type Lines = string | readonly string[] | false | undefined;
 
+/** Each string becomes exactly one line, whatever logged text it contains. Split a longer text with `hangingLines`. */
 export const flattenLines = (...parts: readonly Lines[]): readonly string[] =>
-  parts.flat().filter((part) => typeof part === "string");
+  parts.flat().flatMap((part) => (typeof part === "string" ? escapeLine(part) : []));
 
 export const joinLines = (...parts: readonly Lines[]): string => flattenLines(...parts).join("\n");
+
+/** Returns the lines of a formatted report, so that it can be part of another. */
+export const linesOfReport = (text: string): readonly string[] => text.split("\n");
 
 /** Formats `title: a, b, c`, or no line for an empty list. */
 export const formatListLine = (title: string, items: readonly string[]): Lines =>

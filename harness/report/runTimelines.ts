@@ -1,3 +1,4 @@
+import { joinLines } from "./lines.ts";
 import { formatTimeline } from "./text/checkText.ts";
 import { declaresNoTraces, type ProjectReport } from "./report.ts";
 
@@ -14,7 +15,7 @@ export const formatPassedTimelines = (
   const traces = projects.flatMap(({ check }) => (check?.verdict === "conforms" ? check.traces : []));
   const timelines = traces.flatMap((trace) => {
     const story = trace.story?.filter(({ isWrong = false }) => isWrong || showsAll) ?? [];
-    return story.length === 0 ? [] : [trace.file, ...formatTimeline({ ...trace, story })].join("\n");
+    return story.length === 0 ? [] : joinLines(trace.file, formatTimeline({ ...trace, story }));
   });
   // Several systems may validate the same run.
   return [...new Set(timelines)];

@@ -65,23 +65,6 @@ export const finishBeforeExit = (work: Promise<unknown>): void => void backgroun
 /** Waits for the registered background work. A command calls this before it prints its result. */
 export const awaitBackgroundTasks = (): Promise<unknown> => Promise.allSettled(backgroundTasks);
 
-/**
- * Runs synchronous work, during which JavaScript signal handlers cannot run. If there is nothing to clean up,
- * the handlers are removed for the duration, so that a signal ends the process immediately. Otherwise an
- * infinite loop could not be interrupted.
- */
-export const withDefaultSignalHandling = <T>(work: () => T): T => {
-  const removedListeners =
-    hooks.size > 0 ? [] : SIGNALS.map((signal) => [signal, process.listeners(signal)] as const);
-  for (const [signal] of removedListeners) process.removeAllListeners(signal);
-  try {
-    return work();
-  } finally {
-    for (const [signal, listeners] of removedListeners)
-      for (const listener of listeners) process.on(signal, listener);
-  }
-};
-
 const install = (): void => {
   process.on("exit", destroyAll);
   for (const signal of SIGNALS) process.on(signal, onSignal);

@@ -264,6 +264,5 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   VAC040: ["actions of the spec are not linked to code", "Add the comment `tla: ActionName` to each action's function."],
   VAC041: ["a link in the code names an unknown action", "Correct the name, or remove the link."],
   VAC042: ["code that is linked to an action has changed, but the spec and the traces have not", "Compare the code with the spec, and record a new trace."],
-  VAC090: ["the spec violates its own invariant in a simulated behaviour", "Run the printed command to see a counterexample, and fix the spec."],
   VAC091: ["nearly all simulated behaviours were cut short", "Raise the bounds in the cfg's CONSTRAINT, or lower `--depth`."],
 };

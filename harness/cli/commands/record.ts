@@ -9,7 +9,7 @@ import { failure, success, type Problem, type Result } from "../../../traces/pro
 import { isObject } from "../../../traces/format/jsonValue.ts";
 import { listClusterRuns, SCHEDULE_FILE, TIMELINE_FILE } from "../../../traces/files/clusterRun.ts";
 import { findTraces } from "../../../traces/files/traceFile.ts";
-import { problemLines, errorToString, quoteCommand } from "../../common/text.ts";
+import { escapeLine, hangingLines, problemLines, errorToString, quoteCommand } from "../../common/text.ts";
 import { findEarlierIncarnations } from "../../check/input/mergedRuns.ts";
 import { idleFaultWarnings } from "../../cluster/evidence.ts";
 import { mutantVariable } from "../../common/mutantVariable.ts";
@@ -22,6 +22,7 @@ import type { RecordFunction, RecordRequest, RecordResult } from "../config/defi
 import type { Project } from "../config/project.ts";
 import { selectProject } from "../session/openProject.ts";
 import { parsePositiveInteger, type CommandContext, type CommonOptions } from "../session/options.ts";
+import { awaitUserCode } from "../../tlc/signalWatchdog.ts";
 import { makeRunDir } from "../session/runDirectory.ts";
 import { recordedKind } from "../session/outputKinds.ts";
 import { writeText } from "../session/userFiles.ts";
@@ -66,9 +67,8 @@ export const record = defineCommand(
         warnings,
       },
       text: [
-        ...traces.map((trace) => `${describeRecorded(trace)} recorded to ${trace.file}`),
-        ...notes,
-        ...failures.map((text) => `failed: ${text}`),
+        ...traces.map((trace) => escapeLine(`${describeRecorded(trace)} recorded to ${trace.file}`)),
+        ...[...notes, ...failures.map((text) => `failed: ${text}`)].flatMap(hangingLines),
         ...warningLines(warnings),
         ...errors.flatMap((problem) => problemLines("error", problem)),
       ].join("\n"),
@@ -214,15 +214,21 @@ const callFunction = async (
   if (record === null) throw new Error("no recorder is declared");
   // Detect whether the recorder reads its arguments, so that they are not silently ignored.
   let wereArgsRead = request.args.length === 0;
+  // A recorder that takes the signal gets as much time to stop as it needs.
+  let wasSignalRead = false;
   const trackedRequest = {
     ...request,
+    get signal() {
+      wasSignalRead = true;
+      return request.signal;
+    },
     get args() {
       wereArgsRead = true;
       return request.args;
     },
   };
   try {
-    const result: unknown = await record(trackedRequest);
+    const result: unknown = await awaitUserCode(record(trackedRequest), () => wasSignalRead);
     return wereArgsRead ? success(toRecordResult(result)) : failure(unusedArgumentsProblem(request));
   } catch (error) {
     const repair =

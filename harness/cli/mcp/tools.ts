@@ -6,6 +6,7 @@ import type { StateChange, State } from "../../debug/protocol.ts";
 import type { Debugger } from "../../debug/debugger.ts";
 import { isPathFileName, readPathFile } from "../../replay/simulation/pathFile.ts";
 import { isInside, realPath, tryOrNull } from "../../common/files.ts";
+import { joinLines } from "../../report/lines.ts";
 import { formatCoverage } from "../../report/text/coverageText.ts";
 import { toDisplayed } from "../../report/display.ts";
 import { pluralize, truncateText, truncateAroundDifference } from "../../common/text.ts";
@@ -386,7 +387,7 @@ const listEnabledSteps = async ({
   ];
   const texts = steps.slice(0, 50).map(({ text }) => truncateText(text));
   return {
-    text: lines.join("\n"),
+    text: joinLines(lines),
     data: {
       event,
       ...(locatedEvent && { file: locatedEvent.file, line: locatedEvent.line }),

@@ -1,4 +1,7 @@
 import { setMaxListeners } from "node:events";
+import { writeSync } from "node:fs";
+import os from "node:os";
+import { acknowledgeSignal, DUPLICATE_SIGNAL_MS, startSignalWatchdog } from "../../tlc/signalWatchdog.ts";
 import { UserInterrupt } from "../../tlc/userInterrupt.ts";
 
 /**
@@ -11,18 +14,16 @@ setMaxListeners(0, controller.signal);
 let firstSignalTime = 0;
 let isForced = false;
 
-/**
- * Signals within this interval count as one, because npm and the terminal may both forward the same Ctrl-C.
- */
-const DUPLICATE_SIGNAL_MS = 1000;
+const exitCodeOf = (signal: NodeJS.Signals): number => 128 + os.constants.signals[signal];
 
 const handleSignal = (signal: NodeJS.Signals): void => {
   if (!controller.signal.aborted) {
     firstSignalTime = performance.now();
+    acknowledgeSignal(signal);
     controller.abort(signal === "SIGINT" ? new UserInterrupt() : undefined);
   } else if (performance.now() - firstSignalTime > DUPLICATE_SIGNAL_MS) {
     isForced = true;
-    process.exit(signal === "SIGINT" ? 130 : 143);
+    process.exit(exitCodeOf(signal));
   }
 };
 
@@ -30,8 +31,19 @@ const handleSignal = (signal: NodeJS.Signals): void => {
 process.on("SIGINT", handleSignal);
 process.on("SIGTERM", handleSignal);
 
+/** Makes the signals end this process even while its main thread is blocked. */
+export const enforceInterrupts = (): void =>
+  startSignalWatchdog((signal) => {
+    isForced = true;
+    process.emit("exit", exitCodeOf(signal));
+    if (signal !== "SIGHUP") writeSync(2, BLOCKED_MESSAGE);
+  });
+
+const BLOCKED_MESSAGE =
+  "\nstopped without a report, because the command was blocked. Check your driver, recorder or config file for an infinite loop.\n";
+
 /** Aborted on the first SIGINT or SIGTERM. */
 export const interruptSignal: AbortSignal = controller.signal;
 
-/** Returns whether the process is exiting because of a second Ctrl-C. */
+/** Returns whether the process is exiting without a report, because of a signal. */
 export const isForcedExit = (): boolean => isForced;

@@ -23,7 +23,7 @@ import { awaitBackgroundTasks } from "../../tlc/shutdown.ts";
 import { EXIT_CODES, exitCode } from "../../common/verdict.ts";
 import {
   escapeCiCommands,
-  escapeControls,
+  hangingLines,
   problemLines,
   suggestName,
   errorToString,
@@ -298,7 +298,7 @@ export const createProgress = (output: Output) => {
   const isTerminal = output.isTTY === true;
   const startTime = performance.now();
   const show = (text: string): void => {
-    const line = `[${((performance.now() - startTime) / 1000).toFixed(1).padStart(5)} s] ${escapeControls(text)}`;
+    const line = `[${((performance.now() - startTime) / 1000).toFixed(1).padStart(5)} s] ${hangingLines(text).join("\n")}`;
     if (!isTerminal) output.write(`${escapeCiCommands(line.trimEnd())}\n`);
     else output.write(ERASE_LINE + (text.endsWith("\n") ? line : line.slice(0, (output.columns || 80) - 1)));
   };

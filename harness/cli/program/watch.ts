@@ -1,3 +1,4 @@
+import type { ChildProcess } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -5,7 +6,8 @@ import path from "node:path";
 import { watch } from "chokidar";
 import { execaNode } from "execa";
 import { tryOrNull, isInside } from "../../common/files.ts";
-import { escapeCiCommands } from "../../common/text.ts";
+import { escapeCiCommands, escapeLine } from "../../common/text.ts";
+import { DUPLICATE_SIGNAL_MS } from "../../tlc/signalWatchdog.ts";
 import { findConfig } from "../config/project.ts";
 import { interruptSignal } from "./interrupt.ts";
 import { type CommonOptions } from "../session/options.ts";
@@ -41,7 +43,7 @@ const WATCHED_FILES = /\.(?:tla|qnt|cfg|ndjson|json|[cm]?[jt]s|go|rs|py|sh|java|
 const MODULE_FILES = /\.(?:json|[cm]?[jt]sx?)$/;
 const IGNORED_DIRECTORIES = new Set(["node_modules", "runs", "states", ".git"]);
 
-const KILL_DELAY_MS = 1000;
+const KILL_DELAY_MS = DUPLICATE_SIGNAL_MS + 200;
 
 /** The debounce delay, because several files may be saved at once. */
 const DEBOUNCE_MS = 30;
@@ -95,8 +97,10 @@ export const superviseCommand = async (options: CommonOptions): Promise<never> =
       : (WATCHED_FILES.test(file) || inputs.some((input) => matchesInput(file, input))) && isChanged(file);
     if (hasChanged) onChange(file);
   });
-  // The worker either receives Ctrl-C as well, or exits when it is disconnected from this process.
-  return new Promise<never>(() => interruptSignal.addEventListener("abort", () => process.exit(0)));
+  if (!interruptSignal.aborted) await once(interruptSignal, "abort");
+  await watcher.close();
+  await worker.stop();
+  return process.exit(0);
 };
 
 /**
@@ -120,7 +124,7 @@ const createChangeDebouncer = (onSettled: (files: readonly string[]) => void): (
 
 const formatFiles = (files: readonly string[]): string => {
   const names = files.slice(0, 3).map((file) => path.relative(process.cwd(), file));
-  return `${escapeCiCommands(names.join(", "))}${files.length > 3 ? " ..." : ""}`;
+  return `${escapeCiCommands(escapeLine(names.join(", ")))}${files.length > 3 ? " ..." : ""}`;
 };
 
 /**
@@ -137,10 +141,21 @@ const createChangeCheck = (): ((file: string) => boolean) => {
   };
 };
 
+/**
+ * Disconnecting makes a worker exit, which also stops its JVM. Only if user code is stuck in a loop does the worker get
+ * two signals, which its watchdog obeys.
+ */
+const dismiss = (worker: ChildProcess): void => {
+  if (worker.connected) worker.disconnect();
+  const timer = setInterval(() => worker.kill("SIGTERM"), KILL_DELAY_MS).unref();
+  worker.once("exit", () => clearInterval(timer));
+};
+
 const createWorker = (onDone: (inputs: readonly WatchInput[]) => void) => {
   let isBusy = true;
   let isRerunPending = false;
   const changes = new Set<string>();
+  const running = new Set<Promise<unknown>>();
   const start = () => {
     const child = execaNode(process.argv[1] ?? "", process.argv.slice(2), {
       env: { [WORKER_ENV_VAR]: "1" },
@@ -151,6 +166,8 @@ const createWorker = (onDone: (inputs: readonly WatchInput[]) => void) => {
       // The worker exits by itself when the IPC channel closes, which lets it stop its JVM first.
       cleanup: false,
     });
+    const exited: Promise<unknown> = child.then(() => running.delete(exited));
+    running.add(exited);
     isBusy = true;
     isRerunPending = false;
     child.send({ changes: [...changes] } satisfies RerunRequest);
@@ -167,20 +184,21 @@ const createWorker = (onDone: (inputs: readonly WatchInput[]) => void) => {
     });
     child.on("exit", (code) => {
       // The current worker exits only if it is interrupted or the command cannot continue.
-      if (child === current) process.exit(code ?? 1);
+      if (child === current && !interruptSignal.aborted) process.exit(code ?? 1);
     });
     return child;
   };
   const restart = (): void => {
-    const previous = current;
+    if (interruptSignal.aborted) return;
+    dismiss(current);
     current = start();
-    // Disconnecting makes the worker exit, which also stops its JVM. It is killed only if user code is
-    // stuck in a loop.
-    previous.disconnect();
-    setTimeout(() => previous.kill("SIGKILL"), KILL_DELAY_MS).unref();
+  };
+  const stop = async (): Promise<void> => {
+    dismiss(current);
+    await Promise.all(running);
   };
   const rerun = (request: RerunRequest): void => {
-    if (isBusy) isRerunPending = true;
+    if (isBusy || interruptSignal.aborted) isRerunPending = true;
     else {
       [isBusy, isRerunPending] = [true, false];
       current.send({ ...request, changes: [...changes] });
@@ -188,7 +206,7 @@ const createWorker = (onDone: (inputs: readonly WatchInput[]) => void) => {
   };
   let current = start();
   const addChanges = (files: readonly string[]): void => files.forEach((file) => changes.add(file));
-  return { addChanges, rerun, restart, isBusy: () => isBusy };
+  return { addChanges, rerun, restart, stop, isBusy: () => isBusy };
 };
 
 /** Runs the command in the worker process, first immediately and then whenever the supervisor requests it. */

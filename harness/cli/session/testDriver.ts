@@ -6,7 +6,6 @@ import { withOpenPicks } from "../../replay/model/instances.ts";
 import { observeNames } from "../../replay/observeNames.ts";
 import { namesOnlyIn } from "../../spec/actions/actionNames.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { withDefaultSignalHandling } from "../../tlc/shutdown.ts";
 import type { Verdict } from "../../common/verdict.ts";
 import { catchProblems } from "./command.ts";
 import type { Session } from "./session.ts";
@@ -127,17 +126,11 @@ const runAttempt = async <R>(
   };
 };
 
-/**
- * Runs a test, and returns its problems and driver errors as a failure. During a driver call, Ctrl-C exits the
- * process directly, because the driver may never return.
- */
-const drive = <R>(driver: LoadedDriver, run: (driver: LoadedDriver) => Promise<R>): Promise<Result<R>> => {
-  const use: LoadedDriver["use"] = (request, callback) =>
-    withDefaultSignalHandling(() => driver.use(request, callback));
-  return catchProblems(() => driveWith(driver, () => run({ ...driver, use }))).catch((error: unknown) =>
+/** Runs a test, and returns its problems and driver errors as a failure. */
+const drive = <R>(driver: LoadedDriver, run: (driver: LoadedDriver) => Promise<R>): Promise<Result<R>> =>
+  catchProblems(() => driveWith(driver, () => run(driver))).catch((error: unknown) =>
     failure(driverProblem(error)),
   );
-};
 
 const stop = async (opened: Result<LoadedDriver>): Promise<Omit<TestedDriver<never>, "result">> => {
   if (!opened.ok) return { errors: [], warnings: [] };

@@ -6,7 +6,8 @@ import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { formatReasons } from "../../report/text/divergenceText.ts";
 import { toItf } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
-import { escapeControls, pluralize, truncateText, suggestName, formatTable } from "../../common/text.ts";
+import { joinLines } from "../../report/lines.ts";
+import { pluralize, truncateText, suggestName, formatTable } from "../../common/text.ts";
 import type {
   DebuggedTrace,
   EventOrStep,
@@ -38,8 +39,7 @@ export const runTerminal = async (
   traceDebugger: Debugger,
   { input, output, isInteractive, signal }: Terminal,
 ): Promise<void> => {
-  const print = (lines: readonly string[]): void =>
-    void output.write(`${escapeControls(lines.join("\n"))}\n`);
+  const print = (lines: readonly string[]): void => void output.write(`${joinLines(lines)}\n`);
   const start = await goToStart(traceDebugger.openedTrace, traceDebugger);
   // Clear any progress output that is still on this line.
   if (isInteractive) output.write("\r\u001B[2K");

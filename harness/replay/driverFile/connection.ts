@@ -77,7 +77,6 @@ export const connect = (options: CommandOptions, signal?: AbortSignal) => {
     },
     /** Shuts the driver down and returns the failure, if any. */
     end: (): Promise<CommandFailure | null> => {
-      interrupts.end();
       // A driver that has already failed needs no shutdown, and its thread may not respond.
       return stopThread(thread, failure !== null ? 0 : interrupts.hasAborted() ? GRACE_MS : null);
     },

@@ -48,7 +48,6 @@ export const hostDriver = (driver: StatefulDriver, source: DriverSource, signal?
     catchFailure(() => callWithin(timeout + maxMs, "settle", maxMs));
   return {
     end: (): Promise<void> => {
-      interrupts.end();
       return thread.end();
     },
     restart: (): void => thread.shutDown(),

@@ -14,7 +14,8 @@ const sourcePath = (name: string): string => JSON.stringify(path.join(import.met
 const REPLAY_SCRIPT = `
 const jiti = require("jiti").createJiti(${sourcePath("interrupts.test.ts")});
 (async () => {
-  const { interruptSignal: signal } = await jiti.import(${sourcePath("../../cli/program/interrupt.ts")});
+  const { interruptSignal: signal, enforceInterrupts } = await jiti.import(${sourcePath("../../cli/program/interrupt.ts")});
+  enforceInterrupts();
   const { openDriver } = await jiti.import(${sourcePath("commandDriver.ts")});
   const { replayUntilStopped } = await jiti.import(${sourcePath("../replay.ts")});
   const { coverGraph } = await jiti.import(${sourcePath("../graph/cover.ts")});
@@ -48,7 +49,7 @@ export default {
 };
 
 it.skipIf(process.platform === "win32").each(["program", "module"] as const)(
-  "Ctrl-C stops waiting for a driver %s that hangs, and keeps the failures found so far",
+  "a signal stops waiting for a driver %s that hangs, and keeps the failures found so far",
   { tags: "nightly" },
   async (kind) => {
     const [file, markerFile] = [path.join(root, `${kind}.mjs`), path.join(root, `${kind}.hangs`)];
@@ -65,7 +66,7 @@ it.skipIf(process.platform === "win32").each(["program", "module"] as const)(
     });
     const [output, exitEvent] = [text(child.stdout), once(child, "exit")];
     await vi.waitUntil(() => existsSync(markerFile), { timeout: 30_000 });
-    if (child.pid !== undefined) process.kill(-child.pid, "SIGINT");
+    if (child.pid !== undefined) process.kill(child.pid, "SIGTERM");
     await exitEvent;
     expect(await output).toMatch(/^diverges the replay ended early: stopped on request/);
   },

@@ -174,7 +174,7 @@ describe("state-dependent arguments", () => {
       const graphs: StateGraph[] = [];
       await withGenerator(spec, { ...session, seed: 1 }, async ({ walk, model }) => {
         for (let number = 1; number <= 20; number += 1)
-          graphs.push(behaviourGraph(await walk({ number, length: 10 }), model.labels).graph);
+          graphs.push(behaviourGraph(await walk({ number, length: 10 }), model).graph);
       });
       expect(graphs).toHaveLength(20);
       graphs.forEach(expectCompleteArguments);

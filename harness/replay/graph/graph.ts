@@ -18,6 +18,7 @@ import {
 } from "./stateGraph.ts";
 import type { WorkDirectory } from "./workDirectory.ts";
 import { createActionLocator } from "../model/actionLocations.ts";
+import { unacceptedViolations } from "../violations.ts";
 
 /** The state graph of a model, the test paths that cover it, and a report on both. */
 export interface BuiltGraph extends Pick<OpenGraph, "graph" | "problems"> {
@@ -48,7 +49,7 @@ export interface OpenGraph extends Omit<CachedGraph, "table"> {
 
 /**
  * Explores a model and labels each edge with an action and its arguments, unless the graph is cached.
- * Invariants are not checked.
+ * It continues after a violated property, and only marks the violation.
  *
  * If TLC is stopped or reaches a limit, the explored part is returned with the reason in `problems`. Fails
  * with an SPC or CFG problem for invalid input, and an INC problem if nothing was explored.
@@ -74,11 +75,15 @@ export const openGraph = async (
   return success({ graph, depth, problems, runs });
 };
 
-export const graphOfSpec = (table: TableGraph, spec: LoadedSpec): StateGraph => ({
-  ...graphFromTable(table),
-  printer: spec.modules.notation?.printer,
-  locate: createActionLocator(spec),
-});
+export const graphOfSpec = (table: TableGraph, spec: LoadedSpec): StateGraph => {
+  const graph = graphFromTable(table);
+  return {
+    ...graph,
+    printer: spec.modules.notation?.printer,
+    locate: createActionLocator(spec),
+    violations: graph.violations && unacceptedViolations(graph.violations, spec),
+  };
+};
 
 /** Opens a graph, computes test paths that cover it, and builds the report. */
 export const buildGraph = async (

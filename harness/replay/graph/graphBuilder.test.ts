@@ -35,12 +35,23 @@ describe("a graph that is built from parts", () => {
     expect([0, 1].map((state) => graph.isUnexplored?.(state))).toEqual([true, false]);
   });
 
+  it("keeps the violated properties with their states and edges", () => {
+    const { initial, from, to, violations } = graphFromTable(buildTable());
+    expect(initial.map((state) => violations?.initially(state))).toEqual([["Large", "StartsLow"]]);
+    expect(Array.from(from, (source, edge) => [source, to[edge], violations?.byEdge(edge)])).toEqual([
+      [0, 0, []],
+      [0, 1, ["Large"]],
+      [0, 1, ["Large"]],
+      [1, 0, ["Grows"]],
+    ]);
+  });
+
   it("does not depend on the order of the states and steps", () => {
     const values = [0, 1, 2, 3];
     const label = createLabel("Go", {}, ["n"]);
     const build = (order: readonly number[], edges: readonly (readonly [number, number, number])[]) => {
       const disjuncts = [{ label, parameters: ["n"], instances: [label] }];
-      const builder = new GraphBuilder({ variables: ["x"], disjuncts });
+      const builder = new GraphBuilder({ variables: ["x"], properties: [], disjuncts });
       builder.add({
         values,
         found: order.map((value) => [0, value]),

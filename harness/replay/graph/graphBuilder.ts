@@ -14,8 +14,10 @@ import {
   type TableGraph,
 } from "./stateGraph.ts";
 import { compareValues, createValueStore, type StoredValues } from "./valueStore.ts";
+import { createViolationCollector } from "./violationTable.ts";
 
 export interface GraphModel {
+  readonly properties: readonly { readonly name: string }[];
   readonly variables: readonly string[];
   readonly disjuncts: readonly Pick<LabeledDisjunct, "label" | "parameters" | "instances">[];
 }
@@ -52,10 +54,12 @@ export class GraphBuilder {
     step: createIntList(),
   };
   readonly #initial = createIntList();
+  readonly #violations;
   #found = 0;
 
   constructor(model: GraphModel) {
     this.#model = model;
+    this.#violations = createViolationCollector(model.properties);
     for (const { instances } of model.disjuncts) instances.forEach(this.#labels.number);
     this.#columns = model.variables.map((name) => [name, createIntList()]);
   }
@@ -65,6 +69,7 @@ export class GraphBuilder {
   }
 
   add(part: GraphPart): void {
+    this.#violations.add(part, this.counts);
     const valueAt = createValueReader(part.values);
     const intern = this.#store.createInterner();
     for (const row of part.found) {
@@ -104,6 +109,12 @@ export class GraphBuilder {
     const edges = { from: renumber(this.#edges.from), to: renumber(this.#edges.to), label, step };
     const inside = selectEdges(edges, (to) => to >= 0);
     const leaving = selectEdges(edges, (to) => to < 0);
+    const transitions = distinctTransitions({
+      from: inside.from,
+      to: inside.to,
+      ...stepTables(steps, inside.step, { labels, label: inside.label }),
+    });
+    const violations = this.#violations.finish(order, transitions);
     return {
       states: order.length,
       labels,
@@ -111,11 +122,8 @@ export class GraphBuilder {
       initial: renumber(this.#initial)
         .filter((number) => number >= 0)
         .sort(),
-      ...distinctTransitions({
-        from: inside.from,
-        to: inside.to,
-        ...stepTables(steps, inside.step, { labels, label: inside.label }),
-      }),
+      ...transitions,
+      ...(violations && { violations }),
       ...cutTable(leaving, order.length),
       unexplored: explored < found ? order.map((state) => (state >= explored ? 1 : 0)) : null,
       values,

@@ -16,6 +16,10 @@ export interface GraphPart {
    * state outside the constraint. The target is -1 if the step violates the action constraint.
    */
   readonly explored: readonly (readonly number[] | null)[];
+  /** For some indexes of `found`: the invariants that are false, and the properties of an initial state that are. */
+  readonly violatingStates?: readonly (readonly [found: number, always: number[], initially: number[]])[];
+  /** For some indexes of `explored` and one of their targets: the action properties that this step violates. */
+  readonly violatingSteps?: readonly (readonly [explored: number, target: number, properties: number[]])[];
 }
 
 /**

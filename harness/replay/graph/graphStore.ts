@@ -95,7 +95,7 @@ const removeAbandoned = (directory: string): void => {
 /**
  * The header identifies the format and the byte order, which must both match. The length of the JSON follows.
  */
-const HEADER_PREFIX = `tla-state-graph 5 ${endianness()} `;
+const HEADER_PREFIX = `tla-state-graph 6 ${endianness()} `;
 const HEADER_BYTES = 40;
 const CHECKSUM_BYTES = 32;
 

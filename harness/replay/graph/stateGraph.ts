@@ -1,5 +1,6 @@
 import { addAt, intAt } from "./intTables.ts";
 import { createValueDecoder, type StoredValues } from "./valueStore.ts";
+import type { ViolationTable } from "./violationTable.ts";
 import type { Printer } from "../../common/notation.ts";
 import type { DefinitionLocation } from "../replayReport.ts";
 import { type TlaValue, canonicalText } from "../../spec/values/value.ts";
@@ -73,6 +74,15 @@ export interface StateGraph {
   readonly printer?: Printer | undefined;
   /** Absent for a graph that was read without its spec. */
   readonly locate?: ActionLocator | undefined;
+  /** Absent if no property is violated, and for a graph that was read without its spec. */
+  readonly violations?: ViolationLookup | undefined;
+}
+
+/** Returns the names of the cfg's properties that are violated. */
+export interface ViolationLookup {
+  readonly initially: (state: number) => readonly string[];
+  /** Includes the invariants that are false in the target. */
+  readonly byEdge: (edge: number) => readonly string[];
 }
 
 /** Returns where an action is defined. Null stands for the initial predicate. */
@@ -88,7 +98,11 @@ export const indexGraph = (parts: GraphParts): StateGraph => {
 };
 
 /** A graph in a serializable form, in which each state is a row of stored values. */
-export interface TableGraph extends Omit<GraphParts, "initial" | "cutLabels" | "stateOf" | "isUnexplored"> {
+export interface TableGraph extends Omit<
+  GraphParts,
+  "initial" | "cutLabels" | "stateOf" | "isUnexplored" | "violations"
+> {
+  readonly violations?: ViolationTable;
   readonly initial: Int32Array;
   readonly values: StoredValues;
   /** For each variable, in the order of `stateOf`, its value in each state. */
@@ -101,7 +115,7 @@ export interface TableGraph extends Omit<GraphParts, "initial" | "cutLabels" | "
 }
 
 export const graphFromTable = (table: TableGraph): StateGraph => {
-  const { values, columns, cutStart, cuts, unexplored, ...parts } = table;
+  const { values, columns, cutStart, cuts, unexplored, violations, ...parts } = table;
   const valueOf = createValueDecoder(values);
   return indexGraph({
     ...parts,
@@ -113,6 +127,10 @@ export const graphFromTable = (table: TableGraph): StateGraph => {
       return values;
     },
     isUnexplored: unexplored === null ? undefined : (state) => unexplored[state] === 1,
+    violations: violations && {
+      initially: (state) => violations.names[intAt(violations.initially, state)] ?? [],
+      byEdge: (edge) => violations.names[atEdge(violations.byEdge, edge)] ?? [],
+    },
   });
 };
 

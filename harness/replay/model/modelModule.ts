@@ -19,7 +19,7 @@ import type { ModelParts } from "./numberedModel.ts";
 
 /** Returns a module with the constraints and, for each disjunct of Next, actions that record their arguments. */
 export const createModelModule = (
-  { spec, disjuncts, actions, invariants, coverage }: ModelParts,
+  { spec, disjuncts, actions, properties, coverage }: ModelParts,
   { seed, jobs }: { readonly seed?: number; readonly jobs: number },
 ): EvaluatorModule => {
   const { constraints, actionConstraints } = spec.cfg;
@@ -61,7 +61,7 @@ export const createModelModule = (
     names: createModelValueNames(),
     lines,
     init: conjunction([spec.behaviour.init, ...initially]),
-    properties: invariants,
+    properties,
     coverage,
     actions: disjuncts.map(({ call }) => actions.indexOf(call.name)),
     weightedArguments: disjuncts.map(

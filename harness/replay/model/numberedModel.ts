@@ -26,8 +26,8 @@ export const modelPartsOf = (spec: LoadedSpec) => {
     actions: [...new Set(disjuncts.map(({ call }) => call.name))],
     variables: spec.model.variables.map(({ name }) => name),
     // The conjuncts of the SPECIFICATION restrict the steps, so they hold by construction.
-    invariants: checkedProperties({ ...spec, cfg: { ...spec.cfg, specification: null } }).filter(
-      ({ kind }) => kind === "state",
+    properties: checkedProperties({ ...spec, cfg: { ...spec.cfg, specification: null } }).filter(
+      ({ kind }) => kind !== "monitor",
     ),
     coverage: planCoverage({ ...spec, shape }),
   };

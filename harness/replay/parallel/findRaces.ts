@@ -8,7 +8,7 @@ import { breadthFirstSearch } from "../graph/stateGraph.ts";
 import { createGroupGenerator } from "./groupGenerator.ts";
 import { withShortestPrefix, type ConcurrentPath } from "./concurrentPath.ts";
 import { addKind, minimizeRaceKinds, type RaceKind, type MinimizeOptions } from "./raceKinds.ts";
-import { createGroupRunner, type RaceEngine } from "./groupRunner.ts";
+import { createGroupRunner, type PropertyRuns, type RaceEngine } from "./groupRunner.ts";
 
 export interface RaceOptions {
   readonly seed: number;
@@ -36,6 +36,8 @@ export interface RaceSearchResult {
   /** The variables that the driver reported. */
   readonly compared: readonly string[];
   readonly kinds: readonly RaceKind[];
+  /** For each violated property, the shortest path, and the number of all such runs. */
+  readonly propertyRuns: readonly PropertyRuns[];
   readonly isAborted: boolean;
   /** The driver error that ended the search after a failure had been found. */
   readonly errors: readonly Problem[];
@@ -60,6 +62,7 @@ export const findRaces = async (engine: RaceEngine, options: RaceOptions): Promi
   const nextGroup = createGroupGenerator(graph, searchTree, createRandom(`parallel/${seed}`));
   const runGroup = createGroupRunner(engine);
   const kinds = new Map<string, RaceKind>();
+  const byProperty = new Map<string, PropertyRuns>();
   const groups = new Set<string>();
   const counts = { runs: 0, open: 0, astray: 0 };
   let canOverlap = false;
@@ -68,15 +71,16 @@ export const findRaces = async (engine: RaceEngine, options: RaceOptions): Promi
   const report = throttleProgress(progress ?? (() => undefined));
   const deadline = performance.now() + seconds * 1000;
   let endReason: Problem | undefined;
-  const onError = (error: unknown): void => void (endReason = earlyEndProblem(error, kinds.size > 0));
+  const onError = (error: unknown): void =>
+    void (endReason = earlyEndProblem(error, kinds.size + byProperty.size > 0));
   const shouldStop = (): boolean =>
     signal?.aborted === true ||
     performance.now() >= deadline ||
-    (fixedGroup !== undefined && kinds.size > 0) ||
+    (fixedGroup !== undefined && kinds.size + byProperty.size > 0) ||
     (!canOverlap && counts.runs > 0 && groups.size >= MAX_SEQUENTIAL_GROUPS);
   const run = (group: ConcurrentPath): void => {
     const startedAt = performance.now();
-    const { violations, ...result } = runGroup(group, batchMs);
+    const { violations, propertyRuns, ...result } = runGroup(group, batchMs);
     const msPerRun = (performance.now() - startedAt) / result.runs;
     batchMs = Math.min(MAX_BATCH_MS, Math.max(MIN_BATCH_MS, BATCH_RUNS * msPerRun));
     groups.add(`${group.start} ${group.edges.join(" ")} ${group.steps.join(" ")}`);
@@ -86,9 +90,10 @@ export const findRaces = async (engine: RaceEngine, options: RaceOptions): Promi
     canOverlap ||= result.canOverlap;
     if (result.compared.length > 0) ({ compared } = result);
     for (const violation of violations) addKind(kinds, graph, violation);
+    for (const runs of propertyRuns) addPropertyRuns(byProperty, runs);
     report(
       () =>
-        `parallel: ${pluralize(groups.size, "group")} of concurrent steps, ${pluralize(counts.runs, "run")}, ${pluralize(kinds.size, "kind")} of failure so far`,
+        `parallel: ${pluralize(groups.size, "group")} of concurrent steps, ${pluralize(counts.runs, "run")}, ${pluralize(kinds.size + byProperty.size, "kind")} of failure so far`,
     );
   };
   while (endReason === undefined && !shouldStop()) {
@@ -107,5 +112,13 @@ export const findRaces = async (engine: RaceEngine, options: RaceOptions): Promi
   const minimizeOptions: MinimizeOptions = { runGroup, searchTree, signal, fixedGroupRuns, onError, isEnded };
   const minimized = await minimizeRaceKinds(engine, [...kinds.values()], minimizeOptions);
   const { errors } = classifyEarlyEnd(endReason);
-  return { ...counts, groups: groups.size, canOverlap, compared, kinds: minimized, isAborted, errors };
+  const failures = { kinds: minimized, propertyRuns: [...byProperty.values()] };
+  return { ...counts, groups: groups.size, canOverlap, compared, ...failures, isAborted, errors };
+};
+
+const addPropertyRuns = (byProperty: Map<string, PropertyRuns>, added: PropertyRuns): void => {
+  const key = JSON.stringify(added.reasons);
+  const known = byProperty.get(key);
+  const shortest = known !== undefined && known.path.edges.length <= added.path.edges.length ? known : added;
+  byProperty.set(key, { ...shortest, runs: added.runs + (known?.runs ?? 0) });
 };

@@ -13,8 +13,14 @@ import {
 import { edgeStep } from "../predictRequests.ts";
 import { lastState, type TestPath } from "../testPath.ts";
 import type { ConcurrentPath } from "./concurrentPath.ts";
-import { createLinearizabilityChecker, edgesOfStep, type Exemptions } from "./linearizations.ts";
+import {
+  createLinearizabilityChecker,
+  createSuccessorFunction,
+  edgesOfStep,
+  type Exemptions,
+} from "./linearizations.ts";
 import type { Race, RaceOutcome, Racer } from "./race.ts";
+import { findViolatingPath, type ViolatingPath } from "./violatingPath.ts";
 
 /** A state graph, and a system that can run concurrent steps. */
 export interface RaceEngine {
@@ -39,6 +45,12 @@ export interface RaceViolation {
   readonly runs: number;
 }
 
+/** Runs that match the spec, but only in orders that violate a property. */
+export interface PropertyRuns extends ViolatingPath {
+  readonly group: ConcurrentPath;
+  readonly runs: number;
+}
+
 /**
  * Returns the reason why a step of the group was rejected, or null if it was taken or its result is unknown.
  */
@@ -60,6 +72,7 @@ export const createGroupRunner = ({ graph, exemptions, racer }: RaceEngine) => {
       }),
     );
     const { checkLinearizable } = createLinearizabilityChecker(graph, exemptions, choices);
+    const successors = createSuccessorFunction(graph, exemptions, choices);
     const prefix = group.edges.map((edge) => stepNumber(graph, edge));
     /**
      * `open` counts runs with a step whose target is unknown, and `astray` those that missed the starting
@@ -67,6 +80,7 @@ export const createGroupRunner = ({ graph, exemptions, racer }: RaceEngine) => {
      */
     const counts = { runs: 0, open: 0, astray: 0 };
     const violations: RaceViolation[] = [];
+    const propertyRuns: PropertyRuns[] = [];
     /** The variables that the driver reported. */
     let compared: readonly string[] = [];
     for (const { outcome, runs } of outcomes) {
@@ -80,6 +94,11 @@ export const createGroupRunner = ({ graph, exemptions, racer }: RaceEngine) => {
       }
       const { prefixResponses, before, observed } = outcome;
       compared = [...observed.keys()];
+      const violating = findViolatingPath(graph, successors, group, outcome);
+      if (violating !== undefined) {
+        propertyRuns.push({ ...violating, group, runs });
+        continue;
+      }
       const afterPrefix = statesAfter([group.start], prefix, prefixResponses);
       const startStates = afterPrefix.states.filter((state) => matchesState(graph.stateOf(state), before));
       const [state] = startStates;
@@ -91,7 +110,7 @@ export const createGroupRunner = ({ graph, exemptions, racer }: RaceEngine) => {
       if (result === "inconclusive") counts.open += runs;
       if (result === "notLinearizable") violations.push({ group, state, outcome, runs });
     }
-    return { ...counts, violations, canOverlap, compared };
+    return { ...counts, violations, propertyRuns, canOverlap, compared };
   };
 };
 

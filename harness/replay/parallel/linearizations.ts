@@ -87,7 +87,7 @@ export const createLinearizabilityChecker = (
  * Creates a function that returns the successors of a step with a given response, or null if they are
  * unknown.
  */
-const createSuccessorFunction =
+export const createSuccessorFunction =
   (graph: StateGraph, exemptions: Exemptions, choices: RequestedChoices) =>
   (state: number, step: number, response: SystemResponse): readonly number[] | null => {
     if (!isExplored(graph, state) || (response.kind === "taken" && response.deviation !== undefined))

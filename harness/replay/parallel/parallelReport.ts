@@ -6,7 +6,7 @@ import type { SpecFiles } from "../../check/checkReport.ts";
 import { comparedPart, projectionDifferences } from "../compare.ts";
 import { labelOf, type StateGraph } from "../graph/stateGraph.ts";
 import type { SpecState } from "../driver.ts";
-import { labelsAlong, pathText, statesAlong } from "../pathText.ts";
+import { describeFailure, labelsAlong, pathText, statesAlong } from "../pathText.ts";
 import type { ReplayFailure, ReplayReport, ReplayResult } from "../replayReport.ts";
 import { decideVerdict } from "../replayVerdict.ts";
 import type { TestPath } from "../testPath.ts";
@@ -14,7 +14,7 @@ import type { RaceSearchResult } from "./findRaces.ts";
 import { formatGroup, formatConcurrentPath } from "./concurrentPath.ts";
 import type { RaceKind } from "./raceKinds.ts";
 import { sortByDistance, allLinearizations } from "./linearizations.ts";
-import { rejectionAt, toSequentialPath, type RaceViolation } from "./groupRunner.ts";
+import { rejectionAt, toSequentialPath, type PropertyRuns, type RaceViolation } from "./groupRunner.ts";
 import { IN_CFG } from "../../../traces/specTerms.ts";
 
 /**
@@ -41,7 +41,7 @@ interface ParallelFailure extends ReplayFailure {
     /** The reason for rejecting the step, or null if it was taken or its result is unknown. */
     readonly refused: string | null;
   }[];
-  /** The implementation's final state in TLA+ syntax, or null if it crashed. */
+  /** The implementation's final state in TLA+ syntax, or null if it crashed or violated a property. */
   readonly shown: Readonly<Record<string, string>> | null;
   /** The spec's result for each order of the steps, closest first. */
   readonly orders: readonly {
@@ -87,20 +87,24 @@ export const parallelReport = (
     ({ example, sequentialOrder }) => sequentialOrder && toSequentialPath(graph, example, sequentialOrder),
   );
   const passed = findPassing(isAborted || errors.length > 0 ? [] : paths.filter((path) => path !== null));
-  const failures = kinds.map((kind, index): ParallelFailure => {
+  const raceFailures = kinds.map((kind, index): ParallelFailure => {
     const [failure, path = null] = [toFailure(graph, kind, seed, commands), paths[index]];
     return path !== null && passed.has(path)
       ? { ...failure, passesAlone: true, command: commands.wholeSearch }
       : failure;
   });
+  const failures = [
+    ...raceFailures,
+    ...races.propertyRuns.map((runs) => toPropertyFailure(graph, runs, seed, commands)),
+  ];
   return {
     command: "replay",
-    verdict: decideVerdict({ failures: kinds.length, tested: runs, isComplete: problems.length === 0 }),
+    verdict: decideVerdict({ failures: failures.length, tested: runs, isComplete: problems.length === 0 }),
     states: graph.states,
     edges: graph.edges,
     parallel: { groups, runs, open, astray, seed, isAborted },
     failures,
-    failuresTotal: kinds.reduce((sum, { failed }) => sum + failed, 0),
+    failuresTotal: failures.reduce((sum, { count }) => sum + count, 0),
     compared,
     warnings: [...problems, ...warnings],
     ...(errors.length > 0 && { errors }),
@@ -170,6 +174,24 @@ const toFailure = (
     isInTurn: isSequential,
   };
 };
+
+/** The path of this failure is a linearization, so it has no concurrent steps. */
+const toPropertyFailure = (
+  graph: StateGraph,
+  { path, reasons, group, runs }: PropertyRuns,
+  seed: number,
+  commands: ParallelCommands,
+): ParallelFailure => ({
+  ...describeFailure({ graph, path, reasons }, { graph, path, reasons }),
+  count: runs,
+  seed,
+  command: commands.concurrent(formatConcurrentPath(graph, group)),
+  together: [],
+  shown: null,
+  orders: [],
+  repeated: null,
+  isInTurn: false,
+});
 
 type Order = ParallelFailure["orders"][number];
 

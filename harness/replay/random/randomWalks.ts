@@ -1,4 +1,5 @@
 import { setImmediate } from "node:timers/promises";
+import { isStopRequested } from "../../tlc/signalWatchdog.ts";
 import type { ReplayEngine } from "../checkStep.ts";
 import { createDisabledSteps } from "../disabledSteps.ts";
 import { ReplayAborted, type ReplayDriver } from "../driver.ts";
@@ -68,7 +69,7 @@ export const runRandomWalks = async <World>(
     const number = started % BATCH_SIZE;
     if (number === 0) {
       await setImmediate();
-      if (signal?.aborted === true) return walker.result(null, "aborted");
+      if (isStopRequested(signal)) return walker.result(null, "aborted");
       if (performance.now() > deadline) return walker.result(null, "timeout");
     }
     let finding: Finding | null;

@@ -35,7 +35,7 @@ export interface SampledChoice {
 export interface BehaviourState {
   readonly values: SpecState;
   readonly fingerprint: number;
-  /** The names of the invariants that are false. */
+  /** The names of the invariants that are false, and in an initial state, of the properties that it violates. */
   readonly violated: readonly string[];
   /** The known transitions, including those that leave the constraints. A behaviour takes one of them. */
   readonly outgoing: readonly Transition[];
@@ -54,6 +54,8 @@ export interface Transition {
   readonly branches: readonly number[];
   /** Whether the transition violates the constraints. This is only computed for an open action. */
   readonly isOutside?: boolean;
+  /** The properties that the step or its target violates. This is only computed if an implementation may take it. */
+  readonly violated: readonly string[];
   /** If the behaviour follows a list of steps: how many of them are used up after this transition. */
   readonly progress?: number;
 }

@@ -2,6 +2,7 @@ import { indexGraph, type GraphLabel, type StateGraph } from "../graph/stateGrap
 import { createActionLocator } from "../model/actionLocations.ts";
 import type { NumberedModel } from "../model/numberedModel.ts";
 import type { TestPath } from "../testPath.ts";
+import { unacceptedViolations } from "../violations.ts";
 import { statesOf, type Behaviour, type Step } from "./behaviour.ts";
 import { outgoingFor } from "./sampledChoices.ts";
 
@@ -9,7 +10,10 @@ import { outgoingFor } from "./sampledChoices.ts";
  * Presents a behaviour as a graph, so that its steps are checked like those of any other replay. State n is
  * the state after n steps, and edge n leaves it. The other known transitions are further edges.
  */
-export const behaviourGraph = (behaviour: Behaviour, modelLabels: readonly GraphLabel[]) => {
+export const behaviourGraph = (
+  behaviour: Behaviour,
+  { labels: modelLabels, spec }: Pick<NumberedModel, "labels" | "spec">,
+) => {
   const { start, transitions } = behaviour;
   const labels = [...modelLabels];
   const edges = [
@@ -46,6 +50,10 @@ export const behaviourGraph = (behaviour: Behaviour, modelLabels: readonly Graph
     askedSteps: { steps: steps.map(({ requested }) => requested), byEdge: Int32Array.from(steps.keys()) },
     cutLabels: () => [],
     isBehaviour: true,
+    violations: unacceptedViolations(
+      { initially: () => start.violated, byEdge: (edge) => edges[edge]?.transition.violated ?? [] },
+      spec,
+    ),
     stateOf: (state) => (edges[state - 1]?.transition.target ?? start).values,
   });
   return { graph, numberOf, transitionOf: (edge: number) => edges[edge]?.transition };
@@ -57,7 +65,7 @@ export const behaviourPath = (
   disabledStep: Step | undefined,
   { labels, spec }: Pick<NumberedModel, "labels" | "spec">,
 ): { readonly graph: StateGraph; readonly path: TestPath } => {
-  const { graph, numberOf } = behaviourGraph(behaviour, labels);
+  const { graph, numberOf } = behaviourGraph(behaviour, { labels, spec });
   const edges = [...behaviour.transitions.keys()];
   return {
     graph: { ...graph, locate: createActionLocator(spec) },

@@ -1,6 +1,5 @@
 import { MAX_FAILURES } from "../failures.ts";
 import type { DifferenceReason } from "../replayReport.ts";
-import { prefixOf, statesOf, type Behaviour } from "./behaviour.ts";
 import type { Execution } from "./runBehaviour.ts";
 
 /** The shortest of several executions that failed in the same way. */
@@ -15,15 +14,13 @@ export type Findings = ReturnType<typeof createFindings>;
 
 const lengthOf = ({ behaviour }: Execution): number => behaviour.transitions.length;
 
-/** Creates a collector for the failures of the implementation, by kind, and for violated invariants, by name. */
+/** Creates a collector for the failures of the implementation, by kind. */
 export const createFindings = () => {
-  const [failures, violations] = [new Map<string, SimulationFinding>(), new Map<string, SimulationFinding>()];
+  const failures = new Map<string, SimulationFinding>();
   const add = (execution: Execution, number: number): void => {
     if (execution.reasons.length > 0) keepShortest(failures, failureKind(execution), execution, number);
-    for (const name of new Set(statesOf(execution.behaviour).flatMap(({ violated }) => violated)))
-      keepShortest(violations, name, upToViolation(execution.behaviour, name) ?? execution, number);
   };
-  return { failures, violations, add };
+  return { failures, add };
 };
 
 const keepShortest = (
@@ -45,15 +42,13 @@ export const failingAction = ({ behaviour, disabledStep }: Execution): string | 
  * Classifies a failure by its action and by what differs first. The values are left out, because they vary
  * widely in deep behaviours, and change as a path is shrunk.
  */
-export const failureKind = (execution: Execution): string =>
-  [failingAction(execution), ...execution.reasons.slice(0, 1).map(reasonKind)].join(" ");
+export const failureKind = (execution: Execution): string => {
+  const [first] = execution.reasons;
+  if (first?.kind === "property") return `property ${first.name}`;
+  return [failingAction(execution), ...(first ? [reasonKind(first)] : [])].join(" ");
+};
 
 const reasonKind = (reason: DifferenceReason): string => {
   if (reason.kind === "state") return `state ${reason.path.replace(/\W.*/s, "")}`;
   return reason.kind === "forbidden" && reason.failed ? "forbidden failed" : reason.kind;
-};
-
-export const upToViolation = (behaviour: Behaviour, invariant: string): Execution | null => {
-  const position = statesOf(behaviour).findIndex(({ violated }) => violated.includes(invariant));
-  return position < 0 ? null : { behaviour: prefixOf(behaviour, position), reasons: [] };
 };

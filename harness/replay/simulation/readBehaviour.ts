@@ -18,7 +18,7 @@ import { choiceReaderOf, type EncodedChoice } from "./sampledChoices.ts";
 export interface EncodedBehaviour {
   readonly values: readonly EncodedValue[];
   readonly start: EncodedState;
-  /** For each state of the behaviour: the violated invariants, the transitions that were not taken, and the sampled choices. */
+  /** For each state of the behaviour: the violated properties, the transitions that were not taken, and the sampled choices. */
   readonly states: readonly (readonly [
     violated: number[],
     isExpanded: boolean,
@@ -40,6 +40,7 @@ type EncodedTransition = readonly [
   target: EncodedState,
   branches: readonly number[],
   isOutside: boolean,
+  violated: readonly number[],
 ];
 
 /** A state whose values are decoded on demand. Those of most untaken transitions are never needed. */
@@ -66,7 +67,10 @@ class LazyState implements BehaviourState {
 
 /** Decodes an answer to `walk` or `follow`. */
 export const readBehaviour = (response: EncodedBehaviour, model: NumberedModel): Behaviour => {
-  const { spec, variables, invariants } = model;
+  const { spec, variables, properties } = model;
+  const namesOf = (indexes: readonly number[]): readonly string[] => [
+    ...new Set(indexes.map((index) => itemAt(properties, index).name)),
+  ];
   const valueAt = createValueReader(response.values);
   const readStep = memoize(
     ([disjunct, ...args]: EncodedStep): Step => model.createStep(disjunct, args.map(valueAt)),
@@ -78,17 +82,21 @@ export const readBehaviour = (response: EncodedBehaviour, model: NumberedModel):
       samples?.map(valueAt),
       () => new Map(values.map((value, index) => [itemAt(variables, index), valueAt(value)])),
     );
-  const readTransition = ([step, target, branches, isOutside]: EncodedTransition, position: number) => ({
+  const readTransition = (
+    [step, target, branches, isOutside, violated]: EncodedTransition,
+    position: number,
+  ) => ({
     step: readStep(step),
     target: readState(target),
     branches,
     isOutside,
+    violated: namesOf(violated),
     progress: response.progress[position],
   });
   const [start, transitions] = [readState(response.start), response.steps.map(readTransition)];
   for (const [position, [violated, isExpanded, others, sampled]] of response.states.entries()) {
     const state = transitions[position - 1]?.target ?? start;
-    state.violated = violated.map((index) => itemAt(invariants, index).name);
+    state.violated = namesOf(violated);
     state.isExpanded = isExpanded;
     if (sampled.length > 0) state.sampled = sampled.map(choiceReaderOf(model));
     state.outgoing = others

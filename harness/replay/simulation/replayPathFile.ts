@@ -124,7 +124,7 @@ const describeViolation = (
   { steps }: PathReport,
 ): ViolationReport => {
   const step = steps.findIndex(({ outcome }) => outcome !== "same");
-  const parts = model.invariants.filter(({ name }) => name === property);
+  const parts = model.properties.filter(({ name, kind }) => name === property && kind === "state");
   const relevant = model.variables.filter(
     (name) => parts.length === 0 || parts.some(({ variables }) => variables.includes(name)),
   );

@@ -111,7 +111,7 @@ const createPartGenerator = (
   return (executed: Behaviour, isDiverted: boolean): Promise<Behaviour> | null => {
     partLength = isDiverted ? DIVERTED_PART_LENGTH : Math.min(2 * partLength, thresholds.simulationPartSteps);
     const length = Math.min(partLength, depth - executed.transitions.length);
-    // Even an empty part checks the invariants of the state that the implementation chose.
+    // Even an empty part has the negative tests of the state that the implementation chose.
     return length > 0 || isDiverted ? walk(executed, length) : null;
   };
 };

@@ -1,5 +1,6 @@
 import { pluralize } from "../../common/text.ts";
 import type { TlcSession } from "../../tlc/job.ts";
+import { isStopRequested } from "../../tlc/signalWatchdog.ts";
 import type { ReplayDriver } from "../driver.ts";
 import { describeFailure } from "../pathText.ts";
 import type { ReplayFailure } from "../replayReport.ts";
@@ -10,7 +11,7 @@ import type { Findings, SimulationFinding } from "./findings.ts";
 import type { BehaviourGenerator } from "./generator.ts";
 import { executionToPath, type SavedPath } from "./pathFile.ts";
 import type { Execution } from "./runBehaviour.ts";
-import { shrinkFailure, shrinkViolation } from "./shrink.ts";
+import { shrinkFailure } from "./shrink.ts";
 
 export interface SimulationFailure extends ReplayFailure {
   /** What similar failures have in common. */
@@ -24,8 +25,6 @@ export interface SimulationFailure extends ReplayFailure {
 /** The shrunk findings of a simulation. They are part of the blob format. */
 export interface ReportedFindings {
   readonly failures: readonly SimulationFailure[];
-  /** For each violated invariant, the command that runs its counterexample against the implementation. */
-  readonly violations: Readonly<Record<string, string>>;
 }
 
 export interface FindingsContext extends Pick<TlcSession, "signal" | "progress"> {
@@ -43,12 +42,12 @@ export const reportFindings = async <World>(
   driver: ReplayDriver<World>,
   context: FindingsContext,
 ): Promise<ReportedFindings> => {
-  const { generator, signal, progress, save } = context;
+  const { generator, signal, progress } = context;
   const deadline = performance.now() + 1000 * SHRINK_SECONDS;
   /** Each finding may use half of the remaining time. */
   const nextShrinkContext = () => {
     const end = (performance.now() + deadline) / 2;
-    return { generator, isStopped: () => signal?.aborted === true || performance.now() > end };
+    return { generator, isStopped: () => isStopRequested(signal) || performance.now() > end };
   };
   const lengthOf = ({ execution }: SimulationFinding): number => execution.behaviour.transitions.length;
   const shrunk: ShrunkFinding[] = [];
@@ -62,18 +61,13 @@ export const reportFindings = async <World>(
       shortest: await shrinkFailure(finding.execution, driver, nextShrinkContext()),
     });
   }
-  const violations: Record<string, string> = {};
-  for (const [name, { execution }] of findings.violations) {
-    const shortest = await shrinkViolation(execution, name, nextShrinkContext());
-    violations[name] = (await save({ ...executionToPath(shortest), violates: name })).command;
-  }
   const confirmAll = <Copy>(fresh: ReplayDriver<Copy>) =>
     shrunk.map((finding) => confirm(finding, fresh, generator));
   const confirmed = shrunk.length === 0 ? [] : (driver.withCopy?.(confirmAll) ?? confirmAll(driver));
   const failures = await Promise.all(
     shrunk.map((finding, index) => toFailure(finding, confirmed[index], context)),
   );
-  return { failures, violations };
+  return { failures };
 };
 
 interface ShrunkFinding extends SimulationFinding {

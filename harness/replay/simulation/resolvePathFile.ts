@@ -77,7 +77,10 @@ export const resolvePathFile = async (
     );
   if (isCounterexample && !isStillViolated(saved, behaviour, model))
     return outdated(saved, `it is no longer a counterexample to ${saved.violates}`);
-  return success({ saved, model, behaviour, ...behaviourPath(behaviour, disabledStep, model) });
+  const { graph, path } = behaviourPath(behaviour, disabledStep, model);
+  // The question about a counterexample is whether the implementation takes its steps.
+  const violations = isCounterexample ? undefined : graph.violations;
+  return success({ saved, model, behaviour, graph: { ...graph, violations }, path });
 };
 
 type SavedStep = SavedPath["steps"][number];

@@ -7,6 +7,7 @@ import { predictNextRequests } from "../predictRequests.ts";
 import type { DifferenceReason } from "../replayReport.ts";
 import { isInconclusive, runPath, type CheckedStep } from "../runPath.ts";
 import type { Finding, PathSource, Trail } from "../testPath.ts";
+import { violationReasons, withoutAccepted } from "../violations.ts";
 import { findAlternativeBehaviours, type Observations } from "./alternativeBehaviours.ts";
 import { append, prefixOf, stateAt, statesOf, type Behaviour, type Step } from "./behaviour.ts";
 import { behaviourGraph } from "./behaviourGraph.ts";
@@ -134,12 +135,14 @@ const reconsider = async <World>(
     return { ...result, passesAlone: ofPath !== null };
   }
   if (alternatives === "unknown") observer?.onUndecided();
-  const inside =
+  const candidates =
     alternatives === "unknown"
-      ? undefined
-      : alternatives.behaviours.find(({ transitions }) => transitions.every(({ isOutside }) => !isOutside));
+      ? []
+      : alternatives.behaviours.filter(({ transitions }) => transitions.every(({ isOutside }) => !isOutside));
+  const violations = candidates.map((candidate) => upToViolation(candidate, generator.model));
+  const inside = candidates[violations.indexOf(undefined)];
   if (alternatives === "unknown" || inside === undefined)
-    return { behaviour: { ...expected, end: "constraint" }, reasons: [] };
+    return violations[0] ?? { behaviour: { ...expected, end: "constraint" }, reasons: [] };
   observations.known = { ...alternatives, position: inside.transitions.length };
   observations.exchanges.push(last);
   observations.exchanges.length = inside.transitions.length;
@@ -152,9 +155,18 @@ const reconsider = async <World>(
   };
 };
 
+/** Returns the failure at the first step of a behaviour that violates a property, if there is one. */
+const upToViolation = (behaviour: Behaviour, { spec }: NumberedModel): Execution | undefined => {
+  const violated = behaviour.transitions.map((transition) => withoutAccepted(transition.violated, spec));
+  const index = violated.findIndex((names) => names.length > 0);
+  return index < 0
+    ? undefined
+    : { behaviour: prefixOf(behaviour, index + 1, "failure"), reasons: violationReasons(violated[index]) };
+};
+
 /** Presents a part of a behaviour as a path for the runner, with its negative tests. */
 const planPart = <World>(part: Behaviour, test: BehaviourTest<World>) => {
-  const { graph, numberOf, transitionOf } = behaviourGraph(part, test.generator.model.labels);
+  const { graph, numberOf, transitionOf } = behaviourGraph(part, test.generator.model);
   // After an evaluation error, the spec may allow outcomes that are missing from the graph.
   const cutLabels = (state: number): readonly number[] =>
     part.error && !stateAt(part, state).isExpanded ? [...graph.labels.keys()] : [];

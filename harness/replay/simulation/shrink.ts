@@ -3,7 +3,7 @@ import { ReplayAborted, type ReplayDriver } from "../driver.ts";
 import { DriverError } from "../driverFile/driverContext.ts";
 import { Shrinker, type SeededEdit } from "../shrinker.ts";
 import { append, prefixOf, requestedSteps, type Behaviour, type RequestedStep } from "./behaviour.ts";
-import { failingAction, failureKind, upToViolation } from "./findings.ts";
+import { failingAction, failureKind } from "./findings.ts";
 import { GeneratorError, type BehaviourGenerator, type Detail } from "./generator.ts";
 import { openActionsOf, runBehaviour, type BehaviourTest, type Execution } from "./runBehaviour.ts";
 import { magnitudeOf, shrinkIntegers, type EditedPath } from "./shrinkIntegers.ts";
@@ -51,18 +51,6 @@ export const shrinkFailure = <World>(
     test,
   });
 };
-
-/** Shrinks a behaviour that violates an invariant of the spec. */
-export const shrinkViolation = (
-  original: Execution,
-  invariant: string,
-  context: ShrinkContext,
-): Promise<Execution> =>
-  shortestOf(original, {
-    ...context,
-    detail: {},
-    test: (candidate) => Promise.resolve(upToViolation(candidate, invariant)),
-  });
 
 /** The number of leaves in which arguments may differ that are computed from a sampled value. */
 const DERIVED_TOLERANCE = 4;

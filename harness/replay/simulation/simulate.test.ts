@@ -5,7 +5,7 @@ import { simulate } from "./simulate.ts";
 
 afterEach(() => vi.restoreAllMocks());
 
-const model = { actions: [], labels: [], invariants: [], coverage: { actions: [] } };
+const model = { actions: [], labels: [], properties: [], coverage: { actions: [] } };
 const start = { fingerprint: 1, outgoing: [], violated: [], sampled: [] };
 
 /** Counts the behaviours of one second each that fit in a budget of 3 seconds. */

@@ -6,6 +6,7 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { pluralize } from "../../common/text.ts";
 import { throttleProgress } from "../../common/throttleProgress.ts";
 import { MAX_TIMER_MILLISECONDS } from "../../tlc/supervise.ts";
+import { isStopRequested } from "../../tlc/signalWatchdog.ts";
 import { evaluationProblem } from "../model/stopProblems.ts";
 import { SHRINK_SECONDS } from "../shrinker.ts";
 import type { Behaviour } from "./behaviour.ts";
@@ -78,7 +79,7 @@ export const simulate = async (
   let deadline =
     performance.now() +
     1000 * (seconds === undefined ? (session.timeoutSeconds ?? Infinity) : seconds + WARM_UP_SECONDS);
-  const isStopped = (): boolean => session.signal?.aborted === true || performance.now() >= deadline;
+  const isStopped = (): boolean => isStopRequested(session.signal) || performance.now() >= deadline;
   const tally = createTally(generator.model, request.depth);
   const report = throttleProgress(session.progress);
   const problems: Problem[] = [];
@@ -119,8 +120,8 @@ const stopProblems = (
   { seconds }: SimulationRequest,
   { signal }: GeneratorSession,
 ): readonly Problem[] => {
-  if (seconds !== undefined && signal?.aborted !== true) return [];
-  const message = `the simulation ${signal?.aborted === true ? "was stopped on request" : "timed out"} after ${pluralize(count, "behaviour")}`;
+  if (seconds !== undefined && !isStopRequested(signal)) return [];
+  const message = `the simulation ${isStopRequested(signal) ? "was stopped on request" : "timed out"} after ${pluralize(count, "behaviour")}`;
   return [
     { code: "INC090", message, repair: "Raise --timeout, or set a time budget, as in --simulate 60s." },
   ];

@@ -36,7 +36,7 @@ export interface SimulateReport extends Pick<
   GraphReport,
   "command" | "tlc" | "spec" | "runDir" | "durationMs" | "errors" | "warnings"
 > {
-  /** `diverges` if an invariant of the cfg was violated. */
+  /** `diverges` if an invariant or action property of the cfg was violated. */
   readonly verdict: Verdict;
   readonly simulated: SimulationSummary;
 }
@@ -160,10 +160,7 @@ export const simulationReplayReport = (result: SimulationResult): SimulationRepl
     failures: result.failures.toSorted(byLength),
     failuresTotal,
     failureKinds: result.failures.length,
-    warnings: applyAcknowledgements(
-      [...gaps, ...summary.warnings, ...violationWarnings(result), ...result.warnings],
-      result.acknowledge,
-    ),
+    warnings: applyAcknowledgements([...gaps, ...summary.warnings, ...result.warnings], result.acknowledge),
     errors,
     simulated,
     compared,
@@ -205,18 +202,6 @@ function* untestedParts({ counts, chooses }: SimulationResult, stats: Simulation
     };
 }
 
-/** These are only warnings, because the replay tests conformance even if the spec violates its invariants. */
-const violationWarnings = ({ tally, violations }: SimulationResult): readonly Problem[] =>
-  tally.invariants.flatMap(({ name, broken, first }) =>
-    first === null
-      ? []
-      : {
-          code: "VAC090",
-          message: `the spec violates its invariant ${name} in ${pluralize(broken, "state")}, first in behaviour ${first.behaviour} after ${pluralize(first.step, "step")}`,
-          repair: `To see a counterexample, run ${violations[name] ?? "tla-conformance model"}`,
-        },
-  );
-
 /** Combines the results of two shards. */
 export const combineSimulations = (left: SimulationResult, right: SimulationResult): SimulationResult => ({
   ...left,
@@ -233,6 +218,5 @@ export const combineSimulations = (left: SimulationResult, right: SimulationResu
       count: similar.reduce((sum, { count }) => sum + count, 0),
     }),
   ),
-  violations: { ...right.violations, ...left.violations },
   durationMs: Math.max(left.durationMs, right.durationMs),
 });

@@ -71,7 +71,7 @@ const SHORT_LENGTH = 50;
 
 /** Creates an accumulator, whose memory does not grow with the number of behaviours. */
 export const createTally = (model: NumberedModel, depth: number) => {
-  const { actions, labels, invariants } = model;
+  const { actions, labels, properties } = model;
   const counts: Tally["counts"] = {
     lengths: {},
     ends: {},
@@ -82,7 +82,7 @@ export const createTally = (model: NumberedModel, depth: number) => {
     branches: {},
   };
   const invariantStats = new Map(
-    invariants.map(({ name }): [string, InvariantStats] => [name, { name, broken: 0, first: null }]),
+    properties.map(({ name }): [string, InvariantStats] => [name, { name, broken: 0, first: null }]),
   );
   let fingerprints: number[] = [];
   const choices = new Set<SampledChoice>();
@@ -102,7 +102,7 @@ export const createTally = (model: NumberedModel, depth: number) => {
       for (const choice of sampled) choices.add(choice);
       for (const action of new Set(outgoing.map(({ step }) => step.named.action)))
         addCount(counts.possible, action);
-      for (const name of new Set(violated)) {
+      for (const name of new Set([...violated, ...(transitions[position - 1]?.violated ?? [])])) {
         const { broken = 0, first } = invariantStats.get(name) ?? {};
         invariantStats.set(name, {
           name,
@@ -190,7 +190,7 @@ export interface SimulationStats {
   readonly neverTaken: readonly string[];
   readonly branches: number;
   readonly untakenBranches: readonly Branch[];
-  /** The invariants of the cfg. */
+  /** The invariants and action properties of the cfg. */
   readonly laws: readonly InvariantStats[];
 }
 

@@ -1,5 +1,6 @@
 import { toRepositoryPath } from "./displayPath.ts";
 import { groupItems } from "../../common/collections.ts";
+import { escapeLine, hangingLines } from "../../common/text.ts";
 import { joinLines } from "../lines.ts";
 import { formatFirstLines } from "../text/sidesText.ts";
 import type { ReportInput } from "../reportInput.ts";
@@ -17,12 +18,17 @@ export const formatGithubAnnotations = ({ cases, errors, caveat }: Cases): strin
     formatAnnotation(
       verdict === "diverges" ? "error" : "warning",
       suite,
-      joinLines(message, details),
+      joinLines(hangingLines(message), details),
       location,
     ),
   );
   const problems = errors.map(({ code, message, repair: suggestedFix, file, line }) =>
-    formatAnnotation("error", code, joinLines(message, suggestedFix).trimEnd(), { file, line }),
+    formatAnnotation(
+      "error",
+      code,
+      joinLines(hangingLines(message), hangingLines(suggestedFix ?? "")).trimEnd(),
+      { file, line },
+    ),
   );
   const notices = caveat === undefined ? [] : [formatAnnotation("notice", "tla-conformance", caveat, {})];
   return joinLines(
@@ -55,7 +61,7 @@ const formatAnnotation = (
 const escapeData = (text: string): string =>
   text.replaceAll("%", "%25").replaceAll("\r", "%0D").replaceAll("\n", "%0A");
 const escapeProperty = (text: string): string =>
-  escapeData(text).replaceAll(":", "%3A").replaceAll(",", "%2C");
+  escapeData(escapeLine(text)).replaceAll(":", "%3A").replaceAll(",", "%2C");
 
 /** GitHub limits the summary to 1 MiB per step. */
 const MAX_SUMMARY_BYTES = 1000 * 1024;
@@ -71,25 +77,25 @@ export const formatGithubSummary = (
   const rows = groupItems(cases, ({ suite }) => suite).map((suiteCases) => {
     const count = (verdict: Case["verdict"]): number =>
       suiteCases.filter((testCase) => testCase.verdict === verdict).length;
-    return `| ${escapeCell(suiteCases[0].suite)} | ${count("conforms")} | ${count("diverges")} | ${count("inconclusive")} |`;
+    return `| ${escapeMarkdown(suiteCases[0].suite).replaceAll("|", "\\|")} | ${count("conforms")} | ${count("diverges")} | ${count("inconclusive")} |`;
   });
   const parts = [
     "## tla-conformance",
     "",
-    ...(caveat === undefined ? [] : [`**Note:** ${escapeCell(caveat)}.`, ""]),
-    ...changesSinceBase.map((line, index) => (index === 0 ? escapeCell(line) : `- ${escapeCell(line)}`)),
+    ...(caveat === undefined ? [] : [`**Note:** ${escapeMarkdown(caveat)}.`, ""]),
+    ...changesSinceBase.map((line, index) =>
+      index === 0 ? escapeMarkdown(line) : `- ${escapeMarkdown(line)}`,
+    ),
     ...(changesSinceBase.length > 0 ? [""] : []),
     "| | conforms | diverges | inconclusive |",
     "| --- | ---: | ---: | ---: |",
     ...rows,
     "",
-    ...errors.map(
-      ({ code, message, file = "" }) => `- **${code}** ${escapeCell(file)} ${escapeCell(message)}`,
-    ),
+    ...errors.map(({ code, message, file = "" }) => `- **${code}** ${escapeMarkdown(`${file} ${message}`)}`),
   ];
   let text = `${parts.join("\n")}\n`;
   for (const { message, details } of selectDistinctFailures(cases)) {
-    const part = `\n<details><summary>${escapeHtml(message)}</summary>\n\n<pre>${escapeHtml(details.join("\n"))}</pre>\n</details>\n`;
+    const part = `\n<details><summary>${escapeHtml(escapeLine(message))}</summary>\n\n<pre>${escapeHtml(joinLines(details))}</pre>\n</details>\n`;
     if (Buffer.byteLength(text + part) > MAX_SUMMARY_BYTES) break;
     text += part;
   }
@@ -99,6 +105,28 @@ export const formatGithubSummary = (
 const escapeHtml = (text: string): string =>
   text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;").replaceAll('"', "&quot;");
 
-/** Escapes a table cell, which a line break or a vertical bar would otherwise end. */
-const escapeCell = (text: string): string =>
-  escapeHtml(text).replaceAll("|", "&#124;").replaceAll(/\s+/g, " ");
+/** A word that GitHub shows as it is, wherever it stands. */
+const PLAIN_WORD = /^\(?[\p{L}\p{N}][\p{L}\p{N}'/-]*\)?[.,:;]?$/u;
+
+/**
+ * Writes a text as one line of Markdown, with all but its plain words in code spans. Backslashes would not be enough,
+ * because GitHub finds addresses, mentions and emoji after it has removed them.
+ */
+const escapeMarkdown = (text: string): string => {
+  const parts: { readonly isPlain: boolean; readonly words: string[] }[] = [];
+  for (const word of escapeLine(text.trim().replaceAll(/[ \t\n]+/g, " ")).split(" ")) {
+    const isPlain = word === "" || PLAIN_WORD.test(word);
+    if (parts.at(-1)?.isPlain !== isPlain) parts.push({ isPlain, words: [] });
+    parts.at(-1)?.words.push(word);
+  }
+  return parts
+    .map(({ isPlain, words }) => (isPlain ? words.join(" ") : toCodeSpan(words.join(" "))))
+    .join(" ");
+};
+
+const toCodeSpan = (text: string): string => {
+  const longest = (text.match(/`+/g) ?? []).reduce((length, run) => Math.max(length, run.length), 0);
+  const [fence, padding] = ["`".repeat(longest + 1), longest === 0 ? "" : " "];
+  // A reader that disagrees about the end of the span must still find no tag.
+  return `${fence}${padding}${text.replaceAll(/(?<!<)<(?=[a-z/!])/gi, "\\u003c")}${padding}${fence}`;
+};

@@ -1,5 +1,7 @@
 import { Builder } from "xml2js";
 import { groupItems } from "../../common/collections.ts";
+import { escapeLine, hangingLines } from "../../common/text.ts";
+import { joinLines } from "../lines.ts";
 import type { ReportInput } from "../reportInput.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { type Case, type Cases, makeNamesUnique } from "./case.ts";
@@ -53,7 +55,7 @@ const toTestCase = ({ suite, name, verdict, message, details, location }: Case):
   ...(verdict !== "conforms" && {
     [verdict === "diverges" ? "failure" : "error"]: {
       $: attributes({ message, type: verdict }),
-      _: toXmlCharacters(details.join("\n")),
+      _: toXmlCharacters(joinLines(details)),
     },
   }),
 });
@@ -66,7 +68,9 @@ const toErrorSuite = (errors: readonly Problem[]): XmlElement => {
       $: attributes({ name: names[index] ?? code, classname: "errors" }),
       error: {
         $: attributes({ message, type: code }),
-        _: toXmlCharacters(`${file}${line === undefined ? "" : `:${line}`}\n${suggestedFix}`),
+        _: toXmlCharacters(
+          joinLines(`${file}${line === undefined ? "" : `:${line}`}`, hangingLines(suggestedFix)),
+        ),
       },
     })),
   };
@@ -75,10 +79,10 @@ const toErrorSuite = (errors: readonly Problem[]): XmlElement => {
 const attributes = (values: Readonly<Record<string, string | number | undefined>>): Record<string, string> =>
   Object.fromEntries(
     Object.entries(values).flatMap(([name, value]) =>
-      value === undefined ? [] : [[name, toXmlCharacters(String(value))]],
+      value === undefined ? [] : [[name, toXmlCharacters(escapeLine(String(value)))]],
     ),
   );
 
-/** Replaces what XML cannot represent, and xml2js would throw on: most control characters, and lone surrogates. */
+/** Replaces what XML cannot represent, and xml2js would throw on, such as lone surrogates. */
 const toXmlCharacters = (text: string): string =>
   text.replaceAll(/[^\t\n\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, "\ufffd");

@@ -2,7 +2,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import type { SourceLine } from "../../common/failureSides.ts";
 import { packageVersion } from "../../common/files.ts";
-import { truncateText } from "../../common/text.ts";
+import { escapeLine, hangingLines, truncateText } from "../../common/text.ts";
 import { formatEvent } from "../behaviour/behaviour.ts";
 import type { ReportInput } from "../reportInput.ts";
 import { createLineReader, type ReportSources } from "../behaviour/caseBehaviour.ts";
@@ -19,7 +19,7 @@ import {
 interface Finding {
   readonly ruleId: string;
   readonly level: "error" | "warning";
-  readonly text: string;
+  readonly lines: readonly string[];
   readonly location: FileLocation;
   /** The lines of the code and of the spec. */
   readonly related?: readonly SourceLine[];
@@ -42,17 +42,23 @@ export const write = async ({ cases, sources }: ReportInput): Promise<string> =>
   const fingerprints = makeNamesUnique(
     findings.map(({ identity }) => sha256(identity.join("\0")).slice(0, 16)),
   );
-  const results = findings.map(({ ruleId, level, text, location, related = [], flow = [] }, index) => {
-    const steps = flow.map((step) => ({ location: { ...locationOf(step), message: { text: step.text } } }));
+  const results = findings.map(({ ruleId, level, lines, location, related = [], flow = [] }, index) => {
+    const steps = flow.map((step) => ({
+      location: { ...locationOf(step), message: { text: escapeMessage(step.text) } },
+    }));
     return {
       ruleId,
       level,
-      message: { text: [withoutLinks(text), ...related.map(linkTo)].join("\n") },
+      message: { text: [...lines.map(escapeMessage), ...related.map(linkTo)].join("\n") },
       locations: [locationOf(location)],
       relatedLocations:
         related.length === 0
           ? undefined
-          : related.map((line, id) => ({ id: id + 1, ...locationOf(line), message: { text: line.note } })),
+          : related.map((line, id) => ({
+              id: id + 1,
+              ...locationOf(line),
+              message: { text: escapeMessage(line.note) },
+            })),
       codeFlows: flow.length === 0 ? undefined : [{ threadFlows: [{ locations: steps }] }],
       partialFingerprints: { primaryLocationLineHash: fingerprints[index] },
     };
@@ -64,13 +70,14 @@ export const write = async ({ cases, sources }: ReportInput): Promise<string> =>
   return `${JSON.stringify(log, null, 2)}\n`;
 };
 
-/** A message may quote a log, whose text must not become a link. */
-const withoutLinks = (text: string): string => text.replaceAll("](", "] (");
+/** Escapes a line of a message, in which a single brace belongs to a placeholder, and `[text](target)` is a link. */
+const escapeMessage = (text: string): string =>
+  escapeLine(text).replaceAll(/[{}]/g, "$&$&").replaceAll("](", "] (");
 
 /** GitHub shows a related location only if the message links to its id. */
 const linkTo = ({ file, line, note }: SourceLine, index: number): string => {
-  const label = `${toRepositoryPath(file)}:${line}`.replaceAll(/[[\]\\]/g, "\\$&");
-  return `[${label}](${index + 1}) ${withoutLinks(note)}`;
+  const label = escapeMessage(`${toRepositoryPath(file)}:${line}`).replaceAll(/[[\]\\]/g, "\\$&");
+  return `[${label}](${index + 1}) ${escapeMessage(note)}`;
 };
 
 const RULES: Readonly<Record<string, readonly [short: string, help: string]>> = {
@@ -101,7 +108,7 @@ const buildRules = (findings: readonly Finding[]) =>
 const toCaseFinding = async (testCase: Case, sources: ReportSources): Promise<Finding> => ({
   ruleId: testCase.verdict,
   level: testCase.verdict === "diverges" ? "error" : "warning",
-  text: [`${testCase.suite}: ${testCase.message}`, ...testCase.details].join("\n"),
+  lines: [...hangingLines(`${testCase.suite}: ${testCase.message}`), ...testCase.details],
   // GitHub rejects a file that has a result without a location.
   location: testCase.location ?? { file: "." },
   related: [...(testCase.sides?.code ?? []), ...(testCase.sides?.spec ?? [])],
@@ -112,7 +119,7 @@ const toCaseFinding = async (testCase: Case, sources: ReportSources): Promise<Fi
 const toErrorFinding = ({ code, message, file = ".", line, repair = "" }: Problem): Finding => ({
   ruleId: code,
   level: "error",
-  text: `${message}\n${repair}`.trimEnd(),
+  lines: [message, repair].filter((text) => text !== "").flatMap(hangingLines),
   location: { file, line },
   identity: [code, toRepositoryPath(file), message],
 });

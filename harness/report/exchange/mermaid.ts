@@ -1,4 +1,4 @@
-import { pluralize, truncateText } from "../../common/text.ts";
+import { escapeLine, pluralize, truncateText } from "../../common/text.ts";
 import { type DisplayedRun, createEventFormatter, extractMessages } from "../behaviour/behaviour.ts";
 import { nameLogs } from "../behaviour/logNames.ts";
 import { assignNodes } from "../behaviour/nodeAssignment.ts";
@@ -73,8 +73,8 @@ const createRenderer = (behaviour: DisplayedRun, failedSeq: number | null, end: 
 };
 
 /**
- * Escapes text with Mermaid's entity codes. A number sign would start a code, and a semicolon would end the
- * line.
+ * Escapes text with Mermaid's entity codes. A number sign would start a code, a semicolon would end the
+ * line, and `$$` would start a formula.
  */
 const escapeText = (text: string): string =>
-  text.replaceAll(/[#;<>{}\n\r%]/g, (character) => `#${character.codePointAt(0) ?? 32};`);
+  escapeLine(text).replaceAll(/[#;<>{}%$`&]/g, (character) => `#${character.codePointAt(0) ?? 32};`);

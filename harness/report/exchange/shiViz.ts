@@ -1,3 +1,4 @@
+import { escapeLine } from "../../common/text.ts";
 import { type DisplayedRun, createEventFormatter } from "../behaviour/behaviour.ts";
 import { nameLogs } from "../behaviour/logNames.ts";
 import { assignNodes } from "../behaviour/nodeAssignment.ts";
@@ -25,11 +26,12 @@ export const formatShiViz = (behaviour: DisplayedRun): string => {
     clock.set(host, (clock.get(host) ?? 0) + 1);
     clocks.set(host, clock);
     for (const id of event.sent ?? []) messageClocks.set(id, clock);
-    const text = formatEventAt(index).replaceAll(/\s+/g, " ");
+    // A word and a brace would be read as a host and its clock.
+    const text = escapeLine(formatEventAt(index).replaceAll(/\s+/g, " ")).replace(/(?<=^\S* )\{/, "\\u007b");
     return `${text}\n${host} ${JSON.stringify(Object.fromEntries(clock))}\n`;
   });
   return lines.join("");
 };
 
 /** Replaces whitespace, because ShiViz ends a host name at the first space. */
-const toHostName = (node: string): string => node.replaceAll(/\s+/g, "_");
+const toHostName = (node: string): string => escapeLine(node.replaceAll(/\s+/g, "_"));

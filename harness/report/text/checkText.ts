@@ -29,6 +29,7 @@ import { warningLines } from "../../common/warningText.ts";
 import {
   flattenLines,
   joinLines,
+  linesOfReport,
   formatBindings,
   formatErrors,
   type Lines,
@@ -98,7 +99,11 @@ export const formatMultiSpecReport = displaying(
   ({ checks, errors, warnings, durationMs }: MultiSpecReport, verbose: boolean): string => {
     if (!verbose && checks.some(({ traces }) => traces.length > MANY_RUNS))
       return joinLines(
-        checks.flatMap((check) => [`${check.name}:`, formatCheckReport({ ...check, errors: [] }, false), ""]),
+        checks.flatMap((check) => [
+          `${check.name}:`,
+          ...linesOfReport(formatCheckReport({ ...check, errors: [] }, false)),
+          "",
+        ]),
         formatErrors(distinctProblems(errors)),
       ).trimEnd();
     const results = checks.flatMap((check) =>

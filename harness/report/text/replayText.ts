@@ -1,7 +1,7 @@
 import type { ReplayFailure, ReplayReport, DifferenceReason } from "../../replay/replayReport.ts";
 import { formatLeafValues } from "../../replay/checkStep.ts";
 import type { LeafDifference } from "../../spec/values/value.ts";
-import { pluralize, formatSeconds } from "../../common/text.ts";
+import { escapeLine, hangingLines, pluralize, formatSeconds } from "../../common/text.ts";
 import { warningLines } from "../../common/warningText.ts";
 import { flattenLines, joinLines, formatErrors } from "../lines.ts";
 import { formatEncodingHints } from "../encodingHints.ts";
@@ -139,9 +139,10 @@ export const formatReasons = (
   failure?: ReplayFailure,
 ): readonly string[] =>
   reasons
-    .map(
-      (reason, index) =>
-        `  ${(index === 0 ? formatLocationPrefix(failure) : undefined) ?? "  "}${formatReplayReason(reason)}`,
+    .flatMap((reason, index) =>
+      `  ${escapeLine((index === 0 ? formatLocationPrefix(failure) : undefined) ?? "  ")}${formatReplayReason(reason)}`.split(
+        "\n",
+      ),
     )
     .concat(formatEncodingHints(reasons, "driverHint"), formatSides(failure?.sides, [failure?.location]));
 
@@ -154,12 +155,12 @@ const formatLocationPrefix = (failure: ReplayFailure | undefined): string | unde
 
 /** Formats one reason for a failure. */
 export const formatReplayReason = (reason: DifferenceReason): string => {
-  if (reason.kind === "state") return formatLeafDifference(reason);
+  if (reason.kind === "state") return escapeLine(formatLeafDifference(reason));
   const isRejection = reason.kind === "refused" && reason.acted === undefined;
-  // Indent continuation lines, because the implementation's output may span several lines.
-  return isRejection
-    ? `the implementation rejects the step: ${reason.reason}`
-    : reason.reason.replaceAll("\n", "\n      ");
+  // The implementation's output may span several lines.
+  return hangingLines(`${isRejection ? "the implementation rejects the step: " : ""}${reason.reason}`).join(
+    "\n",
+  );
 };
 
 /** Formats a differing leaf. For large sets, the missing and extra elements come first. */

@@ -1,8 +1,8 @@
 import type { ReplayResult } from "../../replay/replayReport.ts";
-import { pluralize } from "../../common/text.ts";
+import { hangingLines, pluralize } from "../../common/text.ts";
 import { selectDistinctFailures } from "../cases/case.ts";
 import { toComparisonCases } from "../cases/cases.ts";
-import { flattenLines } from "../lines.ts";
+import { flattenLines, linesOfReport } from "../lines.ts";
 import { survivingMutants, type MutantReport, type ProjectReport } from "../report.ts";
 import { formatActionGroups } from "./actionGroupText.ts";
 import { formatCheckReport } from "./checkText.ts";
@@ -18,7 +18,10 @@ export const formatRunFailures = (
 ): readonly string[] => {
   const groups = verbose ? [] : formatActionGroups(projects);
   const maxRecorded = groups.length > 0 ? 1 : MAX_RECORDING_FAILURES;
-  return [...groups, ...projects.flatMap((project) => formatProjectFailures(project, verbose, maxRecorded))];
+  return flattenLines(
+    groups,
+    projects.flatMap((project) => formatProjectFailures(project, verbose, maxRecorded)),
+  );
 };
 
 /** One bug may make every recorded run fail. After an explained failure, one example is enough. */
@@ -32,17 +35,20 @@ const formatProjectFailures = (
   const { name, model, selfTest, failures, recording } = project;
   const omittedCount = verbose ? 0 : failures.length - maxRecorded;
   return flattenLines(
-    model.models.some(({ verdict }) => verdict !== "conforms") && formatModelReport(model, false),
+    model.models.some(({ verdict }) => verdict !== "conforms") &&
+      linesOfReport(formatModelReport(model, false)),
     formatTraces(project, verbose),
-    flattenLines(
-      verbose ? [...(recording?.notes ?? []), ...failures] : failures.slice(0, maxRecorded),
-      omittedCount > 0 && `and ${pluralize(omittedCount, "more failure")} (use --verbose to list them)`,
-    ).map((text) => `${name}: recording: ${text}`),
+    [
+      ...(verbose ? [...(recording?.notes ?? []), ...failures] : failures.slice(0, maxRecorded)),
+      ...(omittedCount > 0
+        ? [`and ${pluralize(omittedCount, "more failure")} (use --verbose to list them)`]
+        : []),
+    ].flatMap((text) => hangingLines(`${name}: recording: ${text}`)),
     recording?.shrink.map((command) => `Shrink the schedule: ${command}`),
     formatTests(project, verbose),
     selfTest.badTraces?.missed?.map((text) => `${name}: ${text}`),
-    (verbose ? (selfTest.mutants ?? []) : survivingMutants(project)).map(
-      (mutant) => `${name}: mutant ${mutant.name} (${mutant.description}) ${formatMutantResult(mutant)}`,
+    (verbose ? (selfTest.mutants ?? []) : survivingMutants(project)).flatMap((mutant) =>
+      hangingLines(`${name}: mutant ${mutant.name} (${mutant.description}) ${formatMutantResult(mutant)}`),
     ),
   );
 };
@@ -50,9 +56,9 @@ const formatProjectFailures = (
 /** The warnings of a check appear in the summary instead. */
 const formatTraces = ({ name, check }: ProjectReport, verbose: boolean): readonly string[] => {
   if (check === null || check.verdict === "conforms") return [];
-  if (verbose) return [formatCheckReport({ ...check, warnings: [] }, false)];
+  if (verbose) return linesOfReport(formatCheckReport({ ...check, warnings: [] }, false));
   if (check.verdict !== "diverges")
-    return [formatCheckReport({ ...check, warnings: [], coverage: undefined }, false)];
+    return linesOfReport(formatCheckReport({ ...check, warnings: [], coverage: undefined }, false));
   return selectDistinctFailures(toComparisonCases({ name, check })).flatMap(({ verdict, details }) =>
     verdict === "inconclusive" ? details : [],
   );
@@ -63,17 +69,21 @@ const formatTests = (project: ProjectReport, verbose: boolean): readonly string[
   const isShown = ({ verdict, failures }: ReplayResult): boolean =>
     verdict !== "conforms" && (verbose || failures.length === 0);
   return [
-    ...replays.filter(isShown).map((replay) => formatReplayReport({ ...replay, warnings: [] })),
+    ...replays
+      .filter(isShown)
+      .flatMap((replay) => linesOfReport(formatReplayReport({ ...replay, warnings: [] }))),
     ...simulations
       .filter(isShown)
-      .map((report) => formatSimulatedReplayReport({ ...report, warnings: [], errors: [] })),
+      .flatMap((report) =>
+        linesOfReport(formatSimulatedReplayReport({ ...report, warnings: [], errors: [] })),
+      ),
     ...regressions
       .filter(isShown)
       .flatMap((report) => [
         `${report.file}:`,
         ...(report.failures.length > 0
           ? report.failures.flatMap(formatReplayFailure)
-          : [formatPathReport(report)]),
+          : linesOfReport(formatPathReport(report))),
       ]),
   ];
 };

@@ -8,6 +8,7 @@ import { readInput } from "./readInput.ts";
 import { cacheDirectory, errorCode, tryOrNull } from "../../common/files.ts";
 import { trustedFiles } from "../../common/searchUpwards.ts";
 import { firstLine, errorToString } from "../../common/text.ts";
+import { awaitUserCode } from "../../tlc/signalWatchdog.ts";
 import { prepareCopy } from "./moduleCopy.ts";
 
 /** Describes the role of a user's JavaScript module, for error messages. */
@@ -45,7 +46,7 @@ export const loadModule = async (
     repairJsonParse();
     provideOwnPackage(file, source.value);
     const location = path.resolve(file);
-    const load = () => importModule(location, kind);
+    const load = () => awaitUserCode(importModule(location, kind));
     if (kind.isCopy === true) cachedFiles.clear();
     const namespace = await (cachedFiles.has(location) ? load() : withTimeLimit(limitMs, load));
     if (kind.isCopy !== true) cachedFiles.add(location);

@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { encodeTrace } from "../../../../traces/format/encode.ts";
 import { initialEventName } from "../../../check/input/runSetup.ts";
+import { withOnlyProperties } from "../../../check/result/acceptedProperties.ts";
 import { DISABLED_MARK, type PathReport } from "../../../replay/pathText.ts";
 import { toBehaviour } from "../../../report/behaviour/behaviour.ts";
 import { formatPathOutcome } from "../../../report/text/pathText.ts";
@@ -35,8 +36,12 @@ export const traceFailingPath = async (givenOptions: ReplayCommandOptions, conte
   const declarations = { ...NO_DECLARATIONS, definitions: project.declarations.definitions };
   const model = { ...project, declarations, acknowledge: [], findings: undefined, file: null, driver: null };
   const loaded = orFail(await openSpec(model, "traces", session));
-  // A test path may pass through states that violate a property.
-  const spec = { ...loaded, cfg: { ...loaded.cfg, invariants: [], properties: [] } };
+  // A test path may pass through states that violate an accepted property.
+  const violated = failure.why.flatMap((reason) => (reason.kind === "property" ? reason.name : []));
+  const spec = withOnlyProperties(
+    loaded,
+    (name) => violated.includes(name) || name === loaded.cfg.specification,
+  );
   const file = path.join(session.runDir, "path.ndjson");
   const { header, events } = toBehaviour(steps, spec.model.rootModule, "a failing test path");
   // Without an action, the first event could also be a step.

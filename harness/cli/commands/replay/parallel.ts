@@ -40,7 +40,8 @@ export const replayParallel = async (
     { graph, racer, ...driverSettings },
     { seed, seconds, signal, progress, fixedGroup: onlyGroup },
   );
-  const hasFailed = races.kinds.some(({ example }) => example.outcome.kind === "crashed");
+  const hasFailed =
+    races.propertyRuns.length > 0 || races.kinds.some(({ example }) => example.outcome.kind === "crashed");
   if (!races.canOverlap && races.runs > 0 && !hasFailed)
     throw cannotOverlapError("its perform function is synchronous");
   const variables = spec.model.variables.map(({ name }) => name);

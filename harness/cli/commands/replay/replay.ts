@@ -258,7 +258,7 @@ export const replayBuiltGraph = async (
   const report = await driver.use(createDriveRequest(builtGraph.graph, mutant), (activeDriver) =>
     signal !== undefined && (isSliced || driver.hasTimeout())
       ? replayUntilStopped({ ...request, signal }, activeDriver, isSliced ? runInSlices : undefined)
-      : replayWith(request, activeDriver),
+      : replayWith({ ...request, signal }, activeDriver),
   );
   // A native driver omits variables deliberately, so it gets no warning about them.
   const variables = driver.isNative ? [] : spec.model.variables.map(({ name }) => name);

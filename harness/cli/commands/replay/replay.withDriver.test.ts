@@ -77,25 +77,3 @@ test("an internal error is not reported as a driver error", async () => {
   const driver = createDriver(() => Promise.resolve());
   await expect(withDriver(driver, () => Promise.reject(new TypeError("bug")))).rejects.toThrow("bug");
 });
-
-test("signal listeners are removed while the driver runs, and restored afterwards", async () => {
-  const listener = (): void => undefined;
-  process.on("SIGTERM", listener);
-  const originalListeners = process.listeners("SIGTERM");
-  const listenerCounts: number[] = [];
-  const driver: LoadedDriver = {
-    isNative: false,
-    hasTimeout: () => false,
-    moveToThreadIfAsync: () => Promise.resolve(false),
-    stop: () => Promise.resolve(),
-    use: () => {
-      listenerCounts.push(process.listenerCount("SIGTERM"));
-      throw driverError("perform threw");
-    },
-  };
-  const request = { actions: new Set<string>() };
-  await withDriver(driver, (activeDriver) => Promise.resolve(activeDriver.use(request, () => successResult)));
-  expect(listenerCounts).toEqual([0]);
-  expect(process.listeners("SIGTERM")).toEqual(originalListeners);
-  process.off("SIGTERM", listener);
-});

@@ -131,11 +131,11 @@ describe("replay --simulate", () => {
 
   test("reports a violated invariant with a short counterexample", NIGHTLY, async () => {
     const vault = createVault([], "CONSTRAINT Few INVARIANT Poor");
-    const { warnings } = (await vault.simulate()).json;
-    const { json } = await vault.repeat(
-      warnings.find(({ code }) => code === "VAC090")?.repair?.replace(/.* run /, ""),
-    );
-    expect([json.violation?.outcome, json.steps.length]).toEqual(["reproduced", 7]);
+    const [failure] = (await vault.simulate()).json.failures;
+    expect([failure?.why, failure?.shortest?.length]).toMatchObject([
+      [{ kind: "property", name: "Poor" }],
+      6,
+    ]);
     expect((await graph({ ...vault.options, simulate: 30 }, context)).text).toMatch(
       /^diverges.*Poor was violated/s,
     );

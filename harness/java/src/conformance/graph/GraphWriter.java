@@ -5,6 +5,7 @@ import conformance.internals.Thresholds;
 import conformance.protocol.Input;
 import conformance.protocol.Json;
 import conformance.protocol.Model;
+import conformance.protocol.Property;
 import conformance.protocol.Request;
 import conformance.protocol.ValueTable;
 import java.io.BufferedReader;
@@ -35,16 +36,22 @@ public final class GraphWriter extends Exploration {
     final List<List<Integer>> found = new ArrayList<>();
     final Map<List<Integer>, Integer> steps = new LinkedHashMap<>();
     final List<List<Integer>> explored = new ArrayList<>();
+    final List<List<Object>> violatingStates = new ArrayList<>();
+    final List<List<Object>> violatingSteps = new ArrayList<>();
     int size;
   }
 
+  private final Model model;
   private final Request request;
   private Part part = new Part();
   /** The steps and targets of the state that is being explored. */
   private List<Integer> edges = new ArrayList<>();
+  /** The successors of that state, by their numbers. */
+  private final Map<Integer, SpecState> successors = new LinkedHashMap<>();
 
   public GraphWriter(Model model, Request request) {
     super(model, edgeDefinitions(model), null);
+    this.model = model;
     this.request = request;
   }
 
@@ -108,6 +115,9 @@ public final class GraphWriter extends Exploration {
 
   @Override
   void onFound(SpecState state, int depth) {
+    List<Integer> always = model.violated(Property.STATE, null, state);
+    List<Integer> initially = depth == 0 ? model.violated(Property.INITIAL, null, state) : List.of();
+    if (always.size() + initially.size() > 0) part.violatingStates.add(List.of(part.found.size(), always, initially));
     List<Integer> row = part.table.indexes(state.values());
     row.add(0, depth);
     part.found.add(row);
@@ -123,10 +133,16 @@ public final class GraphWriter extends Exploration {
     part.steps.putIfAbsent(step, part.steps.size());
     edges.add(part.steps.get(step));
     edges.add(target);
+    if (target != CUT) successors.put(target, successor);
   }
 
   @Override
   void onExplored(SpecState state, boolean isInside) {
+    successors.forEach((target, successor) -> {
+      List<Integer> violated = model.violated(Property.STEP, state, successor);
+      if (!violated.isEmpty()) part.violatingSteps.add(List.of(part.explored.size(), target, violated));
+    });
+    successors.clear();
     part.explored.add(isInside ? edges : null);
     part.size += edges.size();
     edges = new ArrayList<>();
@@ -150,7 +166,11 @@ public final class GraphWriter extends Exploration {
         "steps",
         part.steps.keySet(),
         "explored",
-        part.explored
+        part.explored,
+        "violatingStates",
+        part.violatingStates,
+        "violatingSteps",
+        part.violatingSteps
       )
     );
     part = new Part();

@@ -72,6 +72,15 @@ public final class Model {
     return isTrue;
   }
 
+  /** Returns the numbers of the properties of a kind that a step violates, or a single state if `from` is null. */
+  public List<Integer> violated(int kind, SpecState from, SpecState to) {
+    List<Integer> numbers = new ArrayList<>();
+    for (Property property : properties) {
+      if (property.kind == kind && !holds(property, from, to)) numbers.add(property.number);
+    }
+    return numbers;
+  }
+
   /** Like `holds`, but always evaluates the property. */
   public boolean evaluate(Property property, SpecState from, SpecState to) {
     return from == null ? spec.holds(property.definition, to, null) : spec.holds(property.definition, from, to);

@@ -54,16 +54,19 @@ public final class BehaviourWriter {
       List<Object> others = new ArrayList<>();
       for (int disjunct = 0; disjunct < space.actions.length; disjunct++) {
         int action = space.actions[disjunct];
-        boolean isOpen =
-          !isLast && action == space.actions[taken.disjunct] && Arrays.binarySearch(openActions, action) >= 0;
+        boolean isRequested = !isLast && action == space.actions[taken.disjunct];
+        boolean isChosen = Arrays.binarySearch(openActions, action) >= 0;
+        boolean isOpen = isRequested && isChosen;
+        // The implementation may take such a transition in place of the requested one.
+        boolean mayBeTaken = isRequested || (isLast && isChosen);
         if (!isExpanded && !isOpen) continue;
         for (Transition other : state.transitions(disjunct)) {
-          if (other != taken) others.add(transition(other, isOpen && !other.isInside()));
+          if (other != taken) others.add(transition(other, isOpen && !other.isInside(), mayBeTaken));
         }
       }
-      if (!isLast) steps.add(transition(taken, false));
+      if (!isLast) steps.add(transition(taken, false, true));
       states.add(
-        List.of(state.violatedInvariants(), isExpanded && state.failure == null, others, sampledChoices(state))
+        List.of(state.violatedProperties(), isExpanded && state.failure == null, others, sampledChoices(state))
       );
       if (failure == null && state.failure != null) failure = space.model.describe(state.failure);
     }
@@ -101,9 +104,10 @@ public final class BehaviourWriter {
     return choices;
   }
 
-  private List<Object> transition(Transition transition, boolean isOutside) {
+  private List<Object> transition(Transition transition, boolean isOutside, boolean mayBeTaken) {
     List<Integer> step = table.indexes(transition.args);
     step.add(0, transition.disjunct);
-    return List.of(step, state(transition.target()), transition.branches, isOutside);
+    List<Integer> violated = mayBeTaken ? transition.violatedProperties() : List.of();
+    return List.of(step, state(transition.target()), transition.branches, isOutside, violated);
   }
 }

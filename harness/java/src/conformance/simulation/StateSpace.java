@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
 
@@ -27,7 +26,6 @@ import tlc2.value.impl.Value;
  */
 public final class StateSpace {
 
-  private static final int MAX_CACHED_INVARIANTS = 200_000;
   /** How often to draw new samples, if they lead to no initial state or to no step. */
   static final int MAX_RESAMPLINGS = 30;
 
@@ -35,7 +33,6 @@ public final class StateSpace {
   /** For each disjunct of Next, the number of its action. */
   final int[] actions;
   private final Spec spec;
-  private final Map<Long, Boolean> invariantCache = new ConcurrentHashMap<>();
   private final ThreadLocal<Sampler> samplers;
   /** The initial states, unless they depend on samples. */
   private List<State> initial;
@@ -212,17 +209,9 @@ public final class StateSpace {
       return result;
     }
 
-    /** In a pure spec, an invariant depends only on the values of its variables, so the result is cached for them. */
-    List<Integer> violatedInvariants() {
-      List<Integer> violated = new ArrayList<>();
-      if (!model.isPure || invariantCache.size() > MAX_CACHED_INVARIANTS) invariantCache.clear();
-      for (Property invariant : model.properties) {
-        long key = invariant.number;
-        for (int variable : invariant.variables) key = mix(key, source.fingerprints()[variable]);
-        Boolean isTrue = invariantCache.get(key);
-        if (isTrue == null) invariantCache.put(key, (isTrue = spec.holds(invariant.definition, source, null)));
-        if (!isTrue) violated.add(invariant.number);
-      }
+    List<Integer> violatedProperties() {
+      List<Integer> violated = model.violated(Property.STATE, null, source);
+      if (position == 0) violated.addAll(model.violated(Property.INITIAL, null, source));
       return violated;
     }
   }
@@ -259,6 +248,13 @@ public final class StateSpace {
     boolean isInside() {
       if (isInside == null) isInside = spec.holds("Conf_Bound", to, null) && spec.holds("Conf_Inside", from.source, to);
       return isInside;
+    }
+
+    /** Returns the properties that the step or its target violates. */
+    List<Integer> violatedProperties() {
+      List<Integer> violated = target().violatedProperties();
+      violated.addAll(model.violated(Property.STEP, from.source, to));
+      return violated;
     }
 
     int weightedArguments() {

@@ -13,7 +13,7 @@ export CARGO_TARGET_DIR="${CARGO_TARGET_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tla
 
 # A copy of the client is formatted in the edition of the user's crate.
 for edition in 2015 2018 2021 2024; do rustfmt --check --edition "$edition" src/tla.rs; done
-rustfmt --check --edition 2024 __tests__/{abort,endings,scenarios,serializer,validate}.rs
+rustfmt --check --edition 2024 __tests__/{abort,copy,endings,scenarios,serializer,validate}.rs
 for manifest in Cargo.toml example/Cargo.toml; do
   cargo fmt --check --manifest-path "$manifest"
   cargo clippy --quiet --manifest-path "$manifest" --all-features --all-targets -- -D warnings

@@ -95,7 +95,7 @@ describe.skipIf(!hasCargo)("the Rust crate, installed from Git", { timeout: 600_
   });
 
   test("validates with threads, panics and tokio, and warns although output is captured", () => {
-    // The tests expect failed validations and late steps, which the README's edition doubts.
+    // The tests expect failed validations and late steps, which are doubts.
     const output = shell("cargo test --test validate", 101);
     expect(output).toMatch(/test result: ok[^]*TRC077/);
     for (const text of [
@@ -107,6 +107,24 @@ describe.skipIf(!hasCargo)("the Rust crate, installed from Git", { timeout: 600_
       "every example",
     ])
       expect(output).toContain(text);
+  });
+
+  test("fails the run for a late step in a copy of the client, unless it is acknowledged", () => {
+    mkdirSync(path.join(member, "tests", "copy"));
+    copyFileSync(
+      packageFile("languages", "rust", "src", "tla.rs"),
+      path.join(member, "tests", "copy", "tla.rs"),
+    );
+    const source = readFileSync(packageFile("languages", "rust", "__tests__", "copy.rs"), "utf8");
+    writeFileSync(path.join(member, "tests", "copy", "main.rs"), `${source}pub mod tla;\n`);
+    expect(shell("cargo test --test copy in_doubt", 101)).toContain("TRC078");
+    expect(shell("cargo test --test copy acknowledged")).toContain("1 passed");
+  });
+
+  test("fails the run if a test expects a failure, but the tool is missing", () => {
+    expect(shell("TLA_CONFORMANCE=./missing cargo test --test validate a_late_step_panics", 101)).toMatch(
+      /test result: ok[^]*hides that its traces were not validated/,
+    );
   });
 
   test("names the recording file in the workspace, although the package has a file of that name", () => {

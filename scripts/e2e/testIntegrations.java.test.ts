@@ -49,7 +49,7 @@ describe.skipIf(process.platform === "win32")("the table of scenarios", () => {
       const namesWhere = (holds: (scenario: Scenario, name: string) => boolean) =>
         new Set(scenarios.flatMap(([name, scenario]) => (holds(scenario, name) ? [name] : [])));
       expect(new Set(readFileSync(list, "utf8").match(/\S+/g)), output).toEqual(
-        namesWhere(({ passes, failsInSharedTrace = false }) => !passes || (isVitest && failsInSharedTrace)),
+        namesWhere(({ passes, passesInSharedTrace = passes }) => !(isVitest ? passesInSharedTrace : passes)),
       );
       for (const text of scenarios.flatMap(([, { says }]) => says ?? [])) expect(output).toContain(text);
 
@@ -64,7 +64,7 @@ describe.skipIf(process.platform === "win32")("the table of scenarios", () => {
       expect(
         namesWhere((_, name) => new RegExp(`${name}\\S* conform as`).test(warnings("TRC075").join())),
         output,
-      ).toEqual(namesWhere(({ isAmbiguous = false }) => isAmbiguous && !isVitest));
+      ).toEqual(namesWhere(({ doubt }) => doubt === "TRC075" && !isVitest));
       expect(warnings("VAC006"), output).toHaveLength(1);
     });
 

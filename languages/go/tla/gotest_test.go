@@ -17,6 +17,7 @@ func TestPass(t *testing.T) { Validate(t, Options{Spec: "Door"}).Step("Open", ni
 var late *Trace
 func TestBefore(t *testing.T) { late.Step("Open", nil, nil) }
 func TestKeep(t *testing.T) { late = Validate(t, Options{Spec: "Door"}) }
+func TestSkip(t *testing.T) { TestKeep(t); t.Skip() }
 func TestWrap(t *testing.T) { late = Validate(struct{ testing.TB }{t}, Options{Spec: "Door"}) }
 func TestAfter(t *testing.T) { late.Step("Open", nil, nil) }
 func FuzzSeed(f *testing.F) { f.Add(1); f.Fuzz(func(t *testing.T, _ int) { TestKeep(t) }) }
@@ -68,7 +69,7 @@ func TestGoTestTracksTheInputsOfAValidation(t *testing.T) {
 func TestALateStepFailsTheRun(t *testing.T) {
 	goTest := createModule(t, `while read -r _; do echo '{"passed":true,"doubts":{"TRC078":{"text":"late"}}}'; done`)
 	for tests, want := range map[string]string{"Keep|After": "PASS: TestAfter", "Wrap|After": "PASS: TestAfter",
-		"Before|Keep": "tla: late", "Seed|Example": "tla: late"} {
+		"Before|Keep": "tla: late", "Seed|Example": "tla: late", "Skip|After": "after TestSkip ended"} {
 		if output := goTest("-v", "-count=2", "-run="+tests); !strings.Contains(output, want) || !strings.Contains(output, "FAIL") {
 			t.Errorf("%s: %s", tests, output)
 		}

@@ -196,19 +196,16 @@ func TestValidatePrintsWarnings(t *testing.T) {
 	must(err)
 	defer func(stderr *os.File) { os.Stderr = stderr }(os.Stderr)
 	os.Stderr = output
-	var trace *Trace
 	var ended *testing.T
-	t.Run("door", func(t *testing.T) { trace = Validate(t, door) })
+	t.Run("door", func(t *testing.T) { Validate(t, door) })
 	t.Run("idle door", func(t *testing.T) { ended = t })
-	trace.Step("Open", nil, nil)
-	trace.Step("Close", nil, nil)
 	Validate(ended, door)
 	if _, isKnown := validations.Load(ended.Name()); isKnown {
 		t.Error("the next run of the test would not be validated")
 	}
 	text, _ := os.ReadFile(output.Name())
-	expectStrings(t, regexp.MustCompile("vacuous|door (ended|returned)").FindAllString(string(text), -1),
-		"vacuous", "door ended", "door returned")
+	expectStrings(t, regexp.MustCompile("vacuous|door returned").FindAllString(string(text), -1),
+		"vacuous", "door returned")
 }
 
 func TestValidateSharesOneHost(t *testing.T) {

@@ -149,11 +149,11 @@ def test_teardown(tla_trace, request):
 
 
 def test_forked_nodes(tla_trace):
-    def node(step):
-        record(tla_trace("Chair", node=step[1]), [step])
+    def node(name, step):
+        record(tla_trace("Chair", node=name), [step])
 
-    for step in STEPS:
-        run(FORK.Process(target=node, args=[step]))
+    for number, step in enumerate(STEPS, 1):
+        run(FORK.Process(target=node, args=[f"n{number}", step]))
 
 
 def test_spawn(tla_trace):

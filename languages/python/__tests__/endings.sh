@@ -5,10 +5,9 @@ here=$(dirname "$0")
 . "$here/setup.sh"
 
 cp "$here/endings.py" test_endings.py
-config=$(cat conformance.config.json)
 for ending; do
-  name=${ending%_with_edition}
-  if [ "$name" = "$ending" ]; then echo "$config"; else echo "{\"edition\": 2027, ${config#\{}"; fi >conformance.config.json
+  name=${ending%_with_*}
+  cp "configs/$ending.json" conformance.config.json
   for scenario in conforming diverging; do
     export SCENARIO=$scenario
     status=0

@@ -102,10 +102,14 @@ def test_swallowed(n):
 
 
 def test_retry_keeps_a_wrapped_failure(project: pytest.Pytester) -> None:
+    about = ["test_club.py::test_seeded_bug", "test_club.py::test_next_to_seeded_bug"]
+    configure(
+        project, acknowledge=[{"code": "TRC077", "about": about, "reason": "seeded"}]
+    )
     result = run(project, "pytest", RETRIES)
     wrong = {"hypothesis", "group", "subtest", "replaced", "next_to_seeded_bug"}
-    assert failed(result) == wrong
-    result.stdout.fnmatch_lines(["warning TRC077*test_swallowed*"])
+    assert failed(result) == {*wrong, "swallowed"}
+    result.stdout.fnmatch_lines(["*test_swallowed expects or catches*TRC077*"])
 
 
 @pytest.mark.parametrize(
@@ -154,13 +158,13 @@ LATE_STEPS = {
 }
 
 
-@pytest.mark.parametrize("has_edition", [False, True])
+@pytest.mark.parametrize("is_acknowledged", [False, True])
 @pytest.mark.parametrize("place", LATE_STEPS)
 def test_step_after_the_summary(
-    project: pytest.Pytester, place: str, has_edition: bool
+    project: pytest.Pytester, place: str, is_acknowledged: bool
 ) -> None:
-    if has_edition:
-        configure(project, edition=2027)
+    if is_acknowledged:
+        configure(project, acknowledge=[{"code": "TRC078", "reason": "intended"}])
     code = f"""
         main, ended = threading.main_thread(), FORK.Event()
 
@@ -171,12 +175,12 @@ def test_step_after_the_summary(
             {LATE_STEPS[place]}
         """
     result = run(project, "pytest", code)
-    result.stdout.fnmatch_lines(["*1 passed*", "*TRC078*"])
-    assert result.ret == has_edition
+    result.stdout.fnmatch_lines(["*1 passed*"])
+    assert ("TRC078" in str(result.stdout)) != is_acknowledged
+    assert result.ret == (not is_acknowledged)
 
 
 def test_all_exit_handlers_run(project: pytest.Pytester) -> None:
-    configure(project, edition=2027)
     project.makepyfile(
         test_a="""
         import atexit
@@ -233,7 +237,6 @@ def test_leftover_task(project: pytest.Pytester, runner: str, n: int) -> None:
 
 @each_runner
 def test_late_step_of_a_leftover_task(project: pytest.Pytester, runner: str) -> None:
-    configure(project, edition=2027)
     code = f"""{LEFTOVER_TASKS}
     async def test_late(self):
         trace = block(1)
@@ -251,7 +254,6 @@ def test_late_step_of_a_leftover_task(project: pytest.Pytester, runner: str) -> 
 def test_no_pass_without_validation(
     project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch, runner: str, broken: str
 ) -> None:
-    configure(project, edition=2027)
     if broken == "tool":
         monkeypatch.setenv("TLA_CONFORMANCE", "./missing")
     elif broken == "java":
@@ -289,10 +291,36 @@ def test_no_pass_without_validation(
         """
     result = run(project, runner, code)
     is_pytest = runner == "pytest"
-    assert failed(result) == {"caught", *["xpass"] * is_pytest}
-    assert ("2 xfailed" if is_pytest else "expected failures=1") in str(result.stdout)
-    for name in ["expected", "skipped", *["xfail"] * is_pytest]:
-        result.stdout.fnmatch_lines([f"*warning: *test_{name} were not validated"])
+    assert failed(result) == {"caught", "expected", *["xfail", "xpass"] * is_pytest}
+    result.stdout.fnmatch_lines(["*warning: *test_skipped were not validated"])
+
+
+def test_late_step_of_an_empty_test(project: pytest.Pytester) -> None:
+    code = """
+        def test_it(tla_trace):
+            atexit.register(join, tla_trace("Club"), WRONG)
+            pytest.skip()
+        """
+    result = run(project, "pytest", code)
+    result.stdout.fnmatch_lines(["error: *a step was recorded after*"])
+    assert result.ret == 1
+
+
+def test_empty_examples_without_a_runner(project: pytest.Pytester) -> None:
+    code = """
+        from hypothesis import given, settings, strategies as st
+
+        @settings(deadline=None)
+        @given(st.none())
+        def example(_):
+            with TraceValidator() as tla_trace:
+                tla_trace("Club")
+
+        example()
+        """
+    result = run(project, "test_club", code)
+    result.stdout.fnmatch_lines(["error: *every example was empty"])
+    assert result.ret == 1
 
 
 def test_forked_server_keeps_recording(project: pytest.Pytester) -> None:

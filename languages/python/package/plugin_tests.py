@@ -202,7 +202,6 @@ def configure(project: pytest.Pytester, **keys: object) -> None:
 
 
 def test_late_step_in_a_worker_fails_the_run(project: pytest.Pytester) -> None:
-    configure(project, edition=2027)
     project.makepyfile(test_club=TEARDOWN_TESTS + "def test_end(): pass")
     result = project.runpytest_subprocess("-n", "1", "-k", "test_module or test_end")
     result.assert_outcomes(passed=3)
@@ -213,7 +212,7 @@ def test_late_step_in_a_worker_fails_the_run(project: pytest.Pytester) -> None:
 def test_hidden_failures(project: pytest.Pytester) -> None:
     about = ["test_club.py::test_bug[known]"]
     acknowledge = [{"code": "TRC077", "about": about, "reason": "a known bug"}]
-    configure(project, edition=2027, acknowledge=acknowledge)
+    configure(project, acknowledge=acknowledge)
     project.makepyfile(
         test_club="""
         import pytest
@@ -240,7 +239,7 @@ def test_hidden_failures(project: pytest.Pytester) -> None:
         "retry[right]": "PASSED",
         "retry[wrong]": "FAILED",
     }
-    result.stdout.no_fnmatch_line("warning TRC077*")
+    result.stdout.no_fnmatch_line("*test_bug[[]known] expects or catches*")
     result.stdout.fnmatch_lines(["warning: *not_checkable were not validated*"])
 
 

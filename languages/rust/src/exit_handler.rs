@@ -5,6 +5,7 @@ use std::ffi::c_int;
 use std::future::Future;
 use std::io::{self, Write};
 use std::process::{self, Termination};
+use std::sync::atomic::Ordering;
 use std::sync::OnceLock;
 
 use crate::tla::{self, Examples, Test};
@@ -38,6 +39,7 @@ static OWNER: OnceLock<u32> = OnceLock::new();
 fn install() {
     OWNER.get_or_init(|| {
         register();
+        tla::HAS_EXIT_HANDLER.store(true, Ordering::SeqCst);
         process::id()
     });
 }

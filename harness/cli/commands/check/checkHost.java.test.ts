@@ -59,14 +59,14 @@ describe("the host of the test integrations", () => {
   beforeAll(() => writeScenarioProject(directory));
   afterAll(() => host.close());
 
-  for (const [name, { lines, passes, says = "", isAmbiguous = false }] of SCENARIOS) {
+  for (const [name, { lines, passes, says = "", doubt }] of SCENARIOS) {
     // Each further project starts a JVM.
     const tags = /^trace (?:timed|apart)/.test(lines[0] ?? "") ? ["nightly"] : [];
     test(`decides the scenario ${name}`, { tags }, async () => {
-      const { passed, text, warnings } = await validate(lines);
+      const { passed, text } = await validate(lines);
       expect(passed, text).toBe(passes);
       expect(text).toContain(says);
-      expect(warnings.includes("TRC075"), warnings).toBe(isAmbiguous);
+      expect(/--acknowledge (\w+)/.exec(text)?.[1], text).toBe(doubt);
     });
   }
 
@@ -79,37 +79,54 @@ describe("the host of the test integrations", () => {
     expect((await validate(["trace - -", "step 0 Claim n2", `step 0 ${step}`])).reason).toBe(reason);
   });
 
-  test(
-    "with the edition, fails every ambiguous scenario unless it is acknowledged",
+  test("passes a scenario in doubt only in a test that acknowledges it", { tags: "nightly" }, async () => {
+    const project = mkdtempSync(path.join(directory, "acknowledged-"));
+    writeScenarioProject(project);
+    const file = path.join(project, "conformance.config.json");
+    const { projects } = JSON.parse(readFileSync(file, "utf8")) as { projects: object[] };
+    const acknowledge = [
+      { code: "TRC075", about: ["known"], reason: "Independent." },
+      { code: "TRC071", reason: "Separate clocks." },
+    ];
+    writeFileSync(file, JSON.stringify({ projects: projects.map((system) => ({ ...system, acknowledge })) }));
+    for (const [name, { lines, passes, doubt }] of SCENARIOS) {
+      const known = await validate(lines, { directory: project, test: "known" });
+      expect(known.passed, name).toBe(passes || doubt !== undefined);
+      if (doubt === "TRC075")
+        expect((await validate(lines, { directory: project })).passed, name).toBe(false);
+    }
+  });
+
+  test.each(["TRC075", "TRC077", "TRC078"])(
+    "without a config file, counts the doubt %s unless an option acknowledges it",
     { tags: "nightly" },
-    async () => {
-      const project = mkdtempSync(path.join(directory, "edition-"));
-      writeScenarioProject(project);
-      const file = path.join(project, "conformance.config.json");
-      const { projects } = JSON.parse(readFileSync(file, "utf8")) as { projects: object[] };
-      const acknowledge = [{ code: "TRC075", about: ["known"], reason: "Independent." }];
-      writeFileSync(
-        file,
-        JSON.stringify({ edition: 2027, projects: projects.map((system) => ({ ...system, acknowledge })) }),
-      );
-      for (const [name, { lines, passes, isAmbiguous = false }] of SCENARIOS) {
-        const { passed, text } = await validate(lines, { directory: project });
-        const ignoresTimes = name === "merge_allows_any_order";
-        expect([passed, text.includes("TRC075"), text.includes("TRC071")], name).toEqual([
-          passes && !isAmbiguous && !ignoresTimes,
-          isAmbiguous,
-          ignoresTimes,
-        ]);
-        if (isAmbiguous)
-          expect((await validate(lines, { directory: project, test: "known" })).passed).toBe(true);
+    async (code) => {
+      const [spec, cfg] = ["Chair.tla", "Chair.cfg"].map((name) => path.join(directory, name));
+      for (const acknowledge of [[], [code]]) {
+        const traces = record(["trace - n1", "step 0 Claim n1", "trace - n1", "step 1 Claim n1"]).map(
+          ({ file }) => ({ file, options: { spec, cfg, acknowledge } }),
+        );
+        const response = await host.validate({ test: code, directory: elsewhere, traces });
+        const { passed, text } = response.doubts?.[code] ?? response;
+        expect([passed, text]).toEqual(
+          acknowledge.length > 0 ? [true, ""] : [false, expect.stringContaining(`--acknowledge ${code}`)],
+        );
       }
     },
   );
 
+  test("repeats an acknowledgement in the debug command", { tags: "nightly" }, async () => {
+    const traces = record(["trace - -", "step 0 Leave n1"]).map(({ file }) => ({
+      file,
+      options: { acknowledge: ["SPC057"] },
+    }));
+    expect((await validate([], { traces })).text).toMatch(/ debug .* --acknowledge SPC057/);
+  });
+
   test("doubts a pass of two traces that one node writes at the same time", async () => {
     const lines = ["trace - n1", "trace - n1", "step 0 Claim n1", "step 1 Leave n1", "step 0 Claim n2"];
-    const { passed, warnings } = await validate(lines);
-    expect([passed, warnings]).toEqual([true, expect.stringContaining("but not as independent instances")]);
+    const { passed, text } = await validate(lines);
+    expect([passed, text]).toEqual([false, expect.stringContaining("but not as independent instances")]);
   });
 
   test.each([
@@ -127,8 +144,8 @@ describe("the host of the test integrations", () => {
       edit(path.join(project, "Chair.tla"), "VARIABLE", "CONSTANT Size VARIABLE");
       edit(path.join(project, "Chair.cfg"), "INIT", "CONSTANT Size = 1 INIT");
       edit(traces[1]?.file ?? "", "{", '{"constants":{"Size":2},');
-      const { passed, warnings } = await host.validate({ test: node, directory: project, traces });
-      expect([passed, warnings.includes("constants or options differ")]).toEqual([true, isDoubt]);
+      const { passed, text } = await host.validate({ test: node, directory: project, traces });
+      expect([passed, text.includes("constants or options differ")]).toEqual([!isDoubt, isDoubt]);
     },
   );
 
@@ -136,15 +153,15 @@ describe("the host of the test integrations", () => {
     const traces = record(["trace - n1", "step 0 Claim n1", "trace - n2", "step 1 Claim n2"]).map(
       (trace, index) => (index === 0 ? trace : { ...trace, options: { timeout: "60" } }),
     );
-    const { passed, warnings } = await host.validate({ test: "options", directory, traces });
-    expect([passed, warnings.includes("constants or options differ")]).toEqual([true, true]);
+    const { passed, text } = await host.validate({ test: "options", directory, traces });
+    expect([passed, text.includes("constants or options differ")]).toEqual([false, true]);
   });
 
-  test("with the edition, fails every test that leaves a group unchecked", { tags: "nightly" }, async () => {
+  test("fails every test that leaves a group unchecked", { tags: "nightly" }, async () => {
     const project = mkdtempSync(path.join(directory, "group-"));
     writeScenarioProject(project);
     const projects = ["g/a", "g/b"].map((name) => ({ name, spec: "Chair.tla", cfg: "Chair.cfg" }));
-    writeFileSync(path.join(project, "conformance.config.json"), JSON.stringify({ edition: 2027, projects }));
+    writeFileSync(path.join(project, "conformance.config.json"), JSON.stringify({ projects }));
     for (const attempt of ["first", "second"])
       expect(
         (await validate(["trace - -", "step 0 Claim n1"], { directory: project })).text,
@@ -155,7 +172,11 @@ describe("the host of the test integrations", () => {
   test.each([
     ["an Init for each", [init(0, "none"), "step 0 Claim n1", init(1, "none")], /^$/],
     ["a wrong second Init", [init(0, "none"), init(1, "n1")], /diverges/],
-    ["an Init after a restart", ["step 0 Claim n1", "trace - n1", init(2, "n1"), "step 1 Leave n1"], /^$/],
+    [
+      "an Init after a restart",
+      ["step 0 Claim n1", "trace - n1", init(2, "n1"), "step 1 Leave n1"],
+      /conform as one run, but not as separate runs/,
+    ],
     ["a gap", ["step 0 Claim n1", 'raw 0 {"gap":"lost"}', "step 1 Claim n2"], /inconclusive/],
     ["overlapping operations", [...operation(0, "Leave", 1, 3), ...operation(1, "Claim", 2, 4)], /^$/],
     [

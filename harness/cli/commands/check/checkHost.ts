@@ -3,8 +3,7 @@ import { traceProblem } from "../../../../traces/format/codes.ts";
 import { groupBy } from "../../../../traces/groupBy.ts";
 import type { Problem } from "../../../../traces/problem.ts";
 import { formatErrors, joinLines } from "../../../report/lines.ts";
-import { applyAcknowledgements, isAcknowledged } from "../../../common/warnings.ts";
-import { warningLine } from "../../../common/warningText.ts";
+import { applyAcknowledgements } from "../../../common/warnings.ts";
 import { catchProblems } from "../../session/command.ts";
 import type { CommandContext } from "../../session/options.ts";
 import { formatFailure } from "./host/failureText.ts";
@@ -207,15 +206,10 @@ const decideClientDoubts = (
         `${test}: a step was recorded after its trace was validated, and was not checked`,
       ),
     ].map((doubt) => {
-      const outcomes = projects.map((project) => reportDoubts([{ ...doubt, about: [test] }], project));
-      const [failure] = outcomes.flatMap(({ failures }) => failures);
-      const warning = outcomes
-        .flatMap(({ warnings }) => warnings)
-        .find((problem) => !isAcknowledged(problem));
-      return [
-        doubt.code,
-        { passed: failure === undefined, text: failure ?? (warning ? warningLine(warning) : "") },
-      ];
+      const [failure] = projects.flatMap(
+        (project) => reportDoubts([{ ...doubt, about: [test] }], project).failures,
+      );
+      return [doubt.code, { passed: failure === undefined, text: failure ?? "" }];
     }),
   );
 

@@ -27,14 +27,11 @@ class Verdict(NamedTuple):
     text: str = ""
     warnings: str = ""
     doubts: Mapping[str, Any] | None = None
-    reason: str = ""
 
-    def doubt(self, code: str, default: str) -> tuple[bool, str]:
-        """Return whether the test passes if this doubt arises, and the text to show."""
-        outcome = (self.doubts or {}).get(code)
-        if outcome is None:
-            return True, f"warning: {default}"
-        return outcome["passed"], outcome["text"]
+    def doubt(self, code: str, default: str) -> str:
+        """Return the failure for a doubt, or an empty string if it is acknowledged."""
+        outcome = (self.doubts or {}).get(code, {"passed": False, "text": default})
+        return "" if outcome["passed"] else str(outcome["text"])
 
 
 class _Host(NamedTuple):
@@ -71,7 +68,7 @@ class Checker:
             try:
                 return self._exchange(dumps({"version": 1, **request}).encode())
             except ToolError as error:
-                return Verdict(passed=False, text=str(error), reason="unavailable")
+                return Verdict(passed=False, text=str(error))
             except BaseException:
                 # After a timeout or Ctrl-C, the next test must not get this response.
                 self.close()
@@ -87,7 +84,7 @@ class Checker:
             process.stdin.flush()
         line = process.stdout.readline()
         with contextlib.suppress(ValueError, KeyError, TypeError):
-            response: dict[str, Any] = {"doubts": None, "reason": "", **loads(line)}
+            response: dict[str, Any] = {"doubts": None, **loads(line)}
             return Verdict(*[response[name] for name in Verdict._fields])
         output = (line + self.close()).decode(errors="replace")
         raise ToolError(f"tla-conformance ended without a verdict\n{output}\n{_ADVICE}")

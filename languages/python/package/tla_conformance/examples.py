@@ -94,12 +94,12 @@ def _of_test_case(case: unittest.TestCase) -> Examples:
         failures.is_skipped = _is_skipped(case, outcome)
         if (failure := _running.pop(id(case)).finish()) and not failures.is_skipped:
             case.fail(failure)
-        failures.is_xfailed = bool(getattr(outcome, "expectedFailure", None))
-        if not failures.is_xfailed and any(
+        is_xfailed = bool(getattr(outcome, "expectedFailure", None))
+        if not is_xfailed and any(
             item.catcher() == "unittest.case" for item in failures
         ):
             return
-        if failure := failures.settle(is_expected=failures.is_xfailed):
+        if failure := failures.settle(is_expected=is_xfailed):
             case.fail(failure)
 
     examples = Examples(case.id(), failures)
@@ -118,11 +118,11 @@ def _is_skipped(case: unittest.TestCase, outcome: object) -> bool:
 
 
 def _of_script(place: str) -> Examples:
-    """Without a test runner, nothing marks the last example, or can fail after it."""
+    """Without a test runner, only the exit marks the last example."""
 
     def finish() -> None:
         if failure := _running.pop(place).finish():
-            session.warn(f"warning: {place}: {failure}")
+            session.fail(f"{place}: {failure}")
 
     if place not in _running:
         _running[place] = Examples(place)

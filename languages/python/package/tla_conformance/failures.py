@@ -39,7 +39,6 @@ class Failures(list[Failure]):
         self.test = test
         self.process = getpid()
         self.is_skipped = False
-        self.is_xfailed = False
 
     def for_retry(self, errors: Iterable[BaseException]) -> list[Failure]:
         """Return what the next attempt inherits, after this one has raised `errors`."""
@@ -54,29 +53,22 @@ class Failures(list[Failure]):
 
     def settle(self, *, is_expected: bool) -> str:
         """Return why a test fails that would otherwise not, or an empty string."""
-        # The test may have been skipped because Java is missing.
-        is_expected |= self.is_skipped and not any(item.verdict.events for item in self)
-        # The test may demonstrate a known or seeded bug, so this is only a doubt.
+        if self and self.is_skipped and not any(item.verdict.events for item in self):
+            # The test may have been skipped because Java is missing.
+            text = self[-1].verdict.text
+            session.warn(
+                f"warning: the traces of {self.test} were not validated\n{text}"
+            )
+            self.clear()
+        # The test may demonstrate a known or seeded bug, so this can be acknowledged.
         is_caught = any(failure.is_caught_by_test() for failure in self)
-        warnings: dict[str, str] = {}
+        default = f"{self.test} hides that its traces were not validated"
         for verdict, _, has_failed_attempt in reversed(self):
             if not is_expected and (has_failed_attempt or not is_caught):
                 return verdict.text
-            default = (
-                f"{self.test} has not failed, but the validation of its traces has"
-            )
-            if verdict.reason == "unavailable":
-                if not (self.is_skipped or self.is_xfailed):
-                    return verdict.text
-                default = f"the traces of {self.test} were not validated"
-            passed, doubt = verdict.doubt("TRC077", default)
-            if not passed:
+            if doubt := verdict.doubt("TRC077", default):
                 return f"{doubt}\n{verdict.text}"
-            if doubt:
-                warnings.setdefault(doubt, f"{doubt}\n{verdict.text}")
         self.clear()
-        for warning in warnings.values():
-            session.warn(warning)
         return ""
 
 

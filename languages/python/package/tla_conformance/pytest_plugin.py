@@ -66,7 +66,6 @@ class _Test:
         """Add the failed validations that pytest has not seen, or has excused."""
         self.has_failed |= report.failed
         self.failures.is_skipped |= report.skipped and not hasattr(report, "wasxfail")
-        self.failures.is_xfailed |= report.skipped and hasattr(report, "wasxfail")
         self.expects_failure |= hasattr(report, "wasxfail")
         if self.has_failed:
             unseen = [item.verdict.text for item in self.failures if item.error is None]

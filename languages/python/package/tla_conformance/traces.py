@@ -155,8 +155,11 @@ class TraceFactory:
 
     def _check_for_late_step(self) -> None:
         if self._shared[_HAS_LATE_STEP]:
-            passed, text = self._verdict.doubt("TRC078", f"{self._test}: {LATE_STEP}")
-            (session.warn if passed else session.fail)(text)
+            if text := self._verdict.doubt("TRC078", f"{self._test}: {LATE_STEP}"):
+                if getpid() == self._process:
+                    session.fail(text)
+                else:  # Only the parent knows whether the doubt is acknowledged.
+                    session.warn(f"warning: {text}")
         elif self._has_forked():
             # A forked process cannot report to this one, and may outlast the test run.
             session.final_checks[self._check_for_late_step] = getpid()

@@ -81,6 +81,7 @@ const debugCommand = (file: string, { options, opened: { project } }: WarmProjec
     executable !== null && existsSync(executable) ? [executable] : ["node", packageFile("dist", "cli.js")];
   const flags = flagWords({
     ...pickFlags(options, "config", "project", "spec", "cfg", "library", "silent", "maxSilent", "tla2tools"),
+    ...pickFlags(options, "acknowledge"),
     ...(project.file !== null && { "--config": path.resolve(project.file) }),
     ...quintFlags(parseQuintOptions(options)),
     "--complete": options.complete === true || undefined,

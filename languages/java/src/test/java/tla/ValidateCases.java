@@ -25,7 +25,10 @@ final class ValidateCases {
   }
 
   private static String failureOf(String action) {
-    return assertThrows(AssertionError.class, () -> validate(action)).getMessage();
+    AssertionError failure = assertThrows(AssertionError.class, () -> validate(action));
+    // A test runner reports the failure in the same way.
+    assertTrue(failure.toString().endsWith(failure.getMessage()));
+    return failure.getMessage();
   }
 
   static void pass() {
@@ -79,6 +82,21 @@ final class ValidateCases {
     String message = failureOf("Crash");
     assertTrue(message.contains("out of order") && message.contains("older than"), message);
     pass();
+  }
+
+  static void caughtCrash() {
+    assertThrows(AssertionError.class, () -> validate("Crash"));
+  }
+
+  static void lateFirstStep() {
+    Tla.Trace[] kept = new Tla.Trace[1];
+    Tla.TestBody<Tla.Trace> body =
+        trace -> {
+          kept[0] = trace;
+          throw new IOException();
+        };
+    assertThrows(IOException.class, () -> Tla.validate("Spec", body));
+    kept[0].step("Pass", null);
   }
 
   /** JUnit also initializes the fields of a disabled test. */

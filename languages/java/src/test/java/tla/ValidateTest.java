@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the client against a fake host. The shared table of scenarios uses the real host. */
 @DisabledOnOs(OS.WINDOWS)
 class ValidateTest {
-  /** The action in the trace selects the response. */
+  /** The action in the trace selects the response. A test may catch the failure of a wrong step. */
   private static final String FAKE_HOST =
       """
       #!/bin/sh
@@ -31,7 +31,7 @@ class ValidateTest {
           Pass) echo '{"passed":true,"warnings":"a warning"}' ;;
           Slow) touch busy; read -r _; echo '{"passed":true}' ;;
           Crash) echo 'out of order' >&2; exit 2 ;;
-          *) echo '{"passed":false,"text":"'$action'"}' ;;
+          *) echo '{"passed":false,"text":"'$action'","doubts":{"TRC077":{"passed":true}}}' ;;
         esac
       done
       """;
@@ -57,6 +57,8 @@ class ValidateTest {
     "interruptedBefore, 0, 1, 1, ''",
     "interruptedDuring, 0, 2, 2, ''",
     "crash, 0, 2, 1, ''",
+    "caughtCrash, 1, 1, 1, hides that its traces were not validated",
+    "lateFirstStep, 1, 0, 0, has steps that were not validated",
     "unused, 0, 0, 0, ''",
     "unclosed, 1, 0, 1, never closed",
     "lateStep, 1, 1, 0, ValidateCases.lateStep recorded a step after",

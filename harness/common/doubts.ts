@@ -33,7 +33,7 @@ const ROWS = {
   CFG100: ["both", "A step without `run` continues the run above.", "`run` on every step, or `[{ run: key }, event]` at the start of each run"],
   CFG101: ["both", "No step is dropped from a record that has several.", "`compose`, a newline, or `acknowledge`"],
   CFG102: ["both", "A line whose event has only undefined values is a banner, and an undefined `action` means any action.", "`null` for a banner, and no undefined fields in a step"],
-  CFG112: ["pass", "Only the first system of a group was meant.", "`--project`", "check"],
+  CFG112: ["pass", "Of several systems, only the first was meant.", "`--project`", "check"],
   CFG122: ["both", "A skipped line with all the words of a pattern is not a step.", "A row for that line"],
   CFG123: ["both", "The words of a message that its row leaves unmatched do not change its meaning.", "A row for the whole message, or `*`"],
   CFG124: ["pass", "A variable or an id that a `null` row names is not meant to be read.", "`{@before.x}` or `{_}`"],

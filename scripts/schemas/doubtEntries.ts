@@ -13,7 +13,7 @@ const ENTRIES: Readonly<Record<DoubtCode, Entry>> = {
   CFG100: ['`{"action":"Ship"}` follows `{"action":"Pay","run":"order-1"}`.'],
   CFG101: ["`maySkip` is set, and `fromLog` returns two events for the line `pay;ship`, which is not a [batch](logs.md#record-counts).", "A second record that begins within a line, as after a crash, also raises this doubt."],
   CFG102: ['`fromLog` returns `{ action: "Pay", args: { o: undefined } }` for the line `starting up`, or an event with `state` and an undefined `action`.', "The first kind of event is a step only if `fromLog` returns no step for another line of text in the log. Otherwise the line is skipped, or is an error if `maySkip` does not allow it."],
-  CFG112: ["The config file has the systems `shop/orders` and `shop/stock`, and `check` selects neither."],
+  CFG112: ["The config file has the systems `shop/orders` and `shop/stock`, and `check` selects neither.", "This also applies to `check` without paths if another system has `traces`, and to a test whose spec several systems validate differently."],
   CFG122: ['The row is `"paid {o}"`, and a line has only `paid`.', "This also applies if a `null` row skips such a line only for its level, thread or logger, or for some of the same words."],
   CFG123: ['The row `"vote {n}"` matches `rejected vote a`, and leaves a [word unmatched](patterns.md#unmatched-words).'],
   CFG124: ['The row is `"counted {cash}": null`, and `cash` is a variable, or a parameter from a set of `"ids"`.'],

@@ -23,17 +23,12 @@ import { resolveGroup, openProject, type OpenedProject } from "../../session/ope
 import { pickFlags, type CommandContext, type CommandResult } from "../../session/options.ts";
 import { findCheckedRun } from "../../session/checkedRuns.ts";
 import { addTraceSides } from "../../sides/addSides.ts";
-import {
-  findConfiguredTraces,
-  findInput,
-  warnUncheckedGroup,
-  type CheckInput,
-  type InputOptions,
-} from "./findInput.ts";
+import { findConfiguredTraces, findInput, type CheckInput, type InputOptions } from "./findInput.ts";
 import { annotate } from "./annotate.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
 import { refuseUnconvertedLogs } from "./unconvertedLogs.ts";
 import { markNegativeRuns, withInputWarnings } from "./evidence.ts";
+import { warnUncheckedSystems } from "./uncheckedSystems.ts";
 import type { LogScan } from "./repeatCheck.ts";
 import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
 import { parseQuintOptions, quintFlags } from "../../session/quintOptions.ts";
@@ -103,7 +98,7 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
   const warnings = [
     ...opened.input.warnings,
     ...(options.doubts ?? []),
-    ...(await warnUncheckedGroup(opened.project, options)),
+    ...(await warnUncheckedSystems(opened.project, options, paths.length > 0 ? "given" : "configured")),
   ];
   return checkOpened({ ...opened, input: { ...opened.input, warnings } }, options, blobRequest);
 };
@@ -223,7 +218,10 @@ const checkGrowingLogs: CheckCommand = async (paths, options, context) => {
   if (system === undefined && opened.spec.declarations?.fromRun === undefined) {
     const { followLogs } = await import("./follow.ts");
     const result = await addTraceSides(await followLogs(opened, { ...options, pipes }), opened);
-    const warned = withInputWarnings(result, await warnUncheckedGroup(opened.project, options));
+    const warned = withInputWarnings(
+      result,
+      await warnUncheckedSystems(opened.project, options, paths.length > 0 ? "given" : "configured"),
+    );
     writeVerdicts(opened.session.runDir, finalVerdicts(warned).traces);
     const report = await quoteReport(
       buildCheckReport(warned, { isShard: shard.of > 1 }),

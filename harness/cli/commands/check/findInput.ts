@@ -24,7 +24,7 @@ import {
 import type { Project } from "../../config/project.ts";
 import { copyStreams } from "../../session/copyStreams.ts";
 import { planShard, type ShardPlan } from "../../session/shardPlan.ts";
-import { openProject, resolveGroup, type OpenedProject } from "../../session/openProject.ts";
+import { openProject, type OpenedProject } from "../../session/openProject.ts";
 import type { CommandContext, CommonOptions } from "../../session/options.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
 import { withInputWarnings } from "./evidence.ts";
@@ -34,6 +34,7 @@ import type { RunInput } from "../../../check/openRuns.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { countRuns } from "../../../check/result/causes.ts";
 import { splitRunName } from "../../session/namedRun.ts";
+import { warnUncheckedSystems } from "./uncheckedSystems.ts";
 
 export interface InputOptions extends CommonOptions {
   /** Whether to merge the named files into one run. Each directory is a separate run. */
@@ -119,7 +120,7 @@ export const openInput = async (
     resolveInput: (project) => findInput(copies?.paths ?? paths, project, options),
   });
   const { input, project } = opened;
-  const warnings = [...input.warnings, ...(await warnUncheckedGroup(project, options))];
+  const warnings = [...input.warnings, ...(await warnUncheckedSystems(project, options, "given"))];
   const addProblems = async (result: ValidationResult): Promise<ValidationResult> =>
     withInputWarnings(await input.addProblems(result), warnings);
   const mayBypass = project.declarations.fromRun !== undefined && options.merge !== true;
@@ -134,19 +135,6 @@ const findPlainTraces = async (files: readonly string[]): Promise<readonly strin
   for (const file of files)
     if (!(await areLogs([file])) && !(await areFromRunResults([file]))) traces.push(file);
   return traces;
-};
-
-/** Without `--project`, only the first system is used, even if the others of its group describe the same logs. */
-export const warnUncheckedGroup = async (
-  { name }: Project,
-  options: CommonOptions,
-): Promise<readonly Problem[]> => {
-  const [group = name] = name.split("/");
-  if (options.project !== undefined || group === name) return [];
-  const others = (await resolveGroup({ ...options, project: group })).filter((other) => other !== name);
-  if (others.length === 0) return [];
-  const message = `only ${name} was checked, and not ${others.join(", ")}`;
-  return [{ code: "CFG112", message, repair: `Pass --project ${group}.`, advisory: true }];
 };
 
 const findFiles = async (

@@ -109,3 +109,10 @@ test("a pass names the systems of its group that were not checked", { tags: "nig
   const config = { projects };
   expect((await execute(config, "check --follow -", traceOf("Up"))).text).toMatch(/^exit 2.*CFG112/su);
 });
+
+test("a check without paths does not pass if another system has traces", { tags: "nightly" }, async () => {
+  const projects = ["good", "mismatch"].map((name) => ({ ...SYSTEM, name, traces: [`${name}.ndjson`] }));
+  expect((await execute({ projects }, "check")).text).toMatch(/^exit 2.*CFG112.*not mismatch/su);
+  expect((await execute({ projects }, "check --project good")).text).toMatch(/^exit 0/u);
+  expect((await execute({ projects }, "check good.ndjson")).text).toMatch(/^exit 0/u);
+});

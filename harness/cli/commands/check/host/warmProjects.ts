@@ -15,7 +15,8 @@ import {
 import type { CommandContext, CommandResult } from "../../../session/options.ts";
 import { findReferencedFiles, SCANNED_SOURCE } from "../../../watch/referencedFiles.ts";
 import { checkOpened } from "../check.ts";
-import { findInput, warnUncheckedGroup } from "../findInput.ts";
+import { findInput } from "../findInput.ts";
+import { warnUncheckedSystems } from "../uncheckedSystems.ts";
 import type { MergeSettings } from "./readings.ts";
 import type { TestOptions } from "./testTrace.ts";
 import type { Problem } from "../../../../../traces/problem.ts";
@@ -67,7 +68,9 @@ export class WarmProjects {
         const opened = await openProject("check", { ...options, outDir }, this.#context, {
           purpose: "traces",
         });
-        projects.push(new WarmProject(opened, options));
+        projects.push(
+          new WarmProject(opened, options, await warnUncheckedSystems(opened.project, given, "test")),
+        );
       } catch (error) {
         if (given.outDir === undefined) await removeTemporary(outDir);
         throw error;
@@ -94,11 +97,12 @@ export class WarmProject {
   readonly #versions: string;
   readonly #evaluators = new EvaluatorPool();
   readonly #vocabulary: ReturnType<typeof completeVocabulary>;
+  readonly #warnings: readonly Problem[];
   #checkCount = 0;
-  #groupWarnings: readonly Problem[] | undefined;
 
-  constructor(opened: OpenedProject<unknown>, options: TestOptions) {
+  constructor(opened: OpenedProject<unknown>, options: TestOptions, warnings: readonly Problem[]) {
     this.opened = opened;
+    this.#warnings = warnings;
     this.options = options;
     this.inputs = findInputs(opened, options);
     this.#versions = versionsOf(this.inputs);
@@ -136,10 +140,7 @@ export class WarmProject {
     };
     const paths = [...files, ...(options.paths ?? [])];
     const input = await findInput(paths, project, options);
-    const warnings = [
-      ...input.warnings,
-      ...(this.#groupWarnings ??= await warnUncheckedGroup(project, options)),
-    ];
+    const warnings = [...input.warnings, ...this.#warnings];
     return checkOpened({ ...this.opened, project, session, input: { ...input, warnings } }, options);
   }
 

@@ -280,19 +280,19 @@ describe("a driver that runs as a separate process", () => {
     [
       "fails",
       'console.error("2 leaked"); process.exit(1);',
-      /the driver exited with code 1; output:\n +2 leaked$/,
+      /^DRV008 during shutdown, the driver exited with code 1; output:\n +2 leaked$/,
     ],
     [
       "prints a warning",
       'console.error("WARNING: the driver could not stop");',
-      /the driver failed; output:/,
+      /^DRV008 during shutdown, the driver failed; output:/,
     ],
-    ["hangs", "for (;;);", /the driver did not exit within 1 s$/],
-  ])("warns if the process %s during shutdown", async (_, shutdownCode, reason) => {
+    ["is killed", 'process.kill(process.pid, "SIGKILL");', /^DRV008 during shutdown, /],
+    ["hangs", "for (;;);", /^conforms 17\/17, 0 failures; DRV010 .*the driver did not exit within 1 s$/],
+  ])("reports that the process %s during shutdown", async (_, shutdownCode, reason) => {
     // The replay ends with prefetched steps that it does not need. A slow driver is still working on them.
     const slow = "await new Promise((resolve) => setTimeout(resolve, 3));";
     const summary = await replaySummary(driverSource(slow) + shutdownCode);
-    expect(summary).toMatch(/^conforms 17\/17, 0 failures; DRV010 /);
     expect(summary).toMatch(reason);
   });
 

@@ -107,7 +107,7 @@ const loadCommand = async (
     stop: async () => {
       const shutdownFailure = await connection.end();
       if (shutdownFailure !== null && !system.hasFailed())
-        warnings.push(shutdownProblem(name, shutdownFailure));
+        warnings.push(shutdownWarning(shutdownFailure, context, signal));
     },
   });
 };
@@ -167,14 +167,21 @@ const refuseBigInt = (values: Iterable<readonly [string, TlaValue]>, { fail }: D
 };
 
 /**
- * Creates a warning rather than an error: a correct program may have a lingering thread or its own exit code.
+ * Throws if the driver has exited with a failure, because that is how a race detector or a leak detector reports.
+ * Otherwise returns a warning: a correct program may have a lingering thread.
  */
-const shutdownProblem = (file: string, failure: CommandFailure): Problem => ({
-  code: "DRV010",
-  file,
-  message: `during shutdown, ${failure.reason}${formatOutput(failure, "    ", withUserFrames(failure.output))}`,
-  repair: "Check the driver's `stop`: the steps may have left threads or other resources behind.",
-});
+const shutdownWarning = (
+  failure: CommandFailure,
+  { file, fail }: DriverContext,
+  signal: AbortSignal | undefined,
+): Problem => {
+  const message = `during shutdown, ${failure.reason}${formatOutput(failure, "    ", withUserFrames(failure.output))}`;
+  if (failure.kind === "exited" && signal?.aborted !== true) fail("DRV008", message, { repair: FIX_EXIT });
+  return { code: "DRV010", file, message, repair: FIX_STOP };
+};
+
+const FIX_EXIT = "Fix what the output reports. A driver must exit with code 0 when its stdin is closed.";
+const FIX_STOP = "Check the driver's `stop`: the steps may have left threads or other resources behind.";
 
 const SLOW_START_MS = 5000;
 

@@ -45,7 +45,7 @@ const ROWS = {
   CFG130: ["both", 'A set of `"ids"` has no idle members, although the verdict changes with them.', "All members in the cfg"],
   CFG131: ["both", 'Members of the cfg that other constants name keep their meaning next to `"ids"`.', "The real ids in the cfg"],
   CFG132: ["divergence", "No line that was lost in a gap was late.", "`lateEvents`"],
-  CFG140: ["pass", "A driver is correct, although no model of this run could test it.", "`--all`, or such a model that is not slow"],
+  CFG140: ["pass", "The slow models that were skipped would pass, and would kill the surviving mutants.", "`--all`, or such a model that is not slow"],
   SPC054: ["pass", "A variable that an action leaves unassigned may take any value that a trace logs.", "`UNCHANGED`, or a value for the variable", "variables"],
   SPC057: ["both", "An outdated translation still means the same as its PlusCal algorithm.", "Translating again", "check"],
   SPC065: ["both", "The Toolbox's copy of a module is meant, and not the changed original.", "The original as `spec`", "check"],

@@ -25,7 +25,7 @@ const ENTRIES: Readonly<Record<DoubtCode, Entry>> = {
   CFG130: ['With `Server: "ids"` and three servers in the cfg, only `n1` logs, so its one vote looks like a quorum.'],
   CFG131: ['With `Server: "ids"`, the log names `n1` and `n2`, but the cfg has `Quorum = {{a1, a2}}`.', "A mismatch that involves such a member is inconclusive even if the doubt is acknowledged, if the member is evidently a placeholder."],
   CFG132: ["A step diverges before `{ lost: true }`, and the config file does not set `lateEvents`.", "A gap among lines whose times go backwards also raises this doubt."],
-  CFG140: ['The only model with `replay` is `slow`, and `run` cannot [use the state graph of `cfg`](run.md#which-model-tests-the-driver) in its place.'],
+  CFG140: ['The only model with `replay` is `slow`, and `run` cannot [use the state graph of `cfg`](run.md#which-model-tests-the-driver) in its place.', "This also applies if a mutant survives while a slow model with `replay` or `simulate` is skipped. To accept that, list the mutant in `about`."],
   SPC054: ['An event has `"state":{"tips":7}`, but its action says nothing about `tips\'`.'],
   SPC057: ["The algorithm has `x := 2`, but its translation still has `x' = 1` and the old checksums."],
   SPC065: ["`spec` is `Till.toolbox/Model_1/MC.tla`, and `Till.tla` differs from the copy that is used."],

@@ -320,11 +320,13 @@ describe("what run compares with the code, in detail", { tags: "nightly" }, () =
   });
 
   it.each([
-    [SLOW, 0],
-    [{ "Large.cfg": { slow: true } }, 1],
-  ])("excuses a surviving mutant only if %j could kill it", async (slow, expected) => {
+    [SLOW, [], 2],
+    [SLOW, [{ code: "CFG140", about: ["leaks"], reason: "It is killed every night." }], 0],
+    [{ "Large.cfg": { slow: true } }, [], 1],
+  ])("doubts a surviving mutant if %j could kill it, given %j", async (slow, acknowledge, expected) => {
     const { run } = project({
       ...TANK,
+      acknowledge,
       models: { ...SMALL, ...slow },
       mutants: { leaks: "drains too much" },
     });

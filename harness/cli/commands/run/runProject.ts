@@ -4,6 +4,7 @@ import type { Problem } from "../../../../traces/problem.ts";
 import { once } from "../../../common/collections.ts";
 import { addActionArguments } from "../../../debug/counterexampleSteps.ts";
 import { combineCoverage } from "../../../report/projectCoverage.ts";
+import { doubtProblems } from "../../../common/doubts.ts";
 import { survivingMutants, type ProjectReport } from "../../../report/report.ts";
 import { checkModels } from "../../../spec/model/checkModels.ts";
 import type { ModelReport } from "../../../spec/model/modelReport.ts";
@@ -18,6 +19,7 @@ import { inSubdirectory, isAborted, type RunSettings } from "./projectSession.ts
 import { describeRecording } from "./recordRuns.ts";
 import type { RunProgress } from "./runProgress.ts";
 import { runBoth } from "./schedule.ts";
+import { undecidedMutantWarnings } from "./untestedDriver.ts";
 import { testModels } from "./testModels.ts";
 import { NO_MUTANTS, testMutants } from "./testMutants.ts";
 import { collectTraces, NOT_VALIDATED, validateProject, type ProjectValidation } from "./validateProject.ts";
@@ -73,12 +75,17 @@ export const runProject = async (
   const isFinished = !bail.hasStopped && !hasSelfTests;
   const runSelfTests = async (): Promise<ProjectResult> => {
     const { problems: selfTestProblems, ...selfTest } = await testChecks(project, tests, validation, context);
+    const skipped = countSkippedModels(project, models);
+    const mutantWarnings = undecidedMutantWarnings(project, selfTest.mutants, skipped.testsLeftOut);
+    const mutantDoubts = doubtProblems(mutantWarnings, project.acknowledge);
+    const warnings = [...tests.warnings, ...mutantWarnings];
     const problems = [
       model.errors,
       typeProblems,
       tests.problems,
       validation.problems,
       selfTestProblems,
+      mutantDoubts,
     ].flat();
     const report: ProjectReport = {
       name: project.name,
@@ -92,11 +99,12 @@ export const runProject = async (
       coverage,
       selfTest: { badTraces, ...selfTest },
       notDeclared: listUnsetKeys(project),
-      ...countSkippedModels(project, models),
+      ...skipped,
+      ...(warnings.length > 0 && { warnings }),
       ...(bail.hasStopped && !isFinished && { stopped: true }),
       hasErrors: problems.length > 0 || undefined,
     };
-    if (survivingMutants(report).length > 0) bail.reportFailure(project.name);
+    if (survivingMutants(report).length + mutantDoubts.length > 0) bail.reportFailure(project.name);
     return { report, traceOf: validation.traceOf, problems };
   };
   return { runSelfTests };
@@ -190,8 +198,7 @@ const countSkippedModels = ({ models, driver }: Project, selected: readonly Proj
 
 type ModelTests = Awaited<ReturnType<typeof testModels>>;
 
-const listTestReports = ({ replayed, regressions, simulations: { reported }, warnings }: ModelTests) => ({
-  ...(warnings.length > 0 && { warnings }),
+const listTestReports = ({ replayed, regressions, simulations: { reported } }: ModelTests) => ({
   replays: replayed.map(({ report }) => report),
   replay: replayed[0]?.report ?? null,
   simulations: reported.map(({ report }) => report),

@@ -25,6 +25,9 @@ export class Clients {
   readonly #draws = new Map<Client, number>();
   #isStopping = false;
   #calls = 0;
+  /** The values of `performance.now()` at the latest response, and at the end of the latest call that lacked one. */
+  #respondedAt = -Infinity;
+  #failedAt = -Infinity;
 
   constructor(context: RunContext, nodes: readonly ClusterNode[], spec: string) {
     this.#context = context;
@@ -54,7 +57,9 @@ export class Clients {
   async finish(): Promise<void> {
     const { settings, timeline, signal } = this.#context;
     this.#isStopping = true;
+    const healedAt = performance.now();
     await Promise.all(this.#loops);
+    if (settings.finish === undefined) await this.#awaitRecovery(healedAt);
     const onCrash = (text: string): void => void timeline.doubts.push(text);
     const stopAll = (): Promise<unknown> =>
       Promise.all(this.#programs.map((programs) => programs.stop(onCrash)));
@@ -76,6 +81,30 @@ export class Clients {
     this.#isStopping = true;
     await Promise.all([...this.#loops, ...this.#programs.map((programs) => programs.kill())]);
     this.#trace.close();
+  }
+
+  /**
+   * A cluster that has stopped responding conforms to anything. A schedule may end before the servers have had time to
+   * recover, so the clients continue until an operation has a response, or they have nothing more to do.
+   */
+  async #awaitRecovery(healedAt: number): Promise<void> {
+    const { settings, timeline, signal } = this.#context;
+    const isStalled = (since: number): boolean =>
+      this.#respondedAt < since && this.#failedAt > this.#respondedAt;
+    // The ledger reports a run without any response.
+    const isInDoubt =
+      this.#respondedAt === -Infinity || timeline.doubts.length + this.ledger.findMistakes().length > 0;
+    if (isInDoubt || !isStalled(healedAt)) return;
+    const callAll = async (): Promise<boolean> => {
+      const startedAt = performance.now();
+      await Promise.allSettled(this.#clients.map((client) => this.#call(client, "operation")));
+      return this.#failedAt < startedAt || !isStalled(healedAt);
+    };
+    const { readyTimeout: ms } = settings;
+    if (!(await poll(callAll, { ms, signal, interval: FINISH_INTERVAL_MS })).ok)
+      timeline.doubts.push(
+        `the cluster has stalled: no operation had a response within ${ms} ms after all faults were healed`,
+      );
   }
 
   async #repeat(client: Client): Promise<void> {
@@ -115,9 +144,11 @@ export class Clients {
           signal,
         }),
       );
+      if (pending.size > 0) this.#failedAt = performance.now();
       this.ledger.countSuccess(timeline.hadFaultSince(since));
       return result;
     } catch (error) {
+      this.#failedAt = performance.now();
       const isDuringFault = timeline.hadFaultSince(since);
       this.ledger.countFailure({ hook, error, hasPendingOperation: pending.size > 0, isDuringFault });
       throw error;
@@ -139,6 +170,8 @@ export class Clients {
         const known: Readonly<Record<string, unknown>> = { ...invokedArgs };
         const complete = (outcome: "responded" | "refused"): boolean => {
           if (signal.aborted || !pending.delete(call)) return false;
+          if (outcome === "responded") this.#respondedAt = performance.now();
+          else this.#failedAt = performance.now();
           if (invokedAction === undefined) ledger.unnamed[outcome] += 1;
           return true;
         };

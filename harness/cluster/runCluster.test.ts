@@ -353,6 +353,21 @@ describe.skipIf(!existsSync("/proc/net/tcp"))("runCluster", { timeout: 120_000 }
       ]);
     });
 
+    test.for([
+      ["never recovers", Infinity, [expect.stringMatching(/^the cluster has stalled/u)]],
+      ["recovers after the end of the schedule", 600, []],
+    ] as const)("a cluster that %s", async ([, stallMs, doubts]) => {
+      let stalledAt: number | undefined;
+      const operation: ClusterOptions["operation"] = ({ trace, id, emit }) => {
+        const write = trace.begin("Write", { v: id });
+        if (id === 1 || performance.now() - (stalledAt ??= performance.now()) > stallMs) write.end();
+        else emit("read");
+      };
+      const result = await run("await read", { nodes: ["a"], operation, readyTimeout: 3000 });
+      expect(result.doubts).toEqual(doubts);
+      expect(result.trace?.gap !== undefined).toBe(doubts.length > 0);
+    });
+
     test.for<readonly [RegExp, (trace: OperationContext["trace"]) => unknown]>([
       [/^Read never had a response/u, (trace) => trace.begin("Read")],
       [/^Read never had a response/u, (trace) => trace.begin("Read").hadNoEffect()],

@@ -557,6 +557,14 @@ def test_a_changed_spec_is_reported_with_the_command(tmp_path):
         tla.check_graph(Counter(), graph_of(tmp_path, sources=sources))
 
 
+def test_a_missing_source_is_reported_unless_all_are_missing(tmp_path):
+    gone = {"file": "gone", "sum": ""}
+    tla.check_graph(Counter(), graph_of(tmp_path, sources=[gone]))
+    sources = [{"file": "Count.tla", "sum": "e40c292c"}, gone]
+    with pytest.raises(AssertionError, match="gone is missing"):
+        tla.check_graph(Counter(), graph_of(tmp_path, sources=sources))
+
+
 def test_readme_matches_the_sources():
     sources = DIRECTORY.glob("*.py")
     files = [" ".join(file.read_text().split()) for file in sources]

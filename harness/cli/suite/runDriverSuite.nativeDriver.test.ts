@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, it } from "vitest";
@@ -51,9 +51,11 @@ const correctNext = (n: number, action: string): number | null =>
 
 const spec = path.join(tempDir, "Counter.tla");
 writeFileSync(spec, "---- MODULE Counter ----\n====\n");
+const cfg = path.join(tempDir, "Counter.cfg");
+writeFileSync(cfg, "");
 const sources = [
   { file: "./Counter.tla", digest: sha256(readFileSync(spec)) },
-  { file: "./gone.cfg", digest: sha256("") },
+  { file: "./Counter.cfg", digest: sha256("") },
 ];
 const head = {
   name: "counter",
@@ -112,7 +114,7 @@ describe("a generated suite", () => {
     expect(writeResult.ok).toBe(true);
     expect(await runTests(createNativeDriver(correctNext))).toEqual({
       "is up to date with Counter.tla": null,
-      "is up to date with gone.cfg": null,
+      "is up to date with Counter.cfg": null,
       "has a working driver": null,
       [INITIAL_STATE_TEST]: null,
       [RESET_TEST]: null,
@@ -175,6 +177,15 @@ describe("a generated suite", () => {
   it("is still up to date after Git has converted the line endings of the spec", async () => {
     writeFileSync(spec, readFileSync(spec, "utf8").replaceAll("\n", "\r\n"));
     expect(failedTests(await runTests(createNativeDriver(correctNext)))).toEqual([]);
+  });
+
+  it("reports a missing source, unless all are missing", async () => {
+    const failures = async () => failedTests(await runTests(createNativeDriver(correctNext)));
+    renameSync(cfg, `${cfg}.moved`);
+    expect(await failures()).toEqual(["is up to date with Counter.cfg"]);
+    renameSync(spec, `${spec}.moved`);
+    expect(await failures()).toEqual([]);
+    for (const file of [cfg, spec]) renameSync(`${file}.moved`, file);
   });
 
   it("reports which source has changed, and how to regenerate the suite", async () => {

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { fileURLToPath } from "node:url";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { repairJsonParse } from "../../../traces/format/parseJson.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { setDriverActive } from "../../replay/driverMode.ts";
@@ -104,7 +104,7 @@ const defineTests = (
       it(
         sourceTestName(source.file),
         () => {
-          if (isOutdated(source, directory))
+          if (isOutdated(source, sources, directory))
             fail([
               `${source.file} has changed since the suite was generated. To regenerate the suite, run this in its directory:`,
               `  ${command}`,
@@ -213,7 +213,7 @@ const createLazyReplay = (
 ): (() => Promise<SuiteOutcome>) => {
   const { graph, header, walkSteps } = suite;
   const replay = async (): Promise<SuiteOutcome> => {
-    const outdatedSource = header.sources.find((source) => isOutdated(source, directory));
+    const outdatedSource = header.sources.find((source) => isOutdated(source, header.sources, directory));
     try {
       const report = await driveWith(driver, () =>
         driver.use(createDriveRequest(graph), (activeDriver) =>
@@ -264,16 +264,20 @@ const countEdgesByAction = ({ graph }: Suite): readonly (readonly [string, numbe
 
 /**
  * Returns whether a source file has changed since the suite was generated, in which case the suite no longer
- * tests the current spec. A missing file counts as unchanged.
+ * tests the current spec. A missing file has changed, unless the suite was copied without any of its sources.
  */
-const isOutdated = ({ file, digest }: Suite["header"]["sources"][number], directory: string): boolean => {
+const isOutdated = (
+  { file, digest }: Suite["header"]["sources"][number],
+  sources: Suite["header"]["sources"],
+  directory: string,
+): boolean => {
   try {
     // Git may have converted the line endings. Latin-1 preserves all other bytes.
     const text = readFileSync(path.join(directory, file), "latin1");
     const variants = [text, ...["\n", "\r\n"].map((ending) => text.replaceAll(/\r?\n/g, ending))];
     return variants.every((variant) => sha256(Buffer.from(variant, "latin1")) !== digest);
   } catch {
-    return false;
+    return sources.some((source) => existsSync(path.join(directory, source.file)));
   }
 };
 

@@ -726,8 +726,10 @@ class GraphTest : public Record {
   void SetUp() override {
     Record::SetUp();
     std::ofstream(dir / "Counter.tla") << "a";
+    std::ofstream(dir / "Counter.cfg") << "a";
     std::ofstream(dir / "Counter.json") << R"({"format":"tla-graph","version":1,"name":"Counter",
-"command":"npx tla-conformance graph","sources":[{"file":"./Counter.tla","sum":"e40c292c"}],
+"command":"npx tla-conformance graph",
+"sources":[{"file":"./Counter.tla","sum":"e40c292c"},{"file":"./Counter.cfg","sum":"e40c292c"}],
 "actions":["Add","Reset"],"modelValues":[],"initial":["a"],
 "steps":{"Add":{"action":"Add","args":{}},"Reset":{"action":"Reset","args":{}}},
 "states":{"a":{"values":{"count":0},"next":[["Add","b"]]},
@@ -775,6 +777,9 @@ TEST_F(GraphTest, FailsWhenTheSpecHasChanged) {
   ASSERT_EQ(failures("").size(), 1U);
   EXPECT_NE(failures("")[0].find("npx tla-conformance graph"), std::string::npos);
   fs::remove(dir / "Counter.tla");
+  ASSERT_EQ(failures("").size(), 1U);
+  EXPECT_NE(failures("")[0].find("Counter.tla is missing"), std::string::npos);
+  fs::remove(dir / "Counter.cfg");
   EXPECT_EQ(failures(""), Failures{});
   fs::remove(dir / "Counter.json");
   EXPECT_EQ(failures("").size(), 1U);

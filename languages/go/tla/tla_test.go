@@ -648,7 +648,7 @@ func TestDriveRedirectsStdout(t *testing.T) {
 }
 
 const counterGraph = `{"format":"tla-graph","version":1,"command":"npx tla-conformance graph",
-	"sources":[{"file":"Counter.tla","sum":"SUM"},{"file":"missing.cfg","sum":"0"}],"initial":["s0"],
+	"sources":[{"file":"Counter.tla","sum":"SUM"}],"initial":["s0"],
 	"steps":{"Add":{"action":"Add","args":{}},"Reset":{"action":"Reset","args":{}},"Look":{"action":"Look","args":{}}},
 	"states":{"s0":{"values":{"x":0},"next":[["Add","s1"]]},"s1":{"values":{"x":1},"next":[["Add","s2"],["Reset","s0"]]},
 	"s2":{"values":{"x":2},"next":[["Reset","s0"]]}}}`
@@ -658,6 +658,19 @@ type fakeT []string
 
 func (*fakeT) Helper()                             {}
 func (f *fakeT) Errorf(format string, args ...any) { *f = append(*f, fmt.Sprintf(format, args...)) }
+
+func TestMissingSources(t *testing.T) {
+	dir := t.TempDir()
+	graph := filepath.Join(dir, "Counter.graph.json")
+	text := strings.Replace(counterGraph, `"SUM"}`, `"e40c292c"},{"file":"moved.cfg","sum":"0"}`, 1)
+	must(os.WriteFile(graph, []byte(text), 0o600))
+	var got fakeT
+	Test(&got, graph, &counter{})
+	expect(t, len(got), 0)
+	must(os.WriteFile(filepath.Join(dir, "Counter.tla"), []byte("a"), 0o600))
+	Test(&got, graph, &counter{})
+	expect(t, strings.Contains(fmt.Sprint(got), "moved.cfg is missing"), true)
+}
 
 func TestTest(t *testing.T) {
 	graph := filepath.Join(t.TempDir(), "Counter.graph.json")

@@ -42,3 +42,9 @@ test("finds a reformatted file of any name, unless Git ignores it", async () => 
   writeFileSync(file(".gitignore"), "x.json");
   expect(await find()).toHaveLength(1);
 });
+
+test("reports a missing source", async () => {
+  const { file, find } = createProject();
+  rmSync(file("Tanks.cfg"));
+  expect(await find()).toMatchObject([{ code: "CFG076" }]);
+});

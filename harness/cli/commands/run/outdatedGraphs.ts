@@ -36,8 +36,7 @@ const checkGraphFile = async (file: string, specFiles: ReadonlySet<string>): Pro
   if (!sources.some((source) => specFiles.has(source.file))) return [];
   const changed: string[] = [];
   for (const source of sources) {
-    // As in the clients, a missing source counts as unchanged.
-    const sum = await readFile(source.file).then(checksum, () => source.sum);
+    const sum = await readFile(source.file).then(checksum, () => undefined);
     if (sum !== source.sum) changed.push(path.basename(source.file));
   }
   if (changed.length === 0) return [];

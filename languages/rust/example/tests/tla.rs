@@ -713,7 +713,7 @@ impl<F: FnMut(&mut i64, &Step) -> Result<(), Refused>> Driver for Machine<F> {
 /// `Up` leads from 0 to 1 and from there to 2 or 3, `Jump` from 0 to 3, and `Down` back to 0.
 /// `Read` is never enabled.
 const GRAPH: &str = r#"{"format":"tla-graph","version":1,"name":"Machine","command":"npx again",
-"sources":[{"file":"Machine.tla","sum":"2524c6d2"},{"file":"none.cfg","sum":"00000000"}],
+"sources":[{"file":"Machine.tla","sum":"2524c6d2"},{"file":"Machine.cfg","sum":"e40c292c"}],
 "actions":["Up","Jump","Down","Read"],"modelValues":[],"initial":["a"],
 "steps":{"d":{"action":"Down","args":{}},"j":{"action":"Jump","args":{}},"r":{"action":"Read","args":{}},"u":{"action":"Up","args":{}}},
 "states":{
@@ -738,6 +738,7 @@ fn correct(x: &mut i64, step: &Step) -> Result<(), Refused> {
 fn verdict(name: &str, step: impl FnMut(&mut i64, &Step) -> Result<(), Refused>) -> String {
     let dir = test_dir(name);
     fs::write(dir.join("Machine.tla"), "a\r\n").unwrap();
+    fs::write(dir.join("Machine.cfg"), "a").unwrap();
     fs::write(dir.join("graph.json"), GRAPH).unwrap();
     let run = AssertUnwindSafe(|| replay(dir.join("graph.json"), Machine(0, step)));
     catch_unwind(run).map_or_else(|panic| *panic.downcast().unwrap(), |()| "fine".to_owned())
@@ -853,6 +854,17 @@ fn prints_the_command_when_the_spec_has_changed() {
         report.contains("Machine.tla has changed") && report.ends_with("npx again"),
         "{report}"
     );
+}
+
+#[test]
+fn reports_a_missing_source_unless_all_are_missing() {
+    let dir = test_dir("missing");
+    fs::write(dir.join("graph.json"), GRAPH).unwrap();
+    replay(dir.join("graph.json"), Machine(0, correct));
+    fs::write(dir.join("Machine.cfg"), "a").unwrap();
+    let run = catch_unwind(|| replay(dir.join("graph.json"), Machine(0, correct)));
+    let report: String = *run.unwrap_err().downcast().unwrap();
+    assert!(report.contains("Machine.tla is missing"), "{report}");
 }
 
 /// A spec that keeps only the newest message.

@@ -17,7 +17,8 @@ class GraphTest {
   /** Counts to 2. Jump has several outcomes, so the driver must read {@code Step.after}. */
   private static final String GRAPH =
       "{'format':'tla-graph','version':1,'name':'Counter','command':'npx graph',"
-          + "'sources':[{'file':'./Counter.tla','sum':'e40c292c'}],"
+          + "'sources':[{'file':'./Counter.tla','sum':'e40c292c'},"
+          + "{'file':'./Counter.cfg','sum':'e40c292c'}],"
           + "'actions':['Add','Jump'],'modelValues':[],'initial':['s0'],"
           + "'steps':{'A1':{'action':'Add','args':{'n':1}},'A2':{'action':'Add','args':{'n':2}},"
           + "'J':{'action':'Jump','args':{}}},"
@@ -181,6 +182,8 @@ class GraphTest {
   void rejectsStaleGraphs() throws IOException {
     Path spec = dir.resolve("Counter.tla");
     Files.writeString(spec, "\ra");
+    assertTrue(failureOf(new Counter()).startsWith("Counter.cfg is missing"));
+    Files.writeString(dir.resolve("Counter.cfg"), "a");
     Tla.test(graph, new Counter());
     Files.writeString(spec, "b");
     String failure = failureOf(new Counter());

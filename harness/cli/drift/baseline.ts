@@ -1,16 +1,11 @@
 import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
 import { parseJson } from "../../../traces/format/parseJson.ts";
-import {
-  tryOrNull,
-  cacheDirectory,
-  makeDirectory,
-  replaceFile,
-  type Environment,
-} from "../../common/files.ts";
+import { tryOrNull, cacheDirectory, replaceFile, type Environment } from "../../common/files.ts";
 import { toCases } from "../../report/cases/cases.ts";
 import type { RunReport } from "../../report/report.ts";
 import { pluralize, joinNames } from "../../common/text.ts";
+import { makePrivateDirectory } from "../../tlc/cache/privateDirectory.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import {
   changesSince,
@@ -182,7 +177,7 @@ const MAX_BASELINES = 200;
 const baselineFile = (cacheDir: string, commit: string): string => path.join(cacheDir, `${commit}.json`);
 
 const saveBaseline = async (cacheDir: string, baseline: Baseline): Promise<void> => {
-  await makeDirectory(cacheDir);
+  await makePrivateDirectory(cacheDir);
   await replaceFile(baselineFile(cacheDir, baseline.commit), JSON.stringify(baseline));
   for (const oldFile of listNewestFirst(cacheDir).slice(MAX_BASELINES)) rmSync(oldFile, { force: true });
 };

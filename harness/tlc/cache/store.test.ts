@@ -1,10 +1,12 @@
 import { execFileSync } from "node:child_process";
 import {
+  chmodSync,
   existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   symlinkSync,
   truncateSync,
   utimesSync,
@@ -32,6 +34,18 @@ const codes = (store: Awaited<ReturnType<typeof open>>) => store.problems().map(
 const [KEY, OTHER_KEY] = [sha256("one"), sha256("other")];
 
 describe("a store", () => {
+  it.skipIf(process.platform === "win32")(
+    "keeps other users out of a new or an existing directory",
+    async () => {
+      const directory = path.join(root, "cache");
+      await open();
+      expect(statSync(directory).mode & 0o777).toBe(0o700);
+      chmodSync(directory, 0o755);
+      await open();
+      expect(statSync(directory).mode & 0o777).toBe(0o700);
+    },
+  );
+
   it("returns a saved entry after it is reopened, and nothing for other keys", async () => {
     await fc.assert(
       fc.asyncProperty(fc.jsonValue(), fc.string(), async (payload, name) => {

@@ -17,8 +17,9 @@ import {
 import path from "node:path";
 import { parseJson } from "../../../traces/format/parseJson.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import { errorCode, isNotFoundError, makeDirectory, cacheAdvice } from "../../common/files.ts";
+import { errorCode, isNotFoundError, cacheAdvice } from "../../common/files.ts";
 import { errorToString } from "../../common/text.ts";
+import { makePrivateDirectory } from "./privateDirectory.ts";
 
 /**
  * An on-disk cache with one file per key. A problem with the cache costs time but never changes a verdict.
@@ -56,7 +57,7 @@ export const openStore = async (directory: string, limits: StoreLimits): Promise
   let discardedCount = 0;
   let failureReason = "";
   const disable = (error: unknown): void => void (failureReason ||= errorToString(error));
-  await makeDirectory(directory).catch(disable);
+  await makePrivateDirectory(directory).catch(disable);
   /**
    * Runs a file operation. After the first failure, the store is disabled and skips all further operations.
    */

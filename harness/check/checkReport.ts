@@ -174,6 +174,13 @@ export interface TraceReport {
    * are none.
    */
   readonly unanswered?: number;
+  /** The number of operations, except those that are known to have had no effect. Present with `unanswered`. */
+  readonly operations?: number;
+  /**
+   * Set if all events match, but each is an Init event, a state assertion, an indeterminate operation, or an event
+   * without an action that may only repeat the state.
+   */
+  readonly stepless?: true;
   /** How the search arrived at the verdict. */
   readonly search?: SearchReport;
   /** Why the verdict is inconclusive. `cause` is machine-readable, and `reason` is a message. */

@@ -79,12 +79,7 @@ export function* replayWarnings(outcome: ReplayOutcome): Generator<Problem> {
     seed,
     endsAtDeviations,
   } = outcome;
-  if (edges === 0 && isComplete)
-    yield {
-      code: "INC083",
-      message: "no step is enabled in any initial state of the model: nothing was tested",
-      repair: `Raise the bounds ${IN_CFG}, or run tla-conformance graph to see why no action is enabled.`,
-    };
+  if (edges === 0 && isComplete) yield NO_ENABLED_STEP;
   if (rate === 0)
     yield {
       code: "INC080",
@@ -101,6 +96,12 @@ export function* replayWarnings(outcome: ReplayOutcome): Generator<Problem> {
   if (unobserved.edges > 0) yield unobservedWarning(outcome);
   if (endsAtDeviations && edgesCovered !== edges) yield blockedByDeviations(edges - edgesCovered);
 }
+
+export const NO_ENABLED_STEP: Problem = {
+  code: "INC083",
+  message: "no step is enabled in any initial state of the model: nothing was tested",
+  repair: `Raise the bounds ${IN_CFG}, or run tla-conformance graph to see why no action is enabled.`,
+};
 
 export const HIDDEN_CHOICES: Problem = {
   code: "INC096",

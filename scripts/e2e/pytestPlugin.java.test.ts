@@ -23,6 +23,18 @@ def trace(tla_trace):
 def test_teardown(trace):
     trace.step("Acquire", {"c": "c1"}, {"holder": "c1"})
 
+@pytest.fixture
+def late(tla_trace):
+    (trace := tla_trace("Lock")).step("Init")
+    yield
+    trace.step("Acquire", {"c": "c1"})
+
+def test_steps_in_teardown(late):
+    pass
+
+def test_only_start(tla_trace):
+    tla_trace("Lock").step("Init")
+
 def test_empty_example():
     with TraceValidator():
         pass
@@ -45,7 +57,8 @@ test("the pytest plugin validates the traces of tests", async ({ skip }) => {
   };
   const args = ["-m", "pytest", "--color=no", "-p", "tla_conformance.pytest_plugin"];
   const { stdout } = await execa("python3", args, { cwd, env, reject: false });
-  expect(stdout).toContain("1 failed, 2 passed, 1 error");
+  expect(stdout).toContain("2 failed, 3 passed, 1 error");
+  expect(stdout).toContain("recorded no step of Lock");
   expect(stdout).toContain("Acquire(c = c2) is not allowed by the spec");
   expect(stdout).toContain("every example was empty");
 });

@@ -4,7 +4,7 @@ import type { TraceEvent, TraceHeader } from "../../../traces/format/traceTypes.
 import { canonicalText } from "../../../traces/format/jsonValue.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { RecordCounts } from "../../../traces/logs/logEvent.ts";
-import { isOperation } from "../../../traces/ordering/times.ts";
+import { isIndeterminate, isOperation } from "../../../traces/ordering/times.ts";
 import { splitActionNames, type Declarations } from "../../spec/actions/actionContext.ts";
 import { STATE_CHECK, isStateAssertion, withoutRepetitions, stepsAsLogged } from "./composition.ts";
 import { createTimeCollector, type TimeStats } from "./timeStats.ts";
@@ -51,6 +51,8 @@ export interface TraceStats extends EventStats {
   readonly records?: RecordCounts;
   /** Absent for a single log without times. */
   readonly times?: TimeStats;
+  /** Present if some operations are indeterminate. Unlike `operations` above, it counts a composed event once. */
+  readonly responses?: { readonly unanswered: number; readonly operations: number };
 }
 
 export const EMPTY_STATS: EventStats = {
@@ -74,10 +76,13 @@ export const createStatsCollector = (constants: TraceHeader["constants"] = {}) =
   const tally = new StepTally(constants);
   const timeCollector = createTimeCollector();
   let operations = 0;
+  const responses = { unanswered: 0, operations: 0 };
   /** Adds a logged event, which may expand to several steps. */
   const addLogged = (located: LocatedEvent, declarations: Declarations | undefined): void => {
     const { event: logged } = located;
     timeCollector.add(located, logged);
+    if (isOperation(logged)) responses.operations += 1;
+    if (isIndeterminate(logged)) responses.unanswered += 1;
     const steps = stepsAsLogged(located, declarations);
     if (logged.action !== undefined && declarations?.compose.has(logged.action) === true)
       for (const name in logged.args) tally.composedArgs.add(`${logged.action}.${name}`);
@@ -97,7 +102,13 @@ export const createStatsCollector = (constants: TraceHeader["constants"] = {}) =
     addLoggedEvent: addLogged,
     /** Saves the time for the content hash, if the events are not those of a single trace. */
     dropContent: () => void (tally.hash = undefined),
-    stats: (): TraceStats => ({ traces: 1, ...timeCollector.fields(), ...tally.fields(), operations }),
+    stats: (): TraceStats => ({
+      traces: 1,
+      ...timeCollector.fields(),
+      ...tally.fields(),
+      operations,
+      ...(responses.unanswered > 0 && { responses: { ...responses } }),
+    }),
   };
 };
 

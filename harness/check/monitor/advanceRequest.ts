@@ -12,6 +12,7 @@ import {
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { valueText } from "../../spec/generate/moduleText.ts";
 import { obligationsOf } from "../../spec/properties/obligations.ts";
+import { UNNAMED } from "../result/takenSteps.ts";
 import { isInitialStep, type ExpandedStep, type Segment } from "../input/composition.ts";
 import { labelledOccurrences } from "../module/actionSteps.ts";
 import { planSilentSteps, toSilentCycle, type LocatedCycle } from "../module/silentSteps.ts";
@@ -196,10 +197,7 @@ export class AdvanceClient {
     for (const { steps } of events)
       for (const { event, optional, checkedEvent } of steps)
         if (checkedEvent === undefined)
-          facts.push(
-            this.#facts.actionNumber(event.action ?? "(none)", optional ? "optional" : "matched"),
-            1,
-          );
+          facts.push(this.#facts.actionNumber(event.action ?? UNNAMED, optional ? "optional" : "matched"), 1);
     return facts;
   }
 

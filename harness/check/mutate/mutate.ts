@@ -22,6 +22,7 @@ import { OPERATORS, type Edit, type Mutant, type OperatorName } from "./mutant.t
 import { decodeTrace } from "../../../traces/format/decode.ts";
 import { encodeHeader } from "../../../traces/format/encode.ts";
 import type { Verdict } from "../../common/verdict.ts";
+import { requireStep, withdrawPass } from "../result/takenSteps.ts";
 import { mapKeepingDigits } from "../input/values/mapValues.ts";
 
 export interface MutateOptions extends MutantOptions {
@@ -70,9 +71,10 @@ const mutateInPool: typeof mutate = async (input, loadedSpec, options) => {
   const resultsFor = (operator: OperatorName) => results.filter((result) => result.operator === operator);
   const reasons = (outcome: MutantOutcome) =>
     results.flatMap((result) => (result.outcome === outcome ? [result.reason] : []));
+  const { verdict, errors } = requireMutant(requireStep(originalsReport), accumulator, problems);
   return {
     command: "mutate",
-    verdict: originalsReport.verdict,
+    verdict,
     durationMs: Math.round(performance.now() - startTime),
     seed,
     limit,
@@ -90,11 +92,27 @@ const mutateInPool: typeof mutate = async (input, loadedSpec, options) => {
       .map(({ name, change, reason, cause }) => ({ name, change, reason, cause })),
     survivors,
     warnings: originalsReport.warnings,
-    errors: [...problems, ...originalsReport.errors, ...accumulator.problems],
+    errors: [...problems, ...errors, ...accumulator.problems],
     tlc: { version: originalsReport.tlc.version, runs: originalsReport.tlc.runs + accumulator.runs },
     spec: originalsReport.spec,
     runDir: session.runDir,
   };
+};
+
+/** A problem already explains why there is no mutant. */
+const requireMutant = (
+  report: CheckReport,
+  { results, problems }: MutationResults,
+  earlierProblems: readonly Problem[],
+): CheckReport =>
+  report.verdict === "conforms" && results.length + problems.length + earlierProblems.length === 0
+    ? withdrawPass(report, NO_MUTANT)
+    : report;
+
+const NO_MUTANT: Problem = {
+  code: "INC069",
+  message: "no mutant was validated, so nothing was tested",
+  repair: "Pass longer traces, or more operators in --operators.",
 };
 
 const selectOriginals = (runs: readonly OpenedRun[], spec: LoadedSpec) =>

@@ -1,4 +1,5 @@
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
+import { isIndeterminate } from "../../../traces/ordering/times.ts";
 import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { ActionCount, CheckReport, SilentReport, TraceReport } from "../checkReport.ts";
@@ -8,6 +9,7 @@ import { findLostModelValues } from "../input/values/lostModelValues.ts";
 import { countSilentSteps, locateCycles, type LocatedCycle } from "../module/silentSteps.ts";
 import type { SegmentResult, SwappedOperations } from "../search/segmentResult.ts";
 import { createTraceCoverage, type CoverageCounts } from "./coverage.ts";
+import { takesStep, UNNAMED } from "./takenSteps.ts";
 import { decideTraceVerdict, type Finding } from "./traceVerdict.ts";
 import {
   reasonFromGaps,
@@ -128,7 +130,7 @@ export const createTraceAccumulator = (
   spec: LoadedSpec,
   plan?: CoveragePlan,
 ): TraceAccumulator => {
-  const actions = new Map<string, ActionCount>();
+  const [actions, certainSteps] = [new Map<string, ActionCount>(), new Map<string, number>()];
   const coverage = plan && createTraceCoverage(plan);
   const cycles: LocatedCycle[] = [];
   let matched = 0;
@@ -141,7 +143,7 @@ export const createTraceAccumulator = (
   let search: SearchSummary | undefined;
   let lastSegment: LastSegment | undefined;
   const add: TraceAccumulator["add"] = (result) => {
-    countSteps(result, actions, coverage);
+    countSteps(result, { actions, certainSteps }, coverage);
     silentSteps += countSilentSteps(result.silent);
     cycles.push(...locateCycles(result));
     hitSilentBound ||= result.hitSilentBound || (hasPostponed && result.needsEarlySteps === true);
@@ -173,7 +175,7 @@ export const createTraceAccumulator = (
       ...(likelyCauseFailure !== undefined && { untried: likelyCauseFailure }),
       ...(violatedProperties.length > 0 && { violated: violatedProperties }),
     });
-    const totals = { matched, stuttering, silent, search };
+    const totals = { matched, stuttering, silent, search, certainSteps };
     const { swapped } = lastSegment.result;
     return {
       report: buildTraceReport(source, lastSegment, totals, spec),
@@ -203,10 +205,16 @@ const reportPending = ({
   return { pending: { obligations: pending, hasOtherOrders, ...(untracked.length > 0 && { untracked }) } };
 };
 
+interface StepCounts {
+  readonly actions: Map<string, ActionCount>;
+  /** The counts without the operations that may have had no effect. */
+  readonly certainSteps: Map<string, number>;
+}
+
 /** Adds the steps of a segment's matched prefix to the counts per action and to the branch coverage. */
 const countSteps = (
   result: SegmentResult,
-  actions: Map<string, ActionCount>,
+  { actions, certainSteps }: StepCounts,
   coverage: ReturnType<typeof createTraceCoverage> | undefined,
 ): void => {
   const increment = (name: string, counter: keyof ActionCount, times = 1): void => {
@@ -214,9 +222,13 @@ const countSteps = (
     actions.set(name, { ...counts, [counter]: (counts[counter] ?? 0) + times });
   };
   const prefix = result.trace.events.slice(0, Math.max(0, result.matched));
-  for (const { event, optional, checkedEvent } of prefix)
-    if (checkedEvent === undefined)
-      increment(event.action ?? "(none)", optional === undefined ? "matched" : "optional");
+  for (const { event, optional, checkedEvent } of prefix) {
+    if (checkedEvent !== undefined) continue;
+    const name = event.action ?? UNNAMED;
+    increment(name, optional === undefined ? "matched" : "optional");
+    if (!isIndeterminate(event) && optional?.isAlwaysSkipped !== true)
+      certainSteps.set(name, (certainSteps.get(name) ?? 0) + 1);
+  }
   for (const { action, times } of result.silent) increment(action, "silent", times);
   // An operation without effect takes no branch, and the path through merged logs ends with a complete event.
   const steps = prefix.filter(({ optional }) => optional?.isAlwaysSkipped !== true).length;
@@ -240,7 +252,7 @@ interface LastSegment {
   readonly untriedCall: string | undefined;
 }
 
-interface Totals extends Pick<TraceReport, "matched" | "silent"> {
+interface Totals extends Pick<TraceReport, "matched" | "silent">, Pick<StepCounts, "certainSteps"> {
   readonly stuttering: number;
   readonly search: SearchSummary;
 }
@@ -278,7 +290,7 @@ const listDoubts = (
 const buildTraceReport = (
   source: TraceSummary,
   lastSegment: LastSegment,
-  { matched, stuttering, silent, search }: Totals,
+  { matched, stuttering, silent, search, certainSteps }: Totals,
   spec: LoadedSpec,
 ): TraceOutcome["report"] => {
   const {
@@ -300,6 +312,8 @@ const buildTraceReport = (
     events: events + (gap?.skipped ?? 0) + (midRunStart?.gap.skipped ?? 0),
     matched,
     ...decided,
+    ...source.stats.responses,
+    ...(verdict === "conforms" && !takesStep(certainSteps, stuttering, spec) && { stepless: true }),
     ...(verdict === "diverges" && assumptionAtGap(source)),
     ...(verdict === "conforms" && result.dependsOnOrder && { dependsOnOrder: true }),
     ...toLoggedValues(source, {

@@ -160,6 +160,8 @@ export class LiveVerdicts {
     }
     this.#setMatched(run, outcome?.report.matched ?? 0);
     if (outcome?.doubts ?? run.doubts) run.doubts = outcome?.doubts;
+    const { stepless, unanswered, operations } = outcome?.report ?? {};
+    if (stepless ?? unanswered ?? run.limits) run.limits = { stepless, unanswered, operations };
     if (outcome === undefined || mayStillConform(outcome)) this.#blocked.delete(run);
     else this.#block(run, result.reordered.get(file)?.events.slice(outcome.report.matched) ?? []);
   }

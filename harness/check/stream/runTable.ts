@@ -2,7 +2,7 @@ import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import { CUT_LINE } from "../../../traces/ordering/readingDoubts.ts";
 import type { Mismatch } from "../../../traces/ordering/readingWatch.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import type { HoldReason } from "../checkReport.ts";
+import type { HoldReason, TraceReport } from "../checkReport.ts";
 import type { MonitoredRun } from "../monitor/monitor.ts";
 import type { RunFilter } from "../../common/shard.ts";
 import { NO_RECORD, type Journal, type Payload, type Position } from "./journal.ts";
@@ -60,6 +60,8 @@ export class StreamRun {
   declare firstTime?: number;
   /** In live checking, the doubts that its latest search has left. */
   declare doubts?: readonly Problem[] | undefined;
+  /** In live checking, what its latest search has shown to be missing from a pass. */
+  declare limits?: Pick<TraceReport, "stepless" | "unanswered" | "operations">;
 
   constructor(name: string | undefined, hold: HoldReason | undefined, firstPosition: Position) {
     this.firstPosition = firstPosition;

@@ -18,6 +18,7 @@ import { decideTraceVerdict, NO_SEARCH } from "../result/traceVerdict.ts";
 import { reasonFromGaps } from "../result/inconclusiveReasons.ts";
 import { NO_STATS, NO_SUMS, OutcomeFolder, reachedNames } from "../result/outcomeFolder.ts";
 import { MANY_RUNS, selectShownRuns } from "../result/shownRuns.ts";
+import { takesStep, UNNAMED } from "../result/takenSteps.ts";
 import type { TraceOutcome, ValidatedTrace } from "../result/traceOutcome.ts";
 import { createReportMetadata, summarizeSpec } from "../result/validationResult.ts";
 import type { InconclusiveReason } from "../search/segmentResult.ts";
@@ -138,7 +139,7 @@ export class StreamResults {
     const { matched } = run;
     const about = this.#spec.declarations?.idConstants;
     const doubts = [...(run.doubts ?? []), ...(about ? [{ ...UNTRIED_IDS, about }] : [])];
-    const outcome = toOutcome(run, { ...WITNESSED, events: matched, matched });
+    const outcome = toOutcome(run, { ...WITNESSED, events: matched, matched, ...run.limits });
     this.#outcomes.set(run, this.#folder.share(doubts.reduce(addDoubt, outcome)));
   }
 
@@ -244,14 +245,16 @@ export class StreamResults {
     const all = totalsOf(runs);
     const { files } = this.#sources.context.input();
     const common = { files: files.toSorted(), isSilent: planSilentSteps(this.#spec) !== undefined };
+    // Only the counts of a run show whether its events without an action take a step.
+    const hasNamedStep = this.#takesStep({ ...all, actions: { ...all.actions, [UNNAMED]: { matched: 0 } } });
+    const needsCounts = !hasNamedStep || all.idle + all.stuttering + all.silentSteps > 0;
     const summed: StreamRun[] = [];
     /** The outcomes of named runs without a gap, an obligation, a warning or a skipped record, by their length. */
     const plain = new Map<number, TraceOutcome>();
     for (const run of runs) {
       // Usually the counts of a single run are not needed, and adding up all of them at once is much faster.
       const mayBeEvidence = conform && reachedNames(this.#folder.unreached, all.actions).length > 0;
-      const counts =
-        mayBeEvidence || all.idle + all.stuttering + all.silentSteps > 0 ? totalsOf([run]) : undefined;
+      const counts = mayBeEvidence || needsCounts ? totalsOf([run]) : undefined;
       const report = this.#toMonitoredReport(run, common, counts);
       if (counts !== undefined) {
         this.#store(run, toOutcome(run, report, counts));
@@ -276,6 +279,13 @@ export class StreamResults {
       circles: [],
     });
     return all.isStartInitial;
+  }
+
+  #takesStep({ actions, stuttering }: MonitorTotals): boolean {
+    const counts = Object.entries(actions).map(
+      ([name, { matched, optional = 0 }]) => [name, matched + optional] as const,
+    );
+    return takesStep(new Map(counts), stuttering, this.#spec);
   }
 
   #toMonitoredReport(
@@ -304,7 +314,11 @@ export class StreamResults {
       return { ...report, ...decided, events: matched + gap.skipped };
     }
     const obligations = monitored ? this.#sources.monitored.monitor.pendingOf(monitored) : [];
-    return obligations.length === 0 ? report : { ...report, pending: { obligations, hasOtherOrders: false } };
+    return {
+      ...report,
+      ...(counts && !this.#takesStep(counts) && { stepless: true }),
+      ...(obligations.length > 0 && { pending: { obligations, hasOtherOrders: false } }),
+    };
   }
 
   #addReport(run: StreamRun, report: Report): void {

@@ -2,7 +2,6 @@ import { copyWith } from "../../../traces/copyWith.ts";
 import { traceProblem } from "../../../traces/format/codes.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
-import { isIndeterminate } from "../../../traces/ordering/times.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TraceReport } from "../checkReport.ts";
@@ -77,16 +76,15 @@ const listWarnings = async (
   ];
 };
 
-/** Creates a function that returns a run's files, timeline and number of indeterminate operations. */
+/** Creates a function that returns a run's files and timeline. */
 const createRunDescriber = (spec: LoadedSpec) => {
   // The named runs of the same logs have the same paths.
   const pathsOfNamed = new Map<MergedRun, readonly string[] | undefined>();
-  return async ({ file, story, events }: Trace, logs: MergedRun): Promise<Partial<TraceReport>> => {
+  return async ({ file, story }: Trace, logs: MergedRun): Promise<Partial<TraceReport>> => {
     const isNamed = file !== runName(logs);
     const paths = (isNamed ? pathsOfNamed.get(logs) : undefined) ?? (await pathsForRun(file, logs, spec));
     if (isNamed) pathsOfNamed.set(logs, paths);
-    const unanswered = events.filter(({ event }) => isIndeterminate(event)).length;
-    return { ...(paths && { files: paths.toSorted() }), story, ...(unanswered > 0 && { unanswered }) };
+    return { ...(paths && { files: paths.toSorted() }), story };
   };
 };
 

@@ -2,19 +2,25 @@ import { createHash, randomBytes } from "node:crypto";
 import { createReadStream, readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import type { TestModule, TestSpecification, Vitest } from "vitest/node";
 import { memoize } from "../../common/collections.ts";
 import { packageFile } from "../../common/files.ts";
 import { createDirectory, createIgnoredDirectory } from "../../common/ignoredDirectory.ts";
+import { problemLines } from "../../common/text.ts";
+import { EXIT_CODES } from "../../common/verdict.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
+import { toCommandOptions } from "./commandOptions.ts";
 import { check, type CheckOptions } from "./index.ts";
 import { readHeader } from "../../../traces/files/fileStart.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
+import type { Problem } from "../../../traces/problem.ts";
 import { TRACES } from "../../../traces/recorder/recordFile.ts";
 import { findConfig } from "../config/project.ts";
 import { CHANNEL, OWN_FILE, PLUGIN_NAME, PREFIX, UNRECORDED, type PluginApi } from "./vitestChannel.ts";
 import type { HostPaths } from "./vitestHost.ts";
 import { createPrinter, type PrintLines } from "./vitestOutput.ts";
 import { finishRecording, RECORDING, removeRecordings } from "./vitestRecordings.ts";
+import { isPartialRun } from "./vitestSelection.ts";
 
 interface VitestConfig {
   readonly env?: Readonly<Record<string, string | undefined>>;
@@ -66,8 +72,7 @@ export const conformance = (options: CheckOptions = {}): ConformancePlugin => {
       for (const config of [vitest.config, project?.config]) orderSetupFiles(setup, setupEnd, config);
       const { reporters } = vitest.config;
       // Vitest calls this hook once per project, but only one reporter is needed.
-      if (prefixes.length === 0)
-        reporters.push(createReporter(paths, prefixes, options, createPrinter(reporters)));
+      if (prefixes.length === 0) reporters.push(createReporter(vitest as Vitest, paths, prefixes, options));
       // If a project has several of these plugins, the last one has set the variable.
       prefixes.push(project?.config.env?.[PREFIX] ?? env[PREFIX]);
     },
@@ -104,20 +109,23 @@ const choosePaths = (traces: string): HostPaths => {
 };
 
 const createReporter = (
+  vitest: Vitest,
   paths: HostPaths,
   prefixes: readonly string[],
   options: CheckOptions,
-  printLines: PrintLines,
 ) => {
+  const printLines = createPrinter(vitest.config.reporters);
+  let specifications: readonly TestSpecification[] = [];
   let stopHost: (() => Promise<void>) | undefined;
   return {
     name: PLUGIN_NAME,
-    onTestRunStart: async () => {
+    onTestRunStart: async (selected: readonly TestSpecification[]) => {
+      specifications = selected;
       await (options.outDir === undefined ? createIgnoredDirectory : createDirectory)(paths.traces);
       removeRecordings(paths.traces);
       stopHost ??= await (await import("./vitestHost.ts")).startHost(paths, options);
     },
-    onTestRunEnd: async () => {
+    onTestRunEnd: async (modules: readonly TestModule[], _errors: unknown, reason: string) => {
       await stopHost?.();
       stopHost = undefined;
       const listFiles = (extension: string): string[] =>
@@ -133,12 +141,34 @@ const createReporter = (
       if (ownFiles.size > 0) await reportOwnFiles([...ownFiles].toSorted(), options, printLines);
       await Promise.all(listFiles(RECORDING).map(finishRecording));
       const files = await selectTracesWithSteps(listFiles(".ndjson"));
+      const isPartOfSuite = reason === "interrupted" || (await isPartialRun(vitest, specifications, modules));
       if (files.length === 0 && ownFiles.size === 0)
-        printLines(["no test recorded a trace (see docs/instrumenting.md)"]);
+        reportNoTraces(!isPartOfSuite && declaresSpec(options), printLines);
       for (const [project, group] of await groupByProject(files, options))
-        await summarize(group, { ...options, project }, printLines);
+        await summarize(group, { ...options, project, isPartOfSuite }, printLines);
     },
   };
+};
+
+const declaresSpec = ({ spec, config, project }: CheckOptions): boolean =>
+  (spec ?? config ?? project ?? findConfig(process.cwd())) !== null;
+
+const NO_TRACES: Problem = {
+  code: "INC068",
+  message: "no test recorded a trace, so nothing was validated",
+  repair: "Record the steps of the code under test with recordTrace (see docs/instrumenting.md).",
+};
+
+const reportNoTraces = (isRequired: boolean, printLines: PrintLines): void => {
+  printLines(
+    isRequired ? problemLines("error", NO_TRACES) : ["no test recorded a trace (see docs/instrumenting.md)"],
+  );
+  if (isRequired) failAsInconclusive();
+};
+
+/** A failed test keeps its exit code. */
+const failAsInconclusive = (): void => {
+  if (!process.exitCode) process.exitCode = EXIT_CODES.inconclusive;
 };
 
 const reportOwnFiles = async (
@@ -179,12 +209,12 @@ const groupByProject = async (files: readonly string[], options: CheckOptions) =
 };
 
 /**
- * Checks the traces of all tests, for what no single test decides: `mustReach`, vacuity, coverage, steps outside
+ * Checks the traces of all tests, for what no single test decides: whether there is any step, `mustReach`, vacuity, coverage, steps outside
  * any test, and a divergence that a retry, a skip or `test.fails` has hidden.
  */
 const summarize = async (
   files: readonly string[],
-  options: CheckOptions,
+  options: CheckOptions & { readonly isPartOfSuite: boolean },
   printLines: PrintLines,
 ): Promise<void> => {
   const mergedRuns = [...groupBy(files, (file) => path.basename(file).split("_")[0]).values()].map(
@@ -199,7 +229,17 @@ const summarize = async (
     if (verdict !== "conforms" || namesConforming) tests.set(file, await readTestName(first));
   const lines = formatCheckReport(report, false).split("\n");
   printLines(lines.map((line) => substituteTestNames(line, tests)));
-  if (!hasPassed(report)) process.exitCode = 1;
+  if (options.isPartOfSuite && (await requiresStates(options)))
+    printLines(["mustReach was not checked, because only some of the tests have run"]);
+  if (report.errors.some(({ code }) => code === "INC066")) failAsInconclusive();
+  else if (!hasPassed(report)) process.exitCode = 1;
+};
+
+const requiresStates = async (options: CheckOptions): Promise<boolean> => {
+  const { selectProject } = await import("../session/openProject.ts");
+  // The check reports an invalid config file.
+  const project = await selectProject(toCommandOptions(options)).catch(() => undefined);
+  return project?.declarations.mustReach !== undefined;
 };
 
 /**

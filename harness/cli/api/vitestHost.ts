@@ -35,7 +35,7 @@ export const startHost = async (
       options,
       callSites,
     }));
-    const { passed, text } = await host.validate({ test: "", directory, traces: files });
+    const { passed, text } = await host.validate({ test: "", directory, traces: files, mayBeStepless: true });
     return passed ? undefined : escapeCiCommands(text);
   });
   return async () => {

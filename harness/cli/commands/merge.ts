@@ -3,6 +3,7 @@ import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { allOf, distinctProblems, type Problem, type Result } from "../../../traces/problem.ts";
 import { buildCheckReport, combineResults } from "../../check/result/validationResult.ts";
+import { requireStep } from "../../check/result/takenSteps.ts";
 import { combineReplayShards, buildReplayReport } from "../../replay/shardResult.ts";
 import { combineSimulations } from "../../replay/simulation/simulationReport.ts";
 import { listModuleFiles } from "../../report/html/page.ts";
@@ -114,7 +115,7 @@ const combineFindings = (findings: readonly ShardFindings[], verbose: boolean): 
         const validationResults = shards
           .filter((shard) => shard.name === name)
           .map(({ part: validationResult }) => validationResult);
-        return { name, ...buildCheckReport(combineResults(validationResults, traces)) };
+        return { name, ...requireStep(buildCheckReport(combineResults(validationResults, traces))) };
       });
       const durationMs = Math.max(...checks.map((check) => check.durationMs));
       const errors = checks.flatMap((check) => check.errors);

@@ -19,7 +19,8 @@ import { shownPathOf, unusedDeviationOf } from "../failedStep.ts";
 import { flattenLines } from "../lines.ts";
 import { formatViolation } from "../text/pathText.ts";
 import { formatReplayFailure, formatReplayReason } from "../text/replayText.ts";
-import { hasResults, survivingMutants, type ProjectReport, type Report } from "../report.ts";
+import { describeHangs } from "../hangs.ts";
+import { checkReportsIn, hasResults, survivingMutants, type ProjectReport, type Report } from "../report.ts";
 import { toDisplayed } from "../display.ts";
 import { describeUncheckedCode } from "../uncheckedCode.ts";
 
@@ -42,11 +43,15 @@ export const toCases = (report: Report): Cases => {
     details: [],
   };
   const needsOverallCase = verdict !== null && (cases.length === 0 || !isExplained);
+  const caveats = flattenLines(
+    describeHangs(checkReportsIn(displayed).flatMap(({ traces }) => traces)),
+    "targets" in displayed && describeUncheckedCode(displayed),
+  );
   return {
     cases: needsOverallCase ? [...cases, overallCase] : cases,
     errors,
     durationMs,
-    caveat: "targets" in displayed ? describeUncheckedCode(displayed) : undefined,
+    caveat: caveats.length === 0 ? undefined : caveats.join("; "),
   };
 };
 

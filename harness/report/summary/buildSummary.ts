@@ -2,6 +2,7 @@ import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
 import { joinNames, pluralize } from "../../common/text.ts";
 import { overallVerdict } from "../../common/verdict.ts";
 import { displaying } from "../display.ts";
+import { describeHangs } from "../hangs.ts";
 import { flattenLines, type Lines } from "../lines.ts";
 import { untakenActionNames } from "../projectCoverage.ts";
 import { declaresNoTraces, type ProjectReport, type RunReport } from "../report.ts";
@@ -12,7 +13,10 @@ import type { SummaryLine, SummaryRow, SummaryTable } from "./summaryTable.ts";
 
 /** Summarizes a run, with a row for each system that says what was compared with its code, or which checks failed. */
 export const buildSummary = displaying((report: RunReport): SummaryTable => ({
-  rows: report.targets.map((project) => buildRow(project, report)),
+  rows: report.targets.map((project) => {
+    const row = buildRow(project, report);
+    return { ...row, lines: [...line(undefined, describeHangs(project.check?.traces ?? [])), ...row.lines] };
+  }),
   notes: [
     // The evidence for a pass would only distract from a failure.
     ...(report.verdict === "conforms" ? [...modelNote(report), ...selfTestNote(report)] : []),

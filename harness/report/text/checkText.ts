@@ -9,6 +9,7 @@ import type {
 } from "../../check/checkReport.ts";
 import { hasOnlyPropertyViolations } from "../../check/result/propertyViolations.ts";
 import { MANY_RUNS } from "../../check/result/shownRuns.ts";
+import { describeHangs } from "../hangs.ts";
 import type { MultiSpecReport } from "../report.ts";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import { groupItems } from "../../common/collections.ts";
@@ -127,6 +128,7 @@ export const formatMultiSpecReport = displaying(
         verbose ? warnings : warnings.filter((warning) => isAcceptedViolation(warning) || isDoubt(warning)),
         verbose,
       ),
+      describeHangs(checks.flatMap(({ traces }) => traces)),
       `${pluralize(runs.length, "run")}, ${formatSeconds(durationMs)}`,
     );
   },
@@ -316,6 +318,7 @@ const formatSummary = (report: CheckReport, verbose: boolean): readonly string[]
     counts.silent ? [`${name} ${counts.silent}`] : [],
   );
   return flattenLines(
+    describeHangs(traces),
     `${pluralize(traces.length, "trace")}: ${count("conforms")} conform, ${count("diverges")} diverge${causeText}, ` +
       `${count("inconclusive")} inconclusive; ${sum("matched")} of ${pluralize(sum("events"), "event")} matched ` +
       `in ${pluralize(report.tlc.runs, "TLC run")}, ${formatSeconds(report.durationMs)}${cache.hits === 0 ? "" : cacheText}`,

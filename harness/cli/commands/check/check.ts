@@ -2,6 +2,7 @@ import type { Problem } from "../../../../traces/problem.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import type { CheckReport, TraceReport } from "../../../check/checkReport.ts";
 import { buildCheckReport, type ValidationResult } from "../../../check/result/validationResult.ts";
+import { requireStep } from "../../../check/result/takenSteps.ts";
 import { finalVerdicts } from "../../../check/result/doubtedRuns.ts";
 import { writeVerdicts } from "../../../check/result/verdictsFile.ts";
 import { MANY_RUNS } from "../../../check/result/shownRuns.ts";
@@ -48,6 +49,8 @@ export interface CheckOptions extends InputOptions, CoverageOptions {
   readonly witness?: string;
   /** Set by `explain`, which concerns single runs and therefore ignores `mustReach`. */
   readonly isExplaining?: boolean;
+  /** Set if these are only some runs of a test suite. Others may meet `mustReach`, and take a step. */
+  readonly isPartOfSuite?: boolean;
   /** Set for tests, whose failures must be quick: no correction, other order or change of the config file is tried. */
   readonly skipsTrials?: boolean;
 }
@@ -243,6 +246,7 @@ const checkGrowingLogs: CheckCommand = async (paths, options, context) => {
   const pendingCodes = [
     "INC062",
     "VAC012",
+    "INC066",
     "VAC014",
     ...(needsRunRecords(opened.spec.declarations) ? ["CFG074"] : []),
   ];
@@ -258,12 +262,20 @@ const toShardReport = (report: CheckReport, shard: Shard): CheckReport => ({
   warnings: report.warnings.filter(({ code }) => !code.startsWith("VAC") || code === "VAC019"),
 });
 
-/** Builds the command result for a report, which may have been combined from several shards. */
+/**
+ * Builds the command result for a report, which may have been combined from several shards. A single shard does not
+ * need a step, because another shard may have one.
+ */
 export const toCheckResult = (
   baseReport: CheckReport,
-  { strict = false, verbose = false }: Pick<CheckOptions, "strict" | "verbose">,
+  {
+    strict = false,
+    verbose = false,
+    isPartOfSuite = false,
+  }: Pick<CheckOptions, "strict" | "verbose" | "isPartOfSuite">,
 ): CommandResult<CheckReport> => {
-  const report = { ...baseReport, ...(strict && { strict }) };
+  const isWhole = baseReport.shard === undefined && !isPartOfSuite;
+  const report = { ...(isWhole ? requireStep(baseReport) : baseReport), ...(strict && { strict }) };
   const verdicts = report.traces.map(({ verdict }) => verdict);
   // A shard may be empty, because there can be more shards than traces.
   if (report.shard !== undefined && verdicts.length === 0) verdicts.push("conforms");

@@ -2,6 +2,7 @@ import { rm } from "node:fs/promises";
 import { traceProblem } from "../../../../traces/format/codes.ts";
 import { groupBy } from "../../../../traces/groupBy.ts";
 import type { Problem } from "../../../../traces/problem.ts";
+import { conformWithoutSteps } from "../../../check/result/takenSteps.ts";
 import { formatErrors, joinLines } from "../../../report/lines.ts";
 import { applyAcknowledgements } from "../../../common/warnings.ts";
 import { catchProblems } from "../../session/command.ts";
@@ -24,6 +25,8 @@ export interface TestRequest {
   /** All traces of the test, in the order in which they were started. */
   readonly traces: readonly RecordedFile[];
   readonly mayBeEmpty?: boolean | undefined;
+  /** Set if the caller requires a step of the whole suite, so that one test may check only the initial state. */
+  readonly mayBeStepless?: boolean;
 }
 
 export interface TestResponse {
@@ -82,6 +85,7 @@ export class CheckHost {
     directory,
     traces: files,
     mayBeEmpty = false,
+    mayBeStepless = mayBeEmpty,
   }: TestRequest): Promise<TestResponse> {
     if (files.length === 0 && !mayBeEmpty)
       return failedResponse("the test recorded no trace, so nothing was validated");
@@ -92,37 +96,43 @@ export class CheckHost {
     const verdicts: string[] = [];
     const warnings: [problems: readonly Problem[], specFile: string][] = [];
     const projects: WarmProject[] = [];
+    let events = 0;
     const systems = groupBy(traces, ({ header, options }) => JSON.stringify([header.spec, options]));
     for (const system of systems.values()) {
       const [{ header, options }] = system;
       // A node may stay idle, as long as its system takes a step.
       const recorded = system.filter((trace) => !isEmpty(trace));
+      const noStep = `the test recorded no step of ${header.spec}, so nothing was validated`;
       if (recorded.length === 0) {
-        if (!mayBeEmpty)
-          failures.push(`the test recorded no step of ${header.spec}, so nothing was validated`);
+        if (!mayBeEmpty) failures.push(noStep);
         continue;
       }
       const siblings = traces.filter((trace) => !isEmpty(trace) && targetOf(trace) === targetOf(system[0]));
       const opened = await catchProblems(() => this.#projects.open(directory, header.spec, options));
       if (!opened.ok) return errorResponse(opened.problems, { isUnavailable: true });
+      let hasStep = false;
       for (const project of opened.value) {
         projects.push(project);
         const isSplit = areSplitBySettings(siblings, project.mergeSettings);
-        const outcomes = [reportDoubts(isSplit ? [settingsWarning(test)] : [], project)];
+        const groups = [];
         for (const group of groupTestTraces(recorded, project.mergeSettings))
-          outcomes.push(await validateGroup(group, project, test));
-        for (const outcome of outcomes) {
+          groups.push(await validateGroup(group, project, test));
+        if (!conformWithoutSteps(groups.flatMap(({ reports }) => reports))) hasStep = true;
+        else if (!mayBeStepless) failures.push(noStep);
+        for (const outcome of [reportDoubts(isSplit ? [settingsWarning(test)] : [], project), ...groups]) {
           failures.push(...outcome.failures);
           verdicts.push(...outcome.verdicts);
           warnings.push([outcome.warnings, project.opened.project.specFile]);
         }
       }
+      // Clients find out from this count whether all examples of a test were empty.
+      if (hasStep) events += system.reduce((sum, trace) => sum + trace.events.length, 0);
     }
     const reason = (["diverges", "inconclusive"] as const).find((verdict) => verdicts.includes(verdict));
     return {
       passed: failures.length === 0,
       ...(failures.length > 0 && { reason: reason ?? "other" }),
-      events: traces.reduce((sum, { events }) => sum + events.length, 0),
+      events,
       text: [...new Set(failures)].join("\n\n"),
       warnings: warnings.flatMap((args) => this.#selectNewWarnings(...args)).join("\n"),
       inputs: [...new Set(projects.flatMap(({ inputs }) => inputs))],
@@ -173,12 +183,11 @@ const validateGroup = async ({ readings, order }: TraceGroup, project: WarmProje
   );
   for (const run of results.flatMap((result) => result.runs))
     if (run.jointFile !== undefined && !failed.includes(run)) await rm(run.jointFile, { force: true });
+  const reports = runs.flatMap(({ report }) => report.traces);
   return {
+    reports,
     failures: [...doubts.failures, ...(await Promise.all(failed.map((run) => formatFailure(run, project))))],
-    verdicts: [
-      ...doubts.verdicts,
-      ...runs.flatMap(({ report }) => report.traces.map(({ verdict }) => verdict)),
-    ],
+    verdicts: [...doubts.verdicts, ...reports.map(({ verdict }) => verdict)],
     warnings: [...doubts.warnings, ...runs.flatMap(({ report }) => report.warnings)],
   };
 };

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { parseJson } from "../../../../traces/format/parseJson.ts";
 import type { DriverReference, Project } from "../../config/project.ts";
-import type { Problem, Result } from "../../../../traces/problem.ts";
+import { failure, type Problem, type Result } from "../../../../traces/problem.ts";
 import { leafOccurrences } from "../../../spec/actions/actionContext.ts";
 import type { StateGraph } from "../../../replay/graph/stateGraph.ts";
 import {
@@ -17,6 +17,7 @@ import {
   writeSuite,
   type WrittenSuite,
 } from "../../../replay/emit/writeSuite.ts";
+import { NO_ENABLED_STEP } from "../../../replay/replayVerdict.ts";
 import type { Suite } from "../../../replay/emit/suite.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { flagWords, quoteCommand } from "../../../common/text.ts";
@@ -70,9 +71,15 @@ export const emitSuite = async (
   return writeSuite(suite, { directory, runner: runnerText(name, directory, driver) });
 };
 
-/** Writes a graph to a JSON file. */
+/** Writes a graph to a JSON file, unless it has no transition: the test of a client would then compare no step. */
 export const emitGraph = async (file: string, input: EmitInput): Promise<Result<WrittenSuite>> =>
-  writeGraphJson(await buildGraphSuite(file, input), file);
+  input.graph.edges === 0 && input.graph.isUnexplored === undefined
+    ? failure({
+        ...NO_ENABLED_STEP,
+        file,
+        message: "not written, because no step is enabled in any initial state of the model",
+      })
+    : writeGraphJson(await buildGraphSuite(file, input), file);
 
 /**
  * Returns the content that `emitGraph` would write, or null if the graph is truncated or too large for a

@@ -20,10 +20,16 @@ import type { ReplayJob } from "./random.ts";
 
 /** Runs `tla-conformance replay --path STEPS`. */
 export const replayTypedPath = async (text: string, job: ReplayJob): Promise<CommandResult> => {
-  const result = await replaySteps(text, job);
+  const result = withdrawEmptyPass(await replaySteps(text, job));
   const report = { ...(await addReplaySides(result, job)), ...translatedSpecKey(job.spec) };
   return { json: report, text: formatPathReport(report), exitCode: exitCode([report.verdict], []) };
 };
+
+/** An empty path reproduces a failure in the initial state, but its pass says nothing about any action. */
+const withdrawEmptyPass = (report: PathReport): PathReport =>
+  report.verdict === "conforms" && report.steps.length === 1
+    ? { ...report, verdict: "inconclusive" }
+    : report;
 
 /** Explores only the states on the path, unless the whole graph is cached or may give another result. */
 const replaySteps = async (text: string, job: ReplayJob): Promise<PathReport> => {

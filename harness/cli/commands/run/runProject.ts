@@ -22,6 +22,7 @@ import { runBoth } from "./schedule.ts";
 import { undecidedMutantWarnings } from "./untestedDriver.ts";
 import { testModels } from "./testModels.ts";
 import { NO_MUTANTS, testMutants } from "./testMutants.ts";
+import { unreadLogProblems } from "./unreadLogs.ts";
 import { collectTraces, NOT_VALIDATED, validateProject, type ProjectValidation } from "./validateProject.ts";
 import {
   hasRunsToValidate,
@@ -84,6 +85,7 @@ export const runProject = async (
       typeProblems,
       tests.problems,
       validation.problems,
+      unreadLogProblems(project),
       selfTestProblems,
       mutantDoubts,
     ].flat();

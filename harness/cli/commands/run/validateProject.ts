@@ -14,6 +14,7 @@ import {
   type ValidationResult,
 } from "../../../check/result/validationResult.ts";
 import { finalVerdicts, unvalidatedRunProblems } from "../../../check/result/doubtedRuns.ts";
+import { conformWithoutSteps, requireStep } from "../../../check/result/takenSteps.ts";
 import { writeVerdicts } from "../../../check/result/verdictsFile.ts";
 import { listRotatedFiles, unlistedRotationProblem } from "../../../check/stream/logListing.ts";
 import { missingLogProblems } from "../../../check/validate/negativeRuns.ts";
@@ -159,7 +160,9 @@ const validateFiles = async (
   };
   const { mustReach, ...report } = await quoteReport(unquoted, session.startedAt, startedAt);
   const traces = report.traces.filter(({ expected }) => expected === undefined);
-  const verdict = overallVerdict(traces.map((trace) => trace.verdict));
+  const verdict = conformWithoutSteps(traces)
+    ? "inconclusive"
+    : overallVerdict(traces.map((trace) => trace.verdict));
   settings.announce({ check: { ...report, traces, verdict } });
   const checked = { runs, traces: validation.traces };
   const positive = final.traces.filter(({ outcome }) => outcome.report.expected === undefined);
@@ -176,7 +179,7 @@ const validateFiles = async (
     badTraces: tallyNegativeTraces(report.traces),
     ...remarks,
     spec,
-    problems: distinctProblems([...problems, ...report.errors]),
+    problems: distinctProblems([...problems, ...requireStep(report).errors]),
     traceOf: async (name) =>
       reordered.get(name) ??
       quickResult.reordered.get(name) ??

@@ -5,6 +5,7 @@ import { commandLine, formatTable, joinNames, pluralize } from "../../../common/
 import type { Verdict } from "../../../common/verdict.ts";
 import { check } from "../../commands/check/check.ts";
 import type { CommandContext, CommonOptions } from "../../session/options.ts";
+import { toRelativePath } from "../initCommand.ts";
 import { literal, pathText } from "./code.ts";
 import type { Draft } from "./draft.ts";
 import type { Findings } from "./findings.ts";
@@ -44,6 +45,9 @@ const TRIAL_TIMEOUT = "30";
 const MERGE_DOUBT =
   "each file is validated as a run of its own; if they are the logs of the processes of one run, set merge: true";
 
+/** Matches the comments with which a template suggests `traces`. */
+const TRACES_HINT = /^ *\/\/ (?:Stored traces|traces:)/;
+
 /** Validates the sample with the draft. The verdict never changes the draft, because the sample may have a bug. */
 export const propose = async (draft: Draft, setup: TrialSetup): Promise<Proposal> => {
   const { log, format, records, isWhole, findings, samples, additions } = draft;
@@ -57,7 +61,8 @@ export const propose = async (draft: Draft, setup: TrialSetup): Promise<Proposal
       : await validateSample(sample, draft, setup);
   const unsure = [...findings.unsure, ...(mayMerge ? [MERGE_DOUBT] : [])];
   const config = draft.render([
-    ...setup.settings,
+    ...setup.settings.filter((line) => !TRACES_HINT.test(line)),
+    `  traces: [${literal(toRelativePath(log))}],`,
     ...(mayMerge ? [`  // merge: true, // unsure: ${MERGE_DOUBT}`] : []),
   ]);
   const report = { log, format, records, isWhole, ...findings, unsure, config, verdict };

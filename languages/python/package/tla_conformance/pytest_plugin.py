@@ -36,9 +36,15 @@ class _Test:
     validated_lines: list[int] | None = None
     errors: list[BaseException] = field(default_factory=list)
 
-    def validate(self, traces: TraceFactory) -> None:
+    def validate(self, traces: TraceFactory, *, awaits_steps: bool = False) -> None:
+        """With `awaits_steps`, traces that have no step yet are left for later."""
         self.validated_lines = traces._line_counts()
+        had_failed = traces._has_failed
         verdict = traces._check(may_be_empty=False)
+        is_early = awaits_steps and not verdict.passed and not verdict.events
+        if is_early and traces._check(may_be_empty=True).passed:
+            self.validated_lines, traces._has_failed = None, had_failed
+            return
         if not verdict.passed:
             error = pytest.fail.Exception(verdict.text, pytrace=False)
             self.failures.append(Failure(verdict, error))
@@ -128,7 +134,7 @@ def pytest_runtest_call(item: pytest.Item) -> None:
         pytest.fail(failure, pytrace=False)
     # A fixture may record all steps in its teardown, for example from a log.
     if test.traces and (any(test.traces._line_counts()) or not test.has_teardown):
-        test.validate(test.traces)
+        test.validate(test.traces, awaits_steps=test.has_teardown)
 
 
 @pytest.hookimpl(trylast=True)

@@ -124,11 +124,11 @@ export class WarmProject {
   async check(files: readonly string[]): Promise<CommandResult<CheckReport>> {
     this.#checkCount += 1;
     if (this.#checkCount % CHECKS_PER_LOAD === 0) await this.unload();
-    // `mustReach` and `mustReject` concern all runs of a project together.
+    // `mustReject` concerns all runs of a project together.
     const project = { ...this.opened.project, mustReject: undefined };
     const options = {
       ...this.options,
-      isExplaining: true,
+      isPartOfSuite: true,
       skipsTrials: true,
       ...(files.length > 1 && { merge: true }),
     };

@@ -33,7 +33,7 @@ export default {
 };`;
 
 const FILES = {
-  "Small.cfg": "INIT Init\nNEXT Next\nCONSTANT Amount = {4, 5, 6, 7}\n",
+  "Small.cfg": "INIT Init\nNEXT Next\nCONSTANT Amount = {4, 5, 6, 7}\nCHECK_DEADLOCK FALSE\n",
   "driver.mjs": `${PERFORM}
 export default {
   initial: (state) => state,

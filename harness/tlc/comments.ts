@@ -15,18 +15,27 @@ export const withoutComments = (code: string): string => {
   COMMENT_OR_STRING.lastIndex = 0;
   for (let match = COMMENT_OR_STRING.exec(code); match !== null; match = COMMENT_OR_STRING.exec(code)) {
     if (match[0].startsWith('"')) continue;
-    if (match[0] === "(*") COMMENT_OR_STRING.lastIndex = findCommentEnd(code, match.index);
+    if (match[0] === "(*") COMMENT_OR_STRING.lastIndex = findCommentEnd(code, match.index) ?? code.length;
     text += code.slice(end, match.index) + blankOut(code.slice(match.index, COMMENT_OR_STRING.lastIndex));
     end = COMMENT_OR_STRING.lastIndex;
   }
   return text + code.slice(end);
 };
 
-/**
- * Returns the end of a block comment. Comments may nest, and as in TLC an unterminated one extends to the end
- * of the file.
- */
-const findCommentEnd = (text: string, start: number): number => {
+/** Returns the offset of a block comment that is never closed. */
+export const findUnclosedComment = (code: string): number | undefined => {
+  const starts = new RegExp(COMMENT_OR_STRING);
+  for (let match = starts.exec(code); match !== null; match = starts.exec(code)) {
+    if (match[0] !== "(*") continue;
+    const end = findCommentEnd(code, match.index);
+    if (end === undefined) return match.index;
+    starts.lastIndex = end;
+  }
+  return undefined;
+};
+
+/** Returns the end of a block comment, or undefined if it is never closed. Comments may nest. */
+const findCommentEnd = (text: string, start: number): number | undefined => {
   const delimiters = /\(\*|\*\)/g;
   delimiters.lastIndex = start;
   let depth = 0;
@@ -34,5 +43,5 @@ const findCommentEnd = (text: string, start: number): number => {
     depth += delimiter[0] === "(*" ? 1 : -1;
     if (depth === 0) return delimiters.lastIndex;
   }
-  return text.length;
+  return undefined;
 };

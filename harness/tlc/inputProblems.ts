@@ -22,11 +22,6 @@ export const inputProblems = (message: ToolMessage, run: RunDetails): readonly P
     const mapping = PROBLEM_MAPPINGS.find(({ messageCodes }) => messageCodes.includes(cause.code));
     if (mapping !== undefined) return [toProblem(mapping, cause, run)];
   }
-  // TLC's cfg parser dereferences a null token after its lexer has failed on a character.
-  if (message.text.includes('"tt.image" is null')) {
-    const description = "the cfg contains a character that TLC cannot read";
-    return [{ code: "CFG032", file: run.config, message: description, repair: NON_LATIN1_FIX }];
-  }
   return incompatibleLibraryProblems(message, run);
 };
 
@@ -114,8 +109,15 @@ const toProblem = (mapping: ProblemMapping, { text }: ToolMessage, run: RunDetai
     line: line === undefined ? undefined : Number(line),
     repair: mapping.repair,
     ...(mapping.code === "CFG033" && describeMissingConstant(text)),
+    ...(text.includes(UNREADABLE_TOKEN) && {
+      message: "the cfg contains a character that TLC cannot read",
+      repair: NON_LATIN1_FIX,
+    }),
   };
 };
+
+/** Part of the message of Conf_CfgTokens.java. */
+const UNREADABLE_TOKEN = "a string that it can read";
 
 const describeMissingConstant = (text: string): Pick<Problem, "message" | "repair"> | undefined => {
   const name = /\bconstant parameter (\w+) /.exec(text)?.[1];

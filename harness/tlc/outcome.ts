@@ -33,6 +33,8 @@ export type TlcOutcome =
        * same as `violationKind`.
        */
       readonly name: string;
+      /** Why TLC could not print the whole counterexample. There are then no states. */
+      readonly printFailure?: string;
     })
   /** TLC could not evaluate an expression of the spec. */
   | (ErrorReport & { readonly kind: "evaluation" })
@@ -55,7 +57,7 @@ type StopCause = Exclude<TlcRun["ended"], "finished"> | "unknown";
  */
 export const classifyRun = (run: TlcRun): TlcOutcome => {
   if (run.problems !== undefined) return { kind: "inputError", problems: run.problems };
-  const violation = findViolation(run.messages);
+  const violation = findViolation(run);
   if (violation !== undefined) return violation;
   if (run.ended !== "finished")
     return { kind: "stopped", stopCause: run.ended, message: stoppedMessage(run, run.ended) };
@@ -83,15 +85,50 @@ const VIOLATIONS: ReadonlyMap<number, ViolationKind> = new Map([
   [CODE.possibleUnsatisfied, "postcondition"],
 ]);
 
-const findViolation = (messages: readonly ToolMessage[]): TlcOutcome | undefined => {
+const findViolation = (run: TlcRun): TlcOutcome | undefined => {
+  const { messages } = run;
   for (const [index, message] of messages.entries()) {
     const violationKind = violationKindOf(message);
     if (violationKind === undefined) continue;
     const name = extractName(message.text) ?? violationKind;
-    return { kind: "violated", violationKind, name, ...buildErrorReport(message, messages.slice(index + 1)) };
+    const laterMessages = messages.slice(index + 1);
+    const violation = {
+      kind: "violated",
+      violationKind,
+      name,
+      ...buildErrorReport(message, laterMessages),
+    } as const;
+    const printFailure = findPrintFailure(laterMessages, run);
+    // The states that were printed need not include the violation.
+    return printFailure === undefined ? violation : { ...violation, states: [], printFailure };
   }
   return undefined;
 };
+
+/** Returns the error or the interruption that came between the start of a counterexample and its end. */
+const findPrintFailure = (laterMessages: readonly ToolMessage[], run: TlcRun): string | undefined => {
+  const start = laterMessages.findIndex(({ code }) => COUNTEREXAMPLE_HEADERS.includes(code));
+  if (start < 0) return undefined;
+  const end = laterMessages
+    .slice(start)
+    .find((message) =>
+      isError(message)
+        ? !COUNTEREXAMPLE_HEADERS.includes(message.code)
+        : COUNTEREXAMPLE_ENDS.includes(message.code),
+    );
+  if (end === undefined) return run.ended === "finished" ? undefined : stoppedMessage(run, run.ended);
+  return PRINT_FAILURES.includes(end.code) ? toOneLineMessage(errorMessage(end)) : undefined;
+};
+
+const COUNTEREXAMPLE_ENDS: readonly number[] = [CODE.stuttering, CODE.backToState, CODE.stats, CODE.finished];
+
+const PRINT_FAILURES: readonly number[] = [
+  CODE.general,
+  CODE.stackOverflow,
+  CODE.outOfMemory,
+  CODE.nextStateNotRecovered,
+  CODE.initialStateNotRecovered,
+];
 
 /**
  * Returns the kind of violation that a message reports. A failed Assert is either a top-level error or the

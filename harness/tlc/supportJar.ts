@@ -22,6 +22,8 @@ import {
   LOADING_PATCHES,
   NO_PORTS_PATCH,
   PATCHES,
+  SYMMETRY_PATCHES,
+  WHOLE_CFG_PATCH,
 } from "./patches/patches.ts";
 import { bundledJarPath } from "./program.ts";
 import { listStatefulClasses, STATEFUL_CLASSES_ENTRY } from "./resident/statefulClasses.ts";
@@ -59,6 +61,8 @@ const OTHER_PATCHES = [
   OVERRIDES_PATCH,
   OBSERVER_PATCH,
   NO_PORTS_PATCH,
+  WHOLE_CFG_PATCH,
+  ...SYMMETRY_PATCHES,
   ...COVERAGE_PATCHES,
 ];
 

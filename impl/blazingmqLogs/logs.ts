@@ -5,6 +5,7 @@ import { electionEvents } from "./events/electionEvents.ts";
 import { ledgerEvents } from "./events/ledgerEvents.ts";
 import { parseLogLine, type BrokerLine } from "./lines/logLine.ts";
 import { buildCluster } from "./processes/buildCluster.ts";
+import { isLegacy } from "./processes/cluster.ts";
 import { LEGACY_MODE, planStateCheck } from "./plan/stateCheck.ts";
 import { buildTimeline } from "./timeline/timeline.ts";
 
@@ -76,8 +77,8 @@ const clusterStateConfig = {
     const cluster = buildCluster(lines as readonly BrokerLine[]);
     const stateCheck = planStateCheck(cluster);
     // The timeline of the elections describes the run. This one is the subject of the doubt VAC019.
-    if (stateCheck.protocol === undefined)
-      return { events: [], timeline: [{ text: stateCheck.description, at: [] }] };
+    const text = isLegacy(cluster) ? LEGACY_MODE : stateCheck.description;
+    if (stateCheck.protocol === undefined) return { events: [], timeline: [{ text, at: [] }] };
     return { events: ledgerEvents(cluster, stateCheck), timeline: buildTimeline(cluster, stateCheck) };
   }) satisfies SystemConfig["fromRun"],
   lateEvents: true,

@@ -34,7 +34,6 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   CFG046: ["a deadline in the config file is invalid", "Give either `steps` or `ms`, for a PROPERTY such as `P ~> Q`."],
   CFG050: ["SYMMETRY or VIEW is ignored when the state graph is built (warning)", "If only the VIEW makes the model finite, add a CONSTRAINT."],
   CFG051: ["distributed TLC does not reliably check a section of the cfg", "Omit `--distributed`, or move the section to another cfg."],
-  CFG052: ["TLC did not check for deadlocks (warning)", "Add `CHECK_DEADLOCK TRUE` to the cfg, or `CHECK_DEADLOCK FALSE` if the model may terminate."],
   CFG053: ["this TLC lacks a cfg keyword that cannot change the verdict, so it is ignored (warning)", "To use the keyword, run `doctor --install-tlc`."],
   CFG060: ["the config file cannot be loaded or is invalid", "Fix the key or line that the message names."],
   CFG061: ["the config file declares an unknown action", "In `silent` and `compose`, name actions of the next-state relation."],

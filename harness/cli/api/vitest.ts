@@ -209,8 +209,8 @@ const groupByProject = async (files: readonly string[], options: CheckOptions) =
 };
 
 /**
- * Checks the traces of all tests, for what no single test decides: whether there is any step, `mustReach`, vacuity, coverage, steps outside
- * any test, and a divergence that a retry, a skip or `test.fails` has hidden.
+ * Checks the traces of all tests, for what no single test decides: whether there is any step, `mustReach`, vacuity,
+ * coverage, steps outside any test, and a divergence that a retry, a skip or `test.fails` has hidden.
  */
 const summarize = async (
   files: readonly string[],

@@ -37,7 +37,7 @@ Refinement == Abstract!Spec
 const runWith = async (properties: string, config: object, ...args: readonly string[]) => {
   const files = {
     ...FILES,
-    "Seats.cfg": `INIT Init NEXT Next INVARIANT Bounded\nPROPERTIES ${properties}`,
+    "Seats.cfg": `INIT Init NEXT Next CHECK_DEADLOCK FALSE INVARIANT Bounded\nPROPERTIES ${properties}`,
     "conformance.config.json": JSON.stringify({ spec: "Seats.tla", cfg: "Seats.cfg", ...config }),
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(root, name), text);

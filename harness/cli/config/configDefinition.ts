@@ -89,6 +89,10 @@ const Model = Schema.Union([
       Schema.Struct({ generated: Schema.Int, distinct: Schema.Int, depth: Schema.optionalKey(Schema.Int) }),
       "The expected numbers of `generated` and `distinct` states, and optionally the search `depth`.",
     ),
+    checkDeadlock: optional(
+      Schema.Boolean,
+      "Whether a deadlock is a violation. Default: `CHECK_DEADLOCK` in the cfg, otherwise true, but false for a Quint spec.",
+    ),
     spec: optional(Name, "A module that extends the spec, to be checked in its place."),
     quint: optional(Quint, "For a Quint spec: the options in which this model differs from the system."),
     maxSteps: optional(

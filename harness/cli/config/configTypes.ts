@@ -36,6 +36,11 @@ export type ModelConfig =
         readonly distinct: number;
         readonly depth?: number;
       };
+      /**
+       * Whether a deadlock is a violation. Default: `CHECK_DEADLOCK` in the cfg, otherwise true, but false for a Quint
+       * spec.
+       */
+      readonly checkDeadlock?: boolean;
       /** A module that extends the spec, to be checked in its place. */
       readonly spec?: string;
       /** For a Quint spec: the options in which this model differs from the system. */

@@ -48,6 +48,10 @@ export const renderCfg = (behaviour: string, model: SpecModel): string => {
         (name) => `\\* INVARIANT ${name}`,
       ),
     ),
+    ...section(
+      ["A state without a step fails model checking. If the spec may end, remove the \\* below."],
+      ["\\* CHECK_DEADLOCK FALSE"],
+    ),
     "",
   ].join("\n");
 };

@@ -108,7 +108,10 @@ test("warns about a cfg that assigns an undeclared constant", async () => {
 
 test("accepts a cfg in a different directory from the spec", async () => {
   const cfgDir = await mkdtemp(path.join(tempDir, "cfgs-"));
-  const cfg = await write(path.join(path.basename(cfgDir), "Other.cfg"), "INIT Init\nNEXT Next\n");
+  const cfg = await write(
+    path.join(path.basename(cfgDir), "Other.cfg"),
+    "INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n",
+  );
   const result = await callCli(["model", "--spec", path.join(tempDir, "Ticker.tla"), "--cfg", cfg]);
   expect([result.code, result.out]).toEqual([0, expect.stringContaining("conforms")]);
 });

@@ -30,6 +30,6 @@ test("prints a message that ends with a newline permanently and in full", () => 
   const [terminal, file] = [createOutput(true), createOutput(false)];
   for (const { output } of [terminal, file])
     createProgress(output).show("copy this long command line:\nls\n");
-  expect(terminal.written[0]).toMatch(/ s\] copy this long command line:\nls\n$/);
-  expect(file.written[0]).toMatch(/ s\] copy this long command line:\nls\n$/);
+  expect(terminal.written[0]).toMatch(/ s\] copy this long command line:\n +ls\n$/);
+  expect(file.written[0]).toMatch(/ s\] copy this long command line:\n +ls\n$/);
 });

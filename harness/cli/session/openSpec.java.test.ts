@@ -23,9 +23,9 @@ Fill == level < Top /\ level' = level + 1
 Next == Fill
 ====`,
   "Other.tla": "---- MODULE Other ----\nEXTENDS Tank\nSmall == 2\n====",
-  "Defined.cfg": "INIT Init NEXT Next CONSTANT Top <- Small",
-  "Plain.cfg": "INIT Init NEXT Next CONSTANT Top = 2",
-  "Assigning.cfg": "INIT Init NEXT Next CONSTANTS Top = 2 Logged = 1",
+  "Defined.cfg": "INIT Init NEXT Next CONSTANT Top <- Small CHECK_DEADLOCK FALSE",
+  "Plain.cfg": "INIT Init NEXT Next CONSTANT Top = 2 CHECK_DEADLOCK FALSE",
+  "Assigning.cfg": "INIT Init NEXT Next CONSTANTS Top = 2 Logged = 1 CHECK_DEADLOCK FALSE",
   "Violated.cfg": "INIT Init NEXT Next INVARIANT IsLow",
   "right.mjs": driver(2),
   "wrong.mjs": driver(1),

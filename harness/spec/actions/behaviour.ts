@@ -127,11 +127,11 @@ const restrictionProblem = ({ file, specification }: Cfg, description: string): 
   repair: "Express the conjunct in Init and Next, with a history variable if necessary, or remove it.",
 });
 
-/** Warns about the restrictions of the SPECIFICATION, which TLC 1.7 silently ignores (tlaplus#525). */
-export const ignoredConjunctProblems = (cfg: Cfg, model: SpecModel): readonly Problem[] => {
+/** Rejects a violation that TLC has found without regard to the restrictions of the SPECIFICATION. */
+export const ignoredConjunctProblems = (cfg: Cfg, model: SpecModel, violated: string): readonly Problem[] => {
   const { needsMonitor, unsupported } = translateRestrictions(cfg, model);
   if (restrictionsOf(cfg, model).state.length + unsupported.length === 0 && !needsMonitor) return [];
-  const message = `${cfg.specification ?? ""} has a conjunct such as []P, which TLC does not enforce: a counterexample may violate it`;
+  const message = `${cfg.specification ?? ""} has a conjunct such as []P, which TLC does not enforce, so its counterexample (${violated}) may not be a behaviour of the spec`;
   const repair =
     "Remove the conjunct. To restrict the behaviours, add P to Init and P' to Next; to check P, list it as an INVARIANT.";
   return [{ code: "CFG045", file: cfg.file, message, repair }];

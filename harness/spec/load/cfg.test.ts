@@ -1,5 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { assignmentText, modelValuesOf, parseCfg, withoutSections } from "./cfg.ts";
+import {
+  assignmentText,
+  modelValuesOf,
+  parseCfg,
+  textForTlc,
+  withOnlyProperty,
+  withoutSections,
+} from "./cfg.ts";
 import { configText } from "../generate/writeModule.ts";
 import { createModelValueNames } from "../generate/moduleText.ts";
 
@@ -15,7 +22,7 @@ const FULL_CFG = `\\* a comment with NEXT in it
 CONSTANTS
   Server = {s1, s2} Nil = Nil   \\* two on a line
   Max = 3  Low <- Two
-  Text = "a \\" \\* b (* c *) NEXT"
+  Text = "a \\" \\\\* b (* c *) NEXT"
   Op <- Other
   Len <- [Sequences]MyLen
 CONSTANT Flag = TRUE Pairs = {{s1}, {}}
@@ -45,6 +52,12 @@ test("withoutSections removes only the sections, and moves no other text", () =>
     text: 'CONSTANT A = {ALIAS, "ALIAS"} (* é ALIAS *)       \\* why\r\n       INVARIANT Low',
     newerKeywords: [],
   });
+});
+
+test("textForTlc has only the tokens, on their lines", () => {
+  const cfg = parse('\uFEFF(* é\r\n *)CONSTANT\u00a0S={"a\u00a0b"} \\* why\u2028INVARIANT\fLow;');
+  expect(textForTlc(cfg)).toBe('\nCONSTANT S = { "a\u00a0b" }\nINVARIANT Low\n');
+  expect(textForTlc(withOnlyProperty(cfg, "Live"))).toMatch(/Low\nPROPERTY Live\n$/);
 });
 
 describe("parseCfg", () => {
@@ -78,7 +91,7 @@ describe("parseCfg", () => {
       ["Nil", "value", "Nil", 5],
       ["Max", "value", "3", 6],
       ["Low", "operator", "Two", 6],
-      ["Text", "value", '"a \\" \\* b (* c *) NEXT"', 7],
+      ["Text", "value", '"a \\" \\\\* b (* c *) NEXT"', 7],
       ["Op", "operator", "Other", 8],
       ["Len", "operator", "MyLen", 9],
       ["Flag", "value", "TRUE", 10],
@@ -96,13 +109,12 @@ describe("parseCfg", () => {
       "  Phase = {INIT, NEXT}  Step = NEXT  Odd = 1_a",
       "(* a (* comment *) in a comment\n *) INIT Init \\* (* not one \r NEXT Next",
       'TYPE T TYPE_CONSTRAINT Inv CONSTANT INVARIANTS A CONSTANT Last = "";',
-      "(* without end INVARIANT B",
     ];
     const { constants, ...rest } = parse(`\uFEFF${lines.join("\r\n")}`);
     expect(rest).toMatchObject({ init: "Init", next: "Next", invariants: ["A"] });
     expect(constants.map((constant) => `${constant.line}: ${assignmentText(constant)}`)).toEqual([
       ...["1: Hash = [Ledger]{ a , 1 }", "1: Nat <- [Ledger]Few", "1: Inst!Max = 007", "1: \\oplus <- Plus"],
-      ...["2: Phase = { INIT , NEXT }", "2: Step = NEXT", "2: Odd = 1_a", '5: Last = ""'],
+      ...["2: Phase = { INIT , NEXT }", "2: Step = NEXT", "2: Odd = 1_a", '6: Last = ""'],
     ]);
   });
 
@@ -130,6 +142,12 @@ describe("parseCfg", () => {
     ["CONSTANT Set = {1, 2", 1, /not a valid cfg value/],
     ["CONSTANT Op <- Other 3", 1, /not a valid substitution/],
     ["CONSTANT Op <- [Module]", 1, /missing value/],
+    ["INIT A\n(* a (* b *)\nINVARIANT B", 2, /never closed/],
+    ["INIT A\rINVARIANT \u200bB", 2, /character U\+200B /],
+    ["CONSTANT Name = \u201ca\u201d", 1, /character \u201c \(U\+201C\)/],
+    ["CONSTANT N = 1;\nINVARIANT B", 1, /character ; /],
+    ["CONSTANT ? = 1", 1, /character \? /],
+    ['CONSTANT\nPath = "C:\\data"', 2, /backslash/],
   ])("rejects %j and reports the line", (text, line, message) => {
     const cfg = parseCfg("x.cfg", text);
     expect(cfg.ok).toBe(false);

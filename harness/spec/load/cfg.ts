@@ -1,5 +1,5 @@
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
-import { withoutComments } from "../../tlc/comments.ts";
+import { findUnclosedComment, withoutComments } from "../../tlc/comments.ts";
 
 /**
  * One entry of the CONSTANTS section: `name = value` or `name <- operator`, optionally for one module, as in
@@ -63,8 +63,10 @@ export interface CfgPosition {
 /** Parses a TLC cfg file. Syntax errors and duplicate sections are reported as CFG001, with file and line. */
 export const parseCfg = (file: string, text: string): Result<Cfg> => {
   const allTokens = tokenizeCfg(text);
-  // TLC ignores everything after a semicolon, so a semicolon at the end of the file is harmless.
+  // Plain TLC ignores everything after a semicolon, so some cfg files end with one.
   const tokens = allTokens.at(-1)?.text === ";" ? allTokens.slice(0, -1) : allTokens;
+  const unreadable = findUnreadableText(file, text, tokens);
+  if (unreadable !== undefined) return failure(unreadable);
   const sections = splitSections(tokens);
   const draft: Draft = { constants: [], lists: new Map(), positions: new Map(), checkDeadlock: null };
   const errors = sections.flatMap((section) => applySection(draft, section) ?? []);
@@ -94,6 +96,17 @@ export const parseCfg = (file: string, text: string): Result<Cfg> => {
     positions: draft.positions,
     checkDeadlock: draft.checkDeadlock,
   });
+};
+
+/**
+ * Returns the text that TLC gets in place of a cfg: our tokens on their original lines, separated by plain spaces.
+ * TLC must read every token, or its run fails (`WHOLE_CFG_PATCH`), so both have read the same entries.
+ */
+export const textForTlc = ({ text }: Cfg): string => {
+  const lines: (string[] | undefined)[] = [];
+  for (const token of tokenizeCfg(text))
+    if (token.text !== ";") (lines[token.line - 1] ??= []).push(token.text);
+  return Array.from(lines, (words = []) => `${words.join(" ")}\n`).join("");
 };
 
 /** Returns whether a cfg has one of the newer keywords. */
@@ -297,6 +310,47 @@ const namesOfToken = ({ kind, text }: CfgToken): readonly string[] => {
   return kind === "string" ? [text.slice(1, -1)] : [];
 };
 
+/** Finds text that hides entries from TLC, or that is hard to see in another error message. */
+const findUnreadableText = (file: string, text: string, tokens: readonly CfgToken[]): Problem | undefined => {
+  const problem = { code: "CFG001", file };
+  for (const { kind, text: word, line } of tokens) {
+    if (kind === "string" && !STRING.test(word))
+      return {
+        ...problem,
+        line,
+        message: "a string has a line break, or a backslash that TLC cannot read",
+        repair:
+          "Define the string in a module, where a backslash is written as \\\\, and use NAME <- Definition.",
+      };
+    if (kind === "symbol" && /[^ -~]|[;?]/.test(word))
+      return {
+        ...problem,
+        line,
+        message: `TLC cannot read the character ${describeCharacter(word)} outside a comment`,
+        repair: "Remove it, or replace it with the ASCII character that it resembles.",
+      };
+  }
+  const code = withPlainLineBreaks(text);
+  const offset = findUnclosedComment(code);
+  if (offset === undefined) return undefined;
+  return {
+    ...problem,
+    line: code.slice(0, offset).split("\n").length,
+    message: "this comment is never closed, so it hides the rest of the cfg",
+    repair: "End it with *). Comments nest, so each (* inside it needs its own *).",
+  };
+};
+
+const STRING = /^"(?:[^"\\\n\r]|\\[ntrf"\\])*"$/;
+
+const describeCharacter = (character: string): string => {
+  const codePoint = `U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, "0")}`;
+  return /\p{C}/u.test(character) ? codePoint : `${character} (${codePoint})`;
+};
+
+/** An editor may show any of these as a line break, which ends a comment. The text keeps its length. */
+const withPlainLineBreaks = (text: string): string => text.replace(/\r(?!\n)|[\u0085\u2028\u2029]/g, "\n");
+
 const cfgProblem = (file: string, { line, message }: CfgSyntaxError): Problem => ({
   code: "CFG001",
   file,
@@ -316,11 +370,11 @@ interface CfgToken {
 }
 
 const TOKEN =
-  /("(?:[^"\\]|\\[^])*")|(-?\d+(?![A-Za-z_0-9]))|([A-Za-z0-9_]+(?:![A-Za-z0-9_]+)*|\\[A-Za-z]+)|<-|<<|>>|\|->|\S/g;
+  /("(?:[^"\\]|\\[^])*")|(-?\d+(?![A-Za-z_0-9]))|([A-Za-z0-9_]+(?:![A-Za-z0-9_]+)*|\\[A-Za-z]+)|<-|<<|>>|\|->|\S/gu;
 
 /** Splits a cfg file into tokens, skipping comments and whitespace. */
 export const tokenizeCfg = (text: string): readonly CfgToken[] => {
-  const code = withoutComments(text);
+  const code = withoutComments(withPlainLineBreaks(text));
   let line = 1;
   let end = 0;
   return [...code.matchAll(TOKEN)].map(({ 0: token, 1: quoted, 2: number, 3: name, index }) => {

@@ -2,12 +2,7 @@ import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { closeName, failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { unfoldNamed, type ActionNames } from "../actions/actionNames.ts";
-import {
-  findBehaviour,
-  ignoredConjunctProblems,
-  restrictionExpressions,
-  type SpecFormula,
-} from "../actions/behaviour.ts";
+import { findBehaviour, restrictionExpressions, type SpecFormula } from "../actions/behaviour.ts";
 import { assignmentText, modelValuesOf, parseCfg, type Cfg, type CfgConstant } from "./cfg.ts";
 import { embeddedParts } from "./embedded.ts";
 import { migrateCfg } from "./migrateCfg.ts";
@@ -93,14 +88,9 @@ export const loadSpec = (source: SpecSource): Promise<Result<LoadedSpec>> =>
 /** The model cache returns the same object for unchanged modules. */
 const latestByModel = new WeakMap<SpecModel, { readonly parsed: ParsedSpec; readonly spec: LoadedSpec }>();
 
-/**
- * Returns warnings about cfg errors that TLC silently accepts: values for constants that the spec does not
- * have (CFG020), and conjuncts of the SPECIFICATION that it ignores (CFG045).
- */
+/** Returns warnings about values for constants that the spec does not have (CFG020), which TLC silently accepts. */
 export const findIgnoredCfgEntries = (source: SpecSource): Promise<Result<readonly Problem[]>> =>
-  withParsedSpec(source, (parsed) =>
-    success([...unknownConstantProblems(parsed), ...ignoredConjunctProblems(parsed.cfg, parsed.model)]),
-  );
+  withParsedSpec(source, (parsed) => success(unknownConstantProblems(parsed)));
 
 /** Parses a spec, whatever behaviour its cfg names. */
 export const parseSpec = (source: SpecSource): Promise<Result<SpecModel>> =>

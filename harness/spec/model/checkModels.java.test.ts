@@ -1,5 +1,6 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
+import fc from "fast-check";
 import { beforeAll, describe, expect, test } from "vitest";
 import { fixtureFile, withTempDir, createTestSession } from "../../check/fixtures/validate.ts";
 import { checkModels, type ModelCheckRequest } from "./checkModels.ts";
@@ -34,7 +35,8 @@ describe("checkModels", () => {
       request("not violated", "Slots", { violates: "Sane" }),
       request("through Set", "Laws", { ...LOW, through: ["Set"] }),
       request("through Give", "Laws", { ...LOW, through: ["Give"] }),
-      request("deadlock allowed", "Rests", { cfgFile: fixtureFile("Rests.cfg") }),
+      request("deadlock allowed", "Rests", { cfgFile: fixtureFile("Rests.never.cfg"), checkDeadlock: false }),
+      request("deadlock by default", "Rests"),
       request("deadlock expected", "Rests", {
         cfgFile: fixtureFile("Rests.never.cfg"),
         violates: "deadlock",
@@ -52,7 +54,7 @@ describe("checkModels", () => {
   test("reports the statistics of the first model at the top level", () => {
     expect(report).toMatchObject({ command: "model", ...STATISTICS, violated: null, counterexample: [] });
     expect(report.actions["Fill"]?.generated).toBeGreaterThan(0);
-    expect(report.tlc.runs).toBe(13);
+    expect(report.tlc.runs).toBe(14);
   });
 
   test.each([
@@ -65,6 +67,7 @@ describe("checkModels", () => {
     ["through Set", "conforms"],
     ["through Give", "diverges"],
     ["deadlock allowed", "conforms"],
+    ["deadlock by default", "diverges"],
     ["deadlock expected", "conforms"],
     ["lasso as expected", "conforms"],
     ["no lasso", "diverges"],
@@ -113,3 +116,86 @@ FailsToo == []<>(x = 0)`;
     expect(models.map(({ verdict }) => verdict)).toEqual(["diverges", "conforms", "conforms"]);
   }),
 );
+
+/** Checks one module with several cfg files. */
+const checkCfgs = (
+  body: string,
+  cfgs: readonly string[],
+  entry: Partial<ModelCheckRequest> = {},
+): Promise<ModelReport> =>
+  withTempDir((directory) => {
+    const specFile = path.join(directory, "Count.tla");
+    writeFileSync(specFile, `---- MODULE Count ----\nEXTENDS Naturals\nVARIABLE x\n${body}\n====\n`);
+    const requests = cfgs.map((text, index) => {
+      const cfgFile = path.join(directory, `${index}.cfg`);
+      writeFileSync(cfgFile, text);
+      return { name: String(index), specFile, cfgFile, ...entry };
+    });
+    return checkModels(requests, createTestSession(path.join(directory, "run")));
+  });
+
+test("a model's entry can ask for the deadlock check that its cfg turns off", async () => {
+  const body = "Init == x = 0\nNext == x = 0 /\\ x' = 1";
+  const report = await checkCfgs(body, ["INIT Init NEXT Next CHECK_DEADLOCK FALSE"], { checkDeadlock: true });
+  expect(report).toMatchObject({ verdict: "diverges", violated: "deadlock" });
+});
+
+test("a counterexample is refused if TLC has ignored a conjunct of the SPECIFICATION", async () => {
+  const body = String.raw`Spec == x = 0 /\ [][x' = (x + 1) % 4]_x /\ [](x < 2)
+Low == x < 2
+Typed == x < 4
+Leaves == <>(x = 1)`;
+  const sections = ["INVARIANT Low", "INVARIANT Typed", "PROPERTY Leaves"];
+  const { models, errors } = await checkCfgs(
+    body,
+    sections.map((section) => `SPECIFICATION Spec ${section}`),
+  );
+  expect(models.map(({ verdict }) => verdict)).toEqual([null, "conforms", "diverges"]);
+  expect(errors).toMatchObject([{ code: "CFG045" }]);
+});
+
+describe("a cfg with generated text between its words", () => {
+  const body = String.raw`CONSTANTS Limit, Name
+Init == x = 0
+Next == x < Limit /\ x' = x + 1
+Typed == x \in Nat /\ Name = "é"
+Low == x < 2`;
+  const WORDS =
+    'CONSTANTS Limit = 2 Name = "é" INIT Init NEXT Next CHECK_DEADLOCK FALSE INVARIANTS Typed Low'.split(" ");
+  const SEPARATORS = [
+    ..." \t\n\r\f\v\u0085\u00a0\u2003\u2028\u202f\u3000\ufeff".split(""),
+    ...[
+      "\r\n",
+      "\\* ж ? (* \n",
+      '(* " (* 😀 *) \\* *)',
+      "(*)*)",
+      "(*. --algorithm *)",
+      "\\* a\r",
+      "\\* a\u2028",
+    ],
+  ];
+  const generateCfgs = (separator: fc.Arbitrary<string>, numRuns: number): readonly string[] =>
+    fc
+      .sample(fc.array(separator, { minLength: WORDS.length, maxLength: WORDS.length }), { seed: 1, numRuns })
+      .map((separators) => WORDS.map((word, index) => `${separators[index] ?? ""}${word}`).join(""));
+
+  test("is checked whole if that text is white space or a comment", async () => {
+    const { models } = await checkCfgs(body, generateCfgs(fc.constantFrom(...SEPARATORS), 4));
+    expect(models.map(({ violated }) => violated)).toEqual(Array(4).fill("Low"));
+  });
+
+  test("is checked whole or refused if it has any other text", { tags: "nightly" }, async () => {
+    const character = fc.oneof(
+      fc.string({ unit: "binary-ascii", minLength: 1, maxLength: 2 }),
+      fc.string({ unit: "binary", minLength: 1, maxLength: 1 }),
+    );
+    const separator = fc.oneof(
+      { weight: 15, arbitrary: fc.constant(" ") },
+      character.map((text) => ` ${text} `),
+    );
+    const { models } = await checkCfgs(body, generateCfgs(separator, 300));
+    expect(new Set(models.map(({ verdict, violated }) => violated ?? verdict))).toEqual(
+      new Set(["Low", null]),
+    );
+  });
+});

@@ -53,13 +53,21 @@ export const compareWithExpectation = (
   return compareViolation(expected, outcome);
 };
 
+const DEADLOCK_ADVICE =
+  ". If the model may end in a state without a step, add CHECK_DEADLOCK FALSE to its cfg";
+
 const compareViolation = (
   { violates, through: requiredActions = [], lasso }: ModelExpectation,
-  { name, states, lassoTo }: Extract<TlcOutcome, { kind: "violated" }>,
+  { name, states, lassoTo, printFailure }: Extract<TlcOutcome, { kind: "violated" }>,
 ): ModelVerdict => {
-  if (violates === undefined) return divergesVerdict(`${name} is violated`);
-  if (violates !== name)
-    return divergesVerdict(`${name} is violated, but a violation of ${violates} was expected`);
+  const finding = name === "deadlock" ? "the spec deadlocks" : `${name} is violated`;
+  const failure =
+    printFailure === undefined ? "" : `. TLC could not print the counterexample: ${printFailure}`;
+  if (violates !== name) {
+    const expected = violates === undefined ? "" : `, but a violation of ${violates} was expected`;
+    return divergesVerdict(`${finding}${expected}${failure}${name === "deadlock" ? DEADLOCK_ADVICE : ""}`);
+  }
+  if (printFailure !== undefined) return { verdict: "inconclusive", reason: `${finding}${failure}` };
   const missing = requiredActions.filter(
     (requiredAction) => !states.some(({ action }) => action === requiredAction),
   );

@@ -4,7 +4,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import { loadSpec, type LoadedSpec, type SpecSnapshot } from "../load/loadSpec.ts";
 import { CFG_COPY, type SpecFiles } from "../load/loadModel.ts";
 import { createModuleDirectory, writeModules } from "../load/modules.ts";
-import { withoutSections, type Cfg } from "../load/cfg.ts";
+import { textForTlc, withoutSections, type Cfg } from "../load/cfg.ts";
 import { runDistributed, type DistributedRun } from "../../tlc/distributed/runDistributed.ts";
 import { parseStatistics, type TlcStatistics } from "../../tlc/statistics.ts";
 import { CODE } from "../../tlc/messages.ts";
@@ -20,6 +20,11 @@ import type { TlcSession } from "../../tlc/job.ts";
 import { conjunction, stateTuple, writeModule } from "../generate/writeModule.ts";
 import { createModelValueNames, valueText, type ModelValueNames } from "../generate/moduleText.ts";
 import { parseTlaValue } from "../values/valueParser.ts";
+
+export interface SearchSession extends TlcSession {
+  /** Whether a state without successors is a violation. */
+  readonly checkDeadlock: boolean;
+}
 
 /** The result of model checking one cfg with TLC. */
 export interface ExplorationResult {
@@ -48,7 +53,7 @@ export const toExplorationResult = (run: TlcRun): ExplorationResult => ({
  */
 export const exploreDistributed = async (
   source: SpecFiles,
-  session: TlcSession,
+  session: SearchSession,
   address: string,
 ): Promise<ExplorationResult> => {
   const spec = await loadSpec({ ...source, ...session });
@@ -106,7 +111,7 @@ export const unsupportedCfgSections = (cfg: Cfg): readonly Problem[] => {
 
 const runDistributedSearch = async (
   spec: LoadedSpec,
-  session: TlcSession,
+  session: SearchSession,
   address: string,
 ): Promise<DistributedRun> => {
   // The end of a counterexample is checked again, which needs its variables. Older versions of TLC reject both keywords.
@@ -118,11 +123,12 @@ const runDistributedSearch = async (
 /**
  * Copies the modules and the cfg of a spec, and returns the options for a TLC job that checks the copy with all workers.
  */
-export const prepareSearchJob = async ({ modules, cfg }: SpecSnapshot, session: TlcSession) => {
+export const prepareSearchJob = async ({ modules, cfg }: SpecSnapshot, session: SearchSession) => {
   const directory = await createModuleDirectory(session.runDir);
   // In distributed mode, the server only looks for the files in its working directory.
   const config = path.join(directory, CFG_COPY);
-  await writeFile(config, cfg.text);
+  // The session decides whether TLC checks for deadlock.
+  await writeFile(config, textForTlc(withoutSections(cfg, ["CHECK_DEADLOCK"])));
   const root = await writeModules(directory, modules);
   return {
     ...session,
@@ -130,9 +136,6 @@ export const prepareSearchJob = async ({ modules, cfg }: SpecSnapshot, session: 
     module: modules.extension === undefined ? root : path.join(directory, `${modules.extension}.tla`),
     classPath: modules.classPath,
     workers: session.jobs,
-    // Unlike TLC, check for deadlocks only if the cfg asks for it, because a bounded model may stop when it
-    // reaches its bounds.
-    checkDeadlock: cfg.checkDeadlock === true,
   };
 };
 
@@ -145,7 +148,7 @@ const UNEXPLAINED_FAILURE =
 const explainCounterexample = async (
   states: readonly CounterexampleState[],
   spec: LoadedSpec,
-  session: TlcSession,
+  session: SearchSession,
 ): Promise<TlcOutcome> => {
   const prefix = states.slice(0, Math.max(1, states.length - 1));
   // TLC explores at least two steps from the last of these states, which it printed earlier.
@@ -171,12 +174,12 @@ interface BoundedCheck {
 
 const runBoundedCheck = async (
   spec: LoadedSpec,
-  session: TlcSession,
+  session: SearchSession,
   { name, init, next, names = createModelValueNames() }: BoundedCheck,
 ): Promise<TlcRun> => {
   const { cfg, modules, specFile } = spec;
   const runDir = path.join(session.runDir, name);
-  const checkDeadlock = cfg.checkDeadlock === true;
+  const { checkDeadlock } = session;
   const files = await writeModule(spec, {
     runDir,
     names,
@@ -193,5 +196,5 @@ const runBoundedCheck = async (
   await writeModules(runDir, modules);
   const { classPath } = modules;
   const job = { ...session, ...files, runDir, classPath, workingDirectory: path.dirname(specFile) };
-  return runTlc({ ...job, workers: 1, isShortRun: true, checkDeadlock });
+  return runTlc({ ...job, workers: 1, isShortRun: true });
 };

@@ -4,6 +4,7 @@ import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.t
 import type { TlcJob } from "../job.ts";
 import { classifyRun } from "../outcome.ts";
 import { probeUnpatched } from "../probe.ts";
+import { parseStatistics } from "../statistics.ts";
 import { type Toolchain } from "../toolchain.ts";
 import { checkModule, isOldBuild, patched, unpatched } from "./fixtures/checkModule.ts";
 
@@ -90,6 +91,78 @@ Stays == [][FALSE]_x`;
 const checkRandomConstant = async (toolchain: Toolchain) =>
   (await check(RANDOM_CONSTANT, "INIT Init NEXT Next PROPERTY Stays", toolchain, { workers: 2 })).kind;
 
+/** Each way in which all workers get one large, unsorted set. The invariant or the property finds its corruption. */
+const SHARED_SETS = [
+  ["a bound symbol", "Next == \\E s \\in {Block(Size)} : Take(s)"],
+  ["the domain of a function", "Next == \\E f \\in {Block(Size) :> 1} : \\E s \\in DOMAIN f : Take(s)"],
+  [
+    "a lazy set",
+    "TakeAll(S) == x = {} /\\ S = S /\\ Take(UNION UNION S)\nNext == TakeAll({s \\in SUBSET {Block(Size)} : s # {}})",
+  ],
+  [
+    "a lazy function",
+    "At(f) == x = {} /\\ f = f /\\ Take(f[{}])\nNext == At([s \\in SUBSET {} |-> Block(Size)])",
+  ],
+  ["a register", "ASSUME TLCSet(1, Block(Size))\nNext == Take(TLCGet(1))"],
+] as const;
+
+const checkSharedSet = async (next: string, toolchain: Toolchain) => {
+  const body = `VARIABLES n, x
+Size == 3000
+Block(size) == {size - i : i \\in 0..(size - 1)}
+Init == n \\in 1..40 /\\ x = {}
+Take(s) == x = {} /\\ x' = s /\\ n' = n
+Whole == x = {} \\/ x = 1..Size
+${next}`;
+  const run = await checkModule(root, body, "INIT Init NEXT Next INVARIANT Whole", { toolchain, workers: 4 });
+  return [classifyRun(run).kind, parseStatistics(run).distinct];
+};
+
+/** The search stops at the first successor of 1. Its other successor cannot be computed. */
+const BROKEN_BRANCH = `VARIABLE x
+Init == x = 0
+Step == x < 2 /\\ (x' = x + 1 \\/ (x = 1 /\\ x' = Head(<<>>)))
+Next == Step
+Low == x < 2`;
+
+const checkBrokenBranch = (toolchain: Toolchain) =>
+  check(BROKEN_BRANCH, "INIT Init NEXT Next INVARIANT Low", toolchain);
+
+const RANDOM_OVERRIDES = `CONSTANTS Direct, Derived
+VARIABLE x
+Drawn == RandomElement(1..1000000)
+Other == RandomElement(1..1000000)
+Sum == Direct + Other
+Replaced == 0
+Copy == Derived
+Init == x = <<Direct, Derived, Replaced>>
+Next == x' = <<Direct, Derived, Replaced>>
+Agree == x = <<Drawn, Drawn + Other, Other>> /\\ Copy = Sum`;
+
+const checkRandomOverrides = async (toolchain: Toolchain, workers = 1) => {
+  const cfg =
+    "CONSTANTS Derived <- Sum Direct <- Drawn Replaced <- Other INIT Init NEXT Next INVARIANT Agree";
+  return (await check(RANDOM_OVERRIDES, cfg, toolchain, { workers })).kind;
+};
+
+const checkArity = (parameters: string, toolchain?: Toolchain) =>
+  check(
+    `---- MODULE Inner ----\nCONSTANT C(_)\nD == C(0)\n====\nC(${parameters}) == a\nINSTANCE Inner\nASSUME D = 0`,
+    "",
+    toolchain,
+  );
+
+const K_SUBSET_FACTS = [
+  "kSubset(2, 1..4) = Pairs /\\ Pairs = kSubset(2, 1..4)",
+  "kSubset(1, 1..4) # kSubset(2, 1..4) /\\ SUBSET (1..4) # kSubset(2, 1..4) /\\ kSubset(2, 1..4) # SUBSET (1..4)",
+  "Cardinality({SUBSET (1..4), kSubset(2, 1..4), Pairs}) = 2",
+  "{kSubset(1, 1..4), kSubset(2, 1..4)} = {Pairs, {{e} : e \\in 1..4}}",
+  "ToString(kSubset(1, 1..7)) = ToString({{e} : e \\in 1..7})",
+  "1..10 \\in kSubset(10, 1..40)",
+];
+
+const hasCommunityModules = found.ok && found.value.jar.support.modules.includes("FiniteSetsExt");
+
 describe("the patches for TLC's bugs", () => {
   it.each([...FORMULAS, ...ENABLED_ACTIONS])("%s holds, with %s", async (formula, inner) => {
     expect(await evaluate(formula, inner)).toEqual({ kind: "finished" });
@@ -148,6 +221,87 @@ describe("the patches for TLC's bugs", () => {
       expect(await checkRandomConstant(unpatched())).toBe("violated");
     },
   );
+
+  it("keep workers from sorting one set at the same time", async () => {
+    expect(await checkSharedSet(SHARED_SETS[0][1], patched())).toEqual(["finished", 80]);
+  });
+
+  it.each(SHARED_SETS)(
+    "protect a set that workers share through %s",
+    { tags: "nightly", repeats: 4 },
+    async (_, next) => {
+      expect(await checkSharedSet(next, patched())).toEqual(["finished", 80]);
+    },
+  );
+
+  it("print the last step of a counterexample although another branch fails", async () => {
+    expect(await checkBrokenBranch(patched())).toMatchObject({
+      name: "Low",
+      states: [{}, {}, { action: "Step", values: [["x", "2"]] }],
+    });
+  });
+
+  it("report a counterexample whose last step cannot be computed again, without its first states", async () => {
+    const body =
+      "VARIABLE x\nASSUME TLCSet(1, 0)\nInit == x = 0\nNext == TLCSet(1, TLCGet(1) + 1) /\\ x' = TLCGet(1)\nZero == x = 0";
+    expect(await check(body, "INIT Init NEXT Next INVARIANT Zero")).toMatchObject({
+      name: "Zero",
+      states: [],
+      printFailure: expect.stringContaining("Failed to recover") as string,
+    });
+  });
+
+  it("give a name one value if the cfg replaces it with a random definition", async () => {
+    expect([await checkRandomOverrides(patched()), await checkRandomOverrides(patched(), 2)]).toEqual([
+      "finished",
+      "finished",
+    ]);
+  });
+
+  it("refuse an implicit substitution with another number of parameters", async () => {
+    expect(await checkArity("a")).toEqual({ kind: "finished" });
+    expect(await checkArity("a, b")).toMatchObject({
+      problems: [{ message: expect.stringContaining("arity 1") as string }],
+    });
+  });
+
+  it("ignore SYMMETRY for liveness properties, and only for those", async () => {
+    const body = `CONSTANT S
+VARIABLE x
+Swaps == Permutations(S)
+Next == x' \\in S \\ {x}
+Spec == x \\in S /\\ [][Next]_x /\\ WF_x(Next)
+Visits == \\A s \\in S : []<>(x = s)
+Settles == \\E s \\in S : <>[](x = s)
+Moves == [][x' # x]_x`;
+    const results = [];
+    for (const property of ["Visits", "Settles", "Moves"]) {
+      const run = await checkModule(
+        root,
+        body,
+        `CONSTANT S = {a, b} SPECIFICATION Spec SYMMETRY Swaps PROPERTY ${property}`,
+      );
+      results.push(`${classifyRun(run).kind} ${parseStatistics(run).distinct}`);
+    }
+    expect(results).toEqual(["finished 2", "violated 2", "finished 1"]);
+  });
+
+  it("refuse a cfg that TLC cannot read to its end", async () => {
+    expect(await check(BROKEN_BRANCH, "INIT Init NEXT Next\n? INVARIANT Low")).toMatchObject({
+      problems: [{ code: "CFG032", line: 2, message: "the cfg contains a character that TLC cannot read" }],
+    });
+  });
+
+  it.runIf(hasCommunityModules).each(K_SUBSET_FACTS)("make %s true", async (formula) => {
+    const body = `INSTANCE FiniteSetsExt\nPairs == {s \\in SUBSET (1..4) : Cardinality(s) = 2}\nASSUME ${formula}`;
+    expect(await check(body, "")).toEqual({ kind: "finished" });
+  });
+
+  it.runIf(isOldBuild)("are needed for that step, name and substitution", { tags: "nightly" }, async () => {
+    expect(await checkBrokenBranch(unpatched())).toMatchObject({ name: "Low", states: { length: 2 } });
+    expect(await checkRandomOverrides(unpatched())).toBe("violated");
+    expect(await checkArity("a, b", unpatched())).toEqual({ kind: "finished" });
+  });
 
   it("refuse a property whose normal form overflows", async () => {
     // TLC first counts to 2^32, which needs the JVM's optimizing compiler.

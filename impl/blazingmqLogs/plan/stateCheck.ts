@@ -42,20 +42,19 @@ export const planStateCheck = (
     ? { ...choice, violations: [], endings: new Map() }
     : { ...choice, violations: findRuleViolations(cluster), endings: findEndings(cluster, choice.protocol) };
 
-const ONLY_ELECTIONS = "only elections are checked, because";
+const LEGACY_OBSTACLE =
+  "the cluster runs in legacy mode (set isFSMWorkflow and isCSLModeEnabled to true in clusters.json)";
 
-/** A cluster in legacy mode has no state machine, so no step of it goes unchecked. */
-export const LEGACY_MODE = `${ONLY_ELECTIONS} the cluster runs in legacy mode (set isFSMWorkflow and isCSLModeEnabled to true in clusters.json)`;
+const describeObstacles = (obstacles: readonly string[]): string =>
+  `only elections are checked, because ${formatList(obstacles)}`;
+
+/** A cluster in legacy mode has no state machine, so no step of it goes unchecked, whatever else its logs lack. */
+export const LEGACY_MODE = describeObstacles([LEGACY_OBSTACLE]);
 
 const chooseProtocol = (cluster: Cluster): ProtocolChoice => {
-  if (isLegacy(cluster)) return { protocol: undefined, description: LEGACY_MODE };
   const protocols = [...findProtocols(cluster).keys()];
   const obstacles = listObstacles(cluster, protocols);
-  if (obstacles.length > 0)
-    return {
-      protocol: undefined,
-      description: `${ONLY_ELECTIONS} ${formatList(obstacles)}`,
-    };
+  if (obstacles.length > 0) return { protocol: undefined, description: describeObstacles(obstacles) };
   const [protocol] = protocols;
   return protocol === undefined
     ? {
@@ -75,10 +74,14 @@ const listObstacles = (cluster: Cluster, protocols: readonly Protocol[]): readon
     .filter((name) => !truncated.includes(name));
   const older = cluster.brokers.filter((broker) => initialTerm(broker) > 0).map(({ name }) => name);
   return [
-    protocols.length === 0 && !entries.every(isCommonToProtocols) && NO_VERSION,
-    protocols.length > 1 && `the logs mix ${formatList(protocols.map((name) => PROTOCOL_NAMES[name]))}`,
-    older.length > 0 && `the ledger of ${formatList(older)} is older than the logs`,
-    entries.some(changesSeveralQueues) && "one advisory assigns or updates several queues",
+    ...(isLegacy(cluster)
+      ? [LEGACY_OBSTACLE]
+      : [
+          protocols.length === 0 && !entries.every(isCommonToProtocols) && NO_VERSION,
+          protocols.length > 1 && `the logs mix ${formatList(protocols.map((name) => PROTOCOL_NAMES[name]))}`,
+          older.length > 0 && `the ledger of ${formatList(older)} is older than the logs`,
+          entries.some(changesSeveralQueues) && "one advisory assigns or updates several queues",
+        ]),
     // Every log is needed, because no broker logs what another has written.
     missing.length > 0 && `the log of ${formatList(missing)} is missing`,
     truncated.length > 0 && `the log of ${formatList(truncated)} begins late or ends early`,

@@ -172,7 +172,7 @@ describe("patterns", () => {
     [{ patterns: openRows(10) }, /"row 9"(?![^]*more open)/],
     [{ patterns: openRows(11) }, /"row 9"[^]*1 more open row/],
     [{ patterns: { a: "Load" }, constants: { Trucks: "ids" } }, /CFG085 .*Did you mean Truck/],
-    [{ patterns: { a: "Load" }, fromLog: { command: ["a"] } }, /CFG060 .*combined/],
+    [{ patterns: { a: "Load" }, fromLog: { command: ["a"] } }, /CFG060.*combined/],
   ])("refuses the config %j", (config, message) => {
     expect(() => declare(config)).toThrow(message);
   });
@@ -365,7 +365,7 @@ describe("patterns", () => {
         `${id} takes 5, has ${kg}`,
       ),
     );
-    const acknowledge = [{ code: "CFG130", reason: "There is only one truck." }];
+    const acknowledge = ["CFG130", "CFG131"].map((code) => ({ code, reason: "There is only one truck." }));
     const report = await validateRunsToReport(logs, declare({ ...config, acknowledge }), {
       ...createTestSession(directory),
       ...sizes,

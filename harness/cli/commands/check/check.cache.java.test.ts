@@ -126,7 +126,13 @@ describe("cache invalidation", () => {
     // With --spec, the config file in the current directory leaves open whether the file is a trace.
     const cwd = vi.spyOn(process, "cwd").mockReturnValue(root);
     onTestFinished(() => cwd.mockRestore());
-    await expect(verdictOf()).rejects.toThrow(/USE025/);
+    const context = { env: process.env, progress: () => undefined, signal: new AbortController().signal };
+    const { json } = await check(
+      [inRoot("traces")],
+      { spec: inRoot("Lossy.tla"), cfg: inRoot("Lossy.cfg") },
+      context,
+    );
+    expect(json).toMatchObject({ errors: [{ code: "USE025" }] });
   });
 
   it("revalidates a trace when the trace, the spec, a module, the cfg or the silent actions change", async () => {

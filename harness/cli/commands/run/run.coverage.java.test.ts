@@ -56,7 +56,7 @@ const project = (config: object, changes: Readonly<Record<string, string>> = {})
   mkdirSync(cwd);
   const files = {
     "Tank.tla": SPEC,
-    "Small.cfg": "INIT Init\nNEXT Next\nCONSTANT Max = 2\n",
+    "Small.cfg": "INIT Init\nNEXT Next\nCONSTANT Max = 2\nCHECK_DEADLOCK FALSE\n",
     "Large.cfg": "INIT Init\nNEXT Next\nCONSTANT Max = 2000000000\n",
     "driver.mjs": DRIVER,
     "short.ndjson": trace(["Fill", 1]),
@@ -177,7 +177,10 @@ describe("the order of the checks", () => {
     const run = withRecorders(
       `[{ ...base, name: "buggy", record: recorder("wrong.ndjson") },
         { ...base, name: "slow", driver: "driver.mjs", models: { "Small.cfg": { replay: true } } }]`,
-      { "driver.mjs": driver, "Small.cfg": "INIT Init\nNEXT Next\nCONSTANT Max = 2000\n" },
+      {
+        "driver.mjs": driver,
+        "Small.cfg": "INIT Init\nNEXT Next\nCONSTANT Max = 2000\nCHECK_DEADLOCK FALSE\n",
+      },
     );
     const { status, report, calls } = await run("--bail", "--jobs=2");
     expect([status, calls, report.errors]).toEqual([1, ["buggy"], []]);

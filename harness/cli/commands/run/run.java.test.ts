@@ -68,7 +68,7 @@ const project = (name: string, changes: Readonly<Record<string, string>> = {}): 
   mkdirSync(path.join(directory, "deep", "down"), { recursive: true });
   const files = {
     "Lamp.tla": SPEC,
-    "Lamp.cfg": "INIT Init\nNEXT Next\nINVARIANT Bounded\n",
+    "Lamp.cfg": "INIT Init\nNEXT Next\nINVARIANT Bounded\nCHECK_DEADLOCK FALSE\n",
     "Dark.cfg": "INIT Init\nNEXT Next\nINVARIANT NeverOn\n",
     "conformance.config.ts": CONFIG.replace(" MORE", ""),
     "lamp.mjs": LAMP,

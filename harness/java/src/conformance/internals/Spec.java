@@ -18,6 +18,7 @@ import tlc2.util.FP64;
 import tlc2.util.IdThread;
 import tlc2.value.RandomEnumerableValues;
 import tlc2.value.impl.BoolValue;
+import tlc2.value.impl.Conf_SharedValues;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.Value;
 import util.UniqueString;
@@ -85,6 +86,11 @@ public final class Spec {
   /** After the service has ended, TLC model-checks the root module. This leaves it without an initial state. */
   public static void finish() {
     definitionOf("Conf_given").setToolObject(loadedTool().getId(), IntValue.gen(0));
+  }
+
+  /** Must be called before several threads evaluate the spec, because they share the values of its constants. */
+  public void prepareForThreads() {
+    Conf_SharedValues.shareSpec(tool);
   }
 
   public int variableCount() {

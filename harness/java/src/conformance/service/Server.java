@@ -62,8 +62,10 @@ public final class Server {
         if (method.equals("cancel")) cancel(id);
         else if (method.equals("locate")) replies.send(0, "location", BusyExpressions.sample());
         else if (method.equals("load")) {
-          workers = Executors.newFixedThreadPool(in.number("threads"));
+          int threads = in.number("threads");
+          workers = Executors.newFixedThreadPool(threads);
           model = new Model(in);
+          if (threads > 1) model.spec.prepareForThreads();
           in.end();
         } else submit(new Request(replies, id, method, in), workers);
       }

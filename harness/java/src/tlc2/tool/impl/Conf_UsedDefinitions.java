@@ -29,6 +29,7 @@ final class Conf_UsedDefinitions {
   /** The expressions that are substituted for each symbol that has not been reached. */
   private final Map<SemanticNode, List<SemanticNode>> deferred = new IdentityHashMap<>();
   private final Map<SemanticNode, OpDefNode> definitionsByBody = new IdentityHashMap<>();
+  private final List<SymbolNode> symbols = new ArrayList<>();
   private boolean usesAll;
 
   /** A root is an expression or a symbol. */
@@ -45,6 +46,11 @@ final class Conf_UsedDefinitions {
   /** Returns null if no formula names the definition. */
   OpDefNode definitionOf(SemanticNode body) {
     return definitionsByBody.get(body);
+  }
+
+  /** Returns the symbols that the formulas may evaluate, in the order in which they were found. */
+  List<SymbolNode> symbols() {
+    return symbols;
   }
 
   private void reach(SemanticNode node) {
@@ -69,6 +75,7 @@ final class Conf_UsedDefinitions {
   }
 
   private void visitSymbol(SymbolNode symbol) {
+    symbols.add(symbol);
     for (SemanticNode value : deferred.getOrDefault(symbol, List.of())) reach(value);
     // This operator of TLCExt takes the name of any definition as a string.
     usesAll |= symbol.getName().toString().endsWith("TLCEvalDefinition");

@@ -1,6 +1,7 @@
 package tlc2.tool.liveness;
 
 import tlc2.output.EC;
+import tlc2.value.impl.Conf_SharedValues;
 import util.Assert;
 
 /** The filters that patches.ts adds to TLC's liveness checker. harness/tlc/patches/README.md describes the bugs. */
@@ -36,6 +37,17 @@ final class Conf_LivenessFilters {
       }
     }
     return count;
+  }
+
+  /** #1443: the tableau ignores a negated temporal formula, and TLC does not always move the negation inward. */
+  static LiveExprNode pushNegations(LiveExprNode formula) {
+    return formula == null ? null : formula.pushNeg(false);
+  }
+
+  /** #1445: all workers evaluate the formula with the same values of its bound symbols. */
+  static LiveExprNode shareBoundValues(LiveExprNode formula) {
+    Conf_SharedValues.shareWithWorkers(formula);
+    return formula;
   }
 
   /** #604: TLC compares a state only with the state predicates of a tableau node, although FALSE excludes it too. */

@@ -13,8 +13,8 @@ const NOTHING_DECLARED: IsDeclared = () => false;
 /** The text between spaces and delimiters, without the mark that ends a sentence. */
 const PIECE = /(?:[^\s=,;:()[\]{}<>"'`|.!?]|[.!?]+(?![\s.!?"')\]]|$)|(?<=\p{L})'(?=\p{L}))+/gu;
 
-/** A key of logfmt. The padding of Base64 is not followed by a value. */
-const KEY = /(?<![^\s,;([{])(?<![=:] )[a-z_][a-z_.-]*(?==[^\s=])/iy;
+/** A key of logfmt. Base64 has capitals, and its padding is not followed by a value. */
+const KEY = /(?<![^\s,;([{])(?<![=:] )[a-z_][a-z_.-]*(?==[^\s=,;)\]}])/y;
 
 const QUOTED = /(?<![\p{L}\d])(["'`])(?:\\.|(?!\1)[^\\])*(?:\1|$)/gu;
 

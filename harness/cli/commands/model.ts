@@ -147,7 +147,13 @@ const selectModels = (
         "every model in the config file is only simulated",
         "Select the model to check with --cfg, or with the options for Quint.",
       );
-    return checkedModels.filter(({ slow }) => options.all === true || !slow);
+    const selected = checkedModels.filter(({ slow }) => options.all === true || !slow);
+    if (selected.length > 0) return selected;
+    throw usageError(
+      "USE010",
+      `the config file has no model${models.length > 0 ? " that is not slow" : ""}`,
+      models.length > 0 ? "Pass --all." : "Select a cfg with --cfg.",
+    );
   }
   const source = { specFile, cfgFile, libraries, replay: false, slow: false };
   if (quint !== undefined) return [{ ...source, name: modelName({ cfgFile, quint }), quint }];

@@ -97,6 +97,12 @@ const outcomeOf = async (command: string, cwd = directory): Promise<string> => {
 const asLargeLog = <Result>(callback: () => Promise<Result>) =>
   withThresholds({ smallLogBytes: 0 }, callback);
 
+test("model refuses a config file that leaves it no model", async () => {
+  const project = directoryForTest();
+  writeFiles({ ...SPEC, "conformance.config.json": JSON.stringify(SYSTEM) }, project);
+  expect(await callCommand(["model"], project)).toMatchObject({ status: 64 });
+});
+
 describe("a check in which no event takes a step", () => {
   const expectOnAllRoutes = async (name: string): Promise<void> => {
     const expected = RUNS[name]?.[1] === true ? "0" : "2 INC066";

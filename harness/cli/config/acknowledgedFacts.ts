@@ -4,20 +4,10 @@ import type { Declarations } from "../../spec/actions/actionContext.ts";
 /** Returns the declarations that follow from acknowledgements, because some of them state a fact about the system. */
 export const acknowledgedFacts = (
   acknowledge: readonly Acknowledgement[],
-  isComplete: boolean | undefined,
-): Pick<Declarations, "acknowledge" | "clockOwner" | "uncheckedFairness"> => ({
+): Pick<Declarations, "acknowledge" | "clockOwner"> => ({
   acknowledge,
   clockOwner: clockOwnerOf(acknowledge),
-  uncheckedFairness: isComplete === true ? uncheckedFormulas(acknowledge) : undefined,
 });
-
-const uncheckedFormulas = (acknowledge: readonly Acknowledgement[]): Declarations["uncheckedFairness"] => {
-  const entries = acknowledge.filter(({ code }) => code === "CFG041");
-  if (entries.length === 0) return undefined;
-  return entries.some(({ about }) => about === undefined)
-    ? "all"
-    : entries.flatMap(({ about = [] }) => about);
-};
 
 /** Two entries that contradict each other declare nothing. */
 const clockOwnerOf = (acknowledge: readonly Acknowledgement[]): Declarations["clockOwner"] => {

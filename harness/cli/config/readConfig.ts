@@ -206,7 +206,7 @@ const sharedSettings = (
       values,
       start: start && "logged",
       ...toFunctions(file, system),
-      ...acknowledgedFacts(acknowledge, complete),
+      ...acknowledgedFacts(acknowledge),
       mustReach: mustReach?.length ? [...new Set(mustReach)] : undefined,
       compose: new Map(steps),
       complete,

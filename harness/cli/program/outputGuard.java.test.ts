@@ -63,6 +63,17 @@ test("a reporter of the config file is refused before the work", async () => {
   expect(existsSync(file("runs"))).toBe(false);
 });
 
+test.each([
+  ["check good.ndjson --lcov mine", "TN:\nSF:src/lock.js\nend_of_record\n"],
+  ["check good.ndjson --lcov mine", "TN:\nSF:Lock.tla\nend_of_record\nTN:\nSF:src/lock.js\n"],
+  ["check good.ndjson --reporter mermaid=mine", "sequenceDiagram\n    a->>b: hello\n"],
+  ["graph --out mine", "strict digraph design {}\n"],
+])("%s keeps the user's own file in that format", async (line, text) => {
+  const { file, run } = createProject();
+  writeFileSync(file("mine"), text);
+  expect(await run(line)).toMatchObject({ status: 64, codes: ["USE023"] });
+});
+
 test("two outputs cannot share a path", async () => {
   const { file, run } = createProject();
   const { status, codes } = await run("check good.ndjson --reporter junit=new/r --lcov ./new/r");

@@ -233,7 +233,7 @@ const withOptions = (project: Project, options: CommonOptions): Result<Project> 
     cfgFile: cfg === undefined ? project.cfgFile : resolveCfgPath(cfg, project),
     declarations: {
       ...project.declarations,
-      ...acknowledgedFacts(acknowledge, complete ?? project.declarations.complete),
+      ...acknowledgedFacts(acknowledge),
       ...(complete !== undefined && { complete }),
       ...(names && { silent: names }),
       ...(maxSilent !== undefined && { maxSilent: silentLimit.value }),

@@ -23,7 +23,7 @@ export const REPORT_KINDS = {
   github: recognizedBy("a list of GitHub annotations", /^(?:::(?:error|warning|notice)\b|\n$)/),
   itf: recognizedBy("an ITF report", /^\{\r?\n "#meta": \{\r?\n {2}"format": "ITF",\r?\n {2}"source": /),
   shiviz: recognizedBy("a ShiViz report", /^.*\r?\n\S+ \{"[^\n]*":\d+\}\r?\n/),
-  mermaid: recognizedBy("a Mermaid diagram", /^sequenceDiagram\r?\n/),
+  mermaid: recognizedBy("a diagram of this tool", /^sequenceDiagram\r?\n +%% tla-conformance\r?\n/),
   blob: recognizedBy("a blob", /^\{"format":"tla-conformance-blob/),
 } satisfies Readonly<Record<ReporterName, OutputKind>>;
 
@@ -31,14 +31,19 @@ export const VERDICTS = recognizedBy("a list of verdicts", /^\{"file":".*"verdic
 
 export const COVERAGE = recognizedBy("a coverage file", /^\{\s*"format":\s*"tla-coverage"/);
 
-export const LCOV = recognizedBy("an lcov file", /^(?:TN|SF):/);
+/** The coverage of the user's code has the same format, and often the same name. */
+export const LCOV: OutputKind = {
+  name: "the lcov file of a spec",
+  mayReplace: (start) =>
+    start.startsWith("TN:") && !/^SF:(?!.*\.(?:tla|qnt|config\.\w+)$).*[\r\n]/m.test(start),
+};
 
 export const TYPES = recognizedBy(
   "a file of generated types",
   /^\uFEFF?(?:\/\/|#) (?:Written|Code generated) by `npx tla-conformance types`/,
 );
 
-export const DOT_GRAPH = recognizedBy("a graph", /^strict digraph /);
+export const DOT_GRAPH = recognizedBy("a graph", /^strict digraph DiskGraph /);
 
 export const JSON_GRAPH = recognizedBy("a graph", /^\{"format":"tla-graph",/);
 

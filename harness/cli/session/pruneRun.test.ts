@@ -3,6 +3,7 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import { IGNORE_ALL } from "../../../traces/files/generatedDirectory.ts";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
+import { GENERATED_AT } from "../../common/generatedFile.ts";
 import { pruneRun } from "./pruneRun.ts";
 
 const GENERATED = {
@@ -21,6 +22,8 @@ const createRun = (files: Readonly<Record<string, string>>): string => {
   for (const [name, text] of Object.entries({ ...GENERATED, ...files })) {
     mkdirSync(path.dirname(path.join(runDir, name)), { recursive: true });
     writeFileSync(path.join(runDir, name), text);
+    if (name in GENERATED && name.endsWith(".tla"))
+      utimesSync(path.join(runDir, name), GENERATED_AT, GENERATED_AT);
   }
   return runDir;
 };
@@ -55,10 +58,9 @@ test("keeps recordings, saved failures and the user's files, and nothing else", 
   expect(listFiles(runDir)).toEqual([".gitignore", ...kept].toSorted());
 });
 
-test("keeps a module that was edited later, and does not follow a link", async () => {
+test("keeps a module that was edited, and does not follow a link", async () => {
   const [runDir, otherDir] = [createRun({}), createRun({})];
-  const later = new Date(Date.now() + 600_000);
-  utimesSync(path.join(runDir, "search-1", "Lock.tla"), later, later);
+  writeFileSync(path.join(runDir, "search-1", "Lock.tla"), "edited");
   symlinkSync(otherDir, path.join(runDir, "link"), "junction");
   await pruneRun(runDir);
   expect(readdirSync(runDir).toSorted()).toEqual([".gitignore", "link", "search-1"]);

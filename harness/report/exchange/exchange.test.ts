@@ -91,6 +91,7 @@ describe("exporting a run to other tools", () => {
   it("Mermaid marks the diverging step and escapes special characters", () => {
     expect(formatMermaid(run, 2).split("\n")).toEqual([
       "sequenceDiagram",
+      "    %% tla-conformance",
       "    participant n1 as S1",
       "    participant n2 as S 2",
       "    Note over n1: Ask(i = S1)",

@@ -68,7 +68,7 @@ const createRenderer = (behaviour: DisplayedRun, failedSeq: number | null, end: 
     const lines = [...participants, ...omissionNote, ...indexes.flatMap(renderStep)].map(
       (line) => `    ${line}`,
     );
-    return ["sequenceDiagram", ...lines, ""].join("\n");
+    return ["sequenceDiagram", "    %% tla-conformance", ...lines, ""].join("\n");
   };
 };
 

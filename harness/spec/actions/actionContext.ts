@@ -395,8 +395,6 @@ export interface Declarations {
   readonly constantsOf?: FromRecords;
   /** The constants that are the sets of ids in the events of a run. */
   readonly idConstants?: readonly string[] | undefined;
-  /** The formulas whose fairness need not hold at the end of a complete run, if `acknowledge` says so. */
-  readonly uncheckedFairness?: readonly string[] | "all" | undefined;
   /** The warnings that the user accepts. The search does not read them. */
   readonly acknowledge?: readonly Acknowledgement[] | undefined;
 }

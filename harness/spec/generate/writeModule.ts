@@ -1,4 +1,4 @@
-import { copyFile, mkdir, writeFile } from "node:fs/promises";
+import { mkdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { packageFile } from "../../common/files.ts";
@@ -15,6 +15,7 @@ import {
   valueText,
 } from "./moduleText.ts";
 import { fromItf } from "../values/value.ts";
+import { writeGenerated } from "../../common/generatedFile.ts";
 
 /** A root module that extends the spec, and the settings of its cfg. */
 export interface GeneratedModule {
@@ -109,8 +110,11 @@ export const writeModule = async (spec: LoadedSpec, module: GeneratedModule): Pr
   const file = (fileName: string): string => path.join(runDir, fileName);
   await mkdir(runDir, { recursive: true });
   for (const bundledModule of [LIBRARY_MODULE, ...bundled])
-    await copyFile(packageFile("dist", "tla", `${bundledModule}.tla`), file(`${bundledModule}.tla`));
-  for (const [fileName, text] of moduleFiles(spec, module)) await writeFile(file(fileName), text);
+    await writeGenerated(
+      file(`${bundledModule}.tla`),
+      await readFile(packageFile("dist", "tla", `${bundledModule}.tla`)),
+    );
+  for (const [fileName, text] of moduleFiles(spec, module)) await writeGenerated(file(fileName), text);
   return { module: file(`${name}.tla`), config: file(`${name}.cfg`) };
 };
 

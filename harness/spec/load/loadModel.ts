@@ -1,4 +1,3 @@
-import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import type { SpecModel } from "../syntax/expression.ts";
@@ -18,6 +17,7 @@ import {
 } from "./modules.ts";
 import { quoteDefinition, type ConfigDefinitions } from "./configDefinitions.ts";
 import type { QuintOptions } from "../../quint/origin.ts";
+import { writeGenerated } from "../../common/generatedFile.ts";
 
 /** The paths of a spec's files. */
 export interface SpecFiles {
@@ -89,7 +89,7 @@ const parseModules = async (source: ModelSource): Promise<Result<SpecModel>> => 
   const directory = await createModuleDirectory(runDir);
   const rootCopy = await writeModules(directory, modules);
   const wrapperFile = path.join(directory, `${WRAPPER_MODULE}.tla`);
-  await writeFile(wrapperFile, moduleText(WRAPPER_MODULE, [`EXTENDS ${extension ?? root}`]));
+  await writeGenerated(wrapperFile, moduleText(WRAPPER_MODULE, [`EXTENDS ${extension ?? root}`]));
   const exportResult = await exportXml({
     toolchain,
     runDir,

@@ -1,4 +1,4 @@
-import { mkdir, opendir, writeFile, readdir, readFile, stat } from "node:fs/promises";
+import { mkdir, opendir, readdir, readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { allOf, failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { memoizeByIdentity } from "../../common/collections.ts";
@@ -21,6 +21,7 @@ import {
 } from "../../common/definitionsPlace.ts";
 import { createDefinitionsModule, type ConfigDefinitions } from "./configDefinitions.ts";
 import type { QuintOrigin } from "../../quint/origin.ts";
+import { writeGenerated } from "../../common/generatedFile.ts";
 
 /**
  * The modules of a spec, by name. TLC and SANY only read copies of them, because TLC would run any Java
@@ -216,7 +217,7 @@ export const createModuleDirectory = async (parent: string): Promise<string> => 
 export const writeModules = async (directory: string, { root, byName }: SpecModules): Promise<string> => {
   const file = (name: string): string => path.join(directory, `${name}.tla`);
   await mkdir(directory, { recursive: true });
-  await Promise.all([...byName].map(([name, { bytes }]) => writeFile(file(name), bytes)));
+  await Promise.all([...byName].map(([name, { bytes }]) => writeGenerated(file(name), bytes)));
   return file(root);
 };
 

@@ -1,4 +1,3 @@
-import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { compileQuint } from "../../quint/compile.ts";
@@ -10,6 +9,7 @@ import { readInput, type InputKind } from "./readInput.ts";
 import { createNotation } from "../../quint/report/notation.ts";
 import type { Translation } from "../../quint/translation.ts";
 import { withAliases, withoutUnusedDefinitions } from "../../quint/unusedDefinitions.ts";
+import { writeGenerated } from "../../common/generatedFile.ts";
 
 const QUINT_FILE: InputKind = {
   code: "SPC001",
@@ -44,7 +44,7 @@ export const readQuint = async (
   if (!cfg.ok) return cfg;
   const moduleFile = path.join(await createModuleDirectory(runDir), `${moduleName}.tla`);
   // Cached results are keyed by the module, and may contain lines and text of the Quint source.
-  await writeFile(moduleFile, `${module}\n\\* Source digest: ${digestOf(Object.values(files))}\n`);
+  await writeGenerated(moduleFile, `${module}\n\\* Source digest: ${digestOf(Object.values(files))}\n`);
   const tlcJars = toolchain.jar.companions?.map((jar) => jar.path);
   const modules = await readModules(moduleFile, libraries, tlcJars, definitions);
   if (!modules.ok) return modules;

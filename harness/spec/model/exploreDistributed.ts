@@ -1,4 +1,3 @@
-import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import { loadSpec, type LoadedSpec, type SpecSnapshot } from "../load/loadSpec.ts";
@@ -20,6 +19,7 @@ import type { TlcSession } from "../../tlc/job.ts";
 import { conjunction, stateTuple, writeModule } from "../generate/writeModule.ts";
 import { createModelValueNames, valueText, type ModelValueNames } from "../generate/moduleText.ts";
 import { parseTlaValue } from "../values/valueParser.ts";
+import { writeGenerated } from "../../common/generatedFile.ts";
 
 export interface SearchSession extends TlcSession {
   /** Whether a state without successors is a violation. */
@@ -128,7 +128,7 @@ export const prepareSearchJob = async ({ modules, cfg }: SpecSnapshot, session: 
   // In distributed mode, the server only looks for the files in its working directory.
   const config = path.join(directory, CFG_COPY);
   // The session decides whether TLC checks for deadlock.
-  await writeFile(config, textForTlc(withoutSections(cfg, ["CHECK_DEADLOCK"])));
+  await writeGenerated(config, textForTlc(withoutSections(cfg, ["CHECK_DEADLOCK"])));
   const root = await writeModules(directory, modules);
   return {
     ...session,

@@ -77,12 +77,9 @@ export const obligationsOf = memoizeByIdentity((spec: LoadedSpec): Obligations =
 const enforcedSpecification = (spec: LoadedSpec): ReturnType<typeof specificationFormulas> =>
   specificationFormulas(spec.cfg, spec.model).filter(([name]) => checksFairness(name, spec));
 
-/** The user may accept that the fairness in a formula is not checked (CFG041). A deadline gives it no meaning. */
-const checksFairness = (name: string, { declarations }: LoadedSpec): boolean => {
-  const { complete = false, deadlines = {}, uncheckedFairness = [] } = declarations ?? {};
-  const isUnchecked = uncheckedFairness === "all" || uncheckedFairness.includes(name);
-  return complete && !isUnchecked && !Object.hasOwn(deadlines, name);
-};
+/** A deadline gives fairness no meaning. */
+const checksFairness = (name: string, { declarations }: LoadedSpec): boolean =>
+  declarations?.complete === true && !Object.hasOwn(declarations.deadlines ?? {}, name);
 
 /** Returns whether the user's declarations make an unmet obligation a divergence. */
 export const isEnforced = ({ deadline }: Obligation, { declarations }: LoadedSpec): boolean =>

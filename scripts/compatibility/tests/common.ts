@@ -1,4 +1,4 @@
-import type { ExpectedJson } from "../case.ts";
+import type { Case, ExpectedJson } from "../case.ts";
 
 // The arguments and expectations that cases in several files share.
 
@@ -22,6 +22,29 @@ export const POST = "--spec Post.tla --cfg Post.cfg";
 export const verdicts = (...all: readonly string[]): ExpectedJson => ({
   "traces.length": all.length,
   ...Object.fromEntries(all.map((verdict, index) => [`traces.${index}.verdict`, verdict])),
+});
+
+/** Marks a case whose result rests on doubts: it has the exit code `exit` unless they are acknowledged. */
+export const restingOn = (codes: readonly [string, ...string[]], testCase: Case, exit: 1 | 2 = 2): Case => ({
+  ...testCase,
+  upgrade: {
+    step: "Doubts always count",
+    exit,
+    out: new RegExp(`"doubt": *"${codes[0]}"`),
+    run: `tla() { $CLI "$@" ${codes.map((code) => `--acknowledge ${code}`).join(" ")}; }\n${testCase.run}`,
+  },
+});
+
+/** Returns a case that checks a model which ends. `run` appends its argument to the cfg. */
+export const withEndingModel = (run: (cfgLine: string) => string, testCase: Omit<Case, "run">): Case => ({
+  ...testCase,
+  run: run(""),
+  upgrade: {
+    step: "A deadlock fails `model` and `run`",
+    exit: 1,
+    out: /deadlock/,
+    run: run("CHECK_DEADLOCK FALSE"),
+  },
 });
 
 export const CONFORMS = /\bconforms?\b/;

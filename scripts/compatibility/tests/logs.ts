@@ -1,5 +1,5 @@
 import type { Cases } from "../case.ts";
-import { LOCK, verdicts } from "./common.ts";
+import { LOCK, verdicts, restingOn } from "./common.ts";
 
 /** Existing logs of one process (project/post/logs) and of several (project/post/several). */
 export const LOGS: Cases = {
@@ -25,11 +25,11 @@ export const LOGS: Cases = {
     run: "tla check good.ndjson mixed.ndjson --json",
     json: verdicts("conforms", "conforms"),
   },
-  "check: merge in the project file": {
+  "check: merge in the project file": restingOn(["VAC015", "CFG112"], {
     cwd: "project/post/several",
     run: "tla check --json",
     json: { "traces.0.file": /good.after$/, ...verdicts(...Array<string>(5).fill("conforms")) },
-  },
+  }),
   "check: no order fits": {
     cwd: "project/post/several",
     run: "tla check --project wrong --json",
@@ -44,28 +44,36 @@ export const LOGS: Cases = {
       "traces.5.waiting.0.why.0.kind": String,
     },
   },
-  "check: --every-order": {
-    cwd: "project/post/several",
-    run: "tla check --project good --every-order --json",
-    exit: 1,
-    json: verdicts("conforms", "conforms", "diverges", "diverges", "conforms"),
-  },
-  "check: several specs, broken properties": {
-    cwd: "project/post/several",
-    run: "tla check --project office --json",
-    exit: 1,
-    json: {
-      command: "check",
-      verdict: "diverges",
-      "checks.0.name": "office/post",
-      "checks.0.verdict": "conforms",
-      "checks.1.name": "office/room",
-      "checks.1.traces.0.divergence.line": 4,
-      "checks.1.traces.0.broken.0.name": "SomeEmpty",
-      "checks.1.traces.0.broken.0.line": 4,
-      "checks.1.traces.0.broken.0.file": /office.log$/,
+  "check: --every-order": restingOn(
+    ["VAC015"],
+    {
+      cwd: "project/post/several",
+      run: "tla check --project good --every-order --json",
+      exit: 1,
+      json: verdicts("conforms", "conforms", "diverges", "diverges", "conforms"),
     },
-  },
+    1,
+  ),
+  "check: several specs, broken properties": restingOn(
+    ["VAC015"],
+    {
+      cwd: "project/post/several",
+      run: "tla check --project office --json",
+      exit: 1,
+      json: {
+        command: "check",
+        verdict: "diverges",
+        "checks.0.name": "office/post",
+        "checks.0.verdict": "conforms",
+        "checks.1.name": "office/room",
+        "checks.1.traces.0.divergence.line": 4,
+        "checks.1.traces.0.broken.0.name": "SomeEmpty",
+        "checks.1.traces.0.broken.0.line": 4,
+        "checks.1.traces.0.broken.0.file": /office.log$/,
+      },
+    },
+    1,
+  ),
   "check: fromRun": {
     cwd: "project/post/several",
     run: "tla check full/bob.log full/office.log --config story.config.mjs --json",

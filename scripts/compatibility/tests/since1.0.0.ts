@@ -1,8 +1,11 @@
-import type { Cases } from "../case.ts";
-import { PASSES, divergesAt } from "./common.ts";
+import type { Case, Cases } from "../case.ts";
+import { PASSES, divergesAt, restingOn } from "./common.ts";
 
-const checkLog = (converter: string): string =>
-  `CONVERTER=${converter} tla check right.log overdraft.log --config logs.config.mjs --json`;
+const checkLog = (converter: string): Case => ({
+  run: `CONVERTER=${converter} tla check right.log overdraft.log --config logs.config.mjs --json`,
+  exit: 1,
+  json: { traces: [PASSES, divergesAt(2)], errors: [] },
+});
 
 /** The features that release 1.0.0 added. The default directory of these cases is project/wallet. */
 export const SINCE_1_0_0: Cases = {
@@ -15,15 +18,15 @@ export const SINCE_1_0_0: Cases = {
     run: `echo '{"action":"Deposit","args":{"amount":{"#bigint":"18446744073709551617"}}}' | gzip | tla check - --json`,
     json: { traces: [{ ...PASSES, matched: 1 }] },
   },
-  "nanoseconds in a log whose converter gives each event a random id": {
+  "nanoseconds in a log whose converter gives each event a random id": restingOn(["CFG098"], {
     run: "tla check right.log overdraft.log --config randomId.config.mjs --json",
     exit: 1,
     json: { traces: [PASSES, divergesAt(2)], errors: [] },
-  },
+  }),
   ...Object.fromEntries(
     ["exact", "divided", "called", "relative"].map((converter) => [
       `large integers and nanoseconds in a log: ${converter}`,
-      { run: checkLog(converter), exit: 1, json: { traces: [PASSES, divergesAt(2)], errors: [] } },
+      converter === "exact" ? checkLog(converter) : restingOn(["CFG098"], checkLog(converter)),
     ]),
   ),
 };

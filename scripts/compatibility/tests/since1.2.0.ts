@@ -1,46 +1,57 @@
 import type { Cases } from "../case.ts";
 import { validatingTests } from "./clients.ts";
-import { PASSES, divergesAt, packedFile, verdicts } from "./common.ts";
+import { PASSES, divergesAt, packedFile, verdicts, restingOn, withEndingModel } from "./common.ts";
 
 const matches = (matched: number): object => ({ ...PASSES, matched });
 
 /** The features that release 1.2.0 added. The default directory of these cases is project/rows. */
 export const SINCE_1_2_0: Cases = {
-  "the values of patterns": {
-    run: "tla check values --config values.json --no-advice --json",
-    exit: 1,
-    json: { traces: [matches(38), ...Array<object>(4).fill(divergesAt(1))], errors: [] },
-  },
+  "the values of patterns": restingOn(
+    ["CFG123"],
+    {
+      run: "tla check values --config values.json --no-advice --json",
+      exit: 1,
+      json: { traces: [matches(38), ...Array<object>(4).fill(divergesAt(1))], errors: [] },
+    },
+    1,
+  ),
   "the syntax of patterns": {
     run: "tla check syntax --config syntax.json --no-advice --json",
     exit: 1,
     json: { traces: [matches(9), matches(4), matches(2), divergesAt(2)], errors: [] },
   },
-  "patterns with runs, nodes and times": {
-    run: "tla check timely.log early.log --config times.json --no-advice --json",
-    exit: 1,
-    json: verdicts(...Array<string>(7).fill("conforms"), ...Array<string>(7).fill("diverges")),
-  },
-  "patterns that leave words unmatched": {
+  "patterns with runs, nodes and times": restingOn(
+    ["VAC015"],
+    {
+      run: "tla check timely.log early.log --config times.json --no-advice --json",
+      exit: 1,
+      json: verdicts(...Array<string>(7).fill("conforms"), ...Array<string>(7).fill("diverges")),
+    },
+    1,
+  ),
+  "patterns that leave words unmatched": restingOn(["CFG123"], {
     run: "tla check loose.log --config loose.json --json && tla check loose.log --config loose.json --strict --json",
     json: { "0.traces": [matches(4)], "1.traces": [matches(4)], "0.traces.0.records.patterns.*": 1 },
-  },
-  "patterns that match a part of a hyphenated word, or a value after several tabs": {
-    run: "tla check parts --config parts.json --json",
-    json: { traces: [matches(2), matches(2), matches(1), matches(4)], errors: [] },
-  },
+  }),
+  "patterns that match a part of a hyphenated word, or a value after several tabs": restingOn(
+    ["CFG123", "CFG125"],
+    {
+      run: "tla check parts --config parts.json --json",
+      json: { traces: [matches(2), matches(2), matches(1), matches(4)], errors: [] },
+    },
+  ),
   "logs that patterns refuse": {
     run: `tla check loose.log --config open.json --json; tla check renamed.log --config syntax.json --json
       tla check shortened.log --config values.json --json`,
     exit: 65,
     json: { "0.errors.0.code": "CFG121", "1.errors.0.code": "CFG095", "2.errors.0.code": "CFG073" },
   },
-  "ids from the events": {
+  "ids from the events": restingOn(["CFG130"], {
     run: `tla check ids/alone.log ids/four.log --config ids.json --strict --json &&
       tla check ids/minority.log --config ids.json --no-advice --json`,
     exit: 1,
     json: { "0.traces": [matches(2), matches(4)], "1.traces": [divergesAt(2)] },
-  },
+  }),
   "init --log for text, with --cfg alone": {
     run: "mkdir new && cp sample.log ../Lock.tla new && cp ../Lock.cfg new/Small.cfg && cd new && tla init --cfg Small.cfg --log sample.log --json",
     json: {
@@ -121,11 +132,14 @@ export const SINCE_1_2_0: Cases = {
     run: "tla model --cfg Alias.cfg --json",
     json: { ...PASSES, actionsKnown: Boolean },
   },
-  "a cfg for BlazingMQLedger without Protocol": {
-    cwd: "project/ledger",
-    run: `tla model --spec ${packedFile("BlazingMQLedger.tla")} --cfg Small.cfg --json`,
-    json: { ...PASSES, distinct: 130 },
-  },
+  "a cfg for BlazingMQLedger without Protocol": withEndingModel(
+    (line) =>
+      `(cat Small.cfg && echo ${line}) > Ending.cfg && tla model --spec ${packedFile("BlazingMQLedger.tla")} --cfg Ending.cfg --json`,
+    {
+      cwd: "project/ledger",
+      json: { ...PASSES, distinct: 130 },
+    },
+  ),
   "restartOn and minOperations: 0": {
     cwd: "project/servers",
     run: `sed 's/minOperations: 2/minOperations: 0, restartOn: [75]/' conformance.config.mjs > load.config.mjs &&
@@ -139,8 +153,8 @@ export const SINCE_1_2_0: Cases = {
       nodes: { passed: true, events: 2, text: String, warnings: String, inputs: /Lock\.tla/ },
       wrong: { passed: false, reason: "diverges", events: 2, text: /lock\.go:12[^]*main\.go:7/ },
       // Only the second reading of these two conforms.
-      rows: { passed: true, warnings: /TRC075/ },
-      instances: { passed: true, warnings: /TRC075/ },
+      rows: { passed: false, text: /TRC075/ },
+      instances: { passed: false, text: /TRC075/ },
       empty: { passed: false, events: 0 },
       example: { passed: true },
       flags: { passed: false, events: 1 },

@@ -1,5 +1,5 @@
 import type { Cases } from "../case.ts";
-import { PASSES, WITH_DOUBTS, divergesAt, packedFile } from "./common.ts";
+import { PASSES, WITH_DOUBTS, divergesAt, packedFile, withEndingModel } from "./common.ts";
 
 const matches = (matched: number): object => ({ ...PASSES, matched });
 
@@ -45,19 +45,19 @@ export const SINCE_1_3_0: Cases = {
     run: "tla replay --config board.json --json && tla graph --config board.json --no-branches --out new.json >&2 && cat new.json",
     json: { 0: { ...PASSES, edgesCovered: 4 }, "1.states.c338e5.furtherChoices": [{ to: 2 }, { to: 1 }] },
   },
-  "a cfg for BlazingMQLedger with Protocol": {
-    cwd: "project/ledger",
-    run: `(cat Small.cfg && echo 'Protocol = "0.95"') > Older.cfg &&
+  "a cfg for BlazingMQLedger with Protocol": withEndingModel(
+    (line) => `(cat Small.cfg && echo 'Protocol = "0.95" ${line}') > Older.cfg &&
       tla model --spec ${packedFile("BlazingMQLedger.tla")} --cfg Older.cfg --json`,
-    json: { ...PASSES, distinct: 152 },
-  },
-  "an instance of BlazingMQLedger with Protocol": {
-    cwd: "project/ledger",
-    run: `mkdir instance && cd instance && cp "$(dirname ${packedFile("BlazingMQLedger.tla")})"/*.tla . &&
+    { cwd: "project/ledger", json: { ...PASSES, distinct: 152 } },
+  ),
+  "an instance of BlazingMQLedger with Protocol": withEndingModel(
+    (
+      line,
+    ) => `mkdir -p instance && cd instance && cp "$(dirname ${packedFile("BlazingMQLedger.tla")})"/*.tla . &&
       printf '%s\\n' '---- MODULE Own ----' 'EXTENDS BlazingMQLedger' 'Old == INSTANCE BlazingMQLedger WITH Protocol <- "0.95"' 'ASSUME Old!IsOlder' ==== > Own.tla &&
-      (cat ../Small.cfg && echo 'Protocol = "main"') > Own.cfg && tla model --spec Own.tla --cfg Own.cfg --json`,
-    json: PASSES,
-  },
+      (cat ../Small.cfg && echo 'Protocol = "main" ${line}') > Own.cfg && tla model --spec Own.tla --cfg Own.cfg --json`,
+    { cwd: "project/ledger", json: PASSES },
+  ),
   "outdated figures": {
     run: "tla model --config board.json --json",
     exit: 1,

@@ -1,4 +1,5 @@
 import type { Cases } from "../case.ts";
+import { restingOn } from "./common.ts";
 import { RACE, RACED, SHELF, clientCases, recordedOperations } from "./clients.ts";
 
 /** The features that release 188175e added. */
@@ -64,14 +65,14 @@ export const SINCE_188175E: Cases = {
       ],
     },
   },
-  "fromLog as a program, logs rotated by date": {
+  "fromLog as a program, logs rotated by date": restingOn(["TRC065"], {
     cwd: "project/shelf/logs",
     run: "tla check good.log rotated --json",
     out: [/"TRC065"/],
     json: {
       traces: [{ matched: 3 }, { matched: 2, files: ["rotated/app.log", "rotated/app.log-20261220"] }],
     },
-  },
+  }),
   "logs of BlazingMQ, without a project file": {
     cwd: ".",
     run: 'CLI="node $PACKAGE/$(node -p \'require("tla-conformance/package.json").bin["tla-conformance"]\')"; $CLI check --project broker project/brokers --json',

@@ -1,6 +1,6 @@
 import type { Cases } from "../case.ts";
 import { clientCases, recordedOperations, validatingTests } from "./clients.ts";
-import { COMMIT, DESK, LOCK, PASSES, WITH_DOUBTS, divergesAt, verdicts } from "./common.ts";
+import { COMMIT, DESK, LOCK, PASSES, WITH_DOUBTS, divergesAt, verdicts, restingOn } from "./common.ts";
 import { inExistingProject } from "./languageProjects.ts";
 
 /** The files that every release wrote. Each must open, and keep its meaning. */
@@ -104,11 +104,11 @@ const STORED_SINCE_DC8A0CC: Cases = {
     run: `tla check --merge new/python/traces new/go/traces --spec post/Post.tla --cfg post/Post.cfg --json && tla check --merge again/lock.ndjson ${LOCK} --json`,
     json: { "0.traces": [{ matched: 3 }, { matched: 3 }], "1.traces": [{ matched: 2 }] },
   },
-  "logs of several processes": {
+  "logs of several processes": restingOn(["VAC015", "CFG112"], {
     cwd: "post/several",
     run: "tla check --json",
     json: verdicts(...Array<string>(5).fill("conforms")),
-  },
+  }),
   "logs that only make sense together": {
     cwd: "post/several",
     run: "tla check full/bob.log full/office.log --config story.config.mjs --json",
@@ -123,7 +123,8 @@ const STORED_SINCE_DC8A0CC: Cases = {
     cwd: "post/several",
     run: "tla merge office.blob --json",
     exit: 1,
-    json: { "checks.0.verdict": "conforms", "checks.1.verdict": "diverges" },
+    // The first spec accepts all events. Most releases have also stored a doubt about their times.
+    json: { "checks.0.traces.0.matched": 6, "checks.1.verdict": "diverges" },
   },
   "graphs as data, written anew": {
     cwd: "post",

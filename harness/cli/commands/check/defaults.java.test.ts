@@ -54,7 +54,7 @@ describe("the fairness of the SPECIFICATION", () => {
 
   test.each<[string, string, CheckOptions, Files, string]>([
     ["a run that is not complete", ROWS, {}, FAIR, "conforms"],
-    ["an acknowledgement", ROWS, { complete: true, acknowledge: ["CFG041"] }, FAIR, "conforms"],
+    ["an acknowledgement", ROWS, { complete: true, acknowledge: ["CFG041"] }, FAIR, "diverges"],
     ["a silent step", `${ROWS}, silent: ["Out"]`, { complete: true }, FAIR, "conforms"],
     ["strong fairness", ROWS, { complete: true }, withFairness("SF_cash(Out)"), "diverges"],
     [

@@ -55,16 +55,12 @@ export const runProject = async (
   options: ProjectOptions,
 ): Promise<{ readonly runSelfTests: () => Promise<ProjectResult> }> => {
   const context = createContext(project, options);
-  const { begin, sessionFor, announce, runTask, bail, schedule } = context;
+  const { sessionFor, runTask, bail, schedule } = context;
   const models = selectModels(project, options.all);
-  const checkModelsOfShard = async (): Promise<ModelReport> => {
-    begin("model checking");
-    const model = await checkShardModels(project, models, options, sessionFor("model"));
-    announce({ model, problems: model.errors });
-    return model;
-  };
-  const [model, [tests, validation]] = await runBoth(schedule, checkModelsOfShard, () =>
-    checkCode(project, models, context),
+  const [model, [tests, validation]] = await runBoth(
+    schedule,
+    () => checkSpec(project, models, context),
+    () => checkCode(project, models, context),
   );
   const coverage = await measureCoverage(project, validation, tests, sessionFor("coverage"));
   const checkTypes = () => checkGeneratedTypes(project, sessionFor("types"));
@@ -74,21 +70,20 @@ export const runProject = async (
   const hasSelfTests =
     validation.selfTests !== undefined || options.isInShard(unitName.task(project.name, "mutants"));
   const isFinished = !bail.hasStopped && !hasSelfTests;
+  const earlierProblems = [
+    model.errors,
+    typeProblems,
+    tests.problems,
+    validation.problems,
+    unreadLogProblems(project),
+  ].flat();
   const runSelfTests = async (): Promise<ProjectResult> => {
     const { problems: selfTestProblems, ...selfTest } = await testChecks(project, tests, validation, context);
     const skipped = countSkippedModels(project, models);
     const mutantWarnings = undecidedMutantWarnings(project, selfTest.mutants, skipped.testsLeftOut);
     const mutantDoubts = doubtProblems(mutantWarnings, project.acknowledge);
     const warnings = [...tests.warnings, ...mutantWarnings];
-    const problems = [
-      model.errors,
-      typeProblems,
-      tests.problems,
-      validation.problems,
-      unreadLogProblems(project),
-      selfTestProblems,
-      mutantDoubts,
-    ].flat();
+    const problems = [...earlierProblems, ...selfTestProblems, ...mutantDoubts];
     const report: ProjectReport = {
       name: project.name,
       description: project.description,
@@ -123,6 +118,17 @@ const createContext = (project: Project, options: ProjectOptions) => {
     runTask: async <T>(task: ProjectTask, run: () => Promise<T>, hasFailed: (result: T) => boolean) =>
       isInShard(unitName.task(name, task)) ? bail.check(name, run, hasFailed) : null,
   };
+};
+
+const checkSpec = async (
+  project: Project,
+  models: readonly ProjectModel[],
+  context: ProjectContext,
+): Promise<ModelReport> => {
+  context.begin("model checking");
+  const model = await checkShardModels(project, models, context, context.sessionFor("model"));
+  context.announce({ model, problems: model.errors });
+  return model;
 };
 
 /** Runs the model-based tests, and validates the traces. */

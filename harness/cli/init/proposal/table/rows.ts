@@ -10,7 +10,7 @@ export interface Row extends LineKind {
   readonly pattern: string;
   /** The actions whose words are all in the message. */
   readonly mentions: readonly string[];
-  /** The first line of each kind that has this shape, if they differ in words that the shape does not show. */
+  /** The first line of each kind that has this shape, if they differ in words that the shape does not show. The rarest is first. */
   readonly variants?: readonly string[];
 }
 
@@ -59,7 +59,9 @@ const toShapes = (kinds: readonly Row[], { isDeclared }: SpecWords): readonly Ro
   return [...groupBy(shapes, ({ pattern }) => pattern).values()].map((group) => ({
     ...group[0],
     count: countLines(group),
-    ...(group.length > 1 && { variants: group.map(({ place }) => place) }),
+    ...(group.length > 1 && {
+      variants: group.toSorted((left, right) => left.count - right.count).map(({ place }) => place),
+    }),
   }));
 };
 

@@ -187,7 +187,7 @@ describe("the proposed table", () => {
 
   test("says where the lines of a row differ in a word that it hides", async () => {
     expect((await propose(["paused by ann", "paused by ann", "paused by bob"])).text).toContain(
-      '"paused by {_}": "?", // 3 lines with different words for {_}: compare a.log:1, a.log:3',
+      '"paused by {_}": "?", // 3 lines with different words for {_}: compare a.log:3, a.log:1',
     );
   });
 

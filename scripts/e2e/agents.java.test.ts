@@ -157,7 +157,9 @@ describe("run in a pull request", { tags: "nightly" }, () => {
       "models: state counts unchanged",
     ];
     expect(result.stdout).toContain(`\n${lines.join("\n")}\n`);
-    expect(readFileSync(summary, "utf8")).toContain(`\n${lines.join("\n- ")}\n`);
+    expect(readFileSync(summary, "utf8")).toContain(
+      `\n${lines.join("\n- ").replace("traces/good.ndjson", "`$&`")}\n`,
+    );
     git("reset", "-q", "--hard", "HEAD^1");
     writeFileSync(
       path.join(project, "desk.mjs"),

@@ -1,6 +1,6 @@
 // @module-tag nightly
-import path from "node:path";
 import { expect, test } from "vitest";
+import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { createTestSession, SPEC_CACHE } from "../../check/fixtures/validate.ts";
 import { parseSpec } from "../../spec/load/loadSpec.ts";
 import { catchProblems, orFail } from "../session/command.ts";
@@ -25,7 +25,7 @@ const propose = async (modules: Files, spec?: string): Promise<string> => {
       ]),
     ),
   );
-  const session = createTestSession(path.resolve("../run"));
+  const session = createTestSession(directoryForTest());
   const result = await catchProblems(async () => {
     const choice = await chooseSpec(spec === undefined ? {} : { spec });
     const line = choice.newCfgBehaviour ?? "";

@@ -140,6 +140,7 @@ Next == x < 3 /\\ x' = Up(x)
       const library = [path.join(root, "extra.jar"), path.join(root, "named")];
       // The class may override Up with 0 here, because its directory is in --library.
       const reports = await runAllCommands("Proved", { ...files, library: [library.join(path.delimiter)] }, [
+        { state: { x: 0, y: 0 } },
         { state: { x: 1, y: 0 } },
       ]);
       expect(reports.check.verdict).toBe("conforms");

@@ -120,8 +120,13 @@ const escapeMarkdown = (text: string): string => {
     parts.at(-1)?.words.push(word);
   }
   return parts
-    .map(({ isPlain, words }) => (isPlain ? words.join(" ") : toCodeSpan(words.join(" "))))
+    .map(({ isPlain, words }) => (isPlain ? words.join(" ") : toCodeBeforePunctuation(words.join(" "))))
     .join(" ");
+};
+
+const toCodeBeforePunctuation = (text: string): string => {
+  const [punctuation = ""] = /(?<=\w)\)?[.,:;]$/.exec(text) ?? [];
+  return toCodeSpan(text.slice(0, text.length - punctuation.length)) + punctuation;
 };
 
 const toCodeSpan = (text: string): string => {

@@ -66,6 +66,7 @@ func TestEndings(t *testing.T) {
 	t.Run("background_steps", func(t *testing.T) {
 		record(t)
 		trace := tla.Validate(t, tla.Options{Spec: "Chair", File: "background.ndjson"})
+		afterTest = func() { time.Sleep(100 * time.Millisecond) }
 		go func() {
 			for range time.Tick(time.Millisecond) {
 				claim(trace)

@@ -287,9 +287,11 @@ describe("a doubt", { tags: "nightly" }, () => {
   test.each([
     ["{u1, u2} Boss = u1", ["ids", "ids", "diverges", "diverges", "conforms"]],
     ['{"u1", "u2"} Boss = "u1"', ["diverges", "diverges", "diverges", "diverges", "conforms"]],
-  ])("does not arise for a mismatch with a placeholder: User = %s", async (constants, expected) => {
-    const files = {
-      "Till.tla": String.raw`---- MODULE Till ----
+  ])(
+    "keeps a mismatch with a placeholder inconclusive despite an acknowledgement: User = %s",
+    async (constants, expected) => {
+      const files = {
+        "Till.tla": String.raw`---- MODULE Till ----
 CONSTANTS User, Boss
 VARIABLES keeper, open
 Init == keeper = Boss /\ open = FALSE
@@ -298,12 +300,13 @@ Count(u) == keeper = u /\ UNCHANGED <<keeper, open>>
 Sell(u) == open /\ UNCHANGED <<keeper, open>>
 Next == \E u \in User : Open(u) \/ Count(u) \/ Sell(u)
 ====`,
-      "Till.cfg": `INIT Init NEXT Next CONSTANTS User = ${constants}`,
-    };
-    const keys = `constants: { User: "ids" }, patterns: { "{@run} open {u}": "Open", "{@run} count {u}": "Count", "{@run} sell {u}": "Sell" }`;
-    const logs = { "a.log": "a open ann\nb count ann\nc sell ann\nd open u2\ne open u1\ne sell ann\n" };
-    expect((await check(keys, logs, {}, files)).results).toEqual(expected);
-  });
+        "Till.cfg": `INIT Init NEXT Next CONSTANTS User = ${constants}`,
+      };
+      const keys = `constants: { User: "ids" }, patterns: { "{@run} open {u}": "Open", "{@run} count {u}": "Count", "{@run} sell {u}": "Sell" }`;
+      const logs = { "a.log": "a open ann\nb count ann\nc sell ann\nd open u2\ne open u1\ne sell ann\n" };
+      expect((await check(keys, logs, { acknowledge: ["CFG131"] }, files)).results).toEqual(expected);
+    },
+  );
 
   test("doubts a pass next to a member of the cfg, with ordered ids", async () => {
     const files = {

@@ -124,7 +124,7 @@ describe("init with a log", () => {
       });
       const { proposal } = init("--log", "logs");
       expect(proposal?.records).toBe(3003);
-      expect(proposal?.open).toContain('"client ann waits": 1 line');
+      expect(proposal?.open).toContain('"client {_} waits": 1 line');
       expect(proposal?.config).toContain("// merge: true");
       expect(run("init", "--log", "new.txt").stdout.match(/^".*?,/gm)).toEqual(['"disk {_} is full": "?",']);
     });

@@ -29,7 +29,6 @@ type DoubtRow = readonly [
 // prettier-ignore
 const ROWS = {
   CFG041: ["pass", "A formula that is not checked on traces holds. A state predicate under `PROPERTY` is meant only for the first state.", "A cfg for traces without that formula, or `INVARIANT`", "check"],
-  CFG098: ["both", "A rounded integer was only used as a time.", "`Number(ts) / 1e6`"],
   CFG100: ["both", "A step without `run` continues the run above.", "`run` on every step, or `[{ run: key }, event]` at the start of each run"],
   CFG101: ["both", "No step is dropped from a record that has several.", "`compose`, a newline, or `acknowledge`"],
   CFG102: ["both", "A line whose event has only undefined values is a banner, and an undefined `action` means any action.", "`null` for a banner, and no undefined fields in a step"],

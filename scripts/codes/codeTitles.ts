@@ -57,7 +57,6 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   CFG095: ["a log record yields no event, and `maySkip` does not allow that", "Convert the record if it is a step, or else allow it in `maySkip`. With `patterns`, add a row with its action or `null`. A last row `\"*\": null` skips all other lines, even a step whose message has changed."],
   CFG096: ["an entry of `mustReject` does not name exactly one run", "Correct or remove the entry. Its path is relative to the config file."],
   CFG097: ["a name in `mustReach` is neither an action nor a state predicate without parameters", "Correct the spelling, or add such a predicate to `definitions`."],
-  CFG098: ["a timestamp was rounded, because the config file uses it as a number (warning)", "Convert it explicitly, as in `Number(ts) / 1e6`."],
   CFG099: ["the converter returns `late`, but `lateEvents` is not set (warning)", "Add `lateEvents: true` to the config file."],
   CFG100: ["a step names no run, and only an ordinary step has named the run above (warning)", "Return the key of every step as `run`, or start each run with `[{ run: key }, event]`."],
   CFG101: ["a record may have more steps than events: `fromLog` returns a list, or two lines are joined (warning)", "If the line stands for several steps, use `compose`. Or make sure that `fromLog` drops no part silently, and acknowledge the warning."],

@@ -9,7 +9,6 @@ type Entry = readonly [example: string, details?: string];
 // prettier-ignore
 const ENTRIES: Readonly<Record<DoubtCode, Entry>> = {
   CFG041: ["The cfg's `SPECIFICATION` has `WF_vars(Pay) \\/ WF_vars(Ship)`, and the run is declared `complete`.", "The warning names the [parts of a formula that are not checked](specs.md#temporal-properties)."],
-  CFG098: ['`fromLog` computes `ts / 1e6` for `{"ts":1767225600123456789}`, whose field is a [bigint](values.md#compatibility-with-a-plain-division).'],
   CFG100: ['`{"action":"Ship"}` follows `{"action":"Pay","run":"order-1"}`.'],
   CFG101: ["`maySkip` is set, and `fromLog` returns two events for the line `pay;ship`, which is not a [batch](logs.md#record-counts).", "A second record that begins within a line, as after a crash, also raises this doubt."],
   CFG102: ['`fromLog` returns `{ action: "Pay", args: { o: undefined } }` for the line `starting up`, or an event with `state` and an undefined `action`.', "The first kind of event is a step only if `fromLog` returns no step for another line of text in the log. Otherwise the line is skipped, or is an error if `maySkip` does not allow it."],

@@ -1,17 +1,14 @@
 import { compareDecimals, formatDecimal, parseDecimal } from "./decimal.ts";
-import { isExactInteger, MAX_DIGITS, type ItfValue } from "./itf.ts";
+import { MAX_DIGITS, type ItfValue } from "./itf.ts";
 import { endOfString } from "./jsonValue.ts";
 import { parseJson } from "./parseJson.ts";
-
-// The global function is replaced while a function of the config file runs (exactCallbacks.ts).
-const { stringify } = JSON;
 
 /** Returns the value that stands for a numeral which a JavaScript number cannot hold. */
 export type NumeralReader = (numeral: string) => unknown;
 
 /**
- * Parses JSON that comes from a user; a lint rule keeps `JSON.parse` away from it. An integer that a number cannot hold
- * with all its digits becomes a bigint. By default, a fraction with too many digits is still rounded: `roundedNumerals`
+ * Parses JSON that comes from a user; a lint rule keeps `JSON.parse` away from it. An integer from 2^53 on
+ * becomes a bigint. By default, a fraction with too many digits is still rounded: `roundedNumerals`
  * finds those. Throws on invalid JSON.
  */
 export const parseExactJson = (
@@ -31,22 +28,9 @@ export const parseExactJson = (
       copiedTo = token.lastIndex;
     }
   }
-  if (copiedTo > 0) noteBigInt();
   return copiedTo === 0
     ? value
     : replaceRounded(value, parseJson(quoted + text.slice(copiedTo)), readNumeral);
-};
-
-/** As long as no input can have had a bigint, the code for bigints is skipped. */
-export const bigInts: { areParsed: boolean; onParsed: (() => unknown) | undefined } = {
-  areParsed: false,
-  onParsed: undefined,
-};
-
-/** Every parser calls this before it returns a bigint. */
-export const noteBigInt = (): void => {
-  bigInts.onParsed?.();
-  bigInts.areParsed = true;
 };
 
 type Container = Record<string, unknown>;
@@ -119,8 +103,7 @@ export const isRounded = (numeral: string): boolean => {
   // A number prints with at most 17 significant digits.
   if (/^-?[1-9]\d{16}0*[1-9]\d*$/.test(numeral)) return true;
   const number = Number(numeral);
-  if (/^-?\d+$/.test(numeral))
-    return !Number.isSafeInteger(number) && !(isExactInteger(number) && String(number) === numeral);
+  if (/^-?\d+$/.test(numeral)) return !Number.isSafeInteger(number);
   if (String(number) === numeral) return false;
   const exact = parseDecimal(numeral);
   if (exact === undefined) return !/^-?[0.]+(?:[eE]|$)/.test(numeral);
@@ -148,7 +131,7 @@ export const stringifyExactJson = (value: unknown, replacer?: Replacer, space?: 
     // The mark is random, so that no string in the value starts with it.
     return `${(mark ??= crypto.randomUUID())}${typeof part === "bigint" ? part : part.text}`;
   }
-  const text = stringify(value, markNumerals, space);
+  const text = JSON.stringify(value, markNumerals, space);
   if (mark === undefined) return text;
   const [start = "", ...rest] = text.split(`"${mark}`);
   return start + rest.map((part) => part.replace('"', "")).join("");

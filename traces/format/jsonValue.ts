@@ -1,8 +1,5 @@
 import type { ItfValue } from "./itf.ts";
 
-// The function that replaces the global one for a config file calls this module (exactCallbacks.ts).
-const { parse } = JSON;
-
 /** A JSON syntax error, with its index in the text. */
 export interface JsonSyntaxError {
   readonly index: number;
@@ -90,7 +87,7 @@ const tokenAt = (text: string, from: number): Token => {
 
 const isString = (text: string): boolean => {
   try {
-    return typeof parse(text) === "string";
+    return typeof JSON.parse(text) === "string";
   } catch {
     return false;
   }
@@ -203,7 +200,7 @@ export const isEscaped = (text: string, index: number): boolean => {
 };
 
 /** Resolves escapes, so that two spellings of a key compare equal. */
-const unescapeKey = (key: string): string => (key.includes("\\") ? String(parse(`"${key}"`)) : key);
+const unescapeKey = (key: string): string => (key.includes("\\") ? String(JSON.parse(`"${key}"`)) : key);
 
 /**
  * Characters that JSON does not escape, but that terminals interpret or other programs treat as line breaks:

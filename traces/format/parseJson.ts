@@ -5,7 +5,6 @@ import { endOfString } from "./jsonValue.ts";
 // text of a key with the key that it expects, so only keys with escapes are affected. This module spells such keys
 // without escapes before V8 reads them, and restores them afterwards.
 
-// The global function is replaced while a function of the config file runs (exactCallbacks.ts).
 const { parse } = JSON;
 
 type Reviver = (this: unknown, key: string, value: unknown, context?: unknown) => unknown;

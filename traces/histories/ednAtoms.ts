@@ -1,4 +1,3 @@
-import { noteBigInt } from "../format/exactJson.ts";
 import { unreadableValue } from "./ednValues.ts";
 
 /** Parses an EDN token that is neither a collection nor a tag. A symbol or a ratio becomes its text. */
@@ -25,7 +24,6 @@ const parseNumber = (token: string): unknown => {
   if (/^0+[1-7][0-7]+$/.test(digits))
     return unreadableValue(token, "with a leading zero, it may be octal or decimal");
   const magnitude = Number.isSafeInteger(Number(digits)) ? Number(digits) : BigInt(digits);
-  if (typeof magnitude === "bigint") noteBigInt();
   return sign === "-" && magnitude !== 0 ? -magnitude : magnitude;
 };
 
@@ -44,7 +42,6 @@ const parseDecimal = (token: string): unknown => {
   if (isExact && (isDouble || Math.abs(number) <= Number.MAX_SAFE_INTEGER)) return number;
   if (exact.exponent < 0 || exact.exponent > MAX_EXPONENT || exact.digits.length > MAX_DIGITS)
     return unreadableValue(token, `JavaScript would round it to ${number}`);
-  noteBigInt();
   return BigInt(`${number < 0 ? "-" : ""}${exact.digits}${"0".repeat(exact.exponent)}`);
 };
 

@@ -1,11 +1,10 @@
 import { isUtf8 } from "node:buffer";
-import { isExactInteger } from "../format/itf.ts";
 
 // Runs, steps and records are identified by the text of an id, so two different ids must never have the same text.
 
 export const isId = (value: unknown): boolean =>
   typeof value === "number"
-    ? Math.abs(value) <= Number.MAX_SAFE_INTEGER || isExactInteger(value)
+    ? Math.abs(value) <= Number.MAX_SAFE_INTEGER
     : ["string", "bigint", "boolean"].includes(typeof value);
 
 /** Returns the text of an id that is an object, or the object if no text identifies it. */

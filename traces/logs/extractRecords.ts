@@ -13,7 +13,7 @@ import { withDeferredResults } from "./converters/deferredResults.ts";
 import { describeValue, hasFields } from "./converters/eventFields.ts";
 import { guardDuplicateKeys, isMapped, isStep, type Results } from "./converters/fromLog.ts";
 import type { LogLine, LogPlace, ReturnedEvent, RunEvent } from "./logEvent.ts";
-import { callConverter, createEarlier, type LogConverter, type Reread } from "./converters/converter.ts";
+import { callConverter, createEarlier, type LogConverter } from "./converters/converter.ts";
 import type { Convert, RecordDoubt } from "./converters/convertResult.ts";
 import { isCutRecord, RECORD_SEPARATOR, type LogRecord } from "./logRecords.ts";
 import { doubtOfFlaw, withCutLineAdvice } from "./readerWarnings.ts";
@@ -65,7 +65,6 @@ export class RecordExtractor {
     const earlier = createEarlier(this.#fromLog);
     const gaps: LocatedGap[] = [];
     const logName = log.at(-1) ?? "";
-    this.#fromLog.addLog?.(logName, rereadOf(log));
     let hasJson = false;
     const parts = await readLogRecords(log, this.ledger.counter.allowsLine);
     if (!parts.ok) return parts;
@@ -181,11 +180,6 @@ export class RecordExtractor {
     else for (const unit of unitsOf(extraction)) this.ledger.add(unit, place);
   }
 }
-
-const rereadOf =
-  (log: readonly string[]): Reread =>
-  (fromLog) =>
-    new RecordExtractor(fromLog).extract(log, undefined);
 
 const lineKey = ({ file, line }: LogLine): string => `${file}:${line}`;
 

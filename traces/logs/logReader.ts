@@ -346,7 +346,6 @@ export class LogReader {
       }
       if (this.#keepsEarlier && (hasNextFile || record !== last)) this.#earlier.push(record.value);
     }
-    for (const warning of fromLog.warnings?.() ?? []) this.#ledger.warn(warning, { file, line: 1 });
     const mayMissEvents = hasNextFile || (continuation === "none" && this.#options.isComplete === true);
     if (mayMissEvents && this.#hasGuessedIsLast)
       this.#lossReason ??= `the last record of ${file} was converted before fromLog could be told isLast`;

@@ -6,7 +6,6 @@ import { runExclusively } from "./converters/deferredResults.ts";
 import type { LogBatch, LogEntry } from "./logEntry.ts";
 import { checkHeldEntries, LogReader, type ReaderOptions } from "./logReader.ts";
 import { assignRuns } from "./grouping/runAssigner.ts";
-import type { Reread } from "./converters/converter.ts";
 
 export interface LogOptions extends Omit<ReaderOptions, "file"> {
   readonly spec: string;
@@ -25,10 +24,7 @@ export const readLog = async (
   const files = [log].flat();
   const file = files.at(-1) ?? "";
   const reader = new LogReader({ ...options, file });
-  const entries = await runExclusively(() => {
-    options.fromLog.addLog?.(file, rereadFiles(file, files));
-    return readEntries(files, reader);
-  });
+  const entries = await runExclusively(() => readEntries(files, reader));
   if (!entries.ok) return entries;
   const { lines, forms, counter, cutLines } = reader;
   const { runs, problems, unassignedLoss } = assignRuns({ entries: entries.value, forms }, { file, lines });
@@ -41,22 +37,15 @@ export const readLog = async (
   return result.ok ? success(counter.attachTo(result.value)) : result;
 };
 
-/** The result keeps nothing but the names, which may still grow. */
-export const rereadFiles =
-  (file: string, files: Iterable<string>): Reread =>
-  (fromLog) =>
-    readEntries([...files], new LogReader({ file, fromLog }), false);
-
 /** Passes finished files through a reader, and ends the reader. */
 const readEntries = async (
   files: readonly string[],
   reader: LogReader,
-  keepsEntries = true,
 ): Promise<Result<readonly LogEntry[]>> => {
   const entries: LogEntry[] = [];
   const add = (file: string, batch: Result<LogBatch>): Result<void> => {
     if (!batch.ok) return batch;
-    if (keepsEntries) for (const entry of batch.value.entries) entries.push(entry);
+    for (const entry of batch.value.entries) entries.push(entry);
     return checkHeldEntries(file, entries);
   };
   for (const file of files) {

@@ -1,6 +1,6 @@
 import { MAX_LINE_BYTES } from "../files/textEncoding.ts";
 import { parseLine, type JsonLine } from "../format/decode.ts";
-import { isExactInteger, TRACE_FORMAT, TRACE_VERSION } from "../format/itf.ts";
+import { TRACE_FORMAT, TRACE_VERSION } from "../format/itf.ts";
 import type { TraceEvent, TraceHeader } from "../format/traceTypes.ts";
 import { isTraceEvent, isTraceHeader } from "../format/validateLine.ts";
 import { exactTimesOf, withExactTimes } from "../ordering/exactTimes.ts";
@@ -83,7 +83,7 @@ const validValueOf = <Value>(
 
 /** Logs often identify nodes and messages by integers. */
 const toName = (name: unknown): unknown =>
-  typeof name === "bigint" || (typeof name === "number" && isExactInteger(name)) ? String(name) : name;
+  typeof name === "bigint" || Number.isSafeInteger(name) ? String(name) : name;
 
 const toItfFields = (fields: unknown): unknown => {
   if (!fields) return fields;

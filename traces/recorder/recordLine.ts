@@ -1,5 +1,5 @@
 import type { TraceEvent } from "../format/traceTypes.ts";
-import { isExactInteger, isInt32, MAX_DIGITS } from "../format/itf.ts";
+import { isInt32, MAX_DIGITS } from "../format/itf.ts";
 import { parseJson } from "../format/parseJson.ts";
 import { USE_MODEL_VALUE } from "../specTerms.ts";
 
@@ -147,7 +147,7 @@ export const valueToItf = (value: unknown): unknown => {
     case "boolean":
       return value;
     case "number":
-      return Math.abs(value) <= Number.MAX_SAFE_INTEGER || isExactInteger(value) ? value : UNREPRESENTABLE;
+      return Math.abs(value) <= Number.MAX_SAFE_INTEGER ? value : UNREPRESENTABLE;
     case "bigint":
       if (Number.isSafeInteger(Number(value))) return Number(value);
       return String(value).length > MAX_DIGITS ? UNREPRESENTABLE : { "#bigint": String(value) };

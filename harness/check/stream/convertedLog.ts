@@ -18,7 +18,6 @@ import type { Payload } from "./journal.ts";
 import type { LogText } from "./logSource.ts";
 import { hasTrace, type Continuation, type LogRun, type RunListener, type SplitLog } from "./splitLog.ts";
 import type { RecordSummary } from "./windowOrder.ts";
-import { createLogHistory } from "./logHistory.ts";
 
 export interface Conversion {
   readonly spec: LoadedSpec;
@@ -39,7 +38,6 @@ export class ConvertedLog implements SplitLog {
   readonly warnings: readonly Problem[];
   readonly #conversion: Conversion;
   readonly #reader: LogReader;
-  readonly #history: ReturnType<typeof createLogHistory>;
   #splitter: RunSplitter;
   #isEnded = false;
   /** The operations that have no response yet, or undefined if the reader must be asked again. */
@@ -54,14 +52,11 @@ export class ConvertedLog implements SplitLog {
     this.lines = this.#reader.lines;
     this.cutLines = this.#reader.cutLines;
     this.warnings = this.#reader.counter.warnings;
-    this.#history = createLogHistory(file, conversion.isLive);
-    fromLog.addLog?.(file, this.#history.reread);
     this.#splitter = this.#createSplitter(forwardTo(listener));
   }
 
   async push(text: LogText): Promise<readonly Problem[]> {
     const bytes = typeof text.text === "string" ? Buffer.from(text.text) : text.text;
-    this.#history.add(text, bytes);
     for (let start = 0; ; start += thresholds.sliceBytes) {
       const lineOffset = start === 0 ? text.lineOffset : undefined;
       const slice = {

@@ -8,6 +8,7 @@ import { createContext, toCommandOptions } from "./commandOptions.ts";
 export { fromHistory } from "../../../traces/histories/fromHistory.ts";
 export type { HistoryCall } from "../../../traces/histories/fromHistory.ts";
 export { atKey, withFields } from "../../../traces/logs/partialValues.ts";
+export { parseExactJson } from "./parseExactJson.ts";
 export { parseLogfmt } from "../../../traces/logs/logfmt.ts";
 export { fromTla } from "../../spec/values/valueFromText.ts";
 export { cluster } from "./cluster.ts";

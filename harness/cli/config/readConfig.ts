@@ -19,12 +19,11 @@ import { findLogKeyError, findRepeatedRow, unboundConverter } from "./logKeys.ts
 import { createProgramFromLog } from "./logProgram.ts";
 import type { Project, ProjectModel } from "./project.ts";
 import { parseExactJson } from "../../../traces/format/exactJson.ts";
-import type { Functions } from "../../../traces/logs/converters/legacyTimestamps/converterCopy.ts";
-import { ExactFunctions } from "../../../traces/logs/converters/legacyTimestamps/exactFunctions.ts";
 import { isQuintFile } from "../../quint/origin.ts";
 import { modelName } from "../../spec/load/loadModel.ts";
 import { registerConfigFile } from "./configFiles.ts";
 import { jsonSyntaxProblem, MINIMAL_CONFIG, schemaProblem } from "./configProblems.ts";
+import type { FromLog } from "../../../traces/logs/logEvent.ts";
 
 /** A decoded config file. It either defines systems, or only adds settings for a spec given on the command line. */
 export interface ConfigFile {
@@ -226,30 +225,21 @@ export const findUsedConfig = (): string | undefined => usedConfig;
 
 const toFunctions = (file: string, system: PartialSystem): Partial<Declarations> => {
   const { fromLog, fromRun, constants, start, maySkip, lateEvents, patterns } = system;
-  const exact = new ExactFunctions({ ...system }, () => reloadSystem(file, system.name));
   const converter =
     typeof fromLog === "object"
       ? registerLogProgram({ ...fromLog, directory: path.dirname(path.resolve(file)) })
-      : fromLog && exact.fromLog();
-  const skips: LogConverter["maySkip"] = typeof maySkip === "function" ? exact.maySkip : maySkip;
+      : fromLog && toConverter(fromLog as FromLog);
+  const skips = maySkip as LogConverter["maySkip"];
   const hasSkew = system.skew !== undefined;
   return {
     fromLog: patterns
       ? { ...unboundConverter(patterns, skips), hasSkew }
       : converter && { ...converter, maySkip: skips, lateEvents, hasSkew },
-    fromRun: fromRun && exact.ofRecords("fromRun"),
-    constantsOf: typeof constants === "function" ? exact.ofRecords("constants") : undefined,
+    fromRun,
+    constantsOf: typeof constants === "function" ? constants : undefined,
     idConstants: typeof constants === "object" ? Object.keys(constants) : undefined,
-    startOf: typeof start === "function" ? exact.ofRecords("start") : undefined,
+    startOf: typeof start === "function" ? start : undefined,
   };
-};
-
-/** Returns a new copy of the functions of a system, with their state as it is before the first record. */
-const reloadSystem = async (file: string, name: string | undefined): Promise<Functions | undefined> => {
-  const content = await loadModule(file, { code: "CFG060", repair: MINIMAL_CONFIG, isCopy: true });
-  if (!content.ok) return undefined;
-  const { projects = [content.value] } = content.value as { readonly projects?: readonly unknown[] };
-  return (projects as readonly Functions[]).find((system) => system["name"] === name);
 };
 
 const logPrograms = new WeakMap<Convert, SpawnOptions>();
@@ -275,7 +265,6 @@ export const reloadConfig = async (file: string): Promise<boolean> => {
     code: "CFG060",
     repair: MINIMAL_CONFIG,
     isCopy: true,
-    requiresCopy: true,
   });
   reloadedModules.set(path.resolve(file), content);
   return content.ok;

@@ -2,7 +2,6 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { callExactly } from "../../../traces/logs/converters/legacyTimestamps/exactCallbacks.ts";
 import { loadModule } from "./loadModule.ts";
 
 const root = directoryForSuite();
@@ -28,7 +27,6 @@ describe("loadModule", () => {
     const text = JSON.stringify({ "\n": 1 });
     const result = await load("parses.mjs", `export default JSON.parse(${JSON.stringify(text)});`);
     expect(result).toEqual({ ok: true, value: { "\n": 1 } });
-    callExactly(() => undefined, "");
     expect(JSON.parse(text)).toEqual({ "\n": 1 });
   });
 

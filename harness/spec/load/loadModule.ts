@@ -5,7 +5,7 @@ import { repairJsonParse } from "../../../traces/format/parseJson.ts";
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import { provideOwnPackage } from "./provideOwnPackage.ts";
 import { readInput } from "./readInput.ts";
-import { cacheDirectory, errorCode, tryOrNull } from "../../common/files.ts";
+import { cacheDirectory, errorCode } from "../../common/files.ts";
 import { trustedFiles } from "../../common/searchUpwards.ts";
 import { firstLine, errorToString } from "../../common/text.ts";
 import { awaitUserCode } from "../../tlc/signalWatchdog.ts";
@@ -19,8 +19,6 @@ export interface ModuleKind {
   readonly repair: string;
   /** Set to execute the module and everything that it imports again, even if they are loaded. */
   readonly isCopy?: boolean;
-  /** With `isCopy`, whether to fail if the module cannot be executed again, in place of using Node's cache. */
-  readonly requiresCopy?: true;
 }
 
 const MAX_BYTES = 1024 * 1024;
@@ -79,7 +77,7 @@ const importModule = async (file: string, kind: ModuleKind): Promise<unknown> =>
  * `./lock.js` as a name for lock.ts, imports without an extension and the path aliases of a tsconfig.json.
  * All of these are common in code written for a compiler or a bundler.
  */
-const importTypeScript = async (file: string, { isCopy, requiresCopy }: ModuleKind): Promise<unknown> => {
+const importTypeScript = async (file: string, { isCopy }: ModuleKind): Promise<unknown> => {
   const { createJiti } = await import("jiti");
   // By default, jiti runs what it finds in /tmp/jiti, and follows the aliases of any tsconfig.json in a parent.
   const fsCache = path.join(cacheDirectory(process.env), "jiti");
@@ -88,8 +86,7 @@ const importTypeScript = async (file: string, { isCopy, requiresCopy }: ModuleKi
     const jiti = createJiti(pathToFileURL(file).href, { tsconfigPaths, fsCache });
     // `import` leaves ES modules to Node, whose cache cannot be cleared. Only it supports a top-level await.
     // oxlint-disable-next-line typescript/no-deprecated -- No other call also compiles those modules.
-    const copy = (): unknown => jiti(file);
-    return requiresCopy ? copy() : ((isCopy === true ? tryOrNull(copy) : null) ?? jiti.import(file));
+    return isCopy === true ? jiti(file) : jiti.import(file);
   };
   try {
     return await load(tsconfig ?? false);

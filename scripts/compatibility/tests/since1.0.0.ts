@@ -1,5 +1,5 @@
 import type { Case, Cases } from "../case.ts";
-import { PASSES, divergesAt, restingOn } from "./common.ts";
+import { PASSES, divergesAt } from "./common.ts";
 
 const checkLog = (converter: string): Case => ({
   run: `CONVERTER=${converter} tla check right.log overdraft.log --config logs.config.mjs --json`,
@@ -18,15 +18,14 @@ export const SINCE_1_0_0: Cases = {
     run: `echo '{"action":"Deposit","args":{"amount":{"#bigint":"18446744073709551617"}}}' | gzip | tla check - --json`,
     json: { traces: [{ ...PASSES, matched: 1 }] },
   },
-  "nanoseconds in a log whose converter gives each event a random id": restingOn(["CFG098"], {
-    run: "tla check right.log overdraft.log --config randomId.config.mjs --json",
-    exit: 1,
-    json: { traces: [PASSES, divergesAt(2)], errors: [] },
-  }),
-  ...Object.fromEntries(
-    ["exact", "divided", "called", "relative"].map((converter) => [
-      `large integers and nanoseconds in a log: ${converter}`,
-      converter === "exact" ? checkLog(converter) : restingOn(["CFG098"], checkLog(converter)),
-    ]),
-  ),
+  "large integers and nanoseconds in a log": checkLog("exact"),
+  "a plain division of nanoseconds": {
+    ...checkLog("divided"),
+    upgrade: {
+      step: "A converter must convert a bigint before it divides it",
+      exit: 65,
+      out: /Number\(ts\)/,
+      run: checkLog("exact").run,
+    },
+  },
 };

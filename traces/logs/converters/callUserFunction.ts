@@ -21,10 +21,16 @@ export const callUserFunction = <Parameters extends readonly unknown[], Returned
     if (error instanceof DeferredResult) throw error;
     const isError = error instanceof Error;
     const stack = isError ? error.stack : stackOfThrow(() => userFunction(...parameters));
-    const text = isError ? error.message : `it threw ${formatThrown(error)}`;
+    const text = isError ? withBigIntFix(error) : `it threw ${formatThrown(error)}`;
     return { ok: false, reason: `${text}${formatUserFrame(stack)}` };
   }
 };
+
+/** These errors have no code. */
+const withBigIntFix = (error: Error): string =>
+  error instanceof TypeError && /\bBigInt\b/.test(error.message)
+    ? `${error.message}. An integer from 2^53 on arrives as a bigint: convert a time with Number(ts) / 1e6, and otherwise return it as it is, or use String(id) or BigInt(x)`
+    : error.message;
 
 /**
  * Explains that the function must be synchronous. A rejected promise exposes its error synchronously only

@@ -20,10 +20,6 @@ export interface LogConverter {
   readonly hasSkew?: boolean;
   /** Returns the reasons why the logs that it has converted cannot be merged into one run. */
   readonly checkRun?: (logs: readonly TimedLog[]) => readonly Problem[];
-  /** Tells it of a log before the first record, in case it must see the records again (exactFunctions.ts). */
-  readonly addLog?: (file: string, reread: Reread) => void;
-  /** Returns the warnings about its calls so far. */
-  readonly warnings?: () => readonly Problem[];
   /** Returns the warnings of a check, with the fixes that it has tried on the records that it has converted. */
   readonly advise?: (warnings: readonly Problem[]) => readonly Problem[];
   readonly onSkip?: SkipListener | undefined;
@@ -37,9 +33,6 @@ export interface TimedLog {
 
 /** Is told of each record that gives no event. */
 export type SkipListener = (message: string, kind: string, place: LogLine) => void;
-
-/** Reads a log from its start with another converter, until that throws. */
-export type Reread = (converter: LogConverter) => Promise<unknown>;
 
 /** Adapts a function. One with a single parameter does not get the earlier records. */
 export const toConverter = (fromLog: FromLog, options?: Partial<LogConverter>): LogConverter => ({

@@ -11,10 +11,10 @@ import { mergeTraces } from "../../ordering/merge.ts";
 import { compare } from "../../ordering/times.ts";
 import type { Result } from "../../problem.ts";
 import { readRunLogs } from "./fromRun.ts";
-import type { FromRun } from "../logEvent.ts";
+import type { FromLog, FromRun } from "../logEvent.ts";
 import { toConverter } from "./converter.ts";
 import { readLog } from "../readLog.ts";
-import { ExactFunctions } from "./legacyTimestamps/exactFunctions.ts";
+import { parseExactJson } from "../../format/exactJson.ts";
 
 const directory = directoryForSuite();
 const file = path.join(directory, "app.log");
@@ -24,8 +24,7 @@ type Converter = (record: Fields) => unknown;
 
 const read = async (text: string, fromLog: (record: never) => unknown): Promise<Result<Trace>> => {
   writeFileSync(file, text);
-  const functions = new ExactFunctions({ fromLog }, () => Promise.resolve({ fromLog }));
-  const traces = await readLog(file, { spec: "S", fromLog: functions.fromLog() });
+  const traces = await readLog(file, { spec: "S", fromLog: toConverter(fromLog as unknown as FromLog) });
   return traces.ok ? mergeTraces(traces.value) : traces;
 };
 
@@ -60,8 +59,10 @@ test.for([
   expect(new Set(problems.map(mistakeOf)).size).toBe(1);
 });
 
+const round = (value: unknown): number => Number(value);
+
 describe("a large number", () => {
-  const parse = (json: string) => withValue((JSON.parse(json) as Fields).id);
+  const parse = (json: string) => withValue((parseExactJson(json) as Fields).id);
   test.each<readonly [string, string, (record: never) => unknown]>([
     ["in an array", `[\n${RECORD}\n]`, ({ id }: Fields) => withValue(id)],
     ["next to a duplicate key", `{"a":1,"a":2,"id":${ID}}`, ({ id }: Fields) => withValue(id)],
@@ -71,37 +72,46 @@ describe("a large number", () => {
       JSON.stringify({ log: `${RECORD}\n`, stream: "stdout" }),
       ({ log }: { log: string }) => parse(log),
     ],
-    ["through JSON.stringify", RECORD, (record: Fields) => parse(JSON.stringify(record))],
-    ["next to a divided time", RECORD, ({ id, start }: Fields) => ({ ...withValue(id), at: start / 1e6 })],
+    [
+      "next to a divided time",
+      RECORD,
+      ({ id, start }: Fields) => ({ ...withValue(id), at: round(start) / 1e6 }),
+    ],
   ])("arrives exactly %s", async (_, text, fromLog) => {
     expect(eventsOf(await read(text, fromLog))).toMatchObject([withValue({ "#bigint": ID })]);
-    expect(typeof JSON.parse(ID)).toBe("number");
   });
 });
 
-test("a field that equals a rounded time may be passed on, but not compared with it", async () => {
-  const text = `{"start":${ID},"end":${ID}}`;
-  const passed = await read(text, ({ start, end }: Fields) => ({ ...withValue(start), at: end / 1e6 }));
-  expect(eventsOf(passed)).toMatchObject([withValue({ "#bigint": ID })]);
-  const compared = await read(text, ({ start, end }: Fields) => ({
-    ...withValue(start === end),
-    at: end / 1e6,
-  }));
-  expect(problemOf(compared)).toContain("Number(ts) / 1e6");
-});
+test("no integer beyond 2^53 reaches an event in a rounded form, however the converter reads it", () =>
+  fc.assert(
+    fc.asyncProperty(
+      fc.oneof(fc.bigInt(2n ** 53n, 2n ** 54n), fc.bigInt(2n ** 53n, 2n ** 70n)),
+      fc.constantFrom<BufferEncoding>("utf8", "base64"),
+      fc.constantFrom(
+        withValue,
+        (id: unknown) => ({ action: "A", state: { v: [{ id }] } }),
+        ...["run", "node", "received", "id"].map((field) => (id: unknown) => ({ action: "A", [field]: id })),
+      ),
+      async (id, encoding, toEvent) => {
+        const line = `x ${Buffer.from(`{"id":${id}}`).toString(encoding)}`;
+        const fromLog = (text: string) =>
+          toEvent((JSON.parse(Buffer.from(text.slice(2), encoding).toString()) as Fields).id);
+        expect((await read(line, fromLog)).ok).toBe(false);
+      },
+    ),
+  ));
 
 test("a UUID is not taken for a rounded number", async () => {
   const text = `{"request":"7b9e6f3c-524e-412f-9c1e-712345678912","id":${ID}}`;
   expect(eventsOf(await read(text, () => withValue(0)))).toMatchObject([withValue(0)]);
 });
 
-const round = (value: unknown): number => Number(value);
-
 test.each<readonly [RegExp, Converter]>([
   [/CFG073:1 .*loses precision/, ({ id }) => withValue(`id-${round(id)}`)],
   [/CFG073:1 .*arrives as a bigint/, ({ id }) => withValue(id % 16)],
   [/CFG073:1 .*Number\(ts\)/, ({ start, end }) => ({ ...withValue(end - start), at: end / 1e6 })],
   [/TRC048:1 v is \d+, a rounded number/, ({ id }) => withValue(round(id) * 2)],
+  [/CFG073:1 .*order has a number beyond/, ({ id }) => ({ action: "A", order: round(id) * 2 })],
   [/TRC048:1 v.0 is null/, () => withValue([null])],
   [/TRC048:1 v is NaN/, () => withValue(NaN)],
   [/TRC048:1 v is an object \(Promise\)/, () => withValue(Promise.resolve(1))],
@@ -125,7 +135,10 @@ describe("operations that are nanoseconds apart", () => {
     ["bigints", ({ start, end }) => ({ action: "A", began: start, ended: end })],
     ["strings", ({ start, end }) => ({ action: "A", began: String(start), ended: String(end) })],
     ["rounded numbers", ({ start, end }) => ({ action: "A", began: round(start), ended: round(end) })],
-    ["milliseconds", ({ start, end }) => ({ action: "A", began: start / 1e6, ended: end / 1e6 })],
+    [
+      "milliseconds",
+      ({ start, end }) => ({ action: "A", began: round(start) / 1e6, ended: round(end) / 1e6 }),
+    ],
     [
       "two records",
       ({ id, start, end }) => [

@@ -34,9 +34,22 @@ export const checkEvent = (event: ReturnedEvent, origin: EventOrigin): Result<Lo
   const { callback, file, line } = origin;
   // Only the long numbers of the text matter, and most records have none.
   const text = longNumerals(origin.text ?? "").length === 0 ? "" : (origin.text ?? "");
+  const refuse = (error: FieldError): Result<never> =>
+    failure({ code: "CFG073", file, line, ...error, message: `${callback} returned ${error.message}` });
   const error = findFieldError(event) ?? findRoundedNumber(event, text);
-  if (error === undefined) return success(withExactOrder(withNumericTimes(event, text), text));
-  return failure({ code: "CFG073", file, line, ...error, message: `${callback} returned ${error.message}` });
+  if (error !== undefined) return refuse(error);
+  const exact = withExactOrder(withNumericTimes(event, text), text);
+  return exact.order !== undefined && [exact.order].flat().some(isBeyondPrecision)
+    ? refuse(ROUNDED_ORDER)
+    : success(exact);
+};
+
+const isBeyondPrecision = (value: unknown): boolean =>
+  typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER;
+
+const ROUNDED_ORDER: FieldError = {
+  message: "an event whose order has a number beyond 2^53, which may be rounded",
+  repair: "Return a bigint. Read JSON inside a record with parseExactJson.",
 };
 
 type FieldError = Pick<Problem, "message" | "repair">;
@@ -184,7 +197,7 @@ const findRoundedNumber = (event: ReturnedEvent, text: string): FieldError | und
   return {
     message: `an event in which the number ${rounded.slice(0, 80)} loses precision`,
     repair:
-      "Pass a large integer as a bigint or a string, and convert only times, as in Number(ts) / 1e6. Log a fraction that is this long or this small as a string.",
+      "Pass a large integer as a bigint or a string, read JSON inside a record with parseExactJson, and convert only times, as in Number(ts) / 1e6. Log a fraction that is this long or this small as a string.",
   };
 };
 

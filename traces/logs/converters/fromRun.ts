@@ -167,7 +167,6 @@ const buildNodeTraces = (
   const lateEntry = entries.find(({ event }) => event?.late !== undefined);
   if (lateEntry && fromLog.lateEvents === undefined)
     warn(UNDECLARED_LATE, { file: firstFile, ...lateEntry.location });
-  for (const warning of fromLog.warnings?.() ?? []) warn(warning, { file: firstFile, line: 1 });
   const mayBeLate = (): boolean | undefined => lateEntry !== undefined || fromLog.lateEvents;
   // An event that cites a cut line stands for it, unless the line may belong to another run.
   const cutLines = extractor.cutLines.filter(

@@ -2,30 +2,23 @@
 // further records. It is therefore copied at once.
 
 /** Copies events. An instance of a class becomes the value that JSON would write for it. */
-export const snapshotEvents = <Value>(returned: Value): Value =>
-  copy(returned, { keepsShape: false }, 0, undefined) as Value;
-
-/** Returns what a function of the config file receives for an integer beyond 2^53 in the field with this name. */
-export type Rounding = (name: string, value: bigint | number, record: object) => bigint | number;
+export const snapshotEvents = <Value>(returned: Value): Value => copy(returned, false, 0, undefined) as Value;
 
 /**
  * Copies what `fromLog` returns for `fromRun`, which may use it in any way. Getters stay getters, and an instance of a
  * class is not copied, because its methods may need private fields.
  */
-export const snapshotRecords = <Value>(returned: Value, rounding?: Rounding): Value =>
-  copy(returned, { keepsShape: true, rounding }, 0, undefined) as Value;
+export const snapshotRecords = <Value>(returned: Value): Value => copy(returned, true, 0, undefined) as Value;
 
 /** Most events are not this deep, and need no table of copies to stop at a value that contains itself. */
 const UNTRACKED_DEPTH = 3;
 
 const copy = (
   value: unknown,
-  options: { readonly keepsShape: boolean; readonly rounding?: Rounding | undefined },
+  keepsShape: boolean,
   depth: number,
   knownCopies: Map<object, unknown> | undefined,
 ): unknown => {
-  const { keepsShape, rounding } = options;
-  if (typeof value === "bigint") return rounding?.("", value, {}) ?? value;
   if (typeof value !== "object" || value === null) return value;
   const known = knownCopies?.get(value);
   if (known !== undefined) return known;
@@ -34,26 +27,22 @@ const copy = (
   if (result === value || typeof result !== "object" || result === null) return result;
   copies?.set(value, result);
   if (result instanceof Set)
-    for (const item of value as Set<unknown>) result.add(copy(item, options, depth + 1, copies));
+    for (const item of value as Set<unknown>) result.add(copy(item, keepsShape, depth + 1, copies));
   else if (result instanceof Map)
     for (const [key, item] of value as Map<unknown, unknown>)
-      result.set(copy(key, options, depth + 1, copies), copy(item, options, depth + 1, copies));
+      result.set(copy(key, keepsShape, depth + 1, copies), copy(item, keepsShape, depth + 1, copies));
   else if (Array.isArray(result) && !keepsShape)
     for (let index = 0; index < result.length; index += 1)
-      result[index] = copy(result[index], options, depth + 1, copies);
+      result[index] = copy(result[index], keepsShape, depth + 1, copies);
   else if (!ArrayBuffer.isView(result)) {
     const fields = result as Record<string, unknown>;
     for (const name of Object.keys(fields)) {
       const item: unknown = keepsShape ? Object.getOwnPropertyDescriptor(fields, name)?.value : fields[name];
-      if (typeof item === "object") fields[name] = copy(item, options, depth + 1, copies);
-      else if (rounding !== undefined && isLargeInteger(item)) fields[name] = rounding(name, item, value);
+      if (typeof item === "object") fields[name] = copy(item, keepsShape, depth + 1, copies);
     }
   }
   return result;
 };
-
-const isLargeInteger = (value: unknown): value is bigint | number =>
-  typeof value === "bigint" || (Number.isInteger(value) && !Number.isSafeInteger(value));
 
 /** Returns a copy that shares the parts of the value, except that a Set or a Map is still empty. */
 const shallowCopy = (value: object, keepsShape: boolean): unknown => {

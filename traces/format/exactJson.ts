@@ -1,7 +1,6 @@
 import { compareDecimals, formatDecimal, parseDecimal } from "./decimal.ts";
 import { MAX_DIGITS, type ItfValue } from "./itf.ts";
-import { endOfString } from "./jsonValue.ts";
-import { parseJson } from "./parseJson.ts";
+import { parseJson, parseWithNumerals } from "./parseJson.ts";
 
 /** Returns the value that stands for a numeral which a JavaScript number cannot hold. */
 export type NumeralReader = (numeral: string) => unknown;
@@ -15,39 +14,10 @@ export const parseExactJson = (
   text: string,
   readNumeral: NumeralReader = toBigIntOrNumber,
   mayBeRounded = hasLongNumeral(text),
-): unknown => {
-  const value: unknown = parseJson(text);
-  if (!mayBeRounded) return value;
-  const token = /"|-?\d[\d.eE+-]*/g;
-  let quoted = "";
-  let copiedTo = 0;
-  for (let match = token.exec(text); match !== null; match = token.exec(text)) {
-    if (match[0] === '"') token.lastIndex = endOfString(text, match.index) + 1;
-    else if (isRounded(match[0])) {
-      quoted += `${text.slice(copiedTo, match.index)}"${match[0]}"`;
-      copiedTo = token.lastIndex;
-    }
-  }
-  return copiedTo === 0
-    ? value
-    : replaceRounded(value, parseJson(quoted + text.slice(copiedTo)), readNumeral);
-};
-
-type Container = Record<string, unknown>;
-
-/** Replaces the numbers that are strings in `quoted`. It is iterative, so deep nesting cannot overflow the stack. */
-const replaceRounded = (value: unknown, quoted: unknown, readNumeral: NumeralReader): unknown => {
-  const root = { value };
-  const pairs: (readonly [Container, Container])[] = [[root, { value: quoted }]];
-  for (const [target, source] of pairs)
-    for (const key of Object.keys(source)) {
-      const part = source[key];
-      if (typeof part === "string" && typeof target[key] === "number") target[key] = readNumeral(part);
-      else if (typeof part === "object" && part !== null)
-        pairs.push([target[key] as Container, part as Container]);
-    }
-  return root.value;
-};
+): unknown =>
+  mayBeRounded
+    ? parseWithNumerals(text, (numeral) => (isRounded(numeral) ? readNumeral(numeral) : Number(numeral)))
+    : parseJson(text);
 
 /** A fraction that is too small for a number becomes the smallest one, because it must not pass for a logged 0. */
 export const toBigIntOrNumber = (numeral: string): bigint | number => {
@@ -100,6 +70,7 @@ export const roundedNumerals = (text: string): readonly string[] => longNumerals
 
 /** A floating-point number that a program printed, in the shortest form or with more digits, is not rounded. */
 export const isRounded = (numeral: string): boolean => {
+  if (numeral.length < 16 && !/[eE]/.test(numeral)) return false;
   // A number prints with at most 17 significant digits.
   if (/^-?[1-9]\d{16}0*[1-9]\d*$/.test(numeral)) return true;
   const number = Number(numeral);

@@ -1,6 +1,5 @@
 import type { TraceEvent } from "../format/traceTypes.ts";
 import { isInt32, MAX_DIGITS } from "../format/itf.ts";
-import { parseJson } from "../format/parseJson.ts";
 import { USE_MODEL_VALUE } from "../specTerms.ts";
 
 // Serializes the lines that the recorder writes.
@@ -99,16 +98,21 @@ const MAX_LINE_LENGTH = 8 * 1024 * 1024;
  */
 export const inheritArguments = (invoked: object): ((args: object | undefined) => object) => {
   try {
-    const text = fieldsText(invoked);
-    return (args) => ({
-      ...(parseJson(text) as object),
-      ...(isGiven(args) && (parseJson(fieldsText(args)) as object)),
-    });
+    const copy = copyItf(fieldsToItf(invoked)) as object;
+    return (args) => ({ ...copy, ...(isGiven(args) && (copyItf(fieldsToItf(args)) as object)) });
   } catch (error) {
     return () => {
       throw error;
     };
   }
+};
+
+/** Omits undefined fields, as JSON does. */
+const copyItf = (value: unknown): unknown => {
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.map(copyItf);
+  const fields = Object.entries(value).filter(([, field]) => field !== undefined);
+  return Object.fromEntries(fields.map(([name, field]) => [name, copyItf(field)]));
 };
 
 /** Returns a line that marks missing events. */

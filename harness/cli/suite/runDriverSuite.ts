@@ -1,7 +1,6 @@
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { existsSync, readFileSync } from "node:fs";
-import { repairJsonParse } from "../../../traces/format/parseJson.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { setDriverActive } from "../../replay/driverMode.ts";
 import { driverFromExport, driveWith, type LoadedDriver } from "../../replay/driverFile/loadDriver.ts";
@@ -48,7 +47,6 @@ export interface DriverSuite extends SuiteRunner {
  */
 export const runDriverSuite = async ({ data, driver, file, ...runner }: DriverSuite): Promise<void> => {
   setDriverActive(true);
-  repairJsonParse();
   const source = fileURLToPath(data);
   const suiteResult = readSuite(source);
   if (!suiteResult.ok) {

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { loadModule } from "./loadModule.ts";
 
@@ -18,16 +18,6 @@ describe("loadModule", () => {
       ok: true,
       value: { spec: "S.tla" },
     });
-  });
-
-  it("repairs a JSON.parse that misreads keys before the module runs, and a converter keeps the repair", async () => {
-    const { parse } = JSON;
-    onTestFinished(() => void (JSON.parse = parse));
-    JSON.parse = (text): unknown => parse(text.replace(String.raw`"\n":`, String.raw`"\\":`));
-    const text = JSON.stringify({ "\n": 1 });
-    const result = await load("parses.mjs", `export default JSON.parse(${JSON.stringify(text)});`);
-    expect(result).toEqual({ ok: true, value: { "\n": 1 } });
-    expect(JSON.parse(text)).toEqual({ "\n": 1 });
   });
 
   it.each([

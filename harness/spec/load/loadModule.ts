@@ -1,7 +1,6 @@
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { Worker } from "node:worker_threads";
-import { repairJsonParse } from "../../../traces/format/parseJson.ts";
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import { provideOwnPackage } from "./provideOwnPackage.ts";
 import { readInput } from "./readInput.ts";
@@ -41,7 +40,6 @@ export const loadModule = async (
   if (!source.ok) return source;
   try {
     userCode.hasRun = true;
-    repairJsonParse();
     provideOwnPackage(file, source.value);
     const location = path.resolve(file);
     const load = () => awaitUserCode(importModule(location, kind));

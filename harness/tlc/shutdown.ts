@@ -5,6 +5,7 @@ import type { Problem } from "../../traces/problem.ts";
 import { errorToString } from "../common/text.ts";
 import { removeTemporary, removeTemporarySync } from "./removeTemporary.ts";
 import { tempVariable } from "../common/files.ts";
+import { watchLeftover } from "./signalWatchdog.ts";
 
 /**
  * A cleanup hook that runs when this process ends, so that no orphaned JVM or scratch directory is left
@@ -21,6 +22,8 @@ export interface ShutdownHook {
    * ends.
    */
   readonly interrupt?: () => void;
+  /** The process group or the directory that `destroy` removes, in case this thread is blocked. */
+  readonly leftover?: number | string | undefined;
 }
 
 const SIGNALS: readonly NodeJS.Signals[] = ["SIGINT", "SIGTERM", "SIGHUP"];
@@ -34,7 +37,9 @@ const hooks = new Set<ShutdownHook>();
 export const onShutdown = (hook: ShutdownHook): (() => void) => {
   if (hooks.size === 0) install();
   hooks.add(hook);
+  const unwatch = watchLeftover(hook.leftover);
   return () => {
+    unwatch();
     if (hooks.delete(hook) && hooks.size === 0) uninstall();
   };
 };
@@ -103,7 +108,7 @@ const onSignal = (signal: NodeJS.Signals): void => {
  */
 export const withScratch = async <T>(use: (directory: string) => Promise<T>): Promise<T> => {
   const directory = await mkdtemp(path.join(os.tmpdir(), "tla-conformance-"));
-  const unregister = onShutdown({ destroy: () => removeTemporarySync(directory) });
+  const unregister = onShutdown({ destroy: () => removeTemporarySync(directory), leftover: directory });
   try {
     return await use(directory);
   } finally {

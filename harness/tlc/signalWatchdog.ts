@@ -2,7 +2,7 @@ import { Worker } from "node:worker_threads";
 
 // Node runs a signal handler only between two turns of the event loop, so a driver, recorder, converter or config file
 // that loops forever would make the process deaf. A second thread therefore listens too. If the main thread does not
-// react, the watchdog interrupts it through the inspector, lets it clean up, and ends the process with the signal.
+// react, the watchdog kills the child processes, removes the scratch directories, and ends the process.
 
 /** Signals within this interval count as one, because npm and the terminal may both forward the same Ctrl-C. */
 export const DUPLICATE_SIGNAL_MS = 1000;
@@ -13,35 +13,31 @@ const STALL_MS = 4000;
 const TICK_MS = 250;
 
 /** The indexes of the memory that the threads share. */
-const [HAS_SIGNAL, HEARTBEAT, IS_CLEAN] = [0, 1, 2];
-const shared = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
+const [HAS_SIGNAL, HEARTBEAT] = [0, 1];
+const shared = new Int32Array(new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT));
 
-const CLEAN_UP_KEY = "tla-conformance.cleanUp";
+const BLOCKED_MESSAGE =
+  "\nstopped without a report, because the command was blocked. Check your driver, recorder or config file for an infinite loop.\n";
 
 // Node has no public interface for signals in a worker. If the internal one is missing, only the watchdog is lost.
 const WATCHDOG = `
 const { parentPort, workerData: shared } = require("node:worker_threads");
-const { startListeningIfSignal, stopListeningIfSignal } = require("internal/process/signal");
-const groups = new Set();
+const { rmSync, writeSync } = require("node:fs");
+const { startListeningIfSignal } = require("internal/process/signal");
+const leftovers = [];
 let firstSignalTime;
 
 const attempt = (action) => {
-  try { action(); return true; } catch { return false; }
+  try { action(); } catch {}
 };
 
+// The main thread still listens, so only SIGKILL ends the process.
 const end = (signal) => {
-  attempt(() => {
-    const session = new (require("node:inspector").Session)();
-    session.connectToMainThread();
-    session.post("Runtime.evaluate", { expression: "globalThis[Symbol.for('${CLEAN_UP_KEY}')]('" + signal + "')" });
-    // A thread that is inside a system call cannot be interrupted.
-    Atomics.wait(shared, ${IS_CLEAN}, 0, 1500);
-  });
-  for (const pid of groups) attempt(() => process.kill(-pid, "SIGKILL"));
-  process.removeAllListeners(signal);
-  stopListeningIfSignal(signal);
-  if (Atomics.load(shared, ${IS_CLEAN}) === 1 && attempt(() => process.kill(process.pid, signal)))
-    Atomics.wait(shared, ${IS_CLEAN}, 1, ${TICK_MS});
+  for (const leftover of leftovers.reverse())
+    attempt(() =>
+      typeof leftover === "number" ? process.kill(-leftover, "SIGKILL") : rmSync(leftover, { recursive: true, maxRetries: 3 }),
+    );
+  if (signal !== "SIGHUP") attempt(() => writeSync(2, ${JSON.stringify(BLOCKED_MESSAGE)}));
   process.kill(process.pid, "SIGKILL");
 };
 
@@ -68,28 +64,15 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) {
 
 parentPort.on("message", ({ signal, started, ended }) => {
   if (signal !== undefined && firstSignalTime === undefined) watch(signal);
-  if (started !== undefined) groups.add(started);
-  groups.delete(ended);
+  if (started !== undefined) leftovers.push(started);
+  if (leftovers.includes(ended)) leftovers.splice(leftovers.lastIndexOf(ended), 1);
 });
 `;
 
 let watchdog: Worker | undefined;
 
-/**
- * Starts the watchdog. Only a process that belongs to this tool may do so. `cleanUp` is called in the middle of
- * whatever the main thread is doing, and nothing runs after it.
- */
-export const startSignalWatchdog = (cleanUp: (signal: NodeJS.Signals) => void): void => {
-  Reflect.set(globalThis, Symbol.for(CLEAN_UP_KEY), (signal: NodeJS.Signals) => {
-    try {
-      cleanUp(signal);
-    } finally {
-      process.removeAllListeners(signal);
-      Atomics.store(shared, IS_CLEAN, 1);
-      Atomics.notify(shared, IS_CLEAN);
-      for (;;) Atomics.wait(shared, IS_CLEAN, 1);
-    }
-  });
+/** Starts the watchdog. Only a process that belongs to this tool may do so. */
+export const startSignalWatchdog = (): void => {
   // The user's NODE_OPTIONS may load code, which this thread does not need.
   watchdog = new Worker(WATCHDOG, {
     eval: true,
@@ -135,8 +118,9 @@ export const sendHeartbeat = (): void => void Atomics.store(shared, HEARTBEAT, 1
 export const isStopRequested = (signal: Pick<AbortSignal, "aborted"> | undefined): boolean =>
   signal !== undefined && (signal.aborted || Atomics.load(shared, HAS_SIGNAL) === 1);
 
-/** Has the watchdog kill a process group even if the main thread cannot. Returns the function that cancels this. */
-export const watchProcessGroup = (pid: number | undefined): (() => void) => {
-  watchdog?.postMessage({ started: pid });
-  return () => watchdog?.postMessage({ ended: pid });
+/** Has the watchdog kill a process group, or remove a directory. Returns the function that cancels this. */
+export const watchLeftover = (leftover: number | string | undefined): (() => void) => {
+  if (leftover === undefined) return () => undefined;
+  watchdog?.postMessage({ started: leftover });
+  return () => watchdog?.postMessage({ ended: leftover });
 };

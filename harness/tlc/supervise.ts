@@ -1,7 +1,6 @@
 import type { Readable } from "node:stream";
 import { killGroup } from "./killGroup.ts";
 import { onShutdown } from "./shutdown.ts";
-import { watchProcessGroup } from "./signalWatchdog.ts";
 
 /** The reason why this tool stopped a child process. */
 export type StopReason = "timeout" | "aborted";
@@ -62,14 +61,16 @@ export const supervise = (
     timers.push(setTimeout(() => stop("timeout"), Math.min(timeoutSeconds * 1000, MAX_TIMER_MILLISECONDS)));
   signal?.addEventListener("abort", abort);
   if (signal?.aborted === true) abort();
-  const unregister = onShutdown({ destroy: () => killGroup(pid, "SIGKILL"), interrupt: abort });
-  const unwatch = watchProcessGroup(pid);
+  const unregister = onShutdown({
+    destroy: () => killGroup(pid, "SIGKILL"),
+    interrupt: abort,
+    leftover: pid,
+  });
   const ended = exited.then((exit): ChildExit => {
     hasExited = true;
     timers.forEach((timer) => clearTimeout(timer));
     signal?.removeEventListener("abort", abort);
     unregister();
-    unwatch();
     return { ...exit, stopped: stopReason };
   });
   return { stop, ended };

@@ -4,7 +4,7 @@ import { findUsedConfig } from "../config/readConfig.ts";
 import type { CommandContext, CommonOptions } from "../session/options.ts";
 import { createConfigReloader } from "../watch/configReloader.ts";
 import { findWatchInputs } from "../watch/inputs.ts";
-import { listLoadedModules } from "../watch/loadedModules.ts";
+import { listLoadedModules, trackLoadedModules } from "../watch/loadedModules.ts";
 import { SCANNED_SOURCE } from "../watch/referencedFiles.ts";
 import type { ToolResponse } from "./responses.ts";
 import { createTools, type ToolArguments } from "./tools.ts";
@@ -30,6 +30,7 @@ export const serveTools = async (
   { env }: CommandContext,
   tempDirectory: string,
 ): Promise<void> => {
+  trackLoadedModules();
   const reloadConfig = createConfigReloader();
   let isFirstLoad = true;
   const beforeLoad = async (): Promise<void> => {

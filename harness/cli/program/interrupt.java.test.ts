@@ -87,7 +87,7 @@ describe.skipIf(process.platform === "win32")("while the user's code hangs", () 
     child.kill("SIGINT");
     await delay(1300);
     child.kill("SIGINT");
-    expect(await exited).toEqual([null, "SIGINT"]);
+    expect(await exited).toEqual([null, "SIGKILL"]);
   });
 
   test.each([
@@ -113,12 +113,12 @@ describe.skipIf(process.platform === "win32")("while the user's code hangs", () 
   });
 
   test.each([
-    ["SIGHUP", "record: loop", "SIGHUP"],
-    ["SIGTERM", "record: read", "SIGKILL"],
-  ] as const)("%s ends `run` with %s", { tags: "nightly" }, async (signal, keys, fatalSignal) => {
+    ["SIGHUP", "record: loop"],
+    ["SIGTERM", "record: read"],
+  ] as const)("%s ends `run` with %s", { tags: "nightly" }, async (signal, keys) => {
     const { child, exited, temporary } = await startHanging(["run"], keys);
     child.kill(signal);
-    expect(await exited).toEqual([null, fatalSignal]);
+    expect(await exited).toEqual([null, "SIGKILL"]);
     await vi.waitFor(() => expect(listDescendants(temporary)).toEqual([]), { timeout: 3000 });
   });
 });

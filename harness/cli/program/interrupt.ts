@@ -1,7 +1,6 @@
 import { setMaxListeners } from "node:events";
-import { writeSync } from "node:fs";
 import os from "node:os";
-import { acknowledgeSignal, DUPLICATE_SIGNAL_MS, startSignalWatchdog } from "../../tlc/signalWatchdog.ts";
+import { acknowledgeSignal, DUPLICATE_SIGNAL_MS } from "../../tlc/signalWatchdog.ts";
 import { UserInterrupt } from "../../tlc/userInterrupt.ts";
 
 /**
@@ -30,17 +29,6 @@ const handleSignal = (signal: NodeJS.Signals): void => {
 // Do not use `once`: without a listener, harness/tlc would conclude that the signal is unhandled.
 process.on("SIGINT", handleSignal);
 process.on("SIGTERM", handleSignal);
-
-/** Makes the signals end this process even while its main thread is blocked. */
-export const enforceInterrupts = (): void =>
-  startSignalWatchdog((signal) => {
-    isForced = true;
-    process.emit("exit", exitCodeOf(signal));
-    if (signal !== "SIGHUP") writeSync(2, BLOCKED_MESSAGE);
-  });
-
-const BLOCKED_MESSAGE =
-  "\nstopped without a report, because the command was blocked. Check your driver, recorder or config file for an infinite loop.\n";
 
 /** Aborted on the first SIGINT or SIGTERM. */
 export const interruptSignal: AbortSignal = controller.signal;

@@ -15,6 +15,7 @@ import { createConfigReloader } from "../watch/configReloader.ts";
 import { createDataFileTracker } from "../watch/dataFiles.ts";
 import { findWatchInputs, matchesInput, type WatchInput } from "../watch/inputs.ts";
 import { mayLoadAny } from "../watch/unloadedFiles.ts";
+import { trackLoadedModules } from "../watch/loadedModules.ts";
 
 // `--watch` uses two processes. A supervisor watches the files, and a worker reruns the command, which keeps
 // its modules and its JVM warm. Node never reloads a module, so the worker is restarted if it has executed the user's
@@ -216,6 +217,7 @@ export const repeatCommand = async (options: CommonOptions, run: () => Promise<v
   if (!process.connected) process.exit(0);
   let [request] = (await once(process, "message")) as [RerunRequest];
   (await import("../../spec/load/modelCache.ts")).keepModelsInMemory();
+  trackLoadedModules();
   const reloadConfig = createConfigReloader();
   for (;;) {
     await run();

@@ -1,6 +1,5 @@
 import path from "node:path";
 import { pathToFileURL } from "node:url";
-import { Worker } from "node:worker_threads";
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import { provideOwnPackage } from "./provideOwnPackage.ts";
 import { readInput } from "./readInput.ts";
@@ -25,9 +24,6 @@ const MAX_BYTES = 1024 * 1024;
 /** The time limit for loading. It is generous because the module may connect to a service while it loads. */
 const LOAD_TIMEOUT_MS = 30_000;
 
-/** The modules that the loaders will not execute again. They need no time limit, which costs a thread. */
-const cachedFiles = new Set<string>();
-
 /** Loads and executes a JavaScript or TypeScript module, and returns its default export. */
 export const loadModule = async (
   file: string,
@@ -41,11 +37,7 @@ export const loadModule = async (
   try {
     userCode.hasRun = true;
     provideOwnPackage(file, source.value);
-    const location = path.resolve(file);
-    const load = () => awaitUserCode(importModule(location, kind));
-    if (kind.isCopy === true) cachedFiles.clear();
-    const namespace = await (cachedFiles.has(location) ? load() : withTimeLimit(limitMs, load));
-    if (kind.isCopy !== true) cachedFiles.add(location);
+    const namespace = await withTimeLimit(limitMs, awaitUserCode(importModule(path.resolve(file), kind)));
     const hasDefaultExport = typeof namespace === "object" && namespace !== null && "default" in namespace;
     return hasDefaultExport
       ? success(namespace.default)
@@ -115,27 +107,9 @@ const suggestFix = (error: unknown, { repair }: ModuleKind): string => {
     : repair;
 };
 
-/**
- * The source of a worker thread that interrupts the main thread. A timer on the main thread would never fire
- * during an infinite loop.
- */
-const WATCHDOG = `
-const { Session } = require("node:inspector");
-const { workerData } = require("node:worker_threads");
-setTimeout(() => {
-  const session = new Session();
-  session.connectToMainThread();
-  session.post("Runtime.terminateExecution");
-}, workerData);`;
-
-/**
- * Runs `load` and rejects if it exceeds the time limit or can never finish, even if the user's code is in an
- * infinite loop.
- */
-const withTimeLimit = async <T>(limitMs: number, load: () => Promise<T>): Promise<T> => {
+/** Rejects if loading exceeds the time limit, or can never finish. Only a signal ends a synchronous loop. */
+const withTimeLimit = async <T>(limitMs: number, loading: Promise<T>): Promise<T> => {
   const startTime = performance.now();
-  const watchdog = new Worker(WATCHDOG, { eval: true, workerData: limitMs });
-  watchdog.unref();
   let stop: () => void = () => undefined;
   const timeout = new Promise<void>((resolve) => (stop = resolve)).then(() => {
     if (performance.now() - startTime < limitMs) throw new Error("it awaits a promise that never settles");
@@ -145,11 +119,10 @@ const withTimeLimit = async <T>(limitMs: number, load: () => Promise<T>): Promis
   // `beforeExit` means that the event loop is empty, so the promise can never settle.
   process.once("beforeExit", stop);
   try {
-    return await Promise.race([load(), timeout]);
+    return await Promise.race([loading, timeout]);
   } finally {
     clearTimeout(timer);
     process.off("beforeExit", stop);
-    await watchdog.terminate();
   }
 };
 

@@ -19,6 +19,7 @@ import type { Toolchain } from "../toolchain.ts";
 import { readRun } from "./readRun.ts";
 import { removeTemporarySync } from "../removeTemporary.ts";
 import { withAsciiPaths } from "../asciiPaths.ts";
+import { watchLeftover } from "../signalWatchdog.ts";
 
 /** The JVM that a run requires. */
 export interface JvmRequirements {
@@ -108,6 +109,7 @@ const spawnJava = async ({ toolchain, memoryMiB = MIN_HEAP_MIB }: JvmRequirement
 const startResidentJvm = async (requirements: JvmRequirements): Promise<ResidentJvm> => {
   const { java, scratch } = await spawnJava(requirements);
   const handles = [java, ...java.stdio.filter((stream) => stream instanceof Socket)];
+  const watches = [scratch, java.pid].map(watchLeftover);
   let idleTimer: NodeJS.Timeout | undefined;
   /** Notifies the current run that the JVM has exited. */
   let onClose: ((exit: ChildExit) => void) | undefined;
@@ -123,6 +125,7 @@ const startResidentJvm = async (requirements: JvmRequirements): Promise<Resident
     killGroup(java.pid, "SIGKILL");
     java.kill("SIGKILL");
     removeTemporarySync(scratch);
+    for (const unwatch of watches) unwatch();
   };
   /** Returns the JVM to the idle pool, where it does not keep this process alive. */
   const returnToPool = (): void => {

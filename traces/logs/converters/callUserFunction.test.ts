@@ -32,12 +32,15 @@ test.each([
   ["mjs", "return record.a.b", "Cannot read properties of undefined (reading 'b')"],
   ["mts", "return record.a.b", "Cannot read properties of undefined (reading 'b')"],
   ["mjs", "JSON.parse('{')", "JSON"],
-  ["mts", 'throw "no name"', "it threw 'no name'"],
-  ["mts", "throw { code: 7 }", "it threw { code: 7 }"],
 ])("reports the file and line of an error in a .%s module: %s", async (extension, statement, message) => {
   const result = callUserFunction(await loadFunction(extension, statement), {});
   expect(result).toMatchObject({ ok: false, reason: expect.stringContaining(message) as unknown });
   expect(result).toMatchObject({ reason: expect.stringMatching(/\.m[jt]s:2\)$/) as unknown });
+});
+
+test("shows a thrown value that is no error", async () => {
+  const result = callUserFunction(await loadFunction("mjs", "throw { code: 7 }"), {});
+  expect(result).toEqual({ ok: false, reason: "it threw { code: 7 }" });
 });
 
 test("rejects an asynchronous function, and reports the error that it throws", async () => {

@@ -1,4 +1,3 @@
-import { Session, type Runtime } from "node:inspector";
 import { inspect } from "node:util";
 import { findUserLine } from "../../stacks/userFrames.ts";
 import { DeferredResult } from "./deferredResults.ts";
@@ -8,7 +7,7 @@ export type CallResult<Returned> =
   { readonly ok: true; readonly value: Returned } | { readonly ok: false; readonly reason: string };
 
 /**
- * Calls a function from the config file. If it throws, the reason includes the line of user code that threw.
+ * Calls a function from the config file. If it throws an error, the reason includes the line of user code that threw.
  */
 export const callUserFunction = <Parameters extends readonly unknown[], Returned>(
   userFunction: (...parameters: Parameters) => Returned,
@@ -19,10 +18,11 @@ export const callUserFunction = <Parameters extends readonly unknown[], Returned
     return value instanceof Promise ? { ok: false, reason: promiseReason(value) } : { ok: true, value };
   } catch (error) {
     if (error instanceof DeferredResult) throw error;
-    const isError = error instanceof Error;
-    const stack = isError ? error.stack : stackOfThrow(() => userFunction(...parameters));
-    const text = isError ? withBigIntFix(error) : `it threw ${formatThrown(error)}`;
-    return { ok: false, reason: `${text}${formatUserFrame(stack)}` };
+    const reason =
+      error instanceof Error
+        ? withBigIntFix(error) + formatUserFrame(error.stack)
+        : `it threw ${formatThrown(error)}`;
+    return { ok: false, reason };
   }
 };
 
@@ -47,35 +47,6 @@ const firstLine = (text: string): string => text.split("\n", 1)[0]?.trim() ?? ""
 
 const formatThrown = (value: unknown): string =>
   firstLine(inspect(value, { breakLength: Infinity, depth: 1 }));
-
-/**
- * Returns the stack at which a function throws a non-Error value. Such a value has no stack, so the call is
- * repeated under V8's inspector.
- */
-const stackOfThrow = (userFunction: () => unknown): string => {
-  const session = new Session();
-  const name = "tlaConformanceCall";
-  let frames: readonly Runtime.CallFrame[] = [];
-  try {
-    session.connect();
-    Object.defineProperty(globalThis, name, { value: userFunction, configurable: true });
-    session.post("Runtime.enable");
-    session.post("Runtime.evaluate", { expression: `${name}()`, silent: true }, (_, response) => {
-      frames = response.exceptionDetails?.stackTrace?.callFrames ?? [];
-    });
-  } catch {
-    // Another debugger may prevent this, in which case the location stays unknown.
-  } finally {
-    Reflect.deleteProperty(globalThis, name);
-    session.disconnect();
-  }
-  return frames
-    .map(
-      ({ functionName, url, lineNumber, columnNumber }) =>
-        `  at ${functionName} (${url}:${lineNumber + 1}:${columnNumber + 1})`,
-    )
-    .join("\n");
-};
 
 /** Formats the innermost line of the user's function. The code that called the tool is not part of it. */
 const formatUserFrame = (stack = ""): string => {

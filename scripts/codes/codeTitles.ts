@@ -95,6 +95,7 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   DRV008: ["the driver process exited while handling a request, or failed during shutdown", "Find the cause in the quoted output."],
   DRV009: ["the driver does not support concurrent steps or large integers", "Copy the current client file. For `--parallel`, a JavaScript driver must be stateful and asynchronous."],
   DRV010: ["the driver did not finish its shutdown (warning)", "Check that `stop` ends all threads and releases other resources."],
+  DRV011: ["the spec's actions have two namings, and the config file selects none", "Set `actionNames` to `\"outer\"` or `\"inner\"`."],
   INC050: ["TLC stopped before it had explored the whole model", "Use smaller constants, or raise `--timeout` and `--memory`. After an evaluation error, fix the spec."],
   INC051: ["the state graph was truncated at a limit", "Raise `--max-states` or `--max-depth`, use smaller constants, or use `--simulate`."],
   INC061: ["the command was interrupted", "Run it again."],

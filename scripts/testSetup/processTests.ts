@@ -15,7 +15,6 @@ export const PROCESS_TESTS: readonly string[] = [
   "harness/cli/init/projectFiles.workflow.test.ts",
   "harness/cli/program/program.names.test.ts",
   "harness/cli/session/copyStreams.test.ts",
-  "harness/cli/session/detectActionNames.test.ts",
   "harness/cli/session/runShellCommand.test.ts",
   "harness/cluster/evidence.test.ts",
   "harness/cluster/privateNetwork.test.ts",

@@ -248,7 +248,7 @@ const specForNewDriver = (spec: LoadedSpec): LoadedSpec => {
   const isTyped = leafOccurrences(outer).every(
     ({ name, args }) => args.length <= parametersOf(name, spec).length,
   );
-  return isTyped ? outer : spec;
+  return isTyped ? outer : { ...spec, actionNames: "inner" };
 };
 
 const setupSteps = ({ wheel, spec }: NewProject, newCfgs: readonly string[]): readonly string[] => [

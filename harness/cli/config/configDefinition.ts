@@ -307,7 +307,7 @@ const DRIVER_KEYS = {
   ),
   actionNames: optional(
     Schema.Literals(["inner", "outer"]),
-    "Whether the driver implements `Close` (outer) or `Set` (inner), given `Close == Set(...)` (docs/reference/drivers.md). Default: detected from the driver.",
+    "Whether the driver implements `Close` (outer) or `Set` (inner), given `Close == Set(...)` (docs/reference/drivers.md). Required if the two differ.",
   ),
 };
 

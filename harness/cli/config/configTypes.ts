@@ -243,7 +243,7 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
       };
   /**
    * Whether the driver implements `Close` (outer) or `Set` (inner), given `Close == Set(...)`
-   * (docs/reference/drivers.md). Default: detected from the driver.
+   * (docs/reference/drivers.md). Required if the two differ.
    */
   readonly actionNames?: "inner" | "outer";
   /**

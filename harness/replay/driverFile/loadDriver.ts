@@ -48,11 +48,6 @@ export interface LoadedDriver {
    * does not support concurrency.
    */
   readonly createRacer?: () => Promise<Racer>;
-  /**
-   * Returns the same running driver for other action names, because some drivers can be created or stopped only
-   * once. Returns undefined if the driver must be opened again.
-   */
-  readonly reuseFor?: (spec: DriverSpecInfo) => Promise<Result<LoadedDriver>> | undefined;
   /** The actions whose outcome the implementation picks, if they are known before the driver is used. */
   readonly chooses?: readonly string[] | undefined;
   readonly isNative: boolean;
@@ -141,16 +136,8 @@ export const driverFromExport = async (
   if (spec.mutant !== undefined && !isFunction(exported))
     return invalidDriver(file, "a driver with mutants must export a default function that takes { mutant }");
   let candidate = exported;
-  let hasReadActions = false;
-  const argument = {
-    ...plainSpec(spec),
-    get actions() {
-      hasReadActions = true;
-      return spec.actions;
-    },
-  };
   try {
-    if (isFunction(exported)) candidate = await exported(argument);
+    if (isFunction(exported)) candidate = await exported(plainSpec(spec));
   } catch (error) {
     return invalidDriver(
       file,
@@ -158,21 +145,6 @@ export const driverFromExport = async (
       findErrorLine(file, error),
     );
   }
-  const loaded = await wrapCandidate(origin, candidate, spec);
-  if (!loaded.ok) return loaded;
-  const reuseFor = (other: DriverSpecInfo) =>
-    hasReadActions || loaded.value.hasTimeout()
-      ? undefined
-      : wrapCandidate(origin, candidate, { ...spec, ...other });
-  return success({ ...loaded.value, reuseFor });
-};
-
-const wrapCandidate = async (
-  origin: DriverOrigin,
-  candidate: unknown,
-  spec: DriverSpecInfo,
-): Promise<Result<LoadedDriver>> => {
-  const file = origin.name;
   const problem = validateShape(candidate);
   if (problem !== null) return invalidDriver(file, problem);
   const driver = candidate as PlainDriver<unknown> | StatefulDriver;

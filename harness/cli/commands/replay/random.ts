@@ -12,7 +12,7 @@ import type { DriverReference } from "../../config/project.ts";
 import type { OpenedProject } from "../../session/openProject.ts";
 import { pickFlags, usageProblem, type BlobRequest, type CommandResult } from "../../session/options.ts";
 import type { GraphOptions, Session } from "../../session/session.ts";
-import type { Attempt } from "../../session/testDriver.ts";
+import type { DriverUnderTest } from "../../session/testDriver.ts";
 import { parseQuintOptions, quintFlags } from "../../session/quintOptions.ts";
 import { translatedSpecKey } from "../../../spec/load/authoredSource.ts";
 
@@ -64,7 +64,7 @@ export const formatReplayCommand = (options: ReplayCommandOptions, extraFlags: F
   });
 
 /** Everything that a replay needs: the opened project, its driver and the options. */
-export interface ReplayJob extends OpenedProject<DriverReference>, Attempt {
+export interface ReplayJob extends OpenedProject<DriverReference>, DriverUnderTest {
   readonly options: ReplayCommandOptions;
   readonly blobRequest: BlobRequest | undefined;
   /** The file that `--path` names. */

@@ -65,14 +65,13 @@ export const replay = defineCommand(
       resolveInput: (project) => orFail(validateReplayOptions(project, options)),
     });
     const { mutant } = options;
-    const { project, input, session } = openedProject;
-    const naming = await specForDriver(openedProject.spec, { ...project, driver: input });
+    const { project, input } = openedProject;
+    const spec = orFail(specForDriver(openedProject.spec, project));
+    const driver = await openDriver(input, driverSpecInfo(spec), { ...context, mutant });
     return toCommandResult(
-      await testDriver(naming, session, {
-        open: (spec) => openDriver(input, driverSpecInfo(spec), { ...context, mutant }),
-        run: (attempt) => runReplay({ ...openedProject, ...attempt, options, blobRequest, saved }),
-        outcomesOf: ({ json }) => [json],
-      }),
+      await testDriver(spec, driver, (subject) =>
+        runReplay({ ...openedProject, ...subject, options, blobRequest, saved }),
+      ),
       project.acknowledge,
     );
   },
@@ -181,11 +180,8 @@ const replayFullGraph = async (job: ReplayJob): Promise<CommandResult> => {
   const { mutant, negative, walkSteps = orFail(walkStepsFromEnvironment(process.env)) } = options;
   const builtGraph = orFail(await buildGraph(spec, session, createGraphRequest(spec, session, options)));
   const { graph, problems } = builtGraph;
-  const emit = async () =>
+  const suite =
     options.emit === undefined ? undefined : orFail(await emitSuite(job.input, options, { ...job, graph }));
-  const suite = await emit();
-  // A second attempt overwrites the suite.
-  job.whenDecided(({ isReported, wasRepeated }) => isReported && wasRepeated && emit());
   const shardResults: ReplayShardResult[] = [];
   const graphReport = await replayBuiltGraph(builtGraph, job, {
     mutant,

@@ -3,17 +3,12 @@ import { DriverError } from "../../../replay/driverFile/driverContext.ts";
 import type { LoadedDriver } from "../../../replay/driverFile/loadDriver.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { CommandResult } from "../../session/options.ts";
-import type { Session } from "../../session/session.ts";
 import { testDriver } from "../../session/testDriver.ts";
 import { toCommandResult } from "./replay.ts";
 
 const withDriver = async (driver: LoadedDriver, use: (driver: LoadedDriver) => Promise<CommandResult>) =>
   toCommandResult(
-    await testDriver({ spec: {} as LoadedSpec }, {} as Session, {
-      open: () => Promise.resolve({ ok: true, value: driver }),
-      run: (attempt) => use(attempt.driver),
-      outcomesOf: ({ json }) => [json],
-    }),
+    await testDriver({} as LoadedSpec, { ok: true, value: driver }, (subject) => use(subject.driver)),
     [{ code: "DRV002", reason: "It serves two specs." }],
   );
 

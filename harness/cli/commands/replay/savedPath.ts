@@ -1,4 +1,3 @@
-import { readdir, rm } from "node:fs/promises";
 import path from "node:path";
 import { createModelDriveRequest } from "../../../replay/driveRequest.ts";
 import { withGenerator } from "../../../replay/simulation/generator.ts";
@@ -27,21 +26,17 @@ import { isQuintFile } from "../../../quint/origin.ts";
  */
 export const savePath = async (
   saved: SavedPath,
-  { project: { regressions }, spec, session, options, whenDecided }: ReplayJob,
+  { project: { regressions }, spec, session, options }: ReplayJob,
 ) => {
   const isRegression =
     regressions !== null && (saved.violates ?? options.driver ?? options.mutant) === undefined;
-  const existing: readonly string[] = isRegression ? await readdir(regressions).catch(() => []) : [];
   const regression = isRegression ? await writePathFile(regressions, saved, spec).catch(() => null) : null;
   const file =
     regression === null
       ? await writePathFile(session.runDir, saved, spec)
       : path.relative(process.cwd(), regression);
   if (regression !== null)
-    whenDecided(async ({ isReported }) => {
-      if (isReported) session.progress(`saved ${file}; commit it, and \`run\` keeps it as a regression test`);
-      else if (!existing.includes(path.basename(regression))) await rm(regression, { force: true });
-    });
+    session.progress(`saved ${file}; commit it, and \`run\` keeps it as a regression test`);
   return { file, command: formatReplayCommand(options, { "--path": file }) };
 };
 

@@ -15,7 +15,7 @@ import { exitCode } from "../../../common/verdict.ts";
 import { orFail } from "../../session/command.ts";
 import { parseDuration, type CommandResult } from "../../session/options.ts";
 import type { Session } from "../../session/session.ts";
-import type { Attempt } from "../../session/testDriver.ts";
+import type { DriverUnderTest } from "../../session/testDriver.ts";
 import { addReplaySides } from "../../sides/addSides.ts";
 import {
   DEFAULT_RANDOM_DEPTH,
@@ -46,7 +46,7 @@ interface DriverSimulation
 
 /** Tests a driver with random behaviours, and shrinks the failures. It is shared by `replay` and `run`. */
 export const simulateDriver = async (
-  { spec, session, driver }: Attempt,
+  { spec, session, driver }: DriverUnderTest & { readonly session: Session },
   request: SimulationRequest,
   { mutant, save, commandFor, acknowledge, ...test }: DriverSimulation,
 ): Promise<SimulationResult> => {

@@ -9,8 +9,7 @@ import { findConfig, type DriverReference, type Project } from "../../config/pro
 import { INTERRUPTED, isInterrupted } from "../../session/command.ts";
 import { modelFlags } from "../../session/quintOptions.ts";
 import type { Session } from "../../session/session.ts";
-import type { DriverNaming } from "../../session/specForDriver.ts";
-import { testDriver, type DriverTest, type TestedDriver } from "../../session/testDriver.ts";
+import { testDriver, type DriverUnderTest, type TestedDriver } from "../../session/testDriver.ts";
 import type { Schedule } from "./schedule.ts";
 
 /** The options that every part of `run` receives. */
@@ -41,19 +40,16 @@ export const runExclusively = createConcurrencyLimiter(1);
 /** Starts a driver and tests it. The start is exclusive too, because the program may overwrite a recorder's log. */
 export const testDriverExclusively = <R>(
   driver: DriverReference,
-  naming: DriverNaming,
+  spec: LoadedSpec,
   session: Session,
-  test: Omit<DriverTest<R>, "open">,
+  run: (subject: DriverUnderTest) => Promise<R>,
 ): Promise<TestedDriver<R> & { readonly wasOpened: boolean }> =>
   runExclusively(async () => {
-    const open = (spec: LoadedSpec) => openDriver(driver, driverSpecInfo(spec), session);
     // The run may have been stopped while this test waited for its turn.
-    const opened = (await isInterrupted(session.signal)) ? failure(INTERRUPTED) : await open(naming.spec);
-    const tested = await testDriver(naming, session, {
-      ...test,
-      open: async (spec) => (spec === naming.spec ? opened : open(spec)),
-    });
-    return { ...tested, wasOpened: opened.ok };
+    const opened = (await isInterrupted(session.signal))
+      ? failure(INTERRUPTED)
+      : await openDriver(driver, driverSpecInfo(spec), session);
+    return { ...(await testDriver(spec, opened, run)), wasOpened: opened.ok };
   });
 
 /** Formats a `replay` command for one model of a system. */

@@ -1,5 +1,4 @@
 import { partitionResults, type Problem } from "../../../../traces/problem.ts";
-import { forbidExit } from "../../../replay/driverFile/forbidExit.ts";
 import { buildGraph, type BuiltGraph } from "../../../replay/graph/graph.ts";
 import { unfinishedProblem } from "../../../replay/model/stopProblems.ts";
 import type { DifferenceReason } from "../../../replay/replayReport.ts";
@@ -10,8 +9,8 @@ import type { Project } from "../../config/project.ts";
 import { catchProblems, commandError, failOn, orFail } from "../../session/command.ts";
 import { openSpec } from "../../session/openSpec.ts";
 import { createGraphRequest, type Session } from "../../session/session.ts";
-import { specForDriver, type DriverNaming } from "../../session/specForDriver.ts";
-import type { Attempt } from "../../session/testDriver.ts";
+import { specForDriver } from "../../session/specForDriver.ts";
+import type { DriverUnderTest } from "../../session/testDriver.ts";
 import { addReplaySides } from "../../sides/addSides.ts";
 import { walkStepsFromEnvironment } from "../../../replay/random/walkSteps.ts";
 import { replayBuiltGraph } from "../replay/replay.ts";
@@ -20,7 +19,8 @@ import { inSubdirectory, isAborted, replayCommand, testDriverExclusively } from 
 import type { ReplayModel } from "./workUnits.ts";
 
 /** The state graph of a named model. */
-export interface ModelGraph extends DriverNaming, Pick<ReplayModel, "isFallback"> {
+export interface ModelGraph extends Pick<ReplayModel, "isFallback"> {
+  readonly spec: LoadedSpec;
   readonly name: string;
   readonly builtGraph: BuiltGraph;
 }
@@ -40,12 +40,12 @@ export const buildModelGraphs = async (
       throw commandError(unfinishedProblem("the run was stopped", modelSession.runDir, "Run it again."));
     session.progress(`building the state graph of ${name}`);
     const loadedSpec = orFail(await openSpec(project, source, modelSession));
-    const naming = await specForDriver(loadedSpec, project);
+    const spec = orFail(specForDriver(loadedSpec, project));
     const timeoutSeconds = Math.min(session.timeoutSeconds ?? Infinity, FALLBACK_LIMITS.seconds);
     const builtGraph = isFallback
-      ? await buildCompleteGraph(naming.spec, { ...modelSession, timeoutSeconds }, FALLBACK_LIMITS)
-      : await buildCompleteGraph(naming.spec, modelSession);
-    return { name, ...naming, builtGraph, ...(isFallback && { isFallback }) };
+      ? await buildCompleteGraph(spec, { ...modelSession, timeoutSeconds }, FALLBACK_LIMITS)
+      : await buildCompleteGraph(spec, modelSession);
+    return { name, spec, builtGraph, ...(isFallback && { isFallback }) };
   };
   const { values, problems } = partitionResults(
     await mapConcurrently(models, session.jobs, (model) => catchProblems(() => build(model))),
@@ -66,15 +66,14 @@ const buildCompleteGraph = async (
 };
 
 /**
- * Returns whether mutation testing must replay a graph that belongs to another shard. If its names are a guess, wrong
- * names would kill every mutant, and the labels of a Quint spec depend on the driver's `chooses`. The driver may not
- * support a fallback at all.
+ * Returns whether mutation testing must replay a graph that belongs to another shard. The labels of a Quint spec depend
+ * on the driver's `chooses`, and the driver may not support a fallback at all.
  */
-export const dependsOnDriver = ({ guess, spec, isFallback }: ModelGraph): boolean =>
-  isFallback === true || guess !== undefined || spec.modules.quint !== undefined;
+export const dependsOnDriver = ({ spec, isFallback }: ModelGraph): boolean =>
+  isFallback === true || spec.modules.quint !== undefined;
 
 interface GraphReplay {
-  /** The graph under the driver's names, or undefined if the test could not start, so that no other graph can. */
+  /** The graph for the driver's `chooses`, or undefined if the test could not start, so that no other graph can. */
   readonly graph?: ModelGraph;
   readonly replayed?: readonly ReplayedGraph[];
   readonly problems: readonly Problem[];
@@ -88,12 +87,8 @@ export const replayModel = async (
   given: ModelGraph,
   session: Session,
 ): Promise<GraphReplay> => {
-  if (!given.isFallback) return replayGraph(project, given, session);
-  const allowExit = forbidExit();
-  // A second Ctrl-C must be able to exit.
-  session.signal?.addEventListener("abort", allowExit, { once: true });
-  const result = await replayGraph(project, given, session).finally(allowExit);
-  if (isAborted(session)) return result;
+  const result = await replayGraph(project, given, session);
+  if (!given.isFallback || isAborted(session)) return result;
   const [replayed] = result.replayed ?? [];
   const reasons = replayed?.report.failures.flatMap(({ why }) => why) ?? [];
   const hasPassed = replayed?.report.verdict === "conforms" && result.problems.length === 0;
@@ -109,7 +104,7 @@ const isMismatch = (why: DifferenceReason): boolean =>
 
 const replayGraph = async (project: Project, given: ModelGraph, session: Session): Promise<GraphReplay> => {
   const { driver: reference } = project;
-  const { name, isFallback } = given;
+  const { name } = given;
   if (reference === null || isAborted(session)) return { problems: [] };
   session.progress(`replaying ${name}`);
   const walkSteps = walkStepsFromEnvironment(process.env);
@@ -124,24 +119,19 @@ const replayGraph = async (project: Project, given: ModelGraph, session: Session
     sharesThread: session.sharesThread,
   };
   let graph = given;
-  const run = async (attempt: Attempt) => {
-    const { spec } = attempt;
-    const builtGraph =
-      spec === given.spec ? given.builtGraph : await buildCompleteGraph(spec, attempt.session);
-    attempt.whenDecided(
-      ({ isReported }) =>
-        isReported && (graph = { name, spec, builtGraph, ...(isFallback && { isFallback }) }),
-    );
-    return addReplaySides(await replayBuiltGraph(builtGraph, attempt, options), { ...attempt, project });
+  const modelSession = inSubdirectory(session, name);
+  const run = async (subject: DriverUnderTest) => {
+    const { spec } = subject;
+    if (spec !== graph.spec)
+      graph = { ...given, spec, builtGraph: await buildCompleteGraph(spec, modelSession) };
+    const report = await replayBuiltGraph(graph.builtGraph, subject, options);
+    return addReplaySides(report, { spec, session: modelSession, project });
   };
   const { result, errors, warnings, wasOpened } = await testDriverExclusively(
     reference,
-    given,
-    inSubdirectory(session, name),
-    {
-      run,
-      outcomesOf: (report) => [report],
-    },
+    given.spec,
+    modelSession,
+    run,
   );
   if (!wasOpened && !result.ok) return { problems: isAborted(session) ? [] : result.problems };
   if (!result.ok) return { graph, problems: [...errors, ...result.problems] };

@@ -15,7 +15,7 @@ import { catchProblems, orFail } from "../../session/command.ts";
 import { openSpec } from "../../session/openSpec.ts";
 import type { Session } from "../../session/session.ts";
 import { specForDriver } from "../../session/specForDriver.ts";
-import type { Attempt } from "../../session/testDriver.ts";
+import type { DriverUnderTest } from "../../session/testDriver.ts";
 import { addReplaySides } from "../../sides/addSides.ts";
 import { coverageOfBehaviours } from "./coverageParts.ts";
 import { commandForProject, inSubdirectory, isAborted, testDriverExclusively } from "./projectSession.ts";
@@ -67,19 +67,18 @@ const replayPaths = async (
 ): Promise<readonly Result<ReplayedPath>[]> => {
   const [model] = paths;
   session.progress(`running the regression tests of ${path.basename(model.cfgFile)}`);
-  const loaded = orFail(await openSpec(project, model, session));
-  const naming = await specForDriver(loaded, project);
-  const resolveAll = async (spec: LoadedSpec, specSession: Session) =>
+  const loaded = orFail(specForDriver(orFail(await openSpec(project, model, session)), project));
+  const resolveAll = async (spec: LoadedSpec) =>
     orFail(
-      await withGenerator(spec, specSession, (generator) =>
+      await withGenerator(spec, session, (generator) =>
         Promise.all(paths.map((saved) => resolvePathFile(generator, saved))),
       ),
     );
   // Other systems may be tested while TLC starts.
-  const resolved = await resolveAll(naming.spec, session);
-  const run = async ({ spec, driver, session: specSession }: Attempt) => {
+  const resolved = await resolveAll(loaded);
+  const run = async ({ spec, driver }: DriverUnderTest) => {
     const reports: Result<ReplayedPath>[] = [];
-    for (const testPath of spec === naming.spec ? resolved : await resolveAll(spec, specSession)) {
+    for (const testPath of spec === loaded ? resolved : await resolveAll(spec)) {
       if (!testPath.ok) {
         reports.push(testPath);
         continue;
@@ -88,8 +87,8 @@ const replayPaths = async (
       const finish = driver.use(createModelDriveRequest(spec), (activeDriver) =>
         replayPathFile(testPath.value, activeDriver, command),
       );
-      const report = await finish(specSession);
-      const context = { project, spec, session: specSession };
+      const report = await finish(session);
+      const context = { project, spec, session };
       reports.push(
         report.ok
           ? success(withCoverage(await addReplaySides(report.value, context), testPath.value))
@@ -98,10 +97,6 @@ const replayPaths = async (
     }
     return reports;
   };
-  const { result, errors } = await testDriverExclusively(project.driver, naming, session, {
-    run,
-    outcomesOf: (reports) =>
-      reports.map((report) => (report.ok ? report.value.report : { errors: report.problems })),
-  });
+  const { result, errors } = await testDriverExclusively(project.driver, loaded, session, run);
   return [...orFail(result), ...errors.map((problem) => failure(problem))];
 };

@@ -14,7 +14,7 @@ import type { DriverReference, Project, ProjectModel } from "../../config/projec
 import { openSpec } from "../../session/openSpec.ts";
 import type { Session } from "../../session/session.ts";
 import { specForDriver } from "../../session/specForDriver.ts";
-import type { Attempt } from "../../session/testDriver.ts";
+import type { DriverUnderTest } from "../../session/testDriver.ts";
 import { addReplaySides } from "../../sides/addSides.ts";
 import { createSimulationRequest, simulateDriver } from "../replay/simulate.ts";
 import { coverageOfBehaviours } from "./coverageParts.ts";
@@ -40,27 +40,28 @@ export const simulateModel = async (
   session.progress(`simulating ${name}`);
   const loaded = await openSpec(project, model, session);
   if (!loaded.ok) return loaded;
-  const naming = await specForDriver(loaded.value, project);
+  const named = specForDriver(loaded.value, project);
+  if (!named.ok) return named;
   const request = createSimulationRequest(model, session);
-  const run = async (attempt: Attempt): Promise<SimulatedModel> => {
-    const { spec } = attempt;
-    const result = await simulateDriver(attempt, request, {
+  const run = async (subject: DriverUnderTest): Promise<SimulatedModel> => {
+    const { spec } = subject;
+    const result = await simulateDriver({ ...subject, session }, request, {
       endsAtFailure,
       acknowledge: project.acknowledge,
       // `run` does not change the project, so the path does not become a regression test.
       save: async (saved) => {
-        const file = await writePathFile(attempt.session.runDir, saved, spec);
+        const file = await writePathFile(session.runDir, saved, spec);
         return { file, command: commandForProject("replay", project, { "--path": file }) };
       },
       commandFor: (flags) => replayCommand(project, spec, flags),
     });
-    const report = { ...simulationReplayReport(await addReplaySides(result, { ...attempt, project })), name };
+    const report = {
+      ...simulationReplayReport(await addReplaySides(result, { spec, session, project })),
+      name,
+    };
     return { spec, request, report, coverage: coverageOfBehaviours(spec, result.tally, "simulation") };
   };
-  const { result, errors, warnings } = await testDriverExclusively(project.driver, naming, session, {
-    run,
-    outcomesOf: ({ report }) => [report],
-  });
+  const { result, errors, warnings } = await testDriverExclusively(project.driver, named.value, session, run);
   if (!result.ok) return { problems: [...errors, ...result.problems] };
   const { report } = result.value;
   const allWarnings = [...report.warnings, ...applyAcknowledgements(warnings, project.acknowledge)];

@@ -20,25 +20,21 @@ export interface DriveRequest {
   readonly branchingActions?: () => ReadonlySet<string>;
   /** An initial state of the model, if known, from which a driver can infer the size of the model. */
   readonly initial?: SpecState;
-  /** The mutant (seeded bug) to enable in the implementation (default: none). */
-  readonly mutant?: string;
 }
 
 /** Creates the request for a model whose state graph is known. */
-export const createDriveRequest = (graph: StateGraph, mutant?: string): DriveRequest => {
+export const createDriveRequest = (graph: StateGraph): DriveRequest => {
   const [first] = graph.initial;
   return {
     actions: takenActions(graph),
     branchingActions: () => findBranchingActions(graph),
     initial: first === undefined ? undefined : graph.stateOf(first),
-    mutant,
   };
 };
 
 /** Creates the request for a model without a state graph. */
-export const createModelDriveRequest = (spec: LoadedSpec, mutant?: string): DriveRequest => ({
+export const createModelDriveRequest = (spec: LoadedSpec): DriveRequest => ({
   actions: new Set(leafOccurrences(spec).map(({ name }) => name)),
-  mutant,
 });
 
 const findBranchingActions = (graph: StateGraph): ReadonlySet<string> => {

@@ -3,7 +3,6 @@ import { coverGraph } from "./graph/cover.ts";
 import { createLabel, indexGraph } from "./graph/stateGraph.ts";
 import { int } from "../spec/values/value.ts";
 import type { StepResult, ReplayDriver, SpecStep } from "./driver.ts";
-import { runRandomWalks } from "./random/randomWalks.ts";
 import { replayGraph } from "./replay.ts";
 import { replayPath } from "./replayPath.ts";
 import type { ReplayReport } from "./replayReport.ts";
@@ -199,7 +198,6 @@ describe("a choice that the driver does not report", () => {
       failures: [],
       warnings: [{ code: "INC096" }],
     });
-    expect((await runRandomWalks(secrets, driver, { walks: 50, length: 8, seed: 1 })).difference).toBeNull();
   });
 
   it("does not excuse what no choice explains", () => {

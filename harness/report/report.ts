@@ -9,7 +9,6 @@ import type { ScheduleShrinkResult } from "../cluster/shrinkSchedule.ts";
 import type { GraphReport } from "../replay/graph/graph.ts";
 import type { ParallelReport } from "../replay/parallel/parallelReport.ts";
 import type { PathReport } from "../replay/pathText.ts";
-import type { RandomReport } from "../replay/random/randomReport.ts";
 import type { PathFileReport } from "../replay/simulation/replayPathFile.ts";
 import type { SimulateReport, SimulationReplayReport } from "../replay/simulation/simulationReport.ts";
 import type { ReplayReport } from "../replay/replayReport.ts";
@@ -30,7 +29,6 @@ type ResultReport = BaseReport &
     | ReplayReport
     | PathReport
     | PathFileReport
-    | RandomReport
     | SimulationReplayReport
     | ParallelReport
     | RunReport

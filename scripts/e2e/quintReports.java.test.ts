@@ -128,7 +128,7 @@ describe("reports about a Quint spec", () => {
   });
 
   test("are the same after merge", async () => {
-    expect(await run("merge check.blob --reporter github")).toContain(
+    expect(await run("merge-shards check.blob --reporter github")).toContain(
       "queue[0].sku: the spec expects 1, the trace has 2",
     );
   });
@@ -153,7 +153,7 @@ describe("reports about a Quint spec", () => {
   });
 
   test("show a failed test in each mode", { tags: "nightly" }, async () => {
-    for (const mode of [[], ["--random", "2"], ["--simulate", "2"], ["--path", 'order(who = "a", sku = 1)']])
+    for (const mode of [[], ["--simulate", "2"], ["--path", 'order(who = "a", sku = 1)']])
       expect(await run("replay --driver driver.mjs", ...mode), mode.join(" ")).toMatch(
         /OTHER: the spec expects Sold\(\("a", \d\)\), the implementation has Nothing/,
       );

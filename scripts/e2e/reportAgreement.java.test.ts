@@ -153,7 +153,7 @@ describe("the reports of a replay", { timeout: 600_000 }, () => {
     ["plain", "start", [], "Dimmer.tla:5:1: initial state: level: "],
     ["plain", "throws", [], "Dimmer.tla:15:3: step 1: "],
     ["plain", "accepts", [], "Dimmer.tla:12:1: step 2: "],
-    ["plain", "memory", ["--negative", "none", "--random", "50"], "Dimmer.tla:12:1: step 2: level: "],
+    ["plain", "memory", ["--negative", "none", "--simulate", "50"], "Dimmer.tla:12:1: step 2: level: "],
     ["plain", "stuck", ["--path", "Up > Down > Up > Up"], "Dimmer.tla:12:1: step 4: level: "],
     ["plain", "start", ["--path", "Up"], "Dimmer.tla:5:1: initial state: level: "],
     ["plain", "stuck", ["--simulate", "20"], "Dimmer.tla:12:1: step 2: level: "],

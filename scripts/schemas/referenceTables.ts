@@ -64,10 +64,9 @@ const optionTable = (options: readonly Option[]): string =>
 const withoutColon = (heading = ""): string => heading.replace(/:$/u, "");
 
 const commandSection = (
-  { name, alias, replacement, description, argument, commonFlags, options }: CommandDefinition,
+  { name, description, argument, commonFlags, options }: CommandDefinition,
   sharedOptions: ReadonlySet<Option>,
 ): string => {
-  if (replacement !== undefined) return `### ${code(name)}\n\n${helpToMarkdown(description)}${HIDDEN_NOTE}`;
   const argumentName = `${argument?.name() ?? ""}${argument?.variadic === true ? "..." : ""}`;
   const term = code(argument?.required === true ? `<${argumentName}>` : `[${argumentName}]`);
   const own = options.filter((option) => !sharedOptions.has(option));
@@ -77,7 +76,7 @@ const commandSection = (
     : "";
   return [
     `### ${code(name)}`,
-    helpToMarkdown(description) + (alias === undefined ? "" : ` The earlier name ${code(alias)} also works.`),
+    helpToMarkdown(description),
     ...(argument === undefined ? [] : [`Takes ${term}${meaning}.`]),
     `Common options: ${commonFlags.map(code).join(", ")}.`,
     ...(own.length === 0 ? [] : [optionTable(own)]),
@@ -90,13 +89,11 @@ export const commandSections = (): Sections => {
   const uses = commands.flatMap(({ options }) => options);
   const sharedOptions = new Set(uses.filter((option, index) => uses.lastIndexOf(option) > index));
   const overview = Object.entries(COMMAND_GROUPS).flatMap(([heading, definitions]) =>
-    definitions
-      .filter(({ replacement }) => replacement === undefined)
-      .map(({ name, summary }, index) => [
-        index === 0 ? withoutColon(heading) : "",
-        `[${code(name)}](#${name})`,
-        helpToMarkdown(summary),
-      ]),
+    definitions.map(({ name, summary }, index) => [
+      index === 0 ? withoutColon(heading) : "",
+      `[${code(name)}](#${name})`,
+      helpToMarkdown(summary),
+    ]),
   );
   return {
     commands: [

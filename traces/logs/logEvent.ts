@@ -121,8 +121,6 @@ export type FromRun<Spec extends SpecTypes = SpecTypes> = (records: readonly Log
       /** The constants of the run. */
       readonly constants?: LogEvent["constants"];
       readonly timeline?: readonly TimelineEntry[];
-      /** An alias of `timeline`. */
-      readonly story?: readonly TimelineEntry[];
     };
 
 /** Converts a log record into one event, several events, or none. */

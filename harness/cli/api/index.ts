@@ -26,7 +26,6 @@ export type {
   RunEvent,
   StatefulDriver,
   TimelineEntry,
-  TimelineEntry as StoryLine,
   SpecTypes,
   SystemConfig,
 } from "../config/defineConfig.ts";

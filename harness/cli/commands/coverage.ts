@@ -30,7 +30,7 @@ export const coverage = defineCommand(
     const files = orFail(await findCoverageFiles(paths));
     const combined = orFail(await readCoverageFiles(files));
     const { spec, checks, traces } = combined;
-    const errors = await writeFiles(combined, { lcov, coverageOut: out });
+    const errors = await writeFiles(combined, { lcov, out });
     const report = {
       command: "coverage" as const,
       spec,
@@ -54,8 +54,6 @@ type CoverageCommandOptions = Pick<CoverageOptions, "lcov"> & { readonly out?: s
 /** The options that write coverage to files in addition to the report. */
 export interface CoverageOptions {
   readonly coverage?: boolean;
-  /** A coverage file to add the results to. */
-  readonly coverageOut?: string;
   /** A file to write in lcov format. */
   readonly lcov?: string;
 }
@@ -73,15 +71,15 @@ export const writeCoverage = async (
   const document = toCoverageDocument(report.coverage, { spec: version, traces: report.traces.length });
   return [
     ...(await writeFileAtomically(path.join(report.runDir, COVERAGE_FILE), serializeCoverage(document))),
-    ...(await writeFiles(document, options)),
+    ...(await writeFiles(document, { lcov: options.lcov })),
   ];
 };
 
 const writeFiles = async (
   document: CoverageDocument,
-  { lcov, coverageOut }: CoverageOptions,
+  { lcov, out }: CoverageCommandOptions,
 ): Promise<readonly Problem[]> => [
-  ...(coverageOut === undefined ? [] : await mergeIntoCoverageFile(coverageOut, document)),
+  ...(out === undefined ? [] : await mergeIntoCoverageFile(out, document)),
   ...(lcov === undefined ? [] : await writeLcov(lcov, document)),
 ];
 

@@ -17,7 +17,7 @@ import type { OpenedProject } from "../session/openProject.ts";
 import type { CommandContext, CommandResult, CommonOptions } from "../session/options.ts";
 import { createReportSources } from "../session/reportFormats.ts";
 import type { GraphOptions } from "../session/session.ts";
-import type { ReplayCommandOptions } from "./replay/random.ts";
+import type { ReplayCommandOptions } from "./replay/replayJob.ts";
 import { canOpenBrowser, openBrowser } from "./show.ts";
 import { happensBeforeOf, openRuns, type RunInput } from "../../check/openRuns.ts";
 import { createLineReader } from "../../report/behaviour/caseBehaviour.ts";

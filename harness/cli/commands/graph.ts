@@ -22,7 +22,7 @@ import { openProject, type OpenedProject } from "../session/openProject.ts";
 import { usageProblem, type CommandContext, type CommandResult } from "../session/options.ts";
 import { DOT_GRAPH } from "../session/outputKinds.ts";
 import { emitGraph, graphToJson, type EmitInput } from "./replay/emit.ts";
-import { validateDepthOption, type RandomOptions } from "./replay/random.ts";
+import { validateDepthOption, type RandomOptions } from "./replay/replayJob.ts";
 import { createSimulationRequest } from "./replay/simulate.ts";
 import { createGraphRequest, type GraphOptions as Limits } from "../session/session.ts";
 import { quoteReport } from "../session/quoteLines.ts";

@@ -243,7 +243,11 @@ const createTraceTools = (
     input: { trace, merge },
     handle: ({ trace = "", merge }, context) =>
       runCommand({ paths: [trace], merge }, async (paths, commandOptions) =>
-        (await import("../commands/check/check.ts")).explain(paths, commandOptions, context),
+        (await import("../commands/check/check.ts")).check(
+          paths,
+          { ...commandOptions, verbose: true, isPartOfSuite: true },
+          context,
+        ),
       ),
   },
   {

@@ -38,11 +38,11 @@ describe("a later version", () => {
   });
 
   it("combines the shard results of an earlier version", () => {
-    const check = runCli("merge", "check-1.blob", "check-2.blob", "--reporter", "html=merged.html");
+    const check = runCli("merge-shards", "check-1.blob", "check-2.blob", "--reporter", "html=merged.html");
     expect(check.status).toBe(1);
     expect(check.stdout).toContain("1 conform, 1 diverge");
     expect(readFileSync(path.join(root, "merged.html"), "utf8").length).toBeGreaterThan(10_000);
-    const replay = runCli("merge", "replay-1.blob", "replay-2.blob");
+    const replay = runCli("merge-shards", "replay-1.blob", "replay-2.blob");
     expect(replay.status).toBe(0);
     expect(replay.stdout).toContain("negative tests: 114 of 114 run");
   });
@@ -99,7 +99,7 @@ console.log(tests.length + " tests");
 
 /** The runner file that was generated next to a suite, by suite format. */
 const RUNNERS: Readonly<Record<number, string>> = {
-  1: `import { runDriverSuite } from "tla-conformance/driver-suite";
+  1: `import { runDriverSuite } from "tla-conformance/suite";
 import driver from "../driver.mjs";
 ${RUNNER_SETUP}
 await runDriverSuite({ data, driver, describe, it });

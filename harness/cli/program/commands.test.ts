@@ -3,8 +3,7 @@ import path from "node:path";
 import { Command } from "commander";
 import { describe, expect, test } from "vitest";
 import { packageFile } from "../../common/files.ts";
-import { addCommands, EXAMPLES } from "./commands.ts";
-import { COMMAND_EXAMPLES } from "./helpExamples.ts";
+import { addCommands } from "./commands.ts";
 
 const program = new Command();
 addCommands(program, () => () => Promise.resolve());
@@ -37,14 +36,6 @@ test("the help lists each command on one line, under a heading, with the main co
   const help = program.helpInformation();
   expect(help).toMatch(/\n\nMain commands:\n {2}init .*\n {2}run .*\n {2}check .*\n {2}replay .*\n\n/);
   expect(help).not.toMatch(/^(?:Commands:| {3})/m);
-});
-
-test("the help shows neither hidden names nor the earlier name of merge-shards", () => {
-  expect(program.helpInformation()).not.toMatch(/^ {2}(?:explain|merge) /m);
-  const help = program.commands.map((command) => command.helpInformation());
-  expect([...help, EXAMPLES, ...Object.values(COMMAND_EXAMPLES)].join("\n")).not.toMatch(
-    /--random|--distributed|--coverage-out|\|merge\b|^ {2}tla-conformance (?:explain|merge) /m,
-  );
 });
 
 test("the help shows the Quint options as one group", () => {

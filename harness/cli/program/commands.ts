@@ -36,10 +36,6 @@ Exit codes: 0 conforms, 1 diverges, 2 inconclusive (see docs/reference/results.m
 
 export interface CommandDefinition {
   readonly name: string;
-  /** An earlier name, which still works but is not shown. */
-  readonly alias?: string;
-  /** The command line to recommend instead. If it is set, the command is not listed in the help. */
-  readonly replacement?: string;
   /** The text in the list of commands. It fits on one line of 80 columns. */
   readonly summary: string;
   readonly description: string;
@@ -134,7 +130,6 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
       ...shared.VALIDATION_OPTIONS,
       shared.EVERY_ORDER,
       coverage("--coverage", "also count how often each action and each branch of the spec is taken"),
-      coverage("--coverage-out <file>", "add the coverage to this file, creating it if necessary").hideHelp(),
       shared.LCOV,
       coverage(
         "--witness <dir>",
@@ -163,7 +158,7 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
       general(
         "--path <steps|file>",
         "run only this test path, as printed with a failure or saved in a .path.json file, and show every step",
-      ).conflicts(["random", "simulate", "emit", "shard"]),
+      ).conflicts(["simulate", "emit", "shard"]),
       shared.MUTANT,
       shared.WATCH,
       ...shared.SPEC_OPTIONS,
@@ -177,28 +172,22 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
         "the number of steps in the random walks that follow the cover, or 0 for none (default: 50 for each transition and negative test, up to 10,000)",
       )
         .argParser(integerParser(undefined, 0))
-        .conflicts(["random", "simulate", "parallel", "path"]),
+        .conflicts(["simulate", "parallel", "path"]),
       random(
         "--simulate <n|time>",
         "test a model that is too large to explore with n random behaviours, or for a time such as 60s, 10m or 1h",
-      )
-        .argParser(parseSimulationSize)
-        .conflicts("random"),
-      random("--random <n>", "test n random walks through the graph, and shrink a failing walk")
-        .argParser(integerParser())
-        .conflicts("shard")
-        .hideHelp(),
+      ).argParser(parseSimulationSize),
       shared.DEPTH,
       random(
         "--parallel",
         "find race conditions: repeatedly run two or three steps concurrently, for --timeout seconds (default: 10)",
-      ).conflicts(["random", "simulate", "emit", "shard", "negative"]),
+      ).conflicts(["simulate", "emit", "shard", "negative"]),
       suite(
         "--emit <kind>",
         "also write a test suite that runs without Java: for vitest, or as JSON for any language",
       )
         .choices(["vitest", "json"])
-        .conflicts(["mutant", "random", "simulate", "shard"]),
+        .conflicts(["mutant", "simulate", "shard"]),
       suite("--out <dir>", "the output directory for --emit"),
       ...shared.RUN_OPTIONS,
       shared.REPORTER,
@@ -214,23 +203,6 @@ const RUN_PATHS = 'traces, logs or directories as for check, or one run as "LOG 
 const TRACE_OPTIONS = [...shared.SPEC_OPTIONS, ...shared.VALIDATION_OPTIONS, ...shared.RUN_OPTIONS];
 
 const FAILURE_COMMANDS: readonly CommandDefinition[] = [
-  {
-    name: "explain",
-    summary: "explain why a trace diverges",
-    replacement: "check --verbose",
-    description: "like check --verbose, but ignores the config file's mustReach",
-    argument: new Argument("<traces...>"),
-    commonFlags: ["--spec", "--cfg", "--config", "--merge"],
-    options: [
-      shared.MERGE,
-      shared.STRICT,
-      ...TRACE_OPTIONS,
-      shared.EVERY_ORDER,
-      shared.VERBOSE,
-      shared.NO_ADVICE,
-    ],
-    load: async () => (await import("../commands/check/check.ts")).explain,
-  },
   {
     name: "debug",
     summary: "step through a trace",
@@ -434,7 +406,6 @@ const OTHER_COMMANDS: readonly CommandDefinition[] = [
   },
   {
     name: "merge-shards",
-    alias: "merge",
     summary: "combine the results of shards into one report",
     description: "combine the results of --shard into one report and one exit code (see docs/ci.md)",
     argument: new Argument("<paths...>", "files, or directories of *.blob files"),
@@ -482,16 +453,10 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly CommandDefinition[
   "Other commands:": OTHER_COMMANDS,
 };
 
-/** For each name that runs a command, what to suggest to a user who has misspelled it. */
-export const COMMAND_SUGGESTIONS: ReadonlyMap<string, string> = new Map([
-  ...Object.values(COMMAND_GROUPS)
-    .flat()
-    .flatMap(({ name, alias = name, replacement = name }) => [
-      [name, replacement] as const,
-      [alias, replacement] as const,
-    ]),
-  ["help", "help"],
-]);
+export const COMMAND_NAMES: readonly string[] = [
+  ...Object.values(COMMAND_GROUPS).flatMap((definitions) => definitions.map(({ name }) => name)),
+  "help",
+];
 
 /**
  * Turns a lazily imported command into a commander action. The command receives its arguments, its options
@@ -502,24 +467,18 @@ type CreateAction = (load: CommandDefinition["load"]) => (...args: readonly unkn
 /** Registers all subcommands with their options and help texts. */
 export const addCommands = (program: Command, createAction: CreateAction): void => {
   // Arguments are left to the help of each command, so that every summary fits next to its name.
-  program.configureHelp({
-    subcommandTerm: (command) => command.name(),
-    // Commander's own line would show the alias.
-    commandUsage: (command) =>
-      [command.parent?.name() ?? [], command.name(), command.usage()].flat().join(" "),
-  });
+  program.configureHelp({ subcommandTerm: (command) => command.name() });
   for (const [heading, definitions] of Object.entries(COMMAND_GROUPS)) {
     program.commandsGroup(heading);
     for (const definition of definitions) {
-      const { name, alias, summary, description, argument, options, allowsUnknownOptions, load } = definition;
+      const { name, summary, description, argument, options, allowsUnknownOptions, load } = definition;
       const command = program
-        .command(name, { isDefault: name === "run", hidden: definition.replacement !== undefined })
+        .command(name, { isDefault: name === "run" })
         .summary(summary)
         .description(description)
         .allowUnknownOption(allowsUnknownOptions === true)
         .addHelpOption(shared.HELP)
         .action(createAction(load));
-      if (alias !== undefined) command.alias(alias);
       if (argument !== undefined) command.addArgument(argument);
       for (const option of arrangeOptions(options, definition.commonFlags)) command.addOption(option);
       const examples = COMMAND_EXAMPLES[name];

@@ -87,7 +87,7 @@ describe.skipIf(process.platform === "win32")("the JVMs of a command", () => {
     expectOneJvm("check good.ndjson bad.ndjson history.ndjson --coverage", 1));
 
   test.for([
-    ["explain bad.ndjson", 1],
+    ["check bad.ndjson --verbose", 1],
     ["debug bad.ndjson --terminal", 0],
     ["mutate good.ndjson", 0],
     ["shrink bad.ndjson", 1],

@@ -13,7 +13,7 @@ const COVERAGE_FILE = "coverage.json";
 
 /** Deletes the verdicts of an earlier check from `--out-dir`, because this one may fail or be killed before it has any. */
 export const removeStaleVerdicts = async (command: string, { outDir }: CommonOptions): Promise<void> => {
-  if (outDir === undefined || !["check", "explain", "run"].includes(command)) return;
+  if (outDir === undefined || !["check", "run"].includes(command)) return;
   await removeOutput({ file: path.join(outDir, VERDICTS_FILE), kind: VERDICTS });
 };
 

@@ -1,7 +1,7 @@
 import { Command, CommanderError, Option } from "commander";
 import { existsSync, writeSync } from "node:fs";
 import path from "node:path";
-import { addCommands, COMMAND_SUGGESTIONS, EXAMPLES } from "./commands.ts";
+import { addCommands, COMMAND_NAMES, EXAMPLES } from "./commands.ts";
 import { ignoredConfigMessages } from "../config/findConfig.ts";
 import { INTERRUPTED, isInterrupted } from "../session/command.ts";
 import { adaptToInstallation } from "../session/installation.ts";
@@ -91,11 +91,8 @@ const resolveExamplePath = (arg: string): string =>
 /** Reports an unknown command, which commander would otherwise pass as an argument to the default command. */
 const rejectUnknownCommand = (program: Command): void => {
   const [, , firstArg = ""] = process.argv;
-  if (!/^[a-z]/i.test(firstArg) || firstArg === CHECK_HOST || COMMAND_SUGGESTIONS.has(firstArg)) return;
-  const [, nearest = ""] =
-    /^Did you mean (.*)\?/.exec(suggestName(firstArg, [...COMMAND_SUGGESTIONS.keys()])) ?? [];
-  const suggestion = COMMAND_SUGGESTIONS.get(nearest);
-  const hint = suggestion === undefined ? "" : `Did you mean ${suggestion}?`;
+  if (!/^[a-z]/i.test(firstArg) || firstArg === CHECK_HOST || COMMAND_NAMES.includes(firstArg)) return;
+  const [hint = ""] = /^Did you mean .*\?/.exec(suggestName(firstArg, COMMAND_NAMES)) ?? [];
   program.error(`error: unknown command '${firstArg}'. ${hint}`.trimEnd(), { exitCode: EXIT_CODES.usage });
 };
 
@@ -103,9 +100,6 @@ const rejectUnknownCommand = (program: Command): void => {
 let activeOptions: CommonOptions | null = null;
 
 type RunCommand = (context: CommandContext) => Promise<CommandResult>;
-
-/** The commands that have another name in their results. */
-const JSON_NAMES: Readonly<Record<string, string>> = { "merge-shards": "merge", explain: "check" };
 
 /**
  * Creates the action for a command. Commander passes the arguments, the options and finally its own `Command`
@@ -122,7 +116,7 @@ const createAction: Parameters<typeof addCommands>[1] =
       await removeStaleVerdicts(name, options);
       // A shard deletes its stale blob before the config file runs. Its reports are guarded when they are written.
       if ((options.reporter ?? options.shard) === undefined) {
-        const command = JSON_NAMES[name] ?? name;
+        const command = name === "merge-shards" ? "merge" : name;
         const { findConfiguredConflicts } = await import("./reporters.ts");
         const conflicts = await findConfiguredConflicts({ command, paths, options });
         if (conflicts.length > 0) return failedResult(command, conflicts) as CommandResult;

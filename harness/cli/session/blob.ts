@@ -80,18 +80,7 @@ const remove = (file: string): Promise<void> => removeOutput({ file, kind: REPOR
 
 /** The options that control how a result is computed or where it is written, but do not affect the result. */
 const RESULT_NEUTRAL_OPTIONS: ReadonlySet<string> = new Set([
-  ...[
-    "shard",
-    "reporter",
-    "json",
-    "compact",
-    "outDir",
-    "coverageOut",
-    "lcov",
-    "witness",
-    "verbose",
-    "isExplaining",
-  ],
+  ...["shard", "reporter", "json", "compact", "outDir", "lcov", "witness", "verbose"],
   ...["jobs", "timeout", "memory", "cache", "advice", "tla2tools", "copyDirectory"],
 ]);
 

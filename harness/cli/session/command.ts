@@ -79,7 +79,7 @@ const guardOutputs = async (command: string, [first, second]: readonly unknown[]
   failOn(...(await findCommandConflicts({ command, paths, options })));
 };
 
-const OUTPUT_OPTIONS = ["reporter", "out", "lcov", "coverageOut"];
+const OUTPUT_OPTIONS = ["reporter", "out", "lcov"];
 
 export const INTERRUPTED: Problem = {
   code: "INC061",

@@ -18,7 +18,6 @@ export interface Invocation {
     readonly out?: string;
     readonly force?: boolean;
     readonly lcov?: string;
-    readonly coverageOut?: string;
     readonly driver?: string;
     readonly path?: string;
   };
@@ -45,11 +44,10 @@ export const findCommandConflicts = async (invocation: Invocation): Promise<read
 const OUT_DIR_RESULT: OutputKind = { name: "a result of --out-dir", mayReplace: () => true };
 
 const listOutputs = ({ command, options }: Invocation): readonly Output[] => {
-  const { reporter = [], lcov, coverageOut, out } = options;
+  const { reporter = [], lcov, out } = options;
   const candidates = [
     ...reporter.map(({ name, file }) => ({ file, kind: kinds.REPORT_KINDS[name] })),
     { file: lcov, kind: kinds.LCOV },
-    { file: coverageOut, kind: kinds.COVERAGE },
     { file: out, kind: kindOfOut(command, options) },
   ];
   return candidates.flatMap(({ file, kind }) =>

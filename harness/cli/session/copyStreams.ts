@@ -27,7 +27,7 @@ export const findStreams = (paths: readonly string[], context: CommandContext): 
 
 /**
  * Saves each stream among the paths to a file in a new run directory, and returns the paths with these files in place
- * of the streams. Explanations, witnesses and reports read their input again, and so does the `explain` command.
+ * of the streams. Explanations, witnesses and reports read their input again.
  */
 export const copyStreams = async (
   paths: readonly string[],

@@ -28,6 +28,7 @@ export const upgradeFindings = (findings: ShardFindings): ShardFindings => {
 };
 
 const upgradeReport = (report: Partial<CheckReport> & Pick<CheckReport, "traces">): Partial<CheckReport> => ({
+  explain: report.explain?.replace(/(?<=^npx tla-conformance )explain\b/, "check --verbose"),
   counts: report.counts ?? countRuns(report.traces),
   causes:
     report.causes ??

@@ -54,13 +54,6 @@ test("the help text has one line per command", () => {
   expect(formatDebuggerHelp()).toHaveLength(17);
 });
 
-test("accepts judge as an alias of validate", () => {
-  expect(["validate", "judge"].map((line) => parseCommand(line, new Set()))).toEqual([
-    ["validate"],
-    ["validate"],
-  ]);
-});
-
 test("a variable named logs is printed, and the command then needs a colon", () => {
   const names = new Set(["logs"]);
   expect(["logs", ":logs", "events"].map((line) => parseCommand(line, names)[0])).toEqual([

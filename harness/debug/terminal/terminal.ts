@@ -303,10 +303,6 @@ export const parseCommand = (
   const text = line.trim();
   if (text === "") return ["where"];
   if (NUMBER.test(text)) return ["take", text];
-  // `judge` is an alias of `validate`, which scripts for earlier versions use.
-  if (text === "judge") return ["validate"];
-  // Scripts for earlier versions print a variable with one of these names. The commands also take a colon: `:logs`.
-  if (["events", "logs"].includes(text) && names.has(text)) return ["print", text];
   const [, name = "", rest = ""] = /^:?([a-z]+)(?:\s+(.*))?$/s.exec(text) ?? [];
   const command = COMMANDS.get(name);
   const args = command && (command.syntax?.[1] ?? /^$/).exec(rest.trim());

@@ -6,7 +6,6 @@ import { int } from "../../spec/values/value.ts";
 import { coverGraph } from "../graph/cover.ts";
 import { labelOf } from "../graph/stateGraph.ts";
 import { counterGraph } from "../fixtures/counter.ts";
-import { runRandomWalks } from "../random/randomWalks.ts";
 import { replayWith, type ReplayOptions } from "../replay.ts";
 import { openDriver } from "./commandDriver.ts";
 import { driveAndStop } from "./loadDriver.ts";
@@ -309,12 +308,10 @@ describe("a driver that runs as a separate process", () => {
           { graph, cover: coverGraph(graph), commandFor: (pathText) => pathText ?? "all" },
           driver,
         ),
-        walks: await runRandomWalks(graph, driver, { walks: 20, length: 4, seed: 1 }),
       })),
     );
     if (!result.ok) throw new Error("no report");
     expect(result.value.whole.failures[0]).toMatchObject({ passesAlone: true, command: "all" });
-    expect(result.value.walks.difference).toMatchObject({ passesAlone: true });
   });
 
   it("gives up if the process crashes on every path", { tags: "nightly" }, async () => {

@@ -92,7 +92,6 @@ const loadCommand = async (
   return success({
     warnings,
     chooses,
-    isNative: false,
     hasTimeout: () => true,
     use: ({ branchingActions: branching }, use) => {
       branchingActions = branching?.();

@@ -50,7 +50,6 @@ export interface LoadedDriver {
   readonly createRacer?: () => Promise<Racer>;
   /** The actions whose outcome the implementation picks, if they are known before the driver is used. */
   readonly chooses?: readonly string[] | undefined;
-  readonly isNative: boolean;
   /** Set if the driver has no state of its own, which a timer could change while a test is paused. */
   readonly isImmutable?: true;
   /**
@@ -132,7 +131,6 @@ export const driverFromExport = async (
   spec: DriverSpecInfo,
 ): Promise<Result<LoadedDriver>> => {
   const file = origin.name;
-  if (isNative(exported)) return success(wrapNative(exported, spec.mutant));
   if (spec.mutant !== undefined && !isFunction(exported))
     return invalidDriver(file, "a driver with mutants must export a default function that takes { mutant }");
   let candidate = exported;
@@ -168,26 +166,8 @@ export const driverFromExport = async (
 /** Returns the argument for a driver's factory function. */
 const plainSpec = ({ modelValues, ...spec }: DriverSpecInfo) => ({ ...spec, modelValues: [...modelValues] });
 
-/**
- * A driver that works directly on the engine's values, which is faster, and that is created for each model.
- */
-export interface NativeDriver {
-  readonly kind: "native";
-  readonly drive: LoadedDriver["use"];
-}
-
-const isNative = (exported: unknown): exported is NativeDriver =>
-  hasFields(exported) && exported["kind"] === "native" && isFunction(exported["drive"]);
-
-const wrapNative = ({ drive }: NativeDriver, mutant: string | undefined): LoadedDriver => ({
-  ...SYNC_DEFAULTS,
-  isNative: true,
-  use: (request, use) => drive(mutant === undefined ? request : { ...request, mutant }, use),
-});
-
 /** The defaults for a synchronous driver that has nothing to stop. */
 const SYNC_DEFAULTS = {
-  isNative: false,
   hasTimeout: () => false,
   stop: () => Promise.resolve(),
   moveToThreadIfAsync: () => Promise.resolve(false),
@@ -237,7 +217,6 @@ const loadStateful = async (
   if (file !== undefined && DRIVER_FUNCTIONS.some((name) => isAsync(driver[name]))) await moveToThread(file);
   return {
     warnings,
-    isNative: false,
     hasTimeout: () => host !== null,
     use: (request, use) => use(withApplicableDeviations(replayDriver, request)),
     moveToThreadIfAsync: async (error) => {

@@ -12,7 +12,7 @@ export const mayDivert = (): boolean => true;
  * Shrinks a failing walk, after which the driver may be unusable. Only one failure is reported, so any shorter
  * failure may replace the original one.
  */
-export const shrinkWalk = <World>(engine: ReplayEngine<World>, finding: Finding, maxSteps = Infinity) => {
+export const shrinkWalk = <World>(engine: ReplayEngine<World>, finding: Finding, maxSteps: number) => {
   const deadline = performance.now() + 1000 * SHRINK_SECONDS;
   const { shortest, shrinks } = shrinkInGraph(engine, failedPathOf(engine.graph, finding), {
     searchTree: breadthFirstSearch(engine.graph),

@@ -215,9 +215,7 @@ export const buildExplainCommand = (
 ): string | null => {
   if (explainCommand === undefined || abridged) return null;
   const paths = files ?? [file];
-  // Reports keep the released command, which the help no longer lists.
-  const command = explainCommand.replace(" explain", " check --verbose");
-  return `${command} ${quoteCommand(paths.map((name) => toDisplayPath(name).replace(/^-/, "./-")))}`;
+  return `${explainCommand} ${quoteCommand(paths.map((name) => toDisplayPath(name).replace(/^-/, "./-")))}`;
 };
 
 interface TraceFormatOptions extends Pick<CheckReport, "explain"> {

@@ -5,7 +5,6 @@ import { escapeLine, hangingLines, pluralize, formatSeconds } from "../../common
 import { warningLines } from "../../common/warningText.ts";
 import { flattenLines, joinLines, formatErrors } from "../lines.ts";
 import { formatEncodingHints } from "../encodingHints.ts";
-import type { RandomReport } from "../../replay/random/randomReport.ts";
 import type { ParallelReport } from "../../replay/parallel/parallelReport.ts";
 import { displaying } from "../display.ts";
 import { toDisplayPath } from "../cases/displayPath.ts";
@@ -174,24 +173,6 @@ const formatLeafDifference = (leaf: LeafDifference): string => {
   );
   return `${path}: the implementation ${setDifferences.join(" and ")}; ${values}`;
 };
-
-/** Formats the text report of `tla-conformance replay --random`. */
-export const formatRandomReport = displaying(
-  ({ verdict, random, states, edges, negative, ...report }: RandomReport): string => {
-    const { walks, length, seed, steps, longest, edgesTaken, statesSeen } = random;
-    return joinLines(
-      `${verdict}: ${pluralize(walks, "random walk")} of at most ${pluralize(length, "step")} (seed ${seed}), ${pluralize(steps, "step")} in total, longest ${longest}, ${formatSeconds(report.durationMs)}`,
-      `covered: ${edgesTaken} of ${pluralize(edges, "transition")}, ${statesSeen} of ${pluralize(states, "state")}; omit --random to cover every transition`,
-      `negative tests: ${negative.checked} run${formatExcused(negative)}, ${negative.exempt} exempt because only a budget disables the action`,
-      report.failures.flatMap((failure) => [
-        ...formatReplayFailure(failure),
-        `    shrunk ${pluralize(failure.fastCheck.shrinks, "time")}`,
-        ...(failure.passesAlone === true ? [] : [`    show each step: ${failure.follow}`]),
-      ]),
-      warningLines(report.warnings),
-    );
-  },
-);
 
 /** Formats the text report of `tla-conformance replay --parallel`. */
 export const formatParallelReport = displaying((report: ParallelReport): string => {

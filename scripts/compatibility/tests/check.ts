@@ -171,12 +171,12 @@ export const CHECK: Cases = {
     },
   },
   "check: shards": {
-    run: `rm -rf s; for n in 1 2; do tla check good.ndjson broken.ndjson stolen.ndjson ${LOCK} --shard $n/2 --out-dir s > /dev/null; done; tla merge s/shards --json`,
+    run: `rm -rf s; for n in 1 2; do tla check good.ndjson broken.ndjson stolen.ndjson ${LOCK} --shard $n/2 --out-dir s > /dev/null; done; tla merge-shards s/shards --json`,
     exit: 1,
     json: { command: "check", verdict: "diverges", "traces.2.verdict": String },
   },
   "merge: reporters": {
-    run: `tla check broken.ndjson ${LOCK} --reporter blob=one.blob; tla merge one.blob --verbose --reporter text --reporter junit=again.xml`,
+    run: `tla check broken.ndjson ${LOCK} --reporter blob=one.blob; tla merge-shards one.blob --verbose --reporter text --reporter junit=again.xml`,
     exit: 1,
     out: [DIVERGES, /broken\.ndjson/],
     files: { "again.xml": /<failure/ },

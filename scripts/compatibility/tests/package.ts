@@ -48,7 +48,7 @@ export const PACKAGE: Cases = {
     files: { "said.txt": CONFORMS },
   },
   "package: files to copy": {
-    run: `ls ${["driver.schema.json", "SKILL.md", "tla.go", "tla.rs", "Tla.java", "tla.py", "tla.hpp"].map(packedFile).join(" ")} && node -p 'require("tla-conformance/package.json").name; import("tla-conformance/driver-suite").then((it) => console.log(typeof it.runDriverSuite))'`,
+    run: `ls ${["driver.schema.json", "SKILL.md", "tla.go", "tla.rs", "Tla.java", "tla.py", "tla.hpp"].map(packedFile).join(" ")} && node -p 'require("tla-conformance/package.json").name; import("tla-conformance/suite").then((it) => console.log(typeof it.runDriverSuite))'`,
     out: [/^function$/m],
   },
   "package: schema, documents": {

@@ -145,7 +145,7 @@ export const REPLAY: Cases = {
   },
   "replay: mutant": { cwd: "project/forms/full", run: "tla replay --mutant forgetful", exit: 1 },
   "replay: shards": {
-    run: `rm -rf t; for n in 1 2; do tla replay ${DRIVER} --shard $n/2 --out-dir t > /dev/null; done; tla merge t/shards --json`,
+    run: `rm -rf t; for n in 1 2; do tla replay ${DRIVER} --shard $n/2 --out-dir t > /dev/null; done; tla merge-shards t/shards --json`,
     json: { command: "replay", verdict: "conforms", edges: 68, "negative.checked": 162 },
   },
 };

@@ -34,7 +34,7 @@ export const RUN: Cases = {
   },
   "run: shards": {
     cwd: "project/forms/json",
-    run: "rm -rf s; for n in 1 2; do tla run --shard $n/2 --out-dir s > /dev/null; done; tla merge s/shards --json",
+    run: "rm -rf s; for n in 1 2; do tla run --shard $n/2 --out-dir s > /dev/null; done; tla merge-shards s/shards --json",
     json: { command: "run", verdict: "conforms" },
   },
   "run: --watch": {

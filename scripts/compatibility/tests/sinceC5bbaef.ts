@@ -36,7 +36,7 @@ export const SINCE_C5BBAEF: Cases = {
     json: { counts: { conforms: 4, diverges: 2 } },
   },
   "a key stays in its shard": {
-    run: `for n in 1 2; do tla check wrong.log --shard $n/2 --reporter blob=own/$n.blob --json; done; tla merge own --json`,
+    run: `for n in 1 2; do tla check wrong.log --shard $n/2 --reporter blob=own/$n.blob --json; done; tla merge-shards own --json`,
     exit: 1,
     json: { "0.counts.traces": 6, "2.counts": { traces: 6, diverges: 2 } },
   },

@@ -41,13 +41,13 @@ const STORED: Cases = {
   },
   "a saved test": { run: "cp saved.test.ts saved.mjs && node --test saved.mjs", out: [/pass 1/, /fail 0/] },
   "shards of a check": {
-    run: "tla merge blobs/check-1.blob blobs/check-2.blob --json --reporter html=merged.html",
+    run: "tla merge-shards blobs/check-1.blob blobs/check-2.blob --json --reporter html=merged.html",
     exit: 1,
     json: { verdict: "diverges", "traces.2.verdict": String },
     files: { "merged.html": /<html/i },
   },
   "shards of a replay": {
-    run: "tla merge blobs/replay-1.blob blobs/replay-2.blob --json",
+    run: "tla merge-shards blobs/replay-1.blob blobs/replay-2.blob --json",
     json: { verdict: "conforms", edgesCovered: 68 },
   },
   "kept coverage": {
@@ -115,13 +115,13 @@ const STORED_SINCE_DC8A0CC: Cases = {
     json: { "traces.0.matched": 6, "traces.0.story.length": 2 },
   },
   "a shard of another version": {
-    run: "tla check good.ndjson broken.ndjson stolen.ndjson --shard 2/2 --reporter blob=own.blob > own.txt; tla merge blobs/check-1.blob own.blob --json",
+    run: "tla check good.ndjson broken.ndjson stolen.ndjson --shard 2/2 --reporter blob=own.blob > own.txt; tla merge-shards blobs/check-1.blob own.blob --json",
     exit: 1,
     json: { verdict: "diverges", "traces.2.verdict": String },
   },
   "a report on several specs": {
     cwd: "post/several",
-    run: "tla merge office.blob --json",
+    run: "tla merge-shards office.blob --json",
     exit: 1,
     // The first spec accepts all events. Most releases have also stored a doubt about their times.
     json: { "checks.0.traces.0.matched": 6, "checks.1.verdict": "diverges" },
@@ -185,7 +185,7 @@ const STORED_SINCE_B72DA68: Cases = {
 const STORED_SINCE_C5BBAEF: Cases = {
   "a shard of a log with many keys": {
     cwd: "keys",
-    run: "tla check wrong.log --shard 2/2 --reporter blob=own.blob > own.txt; tla merge first.blob own.blob --json",
+    run: "tla check wrong.log --shard 2/2 --reporter blob=own.blob > own.txt; tla merge-shards first.blob own.blob --json",
     exit: 1,
     json: { counts: { traces: 6, diverges: 2 } },
   },

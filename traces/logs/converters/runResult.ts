@@ -12,7 +12,7 @@ export const parseRunResult = (returned: unknown): RunResult | string => {
   const result: unknown = Array.isArray(returned) ? { events: returned } : returned;
   if (!hasFields(result))
     return `it returned ${describeValue(returned)}, not an array of events or { events }`;
-  const { events, constants, story, timeline = story, ...others } = result;
+  const { events, constants, timeline, ...others } = result;
   const unknownField = Object.keys(others).find((name) => others[name] !== undefined);
   if (unknownField !== undefined)
     return `it returned an unknown field ${excerpt(unknownField)}; the fields are events, constants and timeline`;

@@ -10,15 +10,13 @@ export const annotate = async (
   marked: ValidationResult,
   runs: Runs,
   { project, spec, session }: Pick<OpenedProject<unknown>, "project" | "spec" | "session">,
-  options: Readonly<
-    Partial<Record<"everyOrder" | "skipsTrials" | "isExplaining" | "isPartOfSuite", boolean>>
-  >,
+  options: Readonly<Partial<Record<"everyOrder" | "skipsTrials" | "isPartOfSuite", boolean>>>,
 ): Promise<ValidationResult> => {
   const { everyOrder, skipsTrials = false } = options;
   // `--every-order` allows no silent actions.
   const advised = everyOrder === true || skipsTrials ? marked : await addAdvice(marked, runs, spec, session);
-  const hasAllRuns = options.isExplaining !== true && options.isPartOfSuite !== true;
-  const explained = hasAllRuns ? await addEvidence(advised, runs, spec, session) : advised;
+  const explained =
+    options.isPartOfSuite === true ? advised : await addEvidence(advised, runs, spec, session);
   const annotated = await addKnownWeaknesses(explained, runs, { project, spec }, { ...session, everyOrder });
   // A test knows the line that recorded each event.
   return addTraceSides(annotated, { spec, session, project: skipsTrials ? undefined : project });

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { installedToolchain as toolchain } from "../../../tlc/fixtures/installedToolchain.ts";
@@ -34,13 +34,13 @@ const runCheck = async (file: string) => {
   const env = { ...process.env, XDG_CACHE_HOME: path.join(root, "cache"), TLA2TOOLS_JAR: jar };
   const context = { env, progress: () => undefined, signal: new AbortController().signal };
   const files = { spec: fixtureFile("Lossy.tla"), cfg: fixtureFile("Lossy.cfg") };
-  const outputPaths = { outDir: path.join(root, "runs"), coverageOut: path.join(root, "sum.json") };
+  const outputPaths = { outDir: path.join(root, "runs") };
   const { json, text } = await check([file], { ...files, ...outputPaths, jobs: "1" }, context);
   const { traces, runDir, cache } = json as CheckReport;
   return { verdicts: traces.map(({ verdict, matched }) => [verdict, matched]), runDir, cache, text };
 };
 
-test("concurrent checks can share an --out-dir, a cache and a --coverage-out file", async () => {
+test("concurrent checks can share an --out-dir and a cache", async () => {
   const traces = [1, 2, 3].map((messageCount) => {
     const shouldDiverge = messageCount % 2 === 0;
     const expected = [[shouldDiverge ? "diverges" : "conforms", messageCount * 2]];
@@ -51,8 +51,6 @@ test("concurrent checks can share an --out-dir, a cache and a --coverage-out fil
   expect(firstResults.map(({ verdicts }) => verdicts)).toEqual(expected);
   const runDirNames = firstResults.map(({ runDir }) => path.basename(runDir));
   expect(readdirSync(path.join(root, "runs")).sort()).toEqual(runDirNames.sort());
-  const totalCoverage = JSON.parse(readFileSync(path.join(root, "sum.json"), "utf8")) as { checks: number };
-  expect(totalCoverage.checks).toBe(3);
   // The concurrently written cache entries are correct too.
   const cachedResults = await Promise.all(traces.map(({ file }) => runCheck(file)));
   expect(cachedResults.map(({ verdicts }) => verdicts)).toEqual(expected);

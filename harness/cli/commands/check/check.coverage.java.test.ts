@@ -17,23 +17,19 @@ const runCheck = async (options: CheckOptions, trace = path.join(EXAMPLE, "good.
   return { ...result, report: result.json as CheckReport };
 };
 
-describe("tla-conformance check with --coverage-out, --lcov and --strict", () => {
+describe("tla-conformance check with --lcov and --strict", () => {
   it("writes the coverage files, and reports a file that cannot be written", async () => {
-    const [coverageOut, lcov] = [path.join(root, "all.json"), path.join(root, "spec.info")];
-    const first = await runCheck({ coverageOut, lcov, strict: true });
-    const [runCoverage, accumulatedCoverage] = [
-      path.join(first.report.runDir, "coverage.json"),
-      coverageOut,
-    ].map((file) => readFileSync(file, "utf8"));
-    expect(accumulatedCoverage).toBe(runCoverage);
+    const lcov = path.join(root, "spec.info");
+    const first = await runCheck({ lcov, strict: true });
+    expect(readFileSync(path.join(first.report.runDir, "coverage.json"), "utf8")).toContain("tla-coverage");
     expect(readFileSync(lcov, "utf8")).toMatch(/^FNDA:3,Release$[^]*^BRDA:34,2,0,1$[^]*^DA:34,1$/m);
     expect(first.report).toMatchObject({ strict: true, warnings: [], errors: [] });
     expect(first.text).toContain("strict: no warnings");
     expect(first.exitCode).toBe(0);
-    // The second trace passes vacuously, and the directory of its coverage file does not exist.
+    // The second trace passes vacuously, and the directory of its lcov file is a file.
     const trace = path.join(root, "vacuous.ndjson");
     writeFileSync(trace, '{"format":"tla-trace","version":1,"spec":"Lock"}\n{"seq":1,"action":"Acquire"}\n');
-    const unwritable = { coverageOut: path.join(root, "none", "all.json") };
+    const unwritable = { lcov: path.join(trace, "all.info") };
     const second = await runCheck({ ...unwritable, strict: true }, trace);
     expect(second.report.errors.map(({ code }) => code)).toEqual(["COV006"]);
     expect(second.report.warnings.map(({ code }) => code)).toEqual(["VAC006", "VAC003", "VAC011"]);

@@ -116,19 +116,12 @@ describe("the command that a report prints for more details", () => {
     const command = firstCase?.subject?.kind === "trace" ? (firstCase.subject.command ?? "") : "";
     expect(text).toContain(`to see all, run: ${command}`);
     expect(command).toMatch(/^npx tla-conformance check --verbose /);
-    expect(report.explain).toMatch(/^npx tla-conformance explain /);
+    expect(report.explain).toMatch(/^npx tla-conformance check --verbose /);
     const shellCommand = `"$NODE" "$CLI"${command.replace("npx tla-conformance", "")}`;
     const env = { ...process.env, NODE: process.execPath, CLI: packageFile("dist", "cli.js") };
     const rerun = spawnSync("sh", ["-c", shellCommand], { cwd: root, env, encoding: "utf8" });
     expect(rerun.stdout).toContain(expectedText);
     expect(rerun.status).toBe(1);
-    const explainCommand = shellCommand.replace("check --verbose", "explain");
-    const explained = spawnSync("sh", ["-c", `${explainCommand} --json`], {
-      cwd: root,
-      env,
-      encoding: "utf8",
-    });
-    expect(JSON.parse(explained.stdout)).toMatchObject({ command: "check", verdict: "diverges" });
   });
 });
 

@@ -47,8 +47,6 @@ export interface CheckOptions extends InputOptions, CoverageOptions {
   readonly doubts?: readonly Problem[];
   /** The directory to write the witnesses of conforming runs to. */
   readonly witness?: string;
-  /** Set by `explain`, which concerns single runs and therefore ignores `mustReach`. */
-  readonly isExplaining?: boolean;
   /** Set if these are only some runs of a test suite. Others may meet `mustReach`, and take a step. */
   readonly isPartOfSuite?: boolean;
   /** Set for tests, whose failures must be quick: no correction, other order or change of the config file is tried. */
@@ -62,12 +60,6 @@ type CheckCommand = (
   options: CheckOptions,
   context: CommandContext,
 ) => Promise<CheckResult>;
-
-/**
- * Runs `tla-conformance explain TRACE ...`, which is `check` with all details, including the frontier states.
- */
-export const explain: CheckCommand = (traces, options, context) =>
-  check(traces, { ...options, verbose: true, isExplaining: true }, context);
 
 /** Runs `tla-conformance check TRACE|DIR ...`. */
 export const check: CheckCommand = defineCommand("check", async (paths, options, context) => {
@@ -106,9 +98,8 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
   return checkOpened({ ...opened, input: { ...opened.input, warnings } }, options, blobRequest);
 };
 
-/** Any option that names a coverage output file implies `--coverage`. */
-const wantsCoverage = ({ coverage, coverageOut, lcov }: CheckOptions): boolean =>
-  coverage === true || coverageOut !== undefined || lcov !== undefined;
+/** `--lcov` implies `--coverage`. */
+const wantsCoverage = ({ coverage, lcov }: CheckOptions): boolean => coverage === true || lcov !== undefined;
 
 /** Validates the traces that `findInput` has found, and builds the report. */
 export const checkOpened = async (
@@ -299,7 +290,8 @@ const formatExplainCommand = (options: CheckOptions): string => {
     "acknowledge",
   );
   const everyOrder = options.everyOrder === true || undefined;
-  const line = commandLine("explain", {
+  const line = commandLine("check", {
+    "--verbose": true,
     ...flags,
     ...quintFlags(parseQuintOptions(options)),
     "--complete": options.complete === true || undefined,

@@ -213,7 +213,12 @@ describe("a doubt", { tags: "nightly" }, () => {
         { "other/a.log": lines({ skip: true }) },
       );
       const codes = [];
-      for (const command of ["check logs", "check logs other --reporter blob=a.blob", "merge a.blob", "run"])
+      for (const command of [
+        "check logs",
+        "check logs other --reporter blob=a.blob",
+        "merge-shards a.blob",
+        "run",
+      ])
         codes.push(await exitCodeIn(directory, command));
       return codes;
     };
@@ -278,7 +283,7 @@ describe("a doubt", { tags: "nightly" }, () => {
       "check --merge logs",
       "check --witness witnesses logs",
       "check --reporter blob=a.blob",
-      "merge a.blob",
+      "merge-shards a.blob",
       "check --spec Till.tla --cfg Till.cfg --config conformance.config.mjs logs",
     ])
       expect(await exitCodeIn(directory, command), command).toBe(2);

@@ -74,7 +74,7 @@ describe("an accepted violation", { timeout: 300_000 }, () => {
     const printed = /^exit 0.*LowInv is violated in 1 run: other.ndjson:2.*HighInv is violated/su;
     expect((await execute(config, "run")).text).toMatch(printed);
     for (const shard of ["1/2", "2/2"]) await execute(config, `check --shard ${shard} --out-dir parts`);
-    expect((await execute(config, "merge parts/shards")).text).toMatch(printed);
+    expect((await execute(config, "merge-shards parts/shards")).text).toMatch(printed);
     expect((await execute(accepting(["LowInv"]), "check other.ndjson")).text).toMatch(
       /^exit 1.*HighInv may indicate: overflow/su,
     );

@@ -22,7 +22,7 @@ import type { Suite } from "../../../replay/emit/suite.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { flagWords, quoteCommand } from "../../../common/text.ts";
 import { usageProblem } from "../../session/options.ts";
-import type { ReplayCommandOptions } from "./random.ts";
+import type { ReplayCommandOptions } from "./replayJob.ts";
 import { adaptToInstallation } from "../../session/installation.ts";
 import { modelName } from "../../../spec/load/loadModel.ts";
 import { modelFlags } from "../../session/quintOptions.ts";

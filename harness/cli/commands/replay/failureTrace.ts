@@ -11,7 +11,7 @@ import { orFail } from "../../session/command.ts";
 import { openProject } from "../../session/openProject.ts";
 import { openSpec } from "../../session/openSpec.ts";
 import type { CommandContext } from "../../session/options.ts";
-import type { ReplayCommandOptions } from "./random.ts";
+import type { ReplayCommandOptions } from "./replayJob.ts";
 import { replay } from "./replay.ts";
 import { openSavedPath } from "./savedPath.ts";
 

@@ -5,7 +5,7 @@ import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirector
 import type { SimulationReplayReport } from "../../../replay/simulation/simulationReport.ts";
 import { run } from "../run/run.ts";
 import { context } from "./fixtures/vault.ts";
-import type { ReplayCommandOptions } from "./random.ts";
+import type { ReplayCommandOptions } from "./replayJob.ts";
 import { replay } from "./replay.ts";
 
 const root = directoryForSuite();
@@ -70,7 +70,6 @@ describe("a choice that the driver does not report", () => {
     const project = createProject();
     for (const [options, verdict] of [
       [{}, "inconclusive"],
-      [{ random: 20 }, "inconclusive"],
       [{ path: project.pathFile }, "conforms"],
     ] as const)
       expect((await project.replay(options)).json).toMatchObject({ verdict, failures: [] });

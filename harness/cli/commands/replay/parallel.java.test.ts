@@ -9,7 +9,7 @@ import type { ParallelReport } from "../../../replay/parallel/parallelReport.ts"
 import { parseOptions } from "../../fixtures/parseOptions.ts";
 import type { CommandResult } from "../../session/options.ts";
 import { replay } from "./replay.ts";
-import type { ReplayCommandOptions } from "./random.ts";
+import type { ReplayCommandOptions } from "./replayJob.ts";
 
 const root = mkdtempSync(path.join(os.tmpdir(), "parallel-"));
 afterAll(() => {

@@ -11,7 +11,7 @@ import { exitCode } from "../../../common/verdict.ts";
 import { commandError, orFail } from "../../session/command.ts";
 import { pickFlags, parsePositiveInteger, type CommandResult } from "../../session/options.ts";
 import { addReplaySides } from "../../sides/addSides.ts";
-import { formatReplayCommand, type ReplayCommandOptions, type ReplayJob } from "./random.ts";
+import { formatReplayCommand, type ReplayCommandOptions, type ReplayJob } from "./replayJob.ts";
 
 /** Parses the time to spend searching for races, in seconds. Fails with USE001 if it is invalid. */
 export const parseRaceSeconds = ({ timeout }: Pick<ReplayCommandOptions, "timeout">): Result<number> =>
@@ -31,7 +31,7 @@ export const replayParallel = async (
   const onlyGroup = options.path === undefined ? undefined : orFail(parseConcurrentPath(graph, options.path));
   if (driver.createRacer === undefined) throw cannotOverlapError("its states are immutable values");
   const racer = await driver.createRacer();
-  const request = createDriveRequest(graph, options.mutant);
+  const request = createDriveRequest(graph);
   const driverSettings = driver.use(request, ({ ignores, exempt, chooses, deviations }) => ({
     exemptions: { ignores, exempt, chooses },
     deviations,

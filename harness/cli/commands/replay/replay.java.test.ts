@@ -16,7 +16,7 @@ import { loadSpec } from "../../../spec/load/loadSpec.ts";
 import type { CommandResult } from "../../session/options.ts";
 import { parseOptions } from "../../fixtures/parseOptions.ts";
 import { replay, createRerunFormatter } from "./replay.ts";
-import type { ReplayCommandOptions } from "./random.ts";
+import type { ReplayCommandOptions } from "./replayJob.ts";
 import { SHARED_MEMORY_MIB } from "../../../tlc/fixtures/installedToolchain.ts";
 
 const root = directoryForSuite();

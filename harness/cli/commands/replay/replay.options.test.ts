@@ -20,10 +20,7 @@ describe("replay options", () => {
   it("are rejected if they are invalid or conflict, with all problems reported together", () => {
     expect(problemsOf(projectWithDriver, { mutant: "nobody" })).toEqual(["USE020 unknown mutant nobody"]);
     for (const line of [
-      "--path Go --random 3",
       "--emit vitest --out x --mutant m",
-      "--simulate 3 --random 3",
-      "--parallel --random 3",
       "--parallel --emit json",
       "--parallel --negative none",
       "--parallel --shard 1/2",

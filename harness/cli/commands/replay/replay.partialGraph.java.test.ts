@@ -9,7 +9,7 @@ import type { SimulationReplayReport } from "../../../replay/simulation/simulati
 import type { ReplayReport } from "../../../replay/replayReport.ts";
 import { parseOptions } from "../../fixtures/parseOptions.ts";
 import { replay } from "./replay.ts";
-import type { ReplayCommandOptions } from "./random.ts";
+import type { ReplayCommandOptions } from "./replayJob.ts";
 
 const root = directoryForSuite();
 

@@ -36,10 +36,9 @@ import {
   DEFAULT_RANDOM_DEPTH,
   validateDepthOption,
   formatReplayCommand,
-  replayRandomWalks,
   type ReplayCommandOptions,
   type ReplayJob,
-} from "./random.ts";
+} from "./replayJob.ts";
 import { openSavedPath, replaySavedPath } from "./savedPath.ts";
 import { formatSimulateCommand, replaySimulated } from "./simulate.ts";
 import { replayTypedPath } from "./typedPath.ts";
@@ -153,15 +152,15 @@ const withError = (result: CommandResult, problem: Problem): CommandResult => ({
 /** Runs the requested kind of replay. */
 const runReplay = async (job: ReplayJob): Promise<CommandResult> => {
   const { spec, session, options } = job;
-  const { simulate, random, path, parallel } = options;
+  const { simulate, path, parallel } = options;
   if (simulate !== undefined) return replaySimulated(job);
   if (job.saved !== undefined) return replaySavedPath(job.saved, job);
   if (path !== undefined && parallel !== true) return replayTypedPath(path, job);
-  if (random === undefined && parallel !== true) return replayFullGraph(job);
-  const openedGraph = orFail(await openGraph(spec, session, createGraphRequest(spec, session, options)));
-  return parallel === true
-    ? replayParallel(openedGraph, job)
-    : replayRandomWalks(openedGraph.graph, job, session, (report) => addReplaySides(report, job));
+  if (parallel !== true) return replayFullGraph(job);
+  return replayParallel(
+    orFail(await openGraph(spec, session, createGraphRequest(spec, session, options))),
+    job,
+  );
 };
 
 /**
@@ -177,14 +176,13 @@ const SUGGESTED_BEHAVIOURS = 200;
 const replayFullGraph = async (job: ReplayJob): Promise<CommandResult> => {
   const { spec, session, options, blobRequest } = job;
   const { seed, progress, signal } = session;
-  const { mutant, negative, walkSteps = orFail(walkStepsFromEnvironment(process.env)) } = options;
+  const { negative, walkSteps = orFail(walkStepsFromEnvironment(process.env)) } = options;
   const builtGraph = orFail(await buildGraph(spec, session, createGraphRequest(spec, session, options)));
   const { graph, problems } = builtGraph;
   const suite =
     options.emit === undefined ? undefined : orFail(await emitSuite(job.input, options, { ...job, graph }));
   const shardResults: ReplayShardResult[] = [];
   const graphReport = await replayBuiltGraph(builtGraph, job, {
-    mutant,
     negative,
     walkSteps,
     seed,
@@ -233,7 +231,7 @@ const replayFullGraph = async (job: ReplayJob): Promise<CommandResult> => {
   };
 };
 
-type GraphDriver = Pick<LoadedDriver, "use" | "isNative" | "isImmutable" | "hasTimeout">;
+type GraphDriver = Pick<LoadedDriver, "use" | "isImmutable" | "hasTimeout">;
 
 /**
  * Drives an implementation through a whole graph and returns the report. It is shared by the `replay` and
@@ -242,22 +240,16 @@ type GraphDriver = Pick<LoadedDriver, "use" | "isNative" | "isImmutable" | "hasT
 export const replayBuiltGraph = async (
   builtGraph: BuiltGraph,
   { spec, driver }: { readonly spec: LoadedSpec; readonly driver: GraphDriver },
-  {
-    mutant,
-    signal,
-    sharesThread,
-    ...replayOptions
-  }: ReplayOptions & Pick<Session, "sharesThread"> & { readonly mutant?: string },
+  { signal, sharesThread, ...replayOptions }: ReplayOptions & Pick<Session, "sharesThread">,
 ) => {
   const request = { ...builtGraph, ...replayOptions };
   const isSliced = sharesThread === true && driver.isImmutable === true;
-  const report = await driver.use(createDriveRequest(builtGraph.graph, mutant), (activeDriver) =>
+  const report = await driver.use(createDriveRequest(builtGraph.graph), (activeDriver) =>
     signal !== undefined && (isSliced || driver.hasTimeout())
       ? replayUntilStopped({ ...request, signal }, activeDriver, isSliced ? runInSlices : undefined)
       : replayWith({ ...request, signal }, activeDriver),
   );
-  // A native driver omits variables deliberately, so it gets no warning about them.
-  const variables = driver.isNative ? [] : spec.model.variables.map(({ name }) => name);
+  const variables = spec.model.variables.map(({ name }) => name);
   return {
     ...report,
     spec: { file: spec.specFile, cfg: spec.cfgFile },

@@ -10,12 +10,12 @@ const builtGraph = { graph, cover: coverGraph(graph) } as BuiltGraph;
 const spec = { model: { variables: [{ name: "n" }, { name: "last" }] } } as unknown as LoadedSpec;
 
 /** Returns the warnings for a driver that reports only the given variables, out of `n` and `last`. */
-const warningsOf = async (names: readonly string[], isNative = false): Promise<readonly string[]> => {
+const warningsOf = async (names: readonly string[]): Promise<readonly string[]> => {
   const driver: typeof counter = {
     ...counter,
     project: (world) => new Map([...counter.project(world)].filter(([name]) => names.includes(name))),
   };
-  const driverInfo = { isNative, hasTimeout: () => false };
+  const driverInfo = { hasTimeout: () => false };
   const { warnings } = await replayBuiltGraph(
     builtGraph,
     { spec, driver: { ...driverInfo, use: (_, use) => use(driver) } },
@@ -24,10 +24,9 @@ const warningsOf = async (names: readonly string[], isNative = false): Promise<r
   return warnings.map(({ code, message }) => `${code} ${message}`);
 };
 
-it("warns about variables that a driver does not report, unless it is a native driver", async () => {
+it("warns about variables that a driver does not report", async () => {
   expect(await warningsOf(["n", "last"])).toEqual([]);
   expect(await warningsOf(["n"])).toEqual([
     "VAC023 only n is compared: the driver does not report last, so the verdict does not cover it",
   ]);
-  expect(await warningsOf(["n"], true)).toEqual([]);
 });

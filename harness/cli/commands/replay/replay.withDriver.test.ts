@@ -16,7 +16,6 @@ const driverError = (message: string): DriverError =>
   new DriverError({ code: "DRV003", file: "d.mjs", message, repair: "fix it" });
 
 const createDriver = (stop: () => Promise<void>): LoadedDriver => ({
-  isNative: false,
   hasTimeout: () => false,
   moveToThreadIfAsync: () => Promise.resolve(false),
   stop,

@@ -17,7 +17,7 @@ import { selectProjects } from "../../session/openProject.ts";
 import { orFail, usageError } from "../../session/command.ts";
 import type { CommandResult } from "../../session/options.ts";
 import { addReplaySides } from "../../sides/addSides.ts";
-import { formatReplayCommand, type ReplayCommandOptions, type ReplayJob } from "./random.ts";
+import { formatReplayCommand, type ReplayCommandOptions, type ReplayJob } from "./replayJob.ts";
 import { isQuintFile } from "../../../quint/origin.ts";
 
 /**
@@ -73,7 +73,7 @@ export const replaySavedPath = async (
     orFail(await withGenerator(spec, session, (generator) => resolvePathFile(generator, saved))),
   );
   const command = formatReplayCommand(options, { "--path": saved.file });
-  const finish = driver.use(createModelDriveRequest(spec, options.mutant), (activeDriver) =>
+  const finish = driver.use(createModelDriveRequest(spec), (activeDriver) =>
     replayPathFile(resolved, activeDriver, command),
   );
   const report = await addReplaySides(orFail(await finish(session)), { project, spec, session });

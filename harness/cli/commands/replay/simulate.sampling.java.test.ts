@@ -6,7 +6,7 @@ import type { PathFileReport } from "../../../replay/simulation/replayPathFile.t
 import type { SimulationReplayReport } from "../../../replay/simulation/simulationReport.ts";
 import type { CommandResult } from "../../session/options.ts";
 import { context } from "./fixtures/vault.ts";
-import type { ReplayCommandOptions } from "./random.ts";
+import type { ReplayCommandOptions } from "./replayJob.ts";
 import { replay } from "./replay.ts";
 
 const NIGHTLY = { tags: "nightly" };

@@ -23,7 +23,7 @@ import {
   type RandomOptions,
   type ReplayCommandOptions,
   type ReplayJob,
-} from "./random.ts";
+} from "./replayJob.ts";
 import { savePath } from "./savedPath.ts";
 
 /** A time budget does not grow with the depth, so its default can be one that deep bugs need. */
@@ -52,7 +52,7 @@ export const simulateDriver = async (
 ): Promise<SimulationResult> => {
   const startTime = performance.now();
   const outcome = await withSimulator(spec, session, request, (generator) =>
-    driver.use(createModelDriveRequest(spec, mutant), async (activeDriver) => {
+    driver.use(createModelDriveRequest(spec), async (activeDriver) => {
       const { replayed, findings } = await replaySimulation(
         generator,
         activeDriver,
@@ -70,7 +70,7 @@ export const simulateDriver = async (
     }),
   );
   const simulation = orFail(outcome);
-  const variables = driver.isNative ? [] : spec.model.variables.map(({ name }) => name);
+  const variables = spec.model.variables.map(({ name }) => name);
   return {
     ...simulation,
     warnings: uncomparedWarnings(simulation.compared, variables),

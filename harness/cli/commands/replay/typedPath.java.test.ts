@@ -5,7 +5,7 @@ import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirector
 import type { ReplayReport } from "../../../replay/replayReport.ts";
 import { parseOptions } from "../../fixtures/parseOptions.ts";
 import { context } from "./fixtures/vault.ts";
-import type { ReplayCommandOptions } from "./random.ts";
+import type { ReplayCommandOptions } from "./replayJob.ts";
 import { replay } from "./replay.ts";
 
 const root = directoryForSuite();

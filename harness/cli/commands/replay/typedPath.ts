@@ -16,7 +16,7 @@ import { orFail } from "../../session/command.ts";
 import type { CommandResult } from "../../session/options.ts";
 import { createGraphRequest } from "../../session/session.ts";
 import { addReplaySides } from "../../sides/addSides.ts";
-import type { ReplayJob } from "./random.ts";
+import type { ReplayJob } from "./replayJob.ts";
 
 /** Runs `tla-conformance replay --path STEPS`. */
 export const replayTypedPath = async (text: string, job: ReplayJob): Promise<CommandResult> => {
@@ -70,9 +70,7 @@ const replaySteps = async (text: string, job: ReplayJob): Promise<PathReport> =>
 
 const replayInGraph = (text: string, graph: StateGraph, job: ReplayJob): PathReport => {
   const path = orFail(parsePath(graph, text));
-  return job.driver.use(createDriveRequest(graph, job.options.mutant), (driver) =>
-    replayPath({ graph, driver }, path),
-  );
+  return job.driver.use(createDriveRequest(graph), (driver) => replayPath({ graph, driver }, path));
 };
 
 /** Also returns why the whole graph might show a failure, if this part of it shows none. */
@@ -95,7 +93,7 @@ const replayInPart = (text: string, { graph, hasAlternatives }: PathGraph, job: 
   return { report, doubt: report.verdict === "diverges" ? undefined : doubts[0] };
 };
 
-const driveRequestFor = ({ spec, options }: ReplayJob, initial: SpecState) => ({
-  ...createModelDriveRequest(spec, options.mutant),
+const driveRequestFor = ({ spec }: ReplayJob, initial: SpecState) => ({
+  ...createModelDriveRequest(spec),
   initial,
 });

@@ -74,12 +74,7 @@ test("a violated invariant fails the test of a graph and a simulation, and their
   }
 });
 
-const MODES = [
-  ["replay"],
-  SIMULATE,
-  ["replay", "--random", "20"],
-  ["replay", "--parallel", "--timeout", "2"],
-];
+const MODES = [["replay"], SIMULATE, ["replay", "--parallel", "--timeout", "2"]];
 
 test.each([
   ["INVARIANT", "NoOverflow"],

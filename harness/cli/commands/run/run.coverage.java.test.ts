@@ -404,7 +404,7 @@ describe("what run compares with the code, in detail", { tags: "nightly" }, () =
     };
     const { command, run } = project(config);
     for (const shard of [1, 2, 3, 4]) expect((await command("run", `--shard=${shard}/4`)).status).toBe(0);
-    const [merged, whole] = [await run("merge", "runs/shards"), await run("run")];
+    const [merged, whole] = [await run("merge-shards", "runs/shards"), await run("run")];
     expect(merged.target?.coverage).toEqual(whole.target?.coverage);
     expect(merged.target).toMatchObject({
       coverage: { actionsTaken: 2 },

@@ -102,7 +102,7 @@ describe("run in a user's project", () => {
     const directory = project("shared");
     for (const shard of ["1/3", "2/3", "3/3"])
       expect((await inOwnProcess(directory, "run", "--shard", shard)).status).toBe(0);
-    const merged = await inOwnProcess(directory, "merge", "runs/shards", "--json");
+    const merged = await inOwnProcess(directory, "merge-shards", "runs/shards", "--json");
     const unsharded = await inOwnProcess(directory, "--json");
     expect([merged.status, unsharded.status]).toEqual([0, 0]);
     // Ignore durations, directory names and the amount of free memory.

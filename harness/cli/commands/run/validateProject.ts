@@ -149,7 +149,7 @@ const validateFiles = async (
   const { explained, reordered } = await explainDivergences(quickResult, runs, spec, reasonsSession);
   const marked = await markNegativeRuns(explained, project, runs);
   const doubted = withInputWarnings(marked, [...warnings, ...unread]);
-  const validation = await annotate(doubted, runs, { project, spec, session }, { isExplaining: isPartial });
+  const validation = await annotate(doubted, runs, { project, spec, session }, { isPartOfSuite: isPartial });
   const final = finalVerdicts(validation);
   writeVerdicts(session.runDir, final.traces);
   // `run` itself reports unmet requirements and accepted negative traces.
@@ -169,7 +169,7 @@ const validateFiles = async (
   const readInOrder = async (run: string): Promise<Trace | null> =>
     quickResult.reordered.get(run) ?? findCheckedRun(run, checked, { spec, maxBytes: Infinity });
   const sample = { traces: positive, runs, size: project.witnesses, project, spec };
-  const explain = commandForProject("explain", project);
+  const explain = commandForProject("check", project, { "--verbose": true });
   const check = { ...report, ...summarize(traces, report), traces, verdict, explain };
   return {
     selfTests: prepareTraceSelfTests({ sample, traces, readInOrder }, settings, session),

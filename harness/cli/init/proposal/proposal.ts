@@ -97,7 +97,7 @@ const validateSample = async (
     () => (sample.isWhole ? undefined : rm(log, { force: true })),
   );
   if (!("traces" in json)) return { verdict: null, text };
-  const output = formatCheckReport({ ...json, explain: commandLine("explain", {}) }, false);
+  const output = formatCheckReport({ ...json, explain: commandLine("check", { "--verbose": true }) }, false);
   if (sample.isWhole) return { verdict: json.verdict, text: output };
   // The report must name the user's file, and not its copy.
   const renamed = output.replaceAll(log, sample.file).replaceAll(path.relative("", log), sample.file);

@@ -3,7 +3,7 @@ import path from "node:path";
 import { parseLibraries } from "../../../session/openProject.ts";
 import type { TestOptions } from "./testTrace.ts";
 
-const PATH_OPTIONS = ["spec", "config", "outDir", "tla2tools", "lcov", "coverageOut", "witness"] as const;
+const PATH_OPTIONS = ["spec", "config", "outDir", "tla2tools", "lcov", "witness"] as const;
 
 /** Resolves the paths in options against a test's directory, which need not be the current directory. */
 export const withAbsolutePaths = (options: TestOptions, directory: string): TestOptions => {

@@ -6,8 +6,6 @@ import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.t
 import { sha256 } from "../../tlc/cache/store.ts";
 import { createLabel, indexGraph } from "../../replay/graph/stateGraph.ts";
 import { int } from "../../spec/values/value.ts";
-import type { ReplayDriver } from "../../replay/driver.ts";
-import type { NativeDriver } from "../../replay/driverFile/loadDriver.ts";
 import { runDriverSuite, type SuiteRunner } from "./runDriverSuite.ts";
 import { writeSuite } from "../../replay/emit/writeSuite.ts";
 
@@ -26,25 +24,15 @@ const graph = indexGraph({
   stateOf: (state) => new Map([["n", int(state)]]),
 });
 
-const createDriver = (next: (n: number, action: string) => number | null): ReplayDriver<number> => ({
-  initial: () => 0,
-  perform: (n, { action, args }) => {
-    const world = next(n, action);
-    return world === null
-      ? { kind: "refused", reason: "it does not want to" }
-      : { kind: "taken", world, action, args };
+const createDriver = (next: (n: number, action: string) => number | null) => ({
+  initial: () => ({ n: 0 }),
+  perform: ({ n }: { n: number }, { action }: { action: string }) => {
+    const after = next(n, action);
+    return after === null ? "it does not want to" : { n: after };
   },
-  project: (n) => new Map([["n", int(n)]]),
-  deviations: [],
+  project: (world: object) => world,
+  load: (state: object) => state,
 });
-
-const asNativeDriver = (driver: ReplayDriver<number>): NativeDriver => ({
-  kind: "native",
-  drive: (_, use) => use(driver),
-});
-
-const createNativeDriver = (next: (n: number, action: string) => number | null): NativeDriver =>
-  asNativeDriver(createDriver(next));
 
 const correctNext = (n: number, action: string): number | null =>
   action === "Up" ? (n < 2 ? n + 1 : null) : n > 0 ? 0 : null;
@@ -112,7 +100,7 @@ const OVERALL_TEST = "conforms overall";
 describe("a generated suite", () => {
   it("has one test per action, and all tests pass for a conforming implementation", async () => {
     expect(writeResult.ok).toBe(true);
-    expect(await runTests(createNativeDriver(correctNext))).toEqual({
+    expect(await runTests(createDriver(correctNext))).toEqual({
       "is up to date with Counter.tla": null,
       "is up to date with Counter.cfg": null,
       "has a working driver": null,
@@ -127,7 +115,7 @@ describe("a generated suite", () => {
 
   it("fails only the test of the wrong step, and skips the dependent tests with a note", async () => {
     const outcomes = await runTests(
-      createNativeDriver((n, action) => (n === 1 && action === "Up" ? 3 : correctNext(n, action))),
+      createDriver((n, action) => (n === 1 && action === "Up" ? 3 : correctNext(n, action))),
     );
     expect(failedTests(outcomes)).toEqual([UP_TEST]);
     expect(outcomes[UP_TEST]).toContain("  1. Up\n  2. Up\n");
@@ -139,7 +127,7 @@ describe("a generated suite", () => {
 
   it("reports a disabled action that the implementation performs", async () => {
     const outcomes = await runTests(
-      createNativeDriver((n, action) => (n === 2 && action === "Up" ? 0 : correctNext(n, action))),
+      createDriver((n, action) => (n === 2 && action === "Up" ? 0 : correctNext(n, action))),
     );
     expect(failedTests(outcomes)).toEqual([DISABLED_ACTIONS_TEST]);
     expect(outcomes[DISABLED_ACTIONS_TEST]).toContain("Up is not enabled in the spec");
@@ -147,15 +135,11 @@ describe("a generated suite", () => {
   });
 
   it("reports a wrong initial state, and a known deviation that no longer occurs", async () => {
-    const wrongInitialState = await runTests(
-      asNativeDriver({ ...createDriver(correctNext), initial: () => 1 }),
-    );
+    const wrongInitialState = await runTests({ ...createDriver(correctNext), initial: () => ({ n: 1 }) });
     expect(failedTests(wrongInitialState)).toEqual([INITIAL_STATE_TEST]);
     expect(wrongInitialState[INITIAL_STATE_TEST]).toContain("n: the spec expects 0");
     const deviation = { id: "D", reason: "r", where: "w", matches: () => false };
-    const unusedDeviation = await runTests(
-      asNativeDriver({ ...createDriver(correctNext), deviations: [deviation] }),
-    );
+    const unusedDeviation = await runTests({ ...createDriver(correctNext), deviations: [deviation] });
     expect(failedTests(unusedDeviation)).toEqual([DEVIATIONS_TEST]);
     expect(unusedDeviation[DEVIATIONS_TEST]).toContain("D (w) no longer occurs");
   });
@@ -165,7 +149,7 @@ describe("a generated suite", () => {
     const bodies: Parameters<SuiteRunner["it"]>[1][] = [];
     await runDriverSuite({
       data,
-      driver: createNativeDriver(() => null),
+      driver: createDriver(() => null),
       describe: (_name, body) => body(),
       it: (_name, body) => void bodies.push(body),
     });
@@ -176,11 +160,11 @@ describe("a generated suite", () => {
 
   it("is still up to date after Git has converted the line endings of the spec", async () => {
     writeFileSync(spec, readFileSync(spec, "utf8").replaceAll("\n", "\r\n"));
-    expect(failedTests(await runTests(createNativeDriver(correctNext)))).toEqual([]);
+    expect(failedTests(await runTests(createDriver(correctNext)))).toEqual([]);
   });
 
   it("reports a missing source, unless all are missing", async () => {
-    const failures = async () => failedTests(await runTests(createNativeDriver(correctNext)));
+    const failures = async () => failedTests(await runTests(createDriver(correctNext)));
     renameSync(cfg, `${cfg}.moved`);
     expect(await failures()).toEqual(["is up to date with Counter.cfg"]);
     renameSync(spec, `${spec}.moved`);
@@ -190,7 +174,7 @@ describe("a generated suite", () => {
 
   it("reports which source has changed, and how to regenerate the suite", async () => {
     writeFileSync(spec, "---- MODULE Counter ----\nEXTENDS Naturals\n====\n");
-    const outcomes = await runTests(createNativeDriver(correctNext));
+    const outcomes = await runTests(createDriver(correctNext));
     expect(failedTests(outcomes)).toEqual(["is up to date with Counter.tla"]);
     expect(outcomes["is up to date with Counter.tla"]).toContain(
       "tla-conformance replay --emit vitest --out .",
@@ -201,7 +185,7 @@ describe("a generated suite", () => {
   it("defines a single failing test if the suite cannot be read", async () => {
     const corruptFile = path.join(tempDir, "damaged.suite.txt");
     writeFileSync(corruptFile, readFileSync(new URL(data), "utf8").replace("  Up ", "  Down "));
-    const outcomes = await runTests(createNativeDriver(correctNext), pathToFileURL(corruptFile));
+    const outcomes = await runTests(createDriver(correctNext), pathToFileURL(corruptFile));
     expect(Object.keys(outcomes)).toEqual(["has readable suite data"]);
     expect(outcomes["has readable suite data"]).toMatch(/RPL005 .*damaged\.suite\.txt:\d+/);
   });

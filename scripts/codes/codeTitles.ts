@@ -206,7 +206,6 @@ export const CODE_TITLES: Readonly<Record<string, readonly [title: string, advic
   USE001: ["a numeric option is invalid or out of range", "Pass a number in the range that the message gives."],
   USE002: ["an output file or directory cannot be written", "Pass a writable path."],
   USE003: ["the command line cannot be parsed", "See the command's `--help`."],
-  USE004: ["an option no longer has any effect (warning)", "Remove the option."],
   USE010: ["the requested project, traces or recorder are not configured", "Check the project's name. Pass traces as arguments, or add `traces` or `record` to the config file."],
   USE011: ["no config file was found, or `--spec` lacks `--cfg`", "Run `init`, write a [config file](config.md), or pass both `--spec` and `--cfg`."],
   USE012: ["the driver is missing, or its command has an unclosed quote", "Pass `--driver`, or set `driver` in the config file. Close every quote."],

@@ -1,4 +1,4 @@
-import { Command, CommanderError, Option } from "commander";
+import { Command, CommanderError } from "commander";
 import { existsSync, writeSync } from "node:fs";
 import path from "node:path";
 import { addCommands, COMMAND_NAMES, EXAMPLES } from "./commands.ts";
@@ -53,14 +53,13 @@ export const runCommandLine = async (): Promise<void> => {
     .showHelpAfterError("(run tla-conformance --help for usage)")
     .addHelpText("after", EXAMPLES);
   addCommands(program, createAction);
-  addLegacyOptions(program);
   program
     .command(CHECK_HOST, { hidden: true })
     .description("validate the traces of tests for a test integration (see docs/reference/tests.md)")
     .action(async () => (await import("./serveCheckHost.ts")).serveCheckHost({ parseCheck, errorToProblem }));
   try {
     rejectUnknownCommand(program);
-    await program.parseAsync(renameLegacyOptions(process.argv).map(resolveExamplePath));
+    await program.parseAsync(process.argv.map(resolveExamplePath));
   } catch (error) {
     handleError(error);
   }
@@ -74,8 +73,7 @@ const parseCheck = (flags: readonly string[]): Command => {
   const ignore = (): void => undefined;
   const program = new Command().exitOverride().configureOutput({ writeOut: ignore, writeErr: ignore });
   addCommands(program, () => () => Promise.resolve());
-  addLegacyOptions(program);
-  program.parse(renameLegacyOptions(["", "", "check", ...flags]));
+  program.parse(["", "", "check", ...flags]);
   return program.commands.find((command) => command.name() === "check") ?? program;
 };
 
@@ -141,7 +139,7 @@ const runOnce = async (options: CommonOptions, paths: readonly string[], run: Ru
       signal: interruptSignal,
       confirm,
     };
-    const rawResult = withLegacyWarnings(await run({ ...context, readsStreams: true }), options);
+    const rawResult = await run({ ...context, readsStreams: true });
     const copyProblems = await copyResultsToOutDir(rawResult, options);
     const result = (await isInterrupted(interruptSignal))
       ? toInterruptedResult(rawResult, options)
@@ -422,74 +420,4 @@ const writeLineSync = (descriptor: number, text: string): void => {
   } catch {
     // The stream is closed, so there is nowhere to report the error.
   }
-};
-
-// Legacy options from earlier versions, which scripts may still pass. They are hidden from the help.
-
-/**
- * The commands that used to accept all shared options. Options that do not apply to a command are ignored.
- */
-const LEGACY_COMMANDS = ["run", "check", "explain", "mutate", "shrink", "model", "graph", "replay", "doctor"];
-const LEGACY_SHARED_OPTIONS = [
-  ...["--project <name>", "--spec <file>", "--cfg <file>", "--config <file>", "--out-dir <dir>", "--verbose"],
-  ...["--jobs <n>", "--timeout <seconds>", "--memory <mib>", "--seed <n>", "--no-cache"],
-];
-
-/** Options that are accepted silently, because they now describe the default behaviour. */
-const REDUNDANT_OPTIONS: Readonly<Record<string, readonly string[]>> = {
-  run: ["--quick"],
-  replay: ["--force"],
-};
-
-const COVER_OPTIONS = ["--cover <mode>", "--walks <n>"];
-/** Options whose feature has been removed. Using one adds a warning to the result. */
-const OBSOLETE_OPTIONS: Readonly<Record<string, readonly string[]>> = {
-  graph: COVER_OPTIONS,
-  replay: [
-    ...COVER_OPTIONS,
-    ...["--behind <n>", "--max-steps <n>", "--baseline <file>", "--impl-version <text>", "--suite <file>"],
-  ],
-};
-
-/** Adds the legacy options to their commands as hidden options. */
-export const addLegacyOptions = (program: Command): void => {
-  for (const command of program.commands) {
-    const name = command.name();
-    const legacyOptions = [
-      ...(LEGACY_COMMANDS.includes(name) ? LEGACY_SHARED_OPTIONS : []),
-      ...(REDUNDANT_OPTIONS[name] ?? []),
-      ...(OBSOLETE_OPTIONS[name] ?? []),
-    ].map((flags) => new Option(flags).hideHelp());
-    const existingFlags = new Set(command.options.map(({ long }) => long));
-    for (const option of legacyOptions) if (!existingFlags.has(option.long)) command.addOption(option);
-  }
-};
-
-/** Replaces old option names in the command-line arguments with their current names. */
-export const renameLegacyOptions = (args: readonly string[]): string[] => {
-  const [, , command = ""] = args;
-  const names: Record<string, string> = { "--target": "--project" };
-  if (command === "replay") names["--length"] = "--depth";
-  return args.map((arg) => arg.replace(/^--[\w-]+/, (name) => names[name] ?? name));
-};
-
-/** Adds a warning to the result for each given option that no longer has any effect. */
-export const withLegacyWarnings = (result: CommandResult, options: object): CommandResult => {
-  const { command, warnings = [] } = result.json;
-  const obsoleteOptions = (OBSOLETE_OPTIONS[command] ?? [])
-    .map((flags) => new Option(flags))
-    .filter((option) => option.attributeName() in options);
-  if (obsoleteOptions.length === 0) return result;
-  const repair =
-    "Remove the option. To test less than the whole graph, use --max-states, --max-depth or --simulate.";
-  const legacyWarnings = obsoleteOptions.map(({ long = "" }) => ({
-    code: "USE004",
-    message: `${long} no longer has any effect`,
-    repair,
-  }));
-  return {
-    ...result,
-    json: { ...result.json, warnings: [...warnings, ...legacyWarnings] },
-    text: [result.text, ...legacyWarnings.flatMap((problem) => problemLines("warning", problem))].join("\n"),
-  };
 };

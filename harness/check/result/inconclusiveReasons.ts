@@ -1,6 +1,6 @@
 import { formatPlace } from "../../../traces/formatPlace.ts";
 import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
-import { isRejectedValue, withClientAdvice } from "../../../traces/recorder/rejectedValue.ts";
+import { isRejectedValue } from "../../../traces/recorder/rejectedValue.ts";
 import {
   mayBeSilent,
   NO_DECLARATIONS,
@@ -26,7 +26,7 @@ type Gaps = Pick<TraceSource, "gap" | "midRunStart">;
 
 /** A witness for the events of a log says nothing about the events that it has lost. */
 export const reasonFromGaps = (gaps: Gaps): InconclusiveReason | undefined => {
-  const reason = withClientAdvice(describeGaps(gaps));
+  const reason = describeGaps(gaps);
   return reason === null ? undefined : { cause: "gap", reason };
 };
 

@@ -51,22 +51,11 @@ describe("the types generated for a spec", () => {
     };
     const text = generateSpecTypes(spec);
     expect(generateSpecTypes(reorderedSpec)).toBe(text);
-    const resavedText = `\uFEFF${text.replace('"Ready" | "TypeOK"', '"TypeOK" | "Ready"').replaceAll("\n", "\r\n")}`;
+    const resavedText = `\uFEFF${text.replaceAll("\n", "\r\n")}`;
     expect([
       hasCurrentTypes(resavedText, spec),
       hasCurrentTypes(text.replace('"Ready" | ', ""), spec),
     ]).toEqual([true, false]);
-  });
-
-  it("are still current without the aliases that an older version did not find", async () => {
-    const spec = await loadFixtureSpec("Dispatched");
-    const text = generateSpecTypes(spec);
-    const without = (...names: string[]) =>
-      text.replaceAll(new RegExp(`^ +readonly (${names.join("|")}):.*\\n`, "gm"), "");
-    expect(new Set([text, without("Commit"), without("Commit", "Abort")]).size).toBe(3);
-    expect(
-      [["Commit"], ["Commit", "Abort"], ["Handle"]].map((names) => hasCurrentTypes(without(...names), spec)),
-    ).toEqual([true, true, false]);
   });
 
   it("support sequences of records, and numbers", async () => {

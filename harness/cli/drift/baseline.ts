@@ -87,13 +87,9 @@ export const compareWithBase = async (
     path.parse(file).name,
     ...report.targets.map(({ name }) => name),
   ];
-  const baselinesRoot = path.join(cacheDirectory(env), "bases");
-  const directoryFor = (parts: readonly string[]): string =>
-    path.join(baselinesRoot, sha256(parts.join("\n")).slice(0, 16));
-  const [cacheDir, legacyDir] = [directoryFor(cacheKeyParts), directoryFor(cacheKeyParts.slice(2))];
+  const cacheDir = path.join(cacheDirectory(env), "bases", sha256(cacheKeyParts.join("\n")).slice(0, 16));
   const current = toBaseline(report, head);
-  const lines =
-    base === null ? [] : await formatComparison(base, current, { directory, cacheDir, legacyDir });
+  const lines = base === null ? [] : await formatComparison(base, current, { directory, cacheDir });
   if (base === null || (await findMergeBase(directory, base.commit)) === head) {
     const changes = await changesSince(directory, "HEAD");
     // If the cache cannot be written, only a later comparison is lost.
@@ -110,22 +106,13 @@ export const compareWithBase = async (
 const formatComparison = async (
   { commit, name }: Base,
   current: Baseline,
-  {
-    directory,
-    cacheDir,
-    legacyDir,
-  }: { readonly directory: string; readonly cacheDir: string; readonly legacyDir: string },
+  { directory, cacheDir }: { readonly directory: string; readonly cacheDir: string },
 ): Promise<readonly string[]> => {
   // Start at the merge base, because this branch does not contain the later commits of the base.
   const history = await firstParentHistory(directory, (await findMergeBase(directory, commit)) ?? commit);
   const commitsBehind = history.findIndex((ancestor) => existsSync(baselineFile(cacheDir, ancestor)));
-  const canUseLegacy = commit === name && !existsSync(cacheDir);
   const baseline =
-    commitsBehind >= 0
-      ? readBaseline(baselineFile(cacheDir, history[commitsBehind] ?? ""))
-      : canUseLegacy
-        ? await readLegacyBaseline(legacyDir, directory)
-        : null;
+    commitsBehind < 0 ? null : readBaseline(baselineFile(cacheDir, history[commitsBehind] ?? ""));
   if (baseline === null)
     return [
       `since ${name}: no baseline for ${name} at ${(history[0] ?? "").slice(0, 8)}. To create one, run on a clean checkout of that commit`,
@@ -138,17 +125,6 @@ const formatComparison = async (
     `since ${name} (${baseline.commit.slice(0, 8)}${uncheckedNote}):`,
     ...formatDifferences(baseline, current),
   ];
-};
-
-/**
- * Returns the latest baseline in the cache layout of earlier releases, for the first comparison after an
- * upgrade. It is ignored if this clone contains its commit, because a baseline of the base would then have
- * been found already.
- */
-const readLegacyBaseline = async (cacheDir: string, directory: string): Promise<Baseline | null> => {
-  const [latest] = existsSync(cacheDir) ? listNewestFirst(cacheDir) : [];
-  const baseline = latest === undefined ? null : readBaseline(latest);
-  return baseline !== null && (await resolveCommit(directory, baseline.commit)) === null ? baseline : null;
 };
 
 const formatDifferences = (baseline: Baseline, current: Baseline): readonly string[] => {

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { isConjunction, type Expression } from "../syntax/expression.ts";
-import { leafOccurrences, wholeOccurrences, type ActionOccurrence } from "../actions/actionContext.ts";
+import { leafOccurrences, wholeOccurrences } from "../actions/actionContext.ts";
 import type { LoadedSpec } from "../load/loadSpec.ts";
 import { globalDefinition, stateDefinitions } from "../syntax/specModel.ts";
 import { isIdentifier } from "../values/value.ts";
@@ -34,7 +34,7 @@ export interface SpecNames {
   readonly definitions: readonly string[];
 }
 
-export const specNames = (spec: LoadedSpec, occurrences = wholeOccurrences(spec)): SpecNames => {
+export const specNames = (spec: LoadedSpec): SpecNames => {
   const { model, behaviour, cfgFile, specFile } = spec;
   const context = createTypeContext(spec);
   const signature = quintSignatureOf(spec);
@@ -48,9 +48,7 @@ export const specNames = (spec: LoadedSpec, occurrences = wholeOccurrences(spec)
   return {
     module: model.rootModule,
     from: [...new Set([specFile, cfgFile].map((file) => path.basename(file)))].join(" and "),
-    actions: new Map(
-      [...parameterTypes(spec, occurrences, context)].map(([name, types]) => [name, sized(types)]),
-    ),
+    actions: new Map([...parameterTypes(spec, context)].map(([name, types]) => [name, sized(types)])),
     variables: sized(
       signature
         ? declaredTypes(signature.variables)
@@ -86,20 +84,16 @@ const isLoggable = (name: string, { model, cfg }: LoadedSpec): boolean => {
 /** Returns the actions that a driver must implement, each with its parameters. */
 export const actionsOfSpec = (spec: LoadedSpec): ReadonlyMap<string, readonly string[]> => {
   const leafNames = new Set(leafOccurrences(spec).map(({ name }) => name));
-  const types = parameterTypes(spec, wholeOccurrences(spec), createTypeContext(spec));
+  const types = parameterTypes(spec, createTypeContext(spec));
   const actions = [...types].filter(([name]) => leafNames.has(name));
   return new Map(actions.map(([name, parameters]) => [name, [...parameters.keys()]]));
 };
 
-const parameterTypes = (
-  spec: LoadedSpec,
-  occurrences: readonly ActionOccurrence[],
-  context: TypeContext,
-): SpecNames["actions"] => {
+const parameterTypes = (spec: LoadedSpec, context: TypeContext): SpecNames["actions"] => {
   const { next } = spec.behaviour;
   const actions = new Map<string, Map<string, ValueType>>();
   const nextName = next.kind === "apply" ? next.operator.name : null;
-  for (const { name, args, binders, leaf } of occurrences) {
+  for (const { name, args, binders, leaf } of wholeOccurrences(spec)) {
     if (name === nextName && !leaf) continue;
     const parameters = actions.get(name) ?? new Map<string, ValueType>();
     actions.set(name, parameters);

@@ -88,7 +88,7 @@ const STAMP = "dist/systems/built.json";
 
 /**
  * Builds unless the sources are unchanged, because many npm scripts start with a build. `--package` adds TLC and, except
- * for `npm ci` in this checkout, the files that only users need: type declarations, licenses and forwarding pages.
+ * for `npm ci` in this checkout, the files that only users need: type declarations and licenses.
  */
 const main = async () => {
   process.chdir(ROOT);
@@ -96,12 +96,10 @@ const main = async () => {
   if (!existsSync("node_modules/esbuild")) installPackages();
   const stamp = await updateBundle(isPackage);
   if (!isPackage) return;
-  /** @type {typeof import("./forwardingPages.ts")} */
-  const { isCheckoutSetup, writeForwardingPages } = await importScript("./forwardingPages.ts");
+  /** @type {typeof import("./checkoutSetup.ts")} */
+  const { isCheckoutSetup } = await importScript("./checkoutSetup.ts");
   const tlc = stamp.isPackage ? [] : await copyTlc();
-  if (isCheckoutSetup(process.env)) return;
-  writeForwardingPages();
-  if (stamp.isPackage) return;
+  if (isCheckoutSetup(process.env) || stamp.isPackage) return;
   writeFileSync("dist/licences.txt", [...licensesOf(stamp.inputs), ...tlc].join(LICENSE_SEPARATOR));
   await writeTypes([PACKAGE.index, RECORDER, PACKAGE.suite, PACKAGE.vitest, BUNDLED_CONFIGS.broker.projects]);
   // If TLC was not available, the next package build must try again.

@@ -7,7 +7,6 @@ import { pathToFileURL } from "node:url";
 import { execa } from "execa";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { packageFile, packageVersion } from "../../harness/common/files.ts";
-import { FORWARDING_PAGES } from "../forwardingPages.ts";
 import { copySources } from "./fixtures/copySources.ts";
 import { followTutorial } from "./fixtures/followTutorial.ts";
 
@@ -104,10 +103,6 @@ describe("installation", { timeout: TIMEOUT_MS }, () => {
         await run(`rm -r node_modules; ${commands.reinstall}`);
         expect(await run("npx --no -- tla-conformance --version")).toContain(packageVersion());
         expect(await run("ls node_modules/tla-conformance/dist")).toMatch(/^tla.*\.jar$/m);
-        for (const [page, text] of FORWARDING_PAGES)
-          expect(readFileSync(path.join(project, "node_modules", "tla-conformance", page), "utf8")).toBe(
-            text,
-          );
 
         await run(commands.addVitest);
         followTutorial(project, (command) =>

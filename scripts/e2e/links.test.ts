@@ -3,7 +3,6 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { packageFile, packageRoot } from "../../harness/common/files.ts";
-import { FORWARDING_PAGES } from "../forwardingPages.ts";
 import { pageCommands, pageQuotations } from "./fixtures/readmeCommands.ts";
 
 /** Excludes the project of the compatibility cases, which refers to the manual of earlier versions. */
@@ -22,7 +21,7 @@ const listFiles = (...patterns: readonly string[]): readonly string[] =>
     .split("\n")
     .filter((name) => name !== "" && existsSync(packageFile(name)));
 
-const pages = [...listFiles("*.md"), ...FORWARDING_PAGES.keys()];
+const pages = listFiles("*.md");
 
 const { files: packageEntries } = JSON.parse(readFileSync(packageFile("package.json"), "utf8")) as {
   readonly files: readonly string[];
@@ -38,27 +37,19 @@ const isPublished = (name: string): boolean => {
   );
 };
 
-const read = (file: string): string => FORWARDING_PAGES.get(file) ?? readFileSync(packageFile(file), "utf8");
-
-const isForwarding = (page: string): boolean => FORWARDING_PAGES.has(page);
+const read = (file: string): string => readFileSync(packageFile(file), "utf8");
 
 /** Reads a page without its fenced code blocks. */
 const readProse = (page: string): string => read(page).replace(/^```.*?^```$/gmsu, "");
 
 /** Returns the anchors that GitHub generates for the headings of a page. */
-const headingAnchors = (page: string): readonly string[] =>
+const anchors = (page: string): readonly string[] =>
   [...readProse(page).matchAll(/^#+ (.*)$/gmu)].map(([, heading = ""]) =>
     heading
       .toLowerCase()
       .replaceAll(/[^\p{L}\p{N}_ -]/gu, "")
       .replaceAll(" ", "-"),
   );
-
-/** Also lists the `<a id>` anchors, which keep old links working after a section has moved to another page. */
-const anchors = (page: string): readonly string[] => [
-  ...headingAnchors(page),
-  ...[...readProse(page).matchAll(/<a id="([^"]+)">/gu)].map(([, id = ""]) => id),
-];
 
 /** These are also the repository's front pages, so they link to some files that the package lacks. */
 const FRONT_PAGES = ["README.md", "docs/README.md"];
@@ -69,7 +60,6 @@ test.each(pages)("%s has no broken links", (page) => {
     if (/^[a-z]+:/u.test(link)) return [];
     const [file = "", anchor] = link.split("#");
     const target = file === "" ? page : path.posix.join(path.posix.dirname(page), file);
-    if (isForwarding(target)) return [`${link} has moved`];
     if (!existsSync(packageFile(target))) return [link];
     if (anchor !== undefined && !anchors(target).includes(anchor)) return [link];
     if (FRONT_PAGES.includes(page) && REPOSITORY_ONLY.test(target)) return [];
@@ -78,14 +68,10 @@ test.each(pages)("%s has no broken links", (page) => {
   expect(broken).toEqual([]);
 });
 
-test("no forwarding page replaces a page of the repository", () => {
-  expect(listFiles(...FORWARDING_PAGES.keys())).toEqual([]);
-});
-
 test("docs/README.md lists every page", () => {
   const index = read("docs/README.md");
   const missing = pages
-    .filter((page) => page.startsWith("docs/") && page !== "docs/README.md" && !isForwarding(page))
+    .filter((page) => page.startsWith("docs/") && page !== "docs/README.md")
     .filter((page) => !index.includes(`(${page.slice("docs/".length)})`));
   expect(missing).toEqual([]);
 });
@@ -114,128 +100,12 @@ const resolves = (reference: string): boolean => {
 };
 
 test("every message and comment refers to a current page", () => {
-  const references = listFiles("*.ts", "*.js", "*.cjs", "*.tla", "*.cfg", "*.yml")
-    .filter((file) => file !== "scripts/e2e/links.test.ts")
-    .flatMap((file) =>
-      [...read(file).matchAll(/\b(docs\/[\w/-]+\.md)\b(?:#[\w-]+)?/gu)].map(([reference, page = ""]) => ({
-        file,
-        reference,
-        page,
-      })),
-    );
+  const references = listFiles("*.ts", "*.js", "*.cjs", "*.tla", "*.cfg", "*.yml").flatMap((file) =>
+    [...read(file).matchAll(/\b(docs\/[\w/-]+\.md)\b(?:#[\w-]+)?/gu)].map(([reference]) => ({
+      file,
+      reference,
+    })),
+  );
   expect(references.length).toBeGreaterThan(10);
-  expect(references.filter(({ reference, page }) => !resolves(reference) || isForwarding(page))).toEqual([]);
-});
-
-/** The pages that released versions name in messages, help and generated files, by the first such version. */
-const RELEASED_REFERENCES = {
-  "10ec786": [
-    "docs/cache.md",
-    "docs/debug.md",
-    "docs/graphs.md",
-    "docs/largeModels.md",
-    "docs/mutation.md",
-    "docs/projectFile.md",
-    "docs/recording.md",
-    "docs/replay.md",
-    "docs/shards.md",
-    "docs/vacuity.md",
-    "traces/README.md",
-  ],
-  dc8a0cc: [
-    "docs/agents.md",
-    "docs/codes.md",
-    "docs/commandLine.md",
-    "docs/drivers.md",
-    "docs/passes.md",
-    "docs/report.md",
-    "languages/README.md",
-  ],
-  "188175e": ["docs/logs.md", "docs/start.md", "docs/verdicts.md"],
-  b72da68: [
-    "docs/ci.md",
-    "docs/debugging.md",
-    "docs/existing-logs.md#constants-from-the-log",
-    "docs/instrumenting.md",
-    "docs/model-based-testing.md",
-    "docs/model-checking.md",
-    "docs/obligations.md",
-    "docs/predicates.md",
-    "docs/reference/cli.md",
-    "docs/reference/config.md",
-    "docs/reference/driver-protocol.md",
-    "docs/reference/drivers.md",
-    "docs/reference/path-files.md",
-    "docs/results.md",
-    "docs/values.md",
-    "docs/witnesses.md",
-  ],
-  c5bbaef: [
-    "docs/distributed-logs.md",
-    "docs/installation.md",
-    "docs/linearizability.md",
-    "docs/quint.md#values",
-    "docs/reference/ci.md",
-    "docs/reference/clusters.md",
-    "docs/reference/config.md#acknowledging-warnings",
-    "docs/reference/config.md#composed-events",
-    "docs/reference/config.md#models",
-    "docs/reference/config.md#mutants",
-    "docs/reference/config.md#negative-tests",
-    "docs/reference/config.md#recording-traces",
-    "docs/reference/logs.md#late-events",
-    "docs/reference/logs.md#silent-steps",
-    "docs/reference/logs.md#state-assertions",
-    "docs/reference/replay.md",
-    "docs/reference/specs.md#action-names",
-    "docs/reference/specs.md#liveness",
-    "docs/trace-specs.md#an-init-that-chooses-the-future",
-    "docs/trace-specs.md#one-line-for-several-steps",
-    "docs/trace-specs.md#operators-in-state-and-before",
-    "docs/trace-specs.md#predicates",
-    "docs/tutorial.md",
-    "docs/unlogged-actions.md",
-  ],
-  "1.0.0": [
-    "docs/existing-logs.md",
-    "docs/quint.md",
-    "docs/reference/agents.md",
-    "docs/reference/codes.md",
-    "docs/reference/installation.md",
-    "docs/reference/logs.md#gaps",
-    "docs/reference/model-checking.md",
-    "docs/reference/results.md",
-    "docs/reference/trace-specs.md#an-init-that-chooses-the-future",
-    "docs/reference/trace-specs.md#one-line-for-several-steps",
-    "docs/reference/trace-specs.md#operators-in-state-and-before",
-    "docs/reference/trace-specs.md#predicates",
-    "docs/reference/values.md",
-    "docs/reference/witnesses.md",
-  ],
-  "1.1.0": ["docs/reference/logs.md#logged-start"],
-  "1.2.0": [
-    "docs/reference/config.md#known-weaknesses",
-    "docs/reference/init.md",
-    "docs/reference/patterns.md",
-    "docs/reference/tests.md#the-protocol",
-  ],
-  "1.3.0": [
-    "docs/reference/doubts.md",
-    "docs/reference/logs.md",
-    "docs/reference/specs.md",
-    "docs/reference/tests.md",
-    "docs/reference/trace-specs.md",
-    "docs/unlogged-actions.md#allow-silent-steps-for-one-event",
-    "docs/unlogged-actions.md#map-one-event-to-several-steps",
-  ],
-};
-
-test("every page that a released version prints is still in the package", () => {
-  const isAvailable = (reference: string): boolean =>
-    resolves(reference) && isPublished(reference.replace(/#.*/u, ""));
-  expect(
-    Object.values(RELEASED_REFERENCES)
-      .flat()
-      .filter((reference) => !isAvailable(reference)),
-  ).toEqual([]);
+  expect(references.filter(({ reference }) => !resolves(reference))).toEqual([]);
 });

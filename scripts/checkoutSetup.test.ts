@@ -1,7 +1,7 @@
 import os from "node:os";
 import { expect, test } from "vitest";
 import { packageRoot } from "../harness/common/files.ts";
-import { isCheckoutSetup } from "./forwardingPages.ts";
+import { isCheckoutSetup } from "./checkoutSetup.ts";
 
 test.each([
   ["npm ci in the checkout", true, { npm_command: "ci", INIT_CWD: packageRoot() }],

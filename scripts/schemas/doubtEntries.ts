@@ -44,7 +44,7 @@ const ENTRIES: Readonly<Record<DoubtCode, Entry>> = {
   TRC082: ["A setup file calls `recordTrace` with a `file`, or a vitest project lacks the plugin that the root config has.", "To keep the file, run `check` on it, and acknowledge the doubt with its path from the working directory in `about`."],
   VAC015: ['An event has `"at":1800000000`, which is in seconds, and a deadline is `{ ms: 500 }`.', "Times in whole seconds also raise this doubt if a [second reading](event-order.md#second-readings) changes the verdict. So does a run of several operations without any response."],
   VAC016: ['The events have `"at":0` and `"at":60`, and a deadline is `{ ms: 500 }`.'],
-  VAC017: ['One operation of a node has `"ended":2`, its next has `"began":2`, and the history conforms only if they are swapped.', "This fails `--strict`. A step without a time that moves past an operation of its node raises the doubt too, but does not fail `--strict`. A node whose operations overlap by more than an instant raises neither."],
+  VAC017: ['One operation of a node has `"ended":2`, its next has `"began":2`, and the history conforms only if they are swapped.', "A step without a time that moves past an operation of its node raises the doubt too. A node whose operations overlap by more than an instant raises neither."],
   VAC019: ["`fromRun` returns a `timeline` and `events: []`.", "The warning quotes the first entry of the timeline as the reason, which `about` can name."],
 };
 

@@ -11,7 +11,7 @@ const problemsOf = async (files: readonly string[]): Promise<string> => {
   const { errors, warnings } = await checkRotatedLog(log);
   return [
     ...errors.map(({ message }) => `error: ${message}`),
-    ...warnings.map(({ message, advisory }) => `${advisory ? "advice" : "warning"}: ${message}`),
+    ...warnings.map(({ message }) => `warning: ${message}`),
   ].join("\n");
 };
 
@@ -42,7 +42,7 @@ describe("from the names alone", () => {
     ["app.log-202650 app.log-202652 app.log", "the week of 2026-12-14"],
     ["app.log-20261220-09 app.log-20261220-14 app.log", "2026-12-20T10:00"],
   ])("warns about the hole in %s", async (names, date) =>
-    expect(await problemsOf(names.split(" "))).toContain(`advice: the file for ${date} is missing between`),
+    expect(await problemsOf(names.split(" "))).toContain(`warning: the file for ${date} is missing between`),
   );
 
   it.each([
@@ -96,7 +96,7 @@ describe("with times", () => {
   it("mentions a contradicting modification time", async () => {
     const files = writeFiles({ "a.log.2": "B\n", "a.log.1": "A\n", "a.log": "C\n" });
     utimesSync(files[1] ?? "", 1000, 1000);
-    expect(await problemsOf(files)).toMatch(/^advice: .*a\.log\.2 precedes .* modified later$/);
+    expect(await problemsOf(files)).toMatch(/^warning: .*a\.log\.2 precedes .* modified later$/);
   });
 });
 

@@ -39,7 +39,6 @@ export const findPossibleHoles = (parts: readonly LogPart[]): readonly Problem[]
       `a file with the same date as ${file} seems to be missing, because of its number; the verdict assumes that none is`,
       "Pass the missing file too.",
     ),
-    advisory: true,
   })),
 ];
 
@@ -108,7 +107,6 @@ const findMissingPeriods = (parts: readonly LogPart[]): readonly Problem[] => {
       `the file for ${first} is missing between ${earlier.file} and ${later.file}${holes.length > 1 ? `, and the dates have ${holes.length} such holes` : ""}; the verdict assumes that nothing was logged then`,
       `Pass the missing file too. If it is lost, pass only the files up to ${earlier.file}, with --merge.`,
     ),
-    advisory: true,
   }));
 };
 
@@ -193,8 +191,7 @@ const checkOrder = async (parts: readonly LogPart[]): Promise<RotationProblems> 
     if (isReversed) warnings.push(problem("its records have later timestamps"));
     else if (isInOrder) continue;
     else if (isGuessed) warnings.push(problem("such names are also used for the opposite order"));
-    else if (wasModifiedLater(earlier.file, later.file))
-      warnings.push({ ...problem("it was modified later"), advisory: true });
+    else if (wasModifiedLater(earlier.file, later.file)) warnings.push(problem("it was modified later"));
   }
   return { errors: [], warnings: warnings.slice(0, 1) };
 };

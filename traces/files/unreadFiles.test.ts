@@ -21,9 +21,7 @@ const warningFor = async (
     files.value,
     readsLogs ? () => Promise.resolve(true) : undefined,
   );
-  return warnings
-    .map(({ message, advisory }) => `${message.split(": ")[1]}${advisory ? " (advisory)" : ""}`)
-    .join();
+  return warnings.map(({ message }) => message.split(": ")[1]).join();
 };
 
 it("names the earlier recordings of a trace that was found in a directory", () => {
@@ -36,12 +34,12 @@ it("names the earlier recordings of a trace that was found in a directory", () =
 
 it.each([
   [{ "a.log": "A", "a.log.old": "A", "b.txt": "A" }, "a.log.old, b.txt"],
-  [{ "a.log": "A", "b.out": "A", "old.tar.gz": "A" }, "b.out, old.tar.gz (advisory)"],
+  [{ "a.log": "A", "b.out": "A", "old.tar.gz": "A" }, "b.out, old.tar.gz"],
   [{ "a.ndjson": "A", "b.log": "A" }, "b.log"],
   [{ "a.log": "A", "a.log.gz": "A", "a.log.1": "A", "empty.txt": "", ".git/HEAD": "A" }, ""],
   [{ "a.log": "A", "Spec.tla": "A", README: "A", "conformance.config.json": "{}" }, ""],
   [{ "a.log": "A", "1/.gitignore": IGNORE_ALL, "1/tlc.out": "A" }, ""],
-  [{ "a.log": "A", "1/.gitignore": "*\n", "1/b.out": "A" }, "1/b.out (advisory)"],
+  [{ "a.log": "A", "1/.gitignore": "*\n", "1/b.out": "A" }, "1/b.out"],
   [{ "t/history.edn": "A", "t/jepsen.log": "A", "t/n1/server.log": "A" }, ""],
 ])("names the unread logs of a directory: %j", async (contents, names) => {
   expect(await warningFor(contents, true)).toBe(names);

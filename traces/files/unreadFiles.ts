@@ -56,7 +56,6 @@ export const unreadFileWarnings = async (
     warnings.push({
       ...traceProblem("TRC005", { file: directory }, message),
       repair: "Pass the files by name in place of the directory.",
-      ...(likely.length === 0 && { advisory: true }),
     });
   }
   return warnings;

@@ -3,7 +3,7 @@ import type { Problem } from "../problem.ts";
 import { isCutRecord, type LogRecord } from "./logRecords.ts";
 
 // What a reader must assume about a log, because only the config file can say. Each warning names the line that says
-// it. They are advisory, so that `--strict` keeps its exit code for a config file from before they existed.
+// it.
 
 export const UNDECLARED_LATE: Problem = {
   code: "CFG099",
@@ -17,7 +17,6 @@ export const UNNAMED_STEP: Problem = {
   code: "CFG100",
   message: "this step names no run, so it was added to the run of the step above",
   repair: "In fromLog, give every step the field run.",
-  advisory: true,
 };
 
 export const UNSEEN_PARTS: Problem = {
@@ -25,7 +24,6 @@ export const UNSEEN_PARTS: Problem = {
   message: "fromLog returned several events for this line, so a step that it leaves out would go unnoticed",
   repair:
     'Return one event, and list its steps under compose in the config file, as in "compose": { "Both": ["First", "Second"] }.',
-  advisory: true,
 };
 
 export const SKIPPED_STEP: Problem = {
@@ -33,20 +31,17 @@ export const SKIPPED_STEP: Problem = {
   message:
     "this line was skipped, because fromLog returned an action whose arguments and variables are all undefined",
   repair: "In fromLog, return { action } without values if the line is a step, and otherwise null.",
-  advisory: true,
 };
 
 export const FAILED_LOOKUP: Problem = {
   code: "CFG102",
   message: "fromLog returned an undefined action for this line, so the line may match any action",
   repair: "In fromLog, return the name of the action if the line is a step, and otherwise null.",
-  advisory: true,
 };
 
 export const DROPPED_RECORD: Problem = {
   ...traceProblem("TRC079", {}, "this record has an error and names no run, so any run may lack a step"),
   repair: "Correct the error, and check the log again.",
-  advisory: true,
 };
 
 const SPLIT_LINE: Problem = {
@@ -57,14 +52,12 @@ const SPLIT_LINE: Problem = {
   ),
   repair:
     "Concatenate the files if the line continues in the next one, and otherwise end the file with a newline.",
-  advisory: true,
 };
 
 const JOINED_LINES: Problem = {
   code: "CFG101",
   message: "a second record seems to begin within this line, so a step may be dropped",
   repair: "Put a newline before the second timestamp.",
-  advisory: true,
 };
 
 /** What the converter has made of a record. */

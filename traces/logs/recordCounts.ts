@@ -146,7 +146,7 @@ export class RecordCounter {
     const key = code + (about ?? "");
     if (this.#warned.has(key)) return;
     this.#warned.add(key);
-    this.warn({ code, ...describe(), ...(about !== undefined && { about: [about] }), advisory: true }, place);
+    this.warn({ code, ...describe(), ...(about !== undefined && { about: [about] }) }, place);
   }
 
   /** Returns whether a run has a record that is not skipped. */
@@ -245,7 +245,7 @@ export class RecordCounter {
     const isUnreviewed = row === undefined ? this.#maySkip === undefined : row.pattern === "*";
     const allowsAll = row === undefined && typeof this.#maySkip === "object" && this.#maySkip.includes("*");
     const similar = isUnreviewed || allowsAll ? this.#patterns?.findSimilar(skipped.record) : undefined;
-    if (similar !== undefined) this.warn(allowsAll ? { ...similar, advisory: true } : similar, place);
+    if (similar !== undefined) this.warn(similar, place);
     if (row !== undefined) return true;
     const problem = this.#maySkip && checkSkipped({ ...skipped, message, kind, isEntry }, this.#maySkip);
     const wording = this.#patterns && problem?.code === "CFG095" && describeMissingRow(kind, file);

@@ -19,7 +19,6 @@ const doubtOf = (code: string, message: string, repair: string): Problem => ({
   code,
   message,
   repair,
-  advisory: true,
 });
 
 export const FALLING_TIMES: Problem = doubtOf(
@@ -79,7 +78,6 @@ export const CUT_WITHIN_RUN: Problem = {
   ...CUT_LINE,
   code: "CFG128",
   message: "this line has no newline, and the times above it go backwards, so any run may lack a step",
-  advisory: true,
 };
 
 export const PARTIAL_EVENT: Problem = {
@@ -87,7 +85,6 @@ export const PARTIAL_EVENT: Problem = {
   code: "CFG125",
   message:
     "this line has no newline and lacks a value, so its event may stand for a step that never happened",
-  advisory: true,
 };
 
 export const SHARED_LINE: Problem = doubtOf(

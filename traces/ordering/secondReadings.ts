@@ -128,9 +128,8 @@ const readingAt = (
   return { doubt: { ...doubt, file, line }, trace };
 };
 
-/** `--strict` has always failed on this doubt for the operations of a recorder. */
 const uncomparedClocks = (run: Trace): Problem => {
-  if (isFromRecorder(run) && hasOperations(run.events)) return { ...UNCOMPARED_CLOCKS, advisory: undefined };
+  if (isFromRecorder(run) && hasOperations(run.events)) return UNCOMPARED_CLOCKS;
   const lacksTime = run.events.some(({ event, printed }) => printed !== undefined && !hasTimestamp(event));
   return lacksTime ? UNREAD_CLOCKS : UNCOMPARED_CLOCKS;
 };

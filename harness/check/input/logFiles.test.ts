@@ -83,12 +83,11 @@ it("checks the files of each rotated log, except for the traces of the recorder"
   expect(await checkRotatedLogs(traces)).toEqual({ errors: [], warnings: [] });
 });
 
-it("fails --strict for similar names only if one of them is the bare name", async () => {
+it("doubts similar names, whether or not one of them is the bare name", async () => {
   const files = writeFiles({ "a.log": "", "a.log.1": "", "a.log.old": "", "b.1.log": "", "b.2.log": "" });
-  const warnings = await similarNameWarnings(files, "processes");
-  expect(warnings.map(({ file, advisory }) => [file, advisory])).toEqual([
-    [files[2], undefined],
-    [files[4], true],
+  expect((await similarNameWarnings(files, "processes")).map(({ file }) => file)).toEqual([
+    files[2],
+    files[4],
   ]);
 });
 

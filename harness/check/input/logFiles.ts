@@ -113,7 +113,6 @@ export const similarNameWarnings = async (
       ...traceProblem("TRC065", { file: group.at(-1) ?? "" }, message),
       repair: `Concatenate them, oldest first, if they are one log, and ${otherwise}.`,
       files: group,
-      ...(!hasCurrentFile && { advisory: true }),
     });
   }
   return warnings;
@@ -143,7 +142,6 @@ export const unmergedLogWarnings = async (
       repair:
         "Put the logs in one directory if they are one run, and otherwise pass the directories by name.",
       files,
-      advisory: true,
     },
   ];
 };

@@ -238,7 +238,6 @@ const warnNotValidated = (file: string, { traces, story: timeline }: RunTraces):
       message: `this run was not validated: ${reason}`,
       about: [reason],
       repair: "Pass only logs for which fromRun returns events.",
-      advisory: true,
     },
   ];
 };

@@ -202,7 +202,6 @@ const NO_LATE_LINE: Problem = {
   message:
     "this log has lost lines, and one that was written later than its step could explain the divergence",
   repair: 'Add "lateEvents": false to the config file, or true if an event can have the field late.',
-  advisory: true,
 };
 
 /** The spec of a history describes a sequential object by its actions alone, so it needs no invariant (CFG042). */

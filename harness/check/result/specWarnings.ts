@@ -211,7 +211,6 @@ const warnFairness = (spec: LoadedSpec): readonly Problem[] => {
       about: [name],
       repair:
         "Use INIT and NEXT in the cfg for traces, and list what must have happened as a PROPERTY (docs/obligations.md).",
-      advisory: true,
     },
   ];
 };

@@ -32,7 +32,6 @@ export const swappedOperationWarnings = (traces: readonly ValidatedTrace[]): rea
       line: second.line,
       message: `the run ${claim} because ${cause}${suffix}`,
       repair: `If each node is one thread, ${remedy}.`,
-      ...(time === undefined && { advisory: true }),
     };
   });
 };

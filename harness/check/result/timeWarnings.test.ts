@@ -87,18 +87,18 @@ test("a history without a response is in doubt, whether or not it has times", ()
       const untimed = timed.map((entry) => ({ ...entry, isUntimed: true as const }));
       const isInDoubt = history.length > 1 && !history.some(({ hasResponse }) => hasResponse);
       expect(warningsFor(timed, {})).toMatchObject(isInDoubt ? [{ code: "VAC015" }] : []);
-      expect(warningsFor(untimed, {})).toMatchObject(isInDoubt ? [{ code: "VAC015", advisory: true }] : []);
+      expect(warningsFor(untimed, {})).toMatchObject(isInDoubt ? [{ code: "VAC015" }] : []);
     }),
   );
 });
 
 test("reports a wrong unit for a divergence too, and only advises if a run is shorter than the deadline", () => {
   expect(warningsFor(inUnit(1e-3), DEADLINE, "diverges")).toHaveLength(1);
-  expect(warningsFor(at(0.25, 90.5), DEADLINE)).toMatchObject([{ code: "VAC016", advisory: true }]);
+  expect(warningsFor(at(0.25, 90.5), DEADLINE)).toMatchObject([{ code: "VAC016" }]);
 });
 
 test("doubts the unit of a run within the skew, but not that of syslog's dates", () => {
-  expect(warningsFor(inTwoLogs(at(1, 6)), { skew: 5 })).toMatchObject([{ code: "VAC016", advisory: true }]);
+  expect(warningsFor(inTwoLogs(at(1, 6)), { skew: 5 })).toMatchObject([{ code: "VAC016" }]);
   expect(warningsFor(at(Date.UTC(2000, 4), Date.UTC(2000, 4) + 1), DEADLINE)).toMatchObject([{ hint: true }]);
 });
 

@@ -21,7 +21,7 @@ export const timeSettingsOf = ({ deadlines = {}, skew }: Partial<Declarations> =
   skew,
 });
 
-type Finding = Pick<Problem, "message" | "repair" | "advisory">;
+type Finding = Pick<Problem, "message" | "repair">;
 
 /** Returns one warning for each kind of implausible time, with the first trace that has it. */
 export const timeWarnings = (
@@ -104,7 +104,6 @@ const findMixedUnits = (times: TimeStats, settings: TimeSettings): Finding | und
   return {
     message: `the times, from ${min} to ${max}, seem to be in different units or from different kinds of clock`,
     repair: "Take all times from the same kind of clock, and convert them alike.",
-    advisory: true,
   };
 };
 
@@ -143,9 +142,7 @@ const findMissingTimes = (
     };
   const message = "no operation has a response (ended), so none of them has to take effect";
   // Without times, no field can have been misread.
-  return count > 0
-    ? { message, repair }
-    : { message, repair: "Record a run in which the system responds.", advisory: true };
+  return count > 0 ? { message, repair } : { message, repair: "Record a run in which the system responds." };
 };
 
 const findStepBack = ({ stepBack }: TimeStats, { deadline = Infinity }: TimeSettings): Finding | undefined =>
@@ -165,7 +162,6 @@ const warnShortRuns = (spans: readonly number[], { deadline }: TimeSettings): re
       code: "VAC016",
       message: `no event could miss the deadline of ${formatMilliseconds(deadline)}, because the longest conforming run lasts ${formatMilliseconds(longest)}`,
       repair: "Give the times as milliseconds since 1970, which shows their unit.",
-      advisory: true,
     },
   ];
 };
@@ -178,7 +174,6 @@ const warnRunsWithinSkew = (spans: readonly number[], { skew = 0 }: TimeSettings
           code: "VAC016",
           message: `the times order no events of different nodes, because no conforming run is longer than the skew of ${formatMilliseconds(skew)}`,
           repair: "Give the times as milliseconds since 1970, which shows their unit.",
-          advisory: true,
         },
       ];
 

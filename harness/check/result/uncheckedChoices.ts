@@ -112,7 +112,6 @@ export const uncheckedChoiceWarnings = (
     .map((choice) => ({
       code: "TRC076",
       about: [`${choice.action}.${choice.name}`],
-      advisory: true,
       ...describe(choice),
     }));
 

@@ -101,7 +101,7 @@ export class LiveLogs {
   doubts(): readonly Problem[] {
     return this.#logs
       .flatMap(({ tracker }) => tracker.doubt() ?? [])
-      .map((message) => ({ ...traceProblem("TRC079", {}, message), advisory: true }));
+      .map((message) => traceProblem("TRC079", {}, message));
   }
 
   async close(): Promise<void> {

@@ -58,7 +58,6 @@ const UNTRIED_IDS: Problem = {
   code: "CFG130",
   message: "live checking no longer has the events to validate this run with idle members too",
   repair: "List all members in the cfg, and remove the set from constants in the config file.",
-  advisory: true,
 };
 
 /** Collects the final verdicts of the runs of some logs. Of a conforming run, it keeps only a few counters. */

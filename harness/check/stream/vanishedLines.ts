@@ -26,6 +26,6 @@ export const createVanishedLineCheck = (): ((
     const cause =
       truncated === undefined ? "a log was moved or deleted" : `${truncated} was truncated or replaced`;
     const message = `${cause} during live checking, so the result may not cover its earlier lines`;
-    return [{ ...traceProblem("TRC079", {}, message), advisory: true }];
+    return [traceProblem("TRC079", {}, message)];
   };
 };

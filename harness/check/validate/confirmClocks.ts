@@ -49,7 +49,6 @@ const SHARED_CLOCK: Problem = {
     {},
     "every order matches, but only nodes with one clock for each file were tried",
   ),
-  advisory: true,
 };
 
 const withSharedClockDoubt = ({ outcome, ...decided }: DecidedTrace): DecidedTrace => ({

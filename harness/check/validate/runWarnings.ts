@@ -54,9 +54,7 @@ export const unusedTimestampWarnings = (
   const files = new Set(events.flatMap(({ file = run, event }) => (isOperation(event) ? [file] : [])));
   const { length } = groupRotatedFiles([...files], undefined, allFiles).logs;
   const message = `the timestamps of operations in ${length} logs were not compared, so operations from different logs may be linearized in any order`;
-  return length < 2
-    ? []
-    : [{ ...traceProblem("TRC071", { file: run }, message), ...(!isSlow && { advisory: true }) }];
+  return length < 2 ? [] : [traceProblem("TRC071", { file: run }, message)];
 };
 
 /** Warns about files that may be either one rotated log, whose order would be known, or separate logs. */

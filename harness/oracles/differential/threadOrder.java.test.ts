@@ -85,6 +85,6 @@ test("a pass that moves a step without a time past its node's operation is doubt
     const result = await validateRuns(files, await loadTestSpec(directory, {}), session);
     expect(result.traces.map(({ outcome }) => outcome.swapped?.isNeeded)).toEqual([true, undefined]);
     expect(buildCheckReport(result).warnings.filter(({ code }) => code === "VAC017")).toMatchObject([
-      { file: files[0], advisory: true },
+      { file: files[0] },
     ]);
   }));

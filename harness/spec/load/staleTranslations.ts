@@ -1,6 +1,6 @@
 import type { Problem } from "../../../traces/problem.ts";
 import type { Toolchain } from "../../tlc/toolchain.ts";
-import { fileOfModule, instancedTranslations, textOfModule, type SpecModules } from "./modules.ts";
+import { fileOfModule, textOfModule, type SpecModules } from "./modules.ts";
 
 /**
  * Converts SANY's checksum warnings into warnings about PlusCal translations that are out of date. Versions of the
@@ -12,7 +12,6 @@ export const staleTranslationProblems = async (
   toolchain: Toolchain,
 ): Promise<readonly Problem[]> => {
   if (sanyWarnings.length === 0) return [];
-  const instanced = instancedTranslations(modules);
   const problems: Problem[] = [];
   for (const text of sanyWarnings) {
     const module = /\bmodule (\w+)/.exec(text)?.[1];
@@ -22,7 +21,6 @@ export const staleTranslationProblems = async (
       file: module === undefined ? undefined : fileOfModule(modules, module),
       message: `${text.replace(/\.$/, "")}: TLC checks the old translation`,
       repair: "Translate the algorithm again with your editor.",
-      ...(instanced.includes(module ?? "") && { advisory: true }),
     });
   }
   return problems;

@@ -18,7 +18,7 @@ export const warnInitialOnlyProperties = (cfg: Cfg, model: SpecModel): readonly 
     const base = { code: "CFG041", file: cfg.file, line: cfg.positions.get(name)?.line, about: [name] };
     const warning =
       state.length + liveness.length === 0 ? describeWhole(name) : describeConjuncts(name, predicates);
-    return { ...base, ...warning, advisory: true };
+    return { ...base, ...warning };
   });
 
 type Description = Pick<Problem, "message" | "repair" | "hint">;

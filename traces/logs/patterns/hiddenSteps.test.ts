@@ -26,14 +26,14 @@ test.each([
 });
 
 test.each([
-  ["vote node=", ["CFG122", undefined]],
-  ["Vote node=a", ["CFG122", true]],
-  ["node=a vote", ["CFG122", true]],
-  ["a,,1", ["CFG122", true]],
+  ["vote node=", "CFG122"],
+  ["Vote node=a", "CFG122"],
+  ["node=a vote", "CFG122"],
+  ["a,,1", "CFG122"],
   ["no vote, yet", undefined],
 ])("the unmatched line %j gives %j", (line, expected) => {
   const warning = table.findSimilar(line);
-  expect(warning && [warning.code, warning.advisory]).toEqual(expected);
+  expect(warning?.code).toEqual(expected);
 });
 
 test.each([

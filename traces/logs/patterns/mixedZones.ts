@@ -14,4 +14,4 @@ export const UNZONED_TIME: RecordDoubt = { ...ZONED_TIME, form: "unzoned" };
 export const findMixedZones = ({ timeForms }: Pick<RecordCounts, "timeForms"> = {}): Problem | undefined =>
   timeForms?.zoned === undefined || timeForms.unzoned === undefined
     ? undefined
-    : { code: "CFG129", ...describeMixedZones(), about: Object.values(timeForms).slice(1), advisory: true };
+    : { code: "CFG129", ...describeMixedZones(), about: Object.values(timeForms).slice(1) };

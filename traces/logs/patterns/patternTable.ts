@@ -94,8 +94,7 @@ const createDoubtFinders = (
       (row) => hasLetters(row) && texts.some((text) => hasInOrder(text, row.words)),
     );
     const row = inOrder ?? similar[0];
-    // `--strict` has always failed only for words in their order.
-    return row && { ...similarRowWarning(row.pattern), ...(inOrder === undefined && { advisory: true }) };
+    return row && similarRowWarning(row.pattern);
   };
   const findSkipDoubts = (
     record: unknown,

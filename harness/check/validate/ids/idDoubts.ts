@@ -98,7 +98,6 @@ const tryIdleMembers = (
       message: `the events name only ${sizes.join("; ")}; with further members that log nothing, the run ${describeTrial(trial)}`,
       repair: `Write all real ids in the cfg, as in ${lines.join(" and ")}, and remove ${joinNames(names)} from constants in the config file.`,
       about: names,
-      advisory: true,
     });
   // The first idle members are small, but the winner of an election may have to be the highest of all. So if the spec
   // orders numeric ids, low members, high members and half of each are tried.

@@ -49,7 +49,6 @@ export const findStaleMembers = (
     message: `${name} has the logged ids ${joinNames(foreign)}, but another constant or definition still refers to ${joinNames(named)} from the cfg`,
     repair: `Write the real ids in the cfg, and remove ${name} from constants in the config file.`,
     about: [name],
-    advisory: true,
   };
   // Otherwise a member such as "root" may be real, and merely absent from the run.
   const areUnusedModelValues = foreign.length === ids.length && inCfg.every(({ kind }) => kind === "model");

@@ -21,7 +21,7 @@ export const warnUncheckedSystems = async (
   const { name } = project;
   const warn = (others: readonly string[], repair: string): readonly Problem[] => {
     const message = `only ${name} was checked, and not ${others.join(", ")}`;
-    return others.length === 0 ? [] : [{ code: "CFG112", message, repair, advisory: true }];
+    return others.length === 0 ? [] : [{ code: "CFG112", message, repair }];
   };
   const systems = input === "given" ? [] : await selectProjects(options);
   const checked = systems.find((system) => system.name === name) ?? project;

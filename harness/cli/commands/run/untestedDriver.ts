@@ -16,7 +16,6 @@ export const untestedDriverWarnings = (
     code: "CFG140",
     message: `no model has tested the driver of ${name}, because all models that do so are slow${fallback}`,
     repair: RUN_SLOW_MODELS,
-    advisory: true,
   };
   return applyAcknowledgements([warning], acknowledge);
 };
@@ -30,6 +29,6 @@ export const undecidedMutantWarnings = (
   const about = (mutants ?? []).filter(({ caughtBy }) => caughtBy === null).map((mutant) => mutant.name);
   if (testsLeftOut === 0 || about.length === 0) return [];
   const message = `without the slow models of ${name}, these mutants were not detected: ${about.join(", ")}`;
-  const warning: Problem = { code: "CFG140", message, about, repair: RUN_SLOW_MODELS, advisory: true };
+  const warning: Problem = { code: "CFG140", message, about, repair: RUN_SLOW_MODELS };
   return applyAcknowledgements([warning], acknowledge);
 };

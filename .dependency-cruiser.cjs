@@ -19,7 +19,7 @@ const layerRules = LAYERS.map((layer, index) => ({
   comment: "A layer may import only the layers below it: see LAYERS in .dependency-cruiser.cjs.",
   severity: "error",
   from: { path: `^harness/${layer}/`, pathNot: "\\.test\\.ts$|/fixtures/" },
-  to: { path: "^harness/.*/", pathNot: `^harness/(${LAYERS.slice(index).join("|")})/` },
+  to: { path: "^harness/.*/", pathNot: `^harness/(${LAYERS.slice(index).join("|")}|migrations)/` },
 }));
 
 /** The stages of the pipeline in harness/check. A stage may not import a later stage. */
@@ -49,6 +49,13 @@ const stageRules = STAGES.slice(0, -1).map((stage, index) => ({
 module.exports = {
   forbidden: [
     { name: "no-cycles", severity: "error", from: {}, to: { circular: true } },
+    {
+      name: "only-readers-migrate",
+      comment: "Only the reader of a format may know its earlier versions.",
+      severity: "error",
+      from: { pathNot: "^harness/migrations/|/(blob|merge|loadSpec|readSuite|pathText)\\.ts$" },
+      to: { path: "^harness/migrations/" },
+    },
     {
       name: "cores-are-pure",
       comment:

@@ -16,6 +16,7 @@ import type { CounterexampleStep } from "../spec/model/modelReport.ts";
 import { canonicalText, type TlaValue } from "../spec/values/value.ts";
 import { blamedAction } from "./performedStep.ts";
 import type { DifferenceReason, ReplayFailure, ReplayResult } from "./replayReport.ts";
+import { indexOfOrdinal } from "../migrations/pathOrdinals.ts";
 
 /** Builds the report entry for a failure. `shortest` is null if no path was confirmed to reproduce it. */
 export const describeFailure = (
@@ -183,9 +184,7 @@ export const readStep = (graph: StateGraph, state: number, text: string) => {
   const label = readLabel(stepSpellings(graph), text);
   if (label === null) return null;
   const candidates = edgesWithText(graph, state, label.step);
-  // Paths of older versions also number the repetitions of one transition.
-  const index = candidates.length === 1 ? Math.min(label.ordinal - 1, 0) : label.ordinal - 1;
-  return { ...label, candidates, edge: candidates[index] };
+  return { ...label, candidates, edge: candidates[indexOfOrdinal(label.ordinal, candidates.length)] };
 };
 
 /**

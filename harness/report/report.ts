@@ -135,7 +135,7 @@ export interface ProjectReport {
   readonly notDeclared: readonly ("traces" | "record" | "driver" | "mutants")[];
   /** The number of slow models that were skipped. */
   readonly leftOut: number;
-  /** How many of those would test the driver. Absent in the shard results of 1.2.0 and earlier. */
+  /** How many of those would test the driver. A blob may lack this number. */
   readonly testsLeftOut?: number;
   /** The warnings that belong to none of the checks. */
   readonly warnings?: readonly Problem[] | undefined;

@@ -12,7 +12,7 @@ import { readRegularFile, readTextPrefix } from "./regularFile.ts";
 /** Matches an ISO or Unix time at the start of a line, or under a usual key. */
 const STANDARD_TIME = /(?:^\[?|\b(?:time|ts|timestamp|t|at)"?\s*[:=]\s*"?)(?:\d{4}-\d\d-\d\d[T ]|1\d{9})/m;
 
-/** Other times give only a doubt, because released versions accept such logs, and `order` may sort their records. */
+/** Other times give only a doubt, because `order` may sort their records. */
 export const hasStandardTimes = async (file: string): Promise<boolean> =>
   STANDARD_TIME.test((await readTextPrefix(file)) ?? "");
 

@@ -19,7 +19,7 @@ export interface EventStats {
   readonly withoutAction: number;
   readonly withoutArgs: number;
   readonly withoutState: number;
-  /** The number of events that belong to operations. Absent in results that older versions stored. */
+  /** The number of events that belong to operations. A blob may lack it. */
   readonly operations?: number;
   /** The number of events per action name. */
   readonly actions: Readonly<Record<string, number>>;
@@ -33,8 +33,8 @@ export interface EventStats {
   /** The values logged for each variable that some event constrains. */
   readonly variables: Readonly<Record<string, ValueSummary>>;
   /**
-   * The number of events that log the value of a variable after an action, keyed by `Action.variable`. Absent in
-   * results that older versions stored.
+   * The number of events that log the value of a variable after an action, keyed by `Action.variable`. A blob may
+   * lack it.
    */
   readonly results?: Readonly<Record<string, number>>;
   /** The choices in the input files that match no parameter in the spec, as `Action.choice`. */

@@ -6,7 +6,7 @@ import { leadingReasons } from "../explain/leadingReasons.ts";
 
 /** What is known about a check when its failures are compared. */
 export interface KeyOptions {
-  /** The strings and field names in the spec. Any other name is an id. Absent in results of earlier versions. */
+  /** The strings and field names in the spec. Any other name is an id. A blob may lack them. */
   readonly literals?: ReadonlySet<string> | undefined;
   /** Whether there are too many failures to read them all, so that a key has to say more about the cause. */
   readonly isMany: boolean;

@@ -1,12 +1,10 @@
 import { readdir, stat } from "node:fs/promises";
 import path from "node:path";
-import { isDeepStrictEqual } from "node:util";
 import { allOf, distinctProblems, type Problem, type Result } from "../../../traces/problem.ts";
 import { buildCheckReport, combineResults } from "../../check/result/validationResult.ts";
 import { requireStep } from "../../check/result/takenSteps.ts";
 import { combineReplayShards, buildReplayReport } from "../../replay/shardResult.ts";
 import { combineSimulations } from "../../replay/simulation/simulationReport.ts";
-import { listModuleFiles } from "../../report/html/page.ts";
 import { combineCoverage } from "../../report/projectCoverage.ts";
 import type { ProjectReport, RunReport } from "../../report/report.ts";
 import { formatShard } from "../../common/shard.ts";
@@ -18,11 +16,11 @@ import { toCheckResult } from "./check/check.ts";
 import { toGroupResult } from "./check/checkGroup.ts";
 import { defineCommand, commandError, failOn, orFail } from "../session/command.ts";
 import type { CommandResult, CommonOptions, ShardFindings } from "../session/options.ts";
-import { KEY_DIGEST } from "../session/shardPlan.ts";
 import { toReplayResult } from "./replay/replay.ts";
 import { toSimulationResult } from "./replay/simulate.ts";
 import { missingEvidenceProblems, summarizeRun, toRunResult } from "./run/run.ts";
 import { unitName } from "./run/workUnits.ts";
+import { checkSameDivision, hasSameSpec } from "../../migrations/mixedShards.ts";
 
 /**
  * Runs `tla-conformance merge-shards DIR|FILE ...`, which combines shard results into the report that a single
@@ -256,21 +254,6 @@ const checkSameCommand = (blobs: readonly ShardBlob[]): Problem | null => {
 /** Replaces the shard number in a file name with `*`, which gives a glob pattern for all shards. */
 const toShardGlob = (file: string): string => file.replace(/\d+-of-(\d+\.blob)$/, "*-of-$1");
 
-/** Earlier releases gave a whole log to one shard. Together with a shard that splits it, runs would be missed. */
-const checkSameDivision = (blobs: readonly ShardBlob[]): Problem | null => {
-  const splitsByKey = ({ part }: ShardBlob): boolean =>
-    Object.keys(part.input).some((name) => name.startsWith(KEY_DIGEST));
-  const [byKey, byFile] = [blobs.find(splitsByKey), blobs.find((blob) => !splitsByKey(blob))];
-  if (byKey === undefined || byFile === undefined) return null;
-  return {
-    code: "MRG009",
-    file: byFile.file,
-    message: `shard ${formatShard(byKey.part.shard)} divided the runs of a log by key, but shard ${formatShard(byFile.part.shard)} divided only the files`,
-    repair:
-      "Run all shards with the same version of tla-conformance, the same config file and the same logs.",
-  };
-};
-
 const checkSameInput = (blobs: readonly ShardBlob[]): readonly Problem[] => {
   const [first] = blobs;
   if (first === undefined) return [];
@@ -291,29 +274,6 @@ const checkSameInput = (blobs: readonly ShardBlob[]): readonly Problem[] => {
       repair: "Run all shards on the same commit, with the same files.",
     };
   });
-};
-
-/**
- * Returns whether two blobs have the same spec even though their digests differ. Earlier releases stored a
- * version-specific digest of the parsed spec as `spec`, so the spec files embedded in the blobs are compared
- * instead. If the files are equal but the parsed specs are not, only the tool versions differ.
- */
-const hasSameSpec = (blob: ShardBlob, otherBlob: ShardBlob): boolean => {
-  const [left, right] = [blob, otherBlob].map(({ part: { input, found: findings }, read }) => {
-    if (findings.kind !== "check") return undefined;
-    const { file, cfg } = findings.part.report.spec;
-    const readText = (name: string): string | null => read(name)?.toString() ?? null;
-    const files = [...listModuleFiles(file, readText), cfg].map(readText);
-    return { isLegacy: "spec" in input, files, parsedSpec: findings.part.spec };
-  });
-  return (
-    left !== undefined &&
-    right !== undefined &&
-    (left.isLegacy || right.isLegacy) &&
-    !left.files.includes(null) &&
-    isDeepStrictEqual(left.files, right.files) &&
-    !(left.isLegacy && right.isLegacy && isDeepStrictEqual(left.parsedSpec, right.parsedSpec))
-  );
 };
 
 const checkNoDuplicates = (blobs: readonly ShardBlob[]): readonly Problem[] =>

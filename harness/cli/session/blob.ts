@@ -25,7 +25,7 @@ import { DEFAULT_OUT_DIR } from "./runDirectory.ts";
 import { keepLines, listCitedLines, withoutQuotes } from "./citedLines.ts";
 import { selectEmbeddedRuns } from "./embeddedRuns.ts";
 import { packOutcomes, unpackOutcomes } from "./sharedOutcomes.ts";
-import { upgradeFindings } from "./upgradeFindings.ts";
+import { upgradeFindings } from "../../migrations/upgradeFindings.ts";
 import {
   toFlag,
   type BlobRequest,

@@ -123,7 +123,7 @@ export type ShardFindings =
       /** The replay result of this shard. */
       readonly part: ReplayShardResult;
       readonly remarks: Pick<ReplayReport, "warnings" | "errors" | "further" | "spec">;
-      /** Applies to the warnings that `merge` computes from all shards. Absent in the blobs of earlier versions. */
+      /** Applies to the warnings that `merge-shards` computes from all shards. */
       readonly acknowledge?: readonly Acknowledgement[] | undefined;
     }
   | { readonly kind: "simulation"; readonly part: SimulationResult }

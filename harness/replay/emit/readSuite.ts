@@ -2,7 +2,7 @@ import { closeSync, constants, fstatSync, openSync, readFileSync } from "node:fs
 import { errorCode } from "../../common/files.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
 import { failure, success, type Result } from "../../../traces/problem.ts";
-import { MAX_SUITE_BYTES, SUPPORTED_FORMATS, SUITE_FORMAT, type Suite, type SuiteSource } from "./suite.ts";
+import { MAX_SUITE_BYTES, SUITE_FORMAT, type Suite, type SuiteSource } from "./suite.ts";
 import type { SpecState } from "../driver.ts";
 import { createIntList } from "../graph/intTables.ts";
 import { stateDigests } from "../graph/stateDigest.ts";
@@ -17,6 +17,7 @@ import {
 import { type TlaValue, canonicalText } from "../../spec/values/value.ts";
 import { parseTlaValue, ValueSyntaxError } from "../../spec/values/valueParser.ts";
 import type { SpecSignature } from "../../spec/actions/specSignature.ts";
+import { isObsoleteBlock, SUITE_FORMAT_1, upgradeCommand } from "../../migrations/suiteFormat1.ts";
 
 /**
  * Reads a suite file. Problems, with a line number: RPL001 (unreadable), RPL002 (not a suite), RPL003
@@ -32,7 +33,7 @@ export const parseSuite = (file: string, text: string): Result<Suite> => {
   // Git may have converted the line endings. Values never contain line endings.
   const lines = text.replaceAll("\r\n", "\n").split("\n");
   const [first = ""] = lines;
-  if (!SUPPORTED_FORMATS.includes(first)) {
+  if (first !== SUITE_FORMAT && first !== SUITE_FORMAT_1) {
     const excerpt = JSON.stringify(first.slice(0, 80));
     const message = `not a suite file in a supported format: the first line is ${excerpt} instead of "${SUITE_FORMAT}"`;
     return failure({ code: "RPL002", file, line: 1, message, repair: FIX_REGENERATE });
@@ -284,8 +285,7 @@ const readTopLevel = (draft: SuiteDraft, text: string, line: number): BlockParse
   if (keyword === "variable") return readValues(draft, rest);
   if (keyword === "label") return readArguments(draft.labels, first, words.join(" "));
   if (keyword === "choice") return readArguments(draft.choices, first, "");
-  // Only format 1 lists test paths; they are now computed from the graph.
-  if (keyword === "test") return () => undefined;
+  if (isObsoleteBlock(keyword)) return () => undefined;
   if (keyword === "name") draft.headerFields.set("name", rest);
   else if (keyword === "command") draft.headerFields.set("command", upgradeCommand(parseQuoted(rest, line)));
   else if (keyword === "signature") draft.headerFields.set("signature", parseQuoted(rest, line));
@@ -298,9 +298,6 @@ const readTopLevel = (draft: SuiteDraft, text: string, line: number): BlockParse
   else throw new SuiteSyntaxError(line, `unknown keyword ${JSON.stringify(keyword.slice(0, 40))}`);
   return null;
 };
-
-/** Updates the command of a format 1 suite, which used the tool's former name. */
-const upgradeCommand = (command: string): string => command.replace(/^conformance /, "npx tla-conformance ");
 
 const readValues = ({ variables }: SuiteDraft, variable: string): BlockParser => {
   const values = new Map<string, TlaValue>();

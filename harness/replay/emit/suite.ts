@@ -7,12 +7,6 @@ export const SUITE_FILE_PREFIX = "tla-conformance suite ";
 /** The first line of a suite file. The number is incremented when the format changes. */
 export const SUITE_FORMAT = `${SUITE_FILE_PREFIX}2`;
 
-/**
- * The accepted first lines, so that suites from earlier versions keep working. Format 1 also listed its test
- * paths.
- */
-export const SUPPORTED_FORMATS: readonly string[] = [SUITE_FORMAT, `${SUITE_FILE_PREFIX}1`];
-
 /** The prefix of every generated runner file. */
 export const RUNNER_FILE_PREFIX = "// tla-conformance suite runner";
 

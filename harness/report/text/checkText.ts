@@ -279,10 +279,7 @@ export const describeExpectation = ({
   return `${met ? `as expected by ${source}` : `${source} expects a divergence at ${location}`}: ${mistake}`;
 };
 
-/**
- * Describes how the search decided the verdict. Results from earlier versions, which the `merge` command may
- * read, lack this information.
- */
+/** Describes how the search decided the verdict. A blob may lack this information. */
 const formatSearch = ({ search, cause }: TraceReport): Lines => {
   if (search === undefined) return [];
   const { mode, decidedBy, reductions, moves } = search;

@@ -5,7 +5,7 @@ import { unfoldNamed, type ActionNames } from "../actions/actionNames.ts";
 import { findBehaviour, restrictionExpressions, type SpecFormula } from "../actions/behaviour.ts";
 import { assignmentText, modelValuesOf, parseCfg, type Cfg, type CfgConstant } from "./cfg.ts";
 import { embeddedParts } from "./embedded.ts";
-import { migrateCfg } from "./migrateCfg.ts";
+import { migrateCfg } from "../../migrations/migrateCfg.ts";
 import { withSourceHints } from "./sourceHints.ts";
 import { classifyModelValues } from "../values/value.ts";
 import {

@@ -16,7 +16,7 @@ export interface ModelResult {
   readonly actions: Readonly<Record<string, { readonly generated: number; readonly distinct: number }>>;
   /**
    * False if TLC did not count the steps to the end of the search. `actions` is then empty or has only lower bounds.
-   * Absent in the results of older versions.
+   * A blob may lack this field.
    */
   readonly actionsKnown?: boolean;
   /** The name of the violated invariant or property, "deadlock", or null. */
@@ -37,7 +37,7 @@ export interface ModelResult {
   readonly expectation?: string;
   /** Set if only the states within this many steps of an initial state were checked. */
   readonly maxSteps?: number | undefined;
-  /** Absent if the model could not be checked, and in the results of older versions. */
+  /** Absent if the model could not be checked. A blob may lack it too. */
   readonly checked?: ModelChecks | undefined;
   readonly durationMs: number;
 }

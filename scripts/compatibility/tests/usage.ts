@@ -9,8 +9,7 @@ export const USAGE: Cases = {
     out: [
       "run",
       "check",
-      "explain",
-      "merge",
+      "merge-shards",
       "coverage",
       "mutate",
       "shrink",

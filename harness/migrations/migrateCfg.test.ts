@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { parseCfg } from "./cfg.ts";
+import { parseCfg } from "../spec/load/cfg.ts";
 import { migrateCfg } from "./migrateCfg.ts";
-import type { SpecModules } from "./modules.ts";
+import type { SpecModules } from "../spec/load/modules.ts";
 
 test.for<readonly [string, string, string, readonly string[]]>([
   ["EXTENDS BlazingMQLedger", "CONSTANT Protocol", "", ['"main"']],

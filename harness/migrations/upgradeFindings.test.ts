@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { ShardFindings } from "./options.ts";
+import type { ShardFindings } from "../cli/session/options.ts";
 import { upgradeFindings } from "./upgradeFindings.ts";
 
 const upgradePart = (part: object) =>

@@ -3,19 +3,19 @@ import {
   IMPRECISE_DEADLINE,
   IMPRECISE_TIMES,
   SHORT_DEADLINE,
-} from "../../../traces/ordering/readingDoubts.ts";
-import type { Problem } from "../../../traces/problem.ts";
-import type { CheckReport } from "../../check/checkReport.ts";
-import { hasDates } from "../../check/input/timeStats.ts";
-import { countRuns, listCauses } from "../../check/result/causes.ts";
-import { addDoubt } from "../../check/result/doubtedRuns.ts";
-import type { TimeSettings } from "../../check/result/timeWarnings.ts";
-import type { TraceOutcome, ValidatedTrace } from "../../check/result/traceOutcome.ts";
-import { createNameLookup, type ValidationResult } from "../../check/result/validationResult.ts";
-import { isDoubt } from "../../common/doubts.ts";
-import { checkReportsIn } from "../../report/report.ts";
-import type { ShardFindings } from "./options.ts";
-import { mapResults } from "./sharedOutcomes.ts";
+} from "../../traces/ordering/readingDoubts.ts";
+import type { Problem } from "../../traces/problem.ts";
+import type { CheckReport } from "../check/checkReport.ts";
+import { hasDates } from "../check/input/timeStats.ts";
+import { countRuns, listCauses } from "../check/result/causes.ts";
+import { addDoubt } from "../check/result/doubtedRuns.ts";
+import type { TimeSettings } from "../check/result/timeWarnings.ts";
+import type { TraceOutcome, ValidatedTrace } from "../check/result/traceOutcome.ts";
+import { createNameLookup, type ValidationResult } from "../check/result/validationResult.ts";
+import { isDoubt } from "../common/doubts.ts";
+import { checkReportsIn } from "../report/report.ts";
+import type { ShardFindings } from "../cli/session/options.ts";
+import { mapResults } from "../cli/session/sharedOutcomes.ts";
 
 // Fills in what the blobs of earlier versions lack, so that no other code needs to know about them.
 

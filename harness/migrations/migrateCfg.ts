@@ -1,8 +1,8 @@
-import { success, type Result } from "../../../traces/problem.ts";
-import { moduleCode } from "../../tlc/comments.ts";
-import { reachedModules } from "../../tlc/imports.ts";
-import { parseCfg, type Cfg } from "./cfg.ts";
-import { textOfModule, type SpecModules } from "./modules.ts";
+import { success, type Result } from "../../traces/problem.ts";
+import { moduleCode } from "../tlc/comments.ts";
+import { reachedModules } from "../tlc/imports.ts";
+import { parseCfg, type Cfg } from "../spec/load/cfg.ts";
+import { textOfModule, type SpecModules } from "../spec/load/modules.ts";
 
 const LEDGER = "BlazingMQLedger";
 

@@ -22,7 +22,7 @@ for n in 1 2; do
   tla check good.ndjson broken.ndjson stolen.ndjson --shard $n/2 --reporter "blob=blobs/check-$n.blob"
   tla replay --spec desk/Desk.tla --cfg desk/Desk.cfg --driver desk/driver.mjs --shard $n/2 --reporter "blob=blobs/replay-$n.blob"
 done
-tla check good.ndjson --coverage-out coverage.json
+tla check good.ndjson --coverage --out-dir "$WORK/covered" && tla coverage "$WORK/covered/coverage.json" --out coverage.json
 tla graph --out lock.dot --no-branches
 rm -r runs
 tla run --config forms/json/conformance.config.json

@@ -1,5 +1,5 @@
 import type { Cases } from "../case.ts";
-import { COMMIT, DRIVER } from "./common.ts";
+import { COMMIT } from "./common.ts";
 
 /** The support for coding agents, `drift`, and options that only earlier versions document. */
 export const AGENTS: Cases = {
@@ -72,9 +72,5 @@ export const AGENTS: Cases = {
     run: "tla drift --since nowhere --json",
     exit: 64,
     json: { "errors.0.code": "USE070" },
-  },
-  "options of earlier versions": {
-    run: `tla replay ${DRIVER} --random 5 --length 10 --cover states --json`,
-    json: { "random.length": 10, "warnings.0.code": "USE004" },
   },
 };

@@ -113,7 +113,7 @@ export const CHECK: Cases = {
     },
   },
   "check: coverage": {
-    run: `rm -f sum.json; tla check good.ndjson ${LOCK} --coverage --coverage-out sum.json --lcov lock.info --json`,
+    run: `tla check good.ndjson ${LOCK} --coverage --out-dir covered --lcov lock.info --json`,
     json: {
       "coverage.actionsTaken": 3,
       "coverage.actionsTotal": 3,
@@ -125,12 +125,12 @@ export const CHECK: Cases = {
       "coverage.actions.0.branches.0.taken": 1,
     },
     files: {
-      "sum.json": /"format":\s*"tla-coverage"/,
+      "covered/coverage.json": /"format":\s*"tla-coverage"/,
       "lock.info": /^SF:.*Lock\.tla[^]*^FNDA:1,Acquire[^]*^end_of_record/m,
     },
   },
   coverage: {
-    run: `rm -f kept.json all.json; tla check good.ndjson ${LOCK} --coverage-out kept.json > /dev/null; tla coverage kept.json --out all.json --lcov all.info --json`,
+    run: `rm -f all.json; tla check good.ndjson ${LOCK} --coverage --out-dir once > /dev/null; tla coverage once/coverage.json --out all.json --lcov all.info --json`,
     json: {
       command: "coverage",
       "spec.module": "Lock",
@@ -143,9 +143,6 @@ export const CHECK: Cases = {
     files: { "all.json": /tla-coverage/, "all.info": /^end_of_record/m },
   },
   "check: itf": { run: `tla check lock.itf.json ${LOCK} --json`, json: verdicts("conforms") },
-  "check: --target": {
-    run: "tla check mail/office.ndjson --config forms/several/conformance.config.json --target mail",
-  },
   "check: inconclusive": {
     run: "tla check pino/gap.jsonl --config pino/conformance.config.mjs --json",
     exit: 2,
@@ -182,13 +179,13 @@ export const CHECK: Cases = {
     files: { "again.xml": /<failure/ },
   },
   show: { run: "touch report.html; tla show report.html --json && tla show --out-dir nowhere", exit: 64 },
-  explain: {
-    run: "tla explain broken.ndjson --config conformance.config.json",
+  "check: --verbose": {
+    run: "tla check --verbose broken.ndjson --config conformance.config.json",
     exit: 1,
     out: [/broken\.ndjson:5\b/, /Release\(c = c1\)/, /\bholder\b/, /\bc3\b/],
   },
-  "explain: flags": {
-    run: "tla explain --merge mail/office.ndjson mail/home.ndjson --spec mail/Mail.tla --cfg mail/Mail.cfg --silent Lose --max-silent 2 --strict --json --verbose",
+  "check: flags": {
+    run: "tla check --merge mail/office.ndjson mail/home.ndjson --spec mail/Mail.tla --cfg mail/Mail.cfg --silent Lose --max-silent 2 --strict --json --verbose",
     exit: 65,
     json: { "errors.0.code": "TRC040" },
   },

@@ -62,8 +62,8 @@ export const OTHER_LANGUAGES: Cases = {
   },
   "replay: JSON lines, at random": {
     cwd: "project/post",
-    run: `tla replay --random 5 --depth 10 --json && tla replay --simulate 5 --depth 10 --json && tla replay --path 'Send(to = "ann") > Lose' --json`,
-    json: { "0.random.walks": 5, "1.simulated.behaviours": 5, "2.steps.2.outcome": "same" },
+    run: `tla replay --simulate 5 --depth 10 --json && tla replay --path 'Send(to = "ann") > Lose' --json`,
+    json: { "0.simulated.behaviours": 5, "1.steps.2.outcome": "same" },
   },
   "run: a driver in another language": {
     cwd: "project/post",

@@ -128,10 +128,6 @@ export const REPLAY: Cases = {
     exit: 2,
     json: { verdict: "inconclusive", "errors.0.code": "INC051" },
   },
-  "replay: random": {
-    run: `tla replay ${DRIVER} --random 20 --depth 10 --seed 7 --json`,
-    json: { verdict: "conforms", "random.walks": 20, "random.seed": 7, "random.length": 10 },
-  },
   "replay: simulate": {
     run: `tla replay ${DRIVER} --simulate 10 --depth 10 --seed 1 --json`,
     json: { verdict: "conforms", "simulated.behaviours": 10, "simulated.labelsTaken": Number },

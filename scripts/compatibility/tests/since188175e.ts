@@ -84,9 +84,9 @@ export const SINCE_188175E: Cases = {
       "checks.0.traces.0.story.0": { text: String, at: Array },
     },
   },
-  "slow systems, names in code, explain --every-order": {
+  "slow systems, names in code, --every-order": {
     cwd: "project/shelf",
-    run: `tla run --config slow.config.json --json && (cd named && tla drift --json) && tla explain --every-order nowhere.ndjson --json`,
+    run: `tla run --config slow.config.json --json && (cd named && tla drift --json) && tla check --every-order nowhere.ndjson --json`,
     exit: 65,
     json: {
       "0.targets": [{ name: "quick" }],

@@ -51,7 +51,7 @@ const STORED: Cases = {
     json: { verdict: "conforms", edgesCovered: 68 },
   },
   "kept coverage": {
-    run: `tla coverage coverage.json kept/* --json && tla check good.ndjson ${LOCK} --coverage-out coverage.json --json`,
+    run: `tla coverage coverage.json kept/* --json && tla check good.ndjson ${LOCK} --coverage --out-dir more > /dev/null && tla coverage more/coverage.json --out coverage.json --json`,
     json: { "0.checks": 2, "1.coverage.actionsTaken": 3 },
   },
   "a graph is replaced": {

@@ -1,3 +1,5 @@
+import { closest, distance } from "fastest-levenshtein";
+
 /**
  * A user error, represented as a value: a stable code, a message, a location and a suggested fix.
  *
@@ -67,7 +69,7 @@ export const distinctProblems = (problems: readonly Problem[]): readonly Problem
 
 /** Returns the candidate with the smallest edit distance to a name. */
 export const nearestName = (name: string, candidates: readonly string[]): string | undefined =>
-  [...candidates].sort((left, right) => editDistance(name, left) - editDistance(name, right))[0];
+  closest(name, candidates);
 
 /** Returns the candidate of which a name may be a misspelling. */
 export const closeName = (
@@ -79,22 +81,8 @@ export const closeName = (
   // The comparison takes quadratic time, and a log may have a name of any length.
   const nearest = inOtherCase ?? (name.length > MAX_NAME_LENGTH ? undefined : nearestName(name, candidates));
   if (nearest === inOtherCase || nearest === undefined) return nearest;
-  const distance = editDistance(name, nearest);
-  return distance <= maxDistance && distance < name.length ? nearest : undefined;
+  const edits = distance(name, nearest);
+  return edits <= maxDistance && edits < name.length ? nearest : undefined;
 };
 
 const MAX_NAME_LENGTH = 200;
-
-/** Returns the Levenshtein distance. The quadratic algorithm is fine because names are short. */
-export const editDistance = (left: string, right: string): number => {
-  let row = Array.from({ length: right.length + 1 }, (_, index) => index);
-  for (const [index, character] of Array.from(left).entries()) {
-    const next = [index + 1];
-    for (let column = 1; column <= right.length; column += 1) {
-      const substitution = (row[column - 1] ?? 0) + (right[column - 1] === character ? 0 : 1);
-      next.push(Math.min(substitution, (row[column] ?? 0) + 1, (next[column - 1] ?? 0) + 1));
-    }
-    row = next;
-  }
-  return row[right.length] ?? 0;
-};

@@ -1,5 +1,6 @@
+import { distance } from "fastest-levenshtein";
 import type { RawLine } from "../files/textEncoding.ts";
-import { editDistance, type Problem } from "../problem.ts";
+import type { Problem } from "../problem.ts";
 import jsonSchema from "../trace.schema.json" with { type: "json" };
 import { traceProblem } from "./codes.ts";
 import { initCommandFor, toArgument } from "./initCommand.ts";
@@ -20,7 +21,7 @@ const isSpellingOf = (key: string, field: string): boolean =>
   key === field ||
   (field.length > 3 &&
     Math.abs(key.length - field.length) < 2 &&
-    editDistance(key.toLowerCase(), field) <= (field.length > 5 ? 2 : 1));
+    distance(key.toLowerCase(), field) <= (field.length > 5 ? 2 : 1));
 
 /** Returns whether a JSON value is probably meant as a header, an event or a gap. */
 export const resemblesTraceValue = (value: unknown): boolean => {

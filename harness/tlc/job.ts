@@ -122,32 +122,3 @@ export const checkInputFile = async (
 
 /** Runs a task under a concurrency limit. Tasks beyond the limit wait in FIFO order. */
 export type ConcurrencyLimiter = <Result>(task: () => Promise<Result>) => Promise<Result>;
-
-export const createConcurrencyLimiter = (maxConcurrent: number): ConcurrencyLimiter => {
-  const waiting: (() => void)[] = [];
-  let freeSlots = Math.max(1, maxConcurrent);
-  return async (task) => {
-    if (freeSlots > 0) freeSlots -= 1;
-    else await new Promise<void>((resolve) => waiting.push(resolve));
-    try {
-      return await task();
-    } finally {
-      const next = waiting.shift();
-      if (next === undefined) freeSlots += 1;
-      else next();
-    }
-  };
-};
-
-/**
- * Maps the items with at most `jobs` tasks running at a time. Tasks start in order, and the results are in
- * the order of the items.
- */
-export const mapConcurrently = <Item, Result>(
-  items: readonly Item[],
-  jobs: number,
-  task: (item: Item, index: number) => Promise<Result>,
-): Promise<readonly Result[]> => {
-  const limit = createConcurrencyLimiter(jobs);
-  return Promise.all(items.map((item, index) => limit(() => task(item, index))));
-};

@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
+import pLimit from "p-limit";
 import { packageFile, tryOrNull } from "../../harness/common/files.ts";
-import { createConcurrencyLimiter } from "../../harness/tlc/job.ts";
 import { COMPILERS, type NamedCase } from "./case.ts";
 import { findMismatches } from "./findMismatches.ts";
 import { listCases, selectQuickReleases } from "./listCases.ts";
@@ -68,8 +68,8 @@ const runAndReport = async (testCase: NamedCase): Promise<void> => {
     console.log(`${((performance.now() - start) / 1000).toFixed(1)} s ${testCase.name}`);
 };
 
-const limitProjects = createConcurrencyLimiter(Math.min(availableParallelism(), 4));
-const limitBuilds = createConcurrencyLimiter(1);
+const limitProjects = pLimit(Math.min(availableParallelism(), 4));
+const limitBuilds = pLimit(1);
 const runProject = async (cases: readonly NamedCase[]): Promise<void> => {
   for (const testCase of cases.filter(({ needs }) => !missing.has(needs)))
     await (testCase.sharesBuild === true

@@ -1,6 +1,7 @@
 import { mkdirSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import * as z from "zod";
+import pLimit from "p-limit";
 import { findTraces } from "../../../traces/files/traceFile.ts";
 import type { StateChange, State } from "../../debug/protocol.ts";
 import type { Debugger } from "../../debug/debugger.ts";
@@ -10,7 +11,6 @@ import { joinLines } from "../../report/lines.ts";
 import { formatCoverage } from "../../report/text/coverageText.ts";
 import { toDisplayed } from "../../report/display.ts";
 import { pluralize, truncateText, truncateAroundDifference } from "../../common/text.ts";
-import { createConcurrencyLimiter } from "../../tlc/job.ts";
 import { catchProblems, usageError, orFail } from "../session/command.ts";
 import type { CommandContext, CommandResult, CommonOptions } from "../session/options.ts";
 import type { InputOptions } from "../commands/check/findInput.ts";
@@ -212,7 +212,7 @@ const outsideProjectError = (file: string): Error =>
  * and model tools are separate groups, so that validation does not wait for a slow model check.
  */
 const serializeTools = (tools: readonly Tool[], execute: ToolExecutor): readonly Tool[] => {
-  const enqueue = createConcurrencyLimiter(1);
+  const enqueue = pLimit(1);
   return tools.map((tool) => ({
     ...tool,
     handle: async (args, context) => {

@@ -1,8 +1,8 @@
 import { rmSync } from "node:fs";
 import path from "node:path";
+import pLimit from "p-limit";
 import { groupItems } from "../../../harness/common/collections.ts";
 import { digestOf } from "../../../harness/tlc/cache/store.ts";
-import { mapConcurrently } from "../../../harness/tlc/job.ts";
 import type { Bench, Benchmark } from "../runner.ts";
 import { classify, type Outcome } from "./outcome.ts";
 import { createWorkspace, runNode, type Mutant } from "./workspace.ts";
@@ -31,12 +31,14 @@ export const mutantsBenchmark: Benchmark<"seed" | "sample" | "jobs"> = {
     print(`${mutants.length} of ${all.length} mutants, seed ${seed}`);
     const control = await testMutant(undefined, bench);
     if (control.reason !== UNDETECTED) throw new Error(`without a mutant: ${control.reason}`);
-    const outcomes = await mapConcurrently(mutants, jobs, async (mutant) => {
-      const outcome = signal.aborted ? undefined : await testMutant(mutant, bench);
-      if (outcome === undefined || signal.aborted) return [];
-      print(`${outcome.kind.padEnd(10)}  ${mutant.description}  (${outcome.reason})`);
-      return [outcome];
-    }).then((lists) => lists.flat());
+    const outcomes = await pLimit(jobs)
+      .map(mutants, async (mutant) => {
+        const outcome = signal.aborted ? undefined : await testMutant(mutant, bench);
+        if (outcome === undefined || signal.aborted) return [];
+        print(`${outcome.kind.padEnd(10)}  ${mutant.description}  (${outcome.reason})`);
+        return [outcome];
+      })
+      .then((lists) => lists.flat());
     print(
       `\nthe job detected ${outcomes.filter(({ kind }) => kind === "detected").length} of ${outcomes.length} mutants`,
     );

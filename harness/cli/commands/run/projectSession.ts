@@ -1,10 +1,11 @@
 import path from "node:path";
+import pLimit from "p-limit";
 import { failure } from "../../../../traces/problem.ts";
 import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
 import { driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { commandLine, type Flags } from "../../../common/text.ts";
-import { createConcurrencyLimiter, type TlcSession } from "../../../tlc/job.ts";
+import type { TlcSession } from "../../../tlc/job.ts";
 import { findConfig, type DriverReference, type Project } from "../../config/project.ts";
 import { INTERRUPTED, isInterrupted } from "../../session/command.ts";
 import { modelFlags } from "../../session/quintOptions.ts";
@@ -35,7 +36,7 @@ export const isAborted = ({ signal }: TlcSession): boolean => signal?.aborted ==
  * Runs replays and recorders one at a time, across all systems. A replay blocks this thread for seconds, so a
  * recorder running next to it would record spurious timeouts of the processes that it manages.
  */
-export const runExclusively = createConcurrencyLimiter(1);
+export const runExclusively = pLimit(1);
 
 /** Starts a driver and tests it. The start is exclusive too, because the program may overwrite a recorder's log. */
 export const testDriverExclusively = <R>(

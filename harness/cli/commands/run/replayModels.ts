@@ -1,9 +1,9 @@
+import pLimit from "p-limit";
 import { partitionResults, type Problem } from "../../../../traces/problem.ts";
 import { buildGraph, type BuiltGraph } from "../../../replay/graph/graph.ts";
 import { unfinishedProblem } from "../../../replay/model/stopProblems.ts";
 import type { DifferenceReason } from "../../../replay/replayReport.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
-import { mapConcurrently } from "../../../tlc/job.ts";
 import { applyAcknowledgements } from "../../../common/warnings.ts";
 import type { Project } from "../../config/project.ts";
 import { catchProblems, commandError, failOn, orFail } from "../../session/command.ts";
@@ -48,7 +48,7 @@ export const buildModelGraphs = async (
     return { name, spec, builtGraph, ...(isFallback && { isFallback }) };
   };
   const { values, problems } = partitionResults(
-    await mapConcurrently(models, session.jobs, (model) => catchProblems(() => build(model))),
+    await pLimit(session.jobs).map(models, (model) => catchProblems(() => build(model))),
   );
   const isOptional = models.every(({ isFallback }) => isFallback) && !isAborted(session);
   return isOptional ? { values, problems: [], obstacle: problems[0] } : { values, problems };

@@ -1,4 +1,5 @@
 import path from "node:path";
+import pLimit from "p-limit";
 import type { Problem } from "../../../../traces/problem.ts";
 import { unmetRequirementProblems } from "../../../check/result/requirements.ts";
 import type { ProjectReport, RunReport } from "../../../report/report.ts";
@@ -6,7 +7,6 @@ import { listCheckOutcomes } from "../../../report/summary/checkOutcomes.ts";
 import { formatRunReport, projectWarnings } from "../../../report/text/runText.ts";
 import { formatShard, selectShardItems, SINGLE_SHARD } from "../../../common/shard.ts";
 import { describeSetup } from "../../../tlc/doctor.ts";
-import { mapConcurrently } from "../../../tlc/job.ts";
 import { exitCode, overallVerdict, type Verdict } from "../../../common/verdict.ts";
 import type { Project } from "../../config/project.ts";
 import { compareWithBase, findBase } from "../../drift/baseline.ts";
@@ -54,10 +54,10 @@ export const run = defineCommand("run", async (options: RunOptions, context: Com
   const [doctorChecks, checked] = await runBoth(
     schedule,
     () => describeSetup(toolchain, context.env),
-    () => mapConcurrently(projects, schedule.systems, (project) => runProject(project, settings)),
+    () => pLimit(schedule.systems).map(projects, (project) => runProject(project, settings)),
   );
   // The self-tests test the checks, and must not delay a verdict on the user's code.
-  const results = await mapConcurrently(checked, schedule.systems, ({ runSelfTests }) => runSelfTests());
+  const results = await pLimit(schedule.systems).map(checked, ({ runSelfTests }) => runSelfTests());
   const projectReports = results.map(({ report }) => report);
   const errors = [...new Set(results.flatMap(({ problems }) => problems))];
   if (shard.index === 1) errors.push(...(await findOutdatedGraphs(projects)));

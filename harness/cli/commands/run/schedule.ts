@@ -1,5 +1,6 @@
+import pLimit from "p-limit";
 import { loadModel } from "../../../spec/load/loadModel.ts";
-import { createConcurrencyLimiter, type ConcurrencyLimiter } from "../../../tlc/job.ts";
+import type { ConcurrencyLimiter } from "../../../tlc/job.ts";
 import type { Session } from "../../session/session.ts";
 
 /** Decides which work of `run` happens at the same time. See "How `run` schedules its checks" in architecture.md. */
@@ -20,14 +21,14 @@ export const createSchedule = (
 ): Schedule => {
   const { jobs, limiter = (task) => task() } = session;
   // By default, one core is left to this thread. Each further JVM would also have to compile TLC again.
-  const shortRuns = options.jobs === undefined ? jobs - 1 : jobs;
+  const shortRuns = options.jobs === undefined ? Math.max(1, jobs - 1) : jobs;
   const createQueue = (): ConcurrencyLimiter => {
-    const limit = createConcurrencyLimiter(shortRuns);
+    const limit = pLimit(shortRuns);
     return (task) => limit(() => limiter(task));
   };
   // Searches have their own queue, because a driver that waits for TLC keeps all other drivers waiting.
-  const [searches, limitValidations] = [createQueue(), createConcurrencyLimiter(shortRuns)];
-  const limitParsers = createConcurrencyLimiter(shortRuns);
+  const [searches, limitValidations] = [createQueue(), pLimit(shortRuns)];
+  const limitParsers = pLimit(shortRuns);
   const sharesThread = jobs > 1 && systemCount > 1;
   const overlapsChecks = sharesThread && options.bail !== true;
   return {

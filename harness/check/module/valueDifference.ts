@@ -1,3 +1,4 @@
+import { diffArrays } from "diff/lib/diff/array.js";
 import { compare } from "../../../traces/ordering/times.ts";
 import { memoizeByIdentity } from "../../common/collections.ts";
 import {
@@ -15,7 +16,6 @@ import {
   type TlaValue,
 } from "../../spec/values/value.ts";
 import type { Difference, ElementDifference, OperandComparison } from "../checkReport.ts";
-import { findCommonSubsequence } from "./commonSubsequence.ts";
 
 /** A differing leaf. With `elements`, it is the first of all the leaves that those elements account for. */
 export interface ValueDifference extends LeafDifference {
@@ -164,10 +164,24 @@ const compareSequences = (expected: readonly string[], logged: readonly string[]
       : Infinity;
   if (changedCount <= MAX_CHANGED_INDEXES) return null;
   const { missing, extra } = compareBags(expected, logged);
-  const common = findCommonSubsequence(expected, logged);
-  const moved = common === null ? [] : subtractBag(logged, [...common, ...extra]);
+  const moved = subtractBag(findInserted(expected, logged), extra);
   const firstIndex = [...expected, null].findIndex((item, index) => item !== logged[index]) + 1;
   const elements = { missing, extra, ...(moved.length > 0 && { moved }), firstIndex };
   const count = countElements(elements);
   return count > 0 && count < changedCount ? elements : null;
+};
+
+/** The time that a diff takes is quadratic in the number of insertions and deletions. */
+const MAX_EDITS = 500;
+
+/** Returns the items that a shortest diff inserts, or none if it has too many edits. */
+const findInserted = (expected: readonly string[], logged: readonly string[]): readonly string[] => {
+  // An item that only one side has cannot have moved, and need not count towards the limit.
+  const [inExpected, inLogged] = [new Set(expected), new Set(logged)];
+  const changes = diffArrays(
+    expected.filter((item) => inLogged.has(item)),
+    logged.filter((item) => inExpected.has(item)),
+    { maxEditLength: MAX_EDITS },
+  );
+  return changes?.flatMap(({ added, value }) => (added ? value : [])) ?? [];
 };

@@ -205,6 +205,13 @@ const NARROWED_MODULES = [
   [/xml2js[\\/]lib[\\/]xml2js\.js$/, 'export { Builder } from "./builder.js";'],
   // Creating and updating archives. njre only extracts them.
   [/tar[\\/]dist[\\/]commonjs[\\/]index\.min\.js$/, 'export { extract as x } from "tar/extract";'],
+  // `fetch`, WebSockets, caches and mocks. The index would also set the dispatcher of Node's own `fetch`.
+  [
+    /undici[\\/]index\.js$/,
+    `require("./lib/dispatcher/dispatcher.js").prototype.request = require("./lib/api/api-request.js");
+     require("./lib/dispatcher/dispatcher.js").prototype.connect = require("./lib/api/api-connect.js");
+     exports.EnvHttpProxyAgent = require("./lib/dispatcher/env-http-proxy-agent.js");`,
+  ],
   // The larger of the library's two JSON Schema validators. The arguments of our tools are validated by zod.
   [
     /@modelcontextprotocol[\\/]server[\\/]dist[\\/]shimsNode\.mjs$/,

@@ -17,7 +17,7 @@ it.each<[string, RequestListener]>([
   ["insecure URL", (_, response) => response.writeHead(302, { location: "file:///a.jar" }).end()],
   ["larger than", (_, response) => response.end(Buffer.alloc(MAX_JAR_BYTES + 1))],
   [
-    "aborted",
+    "other side closed",
     (_, response) => response.writeHead(200, { "content-length": 9 }).write("j", () => response.destroy()),
   ],
 ])("rejects with the reason: %s", async (reason, listener) => {
@@ -29,7 +29,9 @@ it("times out if the server or the proxy does not respond", async () => {
   await expect(httpGet(url, 50)).rejects.toThrow("the connection timed out");
   server.on("connect", (_, socket) => socket.resume().on("end", () => socket.destroy()));
   vi.stubEnv("HTTPS_PROXY", url);
-  await expect(httpGet(url.replace("http", "https"), 50)).rejects.toThrow("timed out (proxy: 127.0.0.1:");
+  await expect(httpGet(url.replace("http", "https"), 50)).rejects.toThrow(
+    "timed out (the proxy is set to 127.0.0.1:",
+  );
 });
 
 it("uses HTTP_PROXY, except for the hosts in NO_PROXY", async () => {
@@ -53,6 +55,6 @@ it.each([
     socket.end("HTTP/1.1 407 No\r\n\r\n");
   });
   vi.stubEnv(variable, `${scheme}me:p%40ss@${host}`);
-  await expect(httpGet(`https://${host}/a`)).rejects.toThrow("status 407");
+  await expect(httpGet(`https://${host}/a`)).rejects.toThrow("(407)");
   expect(tunnels).toEqual([[host, `Basic ${btoa("me:p@ss")}`]]);
 });

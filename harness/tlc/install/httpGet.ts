@@ -1,9 +1,6 @@
-import http, { type IncomingMessage } from "node:http";
-import https from "node:https";
-import { HttpProxyAgent } from "http-proxy-agent";
-import { HttpsProxyAgent } from "https-proxy-agent";
-import { getProxyForUrl } from "proxy-from-env";
+import { EnvHttpProxyAgent } from "undici";
 import { errorCode } from "../../common/files.ts";
+import { errorToString } from "../../common/text.ts";
 import { MAX_JAR_BYTES } from "../jar.ts";
 
 export interface Download {
@@ -17,64 +14,64 @@ const SILENCE_MILLISECONDS = 30_000;
 
 /**
  * Downloads a file through the proxy that the environment names, which Node's `fetch` would ignore. Rejects
- * with the reason, for example if the server does not start to respond within `connectMilliseconds`.
+ * with the reason, for example if the server does not start to respond within `timeout` milliseconds.
  */
-export const httpGet = async (
-  url: string,
-  connectMilliseconds: number = SILENCE_MILLISECONDS,
-): Promise<Download> => {
+export const httpGet = async (url: string, timeout: number = SILENCE_MILLISECONDS): Promise<Download> => {
+  const [httpProxy, httpsProxy] = [proxyOf("http_proxy"), proxyOf("https_proxy")];
+  const agent = new EnvHttpProxyAgent({
+    httpProxy,
+    httpsProxy,
+    // Many proxies open tunnels only for HTTPS.
+    proxyTunnel: false,
+    proxyTls: { timeout },
+    connectTimeout: timeout,
+    bodyTimeout: SILENCE_MILLISECONDS,
+    maxResponseSize: MAX_JAR_BYTES,
+  });
+  try {
+    return await followRedirects(agent, new URL(url), timeout);
+  } catch (error) {
+    const reason = REASONS[errorCode(error) ?? ""] ?? (errorToString(error) || errorCode(error));
+    const proxy = (/^https:/i.test(url) && httpsProxy) || httpProxy;
+    // Only the host is shown, because the URL of a proxy may contain a password.
+    throw new Error(proxy === "" ? reason : `${reason} (the proxy is set to ${new URL(proxy).host})`, {
+      cause: error,
+    });
+  } finally {
+    await agent.destroy();
+  }
+};
+
+const REASONS: Readonly<Partial<Record<string, string>>> = {
+  UND_ERR_DESTROYED: "the connection timed out",
+  UND_ERR_BODY_TIMEOUT: "the download stalled",
+  UND_ERR_RES_EXCEEDED_MAX_SIZE: `the file is larger than ${MAX_JAR_BYTES} bytes`,
+};
+
+/** Like curl, and unlike the library, it accepts `host:port` without a scheme. */
+const proxyOf = (variable: string): string => {
+  const proxy = process.env[variable] || process.env[variable.toUpperCase()] || "";
+  return proxy === "" || proxy.includes("://") ? proxy : `http://${proxy}`;
+};
+
+/** The library would also follow a redirect from HTTPS to HTTP. */
+const followRedirects = async (agent: EnvHttpProxyAgent, url: URL, timeout: number): Promise<Download> => {
   const redirects: string[] = [];
-  for (let current = new URL(url); redirects.length <= MAX_REDIRECTS;) {
-    const response = await request(current, connectMilliseconds);
-    const { statusCode = 0, headers } = response;
-    if (statusCode === 200) return { bytes: await readBody(response), redirects };
-    response.destroy();
-    if (Math.floor(statusCode / 100) !== 3 || headers.location === undefined)
+  for (let current = url; redirects.length <= MAX_REDIRECTS;) {
+    // The library's own limits do not cover a proxy that never opens the tunnel.
+    const timer = setTimeout(() => void agent.destroy(), timeout);
+    const { statusCode, headers, body } = await agent
+      .request({ method: "GET", origin: current.origin, path: current.pathname + current.search })
+      .finally(() => clearTimeout(timer));
+    if (statusCode === 200) return { bytes: Buffer.from(await body.arrayBuffer()), redirects };
+    await body.dump();
+    if (Math.floor(statusCode / 100) !== 3 || typeof headers["location"] !== "string")
       throw new Error(`the server responded with status ${statusCode}`);
-    const next = new URL(headers.location, current);
+    const next = new URL(headers["location"], current);
     if (next.protocol !== "https:" && next.protocol !== current.protocol)
       throw new Error("the server redirected to an insecure URL");
     redirects.push(next.href);
     current = next;
   }
   throw new Error("the server redirected too often");
-};
-
-const request = (url: URL, milliseconds: number): Promise<IncomingMessage> => {
-  const [client, ProxyAgent] = url.protocol === "https:" ? [https, HttpsProxyAgent] : [http, HttpProxyAgent];
-  const proxy = proxyFor(url);
-  const controller = new AbortController();
-  const { signal } = controller;
-  const agent = proxy === undefined ? false : new ProxyAgent(proxy, { signal });
-  const timer = setTimeout(() => controller.abort(), milliseconds);
-  return new Promise<IncomingMessage>((resolve, reject) => {
-    client.get(url, { agent, signal }, resolve).on("error", (error) => {
-      const reason = signal.aborted ? "the connection timed out" : error.message || errorCode(error);
-      // Only the host is shown, because the URL of a proxy may contain a password.
-      reject(
-        new Error(
-          `${reason ?? "the connection failed"}${proxy === undefined ? "" : ` (proxy: ${proxy.host})`}`,
-        ),
-      );
-    });
-  }).finally(() => clearTimeout(timer));
-};
-
-const proxyFor = (url: URL): URL | undefined => {
-  const proxy = getProxyForUrl(url.href);
-  if (proxy === "") return undefined;
-  // The library completes `host:port` with the scheme of the request, but such a proxy speaks plain HTTP.
-  return new URL(Object.values(process.env).includes(proxy) ? proxy : proxy.replace(/^https:/, "http:"));
-};
-
-const readBody = async (response: IncomingMessage): Promise<Buffer> => {
-  response.setTimeout(SILENCE_MILLISECONDS, () => response.destroy(new Error("the download stalled")));
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    size += chunk.length;
-    if (size > MAX_JAR_BYTES) throw new Error(`the file is larger than ${MAX_JAR_BYTES} bytes`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
 };

@@ -212,7 +212,7 @@ const NARROWED_MODULES = [
      require("./lib/dispatcher/dispatcher.js").prototype.connect = require("./lib/api/api-connect.js");
      exports.EnvHttpProxyAgent = require("./lib/dispatcher/env-http-proxy-agent.js");`,
   ],
-  // The larger of the library's two JSON Schema validators. The arguments of our tools are validated by zod.
+  // The larger of the library's two JSON Schema validators. The arguments of our tools have their own validator.
   [
     /@modelcontextprotocol[\\/]server[\\/]dist[\\/]shimsNode\.mjs$/,
     `export { default as process } from "node:process";

@@ -231,7 +231,7 @@ describe("the MCP server", () => {
     const invalidCalls: readonly (readonly [tool: string, given: object, message: string])[] = [
       ["check", { paths: ["missing.ndjson"] }, "missing.ndjson"],
       ["check", { paths: ["truncated.ndjson"] }, "truncated.ndjson:2"],
-      ["check", { traces: [trace] }, "unknown argument traces; the arguments are paths, merge"],
+      ["check", { traces: [trace] }, "traces: unknown argument; the arguments are paths, merge"],
       ["explain", {}, "trace"],
       ["explain", { trace: "missing.ndjson" }, "missing.ndjson"],
       ["possible_steps", { trace: "missing.ndjson" }, "missing.ndjson"],

@@ -6,13 +6,13 @@ import { Writable } from "node:stream";
 import { McpServer } from "@modelcontextprotocol/server";
 import { serveStdio, StdioServerTransport } from "@modelcontextprotocol/server/stdio";
 import { glob } from "tinyglobby";
-import * as z from "zod";
 import { packageVersion } from "../../common/files.ts";
 import { NON_SOURCE_GLOBS } from "../drift/git.ts";
 import { findConfig } from "../config/project.ts";
 import type { CommandContext, CommandResult, CommonOptions } from "../session/options.ts";
 import { adaptToInstallation } from "../session/installation.ts";
 import { reserveStdout } from "../session/reserveStdout.ts";
+import { inputSchema } from "./inputs.ts";
 import { createPaginator, type ToolResponse } from "./responses.ts";
 import { createRequestHandler, type RequestHandler } from "./requests.ts";
 import { createTools, type Tool } from "./tools.ts";
@@ -114,7 +114,7 @@ const registerTools = (
       name,
       {
         description,
-        inputSchema: strictSchema(input),
+        inputSchema: inputSchema(input),
         annotations: { readOnlyHint: !runsProgram && !writesFiles, openWorldHint: false },
       },
       async (args, { mcpReq: { signal, _meta, notify } }) => {
@@ -133,9 +133,7 @@ const registerTools = (
     "rest",
     {
       description: "Returns the next part of a truncated response.",
-      inputSchema: strictSchema({
-        number: z.number().int().describe("The number given at the end of the truncated response."),
-      }),
+      inputSchema: inputSchema(["number"]),
       annotations: { readOnlyHint: true, openWorldHint: false },
     },
     ({ number }) => {
@@ -152,15 +150,3 @@ const registerTools = (
     },
   );
 };
-
-/**
- * Builds a schema that rejects unknown arguments. A misspelled argument would otherwise be ignored, and the
- * response would answer a different request.
- */
-const strictSchema = <Shape extends z.ZodRawShape>(shape: Shape) =>
-  z.strictObject(shape, {
-    error: (issue) =>
-      issue.code === "unrecognized_keys"
-        ? `unknown argument ${(issue.keys as readonly string[]).join(", ")}; ${Object.keys(shape).length === 1 ? "the only argument is" : "the arguments are"} ${Object.keys(shape).join(", ")}`
-        : undefined,
-  });

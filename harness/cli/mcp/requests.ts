@@ -1,7 +1,8 @@
 import { pluralize, truncateText, errorToString } from "../../common/text.ts";
 import type { CommandContext } from "../session/options.ts";
 import type { ToolResponse } from "./responses.ts";
-import type { ToolArguments, Tool } from "./tools.ts";
+import type { ToolArguments } from "./inputs.ts";
+import type { Tool } from "./tools.ts";
 
 interface ToolRequest extends Pick<Tool, "name" | "handle"> {
   readonly args: ToolArguments;

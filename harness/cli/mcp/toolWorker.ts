@@ -7,7 +7,8 @@ import { findWatchInputs } from "../watch/inputs.ts";
 import { listLoadedModules, trackLoadedModules } from "../watch/loadedModules.ts";
 import { SCANNED_SOURCE } from "../watch/referencedFiles.ts";
 import type { ToolResponse } from "./responses.ts";
-import { createTools, type ToolArguments } from "./tools.ts";
+import type { ToolArguments } from "./inputs.ts";
+import { createTools } from "./tools.ts";
 
 /** Marks a process as a worker of the server. Its value is the server's temporary directory. */
 export const WORKER_ENV_VAR = "TLA_CONFORMANCE_MCP_WORKER";

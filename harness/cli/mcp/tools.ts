@@ -1,6 +1,5 @@
 import { mkdirSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
-import * as z from "zod";
 import pLimit from "p-limit";
 import { findTraces } from "../../../traces/files/traceFile.ts";
 import type { StateChange, State } from "../../debug/protocol.ts";
@@ -16,6 +15,7 @@ import type { CommandContext, CommandResult, CommonOptions } from "../session/op
 import type { InputOptions } from "../commands/check/findInput.ts";
 import { splitRunName } from "../session/namedRun.ts";
 import { expandGlobs } from "../session/userFiles.ts";
+import type { InputName, ToolArguments } from "./inputs.ts";
 import { resultToResponse, problemsToResponse, type ToolResponse } from "./responses.ts";
 import { removeTemporary } from "../../tlc/removeTemporary.ts";
 
@@ -23,7 +23,7 @@ import { removeTemporary } from "../../tlc/removeTemporary.ts";
 export interface Tool {
   readonly name: string;
   readonly description: string;
-  readonly input: z.ZodRawShape;
+  readonly input: readonly InputName[];
   /** Whether the tool runs the implementation that the config file names. */
   readonly runsProgram?: boolean;
   readonly handle: (args: ToolArguments, context: CommandContext) => Promise<ToolResponse>;
@@ -41,53 +41,6 @@ interface ToolHooks {
   /** Called before a tool loads the project. */
   readonly beforeLoad?: () => Promise<void>;
 }
-
-const INPUTS = {
-  paths: z
-    .array(z.string())
-    .optional()
-    .describe("Trace or log files, directories or glob patterns. Default: the traces in the config file."),
-  merge: z
-    .boolean()
-    .optional()
-    .describe("Merge the files into one run, for example if each process wrote its own log."),
-  trace: z
-    .string()
-    .describe(
-      'A trace, a log, or a directory or glob pattern with the logs of a run. One run of a log with many is named as in reports: "orders.log (order-17)".',
-    ),
-  event: z
-    .number()
-    .int()
-    .min(1)
-    .optional()
-    .describe(
-      "The number of an event, starting at 1. The tool uses the state just before this event. Default: the first event that does not match the spec.",
-    ),
-  expression: z.string().describe("The expression to evaluate, in the language of the spec: TLA+ or Quint."),
-  cfg: z.string().optional().describe("A TLC cfg file in the project to use instead of the default."),
-  path: z
-    .string()
-    .optional()
-    .describe("Run only this test path, written as in reports, such as: Join(c = Ann) > Serve"),
-  behaviours: z
-    .number()
-    .int()
-    .min(1)
-    .optional()
-    .describe("Test this many random behaviours instead of every transition."),
-  steps: z
-    .number()
-    .int()
-    .min(1)
-    .optional()
-    .describe("The number of steps in each random behaviour. Default: 100."),
-};
-
-const { paths, merge, trace, event, expression, cfg, path: testPath, behaviours, steps } = INPUTS;
-
-/** The union of all tool arguments. Each tool declares which of them it accepts. */
-export type ToolArguments = Partial<z.infer<z.ZodObject<typeof INPUTS>>>;
 
 /** The number of recent requests whose TLC files are retained, because responses may refer to them. */
 const MAX_RETAINED_RUNS = 10;
@@ -230,7 +183,7 @@ const createTraceTools = (
     name: "check",
     description:
       "Validates recorded traces or logs against the TLA+ spec, and checks histories for linearizability. For a divergence, reports the event that does not match, its file and line, and the reason.",
-    input: { paths, merge },
+    input: ["paths", "merge"],
     handle: (args, context) =>
       runCommand(args, async (paths, commandOptions) =>
         (await import("../commands/check/check.ts")).check(paths, commandOptions, context),
@@ -240,7 +193,7 @@ const createTraceTools = (
     name: "explain",
     description:
       "Explains in detail why a trace diverges: the states before the failing event, the false condition with its values, and the steps that the spec allows instead.",
-    input: { trace, merge },
+    input: ["trace", "merge"],
     handle: ({ trace = "", merge }, context) =>
       runCommand({ paths: [trace], merge }, async (paths, commandOptions) =>
         (await import("../commands/check/check.ts")).check(
@@ -254,14 +207,14 @@ const createTraceTools = (
     name: "possible_steps",
     description:
       "Lists every step that is enabled in the state before an event of a trace, and how each step changes the state.",
-    input: { trace, merge, event },
+    input: ["trace", "merge", "event"],
     handle: (args, context) => inspectEvent(args, context, listEnabledSteps),
   },
   {
     name: "evaluate",
     description:
       "Evaluates an expression in the state before an event of a trace, such as one conjunct of a guard or, in TLA+, ENABLED Acquire(c).",
-    input: { trace, merge, event, expression },
+    input: ["trace", "merge", "event", "expression"],
     handle: ({ expression = "", ...args }, context) =>
       inspectEvent(args, context, async ({ traceDebugger, state }) => {
         const value = orFail(await traceDebugger.evaluate(state, expression));
@@ -275,7 +228,7 @@ const createModelTools = (runCommand: CommandRunner): readonly Tool[] => [
     name: "check_model",
     description:
       "Model-checks the project's spec with TLC. Reports whether its invariants hold, with a counterexample if one is violated.",
-    input: { cfg },
+    input: ["cfg"],
     handle: (args, context) =>
       runCommand(args, async (_, commandOptions) =>
         (await import("../commands/model.ts")).model(commandOptions, context),
@@ -285,7 +238,7 @@ const createModelTools = (runCommand: CommandRunner): readonly Tool[] => [
     name: "replay",
     description:
       "Runs model-based tests: drives the implementation named in the config file through every transition of the state graph, and checks that it rejects disabled actions.",
-    input: { cfg, path: testPath, behaviours, steps },
+    input: ["cfg", "path", "behaviours", "steps"],
     runsProgram: true,
     handle: (args, context) =>
       runCommand(args, async (_, commandOptions) => {
@@ -299,7 +252,7 @@ const createModelTools = (runCommand: CommandRunner): readonly Tool[] => [
   {
     name: "uncovered",
     description: "Lists the actions and branches of the spec that no trace covers.",
-    input: { paths },
+    input: ["paths"],
     handle: (args, context) =>
       runCommand(
         args,

@@ -1,7 +1,8 @@
 import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { CompressionError, decompressChunks } from "./compression.ts";
+import { decompressChunks, requireSupportedName } from "./compression.ts";
+import { UnreadableInput } from "./unreadableInput.ts";
 
 const hex = (digits: string): Buffer => Buffer.from(digits, "hex");
 
@@ -20,7 +21,7 @@ const read = async (...chunks: readonly Buffer[]): Promise<string> => {
     for await (const part of decompressChunks(Readable.from(chunks))) parts.push(part);
     return Buffer.concat(parts).toString();
   } catch (error) {
-    if (!(error instanceof CompressionError)) throw error;
+    if (!(error instanceof UnreadableInput)) throw error;
     expect(parts).toEqual([]);
     const { message, repair } = error.toProblem("file");
     return `${message}. ${repair}`;
@@ -53,20 +54,12 @@ describe("zstd", () => {
   });
 });
 
-const TAR = Buffer.from(`${"app.log".padEnd(257, "\0")}ustar`.padEnd(512, "\0"));
+it("refuses input that is compressed twice", async () => {
+  expect(await read(gzipSync(gzipSync("a\n")))).toContain("compressed twice");
+});
 
-it.each([
-  [/with xz.*xz -dc/, hex("fd377a585a000004")],
-  [/with lzma.*xz -dc/, hex("5d00008000")],
-  [/with bzip2.*bzip2 -dc/, Buffer.from("BZh91AY&SY")],
-  [/with lz4.*lz4 -dc/, hex("04224d18")],
-  [/with zip.*unzip -p/, hex("504b0304")],
-  [/with compress.*gzip -dc/, hex("1f9d90")],
-  [/tar archive/, TAR],
-  [/tar archive/, gzipSync(TAR)],
-  [/compressed twice/, gzipSync(gzipSync("a\n"))],
-])("refuses another format by name: %s", async (message, bytes) => {
-  expect(await read(bytes)).toMatch(message);
+it.each([".xz", ".bz2", ".zip", ".Z", ".tar", ".tar.gz", ".tgz"])("refuses the extension %s", (extension) => {
+  expect(() => requireSupportedName(`app.log${extension}`)).toThrow(`it is a ${extension} file`);
 });
 
 it.each(["", "a", "BZh\n", "PK is the key\n", "x".repeat(1000)])(

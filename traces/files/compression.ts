@@ -1,68 +1,24 @@
 import { gunzipSync } from "node:zlib";
 import type { ZSTDDecoder } from "zstddec/stream";
-import { traceProblem } from "../format/codes.ts";
-import type { Problem } from "../problem.ts";
 import { thresholds } from "../thresholds.ts";
+import { UnreadableInput } from "./unreadableInput.ts";
 
 // Compressed input is decompressed completely before any of it is used. Its checksum comes last, and damaged data
 // could otherwise be validated as if the program had logged it.
 
-/** Thrown for input that cannot be turned into text. */
-export class CompressionError extends Error {
-  readonly #repair: string;
+type Format = "gzip" | "zstd";
 
-  constructor(message: string, repair: string) {
-    super(message);
-    this.#repair = repair;
-  }
-
-  toProblem(file: string): Problem {
-    const message = `cannot read the input as text: ${this.message}`;
-    return { ...traceProblem("TRC002", { file }, message), repair: this.#repair };
-  }
-}
-
-interface Format {
-  readonly name: string;
-  /** Matches the first bytes, read as Latin-1. */
-  readonly magic: RegExp;
-  /** A command that writes the content of FILE to standard output. */
-  readonly command: string;
-}
-
-const GZIP: Format = { name: "gzip", magic: /^\x1f\x8b/, command: "gzip -dc FILE" };
-/** A file may also start with a skippable frame, as those of pzstd do. */
-const ZSTD: Format = {
-  name: "zstd",
-  magic: /^(?:\x28\xb5\x2f\xfd|[\x50-\x5f]\x2a\x4d\x18)/,
-  command: "zstd -dc FILE",
-};
-const TAR: Format = { name: "tar", magic: /^[^\0]{1,99}\0[^]{0,255}(?<=^[^]{257})ustar/, command: "" };
-
-const FORMATS: readonly Format[] = [
-  GZIP,
-  ZSTD,
-  TAR,
-  { name: "xz", magic: /^\xfd7zXZ\0/, command: "xz -dc FILE" },
-  { name: "lzma", magic: /^\x5d\0\0/, command: "xz -dc FILE" },
-  { name: "lzip", magic: /^LZIP\x01/, command: "lzip -dc FILE" },
-  { name: "bzip2", magic: /^BZh[1-9](?:1AY|\x17rE)/, command: "bzip2 -dc FILE" },
-  { name: "zip", magic: /^PK\x03\x04/, command: "unzip -p FILE" },
-  { name: "7z", magic: /^7z\xbc\xaf\x27\x1c/, command: "7z x -so FILE" },
-  { name: "lz4", magic: /^(?:\x04\x22\x4d|\x02\x21\x4c)\x18/, command: "lz4 -dc FILE" },
-  { name: "lzop", magic: /^\x89LZO/, command: "lzop -dc FILE" },
-  { name: "compress", magic: /^\x1f\x9d/, command: "gzip -dc FILE" },
-];
-
-/** The number of bytes that are enough to recognize any format. */
-const MAGIC_BYTES = 262;
-
+/** A pipe has no extension, so the two formats that are read are told by their magic numbers. */
 const formatOf = (start: Buffer): Format | undefined => {
-  const text = start.toString("latin1", 0, MAGIC_BYTES);
-  return FORMATS.find(({ magic }) => magic.test(text));
+  const magic = start.toString("hex", 0, MAGIC_BYTES);
+  if (magic.startsWith("1f8b")) return "gzip";
+  // The files of pzstd start with a skippable frame.
+  return /^(?:28b52ffd|5.2a4d18)/.test(magic) ? "zstd" : undefined;
 };
 
-/** Returns whether a file with these first bytes is compressed or an archive. */
+const MAGIC_BYTES = 4;
+
+/** Returns whether a file with these first bytes is compressed. */
 export const isCompressed = (start: Buffer): boolean => formatOf(start) !== undefined;
 
 const COMPRESSION_SUFFIX = /\.(?:gz|gzip|Z|bz2|xz|zstd?|lz4|lzma|lz|lzo|br|zip|7z)$/u;
@@ -70,12 +26,22 @@ const COMPRESSION_SUFFIX = /\.(?:gz|gzip|Z|bz2|xz|zstd?|lz4|lzma|lz|lzo|br|zip|7
 /** Strips a compression suffix from a file name. */
 export const uncompressedName = (file: string): string => file.replace(COMPRESSION_SUFFIX, "");
 
+/** Throws `UnreadableInput` if a file has the extension of an archive, or of a compression that is not read. */
+export const requireSupportedName = (file: string): void => {
+  const extension = /\.(?:tar|tgz|Z|bz2|xz|lz4|lzma|lz|lzo|br|zip|7z)(?:\.gz|\.zst)?$/u.exec(file)?.[0];
+  if (extension !== undefined)
+    throw unreadable(
+      `it is a ${extension} file, and only plain text, gzip and zstd are supported`,
+      "Extract it, and pass its content instead.",
+    );
+};
+
 /** The size limit for compressed input, before and after decompression, since it is held in memory. */
 const MAX_BYTES = 256 * 1024 * 1024;
 
 /**
  * Yields the content of gzip or zstd input, and passes plain input through without delaying a complete line. A chunk
- * of the input need only be valid until the next one is requested. Throws `CompressionError`.
+ * of the input need only be valid until the next one is requested. Throws `UnreadableInput`.
  */
 export async function* decompressChunks(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   let format: Format | undefined;
@@ -91,8 +57,7 @@ export async function* decompressChunks(bytes: AsyncIterable<Buffer>): AsyncGene
     if (format === undefined) {
       const start = held.length === 0 ? chunk : Buffer.concat([...held, chunk]);
       format = formatOf(start);
-      if (format !== undefined) requireSupported(format);
-      isPlain = format === undefined && (size >= MAGIC_BYTES || /[\n\r]/.test(start.toString("latin1")));
+      isPlain = format === undefined && (size >= MAGIC_BYTES || start.includes("\n"));
       if (isPlain) yield start;
     } else if (size > MAX_BYTES) throw tooLarge(format);
     if (!isPlain) held.push(Buffer.from(chunk));
@@ -103,9 +68,9 @@ export async function* decompressChunks(bytes: AsyncIterable<Buffer>): AsyncGene
     yield text.subarray(offset, offset + thresholds.chunkBytes);
 }
 
-/** Returns the content of a whole file, which may be plain. Throws `CompressionError`. */
+/** Returns the content of a whole file, which may be plain. Throws `UnreadableInput`. */
 export const decompress = async (bytes: Buffer): Promise<Buffer> => {
-  if (formatOf(bytes) === ZSTD) await loadZstd();
+  if (formatOf(bytes) === "zstd") await loadZstd();
   return decompressAgain(bytes);
 };
 
@@ -113,45 +78,29 @@ export const decompress = async (bytes: Buffer): Promise<Buffer> => {
 export const decompressAgain = (bytes: Buffer): Buffer => {
   const format = formatOf(bytes);
   if (format === undefined) return bytes;
-  requireSupported(format);
   const content = tryDecoding(format, bytes);
-  const inner = formatOf(content);
-  if (inner === undefined) return content;
-  if (inner === TAR) requireSupported(inner);
-  throw new CompressionError(
-    `it is compressed twice, with ${inner.name} and then with ${format.name}`,
-    decompressFirst(format),
-  );
+  if (isCompressed(content)) throw unreadable("it is compressed twice", decompressFirst(format));
+  return content;
 };
 
-const requireSupported = (format: Format): void => {
-  if (format === TAR)
-    throw new CompressionError("it is a tar archive", "Extract it with tar -xf FILE, and pass its files.");
-  if (format !== GZIP && format !== ZSTD)
-    throw new CompressionError(
-      `it is compressed with ${format.name}, and only gzip and zstd are supported`,
-      decompressFirst(format),
-    );
-};
+const unreadable = (reason: string, repair: string): UnreadableInput =>
+  new UnreadableInput("TRC002", `cannot read the input as text: ${reason}`, repair);
 
-const decompressFirst = ({ command }: Format): string =>
-  `Replace the file with its content: ${command} > NEW, where NEW is its name without the last suffix.`;
+const decompressFirst = (format: Format): string =>
+  `Replace the file with its content: ${format} -dc FILE > NEW, where NEW is its name without the last suffix.`;
 
-const tooLarge = (format: Format): CompressionError =>
-  new CompressionError(
-    `it is a ${format.name} file that decompresses to more than 256 MiB`,
-    decompressFirst(format),
-  );
+const tooLarge = (format: Format): UnreadableInput =>
+  unreadable(`it is a ${format} file that decompresses to more than 256 MiB`, decompressFirst(format));
 
 const tryDecoding = (format: Format, bytes: Buffer): Buffer => {
   try {
-    return format === GZIP ? gunzipSync(bytes, { maxOutputLength: MAX_BYTES }) : decodeZstd(bytes);
+    return format === "gzip" ? gunzipSync(bytes, { maxOutputLength: MAX_BYTES }) : decodeZstd(bytes);
   } catch (error) {
     if (error instanceof RangeError) throw tooLarge(format);
-    const otherCause = format === ZSTD ? ", or needs a dictionary or a window over 128 MiB" : "";
-    throw new CompressionError(
-      `it is a ${format.name} file that is damaged or incomplete${otherCause}`,
-      `If it is still being written, wait. Otherwise ${format.command} prints what is readable, or the reason.`,
+    const otherCause = format === "zstd" ? ", or needs a dictionary or a window over 128 MiB" : "";
+    throw unreadable(
+      `it is a ${format} file that is damaged or incomplete${otherCause}`,
+      `If it is still being written, wait. Otherwise ${format} -dc FILE prints what is readable, or the reason.`,
     );
   }
 };

@@ -11,10 +11,11 @@ import {
 import { promisify } from "node:util";
 import { traceProblem } from "../format/codes.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
-import { CompressionError, decompressChunks } from "./compression.ts";
+import { decompressChunks, requireSupportedName } from "./compression.ts";
 import { normalizeChunks, MAX_LINE_BYTES } from "./textEncoding.ts";
 import { thresholds } from "../thresholds.ts";
 import { findSimilarPath } from "./similarPath.ts";
+import { UnreadableInput } from "./unreadableInput.ts";
 
 /** The consumer's result for a file, and a TRC004 problem if the file changed while it was being read. */
 interface FileReadResult<T> {
@@ -54,6 +55,7 @@ export const readRegularFile = async <T>(
   try {
     // Synchronous calls read a small file faster than dispatching each call to the thread pool.
     if (!statSync(path).isFile()) return failure(notRegularProblem(path));
+    requireSupportedName(path);
     // Open without blocking, because the path may have been replaced by a FIFO since the check.
     handle = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     const before = fstatSync(handle, { bigint: true });
@@ -84,9 +86,9 @@ export const requireUnchanged = <T>(result: Result<FileReadResult<Result<T>>>): 
   return changed === undefined ? value : failure(changed, ...(value.ok ? [] : value.problems));
 };
 
-/** Converts an error of the file system or of decompression to a problem. Any other error is a bug and is rethrown. */
+/** Converts an error of the file system, of decompression or of decoding to a problem. Any other error is a bug and is rethrown. */
 export const systemProblem = (path: string, error: unknown): Problem => {
-  if (error instanceof CompressionError) return error.toProblem(path);
+  if (error instanceof UnreadableInput) return error.toProblem(path);
   if (!(error instanceof Error) || !("syscall" in error) || !("code" in error)) throw error;
   return error.code === "ENOENT" || error.code === "ENOTDIR"
     ? missingPathProblem(path)

@@ -3,7 +3,12 @@ import { createHash } from "node:crypto";
 import { constants, type BigIntStats } from "node:fs";
 import { open, stat, type FileHandle } from "node:fs/promises";
 import { failure, success, type Result } from "../../../traces/problem.ts";
-import { decompress, decompressChunks, isCompressed } from "../../../traces/files/compression.ts";
+import {
+  decompress,
+  decompressChunks,
+  isCompressed,
+  requireSupportedName,
+} from "../../../traces/files/compression.ts";
 import {
   fileStamp,
   notRegularProblem,
@@ -62,6 +67,7 @@ export const openTail = async (file: string): Promise<Result<Tail>> => {
   let handle: FileHandle | undefined;
   try {
     if (!(await stat(file)).isFile()) return failure(notRegularProblem(file));
+    requireSupportedName(file);
     handle = await open(file, constants.O_RDONLY | constants.O_NONBLOCK);
     return success(await createTail(file, handle));
   } catch (error) {

@@ -1,7 +1,7 @@
 import { appendFileSync, closeSync, openSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
-import { createLineSplitter, lineText } from "../../traces/files/textEncoding.ts";
+import { createLineSplitter, lineText } from "../../traces/files/lineSplitter.ts";
 import { repeatProgress } from "../common/throttleProgress.ts";
 import type { Child, ChildExit } from "./supervise.ts";
 import { separateReplies } from "./replies.ts";

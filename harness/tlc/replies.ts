@@ -1,4 +1,4 @@
-import { splitLines } from "../../traces/files/textEncoding.ts";
+import { splitLines } from "../../traces/files/lineSplitter.ts";
 import { PRINT_MARK } from "./outputCache.ts";
 
 const REPLY_MARK = Buffer.from(`${PRINT_MARK}:`);

@@ -2,7 +2,7 @@ import { lstatSync, statSync } from "node:fs";
 import { quoteSource } from "../format/sourceLine.ts";
 import { readRegularFile } from "./regularFile.ts";
 import { isStandardInput } from "./streams.ts";
-import { lineText, MAX_LINE_BYTES, splitLines } from "./textEncoding.ts";
+import { lineText, MAX_LINE_BYTES, splitLines } from "./lineSplitter.ts";
 
 /** How much may still be read. Several calls share it, and each subtracts what it has read. */
 export interface ReadBudget {

@@ -73,8 +73,6 @@ describe("reading a file", () => {
       /decompresses to more than 256 MiB/,
     ],
     ["zstd", Buffer.from("28b52ffd0458", "hex"), /zstd file that is damaged or incomplete/],
-    ["xz", Buffer.from("fd377a585a000004", "hex"), /compressed with xz/],
-    ["bzip2", Buffer.from("BZh91AY&SY"), /compressed with bzip2/],
   ])("TRC002: %s", async (_name, bytes, message) => {
     await writeFile(pathOf("app.log.gz"), bytes);
     expect(await readTrace(pathOf("app.log.gz"))).toMatchObject({

@@ -50,7 +50,6 @@ describe.skipIf(process.platform === "win32")("reading a pipe", () => {
   it.each([
     ["gzip", gzipSync("a\nb\n")],
     ["UTF-16", Buffer.from("\ufeffa\nb\n", "utf16le")],
-    ["UTF-16 without a byte order mark", Buffer.from("a\nb\n", "utf16le").swap16()],
   ])("reads %s, even if the first byte arrives alone", async (_, bytes) => {
     const { next, writer } = await openPipe();
     await writer.write(bytes.subarray(0, 1));
@@ -60,12 +59,12 @@ describe.skipIf(process.platform === "win32")("reading a pipe", () => {
     expect([await next(), await next()]).toEqual(["a\nb\n", null]);
   });
 
-  it("refuses an unsupported compression without waiting for the end", async () => {
+  it("refuses unmarked UTF-16 without waiting for the end", async () => {
     const { next, writer } = await openPipe();
-    await writer.write("BZh91AY&SY");
+    await writer.write(Buffer.from("ab\n", "utf16le"));
     expect(await next()).toMatchObject({
-      code: "TRC002",
-      message: expect.stringContaining("bzip2") as unknown,
+      code: "TRC013",
+      message: expect.stringContaining("UTF-16") as unknown,
     });
   });
 

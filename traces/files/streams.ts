@@ -4,7 +4,8 @@ import { traceProblem } from "../format/codes.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { decompressChunks } from "./compression.ts";
 import { systemProblem } from "./regularFile.ts";
-import { createTextNormalizer, MAX_LINE_BYTES } from "./textEncoding.ts";
+import { MAX_LINE_BYTES } from "./lineSplitter.ts";
+import { normalizeChunks } from "./textEncoding.ts";
 
 // A stream is standard input or a named pipe. Unlike a file, it can be read only once. The generators here read
 // only as fast as their consumer asks for data, so a faster producer blocks on the full pipe.
@@ -75,36 +76,23 @@ export async function* readStreamLines(
   path: string,
   signal?: AbortSignal,
 ): AsyncGenerator<Result<Buffer>, void, void> {
-  const normalizer = createTextNormalizer();
-  let partialLine: Buffer[] = [];
-  for await (const chunk of readDecompressed(path, signal)) {
-    if (!chunk.ok) return yield chunk;
-    const text = normalizer.push(chunk.value);
-    const end = text.lastIndexOf(NEWLINE) + 1;
-    if (end > 0) {
-      yield success(Buffer.concat([...partialLine, text.subarray(0, end)]));
-      partialLine = [];
-    }
-    partialLine.push(text.subarray(end));
-  }
-  const lastLine = Buffer.concat([...partialLine, normalizer.end()]);
-  if (lastLine.length > 0 && signal?.aborted !== true) yield success(lastLine);
-}
-
-async function* readDecompressed(
-  path: string,
-  signal?: AbortSignal,
-): AsyncGenerator<Result<Buffer>, void, void> {
   const failures: Result<Buffer>[] = [];
   async function* readBytes(): AsyncGenerator<Buffer> {
     for await (const chunk of readStream(path, signal))
       if (chunk.ok) yield chunk.value;
       else failures.push(chunk);
   }
+  const partialLine: Buffer[] = [];
   try {
-    for await (const chunk of decompressChunks(readBytes())) yield success(chunk);
+    for await (const text of normalizeChunks(decompressChunks(readBytes()))) {
+      const end = text.lastIndexOf(NEWLINE) + 1;
+      if (end > 0) yield success(Buffer.concat([...partialLine.splice(0), text.subarray(0, end)]));
+      partialLine.push(text.subarray(end));
+    }
   } catch (error) {
     failures.push(failure(systemProblem(path, error)));
   }
-  yield* failures.slice(0, 1);
+  const lastLine = Buffer.concat(partialLine);
+  if (failures.length > 0) yield* failures.slice(0, 1);
+  else if (lastLine.length > 0 && signal?.aborted !== true) yield success(lastLine);
 }

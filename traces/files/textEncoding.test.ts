@@ -1,12 +1,11 @@
-import { Readable } from "node:stream";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { readTrace } from "../format/decode.ts";
-import { FILE_ENCODINGS } from "../fixtures/fileEncodings.ts";
-import { createTextNormalizer, findEncodingError, normalizeText, normalizeChunks } from "./textEncoding.ts";
+import { FILE_ENCODINGS, REFUSED_ENCODINGS } from "../fixtures/fileEncodings.ts";
+import { createTextNormalizer, findEncodingError, normalizeText } from "./textEncoding.ts";
 import type { LocatedEvent } from "../format/trace.ts";
 import { scanTraceFile } from "./traceFile.ts";
 
@@ -48,7 +47,7 @@ describe.each([
   });
 });
 
-test("the normalized text does not depend on the chunk boundaries after the first chunk", () => {
+test("the normalized text does not depend on the chunk boundaries", () => {
   const prefix = "two";
   const suffixArbitrary = fc.string({ unit: "binary", maxLength: 5 });
   fc.assert(
@@ -56,8 +55,8 @@ test("the normalized text does not depend on the chunk boundaries after the firs
       const bytes = Buffer.from(`\ufeff${prefix}${suffix}`, "utf16le");
       if (isBigEndian) bytes.swap16();
       const { push, end } = createTextNormalizer();
-      const parts = [push(bytes.subarray(0, 5))];
-      let offset = 5;
+      const parts = [push(bytes.subarray(0, 1))];
+      let offset = 1;
       for (const size of sizes) parts.push(push(bytes.subarray(offset, (offset += size))));
       parts.push(push(bytes.subarray(offset)), end());
       expect(Buffer.concat(parts)).toEqual(Buffer.from(prefix + suffix));
@@ -80,13 +79,6 @@ describe("encoding errors", () => {
       1,
       /byte 80 .* after/,
     ],
-    ["an unpaired UTF-16 surrogate", Buffer.from("ab\ud800c\n", "utf16le"), 1, /byte FF after "ab"/],
-    [
-      "an incomplete UTF-16 code unit",
-      Buffer.from("ab\nc\0", "utf16le").subarray(0, -1),
-      2,
-      /byte FF after "c"/,
-    ],
   ])("reports %s with its line", (...[, bytes, line, message]) => {
     expect(encodingErrorOf(bytes)).toMatchObject({
       line,
@@ -98,15 +90,18 @@ describe("encoding errors", () => {
   });
 });
 
-test("carriage returns end lines also after a long first line, whatever the size of the reads", async () => {
-  const text = Buffer.from(`${"a".repeat(100_000)}\rb\r`);
-  for (const size of [1000, 100_001, 200_000]) {
-    const starts = Array.from({ length: Math.ceil(text.length / size) }, (_, index) => index * size);
-    let normalized = "";
-    for await (const chunk of normalizeChunks(
-      Readable.from(starts.map((start) => text.subarray(start, start + size))),
-    ))
-      normalized += chunk.toString();
-    expect(normalized.slice(99_999)).toBe("a\nb\n");
-  }
+test.each(REFUSED_ENCODINGS)("a trace is refused with the cause: %s", async (cause, encode) => {
+  const file = path.join(directory, "refused.ndjson");
+  writeFileSync(file, encode(traceText(3, 1)));
+  expect(await readTrace(file)).toMatchObject({
+    problems: [{ code: "TRC013", file, message: expect.stringContaining(cause) as unknown }],
+  });
+});
+
+test("UTF-16 that ends within a character is refused", () => {
+  expect(() => normalizeText(Buffer.from("\ufeffab", "utf16le").subarray(0, -1))).toThrow("incomplete");
+});
+
+test.each(["10%\r100%\nnext\n", "a\r", "\x01\0\x02\0\0\0"])("passes %j through", (text) => {
+  expect(normalizeText(Buffer.from(text)).toString()).toBe(text);
 });

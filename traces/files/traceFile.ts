@@ -11,7 +11,8 @@ import {
   type DecodedEvents,
   type EventOptions,
 } from "../format/decode.ts";
-import { isBlank, splitLines, normalizeChunks } from "./textEncoding.ts";
+import { isBlank, splitLines } from "./lineSplitter.ts";
+import { normalizeChunks } from "./textEncoding.ts";
 import { success, type Problem, type Result, failure } from "../problem.ts";
 import {
   fileStamp,

@@ -1,11 +1,5 @@
-import {
-  findEncodingError,
-  isBlank,
-  MAX_LINE_BYTES,
-  splitLines,
-  normalizeText,
-  type RawLine,
-} from "../files/textEncoding.ts";
+import { isBlank, MAX_LINE_BYTES, splitLines, type RawLine } from "../files/lineSplitter.ts";
+import { findEncodingError, normalizeText } from "../files/textEncoding.ts";
 import {
   createCountingProblemList,
   createProblemList,

@@ -1,5 +1,5 @@
 import { distance } from "fastest-levenshtein";
-import type { RawLine } from "../files/textEncoding.ts";
+import type { RawLine } from "../files/lineSplitter.ts";
 import type { Problem } from "../problem.ts";
 import jsonSchema from "../trace.schema.json" with { type: "json" };
 import { traceProblem } from "./codes.ts";

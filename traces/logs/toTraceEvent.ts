@@ -1,4 +1,4 @@
-import { MAX_LINE_BYTES } from "../files/textEncoding.ts";
+import { MAX_LINE_BYTES } from "../files/lineSplitter.ts";
 import { parseLine, type JsonLine } from "../format/decode.ts";
 import { TRACE_FORMAT, TRACE_VERSION } from "../format/itf.ts";
 import type { TraceEvent, TraceHeader } from "../format/traceTypes.ts";

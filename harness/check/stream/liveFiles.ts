@@ -1,3 +1,5 @@
+import { systemProblem } from "../../../traces/files/regularFile.ts";
+import type { Problem } from "../../../traces/problem.ts";
 import { countNewlines } from "../../../traces/logs/logRecords.ts";
 import { listRotatedFiles, versionOf } from "./logListing.ts";
 import type { ConsumedContent, Tail } from "./tail.ts";
@@ -47,8 +49,12 @@ const MAX_OPEN_FILES = 3;
 /** The number of truncations after which a copy of the earlier content is still recognized. */
 const MAX_TRUNCATIONS = 3;
 
-/** Appends the log's new lines to `newLines`. Returns whether more data is available. */
-export const readNewLines = async (log: LiveLog, newLines: NewLines[]): Promise<boolean> => {
+/** Appends the log's new lines to `newLines`, and why a file cannot be read to `problems`. Returns whether more data is available. */
+export const readNewLines = async (
+  log: LiveLog,
+  newLines: NewLines[],
+  problems: Problem[],
+): Promise<boolean> => {
   const emit = (text: string | Buffer, file: LiveFile, name = file.name): void => {
     if (text === "") return;
     newLines.push({ log: log.name, text, file: name, lineOffset: file.linesRead });
@@ -61,7 +67,11 @@ export const readNewLines = async (log: LiveLog, newLines: NewLines[]): Promise<
   for (const [index, { file, tail }] of openFiles.entries()) {
     const isFinished = stats.slice(index + 1).some(({ size }) => size > 0);
     const end = isFinished ? Infinity : Number(stats[index]?.size);
-    const { text, hasMore, truncatedContent } = await tail.read({ isFinished, end });
+    const read = await tail
+      .read({ isFinished, end })
+      .catch((error: unknown) => void problems.push(systemProblem(file.name, error)));
+    if (read === undefined) return false;
+    const { text, hasMore, truncatedContent } = read;
     emit(text, file);
     if (truncatedContent !== undefined) {
       const copy = await findCopy(file, truncatedContent);

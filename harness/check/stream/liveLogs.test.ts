@@ -16,6 +16,7 @@ import os from "node:os";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { REFUSED_ENCODINGS } from "../../../traces/fixtures/fileEncodings.ts";
 import { expandGlobs } from "../../cli/session/userFiles.ts";
 import { LiveLogs } from "./liveLogs.ts";
 
@@ -266,8 +267,19 @@ test("reads every log on a file system without inode numbers, and refuses a rota
 test("rejects compression formats other than gzip and zstd", async () => {
   writeFileSync(pathOf("app.log.1.xz"), Buffer.from("fd377a585a00", "hex"));
   watchLogs("*");
-  expect(await readNewLines()).toMatch(/compressed with xz/);
+  expect(await readNewLines()).toMatch(/is a \.xz file/);
 });
+
+test.each(REFUSED_ENCODINGS)(
+  "reports text that is appended later, with the cause: %s",
+  async (cause, encode) => {
+    appendLines("app.log");
+    watchLogs("app.log");
+    expect(await readNewLines()).toBe("");
+    appendFileSync(pathOf("app.log"), encode("one\ntwo\n"));
+    expect(await readNewLines()).toContain(cause);
+  },
+);
 
 test("notices that lines may be lost if the last file read is deleted between two polls", async () => {
   appendLines("app.log", "one");

@@ -69,7 +69,7 @@ export class LiveLogs {
     problems.push(...(await this.#replacedFileProblems()));
     const newLines: NewLines[] = [];
     this.#isBehind = false;
-    for (const { log } of this.#logs) if (await readNewLines(log, newLines)) this.#isBehind = true;
+    for (const { log } of this.#logs) if (await readNewLines(log, newLines, problems)) this.#isBehind = true;
     return { newLines, hasMore: hasMore || this.#isBehind, problems };
   }
 

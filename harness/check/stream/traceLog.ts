@@ -3,7 +3,7 @@ import {
   isBlank,
   MAX_LINE_BYTES,
   type RawLine,
-} from "../../../traces/files/textEncoding.ts";
+} from "../../../traces/files/lineSplitter.ts";
 import { createProblemList, traceProblem } from "../../../traces/format/codes.ts";
 import {
   OMITTED_HEADER,

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { FILE_ENCODINGS } from "../../../traces/fixtures/fileEncodings.ts";
+import { FILE_ENCODINGS, REFUSED_ENCODINGS } from "../../../traces/fixtures/fileEncodings.ts";
 import { writeZip } from "../../tlc/zip.ts";
 import { readCfg } from "./loadSpec.ts";
 import { createModuleDirectory, readModules, writeModules, type SpecModules } from "./modules.ts";
@@ -88,6 +88,17 @@ describe("the modules of a spec", () => {
     expect(await readCfg(tempPath("Root.cfg"))).toMatchObject({
       value: { init: "Init", next: "Next", constants: [{ name: "Name", text: '"é"', line: 3 }] },
     });
+  });
+
+  test.each(REFUSED_ENCODINGS)("are refused with the cause: %s", async (cause, encode) => {
+    writeFileSync(tempPath("Root.tla"), "---- MODULE Root ----\nEXTENDS A\n====\n");
+    writeFileSync(tempPath("A.tla"), encode("---- MODULE A ----\n====\n"));
+    for (const name of ["Root.tla", "A.tla"])
+      expect(await readModules(tempPath(name))).toMatchObject({
+        problems: [
+          { code: "SPC001", file: tempPath("A.tla"), message: expect.stringContaining(cause) as unknown },
+        ],
+      });
   });
 
   test("must be valid UTF-8 or UTF-16 outside comments, including extended modules", async () => {

@@ -11,6 +11,7 @@ import { findCodeEncodingError, encodingProblem, readTlaSource } from "./readInp
 import { moduleCode } from "../../tlc/comments.ts";
 import { reachedModules } from "../../tlc/imports.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
+import { systemProblem } from "../../../traces/files/regularFile.ts";
 import { normalizeText } from "../../../traces/files/textEncoding.ts";
 import { JAR_MODULE_PATH } from "../../tlc/jar.ts";
 import { readZip } from "../../tlc/zip.ts";
@@ -120,7 +121,8 @@ export const readModules = async (
 };
 
 const findEncodingProblems = (byName: SpecModules["byName"]): readonly Problem[] =>
-  [...byName.values()].flatMap(({ file, bytes }) => {
+  [...byName.values()].flatMap(({ file, bytes, problem }) => {
+    if (problem !== undefined) return [problem];
     const encodingError = findCodeEncodingError(bytes);
     return encodingError === undefined ? [] : [encodingProblem(file, SPEC_FILE, encodingError)];
   });
@@ -358,6 +360,8 @@ export interface SpecModule {
   readonly file: string;
   /** The content in UTF-8, regardless of the file's encoding. */
   readonly bytes: Buffer;
+  /** Why the file cannot be turned into text. It is an error only if the spec names the module. */
+  readonly problem?: Problem;
   /** Set if `bytes` has a PlusCal translation that the file lacks: its lines, and by how many the text grew. */
   readonly translation?: Readonly<Record<"algorithmLine" | "first" | "last" | "added", number>>;
 }
@@ -395,7 +399,16 @@ const openDirectory = async (directory: string): Promise<Library> => {
 const readModule = async (file: string): Promise<SpecModule | undefined> => {
   const stats = await stat(file).catch(() => undefined);
   if (stats?.isFile() !== true || stats.size > SPEC_FILE.maxBytes) return undefined;
-  return { file, bytes: normalizeText(await readFile(file)) };
+  return toModule(file, await readFile(file));
+};
+
+const toModule = (file: string, bytes: Buffer): SpecModule => {
+  try {
+    return { file, bytes: normalizeText(bytes) };
+  } catch (error) {
+    const problem = systemProblem(file, error);
+    return { file, bytes: Buffer.alloc(0), problem: { ...problem, code: SPEC_FILE.code } };
+  }
 };
 
 const openJar = async (jar: string): Promise<Library | undefined> => {
@@ -406,7 +419,7 @@ const openJar = async (jar: string): Promise<Library | undefined> => {
   const modules = new Map(
     [...entries].map(([entry, bytes]) => [
       JAR_MODULE_PATH.exec(entry)?.[1],
-      { file: `${jar}!/${entry}`, bytes: normalizeText(bytes) },
+      toModule(`${jar}!/${entry}`, bytes),
     ]),
   );
   return (name) => Promise.resolve(modules.get(name));

@@ -2,7 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { TRACE_CODES } from "../../../traces/format/codes.ts";
 import { readRegularFile } from "../../../traces/files/regularFile.ts";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
-import { findEncodingError, detectUtf16, type EncodingError } from "../../../traces/files/textEncoding.ts";
+import { findEncodingError, isUtf16, type EncodingError } from "../../../traces/files/textEncoding.ts";
 import { moduleCode } from "../../tlc/comments.ts";
 
 /** Describes the role of an input file, for error messages, and its size limit. */
@@ -19,7 +19,7 @@ export interface InputKind {
 
 /**
  * Reads a text file that the user specified. It must be a regular file within the size limit, encoded in
- * UTF-8 or UTF-16, and must not change while it is being read. A named pipe, device or directory is rejected
+ * UTF-8 or marked UTF-16, and must not change while it is being read. A named pipe, device or directory is rejected
  * without being opened.
  */
 export const readInput = (file: string, kind: InputKind): Promise<Result<string>> =>
@@ -44,24 +44,23 @@ const readText = async (
   kind: InputKind,
   findError: typeof findEncodingError,
 ): Promise<Result<string>> => {
-  const encoding = { isUtf16: false };
+  const encoding: { isUtf16?: boolean } = {};
   const result = await readRegularFile(
     file,
     (text) => readLimited(text, kind.maxBytes),
-    // Only the first chunk can reveal the encoding.
-    (chunk) => void (encoding.isUtf16 ||= detectUtf16(chunk) !== undefined),
+    (chunk) => void (encoding.isUtf16 ??= isUtf16(chunk)),
   );
   if (!result.ok)
     return failure(
       ...result.problems.map(({ code, message, repair }) => ({
         ...unreadableProblem(file, kind, message),
-        ...(code === "TRC001" && { repair }),
+        ...((code === "TRC001" || code === "TRC013") && { repair }),
       })),
     );
   const { value: bytes, changed } = result.value;
   if (changed !== undefined)
     return failure(unreadableProblem(file, kind, `it changed while it was being read`));
-  if (encoding.isUtf16 && kind.isModule === true)
+  if (encoding.isUtf16 === true && kind.isModule === true)
     return failure({
       ...unreadableProblem(file, kind, "it is encoded in UTF-16"),
       repair: "Save it as UTF-8.",

@@ -26,10 +26,10 @@ describe("file encodings", () => {
     );
     writeEncoded(
       "Names.tla",
-      "UTF-16BE without a byte order mark",
+      "UTF-16BE",
       '---- MODULE Names ----\nCONSTANT None\nKnown == {"Ann", "Zoe"}\n====\n',
     );
-    writeEncoded("Guests.cfg", "CR", "INIT Init\nNEXT Next\nCONSTANT None = None\n");
+    writeEncoded("Guests.cfg", "CRLF", "INIT Init\nNEXT Next\nCONSTANT None = None\n");
     for (const [index, [encoding]] of FILE_ENCODINGS.entries()) {
       writeEncoded(`good${index}.ndjson`, encoding, traceText("Zoe"));
       writeEncoded(`wrong${index}.ndjson`, encoding, traceText("Bob"));

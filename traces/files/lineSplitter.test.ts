@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { excerpt, scanJson } from "../format/jsonValue.ts";
-import { createLineSplitter, lineText, type RawLine } from "./textEncoding.ts";
+import { createLineSplitter, lineText, type RawLine } from "./lineSplitter.ts";
 
 const split = (chunks: readonly string[], limit = 1000): readonly RawLine[] => {
   const splitter = createLineSplitter(limit);

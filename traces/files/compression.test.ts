@@ -58,6 +58,11 @@ it("refuses input that is compressed twice", async () => {
   expect(await read(gzipSync(gzipSync("a\n")))).toContain("compressed twice");
 });
 
+it("refuses a tar archive, whatever its name", async () => {
+  const tar = Buffer.from(`${"app.log".padEnd(257, "\0")}ustar`.padEnd(512, "\0"));
+  for (const bytes of [tar, gzipSync(tar)]) expect(await read(bytes)).toContain("tar archive");
+});
+
 it.each([".xz", ".bz2", ".zip", ".Z", ".tar", ".tar.gz", ".tgz"])("refuses the extension %s", (extension) => {
   expect(() => requireSupportedName(`app.log${extension}`)).toThrow(`it is a ${extension} file`);
 });

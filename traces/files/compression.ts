@@ -58,7 +58,7 @@ export async function* decompressChunks(bytes: AsyncIterable<Buffer>): AsyncGene
       const start = held.length === 0 ? chunk : Buffer.concat([...held, chunk]);
       format = formatOf(start);
       isPlain = format === undefined && (size >= MAGIC_BYTES || start.includes("\n"));
-      if (isPlain) yield start;
+      if (isPlain) yield refuseTar(start);
     } else if (size > MAX_BYTES) throw tooLarge(format);
     if (!isPlain) held.push(Buffer.from(chunk));
   }
@@ -80,7 +80,13 @@ export const decompressAgain = (bytes: Buffer): Buffer => {
   if (format === undefined) return bytes;
   const content = tryDecoding(format, bytes);
   if (isCompressed(content)) throw unreadable("it is compressed twice", decompressFirst(format));
-  return content;
+  return refuseTar(content);
+};
+
+/** Unlike other archives, tar is valid UTF-8. `docker cp` writes it to a pipe. */
+const refuseTar = (start: Buffer): Buffer => {
+  if (start.toString("latin1", 256, 262) !== "\0ustar") return start;
+  throw unreadable("it is a tar archive", "Extract it with tar -xf FILE, and pass its files.");
 };
 
 const unreadable = (reason: string, repair: string): UnreadableInput =>

@@ -102,6 +102,6 @@ test("UTF-16 that ends within a character is refused", () => {
   expect(() => normalizeText(Buffer.from("\ufeffab", "utf16le").subarray(0, -1))).toThrow("incomplete");
 });
 
-test.each(["10%\r100%\nnext\n", "a\r", "\x01\0\x02\0\0\0"])("passes %j through", (text) => {
+test.each(["10%\r100%\nnext\n", "a\r", "SQLite\0\r\0", "\x01\0\x02\0\0\0"])("passes %j through", (text) => {
   expect(normalizeText(Buffer.from(text)).toString()).toBe(text);
 });

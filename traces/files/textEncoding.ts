@@ -95,10 +95,12 @@ const refuseUnmarkedUtf16 = (start: Buffer): void => {
   );
 };
 
-/** The whole file would be one line. A newline may follow the last byte, or a progress bar in the first line. */
+/** The whole file would be one line. A newline may still follow the last byte, or a progress bar in the first line. */
 const refuseCarriageReturns = (text: Buffer): void => {
   const index = text.indexOf("\r");
   if (index < 0 || index === text.length - 1 || text.subarray(0, index + 32 * 1024).includes("\n")) return;
+  // A binary file is no text at all.
+  if (text.includes("\0")) return;
   throw new UnreadableInput(
     "TRC013",
     "expected lines that end in a newline, found only carriage returns",

@@ -1,3 +1,4 @@
+import escapeStringRegexp from "escape-string-regexp";
 import * as tla from "../../../traces/specTerms.ts";
 
 const QUINT_TERMS: Readonly<Record<keyof typeof tla, string>> = {
@@ -19,7 +20,7 @@ const REPLACEMENTS: ReadonlyMap<string, string> = new Map(
 const TERM = new RegExp(
   `(?<!\\w)(?:${[...REPLACEMENTS.keys()]
     .sort((left, right) => right.length - left.length)
-    .map((term) => term.replaceAll(/[^\w\s]/g, "\\$&"))
+    .map(escapeStringRegexp)
     .join("|")})(?!\\w)`,
   "g",
 );

@@ -1,3 +1,4 @@
+import escapeStringRegexp from "escape-string-regexp";
 import {
   compileCapture,
   isColumn,
@@ -48,11 +49,9 @@ interface Options {
 }
 
 const literalSource = (text: string, { allowsEmpty }: Options): string =>
-  text
-    .replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&")
-    .replaceAll(/\s+/g, (space) =>
-      allowsEmpty && space.includes("\t") ? `(?:${space}|$)` : String.raw`(?:(?<!\s)\s+|$)`,
-    );
+  escapeStringRegexp(text).replaceAll(/\s+/g, (space) =>
+    allowsEmpty && space.includes("\t") ? `(?:${space}|$)` : String.raw`(?:(?<!\s)\s+|$)`,
+  );
 
 const endSource = (text: string, following: Following, options: Options): string => {
   const source = literalSource(text, options);

@@ -1,3 +1,4 @@
+import escapeStringRegexp from "escape-string-regexp";
 import { isObject, jsonText } from "../../format/jsonValue.ts";
 import { groupBy } from "../../groupBy.ts";
 import type { RecordDoubt } from "../converters/convertResult.ts";
@@ -78,7 +79,7 @@ const checkLiteral = (key: string, uses: number): Check => {
 
 /** Rules out most lines quickly. */
 const occursTwice = (key: string): RegExp => {
-  const source = String.raw`(?<![\w.-])${key.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&")}[=."\\]`;
+  const source = String.raw`(?<![\w.-])${escapeStringRegexp(key)}[=."\\]`;
   return new RegExp(`${source}.*${source}`, "s");
 };
 

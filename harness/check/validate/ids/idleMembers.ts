@@ -1,4 +1,5 @@
 import path from "node:path";
+import escapeStringRegexp from "escape-string-regexp";
 import { groupRotatedFiles } from "../../../../traces/files/rotatedLogs.ts";
 import type { ItfValue } from "../../../../traces/format/itf.ts";
 import type { IdSet } from "../../../../traces/format/trace.ts";
@@ -67,7 +68,7 @@ export const nodesOfLogs = (files: readonly string[], ids: readonly Atom[]): rea
   const isIn = (file: string, id: string): boolean => {
     const log = ownPaths.get(file) ?? file;
     if (!log.toLowerCase().includes(id.toLowerCase())) return false;
-    const escaped = id.replaceAll(/[^\w\s-]/g, "\\$&");
+    const escaped = escapeStringRegexp(id);
     return new RegExp(`(?<!${/^\d/.test(id) ? "\\d" : "[a-z]"})${escaped}(?![a-z\\d])`, "i").test(log);
   };
   const distinctive = ids.map(atomText).filter((id) => logs.filter((log) => isIn(log, id)).length === 1);

@@ -28,18 +28,14 @@ export const httpGet = async (url: string, timeout: number = SILENCE_MILLISECOND
     bodyTimeout: SILENCE_MILLISECONDS,
     maxResponseSize: MAX_JAR_BYTES,
   });
-  try {
-    return await followRedirects(agent, new URL(url), timeout);
-  } catch (error) {
-    const reason = REASONS[errorCode(error) ?? ""] ?? (errorToString(error) || errorCode(error));
-    const proxy = (/^https:/i.test(url) && httpsProxy) || httpProxy;
-    // Only the host is shown, because the URL of a proxy may contain a password.
-    throw new Error(proxy === "" ? reason : `${reason} (the proxy is set to ${new URL(proxy).host})`, {
-      cause: error,
-    });
-  } finally {
-    await agent.destroy();
-  }
+  return followRedirects(agent, new URL(url), timeout)
+    .catch((error: unknown) => {
+      const reason = REASONS[errorCode(error) ?? ""] ?? (errorToString(error) || errorCode(error));
+      const proxy = (/^https:/i.test(url) && httpsProxy) || httpProxy;
+      // Only the host is shown, because the URL of a proxy may contain a password.
+      throw new Error(proxy === "" ? reason : `${reason} (the proxy is set to ${new URL(proxy).host})`);
+    })
+    .finally(() => agent.destroy());
 };
 
 const REASONS: Readonly<Partial<Record<string, string>>> = {

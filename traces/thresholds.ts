@@ -24,8 +24,6 @@ export const THRESHOLD_TABLE = {
   keptTraceBytes: [64 * MIB, 0],
   /** The input that is read while the spec is loading. */
   prefetchBytes: [MIB, 0],
-  /** The records from which `init` proposes a config file. Of a longer log, it validates a copy of these. */
-  sampleRecords: [2000, 40],
 
   // Streaming and the journal
 

@@ -1,6 +1,7 @@
 import { memoize } from "./collections.ts";
 
-// Compares the names in a log with those in a spec, across naming conventions, word endings and abbreviations.
+// Finds the names of a spec in a log, across naming conventions, word endings and abbreviations. It serves hints and
+// the order of rows, and never chooses an action.
 
 /** Splits a name or a message into lowercase words: `RMPrepare2` gives rm, prepare and 2. */
 export const splitWords = (text: string): readonly string[] => allWords(text.slice(0, 200));
@@ -37,12 +38,12 @@ const stem = (word: string): string =>
 const FILLERS = new Set("the an of for by on at with is was has been its".split(" "));
 
 /** Returns the stems of the words of a name, without articles and the like. */
-export const stemsOf: (text: string) => readonly string[] = memoize((text: string) => {
+export const stemsOf = (text: string): readonly string[] => {
   const words = splitWords(text);
   // At the end of a name, "on" is the opposite of "off".
   const significant = words.filter((word) => !FILLERS.has(word) || (word === "on" && words.at(-1) === word));
   return (significant.length > 0 ? significant : words).map(stem);
-}, String);
+};
 
 /**
  * Returns a function that lists the names whose words are all in a message, in any order and with any ending. Word
@@ -77,89 +78,3 @@ export const createNameFinder = (names: readonly string[]): ((message: string) =
     );
   };
 };
-
-/** Returns a test for whether a name has one of the given words, with any ending. */
-export const hasWordOf = (words: string): ((text: string) => boolean) => {
-  const stems = new Set(words.split(/\s+/).map(stem));
-  return (text) => stemsOf(text).some((word) => stems.has(word));
-};
-
-const SYNONYMS = new Map(
-  [
-    ...byFirstWord(`acquire take grant obtain allocate assign, request ask reserve try, wait queue pend,
-    release free unlock return, start begin, finish end complete do,
-    add insert put push enqueue, remove delete pop dequeue, read get, write set, drop lose discard, close shut,
-    exit leave, from source src sender, to destination dest dst target receiver recipient, holder owner,
-    state status role phase, now time clock`),
-  ].map(([word, group]) => [stem(word), group]),
-);
-
-/** These endings change the meaning of a verb, so `check` is no abbreviation of `checkout`. */
-const PARTICLE = /^[el]?(?:in|out|up|down|on|off?|back|over)$/;
-
-const wordSimilarity = (left: string, right: string): number => {
-  if (left === right) return 1;
-  const [short, long] = left.length < right.length ? [left, right] : [right, left];
-  if (short.length >= 3 && long.startsWith(short) && !/\d/.test(short))
-    return PARTICLE.test(long.slice(short.length)) ? 0 : 0.8;
-  return SYNONYMS.has(left) && SYNONYMS.get(left) === SYNONYMS.get(right) ? 0.7 : 0;
-};
-
-/** A stem may have lost an e or a double letter, as in `timed out` and `rolled back`. */
-const lettersOf = (words: readonly string[]): string => words.join("").replaceAll(/e|(\D)(?=\1)/g, "");
-
-/** Joins adjacent words that are one word in the other name. */
-const joinLike = (words: readonly string[], others: readonly string[]): readonly string[] => {
-  const [first] = words;
-  if (first === undefined) return [];
-  for (const other of others.filter((word) => word !== first && word.startsWith(first)))
-    for (let count = 2; count <= words.length; count++)
-      if (lettersOf(words.slice(0, count)) === lettersOf([other]))
-        return [other, ...joinLike(words.slice(count), others)];
-  return [first, ...joinLike(words.slice(1), others)];
-};
-
-/** Scores each word: 1 if the other name has it, less for an abbreviation or a synonym, and otherwise 0. */
-export const scoreWords = (words: readonly string[], others: readonly string[]): readonly number[] => {
-  const joined = joinLike(others, words);
-  return joinLike(words, others).map((word) =>
-    Math.max(0, ...joined.map((other) => wordSimilarity(word, other))),
-  );
-};
-
-/** Returns whether two names differ at most by abbreviations and synonyms. */
-export const areSynonyms = (first: readonly string[], second: readonly string[]): boolean =>
-  first.length > 0 && ![...scoreWords(first, second), ...scoreWords(second, first)].includes(0);
-
-const mean = (scores: readonly number[]): number =>
-  scores.reduce((sum, score) => sum + score, 0) / scores.length || 0;
-
-/** Compares two names as lists of stems. The result is 1 for the same words, and 0 if they have none in common. */
-export const similarity = (logged: readonly string[], specified: readonly string[]): number =>
-  logged.length > 0 && logged.join("") === specified.join("")
-    ? 1
-    : 0.98 * (0.7 * mean(scoreWords(specified, logged)) + 0.3 * mean(scoreWords(logged, specified)));
-
-/** A similarity from which two names count as the same. */
-export const SAME_NAME = 0.95;
-
-/** Pairs logged names with those of a spec, the highest scores first, and uses none twice. A score of 0 gives no pair. */
-export const pairNames = <Logged>(
-  logged: readonly Logged[],
-  specified: readonly string[],
-  scoreOf: (item: Logged, name: string) => number,
-): ReadonlyMap<Logged, string> => {
-  const candidates = logged
-    .flatMap((item) => specified.map((name) => ({ item, name, score: scoreOf(item, name) })))
-    .filter(({ score }) => score > 0)
-    .toSorted((first, second) => second.score - first.score);
-  const pairs = new Map<Logged, string>();
-  const free = new Set(specified);
-  for (const { item, name } of candidates) if (!pairs.has(item) && free.delete(name)) pairs.set(item, name);
-  return pairs;
-};
-
-/** Returns whether a longer name has all words of a name. `Vote` is a part of `RequestVote`. */
-export const isPartOfName = (part: string, whole: string): boolean =>
-  stemsOf(part).length < stemsOf(whole).length &&
-  stemsOf(part).every((word) => stemsOf(whole).includes(word));

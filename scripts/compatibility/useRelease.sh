@@ -101,7 +101,7 @@ cp Lock.tla Lock.cfg rows/sample.log proposed-rows
 (
   cd proposed-rows && tla init --log sample.log && rm -rf runs
   # The user completes the open rows.
-  sed -i -E 's/"(acquire|wait|release) by client \w+": "\?"/"\1 by client {c}": "\u\1"/; s/ok": "\?"/ok": null/
+  sed -i -E 's/"(acquire|wait|release) by client \{_\}": "\?"/"\1 by client {c}": "\u\1"/; s/ok": "\?"/ok": null/
     s|// (constants: \{ Client)|\1|' conformance.config.mjs
 )
 (

@@ -33,9 +33,9 @@ import {
   renderProjectFiles,
   type NewFile,
   type NewProject,
+  type ProjectModel,
 } from "../init/projectFiles.ts";
-import type { Proposal } from "../init/proposal/proposal.ts";
-import { logSteps, proposalLines, proposeForProject } from "../init/logSetup.ts";
+import { propose, PROPOSED_CONFIG_FILE, type ProposalReport } from "../init/proposal/proposal.ts";
 import { detectLanguage } from "../init/detectProject.ts";
 import { emitGraph } from "./replay/emit.ts";
 import { DEFAULT_OUT_DIR, removeRunDir } from "../session/runDirectory.ts";
@@ -63,60 +63,128 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
   const existing = await readExistingProject(config);
   const choice = await chooseFiles(options, existing);
   failOn(requireQuintSpec(choice.specFile, options));
-  const { detectedLanguage, defaultLanguage, language } = chooseLanguage(options);
-  const findObstacle = (paths: SpecPaths) =>
-    findDriverObstacle(detectedLanguage, defaultLanguage, paths, options);
-  // `--language` asks for a driver, whereas checking a log needs none.
-  if (options.language !== undefined && options.log === undefined) failOn(findObstacle(choice));
+  // `--language` asks for a driver.
+  if (options.language !== undefined) failOn(findObstacle(choice, options));
   const hasNewOutDir = options.outDir === undefined && !existsSync(DEFAULT_OUT_DIR);
   const session = await openSession("init", options, context);
   const newCfgs = await writeNewCfg(choice, session);
   const { spec, specFiles } = await openChosenSpec(choice, (paths) => openWithMainModule(paths, session));
-  const obstacle = findObstacle(specFiles);
   // The choices go into the config file, and an existing one is kept.
   const choices =
     isQuintFile(spec.specFile) && config === null
       ? await chooseQuintModel(spec, specFiles, MAX_STATES, session)
       : null;
-  const sources = (await suiteSources(spec, process.cwd())).map(({ file }) => toRelativePath(file));
-  const scaffold = obstacle === null ? language.scaffold(readPackageJson(), sources) : NO_DRIVER;
-  const project: NewProject = {
-    spec: config === null ? specForNewDriver(spec) : specForExistingProject(spec, existing),
+  const model: ProjectModel = {
+    spec,
     specFile: toRelativePath(specFiles.specFile),
     cfgFile: toRelativePath(specFiles.cfgFile),
     libraries: specFiles.libraries.map((library) => toRelativePath(library)),
     otherModels: choice.otherModels,
     hasOpenConstants: newCfgs.length > 0 && spec.model.constants.length > 0,
     ...choices,
-    language,
-    scaffold,
-    wheel: findWheelSteps(scaffold.program),
   };
-  const proposal = await proposeForProject(project, config, { runDir: session.runDir, options, context });
   if (await isInterrupted(context.signal)) failOn(INTERRUPTED);
-  const files = renderProjectFiles(project, config, proposal?.report.config);
-  const { written, kept, warnings } = await writeProject(project, files, spec, session);
+  const start = { model, config, existing };
+  const setup = await (options.log === undefined
+    ? setUpProject(start, findObstacle(specFiles, options), options, session)
+    : setUpLog(start, options.log, context.signal));
   // Remove the run directory, because its mere presence can keep pip from installing the project.
-  if (warnings.length === 0) await removeRunDir(session.runDir, hasNewOutDir);
-  const nextSteps = [
-    ...logSteps(proposal),
-    ...(choices === null ? [] : describeQuintChoices(spec, choices)),
-    ...formatNextSteps(project, existing),
-    ...(config === null ? describeOtherCfgs(choice) : []),
-  ];
+  if (setup.needsRunDir !== true) await removeRunDir(session.runDir, hasNewOutDir);
   // A new config file may import the package, which need not be installed yet.
   const tools = await writeToolFiles(options, async () =>
     config === null ? [specFiles] : selectProjects({}),
   );
-  const editorSteps = options.vscode === true ? tools.advice : [EDITOR_STEP];
-  const next = ["", "Next:", ...setupSteps(project, newCfgs), ...nextSteps, ...editorSteps];
+  const nextSteps = [
+    ...setup.installSteps,
+    ...newCfgs.map((file) => describeNewCfg(file, spec.model)),
+    ...(choices === null ? [] : describeQuintChoices(spec, choices)),
+    ...setup.nextSteps,
+    ...(config === null ? describeOtherCfgs(choice) : []),
+    ...(options.vscode === true ? tools.advice : [EDITOR_STEP]),
+  ];
   return toInitResult(
-    { written: [...newCfgs, ...written, ...tools.written], kept: [...kept, ...tools.kept] },
-    [...spec.modules.warnings, ...warnings, ...describeObstacle(obstacle)],
-    [...proposalLines(proposal, config), ...next],
-    proposal,
+    { written: [...newCfgs, ...setup.written, ...tools.written], kept: [...setup.kept, ...tools.kept] },
+    [...spec.modules.warnings, ...setup.warnings],
+    [...setup.lines, "", "Next:", ...nextSteps],
+    setup.proposal,
   );
 });
+
+interface Start {
+  readonly model: ProjectModel;
+  /** The config file in the current directory, and its content. */
+  readonly config: string | null;
+  readonly existing: Project | null;
+}
+
+/** What `init` has written, and what it tells the user. */
+interface Setup {
+  readonly written: readonly string[];
+  readonly kept: readonly string[];
+  readonly warnings: readonly Problem[];
+  /** Set if a warning may name a file in the run directory. */
+  readonly needsRunDir?: boolean;
+  readonly lines: readonly string[];
+  readonly installSteps: readonly string[];
+  readonly nextSteps: readonly string[];
+  readonly proposal?: ProposalReport;
+}
+
+/** Writes only a config file, because validating a log needs no driver or recorder. */
+const setUpLog = async (
+  { model, config, existing }: Start,
+  log: string,
+  signal?: AbortSignal,
+): Promise<Setup> => {
+  const existingConfig = config === null ? undefined : { file: config, project: existing };
+  const { report, lines, nextSteps } = await propose(log, model, existingConfig, signal);
+  const file = config === null ? PROPOSED_CONFIG_FILE : path.basename(config);
+  return {
+    ...(await writeMissingFiles([{ file, text: report.config }])),
+    warnings: [],
+    lines: ["", ...lines],
+    installSteps: [],
+    nextSteps: [...nextSteps, WORKFLOW_STEP],
+    proposal: report,
+  };
+};
+
+const setUpProject = async (
+  { model, config, existing }: Start,
+  obstacle: Problem | null,
+  options: InitOptions,
+  session: Session,
+): Promise<Setup> => {
+  const { spec } = model;
+  const { language } = chooseLanguage(options);
+  const sources = (await suiteSources(spec, process.cwd())).map(({ file }) => toRelativePath(file));
+  const scaffold = obstacle === null ? language.scaffold(readPackageJson(), sources) : NO_DRIVER;
+  const project: NewProject = {
+    ...model,
+    spec: config === null ? specForNewDriver(spec) : specForExistingProject(spec, existing),
+    language,
+    scaffold,
+    wheel: findWheelSteps(scaffold.program),
+  };
+  const files = renderProjectFiles(project, config);
+  const { written, kept, warnings } = await writeProject(project, files, spec, session);
+  return {
+    written,
+    kept,
+    warnings: [...warnings, ...describeObstacle(obstacle)],
+    needsRunDir: warnings.length > 0,
+    lines: [],
+    installSteps: project.wheel?.advice ?? (isToolDeclared() ? [] : INSTALL_STEPS),
+    nextSteps: [
+      ...(existing?.declarations?.fromLog === undefined ? [LOG_STEP] : []),
+      ...formatNextSteps(project, existing),
+    ],
+  };
+};
+
+const LOG_STEP =
+  "  npx tla-conformance init --log FILE      proposes patterns for a log that your program already writes";
+const WORKFLOW_STEP = "  npx tla-conformance init                 adds a CI workflow and a driver";
 
 const NO_DRIVER: Scaffold = {
   files: {},
@@ -130,6 +198,11 @@ const chooseLanguage = (options: InitOptions) => {
   const detectedLanguage = detectLanguage(options.language, readPackageJson());
   const defaultLanguage = currentInstallation().sitePackages === undefined ? javascript : python;
   return { detectedLanguage, defaultLanguage, language: detectedLanguage ?? defaultLanguage };
+};
+
+const findObstacle = (paths: SpecPaths, options: InitOptions): Problem | null => {
+  const { detectedLanguage, defaultLanguage } = chooseLanguage(options);
+  return findDriverObstacle(detectedLanguage, defaultLanguage, paths, options);
 };
 
 const describeObstacle = (obstacle: Problem | null): readonly Problem[] =>
@@ -251,11 +324,6 @@ const specForNewDriver = (spec: LoadedSpec): LoadedSpec => {
   return isTyped ? outer : { ...spec, actionNames: "inner" };
 };
 
-const setupSteps = ({ wheel, spec }: NewProject, newCfgs: readonly string[]): readonly string[] => [
-  ...(wheel?.advice ?? (isToolDeclared() ? [] : INSTALL_STEPS)),
-  ...newCfgs.map((file) => describeNewCfg(file, spec.model)),
-];
-
 const INSTALL_STEPS = [
   '  Install tla-conformance as a dev dependency: see "Install and run" in its README.',
   "    The workflow never installs the tool by name. It fails until tla-conformance is a dependency in a package.json, in this directory or a parent in the same git repository.",
@@ -265,7 +333,7 @@ const toInitResult = (
   { written, kept }: Awaited<ReturnType<typeof writeMissingFiles>>,
   warnings: readonly Problem[],
   advice: readonly string[],
-  proposal?: Proposal,
+  proposal?: ProposalReport,
 ): CommandResult => ({
   json: {
     command: "init",
@@ -273,7 +341,7 @@ const toInitResult = (
     kept,
     errors: [],
     warnings,
-    ...(proposal && { proposal: proposal.report }),
+    ...(proposal && { proposal }),
   },
   text: [
     ...written.map((file) => `wrote  ${file}`),

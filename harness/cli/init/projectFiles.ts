@@ -27,8 +27,8 @@ export interface NewFile {
   readonly text: string;
 }
 
-/** The project that `init` sets up. Paths are relative to the project directory. */
-export interface NewProject extends QuintChoices {
+/** The spec and the models of the project that `init` sets up. Paths are relative to the project directory. */
+export interface ProjectModel extends QuintChoices {
   readonly spec: LoadedSpec;
   readonly specFile: string;
   readonly cfgFile: string;
@@ -37,6 +37,10 @@ export interface NewProject extends QuintChoices {
   readonly hasOpenConstants?: boolean;
   /** The other cfgs of the spec. */
   readonly otherModels?: readonly ModelFiles[] | undefined;
+}
+
+/** A project that gets a driver and a workflow. */
+export interface NewProject extends ProjectModel {
   readonly language: Language;
   readonly scaffold: Scaffold;
   /** The result of `findWheelSteps`. */
@@ -46,19 +50,17 @@ export interface NewProject extends QuintChoices {
 const DEFAULT_JAVA_VERSION = 21;
 const DEFAULT_CONFIG_FILE = "conformance.config.json";
 
-const PROPOSED_CONFIG_FILE = "conformance.config.mjs";
-
 const isConfigFile = ({ file }: NewFile): boolean => file.startsWith("conformance.config.");
 
 /** Returns the config keys that select the spec. */
-export const specKeys = (project: NewProject): object => ({
+const specKeys = (project: ProjectModel): object => ({
   spec: project.specFile,
   ...modelKeys(project),
   ...(project.libraries.length > 0 && { libraries: project.libraries }),
 });
 
 /** Lists the other cfgs as slow, because one that is huge or meant to fail must not break the first `run`. */
-const otherModelKeys = ({ specFile, cfgFile, otherModels = [] }: NewProject): object => {
+const otherModelKeys = ({ specFile, cfgFile, otherModels = [] }: ProjectModel): object => {
   const entries = otherModels.map(
     (model) =>
       [model.cfgFile, { ...(model.specFile !== specFile && { spec: model.specFile }), slow: true }] as const,
@@ -84,21 +86,15 @@ const programConfig = (project: NewProject): object => ({
   actionNames: project.spec.actionNames,
 });
 
-/** Returns the keys of the usual config file as lines of JavaScript, for a config file with further keys. */
-export const configSettings = (project: NewProject): readonly string[] => {
-  const template = renderLanguageFiles(project).find(isConfigFile);
-  // In our templates, exactly the keys and their comments are indented.
-  if (template !== undefined) return template.text.split("\n").filter((line) => line.startsWith("  "));
-  return formatKeys(programConfig(project));
-};
+/** Returns the keys for the spec and its models as lines of JavaScript. */
+export const formatModelKeys = (project: ProjectModel): readonly string[] =>
+  formatKeys({ ...specKeys(project), ...otherModelKeys(project) });
 
-/** Returns all files that `init` writes, except for the state graph. A proposed config replaces the usual one.
- * If there is a config file, the new one gets its name and is not written, because it could take precedence. */
-export const renderProjectFiles = (
-  project: NewProject,
-  existing: string | null,
-  proposed?: string,
-): readonly NewFile[] => {
+/**
+ * Returns all files that `init` writes, except for the state graph. If there is a config file, the new one gets its
+ * name and is not written, because it could take precedence.
+ */
+export const renderProjectFiles = (project: NewProject, existing: string | null): readonly NewFile[] => {
   const { program } = project.scaffold;
   const languageFiles = renderLanguageFiles(project);
   const usualFiles = [
@@ -107,11 +103,9 @@ export const renderProjectFiles = (
       ? []
       : [{ file: DEFAULT_CONFIG_FILE, text: `${JSON.stringify(programConfig(project), null, 2)}\n` }]),
   ];
-  const files = usualFiles.map((file) => {
-    if (!isConfigFile(file)) return file;
-    if (existing !== null) return { ...file, file: path.basename(existing) };
-    return proposed === undefined ? file : { file: PROPOSED_CONFIG_FILE, text: proposed };
-  });
+  const files = usualFiles.map((file) =>
+    existing !== null && isConfigFile(file) ? { ...file, file: path.basename(existing) } : file,
+  );
   const { root, pathInRepository } = locateInRepository(process.cwd());
   const name = ["conformance", ...pathInRepository.split("/").filter((part) => part !== "")].join("-");
   const workflowFile = (stem: string): string => `${root}.github/workflows/${stem}.yml`;
@@ -132,7 +126,7 @@ export const renderProjectFiles = (
 };
 
 /** Returns the config keys that define the model. */
-const modelKeys = ({ spec: { quint }, specFile, cfgFile, maxSteps, invariants }: NewProject): object =>
+const modelKeys = ({ spec: { quint }, specFile, cfgFile, maxSteps, invariants }: ProjectModel): object =>
   isQuintFile(specFile)
     ? {
         ...(quint && { quint }),

@@ -65,8 +65,8 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
       general("--cfg <file>", "the TLC cfg file (default: the one named after the module, or its only one)"),
       general(
         "--log <path>",
-        "propose patterns or a fromLog for this log or directory (default: look in the usual directories)",
-      ),
+        "write only a config file, with a row for each kind of line in this log or directory",
+      ).conflicts("language"),
       general("--language <name>", "the project's language (default: detected from its files)").choices(
         LANGUAGES.map(({ name }) => name),
       ),

@@ -201,7 +201,8 @@ Examples:
   tla-conformance init --vscode
 
 This command writes a config file, a driver for your spec's actions, and a GitHub Actions workflow.
-For JavaScript, it also adds a recorder, and a script to package.json. Existing files are never overwritten.
+For JavaScript, it also adds a recorder, and a script to package.json. With --log, it writes only the config file.
+Existing files are never overwritten.
 Where no driver fits, as in the root of a workspace, it writes the rest and shows how to add a driver.`,
 
   types: `

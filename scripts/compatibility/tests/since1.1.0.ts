@@ -8,7 +8,7 @@ export const SINCE_1_1_0: Cases = {
   "init --log --vscode": {
     run: `${NEW_PROJECT} && tla init --log lock.log --vscode --json && tla check lock.log --json`,
     json: {
-      "0.proposal": { log: "lock.log", format: "logfmt", records: 5, mapped: Array, verdict: "conforms" },
+      "0.proposal": { log: "lock.log", records: 5, mapped: Array },
       "1.traces": [{ ...PASSES, matched: 5 }],
     },
     files: { "new/.vscode/tasks.json": /problemMatcher/ },

@@ -58,10 +58,8 @@ export const SINCE_1_2_0: Cases = {
       proposal: {
         format: "text",
         records: 8,
-        isWhole: true,
         mapped: Array,
         open: Array,
-        unsure: Array,
         leftOut: Array,
         config: /patterns/,
       },

@@ -12,16 +12,20 @@ import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.t
 const LOGS = path.join(import.meta.dirname, "logs");
 const root = directoryForSuite();
 
-/** The logs that leave nothing open. Without them, a proposal that always asks would pass. */
-const COMPLETE = ["docker", "logfmt-pods", "pino", "structlog", "tracing-span"];
+/** The logs that a user completes by naming the action and the client of each row. */
+const CLIENT_FIELDS: Readonly<Record<string, string>> = {
+  "logfmt-pods": "client",
+  pino: "client",
+  structlog: "client",
+  "tracing-span": "span.client",
+};
 
-/** Fills in the action and the client of each row, as a user would. */
-const completeRows = (config: string): string =>
-  config.replaceAll(/^ *(".*"): "\?"/gm, (_, pattern: string) => {
+const completeRows = (config: string, clientField: string | undefined): string =>
+  config.replaceAll(/^ *"(.*)": "\?"/gm, (_, pattern: string) => {
     const action = ["Acquire", "Wait", "Release"].find((name) => pattern.includes(name.toLowerCase()));
-    return /not|busy/.test(pattern)
-      ? `${pattern}: null`
-      : `${pattern.replace("{_}", "{c}")}: "${action ?? ""}"`;
+    if (action === undefined || /not|busy/.test(pattern)) return `"${pattern}": null`;
+    const row = clientField === undefined ? pattern.replace("{_}", "{c}") : `${pattern} {c=${clientField}}`;
+    return `"${row}": "${action}"`;
   });
 
 test.each(readdirSync(LOGS).map((file) => path.parse(file).name))(
@@ -39,10 +43,11 @@ test.each(readdirSync(LOGS).map((file) => path.parse(file).name))(
     const checkBoth = () => [run("check", "right.log"), run("check", "wrong.log")];
 
     expect(run("init", "--log", "wrong.log")).toBe(0);
-    expect(checkBoth()).toEqual(COMPLETE.includes(name) ? [0, 1] : [65, 65]);
-    if (!name.startsWith("text-")) return;
+    expect(checkBoth()).toEqual([65, 65]);
+    if (!name.startsWith("text-") && !(name in CLIENT_FIELDS)) return;
     const config = path.join(cwd, "conformance.config.mjs");
-    writeFileSync(config, completeRows(readFileSync(config, "utf8")));
+    const withIds = readFileSync(config, "utf8").replace("// constants:", "constants:");
+    writeFileSync(config, completeRows(withIds, CLIENT_FIELDS[name]));
     expect(checkBoth()).toEqual([0, 1]);
   },
 );

@@ -18,22 +18,21 @@ export const listLogs = async (log: string): Promise<readonly string[]> => {
   const files = isDirectory
     ? globSync(LOG_NAMES, { cwd: log, followSymbolicLinks: false }).map((name) => path.join(log, name))
     : [log];
-  const logs: string[] = [];
-  let hasTrace = false;
+  const [logs, traces]: [string[], string[]] = [[], []];
   for (const file of files.toSorted())
     await scanLog(file, ([first]) => {
       if (first === undefined) return true;
-      if (isTrace(first)) hasTrace = true;
-      else logs.push(file);
+      (isTrace(first) ? traces : logs).push(file);
       return false;
     });
   if (logs.length > 0) return logs;
-  const [message, repair] = hasTrace
-    ? ["this is already a trace, so it needs no patterns", "Run init without --log, and then check it."]
-    : [
-        isDirectory ? "the directory has no log" : "the log is empty",
-        "Pass a log in which the program takes some steps.",
-      ];
+  const [message, repair] =
+    traces.length > 0
+      ? ["this is already a trace, so it needs no patterns", "Run init without --log, and then check it."]
+      : [
+          isDirectory ? "the directory has no log" : "the log is empty",
+          "Pass a log in which the program takes some steps.",
+        ];
   throw commandError({ code: "USE044", file: log, message, repair });
 };
 

@@ -191,7 +191,7 @@ describe("a choice that the driver does not report", () => {
   it.each([
     [1, false],
     [2, true],
-  ])("is no difference if the secret is %d", async (secret, mayPeek) => {
+  ])("is no difference if the secret is %d", (secret, mayPeek) => {
     const driver = driverFor(secret, mayPeek);
     expect(test(driver)).toMatchObject({
       verdict: "inconclusive",

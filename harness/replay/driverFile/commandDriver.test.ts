@@ -303,12 +303,14 @@ describe("a driver that runs as a separate process", () => {
     if (!loaded.ok) throw new Error("the driver failed to load");
     const graph = counterGraph();
     const result = await driveAndStop(loaded.value, () =>
-      loaded.value.use({ actions: new Set() }, async (driver) => ({
-        whole: replayWith(
-          { graph, cover: coverGraph(graph), commandFor: (pathText) => pathText ?? "all" },
-          driver,
-        ),
-      })),
+      loaded.value.use({ actions: new Set() }, (driver) =>
+        Promise.resolve({
+          whole: replayWith(
+            { graph, cover: coverGraph(graph), commandFor: (pathText) => pathText ?? "all" },
+            driver,
+          ),
+        }),
+      ),
     );
     if (!result.ok) throw new Error("no report");
     expect(result.value.whole.failures[0]).toMatchObject({ passesAlone: true, command: "all" });

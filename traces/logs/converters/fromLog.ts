@@ -1,3 +1,4 @@
+import escapeStringRegexp from "escape-string-regexp";
 import { countKeys } from "../../format/jsonOutline.ts";
 import { endOfValue, isObject, scanJson } from "../../format/jsonValue.ts";
 import { takeEntryNotes, type EntryNote } from "../../histories/entryNotes.ts";
@@ -211,7 +212,7 @@ const countKeysAtMost = (text: string): number => {
 const QUOTE = 0x22;
 
 const isAmbiguous = (name: string, text: string): boolean => {
-  const pattern = new RegExp(`${JSON.stringify(name).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")}\\s*:\\s*`, "g");
+  const pattern = new RegExp(`${escapeStringRegexp(JSON.stringify(name))}\\s*:\\s*`, "g");
   const values = [...text.matchAll(pattern)].map(({ 0: match, index }) => {
     const start = index + match.length;
     const end = endOfValue(text, start);

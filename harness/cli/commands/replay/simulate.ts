@@ -39,7 +39,6 @@ export const createSimulationRequest = (
 
 interface DriverSimulation
   extends SimulationTest, Pick<FindingsContext, "save">, Pick<SimulationResult, "acknowledge"> {
-  readonly mutant?: string;
   /** Formats a `replay` command for the same model and driver. */
   readonly commandFor: (flags: Flags) => string;
 }
@@ -48,7 +47,7 @@ interface DriverSimulation
 export const simulateDriver = async (
   { spec, session, driver }: DriverUnderTest & { readonly session: Session },
   request: SimulationRequest,
-  { mutant, save, commandFor, acknowledge, ...test }: DriverSimulation,
+  { save, commandFor, acknowledge, ...test }: DriverSimulation,
 ): Promise<SimulationResult> => {
   const startTime = performance.now();
   const outcome = await withSimulator(spec, session, request, (generator) =>
@@ -86,7 +85,6 @@ export const replaySimulated = async (job: ReplayJob): Promise<CommandResult> =>
   const { spec, session, options, blobRequest, project } = job;
   const request = { ...createSimulationRequest(options, session), shard: blobRequest?.shard };
   const simulation = await simulateDriver(job, request, {
-    mutant: options.mutant,
     negative: options.negative,
     acknowledge: project.acknowledge,
     save: (path) => savePath(path, job),

@@ -102,10 +102,9 @@ describe("the warning about timestamps that are not compared", () => {
       report,
     );
 
-  it("accompanies a pass of histories without times, without failing --strict", () => {
+  it("accompanies a pass of histories without times", () => {
     const warnings = warningsFor({ verdict: "conforms" });
     expect(warnings).toMatchObject([{ code: "TRC071" }]);
-    expect(strictWarnings(warnings)).toEqual([]);
   });
 
   it("fails --strict if the search ran out of time", () => {

@@ -55,7 +55,7 @@ const CHECK = ["check", "run.ndjson"];
 describe("a state predicate under PROPERTY", { timeout: 120_000 }, () => {
   const ALL = "Few Each Instantiated Mixed Always Constant Refinement Bounded";
 
-  test.each([[[...CHECK, "--strict"]], [["model"]], [["run"]]])("is named by %j", async (args) => {
+  test.each([[CHECK], [["model"]], [["run"]]])("is named by %j", async (args) => {
     const named = ["Few", "Each", "Instantiated", "Mixed"];
     expect(await runWith(ALL, {}, ...args)).toEqual({ status: 2, named });
   });

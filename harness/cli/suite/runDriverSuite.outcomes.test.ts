@@ -28,7 +28,7 @@ const createDriver = (next: (n: number, action: string) => number | null) => ({
   initial: () => ({ n: 0 }),
   perform: ({ n }: { n: number }, { action }: { action: string }) => {
     const after = next(n, action);
-    return after === null ? "it does not want to" : { n: after };
+    return after === null ? "it does not want to" : { world: { n: after } };
   },
   project: (world: object) => world,
   load: (state: object) => state,

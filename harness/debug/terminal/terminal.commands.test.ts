@@ -54,11 +54,11 @@ test("the help text has one line per command", () => {
   expect(formatDebuggerHelp()).toHaveLength(17);
 });
 
-test("a variable named logs is printed, and the command then needs a colon", () => {
+test("a variable with the name of a command is printed with print", () => {
   const names = new Set(["logs"]);
-  expect(["logs", ":logs", "events"].map((line) => parseCommand(line, names)[0])).toEqual([
-    "print",
+  expect(["logs", "print logs", "logs[1]"].map((line) => parseCommand(line, names)[0])).toEqual([
     "logs",
-    "events",
+    "print",
+    "print",
   ]);
 });

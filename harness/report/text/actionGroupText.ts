@@ -82,7 +82,7 @@ const formatDebugCommand = ({ subject }: Case): string | undefined => {
   if (subject?.kind !== "trace" || subject.command === null) return undefined;
   const { file, files } = subject.trace;
   return files === undefined && isRegularFile(file)
-    ? `  debug: ${subject.command.replace(" check --verbose", " debug")}`
+    ? `  debug: ${subject.command.replace(/ check(.*?) --verbose/, " debug$1")}`
     : `  show the states: ${subject.command}`;
 };
 

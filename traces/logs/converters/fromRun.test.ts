@@ -125,7 +125,7 @@ describe("readRunLogs", () => {
   test("reports an error if there are no events, unless fromRun also returns a timeline", async () => {
     const file = writeLog("a.log", "takes 1");
     expect(await read([file], { fromRun: () => [] })).toMatchObject({ problems: [{ code: "CFG074" }] });
-    expect(await read([file], { fromRun: () => ({ events: [], story: [] }) })).toEqual({
+    expect(await read([file], { fromRun: () => ({ events: [], timeline: [] }) })).toEqual({
       ok: true,
       value: { traces: [], story: [] },
     });

@@ -31,7 +31,6 @@ const createDriver = (next: (n: number, action: string) => number | null) => ({
     return after === null ? "it does not want to" : { world: { n: after } };
   },
   project: (world: object) => world,
-  load: (state: object) => state,
 });
 
 const correctNext = (n: number, action: string): number | null =>
@@ -139,7 +138,11 @@ describe("a generated suite", () => {
     expect(failedTests(wrongInitialState)).toEqual([INITIAL_STATE_TEST]);
     expect(wrongInitialState[INITIAL_STATE_TEST]).toContain("n: the spec expects 0");
     const deviation = { id: "D", reason: "r", where: "w", matches: () => false };
-    const unusedDeviation = await runTests({ ...createDriver(correctNext), deviations: [deviation] });
+    const unusedDeviation = await runTests({
+      ...createDriver(correctNext),
+      load: (state: object) => state,
+      deviations: [deviation],
+    });
     expect(failedTests(unusedDeviation)).toEqual([DEVIATIONS_TEST]);
     expect(unusedDeviation[DEVIATIONS_TEST]).toContain("D (w) no longer occurs");
   });

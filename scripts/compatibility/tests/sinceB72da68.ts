@@ -87,7 +87,13 @@ export const SINCE_B72DA68: Cases = {
   },
   "inner and outer names of actions": {
     cwd: "project/gate",
-    run: "tla replay --json && tla replay --driver outer.mjs --json",
+    run: `sed 's/, "actionNames": "inner"//' conformance.config.json > unnamed.json && tla replay --config unnamed.json --json`,
+    upgrade: {
+      step: "A driver needs `actionNames` if the spec has two namings",
+      exit: 65,
+      out: /DRV011/,
+      run: "sed s/inner/outer/g conformance.config.json > outer.json && tla replay --json && tla replay --config outer.json --json",
+    },
     json: { "0.actions.Move.covered": 8, "1.actions": { Open: { covered: 4 }, Close: { covered: 4 } } },
   },
   "--simulate saves a failure, and run repeats it": {

@@ -152,10 +152,13 @@ const STORED_SINCE_188175E: Cases = {
   },
 };
 
+/** The upgrade step for the config file next to the stored paths. */
+const NAME_ACTIONS = `echo '{ "spec": "Gate.tla", "cfg": "Gate.cfg", "driver": "inner.mjs", "actionNames": "inner" }' > conformance.config.json`;
+
 const STORED_SINCE_B72DA68: Cases = {
   "a saved failure": {
     cwd: "gate",
-    run: "GATE=broken tla replay --path regressions/*.path.json --json; tla run --json",
+    run: `${NAME_ACTIONS}; GATE=broken tla replay --path regressions/*.path.json --json; tla run --json`,
     json: {
       "0.failures.0.why.0": { kind: "state", path: "passed", expected: "3", logged: "2" },
       "1.targets.0.regressions": [{ verdict: "conforms" }],
@@ -163,7 +166,7 @@ const STORED_SINCE_B72DA68: Cases = {
   },
   "a saved counterexample": {
     cwd: "gate",
-    run: "tla replay --path saved/*/*.path.json --json",
+    run: `${NAME_ACTIONS}; tla replay --path saved/*/*.path.json --json`,
     exit: 1,
     json: { "violation.outcome": "reproduced" },
   },

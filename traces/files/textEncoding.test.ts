@@ -105,3 +105,28 @@ test("UTF-16 that ends within a character is refused", () => {
 test.each(["10%\r100%\nnext\n", "a\r", "SQLite\0\r\0", "\x01\0\x02\0\0\0"])("passes %j through", (text) => {
   expect(normalizeText(Buffer.from(text)).toString()).toBe(text);
 });
+
+test("UTF-16 to which lines were appended in a single-byte encoding is refused", () => {
+  const lines = fc.array(fc.stringMatching(/^[ -~]{0,20}$/), { minLength: 1, maxLength: 4 });
+  fc.assert(
+    fc.property(lines, (appended) => {
+      const parts = [Buffer.from("\ufeffa\r\n", "utf16le"), Buffer.from(`${appended.join("\r\n")}\r\n`)];
+      expect(() => normalizeText(Buffer.concat(parts))).toThrow("marked as UTF-16");
+    }),
+  );
+});
+
+test("whether carriage returns are refused does not depend on the chunks", () => {
+  const chunks = fc.array(fc.stringMatching(/^[a\r\n]{0,5}$/));
+  fc.assert(
+    fc.property(chunks, (texts) => {
+      const normalizer = createTextNormalizer();
+      const read = () => {
+        for (const text of texts) normalizer.push(Buffer.from(text));
+        normalizer.end();
+      };
+      if (/^[^\n]*\r[^\n]+$/.test(texts.join(""))) expect(read).toThrow("carriage returns");
+      else expect(read).not.toThrow();
+    }),
+  );
+});

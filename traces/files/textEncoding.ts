@@ -2,6 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { getBOMEncoding } from "@exodus/bytes/encoding-lite.js";
 import { excerpt } from "../format/jsonValue.ts";
 import { UnreadableInput } from "./unreadableInput.ts";
+import { MAX_LINE_BYTES } from "./lineSplitter.ts";
 
 /**
  * Turns a file into the UTF-8 that all readers expect. A byte order mark names the encoding, and is removed. Without
@@ -19,7 +20,7 @@ export interface TextNormalizer {
 export const createTextNormalizer = (): TextNormalizer => {
   let decode: Decoder | undefined;
   let start: Buffer = EMPTY;
-  let isFirstLine = true;
+  const checkLineEnds = createLineEndCheck();
   const convert = (chunk: Buffer, isLast: boolean): Buffer => {
     let bytes = chunk;
     if (decode === undefined) {
@@ -35,8 +36,7 @@ export const createTextNormalizer = (): TextNormalizer => {
       [bytes, start] = [encoding === "utf-8" ? start.subarray(3) : start, EMPTY];
     }
     const text = decode(bytes, isLast);
-    if (isFirstLine) refuseCarriageReturns(text);
-    isFirstLine &&= !text.includes("\n");
+    checkLineEnds(text, isLast);
     return text;
   };
   return { push: (chunk) => convert(chunk, false), end: () => convert(EMPTY, true) };
@@ -68,17 +68,26 @@ const createDecoder = (encoding: string): Decoder => {
   // Replacing invalid characters could make two different values equal.
   const decoder = new TextDecoder(encoding, { fatal: true });
   return (bytes, isLast) => {
+    let text: string;
     try {
-      return Buffer.from(decoder.decode(bytes, { stream: !isLast }));
+      text = decoder.decode(bytes, { stream: !isLast });
     } catch {
-      throw new UnreadableInput(
-        "TRC013",
-        "the text is marked as UTF-16, but has an incomplete character",
-        "Convert it, which also prints the position: iconv -f UTF-16 -t UTF-8 OLD > NEW",
-      );
+      throw invalidUtf16("an incomplete character");
     }
+    if (text.includes(SINGLE_BYTE_LINE_END)) throw invalidUtf16("lines in a single-byte encoding");
+    return Buffer.from(text);
   };
 };
+
+/** Read as UTF-16LE, the bytes of CRLF are this code point, which Unicode has not assigned. */
+const SINGLE_BYTE_LINE_END = "\u0a0d";
+
+const invalidUtf16 = (fault: string): UnreadableInput =>
+  new UnreadableInput(
+    "TRC013",
+    `the text is marked as UTF-16, but has ${fault}`,
+    "Write the whole file in one encoding. In Windows PowerShell, > writes UTF-16, and Add-Content does not.",
+  );
 
 // Two kinds of text are valid UTF-8, but would be misread without an error.
 
@@ -95,17 +104,22 @@ const refuseUnmarkedUtf16 = (start: Buffer): void => {
   );
 };
 
-/** The whole file would be one line. A newline may still follow the last byte, or a progress bar in the first line. */
-const refuseCarriageReturns = (text: Buffer): void => {
-  const index = text.indexOf("\r");
-  if (index < 0 || index === text.length - 1 || text.subarray(0, index + 32 * 1024).includes("\n")) return;
-  // A binary file is no text at all.
-  if (text.includes("\0")) return;
-  throw new UnreadableInput(
-    "TRC013",
-    "expected lines that end in a newline, found only carriage returns",
-    "Convert it: tr '\\r' '\\n' < OLD > NEW",
-  );
+/** Refuses a file that would be one line. A first line with a progress bar has a newline in the end, and is not refused. */
+const createLineEndCheck = (): ((text: Buffer, isLast: boolean) => void) => {
+  let [length, firstReturn, isSettled] = [0, Infinity, false];
+  return (text, isLast) => {
+    // A binary file is no text at all.
+    isSettled ||= text.includes("\n") || text.includes("\0");
+    if (isSettled) return;
+    if (text.includes("\r")) firstReturn = Math.min(firstReturn, length + text.indexOf("\r"));
+    length += text.length;
+    if (firstReturn < length - 1 && (isLast || length > MAX_LINE_BYTES))
+      throw new UnreadableInput(
+        "TRC013",
+        "expected lines that end in a newline, found only carriage returns",
+        "Convert it: tr '\\r' '\\n' < OLD > NEW",
+      );
+  };
 };
 
 /** The first invalid UTF-8 sequence in a text. */

@@ -56,7 +56,7 @@ export const TRACE_CODES = {
   TRC013: code(
     "not UTF-8",
     "the file has bytes that are not lines of UTF-8, or of UTF-16 with a byte order mark: a legacy code page, compression other than gzip and zstd, or NUL bytes left by a crash",
-    "Save the file as uncompressed UTF-8. From Windows-1252: iconv -f WINDOWS-1252 -t UTF-8 OLD > NEW.",
+    "If the input is an archive, or compressed with a tool such as xz, extract it. If it is Windows-1252 text: iconv -f WINDOWS-1252 -t UTF-8 OLD > NEW.",
   ),
   TRC014: code("line too long", "a line is longer than the limit (8 MiB)", "Log only what changed (#at)."),
   TRC015: code(

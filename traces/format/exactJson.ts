@@ -19,6 +19,21 @@ export const parseExactJson = (
     ? parseWithNumerals(text, (numeral) => (isRounded(numeral) ? readNumeral(numeral) : Number(numeral)))
     : parseJson(text);
 
+/** Parses JSON for a converter. An event needs a large integer as a bigint, even if a number holds it, as for `1e18`. */
+export const parseRecordJson = (text: string): unknown =>
+  MANY_DIGITS.test(text) || LARGE_OR_TINY_NUMBER.test(text)
+    ? parseWithNumerals(text, readRecordNumeral)
+    : parseJson(text);
+
+const LARGE_OR_TINY_NUMBER = /\d[eE](?:\+?|-\d\d)\d+\s*(?:[,}\]]|$)/;
+
+const readRecordNumeral = (numeral: string): bigint | number => {
+  const number = Number(numeral);
+  return Math.abs(number) > Number.MAX_SAFE_INTEGER || isRounded(numeral)
+    ? toBigIntOrNumber(numeral)
+    : number;
+};
+
 /** A fraction that is too small for a number becomes the smallest one, because it must not pass for a logged 0. */
 export const toBigIntOrNumber = (numeral: string): bigint | number => {
   if (/^-?\d+$/.test(numeral) && numeral.length <= MAX_DIGITS) return BigInt(numeral);

@@ -50,6 +50,7 @@ import {
 } from "./readerWarnings.ts";
 import { initCommandFor } from "../format/initCommand.ts";
 import { quoteSource } from "../format/sourceLine.ts";
+import { BIGINT_FIX } from "./converters/callUserFunction.ts";
 
 export interface ReaderOptions {
   /** The name of the log, which is that of its newest file. */
@@ -526,7 +527,7 @@ export class LogReader {
       code: "CFG073",
       ...location,
       message: `cannot convert a record to an event: ${reason}`,
-      repair: tracksPendingOperations(this.#earlier) ? undefined : repair,
+      repair: tracksPendingOperations(this.#earlier) || reason.includes(BIGINT_FIX) ? undefined : repair,
     };
   }
 }

@@ -1,6 +1,6 @@
 import { parseEdnLine, isEdnMapAt } from "../histories/edn.ts";
 import { endOfString, endOfValue, isObject, splitAtStrings } from "../format/jsonValue.ts";
-import { parseExactJson } from "../format/exactJson.ts";
+import { parseRecordJson } from "../format/exactJson.ts";
 import type { RecordFacts } from "../format/trace.ts";
 import type { PrintedTime } from "./times/printedTime.ts";
 
@@ -240,7 +240,7 @@ const parseRecordsAt = (
       return { ...asText({ parseError: end.message }), isUnterminated };
     }
     const json = text.slice(start, end);
-    records.push({ line: startLine, value: parseExactJson(json), text: json });
+    records.push({ line: startLine, value: parseRecordJson(json), text: json });
     const next = endOfMatch(OBJECT_END, text, end);
     if (next === undefined) return asText({ parts: records.map(({ value }) => value) });
     if (text.charAt(next - 1) === "\n" || next === text.length) return { records, end: next };
@@ -280,7 +280,7 @@ export const tryParseJson = (text: string): { readonly value: unknown } | undefi
   // A failed JSON.parse costs far more than checking both ends first.
   if (!VALUE_START.test(text) || !(text.endsWith("}") || VALUE_END.test(text.slice(-8)))) return undefined;
   try {
-    return { value: parseExactJson(text) };
+    return { value: parseRecordJson(text) };
   } catch {
     const sanitized = splitAtStrings(text)
       .map((part, index) => (index % 2 === 0 ? part.replace(NON_FINITE, "null") : part))

@@ -1,5 +1,5 @@
 import { isObject } from "../format/jsonValue.ts";
-import { parseExactJson } from "../format/exactJson.ts";
+import { parseRecordJson } from "../format/exactJson.ts";
 
 // The kind of a record is its message with `*` in place of ids and numbers. A kind is also a pattern that matches
 // the message, so an error can suggest it for `maySkip`. It may have any word of the record, so only a failure may
@@ -60,7 +60,7 @@ export const findEmbeddedJson = (text: string): readonly [prefix: string, json: 
   const start = text.indexOf('{"');
   if (start < 0 || !text.trimEnd().endsWith("}")) return undefined;
   try {
-    return [text.slice(0, start), parseExactJson(text.slice(start))];
+    return [text.slice(0, start), parseRecordJson(text.slice(start))];
   } catch {
     return undefined;
   }

@@ -29,8 +29,11 @@ export const callUserFunction = <Parameters extends readonly unknown[], Returned
 /** These errors have no code. */
 const withBigIntFix = (error: Error): string =>
   error instanceof TypeError && /\bBigInt\b/.test(error.message)
-    ? `${error.message}. An integer from 2^53 on arrives as a bigint: convert a time with Number(ts) / 1e6, and otherwise return it as it is, or use String(id) or BigInt(x)`
+    ? `${error.message}. ${BIGINT_FIX}`
     : error.message;
+
+export const BIGINT_FIX =
+  "An integer from 2^53 on arrives as a bigint: convert a time with Number(ts) / 1e6, and otherwise return it as it is, or use String(id) or BigInt(x)";
 
 /**
  * Explains that the function must be synchronous. A rejected promise exposes its error synchronously only

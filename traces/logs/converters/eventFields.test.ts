@@ -111,7 +111,7 @@ test.each<readonly [RegExp, Converter]>([
   [/CFG073:1 .*arrives as a bigint/, ({ id }) => withValue(id % 16)],
   [/CFG073:1 .*Number\(ts\)/, ({ start, end }) => ({ ...withValue(end - start), at: end / 1e6 })],
   [/TRC048:1 v is \d+, a rounded number/, ({ id }) => withValue(round(id) * 2)],
-  [/CFG073:1 .*order has a number beyond/, ({ id }) => ({ action: "A", order: round(id) * 2 })],
+  [/CFG073:1 .*order is rounded/, ({ id }) => ({ action: "A", order: round(id) * 2 })],
   [/TRC048:1 v.0 is null/, () => withValue([null])],
   [/TRC048:1 v is NaN/, () => withValue(NaN)],
   [/TRC048:1 v is an object \(Promise\)/, () => withValue(Promise.resolve(1))],
@@ -128,6 +128,24 @@ test.each<readonly [RegExp, Converter]>([
 ])("refuses with %s", async (problem, fromLog) => {
   expect(problemOf(await read(RECORD, fromLog))).toMatch(problem);
 });
+
+test("an integer beyond 2^53 is the same value however a record writes it", () =>
+  fc.assert(
+    fc.asyncProperty(
+      fc.integer({ min: 1, max: 99 }),
+      fc.integer({ min: 16, max: 40 }),
+      async (digits, zeros) => {
+        const plain = `${digits}${"0".repeat(zeros)}`;
+        const forms = [plain, `${plain}.0`, `${digits}e${zeros}`, `${digits}.0E+${zeros} `];
+        const trace = await read(forms.map((id) => `{"id":${id}}\n`).join(""), ({ id }: Fields) =>
+          withValue(id),
+        );
+        expect(eventsOf(trace).map(({ args }) => args?.["v"])).toEqual(
+          forms.map(() => ({ "#bigint": plain })),
+        );
+      },
+    ),
+  ));
 
 describe("operations that are nanoseconds apart", () => {
   const LOG = `${RECORD}\n{"id":2,"start":1766420000000000003,"end":1766420000000000004}\n`;
@@ -159,6 +177,24 @@ describe("operations that are nanoseconds apart", () => {
     });
     expect(problemOf(await read(LOG, fromLog))).toMatch(/^TRC038:1/);
   });
+
+  test("are sorted exactly or refused, whatever the unit of their order", () =>
+    fc.assert(
+      fc.asyncProperty(
+        fc.bigInt({ min: 2n ** 60n, max: 2n ** 62n }),
+        fc.bigInt({ min: 1n, max: 2000n }),
+        fc.constantFrom(1, 1e3, 1e6, 1e9),
+        async (time, step, divisor) => {
+          const log = `{"id":2,"start":${time + step}}\n{"id":1,"start":${time}}\n`;
+          const trace = await read(log, ({ id, start }: Fields) => ({
+            ...withValue(id),
+            order: round(start) / divisor,
+          }));
+          if (trace.ok) expect(eventsOf(trace).map(({ args }) => args?.["v"])).toEqual([1, 2]);
+          else expect(problemOf(trace)).toMatch(/^CFG073:. .*order is rounded/);
+        },
+      ),
+    ));
 
   test("keep their order in a trace, for any 64-bit times", () =>
     fc.assert(

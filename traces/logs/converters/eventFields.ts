@@ -39,17 +39,25 @@ export const checkEvent = (event: ReturnedEvent, origin: EventOrigin): Result<Lo
   const error = findFieldError(event) ?? findRoundedNumber(event, text);
   if (error !== undefined) return refuse(error);
   const exact = withExactOrder(withNumericTimes(event, text), text);
-  return exact.order !== undefined && [exact.order].flat().some(isBeyondPrecision)
+  return exact.order !== undefined && [exact.order].flat().some((part) => isRoundedKey(part, text))
     ? refuse(ROUNDED_ORDER)
     : success(exact);
 };
 
-const isBeyondPrecision = (value: unknown): boolean =>
-  typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER;
+/** Rounding can make two keys equal, and events with equal keys keep the order of their lines. */
+const isRoundedKey = (part: number | bigint, text: string): boolean =>
+  typeof part === "number" &&
+  (Math.abs(part) > Number.MAX_SAFE_INTEGER ||
+    findSources(part, roundedNumerals(text).filter(isInteger)).some(
+      (source) => formatDecimal(source) !== String(part),
+    ));
+
+const isInteger = (numeral: string): boolean => /^-?\d+$/.test(numeral);
 
 const ROUNDED_ORDER: FieldError = {
-  message: "an event whose order has a number beyond 2^53, which may be rounded",
-  repair: "Return a bigint. Read JSON inside a record with parseExactJson.",
+  message: "an event whose order is rounded, because it comes from an integer beyond 2^53",
+  repair:
+    "Return the bigint itself, without converting its unit. Read JSON inside a record with parseExactJson.",
 };
 
 type FieldError = Pick<Problem, "message" | "repair">;
@@ -240,6 +248,18 @@ const UNITS = [0, -3, -6, -9, 3].map((exponent) => ({
   factor: Number(`1e${exponent}`),
 }));
 
+/** Returns the exact value, in the unit of `value`, of each numeral from which it may have been converted. */
+const findSources = (value: number, numerals: readonly string[]): Decimal[] => {
+  const sources: Decimal[] = [];
+  for (const numeral of numerals) {
+    const number = Number(numeral);
+    const unit = UNITS.find(({ divisor, factor }) => value === number / divisor || value === number * factor);
+    const exact = unit && parseDecimal(numeral);
+    if (unit && exact) sources.push(decimal(exact.digits, exact.exponent + unit.exponent));
+  }
+  return sources;
+};
+
 /**
  * Returns the digits of a time that is a long number of the record, possibly in another unit. Returns null if the
  * time is rounded and its digits are unknown, and undefined if nothing suggests that it is rounded.
@@ -250,13 +270,7 @@ const recoverTime = (
   event: ReturnedEvent,
   text: string,
 ): string | null | undefined => {
-  const candidates: Decimal[] = [];
-  for (const numeral of longNumerals(text)) {
-    const number = Number(numeral);
-    const unit = UNITS.find(({ divisor, factor }) => time === number / divisor || time === number * factor);
-    const exact = unit && parseDecimal(numeral);
-    if (unit && exact) candidates.push(decimal(exact.digits, exact.exponent + unit.exponent));
-  }
+  const candidates = findSources(time, longNumerals(text));
   // If several numbers are rounded to this time, the operation gets the widest interval.
   const chosen = candidates.sort(compareDecimals).at(field === "ended" ? -1 : 0);
   if (chosen === undefined)
@@ -272,7 +286,7 @@ const recoverTime = (
 /** Replaces the rounded integers in a sort key with the record's own. */
 const withExactOrder = (event: LogEvent, text: string): LogEvent => {
   if (event.order === undefined || text === "") return event;
-  const integers = longNumerals(text).filter((numeral) => /^-?\d+$/.test(numeral));
+  const integers = longNumerals(text).filter(isInteger);
   if (integers.length === 0) return event;
   const order = [event.order ?? []].flat().map((part) => {
     const [numeral, ...others] = new Set(integers.filter((candidate) => Number(candidate) === part));

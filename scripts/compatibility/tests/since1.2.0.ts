@@ -46,12 +46,16 @@ export const SINCE_1_2_0: Cases = {
     exit: 65,
     json: { "0.errors.0.code": "CFG121", "1.errors.0.code": "CFG095", "2.errors.0.code": "CFG073" },
   },
-  "ids from the events": restingOn(["CFG130"], {
-    run: `tla check ids/alone.log ids/four.log --config ids.json --strict --json &&
+  "ids from the events": restingOn(
+    ["CFG130"],
+    {
+      run: `tla check ids/alone.log ids/four.log --config ids.json --strict --json &&
       tla check ids/minority.log --config ids.json --no-advice --json`,
-    exit: 1,
-    json: { "0.traces": [matches(2), matches(4)], "1.traces": [divergesAt(2)] },
-  }),
+      exit: 1,
+      json: { "0.traces": [matches(2), matches(4)], "1.traces": [divergesAt(2)] },
+    },
+    1,
+  ),
   "init --log for text, with --cfg alone": {
     run: "mkdir new && cp sample.log ../Lock.tla new && cp ../Lock.cfg new/Small.cfg && cd new && tla init --cfg Small.cfg --log sample.log --json",
     json: {

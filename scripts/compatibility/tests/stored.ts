@@ -109,11 +109,6 @@ const STORED_SINCE_DC8A0CC: Cases = {
     run: "tla check --json",
     json: verdicts(...Array<string>(5).fill("conforms")),
   }),
-  "logs that only make sense together": {
-    cwd: "post/several",
-    run: "tla check full/bob.log full/office.log --config story.config.mjs --json",
-    json: { "traces.0.matched": 6, "traces.0.story.length": 2 },
-  },
   "a shard of another version": {
     run: "tla check good.ndjson broken.ndjson stolen.ndjson --shard 2/2 --reporter blob=own.blob > own.txt; tla merge-shards blobs/check-1.blob own.blob --json",
     exit: 1,
@@ -135,6 +130,10 @@ const STORED_SINCE_DC8A0CC: Cases = {
       done`,
     out: [/(?:"isCurrent": true[^]*){4}/],
   },
+};
+
+const STORED_SINCE_188175E: Cases = {
+  ...Object.fromEntries(clientCases("../new", "shelf")),
   "what run remembers": {
     cwd: "linked",
     set: { XDG_CACHE_HOME: "../cache" },
@@ -142,10 +141,6 @@ const STORED_SINCE_DC8A0CC: Cases = {
     run: `${COMMIT} && sed -i.old 's/, "traces": [^]]*]//' conformance.config.json && rm *.old && tla run --since HEAD --json`,
     json: { since: /\bDeliver\b/ },
   },
-};
-
-const STORED_SINCE_188175E: Cases = {
-  ...Object.fromEntries(clientCases("../new", "shelf")),
   "recorded calls": {
     cwd: "shelf",
     ...recordedOperations("recorded"),

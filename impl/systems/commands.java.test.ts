@@ -65,7 +65,7 @@ describe("the election project", () => {
 
   test("passes long random walks through the state graph of two electors", { tags: "nightly" }, () => {
     const cfg = "spec/election/two-servers.cfg";
-    const result = run("replay", "--cfg", cfg, "--random", "120", "--depth", "60", "--json");
+    const result = run("replay", "--cfg", cfg, "--simulate", "120", "--depth", "60", "--json");
     expect(result.code).toBe(0);
     expect(JSON.parse(result.out)).toMatchObject({ verdict: "conforms", tests: 120, failures: [] });
   });

@@ -29,6 +29,7 @@ import {
   errorToString,
 } from "../../common/text.ts";
 import type { Problem } from "../../../traces/problem.ts";
+import { userCode } from "../../spec/load/userCode.ts";
 
 /**
  * Parses the command line and runs the command. However the process ends, its exit code reflects the outcome.
@@ -320,8 +321,8 @@ export const uncaughtError = (error: unknown): AbnormalEnd => ({
 });
 
 /**
- * Attributes an abnormal end to user code if any runs in this process. Returns the driver's problem code if
- * there is a driver, CFG060 for a JavaScript or TypeScript config file, and BUG001 otherwise.
+ * Attributes an abnormal end to user code if any runs in this process. Returns CFG060 if `--config` names a
+ * module and `--driver` nothing, the driver's problem code for other user code, and BUG001 otherwise.
  */
 export const abnormalEndProblem = (
   { code, message }: AbnormalEnd,
@@ -339,7 +340,14 @@ export const abnormalEndProblem = (
       message,
       repair: "Make the module export plain data, without waiting for anything.",
     };
-  return { code: "BUG001", message, repair: REPORT_BUG_ADVICE };
+  return userCode.hasRun
+    ? {
+        code,
+        message,
+        repair:
+          "A driver, recorder or config file must clean up whatever it starts, and never exit the process.",
+      }
+    : { code: "BUG001", message, repair: REPORT_BUG_ADVICE };
 };
 
 /**

@@ -16,6 +16,7 @@ import { createDataFileTracker } from "../watch/dataFiles.ts";
 import { findWatchInputs, matchesInput, type WatchInput } from "../watch/inputs.ts";
 import { mayLoadAny } from "../watch/unloadedFiles.ts";
 import { trackLoadedModules } from "../watch/loadedModules.ts";
+import { userCode } from "../../spec/load/userCode.ts";
 
 // `--watch` uses two processes. A supervisor watches the files, and a worker reruns the command, which keeps
 // its modules and its JVM warm. Node never reloads a module, so the worker is restarted if it has executed the user's
@@ -228,7 +229,6 @@ export const repeatCommand = async (options: CommonOptions, run: () => Promise<v
         `note: found no check that loads ${formatFiles(changes)}, so this result may not reflect the change. If the checks use a build or recorded traces, update those.\n`,
       );
     request = await askSupervisor(inputs);
-    const { userCode } = await import("../../spec/load/loadModule.ts");
     if (userCode.hasRun && !mayReloadConfig()) await askSupervisor("restart");
     const { config = (await import("../config/readConfig.ts")).findUsedConfig() } = request;
     if (config !== undefined && !(await reloadConfig(config))) await askSupervisor("restart");

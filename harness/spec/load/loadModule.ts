@@ -8,6 +8,7 @@ import { trustedFiles } from "../../common/searchUpwards.ts";
 import { firstLine, errorToString } from "../../common/text.ts";
 import { awaitUserCode } from "../../tlc/signalWatchdog.ts";
 import { prepareCopy } from "./moduleCopy.ts";
+import { userCode } from "./userCode.ts";
 
 /** Describes the role of a user's JavaScript module, for error messages. */
 export interface ModuleKind {
@@ -125,6 +126,3 @@ const withTimeLimit = async <T>(limitMs: number, loading: Promise<T>): Promise<T
     process.off("beforeExit", stop);
   }
 };
-
-/** Whether this process has executed a module of the user, which may have kept state. */
-export const userCode: { hasRun: boolean } = { hasRun: false };

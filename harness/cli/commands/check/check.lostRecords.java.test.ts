@@ -89,7 +89,12 @@ describe("logs of operations", () => {
         allowedVerdicts.set(lossyDir, isCorrect ? ["inconclusive"] : ["inconclusive", "diverges"]);
       }
       const config = path.join(directory, "conformance.config.mjs");
-      const project = { spec: fixtureFile("Objects.tla"), cfg: fixtureFile("Objects.cfg"), skew: 0 };
+      const project = {
+        spec: fixtureFile("Objects.tla"),
+        cfg: fixtureFile("Objects.cfg"),
+        skew: 0,
+        lateEvents: false,
+      };
       writeFileSync(config, `export default { ...${JSON.stringify(project)}, fromLog: (record) => record };`);
       const options = { config, merge: true, outDir: path.join(directory, "out") };
       const { traces, errors } = (await check([...allowedVerdicts.keys()], options, context))

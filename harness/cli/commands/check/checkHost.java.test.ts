@@ -87,6 +87,7 @@ describe("the host of the test integrations", () => {
     const acknowledge = [
       { code: "TRC075", about: ["known"], reason: "Independent." },
       { code: "TRC071", reason: "Separate clocks." },
+      { code: "CFG112", reason: "The first system is meant." },
     ];
     writeFileSync(file, JSON.stringify({ projects: projects.map((system) => ({ ...system, acknowledge })) }));
     for (const [name, { lines, passes, doubt }] of SCENARIOS) {

@@ -34,7 +34,7 @@ describe("mustReach and mustReject", () => {
       for (const command of ["check", "run"]) {
         for (const shard of ["1/2", "2/2"])
           expect(execute(keys, `${command} --shard ${shard} --out-dir ${command}`)).toMatch(/^exit 0/);
-        const merged = execute(keys, `merge ${command}/shards --verbose`);
+        const merged = execute(keys, `merge-shards ${command}/shards --verbose`);
         expect(merged).toMatch(/^exit 2.*INC062: no conforming run.* reaches Down.*inconclusive/s);
         expect(merged).toContain("Two (b.log), Down (not reached)");
         expect(merged).toContain(

@@ -102,9 +102,9 @@ test("findings must name properties of the spec, which the cfg need not check", 
   expect((await execute(SYSTEM, "check good.ndjson --cfg Low.cfg")).text).toMatch(/^exit 0/u);
 });
 
-test("a pass names the systems of its group that were not checked", { tags: "nightly" }, async () => {
+test("a check does not pass if it leaves out systems of its group", { tags: "nightly" }, async () => {
   const projects = ["counter/a", "counter/b"].map((name) => ({ ...SYSTEM, name }));
-  expect((await execute({ projects }, "check good.ndjson")).text).toMatch(/^exit 0.*CFG112.*not counter.b/su);
+  expect((await execute({ projects }, "check good.ndjson")).text).toMatch(/^exit 2.*CFG112.*not counter.b/su);
   expect((await execute({ projects }, "check good.ndjson --project counter/a")).text).not.toContain("CFG112");
   const config = { projects };
   expect((await execute(config, "check --follow -", traceOf("Up"))).text).toMatch(/^exit 2.*CFG112/su);

@@ -4,7 +4,7 @@ import { inflateRawSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import type { RunReport } from "../../../report/report.ts";
-import { callCommand } from "../../fixtures/callCommand.ts";
+import { callCommand, spawnCommand } from "../../fixtures/callCommand.ts";
 
 const root = directoryForSuite();
 
@@ -285,22 +285,25 @@ describe("what run compares with the code, in detail", { tags: "nightly" }, () =
   it.each([
     ["when it is loaded", `process.exit(3);\n${DRIVER}`],
     ["in a step", DRIVER.replace("{ action }) => {", "{ action }) => { process.exit(3);")],
-  ])("only doubts a driver that exits %s", async (_, driver) => {
+  ])("names a driver that exits %s", async (_, driver) => {
     const config = { ...TANK, cfg: "Small.cfg", models: SLOW, traces: ["short.ndjson"] };
-    const { status, stdout } = await project(config, { "driver.mjs": driver }).run("run");
-    expect([status, stdout]).toEqual([2, expect.stringMatching(/CFG140.*exited with code 3/)]);
+    const { status, stdout, stderr } = await spawnCommand(
+      ["run"],
+      project(config, { "driver.mjs": driver }).cwd,
+    );
+    expect([status, stdout + stderr]).toEqual([65, expect.stringContaining("DRV006")]);
   });
 
-  it("does not fail on a mutant that cannot start in that test", async () => {
+  it("only doubts a mutant that cannot start in that test", async () => {
     const config = {
       ...TANK,
       cfg: "Small.cfg",
       models: SLOW,
       mutants: { unknown: "only the recorder has it" },
     };
-    const { status, target } = await project(config).run("run");
+    const { status, target, stdout } = await project(config).run("run");
     expect(target?.replays).toMatchObject([{ name: "Small", verdict: "conforms" }]);
-    expect(status).toBe(0);
+    expect([status, stdout]).toEqual([2, expect.stringMatching(/CFG140.*not detected: unknown/)]);
   });
 
   it("doubts a driver whose cfg is too large for that, also in shards", async () => {

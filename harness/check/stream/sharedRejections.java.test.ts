@@ -245,7 +245,14 @@ Next == Set \/ Use`;
     { tags: "nightly" },
     async () => {
       const otherLog = '{"run":"lease-0","action":"Use","args":{"c":1}}\n{"run":"lea\n';
-      const { traces } = await validateBothWays({ seed: 5, variations: ["none"] }, otherLog);
+      const { traces } = await validateBothWays(
+        {
+          seed: 5,
+          variations: ["none"],
+          declarations: { fromLog: toConverter(fromLog, { lateEvents: false }) },
+        },
+        otherLog,
+      );
       // Only the line above the loss is known to precede it.
       const blamed = traces.flatMap(({ divergence }) => divergence ?? []);
       expect(blamed.map(({ file = "", line }) => [path.basename(file), line])).toEqual([["other.log", 1]]);

@@ -135,10 +135,12 @@ describe("a Quint spec", () => {
     withTempDir(async (outDir) => {
       const picks = path.join(outDir, "picks.qnt");
       writeFileSync(picks, PICKS_SPEC);
+      const config = path.join(outDir, "conformance.config.json");
+      writeFileSync(config, JSON.stringify({ spec: "picks.qnt", actionNames: "inner" }));
       const verdictOf = async (name: string, source: string) => {
         const driver = path.join(outDir, `${name}.mjs`);
         writeFileSync(driver, source);
-        return (await replay({ spec: picks, driver, outDir, ...mode })).verdict;
+        return (await replay({ config, driver, outDir, ...mode })).verdict;
       };
       const choosing = PICKS_DRIVER.replace("slot: k,", "slot: 1,");
       expect({

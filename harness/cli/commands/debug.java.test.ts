@@ -88,9 +88,8 @@ Init == n = 0
 Up == n' = n + 1
 Down == n > 0 /\\ n' = n - 1
 Next == Up \\/ Down
-Zero == n = 0
 ====`,
-      "Up.cfg": "INIT Init NEXT Next INVARIANT Zero",
+      "Up.cfg": "INIT Init NEXT Next",
       "up.mjs": `export default {
         initial: () => 0,
         perform: (n, { action }) => (action === "Up" ? { world: 2 * n + 1 } : "stuck"),

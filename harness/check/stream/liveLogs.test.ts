@@ -270,7 +270,8 @@ test("rejects compression formats other than gzip and zstd", async () => {
   expect(await readNewLines()).toMatch(/is a \.xz file/);
 });
 
-test.each(REFUSED_ENCODINGS)(
+// A growing line with carriage returns may be a progress bar, whose newline is still to come.
+test.each(REFUSED_ENCODINGS.filter(([cause]) => !cause.includes("carriage")))(
   "reports text that is appended later, with the cause: %s",
   async (cause, encode) => {
     appendLines("app.log");

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { PREMATURE_EXIT, uncaughtError, abnormalEndProblem, errorToProblem } from "./program.ts";
+import { userCode } from "../../spec/load/userCode.ts";
 
 test("attributes a premature exit or an uncaught error to the user's driver or config file", () => {
   expect(abnormalEndProblem(PREMATURE_EXIT, { driver: "d.mjs", config: "c.js" })).toMatchObject({
@@ -15,7 +16,13 @@ test("attributes a premature exit or an uncaught error to the user's driver or c
     code: "CFG060",
     file: "c.ts",
   });
-  expect(abnormalEndProblem(PREMATURE_EXIT, { config: "c.json" }).code).toBe("BUG001");
+  const { hasRun } = userCode;
+  const codes = [false, true].map((isLoaded) => {
+    userCode.hasRun = isLoaded;
+    return abnormalEndProblem(PREMATURE_EXIT, { config: "c.json" }).code;
+  });
+  userCode.hasRun = hasRun;
+  expect(codes).toEqual(["BUG001", "DRV006"]);
   expect(abnormalEndProblem(uncaughtError(3), {}).message).toContain("3");
 });
 

@@ -325,7 +325,8 @@ def test_next_test_replaces_a_dead_host(project: pytest.Pytester) -> None:
         """
     )
     result = project.runpytest_subprocess("-rpfE")
-    # If Node is started by a launcher, the host may outlive it and still answer the first test.
+    # If Node is started by a launcher, the host may outlive it and still answer the
+    # first test.
     assert outcomes(result)["host[False]"] == "PASSED"
 
 

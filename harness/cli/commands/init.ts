@@ -35,7 +35,7 @@ import {
   type NewProject,
   type ProjectModel,
 } from "../init/projectFiles.ts";
-import { propose, PROPOSED_CONFIG_FILE, type ProposalReport } from "../init/proposal/proposal.ts";
+import { propose, PROPOSED_CONFIG_FILE, type ProposalReport } from "../propose/init/proposal.ts";
 import { detectLanguage } from "../init/detectProject.ts";
 import { emitGraph } from "./replay/emit.ts";
 import { DEFAULT_OUT_DIR, removeRunDir } from "../session/runDirectory.ts";

@@ -15,7 +15,7 @@ import {
   valueAtEdge,
   type Candidate,
   type Evidence,
-} from "./rowCandidates.ts";
+} from "../../../harness/cli/propose/rowCandidates.ts";
 import { findUnmatched } from "./unmatchedText.ts";
 
 type Row = readonly [pattern: string, action: string | null];

@@ -3,7 +3,7 @@
 import { excerpt, jsonText } from "../../format/jsonValue.ts";
 import { withoutHeader } from "./lineHeader.ts";
 import type { TextMatch } from "./matchPattern.ts";
-import { patternOf, tokenize } from "./lineTokens.ts";
+import { patternOf, tokenize } from "../../../harness/cli/propose/lineTokens.ts";
 import { isDenial } from "./outcomeWords.ts";
 import type { PatternRow } from "./patternTypes.ts";
 import { UNREAD_ZONE } from "../times/timeScanner.ts";

@@ -1,9 +1,9 @@
-import { findValues, type IsDeclared } from "../lineShape.ts";
-import { findEmbeddedJson } from "../recordKinds.ts";
-import { TIMESTAMP } from "../times/timeScanner.ts";
-import { TRAILING_LOGGER, withoutHeader } from "./lineHeader.ts";
-import { escapePattern } from "./parsePattern.ts";
-import { matchesAt, ValueScanner, withoutPunctuation } from "./printedValues.ts";
+import { findValues, type IsDeclared } from "../../../traces/logs/lineShape.ts";
+import { findEmbeddedJson } from "../../../traces/logs/recordKinds.ts";
+import { TIMESTAMP } from "../../../traces/logs/times/timeScanner.ts";
+import { TRAILING_LOGGER, withoutHeader } from "../../../traces/logs/patterns/lineHeader.ts";
+import { escapePattern } from "../../../traces/logs/patterns/parsePattern.ts";
+import { matchesAt, ValueScanner, withoutPunctuation } from "../../../traces/logs/patterns/printedValues.ts";
 
 /** A word, a punctuation mark or a value of a message. */
 export interface Token {

@@ -9,12 +9,12 @@ import {
   withoutUnknownWords,
   type Token,
 } from "./lineTokens.ts";
-import type { TextMatch } from "./matchPattern.ts";
-import { isDenial, isOutcomeField, isOutcomeValue } from "./outcomeWords.ts";
-import { isUnchecked, TIME_TARGET } from "./parsePattern.ts";
-import type { PatternRow } from "./patternTypes.ts";
-import { textsOf } from "./recordText.ts";
-import type { Unmatched } from "./unmatchedText.ts";
+import type { TextMatch } from "../../../traces/logs/patterns/matchPattern.ts";
+import { isDenial, isOutcomeField, isOutcomeValue } from "../../../traces/logs/patterns/outcomeWords.ts";
+import { isUnchecked, TIME_TARGET } from "../../../traces/logs/patterns/parsePattern.ts";
+import type { PatternRow } from "../../../traces/logs/patterns/patternTypes.ts";
+import { textsOf } from "../../../traces/logs/patterns/recordText.ts";
+import type { Unmatched } from "../../../traces/logs/patterns/unmatchedText.ts";
 
 /** What the other lines of the logs show. */
 export interface Evidence {

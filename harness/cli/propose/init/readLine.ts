@@ -7,7 +7,7 @@ import {
   tokenize,
   withoutUnknownWords,
   type Token,
-} from "../../../../traces/logs/patterns/lineTokens.ts";
+} from "../lineTokens.ts";
 import { isOutcomeField } from "../../../../traces/logs/patterns/outcomeWords.ts";
 import { fieldSourcesOf, textsOf } from "../../../../traces/logs/patterns/recordText.ts";
 import { findEmbeddedJson, messageOf } from "../../../../traces/logs/recordKinds.ts";

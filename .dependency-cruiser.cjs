@@ -57,6 +57,14 @@ module.exports = {
       to: { path: "^harness/migrations/" },
     },
     {
+      name: "proposals-decide-nothing",
+      comment:
+        "Inference may propose a declaration, but no verdict may rest on it. Only init, and two commands that have already refused their logs, may import it.",
+      severity: "error",
+      from: { pathNot: "^harness/cli/(propose/|commands/(init|check/check|run/run)\\.ts$)|\\.test\\.ts$" },
+      to: { path: "^harness/cli/propose/" },
+    },
+    {
       name: "cores-are-pure",
       comment:
         "Protocol cores take time and randomness as inputs, and import no packages, Node modules or drivers.",
@@ -81,10 +89,13 @@ module.exports = {
     {
       name: "impl-uses-public-api",
       comment:
-        "Like any user, impl/ may import only the package's exports, by package name. It shares only the syntax of scenarios.",
+        "Like any user, impl/ may import only the package's exports, by package name. It shares only the syntax of scenarios, and the wrappers of log lines.",
       severity: "error",
       from: { path: "^impl/" },
-      to: { path: "^(harness|traces/(?!scenario/)|scripts)", dependencyTypesNot: ["aliased"] },
+      to: {
+        path: "^(harness|traces/(?!scenario/|logs/wrappers\\.ts$)|scripts)",
+        dependencyTypesNot: ["aliased"],
+      },
     },
     {
       name: "impl-is-bottom-layer",

@@ -23,8 +23,10 @@ export interface Problem {
   readonly source?: string;
   /** The suggested fix, in one sentence. */
   readonly repair?: string;
-  /** The config file's `patterns` with the rows that all warnings of a check suggest. Only one of them has it. */
-  readonly patterns?: Readonly<Record<string, string | null>>;
+  /** The keys to paste into the config file, with their whole values. Only the first missing declaration has them. */
+  readonly declarations?: ConfigKeys;
+  /** The declarations that only the user can make. They belong to the same error. */
+  readonly choices?: readonly Choice[];
   /** For a problem that lists variables, actions, arguments or modules: all their names. */
   readonly about?: readonly string[];
   /** For a warning that the config file acknowledges: the reason given there. */
@@ -35,6 +37,14 @@ export interface Problem {
   readonly hint?: true;
   /** For a warning about several input files: all of them. */
   readonly files?: readonly string[];
+}
+
+export type ConfigKeys = Readonly<Record<string, unknown>>;
+
+/** A fact about the system, and the keys that state each answer. */
+export interface Choice {
+  readonly question: string;
+  readonly options: readonly { readonly declarations: ConfigKeys; readonly meaning: string }[];
 }
 
 /**

@@ -188,12 +188,10 @@ export interface TraceReport {
   readonly reason?: string;
   /** If the cause is `doubt`, the code of its warning. */
   readonly doubt?: string;
-  /** If the cause is `silent-bound`, `value-mapping`, `ids` or `doubt`, why the event does not match. */
+  /** If the cause is `silent-bound`, `value-mapping`, `ids`, `doubt` or `error`, why the event does not match. */
   readonly mismatch?: Divergence;
   /** Where the search was when it reached a limit or was interrupted. */
   readonly stuck?: StuckReport;
-  /** What a divergence before a gap assumes, unless the config file declares it. */
-  readonly assumption?: string;
   /** The part of the spec that could not be evaluated, if an evaluation error is the cause. */
   readonly fault?: TraceEvaluationError;
   /**
@@ -278,6 +276,8 @@ export interface PendingObligation {
 /** The obligations that are not met by their deadline, or by the end of a complete run. */
 export interface UnmetObligations {
   readonly by: "deadline" | "end";
+  /** Set if the deadline passes after the last event of the run: the record whose time shows that. */
+  readonly passedAt?: { readonly file: string; readonly line: number };
   readonly obligations: readonly PendingObligation[];
 }
 
@@ -345,6 +345,7 @@ export type InconclusiveCause =
   | "impure-spec"
   | "clock-skew"
   | "live-order"
+  | "error"
   | "missing-times"
   | "open-initial-state"
   | "open-state"

@@ -43,7 +43,8 @@ const OUTCOME_BY_PREFIX: Readonly<Record<string, Outcome>> = {
  * the tool.
  */
 export const outcomeOfProblem = (problem: Problem): Outcome =>
-  OUTCOME_BY_PREFIX[problem.code.slice(0, 3)] ?? "tool";
+  // The unit of times is a fault of the input, although it was first reported as vacuity, and codes are stable.
+  problem.code === "VAC016" ? "input" : (OUTCOME_BY_PREFIX[problem.code.slice(0, 3)] ?? "tool");
 
 /** Returns the worst of several outcomes. An empty list counts as a tool failure. */
 export const worstOutcome = (outcomes: readonly Outcome[]): Outcome =>

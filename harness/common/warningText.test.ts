@@ -57,15 +57,9 @@ test("a doubt about the same row is shown again if its fix differs", () => {
 
 test("the suggested entry names every subject, and the flag each code", () => {
   const rows = Array.from({ length: 30 }, (_, index) => `row ${index}`);
-  const line = warningLines([...rows.map((row) => doubt("a.log", row)), doubt("a.log", "x", "TRC076")]).at(
+  const line = warningLines([...rows.map((row) => doubt("a.log", row)), doubt("a.log", "x", "CFG126")]).at(
     -1,
   );
   expect(line).toContain(`{ "code": "CFG125", "about": ${JSON.stringify(rows)}, "reason": "..." }`);
-  expect(line).toContain("pass --acknowledge CFG125 --acknowledge TRC076,");
-});
-
-test("the suggested table is valid JSON", () => {
-  const patterns = { 'say "{a}"\t': "Say", "\u202e*": null };
-  const lines = warningLines([{ ...doubt("a.log", "say", "CFG123"), patterns }]);
-  expect(JSON.parse(`{${lines.slice(4).join("\n")}}`)).toEqual({ patterns });
+  expect(line).toContain("pass --acknowledge CFG125 --acknowledge CFG126,");
 });

@@ -1,9 +1,8 @@
-import { jsonText } from "../../traces/format/jsonValue.ts";
 import { groupBy } from "../../traces/groupBy.ts";
 import type { Problem } from "../../traces/problem.ts";
-import { acknowledgementOf, isDoubt } from "./doubts.ts";
+import { isDoubt } from "./doubts.ts";
 import { escapeLine, pluralize, problemLines } from "./text.ts";
-import { isAcknowledged, isOnlyCounted } from "./warnings.ts";
+import { acknowledgementOf, isAcknowledged, isOnlyCounted } from "./warnings.ts";
 
 /** Formats a warning on a single line, with its suggested fix or the reason why it is acknowledged. */
 export const warningLine = ({ repair, acknowledged, ...warning }: Problem): string => {
@@ -25,7 +24,6 @@ export const warningLines = (warnings: readonly Problem[], verbose = false): rea
     ...listed.flatMap((warning) =>
       isAcknowledged(warning) ? warningLine(warning) : problemLines("warning", warning),
     ),
-    ...formatPatterns(open),
     ...formatAcknowledgements(open),
     ...(counted.length === 0 ? [] : [`${pluralize(counted.length, "warning")} acknowledged: ${codes}`]),
   ];
@@ -49,23 +47,9 @@ const withoutRepeats = (warnings: readonly Problem[]): readonly Problem[] => {
   });
 };
 
-const formatPatterns = (warnings: readonly Problem[]): readonly string[] => {
-  const rows = Object.entries(warnings.find(({ patterns }) => patterns)?.patterns ?? {});
-  if (rows.length === 0) return [];
-  return [
-    "This table has the suggested rows, except where you must choose one. Check their actions, and paste it into the config file:",
-    '  "patterns": {',
-    ...rows.map(
-      ([pattern, action], index) =>
-        `    ${jsonText(pattern)}: ${JSON.stringify(action)}${index < rows.length - 1 ? "," : ""}`,
-    ),
-    "  }",
-  ];
-};
-
 /** The entry for a code covers all of its doubts. */
 const formatAcknowledgements = (warnings: readonly Problem[]): readonly string[] => {
-  const doubts = warnings.filter((warning) => isDoubt(warning) && !ROW_DOUBTS.has(warning.code));
+  const doubts = warnings.filter(isDoubt);
   if (doubts.length === 0) return [];
   const byCode = groupBy(doubts, ({ code }) => code);
   const flags = [...byCode.keys()].map((code) => `--acknowledge ${code}`).join(" ");
@@ -74,6 +58,3 @@ const formatAcknowledgements = (warnings: readonly Problem[]): readonly string[]
     `To accept the result without a fix, pass ${flags}, or add this to the config file: "acknowledge": [${entries}]`,
   ];
 };
-
-/** A row settles these, and also keeps the doubt about lines of a new kind. An acknowledgement would hide those. */
-const ROW_DOUBTS: ReadonlySet<string> = new Set(["CFG122", "CFG123", "CFG124"]);

@@ -32,11 +32,37 @@ export const applyAcknowledgements = (
     const isCovered = reasons.length > 0 && reasons.length === coveringEntries.length;
     if (!isCovered) return warning;
     // The line may be no step, and a check that passes does not quote those.
-    const { source: _source, patterns: _patterns, ...unquoted } = warning;
+    const { source: _source, ...unquoted } = warning;
     return { ...unquoted, acknowledged: [...new Set(reasons)].join(" ") };
   });
 
 export const isAcknowledged = ({ acknowledged }: Problem): boolean => acknowledged !== undefined;
+
+/** Returns the warnings that are not acknowledged. */
+export const openWarnings = <Warning extends Problem>(
+  warnings: readonly Warning[],
+  acknowledge: readonly Acknowledgement[] | undefined,
+): readonly Warning[] =>
+  warnings.filter((warning) => !applyAcknowledgements([warning], acknowledge).some(isAcknowledged));
+
+/** Returns the entry of `acknowledge` that covers several warnings with one code. */
+export const acknowledgementOf = (warnings: readonly [Problem, ...Problem[]]): string => {
+  const names = [...new Set(warnings.flatMap(({ about = [] }) => about))];
+  const isListed = warnings.every(({ about }) => about !== undefined);
+  return `{ "code": "${warnings[0].code}",${isListed ? ` "about": ${JSON.stringify(names)},` : ""} "reason": "..." }`;
+};
+
+/** Makes a check inconclusive (INC065) for each warning about something that it has left out, unless that is acknowledged. */
+export const uncheckedPartProblems = (
+  warnings: readonly Problem[],
+  acknowledge: readonly Acknowledgement[] | undefined,
+): readonly Problem[] =>
+  openWarnings(warnings, acknowledge).map(({ code, file, line, message, repair }) => ({
+    code: "INC065",
+    ...(file !== undefined && { file, line }),
+    message: `the check is incomplete: ${message} (${code})`,
+    repair,
+  }));
 
 export const isAcceptedViolation = ({ code }: Problem): boolean => code === ACCEPTED_VIOLATION;
 

@@ -2,6 +2,7 @@ import {
   FALLING_TIMES,
   IMPRECISE_DEADLINE,
   IMPRECISE_TIMES,
+  LATE_LOSS,
   SHORT_DEADLINE,
 } from "../../traces/ordering/readingDoubts.ts";
 import type { Problem } from "../../traces/problem.ts";
@@ -12,10 +13,11 @@ import { addDoubt } from "../check/result/doubtedRuns.ts";
 import type { TimeSettings } from "../check/result/timeWarnings.ts";
 import type { TraceOutcome, ValidatedTrace } from "../check/result/traceOutcome.ts";
 import { createNameLookup, type ValidationResult } from "../check/result/validationResult.ts";
-import { isDoubt } from "../common/doubts.ts";
+import { scopeOf } from "../check/result/warningScope.ts";
 import { checkReportsIn } from "../report/report.ts";
 import type { ShardFindings } from "../cli/session/options.ts";
 import { mapResults } from "../cli/session/sharedOutcomes.ts";
+import { applyRetiredDoubts, isRetiredDoubt } from "./retiredDoubts.ts";
 
 // Fills in what the blobs of earlier versions lack, so that no other code needs to know about them.
 
@@ -69,6 +71,13 @@ const withTimeDoubts = (outcome: TraceOutcome, { skew, deadline }: TimeSettings)
   return isImprecise && outcome.report.verdict === "diverges" ? addDoubt(outcome, IMPRECISE_TIMES) : outcome;
 };
 
+/** Version 1.4.0 doubted a divergence above a gap among lines whose times go back with CFG132, which is now CFG128. */
+const withLateLoss = ({ outcome }: ValidatedTrace): TraceOutcome => {
+  const { facts, report } = outcome as Partial<TraceOutcome>;
+  const isOutOfOrder = facts?.records?.warnings?.some(({ code }) => code === "CFG132") === true;
+  return isOutOfOrder && report?.verdict === "diverges" ? addDoubt(outcome, LATE_LOSS) : outcome;
+};
+
 /** Versions 1.3.0 and 1.4.0 stored the acknowledgements here if the config file had `edition`. */
 interface ReleasedSpec {
   readonly edition?: Pick<ValidationResult["spec"], "acknowledge">;
@@ -79,9 +88,10 @@ const upgradeResult = (result: ValidationResult, names: readonly string[]): Vali
   const { times = {}, uncheckedChoices, edition } = spec as Partial<typeof spec> & ReleasedSpec;
   const inputs = [...names, ...totals.map(({ file }) => file)];
   const indexOf = createNameLookup(inputs);
+  const isLateLossExcluded = (edition ?? spec).acknowledge?.some(({ code }) => code === "CFG132") === true;
   const upgradeTrace = (trace: ValidatedTrace): ValidatedTrace => {
     const files = filesInName(trace.file, trace.outcome.report, report);
-    const outcome = withTimeDoubts(trace.outcome, times);
+    const outcome = withTimeDoubts(isLateLossExcluded ? trace.outcome : withLateLoss(trace), times);
     return {
       ...trace,
       // Packed runs do not name their input, all of whose runs a doubt may concern.
@@ -95,13 +105,14 @@ const upgradeResult = (result: ValidationResult, names: readonly string[]): Vali
   const warnings = report.warnings.filter(
     (warning) =>
       uncheckedChoices !== undefined ||
-      (edition !== undefined && isDoubt(warning)) ||
+      isRetiredDoubt(warning) ||
+      (edition !== undefined && scopeOf(warning) !== undefined) ||
       !/^(?:CFG(?!087|110|112)|SPC|VAC(?!019)|INC070)/.test(warning.code),
   );
-  return {
+  return applyRetiredDoubts({
     ...result,
     spec: { ...spec, times, uncheckedChoices: uncheckedChoices ?? [], ...edition },
     traces: result.traces.map(upgradeTrace),
     report: { ...report, warnings },
-  };
+  });
 };

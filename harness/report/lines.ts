@@ -24,7 +24,9 @@ export const formatListLine = (title: string, items: readonly string[]): Lines =
 /** Formats errors. A mistake that occurs in several logs or runs is shown once, at its first location. */
 export const formatErrors = (errors: readonly Problem[]): readonly string[] =>
   groupItems(errors, (problem) =>
-    /^(?:TRC0[34]\d|CFG07[34]|CFG095)$/u.test(problem.code) ? mistakeOf(problem) : JSON.stringify(problem),
+    /^(?:TRC0[34]\d|CFG07[34]|CFG(?:095|10[02]|12[23]))$/u.test(problem.code)
+      ? mistakeOf(problem)
+      : JSON.stringify(problem),
   ).flatMap((group) => {
     const [first] = group;
     if (group.length === 1) return problemLines("error", first);

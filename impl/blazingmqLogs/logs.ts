@@ -3,7 +3,7 @@
 import type { SystemConfig } from "tla-conformance";
 import { electionEvents } from "./events/electionEvents.ts";
 import { ledgerEvents } from "./events/ledgerEvents.ts";
-import { parseLogLine, type BrokerLine } from "./lines/logLine.ts";
+import { maySkipLine, parseLogLine, type BrokerLine } from "./lines/logLine.ts";
 import { buildCluster } from "./processes/buildCluster.ts";
 import { isLegacy } from "./processes/cluster.ts";
 import { LEGACY_MODE, planStateCheck } from "./plan/stateCheck.ts";
@@ -11,6 +11,7 @@ import { buildTimeline } from "./timeline/timeline.ts";
 
 const commonConfig = {
   fromLog: parseLogLine,
+  maySkip: maySkipLine,
   merge: true,
   // The skew that remains after the clocks are aligned: a state change may be logged this many milliseconds
   // late.
@@ -76,7 +77,7 @@ const clusterStateConfig = {
   fromRun: ((lines) => {
     const cluster = buildCluster(lines as readonly BrokerLine[]);
     const stateCheck = planStateCheck(cluster);
-    // The timeline of the elections describes the run. This one is the subject of the doubt VAC019.
+    // The timeline of the elections describes the run. This one is the subject of the warning VAC019.
     const text = isLegacy(cluster) ? LEGACY_MODE : stateCheck.description;
     if (stateCheck.protocol === undefined) return { events: [], timeline: [{ text, at: [] }] };
     return { events: ledgerEvents(cluster, stateCheck), timeline: buildTimeline(cluster, stateCheck) };

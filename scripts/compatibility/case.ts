@@ -34,6 +34,17 @@ export interface Case {
   readonly files?: Readonly<Record<string, RegExp>>;
   /** Set if this program has been broken on purpose. */
   readonly upgrade?: Upgrade;
+  /** The declarations that its logs now need, in the order in which they are asked for. They precede `upgrade`. */
+  readonly lacks?: readonly Declaration[];
+}
+
+export interface Declaration {
+  /** The title of the step under "Upgrading" in the changelog. */
+  readonly step: string;
+  /** The error with which the old script is refused. */
+  readonly code: string;
+  /** A script that takes the step, and that is put before the old one. */
+  readonly script: string;
 }
 
 interface Upgrade {

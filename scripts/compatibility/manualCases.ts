@@ -2,7 +2,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { extract } from "tar";
 import { pageCommands } from "../e2e/fixtures/readmeCommands.ts";
-import type { Cases } from "./case.ts";
+import { skipsIn, unknownSkewIn } from "./tests/declarations.ts";
+import type { Cases, Declaration } from "./case.ts";
 
 /** Extracts the user docs of 1.4.0, with their examples, to `manual` in a directory. Returns the cases that they show. */
 export const extractManualCases = async (directory: string): Promise<Cases> => {
@@ -30,8 +31,19 @@ const exampleCases = (page: string, text: string): readonly (readonly [string, C
     .filter(({ command }) => command.includes("docs/example/"))
     .map(({ command, exitCode }) => {
       const args = command.replace("npx tla-conformance ", "");
-      return [args, { run: `tla ${args}`, exit: exitCode, isSlow: page !== "README.md" }];
+      const lacks = page === "README.md" ? [] : declarationsFor(args);
+      return [args, { run: `tla ${args}`, exit: exitCode, isSlow: page !== "README.md", lacks }];
     });
+
+/** The README's examples need none. */
+const declarationsFor = (args: string): readonly Declaration[] => {
+  const [, example] = /--config docs\/example\/(jobs|otel|replica)\//u.exec(args) ?? [];
+  if (example === undefined) return [];
+  // The other config files of an example extend this one.
+  const file = `docs/example/${example}/conformance.config.mjs`;
+  const hasSeveralLogs = example === "jobs" && !args.includes("alone");
+  return [skipsIn(file), ...(hasSeveralLogs ? [unknownSkewIn(file)] : [])];
+};
 
 /** Each command must still have the options that the reference lists for it, except those that it called hidden. */
 const optionCases = (reference: string): Cases =>

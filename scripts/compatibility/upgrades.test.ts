@@ -19,3 +19,12 @@ test("a step counts only under Upgrading", () => {
     'no upgrade step "A fault"',
   );
 });
+
+test("a missing declaration is refused first, and is then part of both scripts", () => {
+  const lacks = [{ step: "Doubts count", code: "CFG133", script: "declare" }];
+  expect(applyUpgrade({ ...CASE, lacks, upgrade: UPGRADE }, STEPS)).toMatchObject([
+    { run: "old", exit: 65, out: [/CFG133/] },
+    { run: "declare\nold", exit: 2 },
+    { run: "declare\nnew", json: CASE.json },
+  ]);
+});

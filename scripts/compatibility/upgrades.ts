@@ -11,13 +11,26 @@ export const listUpgradeSteps = (changelog: string): ReadonlySet<string> =>
 
 /**
  * Divides a case with an upgrade step into two: the old program must fail, and must have its old result after the step.
- * Throws if the changelog lacks the step.
+ * Each declaration that it lacks adds a case that must be refused. Throws if the changelog lacks the step.
  */
 export const applyUpgrade = (testCase: NamedCase, steps: ReadonlySet<string>): readonly NamedCase[] => {
-  const { upgrade, name, ...original } = testCase;
+  const { upgrade, name, lacks: [missing, ...lacks] = [], ...original } = testCase;
+  const step = (missing ?? upgrade)?.step;
+  if (step !== undefined && !steps.has(step))
+    throw new Error(`${name}: the changelog has no upgrade step "${step}"`);
+  if (missing !== undefined) {
+    const prepare = (run: string): string => `${missing.script}\n${run}`;
+    const refusal = { exit: 65, out: [new RegExp(missing.code)], json: {}, files: {} };
+    const declared = { ...testCase, lacks, run: prepare(original.run) };
+    return [
+      { ...original, ...refusal, name: `${name}, refused with ${missing.code}` },
+      ...applyUpgrade(
+        { ...declared, ...(upgrade && { upgrade: { ...upgrade, run: prepare(upgrade.run) } }) },
+        steps,
+      ),
+    ];
+  }
   if (upgrade === undefined) return [testCase];
-  if (!steps.has(upgrade.step))
-    throw new Error(`${name}: the changelog has no upgrade step "${upgrade.step}"`);
   const failure: Omit<Case, "run"> = { exit: upgrade.exit, out: [upgrade.out], json: {}, files: {} };
   return [
     { ...original, ...failure, name: `${name}, before the upgrade` },

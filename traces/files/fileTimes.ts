@@ -3,7 +3,6 @@
 import type { LogRecord } from "../logs/logRecords.ts";
 import { findLoggerTime } from "../logs/times/loggerTime.ts";
 import { RecordStream } from "../logs/recordStream.ts";
-import { clockChangesIn } from "../logs/times/clockChanges.ts";
 import { HOUR } from "../logs/times/parseTime.ts";
 import { usualKindOf, UNKNOWN_PERIODS, type PrintedTime } from "../logs/times/printedTime.ts";
 import { shiftToward } from "../logs/times/shiftToward.ts";
@@ -65,9 +64,9 @@ const compareStarts = (...files: readonly [readonly PrintedTime[], readonly Prin
   const end = Math.max(...earlier.map(({ ms }) => ms));
   // Go prints no zeros at the end of a fraction, so the finest time shows the resolution.
   const resolution = Math.min(...later.map((time) => time.resolution));
-  // Local clocks go back by an hour once a year, and a time without a year may be many months from another.
+  // Local clocks go back by an hour in one night of the year, and a time without a year may be many months from another.
   const isSetBack =
-    start - latest <= HOUR && clockChangesIn({ earliest: latest, latest: start }, first).length > 0;
+    first.kind !== "zoned" && start - latest <= HOUR && new Date(latest + HOUR).getUTCHours() < 5;
   return {
     contradictionMs: start - latest,
     isReversed: start >= latest && end - earliest >= Math.max(1, resolution),

@@ -52,7 +52,13 @@ describe("orders the files of one log from oldest to newest", () => {
     ["0.log.20261221-090000.gz", "0.log.20261221-100000", "0.log"],
     ["0.log.20260813-190507", "0.log.20260813-195952", "0.log.20260813-200004", "0.log"],
     ["@400000006767a0f9ffffffff.s", "@400000006767a0fa00000001.u", "current"],
+    ["app-12-31-2026-2.log", "app-12-31-2026-10.log", "app-01-01-2027-1.log", "app.log"],
+    ["app.log.31.01.2026", "app.log.01.02.2026", "app.log"],
+    ["app.log-31122026.gz", "app.log-01012027", "app.log"],
+    ["node1-31Mar2026.log", "node1-01Apr2026.log", "node1.log"],
+    ["app-2026-Mar-31.log", "app-2026-Apr-01.log"],
     // These rotated files are in another directory.
+    ["2026-05/app-05-31-2026-1.log.gz", "2026-06/app-06-01-2026-1.log.gz", "app.log"],
     ["logs/old/app.log.2.gz", "logs/old/app.log.1", "logs/app.log"],
     ["/old/app.log-20261221", "/var/log/app.log"],
   ])("%s %s", (...files) => expect(groupedLogs(...files)).toEqual([files.join(" ")]));

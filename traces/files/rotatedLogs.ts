@@ -2,6 +2,7 @@ import path from "node:path";
 import { groupBy } from "../groupBy.ts";
 import { compare, type TimeRange } from "../ordering/times.ts";
 import { uncompressedName } from "./compression.ts";
+import { withIsoDates } from "./nameDates.ts";
 
 /** The files of a run, grouped by log. */
 export interface RotatedLogs {
@@ -42,13 +43,23 @@ export const groupRotatedFiles = (
     const isOneLog = byStartTime.every(
       ({ range }, index) => range.earliest >= (byStartTime[index - 1]?.range.latest ?? -Infinity),
     );
-    return { logs: isOneLog ? [byStartTime.map(({ file }) => file)] : separateLogs };
+    if (isOneLog) return { logs: [byStartTime.map(({ file }) => file)] };
+    const mayBeOneLog = byStartTime.every(({ range }, index) =>
+      barelyOverlap(byStartTime[index - 1]?.range, range),
+    );
+    return { logs: separateLogs, ...(mayBeOneLog && { ambiguous: sortedFiles }) };
   });
   return {
     logs: groups.flatMap(({ logs }) => logs),
     ambiguous: groups.flatMap(({ ambiguous }) => (ambiguous ? [ambiguous] : [])),
   };
 };
+
+/** Late lines make the parts of one log overlap a little. */
+const barelyOverlap = (earlier: TimeRange | undefined, later: TimeRange): boolean =>
+  earlier === undefined ||
+  10 * (earlier.latest - later.earliest) <=
+    Math.min(earlier.latest - earlier.earliest, later.latest - later.earliest);
 
 /** The files of one input are parsed once for all of its runs. */
 const partsByInput = new WeakMap<readonly string[], ReadonlyMap<string, LogPart>>();
@@ -124,14 +135,15 @@ const compareKeys = (left: readonly number[], right: readonly number[]): number 
 
 /** Determines from each file's name which log it belongs to, and its position in that log. */
 export const parseLogParts = (files: readonly string[]): readonly LogPart[] => {
-  const names = new Set(files.map((file) => path.basename(file)));
+  const isoNames = withIsoDates(files.map((file) => path.basename(file)));
   const rotations = parseSiblings(
-    files.map((file) => uncompressedName(path.basename(file))),
-    names,
+    isoNames.map(({ name }) => uncompressedName(name)),
+    new Set(isoNames.map(({ name }) => name)),
   );
   const parts = files.map((file, index): LogPart => {
     const { log, ...rotation } = rotations[index] as Rotation;
-    return { file, log: path.join(path.dirname(file), log), ...rotation };
+    const guess = isoNames[index]?.isOrderOpen === true && { isKeyGuessed: true };
+    return { file, log: path.join(path.dirname(file), log), ...rotation, ...guess };
   });
   // logrotate can move old files to another directory (`olddir`), which contains no current logs.
   const current = parts.flatMap(({ key, log }) => (key.length === 0 ? [log] : []));

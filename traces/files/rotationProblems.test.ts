@@ -8,7 +8,7 @@ import { checkRotatedLog } from "./rotationProblems.ts";
 const problemsOf = async (files: readonly string[]): Promise<string> => {
   const [log = [], ...otherLogs] = groupRotatedFiles(files).logs;
   expect(otherLogs).toEqual([]);
-  const { errors, warnings } = await checkRotatedLog(log);
+  const { errors, warnings } = await checkRotatedLog(log, false);
   return [
     ...errors.map(({ message }) => `error: ${message}`),
     ...warnings.map(({ message }) => `warning: ${message}`),
@@ -34,6 +34,8 @@ describe("from the names alone", () => {
 
   it.each([
     ["app.log-20261220 app.log-20261222.gz app.log", "2026-12-21"],
+    ["app-30.12.2026.log app-01.01.2027.log", "2026-12-31"],
+    ["app-05-01-2026.log app-05-03-2026.log", "2026-05-02"],
     ["app-2026-12-31.log app-2027-01-02.log", "2027-01-01"],
     ["a-2026-12-20-1.log a-2026-12-20-2.log a-2026-12-22-1.log", "2026-12-21"],
     ["app.log-20261129 app.log-20261206 app.log-20261220 app.log", "2026-12-13"],
@@ -65,12 +67,12 @@ describe("from the names alone", () => {
 
   it.each([
     "app.log-1231 app.log-0101 app.log",
-    "app.log-31122026 app.log-01012027 app.log",
+    "app.log-01022027 app.log-02012027 app.log",
     "app.log.1 app.log-20261221 app.log",
     "app.log.1 app.1.log app.log",
     "app-2026-12-21.log app-2026-12-21.log.1",
   ])("warns that the order of %s is a guess", async (names) => {
-    expect(await problemsOf(names.split(" "))).toMatch(/^warning: .* the opposite order$/);
+    expect(await problemsOf(names.split(" "))).toMatch(/^warning: .* the opposite order$/m);
   });
 });
 

@@ -20,13 +20,18 @@ export interface RotationProblems {
 
 /**
  * Checks that the files of a rotated log, oldest first, contain each part once and in the right order. A missing number
- * is an error, but a missing date only a warning, since a program need not log anything on a given day. Problems: TRC065.
+ * is an error, but a missing date only a warning, since a program need not log anything on a given day. If the
+ * files `areConverted`, the times of their events may yet confirm an order that the names leave open (fileSeams.ts).
+ * Problems: TRC065.
  */
-export const checkRotatedLog = async (files: readonly string[]): Promise<RotationProblems> => {
+export const checkRotatedLog = async (
+  files: readonly string[],
+  areConverted = true,
+): Promise<RotationProblems> => {
   const errors = [...findDuplicates(files), ...findMissingFiles(files)];
   if (errors.length > 0) return { errors, warnings: [] };
   const parts = parseLogParts(files);
-  const order = await checkOrder(parts);
+  const order = await checkOrder(parts, areConverted);
   return { ...order, warnings: [...order.warnings, ...findPossibleHoles(parts)] };
 };
 
@@ -73,30 +78,78 @@ const findLoneNumbers = (parts: readonly LogPart[]): readonly LogPart[] =>
       : [],
   );
 
-const isoTime = (hours: number): string => new Date(hours * 3_600_000).toISOString();
+const [HOUR, DAY] = [3_600_000, 86_400_000];
 
-/** How to print the number of a period, and the intervals other than 1 at which logs are usually rotated. */
-const PERIODS: Readonly<
-  Record<Period["unit"], { format: (number: number) => string; usual: readonly number[] }>
-> = {
-  month: { format: (month) => new Date(Date.UTC(1970, month)).toISOString().slice(0, 7), usual: [] },
-  week: { format: (week) => `the week of ${isoTime(24 * (7 * week - 3)).slice(0, 10)}`, usual: [] },
-  day: { format: (day) => isoTime(24 * day).slice(0, 10), usual: [7] },
-  hour: { format: (hour) => isoTime(hour).slice(0, 16), usual: [6, 12, 24] },
+const isoTime = (hours: number): string => new Date(hours * HOUR).toISOString();
+
+interface Unit {
+  readonly format: (number: number) => string;
+  /** The intervals other than 1 at which logs are usually rotated. */
+  readonly usual: readonly number[];
+  /** The least length in milliseconds. */
+  readonly length: number;
+  /** Returns the number of the period that contains a time. */
+  readonly at: (ms: number) => number;
+}
+
+const PERIODS: Readonly<Record<Period["unit"], Unit>> = {
+  month: {
+    format: (month) => new Date(Date.UTC(1970, month)).toISOString().slice(0, 7),
+    usual: [],
+    length: 28 * DAY,
+    at: (ms) => 12 * (new Date(ms).getUTCFullYear() - 1970) + new Date(ms).getUTCMonth(),
+  },
+  week: {
+    format: (week) => `the week of ${isoTime(24 * (7 * week - 3)).slice(0, 10)}`,
+    usual: [],
+    length: 7 * DAY,
+    at: (ms) => Math.floor((ms / DAY + 3) / 7),
+  },
+  day: {
+    format: (day) => isoTime(24 * day).slice(0, 10),
+    usual: [7],
+    length: DAY,
+    at: (ms) => Math.floor(ms / DAY),
+  },
+  hour: {
+    format: (hour) => isoTime(hour).slice(0, 16),
+    usual: [6, 12, 24],
+    length: HOUR,
+    at: (ms) => Math.floor(ms / HOUR),
+  },
 };
 
-/** Warns of the first hole among dated files. They are expected at the usual interval that all their dates share. */
-const findMissingPeriods = (parts: readonly LogPart[]): readonly Problem[] => {
-  const steps = neighbors(parts).flatMap(([earlier, later]) =>
+const periodSteps = (parts: readonly LogPart[]) =>
+  neighbors(parts).flatMap(([earlier, later]) =>
     earlier.period !== undefined && earlier.period.unit === later.period?.unit
       ? { earlier, later, ...earlier.period, distance: later.period.number - earlier.period.number }
       : [],
   );
+
+/** Dated files are expected at the usual interval that all their dates share. */
+const scheduleOf = (unit: Period["unit"], steps: ReturnType<typeof periodSteps>) => {
+  const { format, usual } = PERIODS[unit];
+  const isKnown = steps.some(({ distance }) => distance > 0);
+  const isShared = (length: number): boolean =>
+    isKnown && steps.every(({ distance }) => distance % length === 0);
+  return {
+    interval: usual.findLast(isShared) ?? 1,
+    isMonthly:
+      isKnown &&
+      unit === "day" &&
+      steps.every((step) => format(step.number).endsWith("-01") && step.distance >= 28),
+  };
+};
+
+const passMissingFile = (earlier: string): string =>
+  `Pass the missing file too. If it is lost, pass only the files up to ${earlier}, with --merge.`;
+
+/** Warns of the first hole among dated files. */
+const findMissingPeriods = (parts: readonly LogPart[]): readonly Problem[] => {
+  const steps = periodSteps(parts);
   const holes = steps.flatMap(({ earlier, later, unit, number, distance }) => {
-    const { format, usual } = PERIODS[unit];
-    const interval = usual.findLast((length) => steps.every((step) => step.distance % length === 0)) ?? 1;
-    const isMonthly =
-      unit === "day" && steps.every((step) => format(step.number).endsWith("-01") && step.distance >= 28);
+    const { format } = PERIODS[unit];
+    const { interval, isMonthly } = scheduleOf(unit, steps);
     return distance > (isMonthly ? 31 : interval)
       ? { earlier, later, first: isMonthly ? format(number + 31).slice(0, 7) : format(number + interval) }
       : [];
@@ -105,10 +158,51 @@ const findMissingPeriods = (parts: readonly LogPart[]): readonly Problem[] => {
     ...rotationProblem(
       later.file,
       `the file for ${first} is missing between ${earlier.file} and ${later.file}${holes.length > 1 ? `, and the dates have ${holes.length} such holes` : ""}; the verdict assumes that nothing was logged then`,
-      `Pass the missing file too. If it is lost, pass only the files up to ${earlier.file}, with --merge.`,
+      passMissingFile(earlier.file),
     ),
   }));
 };
+
+/** A change of the clocks, or a late start of the job that rotates, shortens a period to this share at most. */
+const SHORTEST_PERIOD = 0.9;
+
+/**
+ * Warns of a hole before the current file, which is the last of `parts` and has no date in its name. `first` and `last`
+ * are the times at the ends of the file before it, and `next` is its own first time. The date in a name may be that of
+ * the lines or of the rotation, and in any zone, so the names only say how long a missing file would be.
+ */
+export const findMissingLastFile = (
+  parts: readonly LogPart[],
+  { first, last, next }: Readonly<Record<"first" | "last" | "next", number>>,
+): Problem | undefined => {
+  const [earlier, current] = parts.slice(-2);
+  if (earlier?.period === undefined || current?.key.length !== 0) return undefined;
+  const { interval, isMonthly } = scheduleOf(earlier.period.unit, periodSteps(parts));
+  const unit = isMonthly ? "month" : earlier.period.unit;
+  const { length, at } = PERIODS[unit];
+  const count = isMonthly ? 1 : interval;
+  const isNextPeriod = count === 1 && at(first) === at(last) && at(next) <= at(last) + 1;
+  if (isNextPeriod || next - last < SHORTEST_PERIOD * count * length) return undefined;
+  return rotationProblem(
+    current.file,
+    `a file seems to be missing between ${earlier.file} and ${current.file}, because their times leave out ${count === 1 ? `a whole ${unit}` : `${count} ${unit}s`}; the verdict assumes that nothing was logged then`,
+    passMissingFile(earlier.file),
+  );
+};
+
+export const overlapProblem = (earlier: string, later: string): Problem =>
+  rotationProblem(
+    later,
+    `${later} begins with lines that ${earlier} has too, so their steps would count twice`,
+    "Remove the repeated lines from one of the files.",
+  );
+
+export const orderProblem = (
+  earlier: string,
+  later: string,
+  doubt: string,
+  repair = `If the order is wrong, ${CONCATENATE}, or number them as logrotate does: app.log.2, app.log.1, app.log.`,
+): Problem => rotationProblem(later, `by its name, ${earlier} precedes ${later}, but ${doubt}`, repair);
 
 const rotationProblem = (file: string, message: string, repair: string): Problem => ({
   ...traceProblem("TRC065", { file }, message),
@@ -161,25 +255,19 @@ const neighbors = (parts: readonly LogPart[]): readonly (readonly [LogPart, LogP
   });
 
 /** Late lines, different clocks and copying a directory explain smaller differences in time. */
-const TOLERANCE_MS = 60_000;
+export const TOLERANCE_MS = 60_000;
 
 /**
  * Compares the order of the names with the times. The same numbers mean opposite orders in different libraries:
  * `app.log.1` is newer than `app.log.2` with logrotate, and older with Log4j 2.
  */
-const checkOrder = async (parts: readonly LogPart[]): Promise<RotationProblems> => {
-  const repair = `If the order is wrong, ${CONCATENATE}, or number them as logrotate does: app.log.2, app.log.1, app.log.`;
+const checkOrder = async (parts: readonly LogPart[], areConverted: boolean): Promise<RotationProblems> => {
   const warnings: Problem[] = [];
   const compareWithNext = createStartComparer(parts.map(({ file }) => file));
   for (const [index, [earlier, later]] of neighbors(parts).entries()) {
     const isGuessed = isOrderGuessed(earlier, later);
     if (!isGuessed && !earlier.hasCounter && !later.hasCounter) continue;
-    const problem = (doubt: string): Problem =>
-      rotationProblem(
-        later.file,
-        `by its name, ${earlier.file} precedes ${later.file}, but ${doubt}`,
-        repair,
-      );
+    const problem = (doubt: string): Problem => orderProblem(earlier.file, later.file, doubt);
     const {
       contradictionMs = 0,
       isReversed = false,
@@ -189,7 +277,7 @@ const checkOrder = async (parts: readonly LogPart[]): Promise<RotationProblems> 
     if (contradictionMs > TOLERANCE_MS && isCertain && (await hasStandardTimes(earlier.file)))
       return { errors: [problem("its records have later timestamps")], warnings: [] };
     if (isReversed) warnings.push(problem("its records have later timestamps"));
-    else if (isInOrder) continue;
+    else if (isInOrder || (isGuessed && areConverted)) continue;
     else if (isGuessed) warnings.push(problem("such names are also used for the opposite order"));
     else if (wasModifiedLater(earlier.file, later.file)) warnings.push(problem("it was modified later"));
   }

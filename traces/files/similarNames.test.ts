@@ -15,6 +15,8 @@ it.each([
   "app.log app-2026-12-21T10-00-00.000-manual.log",
   "app.log app-f3a9c2d1.log",
   "app.log app.part2.log",
+  "app.log archive/app.log.gz",
+  "logs/app.log logs/2026/05/app.log.Mon",
 ])("finds the current file and its possible predecessors: %s", (names) => {
   const files = names.split(" ");
   expect(findSimilarNames(files)).toEqual([{ files, hasCurrentFile: true }]);
@@ -42,4 +44,5 @@ it.each([
   "app.log app-error.log app-monitor.log app-decoder.log",
   "node1-2026-12-21.log node2-2026-12-21.log",
   "n1/app.log n2/app1.log",
+  "app.log n2/app.log",
 ])("leaves other logs alone: %s", (names) => expect(findSimilarNames(names.split(" "))).toEqual([]));

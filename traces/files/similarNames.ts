@@ -27,13 +27,29 @@ const DATE_LIKE = new RegExp(
 /** Matches the counters that are more usual for parts of a log than for nodes: `app.1.log`, `app_001.log`, `0.log`. */
 const COUNTER = /(?:^|(?<=[a-z])\.|[-_](?=0\d\d)|[-_.]?part[-_.]?)\d+(?=\.[a-z]\w*$|$)/iu;
 
+const nameOf = (file: string): string => uncompressedName(path.basename(file));
+
+/** Matches the name of a directory for old files: `archive`, `2026-05`, or `2026` and the `05` below it. */
+const ARCHIVE_DIRECTORY =
+  /^(?:old|bak|backups?|prev(?:ious)?|rotated|archived?s?|history|(?:20\d\d|\d\d)(?:[-_.T]?\d\d)*)$/iu;
+
+/** Creates a function that returns the directory of a file or, if that is an archive below other logs, their directory. */
+const createHomeFinder = (files: readonly string[]): ((file: string) => string) => {
+  const directories = new Set(files.map((file) => path.dirname(file)));
+  return (file) => {
+    let home = path.dirname(file);
+    for (let archive = home; ARCHIVE_DIRECTORY.test(path.basename(archive)); archive = path.dirname(archive))
+      if (directories.has(path.dirname(archive))) home = path.dirname(archive);
+    return home;
+  };
+};
+
 /**
- * Finds the files of a directory that may be parts of one log. Pass one file for each log that is known. `node-1.log`
+ * Finds the files of a directory and its archives that may be parts of one log. Pass one file for each log that is known. `node-1.log`
  * and `node-2.log` are not similar, unless there is also `node.log`.
  */
 export const findSimilarNames = (files: readonly string[]): readonly SimilarFiles[] =>
-  [...groupBy(files, (file) => path.dirname(file)).values()].flatMap((siblings) => {
-    const nameOf = (file: string): string => uncompressedName(path.basename(file));
+  [...groupBy(files, createHomeFinder(files)).values()].flatMap((siblings) => {
     const names = new Set(siblings.map(nameOf));
     const groups = groupBy(siblings, (file) => findBareName(nameOf(file), names) ?? nameOf(file));
     const singles = [...groups.values()].flatMap((group) => (group.length === 1 ? group : []));

@@ -24,7 +24,7 @@ const MAX_LISTED_FILES = 3;
 /**
  * Warns about the files below the directories among `paths` that may be input, but are not among the files that are
  * read. Logs count only if there is a converter, because a recorded program often has a log next to its trace.
- * `mayHaveStep` decides about a file whose name does not say that it is a log. Problems: TRC005.
+ * `mayHaveStep` decides about each file that is no trace. Problems: TRC005.
  */
 export const unreadFileWarnings = async (
   paths: readonly string[],
@@ -46,8 +46,8 @@ export const unreadFileWarnings = async (
       if (read.has(file) || /(?:^|[\\/])\./u.test(name) || isCovered(file, log)) continue;
       if (isClusterTimeline(file)) continue;
       const kind = await classify(file, mayHaveStep !== undefined);
-      if (kind === "likely") likely.push(name);
-      else if (kind === "possible" && (await mayHaveStep?.(file)) !== false) possible.push(name);
+      if (kind === undefined || (kind !== "trace" && (await mayHaveStep?.(file)) === false)) continue;
+      (kind === "possible" ? possible : likely).push(name);
     }
     const names = [...likely, ...possible];
     if (names.length === 0) continue;
@@ -95,7 +95,10 @@ const createCoverageTest = (files: readonly string[]): ((file: string, log: stri
     names.has(uncompressedName(file)) || names.has(log) || realPaths.has(realPathOf(file));
 };
 
-const classify = async (file: string, readsLogs: boolean): Promise<"likely" | "possible" | undefined> => {
+const classify = async (
+  file: string,
+  readsLogs: boolean,
+): Promise<"trace" | "likely" | "possible" | undefined> => {
   const stats = statOf(file);
   // The listing has a directory only if it is a symbolic link, which is not followed.
   if (stats?.isDirectory() === true) return "possible";
@@ -104,9 +107,9 @@ const classify = async (file: string, readsLogs: boolean): Promise<"likely" | "p
   const isLogName = LOG_NAME.test(name);
   if (!isLogName && !POSSIBLE_LOG_NAME.test(name) && uncompressedName(name) === name)
     return readsLogs && LOG_START.test((await readTextPrefix(file)) ?? "") ? "possible" : undefined;
-  if (readsLogs && isLogName) return "likely";
   if (/^[^]{0,2000}"format"\s*:\s*"(?:tla-trace|ITF)"/u.test((await readTextPrefix(file)) ?? ""))
-    return "likely";
+    return "trace";
+  if (readsLogs && isLogName) return "likely";
   return readsLogs && !PROJECT_FILE.test(name) ? "possible" : undefined;
 };
 

@@ -307,12 +307,12 @@ export const TRACE_CODES = {
   ),
   TRC075: code(
     "ambiguous nodes of a test",
-    "a warning: the traces of a test may be one run or several, and only one of these readings conforms",
+    "the traces of a test may be one run or several, and only one of these readings conforms",
     'Add "merge": true, "skew": 0 to the config file if they are one run, and otherwise "merge": false.',
   ),
   TRC076: code(
     "unchecked choice",
-    "a warning: an argument of an event has the name of a choice that it does not constrain, or of several tests in one branch",
+    "an argument of an event has the name of a choice that it does not constrain, or of several tests in one branch",
     "Give args for the step of the composed event, or give each quantifier of the action its own name.",
   ),
   TRC077: code(
@@ -322,7 +322,7 @@ export const TRACE_CODES = {
   ),
   TRC078: code(
     "step after the end of a test",
-    "a warning: a step was recorded after the traces of its test were validated",
+    "a step was recorded after the traces of its test were validated",
     "Wait for the system to stop before the test ends.",
   ),
   TRC079: code(
@@ -337,12 +337,12 @@ export const TRACE_CODES = {
   ),
   TRC081: code(
     "one clock in each file",
-    "a warning: a pass with `--every-order` assumes that the nodes of a file with operations share a clock",
+    "a pass with `--every-order` assumes that the nodes of a file with operations share a clock",
     "Write the events of each node to a file of its own.",
   ),
   TRC082: code(
     "steps that the vitest plugin does not validate",
-    "a warning: a vitest project does not inherit the plugin, or a setup file creates a recorder with `file`",
+    "a vitest project does not inherit the plugin, or a setup file creates a recorder with `file`",
     "Set `extends: true` in the project, and omit the recorder's `file`.",
   ),
   TRC090: code(

@@ -1,5 +1,6 @@
 import type { LogLine, RecordCounts, RelatedLines, TimelineEntry } from "../logs/logEvent.ts";
 import type { PrintedTime } from "../logs/times/printedTime.ts";
+import type { Problem } from "../problem.ts";
 import type { TraceEvent, TraceHeader } from "./traceTypes.ts";
 
 /** One run of an implementation: the header, and the events in file order. */
@@ -33,9 +34,28 @@ export interface Trace {
   readonly unassignedLoss?: string;
   /** The last lines of the run's logs that have no newline. Each may be a step that the run lacks. */
   readonly cutLines?: readonly LogLine[] | undefined;
+  /** How long the logs go on after the events. Only runs of converted logs with a deadline in milliseconds have it. */
+  readonly logEnd?: LogEnd | undefined;
+  /** Until the trace is merged, the same for every run of the logs that were read with it. */
+  readonly logEnds?: readonly EndOfRun[] | undefined;
   /** The constants of the header that `"ids"` in the config file has taken from the events. */
   readonly idSets?: readonly IdSet[] | undefined;
 }
+
+/** A time in milliseconds, and the record that shows it. */
+export interface LogTime extends LogLine {
+  readonly at: number;
+}
+
+/** How long the logs of a run go on. logEnd.ts says when a time is proven. */
+export interface LogEnd {
+  readonly proven: LogTime | undefined;
+  /** The doubt applies if a deadline passes between the two times. */
+  readonly possible: (LogTime & { readonly doubt: Problem }) | undefined;
+}
+
+/** Returns how long one log observes the run with a name. */
+export type EndOfRun = (run: string | undefined) => LogEnd;
 
 type Id = string | number | { readonly "#bigint": string };
 
@@ -77,8 +97,6 @@ export interface LocatedGap {
   readonly logsInvocations?: true;
   /** Set if the gap stands for a whole history in which no operation succeeded. */
   readonly hasNoSuccess?: true;
-  /** Set if the config file does not say whether the lost events may have been late. They are assumed not to be. */
-  readonly isAssumedInOrder?: true;
   /**
    * What the events after the gap have that could order them, or the lost events, before the lines above it: `late`,
    * the times of operations, and the vector clocks, timestamps or operations (`clients`) of a second node.
@@ -97,6 +115,8 @@ export interface RecordFacts {
   readonly fallsAbove?: number | undefined;
   /** Set if its line has no newline, so that its end may be missing. It is `perhaps` if the next file seems to have it. */
   readonly isCut?: true | "perhaps" | undefined;
+  /** Set if the line seems to be a copy of an earlier one. With `perhaps`, a fast loop is as likely to have printed it. */
+  readonly isRepeat?: true | "perhaps" | undefined;
   /** Set if `needs` names a later line of the log: its position if every record follows the one that it needs. */
   readonly neededPosition?: number | undefined;
 }

@@ -32,6 +32,9 @@ export type EntryNote = "read" | SkippedEntry;
 /** A global symbol, because the config file may have imported another copy of this module. */
 const KEY = Symbol.for("tla-conformance.entryNotes");
 
+/** Marks a function that reads the formats of Jepsen, which say for every record whether it is an entry. */
+export const READS_HISTORY: unique symbol = Symbol.for("tla-conformance.readsHistory");
+
 /** Returns the notes that the log reader has not counted yet. The history reader appends to them. */
 export const entryNotesOf = (earlierRecords: readonly unknown[]): EntryNote[] => {
   if (!(KEY in earlierRecords)) Object.defineProperty(earlierRecords, KEY, { value: [] });

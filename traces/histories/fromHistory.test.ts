@@ -27,7 +27,10 @@ const writeHistory = (lines: readonly string[], name = "history"): string => {
 };
 
 const readRunsFromFile = async (file: string | readonly string[], fromLog: FromLog = fromRegisterHistory) => {
-  const runs = await readLog(file, { spec: "Register", fromLog: toConverter(fromLog) });
+  const runs = await readLog(file, {
+    spec: "Register",
+    fromLog: toConverter(fromLog, fromLog === fromRegisterHistory ? {} : { maySkip: ["*"] }),
+  });
   if (!runs.ok) throw new Error(runs.problems.map(({ message }) => message).join());
   return runs.value.map(({ run, events, gap }) => ({
     run,

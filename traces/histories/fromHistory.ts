@@ -1,6 +1,6 @@
 import { excerpt } from "../format/jsonValue.ts";
 import { restoreEdnValues } from "./ednValues.ts";
-import { entryNotesOf, toSkippedEntry, type SkippedEntry } from "./entryNotes.ts";
+import { entryNotesOf, toSkippedEntry, type SkippedEntry, READS_HISTORY } from "./entryNotes.ts";
 import { createAttemptLog, markAsHistory, markEarlierTimes } from "./failedOperations.ts";
 import { historyError } from "./historyError.ts";
 import { createEntryParser, type HistoryEntry, type TimedEntry } from "./historyEntries.ts";
@@ -59,7 +59,7 @@ type FailureHandlers = Readonly<Record<string, FailureHandler>>;
 export const fromHistory = (handlers: Handlers, failureHandlers: FailureHandlers = {}): FromLog => {
   // A log is identified by its array of earlier records.
   const logs = new WeakMap<object, ReturnType<typeof createHistoryReader>>();
-  return (record: unknown, place: LogPlace): readonly LogEvent[] => {
+  const read = (record: unknown, place: LogPlace): readonly LogEvent[] => {
     const { earlier: earlierRecords, line } = place;
     let history = logs.get(earlierRecords);
     if (history === undefined) {
@@ -70,6 +70,7 @@ export const fromHistory = (handlers: Handlers, failureHandlers: FailureHandlers
     }
     return history.read(record, line, printedTimeOf(place));
   };
+  return Object.assign(read, { [READS_HISTORY]: true });
 };
 
 /** Checks the result of the handler for `f`. Its fields are checked later, like those of every event. */

@@ -1,6 +1,8 @@
 import { isObject } from "../format/jsonValue.ts";
+import { FRAGMENT_BYTES } from "./containerBytes.ts";
 import { findTruncatedObject, type LogRecord } from "./logRecords.ts";
 import { stringifyExactJson } from "../format/exactJson.ts";
+import { COLOR_CODE, CRI_PREFIX } from "./wrappers.ts";
 
 interface PartialLine extends Fragment {
   readonly record: LogRecord;
@@ -71,22 +73,17 @@ const toRecord = ({ record, text, withText }: PartialLine): LogRecord => {
   return { ...record, value, text: typeof value === "string" ? value : stringifyExactJson(value) };
 };
 
-/**
- * Matches the prefix that containerd writes before each fragment: P for a partial line, or F for the final
- * fragment.
- */
-const CRI = /^(\d{4}-\d\d-\d\dT\S+ (stdout|stderr)) ([PF])(?::\S*)? /;
-
 const parseFragment = (value: unknown): Fragment | undefined => {
   if (typeof value === "string") {
-    const match = CRI.exec(value);
+    const match = CRI_PREFIX.exec(value);
     if (match === null) return undefined;
     const [criHeader, prefix = "", stream = "", flag] = match;
     return {
       stream,
       text: value.slice(criHeader.length),
       isLast: () => flag === "F",
-      withText: (text) => `${prefix} F ${text}`,
+      // The parser has removed all color codes but those that were cut.
+      withText: (text) => `${prefix} F ${text.replaceAll(COLOR_CODE, "")}`,
     };
   }
   if (!isObject(value)) return undefined;
@@ -98,6 +95,3 @@ const parseFragment = (value: unknown): Fragment | undefined => {
     logtag === undefined ? log.endsWith("\n") || (isShort && !isTruncated(line)) : logtag !== "P";
   return { stream, text: log, isLast, withText: (text) => ({ ...value, log: text }) };
 };
-
-/** The size of each of Docker's fragments except the last. */
-const FRAGMENT_BYTES = 16 * 1024;

@@ -66,7 +66,7 @@ const rangeOf = (entries: Part): Range | undefined => {
 };
 
 /** In any unit, the time since 1970 is above this number. A counter that starts again is below it. */
-const MIN_TIME = 1e9;
+export const MIN_TIME = 1e9;
 
 const isSortedTogether = (
   earlier: Range | undefined,

@@ -23,24 +23,18 @@ export const entriesOfRecord = (
   forms: Set<EventForm>,
   partTimes?: ReadonlyMap<object, LogRecord["printed"]>,
 ): readonly LogEntry[] => {
-  const { line, value } = record;
-  // A function written for objects finds no fields in a banner or stack trace, but may still return an
-  // action.
-  const isEmpty = (event: LogEvent): boolean => !isObject(value) && hasOnlyUndefinedValues(event);
+  const { line } = record;
   const isTruncated = truncationReason(record) !== undefined;
-  const isEvent = events.some((event) => isStep(event) && !isEmpty(event));
+  // A function written for objects finds no fields in a fragment, but may still return an action.
+  const isWhole = (event: LogEvent): boolean => !isTruncated || !hasOnlyUndefinedValues(event);
+  const isEvent = events.some((event) => isStep(event) && isWhole(event));
   if (isEvent && !isTruncated) addForms(record, forms);
-  if (typeof value === "string" && !events.some(isStep)) forms.add("nonEventText");
   const mayBeLost = (!isEvent || isTruncated) && events.every(({ lost }) => lost !== false);
   const entries = mayBeLost ? [...gapCandidates(record, isEvent)] : [];
-  for (const event of events) {
+  for (const event of events.filter(isWhole)) {
     const location = { line };
     if (event.lost === true) entries.push({ location, ...REPORTED_LOSS });
-    const relevantIf = isEmpty(event)
-      ? "nonEventText"
-      : isTruncated && isStep(event)
-        ? "plainText"
-        : undefined;
+    const relevantIf = isTruncated && isStep(event) ? "plainText" : undefined;
     const printed = partTimes?.get(event) ?? record.printed;
     entries.push({ location, event, relevantIf, printed, isCut: isCutRecord(record) });
   }
@@ -56,7 +50,7 @@ const gapCandidates = (record: LogRecord, isEvent: boolean): readonly LogEntry[]
     relevantIf,
   });
   // NUL bytes may have replaced anything.
-  if (String(value).includes("\0")) return [gapCandidate(parseError ?? "")];
+  if (String(value).includes("\0")) return [gapCandidate(parseError ?? "it contains NUL bytes")];
   const truncation = truncationReason(record);
   if (truncation !== undefined && isEvent) return [gapCandidate(truncation, "notPlainText")];
   if (parseError !== undefined) return [gapCandidate(parseError, "containsJson")];

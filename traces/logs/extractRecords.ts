@@ -11,12 +11,15 @@ import { callUserFunction } from "./converters/callUserFunction.ts";
 import { truncationReason } from "./damagedRecords.ts";
 import { withDeferredResults } from "./converters/deferredResults.ts";
 import { describeValue, hasFields } from "./converters/eventFields.ts";
-import { guardDuplicateKeys, isMapped, isStep, type Results } from "./converters/fromLog.ts";
+import { guardDuplicateKeys, hasOnlyTime, isMapped, isStep, type Results } from "./converters/fromLog.ts";
+import { SeamCheck } from "./fileSeams.ts";
 import type { LogLine, LogPlace, ReturnedEvent, RunEvent } from "./logEvent.ts";
 import { callConverter, createEarlier, type LogConverter } from "./converters/converter.ts";
 import type { Convert, RecordDoubt } from "./converters/convertResult.ts";
-import { isCutRecord, RECORD_SEPARATOR, type LogRecord } from "./logRecords.ts";
+import { RepeatFinder } from "./repeatFinder.ts";
+import { followsLostStart, isCutRecord, RECORD_SEPARATOR, type LogRecord } from "./logRecords.ts";
 import { doubtOfFlaw, withCutLineAdvice } from "./readerWarnings.ts";
+import type { RecordTime } from "./converters/runLogEnds.ts";
 import { RecordLedger } from "./recordLedger.ts";
 import { readLogRecords } from "./recordStream.ts";
 import type { RecordListener } from "./grouping/runRecords.ts";
@@ -44,10 +47,13 @@ export class RecordExtractor {
   /** By `file:line`, the times of the records that share a line. An event cites only the line. */
   readonly sharedLines = new Map<string, PrintedTime[]>();
   readonly #partClock = new PartClock();
+  #repeats = new RepeatFinder();
   /** The lines without a newline. */
   readonly cutLines: LogLine[] = [];
-  /** The first truncated record of each JSON log that `fromLog` has ignored. */
+  /** The first truncated record of each JSON log that `fromLog` has ignored, and the lost starts of files. */
   readonly damaged: LocatedGap[] = [];
+  /** If a deadline is in milliseconds, the records of each log. */
+  readonly times: RecordTime[][] = [];
   readonly #fromLog: LogConverter;
   readonly #kept: (Extraction & LogLine)[] = [];
 
@@ -65,10 +71,14 @@ export class RecordExtractor {
     const earlier = createEarlier(this.#fromLog);
     const gaps: LocatedGap[] = [];
     const logName = log.at(-1) ?? "";
+    this.#repeats = new RepeatFinder();
+    const seams = new SeamCheck(logName, (problem, place) => this.ledger.warn(problem, place));
     let hasJson = false;
+    const times: RecordTime[] | undefined = this.#fromLog.hasDeadlines === true ? [] : undefined;
+    if (times !== undefined) this.times.push(times);
     const parts = await readLogRecords(log, this.ledger.counter.allowsLine);
     if (!parts.ok) return parts;
-    for (const { file, records } of parts.value) {
+    for (const { file, records, hasNextFile } of parts.value) {
       for (const record of records) {
         const { line, value } = record;
         onRecord?.(record, []);
@@ -90,15 +100,18 @@ export class RecordExtractor {
         else for (const extraction of extractions) this.#keep(extraction, { file, line });
         for (const { doubts } of extractions) if (doubts) this.ledger.addDoubts(doubts, { file, line });
         const objects = extractions.flatMap((extraction) => extraction.objects);
+        seams.add(file, record, objects[0] && { at: timeOf(objects[0]) });
         hasJson ||= typeof value === "object";
         const reason = objects.length === 0 ? truncationReason(record) : undefined;
-        if (reason !== undefined)
-          gaps.push({ file, line, reason: `this record is incomplete: ${reason}`, skipped: 0 });
+        if (followsLostStart(record)) this.damaged.push(gapAt({ file, line }, record.parseError));
+        else if (reason !== undefined) gaps.push(gapAt({ file, line }, reason));
+        times?.push(recordTimeOf(record, file, objects));
         for (const object of objects) extracted.push(withPlace(object, { file, line }));
         this.#noteSharedLine(record, extractions, lineKey({ file, line }));
         if (reason === undefined) this.#noteFacts(record, objects, { file, line }, logName);
         if (this.#fromLog.keepsEarlier) earlier.push(value);
       }
+      if (hasNextFile) seams.endFile(file);
     }
     if (hasJson) this.damaged.push(...gaps.slice(0, 1));
     const pending = callUserFunction(takePendingOperations, earlier);
@@ -142,7 +155,7 @@ export class RecordExtractor {
       }
     }
     this.ledger.end();
-    const mayHideSkips = !isLocated && this.#fromLog.maySkip !== undefined && used.length < this.#kept.length;
+    const mayHideSkips = !isLocated && !skipsAnything(this.#fromLog) && used.length < this.#kept.length;
     return [
       ...this.ledger.counter.takeProblems(),
       ...(mayHideSkips ? [unlocatedProblem(this.#kept[0])] : []),
@@ -163,14 +176,16 @@ export class RecordExtractor {
   #noteFacts(record: LogRecord, objects: readonly object[], place: LogLine, log: string): void {
     const { text, printed } = record;
     const isCut = isCutRecord(record);
-    const doubt = doubtOfFlaw(record, { events: objects, checksSkips: this.#fromLog.maySkip !== undefined });
+    const doubt = doubtOfFlaw(record, { events: objects });
     if (doubt !== undefined) this.ledger.warn(doubt, place);
     if (isCut === true) this.cutLines.push(place);
+    const isRepeat = this.#repeats.add(record, objects);
     if (objects.length > 0)
       this.facts.set(lineKey(place), {
         log: log === place.file ? undefined : log,
         printed,
         isCut,
+        isRepeat,
         text: longNumerals(text).length > 0 ? text : undefined,
       });
   }
@@ -180,6 +195,15 @@ export class RecordExtractor {
     else for (const unit of unitsOf(extraction)) this.ledger.add(unit, place);
   }
 }
+
+const skipsAnything = ({ maySkip }: LogConverter): boolean =>
+  typeof maySkip === "object" && maySkip.includes("*");
+
+const gapAt = (place: LogLine, reason = ""): LocatedGap => ({
+  ...place,
+  reason: `this record is incomplete: ${reason}`,
+  skipped: 0,
+});
 
 const lineKey = ({ file, line }: LogLine): string => `${file}:${line}`;
 
@@ -220,6 +244,12 @@ const extractFrom = (
   return all.find((item) => typeof item === "string") ?? (all as readonly Extraction[]);
 };
 
+/** Returns the field `at` of an object for `fromRun`, unless it is a getter, which may throw. */
+const timeOf = (object: object): number | undefined => {
+  const time: unknown = Object.getOwnPropertyDescriptor(object, "at")?.value;
+  return typeof time === "number" || time instanceof Date ? Number(time) : undefined;
+};
+
 /** A getter stays a getter, because it may guard a field that the record has twice. */
 const withPlace = (object: object, place: LogLine): LogLine =>
   Object.defineProperties(
@@ -243,4 +273,12 @@ const unlocatedProblem = ({ file }: Partial<LogLine> = {}): Problem => ({
   message:
     "fromRun returned fewer events than records, and maySkip cannot be checked because no event has a line",
   repair: "Return the file and line of its record with each event, and the lines of further records in also.",
+});
+
+const recordTimeOf = (record: LogRecord, file: string, objects: readonly object[]): RecordTime => ({
+  file,
+  line: record.line,
+  printed: record.printed,
+  isCut: isCutRecord(record),
+  at: (objects as readonly ReturnedEvent[]).find(hasOnlyTime)?.at,
 });

@@ -34,13 +34,7 @@ export interface LogBatch {
 
 /** A form in which events occur in the log: as objects, as lines of text, or in a string field of an object. */
 export type EventForm =
-  | "containsJson"
-  | "jsonRecord"
-  | "textLine"
-  | "embeddedInText"
-  | `embeddedInField:${string}`
-  /** Some line of text is not an event, which shows that `fromLog` does not accept arbitrary text. */
-  | "nonEventText";
+  "containsJson" | "jsonRecord" | "textLine" | "embeddedInText" | `embeddedInField:${string}`;
 
 /**
  * A form that the log must have. `plainText` holds if events occur only as plain text. Otherwise `fromLog` may have

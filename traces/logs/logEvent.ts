@@ -142,11 +142,7 @@ export interface RecordCounts {
   readonly patterns?: Readonly<Record<string, number>>;
   /** What was assumed in reading the records. A report lists them with its other warnings. */
   readonly warnings?: readonly Problem[] | undefined;
-  /** If times are compared, the first row of `patterns` that has read one of each form. Reports omit it. */
-  readonly timeForms?: Readonly<Partial<Record<TimeForm, string>>> | undefined;
 }
-
-export type TimeForm = "zoned" | "unzoned";
 
 /** The skipped records that have the same shape or are allowed by the same pattern, and the location of the first. */
 export interface SkippedKind extends LogLine {

@@ -13,12 +13,20 @@ import {
 import { FallCounter } from "../ordering/fallCounter.ts";
 import { CUT_WITHIN_RUN, LATE_LOSS, NEWEST_FIRST } from "../ordering/readingDoubts.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
-import { splitBatch, type Unit, mayHideParts } from "./converters/batches.ts";
+import { splitBatch, type Unit } from "./converters/batches.ts";
 import { callUserFunction } from "./converters/callUserFunction.ts";
-import { entriesOfRecord } from "./damagedRecords.ts";
+import { entriesOfRecord, truncationReason } from "./damagedRecords.ts";
 import { withDeferredResults } from "./converters/deferredResults.ts";
 import { checkEvent, hasOnlyUndefinedValues } from "./converters/eventFields.ts";
-import { convertRecord, isMapped, isStep, normalizeEvent, type Conversion } from "./converters/fromLog.ts";
+import {
+  convertRecord,
+  hasOnlyTime,
+  isMapped,
+  isStep,
+  normalizeEvent,
+  type Conversion,
+} from "./converters/fromLog.ts";
+import { SeamCheck } from "./fileSeams.ts";
 import type { LineMap, FileText } from "./lineMap.ts";
 import {
   detached,
@@ -28,13 +36,15 @@ import {
   type LogBatch,
   type LogEntry,
 } from "./logEntry.ts";
+import { LogEndWatch } from "./logEnd.ts";
 import type { LogEvent, LogLine, ReturnedEvent } from "./logEvent.ts";
 import { createEarlier, type LogConverter } from "./converters/converter.ts";
 import type { Convert } from "./converters/convertResult.ts";
-import type { LogRecord } from "./logRecords.ts";
+import { isCutRecord, type LogRecord } from "./logRecords.ts";
 import type { RecordCounter } from "./recordCounts.ts";
 import { RecordLedger } from "./recordLedger.ts";
 import { overflowProblem, RecordStream, type FileRecords } from "./recordStream.ts";
+import { RepeatFinder } from "./repeatFinder.ts";
 import { PartClock } from "./times/partClock.ts";
 import type { PrintedTime } from "./times/printedTime.ts";
 import { RunNameCheck } from "./grouping/runNames.ts";
@@ -43,9 +53,7 @@ import {
   doubtOfFlaw,
   DROPPED_RECORD,
   mayLoseStep,
-  SKIPPED_STEP,
   UNDECLARED_LATE,
-  UNSEEN_PARTS,
   withCutLineAdvice,
 } from "./readerWarnings.ts";
 import { initCommandFor } from "../format/initCommand.ts";
@@ -65,7 +73,7 @@ export interface ReaderOptions {
 
 /** What the reader has found out about the whole log. */
 export interface ReaderContext {
-  /** Whether a record that is lost may have been late. Undefined if nothing says so, which is taken as no. */
+  /** Whether a record that is lost may have been late. Undefined if nothing says so. */
   readonly mayBeLate: () => boolean | undefined;
   readonly isUntimed: boolean;
   readonly logsInvocations: boolean;
@@ -105,6 +113,8 @@ export class LogReader {
   #firstRecord: string | undefined;
   /** The last line, if it has no newline and may be the step of any run. */
   readonly cutLines: LogLine[] = [];
+  /** Set if a deadline is in milliseconds. */
+  readonly endWatch: LogEndWatch | undefined;
   readonly #records: RecordStream;
   /** The file that is being read. */
   #file: string;
@@ -114,7 +124,9 @@ export class LogReader {
   readonly #ledger: RecordLedger;
   readonly #names: RunNameCheck;
   readonly #falls: FallCounter;
+  readonly #seams: SeamCheck;
   readonly #partClock = new PartClock();
+  readonly #repeats = new RepeatFinder();
   /** The conditions under which the log has a step. Undefined stands for a step without a condition. */
   readonly #stepConditions = new Set<Condition | undefined>();
   #invalidEvents = createRepeatCounter();
@@ -138,11 +150,13 @@ export class LogReader {
     this.#options = options;
     this.#ledger = new RecordLedger(fromLog);
     this.counter = this.#ledger.counter;
-    this.#names = new RunNameCheck(fromLog.maySkip !== undefined, {
-      onError: (problem) => this.#invalidEvents.add(problem),
-      onWarning: (warning, place) => this.#ledger.warn(warning, place),
-    });
+    this.#names = new RunNameCheck((problem) => this.#invalidEvents.add(problem));
     this.#falls = new FallCounter(fromLog.hasSkew);
+    this.#seams = new SeamCheck(file, (problem, place) => this.#ledger.warn(problem, place));
+    this.endWatch =
+      fromLog.hasDeadlines === true
+        ? new LogEndWatch(this.#forms, this.mayBeLate, fromLog.hasNodeClocks)
+        : undefined;
     this.#records = new RecordStream(file, this.counter.allowsLine);
     this.lines = this.#records.lines;
     this.#file = file;
@@ -249,13 +263,6 @@ export class LogReader {
     const { file, fromLog } = this.#options;
     const history = unsuccessfulHistory(this.#earlier, { file, spec });
     if (history !== undefined) return success([history]);
-    if (this.#stepConditions.has("nonEventText"))
-      return failure({
-        code: "CFG074",
-        file,
-        message: "every event of this log has only undefined values",
-        repair: SKIPPED_STEP.repair,
-      });
     return failure(
       this.#records.isBlank
         ? {
@@ -272,7 +279,7 @@ export class LogReader {
               : "fromLog in the config file returned no event for any record of this log",
             source: this.#firstRecord,
             repair: fromLog.patterns
-              ? `Get a row for each kind of line: ${initCommandFor(file)}`
+              ? `If its process took no step, leave it out. To get a row for each kind of line: ${initCommandFor(file)}`
               : 'Make fromLog return an event, such as { action: "NAME" }, for each record that is a step.',
           },
     );
@@ -347,6 +354,7 @@ export class LogReader {
       }
       if (this.#keepsEarlier && (hasNextFile || record !== last)) this.#earlier.push(record.value);
     }
+    if (hasNextFile) this.#seams.endFile(file);
     const mayMissEvents = hasNextFile || (continuation === "none" && this.#options.isComplete === true);
     if (mayMissEvents && this.#hasGuessedIsLast)
       this.#lossReason ??= `the last record of ${file} was converted before fromLog could be told isLast`;
@@ -373,12 +381,14 @@ export class LogReader {
     const invalidEvents: ReturnedEvent[] = [];
     const units = conversions.map(unitsOf);
     const partTimes = this.#timesOfParts(record, units);
+    const repeatedParts = partTimes && this.#findRepeatedParts(record, units.flat(), partTimes);
     for (const { events } of conversions)
       for (const event of events) {
         const checked = checkEvent(event, { callback: "fromLog", file, line, text });
         if (checked.ok) {
           checkedEvents.push(checked.value);
           partTimes?.set(checked.value, partTimes.get(event));
+          repeatedParts?.set(checked.value, repeatedParts.get(event));
           continue;
         }
         invalidEvents.push(event);
@@ -398,15 +408,54 @@ export class LogReader {
       for (const [index, conversion] of conversions.entries())
         hasRuns = this.#count(conversion, units[index] ?? [], invalidEvents, { file, line }) && hasRuns;
     for (const { doubts } of conversions) if (doubts) this.#ledger.addDoubts(doubts, { file, line });
-    for (const event of checkedEvents) this.#ledger.checkAction(event, { file, line });
-    if (
-      this.#options.fromLog.lateEvents === undefined &&
-      checkedEvents.some(({ late }) => late !== undefined)
-    )
+    // A fragment of a record lacks values, but is a gap.
+    if (truncationReason(record) === undefined)
+      for (const event of checkedEvents) this.#ledger.checkUndefined(event, { file, line });
+    if (this.#options.fromLog.lateEvents !== true && checkedEvents.some(({ late }) => late !== undefined))
       this.#ledger.warn(UNDECLARED_LATE, { file, line });
+    this.#seams.add(file, record, checkedEvents.find(isStep));
     if (record.flaw !== undefined && !(isDamaged && entries.some(this.#isGap)))
       this.#noteFlaw(record, checkedEvents);
-    for (const entry of entries) if (hasRuns || entry.event?.run !== undefined) this.#addEntry(entry);
+    const ofRecord = repeatedParts
+      ? undefined
+      : this.#repeats.add(record, checkedEvents.some(isStep) ? checkedEvents : []);
+    if (this.endWatch !== undefined) this.#watchEnd(this.endWatch, record, entries);
+    for (const entry of entries) {
+      const isRepeat = ofRecord ?? (entry.event && repeatedParts?.get(entry.event));
+      if (entry.event?.run !== undefined || (hasRuns && !hasOnlyTime(entry.event)))
+        this.#addEntry(isRepeat ? { ...entry, isRepeat } : entry);
+    }
+  }
+
+  /** Returns the events of a batch whose items may be copies, or undefined if its items are unknown. */
+  #findRepeatedParts(
+    { line }: LogRecord,
+    units: readonly Unit[],
+    times: ReadonlyMap<object, PrintedTime | undefined>,
+  ) {
+    if (units.some(({ isUnknownPart }) => isUnknownPart)) return undefined;
+    const repeats = new Map<object, LogEntry["isRepeat"]>();
+    for (const { events, part, record } of units) {
+      const item = {
+        line,
+        text: "",
+        value: part ? part.value : record,
+        printed: events[0] && times.get(events[0]),
+      };
+      const isRepeat = this.#repeats.add(item, events.some(isStep) ? events : []);
+      if (isRepeat) for (const event of events) repeats.set(event, isRepeat);
+    }
+    return repeats;
+  }
+
+  #watchEnd(watch: LogEndWatch, record: LogRecord, entries: readonly LogEntry[]): void {
+    const events = entries.flatMap(({ event }) => event ?? []);
+    // A loss that names its run is a gap in that run.
+    const isNamed = events.some(({ lost, run }) => lost === true && run !== undefined);
+    for (const { gapReason, relevantIf } of entries)
+      if (gapReason !== undefined && !isNamed) watch.addLoss(relevantIf);
+    if (isCutRecord(record) !== undefined) watch.addLoss();
+    watch.add({ events, printed: record.printed }, { file: this.#file, line: record.line });
   }
 
   /** Returns the printed time of each event, if the record has parts. */
@@ -427,7 +476,7 @@ export class LogReader {
     // An event without any value may yet be skipped.
     const events = returned.filter((event) => isMapped(event) && !hasOnlyUndefinedValues(event));
     const place = { file: this.#file, line: record.line };
-    const doubt = doubtOfFlaw(record, { events, checksSkips: this.#options.fromLog.maySkip !== undefined });
+    const doubt = doubtOfFlaw(record, { events, hasPatterns: this.#options.fromLog.patterns !== undefined });
     if (doubt !== undefined) this.#ledger.warn(doubt, place);
     if (record.flaw !== "cut" || !mayLoseStep(events)) return;
     // In a log that is out of order, the lost step need not be the last of its run.
@@ -453,8 +502,6 @@ export class LogReader {
       const isAccepted = isValid && hasRun && (isHistory || this.#ledger.add(unit, place));
       if (!isAccepted && this.#options.keepsGoing === true) this.#addGapFor(unit.events, place);
     }
-    if (!isHistory && this.#options.fromLog.maySkip !== undefined && mayHideParts(conversion, units))
-      this.#ledger.warn(UNSEEN_PARTS, place);
     if (isHistory) this.counter.addEntries(conversion.notes, this.#ledger.placeOf(place, conversion.events));
     return hasRuns;
   }
@@ -468,9 +515,6 @@ export class LogReader {
     this.#ledger.addDamaged({ record, events: eventsOf(entries) }, place, () => {
       const relevant = entries.filter((entry) => isRelevant(entry, this.#forms));
       if (!isNamed) this.#names.add(eventsOf(relevant), place);
-      const skipped = eventsOf(entries.filter((entry) => !isRelevant(entry, this.#forms)));
-      if (skipped.some((event) => isStep(event) && hasOnlyUndefinedValues(event)))
-        this.#ledger.warn(SKIPPED_STEP, place);
       return relevant.some(({ event }) => event === undefined || isMapped(event));
     });
   }
@@ -503,7 +547,7 @@ export class LogReader {
     for (const entry of pending.value) {
       const place = this.lines.locate({ file: this.#options.file, ...entry.location });
       if (!this.#names.add([entry.event ?? {}], place)) continue;
-      this.#ledger.checkAction(entry.event ?? {}, place);
+      this.#ledger.checkUndefined(entry.event ?? {}, place);
       if (this.#wasFlushed && this.#ledger.run !== undefined && entry.event?.run === undefined)
         return failure({
           code: "CFG073",

@@ -3,6 +3,7 @@ import { endOfString, endOfValue, isObject, splitAtStrings } from "../format/jso
 import { parseRecordJson } from "../format/exactJson.ts";
 import type { RecordFacts } from "../format/trace.ts";
 import type { PrintedTime } from "./times/printedTime.ts";
+import { COLOR_CODE } from "./wrappers.ts";
 
 /** One record of a log. */
 export interface LogRecord {
@@ -31,8 +32,9 @@ export interface LogRecord {
  * - `rest`: the first line after such a file, if nothing shows whether it continues that line.
  * - `continued`: a file ends within the line, and the next one has no header, which a banner also lacks.
  * - `joined`: a second record begins within the line.
+ * - `replaced`: Docker has cut the line within a character, and has replaced that character.
  */
-export type Flaw = "cut" | "split" | "rest" | "continued" | "joined";
+export type Flaw = "cut" | "split" | "rest" | "continued" | "joined" | "replaced";
 
 export const isCutRecord = ({ flaw }: LogRecord): RecordFacts["isCut"] =>
   flaw === "continued" ? "perhaps" : flaw === "cut" || flaw === "split" || undefined;
@@ -159,8 +161,6 @@ export const RECORD_SEPARATOR = "\u001e";
 /** Matches the separators before a JSON object or array, or on an otherwise empty line. */
 const SEQUENCE_START = /\u001e+(?=\s*(?:[{[]|$)|\r?\n)/y;
 
-export const COLOR_CODE: RegExp = /\u001b\[[\d;:]*m/g;
-
 /** Matches a line with only whitespace and the punctuation between array elements, or a record such as `[]`. */
 const SEPARATOR_LINE = /^[\s[\],]*$/;
 
@@ -192,10 +192,16 @@ const UNDECIDED_OBJECT = /\s*(?:[[,]\s*)?\{\s*$/y;
 /** Matches a text that ends with an EDN tag, whose map may be on the next line. */
 const UNDECIDED_TAG = /[\ufeff \t,[(]*(?=#)(?:#_\s*)?(?:#[a-zA-Z][\w./-]*\s*)?$/y;
 
+/** Returns whether a record is the first after zeros at the start of a file that no earlier file accounts for. */
+export const followsLostStart = ({ line, text }: Pick<LogRecord, "line" | "text">): boolean =>
+  line === 1 && text.startsWith("\0");
+
 /** Returns the record of a line that is one JSON value, or that is damaged. */
 const parseWholeLine = (text: string, line: number): LogRecord | undefined => {
   if (text.includes("\0")) {
-    const parseError = "it contains NUL bytes or an incomplete character, which a crash can leave behind";
+    const parseError = followsLostStart({ line, text })
+      ? "the file begins with NUL bytes in place of earlier lines, which copytruncate or a crash can leave behind"
+      : "it contains NUL bytes or an incomplete character, which a crash can leave behind";
     return { line, value: text, text, parseError };
   }
   const parsed = tryParseJson(text);

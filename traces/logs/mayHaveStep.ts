@@ -20,6 +20,6 @@ export const mayHaveStep = async (
   const parts = await readLogRecords([file]);
   const isStep = (record: unknown): boolean =>
     patterns.rows[patterns.find(record)?.index ?? -1]?.isChecked === true ||
-    patterns.findSimilar(record) !== undefined;
+    patterns.findHiddenStep(record, "*") !== undefined;
   return !parts.ok || parts.value.some(({ records }) => records.some(({ value }) => isStep(value)));
 };

@@ -14,7 +14,10 @@ const directory = directoryForSuite();
 const readFirstRun = async (text: string | Buffer, fromLog: FromLog, lateEvents?: boolean) => {
   const file = path.join(directory, "service.log");
   writeFileSync(file, text);
-  const runs = await readLog(file, { spec: "Lock", fromLog: toConverter(fromLog, { lateEvents }) });
+  const runs = await readLog(file, {
+    spec: "Lock",
+    fromLog: toConverter(fromLog, { lateEvents, maySkip: ["*"] }),
+  });
   const [firstRun] = runs.ok ? runs.value : [];
   return firstRun === undefined ? failure(...(runs.ok ? [] : runs.problems)) : success(firstRun);
 };
@@ -232,11 +235,11 @@ describe("readLog", () => {
     expect(trace).toMatchObject({ value: { events: [{ line: 2 }, { line: 3, event: { action: "B" } }] } });
   });
 
-  it("skips banners and reads an array on one line, even if fromLog always returns an action", async () => {
+  it("refuses banners and reads an array on one line, if fromLog always returns an action", async () => {
     const alwaysTake: FromLog = (record) => ({ action: "Take", state: { held: (record as Line).held } });
     const events = [{ event: { state: { held: 1 } } }, { event: { state: { held: 2 } } }];
     const withBanners = await readFirstRun('up on 3000\n{"held":1}\n  at x.js\n{"held":2}\n', alwaysTake);
-    expect(withBanners.ok && withBanners.value.events).toMatchObject(events);
+    expect(withBanners).toMatchObject({ problems: [{ code: "CFG102", line: 1 }] });
     const fromArray = await readFirstRun('[{"held":1},{"held":2}]', alwaysTake);
     expect(fromArray.ok && fromArray.value.events).toMatchObject(events);
   });

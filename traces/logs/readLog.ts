@@ -32,7 +32,10 @@ export const readLog = async (
   const traces = allOf(runs.map((run) => buildRunTraces(run, context)));
   if (!traces.ok || problems.length > 0) return failure(...problems, ...(traces.ok ? [] : traces.problems));
   const ofLog = { ...(unassignedLoss && { unassignedLoss }), ...(cutLines.length > 0 && { cutLines }) };
-  const all = traces.value.flat().map((trace) => ({ ...trace, ...ofLog }));
+  const endOf = reader.endWatch?.endOf;
+  const all = traces.value
+    .flat()
+    .map((trace) => ({ ...trace, ...ofLog, ...(endOf && { logEnd: endOf(trace.run), logEnds: [endOf] }) }));
   const result = all.length === 0 ? reader.withoutSteps(options.spec) : success(all);
   return result.ok ? success(counter.attachTo(result.value)) : result;
 };

@@ -2,11 +2,10 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
-import { parseLogfmt } from "./logfmt.ts";
 import { LogReader } from "./logReader.ts";
-import { SKIPPED_STEP } from "./readerWarnings.ts";
 import { readLog } from "./readLog.ts";
 import { toConverter, type LogConverter } from "./converters/converter.ts";
+import { atKey, withFields } from "./partialValues.ts";
 
 const file = path.join(directoryForSuite(), "app.log");
 
@@ -45,7 +44,7 @@ describe("late", () => {
   });
 
   test.each([
-    [undefined, { isAssumedInOrder: true }],
+    [undefined, {}],
     [false, {}],
     [true, { unread: ["late"] }],
   ])("with lateEvents: %s, a gap has %o", async (lateEvents, fields) => {
@@ -68,9 +67,8 @@ describe("a step without a key, after a step with one", () => {
         { key: null, op: "B" },
       ],
     ],
-  ])("is refused with maySkip, and otherwise gets a warning: %j", async (log) => {
-    expect(await problemsOf(log, keyed, { maySkip: [] })).toEqual(["CFG073:2"]);
-    expect(await problemsOf(log, keyed)).toEqual(["CFG100:2"]);
+  ])("is refused: %j", async (log) => {
+    expect(await problemsOf(log, keyed)).toEqual(["CFG073:2"]);
   });
 
   test("is noticed after a skipped record with the key", async () => {
@@ -78,7 +76,7 @@ describe("a step without a key, after a step with one", () => {
     expect(await problemsOf(log, keyed, { maySkip: ["*"] })).toEqual(["CFG073:3"]);
   });
 
-  test("gets a warning if the converter leaves out the field", async () => {
+  test("is refused if the converter leaves out the field", async () => {
     const convert = ({ key, op }: Line): unknown => ({ ...(key && { run: key }), action: op });
     expect(await problemsOf(lines, convert, { maySkip: [] })).toEqual(["CFG100:2"]);
   });
@@ -91,64 +89,67 @@ describe("a step without a key, after a step with one", () => {
   );
 });
 
-describe("the parts of a text", () => {
-  const split = (text: string): unknown =>
-    text.split(";").flatMap((op) => (op === "?" ? [] : { action: op }));
+describe("an undefined value", () => {
+  const paid = (record: Readonly<Record<string, unknown>>): unknown => ({
+    action: record["op"] ?? "Pay",
+    args: { n: record["n"] },
+    state: { balance: record["balance"] },
+    at: record["at"],
+    node: record["node"],
+  });
+  const whole = { n: 1, balance: 2, at: 3, node: "a" };
 
-  test("get a warning with maySkip, because they cannot be counted", async () => {
-    expect(await problemsOf(["A", "B;C"], split, { maySkip: [] })).toEqual(["CFG101:2"]);
-    expect(await problemsOf([{ log: "A;?;B" }], ({ log }) => split(log), { maySkip: [] })).toEqual([
-      "CFG101:1",
-    ]);
-    expect(await problemsOf(["A;?;B"], split)).toEqual([]);
+  test.each(Object.keys(whole))(
+    "is refused where %s is missing, before or after an event that has it",
+    async (key) => {
+      const lacking = { ...whole, [key]: undefined };
+      expect(await problemsOf([whole, lacking, whole], paid)).toEqual(["CFG102:2"]);
+      expect(await problemsOf([lacking, whole], paid)).toEqual(["CFG102:1"]);
+      expect(await problemsOf([lacking, lacking, { ...whole, op: "Other" }], paid)).toEqual([]);
+    },
+  );
+
+  test.each<readonly [string, (n: unknown) => object]>([
+    ["atKey", (n) => ({ state: atKey("a", { balance: n }) })],
+    ["withFields", (n) => ({ args: { m: withFields({ from: "a", n }) } })],
+  ])("is refused inside %s", async (_, fields) => {
+    const convert = ({ n }: { readonly n?: number }): unknown => ({ action: "Pay", ...fields(n) });
+    expect(await problemsOf([{ n: 1 }, {}], convert)).toEqual(["CFG102:2"]);
+    expect(await problemsOf([{}, {}], convert)).toEqual([]);
   });
 
-  test("unlike those of a list", async () =>
+  test("is refused in a banner, for which a function for objects returns an action", async () =>
+    expect(await problemsOf(["Pay service", { n: 1 }], ({ n }) => ({ action: "Pay", args: { n } }))).toEqual([
+      "CFG102:1",
+    ]));
+
+  test("differs from an absent key, and from the result of an operation without a response", async () => {
     expect(
-      await problemsOf([{ ops: [{ action: "A" }, { action: "B" }] }], ({ ops }) => ops, { maySkip: [] }),
-    ).toEqual([]));
-});
-
-describe("an action with only undefined values", () => {
-  const ACTIONS: Readonly<Record<string, string>> = { grant: "Grant", expire: "Expire", end: "Expire" };
-  const step = (action: unknown, now: unknown): unknown => ({ action, state: { now } });
-  const words = (line: string): unknown => step(line.split(" ")[0], /\d+/.exec(line)?.[0]);
-  const row = ([op, now]: readonly unknown[]): unknown => step(ACTIONS[String(op)], now);
-  const logfmt = (line: string): unknown => row(Object.values(parseLogfmt(line)));
-  const constant = (line: string): unknown => step("Grant", /\d+/.exec(line)?.[0]);
-  const withDefault = (line: string): unknown =>
-    step(line.startsWith("grant") ? "Grant" : "Expire", /\d+/.exec(line)?.[0]);
-
-  test.for<
-    readonly [string, readonly unknown[], (record: never) => unknown, steps: number[], skipped?: number]
-  >([
-    ["last line", ["Grant 0", "Expire"], words, [1], 2],
-    ["first line", ["Expire", "Grant 0"], words, [2], 1],
-    ["logfmt", ["op=grant now=0", "op=expire"], logfmt, [1], 2],
-    // The cell "expire" is tried as a row, with the unknown name "e" and the time "x".
-    ["rows", [["grant", 0], ["expire"]], row, [1, 2], 2],
-    ["another name", ["op=grant now=0", "op=end"], logfmt, [1], 2],
-    ["another name, and a rejected line", ["op=grant now=0", "op=end", "bye"], logfmt, [1, 2]],
-    ["the first word of a banner", ["Starting up", "Grant 0", "Expire 9"], words, [2, 3], 1],
-    ["a constant action", ["Grant service", "Grant 0"], constant, [2], 1],
-    ["a default action", ["grant 0", "at Lease.expire", "expire 9"], withDefault, [1, 3], 2],
-    ["a banner in JSON", ["Grant service", { now: 0 }], ({ now }) => step("Grant", now), [2], 1],
-  ])("is a step or gets a warning: %s", async ([, lines, convert, steps, skipped]) => {
-    const traces = await read(lines, convert);
-    expect(traces.ok && traces.value[0]?.events.map(({ line }) => line)).toEqual(steps);
-    expect(await problemsOf(lines, convert)).toEqual(skipped === undefined ? [] : [`CFG102:${skipped}`]);
+      await problemsOf(
+        [
+          { action: "A", args: { n: 1 } },
+          { action: "A", args: {} },
+        ],
+        same,
+      ),
+    ).toEqual([]);
+    const operation = ({ n, began, ended }: Readonly<Record<string, number>>) => ({
+      action: "A",
+      args: { n },
+      began,
+      ended,
+    });
+    expect(await problemsOf([{ n: 1, began: 1, ended: 2 }, { began: 3 }], operation)).toEqual([]);
+    expect(
+      await problemsOf(
+        [
+          { n: 1, began: 1, ended: 2 },
+          { began: 3, ended: 4 },
+        ],
+        operation,
+      ),
+    ).toEqual(["CFG102:2"]);
   });
-
-  test("is an error if maySkip does not allow the skipped line", async () => {
-    const lines = ["Grant 0", "Expire"];
-    expect(await read(lines, words, { maySkip: [] })).toMatchObject({ ok: false, problems: [{ line: 2 }] });
-    expect(await read(lines, words, { maySkip: ["Expire"] })).toMatchObject({ ok: true });
-  });
-
-  test("is named as the cause if the log has no other step", async () =>
-    expect(await read(["Expire"], words)).toMatchObject({
-      problems: [{ code: "CFG074", repair: SKIPPED_STEP.repair }],
-    }));
 });
 
 describe("an empty list on a line", () => {
@@ -212,7 +213,9 @@ test.for([
   writeFileSync(file, "start\ntook k1");
   const traces = await readLog(file, {
     spec: "S",
-    fromLog: toConverter((line) => ({ ...(event as object), ...(line === "start" && { state: { x: 1 } }) })),
+    fromLog: toConverter((line) =>
+      line === "start" ? { ...(event as object), action: "B", state: { x: 1 } } : (event as object),
+    ),
   });
   expect(traces.ok && traces.value[0]?.cutLines).toEqual(cutLines);
 });
@@ -223,11 +226,11 @@ test.for<readonly [number, boolean]>([
 ])("whether a record that is lost after the times 2 and %i may be late is %s", async ([at, isLate]) => {
   const lines = [2, at].map((time) => JSON.stringify({ action: "A", at: time }));
   const withGap = await read([...lines, { lost: true }], same, { lateEvents: false });
-  expect(withGap.ok && withGap.value[0]?.records?.warnings?.[0]?.code).toBe(isLate ? "CFG132" : undefined);
+  expect(withGap.ok && withGap.value[0]?.records?.warnings?.[0]?.code).toBe(isLate ? "CFG128" : undefined);
   writeFileSync(file, [...lines, "noise"].join("\n"));
   const cut = await readLog(file, {
     spec: "S",
-    fromLog: toConverter((record) => (record === "noise" ? null : record) as never),
+    fromLog: toConverter((record) => (record === "noise" ? null : record) as never, { maySkip: ["noise"] }),
   });
   expect(cut.ok && cut.value[0]?.records?.warnings?.[0]?.code).toBe(isLate ? "CFG128" : undefined);
 });

@@ -1,3 +1,4 @@
+import { inspect } from "node:util";
 import { traceProblem } from "../format/codes.ts";
 import type { Problem } from "../problem.ts";
 import { isCutRecord, type LogRecord } from "./logRecords.ts";
@@ -8,35 +9,8 @@ import { isCutRecord, type LogRecord } from "./logRecords.ts";
 export const UNDECLARED_LATE: Problem = {
   code: "CFG099",
   message: "this event has late, but the config file does not declare lateEvents",
-  repair:
-    "Add lateEvents: true. Otherwise a log that has lost its only late lines may diverge instead of being inconclusive.",
+  repair: "Add lateEvents: true to the config file.",
   advisory: true,
-};
-
-export const UNNAMED_STEP: Problem = {
-  code: "CFG100",
-  message: "this step names no run, so it was added to the run of the step above",
-  repair: "In fromLog, give every step the field run.",
-};
-
-export const UNSEEN_PARTS: Problem = {
-  code: "CFG101",
-  message: "fromLog returned several events for this line, so a step that it leaves out would go unnoticed",
-  repair:
-    'Return one event, and list its steps under compose in the config file, as in "compose": { "Both": ["First", "Second"] }.',
-};
-
-export const SKIPPED_STEP: Problem = {
-  code: "CFG102",
-  message:
-    "this line was skipped, because fromLog returned an action whose arguments and variables are all undefined",
-  repair: "In fromLog, return { action } without values if the line is a step, and otherwise null.",
-};
-
-export const FAILED_LOOKUP: Problem = {
-  code: "CFG102",
-  message: "fromLog returned an undefined action for this line, so the line may match any action",
-  repair: "In fromLog, return the name of the action if the line is a step, and otherwise null.",
 };
 
 export const DROPPED_RECORD: Problem = {
@@ -54,8 +28,16 @@ const SPLIT_LINE: Problem = {
     "Concatenate the files if the line continues in the next one, and otherwise end the file with a newline.",
 };
 
+const LOST_CHARACTER: Problem = {
+  ...traceProblem("TRC065", {}, "Docker has cut this line within a character, which is lost"),
+  repair: "Restore the character in place of U+FFFD, or use Docker's logging driver local, which keeps it.",
+};
+
+const showsLostCharacter = (events: Reading["events"]): boolean =>
+  inspect(events, { depth: null, maxArrayLength: null, maxStringLength: null }).includes("\ufffd");
+
 const JOINED_LINES: Problem = {
-  code: "CFG101",
+  code: "TRC065",
   message: "a second record seems to begin within this line, so a step may be dropped",
   repair: "Put a newline before the second timestamp.",
 };
@@ -63,17 +45,18 @@ const JOINED_LINES: Problem = {
 /** What the converter has made of a record. */
 interface Reading {
   readonly events: readonly { readonly run?: unknown }[];
-  /** Whether the config file says which records may be skipped. */
-  readonly checksSkips: boolean;
+  /** Whether `patterns` have read it. Unlike a function, they use no text that the events do not show. */
+  readonly hasPatterns?: boolean;
 }
 
 /** Returns the doubt about a record whose line may be a part of a step, or several. */
-export const doubtOfFlaw = ({ flaw }: LogRecord, { events, checksSkips }: Reading): Problem | undefined => {
+export const doubtOfFlaw = ({ flaw }: LogRecord, { events, hasPatterns }: Reading): Problem | undefined => {
+  if (flaw === "replaced")
+    return (hasPatterns ? showsLostCharacter(events) : events.length > 0) ? LOST_CHARACTER : undefined;
   if (flaw === "joined") return events.length < 2 ? JOINED_LINES : undefined;
   if (flaw === "split") return mayLoseStep(events) ? SPLIT_LINE : undefined;
-  return events.length === 0 && (flaw === "rest" || (flaw === "continued" && !checksSkips))
-    ? SPLIT_LINE
-    : undefined;
+  // If a continued line ends with the banner of a restart instead, its first part may be a step.
+  return events.length === 0 && (flaw === "rest" || flaw === "continued") ? SPLIT_LINE : undefined;
 };
 
 /** Returns whether a cut line may be the step of a run that has none of its events. The name of a run may be cut too. */

@@ -25,7 +25,7 @@ const logOf = (...messages: readonly string[]): string =>
 
 const ACTIONS: Readonly<Record<string, string>> = { taken: "Acquire", returned: "Release" };
 
-const converter = (maySkip?: LogConverter["maySkip"]): LogConverter => {
+const converter = (maySkip: LogConverter["maySkip"] = ["*"]): LogConverter => {
   const fromLog: FromLog = (record, { line }) => {
     const { msg = "", run } = record as { readonly msg?: string; readonly run?: string };
     return msg === "start" ? { run } : { id: line, action: ACTIONS[msg], args: { c: "c1" } };
@@ -87,7 +87,7 @@ describe("record counts", () => {
         line: record.line,
         action: ACTIONS[String(Reflect.get(record, "msg"))],
       }));
-    const readRun = async (maySkip?: readonly string[]) => {
+    const readRun = async (maySkip = ["*"]) => {
       const fromLog: FromLog = (record) => messageOf(record) !== "tick" && (record as object);
       const converters = { spec: "Lock", fromLog: toConverter(fromLog, { maySkip }), fromRun };
       const run = await readRunLogs([write("a.log", log)], converters);
@@ -125,13 +125,19 @@ describe("record counts", () => {
   });
 
   it.each<[LogConverter["maySkip"], readonly string[]]>([
-    [[], ["CFG095 at 2, 1 times", "CFG095 at 3, 2 times"]],
+    [[], ["CFG095 at 2, 3 times"]],
     [["tick", "gave back"], ["CFG095 at 3, 2 times"]],
     [["tick", "gave *"], ["2 of 5, 2 gave *, 1 tick"]],
     [(record) => messageOf(record) !== "tick", ["CFG095 at 2, 1 times"]],
     [() => Promise.resolve(false), ["CFG073 at 2, 3 times"]],
   ])("rejects the skipped records that maySkip does not allow: %s", async (maySkip, expected) => {
     expect(summarize(await read(log, converter(maySkip)))).toEqual(expected);
+  });
+
+  it("rejects every skipped record without maySkip", async () => {
+    expect(summarize(await read(log, { ...converter(), maySkip: undefined }))).toEqual([
+      "CFG095 at 2, 3 times",
+    ]);
   });
 
   it("still accepts the list of fields as the kind of a record whose message has another name", async () => {
@@ -146,7 +152,7 @@ describe("record counts", () => {
 
   it("escapes control characters in an error", async () => {
     const traces = await read(logOf("taken", "\u001b]0;title\u0007\n::error::"), converter([]));
-    expect(traces.ok || traces.problems[0]?.message).toContain(String.raw`"\u001b]*;title\u0007 ::error::"`);
+    expect(traces.ok || traces.problems[0]?.repair).toContain(String.raw`"\u001b]*;title\u0007 ::error::"`);
   });
 });
 

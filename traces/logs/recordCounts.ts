@@ -12,9 +12,8 @@ import type { LogLine, RecordCounts, SkippedKind } from "./logEvent.ts";
 import type { LogRecord } from "./logRecords.ts";
 import type { LogConverter } from "./converters/converter.ts";
 import type { RecordDoubt } from "./converters/convertResult.ts";
-import { kindOf, listsKindOf, matchesKind, messageOf } from "./recordKinds.ts";
+import { hasOwnWord, kindOf, listsKindOf, matchesKind, messageOf } from "./recordKinds.ts";
 import { namesKind, shapeOf } from "./lineShape.ts";
-import { describeMissingRow } from "./patterns/skipProblems.ts";
 import { thresholds } from "../thresholds.ts";
 
 /** The number of kinds in a result. */
@@ -37,7 +36,6 @@ type Tally = Record<Outcome | "read", number> & {
   warnings?: readonly Problem[];
   /** The number of records for each row of `patterns`. */
   rows?: number[];
-  timeForms?: RecordCounts["timeForms"];
 };
 
 type MaySkip = NonNullable<LogConverter["maySkip"]>;
@@ -104,11 +102,10 @@ export class RecordCounter {
 
   /** Returns whether the config file lets the log have this line although it is no step. Nothing is counted. */
   readonly allowsLine = (line: string): boolean => {
-    if (this.#maySkip === undefined) return true;
     const row = this.#patterns?.rows[this.#patterns.find(line)?.index ?? -1];
     if (row !== undefined) return row.action === null;
     const skipped = { record: line, message: messageOf(line), kind: "", isEntry: false };
-    return checkSkipped(skipped, this.#maySkip) === undefined;
+    return checkSkipped(skipped, this.#maySkip ?? []) === undefined;
   };
 
   /** Returns whether `maySkip` allows it. */
@@ -135,12 +132,15 @@ export class RecordCounter {
     this.warnings.push(located);
   }
 
-  /** Warns once for each code and subject. The form of a time is only noted, because a run may have further logs. */
-  addDoubt({ code, about, form, describe }: RecordDoubt, place: RecordPlace): void {
-    if (form !== undefined) {
-      const tally = tallyIn(this.#countedTallies, place.run);
-      if (tally.timeForms?.[form] === undefined)
-        tally.timeForms = { ...tally.timeForms, [form]: about ?? "" };
+  /** Reports an error about a record. */
+  refuse(problem: Problem, { file, line }: LogLine): void {
+    this.#problems.add(this.withSource({ ...problem, file, line }));
+  }
+
+  /** Warns once for each code and subject. */
+  addDoubt({ code, about, isError, describe }: RecordDoubt, place: RecordPlace): void {
+    if (isError) {
+      this.refuse({ code, ...describe() }, place);
       return;
     }
     const key = code + (about ?? "");
@@ -242,21 +242,30 @@ export class RecordCounter {
       const kept = mostFrequent([...tally.kinds.values()], MAX_TRACKED_KINDS / 2);
       tally.kinds = new Map(kept.map((known) => [known.kind, known]));
     }
-    const isUnreviewed = row === undefined ? this.#maySkip === undefined : row.pattern === "*";
-    const allowsAll = row === undefined && typeof this.#maySkip === "object" && this.#maySkip.includes("*");
-    const similar = isUnreviewed || allowsAll ? this.#patterns?.findSimilar(skipped.record) : undefined;
-    if (similar !== undefined) this.warn(similar, place);
-    if (row !== undefined) return true;
-    const problem = this.#maySkip && checkSkipped({ ...skipped, message, kind, isEntry }, this.#maySkip);
-    const wording = this.#patterns && problem?.code === "CFG095" && describeMissingRow(kind, file);
-    if (problem !== undefined) this.#problems.add(this.withSource({ ...problem, ...wording, file, line }));
+    const problem = this.#findRefusal({ ...skipped, message, kind, isEntry }, row?.pattern);
+    if (problem !== undefined) this.refuse(problem, place);
     return problem === undefined;
+  }
+
+  /** `row` is the pattern of the record's `null` row. */
+  #findRefusal(skipped: SkippedWithKind, row: string | undefined): Problem | undefined {
+    const { record, message, isEntry } = skipped;
+    // The rules of a history say which of its entries have no effect.
+    if (isEntry && this.#maySkip === undefined) return undefined;
+    const problem = row === undefined ? checkSkipped(skipped, this.#maySkip ?? []) : undefined;
+    if (this.#patterns === undefined || problem?.code === "CFG073") return problem;
+    if (problem !== undefined) return this.#patterns.findHiddenStep(record) ?? MISSING_ROW;
+    return this.#patterns.findHiddenStep(record, row ?? this.#findEntry(message) ?? "*");
+  }
+
+  #findEntry(message: string): string | undefined {
+    const entries = typeof this.#maySkip === "object" ? this.#maySkip : [];
+    return entries.find((entry) => matchesKind(message, entry));
   }
 
   /** Returns what reports show of a skipped record: the pattern that the user has written for it, or else its shape. */
   #describe({ record, part }: Skipped, message: string, kind: string, row: string | undefined): string {
-    const entries = typeof this.#maySkip === "object" ? this.#maySkip : [];
-    const pattern = row ?? entries.find((entry) => matchesKind(message, entry));
+    const pattern = row ?? this.#findEntry(message);
     if (pattern !== undefined && pattern !== "*") return pattern;
     if (namesKind(part ? part.value : record, message)) return message;
     const known = this.#shapes.get(kind);
@@ -296,9 +305,10 @@ const checkSkipped = (skipped: SkippedWithKind, maySkip: MaySkip): Problem | und
   if (result?.ok === false)
     return { code: "CFG073", message: `maySkip in the config file failed: ${result.reason}` };
   if (result?.value) return undefined;
-  const entry = matchesKind(message, kind) ? jsonText(kind) : "its kind";
+  const isNarrow = matchesKind(message, kind) && (hasOwnWord(kind) || !kind.includes("*"));
+  const entry = isNarrow ? jsonText(kind) : "its kind";
   const fix = `If it is not a step, ${isFunction ? "return true for it from" : `add ${entry} to`} maySkip in the config file.`;
-  const subject = `${skipped.isUnknownPart ? "a part of " : ""}a record of the kind ${jsonText(kind)}`;
+  const subject = skipped.isUnknownPart ? "a part of this record" : "this record";
   return {
     code: "CFG095",
     message: `${subject} gives no event, and maySkip does not allow that`,
@@ -306,11 +316,17 @@ const checkSkipped = (skipped: SkippedWithKind, maySkip: MaySkip): Problem | und
   };
 };
 
+const MISSING_ROW: Problem = {
+  code: "CFG095",
+  message: "this record matches no row of patterns",
+  repair: "Add a row for it, with null if it is not a step.",
+};
+
 const UNKNOWN_PART_FIX =
   "To see which part of a list it is, return one result for each, with null for no event.";
 
 const toCounts = (
-  { mapped, skipped, invalid, kinds, warnings, rows, timeForms }: Tally,
+  { mapped, skipped, invalid, kinds, warnings, rows }: Tally,
   table: LogConverter["patterns"],
 ): RecordCounts => ({
   read: mapped + skipped + invalid,
@@ -322,7 +338,6 @@ const toCounts = (
     patterns: Object.fromEntries(table.rows.map(({ pattern }, index) => [pattern, rows?.[index] ?? 0])),
   }),
   ...(warnings && { warnings }),
-  ...(timeForms && { timeForms }),
 });
 
 /** Adds up the counts of several logs. Returns undefined if there are none. */
@@ -335,7 +350,6 @@ export const sumRecordCounts = (all: readonly (RecordCounts | undefined)[]): Rec
     ({ kind }) => kind,
   );
   const warnings = parts.flatMap((part) => part.warnings ?? []);
-  const forms = parts.flatMap(({ timeForms }) => timeForms ?? []);
   const kinds = [...groups.values()].map((group) => ({
     ...group[0],
     count: group.reduce((total, { count }) => total + count, 0),
@@ -351,7 +365,6 @@ export const sumRecordCounts = (all: readonly (RecordCounts | undefined)[]): Rec
     skippedKinds: mostFrequent(kinds, MAX_REPORTED_KINDS),
     ...(rows.size > 0 && { patterns: Object.fromEntries(rows) }),
     ...(warnings.length > 0 && { warnings }),
-    ...(forms.length > 0 && { timeForms: forms.reduce((first, next) => ({ ...first, ...next, ...first })) }),
   };
 };
 

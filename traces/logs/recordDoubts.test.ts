@@ -11,18 +11,19 @@ import { parseLogfmt } from "./logfmt.ts";
 import { parsePatternTable } from "./patterns/patternTable.ts";
 import { readLog } from "./readLog.ts";
 
-const warningsOf = (traces: Result<readonly Trace[]>): readonly string[] => {
-  if (!traces.ok) throw new Error(traces.problems[0]?.message);
-  return traces.value
-    .flatMap(({ records }) => records?.warnings ?? [])
-    .map(({ code, line }) => `${code}:${line}`);
-};
+/** Lists the errors, or else the warnings. */
+const warningsOf = (traces: Result<readonly Trace[]>): readonly string[] =>
+  (traces.ok ? traces.value.flatMap(({ records }) => records?.warnings ?? []) : traces.problems).map(
+    ({ code, line }) => `${code}:${line}`,
+  );
 
 const write = (lines: readonly string[]): readonly string[] =>
   writeFiles({ "a.log": `${lines.join("\n")}\n` });
 
 const byFromLog = async (lines: readonly string[], convert: Convert): Promise<readonly string[]> =>
-  warningsOf(await readLog(write(lines), { spec: "S", fromLog: { convert, keepsEarlier: true } }));
+  warningsOf(
+    await readLog(write(lines), { spec: "S", fromLog: { convert, keepsEarlier: true, maySkip: ["*"] } }),
+  );
 
 const byFromRun = async (
   lines: readonly string[],
@@ -31,7 +32,7 @@ const byFromRun = async (
 ): Promise<readonly string[]> => {
   const run = await readRunLogs(write(lines), {
     spec: "S",
-    fromLog: { convert, keepsEarlier: true },
+    fromLog: { convert, keepsEarlier: true, maySkip: ["*"] },
     fromRun,
   });
   return warningsOf(run.ok ? { ok: true, value: run.value.traces } : run);
@@ -124,7 +125,7 @@ describe.each([
   });
 });
 
-test("an undefined action is no doubt if the record has only the logged variables", async () => {
+test("an undefined action is no error if the record has only the logged variables", async () => {
   const convert: Convert = (record) => ({ action: undefined, state: { x: (record as { x: number }).x } });
   expect(await byFromLog(['{"x":1}', '{"x":2}'], convert)).toEqual([]);
   expect(await byFromLog(['{"x":1}', '{"x":2,"msg":"reminder sent"}'], convert)).toEqual(["CFG102:2"]);
@@ -160,12 +161,12 @@ test.each<[string, unknown, boolean]>([
   ["booked{s=id}", "msg=booked id=s1 id=p2", true],
   ["booked{s=id}", 'id=p2 msg="booked" id=s1', true],
   ["booked{s=id}", { log: 'msg="booked" id=s1 id=p2' }, true],
-  ["booked{s=seat}", "msg=booked seat.row=1 seat.row=2", true],
+  ["booked{s=seat}", 'msg="booked" seat.row=1 seat.row=2', true],
   ["booked id={s}*", "INFO booked id=s1 by=ann id=p2", true],
   ['booked id="{s}"*', 'booked id="s1" id="p2"', true],
   ["booked{s=id}", "msg=booked id=s1 id=s1", false],
-  ["booked{s=id}", "msg=booked id=s1 pay.id=p2 n=1 n=2", false],
-  ["booked{s=id}", 'msg=booked id=s1 note="old id=s0"', false],
+  ["booked{s=id}", 'msg="booked" id=s1 pay.id=p2 n=1 n=2', false],
+  ["booked{s=id}", 'msg="booked" id=s1 note="old id=s0"', false],
   ["booked*{s=id}", { id: "s1", msg: "booked id=a id=b" }, false],
   ["booked{_=id}", "msg=booked id=s1 id=p2", false],
   ["booked id={_}*", "booked id=s1 id=p2", false],

@@ -40,6 +40,8 @@ const findMessage = (value: unknown, fields: readonly string[], depth: number): 
   if (typeof value === "string") return findEmbeddedMessage(value, fields, depth) ?? value;
   if (["number", "bigint", "boolean"].includes(typeof value)) return String(value);
   if (!isObject(value) || depth > 3) return undefined;
+  // The `kind` of a span in OTLP is a number that most spans share.
+  if ("spanId" in value && typeof value["name"] === "string") return value["name"];
   for (const field of fields) {
     const message = field in value ? findMessage(value[field], fields, depth + 1) : undefined;
     if (message !== undefined && message !== "") return message;
@@ -79,6 +81,10 @@ export const kindOf = (message: string): string => {
     .replace(/^[^\p{L}*]*\*\P{L}* /u, "* ");
   return kind.length > MAX_KIND_LENGTH ? `${kind.slice(0, MAX_KIND_LENGTH - 1)}*` : kind;
 };
+
+/** Returns whether a kind has more than a level. An entry such as `* INFO *` would allow every step that is reworded. */
+export const hasOwnWord = (kind: string): boolean =>
+  /\p{L}/u.test(kind.replaceAll(/\b(?:trace|debug|info|notice|warn(?:ing)?|error|fatal|[TDIWEF])\b/gi, ""));
 
 /** Recognizes hexadecimal numbers, and long words in which letters and digits alternate. */
 const isId = (word: string): boolean =>

@@ -16,7 +16,7 @@ const directory = directoryForSuite();
 type Converter = (record: never) => unknown;
 type MaySkip = LogConverter["maySkip"];
 
-const converterOf = (convert: Converter, maySkip?: MaySkip) =>
+const converterOf = (convert: Converter, maySkip: MaySkip = ["*"]) =>
   toConverter((record) => convert(record as never) as never, { maySkip });
 
 const toLines = (records: readonly unknown[]): string =>
@@ -152,7 +152,7 @@ describe("an event without a run", () => {
   test.each<readonly [string, readonly unknown[], string]>([
     [
       "continues a run that is named once",
-      [step("x"), step(null), step("y"), step(undefined)],
+      [{ run: "x" }, step(null), step(null), { run: "y" }, step(undefined), step(null)],
       "x: A A, y: A A",
     ],
     [
@@ -169,7 +169,7 @@ describe("an event without a run", () => {
     [
       "is refused before a name is repeated",
       [step("x"), step(undefined), step("y"), step("x")],
-      "CFG073 at 2",
+      "CFG100 at 2",
     ],
     ["is refused at the start of a keyed log", [step(undefined), step("x"), step("x")], "CFG073 at 1"],
     [
@@ -189,10 +189,9 @@ describe("an event without a run", () => {
     expect(await read(log, convert)).toBe(expected);
   });
 
-  test("is refused with maySkip if no record has the key", async () => {
+  test("is refused if no record has the key", async () => {
     const convert = ({ key }: { key?: string }) => ({ run: key, action: "A" });
     expect(await read([{ id: "x" }, { id: "y" }], convert, [])).toBe("CFG073 at 1");
-    expect(await read([{ id: "x" }, { id: "y" }], convert)).toBe("A A");
   });
 });
 
@@ -205,15 +204,11 @@ describe("the records of a step", () => {
     ["are mapped if the first has the action", [invocation, response], "A"],
     ["are skipped if they add nothing", [invocation, { step: 1, args: {} }], "CFG095 at 2"],
     ["are mapped if the last has the action", [response, invocation], "A"],
-    [
-      "are skipped if none has an action",
-      [{ action: "B" }, { step: 1, began: 1 }, response],
-      "CFG095 at 2, CFG095 at 3",
-    ],
+    ["are skipped if none has an action", [{ action: "B" }, { step: 1, began: 1 }, response], "CFG095 at 2"],
     [
       "are skipped if they have arguments and a state",
       [{ action: "B" }, { step: 1, state: { x: 1 } }, response],
-      "CFG095 at 2, CFG095 at 3",
+      "CFG095 at 2",
     ],
   ])("%s", async (_, records, expected) => {
     expect(await read(records, asIs, [])).toBe(expected);

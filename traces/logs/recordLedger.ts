@@ -2,7 +2,6 @@ import type { Unit } from "./converters/batches.ts";
 import { isMapped, isPartOfStep, isStep, isFailedLookup } from "./converters/fromLog.ts";
 import { detached } from "./logEntry.ts";
 import type { LogLine, ReturnedEvent } from "./logEvent.ts";
-import { FAILED_LOOKUP } from "./readerWarnings.ts";
 import type { LogConverter } from "./converters/converter.ts";
 import type { RecordDoubt } from "./converters/convertResult.ts";
 import { RecordCounter, type RecordPlace } from "./recordCounts.ts";
@@ -36,12 +35,14 @@ export class RecordLedger {
   readonly #openSteps = new Map<string, Undecided[]>();
   /** Of these steps, those that have a record whose action is undefined. */
   readonly #failedLookups = new Map<string, RecordPlace>();
+  readonly #undefinedValues: LogConverter["undefinedValues"];
   #run: string | undefined;
   #hasRunWithoutStart = false;
   /** Set once a line has been a list of records. */
   #hasLists = false;
 
-  constructor(converter: Pick<LogConverter, "maySkip" | "patterns" | "onSkip">) {
+  constructor(converter: Pick<LogConverter, "maySkip" | "patterns" | "onSkip" | "undefinedValues">) {
+    this.#undefinedValues = converter.undefinedValues;
     this.counter = new RecordCounter(converter);
   }
 
@@ -93,12 +94,14 @@ export class RecordLedger {
     this.counter.warn(warning, this.placeOf(line));
   }
 
-  /** Warns if an event is a step of any action only because its action is undefined. Every route calls this. */
-  checkAction(event: ReturnedEvent, { file, line }: LogLine): void {
+  /** Refuses an event in which `undefined` would switch off a check. Every route calls this. */
+  checkUndefined(event: ReturnedEvent, { file, line }: LogLine): void {
+    const lacking = isStep(event) ? this.#undefinedValues?.check(event, { file, line }) : undefined;
+    if (lacking !== undefined) this.counter.refuse(lacking, { file, line, ...lacking });
     if (event.action === undefined ? !isFailedLookup(event) : event.step === undefined) return;
     const place = { file, line, run: event.run?.toString() ?? this.#run };
     if (event.action !== undefined) this.#complete(event, place);
-    else if (event.step === undefined) this.counter.warn(FAILED_LOOKUP, place);
+    else if (event.step === undefined) this.counter.refuse(FAILED_LOOKUP, place);
     else if (this.#lacksAction(event, place)) this.#failedLookups.set(stepKey(event, place), place);
   }
 
@@ -131,7 +134,7 @@ export class RecordLedger {
   end(): void {
     this.#decide(this.#undecided.length);
     for (const key of this.#openSteps.keys()) this.#close(key);
-    for (const place of this.#failedLookups.values()) this.counter.warn(FAILED_LOOKUP, place);
+    for (const place of this.#failedLookups.values()) this.counter.refuse(FAILED_LOOKUP, place);
     this.counter.checkTotals();
   }
 
@@ -171,7 +174,7 @@ export class RecordLedger {
     const records = this.#take(key);
     const events = records.flatMap(({ unit }) => unit.events);
     const isEvent = events.some(isStep) && events.every(({ args }) => args === undefined);
-    if (isEvent && lookup !== undefined) this.counter.warn(FAILED_LOOKUP, lookup);
+    if (isEvent && lookup !== undefined) this.counter.refuse(FAILED_LOOKUP, lookup);
     for (const { unit, place } of records)
       if (isEvent) this.counter.settle("mapped", place);
       else this.counter.skip(unit, place);
@@ -191,3 +194,9 @@ const isWholeStep = ({ action, step }: ReturnedEvent): boolean => action !== und
 
 const stepKey = ({ step }: ReturnedEvent, { run }: RecordPlace): string =>
   JSON.stringify([run, String(step)]);
+
+const FAILED_LOOKUP: Problem = {
+  code: "CFG102",
+  message: "the action of this event is undefined, so it would match any action",
+  repair: "Return null if the record is not a step. If it may be a step of any action, omit the key action.",
+};

@@ -115,3 +115,109 @@ test.for<readonly [readonly string[], readonly (string | undefined)[]]>([
 ])("the records of %j have the flaws %j", ([files, flaws]) => {
   expect(readFiles(files).map(({ flaw }) => flaw)).toEqual(flaws);
 });
+
+const FRAGMENT_BYTES = 16_384;
+
+const fragmentsOf = (line: string, size = FRAGMENT_BYTES): readonly Buffer[] => {
+  const bytes = Buffer.from(line);
+  return Array.from({ length: Math.ceil(bytes.length / size) }, (_, index) =>
+    bytes.subarray(index * size, (index + 1) * size),
+  );
+};
+
+const join = (...parts: readonly (string | Buffer)[]): Buffer =>
+  Buffer.concat(parts.map((part) => Buffer.from(part)));
+
+test("the fragments of containerd are joined as bytes, wherever lines, chunks and files are cut", () => {
+  const texts = fc
+    .array(fc.constantFrom("a", " ", "é", "€", "😀", "\u001b[31m"), { minLength: 1 })
+    .map((parts) => parts.join(""));
+  const sizes = fc.integer({ min: 1, max: 9 });
+  fc.assert(
+    fc.property(fc.tuple(texts, texts), sizes, sizes, fc.nat(), ([out, err], size, chunkSize, choice) => {
+      const [outLines = [], errLines = []] = Object.entries({ stdout: out, stderr: err }).map(
+        ([stream, text]) =>
+          fragmentsOf(text, size).map((fragment, index, { length }) =>
+            join(`${time(1)} ${stream} ${index < length - 1 ? "P" : "F"} `, fragment, "\n"),
+          ),
+      );
+      const lines = [
+        ...outLines.flatMap((line, index) => [line, ...errLines.slice(index, index + 1)]),
+        ...errLines.slice(outLines.length),
+      ];
+      const cut = choice % lines.length;
+      const files = [lines.slice(0, cut), lines.slice(cut)].filter(({ length }) => length > 0);
+      const values = readFiles(
+        files.map((file) => join(...file)),
+        chunkSize,
+      ).map(({ value }) => value);
+      const expected = [`${time(1)} stderr F ${err}`, `${time(1)} stdout F ${out}`];
+      expect(values.toSorted()).toEqual(expected.map((line) => line.replaceAll("\u001b[31m", "")));
+    }),
+    { seed: 1 },
+  );
+});
+
+test("a character that a killed program has left unfinished damages its line, and other invalid bytes are refused", () => {
+  const start = join(`${time(1)} stdout P Zo`, Buffer.from([0xc3]), "\n");
+  expect(readFiles([join(start, `${time(2)} stdout F up\n`)])[0]?.value).toContain("\0");
+  expect(() => readFiles([join(`${time(2)} stdout F `, Buffer.from([0xab]), "\n")])).toThrow(
+    "expected UTF-8",
+  );
+});
+
+const STAMP = "2026-05-04T10:00:00.000000000Z ";
+
+test.for(["", "desk-1  | "])(
+  "the times that docker logs -t prints within a long line are removed, after %j",
+  (prefix) => {
+    const line = `x${"é".repeat(20_000)}`;
+    const log = join(
+      "short\n",
+      prefix,
+      ...fragmentsOf(line).flatMap((fragment) => [STAMP, fragment]),
+      "\nshort\n",
+    );
+    for (const chunkSize of [Infinity, 5000])
+      expect(readFiles([log], chunkSize).map(({ value }) => value)).toEqual([
+        "short",
+        prefix + STAMP + line,
+        "short",
+      ]);
+  },
+);
+
+test.for<readonly [string, (fragments: readonly string[]) => string]>([
+  [
+    "json-file",
+    (fragments) => fragments.map((log) => `${JSON.stringify({ log, stream: "stdout" })}\n`).join(""),
+  ],
+  ["docker logs", (fragments) => fragments.join("")],
+  ["docker logs -t", (fragments) => fragments.map((fragment) => STAMP + fragment).join("")],
+])("a character that Docker has replaced is a flaw in the output of %s", ([, print]) => {
+  const flawsAt = (offset: number) =>
+    readFiles([print(fragmentsOf(`${"x".repeat(offset)}😀 \ufffd\n`).map(String))]).map(({ flaw }) => flaw);
+  expect([4, 3, 2, 1, 0].flatMap((before) => flawsAt(FRAGMENT_BYTES - before))).toEqual([
+    undefined,
+    "replaced",
+    "replaced",
+    "replaced",
+    undefined,
+  ]);
+});
+
+test.for([1, 3, Infinity])(
+  "the zeros of copytruncate are skipped if the previous file accounts for them, in chunks of %d",
+  (chunkSize) => {
+    const read = (...files: readonly string[]) =>
+      readFiles(files, chunkSize).map(
+        ({ value, parseError }) => parseError?.match(/copytruncate/)?.[0] ?? value,
+      );
+    const zeros = (count: number): string => "\0".repeat(count);
+    expect(read("a\n", `${zeros(2)}b\n`, `${zeros(4)}c\n`)).toEqual(["a", "b", "c"]);
+    expect(read('{"n":', `${zeros(5)}1}\n`)).toEqual([{ n: 1 }]);
+    expect(read("a\n", `${zeros(4)}c\nd\n`)).toEqual(["a", "copytruncate", "d"]);
+    expect(read(`${zeros(2)}b\nc\n`)).toEqual(["copytruncate", "c"]);
+    expect(read("a\n", zeros(2), "c\n")).toEqual(["a", "copytruncate", "c"]);
+  },
+);

@@ -2,8 +2,10 @@ import { readRegularFile, requireUnchanged } from "../files/regularFile.ts";
 import { findEncodingError } from "../files/textEncoding.ts";
 import { traceProblem } from "../format/codes.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
+import { CutCharacterJoiner, hasLostCharacter, PARTIAL_CHARACTER } from "./containerBytes.ts";
 import { ContainerLineJoiner } from "./containerLines.ts";
 import { continuesLine, isSelfDelimited } from "./cutLines.ts";
+import { LeadingZeros } from "./leadingZeros.ts";
 import { LineMap, type FileText, type Span } from "./lineMap.ts";
 import { countNewlines, RecordParser, type Continuation, type Flaw, type LogRecord } from "./logRecords.ts";
 import { LogClock } from "./times/logClock.ts";
@@ -54,6 +56,8 @@ export class RecordStream {
   readonly lines: LineMap;
   /** Whether the log has only whitespace so far. */
   isBlank = true;
+  readonly #zeros = new LeadingZeros();
+  readonly #characters = new CutCharacterJoiner();
   readonly #joiner = new ContainerLineJoiner();
   readonly #clock = new LogClock();
   readonly #partial = new PartialLine();
@@ -77,14 +81,9 @@ export class RecordStream {
   /** Returns the records that are complete after this text. */
   push(text: FileText): Result<readonly FileRecords[]> {
     const { bytes, started } = this.lines.add(text);
-    const parts = started === undefined ? [] : this.#openNext(NO_BYTES);
+    const parts = started === undefined ? [] : this.#endText();
     if (started !== undefined) this.#next = { span: started, start: new PartialLine() };
-    const next = this.#next;
-    if (next === undefined) parts.push(this.#read(bytes, "follows"));
-    else if (this.#partial.length === 0 || bytes.includes(NEWLINE) || next.start.length > MAX_RECORD_LENGTH)
-      parts.push(...this.#openNext(bytes));
-    else next.start.takeLines(bytes);
-    return toResult(parts);
+    return toResult([...parts, ...this.#add(this.#zeros.push(bytes))]);
   }
 
   /** For a growing log that has no more data for now, returns all records but those of an unfinished line or object. */
@@ -93,7 +92,22 @@ export class RecordStream {
   }
 
   end(): Result<readonly FileRecords[]> {
-    return toResult([...this.#openNext(NO_BYTES), this.#read(NO_BYTES, "none")]);
+    return toResult([...this.#endText(), this.#read(NO_BYTES, "none")]);
+  }
+
+  #add(bytes: Buffer): Result<FileRecords>[] {
+    const next = this.#next;
+    if (next === undefined) return [this.#read(bytes, "follows")];
+    if (this.#partial.length === 0 || bytes.includes(NEWLINE) || next.start.length > MAX_RECORD_LENGTH)
+      return this.#openNext(bytes);
+    next.start.takeLines(bytes);
+    return [];
+  }
+
+  /** Reads what is held back of the latest file, which has no more text. */
+  #endText(): Result<FileRecords>[] {
+    const rest = this.#zeros.endFile();
+    return [...(rest.length > 0 ? this.#add(rest) : []), ...this.#openNext(NO_BYTES)];
   }
 
   /** Ends the current file, and reads the start of the one that waits, if there is one. */
@@ -126,7 +140,8 @@ export class RecordStream {
 
   #read(chunk: Buffer, continuation: Continuation, hasNextFile = false): Result<FileRecords> {
     const { file, logOffset, fileOffset } = this.#span;
-    const lines = decodeText(this.#partial.takeLines(chunk, continuation === "none"), file, this.#linesRead);
+    const bytes = this.#characters.push(this.#partial.takeLines(chunk, continuation === "none"));
+    const lines = decodeText(bytes, file, this.#linesRead);
     if (!lines.ok) return lines;
     this.#linesRead += countNewlines(lines.value);
     this.isBlank &&= lines.value.trim() === "";
@@ -155,6 +170,7 @@ export class RecordStream {
 
   #addFacts(record: LogRecord): void {
     record.printed = this.#clock.read(record.value);
+    if (hasLostCharacter(record.text)) record.flaw ??= "replaced";
     if (record.line === this.#continuedLine) record.flaw = "continued";
     if (this.#clock.isJoined) record.flaw = "joined";
     if (record.printed !== undefined) this.#timedLine = record.text;
@@ -197,8 +213,7 @@ const decodeText = (rawBytes: Buffer, file: string, linesBefore: number): Result
 const markIncompleteCharacters = (text: Buffer): Buffer =>
   Buffer.from(text.toString("latin1").replace(INCOMPLETE_CHARACTER, "\0"), "latin1");
 
-const INCOMPLETE_CHARACTER =
-  /(?:[\xc2-\xdf]|[\xe0-\xef][\x80-\xbf]?|[\xf0-\xf4][\x80-\xbf]{0,2})(?=\r?\n|$|\0|\{\s*")/g;
+const INCOMPLETE_CHARACTER = new RegExp(String.raw`${PARTIAL_CHARACTER}(?=\r?\n|$|\0|\{\s*")`, "g");
 
 /** Reads a file that is one JSON document. Reports CFG073 if it is too large. */
 export const readDocument = async (file: string): Promise<Result<string>> => {

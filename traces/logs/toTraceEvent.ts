@@ -4,6 +4,7 @@ import { TRACE_FORMAT, TRACE_VERSION } from "../format/itf.ts";
 import type { TraceEvent, TraceHeader } from "../format/traceTypes.ts";
 import { isTraceEvent, isTraceHeader } from "../format/validateLine.ts";
 import { exactTimesOf, withExactTimes } from "../ordering/exactTimes.ts";
+import { TIME_WIDTH, timeWidthOf } from "../ordering/times.ts";
 import { checkLength, fieldsToItf } from "../recorder/recordLine.ts";
 import type { LogEvent } from "./logEvent.ts";
 
@@ -50,6 +51,8 @@ export const toEventLine = (step: LogEvent, seq: number): JsonLine => {
   if (silent !== undefined) event.silent = silent.map((rule) => mapFields(rule, toRuleField));
   if (late !== undefined) event.late = late;
   const line = toLine(event);
+  const width = timeWidthOf(step);
+  if (line.ok && width !== undefined) (line.value as Record<symbol, unknown>)[TIME_WIDTH] = width;
   const times = exactTimesOf(step);
   return line.ok && times ? { ok: true, value: withExactTimes(line.value as object, times) } : line;
 };

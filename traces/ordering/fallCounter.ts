@@ -2,7 +2,8 @@ import { isStep } from "../logs/converters/fromLog.ts";
 import { detached, type LogEntry } from "../logs/logEntry.ts";
 import type { LogEvent } from "../logs/logEvent.ts";
 import type { PrintedTime } from "../logs/times/printedTime.ts";
-import { FIRST_DATE, isOrderedByLine, isReadFrom, widthOf } from "./printedTimes.ts";
+import { FIRST_DATE, isOrderedByLine, isReadFrom } from "./printedTimes.ts";
+import { extentOf, timeWidthOf, widthOf } from "./times.ts";
 
 /** Bounds the memory, if the nodes are ids. Further nodes count as one. */
 const MAX_CLOCKS = 1000;
@@ -52,7 +53,11 @@ export class FallCounter {
 
   #add(step: LogEvent, printed: PrintedTime | undefined): void {
     const { at, node, run, late } = step;
-    const isPrinted = at === undefined || printed?.isWrapped === true || isReadFrom(at, printed);
+    // A time that a pattern has read is in its zone, so it does not go back when the clocks do.
+    const isPrinted =
+      at === undefined ||
+      printed?.isWrapped === true ||
+      (timeWidthOf(step) === undefined && isReadFrom(at, printed));
     const [time, kind] = isPrinted ? [printed?.ms, printed?.kind] : [at];
     if (time === undefined || late !== undefined || !isOrderedByLine(step)) return;
     if (run !== undefined && !this.#hasSeveralRuns)
@@ -64,7 +69,7 @@ export class FallCounter {
     // Times of different kinds cannot be compared.
     if (kind !== clock.kind) Object.assign(clock, { time: NaN, kind, latest: time });
     // Two loggers may print their times with different resolutions.
-    const end = time + (isPrinted ? widthOf(printed?.resolution ?? 0) : 0);
+    const end = time + (isPrinted ? widthOf(printed?.resolution ?? 0) : extentOf(step));
     clock.isBehind = end < clock.latest || (clock.isBehind === true && time <= clock.latest);
     // Times that are no dates may begin again with each run.
     this.isBehind = clock.isBehind && (isPrinted || time >= FIRST_DATE || !this.#hasSeveralRuns);

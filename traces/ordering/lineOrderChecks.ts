@@ -1,8 +1,17 @@
 import type { LocatedEvent } from "../format/trace.ts";
 import type { TraceEvent } from "../format/traceTypes.ts";
 import { detached } from "../logs/logEntry.ts";
-import { hasTimestamp, isIndeterminate, isOperation, rangeOf } from "./times.ts";
+import {
+  extentOf,
+  hasTimestamp,
+  isIndeterminate,
+  isOperation,
+  rangeOf,
+  timeWidthOf,
+  widthOf,
+} from "./times.ts";
 import { clockEntry } from "./vectorClocks.ts";
+import { isWholeNumber } from "./wholeTimes.ts";
 
 // The parts of `LineOrder`, one for each kind of field that can order events otherwise than by their lines. Each
 // receives the events of one log in turn. *Reversed* means that an event may have to precede a line above it, and a
@@ -41,15 +50,37 @@ export const findOverlap = (events: readonly LocatedEvent[]): LocatedEvent | und
   return events.find(({ event }) => operations.add(event));
 };
 
+/** The latest time of all nodes, and of all but one. */
+class LatestTimes {
+  latest = -Infinity;
+  /** The node with the latest time. */
+  #node: string | undefined;
+  #ofOtherNodes = -Infinity;
+
+  get hasSeveralNodes(): boolean {
+    return this.#ofOtherNodes > -Infinity;
+  }
+
+  ofOthersThan(node: string): number {
+    return node === this.#node ? this.#ofOtherNodes : this.latest;
+  }
+
+  add(node: string, time: number): void {
+    if (node !== this.#node) {
+      this.#ofOtherNodes = Math.max(this.#ofOtherNodes, Math.min(time, this.latest));
+      if (time > this.latest) this.#node = detached(node);
+    }
+    this.latest = Math.max(this.latest, time);
+  }
+}
+
 /** Compares the time of each step with the times of other nodes, and of the lines without a node. */
 export class NodeTimes {
   isReversed = false;
   hasTie = false;
   readonly #skew: number;
-  /** The node with the latest time. */
-  #node: string | undefined;
-  #latest = -Infinity;
-  #latestOfOtherNodes = -Infinity;
+  readonly #starts = new LatestTimes();
+  readonly #ends = new LatestTimes();
   #latestWithoutNode = -Infinity;
 
   constructor(skew: number) {
@@ -57,25 +88,24 @@ export class NodeTimes {
   }
 
   get hasSeveralNodes(): boolean {
-    return this.#latestOfOtherNodes > -Infinity;
+    return this.#starts.hasSeveralNodes;
   }
 
   add(event: TraceEvent): void {
     const { node, at } = event;
     if (at === undefined || isOperation(event)) return;
     if (node === undefined) {
-      this.isReversed ||= at + this.#skew < this.#latest;
+      this.isReversed ||= at + this.#skew < this.#starts.latest;
       this.#latestWithoutNode = Math.max(this.#latestWithoutNode, at);
       return;
     }
-    const other = node === this.#node ? this.#latestOfOtherNodes : this.#latest;
+    const other = this.#starts.ofOthersThan(node);
     this.isReversed ||= at + this.#skew < Math.max(other, this.#latestWithoutNode);
-    this.hasTie ||= at <= other + this.#skew;
-    if (node !== this.#node) {
-      this.#latestOfOtherNodes = Math.max(this.#latestOfOtherNodes, Math.min(at, this.#latest));
-      if (at > this.#latest) this.#node = detached(node);
-    }
-    this.#latest = Math.max(this.#latest, at);
+    this.hasTie ||= at <= this.#ends.ofOthersThan(node) + this.#skew;
+    this.#starts.add(node, at);
+    // Whether the merge takes a whole number for a range depends on the other times of its clock.
+    const mayBeRange = timeWidthOf(event) === undefined && isWholeNumber(at);
+    this.#ends.add(node, at + (mayBeRange ? widthOf(1) : extentOf(event)));
   }
 }
 

@@ -18,6 +18,7 @@ import type { TraceHeader, TraceEvent } from "../format/traceTypes.ts";
 import { compare, hasAnyTimestamp, isIndeterminate, isOperation, rangeOf } from "./times.ts";
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../format/trace.ts";
 import { separateTimes } from "./exactTimes.ts";
+import { widenWholeTimes } from "./wholeTimes.ts";
 import { checkChainCount, checkLateEvents } from "./lateEvents.ts";
 import { withNodesOfInvocations, type ClockOwner } from "./fileClocks.ts";
 import { markUncertainEvents } from "./gaps.ts";
@@ -50,9 +51,10 @@ export const mergeTraces = (
   const separated = separateTimes(traces);
   if (!separated.ok) return separated;
   const hasNodeClocks = clockOwner === "node" && skew !== undefined && skew > 0;
-  const sorted = separated.value
-    .map((trace) => joinOperations(hasNodeClocks ? withNodesOfInvocations(trace) : trace, parametersOf))
-    .toSorted((left, right) => compare(left.file, right.file));
+  const joined = separated.value.map((trace) =>
+    joinOperations(hasNodeClocks ? withNodesOfInvocations(trace) : trace, parametersOf),
+  );
+  const sorted = widenWholeTimes(joined, skew).toSorted((left, right) => compare(left.file, right.file));
   const [first] = sorted;
   if (first === undefined) throw new Error("nothing to merge");
   const headerMismatches = sorted.slice(1).flatMap((trace) => compareHeaders(first, trace));

@@ -5,7 +5,7 @@ import { detached } from "../logs/logEntry.ts";
 import type { LogEvent } from "../logs/logEvent.ts";
 import { placeNear, ZONE_STEP } from "../logs/times/parseTime.ts";
 import type { PrintedTime } from "../logs/times/printedTime.ts";
-import type { TimeRange } from "./times.ts";
+import { declaredWidthOf, timeWidthOf, widthOf, type TimeRange } from "./times.ts";
 
 type OrderingFields = Partial<Record<"order" | "nodeSeq" | "clock" | "began" | "ended", unknown>>;
 
@@ -19,9 +19,6 @@ export const isOrderedByLine = ({ order, nodeSeq, clock, began, ended }: Orderin
 export const isReadFrom = (time: number, printed: PrintedTime | undefined): printed is PrintedTime =>
   printed !== undefined && Math.abs(placeNear(printed.ms, time, ZONE_STEP) - time) < 1;
 
-/** A time stands for all times that its logger prints alike. The end of that range is excluded. */
-export const widthOf = (resolution: number): number => (resolution < 1 ? 0 : resolution - 0.001);
-
 /** If the converter has read when a container or syslog received a line, returns when the program printed it. */
 const beforeArrival = (at: number | undefined, printed: PrintedTime | undefined): number | undefined => {
   if (at === undefined || printed?.isWrapped !== true || at < FIRST_DATE) return at ?? printed?.ms;
@@ -29,7 +26,7 @@ const beforeArrival = (at: number | undefined, printed: PrintedTime | undefined)
   return at - time >= Math.max(1, printed.resolution) ? time : at;
 };
 
-/** Returns the range of an event by its own time, or else by the printed one. `resolution` applies if that shows none. */
+/** Returns the range of an event by its own time, or else by the printed one. `resolution` applies if neither shows one. */
 export const printedRangeOf = (
   event: TimeFields,
   printed: PrintedTime | undefined,
@@ -39,7 +36,9 @@ export const printedRangeOf = (
   const isOperation = (began ?? ended) !== undefined;
   const time = isOperation ? (ended ?? began) : beforeArrival(at, printed);
   if (time === undefined) return undefined;
-  const width = widthOf((isReadFrom(time, printed) && printed.resolution) || resolution);
+  const declared = time === at || isOperation ? declaredWidthOf(event)?.ms : undefined;
+  const shown = (isReadFrom(time, printed) && printed.resolution) || resolution || timeWidthOf(event)?.ms;
+  const width = widthOf(declared ?? shown ?? 0);
   if (isOperation) return { earliest: began ?? -Infinity, latest: (ended ?? Infinity) + width };
   return { earliest: typeof late === "object" ? time - late.ms : time, latest: time + width };
 };

@@ -10,6 +10,7 @@ import {
   isIndeterminate,
   isOperation,
   isTimedLog,
+  loggedRangeOf,
   rangeOf,
   type TimeRange,
 } from "./times.ts";
@@ -160,8 +161,9 @@ const splitOverlapping = (operations: readonly LocatedEvent[]): readonly (readon
     .map((operation) => [operation]);
   const chains: OperationChain[] = [];
   for (const operation of byInvocation) {
-    const { ended, node } = operation.event;
-    if (ended === undefined) continue;
+    const { node } = operation.event;
+    if (operation.event.ended === undefined) continue;
+    const ended = rangeOf(operation.event).latest;
     const began = invocationTime(operation);
     const target =
       chains.find((chain) => chain.ended < began && chain.node === node) ??
@@ -204,7 +206,12 @@ const splitByRank = (events: readonly LocatedEvent[]): readonly (readonly Locate
  */
 const groupIncarnations = (traces: readonly Trace[]): readonly (readonly Trace[])[] => {
   const tracesOfFile = (file: string): readonly Trace[] => traces.filter((trace) => trace.file === file);
-  const timeRangeOfFile = (file: string) => timeRangeOf(tracesOfFile(file).flatMap(({ events }) => events));
+  // A file may begin in the second in which the one before it ends.
+  const timeRangeOfFile = (file: string) =>
+    timeRangeOf(
+      tracesOfFile(file).flatMap(({ events }) => events),
+      loggedRangeOf,
+    );
   const files = traces.map(({ file }) => file);
   const programs = groupRotatedFiles(files, timeRangeOfFile).logs.map((log) => log.flatMap(tracesOfFile));
   const spans = programs
@@ -238,9 +245,9 @@ const spanOf = (incarnations: Trace[]): Span | undefined => {
 };
 
 /** Returns the time range of the events, or undefined unless they all have timestamps. */
-const timeRangeOf = (events: readonly LocatedEvent[]): TimeRange | undefined => {
+const timeRangeOf = (events: readonly LocatedEvent[], toRange = rangeOf): TimeRange | undefined => {
   if (events.length === 0 || !events.every(({ event }) => hasTimestamp(event))) return undefined;
-  const ranges = events.map(({ event }) => rangeOf(event));
+  const ranges = events.map(({ event }) => toRange(event));
   return {
     earliest: ranges.reduce((min, { earliest }) => Math.min(min, earliest), Infinity),
     latest: ranges.reduce((max, { latest }) => Math.max(max, latest), -Infinity),

@@ -53,7 +53,7 @@ export const IMPRECISE_TIMES: Problem = doubtOf(
 
 export const IMPRECISE_DEADLINE: Problem = doubtOf(
   "VAC015",
-  "this log has only whole seconds, so a step may have taken up to a second longer than it shows",
+  "the times of this log are rounded, so a step may have taken longer than it shows",
   "Log the milliseconds too.",
 );
 
@@ -63,10 +63,16 @@ export const POSITIONS: Problem = doubtOf(
   "Give each entry its time.",
 );
 
-export const CLOCK_CHANGE: Problem = doubtOf(
+export const REPEATED_HOUR: Problem = doubtOf(
   "CFG129",
-  "the times have no zone, and local clocks change by an hour during this run",
+  "the clocks show this time twice, and a deadline may be met in only one of the two hours",
   "Log the zone with each time.",
+);
+
+export const REPEATED_LINE: Problem = doubtOf(
+  "CFG128",
+  "this line repeats an earlier one exactly, so it may have been delivered twice",
+  "Remove the copies, as awk '!seen[$0]++' FILE does, or log a counter that tells the lines apart.",
 );
 
 export const CUT_LINE: Problem = {
@@ -94,7 +100,7 @@ export const SHARED_LINE: Problem = doubtOf(
 );
 
 export const LATE_LOSS: Problem = doubtOf(
-  "CFG132",
+  "CFG128",
   "the lines above this gap are not in the order of their times, so a lost step may precede them",
   "Sort the lines by their times, oldest first.",
 );

@@ -1,18 +1,18 @@
 import type { LocatedEvent } from "../format/trace.ts";
-import { clockChangesIn } from "../logs/times/clockChanges.ts";
-import { localTimeOf, type Calendar, type PrintedTime } from "../logs/times/printedTime.ts";
+import type { PrintedTime } from "../logs/times/printedTime.ts";
 import type { Problem } from "../problem.ts";
 import { isOrderedByLine, isWholeSecond, printedRangeOf, TimeOffset, TimeWatch } from "./printedTimes.ts";
 import { isInitialEvent } from "./processes.ts";
 import {
-  CLOCK_CHANGE,
   CUT_LINE,
   FALLING_TIMES,
   IMPRECISE_DEADLINE,
   IMPRECISE_TIMES,
+  REPEATED_HOUR,
+  REPEATED_LINE,
   type TimeUse,
 } from "./readingDoubts.ts";
-import { hasTimestamp, type TimeRange } from "./times.ts";
+import { declaredWidthOf, hasTimestamp, isInRepeatedHour, type TimeRange } from "./times.ts";
 
 type Place = Pick<LocatedEvent, "file" | "line">;
 
@@ -39,6 +39,7 @@ export class ReadingWatch {
   #sharedKind: PrintedTime["kind"] | undefined;
   #offset: TimeOffset | undefined;
   #cut: (Place & Pick<Mismatch, "seq">) | undefined;
+  #repeat: (Place & Pick<Mismatch, "seq">) | undefined;
   /** Whether some step has only its printed time. */
   #needsPrinted = false;
   #isUnordered = false;
@@ -46,10 +47,8 @@ export class ReadingWatch {
   #hasWholeSeconds = true;
   #node: string | undefined;
   #hasSeveralNodes = false;
-  /** The range of the times without a zone. */
-  #local: (TimeRange & { readonly calendar: Calendar }) | undefined;
-  /** The hours that had been repeated before the first step, and whether a later step follows a further one. */
-  #setback: number | undefined;
+  /** The coarsest digit that a pattern has read, and whether it has read a time that the clocks show twice. */
+  #resolution = 0;
   #repeatsHour = false;
   /** Compares the times of wrapped lines with the times of arrival of the lines that have no others. */
   #arrivals: { readonly watch: TimeWatch; zone: number } | undefined;
@@ -60,26 +59,22 @@ export class ReadingWatch {
   }
 
   add(located: LocatedEvent, isOrdered = true): void {
-    const { event, printed, isCut, isUntimed, hasInferredTime, file, line } = located;
+    const { event, printed, isCut, isRepeat, isUntimed, hasInferredTime, file, line } = located;
     if (isCut) this.#cut ??= { file, line, seq: event.seq };
+    if (isRepeat) this.#repeat ??= { file, line, seq: event.seq };
     this.#isUnordered ||= !isOrdered;
     const range = (isUntimed ?? hasInferredTime) ? undefined : printedRangeOf(event, printed);
     if (range === undefined || (event.seq === 1 && isInitialEvent(event))) return;
     if (isOrdered && this.#goesBack(located, range)) this.fall ??= { file, line };
-    if (printed !== undefined && printed.kind !== "zoned") {
-      const { setback = 0 } = printed;
-      this.#repeatsHour ||= setback !== (this.#setback ??= setback);
-    }
     if (event.at === undefined || (this.#use.skew === undefined && !this.#use.hasDeadlines)) return;
+    this.#hasSeveralNodes ||= event.node !== (this.#node ??= event.node);
+    const width = declaredWidthOf(event);
+    this.#resolution = Math.max(this.#resolution, width?.resolution ?? 0);
+    this.#repeatsHour ||= isInRepeatedHour(event);
+    if (width !== undefined && range.earliest === event.at) return;
     (this.#offset ??= new TimeOffset()).add(event.at, printed);
     this.#isCoarse ||= range.latest >= event.at + 1 || range.latest < event.at;
     this.#hasWholeSeconds &&= isWholeSecond(event.at);
-    this.#hasSeveralNodes ||= event.node !== (this.#node ??= event.node);
-    if (printed === undefined || printed.kind === "zoned") return;
-    const ms = localTimeOf(printed);
-    const { earliest = ms, latest = ms, calendar = printed } = this.#local ?? {};
-    if (calendar.kind === printed.kind)
-      this.#local = { earliest: Math.min(earliest, ms), latest: Math.max(latest, ms), calendar };
   }
 
   #goesBack(located: LocatedEvent, range: TimeRange): boolean {
@@ -118,22 +113,24 @@ export class ReadingWatch {
     return this.#isUnordered || (this.#hasSeveralNodes && this.#use.skew !== undefined);
   }
 
-  /** Returns the doubts about a pass, or about a divergence. A repeated hour may hide the order of several logs. */
-  doubts(mismatch?: Mismatch, hasSeveralLogs = false): readonly Problem[] {
-    const doubts: Problem[] = this.fall ? [{ ...FALLING_TIMES, ...this.fall }] : [];
+  /** Returns the doubts about a pass, or about a divergence. */
+  doubts(mismatch?: Mismatch): readonly Problem[] {
+    const restsOn = (seq: number): boolean =>
+      mismatch === undefined || seq <= mismatch.seq || !mismatch.isAtStep || this.mayBeOvertaken;
+    const doubts: Problem[] = [];
+    if (this.#repeat && restsOn(this.#repeat.seq))
+      doubts.push({ ...REPEATED_LINE, file: this.#repeat.file, line: this.#repeat.line });
+    if (this.fall) doubts.push({ ...FALLING_TIMES, ...this.fall });
     if (mismatch === undefined)
       return [
         ...doubts,
-        ...(this.#mayMissDeadline || (this.#repeatsHour && hasSeveralLogs) ? [CLOCK_CHANGE] : []),
+        ...(this.#mayMissDeadline ? [REPEATED_HOUR] : []),
         ...(this.#mayRoundDeadline ? [IMPRECISE_DEADLINE] : []),
       ];
     const { seq = Infinity, ...cut } = this.#cut ?? {};
-    if (this.#cut && (seq <= mismatch.seq || !mismatch.isAtStep || this.mayBeOvertaken))
-      doubts.push({ ...CUT_LINE, ...cut });
+    if (this.#cut && restsOn(seq)) doubts.push({ ...CUT_LINE, ...cut });
     if (this.#offset === undefined || (!this.#use.hasDeadlines && !this.#hasSeveralNodes)) return doubts;
     if (this.#isCoarse || this.#hasWholeSeconds || this.#offset.isRounded) doubts.push(IMPRECISE_TIMES);
-    if (this.#local && clockChangesIn(this.#local, this.#local.calendar).length > 0)
-      doubts.push(CLOCK_CHANGE);
     return doubts;
   }
 
@@ -142,13 +139,16 @@ export class ReadingWatch {
   }
 
   get #mayRoundDeadline(): boolean {
-    if (this.#use.hasShortDeadline !== true || this.#offset === undefined) return false;
-    return this.#hasWholeSeconds || this.#offset.isRounded;
+    if (this.#use.hasShortDeadline !== true) return this.#use.hasDeadlines && this.#resolution > 1000;
+    return (
+      this.#resolution > 1 ||
+      (this.#offset !== undefined && (this.#hasWholeSeconds || this.#offset.isRounded))
+    );
   }
 
   /** Whether a pass would have a doubt. */
   get doubtsPass(): boolean {
-    return this.fall !== undefined || this.#mayMissDeadline || this.#mayRoundDeadline;
+    return (this.fall ?? this.#repeat) !== undefined || this.#mayMissDeadline || this.#mayRoundDeadline;
   }
 
   /** Whether some verdict would have a doubt. */

@@ -9,7 +9,7 @@ import { shiftToward } from "../logs/times/shiftToward.ts";
 import { FIRST_DATE, isWholeSecond, ownTimeOf, printedRangeOf, TimeOffset } from "./printedTimes.ts";
 import { isInitialEvent } from "./processes.ts";
 import { programOrderPredecessors } from "./runOrder.ts";
-import { countWhile, type TimeRange } from "./times.ts";
+import { countWhile, declaredWidthOf, type TimeRange } from "./times.ts";
 
 /** Drops the printed times that cannot be compared with most others of their log. */
 const withOneKind = (events: readonly LocatedEvent[]): readonly LocatedEvent[] => {
@@ -105,10 +105,15 @@ const createPlacer = (logs: readonly (readonly LocatedEvent[])[]): ((log: number
 export const stepsLeftWithoutTime = (events: readonly LocatedEvent[]): ReadonlySet<LocatedEvent> => {
   const timeless = events.filter((located) => located.printed && ownTimeOf(located) === undefined);
   if (timeless.length === 0) return new Set();
-  // A line may have several records.
-  const recordOf = ({ file, line, printed }: LocatedEvent): string => `${line} ${printed?.ms} ${file}`;
-  const read = new Set(events.filter((located) => ownTimeOf(located) !== undefined).map(recordOf));
-  return new Set(timeless.filter((located) => read.has(recordOf(located))));
+  const lineOf = ({ file, line }: LocatedEvent): string => `${line} ${file}`;
+  // Different times show that a line has several records, and then nothing says which events share one.
+  const isOneReadRecord = (siblings: readonly LocatedEvent[]): boolean =>
+    siblings.every(({ printed }) => printed?.ms === siblings[0]?.printed?.ms) &&
+    siblings.some((located) => ownTimeOf(located) !== undefined);
+  const read = new Set(
+    [...groupBy(events, lineOf)].flatMap(([line, siblings]) => (isOneReadRecord(siblings) ? line : [])),
+  );
+  return new Set(timeless.filter((located) => read.has(lineOf(located))));
 };
 
 const hasWholeSeconds = (log: readonly LocatedEvent[]): boolean => {
@@ -123,12 +128,36 @@ const hasWholeSeconds = (log: readonly LocatedEvent[]): boolean => {
   );
 };
 
-/** Returns the first event with a time in a log that has only whole seconds. One time alone measures nothing. */
-export const findWholeSeconds = ({ events }: Trace, logs: readonly string[]): number | undefined => {
-  const timed = [...events.entries()].filter(([, located]) => ownTimeOf(located) !== undefined);
-  const byLog = timed.length < 2 ? [] : [...groupBy(timed, ([index]) => logs[index]).values()];
-  return byLog.find((entries) => hasWholeSeconds(entries.map(([, located]) => located)))?.[0][0];
+/** Returns the indexes of the selected events of each log for which `isFound` holds. */
+const findInLogs = (
+  { events }: Trace,
+  logs: readonly string[],
+  isSelected: (located: LocatedEvent) => boolean,
+  isFound: (selected: readonly LocatedEvent[]) => boolean,
+): ReadonlySet<number> => {
+  const selected = [...events.keys()].filter((index) => isSelected(events[index] as LocatedEvent));
+  // One time alone measures nothing.
+  const byLog = selected.length < 2 ? [] : [...groupBy(selected, (index) => logs[index]).values()];
+  return new Set(byLog.filter((indexes) => isFound(indexes.flatMap((index) => events[index] ?? []))).flat());
 };
+
+const hasTimeOfUnknownWidth = (located: LocatedEvent): boolean =>
+  ownTimeOf(located) !== undefined && declaredWidthOf(located.event) === undefined;
+
+/** Returns the events whose log seems to have only whole seconds, although no pattern says so. */
+export const findWholeSeconds = (run: Trace, logs: readonly string[]): ReadonlySet<number> =>
+  findInLogs(run, logs, hasTimeOfUnknownWidth, hasWholeSeconds);
+
+/** Returns the operations of each log in which either all invocations or all responses are in whole seconds. */
+export const findDerivedOperations = (run: Trace, logs: readonly string[]): ReadonlySet<number> =>
+  findInLogs(
+    run,
+    logs,
+    (located) => located.event.began !== undefined && located.event.ended !== undefined && !located.isUntimed,
+    (operations) =>
+      operations.every(({ event }) => isWholeSecond(event.began ?? NaN)) !==
+      operations.every(({ event }) => isWholeSecond(event.ended ?? NaN)),
+  );
 
 /** Returns the range of each event on one time axis. The initial state has none, because it precedes all steps. */
 export const rangesOf = (run: Trace, logs: readonly string[]): readonly (TimeRange | undefined)[] => {

@@ -346,6 +346,29 @@ test("whole seconds are a range, also if the converter counts them from another 
   ]);
 });
 
+test("a run is read again without a block of lines that is repeated, and keeps its order", async () => {
+  const block = [`${print(1, 1)} | a`, `${print(2, 1)} | b`];
+  const run = await readRun([log(...block, ...block, `${print(3, 1)} | c`)]);
+  const [reading] = readingsOf(run, "diverges");
+  expect(reading?.doubt).toMatchObject({ code: "CFG128", line: 3 });
+  expect(pairsOf(reading?.trace)).toEqual(["a<b", "a<c", "b<c"]);
+});
+
+test.each([
+  [7, []],
+  [6, ["b<a"]],
+])("the whole number %i is a range next to 7.5 in another log", async (at, pairs) => {
+  expect(pairsOf(await readRun([log('| a {"at":7.5}'), log(`| b {"at":${at}}`)], 0))).toEqual(pairs);
+});
+
+test("operations that end at whole seconds are read again as overlapping", async () => {
+  const operation = (name: string, began: number, ended: number): string =>
+    `| ${name} ${JSON.stringify({ began: START + began, ended: START + ended })}`;
+  const run = await readRun([log(operation("a", -800, 0), operation("b", 400, 1000))]);
+  const [reading] = readingsOf(run, "diverges");
+  expect([pairsOf(run), reading?.doubt.code, pairsOf(reading?.trace)]).toEqual([["a<b"], "VAC015", []]);
+});
+
 describe("a last line without a newline", () => {
   const cutLinesAt = (run: Trace, seq: number, isAtStep = true) =>
     secondReadingsOf(run, { seq, isAtStep }, { skew: 0, hasDeadlines: false });

@@ -8,12 +8,10 @@ import { isFromRecorder } from "../histories/operations.ts";
 import type { PrintedTime } from "../logs/times/printedTime.ts";
 import type { Problem } from "../problem.ts";
 import { findPartialEvent, withoutCutLines, withoutUncertainValues } from "./cutEvents.ts";
-import { findPrintedFall, inLocalZones } from "./localZones.ts";
 import { mergeTraces } from "./merge.ts";
 import { printedRangeOf, TimeWatch } from "./printedTimes.ts";
 import { isInitialEvent } from "./processes.ts";
 import {
-  CLOCK_CHANGE,
   CONTINUED_LINE,
   CUT_LINE,
   FALLING_TIMES,
@@ -22,6 +20,8 @@ import {
   LATER_NEED,
   PARTIAL_EVENT,
   POSITIONS,
+  REPEATED_HOUR,
+  REPEATED_LINE,
   SET_SKEW,
   UNCOMPARED_CLOCKS,
   UNREAD_CLOCKS,
@@ -30,18 +30,32 @@ import {
 } from "./readingDoubts.ts";
 import type { Mismatch } from "./readingWatch.ts";
 import { findFalls, findUnprovenOrder, reorderByTimes, type TimedRun } from "./reorderByTimes.ts";
-import { hasRepeatedHour, onUnchangedClock } from "./repeatedHours.ts";
+import { withoutRepeats } from "./repeatedLines.ts";
 import { isTotalOrder } from "./runOrder.ts";
-import { findWholeSeconds, logsOf, rangesOf, stepsLeftWithoutTime } from "./runRanges.ts";
-import { hasOperations, hasTimestamp, stepRangeOf, withStepRange, type TimeRange } from "./times.ts";
+import {
+  findDerivedOperations,
+  findWholeSeconds,
+  logsOf,
+  rangesOf,
+  stepsLeftWithoutTime,
+} from "./runRanges.ts";
+import {
+  extentOf,
+  hasOperations,
+  hasTimestamp,
+  isInRepeatedHour,
+  stepRangeOf,
+  widthOf,
+  withStepRange,
+  withTimeWidth,
+  type TimeRange,
+} from "./times.ts";
 
 export interface SecondReading {
   /** The doubt, unless the reading confirms the verdict. */
   readonly doubt: Problem;
   /** Undefined if the reading cannot be searched. */
   readonly trace: Trace | undefined;
-  /** Set if the trace must meet each deadline with a second to spare. */
-  readonly shortensDeadlines?: true;
 }
 
 /** What the first validation has found: the order of a witness, which is empty for that of the lines, or a mismatch. */
@@ -85,8 +99,8 @@ const againstWitness = (
   const partial = findPartialEvent(timed.run, witness);
   const hasFall = byTimes.some(({ doubt }) => doubt.code === FALLING_TIMES.code);
   return [
-    ...byRepeatedHours(timed, witness, use),
-    ...byWholeSeconds(timed, use),
+    ...byRepeatedLines(timed, ({ isRepeat }) => isRepeat === true),
+    ...byLongestDurations(timed, use),
     ...byTimes,
     ...privateClocksOf(timed, !hasFall).flatMap((clock) => byPrivateClock(timed, clock, true)),
     ...byHistoryTimes(timed, true),
@@ -98,13 +112,18 @@ const againstWitness = (
 const againstRefutation = (first: TimedRun, mismatch: Mismatch, use: TimeUse): readonly SecondReading[] => {
   const stages: readonly ((timed: TimedRun) => readonly SecondReading[])[] = [
     (timed) => byHistoryTimes(timed, false),
+    byRoundedOperations,
     (timed) => byTimesOfRefutation(timed, use),
     ...privateClocksOf(first, true).map((clock) => (timed: TimedRun) => byPrivateClock(timed, clock, false)),
     byContinuedLines,
     (timed) => byCutLines(timed, timed === first ? mismatch : undefined),
   ];
-  const readings: SecondReading[] = [];
-  let weakest: readonly TimedRun[] = [first];
+  const readings = [...byRepeatedLines(first, ({ isRepeat }) => isRepeat !== undefined)];
+  // A run without its repeated lines is not weaker, but another run, because they may be steps after all.
+  let weakest: readonly TimedRun[] = [
+    first,
+    ...readings.flatMap(({ trace }) => (trace ? toTimedRun(trace, use) : [])),
+  ];
   for (const stage of stages)
     weakest = weakest.flatMap((timed) => {
       const added = stage(timed);
@@ -115,8 +134,8 @@ const againstRefutation = (first: TimedRun, mismatch: Mismatch, use: TimeUse): r
   return readings;
 };
 
-const hasFacts = ({ event, printed, isCut, neededPosition }: LocatedEvent): boolean =>
-  hasTimestamp(event) || (printed ?? isCut ?? neededPosition) !== undefined;
+const hasFacts = ({ event, printed, isCut, isRepeat, neededPosition }: LocatedEvent): boolean =>
+  hasTimestamp(event) || (printed ?? isCut ?? isRepeat ?? neededPosition) !== undefined;
 
 const readingAt = (
   { file: name, events }: Trace,
@@ -134,15 +153,11 @@ const uncomparedClocks = (run: Trace): Problem => {
   return lacksTime ? UNREAD_CLOCKS : UNCOMPARED_CLOCKS;
 };
 
-/** Lines must not be sorted by their times if an hour is repeated, or if the clocks of their nodes may differ. */
-const fallingTimes = (timed: TimedRun): Problem => {
-  const { run, skew } = timed;
-  if (hasRepeatedHour(run) && findPrintedFall(timed) === undefined)
-    return { ...FALLING_TIMES, repair: CLOCK_CHANGE.repair };
-  return skew === undefined && new Set(run.events.flatMap(({ event }) => event.node ?? [])).size > 1
+/** Lines must not be sorted by their times if the clocks of their nodes may differ. */
+const fallingTimes = ({ run, skew }: TimedRun): Problem =>
+  skew === undefined && new Set(run.events.flatMap(({ event }) => event.node ?? [])).size > 1
     ? { ...FALLING_TIMES, repair: `Add ${SET_SKEW}.` }
     : FALLING_TIMES;
-};
 
 /** A witness that the times do not contradict is a witness in their order too. */
 const byTimesOfWitness = (timed: TimedRun, witness: readonly number[]): readonly SecondReading[] => {
@@ -160,34 +175,38 @@ const byTimesOfWitness = (timed: TimedRun, witness: readonly number[]): readonly
   return [readingAt(run, index, doubt, reorderByTimes(timed, true))];
 };
 
-/** Two times in whole seconds are less than a second further apart than they seem. */
-const byWholeSeconds = ({ run, logs }: TimedRun, { hasShortDeadline }: TimeUse): readonly SecondReading[] => {
-  const index = hasShortDeadline === true ? findWholeSeconds(run, logs) : undefined;
-  return index === undefined
-    ? []
-    : [{ ...readingAt(run, index, IMPRECISE_DEADLINE, run), shortensDeadlines: true }];
+/** Real programs print a line twice in a row. That explains a pass far more often than a copy in place of a missing step. */
+const byRepeatedLines = (
+  { run }: TimedRun,
+  isCopy: (located: LocatedEvent) => boolean,
+): readonly SecondReading[] => {
+  const index = run.events.findIndex(isCopy);
+  return index < 0 ? [] : [readingAt(run, index, REPEATED_LINE, withoutRepeats(run, isCopy))];
 };
 
-/** When local clocks go back, a deadline may pass unnoticed, and the steps of different logs may seem to change places. */
-const byRepeatedHours = (
-  timed: TimedRun,
-  witness: readonly number[],
-  { hasDeadlines }: TimeUse,
-): readonly SecondReading[] => {
-  const { run } = timed;
-  const clock = hasDeadlines || run.order !== undefined ? onUnchangedClock(timed) : undefined;
-  if (clock === undefined) return [];
-  const { ranges, afterChange, ambiguous } = clock;
-  if (ambiguous !== undefined) return [readingAt(run, ambiguous, CLOCK_CHANGE, undefined)];
-  if (afterChange === undefined) {
-    // The change was before the run, but only some logs have counted its hour.
-    const isMoved = ranges.some((range, index) => range?.latest !== timed.ranges[index]?.latest);
-    return isMoved ? byTimesOfWitness({ ...timed, ranges }, witness) : [];
-  }
-  const traces = hasDeadlines
-    ? [reorderByTimes({ ...timed, run: withRanges(run, ranges), ranges }, true)]
-    : byTimesOfWitness({ ...timed, ranges }, witness).map(({ trace }) => trace);
-  return traces.map((trace) => readingAt(run, afterChange, CLOCK_CHANGE, trace));
+/**
+ * A deadline counts from the end of one range to the start of another, which is the shortest possible duration. With the
+ * ends of each range swapped, it is the longest.
+ */
+const byLongestDurations = ({ run, logs }: TimedRun, use: TimeUse): readonly SecondReading[] => {
+  if (!use.hasDeadlines) return [];
+  const rounded = use.hasShortDeadline === true ? findWholeSeconds(run, logs) : new Set<number>();
+  const repeated = run.events.findIndex(({ event }) => isInRepeatedHour(event));
+  const coarse = run.events.findIndex(({ event }) => extentOf(event) > 1);
+  const index = [repeated, coarse, ...rounded].find((candidate) => candidate >= 0);
+  if (index === undefined) return [];
+  const events = run.events.map((located, position) => {
+    const { event } = located;
+    if (!hasTimestamp(event)) return located;
+    const { earliest, latest } = stepRangeOf(event);
+    const extent = extentOf(event);
+    const delay = rounded.has(position) ? widthOf(1000) : extent;
+    return {
+      ...located,
+      event: withStepRange(event, { earliest: earliest + delay, latest: latest - extent }),
+    };
+  });
+  return [readingAt(run, index, index === repeated ? REPEATED_HOUR : IMPRECISE_DEADLINE, { ...run, events })];
 };
 
 /** A refutation holds for the times if they prove every order and every duration that the search has assumed. */
@@ -201,33 +220,13 @@ const byTimesOfRefutation = (timed: TimedRun, use: TimeUse): readonly SecondRead
     findUnprovenOrder(timed) ?? (use.hasDeadlines ? run.events.findIndex(isCoarse) : undefined);
   const hasPositions = run.events.some(({ isUntimed }) => isUntimed);
   const [fall] = byRanges(timed, findFalls(timed)[0], fallingTimes(timed));
-  return [
-    ...(fall ? [fall] : byRanges(timed, imprecise, hasPositions ? POSITIONS : IMPRECISE_TIMES)),
-    ...byLocalZones(timed, use),
-  ];
+  return fall ? [fall] : byRanges(timed, imprecise, hasPositions ? POSITIONS : IMPRECISE_TIMES);
 };
 
 const byRanges = (timed: TimedRun, index: number | undefined, doubt: Problem): readonly SecondReading[] => {
   if (index === undefined || index < 0) return [];
   const { run, ranges } = timed;
   return [readingAt(run, index, doubt, reorderByTimes({ ...timed, run: withRanges(run, ranges) }, false))];
-};
-
-const byLocalZones = (timed: TimedRun, { hasDeadlines }: TimeUse): readonly SecondReading[] => {
-  const { run } = timed;
-  const comparesTimes =
-    (hasDeadlines || run.order !== undefined) && run.events.some(({ event }) => hasTimestamp(event));
-  const fall = findPrintedFall(timed);
-  const zones = comparesTimes || fall !== undefined ? inLocalZones(timed) : [];
-  // If the lines are out of order and the times are uncertain by an hour, neither gives an order to rely on.
-  if (fall !== undefined && zones.length > 0) return [readingAt(run, fall, CLOCK_CHANGE, undefined)];
-  return zones.flatMap((ranges) =>
-    byRanges(
-      { ...timed, ranges },
-      ranges.findIndex((range, index) => range?.latest !== timed.ranges[index]?.latest),
-      CLOCK_CHANGE,
-    ),
-  );
 };
 
 /** Makes the deadlines use the ranges too. */
@@ -283,7 +282,8 @@ const byPrivateClock = (
 };
 
 /** `fromHistory` moves a time that goes back to that of the line above. The logged times are bounds too. */
-const byHistoryTimes = ({ run, logs, skew }: TimedRun, isStrict: boolean): readonly SecondReading[] => {
+const byHistoryTimes = (timed: TimedRun, isStrict: boolean): readonly SecondReading[] => {
+  const { run } = timed;
   const index = run.events.findIndex(
     (located) => earlierTimesOf(located)?.[isStrict ? "ended" : "began"] !== undefined,
   );
@@ -294,17 +294,38 @@ const byHistoryTimes = ({ run, logs, skew }: TimedRun, isStrict: boolean): reado
       ? located
       : { ...located, event: { ...located.event, began, ...(isStrict && ended !== undefined && { ended }) } };
   };
-  const byLog = groupBy([...run.events.keys()], (position) => logs[position] ?? "");
+  // If the entries are out of order, a lost one may precede any of them.
+  const trace = run.gap === undefined ? mergeAgain(timed, run.events.map(asLogged)) : undefined;
+  const repair = "Sort the entries by their times, oldest first.";
+  return [readingAt(run, index, { ...FALLING_TIMES, repair }, trace)];
+};
+
+/** If one end of an operation is a time in whole seconds, and the other follows from a duration, both may be later. */
+const byRoundedOperations = (timed: TimedRun): readonly SecondReading[] => {
+  const { run, logs } = timed;
+  const derived = findDerivedOperations(run, logs);
+  const [index] = derived;
+  if (index === undefined) return [];
+  const events = run.events.map((located, position) =>
+    derived.has(position)
+      ? { ...located, event: withTimeWidth(located.event, { resolution: 1000, ms: 1000 }) }
+      : located,
+  );
+  return [
+    readingAt(run, index, IMPRECISE_TIMES, run.gap === undefined ? mergeAgain(timed, events) : undefined),
+  ];
+};
+
+/** Orders a run again, after the times of its events have changed. */
+const mergeAgain = ({ run, logs, skew }: TimedRun, events: Trace["events"]): Trace | undefined => {
+  const byLog = groupBy([...events.keys()], (position) => logs[position] ?? "");
   const traces = [...byLog].map(([file, indexes]) => ({
     file,
     header: run.header,
-    events: indexes.map((position) => asLogged(run.events[position] as LocatedEvent)),
+    events: indexes.map((position) => events[position] as LocatedEvent),
   }));
   const merged = mergeTraces(traces, skew);
-  // If the entries are out of order, a lost one may precede any of them.
-  const trace = merged.ok && run.gap === undefined ? { ...run, ...merged.value } : undefined;
-  const repair = "Sort the entries by their times, oldest first.";
-  return [readingAt(run, index, { ...FALLING_TIMES, repair }, trace)];
+  return merged.ok ? { ...run, ...merged.value } : undefined;
 };
 
 const byContinuedLines = ({ run }: TimedRun): readonly SecondReading[] => {

@@ -20,10 +20,53 @@ export const hasOperations = (events: readonly LocatedEvent[]): boolean =>
 export const isIndeterminate = ({ began, ended }: TraceEvent): boolean =>
   began !== undefined && ended === undefined;
 
-export const rangeOf = (event: TraceEvent): TimeRange =>
+/** How far the range of a time extends beyond its number. That of an operation extends beyond its response. */
+export interface TimeWidth {
+  /** The milliseconds of its last digit. */
+  readonly resolution: number;
+  /** It exceeds the resolution if the time is in a repeated hour, and may be in either occurrence. */
+  readonly ms: number;
+}
+
+/** The key of an event's `TimeWidth`. Without one, its times are exact. */
+export const TIME_WIDTH: unique symbol = Symbol("time width");
+
+export const timeWidthOf = (event: object): TimeWidth | undefined =>
+  (event as { readonly [TIME_WIDTH]?: TimeWidth })[TIME_WIDTH];
+
+/** The width of a whole number, which says less than a pattern does: the clock may have had only whole seconds. */
+export const WHOLE_NUMBER: TimeWidth = { resolution: 1, ms: 1 };
+
+export const declaredWidthOf = (event: object): TimeWidth | undefined => {
+  const width = timeWidthOf(event);
+  return width === WHOLE_NUMBER ? undefined : width;
+};
+
+export const withTimeWidth = <Event extends object>(event: Event, width: TimeWidth | undefined): Event =>
+  width === undefined ? event : Object.assign({}, event, { [TIME_WIDTH]: width });
+
+export const isInRepeatedHour = (event: object): boolean => {
+  const width = timeWidthOf(event);
+  return width !== undefined && width.ms > width.resolution;
+};
+
+/** A time stands for all times that its logger prints alike. The end of that range is excluded, by a microsecond. */
+export const widthOf = (resolution: number): number => Math.max(0, resolution - 0.001);
+
+/** Returns the distance from the time of an event to the end of its range. */
+export const extentOf = (event: object): number => widthOf(timeWidthOf(event)?.ms ?? 0);
+
+/** Returns the range of an event as if its times were exact. */
+export const loggedRangeOf = (event: TraceEvent): TimeRange =>
   isOperation(event)
     ? { earliest: event.began ?? -Infinity, latest: event.ended ?? Infinity }
     : { earliest: event.at ?? -Infinity, latest: event.at ?? Infinity };
+
+export const rangeOf = (event: TraceEvent): TimeRange => {
+  const range = loggedRangeOf(event);
+  const extent = extentOf(event);
+  return extent === 0 ? range : { earliest: range.earliest, latest: range.latest + extent };
+};
 
 /** A symbol is copied with the event, but is neither validated nor written. */
 const STEP_RANGE = Symbol("step range");

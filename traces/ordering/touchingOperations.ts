@@ -1,7 +1,7 @@
 import type { LocatedEvent } from "../format/trace.ts";
 import type { TraceEvent } from "../format/traceTypes.ts";
 import { groupBy } from "../groupBy.ts";
-import { compare, isOperation, rangeOf } from "./times.ts";
+import { compare, isOperation, loggedRangeOf } from "./times.ts";
 
 // Operations with equal times count as overlapping, even if they have the same node, which may have several threads. If
 // the node is one thread, they happened one after the other. A log does not say which is the case.
@@ -15,9 +15,9 @@ export const mayHaveTouchingOperations = (events: readonly TraceEvent[]): boolea
   const endsByNode = new Map<string | undefined, Set<number>>();
   for (const event of events) {
     const ends = endsByNode.get(event.node) ?? new Set();
-    endsByNode.set(event.node, ends.add(rangeOf(event).latest));
+    endsByNode.set(event.node, ends.add(loggedRangeOf(event).latest));
   }
-  return events.some((event) => endsByNode.get(event.node)?.has(rangeOf(event).earliest) === true);
+  return events.some((event) => endsByNode.get(event.node)?.has(loggedRangeOf(event).earliest) === true);
 };
 
 /**
@@ -27,7 +27,7 @@ export const mayHaveTouchingOperations = (events: readonly TraceEvent[]): boolea
 export const findTouchingOperations = (events: readonly LocatedEvent[]): readonly EventPair[] => {
   const timed = events.flatMap((located, index): TimedEvent | readonly never[] => {
     const { event } = located;
-    const { earliest, latest } = rangeOf(event);
+    const { earliest, latest } = loggedRangeOf(event);
     if (event.node === undefined || earliest === -Infinity || located.hasInferredTime || event.late)
       return [];
     return { located, index, earliest, latest, isOperation: isOperation(event) };

@@ -83,9 +83,10 @@ export default {
       record: linearizable.logs,
       merge: true,
       fromLog,
-      acknowledge: [
-        { code: "TRC071", reason: "Only the votes of each term are checked, and not their times." },
-      ],
+      // A line that has the key word of a step, but does not match its expression, is an error.
+      maySkip: (record) => !/newRaft|became (?:candidate|leader)|cast MsgVote /.test(record.msg ?? record),
+      // Only the votes of each term are checked, and not their times.
+      skew: "unknown",
       mustReject: [{ file: "doctored/b.log", line: 5, reason: "an added line claims a term with one vote" }],
     },
   ],

@@ -63,6 +63,7 @@ export default {
     // The step that handles a message may already have made the server a follower.
     Follow: [{ action: "StepDownToFollower", args: { i: "i" }, times: [0, 1] }],
   },
+  maySkip: ({ name }) => name === "InitState" || name in STEPS,
   fromLog: ({ name, nid: i, state, role, log, msg, prop }) => {
     // The library does not log restarts, so log/main.go adds this event.
     if (name === "Restart") return { action: name, args: { i } };

@@ -6,5 +6,6 @@ export default {
   spec: "Founded.tla",
   cfg: "Founded.cfg",
   compose: { ...log.compose, HandleOverlap: handling(3) },
+  maySkip: ({ event }) => log.maySkip(event),
   fromLog: ({ event }) => log.fromLog(event),
 };

@@ -6,6 +6,8 @@ export default {
   cfg: "Jobs.cfg",
   traces: ["good/*.log"],
   merge: true,
+  skew: "unknown",
+  maySkip: ["* starts"],
   fromLog: (record, { file, earlier }) => {
     if (typeof record === "object") return fromCustomer(record);
     const w = path.basename(file, ".log");

@@ -17,6 +17,7 @@ const eventOf = (span) => {
 export default {
   spec: "../Lock.tla",
   cfg: "../Lock.cfg",
+  maySkip: ["session"],
   // Each record is one export, which contains the spans that have ended since the previous export.
   fromLog: ({ resourceSpans = [] }) =>
     resourceSpans

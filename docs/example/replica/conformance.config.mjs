@@ -7,6 +7,7 @@ export default {
     Sent(to, index) == \E m \in sent' \ sent : m.to = to /\ m.index = index
   `,
   lateEvents: true,
+  maySkip: ["recovered"],
   fromLog: ({ msg, peer, index }) => {
     if (msg === "stored") return { action: "Store", args: { m: { to: peer, index } } };
     if (msg !== "sent") return null;

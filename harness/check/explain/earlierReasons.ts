@@ -178,7 +178,7 @@ class Bisection {
   nextTrial(): Segment {
     const postponed = new Set(this.#concurrent.slice(0, this.#nextCount()));
     const events = this.#events.flatMap(({ steps }, position) => (postponed.has(position) ? [] : steps));
-    return { ...this.#trace, events, hasNextSegment: false, isComplete: false };
+    return { ...this.#trace, events, hasNextSegment: false, isComplete: false, endTime: undefined };
   }
 
   /** Takes the result of `nextTrial`, or undefined unless that trial is rejected at the unmatched event. */

@@ -3,6 +3,13 @@ import type { Divergence, UnmetObligations } from "../checkReport.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import { modelValuesIn } from "../search/waitingEvent.ts";
 
+const describeMiss = ({ by, passedAt }: UnmetObligations): string => {
+  if (by === "end") return "the run ends without meeting";
+  return passedAt === undefined
+    ? "the run misses the deadline of"
+    : `the run has no further step until ${passedAt.file}:${passedAt.line}, and so misses the deadline of`;
+};
+
 /** Returns the divergence of a run whose events match, but which does not meet its obligations. */
 export const explainUnmetObligations = (
   { trace, matched }: SegmentResult,
@@ -29,6 +36,6 @@ export const explainUnmetObligations = (
       what,
       reason: "the event itself matches",
     })),
-    summary: `${unmet.by === "end" ? "the run ends without meeting" : "the run misses the deadline of"} ${names.join(" and ")}`,
+    summary: `${describeMiss(unmet)} ${names.join(" and ")}`,
   };
 };

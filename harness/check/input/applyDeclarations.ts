@@ -15,6 +15,7 @@ import { initialAction } from "../../spec/actions/behaviour.ts";
 import { ifPrintable } from "../../spec/syntax/scope.ts";
 import { authorNameOf } from "./authoredNames.ts";
 import { checkIdConstants } from "./idConstants.ts";
+import { timeUseOf } from "./timeStats.ts";
 import { bindPatterns } from "./patterns/bindPatterns.ts";
 import { IN_CFG } from "../../../traces/specTerms.ts";
 
@@ -82,11 +83,16 @@ export const applyDeclarations = (
   );
   if (problems.length > 0) return failure(...problems);
   const declared = { ...spec, declarations: { ...declarations, silent, compose } };
-  const fromLog = bindPatterns(declarations.fromLog, declared);
+  const fromLog = bindPatterns(withDeadlines(declarations), declared);
   return fromLog.ok
     ? success({ ...declared, declarations: { ...declared.declarations, fromLog: fromLog.value } })
     : failure(...fromLog.problems.map((problem) => ({ ...problem, ...location })));
 };
+
+const withDeadlines = (declarations: Declarations): Declarations["fromLog"] =>
+  declarations.fromLog && timeUseOf(declarations).hasDeadlines
+    ? { ...declarations.fromLog, hasDeadlines: true }
+    : declarations.fromLog;
 
 const checkInit = ({ start }: Declarations, spec: LoadedSpec): readonly Problem[] => {
   if (start === undefined || ifPrintable(() => initialAction(spec), null) !== null) return [];

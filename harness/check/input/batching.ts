@@ -94,9 +94,7 @@ export const createBatcher = (
         queues.requeue({ ...trace, buffered: [...taken, ...remaining] });
         break;
       }
-      const { file, header, order, gap } = trace.source;
-      const isComplete = spec.declarations?.complete && gap === undefined;
-      const segment = { file, header, order, isComplete, events: taken.flat(), start: trace.start };
+      const segment = toSegment(trace, taken, spec);
       batch.set(remaining.length > 0 ? { ...segment, hasNextSegment: true } : segment, {
         ...trace,
         buffered: remaining,
@@ -120,6 +118,25 @@ export const createBatcher = (
   };
   const postpone: Batcher["postpone"] = (...entry) => void postponed.push(new Map([entry]));
   return { take, resume, shorten, postpone, changedFiles };
+};
+
+const toSegment = (
+  { source, start }: PendingTrace,
+  events: readonly EventSteps[],
+  spec: BatchedSpec,
+): Segment => {
+  const { file, header, order, gap, endTime } = source;
+  // Anything may have happened after a gap.
+  const isComplete = spec.declarations?.complete && gap === undefined;
+  return {
+    file,
+    header,
+    order,
+    isComplete,
+    events: events.flat(),
+    start,
+    ...(gap === undefined && endTime && { endTime }),
+  };
 };
 
 /** If a segment with this many steps runs out of memory, a shorter one is unlikely to help. */

@@ -1,7 +1,7 @@
 import { constrainsSpec, type ItfValue } from "../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { isIndeterminate } from "../../../traces/ordering/times.ts";
-import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
+import type { LocatedEvent, LogTime, Trace } from "../../../traces/format/trace.ts";
 import type { EventPart } from "../checkReport.ts";
 import {
   NO_DECLARATIONS,
@@ -253,6 +253,8 @@ export interface Segment extends Trace {
   readonly needsAllInitialStates?: boolean;
   /** Whether nothing happens after the last segment of the trace. */
   readonly isComplete?: boolean;
+  /** The time until which no logged step follows the last segment of the trace. */
+  readonly endTime?: LogTime;
 }
 
 export const isSingleProcess = ({ order }: Pick<Segment, "order">): boolean =>

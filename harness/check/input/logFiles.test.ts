@@ -13,7 +13,7 @@ import {
   checkRotatedLogs,
   liveMergeWarnings,
   similarNameWarnings,
-  groupRotatedLogs,
+  requireOneLog,
   unreadRotationWarnings,
 } from "./logFiles.ts";
 import { findRuns } from "./mergedRuns.ts";
@@ -35,40 +35,18 @@ const readDirectory = async (fromLog = passThrough) => {
   const spec = {
     ...EMPTY_SPEC,
     model: { rootModule: "Count" },
-    declarations: { ...NO_DECLARATIONS, fromLog: toConverter(fromLog) },
+    declarations: { ...NO_DECLARATIONS, fromLog: toConverter(fromLog, { maySkip: ["{}"] }) },
   };
   const { traces, problems } = await readRuns(runs.ok ? runs.value : [], spec as LoadedSpec);
   const actions = traces.map(({ events }) => events.map(({ event }) => event.action).join(""));
   return { traces, actions, codes: problems.map(({ code }) => code) };
 };
 
-it("groups a log with its rotated files, and warns about it", async () => {
-  const [log, otherLog, rotated] = writeFiles({
-    "app.log": "B\n",
-    "other.log": "A\n",
-    "app.log.1.gz": "A\n",
-  });
-  expect(await groupRotatedLogs([log, otherLog, rotated].map(String))).toMatchObject({
-    runs: [{ files: [rotated, log] }, otherLog],
-    warnings: [
-      { code: "TRC065", file: log, message: expect.stringContaining("as one rotated log") as unknown },
-    ],
-  });
-});
-
-it("does not group files that could be separate runs or copies", async () => {
+it("refuses several logs without merge, but not a log next to traces", async () => {
   const header = '{"format":"tla-trace","version":1,"spec":"Count"}\n';
-  for (const [contentsByName, warningCount] of [
-    [{ "run-2026-12-20.log": "A\n", "run-2026-12-21.log": "A\n" }, 1],
-    [{ "app.log.gz": "A\n", "app.log": "A\n" }, 1],
-    [{ "node-1.log": "A\n", "node.log": "A\n" }, 1],
-    [{ "w1.log": "A\n", "w.log": "A\n" }, 1],
-    [{ "n-1.log": "A\n", "n-2.log": "A\n" }, 0],
-    [{ "a.ndjson.1": header, "a.ndjson": header }, 0],
-  ] as const) {
-    const files = writeFiles(contentsByName);
-    expect(await groupRotatedLogs(files)).toMatchObject({ runs: files, warnings: { length: warningCount } });
-  }
+  const files = writeFiles({ "a.ndjson": header, "b.ndjson": header, "app.log": "B\n", "app.log.1": "A\n" });
+  expect(await requireOneLog(files)).toMatchObject({ code: "CFG133", files: files.slice(2) });
+  expect(await requireOneLog(files.slice(0, 3))).toBeNull();
 });
 
 it("checks the files of each rotated log, except for the traces of the recorder", async () => {
@@ -85,10 +63,7 @@ it("checks the files of each rotated log, except for the traces of the recorder"
 
 it("doubts similar names, whether or not one of them is the bare name", async () => {
   const files = writeFiles({ "a.log": "", "a.log.1": "", "a.log.old": "", "b.1.log": "", "b.2.log": "" });
-  expect((await similarNameWarnings(files, "processes")).map(({ file }) => file)).toEqual([
-    files[2],
-    files[4],
-  ]);
+  expect((await similarNameWarnings(files)).map(({ file }) => file)).toEqual([files[2], files[4]]);
 });
 
 it.each([
@@ -103,7 +78,7 @@ it.each([
 ])("tells nodes from parts of a log if numbered files %s", async (_, logs, warningCount) => {
   const toText = (seconds: string): string => seconds.replaceAll(/(\d+) ?/g, "2030-05-01 10:00:$1 step\n");
   const files = writeFiles(Object.fromEntries(logs.map((log, index) => [`${index + 1}.log`, toText(log)])));
-  expect(await similarNameWarnings(files, "processes")).toHaveLength(warningCount);
+  expect(await similarNameWarnings(files)).toHaveLength(warningCount);
 });
 
 it("warns about earlier rotated files that were not passed", async () => {

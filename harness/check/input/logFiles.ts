@@ -25,34 +25,21 @@ import type { MergedRun } from "./run.ts";
 // functions choose an interpretation and warn about it.
 
 /**
- * Groups files into runs when the user has not specified whether to merge. Each file is a run, except that a
- * log and its rotated files form one run. If the current log file is missing, names such as
- * `run-2026-12-20.log` may equally be separate runs, so they are not grouped.
+ * Returns CFG133 if there are several logs. They may be separate runs, the logs of the nodes of one run, or the parts of
+ * one log, and only `merge` says which. That also holds if their events name runs, because two logs may name the same.
  */
-export const groupRotatedLogs = async (files: readonly string[]) => {
-  const logByFile = new Map<string, readonly string[]>();
-  const warnings: Problem[] = [];
-  const current = currentFiles(files);
-  const { logs, ambiguous } = groupRotatedFiles(files);
-  for (const log of logs) {
-    if (log.length === 1 || !(await areLogs(log))) continue;
-    const file = log.at(-1) ?? "";
-    const isOneLog = current.has(file) && log.some((part) => !current.has(part));
-    if (isOneLog) for (const part of log) logByFile.set(part, log);
-    const treatment = isOneLog ? "as one rotated log" : "as separate runs, but may be one rotated log";
-    warnings.push({
-      ...traceProblem("TRC065", { file }, `${formatFileList(log)} are validated ${treatment}`),
-      files: log,
-      repair: 'Add "merge": true to the config file if they are one run, and otherwise "merge": false.',
-    });
-  }
-  warnings.push(...(await similarNameWarnings(files, "runs", ambiguous)));
-  const runs = files.flatMap((file): readonly (string | { readonly files: readonly string[] })[] => {
-    const log = logByFile.get(file);
-    if (log === undefined) return [file];
-    return file === log.at(-1) ? [{ files: log }] : [];
-  });
-  return { runs, warnings };
+export const requireOneLog = async (files: readonly string[]): Promise<Problem | null> => {
+  const logs: string[] = [];
+  for (const file of files) if (await areLogs([file])) logs.push(file);
+  if (logs.length < 2) return null;
+  return {
+    code: "CFG133",
+    file: logs[0],
+    files: logs,
+    message: `the config file does not say whether these logs belong to one run: ${formatFileList(logs)}`,
+    repair:
+      'Set "merge" to true if they do, and to false if each is a run of its own, or pass --merge or --no-merge.',
+  };
 };
 
 /**
@@ -69,7 +56,8 @@ export const checkRotatedLogs = async (files: readonly string[]): Promise<Rotati
   const results: RotationProblems[] = [{ errors: [], warnings: doubts }];
   for (const log of logs) {
     const start = log.length === 1 ? undefined : await readTextPrefix(log.at(-1) ?? "");
-    if (log.length > 1 && !RECORDER_HEADER.test(start ?? "")) results.push(await checkRotatedLog(log));
+    if (log.length > 1 && !RECORDER_HEADER.test(start ?? ""))
+      results.push(await checkRotatedLog(log, await areLogs(log)));
   }
   return {
     errors: results.flatMap(({ errors }) => errors),
@@ -79,39 +67,26 @@ export const checkRotatedLogs = async (files: readonly string[]): Promise<Rotati
 
 const RECORDER_HEADER = /^[^\n]*"tla-conformance\/record"/;
 
-/**
- * Warns about logs that are validated as separate runs or processes, although their names suggest one log. Of the
- * `ambiguous` groups, the timestamps of events decide in a merged run, so pass them only for separate runs.
- */
-export const similarNameWarnings = async (
-  files: readonly string[],
-  treatment: "runs" | "processes",
-  ambiguous: readonly (readonly string[])[] = [],
-): Promise<readonly Problem[]> => {
+/** Warns about logs that are validated as separate processes, although their names suggest one log. */
+export const similarNameWarnings = async (files: readonly string[]): Promise<readonly Problem[]> => {
   const parts = parseLogParts(files);
   const current = new Set(parts.flatMap(({ file, key }) => (key.length === 0 ? [file] : [])));
   const representatives = [...groupBy(parts, ({ log }) => log).values()].map(
     (log) => (log.find(({ file }) => current.has(file)) ?? log[0]).file,
   );
-  const groups = [
-    ...ambiguous.map((group) => ({ files: group, hasCurrentFile: group.some((file) => current.has(file)) })),
-    ...findSimilarNames(representatives),
-  ];
-  const otherwise =
-    treatment === "runs"
-      ? 'otherwise add "merge": false to the config file'
-      : "otherwise name them alike, such as node-1.log and node-2.log";
   const warnings: Problem[] = [];
-  for (const { files: group, hasCurrentFile } of groups) {
+  for (const { files: group, hasCurrentFile } of findSimilarNames(representatives)) {
     if (areNumberedByHand(group) || !(await areLogs(group.slice(0, 2)))) continue;
     // Jepsen does not rotate histories, and collections of them are numbered.
     if (!hasCurrentFile && (await hasInvocation(group[0] ?? ""))) continue;
     // Next to `app.log`, a file with the same times may be a copy of it.
-    if (treatment === "processes" && !hasCurrentFile && (await areWrittenConcurrently(group))) continue;
-    const message = `${formatFileList(group)} are validated as separate ${treatment}, but may be one rotated log whose names do not show the order`;
+    if (!hasCurrentFile && (await areWrittenConcurrently(group))) continue;
+    const kind = new Set(group.map((file) => path.dirname(file))).size > 1 ? "runs" : "processes";
+    const message = `${formatFileList(group)} are validated as separate ${kind}, but may be one rotated log whose names do not show the order`;
     warnings.push({
       ...traceProblem("TRC065", { file: group.at(-1) ?? "" }, message),
-      repair: `Concatenate them, oldest first, if they are one log, and ${otherwise}.`,
+      repair:
+        "Concatenate them, oldest first, if they are one log, and otherwise name them alike, such as node-1.log and node-2.log.",
       files: group,
     });
   }
@@ -119,31 +94,29 @@ export const similarNameWarnings = async (
 };
 
 /**
- * Warns if merging has no effect, because each directory has one log, as with `logs/*\/app.log`. Such logs may be the
+ * Returns TRC070 if merging has no effect, because each directory has one log, as with `logs/*\/app.log`. Such logs may be the
  * nodes of one run. A directory that is among `paths` is declared to be a run, and so is that of a cluster.
  */
-export const unmergedLogWarnings = async (
+export const findUnmergedLogs = async (
   runs: readonly MergedRun[],
   paths: readonly string[],
-): Promise<readonly Problem[]> => {
+): Promise<Problem | null> => {
   const named = new Set(paths.map((entry) => path.resolve(entry)));
   const unnamed = runs.filter(
     ({ directory, files }) =>
       directory !== undefined && !named.has(path.resolve(directory)) && listClusterLogs(files).length === 0,
   );
-  if (unnamed.length < 2 || unnamed.some(({ files }) => groupRotatedFiles(files).logs.length > 1)) return [];
+  if (unnamed.length < 2 || unnamed.some(({ files }) => groupRotatedFiles(files).logs.length > 1))
+    return null;
   const files = unnamed.flatMap((run) => run.files);
-  if (!(await areLogs(files))) return [];
+  if (!(await areLogs(files))) return null;
   const directories = formatFileList(unnamed.map(({ directory = "" }) => directory));
   const message = `nothing is merged, because each directory is a run, and these have one log each: ${directories}`;
-  return [
-    {
-      ...traceProblem("TRC070", { file: files[0] }, message),
-      repair:
-        "Put the logs in one directory if they are one run, and otherwise pass the directories by name.",
-      files,
-    },
-  ];
+  return {
+    ...traceProblem("TRC070", { file: files[0] }, message),
+    repair: "Put the logs in one directory if they are one run, and otherwise pass the directories by name.",
+    files,
+  };
 };
 
 /** Returns the files whose names have no rotation suffix, which are the ones a program writes to. */

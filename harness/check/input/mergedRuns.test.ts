@@ -154,7 +154,7 @@ describe("runs with several files", () => {
     const specWithFromLog = {
       ...spec,
       model,
-      declarations: { ...NO_DECLARATIONS, fromLog: toConverter(fromLog) },
+      declarations: { ...NO_DECLARATIONS, isSkewUnknown: true as const, fromLog: toConverter(fromLog) },
     };
     const runs = await groupByDirectory(files);
     expect(runs).toHaveLength(1);
@@ -171,7 +171,7 @@ describe("runs with several files", () => {
     const specWithFromRun = {
       ...spec,
       model,
-      declarations: { ...NO_DECLARATIONS, fromLog: toConverter(fromLog), fromRun },
+      declarations: { ...specWithFromLog.declarations, fromRun },
     };
     const [run] = (await readRuns(runs, specWithFromRun)).traces;
     expect(run?.events.filter(({ event }) => event.node === "eva").map(({ file }) => file)).toEqual(

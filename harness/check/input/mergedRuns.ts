@@ -3,11 +3,12 @@ import { readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { traceProblem } from "../../../traces/format/codes.ts";
 import { withoutUnsuccessfulHistories } from "../../../traces/histories/failedOperations.ts";
+import { endOfLogs } from "../../../traces/logs/logEnd.ts";
 import { readLog } from "../../../traces/logs/readLog.ts";
 import { decodeTrace, readTrace } from "../../../traces/format/decode.ts";
 import { listClusterLogs, runDirectoryOf } from "../../../traces/files/clusterRun.ts";
 import { IGNORE_FILE } from "../../../traces/files/generatedDirectory.ts";
-import { readTextPrefix } from "../../../traces/files/regularFile.ts";
+import { isBinaryFile } from "../../../traces/files/binaryFile.ts";
 import { findTraces } from "../../../traces/files/traceFile.ts";
 import { incarnationOf } from "../../../traces/ordering/processes.ts";
 import { mergeTraces, type MergeOptions } from "../../../traces/ordering/merge.ts";
@@ -46,6 +47,7 @@ import type { MergedRun, ReadLogs } from "./run.ts";
 import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
 import { lineOrderOf } from "../../../traces/ordering/lineOrder.ts";
 import { withoutUnloggedPredecessors } from "../../../traces/ordering/unloggedPredecessors.ts";
+import { checkLogClocks } from "./logClocks.ts";
 
 export type { MergedRun };
 
@@ -87,17 +89,13 @@ export const findRunsForFromRun = async (paths: readonly string[]): Promise<Resu
   return explicitFiles.ok ? success([{ files: explicitFiles.value }, ...runs]) : explicitFiles;
 };
 
-/**
- * Lists the text files below a directory. Files with NUL bytes near the start, such as database files, are
- * skipped.
- */
+/** Lists the text files below a directory. */
 const findTextFiles = async (directory: string): Promise<readonly string[]> => {
   const textFiles: string[] = [];
   for (const entry of readdirSync(directory, { withFileTypes: true })) {
     const file = path.join(directory, entry.name);
     if (entry.isDirectory()) textFiles.push(...(await findTextFiles(file)));
-    else if (entry.name !== IGNORE_FILE && (await readTextPrefix(file))?.includes("\0") !== true)
-      textFiles.push(file);
+    else if (entry.name !== IGNORE_FILE && !(await isBinaryFile(file))) textFiles.push(file);
   }
   return textFiles.sort();
 };
@@ -266,7 +264,14 @@ const mergeLogs = (run: ReadLogs, spec: LoadedSpec, ownsRun: RunFilter): Result<
   const cutLines = [
     ...new Set([...(run.cutLines ?? []), ...runTraces.value.traces.flatMap((trace) => trace.cutLines ?? [])]),
   ];
-  return mergeByRunName({ ...run, cutLines }, { ...runTraces.value, traces }, [...losses], spec);
+  const logEnds = run.logEnds ?? [
+    ...new Set(
+      runTraces.value.traces.flatMap(
+        (trace): NonNullable<ReadLogs["logEnds"]> => trace.logEnds ?? [undefined],
+      ),
+    ),
+  ];
+  return mergeByRunName({ ...run, cutLines, logEnds }, { ...runTraces.value, traces }, [...losses], spec);
 };
 
 const readRunTraces = async (files: readonly string[], spec: LoadedSpec): Promise<Result<RunTraces>> => {
@@ -331,17 +336,21 @@ export const withOrder = (trace: Trace, spec: LoadedSpec, needsOrder = hasLateEv
 
 /** Merges the traces that have the same run name. `losses` are the unassigned losses of all logs. */
 const mergeByRunName = (
-  { input: run, lossReason, cutLines = [] }: ReadLogs,
+  { input: run, lossReason, cutLines = [], logEnds = [] }: ReadLogs,
   { traces, story: timeline, records }: RunTraces,
   losses: readonly string[],
   spec: LoadedSpec,
 ): Result<readonly Trace[]> => {
   const { skew, silent } = spec.declarations ?? NO_DECLARATIONS;
+  // Every converter counts its records.
+  const areConverted = traces.some((trace) => trace.records !== undefined);
   const mergeRun = (
     name: string | undefined,
     logTraces: readonly Trace[],
     clockOwner: ClockOwner | undefined,
   ): Result<Trace> => {
+    const refusals = areConverted ? checkLogClocks(logTraces, spec.declarations ?? NO_DECLARATIONS) : [];
+    if (refusals.length > 0) return failure(...refusals);
     const merged = mergeTraces(logTraces, skew, silent, mergeOptionsFor(spec, clockOwner));
     if (!merged.ok) return merged;
     // An empty run would conform to any spec.
@@ -351,6 +360,7 @@ const mergeByRunName = (
     }
     const file = nameInInput(runName(run), name);
     const counts = sumRecordCounts(logTraces.map((trace) => trace.records));
+    const logEnd = endOfLogs(logEnds, name);
     const isInOtherLog = (loss: string): boolean => logTraces.every((trace) => trace.unassignedLoss !== loss);
     const missingPredecessor = lossReason ?? losses.find(isInOtherLog);
     const events = merged.value.events.map((located) =>
@@ -366,6 +376,7 @@ const mergeByRunName = (
         file,
         ...(counts && { records: counts }),
         ...(cutLines.length > 0 && { cutLines }),
+        ...(logEnd && { logEnd }),
         ...(timeline && { story: timeline }),
       },
       records?.of(name),

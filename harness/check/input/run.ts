@@ -1,4 +1,4 @@
-import type { Trace } from "../../../traces/format/trace.ts";
+import type { EndOfRun, Trace } from "../../../traces/format/trace.ts";
 import type { RunTraces } from "../../../traces/logs/converters/fromRun.ts";
 import type { Result } from "../../../traces/problem.ts";
 
@@ -19,6 +19,8 @@ export interface ReadLogs {
   readonly lossReason?: string | undefined;
   /** The cut lines of all logs of the input, including those that have no event of these runs. */
   readonly cutLines?: Trace["cutLines"];
+  /** How long each of these logs goes on. */
+  readonly logEnds?: readonly (EndOfRun | undefined)[];
 }
 
 /** A run to validate: the path of a trace or log, logs to read and merge, logs to merge, or a trace in memory. */

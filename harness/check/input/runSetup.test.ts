@@ -15,7 +15,12 @@ const specWith = (declarations: Partial<Declarations>) =>
     modules: {},
     shape: { occurrences: [] },
     behaviour: { initConjuncts: [] },
-    declarations: { ...NO_DECLARATIONS, fromLog: toConverter((record) => record as object), ...declarations },
+    declarations: {
+      ...NO_DECLARATIONS,
+      isSkewUnknown: true,
+      fromLog: toConverter((record) => record as object, { maySkip: ["*"] }),
+      ...declarations,
+    },
   }) as unknown as LoadedSpec;
 
 const read = (logs: Readonly<Record<string, readonly LogEvent[]>>, declarations: Partial<Declarations>) =>

@@ -2,6 +2,7 @@ import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { FIRST_DATE, TimeOffset } from "../../../traces/ordering/printedTimes.ts";
 import { SHORT_DEADLINE, type TimeUse } from "../../../traces/ordering/readingDoubts.ts";
+import { extentOf } from "../../../traces/ordering/times.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
 
 /** A summary of the timestamps of one trace, which shows whether they may have been misread. */
@@ -80,6 +81,7 @@ export const createTimeCollector = () => {
   const logs = new Map<string | undefined, LogTimes>();
   let unlikely: number | undefined;
   let kinds = 0;
+  let hasWideTimes = false;
   const add = (
     { file, isUntimed, hasInferredTime, printed }: Omit<LocatedEvent, "event">,
     event: TraceEvent,
@@ -101,6 +103,7 @@ export const createTimeCollector = () => {
     totals.count += 1;
     if ((kinds & OTHER_TIME) === 0) kinds |= kindOfTime(first) | kindOfTime(last);
     log.offset.add(last, printed);
+    hasWideTimes ||= extentOf(event) > 1;
     totals.min = Math.min(totals.min, first);
     totals.max = Math.max(totals.max, last);
     if (typeof late === "object") totals.late = Math.max(totals.late, late.ms);
@@ -108,7 +111,8 @@ export const createTimeCollector = () => {
     const isOperation = (began ?? ended) !== undefined;
     const latest = log.latest.get(node) ?? -Infinity;
     log.latest.set(node, isOperation ? latest : Math.max(latest, first));
-    if (!isOperation) totals.stepBack = Math.max(totals.stepBack, latest - first);
+    if (!isOperation)
+      totals.stepBack = Math.max(totals.stepBack, latest - first - Math.floor(extentOf(event)));
     countOperation(operations, event);
   };
   const fields = (): { readonly times?: TimeStats } => {
@@ -121,7 +125,9 @@ export const createTimeCollector = () => {
       ...(totals.count === 0 && { min: 0, max: 0 }),
       ...(unlikely !== undefined && { unlikely }),
       ...((kinds & OTHER_TIME) === 0 && (kinds & (kinds - 1)) !== 0 && { hasMixedUnits: true as const }),
-      ...([...logs.values()].some(({ offset }) => offset.isRounded) && { isRounded: true as const }),
+      ...((hasWideTimes || [...logs.values()].some(({ offset }) => offset.isRounded)) && {
+        isRounded: true as const,
+      }),
       ...(untimedLog !== undefined && { untimedLog }),
       isDistributed: logs.size > 1 || [...logs.values()].some(({ latest }) => latest.size > 1),
       operations: { ...(totals.count === 0 ? untimedOperations : operations) },

@@ -1,7 +1,7 @@
 import { type Problem, type Result, failure, success } from "../../../traces/problem.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { withoutUnloggedPredecessors } from "../../../traces/ordering/unloggedPredecessors.ts";
-import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../../../traces/format/trace.ts";
+import type { LocatedEvent, LocatedGap, LogTime, RunOrder, Trace } from "../../../traces/format/trace.ts";
 import { listCursor, scanTraceFile, type EventCursor } from "../../../traces/files/traceFile.ts";
 import type { RunTraces } from "../../../traces/logs/converters/fromRun.ts";
 import { isFromRecorder } from "../../../traces/histories/operations.ts";
@@ -40,6 +40,8 @@ export interface TraceSource {
   readonly header: TraceHeader;
   readonly events: number;
   readonly gap?: LocatedGap;
+  /** The time up to which the logs are known to have all steps of the run. */
+  readonly endTime?: LogTime | undefined;
   /** Set if the log starts mid-run. The events then follow a complete state taken from the log. */
   readonly midRunStart?: MidRunStart;
   /** Set if the events continue a run whose earlier events lead to these states. */
@@ -258,6 +260,7 @@ export const toTraceSource = (loggedTrace: Trace, spec: LoadedSpec): Result<Trac
     header,
     ...counts,
     gap,
+    endTime: loggedTrace.logEnd?.proven,
     midRunStart,
     order,
     stats,

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { doubtProblems } from "../../common/doubts.ts";
+import { specErrors } from "../../common/acceptableErrors.ts";
 import { leafOccurrences, NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
 import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { applyDeclarations } from "../input/applyDeclarations.ts";
@@ -241,5 +241,5 @@ test.each([
     { action: "R", state: { h: 7 } },
   ];
   expect(await verdictsOf(spec, events)).toBe(`${verdict} conforms diverges`);
-  expect(doubtProblems(spec.warnings, acknowledge)).toEqual([]);
+  expect(specErrors(spec.warnings, acknowledge)).toEqual([]);
 });

@@ -1,5 +1,5 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
-import { hasTimestamp, stepRangeOf } from "../../../traces/ordering/times.ts";
+import { extentOf, hasTimestamp, stepRangeOf } from "../../../traces/ordering/times.ts";
 import { memoizeByIdentity } from "../../common/collections.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { obligationsOf } from "../../spec/properties/obligations.ts";
@@ -42,18 +42,27 @@ export const isInTime = (
 ): boolean => {
   const time = triggerTime(located);
   if (time === undefined) return isInitialEvent(located, spec);
-  const { earliest } = stepRangeOf(located.event);
+  // A deadline that is met only at one end of two ranges is left to the search, whose pass gets a second reading.
+  const extent = extentOf(located.event);
+  const earliest = stepRangeOf(located.event).earliest + (extent > 1 ? 2 * extent : 0);
   const timeAt = (index: number): number | undefined => earlier[index] && triggerTime(earlier[index]);
   // Only the first event of a run may have no time, and no deadline counts from that event.
   const first = timeAt(0) ?? timeAt(1) ?? time;
   if (time < (timeAt(earlier.length - 1) ?? time) || earliest > first + shortestDeadline(spec)) return false;
-  const timeOf = (slot: number | undefined): number => {
-    const trigger = slot === undefined ? undefined : run.slots[slot];
-    return (typeof trigger === "object" ? trigger.time : undefined) ?? run.firstTime ?? time;
-  };
-  return (
-    time >= (run.lastTime ?? time) && run.states.timers.every(({ slot, ms }) => earliest <= timeOf(slot) + ms)
-  );
+  return time >= (run.lastTime ?? time) && earliest <= firstDeadline(run, time);
+};
+
+/** Returns the time before which no deadline passes in any state of a run. A run without a time starts `now`. */
+export const firstDeadline = ({ states, slots, firstTime }: RunState, now: number): number => {
+  let first = Infinity;
+  for (const { slot, ms } of states.timers) {
+    const trigger = slot === undefined ? undefined : slots[slot];
+    first = Math.min(
+      first,
+      ((typeof trigger === "object" ? trigger.time : undefined) ?? firstTime ?? now) + ms,
+    );
+  }
+  return first;
 };
 
 /** Returns the time from which the deadlines of an event's instances count, if it has one. */

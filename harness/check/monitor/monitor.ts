@@ -13,6 +13,7 @@ import { toPendingObligations } from "../search/obligationOutput.ts";
 import { elementsOf } from "../search/states.ts";
 import { AdvanceClient, type MonitorSession } from "./advanceRequest.ts";
 import { AnswerCache } from "./answerCache.ts";
+import { firstDeadline } from "./deadlines.ts";
 import { IdRenamer } from "./idRenamer.ts";
 import { RunGroup, type MonitorParts } from "./runGroup.ts";
 import { RunState, type MonitoredRun } from "./runState.ts";
@@ -100,6 +101,11 @@ export class Monitor {
   async end(runs: readonly MonitoredRun[], isComplete: boolean): Promise<void> {
     for (const [group, members] of groupBy(runs.map(stateOf), (run) => run.group))
       await this.#groups[group]?.end(members, isComplete);
+  }
+
+  /** Returns the time until which a run may have no further event, without a search. */
+  firstDeadlineOf(run: MonitoredRun): number {
+    return firstDeadline(stateOf(run), -Infinity);
   }
 
   /** Returns why the monitor has left a run to the search without rejecting it. */

@@ -289,7 +289,7 @@ const findSurvivors = async (
     includeLikelyCauses: false,
     reasons: "none",
   });
-  const report = buildCheckReport(validation);
+  const report = buildCheckReport(validation, { ofVariants: true });
   accumulator.runs += report.tlc.runs;
   const names = new Set(decoded.map(({ mutant }) => mutant.name));
   accumulator.problems.push(...report.errors.filter(({ file = "" }) => !names.has(file)));

@@ -1,10 +1,7 @@
 import path from "node:path";
-import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
-import { findMixedZones } from "../../../traces/logs/patterns/mixedZones.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { memoizeByIdentity } from "../../common/collections.ts";
-import { isDoubt, scopeOf } from "../../common/doubts.ts";
-import { applyAcknowledgements, isAcknowledged, type Acknowledgement } from "../../common/warnings.ts";
+import type { Acknowledgement } from "../../common/warnings.ts";
 import { cycleWarnings } from "../module/silentSteps.ts";
 import { sumCoverage } from "./coverage.ts";
 import type { CoverageReport } from "./coverageReport.ts";
@@ -13,6 +10,7 @@ import { runsOfUnknownUnit, timeWarnings, type TimeSettings } from "./timeWarnin
 import type { ValidatedTrace } from "./traceOutcome.ts";
 import { uncheckedChoiceWarnings, type UncheckedChoice } from "./uncheckedChoices.ts";
 import { collectVacuityInput, collectVacuityWarnings, compareByFile, type SpecShape } from "./vacuity.ts";
+import { scopeOf } from "./warningScope.ts";
 
 /** The parts of a `ValidationResult` that warnings come from. */
 export interface WarningSources {
@@ -28,8 +26,6 @@ export interface WarningSources {
     readonly usesFromRun?: true;
     /** The warnings that the user acknowledges. */
     readonly acknowledge?: readonly Acknowledgement[] | undefined;
-    /** A stored result lacks it, because it needs the records of the logs. */
-    readonly advise?: LogConverter["advise"];
   };
   readonly traces: readonly ValidatedTrace[];
   /** The statistics that were moved out of the outcomes of many runs (see outcomeFolder.ts). */
@@ -44,7 +40,7 @@ export type Target = ValidatedTrace | string | typeof WHOLE_CHECK;
 
 export interface ScopedWarning {
   readonly problem: Problem;
-  /** What the warning concerns, if it is a doubt. It is empty if no such run has a verdict. */
+  /** What the warning concerns, if it is a doubt or an error. It is empty if no such run has a verdict. */
   readonly scope: readonly Target[];
   /** Set if reports list another warning in its place, which stands for many runs or logs. */
   readonly isRepeated?: boolean;
@@ -65,7 +61,7 @@ export const collectWarnings = memoizeByIdentity((result: WarningSources): reado
     const kind = scopeOf(problem);
     const logsVariable = ({ outcome }: ValidatedTrace): boolean =>
       about?.some((name) => Object.hasOwn(outcome.facts.variables, name)) !== false;
-    if (kind === undefined || kind === "unvalidated") return { problem, scope: [] };
+    if (kind === undefined) return { problem, scope: [] };
     if (kind === "variables") return { problem, scope: counted.filter(logsVariable).map(targetOf) };
     if (kind === "undated") return { problem, scope: runsOfUnknownUnit(counted).map(inputOf) };
     if (kind === "check" || files === undefined) return { problem, scope: [WHOLE_CHECK] };
@@ -74,7 +70,7 @@ export const collectWarnings = memoizeByIdentity((result: WarningSources): reado
   };
   /** For a function that returns one warning for all runs that have the same fault. */
   const byRun = (find: (runs: readonly ValidatedTrace[]) => readonly Problem[]): readonly ScopedWarning[] => {
-    const isOfRun = (problem: Problem): boolean => isDoubt(problem) && scopeOf(problem) !== "undated";
+    const isOfRun = (problem: Problem): boolean => (scopeOf(problem) ?? "undated") !== "undated";
     const all = find(counted);
     const ofRun = (trace: ValidatedTrace): readonly ScopedWarning[] =>
       find([trace])
@@ -103,9 +99,8 @@ export const collectWarnings = memoizeByIdentity((result: WarningSources): reado
     ...byRun((runs) => uncheckedChoiceWarnings(runs, spec.uncheckedChoices)),
     ...createLikelyCauseWarnings(failureReasons, spec).map(byTable),
     ...ofReaders,
-    ...markRepeated(
-      traces.flatMap((trace) => runWarnings(trace, spec)),
-      ({ code, about, file, line }) => JSON.stringify([code, about, line && file]),
+    ...markRepeated(traces.flatMap(runWarnings), ({ code, about, file, line }) =>
+      JSON.stringify([code, about, line && file]),
     ),
     // A shard also stores the warnings about lines that another one counts.
     ...report.warnings.map((problem) => ({
@@ -113,7 +108,7 @@ export const collectWarnings = memoizeByIdentity((result: WarningSources): reado
       isRepeated: ofReaders.some((other) => other.problem.message === problem.message),
     })),
   ];
-  return withAdvice(warnings, spec);
+  return warnings;
 });
 
 export const totalCoverage = memoizeByIdentity(
@@ -168,41 +163,11 @@ const markRepeated = (
 const readerWarnings = (trace: ValidatedTrace): readonly ScopedWarning[] =>
   trace.outcome.facts.records?.warnings?.map((problem) => ({ problem, scope: [inputOf(trace)] })) ?? [];
 
-/** No row is suggested for a doubt that the user has acknowledged. */
-const withAdvice = (
-  warnings: readonly ScopedWarning[],
-  { advise, acknowledge }: WarningSources["spec"],
-): readonly ScopedWarning[] => {
-  if (advise === undefined) return warnings;
-  const open = warnings.filter(
-    ({ problem }) => !applyAcknowledgements([problem], acknowledge).some(isAcknowledged),
-  );
-  const advised = advise(open.map(({ problem }) => problem));
-  const problems = new Map(open.map((warning, index) => [warning, advised[index]]));
-  return warnings.map((warning) => ({ ...warning, problem: problems.get(warning) ?? warning.problem }));
-};
-
-const runWarnings = (
-  trace: ValidatedTrace,
-  { usesFromRun }: WarningSources["spec"],
-): readonly ScopedWarning[] => {
-  const { doubts = [], report, facts } = trace.outcome;
-  const mixedZones = findMixedZones(facts.records);
-  return [...doubts, report.assumption === undefined ? undefined : NO_LATE_LINE, mixedZones]
-    .filter((doubt) => doubt !== undefined)
-    .map((doubt) => ({
-      problem: { ...doubt, file: doubt.file ?? trace.file },
-      // The records that `fromRun` divides into runs are counted together.
-      scope: [usesFromRun && doubt === mixedZones ? inputOf(trace) : trace],
-    }));
-};
-
-const NO_LATE_LINE: Problem = {
-  code: "CFG132",
-  message:
-    "this log has lost lines, and one that was written later than its step could explain the divergence",
-  repair: 'Add "lateEvents": false to the config file, or true if an event can have the field late.',
-};
+const runWarnings = (trace: ValidatedTrace): readonly ScopedWarning[] =>
+  (trace.outcome.doubts ?? []).map((doubt) => ({
+    problem: { ...doubt, file: doubt.file ?? trace.file },
+    scope: [trace],
+  }));
 
 /** The spec of a history describes a sequential object by its actions alone, so it needs no invariant (CFG042). */
 const areHistories = (traces: readonly ValidatedTrace[]): boolean => {

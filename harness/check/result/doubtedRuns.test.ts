@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Problem } from "../../../traces/problem.ts";
 import type { TimeStats } from "../input/timeStats.ts";
 import { collectWarnings, type WarningSources } from "./checkWarnings.ts";
-import { addDoubt, finalVerdicts, unvalidatedRunProblems } from "./doubtedRuns.ts";
+import { addDoubt, faultsOf, finalVerdicts, unvalidatedRunProblems } from "./doubtedRuns.ts";
 import { NO_STATS, NO_SUMS } from "./outcomeFolder.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";
 
@@ -32,7 +32,9 @@ const resultOf = (traces: readonly ValidatedTrace[], ...warnings: readonly Probl
 });
 
 const doubted = (result: WarningSources): readonly string[] =>
-  finalVerdicts(result).traces.flatMap(({ file, outcome }) => (outcome.report.doubt ? file : []));
+  finalVerdicts(result).traces.flatMap(({ file, outcome }) =>
+    outcome.report.verdict === "inconclusive" ? file : [],
+  );
 
 const RUNS = [run("a.log (1)", "a.log"), run("a.log (2)", "a.log"), run("logs"), run("logs/old")];
 
@@ -69,7 +71,19 @@ test("each run keeps its doubt, although one warning stands for all", () => {
   expect(listed.filter(({ problem }) => problem.code === doubt.code)).toHaveLength(1);
 });
 
-test("a doubt about the unit of times spares a log with dates", () => {
+test("an error does not take the place of a divergence", () => {
+  const fault = { code: "CFG041", message: "" };
+  const { outcome } = run("");
+  const diverging: ValidatedTrace = {
+    file: "b.log",
+    outcome: { ...outcome, report: { ...outcome.report, verdict: "diverges" } },
+  };
+  expect(faultsOf(resultOf([run("a.log")], fault))).toEqual([fault]);
+  const both = resultOf([run("a.log"), diverging], fault);
+  expect([doubted(both), faultsOf(both)]).toEqual([["a.log"], []]);
+});
+
+test("an error about the unit of times spares a log with dates", () => {
   const operations = { count: 0, began: 0, ended: 0 };
   const from = (min: number): TimeStats => ({
     count: 2,

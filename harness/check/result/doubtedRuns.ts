@@ -1,10 +1,13 @@
 import type { Problem } from "../../../traces/problem.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import { memoizeByIdentity } from "../../common/collections.ts";
-import { affects, describeDoubt, doubtProblems, GUESS, openDoubts, scopeOf } from "../../common/doubts.ts";
+import { isAcceptableError } from "../../common/acceptableErrors.ts";
+import { describeDoubt, GUESS, isDoubt } from "../../common/doubts.ts";
+import { openWarnings, uncheckedPartProblems } from "../../common/warnings.ts";
 import { collectWarnings, inputOf, WHOLE_CHECK, type Target, type WarningSources } from "./checkWarnings.ts";
 import type { TraceOutcome, ValidatedTrace } from "./traceOutcome.ts";
 import { decideTraceVerdict, NO_SEARCH } from "./traceVerdict.ts";
+import { affects, scopeOf } from "./warningScope.ts";
 import type { TraceReport } from "../checkReport.ts";
 import type { InconclusiveReason } from "../search/segmentResult.ts";
 
@@ -15,37 +18,69 @@ export type FinalTrace = ValidatedTrace & { readonly [IS_FINAL]: true };
 
 export type FinalResult = Readonly<Record<"traces" | "totals", readonly FinalTrace[]>>;
 
-/** Makes each verdict inconclusive that an open doubt affects. Cached verdicts and shard results precede this step. */
-export const finalVerdicts = memoizeByIdentity((result: WarningSources): FinalResult => {
-  const { spec, traces, totals = [] } = result;
-  const open = collectWarnings(result).flatMap(({ problem, scope }) =>
-    openDoubts([problem], spec.acknowledge).length === 0 ? [] : scope.map((target) => ({ target, problem })),
-  );
-  if (open.length === 0) return { traces, totals } as FinalResult;
-  const byTarget = groupBy(open, ({ target }) => target);
-  const decide = (trace: ValidatedTrace): ValidatedTrace => {
-    const { verdict } = trace.outcome.report;
-    if (verdict === "inconclusive") return trace;
-    const find = (target: Target): Problem | undefined =>
-      byTarget.get(target)?.find(({ problem }) => affects(problem, verdict))?.problem;
-    const doubt = find(trace) ?? find(inputOf(trace)) ?? find(WHOLE_CHECK);
-    if (doubt === undefined) return trace;
-    const reason = `${GUESS}: ${describeDoubt(doubt)}`;
-    const outcome = toInconclusive(trace.file, trace.outcome, { cause: "doubt", doubt: doubt.code, reason });
-    return { ...trace, outcome };
-  };
-  return { traces: traces.map(decide) as FinalTrace[], totals: totals.map(decide) as FinalTrace[] };
-});
+const decideRuns = memoizeByIdentity(
+  (result: WarningSources): FinalResult & { readonly faults: ReadonlySet<Problem> } => {
+    const { spec, traces, totals = [] } = result;
+    const open = collectWarnings(result).flatMap(({ problem, scope }) =>
+      scope.length === 0 || openWarnings([problem], spec.acknowledge).length === 0
+        ? []
+        : scope.map((target) => ({ target, problem })),
+    );
+    const faults = new Set<Problem>();
+    const byTarget = groupBy(open, ({ target }) => target);
+    const decide = (trace: ValidatedTrace): ValidatedTrace => {
+      const { verdict } = trace.outcome.report;
+      if (verdict === "inconclusive") return trace;
+      const find = (isKind: (problem: Problem) => boolean): Problem | undefined => {
+        const findFor = (target: Target): Problem | undefined =>
+          byTarget.get(target)?.find(({ problem }) => isKind(problem) && affects(problem, verdict))?.problem;
+        return findFor(trace) ?? findFor(inputOf(trace)) ?? findFor(WHOLE_CHECK);
+      };
+      const fault = find(isAcceptableError);
+      const problem = fault ?? find(isDoubt);
+      if (problem === undefined) return trace;
+      if (fault !== undefined) faults.add(fault);
+      const reason = fault
+        ? { cause: "error" as const, reason: `${fault.message} (${fault.code})` }
+        : { cause: "doubt" as const, doubt: problem.code, reason: `${GUESS}: ${describeDoubt(problem)}` };
+      return { ...trace, outcome: toInconclusive(trace.file, trace.outcome, reason) };
+    };
+    const decideAll = (runs: readonly ValidatedTrace[]) =>
+      (open.length === 0 ? runs : runs.map(decide)) as FinalTrace[];
+    return { traces: decideAll(traces), totals: decideAll(totals), faults };
+  },
+);
+
+/** Withholds each verdict that an open doubt or error affects. Cached verdicts and shard results precede this step. */
+export const finalVerdicts = (result: WarningSources): FinalResult => decideRuns(result);
 
 /**
- * A check does not pass if a doubt concerns input that has no verdict. A partial result, such
- * as that of a shard, also has the doubts about files that it has left out on purpose.
+ * Returns the warnings that are errors, because they have withheld a verdict. They remain warnings next to a
+ * divergence, whose exit code they must not replace. A longer run of another shard may settle the unit of times.
+ */
+export const faultsOf = (result: WarningSources, isPartial = false): readonly Problem[] => {
+  const { traces, faults } = decideRuns(result);
+  if (traces.some(({ outcome }) => outcome.report.verdict === "diverges" && !outcome.expected)) return [];
+  const codes = new Set(
+    [...faults].flatMap((fault) => (isPartial && scopeOf(fault) === "undated" ? [] : fault.code)),
+  );
+  const listed = collectWarnings(result).flatMap(({ problem, isRepeated }) =>
+    !isRepeated && codes.has(problem.code) && isAcceptableError(problem) ? problem : [],
+  );
+  return openWarnings(listed, result.spec.acknowledge);
+};
+
+/**
+ * A check does not pass if a run was not validated (VAC019), or if a doubt concerns input that has no verdict. A partial
+ * result, such as that of a shard, also has the doubts about files that it has left out on purpose.
  */
 export const unvalidatedRunProblems = (result: WarningSources, isPartial = false): readonly Problem[] =>
-  doubtProblems(
+  uncheckedPartProblems(
     collectWarnings(result).flatMap(({ problem, scope, isSummary = false }) => {
-      const isOwn = !isPartial || scopeOf(problem) === "unvalidated";
-      return isOwn && scope.length === 0 && !isSummary && affects(problem, "conforms") ? problem : [];
+      const hasNoRun = !isPartial && scope.length === 0 && !isSummary;
+      return problem.code === "VAC019" || (hasNoRun && isDoubt(problem) && affects(problem, "conforms"))
+        ? problem
+        : [];
     }),
     result.spec.acknowledge,
   );
@@ -75,7 +110,6 @@ const NO_VERDICT = {
   waiting: undefined,
   broken: undefined,
   findings: undefined,
-  assumption: undefined,
   dependsOnOrder: undefined,
 };
 

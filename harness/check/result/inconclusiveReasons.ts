@@ -10,7 +10,7 @@ import {
 import type { Segment } from "../input/composition.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { fromItf, interpretationsOf } from "../../spec/values/value.ts";
-import type { Divergence, TraceReport } from "../checkReport.ts";
+import type { Divergence } from "../checkReport.ts";
 import { describeStop } from "../explain/tlcFailure.ts";
 import type { ChainedEvent } from "../input/initChains.ts";
 import { findUntypedList } from "../input/listsAsSets.ts";
@@ -42,14 +42,6 @@ const describeGaps = ({ gap, midRunStart }: Gaps): string | null => {
   const end = gap === undefined ? "" : ` up to the gap at ${formatPlace(gap)} (${gap.reason})`;
   return `the log starts mid-run (${formatPlace(midRunStart.gap)}: ${midRunStart.gap.reason}); all events match from the state at ${formatPlace(midRunStart)}${end}`;
 };
-
-/** A mismatch above a gap is a divergence only if the lost steps came after it. */
-export const assumptionAtGap = ({ gap }: Gaps): Pick<TraceReport, "assumption"> =>
-  gap?.isAssumedInOrder === true
-    ? {
-        assumption: `no line lost at ${formatPlace(gap)} was late; declare that with lateEvents: false, or else lateEvents: true`,
-      }
-    : {};
 
 /** If events are missing or may be out of order, the real run might have matched. */
 export const reasonFromLostEvents = (

@@ -53,8 +53,8 @@ export const timeWarnings = (
   // Only a date shows its unit, so a long run with dates says nothing about the unit of the others.
   const undated = plausible.filter(({ times }) => !hasDates(times));
   const spans = (undated.length > 0 ? undated : plausible).map(({ times }) => durationOf(times));
-  const hint = undated.length === 0 || undefined;
-  const shortRuns = warnShortRuns(spans, settings).map((warning) => ({ ...warning, hint }));
+  const advice = undated.length === 0 && { hint: true as const, repair: "Record a longer run." };
+  const shortRuns = warnShortRuns(spans, settings).map((warning) => ({ ...warning, ...advice }));
   const distributed = undated.flatMap(({ times }) => (times.isDistributed ? durationOf(times) : []));
   return [...warnings, ...shortRuns, ...warnRunsWithinSkew(distributed, settings)];
 };

@@ -22,7 +22,6 @@ import {
   reasonFromUnsubscripted,
   reasonFromUntypedList,
   withTypeHint,
-  assumptionAtGap,
 } from "./inconclusiveReasons.ts";
 import { toEventLevelResult, type EventLevelResult } from "./eventLevelResult.ts";
 import type { RunNames } from "../input/mergedRuns.ts";
@@ -314,7 +313,6 @@ const buildTraceReport = (
     ...decided,
     ...source.stats.responses,
     ...(verdict === "conforms" && !takesStep(certainSteps, stuttering, spec) && { stepless: true }),
-    ...(verdict === "diverges" && assumptionAtGap(source)),
     ...(verdict === "conforms" && result.dependsOnOrder && { dependsOnOrder: true }),
     ...toLoggedValues(source, {
       ...(silent && { silent }),

@@ -27,6 +27,7 @@ const SHOWS_MISMATCH: ReadonlySet<InconclusiveCause | undefined> = new Set([
   "clock-skew",
   "ids",
   "doubt",
+  "error",
 ]);
 
 /**

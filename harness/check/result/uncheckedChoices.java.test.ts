@@ -29,7 +29,9 @@ const check = (spec: string, config: object, runs: readonly object[]) => {
   ) as CheckReport;
   return {
     verdicts: report.traces.map(({ verdict }) => verdict),
-    doubted: report.warnings.filter(({ code }) => code === "TRC076").flatMap(({ about }) => about),
+    doubted: [...report.errors, ...report.warnings]
+      .filter(({ code }) => code === "TRC076")
+      .flatMap(({ about }) => about),
   };
 };
 

@@ -5,6 +5,7 @@ import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import { outcomeOfProblem, overallVerdict } from "../../common/verdict.ts";
+import { openErrors } from "../../common/acceptableErrors.ts";
 import { applyAcknowledgements } from "../../common/warnings.ts";
 import type { CheckReport, HoldReason, StreamingReport, TraceReport } from "../checkReport.ts";
 import { loggableOperators } from "../../spec/syntax/loggableOperators.ts";
@@ -21,7 +22,7 @@ import { sumActions, type ValidatedTrace } from "./traceOutcome.ts";
 import { findCheckedArguments, findStoredArguments } from "../module/analysis/checkedArguments.ts";
 import { findUncheckedChoices } from "./uncheckedChoices.ts";
 import { collectWarnings, totalCoverage, type WarningSources } from "./checkWarnings.ts";
-import { finalVerdicts, unvalidatedRunProblems, type FinalTrace } from "./doubtedRuns.ts";
+import { faultsOf, finalVerdicts, unvalidatedRunProblems, type FinalTrace } from "./doubtedRuns.ts";
 import { memoize, memoizeByIdentity } from "../../common/collections.ts";
 import { combineQuotes, restoreQuotes, type StoredQuotes } from "./storedQuotes.ts";
 
@@ -83,7 +84,6 @@ export type SpecSummary = WarningSources["spec"] & {
 export const summarizeSpec = (spec: LoadedSpec, coverage?: CoveragePlan): SpecSummary => ({
   ...analyzeSpec(spec),
   acknowledge: spec.declarations?.acknowledge,
-  advise: spec.declarations?.fromLog?.advise,
   ...(coverage && { coverage: createEmptyCoverage(coverage, spec) }),
 });
 
@@ -134,9 +134,13 @@ const summarizeVariables = (spec: LoadedSpec): SpecSummary["model"]["variables"]
 
 /**
  * Builds the report of a check from the results of the individual traces, adding totals and warnings about
- * the whole set. A shard does not fail for `mustReach`, because another shard may have the evidence.
+ * the whole set. A shard does not fail for `mustReach`, because another shard may have the evidence. The
+ * variants that mutation and shrinking make of a run may lose their verdict, but are no faults of the user.
  */
-export const buildCheckReport = (result: ValidationResult, { isShard = false } = {}): CheckReport => {
+export const buildCheckReport = (
+  result: ValidationResult,
+  { isShard = false, ofVariants = false } = {},
+): CheckReport => {
   const { spec, totals = [], report } = result;
   const { traces } = finalVerdicts(result);
   const counted = result.traces.concat(totals);
@@ -155,7 +159,17 @@ export const buildCheckReport = (result: ValidationResult, { isShard = false } =
     report.errors.some(
       (error) => error.code === "INC061" || (verdict === "conforms" && outcomeOfProblem(error) !== "usage"),
     );
-  const listed = collectWarnings(result).flatMap(({ problem, isRepeated }) => (isRepeated ? [] : problem));
+  const faults = ofVariants ? [] : faultsOf(result, isShard);
+  const listed = collectWarnings(result).flatMap(({ problem, isRepeated }) =>
+    isRepeated || faults.includes(problem) ? [] : problem,
+  );
+  const errors = [
+    ...report.errors,
+    ...openErrors(faults, []),
+    ...unmet,
+    ...unvalidated,
+    ...acceptedNegatives,
+  ];
   const traceReports = traces.map(toTraceReport);
   const streaming = withRunsReadWhole(report.streaming, traces, spec.usesFromRun ? "fromRun" : "smallLog");
   return {
@@ -174,7 +188,7 @@ export const buildCheckReport = (result: ValidationResult, { isShard = false } =
     ...(coverage && { coverage }),
     ...report,
     ...(streaming && { streaming }),
-    errors: restoreQuotes([...report.errors, ...unmet, ...unvalidated, ...acceptedNegatives], result),
+    errors: restoreQuotes(errors, result),
     warnings: applyAcknowledgements(restoreQuotes(listed, result), spec.acknowledge),
   };
 };
@@ -218,7 +232,7 @@ const acceptedNegativeProblems = (trace: FinalTrace): readonly Problem[] => {
 };
 
 const withoutWarnings = (counts: RecordCounts): RecordCounts =>
-  (counts.warnings ?? counts.timeForms) ? { ...counts, warnings: undefined, timeForms: undefined } : counts;
+  counts.warnings ? { ...counts, warnings: undefined } : counts;
 
 const toTraceReport = ({ file, outcome: { report, facts } }: FinalTrace): TraceReport => ({
   file,

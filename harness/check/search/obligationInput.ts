@@ -56,13 +56,19 @@ export const createTimingSerializer = (
   };
 };
 
+/** The time at which the logs end (logEnd.ts) counts only if it can be compared with the time of every event. */
+export const serializeEndTime = (segment: Segment, spec: LoadedSpec): string =>
+  `"${segment.endTime && missingTimesReason(segment, spec) === undefined ? segment.endTime.at : -Infinity}"`;
+
 const hasRealTime = ({ hasInferredTime, isUntimed, event, checkedEvent = event }: ExpandedStep): boolean =>
   !hasInferredTime && !isUntimed && hasTimestamp(checkedEvent);
 
-/** Without a declared skew, the clocks of different logs may differ by any amount. */
+/** Without a declared skew, the clocks of different logs may differ by any amount. With `"unknown"`, so may those of nodes. */
 const clockSkew = ({ events }: Segment, { declarations }: LoadedSpec): number => {
   const files = new Set(events.flatMap(({ file, log = file }) => log ?? []));
-  return declarations?.skew ?? (groupRotatedFiles([...files]).logs.length > 1 ? Infinity : 0);
+  const nodes = new Set(declarations?.isSkewUnknown ? events.flatMap(({ event }) => event.node ?? []) : []);
+  const hasSeveralClocks = nodes.size > 1 || groupRotatedFiles([...files]).logs.length > 1;
+  return declarations?.skew ?? (hasSeveralClocks ? Infinity : 0);
 };
 
 /** Returns the reason why a deadline in milliseconds cannot be verified, if there is one. */
@@ -74,6 +80,6 @@ export const missingTimesReason = (segment: Segment, spec: LoadedSpec): string |
   if (untimed !== undefined)
     return `${prefix} the event at ${untimed.file ?? segment.file}:${untimed.line} has no time: log "at", or "began" and "ended" (:time in a Jepsen history), or give the deadline in steps`;
   return clockSkew(segment, spec) === Infinity
-    ? `${prefix} the clocks of the logs cannot be compared: set "skew" in the config file`
+    ? `${prefix} the clocks of the logs cannot be compared: set "skew" to a number in the config file`
     : undefined;
 };

@@ -3,8 +3,8 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isEnforced, obligationsOf } from "../../spec/properties/obligations.ts";
 import { smallIntOf, canonicalText, int, seq, string, type TlaValue } from "../../spec/values/value.ts";
 import { toOneLineMessage } from "../../tlc/outcome.ts";
-import type { PendingObligation } from "../checkReport.ts";
-import { groupSteps } from "../input/composition.ts";
+import type { PendingObligation, UnmetObligations } from "../checkReport.ts";
+import { groupSteps, type Segment } from "../input/composition.ts";
 import { missingTimesReason } from "./obligationInput.ts";
 import type { SegmentResult } from "./segmentResult.ts";
 import { elementsOf } from "./states.ts";
@@ -31,7 +31,8 @@ export const withObligations = (
   const { obligations } = obligationsOf(spec);
   const read = createInstanceReader(result, valueAt);
   const pending = toPendingObligations(output.pending.map(read), spec);
-  if (output.unmet !== undefined) return { ...result, unmet: { by: output.unmet, obligations: pending } };
+  if (output.unmet !== undefined)
+    return { ...result, unmet: { ...causeOf(output.unmet, result.input), obligations: pending } };
   const abandoned = obligations.flatMap((obligation, index) => {
     const message = output.abandoned[index];
     if (message === undefined) return [];
@@ -49,6 +50,15 @@ export const withObligations = (
   const reason = missingTimesReason(result.input, spec);
   return reason === undefined ? tracked : { ...tracked, doubt: { cause: "missing-times", reason } };
 };
+
+/** At the end of a run that is not complete, only the time of a later record can leave an obligation unmet. */
+const causeOf = (
+  by: UnmetObligations["by"],
+  { isComplete, endTime }: Segment,
+): Omit<UnmetObligations, "obligations"> =>
+  by === "end" && isComplete !== true && endTime !== undefined
+    ? { by: "deadline", passedAt: { file: endTime.file, line: endTime.line } }
+    : { by };
 
 /** Converts instances whose events have been replaced by `locationValue`, and sorts them by age. */
 export const toPendingObligations = (

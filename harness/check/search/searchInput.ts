@@ -16,7 +16,12 @@ import {
 } from "../module/analysis/footprint.ts";
 import type { BatchTables } from "../module/tables.ts";
 import { createMergeFields } from "./mergeInput.ts";
-import { createTimingSerializer, findUnreachableGoals, serializeObligations } from "./obligationInput.ts";
+import {
+  createTimingSerializer,
+  findUnreachableGoals,
+  serializeEndTime,
+  serializeObligations,
+} from "./obligationInput.ts";
 import { computeSearchHints } from "./orderings.ts";
 import type { RunEvent } from "./runEvents.ts";
 import type { SearchedRun } from "./searchOutput.ts";
@@ -153,6 +158,7 @@ const serializeRuns = (
       reduces: usesReductions,
       everyOrder: isEveryOrder,
       isComplete: segment.isComplete === true,
+      endTime: serializeEndTime(segment, spec),
       unreachableGoals: usesReductions ? findUnreachableGoals(segment, spec) : [],
       starts: tables.startStates[runIndex] ?? [],
       events: events.map(serializeEvent),

@@ -1,7 +1,7 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { sortTopologically } from "../../../traces/ordering/runOrder.ts";
-import { hasTimestamp, isOperation, rangeOf } from "../../../traces/ordering/times.ts";
+import { hasTimestamp, isOperation, loggedRangeOf } from "../../../traces/ordering/times.ts";
 import {
   findTouchingOperations,
   mayHaveTouchingOperations,
@@ -65,7 +65,7 @@ export const findThreadOrderDoubt = (
   return {
     swapped: {
       node: first.event.node ?? "",
-      ...(cause === "equal-times" && { time: rangeOf(first.event).latest }),
+      ...(cause === "equal-times" && { time: loggedRangeOf(first.event).latest }),
       first: locate(first),
       second: locate(second),
     },

@@ -49,6 +49,7 @@ export const validateInDirectory = async (
   const runDir = path.join(session.runDir, directory);
   const report = buildCheckReport(
     await validateTraces(runs, spec, { ...session, runDir, includeLikelyCauses: false }),
+    { ofVariants: true },
   );
   total.runs += report.tlc.runs;
   return report;

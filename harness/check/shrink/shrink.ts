@@ -71,7 +71,8 @@ const shrinkInPool: typeof shrink = async (input, loadedSpec, options) => {
       : run.logged.order && !trace.leadIn
         ? shrinkInterleaving
         : shrinkDiverging;
-    const original = { trace: isHistory ? run.logged : trace, divergence };
+    // The file of a shrunk trace has only events, so no candidate may diverge because its log goes on.
+    const original = { trace: isHistory ? run.logged : { ...trace, logEnd: undefined }, divergence };
     result = await shrinkRun(original, spec, { ...session, vocabulary }, options.output);
   }
   return {

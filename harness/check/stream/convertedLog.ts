@@ -35,6 +35,7 @@ export class ConvertedLog implements SplitLog {
   readonly hasPlainLists = true;
   readonly lines: LineMap;
   readonly cutLines: readonly LogLine[];
+  readonly endWatch: SplitLog["endWatch"];
   readonly warnings: readonly Problem[];
   readonly #conversion: Conversion;
   readonly #reader: LogReader;
@@ -51,6 +52,7 @@ export class ConvertedLog implements SplitLog {
     this.#reader = new LogReader({ file, fromLog, onRecord, isComplete, keepsGoing });
     this.lines = this.#reader.lines;
     this.cutLines = this.#reader.cutLines;
+    this.endWatch = this.#reader.endWatch;
     this.warnings = this.#reader.counter.warnings;
     this.#splitter = this.#createSplitter(forwardTo(listener));
   }

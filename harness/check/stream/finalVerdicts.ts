@@ -6,7 +6,7 @@ import { runName } from "../input/mergedRuns.ts";
 import type { TraceSource } from "../input/traceSource.ts";
 import { literalsOf } from "../result/causeKey.ts";
 import { addDoubt } from "../result/doubtedRuns.ts";
-import { mismatchOf } from "../validate/confirmReading.ts";
+import { mismatchOf, overdueDoubtOf } from "../validate/confirmReading.ts";
 import type { TraceOutcome } from "../result/traceOutcome.ts";
 import type { MeteredSession } from "../validate/session.ts";
 import { validateSource, type Problems } from "../validate/validateSources.ts";
@@ -19,7 +19,7 @@ import type { StreamRun } from "./runTable.ts";
 import type { Decision, StreamResults } from "./streamResults.ts";
 import { isErrorInLog } from "./toleratedErrors.ts";
 import type { StreamContext, WholeRuns } from "./wholeRuns.ts";
-import { isDoubt } from "../../common/doubts.ts";
+import { scopeOf } from "../result/warningScope.ts";
 
 /** After this number of errors, further runs would probably repeat them. */
 const MAX_ERRORS = 20;
@@ -59,7 +59,10 @@ export class FinalVerdicts {
       const isLong = run.records >= thresholds.longRunRecords || !whole.has(run);
       const isSequential = run.hold === undefined && !whole.isNeededFor(run);
       const decided = isLong && isSequential ? await this.#searchLongRun(run, spec) : undefined;
-      const doubts = (decided && run.parts[0]?.doubts(mismatchOf(decided.outcome))) ?? [];
+      const doubts = [
+        ...((decided && run.parts[0]?.doubts(mismatchOf(decided.outcome))) ?? []),
+        ...[(decided && overdueDoubtOf(whole.logEndOf(run), decided.outcome)) ?? []].flat(),
+      ];
       if (decided !== undefined && (doubts.length === 0 || !whole.has(run)))
         onDecision({ run, ...decided, outcome: doubts.reduce(addDoubt, decided.outcome) });
       else (whole.has(run) ? wholeRuns : unavailable).push(run);
@@ -173,7 +176,7 @@ export class FinalVerdicts {
       return { file, outcome: { ...rejection, report, facts, actions, coverage, silentSteps } };
     }
     const source = sourceFromJournal({ file, part, header }, context.table, spec);
-    const outcome = source && (await this.#search(source, spec));
+    const outcome = source && (await this.#search({ ...source, endTime: whole.logEndOf(run)?.proven }, spec));
     return outcome && { file, outcome };
   }
 
@@ -200,7 +203,7 @@ export class FinalVerdicts {
     if (results.warnings.length < MAX_ERRORS) results.warnings = added(results.warnings, warnings);
     // Further warnings are not listed, but one doubt of each kind must stay. It then concerns all runs of the logs.
     else
-      for (const doubt of warnings.filter(isDoubt))
+      for (const doubt of warnings.filter((warning) => scopeOf(warning) !== undefined))
         if (!results.warnings.some(({ code, files }) => code === doubt.code && files !== undefined))
           results.warnings = [...results.warnings, { ...doubt, files: [runName(context.input())] }];
   }

@@ -99,7 +99,7 @@ export const readNewLines = async (
 const findCopy = async (
   original: LiveFile,
   content: ConsumedContent,
-): Promise<{ readonly name: string; readonly remainder: string } | undefined> => {
+): Promise<{ readonly name: string; readonly remainder: string | Buffer } | undefined> => {
   // The caller reports a possible loss whether or not there is a copy.
   for (const { id, file } of (await listRotatedFiles(original.name))?.toReversed() ?? []) {
     const remainder = id === original.id ? undefined : await content.readRemainder(file);

@@ -4,7 +4,9 @@ import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { pluralize } from "../../common/text.ts";
 import { mapKeepingDigits } from "../input/values/mapValues.ts";
+import { shortestDeadline, triggerTime } from "../monitor/deadlines.ts";
 import type { TraceOutcome } from "../result/traceOutcome.ts";
+import { awaitsDeadline } from "../validate/confirmReading.ts";
 import type { MeteredSession } from "../validate/session.ts";
 import type { FinalVerdicts, Stages } from "./finalVerdicts.ts";
 import type { Position } from "./journal.ts";
@@ -23,6 +25,9 @@ export const GRACE_PERIOD_MS = 5000;
 
 /** The least time between two reports of progress while the logs are ahead of the check. */
 const PROGRESS_INTERVAL_MS = 2000;
+
+/** The least time between two searches of the runs whose deadline may have passed without an event of their own. */
+const DEADLINE_INTERVAL_MS = 1000;
 
 interface WindowState {
   readonly window: RunWindow;
@@ -54,7 +59,10 @@ export class LiveVerdicts {
   readonly #changed = new Set<StreamRun>();
   readonly #windows = new Map<StreamRun, WindowState>();
   readonly #blocked = new Map<StreamRun, Blockage>();
+  /** The runs that may have a pending obligation, with a time before which it is not overdue. */
+  readonly #deadlines = new Map<StreamRun, number>();
   #clockMs = 0;
+  #deadlinesCheckedMs = -Infinity;
   #isStopping = false;
   #hasFailed = false;
   #matched = 0;
@@ -85,6 +93,8 @@ export class LiveVerdicts {
       this.#windows.has(run) ||
       run.records >= 2 * run.matched;
     await this.#search([...this.#changed].filter(isDue));
+    if (isStopping || (isCaughtUp && this.#clockMs - this.#deadlinesCheckedMs >= DEADLINE_INTERVAL_MS))
+      await this.#searchOverdue();
     this.#reportProgress(isCaughtUp);
     await this.#settle([...this.#blocked.keys()].filter((run) => this.#isExpired(run)));
     // Nothing can follow in logs whose only run is over.
@@ -118,13 +128,14 @@ export class LiveVerdicts {
     const isUnchanged = run.hold !== undefined && !state && !isBlocked && !this.#changed.has(run);
     const doubt = state?.obstacle ?? state?.window.findDoubt();
     const finding = doubt ?? (isBlocked ? "some events do not match" : "the run needs a search");
-    if (isUnchanged && !isComplete && run.matched > 0) results.addWitnessed(run);
+    if (isUnchanged && !isComplete && run.matched > 0 && !this.#deadlines.has(run)) results.addWitnessed(run);
     else results.addUndecided(run, `${finding}, and live checking no longer has all its events`);
   }
 
   #onMonitored(run: StreamRun): void {
     const { monitored, steps: [rejected] = [], parts } = run;
     this.#setMatched(run, monitored?.matched ?? 0);
+    this.#setDeadline(run, this.#stages.monitored.firstDeadlineOf(run));
     if (monitored?.stop === "unsure") this.#changed.add(run);
     if (monitored?.stop !== "rejected") return;
     const log = parts[0]?.log;
@@ -133,8 +144,7 @@ export class LiveVerdicts {
 
   async #search(runs: readonly StreamRun[]): Promise<void> {
     const { whole } = this.#stages;
-    const runDir = path.join(this.#session.runDir, "provisional");
-    const session = { ...this.#session, runDir, reasons: "conforms" } as const;
+    const session = this.#provisionalSession();
     const wholeRuns: StreamRun[] = [];
     for (const run of runs) {
       this.#changed.delete(run);
@@ -148,8 +158,34 @@ export class LiveVerdicts {
         wholeRuns.push(run);
       }
     }
-    for await (const group of whole.validate(wholeRuns, this.#spec, session))
+    await this.#searchWhole(wholeRuns);
+  }
+
+  async #searchWhole(runs: readonly StreamRun[]): Promise<void> {
+    for await (const group of this.#stages.whole.validate(runs, this.#spec, this.#provisionalSession()))
       for (const run of group.runs) this.#onSearched(run, group);
+  }
+
+  #provisionalSession(): MeteredSession {
+    return { ...this.#session, runDir: path.join(this.#session.runDir, "provisional"), reasons: "conforms" };
+  }
+
+  /** Neither the monitor nor a window knows how long the logs go on, so only a whole search finds these misses. */
+  async #searchOverdue(): Promise<void> {
+    const { whole } = this.#stages;
+    this.#deadlinesCheckedMs = this.#clockMs;
+    const isOverdue = ([run, deadline]: readonly [StreamRun, number]): boolean =>
+      !run.isClosed && !this.#blocked.has(run) && whole.has(run) && deadline < this.#provenTime(run);
+    await this.#searchWhole([...this.#deadlines].filter(isOverdue).map(([run]) => run));
+  }
+
+  #provenTime(run: StreamRun): number {
+    return this.#stages.whole.logEndOf(run)?.proven?.at ?? -Infinity;
+  }
+
+  #setDeadline(run: StreamRun, time: number): void {
+    if (time === Infinity) this.#deadlines.delete(run);
+    else this.#deadlines.set(run, time);
   }
 
   #onSearched(run: StreamRun, { refused, outcomes, result }: GroupResult): void {
@@ -159,6 +195,7 @@ export class LiveVerdicts {
       return;
     }
     this.#setMatched(run, outcome?.report.matched ?? 0);
+    this.#setDeadline(run, outcome && awaitsDeadline(outcome.report) ? this.#provenTime(run) : Infinity);
     if (outcome?.doubts ?? run.doubts) run.doubts = outcome?.doubts;
     const { stepless, unanswered, operations } = outcome?.report ?? {};
     if (stepless ?? unanswered ?? run.limits) run.limits = { stepless, unanswered, operations };
@@ -181,6 +218,10 @@ export class LiveVerdicts {
     state.obstacle = attempt.status === "unordered" ? attempt.reason : undefined;
     if (attempt.status !== "matches" || typeof continuation === "string") return attempt;
     continuation.commit();
+    const times = continuation.traces.flatMap(({ events }) =>
+      events.slice(-1).flatMap((last) => triggerTime(last) ?? []),
+    );
+    if (times.length > 0) this.#setDeadline(run, Math.max(...times) + shortestDeadline(this.#spec));
     state.position = context.table.journal.end;
     this.#setMatched(run, state.window.events);
     return attempt;
@@ -211,6 +252,10 @@ export class LiveVerdicts {
     const finished = this.#windows.get(run)?.window.finish();
     // A second reading of the whole run may settle a doubt.
     if (finished === undefined || (finished.outcome.doubts && this.#stages.whole.has(run))) return false;
+    // A window does not know how long the logs go on.
+    const { report } = finished.outcome;
+    if (report.verdict === "conforms" && awaitsDeadline(report) && this.#stages.whole.logEndOf(run))
+      return false;
     this.#stages.results.addFromWindow(run, finished.outcome, finished.warnings);
     return true;
   }
@@ -266,7 +311,8 @@ export class LiveVerdicts {
 
   /** From now on, later lines count only for the runs that they may unblock. */
   async #stop(): Promise<void> {
-    const { table } = this.#stages.context;
+    const { table, endWatches } = this.#stages.context;
+    for (const watch of endWatches()) watch?.stop();
     if (!this.#isStopping) await this.#search([...this.#changed]);
     this.#isStopping = true;
     table.isClosed = true;

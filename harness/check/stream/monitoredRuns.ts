@@ -94,6 +94,12 @@ export class MonitoredRuns {
     for (const run of advanced ?? []) if (run.hold === undefined) onAdvanced?.(run);
   }
 
+  /** Returns Infinity unless the monitor has matched all steps of the run, and a deadline is running. */
+  firstDeadlineOf({ monitored, hold }: StreamRun): number {
+    const isMatched = monitored !== undefined && (hold ?? monitored.stop) === undefined;
+    return isMatched ? this.monitor.firstDeadlineOf(monitored) : Infinity;
+  }
+
   /** Ends those of the runs that the monitor has, and returns the ones that it accepts. */
   async end(runs: readonly StreamRun[], isComplete: boolean): Promise<readonly StreamRun[]> {
     await this.advance();

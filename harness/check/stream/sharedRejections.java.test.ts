@@ -137,7 +137,11 @@ const countShared = ({ traces }: CheckReport): number =>
 /** Returns the report for the streamed logs, which must agree with an exhaustive search of the whole logs. */
 const validateBothWays = (scenario: Scenario, otherLog?: string): Promise<CheckReport> =>
   withTempDir(async (directory) => {
-    const spec = await loadLease(directory, { fromLog: toConverter(fromLog), ...scenario.declarations });
+    const spec = await loadLease(directory, {
+      fromLog: toConverter(fromLog),
+      isSkewUnknown: true,
+      ...scenario.declarations,
+    });
     const files = [...writeLogs(directory, scenario)];
     if (otherLog !== undefined) {
       files.push(path.join(directory, "other.log"));

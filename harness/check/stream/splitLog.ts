@@ -1,5 +1,6 @@
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import type { LogLine, RecordCounts } from "../../../traces/logs/logEvent.ts";
+import type { LogEndWatch } from "../../../traces/logs/logEnd.ts";
 import type { LineMap } from "../../../traces/logs/lineMap.ts";
 import type { SplitRun } from "../../../traces/logs/grouping/runSplitter.ts";
 import type { Problem, Result } from "../../../traces/problem.ts";
@@ -42,6 +43,8 @@ export interface SplitLog {
   readonly lines: LineMap;
   /** The last line, if it has no newline and may be the step of any run. */
   readonly cutLines: readonly LogLine[];
+  /** Set if the log is converted, and a deadline is in milliseconds. */
+  readonly endWatch?: LogEndWatch | undefined;
   /** What was assumed in reading its records so far. */
   readonly warnings: readonly Problem[];
   readonly push: (text: LogText) => Promise<readonly Problem[]>;

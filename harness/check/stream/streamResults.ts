@@ -1,7 +1,6 @@
 import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
-import { findMixedZones } from "../../../traces/logs/patterns/mixedZones.ts";
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
 import { distinctProblems, success, type Problem } from "../../../traces/problem.ts";
 import { itemAt } from "../../evaluator/values.ts";
@@ -259,13 +258,12 @@ export class StreamResults {
         this.#store(run, toOutcome(run, report, counts));
         continue;
       }
-      const { read, mapped, warnings, timeForms } = recordsOf(run) ?? {};
+      const { read, mapped, warnings } = recordsOf(run) ?? {};
       const isPlain =
         conform &&
         run.name !== undefined &&
         !report.pending &&
         !warnings &&
-        !findMixedZones({ timeForms }) &&
         read === report.events &&
         mapped === read;
       const outcome = (isPlain ? plain.get(read) : undefined) ?? this.#folder.share(toOutcome(run, report));

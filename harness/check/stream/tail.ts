@@ -57,7 +57,7 @@ export interface Digest {
 export interface ConsumedContent {
   readonly digest: () => Digest;
   /** Returns the text that follows this content in another file, or undefined if that file does not start with it. */
-  readonly readRemainder: (copy: string) => Promise<string | undefined>;
+  readonly readRemainder: (copy: string) => Promise<string | Buffer | undefined>;
   /** Returns the last line if it was unterminated. */
   readonly takeUnterminatedLine: () => string | Buffer;
 }
@@ -158,6 +158,9 @@ const digestOf = async (handle: FileHandle, maxLength: number): Promise<Digest> 
 /** The number of bytes compared at each end of the content read so far, to detect truncation. */
 const SAMPLE_BYTES = 4096;
 
+/** A rotation or a container runtime may have cut a character in two, which only the reader of the log can join. */
+const decodeIfValid = (bytes: Buffer): string | Buffer => (isUtf8(bytes) ? bytes.toString() : bytes);
+
 const createConsumedContent = () => {
   const decoder = createTextNormalizer();
   const hash = createHash("sha256");
@@ -193,9 +196,7 @@ const createConsumedContent = () => {
     const bytes = Buffer.concat(pending);
     const lines = bytes.subarray(0, isFinished ? bytes.length : bytes.lastIndexOf("\n") + 1);
     pending = [bytes.subarray(lines.length)];
-    // A rotation may have cut a character in two.
-    const isSplit = lines.at(-1) !== 0x0a || ((lines[0] ?? 0) & 0xc0) === 0x80;
-    return isSplit && !isUtf8(lines) ? lines : lines.toString();
+    return decodeIfValid(lines);
   };
   const readRemainder: ConsumedContent["readRemainder"] = async (copy) => {
     const copyHash = createHash("sha256");
@@ -209,7 +210,7 @@ const createConsumedContent = () => {
       }
     });
     const isCopy = result.ok && length > 0 && copyHash.digest("hex") === digest().hash;
-    return isCopy ? Buffer.concat(remainderChunks).toString() : undefined;
+    return isCopy ? decodeIfValid(Buffer.concat(remainderChunks)) : undefined;
   };
   const digest = (): Digest => ({ length, hash: hash.copy().digest("hex") });
   return {

@@ -56,7 +56,10 @@ const validateWhileWriting = (
       const [processId, action] = String(record).split(" ");
       return { action, args: { p: Number(processId) } };
     };
-    const specWithFromLog = { ...spec, declarations: { ...NO_DECLARATIONS, fromLog: toConverter(fromLog) } };
+    const specWithFromLog = {
+      ...spec,
+      declarations: { ...NO_DECLARATIONS, isSkewUnknown: true as const, fromLog: toConverter(fromLog) },
+    };
     return buildCheckReport(await validateLive(() => Promise.resolve(files), specWithFromLog, session));
   });
 
@@ -80,7 +83,10 @@ describe("live checking of growing logs", () => {
       const fromLog = (record: unknown) => (record === "Take" ? { action: "Take", args: { p: 1 } } : null);
       const result = await validateLive(
         () => Promise.resolve(files),
-        { ...spec, declarations: { ...NO_DECLARATIONS, fromLog: toConverter(fromLog) } },
+        {
+          ...spec,
+          declarations: { ...NO_DECLARATIONS, fromLog: toConverter(fromLog, { maySkip: ["noise"] }) },
+        },
         createTestSession(path.join(directory, "run")),
       );
       expect(buildCheckReport(result)).toMatchObject({

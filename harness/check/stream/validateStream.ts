@@ -213,7 +213,12 @@ class StreamCheck {
     const openRuns = context.table.runs.filter((run) => results.reportOf(run) === undefined && !run.hasError);
     const isSmall = context.table.records <= thresholds.smallLogRecords && context.table.journal.start === 0;
     results.isSmall = isSmall;
-    const sequential = openRuns.filter((run) => !whole.isNeededFor(run));
+    if (!isSmall) await monitored.advance();
+    const mayBeOverdue = (run: StreamRun): boolean => {
+      const deadline = monitored.firstDeadlineOf(run);
+      return deadline < Infinity && deadline < (whole.logEndOf(run)?.possible?.at ?? -Infinity);
+    };
+    const sequential = openRuns.filter((run) => !whole.isNeededFor(run) && !mayBeOverdue(run));
     const accepted = isSmall ? [] : await monitored.end(sequential, isComplete);
     results.addMonitored(accepted);
     if (results.errors.length > 0 || this.#problems.length > 0) return;
@@ -265,6 +270,7 @@ class StreamCheck {
       records: this.#records,
       tolerated: this.#tolerated,
       cutLines: () => [...this.#logs.values()].flatMap((log) => log.cutLines),
+      endWatches: () => [...this.#logs.values()].map((log) => log.endWatch),
       lossReason: (run: StreamRun) => source.lossReason() ?? findLoss([...this.#logs.values()], run),
     };
     const whole = new WholeRuns(context);

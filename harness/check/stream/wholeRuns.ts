@@ -1,6 +1,7 @@
 import path from "node:path";
 import { MAX_EVENTS } from "../../../traces/format/decode.ts";
-import type { Trace } from "../../../traces/format/trace.ts";
+import type { EndOfRun, LogEnd, Trace } from "../../../traces/format/trace.ts";
+import { endOfLogs, type LogEndWatch } from "../../../traces/logs/logEnd.ts";
 import type { LogLine } from "../../../traces/logs/logEvent.ts";
 import type { RunRecords } from "../../../traces/logs/grouping/runRecords.ts";
 import { allOf, success, type Result } from "../../../traces/problem.ts";
@@ -31,6 +32,8 @@ export interface StreamContext {
   readonly lossReason: (run: StreamRun) => string | undefined;
   /** Returns the last lines of the logs that have no newline and may be the step of any run. */
   readonly cutLines: () => readonly LogLine[];
+  /** Returns what watches the times of each log. */
+  readonly endWatches: () => readonly (LogEndWatch | undefined)[];
 }
 
 export interface GroupResult {
@@ -62,6 +65,14 @@ export class WholeRuns {
   /** Returns whether the times of a sequential run go back, so that only its whole search can confirm a verdict. */
   isNeededFor(run: StreamRun): boolean {
     return run.parts[0]?.split.watch?.doubtsPass === true && this.has(run);
+  }
+
+  logEndOf({ name }: StreamRun): LogEnd | undefined {
+    return endOfLogs(this.#logEnds(), name);
+  }
+
+  #logEnds(): readonly (EndOfRun | undefined)[] {
+    return this.#context.endWatches().map((watch) => watch?.endOf);
   }
 
   nameOf({ name }: StreamRun, inputName = runName(this.#context.input())): string {
@@ -115,11 +126,11 @@ export class WholeRuns {
     const log = only && prepareSingleLog(only, spec);
     const single = log?.isSequential ? withRunSetup(log.trace, records?.of(run.name), spec) : undefined;
     const cutLines = this.#context.cutLines();
-    if (single?.ok === true) return [{ ...single.value, cutLines }];
+    if (single?.ok === true) return [{ ...single.value, cutLines, logEnd: this.logEndOf(run) }];
     const logs = traces.ok
       ? success({ traces: log ? traces.value.with(0, log.trace) : traces.value, records })
       : traces;
-    return [{ input, logs, lossReason: this.#context.lossReason(run), cutLines }];
+    return [{ input, logs, lossReason: this.#context.lossReason(run), cutLines, logEnds: this.#logEnds() }];
   }
 
   #build(run: StreamRun): Result<readonly Trace[]> {

@@ -2,7 +2,7 @@ import { canonicalText } from "../../../traces/format/jsonValue.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { idsOf } from "../../../traces/ordering/unloggedPredecessors.ts";
-import { UNCOMPARED_CLOCKS } from "../../../traces/ordering/readingDoubts.ts";
+import { REPEATED_LINE, UNCOMPARED_CLOCKS } from "../../../traces/ordering/readingDoubts.ts";
 import { ReadingWatch } from "../../../traces/ordering/readingWatch.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
@@ -24,6 +24,8 @@ import type { BatchSession } from "../validate/batches.ts";
 import { mismatchOf } from "../validate/confirmReading.ts";
 import { addRecent, OrderSummary } from "./windowOrder.ts";
 import { validateWindowSegment, type WindowSegment } from "./windowSegment.ts";
+import { checkLogClocks, CausalLinks } from "../input/logClocks.ts";
+import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 
 /** The number of events beyond which the window is not searched again for an event that must come earlier. */
 const MAX_REORDERED_EVENTS = 5000;
@@ -63,6 +65,8 @@ export class RunWindow {
   readonly #summary: { -readonly [Key in keyof TraceSummary]: TraceSummary[Key] };
   readonly #accumulator: TraceAccumulator;
   readonly #watch: ReadingWatch;
+  readonly #latestChunks = new Map<string, Trace>();
+  readonly #links = new CausalLinks();
 
   constructor(spec: LoadedSpec) {
     this.#spec = spec;
@@ -124,8 +128,10 @@ export class RunWindow {
     const hasSeveralLogs = this.#headers.size > 1;
     const comparesLogs = !hasSeveralLogs || this.#spec.declarations?.skew !== undefined;
     const outcome = this.#watch
-      .doubts(mismatchOf(searched), hasSeveralLogs)
-      .map((doubt) => (comparesLogs ? doubt : { ...doubt, ...UNCOMPARED_CLOCKS }))
+      .doubts(mismatchOf(searched))
+      .map((doubt) =>
+        comparesLogs || doubt.message === REPEATED_LINE.message ? doubt : { ...doubt, ...UNCOMPARED_CLOCKS },
+      )
       .reduce(addDoubt, searched);
     return { outcome, warnings: outcome.isStartInitial ? [] : startWarnings(this.#start, this.#spec) };
   }
@@ -137,6 +143,11 @@ export class RunWindow {
   }
 
   #findObstacle(chunks: readonly Trace[]): string | undefined {
+    for (const chunk of chunks) if (chunk.events.length > 0) this.#latestChunks.set(chunk.file, chunk);
+    this.#links.addTraces(chunks);
+    const { declarations = NO_DECLARATIONS } = this.#spec;
+    const [refusal] = checkLogClocks([...this.#latestChunks.values()], declarations, this.#links);
+    if (refusal !== undefined) return refusal.message;
     for (const chunk of chunks) {
       const [problem] = checkRun(chunk, this.#spec);
       const earlier = this.#headers.get(chunk.file);

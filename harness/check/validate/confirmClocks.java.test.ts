@@ -29,7 +29,7 @@ const execute = async (config: string, logs: Logs, command = "check --no-advice"
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(cwd, name), text);
   for (const [name, lines] of Object.entries(logs))
     writeFileSync(path.join(cwd, name), lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
-  const args = [...command.split(" "), ...Object.keys(logs), "--json"];
+  const args = [...command.split(" "), ...Object.keys(logs), "--json", "--acknowledge", "VAC016"];
   return JSON.parse((await callCommand(args, cwd)).stdout) as CheckReport;
 };
 
@@ -133,17 +133,13 @@ describe("the clocks of the nodes in one file", { tags: "nightly" }, () => {
     expect(report).toMatchObject({ verdict: "diverges", shrunk: { events: 2 } });
   });
 
-  test("put a pass with --every-order in doubt", async () => {
+  test("withhold a pass with --every-order", async () => {
     const freshAt = (time: number): readonly object[] =>
       [WRITE, { ...readAt(time), args: { v: 1 } }].map((event) => ({ ...event, run: `at ${time}` }));
     const logs = { "fresh.log": [154, 155].flatMap(freshAt) };
     const report = await execute(FROM_LOG, logs, "check --every-order");
-    expect(resultsOf(report)).toEqual(["conforms", "conforms"]);
-    expect(report.warnings.filter(({ code }) => code === "TRC081")).toMatchObject([
-      { file: "fresh.log (at 154)" },
-    ]);
-    const { traces } = await execute(FROM_LOG, logs, "check --every-order");
-    expect(traces.map(({ verdict }) => verdict)).toEqual(["inconclusive", "conforms"]);
+    expect(report.errors).toMatchObject([{ code: "TRC081", file: "fresh.log (at 154)" }]);
+    expect(report.traces.map(({ verdict }) => verdict)).toEqual(["inconclusive", "conforms"]);
   });
 
   test("are named if a message contradicts one clock", async () => {

@@ -1,11 +1,12 @@
-import type { Trace } from "../../../traces/format/trace.ts";
+import type { LogEnd, Trace } from "../../../traces/format/trace.ts";
+import { unprovenTimeOf } from "../../../traces/logs/logEnd.ts";
 import {
   secondReadingsOf,
   type FirstResult,
   type SecondReading,
 } from "../../../traces/ordering/secondReadings.ts";
 import type { Mismatch } from "../../../traces/ordering/readingWatch.ts";
-import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
+import type { Problem } from "../../../traces/problem.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { timeUseOf } from "../input/timeStats.ts";
 import type { Entry, Origin } from "../input/runReader.ts";
@@ -23,15 +24,34 @@ const firstResultOf = ({ outcome, order }: DecidedTrace): FirstResult | undefine
     ? { witness: order?.flatMap(({ index, tookEffect }) => (tookEffect === false ? [] : index)) ?? [] }
     : mismatchOf(outcome);
 
-/** Takes a second off each deadline. Returns undefined if one is shorter than that. */
-const withShorterDeadlines = (spec: LoadedSpec): LoadedSpec | undefined => {
-  const { declarations = NO_DECLARATIONS } = spec;
-  const entries = Object.entries(declarations.deadlines ?? {}).map(
-    ([name, deadline]) => [name, deadline.ms === undefined ? deadline : { ms: deadline.ms - 1000 }] as const,
+/** Returns the doubt about a pass whose pending obligations may be overdue at a time that the logs do not prove. */
+export const overdueDoubtOf = (end: LogEnd | undefined, { report }: TraceOutcome): Problem | undefined => {
+  const time = report.verdict === "conforms" && awaitsDeadline(report) ? unprovenTimeOf(end) : undefined;
+  return time && { ...time.doubt, file: time.file, line: time.line };
+};
+
+export const awaitsDeadline = ({ pending }: TraceOutcome["report"]): boolean =>
+  pending?.obligations.some(({ deadline }) => deadline?.ms !== undefined) === true;
+
+const readingsOf = (
+  run: Trace,
+  first: FirstResult,
+  outcome: TraceOutcome,
+  spec: LoadedSpec,
+): readonly SecondReading[] => {
+  // The record that shows a missed deadline precedes the cut line of its log.
+  const isPassed = outcome.report.divergence?.unmet?.passedAt !== undefined;
+  const readings = secondReadingsOf(
+    isPassed ? { ...run, cutLines: [] } : run,
+    first,
+    timeUseOf(spec.declarations),
   );
-  return entries.some(([, { ms = 0 }]) => ms < 0)
-    ? undefined
-    : { ...spec, declarations: { ...declarations, deadlines: Object.fromEntries(entries) } };
+  const doubt = overdueDoubtOf(run.logEnd, outcome);
+  if (doubt === undefined) return readings;
+  return [
+    ...readings,
+    { doubt, trace: { ...run, logEnd: { proven: run.logEnd?.possible, possible: undefined } } },
+  ];
 };
 
 /**
@@ -58,23 +78,18 @@ export const withConfirmedReading =
         isTrace(decided.run) && isLogged !== true ? undefined : (decided.trace ?? logged.get(decided.run));
       logged.delete(decided.run);
       const first = run && firstResultOf(decided);
-      const readings = run && first ? secondReadingsOf(run, first, timeUseOf(spec.declarations)) : [];
+      const readings = (run && first ? readingsOf(run, first, decided.outcome, spec) : []).filter(
+        ({ doubt }) => doubt.code !== "TRC071" || spec.declarations?.isSkewUnknown !== true,
+      );
       if (readings.length === 0) onDecided(decided);
       else waiting.push({ decided, readings });
     });
-    const searchReadings = async (variant: LoadedSpec, directory: string, shortensDeadlines?: true) => {
-      const traces = waiting
-        .flatMap(({ readings }) => readings)
-        .flatMap((reading) => (reading.shortensDeadlines === shortensDeadlines && reading.trace) || []);
-      const trial = { search: validateSources, spec: variant, session: toTrialSession(session, directory) };
-      return (await searchAgain(traces, trial)).results;
-    };
-    const results = await searchReadings(spec, "second-reading");
-    const shortened = withShorterDeadlines(spec);
-    const timely = shortened && (await searchReadings(shortened, "shorter-deadlines", true));
+    const traces = waiting.flatMap(({ readings }) => readings).flatMap(({ trace }) => trace ?? []);
+    const trial = { search: validateSources, spec, session: toTrialSession(session, "second-reading") };
+    const { results } = await searchAgain(traces, trial);
     for (const { decided, readings } of waiting) {
-      const doubts = readings.flatMap(({ doubt, trace, shortensDeadlines }) => {
-        const second = trace && (shortensDeadlines ? timely : results)?.get(trace)?.outcome.report;
+      const doubts = readings.flatMap(({ doubt, trace }) => {
+        const second = trace && results.get(trace)?.outcome.report;
         if (second?.verdict === decided.outcome.report.verdict) return [];
         // A run without its cut lines ends with a gap, which says nothing new.
         return second === undefined || second.cause === "gap"

@@ -56,6 +56,7 @@ describe("prefetching", () => {
     const prefetcher = createRunPrefetcher(runs, {
       fromLog: toConverter(
         (record) => typeof record === "string" && seenRecords.push(record) > 0 && { action: record },
+        { maySkip: ["*"] },
       ),
       fromRun: (records) => records,
     });

@@ -70,8 +70,8 @@ const listWarnings = async (
       logs && file === runName(logs) ? mergedRestartWarnings(logs) : [],
     ),
     ...merged.flatMap(({ trace }) => ambiguousRotationWarnings(trace, allFiles)),
-    ...(declarations?.skew === undefined ? merged : []).flatMap(({ trace, outcome }) =>
-      unusedTimestampWarnings(trace, outcome.report, allFiles),
+    ...(declarations?.skew === undefined && !declarations?.isSkewUnknown ? merged : []).flatMap(
+      ({ trace, outcome }) => unusedTimestampWarnings(trace, outcome.report, allFiles),
     ),
   ];
 };

@@ -131,7 +131,10 @@ const readAndSearch = async (
     ...(unreadCount > 0 ? [interruptedProblem(unreadCount, count)] : []),
   ];
   const warnings = [reader, ...results].flatMap((result) => result.warnings);
-  return { spec, count, errors: distinctProblems(errors), warnings: distinctProblems(warnings) };
+  // One key settles the zone of all logs.
+  const zoneError = errors.find(({ code }) => code === "CFG135");
+  const once = errors.filter((error) => error.code !== "CFG135" || error === zoneError);
+  return { spec, count, errors: distinctProblems(once), warnings: distinctProblems(warnings) };
 };
 
 /** A search that only asks whether runs conform is itself a trial, whose verdicts are not reported. */

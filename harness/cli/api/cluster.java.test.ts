@@ -31,7 +31,7 @@ const start = (directory: string, options: string, ...args: readonly string[]) =
      const servers = cluster({ ...registerCluster, ${options} });
      const fromLog = (line) => (line === "became primary" ? { action: "Promote" } : { action: "Replicate" });
      export default { projects: [
-       { name: "servers", spec: "Primary.tla", cfg: "Primary.cfg", models: {}, record: servers.logs, merge: true, fromLog },
+       { name: "servers", spec: "Primary.tla", cfg: "Primary.cfg", models: {}, record: servers.logs, merge: true, skew: "unknown", fromLog },
        { name: "clients", spec: "Register.tla", cfg: "Register.cfg", models: {}, record: servers },
      ] };`,
   );

@@ -235,12 +235,12 @@ beforeEach(() => { start().step("Acquire", { c: "c1" }); });`;
       expectOnlyWrongFails(run(holderTests("it"), { setup, options }));
     });
 
-    test("keeps and doubts the file of a recorder that a setup file creates", () => {
+    test("keeps and refuses the file of a recorder that a setup file creates", () => {
       const setup = 'await rest(5); globalThis.own = recordTrace({ spec: "Lock", file: "own.ndjson" });';
       const tests = `recordTrace({ spec: "Lock", file: "ignored.ndjson" });
 it.each(["Acquire", "Release"])("%s", (action) => { own.step(action, { c: "c1" }); });`;
       const warned = run(tests, { setup });
-      expect(warned.output).toMatch(/own\.ndjson.*TRC082/);
+      expect(warned.output).toMatch(/error TRC082.*own\.ndjson/);
       expect(warned.status).toBe(1);
       expect(readFileSync(path.join(directory, "own.ndjson"), "utf8")).toMatch(/Acquire.*\n.*Release/);
       expect(readdirSync(directory)).not.toContain("ignored.ndjson");

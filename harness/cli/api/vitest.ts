@@ -60,8 +60,8 @@ export const conformance = (options: CheckOptions = {}): ConformancePlugin => {
     name: PLUGIN_NAME,
     api: {
       reportUnvalidated: async (names) => {
-        const { describeOpenDoubts, projectDoubt } = await import("./vitestDoubts.ts");
-        const lines = await describeOpenDoubts(names.map(projectDoubt), options);
+        const { describeErrors, projectProblem } = await import("./unvalidatedSteps.ts");
+        const lines = await describeErrors(names.map(projectProblem), options);
         if (lines.length > 0)
           throw Object.assign(new Error(lines.join("\n")), { name: "ConformanceError", stack: "" });
       },
@@ -176,8 +176,8 @@ const reportOwnFiles = async (
   options: CheckOptions,
   printLines: PrintLines,
 ): Promise<void> => {
-  const { describeOpenDoubts, ownFileDoubt } = await import("./vitestDoubts.ts");
-  const lines = await describeOpenDoubts(files.map(ownFileDoubt), options);
+  const { describeErrors, ownFileProblem } = await import("./unvalidatedSteps.ts");
+  const lines = await describeErrors(files.map(ownFileProblem), options);
   if (lines.length === 0) return;
   printLines(lines);
   process.exitCode = 1;

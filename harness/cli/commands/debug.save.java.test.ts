@@ -77,11 +77,8 @@ test.each<[keyof typeof LOGS, string, string, RegExp]>([
 });
 
 test("a run is not saved without its doubt", async () => {
-  const config = 'patterns: { "add {n}": "Add" }';
-  const saved = await saveAfter(
-    { config, files: { "a.log": "add 1 was rejected\n" }, path: "a.log" },
-    "where",
-  );
+  const config = 'patterns: { "{@node} add {n}": "Add" }';
+  const saved = await saveAfter({ config, files: { "a.log": "null add 1\n" }, path: "a.log" }, "where");
   expect(saved.printed).toContain('from "inconclusive" to "conforms"');
   expect(saved.text).toBeUndefined();
 });

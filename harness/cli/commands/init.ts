@@ -99,6 +99,7 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
     ...newCfgs.map((file) => describeNewCfg(file, spec.model)),
     ...(choices === null ? [] : describeQuintChoices(spec, choices)),
     ...setup.nextSteps,
+    ...(config === null && setup.proposal === undefined ? [EXISTING_LOGS_STEP] : []),
     ...(config === null ? describeOtherCfgs(choice) : []),
     ...(options.vscode === true ? tools.advice : [EDITOR_STEP]),
   ];
@@ -109,6 +110,9 @@ export const init = defineCommand("init", async (options: InitOptions, context: 
     setup.proposal,
   );
 });
+
+const EXISTING_LOGS_STEP =
+  "  npx tla-conformance init --log FILE      uses an existing log instead (docs/existing-logs.md)";
 
 interface Start {
   readonly model: ProjectModel;

@@ -45,8 +45,11 @@ const runWith = async (properties: string, config: object, ...args: readonly str
     [...args, "--json", "--memory", String(SHARED_MEMORY_MIB)],
     root,
   );
-  const { warnings } = JSON.parse(stdout) as { readonly warnings: readonly Problem[] };
-  const named = warnings.flatMap(({ code, about = [] }) => (code === "CFG041" ? about : []));
+  const { errors, warnings = [] } = JSON.parse(stdout) as {
+    readonly errors: readonly Problem[];
+    readonly warnings?: readonly Problem[];
+  };
+  const named = [...errors, ...warnings].flatMap(({ code, about = [] }) => (code === "CFG041" ? about : []));
   return { status, named };
 };
 
@@ -56,17 +59,18 @@ describe("a state predicate under PROPERTY", { timeout: 120_000 }, () => {
   const ALL = "Few Each Instantiated Mixed Always Constant Refinement Bounded";
 
   test.each([[CHECK], [["model"]], [["run"]]])("is named by %j", async (args) => {
-    const named = ["Few", "Each", "Instantiated", "Mixed"];
-    expect(await runWith(ALL, {}, ...args)).toEqual({ status: 2, named });
+    const { status, named } = await runWith(ALL, {}, ...args);
+    // A refused check has no warnings, such as the hint about Mixed.
+    expect([status, named.filter((name) => name !== "Mixed")]).toEqual([65, ["Few", "Each", "Instantiated"]]);
   });
 
   test("is named once by a run that also validates traces", { tags: "nightly" }, async () => {
     const result = await runWith("Few", { traces: ["run.ndjson"] }, "run", "--no-mutation");
-    expect(result).toEqual({ status: 2, named: ["Few"] });
+    expect(result).toEqual({ status: 65, named: ["Few"] });
   });
 
   test.each([[CHECK], [["model"]], [["run"]]])(
-    "makes a pass of %j inconclusive, unless it may be meant for the first state",
+    "is accepted by %j if it may be meant for the first state",
     { tags: "nightly" },
     async (args) => {
       const acknowledge = [{ code: "CFG041", about: ["Few"], reason: "Only the start matters." }];

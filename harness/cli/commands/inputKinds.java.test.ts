@@ -197,14 +197,14 @@ test("every command applies a doubt about a log to each of its runs", NIGHTLY, (
   withTempDir(async (directory) => {
     const { input, options } = writeInput(directory, {
       config: 'patterns: { "job {@run} add {n}": "Add" }',
-      files: { "app.log": "job a add 1\njob b add 1\njob a add \n" },
+      files: { "app.log": "job a add 1\njob null add 1\n" },
       path: "app.log (a)",
     });
     for (const command of [check, mutate, shrink])
       expect((await command([input], options, context)).json).toMatchObject({ verdict: "inconclusive" });
     const { traceDebugger } = orFail(await openDebugger([input], options, context));
     const edited = await traceDebugger.validate([{ action: "Add" }]).finally(() => traceDebugger.close());
-    expect(orFail(edited).report).toMatchObject({ verdict: "inconclusive", doubt: "CFG122" });
+    expect(orFail(edited).report).toMatchObject({ verdict: "inconclusive", doubt: "CFG126" });
   }),
 );
 

@@ -20,7 +20,9 @@ const context = { env: process.env, progress: () => undefined, signal: new Abort
 /** Strips what depends on the machine or on timing. */
 const normalize = ({ json, exitCode }: CommandResult) => {
   const report = json as CheckReport;
-  const stable = { ...report, durationMs: 0, tlc: {}, runDir: "", cache: {} };
+  // Only `check` reads the logs again to propose declarations.
+  const errors = report.errors.map((error) => ({ ...error, declarations: undefined, choices: undefined }));
+  const stable = { ...report, errors, durationMs: 0, tlc: {}, runDir: "", cache: {} };
   return { json: JSON.parse(JSON.stringify(stable)) as unknown, exitCode };
 };
 
@@ -62,6 +64,7 @@ describe("a log that is split by key merges into the unsharded report", () => {
     const report = await checkBothWays({
       logs: { "orders.log": ["starting", ...LINES.map((line) => line.replace("A101", "A (1)")), "stopping"] },
       config: {
+        maySkip: ["starting", "stopping"],
         mustReach: ["Refund"],
         mustReject: [{ file: "orders.log", run: "A112", line: lineOf("A112", "Ship") + 1 }],
       },
@@ -78,17 +81,20 @@ describe("a log that is split by key merges into the unsharded report", () => {
     expect([countOf(report, "conforms"), countOf(report, "diverges")]).toEqual([0, 1]);
   });
 
-  it("with a rotated log next to another log", { tags: "nightly" }, async () => {
-    const logs = { "a.log.1": LINES.slice(0, 40), "a.log": LINES.slice(40), "b.log": LINES.slice(0, 9) };
-    expect(countOf(await checkBothWays({ logs }), "inconclusive")).toBe(30);
-    const config = { acknowledge: [{ code: "TRC065", reason: "The log is rotated." }] };
-    expect(countOf(await checkBothWays({ logs, config }), "diverges")).toBe(2);
+  it("with several logs that are separate runs", { tags: "nightly" }, async () => {
+    const logs = { "a.log": LINES, "b.log": LINES.slice(0, 9) };
+    expect(countOf(await checkBothWays({ logs, config: { merge: false } }), "conforms")).toBeGreaterThan(0);
   });
 
   it("with merged logs", { tags: "nightly" }, async () => {
     const isOdd = (line: string): boolean => /[13579]"/.test(line);
     const logs = { "odd.log": LINES.filter(isOdd), "even.log": LINES.filter((line) => !isOdd(line)) };
-    expect(countOf(await checkBothWays({ logs, options: { merge: true } }), "conforms")).toBe(28);
+    expect(
+      countOf(
+        await checkBothWays({ logs, config: { skew: "unknown" }, options: { merge: true } }),
+        "conforms",
+      ),
+    ).toBe(28);
   });
 
   it("with a record that maySkip does not allow", { tags: "nightly" }, async () => {

@@ -19,7 +19,7 @@ import { pickFlags, type CommandContext, type CommonOptions } from "../session/o
 import { openSession } from "../session/session.ts";
 import { selectsModel } from "../session/quintOptions.ts";
 import { modelName } from "../../spec/load/loadModel.ts";
-import { withModelDoubts } from "../../spec/model/doubtedModels.ts";
+import { withSpecErrors } from "../../spec/model/modelErrors.ts";
 import { quoteReport } from "../session/quoteLines.ts";
 
 interface ModelOptions extends CommonOptions {
@@ -43,7 +43,7 @@ export const model = defineCommand("model", async (options: ModelOptions, contex
     unreviewedModels.map((source) => findIgnoredCfgEntries({ ...source, ...session })),
   );
   const warnings = orFail(allOf(specWarnings)).flat();
-  const checkedReport = withModelDoubts(
+  const checkedReport = withSpecErrors(
     await checkModels(models, session, { coverage: true, distributed }),
     project.acknowledge,
   );

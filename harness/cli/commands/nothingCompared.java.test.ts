@@ -47,7 +47,7 @@ const toLines = (records: readonly object[]): string =>
 const configOf = (keys: string): string => `export default { ...${JSON.stringify(SYSTEM)}, ${keys} };`;
 
 const CONFIGS = {
-  conformance: configOf(FROM_LOG),
+  conformance: configOf(`${FROM_LOG}, merge: false`),
   start: configOf(`${FROM_LOG}, traces: ["start.log"]`),
   hang: configOf(`${FROM_LOG}, traces: ["hang.log"]`),
   negative: configOf('traces: ["start.ndjson", "negative.ndjson"]'),

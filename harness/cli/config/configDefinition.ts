@@ -207,13 +207,15 @@ const TRACE_KEYS = {
   ),
   merge: optional(
     Schema.Boolean,
-    "Treat the files in each directory as the logs of one run of several processes, and merge them (docs/distributed-logs.md). Default: each file is a run.",
+    "Treat the files in each directory as the logs of one run of several processes, and merge them (docs/distributed-logs.md). If false, each file is a run. Required for several logs, but not for trace files.",
   ),
   skew: optional(
-    Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0)).annotate({
-      "x-expected": "milliseconds, 0 or more",
-    }),
-    "The maximum clock skew between processes, in milliseconds. Events that are further apart are ordered by their timestamps. Default: timestamps do not order events.",
+    Schema.Union([Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0)), Schema.Literal("unknown")]).annotate(
+      {
+        "x-expected": 'milliseconds, 0 or more, or "unknown"',
+      },
+    ),
+    'The maximum clock skew between processes, in milliseconds. Events that are further apart are ordered by their timestamps. With `"unknown"`, timestamps do not order events. Required for merged logs that no messages or vector clocks order, but not for trace files.',
   ),
   silent: optional(
     Schema.Array(ActionName),
@@ -258,7 +260,13 @@ const TRACE_KEYS = {
 const LOG_KEYS = {
   patterns: optional(
     Schema.Record(Schema.String, Schema.NullOr(Name).annotate({ "x-expected": "an action or null" })),
-    'Converts the lines of a text log to events: `{ "{s} became leader at term {term[s]}": "BecomeLeader" }`. The first matching row wins, and `null` marks lines that are not steps (docs/reference/patterns.md).',
+    'Converts the lines of a text log to events: `{ "{s} became leader at term {term[s]}": "BecomeLeader" }`. The first row that matches the whole message wins, and `null` marks lines that are not steps (docs/reference/patterns.md).',
+  ),
+  header: optional(
+    Schema.Union([Schema.String, Schema.Array(Schema.String).check(Schema.isMinLength(1))]).annotate({
+      "x-expected": 'a pattern such as "{@time} {_}", or a list of patterns',
+    }),
+    "The pattern for the text before the message of a line, or a list of them. Its values, such as `{@time}` and `{@node}`, apply to all rows of `patterns` (docs/reference/patterns.md#headers). Default: the usual layouts of loggers, whose values are not read.",
   ),
   fromLog: optional(
     Schema.Union([functionOf("LogFunction<Spec>"), Schema.Struct({ command: Command })]).annotate({
@@ -270,11 +278,15 @@ const LOG_KEYS = {
     Schema.Union([Schema.Array(Schema.String), functionOf("SkipFunction")]).annotate({
       "x-expected": 'a list of kinds such as ["statistics", "connected to *"], or a function',
     }),
-    "The log records that may give no event: their kinds as reports name them, with `*` for any text, or a function. Any other skipped record is an error. Default: any record may be skipped.",
+    "The log records that may give no event: their kinds as reports name them, with `*` for any text, or a function. Any other skipped record is an error.",
+  ),
+  timeZone: optional(
+    Schema.String,
+    'The zone of the times that `{@time}` reads without one: `"UTC"`, a name such as `"Europe/Berlin"`, or an offset such as `"+05:30"`. Required if `skew` or a deadline in milliseconds uses such a time (docs/reference/patterns.md#time-zones).',
   ),
   lateEvents: optional(
     Schema.Boolean,
-    "Whether the converter may set `late`, which makes a divergence before a gap inconclusive (docs/reference/event-order.md#gaps). If unset, the report states that it assumes false.",
+    "Whether the converter may set `late`, which makes a divergence before a gap inconclusive (docs/reference/event-order.md#gaps). The default is false.",
   ),
   fromRun: optional(
     functionOf("RunFunction<Spec>"),

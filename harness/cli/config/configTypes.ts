@@ -137,14 +137,15 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
   readonly record?: string | RecordFunction;
   /**
    * Treat the files in each directory as the logs of one run of several processes, and merge them
-   * (docs/distributed-logs.md). Default: each file is a run.
+   * (docs/distributed-logs.md). If false, each file is a run. Required for several logs, but not for trace files.
    */
   readonly merge?: boolean;
   /**
    * The maximum clock skew between processes, in milliseconds. Events that are further apart are ordered by their
-   * timestamps. Default: timestamps do not order events.
+   * timestamps. With `"unknown"`, timestamps do not order events. Required for merged logs that no messages or
+   * vector clocks order, but not for trace files.
    */
-  readonly skew?: number;
+  readonly skew?: number | "unknown";
   /** Silent actions: actions that the implementation does not log (docs/unlogged-actions.md). */
   readonly silent?: readonly ActionOf<Spec>[];
   /**
@@ -192,9 +193,16 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
   readonly findings?: Readonly<Record<string, readonly string[]>>;
   /**
    * Converts the lines of a text log to events: `{ "{s} became leader at term {term[s]}": "BecomeLeader" }`. The
-   * first matching row wins, and `null` marks lines that are not steps (docs/reference/patterns.md).
+   * first row that matches the whole message wins, and `null` marks lines that are not steps
+   * (docs/reference/patterns.md).
    */
   readonly patterns?: Readonly<Record<string, string | null>>;
+  /**
+   * The pattern for the text before the message of a line, or a list of them. Its values, such as `{@time}` and
+   * `{@node}`, apply to all rows of `patterns` (docs/reference/patterns.md#headers). Default: the usual layouts of
+   * loggers, whose values are not read.
+   */
+  readonly header?: string | readonly string[];
   /**
    * Converts the records of an existing log to events: a function, or a program in any language
    * (docs/existing-logs.md). Applies to files in `traces` or on the command line that are not in the trace format.
@@ -206,12 +214,18 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
       };
   /**
    * The log records that may give no event: their kinds as reports name them, with `*` for any text, or a
-   * function. Any other skipped record is an error. Default: any record may be skipped.
+   * function. Any other skipped record is an error.
    */
   readonly maySkip?: readonly string[] | SkipFunction;
   /**
+   * The zone of the times that `{@time}` reads without one: `"UTC"`, a name such as `"Europe/Berlin"`, or an
+   * offset such as `"+05:30"`. Required if `skew` or a deadline in milliseconds uses such a time
+   * (docs/reference/patterns.md#time-zones).
+   */
+  readonly timeZone?: string;
+  /**
    * Whether the converter may set `late`, which makes a divergence before a gap inconclusive
-   * (docs/reference/event-order.md#gaps). If unset, the report states that it assumes false.
+   * (docs/reference/event-order.md#gaps). The default is false.
    */
   readonly lateEvents?: boolean;
   /**

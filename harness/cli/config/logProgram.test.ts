@@ -12,7 +12,7 @@ const root = directoryForSuite();
 /** Reads a log using a config file whose `fromLog` is the external program `command`. */
 const readWithProgram = async (log: string, command: readonly string[]) => {
   const config = path.join(root, "conformance.config.json");
-  writeFileSync(config, JSON.stringify({ fromLog: { command } }));
+  writeFileSync(config, JSON.stringify({ fromLog: { command }, maySkip: ["starts", "statistics"] }));
   const configResult = await readConfig(config);
   if (!configResult.ok) throw new Error(JSON.stringify(configResult.problems));
   const fromLog = configResult.value.projectFor("Spec.tla")?.declarations.fromLog;

@@ -57,10 +57,12 @@ export const decodeConfig = (file: string, content: unknown): Result<ConfigFile>
   if (isMultiProject && (names.includes(undefined) || new Set(names).size < names.length))
     return invalid(file, "every entry of projects needs a unique name");
   const [specError] = systems.flatMap(
-    (system) =>
-      findSpecError(system, isMultiProject) ?? findLogKeyError(system) ?? listSimulationErrors(system),
+    (system) => findSpecError(system, isMultiProject) ?? listSimulationErrors(system),
   );
   if (specError !== undefined) return invalid(file, specError);
+  const [message] = systems.flatMap((system) => findLogKeyError(system) ?? []);
+  if (message !== undefined)
+    return failure({ code: "CFG060", file, message, repair: "See docs/reference/patterns.md." });
   const projects = systems.flatMap((system) =>
     isComplete(system) ? toProject(file, system, isMultiProject) : [],
   );
@@ -200,7 +202,9 @@ const sharedSettings = (
     declarations: {
       silent,
       maxSilent,
-      skew,
+      skew: skew === "unknown" ? undefined : skew,
+      isSkewUnknown: skew === "unknown" || undefined,
+      timeZone: system.timeZone,
       merge,
       values,
       start: start && "logged",
@@ -230,11 +234,18 @@ const toFunctions = (file: string, system: PartialSystem): Partial<Declarations>
       ? registerLogProgram({ ...fromLog, directory: path.dirname(path.resolve(file)) })
       : fromLog && toConverter(fromLog as FromLog);
   const skips = maySkip as LogConverter["maySkip"];
-  const hasSkew = system.skew !== undefined;
+  const hasSkew = typeof system.skew === "number";
+  const hasNodeClocks = system.skew !== undefined;
   return {
     fromLog: patterns
-      ? { ...unboundConverter(patterns, skips), hasSkew }
-      : converter && { ...converter, maySkip: skips, lateEvents, hasSkew },
+      ? { ...unboundConverter(patterns, system.header, skips), hasSkew, hasNodeClocks }
+      : converter && {
+          ...converter,
+          maySkip: skips ?? converter.maySkip,
+          lateEvents,
+          hasSkew,
+          hasNodeClocks,
+        },
     fromRun,
     constantsOf: typeof constants === "function" ? constants : undefined,
     idConstants: typeof constants === "object" ? Object.keys(constants) : undefined,

@@ -116,6 +116,7 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
     commonFlags: ["--spec", "--cfg", "--config", "--merge", "--verbose", "--watch"],
     options: [
       shared.MERGE,
+      shared.NO_MERGE,
       shared.STRICT,
       general(
         "--follow",
@@ -212,6 +213,7 @@ const FAILURE_COMMANDS: readonly CommandDefinition[] = [
     commonFlags: ["--spec", "--cfg", "--config", "--merge", "--terminal", "--path"],
     options: [
       shared.MERGE,
+      shared.NO_MERGE,
       general("--terminal", "use a prompt in this terminal instead of the browser"),
       general(
         "--path <steps|file>",
@@ -234,6 +236,7 @@ const FAILURE_COMMANDS: readonly CommandDefinition[] = [
     commonFlags: ["--spec", "--cfg", "--config", "--merge", "--out"],
     options: [
       shared.MERGE,
+      shared.NO_MERGE,
       general(
         "--out <file>",
         "the output file (default: <trace>.shrunk.ndjson in the run directory; for a schedule, a file in regressions/)",
@@ -352,6 +355,7 @@ const TEST_QUALITY_COMMANDS: readonly CommandDefinition[] = [
     commonFlags: ["--spec", "--cfg", "--config", "--merge", "--min-score"],
     options: [
       shared.MERGE,
+      shared.NO_MERGE,
       general("--operators <names>", "comma-separated mutation operators to apply (default: all ten)"),
       general("--limit <n>", "maximum number of mutants per trace and operator (default: 10)"),
       general("--min-score <percent>", "exit with code 1 if the mutation score is below this percentage"),

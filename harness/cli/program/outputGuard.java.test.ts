@@ -101,13 +101,11 @@ test("each output replaces its earlier version, unless that is an input", async 
 
 test.each([
   ["a null row", { "opened with *": null }, "opened with swordfish", 0],
-  ["no row", {}, "opened with swordfish", 0],
-  ["an acknowledged doubt", {}, "it has got swordfish", 0],
-  ["a later divergence", {}, "opened with swordfish\nc2 got it", 1],
+  ["a star", { "*": null }, "opened with swordfish", 0],
+  ["a later divergence", { "*": null }, "opened with swordfish\nc2 got it", 1],
 ])("no report has the secret in a line with %s", async (_, rows, lines, status) => {
   const { file, run, read } = createProject({
     patterns: { "{c} got it": "Acquire", ...rows },
-    acknowledge: [{ code: "CFG122", reason: "It is no step." }],
   });
   writeFileSync(file("app.log"), `${lines}\nc1 got it\n`);
   const outputs = REPORTERS.map((format) => `--reporter ${format}=r.${format}`).join(" ");

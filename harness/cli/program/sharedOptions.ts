@@ -18,6 +18,7 @@ export const MERGE = general(
   "--merge",
   "merge the named files (such as one log per node) into one run; each directory is a separate run",
 );
+export const NO_MERGE = general("--no-merge", "validate each file as a run of its own");
 export const WATCH = general("--watch", "rerun whenever a spec, trace, log or program changes").conflicts(
   "json",
 );

@@ -15,9 +15,10 @@ export interface Token {
 /** Only this many characters at the start of a message are read. */
 const MAX_LENGTH = 1000;
 
-/** Returns the message of a line, without what the logger adds, and without JSON after it. */
-export const messageIn = (line: string): string => {
-  const text = withoutHeader((findEmbeddedJson(line)?.[0] ?? line).trim());
+/** Returns the message of a line, without what the logger adds, and without JSON after it. `hasHeader` says that a declared header is gone. */
+export const messageIn = (line: string, hasHeader = false): string => {
+  const whole = (findEmbeddedJson(line)?.[0] ?? line).trim();
+  const text = hasHeader ? whole : withoutHeader(whole);
   return text.length > MAX_LENGTH
     ? text.slice(0, Math.max(0, text.lastIndexOf(" ", MAX_LENGTH)))
     : text.replace(TRAILING_LOGGER, "");

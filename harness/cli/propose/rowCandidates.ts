@@ -1,42 +1,25 @@
-// Writes the rows that may settle a doubt about a line. rowAdvice.ts tries them before any is suggested.
-
+// Writes the rows that may describe a line, the best first. proposeRows.ts tries them before any is proposed.
+import { findSimilarRow } from "../../../traces/logs/patterns/hiddenSteps.ts";
+import { isDenial, isOutcomeField, isOutcomeValue } from "../../../traces/logs/patterns/outcomeWords.ts";
+import { OPEN_ACTION } from "../../../traces/logs/patterns/patternTable.ts";
+import type { PartialMatch, PatternRow, PatternTable } from "../../../traces/logs/patterns/patternTypes.ts";
+import { valueAtEdge, type Evidence, type Side } from "./evidence.ts";
 import {
   isWord,
   messageIn,
   OUTCOME,
   patternOf,
+  patternParts,
   tokenize,
   withoutUnknownWords,
   type Token,
 } from "./lineTokens.ts";
-import type { TextMatch } from "../../../traces/logs/patterns/matchPattern.ts";
-import { isDenial, isOutcomeField, isOutcomeValue } from "../../../traces/logs/patterns/outcomeWords.ts";
-import { isUnchecked, TIME_TARGET } from "../../../traces/logs/patterns/parsePattern.ts";
-import type { PatternRow } from "../../../traces/logs/patterns/patternTypes.ts";
-import { textsOf } from "../../../traces/logs/patterns/recordText.ts";
-import type { Unmatched } from "../../../traces/logs/patterns/unmatchedText.ts";
-
-/** What the other lines of the logs show. */
-export interface Evidence {
-  /** Whether some row reads this text as a value. */
-  readonly isValue: (text: string) => boolean;
-  /** Whether some row has this word. */
-  readonly isDeclared: (word: string) => boolean;
-  /** Whether some line shows that this value has no further word on that side. */
-  readonly isWhole: (value: string, side: Side) => boolean;
-}
-
-export type Side = "before" | "after";
+import { escapePattern } from "../../../traces/logs/patterns/parsePattern.ts";
 
 export interface Candidate {
-  /** The row that checks such lines. */
-  readonly check?: string;
-  /** The row that skips them. */
-  readonly skip?: string;
-  /** Set if the line may deny the step, so that only the user can choose. */
-  readonly isOpen?: boolean;
-  /** Set if no row is safe, because this text may be a part of the name next to it. */
-  readonly namePart?: string;
+  readonly pattern: string;
+  /** It is `OPEN_ACTION` if the line may be a step or not, so that only the user can choose. */
+  readonly action: string | null;
 }
 
 /** A longer text around a match is not spelled out. */
@@ -70,12 +53,65 @@ const mayBeResult = ({ text }: Token, previous: readonly Token[]): boolean => {
   );
 };
 
-/** Returns the row for a skipped line. It is meant for the config file, so it has only the shape of the line. */
-export const skipCandidate = (record: unknown, evidence: Evidence): Candidate => ({
-  skip: patternOf(
-    withoutUnknownWords(tokensOf(messageIn(textsOf(record)[0] ?? ""), evidence), evidence.isDeclared),
-  ),
-});
+/** Returns the rows for a line that no row matches. They are meant for the config file, so they have only its shape. */
+export const skipCandidates = (
+  line: string,
+  { rows, headers }: PatternTable,
+  evidence: Evidence,
+): readonly Candidate[] => {
+  const hasHeader = headers.some(({ match }) => match !== undefined);
+  const message = messageIn(line, hasHeader) || line.trim();
+  const tokens = shapeWithWord(tokensOf(message, evidence), evidence);
+  const action = mayBeStep(message, rows) ? OPEN_ACTION : null;
+  // A value may end elsewhere for a pattern than for the tokens, and a long message is not read to its end.
+  const starred = patternParts(tokens)
+    .join("")
+    .replaceAll(/\{_\}(?:[^\p{L}{]*\{_\})*/gu, "*");
+  const fallbacks = tokens.some(isWord) ? [starred, `${starred.replace(/\s*\*$/, "")} *`] : [];
+  const words = message
+    .split(/\s+/)
+    .map((word, index) => (index === 0 && /^\W+$/.test(word) ? escapePattern(word) : "{_}"));
+  const patterns = [patternOf(tokens), ...fallbacks, words.join(" ")].filter(isSpecific);
+  return [...withTimeOfSteps(patterns, rows), ...patterns].map((pattern) => ({ pattern, action }));
+};
+
+/** A row of placeholders and separators would also skip a step that has been reworded. */
+const isSpecific = (pattern: string): boolean => /[^\s*:.,]/.test(pattern.replaceAll("{_}", ""));
+
+/** A shape has only common English words. If there are none, it keeps the first word of several, which is seldom a secret. */
+const shapeWithWord = (tokens: readonly Token[], { isDeclared }: Evidence): readonly Token[] => {
+  const shape = withoutUnknownWords(tokens, isDeclared);
+  const first = tokens.findIndex(isWord);
+  if (shape.some(isWord) || first < 0 || tokens.length < 2) return shape;
+  return [...tokens.slice(0, first + 1), ...withoutUnknownWords(tokens.slice(first + 1), () => false)];
+};
+
+/** If the rows of steps begin with their time, a row for another line reads it too, so that deadlines can pass. */
+const withTimeOfSteps = (patterns: readonly string[], rows: readonly PatternRow[]): readonly string[] => {
+  const [time] = rows.flatMap(
+    ({ pattern }) => /^[*[]?\{@(?:time|seconds|ms)\b[^{}]*\}\]?/.exec(pattern) ?? [],
+  );
+  if (time === undefined) return [];
+  const [pattern] = patterns;
+  if (pattern === undefined) return [];
+  const bare = pattern.replace(/^(?:\{_\} )+/, "");
+  return [0, 1, 2, 3].map((words) => `${time} ${"{_} ".repeat(words)}${bare}`);
+};
+
+const lettersOf = (text: string): readonly string[] =>
+  text.toLowerCase().match(/(?<![\p{L}\d])\p{L}{2,}(?![\p{L}\d])/gu) ?? [];
+
+/** Returns whether a message has the words of a step, or all but one, and does not plainly deny it. */
+const mayBeStep = (message: string, rows: readonly PatternRow[]): boolean => {
+  const steps = rows.filter(({ isChecked }) => isChecked);
+  const words = lettersOf(message);
+  const isReworded = (row: PatternRow): boolean => {
+    const own = lettersOf(row.words.join(" "));
+    const missing = own.filter((word) => !words.includes(word)).length;
+    return own.length > 2 && missing === 1 && words.length <= own.length + row.placeholders.length;
+  };
+  return !words.some(mayDeny) && (findSimilarRow(steps, [message]) !== undefined || steps.some(isReworded));
+};
 
 /** Splits off the placeholders at the end of a pattern that match no text, such as `{c=client}`. */
 const splitFields = (pattern: string): readonly [text: string, fields: string] => {
@@ -83,70 +119,42 @@ const splitFields = (pattern: string): readonly [text: string, fields: string] =
   return [text, fields];
 };
 
-const withoutTargets = (pattern: string): string =>
-  pattern.replaceAll(/\{\{|\}\}|\{[^{}]*\}/g, (token) => {
-    if (token.length === 2 || token.includes("=")) return token.length === 2 ? token : "";
-    return token.includes(TIME_TARGET) ? `{${TIME_TARGET}}` : "{_}";
-  });
-
-/** Returns the rows for a line of which a row leaves a part unmatched. */
-export const extendedCandidate = (
-  row: PatternRow,
-  match: TextMatch,
-  unmatched: Unmatched,
-  evidence: Evidence,
-): Candidate => {
+/** Returns the rows for a line of which a row matches only a part. */
+export const extendedCandidates = (partial: PartialMatch, evidence: Evidence): readonly Candidate[] => {
+  const { row, match, before, after, isOutside } = partial;
   const [text, fields] = splitFields(row.pattern);
-  if (unmatched.kind === "field")
-    return {
-      check: `${row.pattern} ${unmatched.fields.map((name) => `{_=${name}}`).join(" ")}`,
-      isOpen: true,
-    };
-  // No single text of the record has both these words and the message.
-  if (unmatched.kind !== "words")
-    return { check: unmatched.kind === "prefix" ? `* ${row.pattern}` : `${text} *${fields}`, isOpen: true };
-  const { before, after } = unmatched;
-  if (Math.max(before.length, after.length) > MAX_LENGTH) return {};
+  const starred = { pattern: `${before && "* "}${text}${after && " *"}${fields}`, action: OPEN_ACTION };
+  if (isOutside || Math.max(before.length, after.length) > MAX_LENGTH) return [starred];
   const [head, tail] = [tokensOf(before, evidence), tokensOf(after, evidence)];
   const [headGap, tailGap] = [/\s$/.test(before) ? " " : "", /^\s/.test(after) ? " " : ""];
-  const namePart =
-    findNamePart(valueAtEdge(row, match, "before"), "before", headGap ? head.at(-1) : undefined, evidence) ??
-    findNamePart(valueAtEdge(row, match, "after"), "after", tailGap ? tail[0] : undefined, evidence);
-  if (namePart !== undefined) return { namePart };
-  const extend = (middle: string): string => patternOf(head) + headGap + middle + tailGap + patternOf(tail);
-  const check = extend(text) + fields;
   const isOpen =
+    isNamePart(valueAtEdge(row, match, "before"), "before", headGap ? head.at(-1) : undefined, evidence) ||
+    isNamePart(valueAtEdge(row, match, "after"), "after", tailGap ? tail[0] : undefined, evidence) ||
     [...head, ...tail].some(({ isOutcome }) => isOutcome) ||
+    ALARM.test(match.text) ||
     (`${before} ${after}`.match(/\p{Lu}?\p{Ll}+|\p{Lu}+/gu) ?? []).some(mayDeny);
-  return isOpen ? { check, skip: extend(withoutTargets(text)), isOpen } : { check };
+  // A mark that ends a sentence is no part of the value before it, but the match includes it.
+  const [mark = ""] = /[,;:.]$/.exec(match.text.slice(0, match.end)) ?? [];
+  const ending = tail.length > 0 && text.endsWith("}") && !match.values.at(-1)?.endsWith(mark) ? mark : "";
+  const pattern = patternOf(head) + headGap + text + ending + tailGap + patternOf(tail) + fields;
+  return [{ pattern, action: isOpen ? OPEN_ACTION : row.action }, starred];
 };
+
+/** A level or a symbol that may report a failure. */
+const ALARM = /\b(?:WARN(?:ING)?|ERROR|FATAL|SEVERE|CRITICAL)\b|[✗✘❌⚠⛔]/u;
 
 const mayDeny = (word: string): boolean => isDenial(word) || /^(?:cannot|dry|false|pre|would)$/i.test(word);
 
-/** Returns the value at one end of a match, if it is checked, and if no quotes or brackets delimit it. */
-export const valueAtEdge = (row: PatternRow, match: TextMatch, side: Side): string | undefined => {
-  const index = side === "before" ? 0 : match.values.length - 1;
-  const [value = "", start = 0, placeholder] = [
-    match.values[index],
-    match.starts[index],
-    row.placeholders[index],
-  ];
-  if (placeholder === undefined || isUnchecked(placeholder) || placeholder.targets.includes(TIME_TARGET))
-    return undefined;
-  const isAtEdge = side === "before" ? start === match.start : start + value.length === match.end;
-  return isAtEdge && /^[\p{L}\p{N}]/u.test(value) ? value : undefined;
-};
-
 /** In `web-1 worker-4` and `Ann Smith`, a row for the second word would make different names equal. */
-const findNamePart = (
+const isNamePart = (
   value: string | undefined,
   side: Side,
   neighbor: Token | undefined,
   evidence: Evidence,
-): string | undefined => {
-  if (value === undefined || neighbor === undefined || /^\d+$/.test(value)) return undefined;
+): boolean => {
+  if (value === undefined || neighbor === undefined || /^\d+$/.test(value)) return false;
   const isName = neighbor.isValue
     ? /^[\p{L}\p{N}]/u.test(neighbor.text)
     : [value, neighbor.text].every((word) => /^\p{Lu}\p{Ll}/u.test(word));
-  return isName && !evidence.isWhole(value, side) ? neighbor.text : undefined;
+  return isName && !evidence.isWhole(value, side);
 };

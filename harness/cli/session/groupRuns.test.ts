@@ -4,6 +4,7 @@ import { expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { FROM_RUN_PRODUCER } from "../../check/input/fileKind.ts";
 import { groupIntoRuns } from "./groupRuns.ts";
+import { catchProblems } from "./command.ts";
 
 const directory = directoryForSuite();
 
@@ -28,7 +29,7 @@ it.each<[string, string, { named?: string; text?: string; merge?: boolean }, boo
   ["traces", "a/t.ndjson b/t.ndjson", { text: TRACE }, false],
   ["fromRun without merge", "a/app.log b/app.log", { merge: false }, false],
 ])(
-  "whether merging is in doubt for %s",
+  "whether merging is refused for %s",
   async (title, names, { named, text = "line\n", merge = true }, expected) => {
     const files = names.split(" ").map((name) => path.join(directory, title, name));
     for (const file of files) {
@@ -36,7 +37,11 @@ it.each<[string, string, { named?: string; text?: string; merge?: boolean }, boo
       writeFileSync(file, text);
     }
     const paths = named?.split(" ").map((name) => path.join(directory, title, name));
-    const { warnings } = await groupIntoRuns(files, { merge, fromRun: merge ? undefined : () => [] }, paths);
-    expect(warnings.map(({ code }) => code)).toEqual(expected ? ["TRC070"] : []);
+    const result = await catchProblems(() =>
+      groupIntoRuns(files, { merge, fromRun: merge ? undefined : () => [] }, paths),
+    );
+    expect((result.ok ? result.value.warnings : result.problems).map(({ code }) => code)).toEqual(
+      expected ? ["TRC070"] : [],
+    );
   },
 );

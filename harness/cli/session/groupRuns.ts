@@ -9,14 +9,14 @@ import { expandGlobs } from "./userFiles.ts";
 /** Runs to validate. Each is the path of one file, or several logs to merge. */
 export type Runs = readonly (string | MergedRun)[];
 
-type Grouping = Pick<Declarations, "merge" | "fromLog" | "fromRun">;
+type Grouping = Pick<Declarations, "merge" | "fromLog" | "fromRun" | "acknowledge">;
 
 /** Returns whether the files in each directory form one run. `fromRun` always needs them together. */
 export const mergesLogs = ({ merge, fromRun }: Grouping = {}): boolean =>
   merge === true || fromRun !== undefined;
 
 /**
- * Groups files into runs: one per directory if the logs are merged, and otherwise one per log with its rotated files.
+ * Groups files into runs: one per directory if the logs are merged, and otherwise one per file.
  * The code for logs is imported lazily, because traces with cached verdicts do not need it. `paths` are those that
  * the user has written.
  */
@@ -31,10 +31,9 @@ export const groupIntoRuns = async (
     return { runs, warnings: await checkMergedFiles(runs, grouping, paths) };
   }
   if (grouping.merge === false || grouping.fromLog === undefined) return { runs: files, warnings: [] };
-  const { groupRotatedLogs, unreadRotationWarnings } = await importLogFiles();
-  const { runs, warnings } = await groupRotatedLogs(files);
-  const rotationWarnings = await requireWholeLogs(runs.filter((run) => typeof run !== "string"));
-  return { runs, warnings: [...warnings, ...rotationWarnings, ...(await unreadRotationWarnings(files))] };
+  const { requireOneLog, unreadRotationWarnings } = await importLogFiles();
+  failOn(await requireOneLog(files));
+  return { runs: files, warnings: await unreadRotationWarnings(files) };
 };
 
 /** A trace that was saved from a result of `fromRun` is a whole run, whichever files are next to it. */
@@ -61,15 +60,16 @@ export const checkMergedFiles = async (
   grouping: Grouping,
   paths: readonly string[],
 ): Promise<readonly Problem[]> => {
-  const { similarNameWarnings, unmergedLogWarnings, unreadRotationWarnings } = await importLogFiles();
+  const { similarNameWarnings, findUnmergedLogs, unreadRotationWarnings } = await importLogFiles();
+  const isAccepted = grouping.acknowledge?.some(({ code }) => code === "TRC070") === true;
+  if (grouping.merge === true && !isAccepted) failOn(await findUnmergedLogs(runs, paths));
   const allFiles = runs.flatMap(({ files }) => files);
   // `fromRun` orders the records of all files itself.
   const mayBeMisread = grouping.fromRun === undefined && grouping.fromLog !== undefined;
   return [
     ...(await requireWholeLogs(runs)),
-    ...(mayBeMisread ? await similarNameWarnings(allFiles, "processes") : []),
+    ...(mayBeMisread ? await similarNameWarnings(allFiles) : []),
     ...(await unreadRotationWarnings(allFiles, true)),
-    ...(grouping.merge === true ? await unmergedLogWarnings(runs, paths) : []),
   ];
 };
 

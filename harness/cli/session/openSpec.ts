@@ -3,7 +3,8 @@ import { applyDeclarations } from "../../check/input/applyDeclarations.ts";
 import { withInitChains } from "../../check/input/initChains.ts";
 import { withoutAcceptedProperties } from "../../check/result/acceptedProperties.ts";
 import { unknownFindingProblems } from "../../check/result/findingNames.ts";
-import { doubtProblems } from "../../common/doubts.ts";
+import { collectSpecWarnings } from "../../check/result/specWarnings.ts";
+import { specErrors } from "../../common/acceptableErrors.ts";
 import type { ConfigDefinitions } from "../../spec/load/configDefinitions.ts";
 import type { SpecFiles } from "../../spec/load/loadModel.ts";
 import { countUnknownNames, loadSpec, type LoadedSpec, type SpecSource } from "../../spec/load/loadSpec.ts";
@@ -21,7 +22,8 @@ type SpecUse = "traces" | "names" | ModelFiles;
 
 /**
  * Loads a spec of a project, usually from the cache. Every command does so here, so that they all see the same spec.
- * For traces, the spec has the declarations that map events to steps. A model is refused if it is in doubt (INC065).
+ * For traces, the spec has the declarations that map events to steps. Refuses a spec that may not mean what
+ * it says, or whose cfg has a formula that would go unchecked (acceptableErrors.ts).
  */
 export const openSpec = async (
   project: Project,
@@ -31,9 +33,12 @@ export const openSpec = async (
   const files = await specFilesFor(project, use, session);
   const spec = await loadSpec({ ...files, ...session });
   if (!spec.ok || use === "names") return spec;
-  if (use === "traces") return withDeclarations(spec.value, project, session);
-  const problems = doubtProblems(spec.value.warnings, project.acknowledge);
-  if (problems.length > 0) return failure(...problems);
+  const opened = use === "traces" ? withDeclarations(spec.value, project, session) : spec;
+  if (!opened.ok) return opened;
+  const found = use === "traces" ? collectSpecWarnings(opened.value) : spec.value.warnings;
+  const errors = specErrors(found, project.acknowledge);
+  if (errors.length > 0) return failure(...(await quoteLines(errors, session.startedAt)));
+  if (use === "traces") return opened;
   const warnings = await quoteLines(spec.value.warnings, session.startedAt);
   return warnings === spec.value.warnings ? spec : success({ ...spec.value, warnings });
 };

@@ -14,6 +14,7 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   "decides about the command, once each run has its verdict": ["witnesses", "mustReach", "mustReject"],
   "hides warnings, or removes properties from the cfg (knownWeaknesses.java.test.ts)": ["acknowledge"],
   "has a generator of its own (patterns.java.test.ts)": ["patterns"],
+  "is generated from the truth (truth.java.test.ts)": ["header", "timeZone"],
   "can only turn a log into an error": ["maySkip"],
   "declares what the source of a converter shows by itself (lateSources.test.ts)": ["lateEvents"],
 };

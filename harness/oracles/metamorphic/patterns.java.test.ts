@@ -34,7 +34,7 @@ const writeRun = (steps: readonly Step[], { messagesOf, fileOf }: Style) => {
 const STREAMED = { smallLogBytes: 0, smallLogRecords: 0, countedRecords: 1 };
 
 describe(
-  "a run keeps its verdict, or gets a doubt, if patterns read it from a log",
+  "a run keeps its verdict, or is refused or in doubt, if patterns read it from a log",
   { tags: "nightly" },
   () => {
     beforeAll(async () => {
@@ -48,7 +48,7 @@ describe(
         const random = createRandom(TEST_SEED, table);
         const style = createStyle(random);
         const { patterns, fileOf, doubt } = style;
-        const declarations = declarationsIn({ patterns, ...(fileOf && { skew: 0 }) });
+        const declarations = declarationsIn({ patterns, timeZone: "UTC", ...(fileOf && { skew: 0 }) });
         const spec = valueOf(applyDeclarations(desk, declarations, { silentOnCommandLine: false }));
         const runs = [false, true, false, true, false, true].map((isWrong) => ({
           isWrong,
@@ -60,9 +60,7 @@ describe(
           spec,
           session,
         );
-        expect(report.errors).toEqual([]);
-        // CFG122 names the lines that were rightly skipped.
-        const warning = report.warnings.find(({ code }) => /^CFG12[3-9]/.test(code));
+        const warning = report.errors[0] ?? report.warnings.find(({ code }) => /^CFG12[5-9]/.test(code));
         const outcomes = runs.map(
           ({ runDirectory }) =>
             warning?.code ?? report.traces.find(({ file }) => file.includes(runDirectory))?.verdict,

@@ -7,13 +7,15 @@ import { runTruth, type Options } from "./fixtures/runTruth.ts";
 import { SCHEMES } from "./fixtures/schemes.ts";
 import { shareOf } from "./fixtures/summary.ts";
 import { SYSTEMS } from "./fixtures/systems.ts";
+import { DECLARATIONS, INVENTED } from "./fixtures/setup.ts";
 
 const QUICK_FEATURES = [
   ...DISTURBANCES,
   ...Object.keys(SCHEMES),
   ...OCCASIONS,
   ...["patterns", "fromLog", "fromRun", "fromHistory", "whole", "streamed", "followed", "sharded"],
-  ...["one process", "collector", "merged", "directories", "Docker", "CRI"],
+  ...["one process", "collector", "merged", "directories", "Docker", "CRI", INVENTED, "no detectors"],
+  ...DECLARATIONS.map((name) => `without ${name}`),
 ];
 
 const ALL_FEATURES = [...QUICK_FEATURES, ...Object.keys({ ...FORMATS, ...SYSTEMS }), "followed files"];
@@ -35,7 +37,7 @@ const expectTruth = async (options: Options, features: readonly string[]): Promi
 
 // So few runs include every feature only with some seeds.
 test("quick: logs get the verdicts of the executions that wrote them", () =>
-  expectTruth({ seed: 118, runs: 160, size: 12, liveChecks: 0 }, QUICK_FEATURES));
+  expectTruth({ seed: 57, runs: 175, size: 12, liveChecks: 0 }, QUICK_FEATURES));
 
 const seed = readIntegerEnv("TRUTH_SEED") ?? TEST_SEED;
 const runs = readIntegerEnv("TRUTH_RUNS") ?? 20_000;

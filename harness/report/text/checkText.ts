@@ -45,7 +45,8 @@ import { formatStuck } from "./stuckText.ts";
 import { formatWitnesses } from "./witnessText.ts";
 import { sortNumerically } from "../../common/numericOrder.ts";
 import { displaying } from "../display.ts";
-import { GUESS, isDoubt } from "../../common/doubts.ts";
+import { scopeOf } from "../../check/result/warningScope.ts";
+import { GUESS } from "../../common/doubts.ts";
 
 /**
  * Formats the text report of `tla-conformance check`. With `verbose`, it includes conforming traces and
@@ -125,7 +126,9 @@ export const formatMultiSpecReport = displaying(
       checks.flatMap(({ name, traces }) => formatWitnesses(traces, verbose, `${name}: `)),
       formatErrors(distinctProblems(errors)),
       warningLines(
-        verbose ? warnings : warnings.filter((warning) => isAcceptedViolation(warning) || isDoubt(warning)),
+        verbose
+          ? warnings
+          : warnings.filter((warning) => isAcceptedViolation(warning) || scopeOf(warning) !== undefined),
         verbose,
       ),
       describeHangs(checks.flatMap(({ traces }) => traces)),
@@ -258,7 +261,6 @@ export const formatTrace = (
       ({ property, mayIndicate }) => `  ${property} may indicate: ${mayIndicate.join(", ")}`,
     ),
     formatAdvice(trace),
-    trace.assumption !== undefined && `  this assumes that ${trace.assumption}`,
     trace.abridged && `  to explain this run in full, ${CHECK_ALONE}`,
     records,
     verbose && formatSilentSteps(trace),

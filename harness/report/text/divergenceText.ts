@@ -49,7 +49,7 @@ export const formatDivergence = (
   const { file = traceFile, line, event, incomplete = [], frontier } = divergence;
   if (divergence.unmet !== undefined)
     return [
-      `  ${file}:${line}: at event ${event}, ${formatEventStep(divergence)}, ${divergence.summary}`,
+      `  ${file}:${line}: ${divergence.unmet.passedAt ? "after" : "at"} event ${event}, ${formatEventStep(divergence)}, ${divergence.summary}`,
       ...formatSilentBound(divergence),
       ...formatObligations(traceFile, divergence.unmet.obligations, detail.verbose),
       ...formatDivergenceSides(divergence),

@@ -368,7 +368,11 @@ export interface Declarations {
    * The maximum clock skew between processes, in milliseconds. If it is absent, timestamps do not order their
    * events.
    */
-  readonly skew?: number;
+  readonly skew?: number | undefined;
+  /** Set if `skew` is declared to be unknown, so that the clocks of different logs cannot be compared. */
+  readonly isSkewUnknown?: true | undefined;
+  /** The zone of the times that `patterns` read without one. */
+  readonly timeZone?: string | undefined;
   /** Whose clock gave the times of operations, if `acknowledge` says so. */
   readonly clockOwner?: "file" | "node" | undefined;
   /** TLA+ definitions that extend the spec. */

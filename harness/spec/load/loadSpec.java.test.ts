@@ -245,13 +245,12 @@ describe(
         ],
         "Doubts",
       );
-      expect(report.traces.map(({ verdict }) => verdict)).toEqual([
-        "conforms",
-        "inconclusive",
-        "inconclusive",
-      ]);
+      expect(report.traces.map(({ verdict }) => verdict)).toEqual(Array(3).fill("inconclusive"));
+      expect(report.traces[0]).toMatchObject({ cause: "error", matched: 2 });
       expect(report.traces[1]?.reason).toContain("depends on");
-      const specWarnings = report.warnings.filter(({ code }) => code.startsWith("SPC"));
+      const specWarnings = [...report.errors, ...report.warnings].filter(({ code }) =>
+        code.startsWith("SPC"),
+      );
       expect(specWarnings.map(({ code, line }) => [code, line])).toEqual([
         ["SPC054", 10],
         ["SPC022", 9],

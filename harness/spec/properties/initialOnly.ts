@@ -4,7 +4,7 @@ import type { SpecModel } from "../syntax/expression.ts";
 import { classifyFormulas, levelOf, propertyFormulas, type Property } from "./properties.ts";
 
 /**
- * Warns about each state predicate under PROPERTY, which only the first state must satisfy (CFG041). It is a doubt,
+ * Warns about each state predicate under PROPERTY, which only the first state must satisfy (CFG041). It is an error,
  * unless it is a conjunct next to `[]P` or liveness, whose author may well mean the first state. Next to `[][A]_v`
  * or another safety formula, it is the initial predicate of a specification, and gets no warning.
  */

@@ -22,7 +22,6 @@ export const isFatalAlarm = ({ entry }: { readonly entry: LogEntry }): boolean =
 
 /** Names the kind of a fatal alarm or a failed assertion. Returns undefined for any other entry. */
 export const fatalCause = (entry: LogEntry): string | undefined => {
-  if (entry.kind === "unreadExit") return entry.cause;
   if (entry.kind === "alarm") return stateAfterAlarm(entry.text);
   return isFailedAssertion(entry) ? "assertion" : undefined;
 };

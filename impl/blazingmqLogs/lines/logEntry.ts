@@ -101,8 +101,6 @@ export type LogEntry =
   | { readonly kind: "stopped" }
   | { readonly kind: "alarm"; readonly text: string }
   | { readonly kind: "fatalExit"; readonly text: string }
-  /** A fatal alarm or a failed assertion in a line of an unknown format. `cause` is the result of `fatalCause`. */
-  | { readonly kind: "unreadExit"; readonly cause: string }
   /** A warning or an error of the elector or the ledger that no pattern matches. */
   | { readonly kind: "unknownWarning"; readonly text: string; readonly sourceLocation: string }
   /** The status that a peer has announced or, if `node` is null, the broker's own status. */

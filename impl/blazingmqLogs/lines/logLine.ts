@@ -1,6 +1,7 @@
-import { fatalCause } from "./exitState.ts";
+import { programLinesOf } from "../../../traces/logs/wrappers.ts";
 import { parseLogEntry, type LogEntry } from "./logEntry.ts";
 import { parseUnknownWarning } from "./unknownWarnings.ts";
+import { hasUsedWords } from "./usedWords.ts";
 
 /** A relevant line of a broker's log, parsed. */
 export interface BrokerLine {
@@ -11,6 +12,8 @@ export interface BrokerLine {
   readonly at: number | null;
   /** The process id, or null in the upstream log format, which does not include it. */
   readonly pid: number | null;
+  /** The container, pod or process that a wrapper names. Several of them may share a file. */
+  readonly writer?: string | undefined;
   readonly entry: LogEntry;
 }
 
@@ -23,47 +26,87 @@ const HEADER = String.raw`\(\d+\) +([A-Z]+) +(?:\S+ +)??(\S+:\d+) `;
  */
 const LINE_PATTERN = new RegExp(String.raw`^(\S+) +(?:(\d+) +)?${HEADER}(.*)$`);
 
-/** Parses one log record for `fromLog`. Returns undefined for irrelevant records. */
-export const parseLogLine = (record: unknown): ParsedLine | undefined => {
-  if (typeof record !== "string")
-    return Object.values(record ?? {}).flatMap((value) =>
-      typeof value === "string" ? (parseUnreadExit(value) ?? []) : [],
-    )[0];
-  const [, time = "", pid, severity = "", sourceLocation = "", text] = LINE_PATTERN.exec(record) ?? [];
-  if (text === undefined) return parseUnprefixedLine(record) ?? parseUnreadExit(record);
-  const entry = parseLogEntry(text) ?? parseUnknownWarning(text, severity, sourceLocation);
-  if (entry === undefined) return undefined;
-  const at = parseTimestamp(time);
-  return at === undefined
-    ? parseUnreadExit(record)
-    : { at, pid: pid === undefined ? null : Number(pid), entry };
+/** Matches an alarm, or a start or stop message, which a broker prints to standard output without a header. */
+const BARE_LINE = /^(?:ALARM: |(?=(?:STARTING|STOPPED|Shutting down) ))(.*)$/;
+
+/** Matches the start of such a line, if another thread has printed a line of the log in the middle of it. */
+const INTERRUPTED_LINE = new RegExp(
+  String.raw`^(?:ALARM: |(?:STARTING|STOPPED|Shutting down) .*?)(?=(?:\d{4}-\d\d-\d\dT|\d\d[A-Z]{3}\d{4}_)\S+ +(?:\d+ +)?${HEADER})`,
+);
+
+interface Message {
+  readonly text: string;
+  readonly writer: string | undefined;
+  readonly header?: {
+    readonly time: string;
+    readonly pid: string | undefined;
+    readonly severity: string;
+    readonly sourceLocation: string;
+  };
+}
+
+/** Finds the line that a broker has written, in whatever wrappers. */
+const findMessage = (record: unknown): Message | undefined => {
+  // A crash may leave NUL bytes before the first line of the next process.
+  const undamaged = typeof record === "string" ? record.replace(/^\0+/, "") : record;
+  for (const { text: line, writer } of programLinesOf(undamaged)) {
+    const [, time = "", pid, severity = "", sourceLocation = "", text] =
+      LINE_PATTERN.exec(line.replace(INTERRUPTED_LINE, "")) ?? [];
+    if (text !== undefined) return { text, writer, header: { time, pid, severity, sourceLocation } };
+    const bare = BARE_LINE.exec(line)?.[1];
+    if (bare !== undefined) return { text: bare, writer };
+  }
+  return undefined;
 };
 
 type ParsedLine = Omit<BrokerLine, "file" | "line">;
 
-/** Matches what a broker writes before a message, wherever it is in a line. */
-const MESSAGE_START = new RegExp(
-  String.raw`(?:(\d{4}-\d\d-\d\dT\S{8,30}|\d\d[A-Z]{3}\d{4}_\S{8,30}) +(?:\d+ +)?)?${HEADER}|ALARM: `,
-);
-
-/** Recognizes an exit in a line that a collector such as journald has prefixed or wrapped, so that it is not lost. */
-const parseUnreadExit = (record: string): ParsedLine | undefined => {
-  const match = MESSAGE_START.exec(record);
-  const entry = match === null ? undefined : parseLogEntry(record.slice(match.index + match[0].length));
-  const cause = entry && fatalCause(entry);
-  return cause === undefined
-    ? undefined
-    : { at: parseTimestamp(match?.[1] ?? "") ?? null, pid: null, entry: { kind: "unreadExit", cause } };
+/**
+ * Parses one log record for `fromLog`. Returns undefined for irrelevant records. Throws for a relevant line in an unknown
+ * format, because its log would otherwise count as missing.
+ */
+export const parseLogLine = (record: unknown): ParsedLine | undefined => {
+  const message = findMessage(record);
+  if (message === undefined) {
+    if (containsUsedMessage(record)) throw unknownFormat();
+    return undefined;
+  }
+  const { text, writer, header } = message;
+  const entry =
+    parseLogEntry(text) ?? (header && parseUnknownWarning(text, header.severity, header.sourceLocation));
+  if (entry === undefined) return undefined;
+  const at = header === undefined ? null : parseTimestamp(header.time);
+  if (at === undefined) throw unknownFormat();
+  const pid = header?.pid === undefined ? null : Number(header.pid);
+  return { at, pid, ...(writer !== undefined && { writer }), entry };
 };
 
-/**
- * Parses an alarm, or a start or stop message, that a broker prints to standard output without the usual prefix. All
- * other output is also in the log, or has the prefix.
- */
-const parseUnprefixedLine = (record: string): ParsedLine | undefined => {
-  if (!/^(?:STARTING|STOPPED|Shutting down|ALARM:) /.test(record)) return undefined;
-  const entry = parseLogEntry(record.replace(/^ALARM: /, ""));
-  return entry && { at: null, pid: null, entry };
+/** The `maySkip` of the projects. A message that is parsed may give no event of a project, as it may concern the other. */
+export const maySkipLine = (record: unknown): boolean => {
+  const text = findMessage(record)?.text;
+  if (text === undefined) return !containsUsedMessage(record);
+  return !hasUsedWords(text) || parseLogEntry(text) !== undefined;
+};
+
+const unknownFormat = (): Error =>
+  new Error(
+    "this line has a broker's message, but its prefix or its log format is unknown: provide the lines as the broker wrote them, in the upstream format or in %O %p (%t) %s %c %F:%l %m",
+  );
+
+/** Matches what a broker writes before a message, wherever it is in a line. */
+const MESSAGE_START = new RegExp(`${HEADER}|ALARM: `);
+
+/** Matches two messages of every process, whatever its log format. Notes next to the logs may quote other messages. */
+const FIRST_MESSAGES =
+  /ElectorStateChangeCb new state: \w+, new code: |Creating new cluster '.*' \(selfNodeId: /;
+
+const containsUsedMessage = (value: unknown): boolean => {
+  if (typeof value !== "string")
+    return typeof value === "object" && Object.values(value ?? {}).some(containsUsedMessage);
+  const start = MESSAGE_START.exec(value);
+  if (start === null) return FIRST_MESSAGES.test(value);
+  const text = value.slice(start.index + start[0].length).trimEnd();
+  return hasUsedWords(text) || parseLogEntry(text) !== undefined;
 };
 
 const MONTHS = "JANFEBMARAPRMAYJUNJULAUGSEPOCTNOVDEC";

@@ -11,12 +11,13 @@ import { endsEarly, requireLogsAfterExit, startsLate } from "./incompleteLogs.ts
 import type { LogEntry } from "../lines/logEntry.ts";
 import type { BrokerLine } from "../lines/logLine.ts";
 import { endIncarnation } from "./termination.ts";
-import { requireAttributedAlarms, requireReadExits } from "./unattributedExits.ts";
+import { requireAttributedAlarms } from "./unattributedExits.ts";
 import { settleLastLine } from "./unfinishedLines.ts";
 
 /** The lines that one process wrote to one file. */
 interface LogSection {
   readonly file: string;
+  readonly writer: string | undefined;
   readonly lines: BrokerLine[];
   pid: number | null;
   self?: number;
@@ -33,10 +34,7 @@ export const buildCluster = (lines: readonly BrokerLine[]): Cluster => {
     entry.cluster !== undefined &&
     clusterEntries.every(({ name }) => name !== entry.cluster);
   const sections = splitIntoSections(
-    lines.filter(
-      ({ entry }) =>
-        entry.kind !== "unknownWarning" && entry.kind !== "unreadExit" && !isAboutOtherCluster(entry),
-    ),
+    lines.filter(({ entry }) => entry.kind !== "unknownWarning" && !isAboutOtherCluster(entry)),
   );
   const nodes = new Map(clusterEntries.flatMap((entry) => [...entry.nodes]));
   if (nodes.size === 0)
@@ -56,7 +54,6 @@ export const buildCluster = (lines: readonly BrokerLine[]): Cluster => {
     .filter(({ incarnations }) => incarnations.length > 0)
     .toSorted((left, right) => left.id - right.id);
   brokers.forEach(requireOrderedProcesses);
-  requireReadExits(brokers, lines);
   const allBrokers = brokers.map((broker) => inferCrashes(broker, brokers));
   const completeBrokers = allBrokers.filter(
     (broker) => !startsLate(broker, allBrokers) && !endsEarly(broker, allBrokers),
@@ -134,21 +131,23 @@ const inferCrashes = (broker: Broker, brokers: readonly Broker[]): Broker => {
 const DETECTION_DELAY_MS = 100;
 
 /**
- * Splits the lines by file and process. A new process starts where the process id changes or a start is
+ * Splits the lines by file, writer and process. A new process starts where the process id changes or a start is
  * logged.
  */
 const splitIntoSections = (lines: readonly BrokerLine[]): readonly LogSection[] => {
   const sections: LogSection[] = [];
-  let last: LogSection | undefined;
+  const lastByWriter = new Map<string | undefined, LogSection>();
   for (const line of lines) {
-    const { entry, file, pid } = line;
+    const { entry, file, pid, writer } = line;
+    let last = lastByWriter.get(writer);
     const isNewProcess =
       last?.file !== file ||
       (pid !== null && last.pid !== null && pid !== last.pid) ||
       entry.kind === "processStarted" ||
       (entry.kind === "clusterCreated" && last.self !== undefined);
     if (isNewProcess || last === undefined)
-      sections.push((last = { file, lines: [], pid: pidFromFileName(file) }));
+      sections.push((last = { file, writer, lines: [], pid: pidFromFileName(file) }));
+    lastByWriter.set(writer, last);
     last.lines.push(line);
     last.pid ??= entry.kind === "processStarted" ? entry.pid : pid;
     if (entry.kind === "clusterCreated") last.self ??= entry.self;
@@ -168,7 +167,10 @@ const inferNodeId = (
   sections: readonly LogSection[],
   nodes: ReadonlyMap<number, string>,
 ): number => {
-  const identifiedSections = sections.filter(({ self }) => self !== undefined);
+  // The brokers of different containers may share a file and a process id.
+  const identifiedSections = sections.filter(
+    ({ self, writer = section.writer }) => self !== undefined && writer === (section.writer ?? writer),
+  );
   const candidateGroups = [
     identifiedSections.filter(
       ({ file, pid }) =>
@@ -181,7 +183,7 @@ const inferNodeId = (
     const [self, otherId] = new Set(group.flatMap((member) => member.self ?? []));
     if (self !== undefined && otherId === undefined) return self;
   }
-  const words = section.file.split(/[^\w-]+/);
+  const words = `${section.file} ${section.writer ?? ""}`.split(/[^\w-]+/);
   const namedNodes = [...nodes].filter(([, name]) => words.includes(name));
   const [id] = namedNodes.length === 1 ? (namedNodes[0] ?? []) : [];
   if (id === undefined)

@@ -141,35 +141,6 @@ describe("an alarm without a timestamp", () => {
   });
 });
 
-describe.each([
-  ["journald", (line: string) => `Jan 01 00:00:09 host bmqbrkr[100]: ${line}`],
-  ["docker logs -t", (line: string) => `2026-01-01T00:00:09.000000000Z ${line}`],
-  ["Docker's JSON", (line: string) => JSON.stringify({ log: `${line}\n` })],
-])("an exit in the format of %s", (_, wrap) => {
-  test.each([DEPOSED, "Failed to send follower cluster state request", "Assertion failed: a"])(
-    "is refused unless the log has it too: %s",
-    (text) => {
-      const script = [...HEALED, ...on(0, text)];
-      const files = { "journal.txt": logOf(script).map(wrap) };
-      expect(() => exitsWith(HEALED, files)).toThrow("the format of that line is unknown");
-      expect(() => exitsWith([...HEALED, ...on(0, "idle", text)], files)).toThrow("is unknown");
-      expect(() => exitsWith(script, files)).not.toThrow();
-    },
-  );
-
-  test("is refused without a timestamp too", () => {
-    const files = { "journal.txt": [wrap(PRINTED)] };
-    expect(() => exitsWith(HEALED, files)).toThrow("journal.txt:1");
-    expect(exitsWith([...HEALED, ...on(0, DEPOSED)], files)).toEqual(["DEPOSED"]);
-  });
-});
-
-test("an exit is recognized in a JSON record and after an unknown timestamp, but not in prose", () => {
-  expect(parseLogLine({ id: 1n, log: PRINTED })?.entry.kind).toBe("unreadExit");
-  expect(parseLogLine(`12:00 (1) ERROR x.cpp:1 ${DEPOSED}`)?.entry.kind).toBe("unreadExit");
-  expect(parseLogLine('Look for "Failed to send follower cluster state request".')).toBeUndefined();
-});
-
 test("a connection after the end of a broker's last process shows that a log is missing", () => {
   const later = on(1, connection(0, "unavailable"), ...Array<string>(20).fill("idle"), connection(0));
   const truncated = (text: string, script: Script) =>

@@ -1,5 +1,5 @@
-// Refuses logs that show a fatal alarm or a failed assertion which no process accounts for. Skipping it could hide a bug.
-import { linesOf, type Incarnation, type Broker } from "./cluster.ts";
+// Refuses logs that show a fatal alarm which no process accounts for. Skipping it could hide a bug.
+import type { Incarnation } from "./cluster.ts";
 import { exitState, fatalCause, isFatalAlarm } from "../lines/exitState.ts";
 import type { BrokerLine } from "../lines/logLine.ts";
 
@@ -25,23 +25,6 @@ export const requireAttributedAlarms = (
   if (alarm !== undefined)
     throw new Error(
       `cannot determine which process printed the fatal alarm at ${alarm.file}:${alarm.line}: include the log of each process of that broker, and its standard output and standard error in one file`,
-    );
-};
-
-/** Checks that each exit in a line of an unknown format is the copy of a line that was read. */
-export const requireReadExits = (brokers: readonly Broker[], lines: readonly BrokerLine[]): void => {
-  const unread = lines.filter(({ entry }) => entry.kind === "unreadExit");
-  const undated = unread.filter(({ at }) => at === null);
-  const read = brokers.flatMap(linesOf);
-  const exit = unread.find((line) => {
-    const known = withCauseOf(line, read);
-    return line.at === null
-      ? countInFile(line, undated) > known.length
-      : known.every(({ at }) => at !== line.at);
-  });
-  if (exit !== undefined)
-    throw new Error(
-      `${exit.file}:${exit.line} shows that a broker terminated itself, but the format of that line is unknown: provide the lines as the broker wrote them, for example with journalctl -o cat`,
     );
 };
 

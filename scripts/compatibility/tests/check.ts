@@ -1,5 +1,6 @@
 import type { Cases } from "../case.ts";
 import { CONFORMS, DIVERGES, LOCK, REPORT, SPEC, verdicts } from "./common.ts";
+import { skipsIn } from "./declarations.ts";
 
 /** `check`, and the other commands that read traces or their results. */
 export const CHECK: Cases = {
@@ -144,11 +145,13 @@ export const CHECK: Cases = {
   },
   "check: itf": { run: `tla check lock.itf.json ${LOCK} --json`, json: verdicts("conforms") },
   "check: inconclusive": {
+    lacks: [skipsIn("pino/conformance.config.mjs")],
     run: "tla check pino/gap.jsonl --config pino/conformance.config.mjs --json",
     exit: 2,
     json: { verdict: "inconclusive", "traces.0.reason": String },
   },
   "check: fromLog": {
+    lacks: [skipsIn("pino/conformance.config.mjs")],
     run: "tla check pino/run.jsonl --config pino/conformance.config.mjs && tla check pino/wrong.jsonl --config pino/conformance.config.mjs",
     exit: 1,
   },

@@ -1,14 +1,17 @@
 import type { Cases } from "../case.ts";
-import { LOCK, verdicts, restingOn } from "./common.ts";
+import { LOCK, restingOn, verdicts } from "./common.ts";
+import { SEPARATE_RUNS, systemFlag, UNTIMED_STEPS, unknownSkewIn } from "./declarations.ts";
 
 /** Existing logs of one process (project/post/logs) and of several (project/post/several). */
 export const LOGS: Cases = {
   "check: all that fromLog may return": {
+    lacks: SEPARATE_RUNS,
     cwd: "project/post/logs",
     run: 'tla check "good/*" --json',
     json: { verdict: "conforms", ...verdicts(...Array<string>(14).fill("conforms")) },
   },
   "check: the same, wrong": {
+    lacks: SEPARATE_RUNS,
     cwd: "project/post/logs",
     run: 'tla check "wrong/*.log" --json',
     exit: 1,
@@ -25,12 +28,14 @@ export const LOGS: Cases = {
     run: "tla check good.ndjson mixed.ndjson --json",
     json: verdicts("conforms", "conforms"),
   },
-  "check: merge in the project file": restingOn(["VAC015", "CFG112"], {
+  "check: merge in the project file": {
+    lacks: [systemFlag("good"), UNTIMED_STEPS],
     cwd: "project/post/several",
     run: "tla check --json",
     json: { "traces.0.file": /good.after$/, ...verdicts(...Array<string>(5).fill("conforms")) },
-  }),
+  },
   "check: no order fits": {
+    lacks: [UNTIMED_STEPS],
     cwd: "project/post/several",
     run: "tla check --project wrong --json",
     exit: 1,
@@ -44,16 +49,13 @@ export const LOGS: Cases = {
       "traces.5.waiting.0.why.0.kind": String,
     },
   },
-  "check: --every-order": restingOn(
-    ["VAC015"],
-    {
-      cwd: "project/post/several",
-      run: "tla check --project good --every-order --json",
-      exit: 1,
-      json: verdicts("conforms", "conforms", "diverges", "diverges", "conforms"),
-    },
-    1,
-  ),
+  "check: --every-order": {
+    lacks: [UNTIMED_STEPS],
+    cwd: "project/post/several",
+    run: "tla check --project good --every-order --json",
+    exit: 1,
+    json: verdicts("conforms", "conforms", "diverges", "diverges", "conforms"),
+  },
   "check: several specs, broken properties": restingOn(
     ["VAC015"],
     {
@@ -75,6 +77,7 @@ export const LOGS: Cases = {
     1,
   ),
   "check: fromRun": {
+    lacks: [unknownSkewIn("story.config.mjs")],
     cwd: "project/post/several",
     run: "tla check full/bob.log full/office.log --config story.config.mjs --json",
     json: {

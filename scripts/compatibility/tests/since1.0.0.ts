@@ -1,8 +1,10 @@
 import type { Case, Cases } from "../case.ts";
 import { PASSES, divergesAt } from "./common.ts";
+import { SEPARATE_RUNS } from "./declarations.ts";
 
 const checkLog = (converter: string): Case => ({
   run: `CONVERTER=${converter} tla check right.log overdraft.log --config logs.config.mjs --json`,
+  lacks: SEPARATE_RUNS,
   exit: 1,
   json: { traces: [PASSES, divergesAt(2)], errors: [] },
 });

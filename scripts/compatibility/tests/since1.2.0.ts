@@ -1,45 +1,73 @@
 import type { Cases } from "../case.ts";
 import { validatingTests } from "./clients.ts";
 import { PASSES, divergesAt, packedFile, verdicts, restingOn, withEndingModel } from "./common.ts";
+import { SEPARATE_RUNS, utcIn, rowsIn } from "./declarations.ts";
 
 const matches = (matched: number): object => ({ ...PASSES, matched });
 
 /** The features that release 1.2.0 added. The default directory of these cases is project/rows. */
 export const SINCE_1_2_0: Cases = {
-  "the values of patterns": restingOn(
-    ["CFG123"],
-    {
-      run: "tla check values --config values.json --no-advice --json",
-      exit: 1,
-      json: { traces: [matches(38), ...Array<object>(4).fill(divergesAt(1))], errors: [] },
-    },
-    1,
-  ),
+  "the values of patterns": {
+    lacks: [
+      ...SEPARATE_RUNS,
+      rowsIn(
+        "values.json",
+        Object.fromEntries([",", ";", ":", "."].map((mark) => [`number {n}${mark} *`, "Number"])),
+      ),
+    ],
+    run: "tla check values --config values.json --no-advice --json",
+    exit: 1,
+    json: { traces: [matches(38), ...Array<object>(4).fill(divergesAt(1))], errors: [] },
+  },
   "the syntax of patterns": {
+    lacks: SEPARATE_RUNS,
     run: "tla check syntax --config syntax.json --no-advice --json",
     exit: 1,
     json: { traces: [matches(9), matches(4), matches(2), divergesAt(2)], errors: [] },
   },
-  "patterns with runs, nodes and times": restingOn(
-    ["VAC015"],
-    {
-      run: "tla check timely.log early.log --config times.json --no-advice --json",
-      exit: 1,
-      json: verdicts(...Array<string>(7).fill("conforms"), ...Array<string>(7).fill("diverges")),
-    },
-    1,
-  ),
-  "patterns that leave words unmatched": restingOn(["CFG123"], {
+  "patterns with runs, nodes and times": {
+    lacks: [
+      ...SEPARATE_RUNS,
+      rowsIn("times.json", { "{@time:yyyy/MM/dd HH:mm:ss,S} in {@run} {c, @node} waits": "Wait" }, "CFG073"),
+      utcIn("times.json"),
+    ],
+    run: "tla check timely.log early.log --config times.json --no-advice --json",
+    exit: 1,
+    // A time in whole seconds is a range, which may reach within the skew of the next second.
+    json: verdicts(
+      ...Array<string>(7).fill("conforms"),
+      ...[1, 2, 3, 4, 5, 6, 7].map((run) => ([1, 5, 7].includes(run) ? "diverges" : "conforms")),
+    ),
+  },
+  "patterns that leave words unmatched": {
+    lacks: [
+      rowsIn(
+        "loose.json",
+        {
+          "* {c} got it, owner {holder} *": "Acquire",
+          "* {c} is queued in {waiting} *": "Wait",
+          "* {c} is done, owner {holder} *": "Release",
+        },
+        "CFG122",
+      ),
+    ],
     run: "tla check loose.log --config loose.json --json && tla check loose.log --config loose.json --strict --json",
     json: { "0.traces": [matches(4)], "1.traces": [matches(4)], "0.traces.0.records.patterns.*": 1 },
-  }),
-  "patterns that match a part of a hyphenated word, or a value after several tabs": restingOn(
-    ["CFG123", "CFG125"],
-    {
-      run: "tla check parts --config parts.json --json",
-      json: { traces: [matches(2), matches(2), matches(1), matches(4)], errors: [] },
-    },
-  ),
+  },
+  "patterns that match a part of a hyphenated word, or a value after several tabs": {
+    lacks: [
+      ...SEPARATE_RUNS,
+      rowsIn("parts.json", {
+        "write-lock taken by {c}": "Acquire",
+        "write-lock dropped by {c}": "Release",
+        "{c} sent a lock-request": "Wait",
+        "granted\t\t{c}\t*": "Acquire",
+        "health-check ok": null,
+      }),
+    ],
+    run: "tla check parts --config parts.json --json",
+    json: { traces: [matches(2), matches(2), matches(1), matches(4)], errors: [] },
+  },
   "logs that patterns refuse": {
     run: `tla check loose.log --config open.json --json; tla check renamed.log --config syntax.json --json
       tla check shortened.log --config values.json --json`,
@@ -49,6 +77,7 @@ export const SINCE_1_2_0: Cases = {
   "ids from the events": restingOn(
     ["CFG130"],
     {
+      lacks: SEPARATE_RUNS,
       run: `tla check ids/alone.log ids/four.log --config ids.json --strict --json &&
       tla check ids/minority.log --config ids.json --no-advice --json`,
       exit: 1,

@@ -1,32 +1,31 @@
 import type { Cases } from "../case.ts";
-import { PASSES, WITH_DOUBTS, divergesAt, packedFile, withEndingModel } from "./common.ts";
+import { PASSES, divergesAt, packedFile, withEndingModel } from "./common.ts";
+import { SEPARATE_RUNS, unknownSkewIn, rowsIn } from "./declarations.ts";
 
 const matches = (matched: number): object => ({ ...PASSES, matched });
 
 /** The features that release 1.3.0 added. The default directory of these cases is project/doubts. */
 export const SINCE_1_3_0: Cases = {
-  "an acknowledged doubt": {
-    run: "tla check --no-advice --json; tla check logs/a-accepted.log logs/b-denied.log --json",
-    exit: 2,
-    json: { "0.traces": WITH_DOUBTS },
-  },
-  "a doubt in a config file without edition": {
+  "rows that leave words unmatched, with and without edition": {
+    lacks: [
+      ...SEPARATE_RUNS,
+      rowsIn("conformance.config.json", {
+        "* lock taken by {c}": "Acquire",
+        "lock dropped by {c} *": "Release",
+      }),
+    ],
     run: `grep -v edition conformance.config.json > without.json
-      tla check logs/b-denied.log --config without.json --json`,
-    json: { traces: [matches(3)] },
-    upgrade: {
-      step: "Doubts always count",
-      exit: 2,
-      out: /CFG123/,
-      run: "tla check logs/b-denied.log --config without.json --acknowledge CFG123 --json",
-    },
+      tla check logs/a-accepted.log logs/b-denied.log --json; tla check logs/b-denied.log --config without.json --json`,
+    json: { "0.traces": [matches(2), matches(3)], "1.traces": [matches(3)] },
   },
   "times, lists and state assertions in patterns": {
+    lacks: SEPARATE_RUNS,
     run: "tla check forms --config forms.json --no-advice --json",
     exit: 1,
     json: { traces: [...[1, 1, 1, 3, 2, 2].map(matches), divergesAt(2)], errors: [] },
   },
   "values from the file name": {
+    lacks: [unknownSkewIn("servers.json")],
     run: "tla check servers --config servers.json --json",
     json: { traces: [matches(3)] },
   },

@@ -1,6 +1,6 @@
 import type { Cases } from "../case.ts";
-import { restingOn } from "./common.ts";
 import { RACE, RACED, SHELF, clientCases, recordedOperations } from "./clients.ts";
+import { SEPARATE_RUNS, mergeFlag, skipsIn } from "./declarations.ts";
 
 /** The features that release 188175e added. */
 export const SINCE_188175E: Cases = {
@@ -53,6 +53,7 @@ export const SINCE_188175E: Cases = {
     json: { verdict: "conforms", edgesCovered: 32, outside: 8, fromState: ["Deliver"] },
   },
   histories: {
+    lacks: SEPARATE_RUNS,
     cwd: "project/shelf/history",
     run: "tla check good wrong/history.txt --json",
     exit: 1,
@@ -65,14 +66,14 @@ export const SINCE_188175E: Cases = {
       ],
     },
   },
-  "fromLog as a program, logs rotated by date": restingOn(["TRC065"], {
+  "fromLog as a program, logs rotated by date": {
+    lacks: [mergeFlag("--merge"), skipsIn("conformance.config.json")],
     cwd: "project/shelf/logs",
     run: "tla check good.log rotated --json",
-    out: [/"TRC065"/],
     json: {
-      traces: [{ matched: 3 }, { matched: 2, files: ["rotated/app.log", "rotated/app.log-20261220"] }],
+      traces: [{ matched: 3 }, { file: "rotated", matched: 2 }],
     },
-  }),
+  },
   "logs of BlazingMQ, without a project file": {
     cwd: ".",
     run: 'CLI="node $PACKAGE/$(node -p \'require("tla-conformance/package.json").bin["tla-conformance"]\')"; $CLI check --project broker project/brokers --json',

@@ -1,9 +1,11 @@
 import type { Cases } from "../case.ts";
 import { PASSES, divergesAt } from "./common.ts";
+import { SEPARATE_RUNS } from "./declarations.ts";
 
 /** The features that release b72da68 added. The default directory of these cases is project/jobs. */
 export const SINCE_B72DA68: Cases = {
   "search and cause, late lines, silent steps of one event": {
+    lacks: SEPARATE_RUNS,
     run: "tla check logs/{whole,lost,late,too-late,silent,silent-more}.log --json",
     exit: 1,
     json: {
@@ -18,6 +20,7 @@ export const SINCE_B72DA68: Cases = {
     },
   },
   "a store of Jepsen, the anomaly, --search exhaustive": {
+    lacks: SEPARATE_RUNS,
     run: "ln -sfn jobs/20261227T101500.000Z store/latest && tla check --project jepsen store stale.edn --search exhaustive --json",
     exit: 1,
     json: {
@@ -44,6 +47,7 @@ export const SINCE_B72DA68: Cases = {
     },
   },
   values: {
+    lacks: SEPARATE_RUNS,
     run: "tla check --project ordered logs/ids.log logs/ids-back.log --json",
     exit: 1,
     json: { traces: [{ ...PASSES, matched: 3 }, divergesAt(2)] },
@@ -64,6 +68,7 @@ export const SINCE_B72DA68: Cases = {
     },
   },
   deadlines: {
+    lacks: SEPARATE_RUNS,
     run: "tla check --project steps logs/slow.log --json; tla check --project ms logs/slow.log logs/whole.log --json",
     exit: 1,
     json: {
@@ -72,6 +77,7 @@ export const SINCE_B72DA68: Cases = {
     },
   },
   "predicates, definitions": {
+    lacks: SEPARATE_RUNS,
     run: "tla check --project defined logs/where.log logs/where-not.log --json",
     exit: 1,
     json: { traces: [PASSES, divergesAt(1)], "traces.1.divergence.why.0.at.module": "ConfigDefinitions" },

@@ -1,11 +1,13 @@
 import type { Cases } from "../case.ts";
 import { PASSES, divergesAt } from "./common.ts";
+import { SEPARATE_RUNS, separateRunsIn } from "./declarations.ts";
 
 const QUINT = { cwd: "project/quint", needs: "@informalsystems/quint" } as const;
 
 /** The features that release c5bbaef added. The default directory of these cases is project/keys. */
 export const SINCE_C5BBAEF: Cases = {
   "a log with many keys, --compact": {
+    lacks: SEPARATE_RUNS,
     run: "tla check good.log wrong.log --json --compact",
     exit: 1,
     json: {
@@ -26,6 +28,7 @@ export const SINCE_C5BBAEF: Cases = {
     },
   },
   mustReject: {
+    lacks: [separateRunsIn("conformance.config.mjs")],
     run: "tla run --json && REJECT=one-right.log tla run --json",
     exit: 1,
     json: { "0.verdict": "conforms" },

@@ -1,7 +1,8 @@
 import type { Cases } from "../case.ts";
 import { clientCases, recordedOperations, validatingTests } from "./clients.ts";
-import { COMMIT, DESK, LOCK, PASSES, WITH_DOUBTS, divergesAt, verdicts, restingOn } from "./common.ts";
+import { COMMIT, DESK, LOCK, PASSES, WITH_DOUBTS, divergesAt, verdicts } from "./common.ts";
 import { inExistingProject } from "./languageProjects.ts";
+import { skipsIn, systemFlag, UNTIMED_STEPS } from "./declarations.ts";
 
 /** The files that every release wrote. Each must open, and keep its meaning. */
 const STORED: Cases = {
@@ -68,6 +69,7 @@ const STORED: Cases = {
   "project file: js": { cwd: "forms/js", run: "tla check ../../good.ndjson" },
   "project file: mjs": {
     cwd: "forms/mjs",
+    lacks: [skipsIn("conformance.config.mjs")],
     run: "tla check lock.log --json",
     json: { verdict: "conforms", "traces.0.matched": 4 },
   },
@@ -104,11 +106,12 @@ const STORED_SINCE_DC8A0CC: Cases = {
     run: `tla check --merge new/python/traces new/go/traces --spec post/Post.tla --cfg post/Post.cfg --json && tla check --merge again/lock.ndjson ${LOCK} --json`,
     json: { "0.traces": [{ matched: 3 }, { matched: 3 }], "1.traces": [{ matched: 2 }] },
   },
-  "logs of several processes": restingOn(["VAC015", "CFG112"], {
+  "logs of several processes": {
+    lacks: [systemFlag("good"), UNTIMED_STEPS],
     cwd: "post/several",
     run: "tla check --json",
     json: verdicts(...Array<string>(5).fill("conforms")),
-  }),
+  },
   "a shard of another version": {
     run: "tla check good.ndjson broken.ndjson stolen.ndjson --shard 2/2 --reporter blob=own.blob > own.txt; tla merge-shards blobs/check-1.blob own.blob --json",
     exit: 1,
@@ -271,10 +274,9 @@ const STORED_SINCE_1_2_0: Cases = {
 const STORED_SINCE_1_3_0: Cases = {
   "shards with doubts": {
     cwd: "doubts",
-    run: `tla merge-shards check-1.blob check-2.blob --json; tla merge-shards run.blob --json
-      tla check --shard 2/2 --reporter blob=own.blob > own.txt; tla merge-shards check-1.blob own.blob --json`,
+    run: "tla merge-shards check-1.blob check-2.blob --json; tla merge-shards run.blob --json",
     exit: 1,
-    json: { "0.traces": WITH_DOUBTS, "1.targets.0.check.traces": WITH_DOUBTS, "2.traces": WITH_DOUBTS },
+    json: { "0.traces": WITH_DOUBTS, "1.targets.0.check.traces": WITH_DOUBTS },
   },
 };
 

@@ -1,6 +1,6 @@
 import { stringifyExactJson } from "../../format/exactJson.ts";
 import { isObject } from "../../format/jsonValue.ts";
-import { isMapped, type Results, isStep, type Conversion } from "./fromLog.ts";
+import { isMapped, type Results } from "./fromLog.ts";
 import type { ReturnedEvent } from "../logEvent.ts";
 import { findEmbeddedJson, hasMessage } from "../recordKinds.ts";
 
@@ -47,16 +47,6 @@ export const splitBatch = (record: unknown, results: Results): readonly Unit[] =
     events: events.slice(index, index + 1),
   }));
 };
-
-/** Returns whether a list of results may stand for some parts of a record, such as those that a text has between commas. */
-export const mayHideParts = ({ results, events }: Conversion, units: readonly Unit[]): boolean =>
-  results !== undefined &&
-  events.filter((event) => isStep(event) && !isAssertion(event)).length > 1 &&
-  !events.some(namesFollowingEvents) &&
-  units.every(({ part, isUnknownPart }) => (part ?? isUnknownPart) === undefined);
-
-const isAssertion = ({ action, state }: ReturnedEvent): boolean =>
-  action === undefined && state === undefined;
 
 /** In `[{ run }, { action }]`, the first element is not a part that has no event, unless its action is undefined. */
 const namesFollowingEvents = (

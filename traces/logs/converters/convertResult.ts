@@ -1,5 +1,5 @@
 import type { Problem } from "../../problem.ts";
-import type { FromLog, LogPlace, TimeForm } from "../logEvent.ts";
+import type { FromLog, LogPlace } from "../logEvent.ts";
 
 /** Returns the events of a record. Only those with doubts are wrapped, because a log may have millions of records. */
 export type Convert = (record: unknown, place: LogPlace) => ReturnType<FromLog> | EventsWithDoubts;
@@ -19,7 +19,7 @@ export interface RecordDoubt {
   readonly code: string;
   /** What `acknowledge` can name, such as the row of `patterns`. */
   readonly about?: string;
-  /** Set if the record is only in doubt in a run that also has the other form of time. */
-  readonly form?: TimeForm;
+  /** Set if the record is refused instead. */
+  readonly isError?: true;
   readonly describe: () => Pick<Problem, "message" | "repair">;
 }

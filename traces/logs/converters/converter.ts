@@ -4,13 +4,15 @@ import { takeRepeatedKeys, watchRepeatedKeys } from "../repeatedKeys.ts";
 import type { PatternTable } from "../patterns/patternTypes.ts";
 import { callUserFunction, type CallResult } from "./callUserFunction.ts";
 import { EventsWithDoubts, type Convert, type RecordDoubt } from "./convertResult.ts";
+import { UndefinedValues } from "./undefinedValues.ts";
+import { READS_HISTORY } from "../../histories/entryNotes.ts";
 
 /** Converts the records of logs. It is made from the `fromLog` of a config file, or from its `patterns`. */
 export interface LogConverter {
   readonly convert: Convert;
   /** Whether `convert` needs the earlier records of the log, which take memory. */
   readonly keepsEarlier: boolean;
-  /** Patterns for the kinds of records that may give no event, or a predicate. If absent, any record may be skipped. */
+  /** Patterns for the kinds of records that may give no event, or a predicate. If absent, only the entries of a history may. */
   readonly maySkip?: readonly string[] | ((record: unknown) => unknown) | undefined;
   /** The table that it is made from. A record that matches a row without an action may be skipped too. */
   readonly patterns?: PatternTable | undefined;
@@ -18,10 +20,14 @@ export interface LogConverter {
   readonly lateEvents?: boolean | undefined;
   /** Whether the config file sets `skew`, so that the lines order only the events of each node. */
   readonly hasSkew?: boolean;
+  /** Whether it sets `skew` at all, also to `"unknown"`, so that one node's time is not that of another. */
+  readonly hasNodeClocks?: boolean;
+  /** Whether a deadline is in milliseconds, so that the times of all records matter. */
+  readonly hasDeadlines?: boolean;
   /** Returns the reasons why the logs that it has converted cannot be merged into one run. */
   readonly checkRun?: (logs: readonly TimedLog[]) => readonly Problem[];
-  /** Returns the warnings of a check, with the fixes that it has tried on the records that it has converted. */
-  readonly advise?: (warnings: readonly Problem[]) => readonly Problem[];
+  /** What the events of all its logs have shown. Patterns never leave a value undefined. */
+  readonly undefinedValues?: UndefinedValues | undefined;
   readonly onSkip?: SkipListener | undefined;
 }
 
@@ -38,7 +44,9 @@ export type SkipListener = (message: string, kind: string, place: LogLine) => vo
 export const toConverter = (fromLog: FromLog, options?: Partial<LogConverter>): LogConverter => ({
   convert: fromLog,
   keepsEarlier: fromLog.length !== 1,
+  undefinedValues: new UndefinedValues(),
   ...options,
+  maySkip: options?.maySkip ?? (READS_HISTORY in fromLog ? ["*"] : undefined),
 });
 
 /** Converts a record, and copies the events at once with `snapshot`, which may read a repeated key too. */

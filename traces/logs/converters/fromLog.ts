@@ -158,6 +158,12 @@ export const isFailedLookup = (event: ReturnedEvent): boolean =>
 export const isMapped = (event: ReturnedEvent): boolean =>
   isPartOfStep(event) || event.lost === true || (!("action" in event) && event.constants !== undefined);
 
+/** Returns whether an event only shows that time has passed. It belongs to no run. */
+export const hasOnlyTime = (event: ReturnedEvent | undefined): boolean =>
+  event?.at !== undefined &&
+  event.action === undefined &&
+  Object.keys(event).length === ("node" in event ? 2 : 1);
+
 /** Returns whether an event is a step, or one of several records of a step. */
 export const isPartOfStep = (event: ReturnedEvent): boolean => {
   if (isStep(event)) return true;

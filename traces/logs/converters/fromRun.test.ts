@@ -47,7 +47,7 @@ const read = (files: readonly string[], overrides: Partial<{ fromLog: FromLog; f
     spec: "Shop",
     fromRun,
     ...overrides,
-    fromLog: toConverter(overrides.fromLog ?? fromLog),
+    fromLog: toConverter(overrides.fromLog ?? fromLog, { maySkip: ["*"] }),
   });
 
 describe("readRunLogs", () => {
@@ -138,8 +138,9 @@ test.each([
 ])("a truncated JSON record %s", async (_, prefix, gapLine) => {
   const runs = await readRunLogs([writeLog("a.log", '{"action":"Take"}', `{"${prefix}action":"Ta`)], {
     spec: "Workshop",
-    fromLog: toConverter((record) =>
-      typeof record !== "string" || record.includes("kept") ? {} : undefined,
+    fromLog: toConverter(
+      (record) => (typeof record !== "string" || record.includes("kept") ? {} : undefined),
+      { maySkip: ["*"] },
     ),
     fromRun: (records) => records.slice(0, 1).map((record) => ({ ...record, action: "Take" })),
   });

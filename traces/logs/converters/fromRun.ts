@@ -18,10 +18,11 @@ import type { LogConverter } from "./converter.ts";
 import { buildTraces, collectConstants } from "../grouping/logRuns.ts";
 import { RunNameCheck } from "../grouping/runNames.ts";
 import type { RunRecords } from "../grouping/runRecords.ts";
+import { logEndsOf } from "./runLogEnds.ts";
 import { parseRunResult, type RunResult } from "./runResult.ts";
 import { snapshotEvents } from "./snapshot.ts";
 import { UNDECLARED_LATE } from "../readerWarnings.ts";
-import { localTimeOf, type PrintedTime } from "../times/printedTime.ts";
+import type { PrintedTime } from "../times/printedTime.ts";
 import { toId } from "../eventIds.ts";
 
 /** The config file's functions for logs that can be interpreted only together. */
@@ -75,8 +76,11 @@ export const readRunLogs = async (
       repair: "Compare the patterns in fromLog and fromRun with the lines of the logs.",
     });
   const { ledger } = extractor;
-  for (const event of events.map(normalizeEvent)) ledger.checkAction(event, ledger.placeOf(event, [event]));
+  for (const event of events.map(normalizeEvent))
+    ledger.checkUndefined(event, ledger.placeOf(event, [event]));
   ledger.end();
+  const undefinedValues = ledger.counter.takeProblems();
+  if (undefinedValues.length > 0) return failure(...undefinedValues);
   const traces = buildNodeTraces(run, { spec, fromLog, firstFile: file, extractor });
   return traces.ok
     ? success({
@@ -107,35 +111,74 @@ interface RunContext extends Omit<RunConverters, "fromRun"> {
 const toEntries = (
   events: RunResult["events"],
   { facts, sharedLines, ledger }: RecordExtractor,
+  { hasNodeClocks, hasSkew }: LogConverter,
 ): Result<readonly LogEntry[]> => {
   const entries: LogEntry[] = [];
-  const hasSeveralProcesses = events.some(({ node }) => node !== events[0]?.node);
+  const isSkewUnknown = hasNodeClocks === true && hasSkew !== true;
+  const comparesNodes = !isSkewUnknown && events.some(({ node }) => node !== events[0]?.node);
   const timesByLine = new Map(
     [...sharedLines].map(([key, times]) => [
       key,
       {
         goesBack: times.some(({ ms }, index) => ms < (times[index - 1]?.ms ?? ms)),
-        byTime: new Map<unknown, PrintedTime>(times.map((time) => [localTimeOf(time), time])),
+        byTime: new Map<unknown, PrintedTime>(times.map((time) => [time.ms, time])),
       },
     ]),
   );
   for (const [index, { file, line: logLine, also, ...event }] of events.map(normalizeEvent).entries()) {
     // In JavaScript, an event that is in no log, such as a final assertion, may lack a location.
     const line = (logLine as number | undefined) ?? index + 1;
-    const { text, log, printed: ofLine } = facts.get(`${file}:${logLine}`) ?? {};
+    const { text, log, isRepeat, printed: ofLine } = facts.get(`${file}:${logLine}`) ?? {};
     const shared = timesByLine.get(`${file}:${logLine}`);
     const printed = shared ? shared.byTime.get(event.at) : ofLine;
     const cuts = [logLine, ...(also ?? [])].flatMap((cited) => facts.get(`${file}:${cited}`)?.isCut ?? []);
     const isCut = cuts.includes(true) || cuts[0];
     const checked = checkEvent(event, { callback: "fromRun", file, line, text });
     if (!checked.ok) return checked;
-    const needsTime = shared !== undefined && (shared.goesBack || hasSeveralProcesses);
+    const needsTime = shared !== undefined && (shared.goesBack || comparesNodes);
     if (needsTime && event.at === undefined && isOrderedByLine(event))
       ledger.warn(SHARED_LINE, { file, line });
     const gapFields: Partial<LogEntry> = event.lost === true ? REPORTED_LOSS : {};
-    entries.push({ location: { file, line, also }, event: checked.value, log, printed, isCut, ...gapFields });
+    entries.push({
+      location: { file, line, also },
+      event: checked.value,
+      log,
+      printed,
+      isCut,
+      isRepeat,
+      ...gapFields,
+    });
   }
   return success(entries);
+};
+
+/**
+ * The steps without a node are in the order in which `fromRun` returns them. If that is one log after the other, the
+ * function has probably not ordered them at all. Problems: CFG134.
+ */
+const findConcatenation = (entries: readonly LogEntry[]): readonly Problem[] => {
+  const steps = entries.filter(
+    ({ event, location }) => event?.action && event.action !== "Init" && location.file,
+  );
+  const logOf = ({ log, location }: LogEntry): string | undefined => log ?? location.file;
+  const firsts = steps.filter(
+    (step, index) => index === 0 || logOf(step) !== logOf(steps[index - 1] ?? step),
+  );
+  const isOrdered = ({ event }: LogEntry): boolean =>
+    (event?.at ?? event?.began ?? event?.order) !== undefined;
+  const isConcatenated = firsts.length > 1 && new Set(firsts.map(logOf)).size === firsts.length;
+  if (!isConcatenated || steps.some(isOrdered)) return [];
+  const { file, line } = firsts[1]?.location ?? {};
+  return [
+    {
+      code: "CFG134",
+      file,
+      line,
+      message:
+        "fromRun returns the steps of one log after those of another, and gives them no node and no time",
+      repair: "Give each event its node. If fromRun has sorted the events, return the sort key as order.",
+    },
+  ];
 };
 
 /** Builds one trace per node. The run's constants are collected from all its events. */
@@ -145,7 +188,7 @@ const buildNodeTraces = (
 ): Result<readonly Trace[]> => {
   const { ledger } = extractor;
   const warn = ledger.warn.bind(ledger);
-  const converted = toEntries(events, extractor);
+  const converted = toEntries(events, extractor, fromLog);
   if (!converted.ok) return converted;
   const entries = converted.value;
   const problems: Problem[] = [];
@@ -157,15 +200,13 @@ const buildNodeTraces = (
   );
   const nodes = groupBy(entries, ({ event }) => (toId(event?.node) as string | undefined)?.toString());
   for (const nodeEntries of nodes.values()) {
-    const names = new RunNameCheck(fromLog.maySkip !== undefined, {
-      onError: (problem) => problems.push(problem),
-      onWarning: warn,
-    });
+    const names = new RunNameCheck((problem) => problems.push(problem));
     for (const { event = {}, location } of nodeEntries) names.add([event], { file: firstFile, ...location });
   }
+  problems.push(...findConcatenation(nodes.get(undefined) ?? []));
   if (problems.length > 0) return failure(...countRepeats(problems));
   const lateEntry = entries.find(({ event }) => event?.late !== undefined);
-  if (lateEntry && fromLog.lateEvents === undefined)
+  if (lateEntry && fromLog.lateEvents !== true)
     warn(UNDECLARED_LATE, { file: firstFile, ...lateEntry.location });
   const mayBeLate = (): boolean | undefined => lateEntry !== undefined || fromLog.lateEvents;
   // An event that cites a cut line stands for it, unless the line may belong to another run.
@@ -173,6 +214,8 @@ const buildNodeTraces = (
     (cut) => hasRuns || entries.every(({ location, isCut }) => isCut !== true || location.file !== cut.file),
   );
   const ids = new Set(events.flatMap(({ id }) => (id === undefined ? [] : String(id))));
+  const logEnds = logEndsOf(extractor.times, entries, mayBeLate);
+  const ofLogs = { ...(cutLines.length > 0 && { cutLines }), ...(logEnds.length > 0 && { logEnds }) };
   const traces: Trace[] = [];
   for (const [node, nodeEntries] of nodes) {
     const falls = new FallCounter();
@@ -189,7 +232,7 @@ const buildNodeTraces = (
       constants,
     });
     if (!nodeTraces.ok) return nodeTraces;
-    for (const trace of nodeTraces.value) traces.push(cutLines.length > 0 ? { ...trace, cutLines } : trace);
+    for (const trace of nodeTraces.value) traces.push({ ...trace, ...ofLogs });
   }
   return success(traces);
 };

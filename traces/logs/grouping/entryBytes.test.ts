@@ -39,7 +39,7 @@ test.for<readonly [string, unknown]>([
 test.for<Partial<LogEntry>>([
   { printed: { ms: 1.5, resolution: 1, kind: "local" } },
   { printed: { ms: 1, resolution: 1, kind: "noYear", isWrapped: true } },
-  { printed: { ms: 1, resolution: 1, kind: "local", setback: 1 } },
+  { isRepeat: true },
   { printed: { ms: 1, resolution: 1, kind: "local", isWrapped: true, toArrival: 0 } },
   { printed: { ms: 1, resolution: 1, kind: "noDate", date: { kind: "local", shifts: [1, NaN, 2] } } },
   { isCut: true },

@@ -1,4 +1,5 @@
 import { exactTimesOf, withExactTimes, type ExactTimes } from "../../ordering/exactTimes.ts";
+import { isInRepeatedHour, timeWidthOf, withTimeWidth } from "../../ordering/times.ts";
 import type { LogEntry } from "../logEntry.ts";
 import type { LogEvent } from "../logEvent.ts";
 import type { PrintedTime } from "../times/printedTime.ts";
@@ -125,21 +126,27 @@ const encoder = new Encoder();
 export const encodeEntry = (entry: LogEntry): Uint8Array | undefined => {
   const { location, event, gapReason, relevantIf, isCut, printed } = entry;
   const times = event && exactTimesOf(event);
-  if (event !== undefined && Object.getOwnPropertySymbols(event).length > (times ? 1 : 0)) return undefined;
+  const width = event && timeWidthOf(event);
+  const symbols = (times ? 1 : 0) + (width ? 1 : 0);
+  // A later line may narrow the range of a time in a repeated hour.
+  if (event && (Object.getOwnPropertySymbols(event).length > symbols || isInRepeatedHour(event)))
+    return undefined;
   // The usual entry is its line number, its event and its printed time.
   const isUsual =
     event !== undefined &&
     (gapReason ??
       relevantIf ??
       isCut ??
-      printed?.setback ??
+      entry.isRepeat ??
       printed?.date ??
       location.file ??
       location.also) === undefined;
   const isEncoded =
     (isUsual
       ? encoder.write(location.line) && encoder.write(event) && writePrinted(entry)
-      : encoder.write(entry)) && encoder.write(times);
+      : encoder.write(entry)) &&
+    encoder.write(times) &&
+    encoder.write(width?.ms);
   const bytes = encoder.take();
   return isEncoded ? bytes : undefined;
 };
@@ -162,7 +169,10 @@ export const decodeEntry = (bytes: Uint8Array): LogEntry => {
       ? { location: { line: first }, event: decoder.read() as LogEvent, ...readPrinted(decoder) }
       : first;
   const times = decoder.read() as ExactTimes | undefined;
-  return times === undefined ? entry : { ...entry, event: withExactTimes(entry.event ?? {}, times) };
+  const ms = decoder.read() as number | undefined;
+  if ((times ?? ms) === undefined) return entry;
+  const width = ms === undefined ? undefined : { resolution: ms, ms };
+  return { ...entry, event: withTimeWidth(withExactTimes(entry.event ?? {}, times), width) };
 };
 
 const readPrinted = (decoder: Decoder): Pick<LogEntry, "printed" | "fallsAbove"> => {

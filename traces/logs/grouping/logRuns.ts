@@ -16,7 +16,7 @@ import { allOf, failure, success, type Problem, type Result } from "../../proble
 import { isOrderedByLine, printedRangeOf } from "../../ordering/printedTimes.ts";
 import type { TimeRange } from "../../ordering/times.ts";
 import { withLateLoss } from "../../ordering/unreadEvents.ts";
-import type { LocatedEvent, LocatedGap, Trace } from "../../format/trace.ts";
+import type { LocatedEvent, Trace } from "../../format/trace.ts";
 import { countRepeats } from "../../format/repeatedProblems.ts";
 import { traceProblem } from "../../format/codes.ts";
 import { decodeConvertedLines, type JsonLine } from "../../format/decode.ts";
@@ -95,7 +95,7 @@ export const buildTrace = (
     }),
   });
   const { afterLeadingGap, ...trace } = decoded.value;
-  if (trace.gap !== undefined && mayBeLate !== undefined) trace.gap = withLateness(trace.gap, mayBeLate());
+  if (trace.gap !== undefined && mayBeLate?.() === true) trace.gap = withLateLoss(trace.gap);
   // Sorting puts a lost record first regardless of when it happened, so a leading gap does not imply a
   // mid-run start.
   const isSorted = entries.some(({ event }) => event?.order !== undefined || event?.clock !== undefined);
@@ -115,21 +115,17 @@ const factsOf = ({
   printed,
   fallsAbove,
   isCut,
+  isRepeat,
   neededPosition,
 }: Partial<LogEntry> = {}): Partial<LocatedEvent> => ({
   ...(log !== undefined && { log }),
   ...(printed && { printed }),
   ...(fallsAbove !== undefined && { fallsAbove }),
   ...(isCut && { isCut }),
+  ...(isRepeat && { isRepeat }),
   ...(neededPosition !== undefined && { neededPosition }),
   ...(event?.order !== undefined && { isSorted: true }),
 });
-
-/** Notes whether the records lost at a gap may have been late, or that the config file does not say. */
-export const withLateness = (gap: LocatedGap, mayBeLate: boolean | undefined): LocatedGap => {
-  if (mayBeLate === undefined) return { ...gap, isAssumedInOrder: true };
-  return mayBeLate ? withLateLoss(gap) : gap;
-};
 
 export const describeLossBefore = (loss: EntryLocation, log: string): string =>
   `the record lost at ${loss.file ?? log}:${loss.line} may have been the first of this run`;

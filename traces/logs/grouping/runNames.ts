@@ -2,12 +2,6 @@ import type { Problem } from "../../problem.ts";
 import { isMapped, isPartOfStep } from "../converters/fromLog.ts";
 import { detached } from "../logEntry.ts";
 import type { LogLine, ReturnedEvent } from "../logEvent.ts";
-import { UNNAMED_STEP } from "../readerWarnings.ts";
-
-interface NameListener {
-  readonly onError: (problem: Problem) => void;
-  readonly onWarning: (warning: Problem, place: LogLine) => void;
-}
 
 /**
  * Finds events whose run is unknown. A log names each run either once, at its start, or in every record. An event
@@ -15,8 +9,7 @@ interface NameListener {
  * known to be *keyed*, which is the second case, once a step repeats the name of a step or returns to an earlier run.
  */
 export class RunNameCheck {
-  readonly #isStrict: boolean;
-  readonly #listener: NameListener;
+  readonly #onError: (problem: Problem) => void;
   /** Until the log is keyed, what has named each run. An ordinary step is also how a keyed log begins. */
   readonly #namers = new Map<string, Namer>();
   #current: string | undefined;
@@ -25,10 +18,9 @@ export class RunNameCheck {
   #unnamed: LogLine | undefined;
   #hasUnnamedStep = false;
 
-  /** `isStrict` is set if the config file has `maySkip`, so that no record may go unnoticed. Problems: CFG073, CFG100. */
-  constructor(isStrict: boolean, listener: NameListener) {
-    this.#isStrict = isStrict;
-    this.#listener = listener;
+  /** Problems: CFG073, CFG100. */
+  constructor(onError: (problem: Problem) => void) {
+    this.#onError = onError;
   }
 
   /** Checks the events of one record, of which the first may name the run for the others. Returns whether all have a run. */
@@ -60,21 +52,24 @@ export class RunNameCheck {
     const isStep = isPartOfStep(event);
     if (!isStep && (event.constants === undefined || !isMapped(event))) return true;
     // If the key is missing in every record, or in all but the first of each run, the log does not look keyed.
-    const lacksKey = this.#isStrict && isStep && "run" in event;
+    const lacksKey = isStep && "run" in event;
     const isNamedByStep = this.#current !== undefined && this.#namers.get(this.#current) === "step";
     const isNeverNamed = lacksKey && this.#current === undefined;
     if (this.#isKeyed || isNeverNamed || (lacksKey && isNamedByStep)) {
       this.#report(place, isNeverNamed ? NEVER_NAMED : isStep ? IN_KEYED_LOG : CONSTANTS);
       return false;
     }
-    if (isStep && isNamedByStep) this.#listener.onWarning(UNNAMED_STEP, place);
+    if (isStep && isNamedByStep) {
+      this.#onError({ code: "CFG100", file: place.file, line: place.line, ...AFTER_NAMED_STEP });
+      return false;
+    }
     if (this.#unnamed === undefined || (isStep && !this.#hasUnnamedStep)) this.#unnamed = place;
     this.#hasUnnamedStep ||= isStep;
     return true;
   }
 
   #report({ file, line }: LogLine, text: Text): void {
-    this.#listener.onError({ code: "CFG073", file, line, ...text });
+    this.#onError({ code: "CFG073", file, line, ...text });
   }
 }
 
@@ -101,4 +96,10 @@ const NEVER_NAMED: Text = {
 const CONSTANTS: Text = {
   message: "these constants name no run, so they would not apply to the runs of this log",
   repair: "Return them with the first event of each run, or compute them with constants in the config file.",
+};
+
+const AFTER_NAMED_STEP: Text = {
+  message: "this step names no run, although the step above does",
+  repair:
+    "Give every step the field run. If the runs follow each other, start each with [{ run: key }, event].",
 };

@@ -14,7 +14,7 @@ import type { LineMap } from "../lineMap.ts";
 import { detached, type EntryLocation, type LogBatch, type LogEntry } from "../logEntry.ts";
 import type { LogEvent } from "../logEvent.ts";
 import type { ReaderContext } from "../logReader.ts";
-import { describeLossBefore, isNumericId, withLateness } from "./logRuns.ts";
+import { describeLossBefore, isNumericId } from "./logRuns.ts";
 import { RunAssigner, type AssignedRun, type AssignerOptions, type LogFacts } from "./runAssigner.ts";
 import { compareKeys } from "./sortEntries.ts";
 import type { SplitReason } from "./splitReason.ts";
@@ -196,13 +196,9 @@ export class RunSplitter {
     if (!acceptId(event, run)) return "needs";
     if (event.constants !== undefined && !this.#acceptConstants(event.constants, run)) return "lateConstants";
     if (gapReason === undefined) return isTraceLine ? this.#acceptStep(entry, run) : undefined;
-    const { mayBeLate = () => false } = this.#options;
-    if (mayBeLate() === true) return "late";
+    if (this.#options.mayBeLate?.() === true) return "late";
     if (run.gap !== undefined) return undefined;
-    const gap = withLateness(
-      { line: location.line, reason: gapReason.slice(0, MAX_REASON_LENGTH), skipped: 0 },
-      mayBeLate(),
-    );
+    const gap = { line: location.line, reason: gapReason.slice(0, MAX_REASON_LENGTH), skipped: 0 };
     run.gap = run.name === undefined ? gap : { file: this.#options.file, ...gap };
     if (!this.#isInLineOrder(run)) return "skew";
     this.#listener.gap(run);
@@ -210,7 +206,7 @@ export class RunSplitter {
   }
 
   #acceptStep(
-    { event: step = NO_EVENT, location: { line }, printed, fallsAbove, isCut }: LogEntry,
+    { event: step = NO_EVENT, location: { line }, printed, fallsAbove, isCut, isRepeat }: LogEntry,
     run: RunState,
   ): SplitReason | undefined {
     const { file, times = NO_TIME_USE } = this.#options;
@@ -218,9 +214,9 @@ export class RunSplitter {
     const event = toTraceEvent(step, run.steps + 1);
     if (event === undefined) return "invalid";
     if (run.steps > 0 && isInitialEvent(event)) return "restart";
-    if ((printed ?? isCut ?? event.at) !== undefined)
+    if ((printed ?? isCut ?? isRepeat ?? event.at) !== undefined)
       (run.watch ??= new ReadingWatch(times)).add(
-        { line, event, printed, fallsAbove, isCut },
+        { line, event, printed, fallsAbove, isCut, isRepeat },
         step.order === undefined,
       );
     if (event.node !== undefined) run.firstNode ??= detached(event.node);

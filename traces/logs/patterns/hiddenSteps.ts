@@ -1,68 +1,84 @@
-// Finds the skipped lines that may be steps.
+// A record without an event may be a step that its row does not match. Finding that only refuses a record, or explains
+// a refusal: a record that is skipped has always been allowed by the config file.
+import { excerpt, jsonText } from "../../format/jsonValue.ts";
+import type { Problem } from "../../problem.ts";
+import { ANYWHERE, hasInOrder } from "./matchPattern.ts";
+import type { PartialMatch, PatternRow } from "./patternTypes.ts";
+import { LineError } from "./printedValues.ts";
+import { findOuterWords } from "./wholeMessage.ts";
 
-import { jsonText } from "../../format/jsonValue.ts";
-import { withoutHeader } from "./lineHeader.ts";
-import { hasInOrder, type TextMatch } from "./matchPattern.ts";
-import { mayBeOutcome } from "./outcomeWords.ts";
-import type { PatternRow } from "./patternTypes.ts";
-import { similarRowWarning } from "./skipProblems.ts";
-import { findUnmatchedText } from "./unmatchedText.ts";
-import type { RecordDoubt } from "../converters/convertResult.ts";
-
-export const hasLetters = ({ words }: PatternRow): boolean => words.some((word) => /\p{L}/u.test(word));
-
-/** Returns whether a text has the words of a row in any order and case, or the column marks of a row without words. */
-export const resembles = (text: string, row: PatternRow): boolean => {
-  if (!hasLetters(row)) return row.words.some((word) => /[,;|]/.test(word)) && hasInOrder(text, row.words);
-  const lowercase = text.toLowerCase();
-  return row.words.every((word) => lowercase.includes(word.toLowerCase()));
+/** Returns the first of the rows that matches somewhere in the texts of a record. */
+export const findPartialMatch = (
+  rows: readonly PatternRow[],
+  texts: readonly string[],
+): PartialMatch | undefined => {
+  for (const row of rows)
+    for (const [index, text] of texts.entries()) {
+      const match = matchAnywhere(row, text);
+      if (match === undefined) continue;
+      const before = row.beginsWithStar ? "" : row.extent.wordsBefore(text.slice(0, match.start));
+      const after = row.endsWithStar ? "" : row.extent.wordsAfter(text.slice(match.end));
+      const outer = before + after === "" ? findOuterWords(row, texts.slice(index + 1)) : undefined;
+      return { row, match, before, after, ...outer, isOutside: outer !== undefined };
+    }
+  return undefined;
 };
 
-const isInHeader = ({ text, end }: TextMatch): boolean => end <= text.length - withoutHeader(text).length;
+const matchAnywhere = (row: PatternRow, text: string) => {
+  try {
+    return row.match(text, ANYWHERE);
+  } catch (error) {
+    if (error instanceof LineError) return undefined;
+    throw error;
+  }
+};
 
-/** `[heartbeat]` after the level is no part of the header, because `[rejected]` has the same form. */
-const isInThreadName = ({ text, start, end }: TextMatch): boolean =>
-  /\[[\w.-]{0,80}$/.test(text.slice(0, start)) &&
-  /^[\w.-]*\]/.test(text.slice(end)) &&
-  !mayBeOutcome(text.slice(start, end));
+const hasLetters = ({ words }: PatternRow): boolean => words.some((word) => /\p{L}/u.test(word));
 
-/** Returns CFG122 if a step's row matches the message, and a `null` row above it only the thread or the like. */
-export const findHiddenStep = (
-  skip: TextMatch,
-  row: PatternRow,
-  step: TextMatch,
-  record: unknown,
-): RecordDoubt | undefined => {
-  // One of the texts may be the message within the other.
-  const offset = Math.max(0, skip.text.indexOf(step.text)) - Math.max(0, step.text.indexOf(skip.text));
-  const [start, end] = [offset + step.start, offset + (row.endsWithStar ? step.text.length : step.end)];
-  if (skip.start < end && start < skip.end) return undefined;
-  if (!isInHeader(skip) && !isInThreadName(skip) && findUnmatchedText(row, step, record)) return undefined;
+/** Returns the first row whose words a text has in any order and case, or whose column marks it has. */
+export const findSimilarRow = (
+  rows: readonly PatternRow[],
+  texts: readonly string[],
+): PatternRow | undefined => {
+  const lowercase = texts.map((text) => text.toLowerCase());
+  return rows.find((row) =>
+    hasLetters(row)
+      ? lowercase.some((text) => row.words.every((word) => text.includes(word.toLowerCase())))
+      : row.words.some((word) => /[,;|]/.test(word)) && texts.some((text) => hasInOrder(text, row.words)),
+  );
+};
+
+export const unmatchedWordsProblem = ({ row, before, after }: PartialMatch): Problem => {
+  const words = [before, after].flatMap((part) => (part.trim() === "" ? [] : excerpt(part.trim())));
   return {
-    code: "CFG122",
-    describe: () => ({
-      message: `this line is skipped for text outside its message, which matches the pattern ${jsonText(row.pattern)}`,
-      repair:
-        "Move that row above the row with null if the line is a step, and otherwise add words of the message to the row with null.",
-    }),
+    code: "CFG123",
+    message: `the pattern ${jsonText(row.pattern)} does not match the whole message`,
+    repair: `Add a row that also has ${words.join(" and ")}, with null if such lines are not steps. If that text belongs to the logger, declare it in header.`,
   };
 };
 
 /**
- * Returns CFG122 if a skipped line has all the words of a step's row, and its `null` row, such as `"INFO"` or a part of
- * that row, has nothing that tells the two apart.
+ * Returns CFG122 if a pattern with `*` or `{_}` skips a record that is like a step. The pattern must spell out the words of the
+ * step, or precede its row and have another word of the message. `above` are the checked rows before it.
  */
 export const findSwallowedStep = (
-  skipRow: PatternRow,
-  skip: TextMatch,
-  steps: readonly PatternRow[],
-): RecordDoubt | undefined => {
-  const row = steps.find(
-    (step) =>
-      hasLetters(step) &&
-      hasInOrder(skip.text, step.words) &&
-      !hasInOrder(skipRow.pattern, step.words) &&
-      (hasInOrder(step.pattern, skipRow.words) || isInHeader(skip)),
+  skippedBy: string,
+  texts: readonly string[],
+  { above, steps }: Readonly<Record<"above" | "steps", readonly PatternRow[]>>,
+): Problem | undefined => {
+  const isUnnamed = (step: PatternRow): boolean => !hasLetters(step) || !hasInOrder(skippedBy, step.words);
+  const similar = findSimilarRow(steps, texts) === undefined ? [] : steps.filter(isUnnamed);
+  const words =
+    similar.length === 0 ? [] : (skippedBy.replaceAll(/\{[^{}]*\}/g, " ").match(/[^\s*]+/g) ?? []);
+  const isVague = ({ pattern, extent }: PatternRow): boolean =>
+    hasInOrder(pattern, words) || !texts.some((text) => hasInOrder(extent.wordsBefore(text), words));
+  const row =
+    findPartialMatch(above.filter(isUnnamed), texts)?.row ?? findSimilarRow(similar.filter(isVague), texts);
+  return (
+    row && {
+      code: "CFG122",
+      message: `${jsonText(skippedBy)} skips this line, although it has all the words of the pattern ${jsonText(row.pattern)}`,
+      repair: "Above that, add a row with the words of this line, and with null if such lines are not steps.",
+    }
   );
-  return row && { code: "CFG122", describe: () => similarRowWarning(row.pattern) };
 };

@@ -1,6 +1,6 @@
 // Recognizes what a logger puts around a message. Text that may as well be a part of the message does not count:
 // `raft:` and `[raft]` have the same form as `rejected:` and `[rejected]`. The layouts are frozen: change them only to
-// correct a wrong verdict, because a pattern can spell out any other header.
+// correct a wrong verdict, because the key `header` declares any other.
 
 import { mayBeOutcome } from "./outcomeWords.ts";
 import { TIMESTAMP } from "../times/timeScanner.ts";
@@ -77,7 +77,7 @@ const HEADER = new RegExp(
 const TIME_AND_LEVEL = /^\d{4}[/-]\d\d[/-]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?Z? +(?:(?:INFO|DEBUG) +)?$/;
 
 /** Bounds the work for one line. */
-const MAX_HEADER_LENGTH = 400;
+export const MAX_HEADER_LENGTH = 400;
 
 /** Removes the time, the level, the thread and the logger from the beginning of a line. */
 export const withoutHeader = (text: string): string => {

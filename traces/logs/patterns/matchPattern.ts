@@ -7,12 +7,12 @@ import {
   type Remark,
   type Step,
 } from "./matchValue.ts";
-import { HYPHEN, NO_NEGATION, NO_PREFIX, NO_SUFFIX } from "./outcomeWords.ts";
 import { isUnchecked, type Pattern, type Segment } from "./parsePattern.ts";
 import { LineError, matchesAt, ValueScanner } from "./printedValues.ts";
 
 // Each segment of a pattern takes the first place where it matches after the segment before it, and never tries a
-// later one. A star is therefore as short as possible, and the number of stars does not multiply the work.
+// later one. A star is therefore as short as possible, and the number of stars does not multiply the work. Only the
+// ends of a pattern move on, to reach the ends of the message, and only if no star gets longer before a checked value.
 
 export interface TextMatch {
   readonly text: string;
@@ -26,26 +26,24 @@ export interface TextMatch {
   readonly remarks: readonly Remark[];
 }
 
+/** Where a match may begin and end. */
+export interface Extent {
+  readonly maxStart: number;
+  readonly isStart: (text: string, start: number) => boolean;
+  readonly isEnd: (text: string, end: number) => boolean;
+}
+
+export const ANYWHERE: Extent = { maxStart: Infinity, isStart: () => true, isEnd: () => true };
+
 /** Throws a `LineError` if a value would be cut, or if its column is empty. */
-export type Matcher = (text: string) => TextMatch | undefined;
+export type Matcher = (text: string, extent: Extent) => TextMatch | undefined;
 
 /** The characters of words in scripts that put spaces between words. */
 const WORD = String.raw`[\w\u00c0-\u06ff]`;
 
-const LETTER = String.raw`[A-Za-z\u00c0-\u06ff]`;
-
-/** What a match must not follow, and what it must not precede, apart from the characters of a word. */
-type Boundaries = readonly [before: string, after: string];
-
-const AT_ANY_HYPHEN: Boundaries = ["", ""];
-const AT_NO_HYPHEN: Boundaries = [`(?<!${LETTER}${HYPHEN})`, `(?!${HYPHEN}${LETTER})`];
-/** `raft-node` may be a node, but `pre-vote` is no vote. */
-const AT_NO_AFFIX: Boundaries = [NO_PREFIX, NO_SUFFIX];
-
 interface Options {
   /** Whether a column may be empty. Each tab of the pattern then matches exactly one tab. */
   readonly allowsEmpty: boolean;
-  readonly boundaries: Boundaries;
 }
 
 const literalSource = (text: string, { allowsEmpty }: Options): string =>
@@ -56,7 +54,7 @@ const literalSource = (text: string, { allowsEmpty }: Options): string =>
 const endSource = (text: string, following: Following, options: Options): string => {
   const source = literalSource(text, options);
   if (following !== "end" || !new RegExp(`${WORD}$`).test(text)) return source;
-  return `${source}(?!${WORD})${options.boundaries[1]}`;
+  return `${source}(?!${WORD})`;
 };
 
 /** Returns the literal words of a pattern. */
@@ -66,20 +64,14 @@ export const wordsOf = ({ segments }: Pattern): readonly string[] =>
     .flatMap((text) => text.match(/\S+/g) ?? []);
 
 /** Compiles a pattern whose values are not read. */
-export const compileSkipPattern = (pattern: Pattern, splitsWords: boolean): Matcher =>
-  compile(pattern, { allowsEmpty: false, boundaries: splitsWords ? AT_ANY_HYPHEN : AT_NO_HYPHEN });
-
-/** Compiles a pattern that also matches next to an affix such as that of `pre-vote`. */
-export const compileAtAffixes = (pattern: Pattern): Matcher =>
-  compilePattern(pattern, ["", NO_NEGATION]).match;
+export const compileSkipPattern = (pattern: Pattern): Matcher => compile(pattern, { allowsEmpty: false });
 
 /** `matchEmptyColumns` is for lines that no row matches otherwise, because a later row may spell out the empty column. */
 export const compilePattern = (
   pattern: Pattern,
-  boundaries: Boundaries = AT_NO_AFFIX,
 ): { readonly match: Matcher; readonly matchEmptyColumns: Matcher | undefined } => {
-  const matchFull = compile(pattern, { allowsEmpty: false, boundaries });
-  const matchColumns = compile(pattern, { allowsEmpty: true, boundaries });
+  const matchFull = compile(pattern, { allowsEmpty: false });
+  const matchColumns = compile(pattern, { allowsEmpty: true });
   const columns = pattern.segments.flatMap(({ prefix, captures }) =>
     captures.filter(({ suffix }, index) => isColumn(captures[index - 1]?.suffix ?? prefix, suffix)),
   );
@@ -90,26 +82,26 @@ export const compilePattern = (
     pattern.placeholders.find((placeholder, index) => values[index] === "" && !isUnchecked(placeholder));
   // Several tabs enclose an empty column if the row allows one there, and the line has columns to spare. Otherwise they
   // may align a value, which is a doubt.
-  const readsAsColumns = ({ remarks, text, end }: TextMatch): boolean => {
+  const readsAsColumns = ({ remarks, text, end }: TextMatch, extent: Extent): boolean => {
     if (remarks.some(({ kind }) => kind === "shifted")) return true;
     if (!hasTabs || !remarks.some(({ kind }) => kind === "afterTabs")) return false;
-    const match = matchColumns(text);
+    const match = matchColumns(text, extent);
     if (match === undefined || findEmpty(match) !== undefined) return false;
     return text.trimEnd().includes("\t", end - 1) || match.end === end;
   };
   return {
-    match: (text) => {
-      const full = matchFull(text);
+    match: (text, extent) => {
+      const full = matchFull(text, extent);
       if (full === undefined || (full.remarks.length === 0 && !full.values.includes(""))) return full;
-      const match = readsAsColumns(full) ? matchColumns(text) : full;
+      const match = readsAsColumns(full, extent) ? matchColumns(text, extent) : full;
       if (match === undefined) throw new LineError("an empty column would move the later values");
       const empty = findEmpty(match);
       if (empty !== undefined) throw new LineError(`{${empty.targets.join(", ")}} is empty`);
       return match;
     },
     matchEmptyColumns: columns.some(({ placeholder }) => isUnchecked(placeholder))
-      ? (text) => {
-          const match = matchColumns(text);
+      ? (text, extent) => {
+          const match = matchColumns(text, extent);
           return match && findEmpty(match) === undefined ? match : undefined;
         }
       : undefined,
@@ -121,16 +113,28 @@ const compile = (pattern: Pattern, options: Options): Matcher => {
     compileSegment(segment, index === 0, index === length - 1 ? "end" : "star", options),
   );
   const words = wordsOf(pattern);
-  return (text) => {
+  const match = (text: string, extent: Extent, unclearTime?: "short"): TextMatch | undefined => {
     if (!hasInOrder(text, words)) return undefined;
     const scanner = new ValueScanner(text);
-    const attempt: Attempt = { scanner, values: [], starts: [], remarks: [], start: 0, times: undefined };
+    const attempt: Attempt = {
+      scanner,
+      values: [],
+      starts: [],
+      remarks: [],
+      start: 0,
+      times: undefined,
+      unclearTime,
+    };
     let end = 0;
-    for (const step of steps) if ((end = step(attempt, end)) < 0) return undefined;
+    // A row that matches with either end of an unclear time takes the line, which is then refused with both layouts.
+    for (const step of steps)
+      if ((end = step(attempt, end, extent)) < 0)
+        return attempt.unclearTime === "whole" ? match(text, extent, "short") : undefined;
     const { start, values, starts, remarks } = attempt;
     for (const remark of remarks) if (remark.kind === "error") throw new LineError(remark.text);
     return { text, start, end, values, starts, remarks };
   };
+  return (text, extent) => match(text, extent);
 };
 
 /** Rules out most lines quickly. */
@@ -152,18 +156,28 @@ const prefixSource = (prefix: string, isFirst: boolean, following: Following, op
   if (/^\s+\S/.test(prefix)) return String.raw`(?<!\S)${endSource(prefix.trimStart(), following, options)}`;
   if (!isFirst || !new RegExp(`^${WORD}`).test(prefix)) return endSource(prefix, following, options);
   // `term=` is not the end of the key `prev.term=`.
-  return `(?<!${WORD}${/^[\w.-]+=/.test(prefix) ? "[.-]?" : ""})${options.boundaries[0]}${endSource(prefix, following, options)}`;
+  return `(?<!${WORD}${/^[\w.-]+=/.test(prefix) ? "[.-]?" : ""})${endSource(prefix, following, options)}`;
 };
 
 /** Matches what Python's logging puts before a message by default, with no space after it. */
 const PYTHON_HEADER = /(?:DEBUG|INFO|WARNING|ERROR|CRITICAL):[\w.]+:/y;
 
+/** Bounds the work for a line in which the end of a pattern matches at many places. */
+const MAX_ENDS = 100;
+
+/** Returns whether a segment is the empty one before the first star of a pattern, or after its last. */
+export const isEmptySegment = (segment: Segment | undefined): boolean =>
+  segment?.prefix === "" && segment.captures.length === 0;
+
 const compileSegment = (
-  { prefix, captures }: Segment,
+  segment: Segment,
   isFirst: boolean,
   following: Following,
   options: Options,
-): Step => {
+): ((attempt: Attempt, from: number, extent: Extent) => number) => {
+  const { prefix, captures } = segment;
+  if (isEmptySegment(segment)) return (_, from) => from;
+  const maxEnds = isFirst || captures.every(({ placeholder }) => isUnchecked(placeholder)) ? MAX_ENDS : 1;
   const search = new RegExp(
     prefixSource(prefix, isFirst, captures.length > 0 ? "value" : following, options),
     "g",
@@ -178,38 +192,37 @@ const compileSegment = (
     });
   });
   const matchCaptures: Step = (attempt, start) => {
-    const { values, starts, remarks } = attempt;
-    const count = values.length;
-    const remarkCount = remarks.length;
     let position = start;
     for (const step of steps) if ((position = step(attempt, position)) < 0) break;
-    if (position < 0 && values.length > count) values.length = starts.length = count;
-    if (position < 0 && remarks.length > remarkCount) remarks.length = remarkCount;
     return position;
   };
-  if (prefix === "" && captures.length > 0)
-    return (attempt, from) => {
-      const { scanner } = attempt;
-      const { text } = scanner;
-      for (let start = from; start < text.length; start = scanner.nextWordStart(start)) {
-        const hasHeader =
-          text.charAt(start) >= "A" && text.charAt(start) <= "Z" && matchesAt(PYTHON_HEADER, text, start);
-        const valueStart = hasHeader ? PYTHON_HEADER.lastIndex : start;
-        if (isFirst) attempt.start = valueStart;
-        const end = matchCaptures(attempt, valueStart);
-        if (end >= 0) return end;
+  const startsWithValue = prefix === "";
+  return (attempt, from, { maxStart, isStart, isEnd }) => {
+    const { scanner, values, starts, remarks } = attempt;
+    const { text } = scanner;
+    const [count, remarkCount] = [values.length, remarks.length];
+    let endsLeft = maxEnds;
+    for (let position = from; endsLeft > 0;) {
+      search.lastIndex = position;
+      const start = startsWithValue ? afterPythonHeader(text, position) : search.exec(text)?.index;
+      if (start === undefined || (isFirst && start > maxStart)) break;
+      const end = matchCaptures(attempt, startsWithValue ? start : search.lastIndex);
+      if (end >= 0 && (!isFirst || isStart(text, start))) {
+        if (isFirst) attempt.start = start;
+        if (following !== "end" || isEnd(text, end)) return end;
+        endsLeft -= 1;
       }
-      return -1;
-    };
-  return (attempt, from) => {
-    const { text } = attempt.scanner;
-    search.lastIndex = from;
-    for (let found = search.exec(text); found !== null; found = search.exec(text)) {
-      if (isFirst) attempt.start = found.index;
-      const end = matchCaptures(attempt, search.lastIndex);
-      if (end >= 0) return end;
-      search.lastIndex = found.index + 1;
+      if (values.length > count) values.length = starts.length = count;
+      if (remarks.length > remarkCount) remarks.length = remarkCount;
+      position = startsWithValue ? scanner.nextWordStart(position) : start + 1;
     }
     return -1;
   };
+};
+
+/** Returns where a value can begin in the word at a position, or undefined at the end of the text. */
+const afterPythonHeader = (text: string, position: number): number | undefined => {
+  if (position >= text.length) return undefined;
+  const isCapital = text.charAt(position) >= "A" && text.charAt(position) <= "Z";
+  return isCapital && matchesAt(PYTHON_HEADER, text, position) ? PYTHON_HEADER.lastIndex : position;
 };

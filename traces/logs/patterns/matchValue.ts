@@ -3,6 +3,7 @@
 import { excerpt } from "../../format/jsonValue.ts";
 import { isUnchecked, TIME_TARGET, type Capture } from "./parsePattern.ts";
 import { matchesAt, ValueScanner, withoutPunctuation } from "./printedValues.ts";
+import { clearLengthOf } from "../times/secondMeanings.ts";
 import { TimeScanner } from "../times/timeScanner.ts";
 
 /** What is unusual about a value. */
@@ -21,6 +22,8 @@ export interface Attempt {
   readonly remarks: Remark[];
   start: number;
   times: TimeScanner | undefined;
+  /** How a time is matched whose end may be something else. */
+  unclearTime: "whole" | "short" | undefined;
 }
 
 /** Matches at or after a position, and returns the position after the match, or -1. */
@@ -102,8 +105,13 @@ const compileValue = (capture: Capture, context: CaptureContext): Step => {
   if (placeholder.targets.includes(TIME_TARGET))
     return (attempt, start) => {
       const { text } = attempt.scanner;
-      const end = (attempt.times ??= new TimeScanner(text)).endOfTime(start);
-      return accept(attempt, text.slice(start, end), start, end);
+      const end =
+        placeholder.timeLayout?.endOfTime(text, start) ??
+        (attempt.times ??= new TimeScanner(text)).endOfTime(start);
+      const time = text.slice(start, end);
+      const clear = placeholder.timeLayout ? end : start + clearLengthOf(time, text.charAt(end));
+      if (clear < end) attempt.unclearTime ??= "whole";
+      return accept(attempt, time, start, attempt.unclearTime === "short" ? clear : end);
     };
   if (placeholder.isEnclosed === true)
     return (attempt, start) => {

@@ -1,29 +1,10 @@
-// The English words that turn a step into another one, or deny it. The lists cannot be complete, so a word that they
-// lack must lead to a doubt, or stand where the manual says that text is trusted. The lists are frozen: change them
-// only to correct a wrong verdict.
+// The English words that may deny a step. The lists cannot be complete, so they only refuse a record or shape a proposal.
 
 const FAILURES =
   "reject(?:ed|ion)?|den(?:y|ied|ial)|refus(?:ed|al)|fail(?:ed|ure)?|abort(?:ed)?|cancell?(?:ed)?|ignored|dropped|skipped|timeout|error|exception|invalid|stale|lost";
 
 /** The words that change the meaning of the word after them, as in `pre-vote`. */
 const PREFIXES = `pre|post|non?|not|un|de|dis|mis|ex|anti|semi|half|pseudo|dry|duplicate|${FAILURES}`;
-
-/** The words that change the meaning of the word before them, as in `vote-request`. */
-const SUFFIXES = `request(?:ed)?|attempt(?:ed)?|pending|${FAILURES}`;
-
-const inAnyCase = (source: string): string =>
-  source.replaceAll(/[a-z]/g, (letter) => `[${letter}${letter.toUpperCase()}]`);
-
-export const HYPHEN: string = String.raw`[-\u2010\u2011]`;
-
-/** Matches unless the text before it is a prefix with its hyphen. */
-export const NO_PREFIX: string = `(?<!(?<![A-Za-z])(?:${inAnyCase(PREFIXES)})${HYPHEN})`;
-
-/** Matches unless the text after it is the end of `can't`. */
-export const NO_NEGATION: string = String.raw`(?!['\u2019]t(?![A-Za-z]))`;
-
-/** Matches unless the text after it is a hyphen with a suffix, or the end of `can't`. */
-export const NO_SUFFIX: string = `(?!${HYPHEN}(?:${inAnyCase(SUFFIXES)})(?![A-Za-z]))${NO_NEGATION}`;
 
 const FAILURE = new RegExp(`^(?:${FAILURES})$`, "i");
 const QUALIFIER = new RegExp(`^(?:${PREFIXES})$`, "i");

@@ -1,148 +1,149 @@
 import { jsonText } from "../../format/jsonValue.ts";
-import {
-  compileAtAffixes,
-  compilePattern,
-  compileSkipPattern,
-  hasInOrder,
-  wordsOf,
-  type Matcher,
-  type TextMatch,
-} from "./matchPattern.ts";
-import { isAsserted, parsePattern, type Segment } from "./parsePattern.ts";
-import type { PatternRow, PatternTable, RowMatch } from "./patternTypes.ts";
+import type { RecordDoubt } from "../converters/convertResult.ts";
+import { parseHeaders, splitHeader } from "./declaredHeader.ts";
+import { findPartialMatch, findSwallowedStep, unmatchedWordsProblem } from "./hiddenSteps.ts";
+import { compilePattern, compileSkipPattern, isEmptySegment, wordsOf } from "./matchPattern.ts";
+import { isAsserted, parsePattern } from "./parsePattern.ts";
+import type { Header, Message, PatternRow, PatternTable, RowMatch } from "./patternTypes.ts";
 import { LineError } from "./printedValues.ts";
 import { textsOf } from "./recordText.ts";
-import { findUnclearColumn } from "./valueDoubts.ts";
-import { findUnmatchedText } from "./unmatchedText.ts";
-import { findHiddenStep, findSwallowedStep, hasLetters, resembles } from "./hiddenSteps.ts";
-import { similarRowWarning } from "./skipProblems.ts";
-import type { RecordDoubt } from "../converters/convertResult.ts";
 import { createRepeatedPairCheck } from "./repeatedPairs.ts";
+import { findUnreadOutcomes, unreadOutcomeError } from "./unreadFields.ts";
+import { findUnclearColumn } from "./valueDoubts.ts";
+import { createMessageExtent, findOuterWords } from "./wholeMessage.ts";
 
 /** The action of a row that the user has yet to complete. */
 export const OPEN_ACTION = "?";
 
-const MAX_ROWS = 1000;
+export const MAX_TABLE_ROWS = 1000;
 
 const NO_DOUBTS: readonly RecordDoubt[] = [];
 
-/**
- * Returns the table, or what is wrong with it. `needsRow` says whether a record without a row would be refused. Such a
- * record is matched again at every hyphen, so `vote` takes `pre-vote` with the doubt about its unmatched words.
- */
+export type Rows = Readonly<Record<string, string | null>>;
+
+/** Returns the table, or what is wrong with it. */
 export const parsePatternTable = (
-  patterns: Readonly<Record<string, string | null>>,
-  needsRow: (record: unknown) => boolean = () => false,
+  patterns: Rows,
+  header?: string | readonly string[],
 ): PatternTable | string => {
   const entries = Object.entries(patterns);
-  if (entries.length === 0 || entries.length > MAX_ROWS) return `patterns must have 1 to ${MAX_ROWS} rows`;
-  const stepPatterns = entries.flatMap(([pattern, action]) => (action === null ? [] : pattern)).join("\n");
+  if (entries.length === 0 || entries.length > MAX_TABLE_ROWS)
+    return `patterns must have 1 to ${MAX_TABLE_ROWS} rows`;
+  const headers = parseHeaders(header);
+  if (typeof headers === "string") return headers;
   const rows: PatternRow[] = [];
   for (const [pattern, action] of entries) {
-    const parsed = parsePattern(pattern);
-    if (typeof parsed === "string")
-      return `the pattern ${jsonText(pattern.slice(0, 200))} is invalid: ${parsed}`;
-    const words = wordsOf(parsed);
-    const isChecked = action !== null || parsed.placeholders.some(({ targets }) => targets.some(isAsserted));
-    // `"health": null` skips `health-check`, but `"vote": null` does not hide a step's row for `pre-vote`.
-    const hidesStep = [`-${words[0] ?? ""}`, `${words.at(-1) ?? ""}-`].some((part) =>
-      stepPatterns.includes(part),
-    );
-    let atAffixes: Matcher | undefined;
-    rows.push({
-      pattern,
-      action,
-      placeholders: parsed.placeholders,
-      isChecked,
-      ...(isChecked ? compilePattern(parsed) : { match: compileSkipPattern(parsed, !hidesStep) }),
-      matchAtAffixes: (text) =>
-        (atAffixes ??= isChecked ? compileAtAffixes(parsed) : compileSkipPattern(parsed, true))(text),
-      words,
-      beginsWithStar: isEmpty(parsed.segments[0]),
-      endsWithStar: isEmpty(parsed.segments.at(-1)),
-    });
+    const row = parseRow(pattern, action, headers);
+    if (typeof row === "string") return `the pattern ${jsonText(pattern.slice(0, 200))} is invalid: ${row}`;
+    rows.push(row);
   }
   const hasColumns = rows.some(({ matchEmptyColumns }) => matchEmptyColumns !== undefined);
+  const messageOf = (record: unknown): Message => {
+    try {
+      return splitHeader(record, headers);
+    } catch (error) {
+      // A header whose values are unknown does not match, so the line cannot be a step that needs them.
+      if (error instanceof LineError) return { texts: textsOf(record) };
+      throw error;
+    }
+  };
   // A record is looked up to convert it, and then again to count it.
   let lastRecord: unknown;
   let lastMatch: RowMatch | undefined;
   const find = (record: unknown): RowMatch | undefined => {
     if (record === lastRecord) return lastMatch;
-    const texts = textsOf(record);
-    // Only `*` matches a record without a message.
-    lastMatch = findRow(rows, texts.length === 0 ? [""] : texts, "match");
+    const message = messageOf(record);
+    lastMatch = findRow(rows, message, "match");
     if (hasColumns && (lastMatch === undefined || rows[lastMatch.index]?.pattern === "*"))
-      lastMatch = findRow(rows.slice(0, lastMatch?.index), texts, "matchEmptyColumns") ?? lastMatch;
-    if (lastMatch === undefined && needsRow(record)) lastMatch = findRow(rows, texts, "matchAtAffixes");
+      lastMatch = findRow(rows.slice(0, lastMatch?.index), message, "matchEmptyColumns") ?? lastMatch;
     lastRecord = record;
     return lastMatch;
   };
-  return { rows, find, ...createDoubtFinders(rows, find) };
+  const table = { rows, headers, messageOf, find };
+  return { ...table, findHiddenStep: createHiddenStepFinder(table), findDoubts: createDoubtFinder(table) };
 };
 
-const createDoubtFinders = (
-  rows: readonly PatternRow[],
-  find: PatternTable["find"],
-): Pick<PatternTable, "findSimilar" | "findDoubts"> => {
-  const steps = rows.filter(({ isChecked }) => isChecked);
-  const stepsBelow = rows.map((_, index) => rows.slice(index + 1).filter(({ isChecked }) => isChecked));
+const parseRow = (
+  pattern: string,
+  action: string | null,
+  headers: readonly Header[],
+): PatternRow | string => {
+  const parsed = parsePattern(pattern);
+  if (typeof parsed === "string") return parsed;
+  const { placeholders, segments } = parsed;
+  const isChecked = action !== null || placeholders.some(({ targets }) => targets.some(isAsserted));
+  const fields = new Set(
+    [parsed, ...headers].flatMap((part) => part.placeholders.flatMap(({ field }) => field ?? [])),
+  );
+  return {
+    pattern,
+    action,
+    placeholders,
+    isChecked,
+    fields,
+    ...(isChecked ? compilePattern(parsed) : { match: compileSkipPattern(parsed) }),
+    extent: createMessageExtent(
+      fields,
+      headers.some(({ match }) => match !== undefined),
+    ),
+    words: wordsOf(parsed),
+    beginsWithStar: isEmptySegment(segments[0]),
+    endsWithStar: isEmptySegment(segments.at(-1)),
+  };
+};
+
+type Finder = Pick<PatternTable, "rows" | "find" | "messageOf">;
+
+const createHiddenStepFinder = ({ rows, find, messageOf }: Finder): PatternTable["findHiddenStep"] => {
+  const stepsAbove = (index: number) => rows.slice(0, index).filter(({ isChecked }) => isChecked);
+  const [steps, aboveRow] = [stepsAbove(rows.length), rows.map((_, index) => stepsAbove(index))];
+  return (record, skippedBy) => {
+    if (skippedBy !== undefined && !/[*{]/.test(skippedBy)) return undefined;
+    const { index = -1, message: { texts } = messageOf(record) } = find(record) ?? {};
+    if (skippedBy !== undefined)
+      return findSwallowedStep(skippedBy, texts, { steps, above: aboveRow[index] ?? steps });
+    const partial = findPartialMatch(steps, texts);
+    return partial && unmatchedWordsProblem(partial);
+  };
+};
+
+const createDoubtFinder = ({ rows, find }: Finder): PatternTable["findDoubts"] => {
   const pairChecks = rows.map(createRepeatedPairCheck);
-  const findSimilar: PatternTable["findSimilar"] = (record) => {
-    const texts = textsOf(record);
-    const similar = steps.filter((row) => texts.some((text) => resembles(text, row)));
-    const inOrder = similar.find(
-      (row) => hasLetters(row) && texts.some((text) => hasInOrder(text, row.words)),
-    );
-    const row = inOrder ?? similar[0];
-    return row && similarRowWarning(row.pattern);
-  };
-  const findSkipDoubts = (
-    record: unknown,
-    row: PatternRow,
-    skip: TextMatch,
-    below: readonly PatternRow[],
-  ) => {
-    const { index = -1, match } = (below.length > 0 && findRow(below, textsOf(record), "match")) || {};
-    if (match !== undefined) return below[index] && findHiddenStep(skip, below[index], match, record);
-    // The counter of skipped records asks `findSimilar` about the lines of `*`.
-    return row.pattern === "*" ? undefined : findSwallowedStep(row, skip, steps);
-  };
-  const findDoubts = (record: unknown): readonly RecordDoubt[] => {
-    const { index = -1, match } = find(record) ?? {};
-    const row = rows[index];
-    if (row === undefined || match === undefined) return NO_DOUBTS;
-    if (!row.isChecked) {
-      const doubt = findSkipDoubts(record, row, match, stepsBelow[index] ?? []);
-      return doubt ? [doubt] : NO_DOUBTS;
-    }
-    const unmatched = findUnmatchedText(row, match, record);
+  return (record) => {
+    const found = find(record);
+    const row = found && rows[found.index];
+    if (row?.isChecked !== true || found?.match === undefined) return NO_DOUBTS;
+    const { index, match, message } = found;
+    const [field] = findUnreadOutcomes(row, match, record, message);
     const repeated = pairChecks[index]?.(match, record);
-    if ((unmatched ?? repeated) === undefined && match.remarks.length === 0) return NO_DOUBTS;
-    return [unmatched, repeated, findUnclearColumn(row, match)].filter((doubt) => doubt !== undefined);
+    if ((field ?? repeated) === undefined && match.remarks.length === 0) return NO_DOUBTS;
+    const unread = field === undefined ? undefined : unreadOutcomeError(row, field);
+    return [unread, repeated, findUnclearColumn(row, match)].filter((doubt) => doubt !== undefined);
   };
-  return { findSimilar, findDoubts };
 };
 
-const isEmpty = (segment: Segment | undefined): boolean =>
-  segment?.prefix === "" && segment.captures.length === 0;
+/** Only `*` matches a record without a message. */
+const NO_TEXTS = [""];
 
 const findRow = (
   rows: readonly PatternRow[],
-  texts: readonly string[],
-  matcher: "match" | "matchEmptyColumns" | "matchAtAffixes",
+  message: Message,
+  matcher: "match" | "matchEmptyColumns",
 ): RowMatch | undefined => {
+  const texts = message.texts.length === 0 ? NO_TEXTS : message.texts;
   let index = 0;
   try {
     for (const row of rows) {
-      for (const text of texts) {
-        const match = matcher === "match" ? row.match(text) : row[matcher]?.(text);
-        if (match !== undefined) return { index, values: match.values, match };
+      for (let inner = 1; inner <= texts.length; inner += 1) {
+        const match = row[matcher]?.(texts[inner - 1] ?? "", row.extent);
+        if (match !== undefined && (inner === texts.length || !findOuterWords(row, texts.slice(inner))))
+          return { index, message, match };
       }
       index += 1;
     }
     return undefined;
   } catch (error) {
-    if (error instanceof LineError) return { index, values: error };
+    if (error instanceof LineError) return { index, message, error };
     throw error;
   }
 };

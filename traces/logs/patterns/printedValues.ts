@@ -31,6 +31,9 @@ const isWordCharacter = (char: string): boolean => /[\p{L}\p{N}_]/u.test(char);
 /** Matches between the name and the fields of a Rust struct, as in `Vote { term: 2 }`. */
 const STRUCT_FIELDS = / \{ \w+: /y;
 
+/** Matches between the size and the elements of a collection of JavaScript, as in `Set(2) { 1, 2 }`. */
+const AFTER_SIZE = /(?<=\b(?:Set|Map)\(\d+\)) \{/y;
+
 export const matchesAt = (pattern: RegExp, text: string, position: number): boolean => {
   pattern.lastIndex = position;
   return pattern.test(text);
@@ -107,7 +110,7 @@ export class ValueScanner {
       if (
         text[position + 1] === "{" &&
         /[A-Z]/.test(text.charAt(start)) &&
-        matchesAt(STRUCT_FIELDS, text, position)
+        (matchesAt(STRUCT_FIELDS, text, position) || matchesAt(AFTER_SIZE, text, position))
       )
         return Math.max(position, this.endOfGroup(position + 1));
       if (
@@ -206,6 +209,8 @@ export interface Group {
 /** Returns the parts of a value that consists of one group. Throws a `LineError` if the group is not closed. */
 export const parseGroup = (text: string): Group | undefined => {
   if (skipPlain(text, 0, NO_STOP) === text.length) return undefined;
+  const [, sized, elements] = /^(Set|Map)\(\d+\) \{(.*)\}$/s.exec(text) ?? [];
+  if (sized !== undefined) return { name: sized, opener: "(", content: elements ?? "" };
   const [start] = /^(?:b?["']|\[\][\w.]+\{|&?[\w.:]*(?:[([]| ?\{))/.exec(text) ?? [];
   if (start === undefined) return undefined;
   const opener = start.slice(-1);
@@ -216,6 +221,22 @@ export const parseGroup = (text: string): Group | undefined => {
     ? undefined
     : { name: start.slice(0, -1).trim(), opener, content: text.slice(start.length, -1) };
 };
+
+const NAMED_COLLECTIONS = {
+  set: /^(?:Hash|LinkedHash|Tree|Sorted|List|Bit|NonEmpty)?Set$/,
+  list: /^(?:(?:NonEmpty)?(?:List|Vector|Chain)|(?:Indexed|Array)?Seq|(?:Array|List)?Buffer|WrappedArray|ArrayDeque|Queue|Stack)$/,
+  map: /^(?:Hash|LinkedHash|Tree|Sorted|List|Vector|Trie)?Map$/,
+};
+
+/** Returns the kind of a collection that is printed as Scala does it, as in `Set(1, 2)`. `Err(1)` is none. */
+export const namedKindOf = ({ name, opener }: Group): keyof typeof NAMED_COLLECTIONS | undefined =>
+  opener === "("
+    ? (["set", "list", "map"] as const).find((kind) => NAMED_COLLECTIONS[kind].test(name))
+    : undefined;
+
+/** Splits the content of such a collection. A space never separates its elements. */
+export const splitAtCommas = (content: string): readonly string[] =>
+  content.trim() === "" ? [] : new ValueScanner(content).split(/,/y).map((item) => item.trim());
 
 /** Splits the content of a list at its commas or, as Go prints lists, at its spaces. */
 export const splitItems = (content: string): readonly string[] => {
@@ -231,6 +252,6 @@ export const splitItems = (content: string): readonly string[] => {
 
 /** Splits an entry of a map or a field of a struct. Returns undefined unless it has exactly one separator. */
 export const splitEntry = (item: string): readonly string[] | undefined =>
-  [/: /y, /=/y, /:/y]
+  [/ [-=]> /y, /: /y, /=/y, /:/y]
     .map((separator) => new ValueScanner(item).split(separator).map((part) => part.trim()))
     .find((parts) => parts.length === 2);

@@ -1,8 +1,9 @@
+import { isDeepStrictEqual } from "node:util";
 import { isObject } from "../../format/jsonValue.ts";
 import { parsePrintedFields, unquote } from "../logfmt.ts";
-import { COLOR_CODE } from "../logRecords.ts";
 import { findEmbeddedJson, MESSAGE_FIELDS } from "../recordKinds.ts";
-import { ValueScanner } from "./printedValues.ts";
+import { COLOR_CODE } from "../wrappers.ts";
+import { ValueScanner, LineError } from "./printedValues.ts";
 
 // The parts of a record that patterns can read.
 
@@ -52,19 +53,44 @@ const logfmtMessage = (line: string): string | undefined => {
 
 export const hasLogfmtMessage = (line: string): boolean => logfmtMessage(line) !== undefined;
 
+const fieldsIn = (text: string): unknown => findEmbeddedJson(text)?.[1] ?? parsePrintedFields(text);
+
 /** Returns the objects that have the fields of a record: itself, and the JSON or the pairs in its texts. */
 export const fieldSourcesOf = (
   record: unknown,
   texts: readonly string[] = textsOf(record),
-): readonly unknown[] => [
-  ...(isObject(record) ? [record] : []),
-  ...texts.map((text) => findEmbeddedJson(text)?.[1] ?? parsePrintedFields(text)),
-];
+): readonly unknown[] => [...(isObject(record) ? [record] : []), ...texts.map(fieldsIn)];
 
-/** Returns the value of a field such as `request.user`, whose points may also be part of a key. */
+/**
+ * Returns the value of a field such as `request.user`, whose points may also be part of a key. The path may lead into the
+ * JSON or the pairs in a string, as `log.time` does.
+ */
 export const fieldOf = (source: unknown, path: string): unknown => {
   if (!isObject(source)) return undefined;
   if (Object.hasOwn(source, path)) return source[path];
   const key = Object.keys(source).find((name) => path.startsWith(`${name}.`));
-  return key === undefined ? undefined : fieldOf(source[key], path.slice(key.length + 1));
+  if (key === undefined) return undefined;
+  const inner = source[key];
+  return fieldOf(typeof inner === "string" ? fieldsIn(inner) : inner, path.slice(key.length + 1));
+};
+
+/**
+ * Returns the value of a field in any layer of a record. A path that begins with a point starts at the outermost layer.
+ * Throws a `LineError` if two layers have different values.
+ */
+export const readField = (record: unknown, sources: readonly unknown[], path: string): unknown => {
+  const outermost = isObject(record) ? record : sources.at(-1);
+  if (path.startsWith(".")) return fieldOf(outermost, path.slice(1));
+  let found: unknown;
+  for (const source of sources) {
+    const value = fieldOf(source, path);
+    if (found === undefined) found = value;
+    else if (value !== undefined && !isDeepStrictEqual(value, found)) {
+      const key = FIELDS.find((name) => fieldOf(outermost, `${name}.${path}`) !== undefined) ?? "msg";
+      throw new LineError(
+        `the record and the text inside it have different values for ${path}; write ${key}.${path} for the inner one, or .${path} for the outer one`,
+      );
+    }
+  }
+  return found;
 };

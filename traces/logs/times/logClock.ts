@@ -1,16 +1,16 @@
 import { isObject } from "../../format/jsonValue.ts";
-import { clockChangesIn } from "./clockChanges.ts";
+import { matchesAt } from "../patterns/printedValues.ts";
+import { DOCKER_TIME } from "../wrappers.ts";
 import { JoinedLines } from "./joinedLines.ts";
 import { LineClock, readNumber } from "./lineClock.ts";
 import { TIME_KEYS, wrappedLineOf } from "./loggerTime.ts";
-import { HOUR, ZONE_STEP } from "./parseTime.ts";
+import { ZONE_STEP } from "./parseTime.ts";
 import type { PrintedTime } from "./printedTime.ts";
+
+const CONTAINER_PREFIX_END = new RegExp(` std|(?<=${DOCKER_TIME}) \\d`, "y");
 
 /** Bounds the memory, if the keys of the records are ids. */
 const MAX_KEYS = 1000;
-
-/** A late line explains a smaller step back. */
-const MIN_SETBACK = HOUR / 6;
 
 /**
  * Reads the printed times of the records of one log, in their order. If a container or syslog has wrapped the line of a
@@ -27,19 +27,11 @@ export class LogClock {
   #key: string | undefined;
   /** The index in `TIME_KEYS` of each key of an object. */
   readonly #ranks = new Map<string, number>();
-  #previous: PrintedTime | undefined;
-  /** The starts of the hours that the local clock has repeated. */
-  readonly #setbacks = new Set<number>();
 
   read(record: unknown): PrintedTime | undefined {
     this.isJoined = false;
-    const time =
-      typeof record === "string"
-        ? this.#readLine(record)
-        : isObject(record)
-          ? this.#readObject(record)
-          : undefined;
-    return time === undefined || time.kind === "zoned" ? time : this.#withoutSetbacks(time);
+    if (typeof record === "string") return this.#readLine(record);
+    return isObject(record) ? this.#readObject(record) : undefined;
   }
 
   #readLine(line: string): PrintedTime | undefined {
@@ -51,8 +43,8 @@ export class LogClock {
     const { span } = this.#outer;
     const wrapped = wrappedLineOf(line, span.end);
     const inner = wrapped === undefined ? undefined : this.#readWrapped(wrapped);
-    // What looks like the header of a wrapped line may be that of a second record, except after the `stdout` of containerd.
-    const mayBeHeader = inner === undefined || !line.startsWith(" std", span.end);
+    // What looks like the header of a wrapped line may be that of a second record, except after a container's prefix.
+    const mayBeHeader = inner === undefined || !matchesAt(CONTAINER_PREFIX_END, line, span.end);
     if (!mayBeHeader || !this.#outerJoins.check(line, span)) return inner ? withArrival(inner, time) : time;
     this.isJoined = true;
     return time;
@@ -106,29 +98,6 @@ export class LogClock {
     // MongoDB and Log4j write an object.
     const { $date: date, epochSecond: seconds, nanoOfSecond: nanoseconds = 0 } = value;
     return this.#readField(typeof seconds === "number" ? 1000 * seconds + Number(nanoseconds) / 1e6 : date);
-  }
-
-  /** A local time that goes back within the hour that is repeated in autumn continues an hour later. */
-  #withoutSetbacks(time: PrintedTime): PrintedTime {
-    const { ms, kind } = time;
-    const previous = this.#previous?.kind === kind ? this.#previous.ms : ms;
-    this.#previous = time;
-    if (previous - ms >= MIN_SETBACK && previous - ms < HOUR) {
-      const changes = clockChangesIn({ earliest: ms, latest: previous }, time);
-      const change = changes.find(({ start }) => start <= ms && previous < start + HOUR);
-      if (change?.isSkipped === false) this.#setbacks.add(change.start);
-    }
-    if (this.#setbacks.size === 0) return time;
-    const hours = [...this.#setbacks].filter((start) => start <= ms);
-    const setback = HOUR * hours.length;
-    const { toArrival } = time;
-    return {
-      ...time,
-      ms: ms + setback,
-      setback,
-      ...(setback > 0 && { repeatedHour: Math.max(...hours) }),
-      ...(toArrival !== undefined && { toArrival: toArrival - setback }),
-    };
   }
 }
 

@@ -1,6 +1,7 @@
 // Tells the time that a logger has put in the header of a line from the times in its message.
 
 import { withoutHeader } from "../patterns/lineHeader.ts";
+import { DOCKER_TIME } from "../wrappers.ts";
 import { findTime, type TimeSpan } from "./timeScanner.ts";
 
 /** The keys of a logger's time, the surest first. The others also hold the times of what a record is about. */
@@ -55,7 +56,7 @@ export const layoutOf = (time: string): string =>
 
 /** Matches what containerd and syslog put between their time and a program's line. */
 const WRAPPER = new RegExp(
-  String.raw` (?:std(?:out|err) [FP]|(?!(?:${LEVELS}|${LEVELS.toLowerCase()}) )[\w.-]+ [^\s:]+:|\S+ \S+ \S+ - -) |(?<=\.\d{9}Z) `,
+  String.raw` (?:std(?:out|err) [FP]|(?!(?:${LEVELS}|${LEVELS.toLowerCase()}) )[\w.-]+ [^\s:]+:|\S+ \S+ \S+ - -) |(?<=${DOCKER_TIME}) `,
   "y",
 );
 

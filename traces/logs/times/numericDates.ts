@@ -1,8 +1,7 @@
 // A date such as 03/04/2026 does not show the order of its numbers. The distance between two dates of one logger usually
 // does not depend on that, because only one order makes them close.
 
-import type { DateOrder } from "../patterns/parsePattern.ts";
-import { DAY, placeNear, tryParseLoggedTime, YEAR } from "./parseTime.ts";
+import { DAY, placeNear, tryParseLoggedTime, YEAR, type DateOrder } from "./parseTime.ts";
 import type { NumericDate } from "./printedTime.ts";
 
 const ORDERS: readonly DateOrder[] = ["dmy", "mdy", "ymd"];

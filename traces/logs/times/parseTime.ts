@@ -1,13 +1,14 @@
 // Reads the text of a time.
 
 import { decimal, formatDecimal, parseDecimal, type Decimal } from "../../format/decimal.ts";
-import type { DateOrder } from "../patterns/parsePattern.ts";
 import { LineError } from "../patterns/printedValues.ts";
+
+export type DateOrder = "ymd" | "dmy" | "mdy";
 
 /** The year that is given to a date without one. */
 export const LEAP_YEAR = 2000;
 
-export const [HOUR, DAY] = [3_600_000, 86_400_000];
+export const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
 
 /** All zones differ by multiples of this. */
 export const ZONE_STEP: number = HOUR / 4;
@@ -25,52 +26,66 @@ const TIME =
 /** Parses a time whose form leaves no doubt, as milliseconds since 1970. */
 export const parseTime = (
   text: string,
-): { readonly number: Decimal; readonly hasZone: boolean } | undefined => {
+): { readonly number: Decimal; readonly resolution: number; readonly hasZone: boolean } | undefined => {
   const yearFirst = text.replace(
     NAMED_DATE,
     (_, day: string, month: string, year: string) =>
       `${year}-${pad(MONTHS.indexOf(month.toLowerCase()) + 1)}-${pad(day)}`,
   );
-  const [, date, clock = "00:00", seconds = ":00", fraction = "", utc, hours, minutes = "00"] =
-    TIME.exec(yearFirst) ?? [];
+  const [, date, clock, seconds, fraction = "", utc, hours, minutes = "00"] = TIME.exec(yearFirst) ?? [];
   if (date === undefined) return undefined;
   const day = date.replaceAll("/", "-");
   const milliseconds = Date.parse(
-    `${day}T${clock}${seconds}${hours === undefined ? "Z" : `${hours}:${minutes}`}`,
+    `${day}T${clock ?? "00:00"}${seconds ?? ":00"}${hours === undefined ? "Z" : `${hours}:${minutes}`}`,
   );
   // `Date` takes 30 February for a day in March.
   if (Number.isNaN(milliseconds) || new Date(day).getUTCDate() !== Number(day.slice(-2))) return undefined;
   return {
     number: decimal(BigInt(milliseconds) * 10n ** 15n + BigInt(fraction.padEnd(18, "0")), -15),
+    resolution: clock === undefined ? DAY : seconds === undefined ? MINUTE : 10 ** (3 - fraction.length),
     hasZone: (utc ?? hours) !== undefined,
   };
 };
 
-/** Reads a number of units of `10 ** exponent` milliseconds. Throws a `LineError`. */
-export const toMilliseconds = (text: string, exponent: number): string => {
-  const number = parseDecimal(text);
-  if (number === undefined) throw new LineError("that is not a number");
-  return formatDecimal(decimal(number.digits, number.exponent + exponent));
-};
-
-interface LoggedTime {
-  /** The digits of the milliseconds since 1970. */
+export interface LoggedTime {
+  /** The digits of the milliseconds since 1970. A time without a zone counts as UTC. */
   readonly time: string;
+  /** The milliseconds of its last digit. */
+  readonly resolution: number;
   readonly hasYear: boolean;
   readonly hasZone: boolean;
 }
 
+/** Reads a number of units of `10 ** exponent` milliseconds. Throws a `LineError`. */
+export const parseSince1970 = (text: string, exponent: number): LoggedTime => {
+  const number = parseDecimal(text);
+  if (number === undefined) throw new LineError("that is not a number");
+  const [, fraction = "", power = "0"] = /^-?\d+(?:\.(\d+))?(?:e(.+))?$/i.exec(text) ?? [];
+  return {
+    time: formatDecimal(decimal(number.digits, number.exponent + exponent)),
+    // A logger that writes 1.8e9 has measured at least the whole units.
+    resolution: 10 ** (exponent + Math.min(0, Number(power) - fraction.length)),
+    hasYear: true,
+    hasZone: true,
+  };
+};
+
 /** Parses a time that the scanner has found. Throws a `LineError`. */
 export const parseLoggedTime = (text: string, order: DateOrder | undefined): LoggedTime => {
-  if (/^1\d{9}(?:\.\d+)?$/.test(text)) return { time: toMilliseconds(text, 3), hasYear: true, hasZone: true };
+  // The number of digits shows the unit.
+  const [, smaller] = /^1\d{9}((?:\d{3}){0,3})(?:\.\d+)?$/.exec(text) ?? [];
+  if (smaller !== undefined) return parseSince1970(text, 3 - smaller.length);
   const direct = parseTime(text);
   const standard = direct ? undefined : toStandardTime(text, order);
   const parsed = direct ?? (standard && parseTime(standard.text));
   if (parsed === undefined)
     throw new LineError(
-      "a time needs a form such as 2026-01-31 23:59:59 +0100, on a day that exists; for a number, write @seconds or @ms",
+      /^\d\d?:\d\d[\d:.,]*$/.test(text)
+        ? "a time needs a date; log one, or add it in fromLog"
+        : "a time needs a form such as 2026-01-31 23:59:59 +0100, on a day that exists; otherwise declare its layout, as in {@time:dd.MM.yyyy HH:mm:ss} or {@time:seconds}",
     );
-  return { time: formatDecimal(parsed.number), hasYear: standard?.hasYear ?? true, hasZone: parsed.hasZone };
+  const { number, resolution, hasZone } = parsed;
+  return { time: formatDecimal(number), resolution, hasYear: standard?.hasYear ?? true, hasZone };
 };
 
 /** Like `parseLoggedTime`, but returns undefined for a time that cannot be read. */
@@ -105,7 +120,7 @@ const toStandardTime = (
   order: DateOrder | undefined,
 ): { readonly text: string; readonly hasYear: boolean } | undefined => {
   const parts = text.length > MAX_LENGTH ? undefined : PARTS.exec(text)?.groups;
-  const { date = "", clock = "", fraction, ms = "", half, zone = "", year: lastYear } = parts ?? {};
+  const { date = "", clock = "", fraction, ms, half, zone = "", year: lastYear } = parts ?? {};
   const [year = lastYear, month = 0, day = 0] = readDate(date, order) ?? [];
   const [hour = 0, ...rest] = (clock.match(/\d\d?/g) ?? []).map(Number);
   const fullYear = year?.length === 2 ? (year < "69" ? "20" : "19") + year : (year ?? LEAP_YEAR);
@@ -113,8 +128,9 @@ const toStandardTime = (
   if (!exists || (half !== undefined && hour > 12)) return undefined;
   const hours = half === undefined ? hour : (hour % 12) + (half.toLowerCase() === "p" ? 12 : 0);
   const time = [hours, ...rest].map((part) => pad(part)).join(":");
+  const digits = fraction ?? (ms && pad(ms, 3));
   return {
-    text: `${fullYear}-${pad(month)}-${pad(day)} ${time}.${fraction ?? pad(ms, 3)}${zone}`,
+    text: `${fullYear}-${pad(month)}-${pad(day)} ${time}${digits ? `.${digits}` : ""}${zone}`,
     hasYear: year !== undefined,
   };
 };
@@ -122,9 +138,9 @@ const toStandardTime = (
 /** The forms that show the order by themselves. A letter before the date is the level of glog. */
 const CLEAR_DATES = [
   /^(?:[a-z]{3} )?(?<month>[a-z]{3}) +(?<day>\d\d?)(?:,? (?<year>\d{4}))?$/i,
-  /^(?:[a-z]{3}, )?(?<day>\d\d?)[ /-](?<month>[a-z]{3})[ /-](?<year>\d{4})$/i,
+  /^(?:[a-z]{3}, )?(?<day>\d\d?)[ /-]?(?<month>[a-z]{3})[ /-]?(?<year>\d{4})$/i,
   /^(?<year>(?:19|20)\d\d)[./-]?(?<month>[01]\d)[./-]?(?<day>\d\d)$/,
-  /^[IWEF](?<year>\d{4})?(?<month>\d\d)(?<day>\d\d)$/,
+  /^[IWEF](?<year>\d{4}|\d\d)?(?<month>\d\d)(?<day>\d\d)$/,
 ];
 
 const NUMBERS = /^(\d\d?)[./-](\d\d?)(?:[./-](\d\d|\d{4}),?)?$/;

@@ -9,10 +9,6 @@ export interface PrintedTime {
   readonly resolution: number;
   /** A time that lacks its year or its date is right only up to whole years or days. */
   readonly kind: "zoned" | "local" | "noYear" | "noDate";
-  /** The milliseconds that have been added to `ms`, because the local clock was set back earlier in the log. */
-  readonly setback?: number;
-  /** The local time at which the last of these repeated hours starts. */
-  readonly repeatedHour?: number;
   /** Set if a container or syslog has added a second time to the record: that of its arrival. */
   readonly isWrapped?: true;
   /** If only the time of arrival has a zone: the most whole zones that can be added to `ms` without passing it. */
@@ -29,12 +25,6 @@ export interface NumericDate {
   /** The character between its numbers. Dates with different separators may have different orders. */
   readonly separator?: string | undefined;
 }
-
-/** What says to which days of the calendar a time belongs. */
-export type Calendar = Pick<PrintedTime, "kind" | "date">;
-
-/** Returns the time as the clock has shown it. */
-export const localTimeOf = ({ ms, setback = 0 }: PrintedTime): number => ms - setback;
 
 export const UNKNOWN_PERIODS: Readonly<Partial<Record<PrintedTime["kind"], number>>> = {
   noYear: YEAR,

@@ -9,10 +9,10 @@ const DATE = [
   String.raw`(?:[A-Z][a-z]{2}, )?\d\d?[ /-][A-Z][a-z]{2}[ /-]\d{4}`,
   String.raw`[A-Z][a-z]{2} {1,2}\d\d?(?:,? \d{4})?`,
   String.raw`\d\d?[./-]\d\d?[./-]\d{2,4}(?:,(?= ))?|\d\d[./-]\d\d`,
-  String.raw`[IWEF](?:\d{4}){1,2}|(?:19|20)\d{6}`,
+  String.raw`[IWEF](?:\d\d){2,4}|(?:19|20)\d{6}`,
 ].join("|");
-const ZONE_NAME = "[ECMP][SD]T|[CEW]ES?T|[BHIJK]ST|A[CEKW][SD]T|NZ[SD]T|[CEW]AT|MSK|SAST|SGT|HKT|BRT";
-/** A number between hyphens is a field, such as a process id. So is one that is the offset of no zone. */
+export const ZONE_NAME = "[ECMP][SD]T|[CEW]ES?T|[BHIJK]ST|A[CEKW][SD]T|NZ[SD]T|[CEW]AT|MSK|SAST|SGT|HKT|BRT";
+/** A number that is the offset of no zone is a field, such as a process id. */
 const OFFSET = String.raw`(?!-[1-9]\d*-)[+-](?:\d\d?:\d\d|(?:0?\d|1[0-4])(?:00|30|45)?)\b`;
 const ZONE = String.raw`(?:Z| ?UTC| ?GMT)?(?: ?${OFFSET})?(?: (?:UTC|${ZONE_NAME})\b|\[[\w/]+\])?`;
 /** Java puts a narrow no-break space before `PM`. */
@@ -22,7 +22,7 @@ const CLOCK = String.raw`\d\d?:\d\d:\d\d(?:[.,]\d+|:\d{3}\b)?${HALF_OF_DAY}`;
 const BEFORE_CLOCK = String.raw`(?:[T :]| {2}(?=\d:))`;
 
 export const TIMESTAMP: RegExp = new RegExp(
-  String.raw`(?<!\d)(?:(?:(?:(?:${DATE})${BEFORE_CLOCK})?${CLOCK}|(?:${DATE})T\d\d:\d\d)${ZONE}` +
+  String.raw`(?<!\d)(?:(?:(?:(?:${DATE})${BEFORE_CLOCK}|\d\d[A-Z]{3}\d{4}_)?${CLOCK}|(?:${DATE})T\d\d:\d\d)${ZONE}` +
     String.raw`|(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun) ${MONTH} {1,2}\d\d?${BEFORE_CLOCK}${CLOCK}${ZONE}(?: (?:19|20)\d\d\b)?)`,
   "y",
 );
@@ -33,33 +33,24 @@ export const END_OF_TIME: RegExp = new RegExp(
   "y",
 );
 
-/** Most abbreviations of zones end with T or Z, as a few words do that often follow a time. */
-const OTHER_ZONE =
-  "(?!GET|PUT|POST|SET|INIT|TEST|SENT|WAIT|EXIT|HOST|PORT|OUT|NOT|CRIT)[A-Z]{2,3}[TZ]|WIB|WITA";
-
-/** Matches after a time, if the next words may belong to it. */
-export const UNREAD_ZONE: RegExp = new RegExp(
-  String.raw`\s?[([]?([AaPp]\.[Mm]|-1[0-2](?:00)?(?=-)|${ZONE_NAME}|${OTHER_ZONE}|(?<=[([])(?:UTC|GMT)?[+-]\d\d?(?::?\d\d)?|(?:Africa|America|Asia|Atlantic|Australia|Europe|Pacific|US)/\w+|(?:[A-Z][a-z]+ ){1,3}Time)\b`,
-  "y",
-);
-
 /** An id or the name of a file may have these forms too. */
 const COMPACT_TIME = new RegExp(
   String.raw`(?<!\d)(?:\d{4}-?\d\d-?\d\d[-_T ]\d\d?[:.]\d\d?[:.]\d\d?(?:[.,:]\d+)?|(?:\d\d)?\d{6}[ T]\d{6}(?:[.,]\d+)?)(?!\d)${ZONE}`,
   "y",
 );
 
-/** The seconds from 1970 to a time between 2001 and 2033. */
-const SECONDS = /(?<!\d)1\d{9}(?:\.\d+)?(?!\w)/y;
+/** Seconds, milliseconds, microseconds or nanoseconds from 1970 to a time between 2001 and 2033. */
+export const SINCE_1970: RegExp = /(?<![\w.])1\d{9}(?:\d{3}){0,3}(?:\.\d+)?(?!\w|\.\d)/;
+const NUMBER = /(?<!\d)1\d{9}(?:\d{3}){0,3}(?:\.\d+)?(?!\w)/y;
 
-const TIME_WITH_YEAR = /(?:\d{4}[/-]\d\d[/-]\d\d|[A-Z][a-z]{2}[ /-]\d{4})[T :] ?\d\d?:\d\d/;
+const TIME_WITH_YEAR = /(?:\d{4}[/-]\d\d[/-]\d\d|[A-Z][a-z]{2}[ /-]\d{4}|\d[A-Z]{3}\d{4})[T :_] ?\d\d?:\d\d/;
 const SYSLOG_TIME = new RegExp(String.raw`${MONTH} {1,2}\d\d? \d\d:\d\d`);
 const ANY_COMPACT_TIME = new RegExp(COMPACT_TIME.source);
 
 const weakFormOf = (text: string): RegExp | null => {
   if (TIME_WITH_YEAR.test(text)) return null;
   if (ANY_COMPACT_TIME.test(text)) return COMPACT_TIME;
-  return SYSLOG_TIME.test(text) ? null : SECONDS;
+  return SYSLOG_TIME.test(text) ? null : NUMBER;
 };
 
 /** Finds the times of one line. A form that may be something else counts only if the line has no clearer one. */
@@ -81,9 +72,6 @@ export class TimeScanner {
       : start;
   }
 }
-
-/** Seconds, milliseconds, microseconds or nanoseconds since 1970. A smaller number may be a duration or a counter. */
-export const SINCE_1970: RegExp = /(?<![\w.])1\d{9}(?:\d{3}){0,3}(?:\.\d+)?(?!\w|\.\d)/;
 
 const ANY_TIME = new RegExp(`${TIMESTAMP.source}|${COMPACT_TIME.source}|${SINCE_1970.source}`, "g");
 
@@ -107,7 +95,7 @@ export const findTime = (
   if (!PART_OF_TIME.test(text)) return undefined;
   const scanner = new TimeScanner(text);
   for (const { 0: time, index: start } of text.matchAll(ANY_TIME)) {
-    // `{@time}` leaves the smaller units to `{@ms}`, and a number under a key to the key's name.
+    // A long number, and one under a key, count even if the line has another date.
     const isNumber = /^\d{13}/.test(time) || (/^\d{10}/.test(time) && /[=:"]/.test(text.charAt(start - 1)));
     const end = isNumber ? start + time.length : scanner.endOfTime(start);
     if (end > start && accepts({ start, end })) return { start, end };

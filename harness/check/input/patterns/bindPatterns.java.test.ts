@@ -31,7 +31,9 @@ const converter = (pattern: string, action: string, config = {}) => {
   const fromLog = declare({ patterns: { [pattern]: action }, ...config }).declarations?.fromLog;
   return (record: unknown) => {
     const converted = fromLog?.convert(record, { file: "logs/t1.log", line: 1, earlier: [], isLast: false });
-    return converted instanceof EventsWithDoubts ? converted.events : converted;
+    const event = converted instanceof EventsWithDoubts ? converted.events : converted;
+    // The width of a time is under a symbol.
+    return event && Object.fromEntries(Object.entries(event));
   };
 };
 
@@ -63,7 +65,7 @@ describe("patterns", () => {
     ["is {lane}", "Dock", "is dict_values(['a', '../b'])", { state: { lane: ["a", "../b"] } }],
     ["is {lane}", "Dock", 'is []string{"a"}', { state: { lane: ["a"] } }],
     ["is {last}", "Dock", "is &{by: kg:1}", { state: { last: { by: "", kg: 1 } } }],
-    ["is {lane}", "Dock", "is a,b now", { state: { lane: ["a", "b"] } }],
+    ["is {lane} *", "Dock", "is a,b now", { state: { lane: ["a", "b"] } }],
     ["{lane} wait", "Dock", "INFO a wait", { state: { lane: ["a"] } }],
     ["is {lane=lane}", "Dock", { msg: "is", lane: "a, b" }, { state: { lane: ["a", "b"] } }],
     ["is {bay}", "Dock", "is OptionalLong[7]", { state: { bay: "7" } }],
@@ -74,6 +76,36 @@ describe("patterns", () => {
     ["in {t=@file}", "Arrive", "in", { args: { t: "t1" } }],
     ["in {t=@file}", "Arrive", { msg: "in", "@file": "a" }, { args: { t: "a" } }],
     ["in {kg=@file:t*.log}", "Load", "in", { args: { kg: 1 } }],
+    ...[
+      "Set(a, b)",
+      "HashSet(a, b)",
+      "List(a, b)",
+      "Some(Set(a, b))",
+      "map[a:{} b:{}]",
+      "Set(2) { 'a', 'b' }",
+    ].map((text) => ["is {notes}", "Dock", `is ${text}`, { state: { notes: ["a", "b"] } }] as const),
+    ["is {notes} {lane}", "Dock", "is map[] Vector()", { state: { notes: [], lane: [] } }],
+    ["is {lane}", "Dock", "is List([::1]:80)", { state: { lane: ["[::1]:80"] } }],
+    [
+      "is {load}",
+      "Dock",
+      "is Map(a -> 1, b:80 -> 2)",
+      {
+        state: {
+          load: new Map([
+            ["a", 1],
+            ["b:80", 2],
+          ]),
+        },
+      },
+    ],
+    ["is {last}", "Dock", "is Map(by -> None, kg -> 1)", { state: { last: { by: "None", kg: 1 } } }],
+    ..."10.0.0.1:80 [::1]:80 fe80::a ann@host /var/a.log a-b_c.d Zoë 東京 O'Hara aa:bb:cc:dd:ee:ff sha:ab12 bmq://a/b YQ=="
+      .split(" ")
+      .map((id) => ["is {t}", "Arrive", `is ${id}`, { args: { t: id } }] as const),
+    ['is <<"{t}">>', "Arrive", 'is <<"ann">>', { args: { t: "ann" } }],
+    ["is <{t}>", "Arrive", "is <a;b>", { args: { t: "a;b" } }],
+    ["is {t}", "Arrive", 'is "n2:denied"', { args: { t: "n2:denied" } }],
     ["is {notes}", "Dock", "is set()", { state: { notes: [] } }],
     ["[{bay}] [{lane}]", "Dock", "[a b] [a b]", { state: { bay: "a b", lane: ["a", "b"] } }],
     ["{@before.open} -> {open}", "Dock", "False -> true", { before: { open: false }, state: { open: true } }],
@@ -81,7 +113,7 @@ describe("patterns", () => {
     [
       "{@time} {@run} {_} {t, @node} in",
       "Arrive",
-      "1970-01-01 00:00:01,0005 r1 x 7 in",
+      "1970-01-01 00:00:01.0005 r1 x 7 in",
       { at: "1000.5", run: "r1", node: "7", args: { t: "7" } },
     ],
     [
@@ -134,30 +166,52 @@ describe("patterns", () => {
     ["is {kg}", "is 1,500", "has an integer"],
     ["is {kg}", "is None", "None or Nil"],
     ["is {open}", "is 1", "has a boolean"],
-    ["is {lane}", "is a, b", "has a collection"],
-    ...["is a b", "is 1 and 2", "is a;b", "is none", 'is "a","b"'].map((line) => [
-      "is {lane}",
-      line,
-      "has a collection",
-    ]),
-    ["{lane} wait", "a, b wait", "has a collection"],
-    ["is {lane},{kg}", "is 1,2,3", "has a collection"],
+    ["is {lane} *", "is a, b", "has a collection"],
+    ...["is a b", "is 1 and 2", "is a;b", "is none"].map((line) => ["is {lane} *", line, "has a collection"]),
+    ["*{lane} wait", "a, b wait", "has a collection"],
     ["is {lane}", "is a,,b", "left out"],
     ["is {lane}", "is a,b,...", "has a collection"],
     ["is {lane}", "is a,b...", "left out"],
-    ["is {lane}", "is [a, b", "not closed"],
-    ["is {t}", 'is "a b', "not closed"],
+    ["is {lane} *", "is [a, b", "not closed"],
+    ["is {t} *", 'is "a b', "not closed"],
     ["is {lane}", "is [a, ...]", "left out"],
     ["is {load}", "is {a=1, a=2}", "key twice"],
     ["{@time} is", "10:00:00 is", "a time needs"],
-    ...[" CET", " GMT+02:00"].map((end) => ["{@time}*is", `2026-01-02 10:00:00${end} is`, "a time needs"]),
-    ["{t} is", "Thread-1 (worker) is", "no tuple"],
+    ["{@time}*is", "2026-01-02 10:00:00 GMT+02:00 is", "a time needs"],
+    ...["CET", "p.m.", "(EST)", "MESZ", "[+0200]", "America/New_York", "Eastern Standard Time"].map((end) => [
+      "{@time}*is",
+      `2026-01-02 10:00:00 ${end} is`,
+      "write {@time:yyyy-MM-dd ",
+    ]),
+    ["* {t} is", "Thread-1 (worker) is", "no tuple"],
     ["is {notes}", "is map[a:true]", "not a map"],
     ["is {notes}", "is {'a': 1}", "not a map"],
     ["is {lane}", "is range(0, 3)", "not a list"],
+    ["is {lane}", "is Err(1)", "not a list"],
+    ["is {notes}", "is Some(1)", "has a collection"],
+    ["is {notes}", "is Map(a -> 1)", "not a map"],
+    ["is {lane}", "is Set(a, b)", "no set"],
+    ["is {lane}", "is List(a b)", "without quotes"],
+    ["is {lane}", 'is [<<"ann">>]', 'write <<"{NAME}">> in the pattern for each element'],
+    ["is {load}", "is {<a>=1}", "without quotes"],
+    ["is {t}", "is <unknown>", "write <{NAME}> in"],
+    ["is {t}", "is 17/attempt=1", "write {NAME}/attempt={_} in"],
+    ["is {t}", "is n2:denied", "write {NAME}:denied or n2:{NAME} in"],
+    ...["17;retry", "n2(rejected)", "a->b", "n2:added", "a|b"].map((id) => [
+      "is {@node}",
+      `is ${id}`,
+      "without quotes",
+    ]),
     ["is {t=truck}", "is", "no field"],
   ])("%s refuses %s", (pattern, line, reason) => {
     expect(() => converter(pattern, "Load")(line)).toThrow(reason);
+  });
+
+  test.each([
+    ["is {lane} *", 'is "a","b"'],
+    ["is {lane},{kg}", "is 1,2,3"],
+  ])("%s does not match %s", (pattern, line) => {
+    expect(converter(pattern, "Load")(line)).toBeFalsy();
   });
 
   test.each<readonly [object, RegExp]>([
@@ -167,6 +221,9 @@ describe("patterns", () => {
     [{ patterns: { "{t} a {t}": "Load" } }, /CFG120 .*twice/],
     [{ patterns: { "{last} a {last.kg}": "Load" } }, /CFG120 .*twice/],
     [{ patterns: { "a {@before.bays}": null } }, /CFG120 .*names no variable/],
+    [{ patterns: { a: "Load" }, header: "{truck}:" }, /CFG120 in the header "{truck}:"/],
+    [{ patterns: { "a {t}": "Load" }, header: "{t}:" }, /CFG120 .*twice/],
+    [{ fromLog: { command: ["a"] }, header: "{t}:" }, /CFG060.*header needs patterns/],
     [{ patterns: { a: "Loads" } }, /CFG120 .*Did you mean Load/],
     [{ patterns: { a: "Load", b: "?" } }, /CFG121 the row "b"/],
     [{ patterns: openRows(10) }, /"row 9"(?![^]*more open)/],
@@ -199,19 +256,54 @@ describe("patterns", () => {
       Driver: { "#set": ["12", "3f"] },
     });
     await expect(read("someone waves")).rejects.toThrow(/CFG085 .*element of Driver/);
-    await expect(read("a docks", "a leaves")).rejects.toThrow(/CFG095 .*"a leaves" matches no row/);
+    await expect(read("a docks", "a leaves")).rejects.toThrow(/CFG095 .*matches no row/);
+  });
+
+  /** Returns the code of the first error, or else of the first doubt. */
+  const codeOf = async (
+    config: object,
+    name: string,
+    ...lines: readonly string[]
+  ): Promise<string | undefined> => {
+    const spec = applyDeclarations(depot, declarationsIn(config), { silentOnCommandLine: false });
+    const run = spec.ok ? await readSingleRun(writeLog(name, ...lines), spec.value) : spec;
+    return (run.ok ? run.value.records?.warnings : run.problems)?.[0]?.code;
+  };
+
+  test.each([
+    [{}, "CFG095"],
+    [{ "*": null }, "CFG122"],
+    [{ "truck {_} not docks": null }, undefined],
+  ])("with the rows %j, a line with the words of a step gives %j", async (rows, code) => {
+    const patterns = { "truck {bay} docks": "Dock", ...rows };
+    expect(await codeOf({ patterns }, "similar.log", "truck a docks", "truck a not docks")).toBe(code);
+  });
+
+  test("a header gives its values to the rows that have a use for them", async () => {
+    const config = {
+      header: ["{@time:yyyy~MM~dd HH:mm} <{t, @node}> {@run}:", "{@seconds} {t, @node}/{@run}/"],
+      patterns: { "takes {kg}, has {load[t]}": "Load", docks: "Dock", "at *": null },
+    };
+    const lines = ["1970~01~01 00:01 <t1> r: takes 5, has 5", "  at Depot.java", "61.5 t2/r/docks"];
+    const { events } = valueOf(await readSingleRun(writeLog("header.log", ...lines), declare(config)));
+    expect(converter("docks", "Dock", config)(lines[2])).toMatchObject({ run: "r" });
+    expect(events.map(({ event: { node, at, args, state } }) => ({ node, at, args, state }))).toEqual([
+      { node: "t1", at: 60_000, args: { t: "t1", kg: 5 }, state: atKey("t1", { load: 5 }) },
+      { node: "t2", at: 61_500 },
+    ]);
+    expect(await codeOf(config, "headless.log", lines[0] ?? "", "docks")).toBe("CFG073");
   });
 
   test.each([
-    [{}, ["CFG122"]],
-    [{ "*": null }, ["CFG122"]],
-    [{ "not docks": null }, undefined],
-  ])("with the rows %j, a skipped line with the words of a step gives %j", async (rows, codes) => {
-    const spec = declare({ patterns: { "truck {bay} docks": "Dock", ...rows } });
-    const { records } = valueOf(
-      await readSingleRun(writeLog("similar.log", "truck a docks", "truck a not docks"), spec),
-    );
-    expect(records?.warnings?.map(({ code }) => code)).toEqual(codes);
+    ["kg", "write log.kg for the inner one, or .kg for the outer one"],
+    ["log.kg", 1],
+    [".kg", 2],
+    ["same", 3],
+  ])("the field %s of a record in a wrapper is %s", (field, expected) => {
+    const read = () =>
+      converter(`in {kg=${field}}`, "Load")({ log: '{"msg":"in","kg":1,"same":3}\n', kg: 2, same: 3 });
+    if (typeof expected === "string") expect(read).toThrow(expected);
+    else expect(read()).toMatchObject({ args: { kg: expected } });
   });
 
   test.each<readonly [string, string | null, string, string | undefined]>([
@@ -229,28 +321,22 @@ describe("patterns", () => {
       "a:denied",
       "a->NO",
       "a!",
-      "INFO",
       "INFO:my-app:n1",
       "[INFO]a",
       "cn=a,ou=b",
-    ].map((word) => ["in {t}", "Arrive", `in ${word}`, "CFG125"] as const),
-    ...["db:80", '"a,b"', "YQ==", "Id(a=1,b=2)"].map(
-      (word) => ["in {t}", "Arrive", `in ${word}`, undefined] as const,
+    ].map((word) => ["in {t}", "Arrive", `in ${word}`, "CFG073"] as const),
+    ["in {t}", "Arrive", "in INFO", "CFG125"],
+    ...["db:80", '"a,b"'].map((word) => ["in {t}", "Arrive", `in ${word}`, undefined] as const),
+    ...["10:00:00", "not"].map((text) => ["{t} arrives", "Arrive", `${text} arrives`, "CFG125"] as const),
+    ...["10:00:00 INFO [main]", "10:00:00 [INFO]", "[]", "[object Object]"].map(
+      (text) => ["{t} arrives", "Arrive", `${text} arrives`, "CFG073"] as const,
     ),
-    ...[
-      "10:00:00",
-      "10:00:00 INFO [main]",
-      "10:00:00 [INFO]",
-      "10:00:00 INFO org.acme.Depot:",
-      "not",
-      "[]",
-      "[object Object]",
-    ].map((text) => ["{t} arrives", "Arrive", `${text} arrives`, "CFG125"] as const),
+    ["{t} arrives", "Arrive", "10:00:00 INFO org.acme.Depot: arrives", "CFG125"],
     ["{t} arrives", "Arrive", "10:00:00 INFO 10.0.0.1:80 arrives", undefined],
     ["in {t}", "Arrive", "in  rejected", "CFG125"],
     ["in {t},*", "Arrive", "in a,2", undefined],
-    ["in {t} now", "Arrive", "in a,ok=false now", "CFG125"],
-    ["in {t}", "Arrive", "in a,pid=1", "CFG125"],
+    ["in {t} now", "Arrive", "in a,ok=false now", "CFG073"],
+    ["in {t}", "Arrive", "in a,pid=1", "CFG073"],
     ["in {_} {t} *", "Arrive", "in\t\ta\tb\tc", "CFG125"],
     ["in\t{_}\t{t}", "Arrive", "in\t\ta\tb", "CFG125"],
     ["in\t{t}\t*", "Arrive", "in\t\ta\tb\tc", "CFG125"],
@@ -258,17 +344,6 @@ describe("patterns", () => {
     ["in\t\t{t}", "Arrive", "in\t\ta", undefined],
     ["in-{_}-{t}-*", "Arrive", "in--5-1-ok", "CFG125"],
     ["bay {bay}", "Dock", 'bay ""', "CFG126"],
-    ...[
-      "p.m.",
-      "(EST)",
-      "AST",
-      "MESZ",
-      "ICT",
-      "[+0200]",
-      "(GMT+2)",
-      "America/New_York",
-      "Eastern Standard Time",
-    ].map((zone) => ["{@time} * in", "Dock", `2026-01-02 09:00:00 ${zone} in`, "CFG129"] as const),
     ["{@time} AST in", "Dock", "2026-01-02 09:00:00 AST in", undefined],
     ["{@time} * in", "Dock", "2026-01-02 09:00:00 POST in", undefined],
     ...["null", "-", "Some(7)"].map((node) => ["in {@node}", "Dock", `in ${node}`, "CFG126"] as const),
@@ -279,12 +354,9 @@ describe("patterns", () => {
     ["bay {bay}", "Dock", "bay unknown", "CFG126"],
     ["{@time} in", "Dock", "Mar  1 00:00:01 in", "CFG127"],
     ["{@time} in", "Dock", "Mar  1 00:00:02 in", undefined],
-  ])("the row %j: %j has a doubt about %j: %s", async (pattern, action, line, code) => {
-    const spec = declare({ patterns: { [pattern]: action, docks: "Dock" }, skew: 1000 });
-    const { records } = valueOf(await readSingleRun(writeLog("doubt.log", "docks", line), spec));
-    expect(records?.warnings?.map((warning) => [warning.code, warning.line, warning.about])).toEqual(
-      code && [[code, 2, [pattern]]],
-    );
+  ])("the row %j: %j has an error or a doubt about %j: %s", async (pattern, action, line, code) => {
+    const config = { patterns: { [pattern]: action, docks: "Dock" }, skew: 1000, timeZone: "UTC" };
+    expect(await codeOf(config, "doubt.log", "docks", line)).toBe(code);
   });
 
   test.each(["-", "NULL", "undefined"])(
@@ -305,11 +377,8 @@ describe("patterns", () => {
   test.each([{ patterns: { "*": null } }, { patterns: {}, maySkip: ["*"] }])(
     "%j does not hide a line with the words of a step",
     async (config) => {
-      const spec = declare({ ...config, patterns: { "bay={bay} docks": "Dock", ...config.patterns } });
-      const { records } = valueOf(
-        await readSingleRun(writeLog("any.log", "bay=a docks", "bay= docks"), spec),
-      );
-      expect(records?.warnings).toMatchObject([{ code: "CFG122", line: 2 }]);
+      const patterns = { "bay={bay} docks": "Dock", ...config.patterns };
+      expect(await codeOf({ ...config, patterns }, "any.log", "bay=a docks", "bay= docks")).toBe("CFG122");
     },
   );
 
@@ -324,29 +393,18 @@ describe("patterns", () => {
   test.each([
     ["{t} waits", "CFG124"],
     ["{visitor} waits", undefined],
-  ])("with a set of ids, the row %j: null has the doubt %s", async (pattern, code) => {
-    const spec = declare({ ...CONFIG, patterns: { ...CONFIG.patterns, [pattern]: null } });
-    const { records } = valueOf(await readSingleRun(writeLog("member.log", "a docks", "b waits"), spec));
-    expect(records?.warnings?.[0]?.code).toBe(code);
+  ])("with a set of ids, the row %j: null has the error %s", async (pattern, code) => {
+    const patterns = { ...CONFIG.patterns, [pattern]: null };
+    expect(await codeOf({ ...CONFIG, patterns }, "member.log", "a docks", "b waits")).toBe(code);
   });
 
-  test.each<readonly [string, object, number, string]>([
-    ["auto-docks", {}, 2, "CFG123"],
-    ["docks-soon", {}, 2, "CFG123"],
-    ["pre-docks", {}, 1, "CFG122"],
-    ["pre-docks", { maySkip: [] }, 2, "CFG123"],
-    ["docks-request", { maySkip: ["health"] }, 2, "CFG123"],
-    ["docks-request", { maySkip: ["*"] }, 1, "CFG122"],
-  ])("a log with docks and %s, with %j, has %i steps and the doubt %s", async (line, keys, steps, code) => {
-    const spec = declare({ patterns: { docks: "Dock" }, ...keys });
-    const { events, records } = valueOf(await readSingleRun(writeLog("split.log", "docks", line), spec));
-    expect([events.length, records?.warnings]).toMatchObject([steps, [{ code, line: 2 }]]);
-  });
-
-  test("a negated word is no step, even if its line must have a row", async () => {
-    const spec = declare({ patterns: { can: "Dock" }, maySkip: [] });
-    const read = async () => valueOf(await readSingleRun(writeLog("negated.log", "can", "can't"), spec));
-    await expect(read()).rejects.toThrow(/CFG095/);
+  test.each<readonly [string, object, string]>([
+    ["auto-docks", {}, "CFG123"],
+    ["docks-request", { maySkip: ["health"] }, "CFG123"],
+    ["pre-docks", { maySkip: ["*"] }, "CFG122"],
+    ["pre-docks", { maySkip: () => true }, "CFG122"],
+  ])("the line %s is no step of the row docks, and with %j is refused with %s", async (line, keys, code) => {
+    expect(await codeOf({ patterns: { docks: "Dock" }, ...keys }, "split.log", "docks", line)).toBe(code);
   });
 
   const LARGE = { smallLogBytes: 0, smallLogRecords: 0, countedRecords: 1 };

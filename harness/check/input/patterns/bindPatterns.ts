@@ -5,14 +5,17 @@ import {
   type RecordDoubt,
   type Convert,
 } from "../../../../traces/logs/converters/convertResult.ts";
-import { withSample, type SampledLine } from "../../../../traces/logs/patterns/lineSample.ts";
 import { OPEN_ACTION } from "../../../../traces/logs/patterns/patternTable.ts";
-import type { PatternRow } from "../../../../traces/logs/patterns/patternTypes.ts";
+import type { Header, PatternRow } from "../../../../traces/logs/patterns/patternTypes.ts";
 import { LineError } from "../../../../traces/logs/patterns/printedValues.ts";
-import { adviseRows } from "../../../../traces/logs/patterns/rowAdvice.ts";
-import { adviseTimes } from "../../../../traces/logs/patterns/timeAdvice.ts";
-import { unreadIds, unreadVariables } from "../../../../traces/logs/patterns/valueDoubts.ts";
-import { allOf, failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
+import {
+  allOf,
+  failure,
+  success,
+  type Problem,
+  type Result,
+  distinctProblems,
+} from "../../../../traces/problem.ts";
 import { memoizeByIdentity } from "../../../common/collections.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { classifyEvents } from "../idConstants.ts";
@@ -23,85 +26,96 @@ import { createEventBuilder, type BuildContext } from "./buildEvent.ts";
 import { createNoneWatch } from "./printedNones.ts";
 import { TimeReader } from "./readTime.ts";
 import { ValueReader } from "./readValue.ts";
-import {
-  findUnreadIds,
-  findUnreadVariables,
-  resolveRow,
-  type ResolvedRow,
-  type Section,
-} from "./resolveTargets.ts";
+import { resolveRow, resolveTime, type ResolvedRow, type Section } from "./resolveTargets.ts";
 import { joinNames, pluralize } from "../../../common/text.ts";
 import { quoteSource } from "../../../../traces/format/sourceLine.ts";
+import { withHeader, withHeaderMatch } from "./withHeader.ts";
+import { findLabelProblem } from "./unreadLabels.ts";
 
 /**
  * Completes the converter for the `patterns` of a config file, which needs the names and types of the spec. Any other
- * converter is returned as it is. Problems: CFG120, and CFG121 for an open row.
+ * converter is returned as it is. Problems: CFG120, CFG121, CFG124.
  */
 export const bindPatterns = (
   converter: LogConverter | undefined,
   spec: LoadedSpec,
 ): Result<LogConverter | undefined> => {
   if (converter?.patterns === undefined) return success(converter);
-  const sample: SampledLine[] = [];
-  const { patterns, maySkip } = converter;
-  const table = withSample(patterns, sample);
-  const resolved = allOf(table.rows.map((row) => resolve(row, spec)));
-  if (!resolved.ok) return failure(...withFewOpenRows(resolved.problems));
+  const table = converter.patterns;
+  // A line that has none of the headers is read as with the last entry.
+  const headers = [...table.headers, undefined];
+  const variants = table.rows.flatMap((row) => headers.map((header) => withHeader(row, header)));
+  const resolved = allOf(
+    variants.map((row, index) =>
+      resolve(row, spec, table.headers.length > 0 && index % headers.length === table.headers.length),
+    ),
+  );
+  const labelProblems = table.rows.flatMap((row) => findLabelProblem(row, spec) ?? []);
+  if (!resolved.ok) return failure(...withFewOpenRows(distinctProblems(resolved.problems)));
+  const problems = [...labelProblems, ...findUnusedNames(table.headers, resolved.value)];
+  if (problems.length > 0) return failure(...problems);
   const events = resolved.value.flatMap((row) => (row ? { line: 1, event: toExample(row) } : []));
   const plan = classifyEvents({ events }, spec);
   if (!plan.ok) return plan;
   const context = createContext(plan.value, spec);
-  const rows = table.rows.map((row, index) => {
-    const resolvedRow = resolved.value[index];
-    return {
-      build: resolvedRow && createEventBuilder(resolvedRow, row, context),
-      doubts: findLabelDoubts(row, spec),
-    };
+  const builders = variants.map((row, index) => {
+    const resolvedRow = resolved.value[index] ?? (converter.hasDeadlines ? resolveTime(row) : undefined);
+    return resolvedRow && createEventBuilder(resolvedRow, row, context);
   });
   const convert: Convert = (record, place) => {
     const found = table.find(record);
     if (found === undefined) return null;
-    const { index, values, match } = found;
+    const { index, match, error: matchError, message } = found;
+    const row = table.rows[index];
     try {
-      if (values instanceof LineError) throw values;
-      const doubts = rows[index]?.doubts.slice() ?? [];
-      const event = match && rows[index]?.build?.(match, record, place, doubts);
+      if (match === undefined) throw matchError ?? new Error("expected a match");
+      if (row?.isChecked === true && message.header === undefined && table.headers.length > 0)
+        throw new LineError("the line is a step, but does not begin with a pattern of header");
+      const doubts: RecordDoubt[] = [];
+      const build = builders[index * headers.length + headers.indexOf(message.header)];
+      const event = build?.(withHeaderMatch(match, message.headerMatch), record, place, doubts);
       const rowDoubts = table.findDoubts(record);
       if (rowDoubts.length + doubts.length === 0) return event;
-      const about = table.rows[index]?.pattern;
+      const about = row?.pattern;
       return new EventsWithDoubts(
         event,
         [...rowDoubts, ...doubts].map((doubt) => ({ ...doubt, about })),
       );
     } catch (error) {
       if (!(error instanceof LineError)) throw error;
-      throw new LineError(`with the pattern ${jsonText(table.rows[index]?.pattern)}, ${error.message}`);
+      throw new LineError(`with the pattern ${jsonText(row?.pattern)}, ${error.message}`);
     }
   };
-  const advise: LogConverter["advise"] = (warnings) =>
-    adviseTimes(adviseRows(warnings, patterns, sample, maySkip !== undefined), patterns, sample);
-  return success({ ...converter, patterns: table, convert, advise, checkRun: context.times.checkRun });
+  return success({ ...converter, convert, checkRun: context.times.checkRun });
 };
 
-const findLabelDoubts = (row: PatternRow, spec: LoadedSpec): readonly RecordDoubt[] => {
-  const [variables, ids] = [findUnreadVariables(row, spec), findUnreadIds(row, spec)];
-  if (variables.length > 0) return [unreadVariables(row, variables)];
-  return ids.length === 0 ? [] : [unreadIds(row, ids)];
+/** A misspelled name in a header would check nothing. */
+const findUnusedNames = (
+  headers: readonly Header[],
+  rows: readonly (ResolvedRow | undefined)[],
+): readonly Problem[] => {
+  const used = new Set(["_", ...rows.flatMap((row) => row?.targets.map(({ text }) => text) ?? [])]);
+  return headers.flatMap(({ pattern, placeholders }) =>
+    placeholders
+      .flatMap(({ targets }) => targets.filter((target) => !used.has(target)))
+      .map((target) => ({
+        code: "CFG120",
+        message: `in the header ${jsonText(pattern)}, {${target}} names no variable, and no parameter or key of any row`,
+        repair: "Correct the name, or write {_} for a value that is not checked.",
+      })),
+  );
 };
 
 const createContext = (plan: MappingPlan, spec: LoadedSpec): BuildContext => {
-  const { skew = 0, deadlines = {}, idConstants = [], constantsOf } = spec.declarations ?? {};
+  const { idConstants = [], constantsOf } = spec.declarations ?? {};
   const nameSets = modelValueSets(spec).filter(
     (name) => constantsOf !== undefined || idConstants.includes(name),
   );
   const reader = new ValueReader(plan, spec.modules.quint !== undefined, nameSets);
-  const longestDuration = Math.max(skew, ...Object.values(deadlines).map(({ ms = 0 }) => ms + skew));
   return {
     classes: plan,
     reader,
-    times: new TimeReader(),
-    longestDuration,
-    comparesTimes: longestDuration > 0 || spec.declarations?.skew !== undefined,
+    times: new TimeReader(spec.declarations),
     isFreeName: (action, argument) => ["STRING", ...idConstants].includes(domainsOf(spec)(action)(argument)),
     watchNones: createNoneWatch(spec),
     namesLikeNone: memoizeByIdentity(() => new Set()),
@@ -125,9 +139,13 @@ const listActions = ({ shape }: LoadedSpec): string =>
     ),
   ]);
 
-const resolve = (row: PatternRow, spec: LoadedSpec): Result<ResolvedRow | undefined> => {
+const resolve = (
+  row: PatternRow,
+  spec: LoadedSpec,
+  lacksHeader: boolean,
+): Result<ResolvedRow | undefined> => {
   const subject = `the row ${jsonText(row.pattern)} of patterns`;
-  if (!row.isChecked) return success(undefined);
+  if (!row.isChecked || lacksHeader) return success(undefined);
   if (row.action === OPEN_ACTION)
     return failure({
       code: "CFG121",

@@ -4,32 +4,24 @@ import { groupBy } from "../../../../traces/groupBy.ts";
 import type { LogPlace, ReturnedEvent } from "../../../../traces/logs/logEvent.ts";
 import type { RecordDoubt } from "../../../../traces/logs/converters/convertResult.ts";
 import type { TextMatch } from "../../../../traces/logs/patterns/matchPattern.ts";
-import {
-  FILE_FIELD,
-  isUnchecked,
-  TIME_TARGET,
-  type Placeholder,
-} from "../../../../traces/logs/patterns/parsePattern.ts";
+import { FILE_FIELD, isUnchecked, type Placeholder } from "../../../../traces/logs/patterns/parsePattern.ts";
 import type { PatternRow } from "../../../../traces/logs/patterns/patternTypes.ts";
 import { LineError } from "../../../../traces/logs/patterns/printedValues.ts";
-import { fieldOf, fieldSourcesOf } from "../../../../traces/logs/patterns/recordText.ts";
+import { fieldSourcesOf, readField } from "../../../../traces/logs/patterns/recordText.ts";
 import {
   findDroppedText,
-  findJoinedFields,
   findMissingName,
   findStreamSuffix,
-  findUnreadZone,
   possibleNone,
-  unknownLeapDay,
 } from "../../../../traces/logs/patterns/valueDoubts.ts";
-import { toMilliseconds } from "../../../../traces/logs/times/parseTime.ts";
+import { TIME_WIDTH } from "../../../../traces/ordering/times.ts";
 import { memoize, once } from "../../../common/collections.ts";
 import type { LoggedClasses } from "../values/loggedAtoms.ts";
-import { UNZONED_TIME, ZONED_TIME } from "../../../../traces/logs/patterns/mixedZones.ts";
 import type { ValueClass } from "../values/valueClass.ts";
 import { requireWholeList } from "./bareLists.ts";
 import { fileValueOf } from "./fileValue.ts";
-import { mayFollowLeapDay, type TimeReader } from "./readTime.ts";
+import type { TimeReader } from "./readTime.ts";
+import { createTimeBuilder } from "./buildTime.ts";
 import {
   isAmbiguousNone,
   isSpecName,
@@ -37,6 +29,7 @@ import {
   mayBeNone,
   mayMeanNone,
   readText,
+  requirePlainId,
   UNKNOWN_PLACE,
   withoutEnclosure,
   type ValueReader,
@@ -55,10 +48,6 @@ export interface BuildContext {
   readonly classes: LoggedClasses;
   readonly reader: ValueReader;
   readonly times: TimeReader;
-  /** The longest of `skew` and the deadlines, in milliseconds. */
-  readonly longestDuration: number;
-  /** Whether `skew` or a deadline is set. */
-  readonly comparesTimes: boolean;
   /** Returns whether an argument may be any name, but never the spec's value for none. */
   readonly isFreeName: (action: string, argument: string) => boolean;
   /** The words such as `-` that these arguments have had in a log. They are names in the rest of that log too. */
@@ -79,14 +68,10 @@ type Builder = (line: Line) => unknown;
 /** The usual form of an id, about which there is never a doubt. */
 const NUMBERED_NAME = /^(?:\w[\w-]*)?\d$/;
 
-const PLAIN_WORD = /^[\w.-]*$/;
-
 /** Returns a function that adds the doubts about a value that is read as a name. */
 const createNameCheck = (row: PatternRow) => {
   const isFromFile = row.placeholders.map(({ field = "" }) => FILE_FIELD.test(field));
   return (name: string, source: number, { match, doubts }: Line, isId = false): string => {
-    const doubt = PLAIN_WORD.test(name) ? undefined : findJoinedFields(row, match, source);
-    if (doubt !== undefined) doubts.push(doubt);
     const suffix = isFromFile[source] === true ? findStreamSuffix(row, name) : undefined;
     if (suffix !== undefined) doubts.push(suffix);
     const missing = findMissingName(row, match, { index: source, name, isId });
@@ -96,10 +81,7 @@ const createNameCheck = (row: PatternRow) => {
 };
 
 /** Returns the builders for single placeholders of a row. */
-const createValueBuilders = (
-  row: PatternRow,
-  { reader, times, longestDuration, comparesTimes, namesLikeNone, watchNones }: BuildContext,
-) => {
+const createValueBuilders = (row: PatternRow, { reader, times, namesLikeNone, watchNones }: BuildContext) => {
   const textAt = (
     source: number,
     place: ValueClass,
@@ -118,13 +100,14 @@ const createValueBuilders = (
     };
   };
   const checkName = createNameCheck(row);
+  const boundsAt = (source: number) => (row.placeholders[source]?.isEnclosed === true ? "pattern" : "none");
   const valueAt = (source: number, place = UNKNOWN_PLACE, isFreeName = false): Builder =>
     textAt(source, place, (text, line) => {
       const names = isAmbiguousNone(text, place) ? namesLikeNone(line.place.earlier) : undefined;
       if (isFreeName) names?.add(text);
       const list = isFreeName ? undefined : reader.readBareList(text, place);
       if (list !== undefined) requireWholeList(line.match, source, row.words);
-      const value = list ?? (names?.has(text) === true ? text : reader.read(text, place));
+      const value = list ?? (names?.has(text) === true ? text : reader.read(text, place, boundsAt(source)));
       if (Array.isArray(value)) line.doubts.push(...findDroppedText(row, line.match, source));
       if (typeof value !== "string" || isSpecName(value, place) || NUMBERED_NAME.test(value)) return value;
       if (mayBeNone(value, place)) line.doubts.push(possibleNone(row, value));
@@ -138,21 +121,11 @@ const createValueBuilders = (
       return entry(name === "@run" ? "run" : "node", (text, line) => {
         if (NUMBERED_NAME.test(text)) return text;
         if (mayMeanNone(text) || isOptionText(text)) line.doubts.push(possibleNone(row, text));
+        else if (text === line.texts[source]) requirePlainId(text);
         return checkName(text, source, line);
       });
-    if (name === "@seconds" || name === "@ms")
-      return entry("at", (text) => toMilliseconds(text, name === "@ms" ? 0 : 3));
-    if (name !== TIME_TARGET) return [];
-    const order = row.placeholders[source]?.dateOrder;
-    return entry("at", (text, { match, place, doubts }) => {
-      const zone = findUnreadZone(row, match, source);
-      if (zone !== undefined) doubts.push(zone);
-      if (longestDuration > 0 && mayFollowLeapDay(text, order, longestDuration))
-        doubts.push(unknownLeapDay(row));
-      const time = times.read(text, order, place);
-      if (comparesTimes) doubts.push(times.hadZone ? ZONED_TIME : UNZONED_TIME);
-      return time;
-    });
+    const buildTime = createTimeBuilder(name, row, source, times);
+    return buildTime ? [...entry("at", buildTime), [TIME_WIDTH, () => times.width]] : [];
   };
   return { valueAt, eventFieldOf };
 };
@@ -199,12 +172,12 @@ export const createEventBuilder = (
   };
 };
 
-type Entries = readonly (readonly [name: string, build: Builder])[];
+type Entries = readonly (readonly [name: string | symbol, build: Builder])[];
 
 const objectOf =
   (entries: Entries) =>
   (line: Line): object => {
-    const object: Record<string, unknown> = {};
+    const object: Record<string | symbol, unknown> = {};
     for (const [name, build] of entries) object[name] = build(line);
     return object;
   };
@@ -223,9 +196,7 @@ const createFieldPrinter = (
   return (record, sources, file) => {
     // A record may have a field named `@file` of its own.
     if (isFile && typeof record === "string" && !record.includes(field)) return printFile(file);
-    const value = sources()
-      .map((source) => fieldOf(source, field))
-      .find((found) => found !== undefined);
+    const value = readField(record, sources(), field);
     if (value !== undefined) return stringifyExactJson(value);
     if (isFile) return printFile(file);
     throw new LineError(`the record has no field ${excerpt(field)}`);

@@ -1,9 +1,13 @@
+import { isIPv6 } from "node:net";
 import { MAX_DIGITS } from "../../../../traces/format/itf.ts";
 import { excerpt } from "../../../../traces/format/jsonValue.ts";
 import { unquote } from "../../../../traces/logs/logfmt.ts";
+import { escapePattern } from "../../../../traces/logs/patterns/parsePattern.ts";
 import {
   LineError,
+  namedKindOf,
   parseGroup,
+  splitAtCommas,
   splitEntry,
   splitItems,
   ValueScanner,
@@ -75,6 +79,62 @@ const toInteger = (text: string): number | bigint =>
 
 const hasKey = (item: string): boolean => new ValueScanner(item).split(/: /y).length > 1;
 
+/** Letters and digits, the marks of names, paths and addresses, and the padding of Base64. */
+const ID_CHARACTERS = /^(?:[\p{L}\p{M}\p{N}_.:/\\@+~%#$\u200c\u200d-]|(?<=\p{L})['’](?=\p{L}))*={0,2}$/u;
+
+/** Matches a colon before a word, as in `n2:denied`, but not before a port, a hash or a path. */
+const COLON_BEFORE_WORD = /:(?![\d/\\]|[a-f]+\d[\da-f]*(?![\p{L}\p{N}]))/iu;
+
+const MAC_ADDRESS = /^[\da-f]{2}(?::[\da-f]{2}){5,}$/i;
+
+/** Matches an IPv6 address in brackets, alone or as a host. */
+const BRACKETED_ADDRESS = /(?<=^|[/@])\[([\w:.%-]+)\]/;
+
+/**
+ * Returns whether a text is an id without quotes. Any other text may be several fields, as `17,attempt=1` is, or the
+ * notation of a language, as `<<"ann">>` is.
+ */
+export const isPlainId = (text: string): boolean => {
+  if (/^[\w.-]*$/.test(text)) return true;
+  const name = text.replace(BRACKETED_ADDRESS, (host, address: string) => (isIPv6(address) ? "host" : host));
+  return (
+    ID_CHARACTERS.test(name) && (!COLON_BEFORE_WORD.test(name) || isIPv6(name) || MAC_ADDRESS.test(name))
+  );
+};
+
+/** Matches the first word that may be an id, and is no key. */
+const FIRST_ID = /[\p{L}\p{N}][\p{L}\p{M}\p{N}_./@-]*(?::\d+)?(?<![/-])(?![\w.-]*=)/u;
+
+const MAX_EXAMPLE_LENGTH = 100;
+
+const toPattern = (text: string): string => escapePattern(text).replaceAll(/\b\d+\b/g, "{_}");
+
+/** Says how a row can read a text that is no id. */
+const describeFix = (text: string): string => {
+  // Either part of `user:ann` and `n2:denied` may be the id.
+  const [, before, after] = /^([\w.:/-]{1,50}[:/])([\w.-]{1,50})$/.exec(text) ?? [];
+  if (before !== undefined && after !== undefined)
+    return `write {NAME}${toPattern(text.slice(text.indexOf(":")))} or ${toPattern(before)}{NAME} in the pattern, whichever part is the id`;
+  const { 0: id, index = 0 } = FIRST_ID.exec(text.slice(0, MAX_EXAMPLE_LENGTH)) ?? {};
+  if (id === undefined) return "add a row that has this text in place of the placeholder";
+  const rest = text.length > MAX_EXAMPLE_LENGTH ? "*" : toPattern(text.slice(index + id.length));
+  return `to read ${excerpt(id)}, write ${toPattern(text.slice(0, index))}{NAME}${rest} in the pattern`;
+};
+
+/** Throws a `LineError` unless a text is an id without quotes. */
+export const requirePlainId = (text: string, isElement = false): void => {
+  if (isPlainId(text)) return;
+  const rule = "an id without quotes has only letters, digits and the marks of names and addresses";
+  throw new LineError(
+    isElement
+      ? `${excerpt(text)} is no id: ${rule}; ${describeFix(text)} for each element, or read the collection in fromLog`
+      : `${rule}; ${describeFix(text)}`,
+  );
+};
+
+/** What shows where a value ends: its quotes, the brackets of the pattern, its collection, or nothing. */
+type Bounds = "quotes" | "pattern" | "collection" | "none";
+
 /** Returns a text without its quotes. */
 export const readText = (text: string): string => {
   const group = parseGroup(text);
@@ -102,12 +162,14 @@ export class ValueReader {
     this.#isQuint = isQuint;
   }
 
-  read(text: string, place: ValueClass = UNKNOWN_PLACE): unknown {
+  read(text: string, place: ValueClass = UNKNOWN_PLACE, bounds: Bounds = "none"): unknown {
     const { names, nones, isComposite, isUnknown, isVariant } = describe(place);
     if (names.has(text)) return text;
     const group = parseGroup(text);
     if (group && isString(group))
-      return isComposite ? this.read(readText(text), place) : this.#readAtom(readText(text), place, true);
+      return isComposite
+        ? this.read(readText(text), place, "pattern")
+        : this.#readAtom(readText(text), place, "quotes");
     if (isVariant && this.#isQuint && !group) return text;
     if (isVariant && this.#isQuint && group?.opener === "(")
       return { tag: group.name, value: this.read(group.content, place.facts.fields.get("value")) };
@@ -120,13 +182,13 @@ export class ValueReader {
       (OTHER_NULL_WORD.test(text) || (describe(place).isOfConstant && NO_ID.test(text)))
     )
       return nones[0];
-    if (group && OPTION_NAME.test(group.name)) return this.read(group.content, place);
+    if (group && OPTION_NAME.test(group.name)) return this.read(group.content, place, bounds);
     // In "Thread-1 (worker)", this is only a remark on the word before it.
     if (text.startsWith("(") && group && !isComposite && !isUnknown)
       throw new LineError("the spec has no tuple there; if the value is inside, put ( and ) in the pattern");
-    return group && (isComposite || (isUnknown && group.name === ""))
+    return group && (isComposite || (isUnknown && (group.name === "" || namedKindOf(group) !== undefined)))
       ? this.#readCollection(group, place)
-      : this.#readAtom(text, place, false);
+      : this.#readAtom(text, place, bounds);
   }
 
   /** Returns the elements of a list such as `1,2,3`, or undefined if the text has another meaning in this place. */
@@ -147,9 +209,9 @@ export class ValueReader {
     return this.#nameSets.find((name) => place.facts.elementOf.has(name));
   }
 
-  #readAtom(text: string, place: ValueClass, isQuoted: boolean): unknown {
+  #readAtom(text: string, place: ValueClass, bounds: Bounds): unknown {
     const { names, isUnknown, hasNumbers, hasBooleans, hasStrings } = describe(place);
-    if (names.has(text) || (isQuoted && hasStrings)) return text;
+    if (names.has(text) || (bounds === "quotes" && hasStrings)) return text;
     // With `values`, 0x1f or 007 may be an id.
     const isMapped = this.#mappings.has(place.root);
     if ((hasNumbers || isUnknown) && text.length <= MAX_DIGITS) {
@@ -157,10 +219,13 @@ export class ValueReader {
       if (!hasStrings && !isMapped && /^(?:[+-]?\d+|0x[\da-f]+)$/i.test(text)) return toInteger(text);
     }
     if ((hasBooleans || isUnknown) && /^(?:true|false)$/i.test(text)) return text.length === 4;
-    if (hasStrings || isMapped) return text;
     // The spec may compare a model value with anything, so the other types in its place say nothing about it.
     const nameSet = this.#nameSetAt(place);
-    if (nameSet !== undefined && !hasNumbers) return text;
+    if (hasStrings || isMapped || (nameSet !== undefined && !hasNumbers)) {
+      if ((bounds === "none" || bounds === "collection") && !mayBeNone(text, place))
+        requirePlainId(text, bounds === "collection");
+      return text;
+    }
     if (hasNumbers) {
       const remark =
         nameSet === undefined
@@ -173,31 +238,47 @@ export class ValueReader {
     throw new LineError(`the spec has ${hasBooleans ? "a boolean" : "a collection or a record"} there`);
   }
 
-  #readCollection({ name, opener, content }: Group, place: ValueClass): unknown {
-    const items = splitItems(content);
+  #readCollection(group: Group, place: ValueClass): unknown {
+    const { name, opener, content } = group;
+    const kind = namedKindOf(group);
+    const items = kind === undefined ? splitItems(content) : splitAtCommas(content);
     const { item, key, fields } = place.facts;
     const isSet = key === undefined && fields.size === 0;
     const isRecord = [...fields.keys()].some((field) => typeof field === "string");
     // Python wraps a collection in the name of its class, as in `deque([1], maxlen=2)`.
     const isCall = name !== "" && opener === "(" && items.length > 0;
     const [inner, ...others] = items.filter((text) => !/^maxlen=|^<class /.test(text));
-    if (isCall && others.length === 0 && /^[[{]/.test(inner ?? "")) return this.read(inner ?? "", place);
-    if (isCall && !isRecord && item !== undefined)
+    if (isCall && others.length === 0 && /^[[{].*[\]}]$/s.test(inner ?? ""))
+      return this.read(inner ?? "", place);
+    if (isCall && kind === undefined && !isRecord && item !== undefined)
       throw new LineError(`${name}(...) is not a list of elements`);
     if (items.some((text) => /^$|^(?:\.\.(?!\/)|…)|(?:\.\.\.|…)$/.test(text)))
       throw new LineError("some of its elements are left out");
     const partAt = (position: unknown): ValueClass | undefined => item ?? fields.get(position as Literal);
+    const readPart = (text: string, part: ValueClass | undefined): unknown =>
+      this.read(text, part, "collection");
+    // Go has no sets, and uses maps of empty structs for them.
+    if (
+      name === "map" &&
+      isSet &&
+      (item !== undefined || items.length > 0) &&
+      items.every((text) => text.endsWith(":{}"))
+    )
+      return items.map((text) => readPart(text.slice(0, -":{}".length), item));
+    if (kind === "set" && !isSet) throw new LineError("the spec has no set there");
     const isMap =
-      name === "map" || (opener === "{" && !name.startsWith("[]") && (!isSet || items.some(hasKey)));
+      name === "map" ||
+      kind === "map" ||
+      (opener === "{" && !name.startsWith("[]") && (!isSet || items.some(hasKey)));
     if (isMap && isSet && item !== undefined) throw new LineError("the spec has a set there, and not a map");
-    if (!isRecord && !isMap) return items.map((text, index) => this.read(text, partAt(index + 1)));
+    if (!isRecord && !isMap) return items.map((text, index) => readPart(text, partAt(index + 1)));
     const entries = new Map<unknown, unknown>();
     for (const entry of items) {
       const [keyText, valueText = ""] = splitEntry(entry) ?? [];
       if (keyText === undefined) throw new LineError(`${excerpt(entry)} is not one key with one value`);
-      const position = this.read(keyText, key);
+      const position = readPart(keyText, key);
       if (entries.has(position)) throw new LineError("it has a key twice");
-      entries.set(position, this.read(valueText, partAt(position)));
+      entries.set(position, readPart(valueText, partAt(position)));
     }
     const hasFieldNames =
       key === undefined && [...entries.keys()].every((field) => /^[A-Za-z]/.test(String(field)));

@@ -73,6 +73,33 @@ export const findUnreadIds = ({ action, placeholders }: PatternRow, spec: Loaded
     );
 };
 
+/** Returns the targets that a row must resolve. */
+const listTargets = (
+  { action, placeholders }: Pick<PatternRow, "action" | "placeholders">,
+  known: ReturnType<typeof loggableNamesOf>,
+  spec: LoadedSpec,
+): readonly Pick<Target, "text" | "source">[] => {
+  /** A plain name of the header must be a parameter of this action, a variable or a key. */
+  const isUsable = (text: string): boolean =>
+    !/^\w+$/.test(text) ||
+    known.args.includes(moduleNameOf(text, "args", action, spec)) ||
+    known.state.includes(moduleNameOf(text, "state", action, spec)) ||
+    placeholders.some(({ targets }) => targets.some((other) => other.includes(`[${text}]`)));
+  const named = placeholders.flatMap(({ targets, isOfHeader }, source) =>
+    targets
+      .filter((text) => text !== "_" && (isOfHeader !== true || isUsable(text)))
+      .map((text) => ({ text, source })),
+  );
+  // In a row without an action, other names are only labels.
+  return named.filter(
+    ({ text }) =>
+      action !== null ||
+      isAsserted(text) ||
+      EVENT_TARGETS.includes(text) ||
+      named.some((other) => isAsserted(other.text) && other.text.includes(`[${text}]`)),
+  );
+};
+
 /** Looks up the names of a row in the spec. Problems: CFG120. */
 export const resolveRow = ({ action, placeholders }: PatternRow, spec: LoadedSpec): Result<ResolvedRow> => {
   const event = toModule({ action: action ?? undefined }, spec);
@@ -80,17 +107,7 @@ export const resolveRow = ({ action, placeholders }: PatternRow, spec: LoadedSpe
   if (problem !== undefined) return refuse(problem.message, problem.repair);
   const { action: identifier } = event.event;
   const known = loggableNamesOf(identifier ?? "", spec);
-  const named = placeholders.flatMap(({ targets }, source) =>
-    targets.filter((text) => text !== "_").map((text) => ({ text, source })),
-  );
-  // In a row without an action, other names are only labels.
-  const all = named.filter(
-    ({ text }) =>
-      action !== null ||
-      isAsserted(text) ||
-      EVENT_TARGETS.includes(text) ||
-      named.some((other) => isAsserted(other.text) && other.text.includes(`[${text}]`)),
-  );
+  const all = listTargets({ action, placeholders }, known, spec);
   const resolve = ({ text, source }: Pick<Target, "text" | "source">): Result<Target> => {
     const plain = { text, source, name: text, path: [] };
     if (EVENT_TARGETS.includes(text) || (action === null && !isAsserted(text))) return success(plain);
@@ -129,6 +146,15 @@ export const resolveRow = ({ action, placeholders }: PatternRow, spec: LoadedSpe
   return repeated === undefined
     ? success({ action: identifier, targets: targets.value })
     : refuse(`it gives {${repeated.text}} twice`, "Write {_} for a value that is not checked.");
+};
+
+/** Returns the time of a row that is no step, if it has one, and its node. That time shows whether a deadline has passed. */
+export const resolveTime = ({ placeholders }: PatternRow): ResolvedRow | undefined => {
+  const all = placeholders.flatMap(({ targets }, source) =>
+    targets.map((text) => ({ text, source, name: text, path: [] })),
+  );
+  const [time, node] = [all.find(isTime), all.find(({ name }) => name === "@node")];
+  return time && { action: undefined, targets: node ? [time, node] : [time] };
 };
 
 const isTime = ({ name }: Target): boolean =>

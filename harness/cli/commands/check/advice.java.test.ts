@@ -51,7 +51,7 @@ const createProject = (logs: Logs, { keys, fromLog, spec = PRESS, options }: Set
     spec === QUINT_PRESS
       ? { spec: write("Press.qnt", spec) }
       : { spec: write("Press.tla", spec), cfg: write("Press.cfg", "INIT Init\nNEXT Next\n") };
-  const text = `export default { ...${JSON.stringify({ ...files, ...keys })}, ${fromLog ? `fromLog: ${fromLog}` : ""} };`;
+  const text = `export default { ...${JSON.stringify({ ...files, ...(fromLog && { merge: false, skew: "unknown" }), ...keys })}, ${fromLog ? `maySkip: ["*"], fromLog: ${fromLog}` : ""} };`;
   const config = write("conformance.config.mjs", text);
   const paths = Object.entries(logs).map(([name, records]) =>
     write(name, records.map((record) => `${JSON.stringify(record)}\n`).join("")),

@@ -120,7 +120,7 @@ describe("cache invalidation", () => {
     expect(await verdictOf()).toEqual(["conforms", 0]);
     expect(await verdictOf()).toEqual(["conforms", 1]);
     const config = inRoot("conformance.config.mjs");
-    const fromLog = 'fromLog: (record) => (record.action === "Send" ? null : record)';
+    const fromLog = 'maySkip: ["Send"], fromLog: (record) => (record.action === "Send" ? null : record)';
     writeFileSync(config, `export default { spec: "Lossy.tla", cfg: "Lossy.cfg", ${fromLog} };`);
     expect(await verdictOf({ config, spec: undefined, cfg: undefined })).toEqual(["diverges", 0]);
     // With --spec, the config file in the current directory leaves open whether the file is a trace.

@@ -6,6 +6,7 @@ import type { CheckReport } from "../../../check/checkReport.ts";
 import { packageFile } from "../../../common/files.ts";
 import { check } from "./check.ts";
 import { run as runCommand } from "../run/run.ts";
+import { callCommand } from "../../fixtures/callCommand.ts";
 
 const root = directoryForSuite();
 
@@ -57,9 +58,17 @@ describe("tla-conformance check on log files", () => {
     });
   });
 
-  it("validates a rotated log as the config file says, and otherwise doubts that it is one run", async () => {
+  it("validates a rotated log as the config file says or the command line, and otherwise refuses it", async () => {
     const logs = { "a.log.1": "c1\n", "a.log": "c2\n" };
-    expect(await checkLogs(logs)).toEqual({ verdicts: ["inconclusive"], warnings: ["TRC065 a.log"] });
+    const directory = path.dirname(createProject(logs, "").config);
+    const run = (...flags: readonly string[]) =>
+      callCommand(["check", ".", "--json", "--no-advice", ...flags], directory);
+    const refused = await run();
+    expect([refused.status, JSON.parse(refused.stdout)]).toMatchObject([
+      65,
+      { errors: [{ code: "CFG133", choices: [{ options: { length: 2 } }] }] },
+    ]);
+    expect([(await run("--merge")).status, (await run("--no-merge")).status]).toEqual([1, 0]);
     expect(await checkLogs(logs, "merge: true")).toMatchObject({ verdicts: ["diverges"] });
     expect(await checkLogs(logs, "merge: false")).toEqual({
       verdicts: ["conforms", "conforms"],
@@ -67,7 +76,7 @@ describe("tla-conformance check on log files", () => {
     });
   });
 
-  it.each([{}, { merge: true }, { follow: true }])(
+  it.each([{ merge: true }, { follow: true }])(
     "refuses a rotated log that lacks a file: %j",
     async (flags) => {
       const options = createProject({ "a.log.2": "c1\n", "a.log": "c2\n" }, 'traces: ["a.log*"]');
@@ -79,18 +88,31 @@ describe("tla-conformance check on log files", () => {
   );
 
   it("merges a rotated log in the `run` command too", async () => {
-    const options = createProject({ "a.log.1": "c1\n", "a.log": "c2\n" }, 'traces: ["a.log*"]');
-    const { json } = await runCommand({ ...options, acknowledge: ["TRC065"] }, context);
+    const options = createProject({ "a.log.1": "c1\n", "a.log": "c2\n" }, 'traces: ["a.log*"], merge: true');
+    const { json } = await runCommand(options, context);
     expect(json).toMatchObject({ targets: [{ check: { traces: [{ verdict: "diverges" }] } }] });
+  });
+
+  it("proposes all declarations at once, in `run` too", async () => {
+    const keys =
+      'traces: ["*.log"], fromLog: (line) => line !== "started" && { action: "Acquire", args: { c: line } }';
+    const { json, text } = await runCommand(
+      createProject({ "a.log": "started\nc1\n", "b.log": "c2\n" }, keys),
+      context,
+    );
+    expect(json.errors).toMatchObject([
+      { code: "CFG133", declarations: { maySkip: ["started"] }, choices: { length: 2 } },
+    ]);
+    expect(text).toContain('"skew": "unknown"');
   });
 
   it("doubts a rejected event that comes from a last line without a newline", async () => {
     const logs = { "a.log": "c1\nc", "b.log": "c1\nc2\nc1", "c.log": "c1" };
-    expect(await checkLogs(logs)).toEqual({
+    expect(await checkLogs(logs, "merge: false")).toEqual({
       verdicts: ["inconclusive", "diverges", "conforms"],
       warnings: ["TRC019 a.log"],
     });
-    const { text } = await runCommand(createProject(logs, 'traces: ["*.log"]'), context);
+    const { text } = await runCommand(createProject(logs, 'traces: ["*.log"], merge: false'), context);
     expect(text.match(/(?<=warning )TRC019 \S+/g)).toEqual([expect.stringMatching(/a\.log:2:$/)]);
   });
 });

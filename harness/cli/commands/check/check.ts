@@ -29,12 +29,14 @@ import { annotate } from "./annotate.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
 import { refuseUnconvertedLogs } from "./unconvertedLogs.ts";
 import { markNegativeRuns, withInputWarnings } from "./evidence.ts";
-import { warnUncheckedSystems } from "./uncheckedSystems.ts";
+import { findDefaultGroup, refuseUncheckedSystems } from "./uncheckedSystems.ts";
 import type { LogScan } from "./repeatCheck.ts";
 import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
 import { parseQuintOptions, quintFlags } from "../../session/quintOptions.ts";
 import { quoteReport } from "../../session/quoteLines.ts";
 import { withQuotes } from "../../../check/result/storedQuotes.ts";
+import { withProposals } from "../../propose/withProposals.ts";
+import { isStream } from "../../../../traces/files/streams.ts";
 
 export interface CheckOptions extends InputOptions, CoverageOptions {
   /** Whether any warning fails the command like a divergence. */
@@ -62,7 +64,16 @@ type CheckCommand = (
 ) => Promise<CheckResult>;
 
 /** Runs `tla-conformance check TRACE|DIR ...`. */
-export const check: CheckCommand = defineCommand("check", async (paths, options, context) => {
+export const check: CheckCommand = async (paths, options, context) => {
+  const result = await checkPaths(paths, options, context);
+  // A pipe cannot be read again, and the copy that `check` makes of it gets its own proposals.
+  if (paths.some(isStream)) return result;
+  return withProposals(result, { paths, options, signal: context.signal });
+};
+
+const checkPaths: CheckCommand = defineCommand("check", async (paths, options, context) => {
+  const defaultGroup = await findDefaultGroup(options, paths.length > 0 ? "given" : "configured");
+  if (defaultGroup !== undefined) return checkPaths(paths, { ...options, project: defaultGroup }, context);
   if (options.follow === true) return checkGrowingLogs(paths, options, context);
   const copies = await copyStreams(paths, options, context);
   if (copies !== undefined)
@@ -93,7 +104,7 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
   const warnings = [
     ...opened.input.warnings,
     ...(options.doubts ?? []),
-    ...(await warnUncheckedSystems(opened.project, options, paths.length > 0 ? "given" : "configured")),
+    ...(await refuseUncheckedSystems(opened.project, options, paths.length > 0 ? "given" : "configured")),
   ];
   return checkOpened({ ...opened, input: { ...opened.input, warnings } }, options, blobRequest);
 };
@@ -211,11 +222,13 @@ const checkGrowingLogs: CheckCommand = async (paths, options, context) => {
   const { shard = SINGLE_SHARD } = options;
   if (system === undefined && opened.spec.declarations?.fromRun === undefined) {
     const { followLogs } = await import("./follow.ts");
-    const result = await addTraceSides(await followLogs(opened, { ...options, pipes }), opened);
-    const warned = withInputWarnings(
-      result,
-      await warnUncheckedSystems(opened.project, options, paths.length > 0 ? "given" : "configured"),
+    const warnings = await refuseUncheckedSystems(
+      opened.project,
+      options,
+      paths.length > 0 ? "given" : "configured",
     );
+    const result = await addTraceSides(await followLogs(opened, { ...options, pipes }), opened);
+    const warned = withInputWarnings(result, warnings);
     writeVerdicts(opened.session.runDir, finalVerdicts(warned).traces);
     const report = await quoteReport(
       buildCheckReport(warned, { isShard: shard.of > 1 }),
@@ -239,6 +252,7 @@ const checkGrowingLogs: CheckCommand = async (paths, options, context) => {
     "VAC012",
     "INC066",
     "VAC014",
+    "VAC016",
     ...(needsRunRecords(opened.spec.declarations) ? ["CFG074"] : []),
   ];
   return repeatCheckOnChange(opened.input, validate, context, pendingCodes);
@@ -297,5 +311,5 @@ const formatExplainCommand = (options: CheckOptions): string => {
     "--complete": options.complete === true || undefined,
     "--every-order": everyOrder,
   });
-  return `${line}${options.merge === true ? " --merge" : ""}`;
+  return options.merge === undefined ? line : `${line} ${options.merge ? "--merge" : "--no-merge"}`;
 };

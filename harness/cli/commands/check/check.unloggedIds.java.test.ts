@@ -38,7 +38,7 @@ Next == Grab \/ Close \/ \E s \in Seat : Take(s)
 
 test("a divergence names the set of ids in which an unlogged choice may lack a member", async () => {
   for (const [file, text] of Object.entries(FILES)) writeFileSync(path.join(root, file), text);
-  const options = ["--json", "--no-advice", "--memory", String(SHARED_MEMORY_MIB)];
+  const options = ["--no-merge", "--json", "--no-advice", "--memory", String(SHARED_MEMORY_MIB)];
   const { stdout } = await callCommand(["check", ...Object.keys(LOGS), ...options], root);
   const { traces } = JSON.parse(stdout) as CheckReport;
   expect(traces.map(({ verdict, divergence }) => [verdict, divergence?.unloggedIds])).toEqual([

@@ -66,7 +66,7 @@ describe("the host of the test integrations", () => {
       const { passed, text } = await validate(lines);
       expect(passed, text).toBe(passes);
       expect(text).toContain(says);
-      expect(/--acknowledge (\w+)/.exec(text)?.[1], text).toBe(doubt);
+      expect(/(?:--acknowledge |^error (?=TRC075))(\w+)/.exec(text)?.[1], text).toBe(doubt);
     });
   }
 
@@ -99,7 +99,7 @@ describe("the host of the test integrations", () => {
   });
 
   test.each(["TRC075", "TRC077", "TRC078"])(
-    "without a config file, counts the doubt %s unless an option acknowledges it",
+    "without a config file, fails for %s unless an option acknowledges it",
     { tags: "nightly" },
     async (code) => {
       const [spec, cfg] = ["Chair.tla", "Chair.cfg"].map((name) => path.join(directory, name));
@@ -110,7 +110,7 @@ describe("the host of the test integrations", () => {
         const response = await host.validate({ test: code, directory: elsewhere, traces });
         const { passed, text } = response.doubts?.[code] ?? response;
         expect([passed, text]).toEqual(
-          acknowledge.length > 0 ? [true, ""] : [false, expect.stringContaining(`--acknowledge ${code}`)],
+          acknowledge.length > 0 ? [true, ""] : [false, expect.stringContaining(code)],
         );
       }
     },
@@ -158,10 +158,15 @@ describe("the host of the test integrations", () => {
     expect([passed, text.includes("constants or options differ")]).toEqual([false, true]);
   });
 
-  test("fails every test that leaves a group unchecked", { tags: "nightly" }, async () => {
+  test("fails every test that does not choose between two systems", { tags: "nightly" }, async () => {
     const project = mkdtempSync(path.join(directory, "group-"));
     writeScenarioProject(project);
-    const projects = ["g/a", "g/b"].map((name) => ({ name, spec: "Chair.tla", cfg: "Chair.cfg" }));
+    const projects = ["g/a", "g/b"].map((name, skew) => ({
+      name,
+      spec: "Chair.tla",
+      cfg: "Chair.cfg",
+      skew,
+    }));
     writeFileSync(path.join(project, "conformance.config.json"), JSON.stringify({ projects }));
     for (const attempt of ["first", "second"])
       expect(

@@ -14,6 +14,8 @@ import { areSplitBySettings, groupTestTraces, type Reading, type TraceGroup } fr
 import { readTestTraces, type RecordedFile, type TestTrace } from "./host/testTrace.ts";
 import { validateRun, type RunResult } from "./host/validateRun.ts";
 import { WarmProjects, type WarmProject } from "./host/warmProjects.ts";
+import { openErrors } from "../../../common/acceptableErrors.ts";
+import { problemLines } from "../../../common/text.ts";
 import { describeDoubt, openDoubts } from "../../../common/doubts.ts";
 
 // Decides whether a test passes, for every test integration (docs/reference/tests.md).
@@ -119,7 +121,7 @@ export class CheckHost {
           groups.push(await validateGroup(group, project, test));
         if (!conformWithoutSteps(groups.flatMap(({ reports }) => reports))) hasStep = true;
         else if (!mayBeStepless) failures.push(noStep);
-        for (const outcome of [reportDoubts(isSplit ? [settingsWarning(test)] : [], project), ...groups]) {
+        for (const outcome of [reportProblems(isSplit ? [settingsWarning(test)] : [], project), ...groups]) {
           failures.push(...outcome.failures);
           verdicts.push(...outcome.verdicts);
           warnings.push([outcome.warnings, project.opened.project.specFile]);
@@ -159,7 +161,7 @@ const countMatched = ({ runs }: ReadingResult): number =>
   runs.flatMap(({ report }) => report.traces).reduce((sum, { matched }) => sum + matched, 0);
 
 /**
- * A group passes if one of its readings does, with a doubt if another one fails. If none passes, the reading that
+ * A group passes if one of its readings does, and has an error if another one fails. If none passes, the reading that
  * matches the most events is explained.
  */
 const validateGroup = async ({ readings, order }: TraceGroup, project: WarmProject, test: string) => {
@@ -174,11 +176,11 @@ const validateGroup = async ({ readings, order }: TraceGroup, project: WarmProje
   const rejected = results.find((result) => !hasPassed(result));
   const { runs } =
     accepted ?? results.reduce((best, result) => (countMatched(result) > countMatched(best) ? result : best));
-  const doubts = reportDoubts(
+  const ambiguity = reportProblems(
     accepted && rejected ? [ambiguityWarning(test, accepted.reading, rejected.reading)] : [],
     project,
   );
-  const failed = (doubts.failures.length > 0 && rejected ? rejected.runs : runs).filter(
+  const failed = (ambiguity.failures.length > 0 && rejected ? rejected.runs : runs).filter(
     ({ passed }) => !passed,
   );
   for (const run of results.flatMap((result) => result.runs))
@@ -186,22 +188,28 @@ const validateGroup = async ({ readings, order }: TraceGroup, project: WarmProje
   const reports = runs.flatMap(({ report }) => report.traces);
   return {
     reports,
-    failures: [...doubts.failures, ...(await Promise.all(failed.map((run) => formatFailure(run, project))))],
-    verdicts: [...doubts.verdicts, ...reports.map(({ verdict }) => verdict)],
-    warnings: [...doubts.warnings, ...runs.flatMap(({ report }) => report.warnings)],
+    failures: [
+      ...ambiguity.failures,
+      ...(await Promise.all(failed.map((run) => formatFailure(run, project)))),
+    ],
+    verdicts: [...ambiguity.verdicts, ...reports.map(({ verdict }) => verdict)],
+    warnings: [...ambiguity.warnings, ...runs.flatMap(({ report }) => report.warnings)],
   };
 };
 
-const reportDoubts = (doubts: readonly Problem[], { opened: { project } }: WarmProject) => {
-  const open = openDoubts(doubts, project.acknowledge);
+const reportProblems = (problems: readonly Problem[], { opened: { project } }: WarmProject) => {
+  const open = openDoubts(problems, project.acknowledge);
   return {
     verdicts: open.map(() => "inconclusive"),
-    failures: open.map((doubt) => `the validation is inconclusive, because ${describeDoubt(doubt)}`),
-    warnings: applyAcknowledgements(doubts, project.acknowledge),
+    failures: [
+      ...open.map((doubt) => `the validation is inconclusive, because ${describeDoubt(doubt)}`),
+      ...openErrors(problems, project.acknowledge).map((error) => problemLines("error", error).join("\n")),
+    ],
+    warnings: applyAcknowledgements(problems, project.acknowledge),
   };
 };
 
-/** These doubts arise after the response, when the traces and the host may be gone, so they are decided in advance. */
+/** These problems arise after the response, when the traces and the host may be gone, so they are decided in advance. */
 const decideClientDoubts = (
   test: string,
   projects: readonly WarmProject[],
@@ -216,7 +224,7 @@ const decideClientDoubts = (
       ),
     ].map((doubt) => {
       const [failure] = projects.flatMap(
-        (project) => reportDoubts([{ ...doubt, about: [test] }], project).failures,
+        (project) => reportProblems([{ ...doubt, about: [test] }], project).failures,
       );
       return [doubt.code, { passed: failure === undefined, text: failure ?? "" }];
     }),

@@ -12,7 +12,7 @@ import { CFG, LIVE, OUT, ROWS, SPEC, lines, tillProject, type Files } from "./fi
 const root = directoryForSuite();
 
 const check = (keys: string, logs: Files, options?: CheckOptions, others?: Files) =>
-  checkFiles(root, tillProject(keys, logs, others), ["logs"], options);
+  checkFiles(root, tillProject(`merge: false, ${keys}`, logs, others), ["logs"], options);
 
 const resultsOf = async (...args: Parameters<typeof check>) => (await check(...args)).results;
 
@@ -22,7 +22,6 @@ const BY_WORD = 'fromLog: (line) => ({ action: line === "in 1" ? "In" : "Out", a
 test.each<[string, string, Files, readonly string[]]>([
   ["an earlier recording", "", { "a.ndjson": lines({}), "a.ndjson.1": lines({}) }, ["conforms"]],
   ["a second log", ROWS, { "test.log": "in 1\n", "test2.log": "in 1\n" }, ["conforms", "conforms"]],
-  ["a log that winston rotates", ROWS, { "app.log": "in 1\n", "app1.log": "in 1\n" }, ["TRC065", "TRC065"]],
   ["a table without steps", ROWS, { "a.log": "in 1\n", "metrics.csv": METRICS }, ["conforms"]],
   ["a table with a step", ROWS, { "a.log": "in 1\n", "b.csv": `${METRICS}out 1\n` }, ["TRC005"]],
   ["a table next to a converted log", BY_WORD, { "a.log": "in 1\n", "metrics.csv": METRICS }, ["conforms"]],

@@ -1,11 +1,12 @@
 import { execa } from "execa";
 import { describe, expect, test } from "vitest";
-import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
+import { directoryForSuite, directoryForTest } from "../../../../traces/fixtures/temporaryDirectory.ts";
+import { writeFiles } from "../../../../traces/fixtures/writeFiles.ts";
+import { ACCEPTABLE_ERRORS, isAcceptableError } from "../../../common/acceptableErrors.ts";
 import { packageFile } from "../../../common/files.ts";
-import type { DoubtCode } from "../../../common/doubts.ts";
 import type { CheckOptions } from "./check.ts";
 import { checkFiles } from "./fixtures/checkFiles.ts";
-import { DOUBT_EXAMPLES, type Repetition } from "./fixtures/doubtExamples.ts";
+import { DOUBT_EXAMPLES, type ExampleCode, type Repetition } from "./fixtures/doubtExamples.ts";
 import { DOUBT_FIXES, type Fix } from "./fixtures/doubtFixes.ts";
 import { REPETITIONS, ROUTES, SETTINGS, writeExample, type Outcome } from "./fixtures/doubtRoutes.ts";
 import {
@@ -15,6 +16,7 @@ import {
   IDS,
   LIVE,
   OUT,
+  PAIRS,
   ROWS,
   SPEC,
   lines,
@@ -25,14 +27,19 @@ import { withThresholds } from "../../../../traces/fixtures/thresholds.ts";
 
 const root = directoryForSuite();
 
-describe.each(Object.keys(DOUBT_EXAMPLES) as DoubtCode[])("the doubt %s", (code) => {
+describe.each(Object.keys(DOUBT_EXAMPLES) as ExampleCode[])("%s", (code) => {
   const { raisedBy = "check", verdict = "conforms", keepsRuns, without = [] } = DOUBT_EXAMPLES[code];
 
   const expectedWith = (setting: (typeof SETTINGS)[number], { runs, stored, text }: Outcome): Outcome => {
     const isOpen = setting === "default";
-    const results = [isOpen && keepsRuns !== true ? code : verdict];
+    const problem = { code, message: "" };
+    const error = isAcceptableError(problem) ? ACCEPTABLE_ERRORS[problem.code] : undefined;
+    const withheld = error?.scope === "check" ? [] : [error ? "error" : code];
+    const results = isOpen && keepsRuns !== true ? withheld : [verdict];
+    // A test integration has only one kind of failure.
+    const failure = error && runs ? 65 : 2;
     return {
-      exitCode: isOpen ? 2 : { conforms: 0, diverges: 1 }[verdict],
+      exitCode: isOpen ? failure : { conforms: 0, diverges: 1 }[verdict],
       warnings: setting === "acknowledged" ? [] : [code],
       text,
       ...(runs && { runs: results }),
@@ -47,10 +54,8 @@ describe.each(Object.keys(DOUBT_EXAMPLES) as DoubtCode[])("the doubt %s", (code)
     }
   };
 
-  test(
-    "makes the result inconclusive until it is acknowledged",
-    { tags: code === "CFG123" ? [] : ["nightly"] },
-    () => expectAllSettings(ROUTES[raisedBy]),
+  test("withholds the result until it is acknowledged", { tags: code === "CFG125" ? [] : ["nightly"] }, () =>
+    expectAllSettings(ROUTES[raisedBy]),
   );
 
   const repetitions = (Object.keys(REPETITIONS) as Repetition[]).filter(
@@ -60,10 +65,10 @@ describe.each(Object.keys(DOUBT_EXAMPLES) as DoubtCode[])("the doubt %s", (code)
     test(`has the same results: ${name}`, { tags: "nightly" }, () => expectAllSettings(REPETITIONS[name]));
 });
 
-for (const [code, { printed, apply, right, wrong }] of Object.entries(DOUBT_FIXES) as [DoubtCode, Fix][])
+for (const [code, { printed, apply, right, wrong }] of Object.entries(DOUBT_FIXES) as [ExampleCode, Fix][])
   test(
     `the printed fix of ${code} gives a right and a wrong run their verdicts`,
-    { tags: code === "CFG123" ? [] : ["nightly"] },
+    { tags: code === "CFG125" ? [] : ["nightly"] },
     async () => {
       const route = ROUTES[DOUBT_EXAMPLES[code].raisedBy ?? "check"];
       const { text, runs } = await route(writeExample(root, code, "default"));
@@ -89,41 +94,45 @@ const exitCodeIn = async (cwd: string, command: string) =>
     })
   ).exitCode;
 
-const DENIED = {
-  "a.log": "refused in 1\nout 1\n",
-  "b.log": "refused out 1\n",
-  "c.log": "in 1\n",
-  "d.log": "out 1\n",
+test.for([
+  ["", "diverges"],
+  ["lateEvents: true", "gap"],
+] as const)("a mismatch above a lost line, with %j: %s", async ([keys, expected]) => {
+  const { results } = await check(`${EVENTS}, ${keys}`, { "a.log": `${lines(OUT)}{"lost":true}\n` });
+  expect(results).toEqual([expected]);
+});
+
+const SEPARATE = `${PAIRS}, merge: false`;
+
+const REPEATED = {
+  "a.log": "in a=1 a=2\nout a=1 ok\n",
+  "b.log": "out a=1 a=2\n",
+  "c.log": "in a=1 ok\n",
+  "d.log": "out a=1 ok\n",
 };
 
 test("a doubt withdraws the verdicts of its own logs, unless its row is acknowledged", async () => {
-  const acknowledge = `acknowledge: [{ code: "CFG123", about: ["in {a}"], reason: "Known." }]`;
-  const { results, traces, counts } = await check(`${ROWS}, ${acknowledge}`, DENIED);
-  expect(results).toEqual(["conforms", "CFG123", "conforms", "diverges"]);
+  const acknowledge = `acknowledge: [{ code: "CFG125", about: ["in a={a} *"], reason: "Known." }]`;
+  const { results, traces, counts } = await check(`${SEPARATE}, ${acknowledge}`, REPEATED);
+  expect(results).toEqual(["conforms", "CFG125", "conforms", "diverges"]);
   expect(counts).toMatchObject({ inconclusive: 1 });
   expect(traces[1]).toMatchObject({ mismatch: { line: 1 }, search: { decidedBy: null } });
-  expect(traces[1]?.reason).toContain('{ "code": "CFG123", "about": ["out {a}"], "reason": "..." }');
+  expect(traces[1]?.reason).toContain('{ "code": "CFG125", "about": ["out a={a} *"], "reason": "..." }');
 });
 
 test("a doubt in a later run of a streamed log is not lost", async () => {
-  const logs = { "a.log": "r1 in 1\nr2 in 1\nr3 in 1 refused\n" };
+  const logs = { "a.log": "r1 in a=1 ok\nr2 in a=1 ok\nr3 in a=1 a=2\n" };
   const { results, streaming, exitCode } = await withThresholds(
     { smallLogBytes: 0, smallLogRecords: 0 },
-    () => check(`patterns: { "{@run} in {a}": "In" }`, logs),
+    () => check(`patterns: { "{@run} in a={a} *": "In" }`, logs),
   );
-  expect([streaming?.streamed, results.at(-1), exitCode]).toEqual([3, "CFG123", 2]);
+  expect([streaming?.streamed, results.at(-1), exitCode]).toEqual([3, "CFG125", 2]);
 });
 
 describe("a doubt", { tags: "nightly" }, () => {
   const TIMED = `${EVENTS}, ${DEADLINE}`;
 
   test.each<[code: string, verdict: string, keys: string, logs: Files, others?: Files]>([
-    [
-      "CFG122",
-      "conforms",
-      ROWS.replace('"Close"', '"Close", INFO: null'),
-      { "a.log": "INFO in 1\nINFO out\n" },
-    ],
     ["CFG128", "conforms", ROWS, { "a.log": "10:00:02 in 1\n10:00:01 out 1\n" }],
     [
       "CFG128",
@@ -137,7 +146,7 @@ describe("a doubt", { tags: "nightly" }, () => {
     [
       "CFG130",
       "conforms",
-      `${IDS}, merge: true`,
+      `${IDS}, merge: true, skew: "unknown"`,
       { "n1.log": "in 1\n", "n2.log": "close\n" },
       { "Till.cfg": CFG.replace("{1, 2}", "{1}") },
     ],
@@ -153,34 +162,12 @@ describe("a doubt", { tags: "nightly" }, () => {
         "Till.cfg": CFG.replace("{1, 2}", "{1, 2, 3}"),
       },
     ],
-    [
-      "TRC071",
-      "conforms",
-      `${EVENTS}, merge: true`,
-      { "a.log": lines({ began: 5, ended: 6 }), "b.log": lines({ ...OUT, began: 1, ended: 2 }) },
-    ],
-    [
-      "TRC071",
-      "conforms",
-      `${EVENTS}, merge: true`,
-      { "a.log": lines({ at: 5 }), "b.log": lines({ ...OUT, at: 1 }) },
-    ],
     ...[{}, { late: 0 }, { late: { ms: 1 } }].map((late): [string, string, string, Files] => [
       "TRC071",
       "conforms",
       "merge: true",
       { "a.ndjson": lines({ at: 5, ...late }), "b.ndjson": lines({ ...OUT, at: 1, ...late }) },
     ]),
-    [
-      "TRC071",
-      "conforms",
-      `${EVENTS}, merge: true`,
-      {
-        "a.log.1": lines({ began: 5, ended: 6 }),
-        "a.log": lines({ began: 7, ended: 8 }),
-        "b.log": lines({ ...OUT, at: 1 }),
-      },
-    ],
     [
       "CFG128",
       "conforms",
@@ -204,7 +191,7 @@ describe("a doubt", { tags: "nightly" }, () => {
 
   test("does not pass if a run has only a timeline, but keeps the verdicts of the others", async () => {
     const fromRun = `fromRun: (events) => ({ events: events.filter(({ skip }) => !skip), timeline: [{ text: "t", at: [] }] })`;
-    const keys = `models: {}, traces: ["logs", "other"], ${EVENTS}, ${fromRun}`;
+    const keys = `models: {}, traces: ["logs", "other"], ${EVENTS}, maySkip: ["In"], ${fromRun}`;
     const exitCodesWith = async (more: string) => {
       const { directory } = await check(
         `${keys}, ${more}`,
@@ -227,7 +214,7 @@ describe("a doubt", { tags: "nightly" }, () => {
     expect(await exitCodesWith(acknowledge)).toEqual([0, 0, 0, 0]);
   });
 
-  test("doubts the unit of a short run next to a long one with dates", async () => {
+  test("refuses the unit of a short run next to a long one with dates", async () => {
     const run = (start: number, count: number) =>
       lines(
         ...Array.from({ length: count }, (_, index) => ({
@@ -236,42 +223,47 @@ describe("a doubt", { tags: "nightly" }, () => {
         })),
       );
     const logs = { "a.log": run(0, 2), "b.log": run(1.8e12, 4) };
-    expect((await check(TIMED, logs, {}, LIVE)).results[0]).toBe("VAC016");
+    await expect(check(TIMED, logs, { merge: false }, LIVE)).rejects.toThrow("error VAC016");
   });
 
   test("fills a set of ids up to its size in another run of the log", async () => {
     const keys = `constants: { Amount: "ids" }, patterns: { "{@run} in {a}": "In", "{@run} close": "Close" }`;
     const logs = { "a.log": "r in 1\nr close\ns in 1\ns in 2\n", "b.log": "r in 1\nr close\ns in 1\n" };
-    const { results } = await check(keys, logs, {}, { "Till.cfg": CFG.replace("{1, 2}", "{1}") });
+    const { results } = await check(
+      keys,
+      logs,
+      { merge: false },
+      { "Till.cfg": CFG.replace("{1, 2}", "{1}") },
+    );
     expect(results).toEqual(["CFG130", "conforms", "conforms", "conforms"]);
   });
 
-  test("doubts the unit of short runs in a streamed log", async () => {
+  test("refuses the unit of short runs in a streamed log", async () => {
     const runs = [0, 1000].map((at) => lines({ run: at, at }, { ...OUT, run: at, at: at + 30 }));
-    const { results, streaming } = await withThresholds({ smallLogBytes: 0, smallLogRecords: 0 }, () =>
+    const checked = withThresholds({ smallLogBytes: 0, smallLogRecords: 0 }, () =>
       check(TIMED, { "a.log": runs.join("") }, {}, LIVE),
     );
-    expect([streaming?.streamed, results]).toEqual([2, ["VAC016", "VAC016"]]);
+    await expect(checked).rejects.toThrow("error VAC016");
   });
 
   test("does not let a doubtful divergence kill a mutant", async () => {
     const record = `record: ({ mutant }) => ({ tracePaths: [import.meta.dirname + (mutant ? "/logs/b.log" : "/logs/c.log")] })`;
     for (const [acknowledge, code] of [
-      ['acknowledge: [{ code: "CFG123", reason: "Known." }],', 0],
+      ['acknowledge: [{ code: "CFG125", reason: "Known." }],', 0],
       ["", 1],
     ] as const) {
-      const keys = `${acknowledge} models: {}, ${ROWS}, mutants: { denies: "refuses" }, ${record}`;
-      expect(await exitCodeIn((await check(keys, DENIED)).directory, "run")).toBe(code);
+      const keys = `${acknowledge} models: {}, ${SEPARATE}, mutants: { denies: "refuses" }, ${record}`;
+      expect(await exitCodeIn((await check(keys, REPEATED)).directory, "run")).toBe(code);
     }
   });
 
   test("does not arise for ids that a choice or a derived set supplies", async () => {
     const logs = { "a.log": "in 10\nout 3\n", "b.log": "in 10\nout 11\n", "c.log": "in 10\ntip 3\n" };
-    expect((await check(IDS, logs)).results).toEqual(["conforms", "diverges", "ids"]);
+    expect((await check(IDS, logs, { merge: false })).results).toEqual(["conforms", "diverges", "ids"]);
   });
 
   test.each([
-    [ROWS, "refused in 1\n"],
+    [PAIRS, "in a=1 a=2\n"],
     [IDS, "in 1\nclose\n"],
   ])("applies to every command: %s", async (keys, log) => {
     const { directory } = await check(`models: {}, traces: ["logs"], ${keys}`, {
@@ -313,7 +305,7 @@ Next == \E u \in User : Open(u) \/ Count(u) \/ Sell(u)
     },
   );
 
-  test("doubts a pass next to a member of the cfg, with ordered ids", async () => {
+  test("refuses a pass next to a member of the cfg, with ordered ids", async () => {
     const files = {
       "Till.tla": String.raw`---- MODULE Till ----
 EXTENDS Naturals
@@ -326,7 +318,7 @@ Next == \E u \in User : Sell(u)
       "Till.cfg": "INIT Init NEXT Next CONSTANTS User = {1, 2} Boss = 1",
     };
     const keys = `constants: { User: "ids" }, patterns: { "sell {u}": "Sell" }`;
-    expect((await check(keys, { "a.log": "sell 7\n" }, {}, files)).results).toEqual(["CFG131"]);
+    await expect(check(keys, { "a.log": "sell 7\n" }, {}, files)).rejects.toThrow("error CFG131");
   });
 
   test("compares the times of a trace file only within each node if skew is set", async () => {
@@ -344,17 +336,17 @@ Next == \E u \in User : Sell(u)
     expect([streaming?.streamed, results]).toEqual([2, ["CFG128", "conforms"]]);
   });
 
-  test("needs no skew for logs that match in the order of their times", async () => {
-    const logs = { "a.log": lines({ at: 2 }, { at: 4 }), "b.log": lines({ at: 1 }, { ...OUT, at: 3 }) };
-    expect((await check(`${EVENTS}, merge: true`, logs)).results).toEqual(["conforms"]);
+  test("needs no skew for traces that match in the order of their times", async () => {
+    const logs = { "a.ndjson": lines({ at: 2 }, { at: 4 }), "b.ndjson": lines({ at: 1 }, { ...OUT, at: 3 }) };
+    expect((await check("merge: true", logs)).results).toEqual(["conforms"]);
   });
 
   test("does not let a doubtful divergence satisfy mustReject", async () => {
-    const keys = `${ROWS}, mustReject: [{ file: "logs/b.log", line: 1 }]`;
-    expect((await check(keys, DENIED)).traces[1]?.expected?.met).toBe(false);
+    const keys = `${SEPARATE}, mustReject: [{ file: "logs/b.log", line: 1 }]`;
+    expect((await check(keys, REPEATED)).traces[1]?.expected?.met).toBe(false);
   });
 
-  test("applies a doubt about the spec to models and drivers too", async () => {
+  test("applies an error in the spec to models and drivers too", async () => {
     const copy = "Till.toolbox/Model_1";
     const files = {
       [`${copy}/Till.tla`]: SPEC,
@@ -364,20 +356,16 @@ Next == \E u \in User : Sell(u)
     };
     for (const [acknowledge, code] of [
       ['acknowledge: [{ code: "SPC065", reason: "Known." }],', 0],
-      ["", 2],
+      ["", 65],
     ] as const) {
       const config = `export default { ${acknowledge} spec: "${copy}/MC.tla", cfg: "${copy}/MC.cfg", ${ROWS} };`;
-      const { directory, exitCode } = await check(
-        "",
-        { "a.log": "in 1\n" },
-        {},
-        { ...files, "conformance.config.mjs": config },
+      const directory = directoryForTest();
+      writeFiles(
+        tillProject("", { "a.log": "in 1\n" }, { ...files, "conformance.config.mjs": config }),
+        directory,
       );
-      expect([exitCode, await exitCodeIn(directory, "model"), await exitCodeIn(directory, "graph")]).toEqual([
-        code,
-        code,
-        code,
-      ]);
+      for (const command of ["check logs", "model", "graph"])
+        expect(await exitCodeIn(directory, command), command).toBe(code);
     }
   });
 });

@@ -13,7 +13,14 @@ const createProject = (directory: string, logs: Readonly<Record<string, string>>
     mkdirSync(path.dirname(path.join(directory, name)), { recursive: true });
     writeFileSync(path.join(directory, name), `${actions.replaceAll(" ", "\n")}\n`);
   }
-  const spec = { spec: fixtureFile("Evidence.tla"), cfg: fixtureFile("Evidence.cfg"), models: {} };
+  const spec = {
+    spec: fixtureFile("Evidence.tla"),
+    cfg: fixtureFile("Evidence.cfg"),
+    models: {},
+    merge: false,
+    skew: "unknown",
+    maySkip: ["tick"],
+  };
   const fromLog =
     "(line) => (line[0] === '#' ? { run: line.slice(1) } : line !== 'tick' && { action: line })";
   const env = { ...process.env, ...emptyCacheEnv(path.join(directory, "cache")) };

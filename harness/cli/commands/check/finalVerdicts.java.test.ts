@@ -34,8 +34,8 @@ const storedIn = (runDir: string): readonly string[] =>
     .map((line) => JSON.parse(line) as TraceReport)
     .map(({ doubt, verdict }) => doubt ?? verdict);
 
-const ROWS = 'patterns: { in: "In", out: "Out" }';
-const LOGS = { "doubtful.log": "refused in\n", "clear.log": "in\n", "wrong.log": "out\n" };
+const ROWS = 'patterns: { in: "In", out: "Out", "{@node} in": "In" }, merge: false';
+const LOGS = { "doubtful.log": "null in\n", "clear.log": "in\n", "wrong.log": "out\n" };
 
 describe.each([
   ["read whole", {}],
@@ -45,21 +45,9 @@ describe.each([
     const { results, runDir, mustReach } = await withThresholds(thresholds, () =>
       check(`${ROWS}, mustReach: ["In"]`, LOGS),
     );
-    expect(results.toSorted()).toEqual(["CFG123", "conforms", "diverges"]);
+    expect(results.toSorted()).toEqual(["CFG126", "conforms", "diverges"]);
     expect(storedIn(runDir)).toEqual(results);
     expect(mustReach?.[0]?.reachedBy).toMatch(/clear\.log$/);
-  });
-
-  test("have a doubt about zones only in the run that mixes them", async () => {
-    const lines = ["00Z mixed", "01Z zoned", "02 unzoned", "03 mixed", "04Z zoned", "05 unzoned"];
-    const logs = {
-      "jobs.log": lines.map((line) => `2026-01-01 10:00:${line} in\n`).join(""),
-      "other.log": "2026-01-01 10:00:00 other in\n",
-    };
-    const { results } = await withThresholds(thresholds, () =>
-      check('patterns: { "{@time} {@run} in": "In" }, skew: 0', logs),
-    );
-    expect(results).toEqual(["CFG129", "conforms", "conforms", "conforms"]);
   });
 });
 
@@ -89,9 +77,8 @@ test(
     const child = execa(process.execPath, args, { cwd, reject: false });
     child.stdin.write("job a out\n");
     for await (const line of child.iterable({ from: "stderr" }))
-      if (line.includes("(a)") && child.stdin.writable)
-        child.stdin.end("refused job a in\nrefused job b in\n");
+      if (line.includes("(a)") && child.stdin.writable) child.stdin.end("job a in\njob null in\n");
     const { traces } = JSON.parse((await child).stdout) as { traces: TraceReport[] };
-    expect(traces.map(({ doubt, verdict }) => doubt ?? verdict)).toEqual(["CFG123", "CFG123"]);
+    expect(traces.map(({ doubt, verdict }) => doubt ?? verdict)).toEqual(["CFG126", "CFG126"]);
   },
 );

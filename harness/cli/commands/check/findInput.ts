@@ -34,7 +34,7 @@ import type { RunInput } from "../../../check/openRuns.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { countRuns } from "../../../check/result/causes.ts";
 import { splitRunName } from "../../session/namedRun.ts";
-import { warnUncheckedSystems } from "./uncheckedSystems.ts";
+import { refuseUncheckedSystems } from "./uncheckedSystems.ts";
 
 export interface InputOptions extends CommonOptions {
   /** Whether to merge the named files into one run. Each directory is a separate run. */
@@ -120,7 +120,7 @@ export const openInput = async (
     resolveInput: (project) => findInput(copies?.paths ?? paths, project, options),
   });
   const { input, project } = opened;
-  const warnings = [...input.warnings, ...(await warnUncheckedSystems(project, options, "given"))];
+  const warnings = [...input.warnings, ...(await refuseUncheckedSystems(project, options, "given"))];
   const addProblems = async (result: ValidationResult): Promise<ValidationResult> =>
     withInputWarnings(await input.addProblems(result), warnings);
   const mayBypass = project.declarations.fromRun !== undefined && options.merge !== true;
@@ -161,6 +161,8 @@ const findFiles = async (
     const allRuns = options.mergedRuns ?? (await separateSavedTraces(await find(), grouping));
     const files = allRuns.flatMap((run) => run.files);
     if (explicitPaths.length > 0) options.onFiles?.(files);
+    const isAccepted = project.acknowledge.some(({ code }) => code === "TRC070");
+    if (merge !== true && !isAccepted) failOn(...allRuns.flatMap(mixedDirectoryProblems));
     const written = explicitPaths.length > 0 ? explicitPaths : project.traces;
     const rotationWarnings = await checkMergedFiles(allRuns, grouping, written);
     const plan = await planShard(allRuns, project, options);
@@ -172,7 +174,7 @@ const findFiles = async (
       plan,
       traces: allRuns.map(runName),
       files,
-      warnings: [...(merge === true ? [] : allRuns.flatMap(mixedDirectoryWarnings)), ...rotationWarnings],
+      warnings: rotationWarnings,
     };
   }
   const traceFiles = orFail(await findTraces(paths));
@@ -220,12 +222,12 @@ const withRunPrefetcher = (runs: readonly MergedRun[], { declarations }: Project
 };
 
 /**
- * Warns if one run has files from several directories. The shell expands `runs/*\/*.log` into a flat list of
+ * Returns TRC070 if one run has files from several directories. The shell expands `runs/*\/*.log` into a flat list of
  * files, which hides that they belong to different runs.
  */
-const mixedDirectoryWarnings = ({ directory, files }: MergedRun): readonly Problem[] => {
+const mixedDirectoryProblems = ({ directory, files }: MergedRun): readonly Problem[] => {
   const directories = new Set(files.map((file) => path.dirname(file)));
   if (directory !== undefined || directories.size < 2) return [];
-  const message = `these ${pluralize(files.length, "log")} from ${directories.size} directories are validated as one run`;
+  const message = `these ${pluralize(files.length, "log")} from ${directories.size} directories would be validated as one run`;
   return [traceProblem("TRC070", { file: files[0] }, message)];
 };

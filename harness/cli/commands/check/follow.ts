@@ -48,7 +48,7 @@ export const followLogs = async (
   const warnings = [
     ...liveMergeWarnings(files, merge ?? spec.declarations?.merge),
     ...(await requireWholeLogs([{ files }])),
-    ...(await similarNameWarnings(files, "processes")),
+    ...(await similarNameWarnings(files)),
     ...(await unreadRotationWarnings(files)),
     ...uncheckedPropertyWarnings(spec),
   ];

@@ -102,17 +102,17 @@ test("findings must name properties of the spec, which the cfg need not check", 
   expect((await execute(SYSTEM, "check good.ndjson --cfg Low.cfg")).text).toMatch(/^exit 0/u);
 });
 
-test("a check does not pass if it leaves out systems of its group", { tags: "nightly" }, async () => {
+test("a check without --project validates the whole group", { tags: "nightly" }, async () => {
   const projects = ["counter/a", "counter/b"].map((name) => ({ ...SYSTEM, name }));
-  expect((await execute({ projects }, "check good.ndjson")).text).toMatch(/^exit 2.*CFG112.*not counter.b/su);
+  expect((await execute({ projects }, "check good.ndjson")).text).toMatch(/^exit 0.*counter.a.*counter.b/su);
   expect((await execute({ projects }, "check good.ndjson --project counter/a")).text).not.toContain("CFG112");
   const config = { projects };
-  expect((await execute(config, "check --follow -", traceOf("Up"))).text).toMatch(/^exit 2.*CFG112/su);
+  expect((await execute(config, "check --follow -", traceOf("Up"))).text).toMatch(/^exit 64.*USE025/su);
 });
 
 test("a check without paths does not pass if another system has traces", { tags: "nightly" }, async () => {
   const projects = ["good", "mismatch"].map((name) => ({ ...SYSTEM, name, traces: [`${name}.ndjson`] }));
-  expect((await execute({ projects }, "check")).text).toMatch(/^exit 2.*CFG112.*not mismatch/su);
+  expect((await execute({ projects }, "check")).text).toMatch(/^exit 65.*CFG112.*not mismatch/su);
   expect((await execute({ projects }, "check --project good")).text).toMatch(/^exit 0/u);
   expect((await execute({ projects }, "check good.ndjson")).text).toMatch(/^exit 0/u);
 });

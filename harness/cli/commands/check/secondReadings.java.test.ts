@@ -36,7 +36,7 @@ const check = async (keys: string, files: Readonly<Record<string, string>>) => {
 const at = (second: number): string => `2026-05-04T10:00:0${second}.500Z`;
 
 test.for<readonly [string, number, string, string]>([
-  ["Starting up", 12, "", "TRC065"],
+  ["Starting up", 12, 'maySkip: ["*"]', "TRC065"],
   ["Starting up", 12, 'maySkip: ["Starting up"]', "TRC065"],
   ["Starting up", 13, "", "diverges"],
   ["3", 12, 'maySkip: ["Starting up"]', "diverges"],
@@ -77,12 +77,6 @@ test.for<readonly [number, string]>([
   expect(await check(keys, { "logs/history.edn": history })).toEqual([result]);
 });
 
-test("without skew, the nodes of fromRun are not ordered by the times of a repeated hour", async () => {
-  const fromRun = `fromRun: (events) => events.map((event) => ({ ...event, node: event.action }))`;
-  const files = { "logs/app.log": "2025-10-26T02:59:59.500 Write 1\n2025-10-26T02:00:00.500 Read 1\n" };
-  expect(await check(`${FROM_TEXT}, ${fromRun}`, files)).toEqual(["CFG129"]);
-});
-
 test.for<readonly [number, string]>([
   [1, "CFG128"],
   [3, "conforms"],
@@ -108,27 +102,12 @@ test.for<readonly [string, string]>([
     const [action, v] = line.split(" ");
     return v ? { action, args: { v: Number(v) } } : { action };
   }`;
-  expect(await check(keys, { "logs/a.log": `Write 1\n${last}`, "logs/b.log": "Read 7\n" })).toEqual([result]);
+  expect(
+    await check(`${keys}, skew: "unknown"`, { "logs/a.log": `Write 1\n${last}`, "logs/b.log": "Read 7\n" }),
+  ).toEqual([result]);
 });
 
 const ROUTES = [{}, { smallLogBytes: 0, smallLogRecords: 0 }];
-
-test.for<readonly [number, string]>([
-  [300, "CFG129"],
-  [4000, "conforms"],
-])(
-  "a reply after 62 minutes on the night when clocks go back, with a deadline of %i s, gives %s",
-  async ([seconds, result]) => {
-    const lines = ["02:30:00.1 Write 1", "02:59:00.1 tick", "02:00:01.1 tick", "02:32:00.1 Write 0"];
-    const files = {
-      "Register.cfg": "INIT Init NEXT Next PROPERTY Cleared",
-      "logs/app.log": lines.map((line) => `2026-10-25T${line}\n`).join(""),
-    };
-    const keys = `${FROM_TEXT.replace("parse(time)", 'parse(time + "Z")')}, deadlines: { Cleared: { ms: ${1000 * seconds} } }`;
-    for (const thresholds of ROUTES)
-      expect(await withThresholds(thresholds, () => check(keys, files))).toEqual([result]);
-  },
-);
 
 const FROM_MESSAGE = String.raw`fromLog: (line) => {
   const [, action, v] = /(Write|Read) (\d+)$/.exec(line);
@@ -148,13 +127,3 @@ test.for<readonly [number, string]>([
       ]);
   },
 );
-
-test.for<readonly [string, string, string]>([
-  ["03/04/2026", "03/05/2026", "conforms"],
-  ["04/03/2026", "05/03/2026", "conforms"],
-  ["03/13/2026", "03/12/2026", "TRC071"],
-  ["2026-03-04", "03.03.2026", "TRC071"],
-])("a write on %s and its read in another log on %s give %s", async ([written, read, result]) => {
-  const files = { "logs/a.log": `${written} 09:00:00 Write 1\n`, "logs/b.log": `${read} 23:00:00 Read 1\n` };
-  expect(await check(FROM_MESSAGE, files)).toEqual([result]);
-});

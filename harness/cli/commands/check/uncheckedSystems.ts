@@ -1,8 +1,10 @@
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { Problem } from "../../../../traces/problem.ts";
+import { openErrors } from "../../../common/acceptableErrors.ts";
 import type { Project } from "../../config/project.ts";
-import { resolveGroup, selectProjects } from "../../session/openProject.ts";
+import { catchProblems, failOn } from "../../session/command.ts";
+import { resolveGroup, selectProject, selectProjects } from "../../session/openProject.ts";
 import type { CommonOptions } from "../../session/options.ts";
 
 /**
@@ -11,35 +13,53 @@ import type { CommonOptions } from "../../session/options.ts";
  */
 type CheckedInput = "configured" | "given" | "test";
 
-/** Without `--project`, only one system is used. Raises a doubt if the input may also concern others. */
-export const warnUncheckedSystems = async (
-  project: Project,
-  options: CommonOptions,
-  input: CheckedInput,
-): Promise<readonly Problem[]> => {
-  if (options.project !== undefined || options.spec !== undefined) return [];
+/** The systems that the input also concerns, if no option selects one: the rest of the group, and any others. */
+const findUnchecked = async (project: Project, options: CommonOptions, input: CheckedInput) => {
   const { name } = project;
-  const warn = (others: readonly string[], repair: string): readonly Problem[] => {
-    const message = `only ${name} was checked, and not ${others.join(", ")}`;
-    return others.length === 0 ? [] : [{ code: "CFG112", message, repair }];
-  };
   const systems = input === "given" ? [] : await selectProjects(options);
   const checked = systems.find((system) => system.name === name) ?? project;
-  const others = systems
-    .filter((other) => other !== checked)
-    .filter((other) => (input === "test" ? mayDisagree(checked, other) : other.traces.length > 0))
-    .map((other) => other.name);
-  if (input === "test" && others.length > 0) return warn(others, "Select the project in the test.");
   const [group = name] = name.split("/");
   // A test that has selected a later system by its spec does not concern the rest of that system's group.
   const usesGroup = group !== name && (input !== "test" || checked === systems[0]);
   const members = usesGroup ? await resolveGroup({ ...options, project: group }) : [];
-  if (others.some((other) => !members.includes(other)))
-    return warn(others, `Pass --project ${name}, or use \`run\` to check all systems.`);
-  return warn(
-    members.filter((other) => other !== name),
-    `Pass --project ${group}.`,
-  );
+  const isConcerned = (other: Project): boolean =>
+    input === "test" ? mayDisagree(checked, other) : other.traces.length > 0 && !members.includes(other.name);
+  const others = systems
+    .filter((other) => other !== checked && isConcerned(other))
+    .map((other) => other.name);
+  return { group, members: members.filter((member) => member !== name && !others.includes(member)), others };
+};
+
+const isSelected = ({ project, spec }: CommonOptions): boolean => (project ?? spec) !== undefined;
+
+/** Without `--project`, returns the group of the first system, unless CFG112 declares that only that system is meant. */
+export const findDefaultGroup = async (
+  options: CommonOptions,
+  input: CheckedInput,
+): Promise<string | undefined> => {
+  // The command reports an invalid config file when it opens the project.
+  const first = isSelected(options) ? undefined : await catchProblems(() => selectProject(options));
+  if (first?.ok !== true || first.value.acknowledge.some(({ code }) => code === "CFG112")) return undefined;
+  const { group, members, others } = await findUnchecked(first.value, options, input);
+  return members.length > 0 && others.length === 0 ? group : undefined;
+};
+
+/** Refuses to use one system if the input also concerns others (CFG112). If that is acknowledged, returns the warning. */
+export const refuseUncheckedSystems = async (
+  project: Project,
+  options: CommonOptions,
+  input: CheckedInput,
+): Promise<readonly Problem[]> => {
+  if (isSelected(options)) return [];
+  const { members, others } = await findUnchecked(project, options, input);
+  if (members.length + others.length === 0) return [];
+  const warning = {
+    code: "CFG112",
+    message: `no system is selected, so ${project.name} would be checked, and not ${[...members, ...others].join(", ")}`,
+    repair: input === "test" ? "Select the project in the test." : `Pass --project ${project.name}.`,
+  };
+  failOn(...openErrors([warning], project.acknowledge));
+  return [warning];
 };
 
 /** Returns whether two systems have a spec of the same name, and may give one trace different verdicts. */

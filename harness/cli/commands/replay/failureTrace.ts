@@ -6,6 +6,8 @@ import { withOnlyProperties } from "../../../check/result/acceptedProperties.ts"
 import { DISABLED_MARK, type PathReport } from "../../../replay/pathText.ts";
 import { toBehaviour } from "../../../report/behaviour/behaviour.ts";
 import { formatPathOutcome } from "../../../report/text/pathText.ts";
+import { ACCEPTABLE_ERRORS } from "../../../common/acceptableErrors.ts";
+import { acknowledgeCodes } from "../../../common/warnings.ts";
 import { NO_DECLARATIONS } from "../../../spec/actions/actionContext.ts";
 import { orFail } from "../../session/command.ts";
 import { openProject } from "../../session/openProject.ts";
@@ -33,8 +35,10 @@ export const traceFailingPath = async (givenOptions: ReplayCommandOptions, conte
     model: saved,
   });
   // The other keys describe the project's logs and their cfg. A silent step could even hide the difference.
+  // The test has accepted the spec already, and only one property matters here.
+  const acknowledge = acknowledgeCodes(Object.keys(ACCEPTABLE_ERRORS));
   const declarations = { ...NO_DECLARATIONS, definitions: project.declarations.definitions };
-  const model = { ...project, declarations, acknowledge: [], findings: undefined, file: null, driver: null };
+  const model = { ...project, declarations, acknowledge, findings: undefined, file: null, driver: null };
   const loaded = orFail(await openSpec(model, "traces", session));
   // A test path may pass through states that violate an accepted property.
   const violated = failure.why.flatMap((reason) => (reason.kind === "property" ? reason.name : []));

@@ -1,6 +1,6 @@
 import path from "node:path";
 import pLimit from "p-limit";
-import type { Problem } from "../../../../traces/problem.ts";
+import { distinctProblems, type Problem } from "../../../../traces/problem.ts";
 import { unmetRequirementProblems } from "../../../check/result/requirements.ts";
 import type { ProjectReport, RunReport } from "../../../report/report.ts";
 import { listCheckOutcomes } from "../../../report/summary/checkOutcomes.ts";
@@ -24,6 +24,7 @@ import { createSchedule, runBoth } from "./schedule.ts";
 import { hashShardInput } from "./shardInput.ts";
 import { listSteps, listWorkUnits } from "./workUnits.ts";
 import { quoteLines } from "../../session/quoteLines.ts";
+import { withProposals } from "../../propose/withProposals.ts";
 
 interface RunOptions extends CommonOptions {
   readonly all?: boolean;
@@ -34,7 +35,10 @@ interface RunOptions extends CommonOptions {
 }
 
 /** Runs `tla-conformance run`, which performs every check that the config file declares. */
-export const run = defineCommand("run", async (options: RunOptions, context: CommandContext) => {
+export const run = async (options: RunOptions, context: CommandContext): ReturnType<typeof runProjects> =>
+  withProposals(await runProjects(options, context), { paths: [], options, signal: context.signal });
+
+const runProjects = defineCommand("run", async (options: RunOptions, context: CommandContext) => {
   const { all = false, mutation = true, verbose = false } = options;
   const startTime = performance.now();
   const blobRequest = await prepareBlob("run", [], asFlags(options));
@@ -59,7 +63,7 @@ export const run = defineCommand("run", async (options: RunOptions, context: Com
   // The self-tests test the checks, and must not delay a verdict on the user's code.
   const results = await pLimit(schedule.systems).map(checked, ({ runSelfTests }) => runSelfTests());
   const projectReports = results.map(({ report }) => report);
-  const errors = [...new Set(results.flatMap(({ problems }) => problems))];
+  const errors = [...distinctProblems(results.flatMap(({ problems }) => problems))];
   if (shard.index === 1) errors.push(...(await findOutdatedGraphs(projects)));
   // Checks that never started have no verdict, so an interruption must be reported explicitly.
   const interrupted = await isInterrupted(context.signal);

@@ -4,7 +4,7 @@ import type { Problem } from "../../../../traces/problem.ts";
 import { once } from "../../../common/collections.ts";
 import { addActionArguments } from "../../../debug/counterexampleSteps.ts";
 import { combineCoverage } from "../../../report/projectCoverage.ts";
-import { doubtProblems } from "../../../common/doubts.ts";
+import { uncheckedPartProblems } from "../../../common/warnings.ts";
 import { survivingMutants, type ProjectReport } from "../../../report/report.ts";
 import { checkModels } from "../../../spec/model/checkModels.ts";
 import type { ModelReport } from "../../../spec/model/modelReport.ts";
@@ -33,7 +33,7 @@ import {
   type ProjectTask,
   type Step,
 } from "./workUnits.ts";
-import { withModelDoubts } from "../../../spec/model/doubtedModels.ts";
+import { withSpecErrors } from "../../../spec/model/modelErrors.ts";
 import { quoteReport } from "../../session/quoteLines.ts";
 
 interface ProjectOptions extends RunSettings {
@@ -81,9 +81,9 @@ export const runProject = async (
     const { problems: selfTestProblems, ...selfTest } = await testChecks(project, tests, validation, context);
     const skipped = countSkippedModels(project, models);
     const mutantWarnings = undecidedMutantWarnings(project, selfTest.mutants, skipped.testsLeftOut);
-    const mutantDoubts = doubtProblems(mutantWarnings, project.acknowledge);
+    const undecidedMutants = uncheckedPartProblems(mutantWarnings, project.acknowledge);
     const warnings = [...tests.warnings, ...mutantWarnings];
-    const problems = [...earlierProblems, ...selfTestProblems, ...mutantDoubts];
+    const problems = [...earlierProblems, ...selfTestProblems, ...undecidedMutants];
     const report: ProjectReport = {
       name: project.name,
       description: project.description,
@@ -101,7 +101,7 @@ export const runProject = async (
       ...(bail.hasStopped && !isFinished && { stopped: true }),
       hasErrors: problems.length > 0 || undefined,
     };
-    if (survivingMutants(report).length + mutantDoubts.length > 0) bail.reportFailure(project.name);
+    if (survivingMutants(report).length + undecidedMutants.length > 0) bail.reportFailure(project.name);
     return { report, traceOf: validation.traceOf, problems };
   };
   return { runSelfTests };
@@ -257,7 +257,7 @@ const checkShardModels = async (
   );
   const report = await bail.check(
     name,
-    async () => withModelDoubts(await checkAndExplainModels(project, selected, session), acknowledge),
+    async () => withSpecErrors(await checkAndExplainModels(project, selected, session), acknowledge),
     ({ errors, verdict }) => errors.length > 0 || (verdict ?? "conforms") !== "conforms",
   );
   return report ?? checkModels([], session);

@@ -1,5 +1,5 @@
 import { distinctProblems, type Problem } from "../../../../traces/problem.ts";
-import { doubtProblems } from "../../../common/doubts.ts";
+import { uncheckedPartProblems } from "../../../common/warnings.ts";
 import type { Verdict } from "../../../common/verdict.ts";
 import type { Project, ProjectModel } from "../../config/project.ts";
 import type { Session } from "../../session/session.ts";
@@ -41,7 +41,7 @@ export const testModels = async (project: Project, models: readonly ProjectModel
   const hasNoGraph = replays.obstacle !== undefined || selectReplayModels(project, models).length === 0;
   const isUntested = project.driver !== null && hasNoGraph && !models.some(testsDriver);
   const warnings = isUntested ? untestedDriverWarnings(project, replays.obstacle) : [];
-  problems.push(...doubtProblems(warnings, project.acknowledge));
+  problems.push(...uncheckedPartProblems(warnings, project.acknowledge));
   return {
     ...replays,
     warnings,

@@ -13,7 +13,8 @@ import {
   isDiverging,
   type ValidationResult,
 } from "../../../check/result/validationResult.ts";
-import { finalVerdicts, unvalidatedRunProblems } from "../../../check/result/doubtedRuns.ts";
+import { openErrors } from "../../../common/acceptableErrors.ts";
+import { faultsOf, finalVerdicts, unvalidatedRunProblems } from "../../../check/result/doubtedRuns.ts";
 import { conformWithoutSteps, requireStep } from "../../../check/result/takenSteps.ts";
 import { writeVerdicts } from "../../../check/result/verdictsFile.ts";
 import { listRotatedFiles, unlistedRotationProblem } from "../../../check/stream/logListing.ts";
@@ -155,7 +156,11 @@ const validateFiles = async (
   // `run` itself reports unmet requirements and accepted negative traces.
   const unquoted = {
     ...buildCheckReport(validation),
-    errors: [...validation.report.errors, ...unvalidatedRunProblems(validation, isPartial)],
+    errors: [
+      ...validation.report.errors,
+      ...openErrors(faultsOf(validation, isPartial), []),
+      ...unvalidatedRunProblems(validation, isPartial),
+    ],
     ...(isPartial && { warnings: validation.report.warnings }),
   };
   const { mustReach, ...report } = await quoteReport(unquoted, session.startedAt, startedAt);

@@ -36,7 +36,7 @@ export const renderConfig = (draft: Draft, outline: SpecOutline, settings: reado
 };
 
 const renderPatterns = (draft: Draft, names: readonly string[]): readonly string[] => [
-  '// Replace each "?" with an action, with "A | B", or with null if the lines are not steps. The first matching row wins.',
+  '// Replace each "?" with an action, with "A | B", or with null if the lines are not steps. A row must match the whole message.',
   "// {_} is a value that is not checked. Write {x} for a parameter or variable, {v[x]} for a variable at a key,",
   "// and {x=a.b} for a field of the record (docs/reference/patterns.md).",
   "// {_} also stands for each uncommon word, which might be a secret. If it tells what happened, write the word.",
@@ -44,8 +44,6 @@ const renderPatterns = (draft: Draft, names: readonly string[]): readonly string
   "patterns: {",
   ...indent(renderRows(draft)),
   "},",
-  '// A line without a row is an error, so that no step is lost. To skip all such lines, add a last row "*": null.',
-  "maySkip: [],",
 ];
 
 /** Returns the rows of `patterns`, and comments on the kinds that have none. */

@@ -6,7 +6,7 @@ import { createYielder } from "../../../common/createYielder.ts";
 import { commandError, INTERRUPTED } from "../../session/command.ts";
 import { LineKinds, type LineKind } from "./lineKinds.ts";
 import { entriesOf, readByField, readLine, type Line } from "./readLine.ts";
-import { scanLog } from "./readLogs.ts";
+import { scanLog } from "../readLogs.ts";
 import { MAX_ROWS, selectKinds, toOpenRow, toRow, type Row } from "./rows.ts";
 import { findByName, type SpecOutline } from "./specOutline.ts";
 

@@ -95,7 +95,7 @@ describe("init with a log", () => {
       const { proposal } = init("--log", "logs");
       expect(proposal).toMatchObject({ records: 3003, mapped: [] });
       expect(proposal?.open).toContain('"client {_} waits": 1 line');
-      expect(proposal?.config).toContain("// merge: true");
+      expect(proposal?.config).toContain('"merge": true');
       expect(run("init", "--log", "new.txt").stdout.match(/^".*?,/gm)).toEqual(['"disk {_} is full": "?",']);
     });
 

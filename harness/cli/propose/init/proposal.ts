@@ -9,8 +9,10 @@ import { toRelativePath } from "../../init/initCommand.ts";
 import { formatModelKeys, type ProjectModel } from "../../init/projectFiles.ts";
 import { describeKind, describeRest, patternOf, renderConfig, renderRows } from "./configText.ts";
 import { draftRows, type Draft } from "./draft.ts";
-import { listLogs } from "./readLogs.ts";
+import { listLogs } from "../readLogs.ts";
 import { outlineSpec } from "./specOutline.ts";
+import { MERGE_CHOICE, skewChoice } from "../choices.ts";
+import { formatChoice } from "../proposalText.ts";
 
 export const PROPOSED_CONFIG_FILE = "conformance.config.mjs";
 
@@ -41,10 +43,8 @@ interface ExistingConfig {
   readonly project: Project | null;
 }
 
-const MERGE_HINT = [
-  "  // Each file is validated as a run of its own. If they are the logs of the processes of one run, add:",
-  "  // merge: true,",
-];
+/** Only the user can make these declarations. `check` asks for those that are needed, with a header that reads the times. */
+const CHOICES_FOR_LOGS = [MERGE_CHOICE, skewChoice(true)].flatMap(formatChoice).map((line) => `  // ${line}`);
 
 /** Proposes a config file for a log, or for all logs in a directory. Problems: USE044, and those of an unreadable file. */
 export const propose = async (
@@ -69,7 +69,7 @@ export const propose = async (
   const config = renderConfig(draft, outline, [
     ...formatModelKeys(model),
     `  traces: [${jsonText(toRelativePath(log))}],`,
-    ...(files.length > 1 ? MERGE_HINT : []),
+    ...(files.length > 1 ? CHOICES_FOR_LOGS : []),
   ]);
   const report = toReport(log, draft, config);
   const checkStep = `  ${quoteCommand(["npx", "tla-conformance", "check", log]).padEnd(40)} validates the log`;

@@ -1,13 +1,6 @@
 import { isObject } from "../../../../traces/format/jsonValue.ts";
 import { isKindName, namesKind, shapeOf } from "../../../../traces/logs/lineShape.ts";
-import {
-  isWord,
-  messageIn,
-  patternParts,
-  tokenize,
-  withoutUnknownWords,
-  type Token,
-} from "../lineTokens.ts";
+import { isWord, messageIn, patternParts, tokenize, withoutUnknownWords, type Token } from "../lineTokens.ts";
 import { isOutcomeField } from "../../../../traces/logs/patterns/outcomeWords.ts";
 import { fieldSourcesOf, textsOf } from "../../../../traces/logs/patterns/recordText.ts";
 import { findEmbeddedJson, messageOf } from "../../../../traces/logs/recordKinds.ts";

@@ -123,9 +123,9 @@ describe("the proposed table", () => {
     });
   });
 
-  test("lists the names of actions first, and a denial before the row that also matches it", async () => {
+  test("lists the names of actions first", async () => {
     const { patterns } = await propose(["cache full", "cache full", "leader lost", "paused", "not paused"]);
-    expect(patterns).toEqual(["not paused", "paused", "leader lost", "cache full"]);
+    expect(patterns).toEqual(["paused", "not paused", "leader lost", "cache full"]);
   });
 
   test.each([0, 1, 50])("is short, and skips none of %i further kinds", async (surplus) => {
@@ -133,8 +133,7 @@ describe("the proposed table", () => {
     const { draft, config, patterns, text } = await propose([...lines, ...lines, "leader lost"]);
     expect(text.split("\n").length).toBeLessThan(110);
     expect([patterns.length, patterns[0]]).toEqual([MAX_ROWS, "leader lost"]);
-    expect(Object.keys(config)).toEqual(["patterns", "maySkip"]);
-    expect(config).toMatchObject({ maySkip: [] });
+    expect(Object.keys(config)).toEqual(["patterns"]);
     expect(draft.rest).toHaveLength(surplus);
     expect(text.includes(`No row yet for ${2 * surplus} lines`)).toBe(surplus > 0);
     expect((await propose(lines, config)).draft.rows).toHaveLength(surplus);
@@ -142,7 +141,9 @@ describe("the proposed table", () => {
 
   test("has no row that also matches a kind without a row", async () => {
     const lines = Array.from({ length: MAX_ROWS + 1 }, (_, index) => `${wordFor(index)} paused`);
-    expect((await propose(["paused", ...lines])).patterns).not.toContain("paused");
+    const { config, draft } = await propose(["paused", ...lines]);
+    const table = declarationsIn(config).fromLog?.patterns;
+    expect(draft.rest.map(({ example }) => table?.find(example))).toEqual([undefined, undefined]);
   });
 
   test("neither matches nor skips a line without a word", async () => {
@@ -154,7 +155,7 @@ describe("the proposed table", () => {
   });
 
   test("has only the kinds that an existing config lacks", async () => {
-    const existing = { patterns: { "{i} became": "BecomeLeader", "*": null }, maySkip: ["tick *"] };
+    const existing = { patterns: { "server {i} became *": "BecomeLeader", "*": null }, maySkip: ["tick *"] };
     const { draft } = await propose([...STEPS, "tick 1"], existing);
     expect(renderRows(draft)).toEqual(['"paused": "?", // 1 line at a.log:2']);
   });

@@ -42,7 +42,7 @@ export const toRow = (kind: LineKind, kinds: readonly LineKind[]): Row => {
 };
 
 /**
- * Selects the kinds that get a row of `patterns`. The pattern `vote {_}` also matches `rejected vote 1`, so it is listed
+ * Selects the kinds that get a row of `patterns`. The pattern `vote {_}` also matches `vote rejected`, so it is listed
  * only after the row for that kind. Otherwise the user's answer would apply to lines that the user has not seen.
  */
 export const selectKinds = async (

@@ -16,7 +16,7 @@ import type { CommandContext, CommandResult } from "../../../session/options.ts"
 import { findReferencedFiles, SCANNED_SOURCE } from "../../../watch/referencedFiles.ts";
 import { checkOpened } from "../check.ts";
 import { findInput } from "../findInput.ts";
-import { warnUncheckedSystems } from "../uncheckedSystems.ts";
+import { findDefaultGroup, refuseUncheckedSystems } from "../uncheckedSystems.ts";
 import type { MergeSettings } from "./readings.ts";
 import type { TestOptions } from "./testTrace.ts";
 import type { Problem } from "../../../../../traces/problem.ts";
@@ -58,8 +58,11 @@ export class WarmProjects {
   }
 
   async #load(spec: string, given: TestOptions): Promise<readonly WarmProject[]> {
+    const selected = given.project ?? (await findProjectOfSpec(spec, given));
+    const defaultGroup = selected === undefined ? await findDefaultGroup(given, "test") : undefined;
+    if (defaultGroup !== undefined) return this.#load(spec, { ...given, project: defaultGroup });
     const group = await resolveGroup(given);
-    const names = group.length > 0 ? group : [given.project ?? (await findProjectOfSpec(spec, given))];
+    const names = group.length > 0 ? group : [selected];
     const projects: WarmProject[] = [];
     for (const project of names) {
       const options = { ...given, project };
@@ -69,7 +72,7 @@ export class WarmProjects {
           purpose: "traces",
         });
         projects.push(
-          new WarmProject(opened, options, await warnUncheckedSystems(opened.project, given, "test")),
+          new WarmProject(opened, options, await refuseUncheckedSystems(opened.project, given, "test")),
         );
       } catch (error) {
         if (given.outDir === undefined) await removeTemporary(outDir);

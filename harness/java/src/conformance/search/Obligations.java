@@ -52,7 +52,7 @@ final class Obligations {
     }
   }
 
-  /** A path that misses a deadline at its last node, or that ends a complete run with pending instances. */
+  /** A path that misses a deadline at its last node, or that ends with instances that can no longer be met. */
   static final class Violation {
 
     Search search;
@@ -143,13 +143,18 @@ final class Obligations {
   /** Returns whether the run may end at a node that has matched all events. */
   boolean mayEnd(Search search, Node node) {
     if (run.continues) return true;
-    List<Instance> pending = pendingAt(node),
-      late = new ArrayList<>();
+    List<Instance> pending = pendingAt(node);
     if (run.isComplete) return isAllowed(search, node, pending, false);
-    for (Instance instance : pending) {
-      if (!instance.obligation.countsSteps && instance.due < lastInvocation) late.add(instance);
-    }
-    return isAllowed(search, node, late, true);
+    return (
+      isAllowed(search, node, dueBefore(lastInvocation, pending), true) &&
+      isAllowed(search, node, dueBefore(run.endTime, pending), false)
+    );
+  }
+
+  private static List<Instance> dueBefore(double time, List<Instance> pending) {
+    List<Instance> late = new ArrayList<>();
+    for (Instance instance : pending) if (!instance.obligation.countsSteps && instance.due < time) late.add(instance);
+    return late;
   }
 
   /** Returns whether an instance that is pending at the end of this witness is pending at the end of every other. */

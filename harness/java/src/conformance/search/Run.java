@@ -29,6 +29,8 @@ final class Run {
   boolean everyOrder;
   /** Whether nothing happens after the last segment of the run. */
   boolean isComplete;
+  /** The time until which no event follows the last segment of the run. */
+  double endTime = Double.NEGATIVE_INFINITY;
   /** The obligations whose goal is false in the last state of every witness, by number. */
   int[] unreachableGoals;
   /** The obligations that a witness has to meet. Null while the search ignores them. */
@@ -57,6 +59,7 @@ final class Run {
     run.reduces = in.flag("reduces");
     run.everyOrder = in.flag("everyOrder");
     run.isComplete = in.flag("isComplete");
+    run.endTime = in.decimal("endTime");
     run.unreachableGoals = in.numbers("unreachableGoals");
     run.starts = new Value[in.number("starts")];
     for (int i = 0; i < run.starts.length; i++) run.starts[i] = in.value();

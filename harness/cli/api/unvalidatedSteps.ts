@@ -1,14 +1,15 @@
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import { traceProblem } from "../../../traces/format/codes.ts";
-import { describeDoubt, openDoubts } from "../../common/doubts.ts";
+import { openErrors } from "../../common/acceptableErrors.ts";
+import { problemLines } from "../../common/text.ts";
 import { acknowledgeCodes } from "../../common/warnings.ts";
 import { catchProblems } from "../session/command.ts";
 import { selectProject } from "../session/openProject.ts";
 import { toCommandOptions } from "./commandOptions.ts";
 import type { CheckOptions } from "./index.ts";
 
-export const projectDoubt = (name: string): Problem => ({
+export const projectProblem = (name: string): Problem => ({
   ...traceProblem(
     "TRC082",
     {},
@@ -18,7 +19,7 @@ export const projectDoubt = (name: string): Problem => ({
   about: [name],
 });
 
-export const ownFileDoubt = (file: string): Problem => {
+export const ownFileProblem = (file: string): Problem => {
   const name = path.relative(process.cwd(), file).replaceAll(path.sep, "/");
   return {
     ...traceProblem(
@@ -31,13 +32,13 @@ export const ownFileDoubt = (file: string): Problem => {
   };
 };
 
-/** Returns a line for each doubt that fails the test run. */
-export const describeOpenDoubts = async (
-  doubts: readonly Problem[],
+/** Returns the text of each error that fails the test run. */
+export const describeErrors = async (
+  problems: readonly Problem[],
   options: CheckOptions,
 ): Promise<readonly string[]> => {
   // The config files may all belong to the vitest projects.
   const selected = await catchProblems(() => selectProject(toCommandOptions(options)));
   const acknowledge = selected.ok ? selected.value.acknowledge : acknowledgeCodes(options.acknowledge);
-  return openDoubts(doubts, acknowledge).map(describeDoubt);
+  return openErrors(problems, acknowledge).map((error) => problemLines("error", error).join("\n"));
 };

@@ -1,14 +1,14 @@
 import { statSync } from "node:fs";
 import path from "node:path";
 import { globSync } from "tinyglobby";
-import { isItfStart, isTraceStart } from "../../../../traces/files/fileStart.ts";
-import { readRegularFile } from "../../../../traces/files/regularFile.ts";
-import { isObject } from "../../../../traces/format/jsonValue.ts";
-import type { LogRecord } from "../../../../traces/logs/logRecords.ts";
-import { RecordStream, type FileRecords } from "../../../../traces/logs/recordStream.ts";
-import type { Result } from "../../../../traces/problem.ts";
-import { tryOrNull } from "../../../common/files.ts";
-import { commandError, orFail } from "../../session/command.ts";
+import { isItfStart, isTraceStart } from "../../../traces/files/fileStart.ts";
+import { readRegularFile } from "../../../traces/files/regularFile.ts";
+import { isObject } from "../../../traces/format/jsonValue.ts";
+import type { LogRecord } from "../../../traces/logs/logRecords.ts";
+import { RecordStream, type FileRecords } from "../../../traces/logs/recordStream.ts";
+import type { Result } from "../../../traces/problem.ts";
+import { tryOrNull } from "../../common/files.ts";
+import { commandError, orFail } from "../session/command.ts";
 
 const LOG_NAMES = "**/*.{log,jsonl,ndjson,logfmt}{,.[0-9]*,-[0-9]*,.gz,.zst}";
 
@@ -58,4 +58,21 @@ export const scanLog = async (
       await visitAll(stream.end());
     }),
   );
+};
+
+const MAX_SAMPLED_RECORDS = 20_000;
+
+/** Returns the first records of each log, which show its layout. */
+export const sampleRecords = async (files: readonly string[]): Promise<readonly unknown[]> => {
+  const sample: unknown[] = [];
+  for (const file of files.slice(0, MAX_SAMPLED_RECORDS / 100)) {
+    const limit = sample.length + Math.max(100, MAX_SAMPLED_RECORDS / files.length);
+    await scanLog(file, (records) => {
+      for (const { value, parts } of records)
+        for (const record of Array.isArray(value) && parts ? parts : [value])
+          if (sample.length < limit) sample.push(record);
+      return sample.length < limit;
+    });
+  }
+  return sample;
 };

@@ -9,7 +9,7 @@ const tableOf = (pattern: string) => {
 
 const codesOf = (pattern: string, record: unknown): readonly string[] => {
   const table = tableOf(pattern);
-  expect(table.find(record)?.match, pattern).toBeDefined();
+  if (table.find(record) === undefined) return [table.findHiddenStep(record)?.code ?? "CFG095"];
   return table.findDoubts(record).map(({ code }) => code);
 };
 
@@ -40,11 +40,11 @@ describe.each([
   "I, [2026-01-02T10:00:00.123456 #41]  INFO -- : ",
   "poll-1  | 1767348000.123 [info] ",
 ])("after the header %j", (header) => {
-  test("a whole message gives no doubt", () => {
+  test("a whole message matches", () => {
     expect(codesOf("vote node={n}", `${header}vote node=a.`)).toEqual([]);
   });
 
-  test("any other word gives a doubt", () => {
+  test("any other word is refused", () => {
     const words =
       "rejected ,rejected: ,[rejected] ,(rejected) ,FAILED ,Rejected - ,vote.rejected: ,VoteFailure - ,PreVote - ,[rejected] INFO ,[vote-denied] WARN ,raft.PreVote: ,[vote.timeout] ,error: ,409 ,db.local:80 ,0.250.1.2 ,[409] ,✗ ,!,ok=false ,[try 2 failed] ,java.io.IOException: ,pre.,拒绝";
     const unnoticed = words
@@ -79,6 +79,7 @@ test.each<readonly [string, unknown]>([
   ["vote node={n}", "vote node=a -"],
   ["vote node={n}", `${"no ".repeat(99)}vote node=a${" no".repeat(99)}`],
   ["{@time} vote", "2026-01-02 10:00:00 vote: denied"],
+  ...["pre-vote", "raft-vote", "vote-request", "vote't"].map((line) => ["vote", line] as const),
   ["{n} voted", "INFO ann never voted"],
   ["vote {n=node}", "vote: denied node=a"],
   ["vote", { msg: "cannot vote" }],
@@ -121,3 +122,71 @@ test.each(["[", "[] ", "1 ", "1", " ", "- ", "a.", "Aa", "a=[ ", 'a=" ', " (a.a"
       expect(codesOf("vote", `${header}${text} no vote ${text}`)).toEqual(["CFG123"]);
   },
 );
+
+const tableWith = (rows: Readonly<Record<string, string | null>>, header?: string | readonly string[]) => {
+  const table = parsePatternTable(rows, header);
+  if (typeof table === "string") throw new Error(table);
+  return table;
+};
+
+test.each<readonly [string, string, boolean]>([
+  ["crane *", "10:00:00 INFO crane serviced", true],
+  ["crane *", "10:00:00 INFO red leaves crane 1", false],
+  ["health", "health check", false],
+  ["DEBUG", "10:00:00 DEBUG vote", false],
+  ["{_} {_}", "10:00:00 INFO foo bar", true],
+  ["* done", "done and done", true],
+  ["heartbeat", 'msg="heartbeat" msg="vote"', false],
+])("whether the null row %s matches %s is %s", (pattern, line, matches) => {
+  expect(tableWith({ [pattern]: null }).find(line) !== undefined).toBe(matches);
+});
+
+test("a star does not grow to reach the end, because another value would be read", () => {
+  const table = tableWith({ "+down * {i}": "Down" });
+  expect(table.find("+down a 1")?.match?.values).toEqual(["1"]);
+  expect(table.find("+down a 1 @ b 2")).toBeUndefined();
+});
+
+test.each<readonly [Readonly<Record<string, string | null>>, string, string | undefined]>([
+  [{ "vote {n}": "A", "*": null }, "vote a twice", "CFG122"],
+  [{ "vote {n}": "A", "*": null }, "Vote", "CFG122"],
+  [{ "vote {n}": "A", "{_} {_} twice": null }, "vote a twice", "CFG122"],
+  [{ "* INFO *": null, "vote {n}": "A" }, "10:00:00 INFO vote a", "CFG122"],
+  [{ "vote {n}": "A", "*": null }, "tick", undefined],
+  [{ "vote {n}": "A", "vote {_} twice": null }, "vote a twice", undefined],
+  [{ "rejected *": null, "vote {n}": "A" }, "rejected vote a", undefined],
+])("with %j, skipping %s gives %s", (rows, line, code) => {
+  const table = tableWith(rows);
+  const skippedBy = table.rows[table.find(line)?.index ?? -1]?.pattern;
+  expect(skippedBy).toBeDefined();
+  expect(table.findHiddenStep(line, skippedBy)?.code).toBe(code);
+});
+
+describe("a declared header", () => {
+  const table = tableWith({ "vote {n}": "Vote" }, ["<{@node}> ~{_}~", "{_}|{@run}|"]);
+
+  test.each<readonly [unknown, readonly string[]]>([
+    ["<n1> ~INFO~ vote a", ["<n1>", "INFO"]],
+    ["17|r2|vote a", ["17", "r2"]],
+    [{ log: "17|r2|vote a\n" }, ["17", "r2"]],
+    ['17|r2|{"msg":"vote a"}', ["17", "r2"]],
+  ])("is removed from %j", (record, values) => {
+    const found = table.find(record);
+    expect([found?.match?.values, found?.message.headerMatch?.values]).toEqual([["a"], values]);
+  });
+
+  test.each(["17|r2|rejected vote a", "17|r2|INFO vote a", "10:00:00 INFO vote a", "x 17|r2|vote a"])(
+    "replaces the usual layouts, so that %s has no row",
+    (line) => expect(table.find(line)).toBeUndefined(),
+  );
+
+  test("that reads only fields leaves the usual layouts", () => {
+    expect(
+      tableWith({ vote: "Vote" }, "{@time=ts}").find({ ts: 1, log: "10:00:00 INFO vote" }),
+    ).toBeDefined();
+  });
+
+  test.each(["", "{@time} *", "{a", "{a}{b}"])("is refused if it is %j", (header) => {
+    expect(parsePatternTable({ vote: "Vote" }, header)).toContain("is invalid");
+  });
+});

@@ -1,0 +1,75 @@
+import path from "node:path";
+import { findTraces } from "../../../traces/files/traceFile.ts";
+import type { Problem } from "../../../traces/problem.ts";
+import { areLogs } from "../../check/input/fileKind.ts";
+import { findRuns, findRunsForFromRun, groupByDirectory } from "../../check/input/mergedRuns.ts";
+import type { Project } from "../config/project.ts";
+import { reloadConfig } from "../config/readConfig.ts";
+import { catchProblems, orFail } from "../session/command.ts";
+import { selectProjects } from "../session/openProject.ts";
+import { expandGlobs } from "../session/userFiles.ts";
+import { formatProposal } from "./proposalText.ts";
+import { proposeDeclarations, type Proposal } from "./proposeDeclarations.ts";
+import type { ProposalRequest } from "./request.ts";
+
+/** Proposes declarations for the logs of a command. Returns undefined if there is nothing to add to its errors. */
+export const proposeFor = async (
+  errors: readonly Problem[],
+  request: ProposalRequest,
+): Promise<{ readonly proposal: Proposal; readonly lines: readonly string[] } | undefined> => {
+  const { options, signal } = request;
+  // Whatever goes wrong here, the errors of the command stand.
+  const result = await catchProblems(async () => {
+    const [used] = await selectProjects(options);
+    // A converter may have kept state from the first reading.
+    const configFile = used?.declaredIn.file;
+    if (configFile !== undefined && !(await reloadConfig(configFile))) return undefined;
+    const found = await findRefusedLogs(await selectProjects(options), errors, request);
+    if (found === undefined) return undefined;
+    const { project, runs } = found;
+    const merge = options.merge ?? (options.everyOrder === true || project.declarations.merge);
+    const proposal = await proposeDeclarations(runs, { ...project.declarations, merge }, errors, signal);
+    const lines = formatProposal(proposal, configFile ?? "");
+    return lines.length === 0 ? undefined : { proposal, lines };
+  });
+  return result.ok ? result.value : undefined;
+};
+
+/** Returns the system whose logs are refused, and the files that would be one run if they were merged. */
+const findRefusedLogs = async (
+  projects: readonly Project[],
+  errors: readonly Problem[],
+  { paths }: ProposalRequest,
+) => {
+  const refused = errors.flatMap(({ file, files }) => files ?? file ?? []).map((file) => path.resolve(file));
+  const converting = projects.filter(({ declarations }) => declarations.fromLog !== undefined);
+  for (const project of paths.length > 0 ? converting.slice(0, 1) : converting) {
+    const runs = await findLogs(project, paths);
+    if (runs.flat().some((file) => refused.includes(path.resolve(file)))) return { project, runs };
+  }
+  // The logs were recorded by this command, or copied from a pipe.
+  const [project, other] = converting;
+  const directories = [...new Set(refused.map((file) => path.dirname(file)))];
+  const isMerged = project?.declarations.merge === true || project?.declarations.fromRun !== undefined;
+  return project && other === undefined
+    ? { project, runs: await findLogs(project, isMerged ? directories : [...new Set(refused)]) }
+    : undefined;
+};
+
+const findLogs = async (
+  { traces, declarations }: Project,
+  paths: readonly string[],
+): Promise<readonly (readonly string[])[]> => {
+  const written = await expandGlobs(paths.length > 0 ? paths : traces);
+  const find = declarations.fromRun === undefined ? findRuns : findRunsForFromRun;
+  const found = await catchProblems(async () =>
+    paths.length > 0 ? orFail(await find(written)) : groupByDirectory(orFail(await findTraces(written))),
+  );
+  const runs: string[][] = [];
+  for (const { files } of found.ok ? found.value : []) {
+    const logs: string[] = [];
+    for (const file of files) if (await areLogs([file])) logs.push(file);
+    runs.push(logs);
+  }
+  return runs;
+};

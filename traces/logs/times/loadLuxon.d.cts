@@ -1,0 +1,3 @@
+import type * as Luxon from "luxon";
+
+export declare const loadLuxon: () => typeof Luxon;

@@ -1,5 +1,5 @@
 # Runs tla-conformance as a step of a GitHub Actions workflow. See docs/ci.md for an example.
-# It requires at least Java 11 and Node 20.19, which GitHub-hosted runners provide.
+# It requires Node 26 on the PATH, and Java 25, which it also finds among the preinstalled versions of a runner.
 name: tla-conformance
 description: Trace validation, linearizability checking and model-based testing for TLA+ specs, with results cached between runs
 branding: { icon: check-circle, color: blue }

@@ -13,7 +13,6 @@ const tags = [
   {
     name: "nightly",
     description: "Slow tests that extend the coverage of the quick tests.",
-    ...(!isNightly && { skip: true }),
   },
 ];
 
@@ -32,18 +31,15 @@ const exclude = [
 
 /**
  * With V8's defaults, a worker spends as much CPU time on optimizing code and collecting garbage as on its
- * tests. Only Node 20 has the last option (see harness/cli.ts).
+ * tests.
  */
-const V8_OPTIONS = [
-  "--min-semi-space-size=64",
-  "--max-semi-space-size=64",
-  "--single-threaded-gc",
-  ...(process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : []),
-];
+const V8_OPTIONS = ["--min-semi-space-size=64", "--max-semi-space-size=64", "--single-threaded-gc"];
 
 /** The settings that all projects share. */
 const common = {
   tags,
+  // The option `skip` of a tag would be overridden by `skipIf(false)`.
+  ...(!isNightly && { tagsFilter: ["!nightly"] }),
   exclude,
   // The timeouts are meant to catch hangs, not slow tests, because another job may be using the machine.
   testTimeout: 120_000,
@@ -53,7 +49,7 @@ const common = {
   isolate: false,
   execArgv: V8_OPTIONS,
   // A repeated run transforms only the modules that have changed.
-  experimental: { fsModuleCache: true },
+  fsModuleCache: true,
   // Config files import the build, which needs no transformation.
   server: { deps: { external: [/\/dist\/.*\.js$/u] } },
   globalSetup: ["scripts/testSetup/build.ts"],

@@ -128,7 +128,7 @@ const bundle = async (/** @type {boolean} */ minifies) => {
     bundle: true,
     format: "esm",
     platform: "node",
-    target: "node20.19",
+    target: "node26",
     external: [...Object.keys(dependencies), ...Object.keys(peerDependencies)],
     logLevel: "warning",
     metafile: true,
@@ -203,8 +203,6 @@ const NARROWED_MODULES = [
   [/zod[\\/]v4[\\/]locales[\\/]index\.js$/, "export {};"],
   // The XML parser. The tool only writes XML with this library.
   [/xml2js[\\/]lib[\\/]xml2js\.js$/, 'export { Builder } from "./builder.js";'],
-  // Creating and updating archives. njre only extracts them.
-  [/tar[\\/]dist[\\/]commonjs[\\/]index\.min\.js$/, 'export { extract as x } from "tar/extract";'],
   // `fetch`, WebSockets, caches and mocks. The index would also set the dispatcher of Node's own `fetch`.
   [
     /undici[\\/]index\.js$/,

@@ -84,7 +84,7 @@ const compile = async (onSource) => {
     bundle: true,
     format: "esm",
     platform: "node",
-    target: "node20.19",
+    target: "node26",
     packages: "external",
     // tsconfig.json would resolve this name to the sources of the tool.
     external: ["tla-conformance"],

@@ -54,7 +54,7 @@ const operate = async (cluster: LiveCluster<Broker>): Promise<void> => {
     prompt: "> ",
     signal: interruptSignal,
   });
-  // The input may end while a command runs. A prompt would then resume reading, or throw in Node 24.
+  // The input may end while a command runs. A prompt would then throw.
   let isOpen = true;
   lines.once("close", () => (isOpen = false));
   const prompt = (): void => {

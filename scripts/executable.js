@@ -4,10 +4,7 @@
 import { execFileSync, execSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
-  chmodSync,
-  copyFileSync,
   existsSync,
-  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -120,29 +117,14 @@ try {
   );
   const config = {
     main: scratchFile("main.cjs"),
-    output: scratchFile("blob"),
+    output: TARGET,
     disableExperimentalSEAWarning: true,
+    assets: { package: scratchFile("package") },
   };
-  writeFileSync(
-    scratchFile("sea.json"),
-    JSON.stringify({ ...config, assets: { package: scratchFile("package") } }),
-  );
-  execFileSync(process.execPath, ["--experimental-sea-config", scratchFile("sea.json")], {
-    stdio: "inherit",
-  });
-  mkdirSync(path.dirname(TARGET), { recursive: true });
-  copyFileSync(process.execPath, TARGET);
-  chmodSync(TARGET, 0o755);
+  writeFileSync(scratchFile("sea.json"), JSON.stringify(config));
+  execFileSync(process.execPath, ["--build-sea", scratchFile("sea.json")], { stdio: "inherit" });
   writeFileSync(path.join(ROOT, "dist", "licence-of-node.txt"), readNodeLicense());
-  const isMac = process.platform === "darwin";
-  if (isMac) execFileSync("codesign", ["--remove-signature", TARGET]);
-  const { inject } = await import("postject");
-  await inject(TARGET, "NODE_SEA_BLOB", readFileSync(scratchFile("blob")), {
-    // The marker that Node looks for in its own binary to detect an embedded application.
-    sentinelFuse: "NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2",
-    ...(isMac && { machoSegmentName: "NODE_SEA" }),
-  });
-  if (isMac) execFileSync("codesign", ["--sign", "-", TARGET]);
+  if (process.platform === "darwin") execFileSync("codesign", ["--sign", "-", TARGET]);
   console.log(path.relative("", TARGET));
 } finally {
   rmSync(scratch, { recursive: true, force: true });

@@ -5,7 +5,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../languages/java"
 
 for tool in javac mvn; do
-  command -v "$tool" >/dev/null || { echo "$tool is missing: install JDK 17 or later, and Maven" >&2; exit 1; }
+  command -v "$tool" >/dev/null || { echo "$tool is missing: install JDK 25, and Maven" >&2; exit 1; }
 done
 
 lint=__tests__/lint

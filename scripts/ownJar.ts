@@ -22,8 +22,8 @@ export const findCompileTarget = async (installed?: {
   readonly sha256: string;
 }): Promise<string> => {
   const { stdout: version } = await execa("javac", ["-version"], { reject: false });
-  if (!/^javac 17\b/.test(version))
-    throw new Error(`own.jar is compiled with JDK 17, but the PATH has ${version || "no javac"}`);
+  if (!/^javac 25\b/.test(version))
+    throw new Error(`own.jar is compiled with JDK 25, but the PATH has ${version || "no javac"}`);
   if (installed?.sha256 === MAVEN_RELEASE.sha256) return installed.path;
   // In the tool's own cache, this jar would keep the tool from downloading its default build.
   const directory = path.join(cacheDirectory(process.env), "compile-target");
@@ -43,7 +43,7 @@ const listFiles = (directory: string, extension: string): readonly string[] =>
     .toSorted();
 
 const COMPILER_OPTIONS = [
-  ...["--release", "11"],
+  ...["--release", "25"],
   // Stack traces in bug reports need files and lines.
   "-g:source,lines",
   // The default form of concatenation is linked at run time, which slows down a short run.

@@ -24,17 +24,16 @@ jobs:
         with: { fetch-depth: 2 }
       - uses: actions/setup-node@v7
         with:
-          # The oldest version that package.json allows. nightly.yml has the current LTS, which loads TypeScript differently.
-          node-version: "20.19.0"
+          node-version: 26
           cache: npm
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       # These enable the tests of the pytest plugin and the Python example.
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.13"
+          python-version-file: .python-version
       - run: pip install pytest
       # Restore the TLC jar and the results of earlier runs. Caches are immutable, so each run saves a new one.
       - uses: actions/cache/restore@v6

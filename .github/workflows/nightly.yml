@@ -34,11 +34,11 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       # These enable the tests of the Python example. Go, Rust, Maven and CMake are preinstalled on the runner.
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.13"
+          python-version-file: .python-version
       - run: pip install pytest mypy ruff
       # The examples of docs/postgresql.md and docs/clusters.md start their own servers.
       - if: matrix.parts == 'e2e'
@@ -77,7 +77,7 @@ jobs:
       - uses: actions/setup-node@v7
         with: { node-version: 26, cache: npm }
       - uses: actions/setup-java@v6
-        with: { distribution: temurin, java-version: 17 }
+        with: { distribution: temurin, java-version: 25 }
       - run: .ci/run metamorphic
         env:
           CONFORMANCE_FULL: 1
@@ -107,7 +107,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - run: npm ci
       - run: npm run bench:bugs -- --system ${{ matrix.system }}
 

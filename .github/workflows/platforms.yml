@@ -28,7 +28,7 @@ jobs:
       - uses: actions/setup-node@v7
         with: { node-version: 26, cache: npm }
       - uses: actions/setup-java@v6
-        with: { distribution: temurin, java-version: 17 }
+        with: { distribution: temurin, java-version: 25 }
       - name: Install and run in a new project
         run: |
           url="$(node -p 'url.pathToFileURL(".").href')"
@@ -47,7 +47,7 @@ jobs:
         run: npx vitest run spawnGuarded runShellCommand openFiles provideOwnPackage
         env: { CONFORMANCE_FULL: 1 }
 
-  # Uses only what the runner has preinstalled. The default Java of windows-2022 is too old.
+  # Uses a Java that the runner has preinstalled, but that is not its default.
   action:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 15
@@ -57,6 +57,8 @@ jobs:
       matrix: { os: [ubuntu-24.04, macos-26, windows-2022] }
     steps:
       - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: 26 }
       - uses: ./
         with:
           folder: docs/example/desk

@@ -25,7 +25,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       # `npm ci` builds the command, and `prepare` adds the other files of the package.
       - run: npm ci && npm run prepare
       - name: Check the tag against package.json and the changelog
@@ -91,7 +91,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - run: npm ci
       - run: node scripts/executable.js
       - run: test "$(cd dist && echo tla*.jar)" = "$TLC_JAR"

@@ -22,7 +22,7 @@ jobs:
       - uses: actions/setup-node@v7
         with: { node-version: 26, cache: npm }
       - uses: actions/setup-java@v6
-        with: { distribution: temurin, java-version: 17 }
+        with: { distribution: temurin, java-version: 25 }
       - run: npm ci && npm run prepare
       - if: matrix.tlc == '2.18'
         run: |

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { sortLeaves, sortNumerically, sortValueText } from "./numericOrder.ts";
 import {
@@ -25,8 +25,8 @@ test.each([
   expect(sortNumerically(text.split(" ").toReversed()).join(" ")).toBe(text);
 });
 
-test("sorts integers of any size by their value", () => {
-  fc.assert(
+test("sorts integers of any size by their value", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.bigInt()), (numbers) => {
       expect(sortNumerically(numbers)).toEqual(numbers.toSorted((left, right) => Number(left - right)));
     }),
@@ -60,7 +60,7 @@ test.each([
   expect(sortValueText(text)).toBe(text);
 });
 
-test("a sorted text denotes the same value", () => {
+test("a sorted text denotes the same value", async () => {
   const name = fc.constantFrom("n2", "n10", "a");
   const { value } = fc.letrec<{ value: TlaValue }>((tie) => ({
     value: fc.oneof(
@@ -74,7 +74,7 @@ test("a sorted text denotes the same value", () => {
       fc.array(fc.tuple(tie("value"), tie("value")), { maxLength: 3 }).map(fn),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(value.map(canonicalText), (text) => {
       expect(canonicalText(parseTlaValue(sortValueText(text)))).toBe(text);
     }),

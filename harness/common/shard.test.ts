@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { createLiveRunFilter, selectShardItems, shardOfKey, type WorkItem } from "./shard.ts";
 
@@ -15,8 +15,8 @@ const split = (items: readonly WorkItem[], shardCount: number): readonly (readon
     selectShardItems(items, { index: index + 1, of: shardCount }),
   );
 
-it("assigns each item to exactly one shard, and preserves the order", () => {
-  fc.assert(
+it("assigns each item to exactly one shard, and preserves the order", async () => {
+  await fc.assert(
     fc.property(itemsArbitrary, fc.integer({ min: 1, max: 9 }), (items, shardCount) => {
       const shards = split(items, shardCount);
       expect(shards.flat().toSorted((left, right) => items.indexOf(left) - items.indexOf(right))).toEqual(
@@ -27,8 +27,8 @@ it("assigns each item to exactly one shard, and preserves the order", () => {
   );
 });
 
-it("balances the shards so that their sizes differ by at most the largest item", () => {
-  fc.assert(
+it("balances the shards so that their sizes differ by at most the largest item", async () => {
+  await fc.assert(
     fc.property(itemsArbitrary, fc.integer({ min: 1, max: 9 }), (items, shardCount) => {
       const loads = split(items, shardCount).map(totalSize);
       const largest = Math.max(0, ...items.map(({ size }) => size));
@@ -37,11 +37,11 @@ it("balances the shards so that their sizes differ by at most the largest item",
   );
 });
 
-it("does not depend on the order of the items", () => {
+it("does not depend on the order of the items", async () => {
   const shuffledArbitrary = itemsArbitrary.chain((items) =>
     fc.tuple(fc.constant(items), fc.shuffledSubarray(items, { minLength: items.length })),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(shuffledArbitrary, fc.integer({ min: 1, max: 9 }), ([items, shuffledItems], shardCount) => {
       const names = (shard: readonly WorkItem[]): readonly string[] => shard.map(({ name }) => name).sort();
       expect(split(shuffledItems, shardCount).map(names)).toEqual(split(items, shardCount).map(names));

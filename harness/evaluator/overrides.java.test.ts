@@ -44,7 +44,7 @@ test.skipIf(!hasCompiler || process.platform === "win32")(
       const file = (name: string): string => path.join(directory, name);
       for (const [name, text] of Object.entries(FILES)) writeFileSync(file(name), text);
       const base = createTestSession(file("run"), { timeoutSeconds: 30 });
-      execFileSync("javac", ["--release", "11", "-cp", base.toolchain.jar.path, file("Native.java")]);
+      execFileSync("javac", ["--release", "25", "-cp", base.toolchain.jar.path, file("Native.java")]);
       const files = { specFile: file("Host.tla"), cfgFile: file("Host.cfg"), libraries: [directory] };
       const spec = await loadSpec({ ...files, ...base });
       if (!spec.ok) throw new Error(JSON.stringify(spec.problems));

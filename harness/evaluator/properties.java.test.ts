@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { loadFixtureSpec, withTempDir, validateFixture } from "../check/fixtures/validate.ts";
 import { checkedProperties } from "./properties.ts";
@@ -45,7 +45,7 @@ describe("invariants that are only evaluated when their variables change", () =>
     }));
 
   test("reject the first step that violates them", async () => {
-    const runs = fc.sample(fc.array(step, { minLength: 6, maxLength: 12 }), { numRuns: 100, seed: 1 });
+    const runs = await fc.sample(fc.array(step, { minLength: 6, maxLength: 12 }), { numRuns: 100, seed: 1 });
     const traces = runs.map((steps, index) => ({
       name: String(index),
       events: steps.map(({ action, s, v }) => ({ action, args: action === "Note" ? { v } : { s, v } })),

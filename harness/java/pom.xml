@@ -8,7 +8,7 @@
   <version>0-SNAPSHOT</version>
 
   <properties>
-    <maven.compiler.release>11</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -25,10 +25,9 @@
   <build>
     <sourceDirectory>src</sourceDirectory>
     <plugins>
-      <!-- The default version of Maven 3.8 ignores maven.compiler.release. -->
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.13.0</version>
+        <version>3.16.0</version>
       </plugin>
     </plugins>
   </build>

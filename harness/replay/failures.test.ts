@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { coverGraph } from "./graph/cover.ts";
 import { createLabel, indexGraph, type StateGraph } from "./graph/stateGraph.ts";
@@ -104,9 +104,9 @@ describe("failures", () => {
     );
   });
 
-  it("are reproduced, with the same differences, by the path in their command", () => {
+  it("are reproduced, with the same differences, by the path in their command", async () => {
     let reproducedCount = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(
           fc.tuple(fc.nat({ max: STATES - 1 }), fc.nat({ max: 2 }), fc.integer({ min: -1, max: STATES - 1 })),

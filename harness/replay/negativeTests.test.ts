@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { coverGraph } from "./graph/cover.ts";
 import type { Deviation, ReplayDriver } from "./driver.ts";
@@ -33,8 +33,8 @@ describe("negative tests", () => {
     expect(createSample(large, 1, 1).rate).toBe(1);
   });
 
-  it("are sampled at the given rate, depending only on the seed", () => {
-    fc.assert(
+  it("are sampled at the given rate, depending only on the seed", async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.double({ min: 0.05, max: 0.95, noNaN: true }), (seed, rate) => {
         const [sample, sameSeed] = [createSample(graph, rate, seed), createSample(graph, rate, seed)];
         let includedCount = 0;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { counterGraph } from "./fixtures/counter.ts";
 import { graphFrom } from "./graph/fixtures/smallGraphs.ts";
@@ -72,8 +72,8 @@ describe("parsePath", () => {
     },
   );
 
-  it("is the inverse of pathText", () => {
-    fc.assert(
+  it("is the inverse of pathText", async () => {
+    await fc.assert(
       fc.property(graphs, fc.array(fc.nat({ max: 1000 }), { maxLength: 12 }), (graph, choices) => {
         const path = pathOf(graph, choices);
         expect(parsePath(graph, pathText(graph, path))).toEqual({ ok: true, value: path });

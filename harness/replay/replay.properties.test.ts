@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { coverGraph } from "./graph/cover.ts";
 import { createLabel, indexGraph, type StateGraph } from "./graph/stateGraph.ts";
@@ -72,8 +72,8 @@ const withTransition = (
   );
 
 describe("replayGraph on random systems", () => {
-  it("conforms for the system itself and diverges if any one transition is changed", () => {
-    fc.assert(
+  it("conforms for the system itself and diverges if any one transition is changed", async () => {
+    await fc.assert(
       fc.property(
         fc.record({ table: system, state: fc.nat(), action: fc.nat({ max: 2 }), next: fc.nat() }),
         ({ table, state: someState, action, next: someNext }) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { counterWith, counterGraph, type Counter } from "./fixtures/counter.ts";
 import { coverGraph } from "./graph/cover.ts";
@@ -107,9 +107,9 @@ const combinedReport = (shardResults: readonly ReplayShardResult[]): ReplayRepor
   return { ...buildReplayReport(combined), durationMs: 0 };
 };
 
-it("combines shard results into the same report as an unsharded replay, for any seeded bugs", () => {
+it("combines shard results into the same report as an unsharded replay, for any seeded bugs", async () => {
   const seen = { failing: 0, forbidden: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(cases, ({ rows, planted: seededBugs, of: shardCount, canLoad }) => {
       const table = Object.fromEntries(ACTIONS.map((action, index) => [action, rows[index] ?? []]));
       const graph = toyGraph(STATES, table);

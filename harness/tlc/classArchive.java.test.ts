@@ -9,8 +9,7 @@ import { classPathOf, commonJavaArguments, runProgram } from "./program.ts";
 const SPECS = path.join(import.meta.dirname, "fixtures", "specs");
 const root = directoryForSuite();
 
-const canArchive =
-  toolchain.ok && toolchain.value.java.major >= 13 && toolchain.value.java.identity !== undefined;
+const canArchive = toolchain.ok && toolchain.value.java.identity !== undefined;
 const archive = toolchain.ok
   ? createClassArchive({ ...toolchain.value, env: process.env, directory: root })
   : undefined;

@@ -23,7 +23,7 @@ const fakeInstallation = async (lines: readonly string[], overrides: Partial<Ins
     ...lines,
   ]);
   return {
-    java: { path: java, version: "17.0.1", major: 17, identity: "a", ...overrides },
+    java: { path: java, version: "25.0.1", major: 25, identity: "a", ...overrides },
     jar: {
       path: path.join(root, "tlc.jar"),
       sha256: "b",
@@ -112,18 +112,11 @@ describe("the class archive", () => {
     ).toEqual([]);
   });
 
-  it("is not built with a JVM that is too old or has no known identity", async () => {
+  it("is not built with a JVM that has no known identity", async () => {
     const installation = await fakeInstallation(["exit 1"]);
     const { path: java, version } = installation.java;
-    const variants = [
-      { ...installation.java, major: 11 },
-      { ...installation.java, major: 12 },
-      { path: java, version, major: 17 },
-    ];
-    for (const variant of variants) {
-      const archive = createClassArchive({ ...installation, java: variant });
-      expect([await archive.getIfBuilt(), await archive.ensureBuilt()]).toEqual([undefined, undefined]);
-    }
+    const archive = createClassArchive({ ...installation, java: { path: java, version, major: 25 } });
+    expect([await archive.getIfBuilt(), await archive.ensureBuilt()]).toEqual([undefined, undefined]);
     expect(await countStarts()).toBe(0);
   });
 

@@ -81,9 +81,6 @@ export const archiveOptions = (file: string | undefined): readonly string[] =>
 /** Returns the directory for archives inside the tool's cache directory. */
 export const archiveDirectory = (cacheDirectory: string): string => path.join(cacheDirectory, "classes");
 
-/** The first Java version that supports dynamic CDS archives. */
-const MIN_CDS_JAVA_VERSION = 13;
-
 interface ArchiveState {
   readonly file?: string;
   /** The path at which to build the archive, without an extension. */
@@ -93,7 +90,7 @@ interface ArchiveState {
 }
 
 const findArchive = async ({ java, jar, directory }: Installation): Promise<ArchiveState> => {
-  if (java.identity === undefined || java.major < MIN_CDS_JAVA_VERSION) return {};
+  if (java.identity === undefined) return {};
   // The JVM would treat the text after a path delimiter as a second archive.
   if (directory.includes(path.delimiter)) return {};
   const times = await Promise.all([jar.path, jar.support.path].map(modificationTime));

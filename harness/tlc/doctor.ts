@@ -164,7 +164,7 @@ const checkClassArchive = async ({ java, classArchive }: Toolchain): Promise<Doc
     };
   const archive = await classArchive?.ensureBuilt();
   if (archive !== undefined) return { name: "classes", state: "ok", found: `archived in ${archive}` };
-  const repair = "Use Java 13 or newer and a writable cache directory, then run with --clear-cache.";
+  const repair = "Use a writable cache directory, then run with --clear-cache.";
   return {
     name: "classes",
     state: "note",

@@ -13,7 +13,7 @@ beforeEach(() => {
   // This file looks like a binary rather than a script, but it cannot run and print a version.
   writeFileSync(tempPath("jdk/bin/java"), Buffer.from([0x7f, 0x45, 0x4c, 0x46]), { mode: 0o755 });
   writeFileSync(tempPath("jdk/lib/server/libjvm.so"), "jvm");
-  writeFileSync(tempPath("jdk/release"), 'JAVA_VERSION="17.0.1"\n');
+  writeFileSync(tempPath("jdk/release"), 'JAVA_VERSION="25.0.1"\n');
 });
 
 const identity = (env: Record<string, string> = {}) => javaIdentity(tempPath("jdk/bin/java"), env);
@@ -55,14 +55,14 @@ it("findJava uses a valid cached version instead of running java, unless the cac
   const id = (await javaIdentity(tempPath("jdk/bin/java"), env)) ?? "";
   const cacheFile = tempPath(`cache/java-${id}.json`);
   mkdirSync(tempPath("cache"));
-  writeFileSync(cacheFile, '{"major":17,"version":"17.0.1"}');
-  const java = { path: tempPath("jdk/bin/java"), identity: id, major: 17, version: "17.0.1" };
+  writeFileSync(cacheFile, '{"major":25,"version":"25.0.1"}');
+  const java = { path: tempPath("jdk/bin/java"), identity: id, major: 25, version: "25.0.1" };
   expect(await findJava(env, { directory: tempPath("cache"), ignoreCache: false })).toEqual({
     ok: true,
     value: java,
   });
   expect((await findJava(env, { directory: tempPath("cache"), ignoreCache: true })).ok).toBe(false);
-  for (const invalidEntry of ["{", "[]", '{"major":8,"version":"1.8"}', '{"major":17}']) {
+  for (const invalidEntry of ["{", "[]", '{"major":8,"version":"1.8"}', '{"major":25}']) {
     writeFileSync(cacheFile, invalidEntry);
     expect([
       invalidEntry,
@@ -73,12 +73,12 @@ it("findJava uses a valid cached version instead of running java, unless the cac
 
 it("a launcher has the identity of the JVM that it starts now, with the properties that it sets", async () => {
   await writeScript(tempPath("bin"), "java", [
-    `printf '    java.home = %s\\n    %s\\nopenjdk version "17.0.1"\\n' "$CHOSEN" "$PROPERTY" >&2`,
+    `printf '    java.home = %s\\n    %s\\nopenjdk version "25.0.1"\\n' "$CHOSEN" "$PROPERTY" >&2`,
   ]);
   const identityWith = async (variables = {}) => {
     const env = { PATH: tempPath("bin"), CHOSEN: tempPath("jdk"), ...variables };
     const result = await findJava(env, { directory: tempPath("cache"), ignoreCache: false });
-    expect(result).toMatchObject({ value: { path: tempPath("bin/java"), major: 17 } });
+    expect(result).toMatchObject({ value: { path: tempPath("bin/java"), major: 25 } });
     return result.ok ? result.value.identity : undefined;
   };
   const identities = [await identityWith(), await identityWith({ PROPERTY: "x = 1" })];

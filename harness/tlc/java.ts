@@ -23,11 +23,8 @@ export interface Java extends JavaVersion {
   readonly identity?: string;
 }
 
-/**
- * The minimum Java version. TLC 1.8 and this tool's classes for distributed mode need it, although TLC 1.7
- * would run on Java 8.
- */
-export const MIN_JAVA_VERSION = 11;
+/** The release for which own.jar is compiled. */
+export const MIN_JAVA_VERSION = 25;
 
 const VERSION_TIMEOUT_SECONDS = 20;
 const EXECUTABLE = process.platform === "win32" ? "java.exe" : "java";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createMessageParser, readMessages, type ToolMessage } from "./messages.ts";
 
@@ -84,13 +84,13 @@ describe("message parser", () => {
     expect(items.at(-1)).toBe(line);
   });
 
-  it("recovers every well-formed block, regardless of the text between blocks", () => {
+  it("recovers every well-formed block, regardless of the text between blocks", async () => {
     const text = fc.array(
       fc.string().filter((line) => !line.includes("@!@!@") && !line.includes("\n") && !line.includes("\r")),
       { maxLength: 4 },
     );
     const blocks = fc.array(fc.record({ code: fc.integer({ min: 0, max: 9999 }), body: text, after: text }));
-    fc.assert(
+    await fc.assert(
       fc.property(blocks, (inputBlocks) => {
         const output = inputBlocks
           .map(({ code, body, after }) => [block(code, ...body), ...after].join("\n"))
@@ -102,10 +102,10 @@ describe("message parser", () => {
     );
   });
 
-  it("never throws and never loses a line of garbage", () => {
+  it("never throws and never loses a line of garbage", async () => {
     const marker = fc.constantFrom(start(1, 1), start(2), end(1), end(2), `: ${start(2)}`);
     const garbage = fc.integer({ min: 0 }).map((number) => `garbage ${number}`);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.oneof(marker, garbage)), (lines) => {
         const items = parse(lines.join("\n"));
         const text = items.map((item) => (typeof item === "string" ? item : item.text)).join("\n");

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { splitState } from "./outcome.ts";
 
@@ -33,10 +33,10 @@ describe("splitState", () => {
     expect(splitState("Stuttering")).toEqual([]);
   });
 
-  it("round-trips arbitrary variable names and strings", () => {
+  it("round-trips arbitrary variable names and strings", async () => {
     const name = fc.stringMatching(/^[A-Za-z_][A-Za-z0-9_]{0,8}$/);
     const value = fc.string().map((text) => JSON.stringify(text));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(name, value), { minLength: 1 }), (variables) => {
         expect(splitState(variables.map(([n, v]) => `/\\ ${n} = ${v}`).join("\n"))).toEqual(variables);
       }),

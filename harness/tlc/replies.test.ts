@@ -1,5 +1,5 @@
 import { Readable } from "node:stream";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { separateReplies } from "./replies.ts";
 import { PRINT_MARK } from "./outputCache.ts";
@@ -8,7 +8,7 @@ const OUTPUT = Buffer.from(`é\n${PRINT_MARK}:1 a\nno break${PRINT_MARK}:2 b\nla
 
 test("replies are separated from other output, in order, wherever the chunks end", () =>
   fc.assert(
-    fc.asyncProperty(fc.array(fc.nat(OUTPUT.length)), async (positions) => {
+    fc.property(fc.array(fc.nat(OUTPUT.length)), async (positions) => {
       const cuts = [0, ...positions.toSorted((left, right) => left - right)];
       const chunks = cuts.map((start, index) => OUTPUT.subarray(start, cuts[index + 1]));
       let text = "";

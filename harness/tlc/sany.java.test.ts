@@ -23,7 +23,7 @@ const request = (module: string) => {
 describe("the real toolchain", () => {
   it("is found and reports its versions", () => {
     if (!toolchain.ok) throw new Error("no toolchain");
-    expect(toolchain.value.java.major).toBeGreaterThanOrEqual(11);
+    expect(toolchain.value.java.major).toBeGreaterThanOrEqual(25);
     expect(toolchain.value.jar.sha256).toMatch(/^[0-9a-f]{64}$/);
     expect(toolchain.value.jar.version).toMatch(/^(?:\d+\.\d+ of |\d{4}\.\d\d\.\d\d\.)/);
   });

@@ -18,6 +18,7 @@ import { findLinkageErrors, TLC_PACKAGES } from "./linkage.ts";
 import { isClassFile, parseClassFile, type ClassFile } from "./patches/classFile.ts";
 import {
   applyPatches,
+  CONTROL_CHARACTERS_PATCH,
   COVERAGE_PATCHES,
   LOADING_PATCHES,
   NO_PORTS_PATCH,
@@ -62,6 +63,7 @@ const OTHER_PATCHES = [
   OBSERVER_PATCH,
   NO_PORTS_PATCH,
   WHOLE_CFG_PATCH,
+  CONTROL_CHARACTERS_PATCH,
   ...SYMMETRY_PATCHES,
   ...COVERAGE_PATCHES,
 ];

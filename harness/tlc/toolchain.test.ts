@@ -15,7 +15,7 @@ beforeEach(() => {
   root = directoryForTest();
 });
 
-const NEW_JAVA = 'openjdk version "17.0.15" 2025-04-15';
+const NEW_JAVA = 'openjdk version "25.0.15" 2025-04-15';
 const TLC_JAR = buildZip(["META-INF/MANIFEST.MF", "tlc2/TLC.class", "tla2sany/xml/XMLExporter.class"]);
 
 const unreachable: Downloads = {
@@ -48,13 +48,13 @@ const problemCodes = async (request: ToolchainRequest): Promise<readonly string[
 
 describe("Java", () => {
   it("prefers JAVA_HOME to the PATH", async () => {
-    await fakeJava(path.join(root, "bin"), 'openjdk version "11.0.2"');
+    await fakeJava(path.join(root, "bin"), 'openjdk version "26.0.2"');
     const home = await fakeJava(path.join(root, 'it\'s a "jdk" -x', "bin"), NEW_JAVA);
     const jar = await writeTempFile("t.jar", TLC_JAR);
     const env = { JAVA_HOME: path.dirname(path.dirname(home)) };
     expect(await findToolchain(fakeMachine({ tla2tools: jar }, env))).toMatchObject({
       ok: true,
-      value: { java: { path: home, version: "17.0.15", major: 17 } },
+      value: { java: { path: home, version: "25.0.15", major: 25 } },
     });
   });
 
@@ -284,7 +284,7 @@ describe("doctor", () => {
     await copyFile(jar, path.join(root, "copy.jar"));
     const { checks, toolchain, problems } = await doctor(fakeMachine({ tla2tools: jar }));
     expect(problems).toEqual([]);
-    expect(toolchain?.java.major).toBe(17);
+    expect(toolchain?.java.major).toBe(25);
     expect(checks.find(({ name }) => name === "tlc")?.found).toContain("9.9");
     expect(checks.find(({ name }) => name === "features")).toMatchObject({
       state: "ok",

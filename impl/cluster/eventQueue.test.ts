@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   type ScheduledEvent,
@@ -99,9 +99,9 @@ test("a clock runs at double speed from time 1000, and at half speed from time 2
   expect(localTime({ now: 2100, clocks: slow }, "S1")).toBe(3050);
 });
 
-test("a clock never goes backward, and a timer fires only after its delay has elapsed on the local clock", () => {
+test("a clock never goes backward, and a timer fires only after its delay has elapsed on the local clock", async () => {
   const change = fc.record({ wait: fc.nat({ max: 500 }), rate: fc.constantFrom(0.1, 0.5, 1, 1.1, 3, 10) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change), fc.nat({ max: 5000 }), (changes, ms) => {
       let now: number = 0;
       let lastReading: number = 0;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { drawInteger, drawMany, drawOne, createPrng } from "./prng.ts";
 
@@ -15,8 +15,8 @@ test("adjacent seeds and seeds beyond 32 bits produce different sequences", () =
   expect(new Set(sequences).size).toBe(sequences.length);
 });
 
-test("drawn integers stay in their range and include both bounds", () => {
-  fc.assert(
+test("drawn integers stay in their range and include both bounds", async () => {
+  await fc.assert(
     fc.property(
       fc.maxSafeInteger(),
       fc.integer({ min: -50, max: 50 }),

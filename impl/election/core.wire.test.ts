@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeWire, encodeFrame, encodeWire, type WireFrame } from "../cluster/tcp/channel.ts";
 import type { ElectorMessage, MessageKind } from "../elector/types.ts";
@@ -50,8 +50,8 @@ const decodeContent = (content: unknown) =>
   decodeValue({ kind: "message", from: "S1", id: "S1.1.1", message: content });
 
 describe("the payload of a frame", () => {
-  test("round-trips through encoding, and fits in a frame", () => {
-    fc.assert(
+  test("round-trips through encoding, and fits in a frame", async () => {
+    await fc.assert(
       fc.property(frame, (wireFrame) => {
         expect(decodeWire(encodeWire(wireFrame), decodeMessage)).toEqual(wireFrame);
         expect(() => encodeFrame(encodeWire(wireFrame))).not.toThrow();
@@ -59,15 +59,15 @@ describe("the payload of a frame", () => {
     );
   });
 
-  test("is rejected without an exception if it is arbitrary bytes or JSON", () => {
-    fc.assert(
+  test("is rejected without an exception if it is arbitrary bytes or JSON", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         expect(["malformed", "unknownKind", "badValue"]).toContain(
           decodeWire(Buffer.from(bytes), decodeMessage),
         );
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         expect(["malformed", "unknownKind", "badValue"]).toContain(decodeValue(value));
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { ScriptCommand } from "../cluster/script.ts";
 import { serverNames } from "../cluster/world.ts";
@@ -66,8 +66,8 @@ const CONDITIONAL_INVARIANTS: readonly string[] = ["OneLeaderPerTerm", "LeaderKe
 describe("under arbitrary faults, the elector", () => {
   test(
     "satisfies all invariants, including one leader per term, if terms are durable and quorums stay equal",
-    () => {
-      fc.assert(
+    async () => {
+      await fc.assert(
         fc.property(schedules({ memory: "durable", allowOperatorCommands: false }), (schedule) => {
           expect([...violatedIn(schedule)]).toEqual([]);
         }),
@@ -79,8 +79,8 @@ describe("under arbitrary faults, the elector", () => {
 
   test.each(["durable", "ledger", "volatile"] as const)(
     "satisfies all but two invariants with quorum changes, stops and %s terms",
-    (memory) => {
-      fc.assert(
+    async (memory) => {
+      await fc.assert(
         fc.property(schedules({ memory, allowOperatorCommands: true }), (schedule) => {
           const violated = [...violatedIn(schedule)].filter((name) => !CONDITIONAL_INVARIANTS.includes(name));
           expect(violated).toEqual([]);
@@ -91,8 +91,8 @@ describe("under arbitrary faults, the elector", () => {
     TIMEOUT_MS,
   );
 
-  test("takes the same steps for the same schedule", () => {
-    fc.assert(
+  test("takes the same steps for the same schedule", async () => {
+    await fc.assert(
       fc.property(schedules({ memory: "ledger", allowOperatorCommands: true }), (schedule) => {
         expect(transitionsOf(schedule)).toEqual(transitionsOf(schedule));
       }),
@@ -105,11 +105,11 @@ describe("the invariant checks detect", () => {
   const sampleSchedules = (allowOperatorCommands: boolean, seed = 4) =>
     fc.sample(schedules({ memory: "durable", allowOperatorCommands }), { numRuns: 150, seed });
 
-  test("two leaders in one term and leaders without a quorum when quorums change at run time", () => {
+  test("two leaders in one term and leaders without a quorum when quorums change at run time", async () => {
     // Two leaders are rare, so a change of the election may need further samples.
     const violated = new Set<string>();
     for (let seed = 4; seed < 40 && violated.size < CONDITIONAL_INVARIANTS.length; seed += 1)
-      for (const schedule of sampleSchedules(true, seed))
+      for (const schedule of await sampleSchedules(true, seed))
         for (const name of violatedIn(schedule)) violated.add(name);
     expect(violated).toEqual(new Set(CONDITIONAL_INVARIANTS));
   });
@@ -119,12 +119,12 @@ describe("the invariant checks detect", () => {
     ["votes-in-the-past", "TermNeverDecreases"],
     ["elected-by-too-few", "OneLeaderPerTerm"],
     ["keeps-supporters", "SupportersOnlyOnCandidatesAndLeaders"],
-  ])("the mutant %s as a violation of %s", (name, invariant) => {
+  ])("the mutant %s as a violation of %s", async (name, invariant) => {
     const mutantStep = mutants.find((mutant) => mutant.name === name)?.step;
     expect(mutantStep).toBeDefined();
-    expect(sampleSchedules(false).some((schedule) => violatedIn(schedule, mutantStep).has(invariant))).toBe(
-      true,
-    );
+    expect(
+      (await sampleSchedules(false)).some((schedule) => violatedIn(schedule, mutantStep).has(invariant)),
+    ).toBe(true);
   });
 });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parseScenario } from "../cluster/scenario/parse.ts";
 import { defaultConfig } from "../elector/create.ts";
@@ -262,7 +262,7 @@ describe("an invalid scenario", () => {
     ]);
   });
 
-  test("never causes an exception, whatever the text", () => {
+  test("never causes an exception, whatever the text", async () => {
     const word = fc.constantFrom(
       "nodes",
       "3",
@@ -300,7 +300,7 @@ describe("an invalid scenario", () => {
       "toString",
       "__proto__",
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.string(),

@@ -99,7 +99,8 @@ const openConnection = (port: number): { socket: Socket; closed: Promise<void>; 
   const reader = createFrameReader();
   const frames: WireFrame[] = [];
   socket.on("data", (chunk) => {
-    for (const frame of reader.push(chunk).frames) frames.push(JSON.parse(frame.toString()) as WireFrame);
+    for (const frame of reader.push(Buffer.from(chunk)).frames)
+      frames.push(JSON.parse(frame.toString()) as WireFrame);
   });
   return { socket, frames, closed: new Promise((resolve) => socket.once("close", () => resolve())) };
 };

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { channelKey, deliver, handleEvent, serverNames, stateOf } from "../cluster/world.ts";
 import { step } from "../elector/step.ts";
@@ -89,9 +89,9 @@ const deepFreeze = <T>(value: T): T => {
   return value;
 };
 
-test("for any order of events, ids are unique, channels are FIFO, and no world is mutated", () => {
+test("for any order of events, ids are unique, channels are FIFO, and no world is mutated", async () => {
   const pair = fc.tuple(fc.constantFrom(...nodes), fc.constantFrom(...nodes));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(pair, { maxLength: 80 }), (pairs) => {
       let world: World = deepFreeze(createStartedWorld({ nodes }));
       const sentIds = new Set<string>();

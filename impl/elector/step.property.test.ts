@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { createElector } from "./create.ts";
 import { exampleNodes } from "./fixtures/examples.ts";
@@ -73,8 +73,8 @@ const deepFreeze = <T>(value: T): T => {
 };
 
 describe("for any input sequence", () => {
-  test("the state and step invariants hold", () => {
-    fc.assert(
+  test("the state and step invariants hold", async () => {
+    await fc.assert(
       fc.property(inputs, (events) => {
         runEvents(events, (before, event, now) => {
           const { state } = step(before, { event, now });
@@ -90,9 +90,9 @@ describe("for any input sequence", () => {
     );
   });
 
-  test("every role is reached, so the invariants are not tested vacuously", () => {
+  test("every role is reached, so the invariants are not tested vacuously", async () => {
     const roles = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(inputs, (events) => {
         runEvents(events, (before, event, now) => {
           const { state } = step(before, { event, now });
@@ -105,8 +105,8 @@ describe("for any input sequence", () => {
     expect([...roles].sort()).toEqual(["Candidate", "Dormant", "Follower", "Leader"]);
   });
 
-  test("step is pure and deterministic, and its outputs are well formed", () => {
-    fc.assert(
+  test("step is pure and deterministic, and its outputs are well formed", async () => {
+    await fc.assert(
       fc.property(inputs, (events) => {
         runEvents(events, (before, event, now) => {
           const input = deepFreeze({ event, now });

@@ -1,12 +1,12 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { appsOf, namesOf, toQueues, withoutQueue, withQueue } from "./queues.ts";
 
 const NAMES = ["", "a", "A", "ab", "ä", "9", "10", "__proto__"];
 
-test("a list of queues behaves like a map, and stays sorted", () => {
+test("a list of queues behaves like a map, and stays sorted", async () => {
   const change = fc.tuple(fc.constantFrom(...NAMES), fc.option(fc.array(fc.string(), { maxLength: 2 })));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 30 }), (changes) => {
       const model = new Map<string, string[]>();
       let queues = toQueues([]);

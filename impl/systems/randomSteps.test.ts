@@ -1,12 +1,12 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { randomSteps } from "./randomSteps.ts";
 
 const nodes = ["S1", "S2", "S3"];
 const requests = [(node: string): string => `rollover ${node}`];
 
-test("random steps depend only on the seed, and fill the duration", () => {
-  fc.assert(
+test("random steps depend only on the seed, and fill the duration", async () => {
+  await fc.assert(
     fc.property(fc.nat(), fc.integer({ min: 1, max: 20_000 }), (seed, ms) => {
       const options = { seed, ms, requests, cutsLinks: true };
       const steps = randomSteps(nodes, options);

@@ -38,9 +38,9 @@ export const gradleTargetHints = (): readonly string[] => {
 
 /** Returns a JDK that runs the build tool and, if possible, compiles the project. */
 export const workflowJavaVersion = (): number => {
-  if (!usesGradle(".")) return Math.max(21, mavenTarget());
+  if (!usesGradle(".")) return Math.max(25, mavenTarget());
   // Gradle runs on Java 17 since 7.3, on 21 since 8.5, and on 25 since 9.1.
   const version = gradleVersion() ?? Infinity;
   if (version < 805) return version < 703 ? 11 : 17;
-  return version < 901 ? 21 : Math.max(21, ...gradleTargets());
+  return version < 901 ? 21 : Math.max(25, ...gradleTargets());
 };

@@ -11,7 +11,7 @@ import {
   type Struct,
 } from "../codegen.ts";
 
-/** Generates source for Python 3.9 or later, in the style of ruff and black. */
+/** Generates source for Python, in the style of ruff and black. */
 export const generateTypes = (specNames: SpecNames): string => {
   const names = toCodegenModel(specNames);
   const types = fieldTypes(names).map(formatType).join(" ");

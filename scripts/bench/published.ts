@@ -94,7 +94,7 @@ const ownChecker = (trace: PublishedTrace, directory: string): Checker => {
 const traceSpecChecker = (trace: PublishedTrace, directory: string, classPath: string): Checker => {
   const args = [
     ...["-XX:+UseParallelGC", "-Xmx2g", "-Dtlc2.tool.queue.IStateQueue=StateDeque"],
-    ...commonJavaArguments({ major: 11 }, directory),
+    ...commonJavaArguments({ major: 25 }, directory),
     ...["-cp", classPath, "tlc2.TLC", "-note", "-metadir", path.join(directory, trace.name)],
     `${trace.system.name}Trace`,
   ];

@@ -1,5 +1,6 @@
 import { cpSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { buffer } from "node:stream/consumers";
 import { brotliCompressSync, constants } from "node:zlib";
 import { create, extract } from "tar";
 
@@ -14,7 +15,7 @@ export const writeArchive = async (
   directory: string,
   releases: readonly string[],
 ): Promise<void> => {
-  const tar = await create({ cwd: directory, portable: true, noMtime: true }, [...releases]).concat();
+  const tar = await buffer(create({ cwd: directory, portable: true, noMtime: true }, [...releases]));
   // The largest window finds the many files that occur several times.
   const params = { [constants.BROTLI_PARAM_LGWIN]: constants.BROTLI_MAX_WINDOW_BITS };
   writeFileSync(file, brotliCompressSync(tar, { params }));

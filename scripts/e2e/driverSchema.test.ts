@@ -1,16 +1,15 @@
 import { readFileSync } from "node:fs";
-import Ajv from "ajv";
+import { Ajv2020 } from "ajv/dist/2020.js";
 import { expect, test } from "vitest";
 import { packageFile } from "../../harness/common/files.ts";
 
-const { $schema, ...schema } = JSON.parse(
-  readFileSync(packageFile("docs", "driver.schema.json"), "utf8"),
-) as Readonly<Record<string, unknown>>;
+const schema = JSON.parse(readFileSync(packageFile("docs", "driver.schema.json"), "utf8")) as Readonly<
+  Record<string, unknown>
+>;
 
-const isValidLine = new Ajv({ schemaId: "auto" }).compile(schema);
+const isValidLine = new Ajv2020({ strict: false }).compile(schema);
 
 test("the schema accepts every line of the example in docs/reference/driver-protocol.md", () => {
-  expect($schema).toContain("2020-12");
   const page = readFileSync(packageFile("docs/reference/driver-protocol.md"), "utf8");
   const lines = [...page.matchAll(/^(?:->|<-) (.*)$/gm)].map(([, line = ""]) => JSON.parse(line) as unknown);
   expect(lines.length).toBeGreaterThan(5);

@@ -243,7 +243,7 @@ const gradleWrapper = (version: string): Files => ({
 });
 
 test.each<[Files, string, number]>([
-  [gradle(""), "gradle test --rerun-tasks", 21],
+  [gradle(""), "gradle test --rerun-tasks", 25],
   [gradleWrapper("7.5.1"), "sh ../gradlew test --rerun-tasks", 17],
   [gradleWrapper("8.14"), "sh ../gradlew test --rerun", 21],
   [gradleWrapper("9.1.0"), "sh ../gradlew test --rerun", 25],
@@ -251,7 +251,7 @@ test.each<[Files, string, number]>([
   [
     inApp({ ".mvn/extensions.xml": "maven-build-cache-extension" }),
     "mvn -q test -Dmaven.build.cache.enabled=false",
-    21,
+    25,
   ],
 ])("the workflow for %j runs %s on Java %i", (files, workflowTestCommand, javaVersion) => {
   expect(planOf(files)).toMatchObject({ workflowTestCommand, javaVersion });

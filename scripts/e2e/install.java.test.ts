@@ -13,8 +13,6 @@ import { followTutorial } from "./fixtures/followTutorial.ts";
 // Runs the installation commands of README.md and docs/reference/installation.md with each supported package manager,
 // and then the tutorial.
 
-/** npm 12 and pnpm 12 do not run on Node 20. */
-const hasCurrentNode = Number.parseInt(process.versions.node) >= 24;
 /** An executable cannot be made from a Node that is built as a shared library. */
 const isSharedNode = Reflect.get(process.config.variables, "node_shared") === true;
 const TIMEOUT_MS = 600_000;
@@ -79,12 +77,11 @@ describe("installation", { timeout: TIMEOUT_MS }, () => {
     ["pnpm", 12, PNPM],
   ])("with %s %i", (name, major, commands) => {
     const manager = `${name}${major}`;
-    const canRun = major < 12 || hasCurrentNode;
     beforeAll(async () => {
-      if (canRun) await shell(`npm install --prefix ${manager} ${name}@${major}`, root);
+      await shell(`npm install --prefix ${manager} ${name}@${major}`, root);
     });
 
-    test.runIf(canRun).each(["git", "file"] as const)(
+    test.each(["git", "file"] as const)(
       "from %s, again from the lock file, and runs the tutorial",
       async (source) => {
         const project = path.join(root, `${manager} from ${source}`);
@@ -117,19 +114,16 @@ describe("installation", { timeout: TIMEOUT_MS }, () => {
     );
 
     if (manager === "npm12" && !isSharedNode)
-      test.runIf(canRun)(
-        "builds a standalone executable that provides the package to a config file",
-        async () => {
-          await shell("node scripts/executable.js", repository, manager);
-          cpSync(packageFile("docs", "example", "register"), path.join(root, "register"), {
-            recursive: true,
-          });
-          const check = shell(
-            "../repository/dist/tla-conformance check wrong.edn",
-            path.join(root, "register"),
-          );
-          await expect(check).rejects.toThrow(/exit code 1\b.*diverges/s);
-        },
-      );
+      test("builds a standalone executable that provides the package to a config file", async () => {
+        await shell("node scripts/executable.js", repository, manager);
+        cpSync(packageFile("docs", "example", "register"), path.join(root, "register"), {
+          recursive: true,
+        });
+        const check = shell(
+          "../repository/dist/tla-conformance check wrong.edn",
+          path.join(root, "register"),
+        );
+        await expect(check).rejects.toThrow(/exit code 1\b.*diverges/s);
+      });
   });
 });

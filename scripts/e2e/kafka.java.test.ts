@@ -49,7 +49,7 @@ class Checker {
     // The consumer outlives the checker, as it does until a container ends, so they get their own process group.
     this.child = execa("bash", ["-c", RECIPE], { cwd, env, stdin: "ignore", detached: true, reject: false });
     this.child.stderr.on("data", (text) => (this.progress += String(text)));
-    this.child.on("exit", () => this.killGroup());
+    this.child.nodeChildProcess.on("exit", () => this.killGroup());
     onTestFinished(() => this.killGroup());
   }
 
@@ -136,7 +136,7 @@ test.skipIf(process.platform === "win32")(
   async ({ skip }) => {
     if (!installedToolchain.ok) throw new Error("no toolchain");
     const { java, jar } = installedToolchain.value;
-    const jars = await installKafka(java.major).catch((error: unknown) => {
+    const jars = await installKafka().catch((error: unknown) => {
       if (process.env["CONFORMANCE_REQUIRE_KAFKA"] !== undefined) throw error;
       return skip(`Kafka cannot be installed: ${errorToString(error)}`);
     });

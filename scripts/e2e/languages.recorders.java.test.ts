@@ -7,7 +7,7 @@ import { joinOperations } from "../../traces/histories/operations.ts";
 import { decodeTrace } from "../../traces/format/decode.ts";
 import { packageFile } from "../../harness/common/files.ts";
 import { buildTestProgram, LANGUAGE_SETUPS } from "./fixtures/languageSetups.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { integers64, loggedIntegers } from "../../traces/fixtures/integers.ts";
 import { isNightly } from "../../traces/fixtures/nightly.ts";
 
@@ -95,7 +95,7 @@ describe.each(TESTED_LANGUAGES)("the recorder for $name", (language) => {
 
   test.skipIf(program.isMissing)("random 64-bit integers keep all their digits", async () => {
     expect(program.problem).toBe("");
-    const numbers = fc.sample(integers64, 30).flat();
+    const numbers = (await fc.sample(integers64, { numRuns: 30 })).flat();
     const file = path.join(mkdtempSync(path.join(root, "case-")), "run.ndjson");
     const env = { ...process.env, TLA_TRACE: file, STEPS: "0", SIZE: "1", NUMBERS: numbers.join(" ") };
     spawnSync("bash", ["-c", program.run], { env });

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../traces/fixtures/temporaryDirectory.ts";
 import { fromPlain, toPlain } from "../../harness/replay/driverFile/plainValue.ts";
@@ -19,7 +19,7 @@ const root = directoryForSuite();
 const textOf = (plain: unknown): string => canonicalText(fromPlain(plain, new Set(), "v"));
 
 /** Random values, excluding those that JSON cannot represent. */
-const randomValues = fc.sample(anyValue, { numRuns: 400, seed: 7 }).flatMap((value) => {
+const randomValues = (await fc.sample(anyValue, { numRuns: 400, seed: 7 })).flatMap((value) => {
   const plain = toPlain(value);
   try {
     return textOf(plain) === "" ? [] : [plain];

@@ -32,7 +32,6 @@ const nightlyReasons = (): readonly string[] => [
       ? []
       : unless(succeeds(example.probe), `the ${name} example, because this fails: ${example.probe}`),
   ),
-  ...unless(Number.parseInt(process.versions.node) >= 24, "tests of npm 12 and pnpm 12, which need Node 24"),
   ...unless(
     Boolean(process.env["COMMUNITY_JAR"]),
     "tests of the CommunityModules' jar, which need COMMUNITY_JAR",

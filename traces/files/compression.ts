@@ -113,7 +113,7 @@ const tryDecoding = (format: Format, bytes: Buffer): Buffer => {
 
 let zstdDecoder: ZSTDDecoder | undefined;
 
-/** Loads the reference decoder, compiled to WebAssembly. Node 20 has none. */
+/** Loads the reference decoder, compiled to WebAssembly. Node's own decoder may drop later frames without an error. */
 const loadZstd = async (): Promise<void> => {
   const decoder = new (await import("zstddec/stream")).ZSTDDecoder();
   await decoder.init();

@@ -9,9 +9,9 @@ const split = (chunks: readonly string[], limit = 1000): readonly RawLine[] => {
 };
 const textOf = ({ bytes }: RawLine): string => bytes.toString();
 
-test("the line splitter returns the same lines for any chunk boundaries", () => {
+test("the line splitter returns the same lines for any chunk boundaries", async () => {
   const chunkArbitrary = fc.string({ unit: fc.constantFrom("a", "b", "\n"), maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(chunkArbitrary), (chunks) => {
       const lines = split(chunks);
       const expected = chunks.join("").split("\n");
@@ -26,9 +26,9 @@ test("the line splitter returns the same lines for any chunk boundaries", () => 
   );
 });
 
-test("the line splitter allows the caller to reuse a chunk's buffer", () => {
+test("the line splitter allows the caller to reuse a chunk's buffer", async () => {
   const chunkArbitrary = fc.string({ unit: fc.constantFrom("a", "b", "\n"), maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(chunkArbitrary), (chunks) => {
       const splitter = createLineSplitter(1000);
       const buffer = Buffer.alloc(6);

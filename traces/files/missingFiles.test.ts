@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { groupRotatedFiles, parseLogParts } from "./rotatedLogs.ts";
 import { findMissingFiles, findPossibleHoles } from "./rotationProblems.ts";
@@ -65,9 +65,9 @@ test.each<Scheme>([
   ["app-Y-M-D-H-N.log", "hour", 1],
   ["app-Y-M-N.log", "month", 1],
   ["appYMDN.txt", "day", 0],
-])("a missing file among %s for each %s is noticed if the names show it", (template, step, first) => {
+])("a missing file among %s for each %s is noticed if the names show it", async (template, step, first) => {
   const days = fc.integer({ min: 0, max: 1500 });
-  fc.assert(
+  await fc.assert(
     fc.property(days, sizes, fc.nat(), (day, counts, choice) => {
       const log = createLog([template, step, first], Date.UTC(2026, 0, 1 + day, day % 24), counts);
       const names = [...log.map(({ name }) => name), template.endsWith(".txt") ? "app.txt" : "app.log"];

@@ -47,10 +47,10 @@ describe.each([
   });
 });
 
-test("the normalized text does not depend on the chunk boundaries", () => {
+test("the normalized text does not depend on the chunk boundaries", async () => {
   const prefix = "two";
   const suffixArbitrary = fc.string({ unit: "binary", maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(suffixArbitrary, fc.array(fc.nat(20)), fc.boolean(), (suffix, sizes, isBigEndian) => {
       const bytes = Buffer.from(`\ufeff${prefix}${suffix}`, "utf16le");
       if (isBigEndian) bytes.swap16();
@@ -106,9 +106,9 @@ test.each(["10%\r100%\nnext\n", "a\r", "SQLite\0\r\0", "\x01\0\x02\0\0\0"])("pas
   expect(normalizeText(Buffer.from(text)).toString()).toBe(text);
 });
 
-test("UTF-16 to which lines were appended in a single-byte encoding is refused", () => {
+test("UTF-16 to which lines were appended in a single-byte encoding is refused", async () => {
   const lines = fc.array(fc.stringMatching(/^[ -~]{0,20}$/), { minLength: 1, maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(lines, (appended) => {
       const parts = [Buffer.from("\ufeffa\r\n", "utf16le"), Buffer.from(`${appended.join("\r\n")}\r\n`)];
       expect(() => normalizeText(Buffer.concat(parts))).toThrow("marked as UTF-16");
@@ -116,9 +116,9 @@ test("UTF-16 to which lines were appended in a single-byte encoding is refused",
   );
 });
 
-test("whether carriage returns are refused does not depend on the chunks", () => {
+test("whether carriage returns are refused does not depend on the chunks", async () => {
   const chunks = fc.array(fc.stringMatching(/^[a\r\n]{0,5}$/));
-  fc.assert(
+  await fc.assert(
     fc.property(chunks, (texts) => {
       const normalizer = createTextNormalizer();
       const read = () => {

@@ -225,8 +225,8 @@ describe("the validator, Schema and the published JSON Schema agree, and every r
     return accepted;
   };
 
-  test("for events", () => {
-    fc.assert(
+  test("for events", async () => {
+    await fc.assert(
       fc.property(event, (original) => {
         expect(checkAgreement(original)).toBe(true);
       }),
@@ -234,10 +234,10 @@ describe("the validator, Schema and the published JSON Schema agree, and every r
     );
   });
 
-  test("for mutated events, most of which are invalid", () => {
+  test("for mutated events, most of which are invalid", async () => {
     let rejected = 0;
     let runs = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(event, fc.array(mutations, { minLength: 1, maxLength: 2 }), (original, changes) => {
         runs++;
         if (!checkAgreement(changes.reduce(mutate, original))) rejected++;
@@ -248,8 +248,8 @@ describe("the validator, Schema and the published JSON Schema agree, and every r
     expect(rejected / runs).toBeLessThan(0.98);
   });
 
-  test("for arbitrary JSON, and for each replacement value", () => {
-    fc.assert(
+  test("for arbitrary JSON, and for each replacement value", async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (json) => {
         checkAgreement(json);
         checkAgreement({ seq: 1, state: { x: json } });
@@ -263,8 +263,8 @@ describe("the validator, Schema and the published JSON Schema agree, and every r
     }
   });
 
-  test("for values", () => {
-    fc.assert(
+  test("for values", async () => {
+    await fc.assert(
       fc.property(fc.oneof(value, logged), fc.option(mutations), (original, mutation) => {
         const candidate = mutation === null ? original : mutate(original, mutation);
         const accepted = accepts(definition("ItfValue"), candidate);
@@ -275,8 +275,8 @@ describe("the validator, Schema and the published JSON Schema agree, and every r
     );
   });
 
-  test("for headers", () => {
-    fc.assert(
+  test("for headers", async () => {
+    await fc.assert(
       fc.property(header, fc.option(expectations), fc.option(mutations), (plain, expectation, mutation) => {
         const original = expectation === null ? plain : { ...plain, expect: expectation };
         const candidate = mutation === null ? original : mutate(original, mutation);
@@ -296,7 +296,7 @@ describe("the validator, Schema and the published JSON Schema agree, and every r
 describe("encoding", () => {
   test("round-trips through the decoder, with no line separator inside a line", async () => {
     await fc.assert(
-      fc.asyncProperty(header, fc.array(event, { minLength: 1, maxLength: 4 }), async (head, events) => {
+      fc.property(header, fc.array(event, { minLength: 1, maxLength: 4 }), async (head, events) => {
         const numbered = events.map((item, index) => withConsistentOrder({ ...item, seq: index + 1 }));
         const named = numbered.flatMap(({ node }) => (node === undefined ? [] : [node]));
         const trace = {
@@ -311,8 +311,8 @@ describe("encoding", () => {
     );
   });
 
-  test("is independent of key order, and idempotent", () => {
-    fc.assert(
+  test("is independent of key order, and idempotent", async () => {
+    await fc.assert(
       fc.property(event, (original) => {
         const reversed = Object.fromEntries(Object.entries(original).reverse()) as unknown as TraceEvent;
         expect(encodeEvent(reversed)).toBe(encodeEvent(original));
@@ -322,8 +322,8 @@ describe("encoding", () => {
     );
   });
 
-  test("produces text in which scanJson finds the right depth and no duplicate keys", () => {
-    fc.assert(
+  test("produces text in which scanJson finds the right depth and no duplicate keys", async () => {
+    await fc.assert(
       fc.property(value, (original) => {
         const { duplicateKeys, depth } = scanJson(sortedJson(original));
         expect(duplicateKeys).toEqual([]);

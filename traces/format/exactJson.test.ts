@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { integers64 } from "../fixtures/integers.ts";
 import { parseExactJson, stringifyExactJson } from "./exactJson.ts";
@@ -15,8 +15,8 @@ test.each([
   ['["\\" 9007199254740993",{"a":9007199254740993}]', ['" 9007199254740993', { a: 9007199254740993n }]],
 ])("parses %s", (text, value) => expect(parseExactJson(text)).toEqual(value));
 
-test("64-bit integers keep their digits next to any other JSON", () => {
-  fc.assert(
+test("64-bit integers keep their digits next to any other JSON", async () => {
+  await fc.assert(
     fc.property(integers64, fc.json(), (numbers, other) => {
       const text = `{"other":${other},"__proto__":[${numbers.join()}]}`;
       expect(stringifyExactJson(parseExactJson(text))).toBe(text);

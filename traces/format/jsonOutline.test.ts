@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { roundedNumerals } from "./exactJson.ts";
 import { countKeys, outlineJson } from "./jsonOutline.ts";
@@ -19,8 +19,8 @@ const { text: texts } = fc.letrec<{ text: string }>((tie) => {
   };
 });
 
-test("agrees with scanJson on the depth, and on whether a key is repeated", () => {
-  fc.assert(
+test("agrees with scanJson on the depth, and on whether a key is repeated", async () => {
+  await fc.assert(
     fc.property(texts, (text) => {
       const { depth, keys } = outlineJson(text);
       const scan = scanJson(text);
@@ -30,7 +30,7 @@ test("agrees with scanJson on the depth, and on whether a key is repeated", () =
   );
 });
 
-test("never overlooks a numeral that is rounded", () => {
+test("never overlooks a numeral that is rounded", async () => {
   const digits = fc
     .array(fc.nat(9), { minLength: 15, maxLength: 17 })
     .map((all) => String(BigInt(all.join(""))));
@@ -38,7 +38,7 @@ test("never overlooks a numeral that is rounded", () => {
     const padded = text.padStart(decimals + 1, "0");
     return decimals === 0 ? text : `${padded.slice(0, -decimals)}.${padded.slice(-decimals)}`;
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       numerals,
       (numeral) => outlineJson(numeral).mayBeRounded || roundedNumerals(numeral).length === 0,

@@ -33,7 +33,7 @@ describe("findJsonError reports the position and the reason", () => {
   });
 });
 
-test("findJsonError reports an error exactly when JSON.parse throws", () => {
+test("findJsonError reports an error exactly when JSON.parse throws", async () => {
   const tokenArbitrary = fc.constantFrom(
     "{",
     "}",
@@ -64,14 +64,14 @@ test("findJsonError reports an error exactly when JSON.parse throws", () => {
       return false;
     }
   };
-  fc.assert(
+  await fc.assert(
     fc.property(textArbitrary, (json) => (findJsonError(json) === undefined) === isJson(json)),
     { numRuns: 3000 },
   );
 });
 
-test("endOfValue finds the end of a value regardless of the following text and the nesting depth", () => {
-  fc.assert(fc.property(fc.json(), (json) => endOfValue(`${json} {"x`, 0) === json.length));
+test("endOfValue finds the end of a value regardless of the following text and the nesting depth", async () => {
+  await fc.assert(fc.property(fc.json(), (json) => endOfValue(`${json} {"x`, 0) === json.length));
   const deeplyNested = `${"[".repeat(200_000)}${"]".repeat(200_000)}`;
   expect(endOfValue(deeplyNested, 0)).toBe(deeplyNested.length);
 });

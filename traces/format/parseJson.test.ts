@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseExactJson } from "./exactJson.ts";
 import { escapeCharacter, findJsonError } from "./jsonValue.ts";
@@ -44,8 +44,8 @@ const { sample: samples } = fc.letrec<{ sample: Sample }>((tie) => ({
   ),
 }));
 
-test("returns the keys of the text in their order, whatever was parsed before", () => {
-  fc.assert(
+test("returns the keys of the text in their order, whatever was parsed before", async () => {
+  await fc.assert(
     fc.property(samples, ({ text, value }) => {
       const revived = parseJson(text, (_, part) => part);
       const results = [parseJson(text), parseExactJson(text), revived];
@@ -68,8 +68,8 @@ test("gives a reviver the keys of the text", () => {
   expect(parseJson(String.raw`{"\n":{"\\":1}}`, reviver)).toEqual({ "\n": [{ "\\": 1 }] });
 });
 
-test("rejects exactly the invalid texts", () => {
-  fc.assert(
+test("rejects exactly the invalid texts", async () => {
+  await fc.assert(
     fc.property(samples, fc.nat(), ({ text }, position) => {
       const index = position % text.length;
       const damaged = text.slice(0, index) + text.slice(index + 1);

@@ -69,7 +69,7 @@ describe("the published JSON Schema", () => {
     expect(isValidLine(text)).toBe(false);
   });
 
-  test("accepts the same events as the decoder, except for duplicate function keys", () => {
+  test("accepts the same events as the decoder, except for duplicate function keys", async () => {
     const leaf = fc.oneof(
       fc.integer({ min: -(2 ** 32), max: 2 ** 32 }),
       fc.constantFrom(null, "", "S", true, 0.5),
@@ -90,7 +90,7 @@ describe("the published JSON Schema", () => {
       { requiredKeys: [] },
     );
     const onlySchemaAccepts = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(event, (json) => {
         if (isTraceEvent(json)) expect(matchesSchema(SCHEMA, json)).toBe(true);
         else if (matchesSchema(SCHEMA, json)) onlySchemaAccepts.add(JSON.stringify(json));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseEdn } from "./edn.ts";
 import { restoreEdnValues } from "./ednValues.ts";
@@ -55,9 +55,9 @@ describe("an EDN value in an event", () => {
     expect(good).toBe(1);
   });
 
-  it("keeps every 64-bit integer, as a key and as a value", () => {
+  it("keeps every 64-bit integer, as a key and as a value", async () => {
     const integers = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 64n });
-    fc.assert(
+    await fc.assert(
       fc.property(integers, fc.constantFrom("", "N", "M", ".0M"), (integer, suffix) => {
         const expected = Number.isSafeInteger(Number(integer)) ? Number(integer) : integer;
         expect(inEvent(`{${integer}${suffix} ${integer}${suffix}}`)).toEqual(mapOf(expected, expected));

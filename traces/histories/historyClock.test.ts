@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { createClock } from "./historyClock.ts";
 
 const ENTRY = { process: "0", type: "invoke", f: "read" } as never;
 
-test("the positions by printed times are in the order of those times", () => {
-  fc.assert(
+test("the positions by printed times are in the order of those times", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(20), { maxLength: 12 }), (times) => {
       const timeOf = createClock([]);
       const entries = times.map((ms) => ({ ms, ...timeOf(ENTRY, { ms, resolution: 1, kind: "local" }) }));

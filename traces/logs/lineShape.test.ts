@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { shapeOf } from "./lineShape.ts";
 import { SECRET_LINES, secrets } from "./fixtures/secretLines.ts";
@@ -38,7 +38,7 @@ test("a skipped record is shown as the entry of maySkip that allows it", () => {
   expect(shownFor("fanout to the next peer", { maySkip: ["*"] })).toBe("* to the next peer");
 });
 
-test("no secret is shown, wherever it is, and the shape matches the message", () => {
+test("no secret is shown, wherever it is, and the shape matches the message", async () => {
   const property = fc.property(fc.constantFrom(...SECRET_LINES), secrets, (lineWith, secret) => {
     const line = lineWith(secret);
     const record: unknown = line.startsWith("{") ? JSON.parse(line) : line;
@@ -46,5 +46,5 @@ test("no secret is shown, wherever it is, and the shape matches the message", ()
     for (const part of secret.match(/[a-z]{4,}/gi) ?? []) expect(shown).not.toContain(part);
     expect(matchesKind(messageOf(record), shown)).toBe(true);
   });
-  fc.assert(property, { seed: 1, numRuns: 1000 });
+  await fc.assert(property, { seed: 1, numRuns: 1000 });
 });

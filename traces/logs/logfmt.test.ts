@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseLogfmt } from "./logfmt.ts";
 
@@ -43,11 +43,11 @@ test("no key reaches a prototype", () => {
   expect(["a" in {}, "b" in {}, "a" in fields]).toEqual([false, false, false]);
 });
 
-test("reads back any quoted value", () => {
+test("reads back any quoted value", async () => {
   const text = fc.string({
     unit: fc.constantFrom("a", "1", " ", "=", '"', "\\", "\n", "\u0001", "\u2028", "é"),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (a, b) => {
       expect(parseLogfmt(`a=${JSON.stringify(a)} b=${JSON.stringify(b)}`)).toEqual({ a, b });
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { RecordStream } from "./recordStream.ts";
 
@@ -40,7 +40,7 @@ const LAYOUTS: Readonly<Record<string, (n: number) => string>> = {
 
 test.for(Object.entries(LAYOUTS))(
   "a log in the layout %s has the same records wherever it is rotated",
-  ([, print]) => {
+  async ([, print]) => {
     const whole = Buffer.from([1, 2, 3].map(print).join(""));
     const contentOf = (files: readonly Buffer[], chunkSize?: number) =>
       readFiles(files, chunkSize).map(({ value, flaw, printed }) => ({
@@ -53,7 +53,7 @@ test.for(Object.entries(LAYOUTS))(
     for (let cut = 1; cut < whole.length; cut += 1)
       expect(contentOf([whole.subarray(0, cut), whole.subarray(cut)]), `at byte ${cut}`).toEqual(expected);
     const cuts = fc.uniqueArray(fc.integer({ min: 1, max: whole.length - 1 }), { maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(cuts, fc.integer({ min: 1, max: 50 }), (positions, chunkSize) => {
         const bounds = [0, ...positions.toSorted((left, right) => left - right), whole.length];
         const content = contentOf(
@@ -128,12 +128,12 @@ const fragmentsOf = (line: string, size = FRAGMENT_BYTES): readonly Buffer[] => 
 const join = (...parts: readonly (string | Buffer)[]): Buffer =>
   Buffer.concat(parts.map((part) => Buffer.from(part)));
 
-test("the fragments of containerd are joined as bytes, wherever lines, chunks and files are cut", () => {
+test("the fragments of containerd are joined as bytes, wherever lines, chunks and files are cut", async () => {
   const texts = fc
     .array(fc.constantFrom("a", " ", "é", "€", "😀", "\u001b[31m"), { minLength: 1 })
     .map((parts) => parts.join(""));
   const sizes = fc.integer({ min: 1, max: 9 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.tuple(texts, texts), sizes, sizes, fc.nat(), ([out, err], size, chunkSize, choice) => {
       const [outLines = [], errLines = []] = Object.entries({ stdout: out, stderr: err }).map(
         ([stream, text]) =>

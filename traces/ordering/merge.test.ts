@@ -252,7 +252,7 @@ describe("for any run that is split into files", () => {
     "with %s, the merged trace is causally ordered, complete and decodable",
     async (...[, fileOf]) => {
       await fc.assert(
-        fc.asyncProperty(runs, async (run) => {
+        fc.property(runs, async (run) => {
           const trace = merge(...filesOf(run, fileOf));
           const order = trace.events.map(({ event }) => event);
           expect(order.map(({ seq }) => seq)).toEqual(run.map((_, index) => index + 1));
@@ -263,20 +263,20 @@ describe("for any run that is split into files", () => {
     },
   );
 
-  test("the order of the arguments does not matter", () => {
+  test("the order of the arguments does not matter", async () => {
     const shuffled = runs.chain((run) => {
       const files = filesOf(run, ({ node = "" }) => node);
       return fc.shuffledSubarray([...files], { minLength: files.length }).map((other) => ({ files, other }));
     });
-    fc.assert(
+    await fc.assert(
       fc.property(shuffled, ({ files, other }) => {
         expect(mergeTraces(other)).toEqual(mergeTraces(files));
       }),
     );
   });
 
-  test("merging is idempotent", () => {
-    fc.assert(
+  test("merging is idempotent", async () => {
+    await fc.assert(
       fc.property(runs, (run) => {
         const mergedOnce = merge(...filesOf(run, ({ node = "" }) => node));
         expect(merge(mergedOnce).events.map(({ event }) => event)).toEqual(

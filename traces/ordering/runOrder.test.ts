@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { mergeTraces } from "./merge.ts";
 import { isTotalOrder, programOrderPredecessors } from "./runOrder.ts";
@@ -173,9 +173,9 @@ test("steps and operations keep their order across a restart", () => {
   expect(actionEdges([before, after])).toEqual(["One < Step", "One < Boot", "Boot < Two"]);
 });
 
-test("an operation happens after exactly the operations that completed before its invocation, with no redundant edges", () => {
+test("an operation happens after exactly the operations that completed before its invocation, with no redundant edges", async () => {
   const intervalsArbitrary = fc.array(fc.tuple(fc.nat(40), fc.nat(6)), { maxLength: 30, size: "max" });
-  fc.assert(
+  await fc.assert(
     fc.property(intervalsArbitrary, (intervals) => {
       const operations = intervals.map(([began, duration], index) => ({
         node: `c${index}`,

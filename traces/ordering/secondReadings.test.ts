@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Trace } from "../format/trace.ts";
 import { groupBy } from "../groupBy.ts";
@@ -69,7 +69,7 @@ describe("generated runs", () => {
   test("the true order is allowed by the relation that a refutation rests on", async () => {
     let second = 0;
     await fc.assert(
-      fc.asyncProperty(executions, async (execution) => {
+      fc.property(executions, async (execution) => {
         const { run } = await toRun(execution);
         const [reading] = readingsOf(run, "diverges", execution.skew);
         second += Number(reading !== undefined);
@@ -83,7 +83,7 @@ describe("generated runs", () => {
 
   test("a witness either has every order that the times prove, or is tested by a relation that has them", async () => {
     await fc.assert(
-      fc.asyncProperty(executions, async (execution) => {
+      fc.property(executions, async (execution) => {
         const { lines, run } = await toRun(execution);
         const { resolution, skew = 0 } = execution;
         const [reading] = readingsOf(run, "conforms", execution.skew);
@@ -103,7 +103,7 @@ describe("generated runs", () => {
 
   test("a run that is not in memory has a doubt whenever it has a second reading", async () => {
     await fc.assert(
-      fc.asyncProperty(executions, fc.boolean(), async (execution, hasDeadlines) => {
+      fc.property(executions, fc.boolean(), async (execution, hasDeadlines) => {
         const { run } = await toRun({
           ...execution,
           steps: execution.steps.map((step) => ({ ...step, log: 0 })),
@@ -169,7 +169,7 @@ describe("generated logs of three nodes", () => {
   test("a refutation covers exactly the orders that an exhaustive search finds possible", async () => {
     const counts = new Set<number>();
     await fc.assert(
-      fc.asyncProperty(scenes, async (scene) => {
+      fc.property(scenes, async (scene) => {
         const lines = linesOf(scene);
         const run = await readRun([textOf(lines)], SKEW);
         const readings = readingsOf(run, "diverges", SKEW);
@@ -187,7 +187,7 @@ describe("generated logs of three nodes", () => {
 
   test("a witness gets a second reading exactly if an exhaustive search finds it impossible", () =>
     fc.assert(
-      fc.asyncProperty(scenes, async (scene) => {
+      fc.property(scenes, async (scene) => {
         const lines = linesOf(scene);
         const byNode = [...groupBy(lines, ({ node }) => node).values()];
         const run = await readRun(
@@ -204,7 +204,7 @@ describe("generated logs of three nodes", () => {
 
   test("a refutation of a log that is out of order, and perhaps cut, assumes nothing false", () =>
     fc.assert(
-      fc.asyncProperty(scenes, fc.nat(5), fc.boolean(), async (scene, middle, isCut) => {
+      fc.property(scenes, fc.nat(5), fc.boolean(), async (scene, middle, isCut) => {
         const written = linesOf(scene);
         const lines =
           middle === 0 ? written.toReversed() : [...written.slice(middle), ...written.slice(0, middle)];
@@ -287,7 +287,7 @@ test.for<readonly [readonly string[], readonly string[]]>([
 
 test("a run that is not in memory notices a late line, whichever times are read, and in any zone", () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.tuple(fc.nat(9), fc.boolean()), { minLength: 1, maxLength: 3 }),
       fc.constantFrom(0, -3_600_000),
       async (lines, zone) => {

@@ -31,7 +31,7 @@ const isListedInProc = (file: string, pid: number): boolean => {
   );
 };
 
-/** libuv's flag for opening a file without sharing it on Windows. Node 20 has no constant for it. */
+/** libuv's flag for opening a file without sharing it on Windows. Node has no constant for it on other systems. */
 const UV_FS_O_EXLOCK = 0x1000_0000;
 
 const isOpenAnywhere = (file: string): boolean => {

@@ -104,7 +104,7 @@ describe("the recorder", () => {
 
   it("writes a decodable trace for any input", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.tuple(fc.string({ minLength: 1 }), fc.dictionary(fc.string(), fc.anything()))),
         async (steps) => {
           const trace = createRecorder({ keep: 0 });
@@ -122,14 +122,14 @@ describe("the recorder", () => {
     );
   });
 
-  it("encodes the values of an operation in the same way as those of a step", () => {
+  it("encodes the values of an operation in the same way as those of a step", async () => {
     const valueArbitrary = fc.oneof(
       fc.string({ unit: "binary" }),
       fc.maxSafeInteger(),
       fc.integer(),
       fc.anything(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.dictionary(fc.string(), valueArbitrary, { maxKeys: 3 }), (fields) => {
         const trace = createRecorder({ keep: 0 });
         trace.step("Put", fields, fields);

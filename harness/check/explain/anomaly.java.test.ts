@@ -111,7 +111,9 @@ describe("the anomaly of a history", () => {
 
   test("is a minimal conflict according to the enumeration of all orders and subsets", NIGHTLY, async () => {
     const texts = ["SetX 1", "SetX 2", "SetX 0", "IncX", "GetX 0", "GetX 1", "GetX 2", "SetY 1", "GetY 0"];
-    const histories = randomHistories(texts, 600).filter((history) => !linearizations(history).some(isValid));
+    const histories = (await randomHistories(texts, 600)).filter(
+      (history) => !linearizations(history).some(isValid),
+    );
     const runs = histories.map(
       (history, index) =>
         [index, [history.map(({ text, began, ended }) => operation(text, began, ended))]] as const,

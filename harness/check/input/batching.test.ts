@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { FileChangedError, listCursor } from "../../../traces/files/traceFile.ts";
@@ -82,7 +82,7 @@ describe("createBatcher", () => {
 
   test("emits every event of every trace once and in order, for any limits", async () => {
     await fc.assert(
-      fc.asyncProperty(traceShapesArbitrary, limitsArbitrary, async (shapes, limits) => {
+      fc.property(traceShapesArbitrary, limitsArbitrary, async (shapes, limits) => {
         const traces = shapes.map(({ length, limit }, index) => traceOf(`t${index}`, length, limit));
         const { batches } = await takeAll(traces.map(sourceOf), limits);
         const linesOfFile = linesByFile(batches);

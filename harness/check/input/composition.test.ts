@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
@@ -92,8 +92,8 @@ describe("composed events", () => {
     .constantFrom("One", "Renamed", "Pair", "Three", "Often", "Perhaps")
     .map((action) => ({ action, args: {} }));
 
-  test("are each counted exactly once, at their last step, so that every step maps back to its event", () => {
-    fc.assert(
+  test("are each counted exactly once, at their last step, so that every step maps back to its event", async () => {
+    await fc.assert(
       fc.property(fc.array(eventArbitrary, { maxLength: 30 }), (events) => {
         const original = traceOf(events);
         const { events: steps } = expandTrace(original, SPEC);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { createStatsCollector, mergeStats, EMPTY_STATS, type EventStats, MAX_POINTS } from "./traceStats.ts";
@@ -39,8 +39,8 @@ const statsOf = (events: readonly TraceEvent[]): EventStats => {
 };
 
 describe("event statistics", () => {
-  test("merge commutatively and associatively into the statistics of the concatenated events", () => {
-    fc.assert(
+  test("merge commutatively and associatively into the statistics of the concatenated events", async () => {
+    await fc.assert(
       fc.property(eventsArbitrary, eventsArbitrary, eventsArbitrary, (a, b, c) => {
         const [left, middle, right] = [statsOf(a), statsOf(b), statsOf(c)];
         const combined = { ...statsOf([...a, ...b]), traces: 2 };
@@ -54,8 +54,8 @@ describe("event statistics", () => {
     );
   });
 
-  test("survive a JSON round trip", () => {
-    fc.assert(
+  test("survive a JSON round trip", async () => {
+    await fc.assert(
       fc.property(eventsArbitrary, (events) => {
         const stats = statsOf(events);
         expect(JSON.parse(JSON.stringify(stats))).toEqual(stats);

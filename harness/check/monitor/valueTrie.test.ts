@@ -1,12 +1,12 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ValueTrie } from "./valueTrie.ts";
 
-test("values have the same node if and only if they have the same JSON", () => {
+test("values have the same node if and only if they have the same JSON", async () => {
   const atom = fc.constantFrom("a", "0", "[", 0, true);
-  const values = fc.sample(
+  const values = await fc.sample(
     fc.anything({ key: fc.constantFrom("a", "0"), values: [atom], maxKeys: 2, maxDepth: 3 }),
-    2000,
+    { numRuns: 2000 },
   );
   const trie = new ValueTrie<string>();
   const nodes = values.map((value) => trie.find(value, () => undefined));

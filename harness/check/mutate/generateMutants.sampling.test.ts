@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { createRandom, sample } from "./generateMutants.ts";
 
-test("sample returns as many distinct items as possible, deterministically for a given seed", () => {
-  fc.assert(
+test("sample returns as many distinct items as possible, deterministically for a given seed", async () => {
+  await fc.assert(
     fc.property(fc.nat(50), fc.nat(20), fc.string(), (length, count, seed) => {
       const items = Array.from({ length }, (_, index) => index);
       const selection = sample(items, count, createRandom(seed));

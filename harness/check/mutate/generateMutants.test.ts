@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeTrace } from "../../../traces/format/decode.ts";
 import type { ItfValue } from "../../../traces/format/itf.ts";
@@ -87,8 +87,8 @@ test("does not treat a mutant as a duplicate of a trace with different constants
 });
 
 describe("mutants of arbitrary traces", () => {
-  test("differ from the original traces and from each other", () => {
-    fc.assert(
+  test("differ from the original traces and from each other", async () => {
+    await fc.assert(
       fc.property(traces, fc.integer({ min: 1, max: 99 }), (inputs, seed) => {
         const originals = inputs.map((trace) => traceKey(constantsKey(trace), rawEvents(trace.events)));
         const keys = mutantsOf(inputs, { seed, limit: 8 }).map(keyOf);
@@ -99,8 +99,8 @@ describe("mutants of arbitrary traces", () => {
     );
   });
 
-  test("are deterministic for a given seed", () => {
-    fc.assert(
+  test("are deterministic for a given seed", async () => {
+    await fc.assert(
       fc.property(traces, fc.integer({ min: 1, max: 99 }), (inputs, seed) => {
         const texts = (): readonly string[] => mutantsOf(inputs, { seed, limit: 3 }).map(encodeMutant);
         expect(texts()).toEqual(texts());
@@ -109,8 +109,8 @@ describe("mutants of arbitrary traces", () => {
     );
   });
 
-  test("have consecutive sequence numbers", () => {
-    fc.assert(
+  test("have consecutive sequence numbers", async () => {
+    await fc.assert(
       fc.property(traces, (inputs) => {
         for (const { events } of mutantsOf(inputs, { limit: 5 }))
           expect(events.map(({ seq }) => seq)).toEqual(events.map((_, index) => index + 1));
@@ -121,7 +121,7 @@ describe("mutants of arbitrary traces", () => {
 
   test("are well-formed, except for the misspell and drop operators", async () => {
     await fc.assert(
-      fc.asyncProperty(traces, async (inputs) => {
+      fc.property(traces, async (inputs) => {
         for (const mutant of mutantsOf(inputs, { limit: 4 })) {
           const decoded = await decodeTrace(mutant.name, encodeMutant(mutant));
           const mayBreak = mutant.operator === "misspell" || mutant.operator === "drop";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   type CoverageDocument,
@@ -59,8 +59,8 @@ const document = fc
   );
 
 describe("mergeCoverage", () => {
-  test("is commutative and associative, with empty coverage as the identity", () => {
-    fc.assert(
+  test("is commutative and associative, with empty coverage as the identity", async () => {
+    await fc.assert(
       fc.property(document, document, document, (a, b, c) => {
         expect(mergeCoverage(a, b)).toEqual(mergeCoverage(b, a));
         expect(mergeCoverage(mergeCoverage(a, b), c)).toEqual(mergeCoverage(a, mergeCoverage(b, c)));
@@ -70,8 +70,8 @@ describe("mergeCoverage", () => {
     );
   });
 
-  test("preserves the counts of possible and unattributed events", () => {
-    fc.assert(
+  test("preserves the counts of possible and unattributed events", async () => {
+    await fc.assert(
       fc.property(document, document, (a, b) => {
         const sum = ({ actions, unattributed }: CoverageDocument): readonly number[] => [
           actions.flatMap(({ branches }) => branches).reduce((total, { possible }) => total + possible, 0),
@@ -84,8 +84,8 @@ describe("mergeCoverage", () => {
     );
   });
 
-  test("preserves the step counts of actions and branches", () => {
-    fc.assert(
+  test("preserves the step counts of actions and branches", async () => {
+    await fc.assert(
       fc.property(document, document, (a, b) => {
         const steps = ({ actions }: CoverageDocument): number =>
           actions.reduce(

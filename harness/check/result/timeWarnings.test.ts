@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
@@ -75,9 +75,9 @@ test.each<readonly [string, readonly Entry[], TimeSettings]>([
   expect(warningsFor(entries, settings)).toEqual([]);
 });
 
-test("a history without a response is in doubt, whether or not it has times", () => {
+test("a history without a response is in doubt, whether or not it has times", async () => {
   const operation = fc.record({ hasResponse: fc.boolean(), file: fc.constantFrom("a", "b") });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation, { minLength: 1, maxLength: 4 }), (history) => {
       const timed = history.map(({ hasResponse, file }, index) => ({
         file,

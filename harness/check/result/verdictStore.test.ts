@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeEach, describe, expect, it } from "vitest";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { TraceOutcome } from "./traceOutcome.ts";
@@ -154,7 +154,7 @@ describe("cached verdicts", () => {
     const truncated = offsets.map((length) => validBytes.subarray(0, length));
     const foreignBytes = fc.constantFrom(readFileSync(foreign), Buffer.from(JSON.stringify(OUTCOME)));
     await fc.assert(
-      fc.asyncProperty(fc.oneof(corrupted, truncated, foreignBytes), async (bytes) => {
+      fc.property(fc.oneof(corrupted, truncated, foreignBytes), async (bytes) => {
         writeFileSync(entry, bytes);
         const contexts = ["context", "another context"];
         const outcomes = await Promise.all(

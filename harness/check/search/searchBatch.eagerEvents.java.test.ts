@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { checkRuns, event, log, wrongVerdicts, type Line, type Log } from "../fixtures/runs.ts";
 
@@ -83,7 +83,10 @@ describe("eager events", () => {
           });
         });
       const runs = Object.fromEntries(
-        fc.sample(processes, 1000).map((run) => [JSON.stringify(run.map(toLog)), run.map(toLog)]),
+        (await fc.sample(processes, { numRuns: 1000 })).map((run) => [
+          JSON.stringify(run.map(toLog)),
+          run.map(toLog),
+        ]),
       );
       const reduced = await checkRuns(runs, { module, cfg, firstPassBudget: 1 });
       const exhaustive = await checkRuns(runs, { module, cfg, search: "exhaustive" });

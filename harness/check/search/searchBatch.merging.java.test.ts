@@ -121,15 +121,15 @@ describe("value merging", () => {
   });
 
   test("reports verdicts and conflicts that the enumeration of all orders confirms", NIGHTLY, async () => {
-    const histories = [
-      ["Write", "Write", "Read"],
-      ["Put", "Put", "Put", "Take", "Size"],
-    ].flatMap((actions) =>
+    const historiesOf = (...actions: readonly string[]) =>
       randomHistories(
         actions.flatMap((action) => range(1, 4).map((value) => `${action} ${value}`)),
         150,
-      ),
-    );
+      );
+    const histories = [
+      ...(await historiesOf("Write", "Write", "Read")),
+      ...(await historiesOf("Put", "Put", "Put", "Take", "Size")),
+    ];
     const runs = histories.map(
       (history, index) =>
         [index, [history.map(({ text, began, ended }) => operation(text, began, ended))]] as const,

@@ -308,7 +308,7 @@ describe.each(SEARCHES)("obligations in random histories, %s", (_, options) => {
     "%s with %j agrees with the enumeration of all orders",
     NIGHTLY,
     async (property, declarations, holds) => {
-      const histories = randomHistories(
+      const histories = await randomHistories(
         ["Ask 1", "Ask 1", "Drop 1", "Answer 1", "Forget 1", "Look 1", "Answer 2"],
         400,
       );
@@ -362,7 +362,7 @@ describe("a queue that must end empty", NIGHTLY, () => {
   test.each([[[]], [["Take"]]])(
     "has the verdicts of the exhaustive search with the silent actions %j",
     async (silent) => {
-      const histories = randomHistories(
+      const histories = await randomHistories(
         ["Put 1", "Put 2", "Push 1", "Take", "Poll", "Offer 1", "Remove 1"],
         400,
       );

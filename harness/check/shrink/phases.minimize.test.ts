@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { minimize } from "./phases.ts";
 
@@ -41,7 +41,7 @@ test("returns a 1-minimal subsequence that satisfies the predicate, for any pred
     fc.tuple(fc.integer({ min: 2, max: 4 }), fc.nat(3)).map(hasLengthModulo),
   );
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.uniqueArray(fc.nat(20)),
       predicates,
       fc.integer({ min: 1, max: 200 }),

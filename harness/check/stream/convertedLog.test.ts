@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
@@ -95,7 +95,7 @@ test("a streamed log has the same runs as one that is read whole", async () => {
   const log = path.join(directory, "app.log");
   const seen = { sequential: 0, held: 0 };
   const texts = fc.array(logFile, { minLength: 1, maxLength: 3 });
-  const property = fc.asyncProperty(texts, fc.integer({ min: 1, max: 200 }), async (contents, chunkSize) => {
+  const property = fc.property(texts, fc.integer({ min: 1, max: 200 }), async (contents, chunkSize) => {
     const nameOf = (age: number): string => (age === 0 ? log : `${log}.${age}`);
     const files = contents.map((text, index) => [nameOf(contents.length - 1 - index), text] as const);
     for (const [file, text] of files) writeFileSync(file, text);

@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from "node:module";
 import os from "node:os";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, test, vi } from "vitest";
 import { expandGlobs } from "../../cli/session/userFiles.ts";
 import { LiveLogs } from "./liveLogs.ts";
@@ -101,7 +101,7 @@ const follow = async (directory: string, scenario: Scenario) => {
   return { read, written: written.join(""), doubts: logs.doubts() };
 };
 
-const property = fc.asyncProperty(scenarios, async (scenario) => {
+const property = fc.property(scenarios, async (scenario) => {
   const { mode, deleteAt, compressAt, repeatsLines } = scenario;
   // A compressed file is identified by its content, so it can be taken for a deleted file with the same lines.
   fc.pre(!repeatsLines || compressAt === Infinity || deleteAt === Infinity);

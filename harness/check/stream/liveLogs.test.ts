@@ -253,7 +253,9 @@ test("reads every log on a file system without inode numbers, and refuses a rota
   appendLines("a.log", "a");
   appendLines("b.log", "b");
   const { stat } = fs;
-  vi.spyOn(fs, "stat").mockImplementation(async (...args) => Object.assign(await stat(...args), { ino: 0n }));
+  vi.spyOn(fs, "stat").mockImplementation(async (...args) =>
+    Object.assign((await stat(...args)) ?? expect.unreachable(), { ino: 0n }),
+  );
   mockOpenedStats({ ino: 0n });
   watchLogs("*.log");
   expect(await readNewLines()).toBe("a.log: a b.log: b");

@@ -66,8 +66,8 @@ describe("the vitest plugin", () => {
   });
 
   test("leaves stdout to a reporter whose output is parsed", () => {
-    const { stdout, stderr } = runVitest("--reporter=json", "a.test", "-t", "has a fixture");
-    expect(JSON.parse(stdout)).toMatchObject({ success: true, numPassedTests: 1 });
+    const { stdout, stderr } = runVitest("--reporter=tap-flat", "a.test", "-t", "has a fixture");
+    expect(stdout).toMatch(/^TAP version 13\n1\.\.\d+\n(?:ok .*\n)+$/);
     expect(stderr).toContain("1 trace: 1 conform");
   });
 
@@ -167,8 +167,8 @@ const VERSIONS = [
   { version: "3.1.1", hasAroundEach: false },
   { version: "3.2.4", hasAroundEach: false },
   { version: "4.0", hasAroundEach: false },
+  { version: "4.1", hasAroundEach: true },
   { version: "installed", hasAroundEach: true },
-  ...(Number.parseInt(process.versions.node) >= 22 ? [{ version: "5.1.2", hasAroundEach: true }] : []),
 ];
 
 const PRELUDE = `import { recordTrace } from "tla-conformance/record";

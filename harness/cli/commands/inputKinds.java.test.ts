@@ -2,7 +2,7 @@ import { symlinkSync } from "node:fs";
 import path from "node:path";
 import { PassThrough, Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import type { CheckReport } from "../../check/checkReport.ts";
 import { withTempDir } from "../../check/fixtures/validate.ts";
@@ -103,7 +103,7 @@ test.each(Object.entries(INPUT_KINDS))(
   NIGHTLY,
   (_, toInput) =>
     fc.assert(
-      fc.asyncProperty(runs, fc.nat(), async (steps, position) => {
+      fc.property(runs, fc.nat(), async (steps, position) => {
         const correct = toInput(steps);
         await compareCommands(correct, "startsMidRun" in correct ? "inconclusive" : "conforms");
         const wrong = steps.map((step, index) =>

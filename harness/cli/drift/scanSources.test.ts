@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { scanSources, type ScanOptions } from "./scanSources.ts";
@@ -13,7 +13,7 @@ const TEXTS = [
   "import tla\ntla.drive(flip)\ndef acquire():\n    pass\n",
 ];
 
-it("finds the same links and mentions with and without the scans of earlier runs", () => {
+it("finds the same links and mentions with and without the scans of earlier runs", async () => {
   const directory = directoryForTest();
   const names = ["a.py", "b.py", "c.py"];
   const run = fc.record({
@@ -22,7 +22,7 @@ it("finds the same links and mentions with and without the scans of earlier runs
     drivers: fc.subarray([path.join(directory, "b.py")]),
   });
   let reuses = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(run, { minLength: 4, maxLength: 4 }), (runs) => {
       let previous: NonNullable<ScanOptions["cache"]>["previous"];
       const save = (scans: unknown) => (previous = JSON.parse(JSON.stringify(scans)) as typeof previous);

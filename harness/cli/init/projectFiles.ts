@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { MIN_JAVA_VERSION } from "../../tlc/java.ts";
 import { toCodegenModel } from "../../../languages/codegen.ts";
 import { freeName, isForeign, MENTIONS_TOOL } from "../../../languages/freeName.ts";
 import {
@@ -47,7 +48,6 @@ export interface NewProject extends ProjectModel {
   readonly wheel: WheelSteps | undefined;
 }
 
-const DEFAULT_JAVA_VERSION = 21;
 const DEFAULT_CONFIG_FILE = "conformance.config.json";
 
 const isConfigFile = ({ file }: NewFile): boolean => file.startsWith("conformance.config.");
@@ -258,7 +258,11 @@ export const renderWorkflow = (
   const items = steps.map((step) => ({ step }));
   // A cache key can be saved only once, so each project of a repository and each job of a matrix has its own.
   const scope = `${pathInRepository.replace(/[^\w.-]/g, "_")}\${{ runner.os }}-\${{ strategy.job-index }}`;
-  const javaVersion = String(program?.javaVersion ?? DEFAULT_JAVA_VERSION);
+  const forBuild = program?.javaVersion ?? MIN_JAVA_VERSION;
+  // The last version becomes the default, and the tool finds the other one further down the PATH.
+  const javaVersion = JSON.stringify(
+    forBuild < MIN_JAVA_VERSION ? `${MIN_JAVA_VERSION}\n${forBuild}` : forBuild,
+  );
   return renderTemplate(template, { ...values, scope, javaVersion }, items);
 };
 

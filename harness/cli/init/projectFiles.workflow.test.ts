@@ -81,11 +81,16 @@ describe("the generated GitHub workflow", () => {
 
   it("has separate caches for each project and each job of a matrix, and the project's JDK", () => {
     const text = renderWorkflow(root, {
-      program: { ...program, javaVersion: 25 },
+      program: { ...program, javaVersion: 26 },
       pathInRepository: "door/",
     });
     expect(text.match(/keys?: .*door_.*runner\.os.*job-index/g)).toHaveLength(6);
-    expect(text).toContain("java-version: 25");
+    expect(text).toContain("java-version: 26");
+  });
+
+  it("also installs the tool's Java if the build needs an older one", () => {
+    const text = renderWorkflow(root, { program: { ...program, javaVersion: 17 } });
+    expect(text).toContain(String.raw`java-version: "25\n17"`);
   });
 
   it("never lets npx download the tool by name", () => {

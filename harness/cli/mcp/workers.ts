@@ -76,7 +76,7 @@ class Worker {
       reject: false,
       cleanup: false,
     });
-    this.#child.on("message", (message: WorkerMessage) => {
+    this.#child.nodeChildProcess.on("message", (message: WorkerMessage) => {
       if (message.kind === "loaded") for (const file of message.files) this.#loadedFiles.add(file);
       if (message.kind === "progress") this.#calls.get(message.id)?.progress(message.text);
       if (message.kind === "response") this.#calls.get(message.id)?.resolve(message.response);
@@ -114,7 +114,7 @@ class Worker {
   };
 
   async stop(): Promise<void> {
-    if (this.#child.connected) this.#child.disconnect();
+    if (this.#child.nodeChildProcess.connected) this.#child.nodeChildProcess.disconnect();
     const timer = setTimeout(() => this.#child.kill("SIGKILL"), KILL_DELAY_MS);
     await this.exited;
     clearTimeout(timer);
@@ -122,6 +122,6 @@ class Worker {
 
   /** If the process has ended, `exited` answers the call. */
   #send(message: ServerMessage): void {
-    this.#child.send(message, () => undefined);
+    this.#child.nodeChildProcess.send(message, () => undefined);
   }
 }

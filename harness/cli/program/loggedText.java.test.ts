@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, test, vi } from "vitest";
 import { parseStringPromise } from "xml2js";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
@@ -195,7 +195,7 @@ const checkProject = async (text: string, name: string, isThorough: boolean): Pr
     }
 };
 
-const [first = "", ...others] = fc.sample(awkwardText, 8);
+const [first = "", ...others] = await fc.sample(awkwardText, { numRuns: 8 });
 
 test("logged text stays text in every format", () => checkProject(first, "first", false));
 

@@ -159,7 +159,7 @@ const createWorker = (onDone: (inputs: readonly WatchInput[]) => void) => {
   const changes = new Set<string>();
   const running = new Set<Promise<unknown>>();
   const start = () => {
-    const child = execaNode(process.argv[1] ?? "", process.argv.slice(2), {
+    const worker = execaNode(process.argv[1] ?? "", process.argv.slice(2), {
       env: { [WORKER_ENV_VAR]: "1" },
       stdio: "inherit",
       serialization: "json",
@@ -168,7 +168,8 @@ const createWorker = (onDone: (inputs: readonly WatchInput[]) => void) => {
       // The worker exits by itself when the IPC channel closes, which lets it stop its JVM first.
       cleanup: false,
     });
-    const exited: Promise<unknown> = child.then(() => running.delete(exited));
+    const child = worker.nodeChildProcess;
+    const exited: Promise<unknown> = worker.then(() => running.delete(exited));
     running.add(exited);
     isBusy = true;
     isRerunPending = false;

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { gzipSync, inflateRawSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { CheckReport } from "../../check/checkReport.ts";
@@ -159,7 +159,7 @@ describe("the sides of a failure", () => {
           },
         ),
       }));
-      const bodies = fc.sample(action, 12);
+      const bodies = await fc.sample(action, { numRuns: 12 });
       const spec = [
         "---- MODULE Inbox ----\nEXTENDS Naturals\nVARIABLE x\nInit == x = 0\nSet(v, e) == v' = e",
         ...bodies.map((body, index) => `A${index}(k) == ${body} /\\ x' > 0`),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { canonicalText } from "../../spec/values/value.ts";
@@ -18,8 +18,8 @@ describe("the rows of a long run", () => {
     expect(buildRows(run, { focus: null, open: new Set() }).length).toBe(1000);
   });
 
-  it("include every event", () => {
-    fc.assert(
+  it("include every event", async () => {
+    await fc.assert(
       fc.property(fc.nat(999), fc.boolean(), (focus, isExpanded) => {
         const rows = buildRows(run, { focus, open: new Set(isExpanded ? [0] : []) });
         for (const [index, row] of mapEventsToRows(rows, run.events.length).entries()) {

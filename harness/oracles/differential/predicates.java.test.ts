@@ -79,7 +79,7 @@ const send = (id: unknown, key: unknown): object => ({
 
 describe("predicates", () => {
   test("histories get the verdict of trying every order", { tags: "nightly" }, async () => {
-    const histories = randomHistories(Object.keys(STEPS), 200);
+    const histories = await randomHistories(Object.keys(STEPS), 200);
     const { reportFor } = await validate(
       histories.map((history) =>
         history.map(({ text, ...times }, id) => ({ ...STEPS[text]?.[0], ...times, id: `op${id}` })),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
 import { linearizations, randomHistories, type Operation } from "../../check/fixtures/linearizations.ts";
@@ -130,14 +130,12 @@ describe("the silent steps of an event", () => {
     "agree with a brute-force search: %s, silent actions %j",
     NIGHTLY,
     async (_, silent, options) => {
-      const histories = randomHistories(
-        ["SetX 0", "IncX", "GetX 1", "GetX 2", "SetY 0", "GetY 1", "GetY 0"],
-        400,
+      const histories = (
+        await randomHistories(["SetX 0", "IncX", "GetX 1", "GetX 2", "SetY 0", "GetY 1", "GetY 0"], 400)
       ).map((history) => history.slice(0, 5));
-      const samples = fc.sample(
-        fc.option(fc.array(rule, { maxLength: 2 }), { freq: 2 }),
-        histories.flat().length,
-      );
+      const samples = await fc.sample(fc.option(fc.array(rule, { maxLength: 2 }), { freq: 2 }), {
+        numRuns: histories.flat().length,
+      });
       const rules = new Map(histories.flat().map((operation, index) => [operation, samples[index]]));
       const rulesOf = (operation: Operation) =>
         rules.get(operation) ?? silent.map((text): Rule => [text, 0, 1]);

@@ -14,8 +14,8 @@ const sourcePath = (name: string): string => JSON.stringify(path.join(import.met
 const REPLAY_SCRIPT = `
 const jiti = require("jiti").createJiti(${sourcePath("interrupts.test.ts")});
 (async () => {
-  const { interruptSignal: signal, enforceInterrupts } = await jiti.import(${sourcePath("../../cli/program/interrupt.ts")});
-  enforceInterrupts();
+  const { interruptSignal: signal } = await jiti.import(${sourcePath("../../cli/program/interrupt.ts")});
+  (await jiti.import(${sourcePath("../../tlc/signalWatchdog.ts")})).startSignalWatchdog();
   const { openDriver } = await jiti.import(${sourcePath("commandDriver.ts")});
   const { replayUntilStopped } = await jiti.import(${sourcePath("../replay.ts")});
   const { coverGraph } = await jiti.import(${sourcePath("../graph/cover.ts")});

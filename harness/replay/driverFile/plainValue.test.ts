@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   toItf,
@@ -53,9 +53,9 @@ const isPlain = (value: TlaValue): boolean => {
 };
 
 describe("fromPlain", () => {
-  it("is the inverse of toPlain", () => {
+  it("is the inverse of toPlain", async () => {
     let comparisons = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(anyValue, (value) => {
         fc.pre(isPlain(value));
         comparisons += 1;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { canonicalText, type ModelValues, type TlaValue } from "../../spec/values/value.ts";
 import { fromPlain } from "./plainValue.ts";
@@ -34,8 +34,8 @@ const convert = (value: unknown, names: ModelValues): TlaValue | undefined => {
   }
 };
 
-it("is true only if the conversion succeeds and yields the same value", () => {
-  const samples = fc.sample(plain, 700);
+it("is true only if the conversion succeeds and yields the same value", async () => {
+  const samples = await fc.sample(plain, { numRuns: 700 });
   for (const names of NAMES) {
     const converted = samples.map((sample) => convert(sample, names));
     const values = [

@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess, type ChildProcessWithoutNullStreams } from "node:child_process";
 import path from "node:path";
-import crossSpawn from "cross-spawn";
+import { spawn as crossSpawn } from "cross-spawn";
 import { createLineSplitter, lineText, type RawLine } from "../../../traces/files/lineSplitter.ts";
 import { killGroup } from "../../tlc/killGroup.ts";
 import { isRegularFile } from "../../common/files.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createLabel, atEdge, indexGraph, type StateGraph } from "../graph/stateGraph.ts";
 import { stateDigests } from "../graph/stateDigest.ts";
@@ -134,8 +134,8 @@ const smallGraph = (extra: readonly GraphDescription["steps"][number][] = []): G
 });
 
 describe("a suite file", () => {
-  it("is independent of the graph's numbering and preserves the graph's content", () => {
-    fc.assert(
+  it("is independent of the graph's numbering and preserves the graph's content", async () => {
+    await fc.assert(
       fc.property(anyGraph, fc.integer(), (description, seed) => {
         const text = suiteText(graphOf(description, (index) => index));
         expect(suiteText(graphOf(description, (index) => Math.imul(index + 1, seed | 1)))).toBe(text);
@@ -148,9 +148,9 @@ describe("a suite file", () => {
     );
   }, 60_000);
 
-  it("is rejected with a line number if any content is changed, removed or duplicated", () => {
+  it("is rejected with a line number if any content is changed, removed or duplicated", async () => {
     const change = fc.tuple(fc.nat(), fc.constantFrom("drop", "twice", "swap", "letter", "cut"), fc.string());
-    fc.assert(
+    await fc.assert(
       fc.property(anyGraph, change, (description, [position, mutation, replacement]) => {
         const text = suiteText(graphOf(description, (index) => index));
         const corruptText = corrupt(text, { place: position, how: mutation, other: replacement });

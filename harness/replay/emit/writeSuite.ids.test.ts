@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { sha256 } from "../../tlc/cache/store.ts";
 import { createLabel } from "../graph/stateGraph.ts";
@@ -6,9 +6,9 @@ import { int, model, string } from "../../spec/values/value.ts";
 import { labelIds, shortIds } from "./writeSuite.ts";
 
 describe("shortIds", () => {
-  it("returns the shortest unique prefixes", () => {
+  it("returns the shortest unique prefixes", async () => {
     const digits = fc.string({ unit: fc.constantFrom("0", "1"), minLength: 8, maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.uniqueArray(digits, { minLength: 1 }),
         fc.integer({ min: 1, max: 4 }),

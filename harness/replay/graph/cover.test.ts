@@ -1,12 +1,12 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { coverGraph, coverUntilAborted } from "./cover.ts";
 import { breadthFirstSearch, atEdge } from "./stateGraph.ts";
 import { expectPaths, fewestSteps, graphFrom, smallGraph } from "./fixtures/smallGraphs.ts";
 
 describe("coverGraph", () => {
-  it("deterministically covers every reachable edge with valid paths from initial states", () => {
-    fc.assert(
+  it("deterministically covers every reachable edge with valid paths from initial states", async () => {
+    await fc.assert(
       fc.property(smallGraph({ states: 12, edges: 30 }), (graph) => {
         const { tests, steps } = coverGraph(graph);
         expectPaths(graph, tests);
@@ -21,9 +21,9 @@ describe("coverGraph", () => {
     );
   });
 
-  it("needs less than 10% more steps than the optimum found by exhaustive search", () => {
+  it("needs less than 10% more steps than the optimum found by exhaustive search", async () => {
     const sum = { ours: 0, fewest: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(smallGraph({ states: 5, edges: 7 }), (graph) => {
         sum.ours += coverGraph(graph).steps;
         sum.fewest += fewestSteps(graph);

@@ -1,5 +1,5 @@
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import type { Result } from "../../../traces/problem.ts";
@@ -63,7 +63,7 @@ const compareWithGraph = async (specName: string, cfgName: string, numRuns: numb
   await withEvaluatorPool(createTestSession(path.join(root, path.basename(cfgName))), async (session) => {
     const spec = valueOf(await loadSpec({ specFile, cfgFile, ...session }));
     const { graph } = valueOf(await openGraph(spec, session, {}));
-    const walks = fc.sample(fc.noBias(fc.array(fc.nat(), { maxLength: 8 })), { numRuns, seed: 1 });
+    const walks = await fc.sample(fc.noBias(fc.array(fc.nat(), { maxLength: 8 })), { numRuns, seed: 1 });
     let valid = 0;
     for (const [index, choices] of walks.entries()) {
       const text = writePath(graph, choices);

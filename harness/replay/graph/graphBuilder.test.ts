@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { graphLines } from "../emit/graphDot.ts";
 import { buildTable } from "./fixtures/parts.ts";
@@ -46,7 +46,7 @@ describe("a graph that is built from parts", () => {
     ]);
   });
 
-  it("does not depend on the order of the states and steps", () => {
+  it("does not depend on the order of the states and steps", async () => {
     const values = [0, 1, 2, 3];
     const label = createLabel("Go", {}, ["n"]);
     const build = (order: readonly number[], edges: readonly (readonly [number, number, number])[]) => {
@@ -65,7 +65,7 @@ describe("a graph that is built from parts", () => {
     };
     const value = fc.constantFrom(...values);
     const orders = fc.shuffledSubarray(values, { minLength: values.length });
-    fc.assert(
+    await fc.assert(
       fc.property(orders, fc.array(fc.tuple(value, value, value)), (order, edges) => {
         expect(build(order, edges.toReversed())).toEqual(build(values, edges));
       }),

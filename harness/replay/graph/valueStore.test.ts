@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { anyValue } from "../../spec/fixtures/arbitraries.ts";
 import { canonicalText } from "../../spec/values/value.ts";
@@ -12,8 +12,8 @@ const openStore = () => {
 };
 
 describe("the value store", () => {
-  it("returns the stored values and assigns the same number to equal values", () => {
-    fc.assert(
+  it("returns the stored values and assigns the same number to equal values", async () => {
+    await fc.assert(
       fc.property(fc.array(anyValue, { minLength: 1, maxLength: 8 }), (inputs) => {
         const texts = inputs.map(canonicalText);
         const { read, values } = openStore();
@@ -38,8 +38,8 @@ describe("the value store", () => {
     },
   );
 
-  it("orders values independently of insertion order", () => {
-    fc.assert(
+  it("orders values independently of insertion order", async () => {
+    await fc.assert(
       fc.property(fc.array(anyValue, { minLength: 2, maxLength: 8 }), (inputs) => {
         const sorted = (texts: readonly string[]): readonly string[] => {
           const { read, values } = openStore();

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import Ajv from "ajv";
+import ajvDraft04 from "ajv-draft-04";
 import { describe, expect, it } from "vitest";
 import xml2js from "xml2js";
 import { countRuns, listCauses } from "../../check/result/causes.ts";
@@ -140,13 +140,7 @@ describe("CI reports", () => {
     const logOf = async (input: Cases): Promise<SarifLog> =>
       JSON.parse(await sarifText({ cases: input, json: report, sources })) as SarifLog;
     const log = await logOf(cases);
-    const ajv = new Ajv({
-      schemaId: "auto",
-      logger: false,
-      unknownFormats: "ignore",
-      meta: false,
-      validateSchema: false,
-    });
+    const ajv = new ajvDraft04.default({ strict: false, validateFormats: false, unicodeRegExp: false });
     const isValid = ajv.compile(schema);
     expect(isValid(log), JSON.stringify(isValid.errors)).toBe(true);
     expect(isValid({ ...log, version: "1.0" })).toBe(false);

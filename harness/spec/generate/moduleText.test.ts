@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   createModelValueNames,
@@ -11,14 +11,14 @@ import { fn, int, model, record, seq, set, string } from "../values/value.ts";
 import { parseTlaValue } from "../values/valueParser.ts";
 
 describe("a value in a generated module", () => {
-  test("any string round-trips through a literal of characters that SANY can read", () => {
+  test("any string round-trips through a literal of characters that SANY can read", async () => {
     const text = fc.string({
       unit: fc.oneof(
         fc.constantFrom("Conf_u", "é", "中", "😀", "\u0000", '"', "\\", "\n", "`"),
         fc.string({ minLength: 1, maxLength: 1 }),
       ),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(text, (original) => {
         const literal = valueText(string(original), createModelValueNames());
         expect(literal).toMatch(/^"[\u0020-\u005f\u0061-\u007e\u00a0-\u00ff]*"$/);

@@ -49,9 +49,6 @@ export const loadModule = async (
   }
 };
 
-/**
- * Imports a module in the same way on every Node version, whether or not that version supports TypeScript.
- */
 const importModule = async (file: string, kind: ModuleKind): Promise<unknown> => {
   const query = kind.isCopy === true ? prepareCopy() : "";
   if (/\.[cm]?ts$/.test(file)) return importTypeScript(file, kind);

@@ -1,14 +1,11 @@
-import { createRequire } from "node:module";
-import { registerResolveHook, type ResolveHook } from "./registerResolveHook.ts";
+import { createRequire, registerHooks, type ResolveHookSync } from "node:module";
 
-/** Gives the query of a copy to the files that it imports. It refers to nothing outside, because Node may run its text. */
-const resolve: ResolveHook = (specifier, context, next) => {
+/** Gives the query of a copy to the files that it imports. */
+const resolve: ResolveHookSync = (specifier, context, next) => {
   const [query] = /\?copy=\d+$/.exec(context.parentURL ?? "") ?? [];
-  const resolved = next(specifier, context) as { url: string } | Promise<{ url: string }>;
+  const resolved = next(specifier, context);
   if (query === undefined || /^tla-conformance(?:\/|$)/.test(specifier)) return resolved;
-  const addQuery = (module: { url: string }): object =>
-    module.url.startsWith("file:") ? { ...module, url: module.url + query } : module;
-  return "then" in resolved ? resolved.then(addQuery) : addQuery(resolved);
+  return resolved.url.startsWith("file:") ? { ...resolved, url: resolved.url + query } : resolved;
 };
 
 /** This tool and its loader have no state of a converter, and a native addon cannot be loaded twice. */
@@ -21,6 +18,6 @@ export const prepareCopy = (): string => {
   // This is the cache of CommonJS and of jiti.
   const { cache } = createRequire(process.execPath);
   for (const file of Object.keys(cache)) if (!SHARED.test(file)) Reflect.deleteProperty(cache, file);
-  if ((copies += 1) === 1) registerResolveHook(resolve, String(resolve));
+  if ((copies += 1) === 1) registerHooks({ resolve });
   return `?copy=${copies}`;
 };

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeAll, describe, expect, test } from "vitest";
 import { fixtureFile, withTempDir, createTestSession } from "../../check/fixtures/validate.ts";
 import { checkModels, type ModelCheckRequest } from "./checkModels.ts";
@@ -174,13 +174,16 @@ Low == x < 2`;
       "\\* a\u2028",
     ],
   ];
-  const generateCfgs = (separator: fc.Arbitrary<string>, numRuns: number): readonly string[] =>
-    fc
-      .sample(fc.array(separator, { minLength: WORDS.length, maxLength: WORDS.length }), { seed: 1, numRuns })
-      .map((separators) => WORDS.map((word, index) => `${separators[index] ?? ""}${word}`).join(""));
+  const generateCfgs = async (separator: fc.Arbitrary<string>, numRuns: number) =>
+    (
+      await fc.sample(fc.array(separator, { minLength: WORDS.length, maxLength: WORDS.length }), {
+        seed: 1,
+        numRuns,
+      })
+    ).map((separators) => WORDS.map((word, index) => `${separators[index] ?? ""}${word}`).join(""));
 
   test("is checked whole if that text is white space or a comment", async () => {
-    const { models } = await checkCfgs(body, generateCfgs(fc.constantFrom(...SEPARATORS), 4));
+    const { models } = await checkCfgs(body, await generateCfgs(fc.constantFrom(...SEPARATORS), 4));
     expect(models.map(({ violated }) => violated)).toEqual(Array(4).fill("Low"));
   });
 
@@ -193,7 +196,7 @@ Low == x < 2`;
       { weight: 15, arbitrary: fc.constant(" ") },
       character.map((text) => ` ${text} `),
     );
-    const { models } = await checkCfgs(body, generateCfgs(separator, 300));
+    const { models } = await checkCfgs(body, await generateCfgs(separator, 300));
     expect(new Set(models.map(({ verdict, violated }) => violated ?? verdict))).toEqual(
       new Set(["Low", null]),
     );

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Builder, parseStringPromise } from "xml2js";
 import { withThresholds } from "../../../traces/fixtures/thresholds.ts";
@@ -44,7 +44,7 @@ test.each([1, 7, thresholds.chunkBytes])(
       fc.string({ unit: "grapheme", maxLength: 1 }),
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.string({ unit: character }), { minLength: 1 }), async (texts) => {
+      fc.property(fc.array(fc.string({ unit: character }), { minLength: 1 }), async (texts) => {
         const xml = new Builder().buildObject({ root: { item: texts } });
         const { root } = (await parseStringPromise(xml)) as { root: { item: readonly string[] } };
         const { children } = await withThresholds({ chunkBytes }, () => parseXml(xml));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { anyValue } from "../fixtures/arbitraries.ts";
 import {
@@ -31,9 +31,9 @@ const { value: smallValue } = fc.letrec<{ value: TlaValue }>((tie) => {
 });
 
 describe("sameValue", () => {
-  it("agrees with equality of the canonical texts", () => {
+  it("agrees with equality of the canonical texts", async () => {
     let equalCount = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(smallValue, smallValue, (left, right) => {
         const isEqual = canonicalText(left) === canonicalText(right);
         if (isEqual) equalCount += 1;
@@ -44,8 +44,8 @@ describe("sameValue", () => {
     expect(equalCount).toBeGreaterThan(100);
   });
 
-  it("holds between a value and the result of parsing its canonical text", () => {
-    fc.assert(
+  it("holds between a value and the result of parsing its canonical text", async () => {
+    await fc.assert(
       fc.property(anyValue, (value) => {
         expect(sameValue(value, parseTlaValue(canonicalText(value)))).toBe(true);
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { anyValue } from "../fixtures/arbitraries.ts";
 import {
@@ -21,16 +21,16 @@ import {
 import { parseTlaValue, tryParseTlaValue, ValueSyntaxError } from "./valueParser.ts";
 
 describe("the canonical text of a value", () => {
-  test("parses to the same value", () => {
-    fc.assert(
+  test("parses to the same value", async () => {
+    await fc.assert(
       fc.property(anyValue, (value) => {
         expect(parseTlaValue(canonicalText(value))).toEqual(value);
       }),
     );
   });
 
-  test("does not depend on the order of a set's elements or on duplicates", () => {
-    fc.assert(
+  test("does not depend on the order of a set's elements or on duplicates", async () => {
+    await fc.assert(
       fc.property(fc.array(anyValue, { maxLength: 5 }), (elements) => {
         expect(canonicalText(set([...elements, ...elements].reverse()))).toBe(canonicalText(set(elements)));
       }),
@@ -163,10 +163,10 @@ describe("parsing values printed by TLC", () => {
 describe("ITF", () => {
   const noModelValues: ReadonlySet<string> = new Set();
 
-  test("values round-trip through the encoding", () => {
+  test("values round-trip through the encoding", async () => {
     // A model value is encoded as a string, and a record field must not be an ITF tag such as `#set`.
     const encodable = anyValue.filter((value) => !canonicalText(value).includes("#"));
-    fc.assert(
+    await fc.assert(
       fc.property(encodable, (value) => {
         expect(canonicalText(fromItf(toItf(value), new Set(collectModelValueNames(value))))).toBe(
           canonicalText(withModelValues(value, new Set(collectModelValueNames(value)))),
@@ -214,8 +214,8 @@ const withModelValues = (value: TlaValue, names: ReadonlySet<string>): TlaValue 
 };
 
 describe("diffValues", () => {
-  test("finds a difference if and only if the values differ", () => {
-    fc.assert(
+  test("finds a difference if and only if the values differ", async () => {
+    await fc.assert(
       fc.property(anyValue, anyValue, (left, right) => {
         expect(diffValues("x", left, left)).toEqual([]);
         expect(diffValues("x", left, right).length > 0).toBe(!sameValue(left, right));

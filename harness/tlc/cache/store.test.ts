@@ -13,7 +13,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeEach, describe, expect, it } from "vitest";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { parseJson } from "../../../traces/format/parseJson.ts";
@@ -48,7 +48,7 @@ describe("a store", () => {
 
   it("returns a saved entry after it is reopened, and nothing for other keys", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.jsonValue(), fc.string(), async (payload, name) => {
+      fc.property(fc.jsonValue(), fc.string(), async (payload, name) => {
         const expected: unknown = parseJson(JSON.stringify(payload));
         // All iterations share one directory, so the absent key needs a prefix that no iteration saves.
         const [present, absent] = [sha256(`present ${name}`), sha256(`absent ${name}`)];

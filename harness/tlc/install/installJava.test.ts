@@ -27,13 +27,13 @@ const server = http.createServer((request, response) => {
 });
 
 beforeAll(async () => {
-  const binDirectory = path.join(root, "source", "jdk-21-jre", "bin");
+  const binDirectory = path.join(root, "source", "jdk-25-jre", "bin");
   mkdirSync(binDirectory, { recursive: true });
-  writeFileSync(path.join(binDirectory, "java"), "#!/bin/sh\necho 'openjdk version \"21.0.5\"' >&2\n", {
+  writeFileSync(path.join(binDirectory, "java"), "#!/bin/sh\necho 'openjdk version \"25.0.5\"' >&2\n", {
     mode: 0o755,
   });
   const file = path.join(root, "jre.tar.gz");
-  await create({ gzip: true, file, cwd: path.join(root, "source") }, ["jdk-21-jre"]);
+  await create({ gzip: true, file, cwd: path.join(root, "source") }, ["jdk-25-jre"]);
   archive = readFileSync(file);
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as AddressInfo;
@@ -57,7 +57,7 @@ test.skipIf(process.platform === "win32")(
     const result = await findJava({ ...env, PATH: "" }, { directory: cache, ignoreCache: true });
     expect(result).toMatchObject({
       ok: true,
-      value: { major: 21, path: path.join(cache, "java", "jdk-21-jre", "bin", "java") },
+      value: { major: 25, path: path.join(cache, "java", "jdk-25-jre", "bin", "java") },
     });
   },
 );

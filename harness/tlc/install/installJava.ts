@@ -7,7 +7,7 @@ import { errorToString } from "../../common/text.ts";
 import { removeTemporary } from "../removeTemporary.ts";
 
 /** The Java version that `installJava` downloads, which is a long-term support release. */
-export const JRE_VERSION_TO_INSTALL = 21;
+export const JRE_VERSION_TO_INSTALL = 25;
 
 const jreDirectory = (cache: string): string => path.join(cache, "java");
 
@@ -53,7 +53,7 @@ export const installJava = async (
     return failure({
       code: "JAV005",
       message: `Java could not be installed: ${errorToString(error).replace("[njre] ", "")}`,
-      repair: "Try again, or install Java 11 or newer yourself; a JRE is enough.",
+      repair: "Try again, or install Java 25 or newer yourself; a JRE is enough.",
     });
   }
 };

@@ -76,11 +76,11 @@ const JSON_LIBRARY = {
 };
 
 describe("integers outside 32 bits", () => {
-  it("agree with BigInt, and obey the laws of sets, functions, ranges and bags", () =>
-    expectTrue([...LAWS, ...generatedFormulas(1, 25)]));
+  it("agree with BigInt, and obey the laws of sets, functions, ranges and bags", async () =>
+    expectTrue([...LAWS, ...(await generatedFormulas(1, 25))]));
 
-  it.each([2, 3, 4, 5])("agree with BigInt, with seed %i", { tags: "nightly" }, (seed) =>
-    expectTrue(generatedFormulas(seed, 200)),
+  it.each([2, 3, 4, 5])("agree with BigInt, with seed %i", { tags: "nightly" }, async (seed) =>
+    expectTrue(await generatedFormulas(seed, 200)),
   );
 
   it.each([

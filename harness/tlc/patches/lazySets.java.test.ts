@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { classifyRun } from "../outcome.ts";
@@ -10,13 +10,13 @@ import { canonicalText, SET_DEFINITIONS, SETS_BY_TYPE, type SetExpression } from
 const root = directoryForSuite();
 
 /** Pairs each set with its successor in the order of their values, so that equal sets meet. */
-const generatePairs = (seed: number, numRuns: number): readonly (readonly [SetExpression, SetExpression])[] =>
-  SETS_BY_TYPE.flatMap((sets) => {
-    const sorted = fc
-      .sample(sets, { seed, numRuns })
-      .toSorted((left, right) => canonicalText(left).localeCompare(canonicalText(right)));
+const generatePairs = async (seed: number, numRuns: number) => {
+  const samples = await Promise.all(SETS_BY_TYPE.map((sets) => fc.sample(sets, { seed, numRuns })));
+  return samples.flatMap((sets) => {
+    const sorted = sets.toSorted((left, right) => canonicalText(left).localeCompare(canonicalText(right)));
     return sorted.map((set, index) => [set, sorted[index + 1] ?? set] as const);
   });
+};
 
 /** Formulas about the sets A and B. They are written out, because a set that TLC has listed once stays listed. */
 const factsOf = (left: SetExpression, right: SetExpression): readonly (readonly [string, boolean])[] => {
@@ -34,7 +34,7 @@ const factsOf = (left: SetExpression, right: SetExpression): readonly (readonly 
 
 /** Returns the formulas that TLC gets wrong, and by how much it miscounts the states that hold the sets. */
 const findErrors = async (seed: number, count: number, toolchain: Toolchain) => {
-  const pairs = generatePairs(seed, count);
+  const pairs = await generatePairs(seed, count);
   const facts = pairs.flatMap(([left, right]) => factsOf(left, right));
   const body = [
     SET_DEFINITIONS,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { findLoadingFormula } from "../loading.ts";
@@ -82,7 +82,7 @@ const mentionGraphs = fc.tuple(
  * and mentions others in a branch that is never taken, so only the loading of the spec evaluates them.
  */
 const loadGraph = async (seed: number, toolchain: Toolchain) => {
-  const [graph = []] = fc.sample(mentionGraphs, { seed, numRuns: 1 });
+  const [graph = []] = await fc.sample(mentionGraphs, { seed, numRuns: 1 });
   const mentions = graph.map((edges, index) =>
     edges.map(([target, mention], edge) => ({ target, ...mention(`D${target}`, `H${index}x${edge}`) })),
   );

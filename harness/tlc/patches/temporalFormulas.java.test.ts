@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { classifyRun } from "../outcome.ts";
@@ -74,9 +74,8 @@ const formulas = (depth: number): fc.Arbitrary<Formula> => {
 };
 
 /** Returns the true formulas, among the generated ones and their negations. Each contains a temporal operator. */
-const generateTruths = (seed: number, numRuns: number): readonly Formula[] =>
-  fc
-    .sample(formulas(4), { seed, numRuns })
+const generateTruths = async (seed: number, numRuns: number) =>
+  (await fc.sample(formulas(4), { seed, numRuns }))
     .filter(({ text }) => /\[\]|<>|~>/.test(text) && text.includes("x"))
     .map((formula) => (formula.holds(0) ? formula : not(formula)));
 
@@ -90,16 +89,16 @@ const holdTogether = (truths: readonly Formula[], toolchain: Toolchain) =>
 
 describe("generated temporal formulas", () => {
   it("are not violated if they are true", async () => {
-    expect(await holdTogether(generateTruths(1, 60), patched())).toEqual({ kind: "finished" });
+    expect(await holdTogether(await generateTruths(1, 60), patched())).toEqual({ kind: "finished" });
   });
 
   it.runIf(isOldBuild)("need the patches", { tags: "nightly" }, async () => {
-    expect((await holdTogether(generateTruths(1, 60), unpatched())).kind).toBe("violated");
+    expect((await holdTogether(await generateTruths(1, 60), unpatched())).kind).toBe("violated");
   });
 
   it.each([2, 3])("have their value with seed %i", { tags: "nightly" }, async (seed) => {
     const wrong: string[] = [];
-    for (const truth of generateTruths(seed, 60)) {
+    for (const truth of await generateTruths(seed, 60)) {
       const falsehood = not(truth).text;
       const outcomes = [
         [await check(truth.text, patched()), "violated"],

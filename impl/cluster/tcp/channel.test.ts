@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { createFrameReader, encodeFrame, type FramingError } from "./channel.ts";
 import { SERVER_LIMITS } from "./limits.ts";
@@ -26,8 +26,8 @@ const payload = fc.uint8Array({ minLength: 1, maxLength: 300 }).map((bytes) => B
 const offsets = fc.array(fc.nat(5000), { maxLength: 40 });
 
 describe("the frame reader", () => {
-  test("returns the same frames however the stream is split", () => {
-    fc.assert(
+  test("returns the same frames however the stream is split", async () => {
+    await fc.assert(
       fc.property(fc.array(payload, { maxLength: 12 }), offsets, (payloads, cuts) => {
         const stream = Buffer.concat(payloads.map((bytes) => encodeFrame(bytes)));
         const expected = payloads.map((bytes) => bytes.toString("hex"));
@@ -36,9 +36,9 @@ describe("the frame reader", () => {
     );
   });
 
-  test("never throws on arbitrary bytes, and gives the same result however they are split", () => {
+  test("never throws on arbitrary bytes, and gives the same result however they are split", async () => {
     const bytes = fc.uint8Array({ maxLength: 400 }).map((array) => Buffer.from(array));
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, offsets, (stream, cuts) => {
         const [unsplitResult, splitResult] = [readAll([stream], 64), readAll(split(stream, cuts), 64)];
         expect(splitResult).toEqual(unsplitResult);
@@ -46,8 +46,8 @@ describe("the frame reader", () => {
     );
   });
 
-  test("buffers at most one frame of the maximum length", () => {
-    fc.assert(
+  test("buffers at most one frame of the maximum length", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 400 }), offsets, (stream, cuts) => {
         const reader = createFrameReader(64);
         for (const chunk of split(Buffer.from(stream), cuts)) {

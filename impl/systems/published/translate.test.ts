@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { isCrashed, serverNames, stateOf } from "../../cluster/world.ts";
 import type { Transition } from "../../election/core.ts";
@@ -34,8 +34,8 @@ const termAt = (logged: unknown): number | undefined =>
   (logged as { readonly "#at": readonly [readonly [string, number]] } | undefined)?.["#at"][0][1];
 
 describe("a translated run", () => {
-  test("never has a negative message count, and never removes a key from the message bag", () => {
-    fc.assert(
+  test("never has a negative message count, and never removes a key from the message bag", async () => {
+    await fc.assert(
       fc.property(runs, bridgeSets, (transitions, bridges) => {
         let before: ReadonlyMap<string, number> = new Map();
         return translate(transitions, bridges).every((step) => {
@@ -50,8 +50,8 @@ describe("a translated run", () => {
     );
   });
 
-  test("ends with the same terms as the original run, so no bridge hides a term change", () => {
-    fc.assert(
+  test("ends with the same terms as the original run, so no bridge hides a term change", async () => {
+    await fc.assert(
       fc.property(runs, bridgeSets, (transitions, bridges) => {
         const last = transitions.at(-1);
         if (last === undefined) return;
@@ -68,8 +68,8 @@ describe("a translated run", () => {
     );
   });
 
-  test("has one event with the same action for each transition, if there are no bridges or faults", () => {
-    fc.assert(
+  test("has one event with the same action for each transition, if there are no bridges or faults", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 10_000 }), (seed) => {
         const transitions = runOf(3, seed, false);
         const translated = translate(transitions, new Set());

@@ -2,7 +2,7 @@
 set -euo pipefail
 here=$(dirname "$0")
 if ! command -v mvn >/dev/null || ! javac --version | grep -qE ' (1[7-9]|[2-9][0-9])'; then
-  echo "Maven and JDK 17 are needed"
+  echo "Maven and JDK 25 are needed"
   exit 77
 fi
 

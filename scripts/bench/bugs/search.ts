@@ -45,10 +45,11 @@ export const simulation =
         if (progress.includes("shrinking")) failedAt ??= cpuSeconds();
       });
       const timer = setInterval(() => {
-        if (failedAt === undefined && !command.killed && cpuSeconds() > budget) command.kill("SIGINT");
+        if (failedAt === undefined && !command.nodeChildProcess.killed && cpuSeconds() > budget)
+          command.kill("SIGINT");
       }, POLL_MILLISECONDS);
       const { stdout, stderr } = await command.finally(() => clearInterval(timer));
-      if (command.killed) return null;
+      if (command.nodeChildProcess.killed) return null;
       const [failure] = parseReport(stdout).failures ?? [];
       if (failure === undefined) throw new Error(`replay ended without a failing path: ${stdout}${stderr}`);
       failedAt ??= cpuSeconds();

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../fixtures/temporaryDirectory.ts";
 import { integers64 } from "../../fixtures/integers.ts";
@@ -84,7 +84,7 @@ describe("a large number", () => {
 
 test("no integer beyond 2^53 reaches an event in a rounded form, however the converter reads it", () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.oneof(fc.bigInt(2n ** 53n, 2n ** 54n), fc.bigInt(2n ** 53n, 2n ** 70n)),
       fc.constantFrom<BufferEncoding>("utf8", "base64"),
       fc.constantFrom(
@@ -131,20 +131,14 @@ test.each<readonly [RegExp, Converter]>([
 
 test("an integer beyond 2^53 is the same value however a record writes it", () =>
   fc.assert(
-    fc.asyncProperty(
-      fc.integer({ min: 1, max: 99 }),
-      fc.integer({ min: 16, max: 40 }),
-      async (digits, zeros) => {
-        const plain = `${digits}${"0".repeat(zeros)}`;
-        const forms = [plain, `${plain}.0`, `${digits}e${zeros}`, `${digits}.0E+${zeros} `];
-        const trace = await read(forms.map((id) => `{"id":${id}}\n`).join(""), ({ id }: Fields) =>
-          withValue(id),
-        );
-        expect(eventsOf(trace).map(({ args }) => args?.["v"])).toEqual(
-          forms.map(() => ({ "#bigint": plain })),
-        );
-      },
-    ),
+    fc.property(fc.integer({ min: 1, max: 99 }), fc.integer({ min: 16, max: 40 }), async (digits, zeros) => {
+      const plain = `${digits}${"0".repeat(zeros)}`;
+      const forms = [plain, `${plain}.0`, `${digits}e${zeros}`, `${digits}.0E+${zeros} `];
+      const trace = await read(forms.map((id) => `{"id":${id}}\n`).join(""), ({ id }: Fields) =>
+        withValue(id),
+      );
+      expect(eventsOf(trace).map(({ args }) => args?.["v"])).toEqual(forms.map(() => ({ "#bigint": plain })));
+    }),
   ));
 
 describe("operations that are nanoseconds apart", () => {
@@ -180,7 +174,7 @@ describe("operations that are nanoseconds apart", () => {
 
   test("are sorted exactly or refused, whatever the unit of their order", () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.bigInt({ min: 2n ** 60n, max: 2n ** 62n }),
         fc.bigInt({ min: 1n, max: 2000n }),
         fc.constantFrom(1, 1e3, 1e6, 1e9),
@@ -198,7 +192,7 @@ describe("operations that are nanoseconds apart", () => {
 
   test("keep their order in a trace, for any 64-bit times", () =>
     fc.assert(
-      fc.asyncProperty(integers64, async (times) => {
+      fc.property(integers64, async (times) => {
         const lines = times.map((time, index) => `{"seq":${index + 1},"action":"A","at":${time}}`);
         const trace = await decodeTrace(
           "t",

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { exactTimesOf, withExactTimes } from "../../ordering/exactTimes.ts";
 import { decodeEntry, encodeEntry } from "./entryBytes.ts";
@@ -14,7 +14,7 @@ const roundTrip = (entry: LogEntry): LogEntry | undefined => {
   return bytes && decodeEntry(bytes);
 };
 
-test("entries are restored exactly, however many were encoded after them", () => {
+test("entries are restored exactly, however many were encoded after them", async () => {
   const value = fc.anything({
     withBigInt: true,
     withDate: true,
@@ -22,7 +22,7 @@ test("entries are restored exactly, however many were encoded after them", () =>
     withSet: true,
     stringUnit: "binary",
   });
-  const entries = fc.sample(value, 2000).map(entryWith);
+  const entries = (await fc.sample(value, { numRuns: 2000 })).map(entryWith);
   expect(entries.map(encodeEntry).map((bytes) => bytes && decodeEntry(bytes))).toEqual(entries);
 });
 

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../fixtures/temporaryDirectory.ts";
 import { FILE_ENCODINGS } from "../../fixtures/fileEncodings.ts";
@@ -214,8 +214,8 @@ describe("an ITF value", () => {
     expect(() => parseItfText('{"a":1,"a":2}')).toThrow('the field "a" twice');
   });
 
-  it("keeps every 64-bit integer", () => {
-    fc.assert(
+  it("keeps every 64-bit integer", async () => {
+    await fc.assert(
       fc.property(fc.bigInt({ min: 2n ** 32n, max: 2n ** 64n }), (integer) => {
         const [positive, negative] = [{ "#bigint": `${integer}` }, { "#bigint": `-${integer}` }];
         const text = `[${integer}, -${integer}, "${integer}", ${JSON.stringify(positive)}]`;

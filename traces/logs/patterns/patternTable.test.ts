@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { escapePattern } from "./parsePattern.ts";
 import { parsePatternTable } from "./patternTable.ts";
@@ -145,21 +145,21 @@ test.each(["", " ", "a {b", "a } b", "{a}{b}", "404", "{a=b}", "a {b=@file:c}", 
 );
 
 describe("for generated input", () => {
-  test("an escaped text matches itself", () => {
+  test("an escaped text matches itself", async () => {
     const texts = fc
       .string({ unit: fc.constantFrom(...String.raw`a {}*\.$(["'é`.split("")) })
       .map((text) => `x${text}`);
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => match(escapePattern(text), `1 ${text} 2`) !== undefined),
       { seed: 1, numRuns: 500 },
     );
   });
 
-  test("a match equals that of a regular expression that backtracks", () => {
+  test("a match equals that of a regular expression that backtracks", async () => {
     const words = (...choices: readonly string[]) => fc.array(fc.constantFrom(...choices), { minLength: 1 });
     const sources: Record<string, string> = { "*": ".+?", "{x}": String.raw`(\S+)` };
     let matches = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(words("a", "ab", "*", "{x}"), words("a", "ab", "b"), (parts, line) => {
         const pattern = [...parts.slice(0, 5), "b"];
         const source = pattern

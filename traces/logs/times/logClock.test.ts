@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { LogClock } from "./logClock.ts";
 
@@ -88,7 +88,7 @@ test.for<readonly [string, string, number]>([
   expect((second?.ms ?? NaN) - (first?.ms ?? NaN)).toBe(distance);
 });
 
-test("a line has the same time after any other line as on its own", () => {
+test("a line has the same time after any other line as on its own", async () => {
   const line = fc
     .tuple(
       fc.constantFrom("2026-01-31 10:05:", "app: 2026-01-31T10:05:", "Jan 31, 2026 10:05:"),
@@ -98,7 +98,7 @@ test("a line has the same time after any other line as on its own", () => {
       fc.constantFrom("", " step", " 7 step", "] step", "-INFO", " - step"),
     )
     .map((parts) => parts.join(""));
-  fc.assert(
+  await fc.assert(
     fc.property(line, line, (previous, text) => {
       expect(readAll([previous, text])[1]).toEqual(readAll([text])[0]);
     }),

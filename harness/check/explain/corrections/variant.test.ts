@@ -81,9 +81,9 @@ describe("generateVariants", () => {
     expect(kindsOf(false)).toEqual(["drop"]);
   });
 
-  test("generates distinct variants that differ from the original and stay within the window", () => {
+  test("generates distinct variants that differ from the original and stay within the window", async () => {
     const word = fc.string({ unit: fc.constantFrom("a", "b", "c"), minLength: 1, maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(word, fc.nat(), (keys, seed) => {
         const failed = seed % keys.length;
         const variants = generateVariants(optionsFor(keys, failed));

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeAll, describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { atKey, withFields } from "../../../../traces/logs/partialValues.ts";
@@ -126,7 +126,7 @@ describe("patterns", () => {
     expect(converter(pattern, action)(record)).toEqual({ action, ...event });
   });
 
-  test("reads generated values as each language prints them", () => {
+  test("reads generated values as each language prints them", async () => {
     const convert = converter("lane={lane} bay={bay} kg={kg} notes={notes}.", "Load");
     const python = (text: string): string => `'${text.replaceAll(/['\\]/g, "\\$&")}'`;
     const quote = (text: string): string => JSON.stringify(text);
@@ -147,7 +147,7 @@ describe("patterns", () => {
       kg: fc.bigInt(),
       notes: fc.array(fc.string()),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...languages), values, (language, { lane, bay, kg, notes }) => {
         const { id, text, separator, some, none } = language;
         const line = `INFO lane=[${lane.map((item) => id(item)).join(separator)}] bay=${bay === null ? none : some(bay)} kg=${kg} notes=[${notes.map(text).join(separator)}].`;

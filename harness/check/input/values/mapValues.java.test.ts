@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeAll, describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { integers64, loggedIntegers } from "../../../../traces/fixtures/integers.ts";
@@ -93,7 +93,7 @@ describe("values in the config file", () => {
     "64-bit integers in %s stay themselves",
     async (name, [toText, fromLog]) => {
       const spec = specWith({ token: "order" }, fromLog);
-      const property = fc.asyncProperty(integers64, async (numbers) => {
+      const property = fc.property(integers64, async (numbers) => {
         const logged = orFail(await readSingleRun(write(name, toText(numbers)), spec));
         expect(loggedIntegers(logged)).toEqual(numbers);
         expect(orFail(mapValues(logged, spec))).toEqual({ trace: logged, warnings: [] });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { hasSameSemantics } from "./equivalence.ts";
 import type { TraceSemantics, TransitionRelation } from "./semantics.ts";
@@ -34,7 +34,7 @@ const pruneUnreachable = ({ initial, steps }: TraceSemantics): TraceSemantics =>
 
 const hasPath = (semantics: TraceSemantics): boolean => sequences(semantics, 0, 0).length > 0;
 
-test("two traces have the same semantics if and only if they allow the same state sequences outside the window", () => {
+test("two traces have the same semantics if and only if they allow the same state sequences outside the window", async () => {
   const cases = fc.record({
     initial: fc.uniqueArray(states, { minLength: 1 }).map((values) => new Set(values)),
     start: fc.array(step, { maxLength: 2 }),
@@ -42,7 +42,7 @@ test("two traces have the same semantics if and only if they allow the same stat
     end: fc.array(step, { maxLength: 2 }),
   });
   let equivalentCount = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(cases, ({ initial, start, windows: [leftWindow, rightWindow], end }) => {
       const left = pruneUnreachable({ initial, steps: [...start, ...leftWindow, ...end] });
       const right = pruneUnreachable({ initial, steps: [...start, ...rightWindow, ...end] });

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { compileFunction } from "node:vm";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeAll, describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { SECRET_LINES, secrets } from "../../../../traces/logs/fixtures/secretLines.ts";
@@ -203,7 +203,7 @@ describe("the proposed table", () => {
     ["logfmt", ["level=info msg=pause", 'level=info msg="become leader"']],
   ])("has no secret of a line among steps in %s", async (_, steps) => {
     const lines = fc.array(fc.constantFrom(...SECRET_LINES), { minLength: 1, maxLength: 2 });
-    const property = fc.asyncProperty(lines, secrets, async (noise, secret) => {
+    const property = fc.property(lines, secrets, async (noise, secret) => {
       const { draft, text: config } = await propose([...steps, ...noise.map((lineWith) => lineWith(secret))]);
       const text = JSON.stringify([config, draft.rest.map((kind) => [kind.pattern, describeKind(kind)])]);
       expect(text).toContain("ause");
@@ -233,7 +233,7 @@ describe("the proposed table", () => {
       ...` *{}[]"'\\=:.1a`.split(""),
     ];
     const lines = fc.array(fc.string({ unit: fc.constantFrom(...pieces) }).map((text) => `note ${text}`));
-    const property = fc.asyncProperty(lines, async (noise) => {
+    const property = fc.property(lines, async (noise) => {
       const { draft, config, records } = await propose(
         [...STEPS, "__proto__", "too long ".repeat(200), ...noise],
         {

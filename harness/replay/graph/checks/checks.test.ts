@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { int } from "../../../spec/values/value.ts";
 import { createLabel, atEdge, indexGraph, type StateGraph } from "../stateGraph.ts";
@@ -67,8 +67,8 @@ const targets = (graph: StateGraph, state: number): readonly number[] =>
   [...graph.to].filter((_, edge) => graph.from[edge] === state);
 
 describe("findComponents", () => {
-  it("puts two states in the same component exactly if they are mutually reachable", () => {
-    fc.assert(
+  it("puts two states in the same component exactly if they are mutually reachable", async () => {
+    await fc.assert(
       fc.property(anyGraph, (description) => {
         const graph = createGraph(description);
         const reaches = reachability(graph);
@@ -85,8 +85,8 @@ describe("findComponents", () => {
     );
   });
 
-  it("numbers the components in reverse topological order and marks the closed ones", () => {
-    fc.assert(
+  it("numbers the components in reverse topological order and marks the closed ones", async () => {
+    await fc.assert(
       fc.property(anyGraph, (description) => {
         const graph = createGraph(description);
         const { componentOf, isClosed: closed } = findComponents(graph);
@@ -124,8 +124,8 @@ describe("findComponents", () => {
 });
 
 describe("checkStates", () => {
-  it("agrees with a naive search on dead ends, closed components and states that can return to an initial state", () => {
-    fc.assert(
+  it("agrees with a naive search on dead ends, closed components and states that can return to an initial state", async () => {
+    await fc.assert(
       fc.property(anyGraph, (description) => {
         const graph = createGraph({ ...description, unexplored: [] });
         const reaches = reachability(graph);
@@ -209,8 +209,8 @@ describe("checkStates", () => {
     expect(checks.components.closed).toMatchObject({ components: 1, leaving: 1 });
   });
 
-  it("is inconclusive for an incomplete graph and does not report unexplored states as stuck", () => {
-    fc.assert(
+  it("is inconclusive for an incomplete graph and does not report unexplored states as stuck", async () => {
+    await fc.assert(
       fc.property(anyGraph, (description) => {
         const unexplored = description.unexplored ?? [];
         const completeGraph = createGraph({ ...description, unexplored: [] });

@@ -109,9 +109,9 @@ def _of_test_case(case: unittest.TestCase) -> Examples:
 
 
 def _is_skipped(case: unittest.TestCase, outcome: object) -> bool:
-    # From Python 3.11, only the result has the list. A custom result may have none.
+    # A custom result may have no such list.
     result = getattr(outcome, "result", None)
-    skipped = getattr(outcome, "skipped", None) or getattr(result, "skipped", None)
+    skipped = getattr(result, "skipped", None)
     return isinstance(skipped, list) and any(
         isinstance(entry, tuple) and entry[0] is case for entry in skipped
     )

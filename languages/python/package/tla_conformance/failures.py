@@ -81,7 +81,6 @@ def _ids_with_causes(errors: Iterable[BaseException]) -> set[int]:
         if isinstance(error, BaseException) and id(error) not in ids:
             ids.add(id(error))
             pending += [error.__cause__, error.__context__]
-            # Before Python 3.11, exception groups come from a package.
-            if isinstance(members := getattr(error, "exceptions", ()), tuple):
-                pending += members
+            if isinstance(error, BaseExceptionGroup):
+                pending += error.exceptions
     return ids

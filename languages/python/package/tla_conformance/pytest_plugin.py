@@ -176,7 +176,7 @@ class _Lifecycle:
         yield
 
     @pytest.hookimpl(hookwrapper=True)
-    def pytest_runtest_call(self, item: pytest.Item) -> Generator[None, Any, None]:
+    def pytest_runtest_call(self, item: pytest.Item) -> Generator[None, Any]:
         test = _test_of(item)
         previous, Examples.of_pytest = Examples.of_pytest, test.examples
         outcome = yield
@@ -194,7 +194,7 @@ class _Lifecycle:
     @pytest.hookimpl(hookwrapper=True, tryfirst=True)
     def pytest_runtest_makereport(
         self, item: pytest.Item, call: Any
-    ) -> Generator[None, Any, None]:
+    ) -> Generator[None, Any]:
         outcome = yield
         test = _test_of(item)
         if call.when == "call":

@@ -6,6 +6,7 @@ import os
 import sys
 from os import getpid
 from pathlib import Path
+from typing import Self
 
 from . import recorder  # noqa: F401 -- loaded before a test can patch `open`
 from .checker import Verdict
@@ -51,7 +52,7 @@ class TraceValidator(TraceFactory):
         else:
             session.final_checks[self._validate_forgotten] = getpid()
 
-    def __enter__(self) -> TraceValidator:  # noqa: PYI034 -- Python 3.9 has no Self
+    def __enter__(self) -> Self:
         # The block may outlast the test, in a fixture with a wider scope.
         self._mark_as_used()
         session.final_checks[self._validate_without_raising] = getpid()

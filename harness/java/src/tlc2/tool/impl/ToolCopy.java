@@ -137,6 +137,7 @@ public class ToolCopy extends Tool {
   private final UniqueString choose = UniqueString.uniqueStringOf("Conf_Choose");
 
   /** `enter` and `leave` are only called if `isObserved` is set. An impure spec repeats evaluations as TLC does. */
+  @SuppressWarnings("this-escape") // The readers of ALL use only the fields of this class.
   public ToolCopy(Tool original, boolean isPure, boolean isObserved) {
     super(original);
     guards = new Guards(original, isPure);

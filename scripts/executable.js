@@ -77,9 +77,13 @@ const readNodeLicense = () => {
   const file = ["LICENSE", "../LICENSE", "../share/doc/nodejs/LICENSE", "../share/doc/nodejs/copyright"]
     .map((relativePath) => path.join(folder, relativePath))
     .find((candidate) => existsSync(candidate));
-  if (file === undefined)
-    throw new Error(`cannot find Node's license file near ${folder}: use a Node build from nodejs.org`);
-  return readFileSync(file);
+  if (file !== undefined) return readFileSync(file);
+  // Some installations have only the binary. The release workflow requires the full text.
+  console.warn(
+    `Node's license is not near ${folder}. To distribute the executable, build it with Node from nodejs.org.`,
+  );
+  return Buffer.from(`https://github.com/nodejs/node/blob/${process.version}/LICENSE
+`);
 };
 
 /** Returns the files that npm would publish, and those of the package's dependencies. */
@@ -97,7 +101,7 @@ const packageFiles = () => {
   const names = [...files.map((file) => file.path), ...dependencyFiles];
   return new Map([
     ...names.toSorted().map((name) => /** @type {const} */ ([name, readFileSync(path.join(ROOT, name))])),
-    ["dist/licence-of-node.txt", readNodeLicense()],
+    ["dist/licence-of-node.txt", nodeLicense],
     ["start.cjs", Buffer.from(START_SCRIPT)],
   ]);
 };
@@ -106,6 +110,7 @@ execFileSync(process.execPath, [path.join("scripts", "build.js"), "--package"], 
   cwd: ROOT,
   stdio: "inherit",
 });
+const nodeLicense = readNodeLicense();
 const scratch = mkdtempSync(path.join(os.tmpdir(), "executable-"));
 try {
   const scratchFile = (/** @type {string} */ name) => path.join(scratch, name);
@@ -123,7 +128,7 @@ try {
   };
   writeFileSync(scratchFile("sea.json"), JSON.stringify(config));
   execFileSync(process.execPath, ["--build-sea", scratchFile("sea.json")], { stdio: "inherit" });
-  writeFileSync(path.join(ROOT, "dist", "licence-of-node.txt"), readNodeLicense());
+  writeFileSync(path.join(ROOT, "dist", "licence-of-node.txt"), nodeLicense);
   if (process.platform === "darwin") execFileSync("codesign", ["--sign", "-", TARGET]);
   console.log(path.relative("", TARGET));
 } finally {

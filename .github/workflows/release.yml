@@ -94,6 +94,7 @@ jobs:
           java-version: 25
       - run: npm ci
       - run: node scripts/executable.js
+      - run: grep -q "Permission is hereby granted" dist/licence-of-node.txt
       - run: test "$(cd dist && echo tla*.jar)" = "$TLC_JAR"
       - run: dist/${{ matrix.file }} doctor
       - run: ../../../dist/${{ matrix.file }} replay --spec Desk.tla --cfg Desk.cfg --driver driver.mjs

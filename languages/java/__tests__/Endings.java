@@ -1,3 +1,4 @@
+// CHECKSTYLE.SUPPRESS: PackageDeclaration
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.fail;
@@ -27,11 +28,10 @@ class Endings {
   }
 
   private static void validateAfter(Executable ending) {
-    Tla.validate(
-        validation -> {
-          record(validation);
-          ending.execute();
-        });
+    Tla.validate(validation -> {
+      record(validation);
+      ending.execute();
+    });
   }
 
   private static void throwException() throws IOException {
@@ -146,12 +146,11 @@ class Endings {
   @Test
   @Tag("step_after_close")
   void stepAfterClose() {
-    Tla.validate(
-        validation -> {
-          Tla.Trace trace = record(validation);
-          trace.close();
-          trace.step("Claim", null);
-        });
+    Tla.validate(validation -> {
+      Tla.Trace trace = record(validation);
+      trace.close();
+      trace.step("Claim", null);
+    });
   }
 
   @Test
@@ -259,27 +258,26 @@ class Endings {
   @Test
   @Tag("background_steps")
   void backgroundSteps() throws Exception {
-    Tla.validate(
-        validation -> {
-          record(validation);
-          Tla.Trace first = validation.record(Tla.trace("Chair").node("n1"));
-          // Closing these takes time, in which the last node must not record without the first.
-          for (int i = 0; i < 200; i++) {
-            validation.record(Tla.trace("Chair").node("idle" + i));
-          }
-          Tla.Trace last = validation.record(Tla.trace("Chair").node("n2"));
-          var started = new CountDownLatch(100);
-          Runnable system =
-              () -> {
-                while (true) {
-                  first.step("Claim", Map.of("n", "n1"));
-                  last.step("Leave", Map.of("n", "n1"));
-                  started.countDown();
-                }
-              };
-          new Thread(system).start();
-          started.await();
-          assumeTrue(false);
-        });
+    Tla.validate(validation -> {
+      record(validation);
+      Tla.Trace first = validation.record(Tla.trace("Chair").node("n1"));
+      // Closing these takes time, in which the last node must not record without the first.
+      for (int i = 0; i < 200; i++) {
+        validation.record(Tla.trace("Chair").node("idle" + i));
+      }
+      Tla.Trace last = validation.record(Tla.trace("Chair").node("n2"));
+      var started = new CountDownLatch(100);
+      Runnable system =
+          () -> {
+            while (true) {
+              first.step("Claim", Map.of("n", "n1"));
+              last.step("Leave", Map.of("n", "n1"));
+              started.countDown();
+            }
+          };
+      new Thread(system).start();
+      started.await();
+      assumeTrue(false);
+    });
   }
 }

@@ -1,3 +1,4 @@
+// CHECKSTYLE.SUPPRESS: PackageDeclaration
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

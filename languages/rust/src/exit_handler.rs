@@ -5,8 +5,8 @@ use std::ffi::c_int;
 use std::future::Future;
 use std::io::{self, Write};
 use std::process::{self, Termination};
-use std::sync::atomic::Ordering;
 use std::sync::OnceLock;
+use std::sync::atomic::Ordering;
 
 use crate::tla::{self, Examples, Test};
 
@@ -48,7 +48,7 @@ fn install() {
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 fn register() {
     use std::ffi::c_void;
-    extern "C" {
+    unsafe extern "C" {
         fn on_exit(handler: extern "C" fn(c_int, *mut c_void), argument: *mut c_void) -> c_int;
     }
     extern "C" fn handler(status: c_int, _: *mut c_void) {
@@ -62,7 +62,7 @@ fn register() {
 
 #[cfg(not(all(target_os = "linux", target_env = "gnu")))]
 fn register() {
-    extern "C" {
+    unsafe extern "C" {
         fn atexit(handler: extern "C" fn()) -> c_int;
     }
     // SAFETY: the declaration matches stdlib.h.
@@ -70,7 +70,7 @@ fn register() {
 }
 
 extern "C" fn finish_run() {
-    extern "C" {
+    unsafe extern "C" {
         fn _exit(status: c_int) -> !;
     }
     if OWNER.get() != Some(&process::id()) {

@@ -10,7 +10,7 @@ use std::sync::Mutex;
 use std::time::Instant;
 
 use tla_conformance::{
-    self as tla, record, Driver, Fields, Refused, Step, Trace, TraceOptions, Value,
+    self as tla, Driver, Fields, Refused, Step, Trace, TraceOptions, Value, record,
 };
 
 const FOLDER: &str = env!("CARGO_MANIFEST_DIR");

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::env;
 use std::sync::{Mutex, MutexGuard};
 
-use tla_conformance::{record, Driver, Refused, Step, Value};
+use tla_conformance::{Driver, Refused, Step, Value, record};
 
 /// A thread-safe FIFO queue with a capacity of three.
 #[derive(Default)]

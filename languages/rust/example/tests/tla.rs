@@ -5,15 +5,15 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::ffi::OsString;
 use std::fs;
 use std::io::Write;
-use std::panic::{catch_unwind, AssertUnwindSafe};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::process::{self, Command, Stdio};
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::thread;
 
 use tla_conformance::{
-    drive, record, replay, At, Digits, Driver, Refused, Shared, SharedDriver, Step, ToValue, Trace,
-    TraceOptions, Value,
+    At, Digits, Driver, Refused, Shared, SharedDriver, Step, ToValue, Trace, TraceOptions, Value,
+    drive, record, replay,
 };
 
 /// Creates an empty directory for a test.
@@ -812,8 +812,7 @@ fn reports_rejections_that_change_the_state() {
         *x += i64::from(result.is_err());
         result
     });
-    let expected =
-        "\n\nDown\n  the action is disabled in the spec, but changed the state:\n    x: expected 0, actual 1";
+    let expected = "\n\nDown\n  the action is disabled in the spec, but changed the state:\n    x: expected 0, actual 1";
     assert!(report.contains(expected), "{report}");
 }
 

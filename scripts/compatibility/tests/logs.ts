@@ -92,6 +92,7 @@ export const LOGS: Cases = {
     json: { "traces.0.divergence.line": 4, "traces.0.divergence.also": [3] },
   },
   "check: --follow": {
+    lacks: [UNTIMED_STEPS],
     cwd: "project/post/several",
     run: `mkdir live && head -1 full/office.log > live/office.log
       (sleep 3; sed -n 2,3p full/office.log >> live/office.log; echo '{"action":"Read","args":{"who":"bob"}}' > live/bob.log) &

@@ -16,8 +16,10 @@ import { symbolicSetOf, symbolicText } from "../../spec/syntax/symbolicSet.ts";
 const bindersWithArguments = (
   occurrence: ActionOccurrence,
   parameters: readonly string[],
+  isBound: (position: number | null) => boolean,
 ): readonly string[] =>
   rewriteBinders(occurrence, parameters, ({ set, mayBeLarge, positions }) => {
+    if (positions.every(isBound)) return null;
     if (positions.includes(null)) return set;
     const operand = mayBeLarge ? symbolicText(set) : set;
     const args = positions.map((position) => `Conf_a[${position ?? 0}]`);
@@ -34,13 +36,17 @@ const bindersWithArguments = (
  * does not log remains existentially quantified. An argument that is a name or a tuple of names is compared
  * first, which leaves few instances of the action. Any other argument, such as `m.term`, is compared last,
  * because it may only be defined where the action's guards hold. `parameters` is the order of the arguments in `Conf_a`.
+ * The symbols for the positions in `bound` already have the logged values, so they are neither quantified nor compared.
  */
 export const argumentConstraints = (
   occurrence: ActionOccurrence,
   parameters: readonly string[],
+  bound: readonly number[] = [],
 ): ArgumentConstraints => {
-  const { args } = occurrence;
-  const loggedArgs = args.filter(({ parameter }) => parameters.includes(parameter));
+  const isBound = (position: number | null): boolean => position !== null && bound.includes(position);
+  const loggedArgs = occurrence.args.filter(
+    ({ parameter }) => parameters.includes(parameter) && !isBound(parameters.indexOf(parameter) + 1),
+  );
   const matchText = ({ parameter, text: value }: ActionArgument): string =>
     `Conf_Matches(${value}, Conf_a[${parameters.indexOf(parameter) + 1}])`;
   const isName = (argument: ActionArgument): boolean =>
@@ -48,7 +54,7 @@ export const argumentConstraints = (
   return {
     beforeAction: loggedArgs.filter(isName).map(matchText),
     afterAction: loggedArgs.filter((argument) => !isName(argument)).map(matchText),
-    binders: bindersWithArguments(occurrence, parameters),
+    binders: bindersWithArguments(occurrence, parameters, isBound),
   };
 };
 
@@ -62,11 +68,14 @@ interface BoundPattern {
   readonly positions: readonly (number | null)[];
 }
 
-/** Returns the binders of an occurrence. `domainText` provides the domain of each pattern that the step uses. */
+/**
+ * Returns the binders of an occurrence. `domainText` provides the domain of each pattern that the step uses, or null to
+ * omit the pattern.
+ */
 export const rewriteBinders = (
   occurrence: ActionOccurrence,
   parameters: readonly string[],
-  domainText: (pattern: BoundPattern) => string,
+  domainText: (pattern: BoundPattern) => string | null,
 ): readonly string[] =>
   occurrence.binders.map((binder) => {
     const { group, scope } = binder;
@@ -84,7 +93,7 @@ export const rewriteBinders = (
     });
     return patterns.every(({ domain }) => domain === set)
       ? binder.text
-      : patterns.map(({ text, domain }) => `${text} \\in ${domain}`).join(", ");
+      : patterns.flatMap(({ text, domain }) => (domain === null ? [] : `${text} \\in ${domain}`)).join(", ");
   });
 
 /** Returns the patterns of a binder, in order, each with its text in the generated module. */

@@ -273,7 +273,7 @@ export interface ArgumentConstraints {
   readonly afterAction: readonly string[];
   /**
    * Replacement binders, in which logged arguments take the place of domains that TLC would have to
-   * enumerate.
+   * enumerate. The empty text omits a quantifier.
    */
   readonly binders?: readonly string[];
 }
@@ -298,7 +298,7 @@ export const occurrenceText = (
     ...constraints.afterAction,
   ];
   return binderTexts.reduceRight((body, text, index) => {
-    const quantified = `\\E ${text} : (${body})`;
+    const quantified = text === "" ? body : `\\E ${text} : (${body})`;
     const guards = before.slice(guardCounts[index - 1] ?? 0, guardCounts[index]);
     return guards.length === 0 ? quantified : conjoin([...guards, quantified]);
   }, conjoin(innermost));

@@ -182,13 +182,16 @@ const MAX_INTERPRETATIONS = 16;
 /** Returns the values that a logged value may denote, or an empty list if there are too many. */
 export const interpretationsOf = (value: TlaValue): readonly TlaValue[] => {
   if (value.kind === "model" && value.mayBeString === true) return [model(value.name), string(value.name)];
-  let combinations: readonly (readonly TlaValue[])[] = [[]];
+  let combinations: readonly TlaValue[][] = [[]];
   for (const part of childValues(value)) {
-    const partInterpretations = interpretationsOf(part);
-    if (combinations.length * partInterpretations.length > MAX_INTERPRETATIONS) return [];
-    combinations = combinations.flatMap((prefix) =>
-      partInterpretations.map((interpretation) => [...prefix, interpretation]),
-    );
+    const [first, ...others] = interpretationsOf(part);
+    if (first === undefined || combinations.length * (1 + others.length) > MAX_INTERPRETATIONS) return [];
+    // Only an ambiguous part copies the prefixes, and few parts can be ambiguous.
+    combinations = combinations.flatMap((prefix) => {
+      const copies = others.map((other) => [...prefix, other]);
+      prefix.push(first);
+      return [prefix, ...copies];
+    });
   }
   return combinations.map((parts) => withChildValues(value, parts));
 };

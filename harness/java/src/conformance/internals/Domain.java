@@ -44,6 +44,14 @@ public final class Domain {
     return setOf(matches);
   }
 
+  /** Returns the element that a logged argument denotes. Returns null if it is incomplete, or denotes none or two. */
+  static Value onlyMatch(Value set, Value argument) {
+    List<Value> members = Sets.firstElements(members(set, valuesOf(argument)), 2);
+    return members.size() == 1 && Patterns.matches(members.get(0), Patterns.itemsOf(argument)[0])
+      ? members.get(0)
+      : null;
+  }
+
   /** Returns a subset with one element. If none is found, the result is empty, although the set need not be. */
   public static Value oneElement(Value set) {
     List<Value> elements = ElementSearch.elementsOf(set);

@@ -39,6 +39,8 @@ public final class Spec {
     final SpecState to;
     /** The value of Conf_given, or null. */
     final Value given;
+    /** The definition with values for its parameters, if it has any. */
+    Action call;
     /** The combinations of choices that the evaluation has narrowed, which a repetition has to enumerate. */
     double narrowed;
     /** The passes through guards that the evaluation has skipped, which a repetition has to make. */
@@ -158,7 +160,17 @@ public final class Spec {
    * fails is no successor. Not for concurrent use.
    */
   public List<SpecState> successors(String name, SpecState from, Value given, Observer observer, LoggedState logged) {
-    Query query = new Query(name, true, from, null, given);
+    return matchingSuccessors(new Query(name, true, from, null, given), observer, logged);
+  }
+
+  /** The same for a definition with parameters. */
+  List<SpecState> successors(Action call, SpecState from, Value given, Observer observer, LoggedState logged) {
+    Query query = new Query(call.getOpDef().getName().toString(), true, from, null, given);
+    query.call = call;
+    return matchingSuccessors(query, observer, logged);
+  }
+
+  private List<SpecState> matchingSuccessors(Query query, Observer observer, LoggedState logged) {
     List<SpecState> states = pickedStates(query, observer, logged);
     return states != null ? states : narrowedStates(query, observer, new Quantifiers(this, logged, Goal.MATCHING));
   }
@@ -283,7 +295,7 @@ public final class Spec {
     if (query.from != null) IdThread.setCurrentState(query.from.completed());
     try {
       if (query.name == null) return evaluator.getInitStates();
-      Action action = action(query.name);
+      Action action = query.call != null ? query.call : action(query.name);
       if (!query.isAction) return evaluator.eval(action.pred, Context.Empty, tlcOf(query.from), tlcOf(query.to), 0);
       if (evaluator instanceof Observer) return ((Observer) evaluator).observe(action, query.from.tlc);
       return evaluator.getNextStates(action, query.from.tlc);
@@ -326,7 +338,7 @@ public final class Spec {
     return action;
   }
 
-  private static OpDefNode definitionOf(String name) {
+  static OpDefNode definitionOf(String name) {
     return loadedTool().getSpecProcessor().getRootModule().getOpDef(name);
   }
 

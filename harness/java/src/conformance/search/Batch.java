@@ -107,7 +107,7 @@ public final class Batch {
       if (name.equals("Conf_Relevant")) relevantSteps = ((TupleValue) table).elems;
     }
     model.spec.define("Conf_HasCoverage", BoolValue.ValFalse);
-    events = new EventTable(model.spec, narrows, in);
+    events = new EventTable(model.spec, narrows, mayChoose, in);
     changesSilently = new boolean[variableCount];
     for (int variable : in.numbers("silentVariables")) changesSilently[variable] = true;
     clocks = new Clocks(events, in);

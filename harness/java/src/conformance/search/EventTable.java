@@ -1,6 +1,7 @@
 package conformance.search;
 
 import conformance.internals.Cells;
+import conformance.internals.DirectStep;
 import conformance.internals.Failure;
 import conformance.internals.LoggedState;
 import conformance.internals.NarrowingCosts;
@@ -40,6 +41,8 @@ final class EventTable {
   private final Map<Long, NarrowingCosts> costs = new HashMap<>();
   private final Spec spec;
   private final boolean narrows;
+  /** The steps that can be called directly, or null, by the number of the action. Null if none may be. */
+  private final Map<Integer, DirectStep> directSteps;
   /** The numbers in the spec of the variables that events have, in their order. */
   private final int[] variableNumbers;
   /** The indexes of the variables that some action chooses from an infinite set. */
@@ -47,9 +50,11 @@ final class EventTable {
   /** The variables that were not assigned in the latest repetition that succeeded. */
   private List<Integer> lastRepair = List.of();
 
-  EventTable(Spec spec, boolean narrows, Input in) {
+  EventTable(Spec spec, boolean narrows, boolean mayChoose, Input in) {
     this.spec = spec;
     this.narrows = narrows;
+    // A range is evaluated only once, so it must not make an open choice.
+    directSteps = narrows && !mayChoose ? new HashMap<>() : null;
     variableNumbers = in.numbers("stateVariables");
     for (int variable : in.numbers("infiniteVariables")) infinite.add(FIRST_VARIABLE + variable);
     Value[] parts = ((TupleValue) in.value("eventParts")).elems;
@@ -97,6 +102,9 @@ final class EventTable {
       states.addAll(spec.successors(action, from, event, observer, null));
       return states;
     }
+    DirectStep direct = !isListing && action.equals(Evaluator.ACTIONS[Evaluator.TAKE]) ? directStepOf(event) : null;
+    List<SpecState> found = direct == null ? null : direct.successors(from, event, observer, logged);
+    if (found != null) return found;
     try {
       return spec.successors(action, from, event, observer, logged);
     } catch (Failure failure) {
@@ -114,6 +122,13 @@ final class EventTable {
       }
       throw failure;
     }
+  }
+
+  private DirectStep directStepOf(Value event) {
+    if (directSteps == null) return null;
+    int action = ((IntValue) ((TupleValue) event).elems[0]).val;
+    if (!directSteps.containsKey(action)) directSteps.put(action, DirectStep.of(spec, action));
+    return directSteps.get(action);
   }
 
   /** Returns a hash of an event's action and of the variables that it logs. */

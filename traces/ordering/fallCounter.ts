@@ -3,7 +3,7 @@ import { detached, type LogEntry } from "../logs/logEntry.ts";
 import type { LogEvent } from "../logs/logEvent.ts";
 import type { PrintedTime } from "../logs/times/printedTime.ts";
 import { FIRST_DATE, isOrderedByLine, isReadFrom } from "./printedTimes.ts";
-import { extentOf, timeWidthOf, widthOf } from "./times.ts";
+import { timeWidthOf, widthOf } from "./times.ts";
 
 /** Bounds the memory, if the nodes are ids. Further nodes count as one. */
 const MAX_CLOCKS = 1000;
@@ -69,7 +69,8 @@ export class FallCounter {
     // Times of different kinds cannot be compared.
     if (kind !== clock.kind) Object.assign(clock, { time: NaN, kind, latest: time });
     // Two loggers may print their times with different resolutions.
-    const end = time + (isPrinted ? widthOf(printed?.resolution ?? 0) : extentOf(step));
+    // A range that spans both occurrences of a repeated hour would hide a late line.
+    const end = time + widthOf((isPrinted ? printed : timeWidthOf(step))?.resolution ?? 0);
     clock.isBehind = end < clock.latest || (clock.isBehind === true && time <= clock.latest);
     // Times that are no dates may begin again with each run.
     this.isBehind = clock.isBehind && (isPrinted || time >= FIRST_DATE || !this.#hasSeveralRuns);

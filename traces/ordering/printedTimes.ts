@@ -81,7 +81,7 @@ export class TimeOffset {
 
 /**
  * Notices an event that is earlier than one before it: by more than `skew`, or by anything on the same clock. It may also
- * be earlier if it has the same time, and the time of its log has gone back in between.
+ * be earlier if its range begins no later, and the time of its log has gone back in between.
  */
 export class TimeWatch {
   #latestStart = -Infinity;
@@ -110,7 +110,7 @@ export class TimeWatch {
     const falls =
       range.latest + this.#skew < this.#latestStart ||
       range.latest < (onClock ?? -Infinity) ||
-      (range.earliest === this.#latestStart && fallsAbove !== this.#fallsAbove);
+      (range.earliest <= this.#latestStart && fallsAbove !== this.#fallsAbove);
     this.#fallsAbove = fallsAbove;
     this.#latestStart = Math.max(this.#latestStart, range.earliest);
     this.#byClock?.set(

@@ -172,7 +172,9 @@ const byTimesOfWitness = (timed: TimedRun, witness: readonly number[]): readonly
   if (index === undefined) return [];
   const doubt =
     fall !== undefined ? fallingTimes(timed) : skew === undefined ? uncomparedClocks(run) : UNREAD_TIMES;
-  return [readingAt(run, index, doubt, reorderByTimes(timed, true))];
+  // In a repeated hour, the ranges are too wide to give the lines another order.
+  const isOpen = fall !== undefined && isInRepeatedHour(run.events[fall]?.event ?? {});
+  return [readingAt(run, index, doubt, isOpen ? undefined : reorderByTimes(timed, true))];
 };
 
 /** Real programs print a line twice in a row. That explains a pass far more often than a copy in place of a missing step. */

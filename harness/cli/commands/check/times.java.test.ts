@@ -61,6 +61,17 @@ describe.for([
     );
   });
 
+  test.for(["04.05", "25.10"])("are in doubt if the verdict rests on a late line on %s", async (day) => {
+    const logs = {
+      a: on(day, "02:10:05", "02:10:03"),
+      b: on(day, "02:10:03", "02:10:05").toReversed(),
+      c: on(day, "02:10:03", "02:10:05"),
+    };
+    expect(await resultsOf(`${ROWS}, merge: false, timeZone: "Europe/Berlin"`, logs)).toEqual(
+      "CFG128 CFG128 conforms".split(" "),
+    );
+  });
+
   test.for([
     ["10:00:04", "conforms"],
     ["10:00:03", "diverges"],

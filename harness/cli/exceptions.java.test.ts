@@ -73,7 +73,7 @@ describe.skipIf(process.platform !== "linux")("an exception", () => {
     write("Count.cfg", "INIT Init\nNEXT Next\n");
     write(
       "conformance.config.mjs",
-      'export default { spec: "Count.tla", cfg: "Count.cfg", fromLog: (r) => r };',
+      'export default { spec: "Count.tla", cfg: "Count.cfg", merge: false, fromLog: (r) => r };',
     );
     // The first trace diverges early, and so does every run of a log at its end.
     const events = (wrong: number) =>

@@ -19,7 +19,8 @@ export const staleTranslationProblems = async (
     problems.push({
       code: "SPC057",
       file: module === undefined ? undefined : fileOfModule(modules, module),
-      message: `${text.replace(/\.$/, "")}: TLC checks the old translation`,
+      // One of SANY's messages has a wrong word.
+      message: `${text.replace(/\.$/, "").replace(" filename since", " have changed since")}: TLC checks the old translation`,
       repair: "Translate the algorithm again with your editor.",
     });
   }

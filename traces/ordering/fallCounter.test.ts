@@ -35,3 +35,15 @@ test("a log is behind until its time has passed the peak", () => {
   };
   expect([5, 5, 4, 5, 6].map(isBehind)).toEqual([false, false, true, true, false]);
 });
+
+test("steps whose time is only printed do not hide a fall among the others", () => {
+  const counter = new FallCounter();
+  for (const [index, ms] of [5, 1, 4, 2].entries()) {
+    const time =
+      index % 2 === 0
+        ? { event: { action: "A", at: ms } }
+        : { printed: { ms, resolution: 1, kind: "zoned" } as const };
+    counter.count({ location: { line: 1 }, event: { action: "B" }, ...time });
+  }
+  expect(counter.isBehind).toBe(true);
+});

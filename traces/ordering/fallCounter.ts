@@ -12,7 +12,6 @@ const MAX_CLOCKS = 1000;
 const FALLS_PER_RISE = 4;
 
 interface Clock {
-  kind: string | undefined;
   /** The time of its previous step, and the highest so far. */
   time: number;
   latest: number;
@@ -24,10 +23,11 @@ interface Clock {
  * its own steps have equal times.
  */
 export class FallCounter {
-  /** Whether the time has gone back, and has not passed its peak since. A record that is lost now may be late. */
-  isBehind = false;
+  /** The kinds of time whose latest step is behind. */
+  readonly #behind = new Set<string | undefined>();
   readonly #hasSkew: boolean;
-  readonly #clocks = new Map<string | undefined, Clock>();
+  /** By the kind of their times, and then by node. Times of different kinds cannot be compared. */
+  readonly #clocks = new Map<string | undefined, Map<string | undefined, Clock>>();
   #file: string | undefined;
   /** The files that have begun since the first fall. They may be out of order too, even if their times are equal. */
   #laterFiles = 0;
@@ -63,22 +63,27 @@ export class FallCounter {
     if (run !== undefined && !this.#hasSeveralRuns)
       this.#hasSeveralRuns = String(run) !== (this.#firstRun ??= detached(String(run)));
     const name = this.#hasSkew && at !== undefined ? node : undefined;
-    const key = this.#clocks.size < MAX_CLOCKS || this.#clocks.has(name) ? name : undefined;
-    const clock = this.#clocks.get(key);
-    if (clock === undefined) return void this.#clocks.set(key && detached(key), { time, kind, latest: time });
-    // Times of different kinds cannot be compared.
-    if (kind !== clock.kind) Object.assign(clock, { time: NaN, kind, latest: time });
-    // Two loggers may print their times with different resolutions.
-    // A range that spans both occurrences of a repeated hour would hide a late line.
+    let clocks = this.#clocks.get(kind);
+    if (clocks === undefined) this.#clocks.set(kind, (clocks = new Map<string | undefined, Clock>()));
+    const key = clocks.size < MAX_CLOCKS || clocks.has(name) ? name : undefined;
+    const clock = clocks.get(key);
+    if (clock === undefined) return void clocks.set(key && detached(key), { time, latest: time });
+    // Two loggers may have different resolutions. A range that spans both occurrences of a repeated hour would hide a late line.
     const end = time + widthOf((isPrinted ? printed : timeWidthOf(step))?.resolution ?? 0);
     clock.isBehind = end < clock.latest || (clock.isBehind === true && time <= clock.latest);
     // Times that are no dates may begin again with each run.
-    this.isBehind = clock.isBehind && (isPrinted || time >= FIRST_DATE || !this.#hasSeveralRuns);
+    if (clock.isBehind && (isPrinted || time >= FIRST_DATE || !this.#hasSeveralRuns)) this.#behind.add(kind);
+    else this.#behind.delete(kind);
     clock.latest = Math.max(clock.latest, time);
     this.#hasTies ||= time === clock.time;
     this.#rises += Number(time > clock.time);
     this.#falls += Number(end < clock.time);
     clock.time = time;
+  }
+
+  /** Whether the time has gone back, and has not passed its peak since. A record that is lost now may be late. */
+  get isBehind(): boolean {
+    return this.#behind.size > 0;
   }
 
   /** Whether the newest line seems to be first, although the steps of some run may not show that. */

@@ -28,7 +28,7 @@ const NPM = {
   git: commandsUnder(README, "Install and run").replaceAll(/^npx .*/gmu, ""),
   file: commandsUnder(MANUAL, "From a packed file"),
   reinstall: "npm ci",
-  addVitest: "npm install --save-dev vitest@4",
+  addVitest: "npm install --save-dev vitest@5",
 };
 const PNPM = {
   git: commandsUnder(MANUAL, "From Git, with pnpm"),
@@ -36,7 +36,7 @@ const PNPM = {
   // An empty store makes pnpm build the package again, as on another machine. The store is outside the project,
   // because pnpm 10 leaves a clone in it, whose tests vitest would run.
   reinstall: 'pnpm install --frozen-lockfile --store-dir "$PWD.store"',
-  addVitest: 'pnpm add --save-dev --store-dir "$PWD.store" vitest@4',
+  addVitest: 'pnpm add --save-dev --store-dir "$PWD.store" vitest@5',
 };
 
 describe("installation", { timeout: TIMEOUT_MS }, () => {

@@ -7,7 +7,11 @@ import { completeVocabulary } from "./vocabulary.ts";
 
 const isIn = (value: number, from: number, to: number): boolean => from <= value && value <= to;
 
-type Form = readonly [text: string, boundSymbols: number, allows: (a: number, b: number, n: number) => boolean];
+type Form = readonly [
+  text: string,
+  boundSymbols: number,
+  allows: (a: number, b: number, n: number) => boolean,
+];
 
 /** The ways in which Next calls the action `@(a, b)`. The variable `n` counts the steps. */
 const FORMS: readonly Form[] = [
@@ -22,7 +26,11 @@ const FORMS: readonly Form[] = [
   [String.raw`\E r \in 1..2 : \E p, q \in 0..3 : p = r /\ @(p, q)`, 2, (a) => isIn(a, 1, 2)],
   [String.raw`\E r \in 1..n : \E p, q \in 0..3 : @(p, q)`, 2, (_a, _b, n) => n > 0],
   [String.raw`\E p \in 0..1 : \E q \in {6 \div (p + 2)} : @(p, q)`, 1, (a, b) => a <= 1 && b === 3 - a],
-  [String.raw`LET S == {n, 3} IN \E p \in S, q \in 0..1 : @(p, q)`, 1, (a, b, n) => [n, 3].includes(a) && b <= 1],
+  [
+    String.raw`LET S == {n, 3} IN \E p \in S, q \in 0..1 : @(p, q)`,
+    1,
+    (a, b, n) => [n, 3].includes(a) && b <= 1,
+  ],
   [String.raw`\E <<p, q>> \in {<<1, 2>>, <<2, 3>>} : @(p, q)`, 0, (a, b) => isIn(a, 1, 2) && b === a + 1],
   [String.raw`n > 0 /\ \E p, q \in {2 \div n} : @(p, q)`, 0, (a, b, n) => n > 0 && a === 2 && b === 2],
   [String.raw`\E p \in 1..2 : @(p, 0) \/ @(0, p)`, 0, (a, b) => a * b === 0 && isIn(a + b, 1, 2)],
@@ -62,7 +70,11 @@ const runs = FORMS.flatMap(([text, , allows], index) =>
           const conforms = (a === undefined ? VALUES : [a]).some((p) =>
             (b === undefined ? VALUES : [b]).some((q) => allows(p, q, n) && (sum ?? p + 4 * q) === p + 4 * q),
           );
-          const event = { action: `Act${index}`, args: { a, b }, ...(sum !== undefined && { state: { sum } }) };
+          const event = {
+            action: `Act${index}`,
+            args: { a, b },
+            ...(sum !== undefined && { state: { sum } }),
+          };
           return [
             `${conforms ? "conforms" : "diverges"}: ${JSON.stringify(event)} in ${text} with n = ${n}`,
             [n === 0 ? [event] : [{ action: "Tick" }, event]],

@@ -261,20 +261,29 @@ describe(
 );
 
 describe("a PlusCal translation whose checksums do not match its algorithm", () => {
+  const loadStaleSpec = async (name: string, memoryMiB = 1024) => {
+    const specFile = path.join(directory, name, "Calls.tla");
+    const text = await readFile(fixtureFile("Calls.tla"), "utf8");
+    await mkdir(path.dirname(specFile));
+    await writeFile(
+      specFile,
+      text.replace("BEGIN TRANSLATION", String.raw`$& (chksum(pcal) = "1" /\ chksum(tla) = "2")`),
+    );
+    const session = createTestSession(path.join(directory, name, "load"), { memoryMiB });
+    const result = await loadSpec({ specFile, cfgFile: fixtureFile("Calls.cfg"), ...session });
+    return { specFile, spec: result.ok ? result.value : expect.unreachable(JSON.stringify(result.problems)) };
+  };
+
   test.each([
     ["a resident JVM", 1024],
     ["a dedicated JVM", 256],
   ])("is reported by SANY in %s", async (name, memoryMiB) => {
-    const files = { specFile: fixtureFile("Calls.tla"), cfgFile: fixtureFile("Calls.cfg") };
-    const result = await loadSpec({
-      ...files,
-      ...createTestSession(path.join(directory, name), { memoryMiB }),
-    });
-    expect(result.ok && result.value.warnings).toMatchObject([{ code: "SPC057", file: files.specFile }]);
+    const { specFile, spec } = await loadStaleSpec(name, memoryMiB);
+    expect(spec.warnings).toMatchObject([{ code: "SPC057", file: specFile }]);
   });
 
   test("is not parsed again in TLC runs", async () => {
-    const spec = await loadFixtureSpec("Calls", path.join(directory, "calls"));
+    const { spec } = await loadStaleSpec("calls");
     const session = createUncachedSession(path.join(directory, "calls", "run"));
     await validateWithSpec([{ name: "call", events: [{ action: "m1" }] }], spec, {
       directory,

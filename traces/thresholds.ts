@@ -25,6 +25,15 @@ export const THRESHOLD_TABLE = {
   /** The input that is read while the spec is loading. */
   prefetchBytes: [MIB, 0],
 
+  // Tables of events
+
+  /** The size of a block of columns. */
+  tableBlockBytes: [256 * KIB, 1],
+  /** The size of all blocks that stay in memory. Further ones go to a temporary file. */
+  tableMemoryBytes: [32 * MIB, 0],
+  /** The events that become objects together when a table is read in order. */
+  tableSliceEvents: [500, 1],
+
   // Streaming and the journal
 
   /** A log up to this size is read whole, so that many logs can share a search. A larger one is streamed. */

@@ -1,0 +1,76 @@
+import { appendFileSync, closeSync, openSync, readSync, unlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { deserialize, serialize } from "node:v8";
+import { thresholds } from "../thresholds.ts";
+import type { Block } from "./block.ts";
+
+/** Gives back the memory budget of a block, or closes a file, when no table needs it any more. */
+const cleanup = new FinalizationRegistry<() => void>((release) => release());
+
+let residentBytes = 0;
+
+/** Keeps a block in memory while all tables together are within their budget, and else on the disk. */
+export const storeBlock = (block: Block): (() => Block) => {
+  const { bytes } = block;
+  const load = residentBytes + bytes > thresholds.tableMemoryBytes ? spill(block) : undefined;
+  if (load !== undefined) return load;
+  residentBytes += bytes;
+  cleanup.register(block, releaseBytes.bind(undefined, bytes));
+  return () => block;
+};
+
+const releaseBytes = (bytes: number): void => {
+  residentBytes -= bytes;
+};
+
+/** A temporary file without a name, so that no other process can open it, and no crash can leave it behind. */
+interface SpillFile {
+  readonly descriptor: number;
+  size: number;
+}
+
+let currentFile: WeakRef<SpillFile> | undefined;
+
+const openSpillFile = (): SpillFile => {
+  const name = path.join(tmpdir(), `tla-conformance-${crypto.randomUUID()}`);
+  const file = { descriptor: openSync(name, "ax+", 0o600), size: 0 };
+  cleanup.register(file, closeSync.bind(undefined, file.descriptor));
+  unlinkSync(name);
+  currentFile = new WeakRef(file);
+  return file;
+};
+
+/** Returns undefined if the disk is full or cannot be written. The block then stays in memory. */
+const spill = ({ kept, ...data }: Block): (() => Block) | undefined => {
+  const bytes = serialize(data);
+  try {
+    const file = currentFile?.deref() ?? openSpillFile();
+    appendFileSync(file.descriptor, bytes);
+    file.size += bytes.length;
+    return createLoader(file, file.size - bytes.length, bytes.length, kept);
+  } catch (error) {
+    if (!(error instanceof Error && "syscall" in error)) throw error;
+    // A part of the block may have been written.
+    currentFile = undefined;
+    return undefined;
+  }
+};
+
+/** A block is read in several slices. */
+let latest: { readonly load: () => Block; readonly block: Block } | undefined;
+
+const createLoader = (
+  file: SpillFile,
+  position: number,
+  length: number,
+  kept: Block["kept"],
+): (() => Block) =>
+  function load(): Block {
+    if (latest?.load === load) return latest.block;
+    const bytes = Buffer.allocUnsafe(length);
+    if (readSync(file.descriptor, bytes, 0, length, position) !== length)
+      throw new Error("a temporary file with events is incomplete");
+    latest = { load, block: { ...(deserialize(bytes) as Omit<Block, "kept">), kept } };
+    return latest.block;
+  };

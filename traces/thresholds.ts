@@ -10,18 +10,8 @@ export const THRESHOLD_TABLE = {
 
   /** The bytes that are read or decompressed at once. A smaller file is read synchronously. */
   chunkBytes: [256 * KIB, 16],
-  /** The bytes that are read at once when a trace is read again, or a log has grown. */
+  /** The bytes that are read at once when a log has grown. */
   blockBytes: [MIB, 16],
-  /** A trace up to this size keeps its decoded events. A larger one decodes a line when it is accessed. */
-  decodedTraceBytes: [16 * KIB, 0],
-  /** The lines of larger traces that stay decoded after an access, in total. */
-  recentEventBytes: [4 * MIB, 0],
-  /** A trace up to this size keeps its text. A larger one is read again from its file. */
-  keptTextBytes: [256 * KIB, 0],
-  /** A trace whose first events are in order is probably streamed, so it keeps no more events than these for a merge. */
-  keptOrderedEvents: [1000, 0],
-  /** If the traces of a check are larger in total, those that must be merged are decoded again, one at a time. */
-  keptTraceBytes: [64 * MIB, 0],
   /** The input that is read while the spec is loading. */
   prefetchBytes: [MIB, 0],
 

@@ -34,7 +34,7 @@ const STAGES: readonly (Stage & { readonly call: number; readonly paths: readonl
 
 /** With these, the inputs are long: each trace has its own JVM and several segments, and the logs are streamed. */
 const THRESHOLDS: Partial<Thresholds> = {
-  decodedTraceBytes: 0,
+  tableMemoryBytes: 0,
   minBatchBytes: 1,
   segmentEvents: 100,
   smallLogBytes: 0,

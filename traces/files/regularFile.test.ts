@@ -6,7 +6,8 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { readTrace } from "../format/decode.ts";
-import { findTraces, scanTraceFile } from "./traceFile.ts";
+import { readTraceTable } from "../table/traceTable.ts";
+import { findTraces } from "./traceFile.ts";
 import type { Result } from "../problem.ts";
 import { readRegularFile } from "./regularFile.ts";
 
@@ -57,12 +58,8 @@ describe("reading a file", () => {
     const uncompressed = await readTrace(pathOf("t.ndjson"));
     await writeFile(pathOf("t.ndjson"), gzipSync(text));
     expect(await readTrace(pathOf("t.ndjson"))).toEqual(uncompressed);
-    const scanned = await scanTraceFile(pathOf("t.ndjson"));
-    const cursor = scanned.ok ? scanned.value.read() : undefined;
-    let lastSeq = 0;
-    for (let located = await cursor?.next(); located !== undefined; located = await cursor?.next())
-      lastSeq = located.event.seq;
-    expect(lastSeq).toBe(count);
+    const read = await readTraceTable(pathOf("t.ndjson"));
+    expect(read.ok && read.value.table.slice().at(-1)?.event.seq).toBe(count);
   });
 
   test.each([

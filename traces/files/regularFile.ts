@@ -22,8 +22,6 @@ import { UnreadableInput } from "./unreadableInput.ts";
 interface FileReadResult<T> {
   readonly value: T;
   readonly changed: Problem | undefined;
-  /** Identifies this version of the file (see `fileStamp`). */
-  readonly stamp: string;
 }
 
 /** Returns a stamp that changes when the file is modified or replaced. */
@@ -68,7 +66,7 @@ export const readRegularFile = async <T>(
     const isUnchanged = before.size === after.size && before.mtimeNs === after.mtimeNs;
     const message = `the file changed while it was being read (${before.size} bytes before, ${after.size} after)`;
     const changed = isUnchanged ? undefined : traceProblem("TRC004", { file: path }, message);
-    return success({ value, changed, stamp: fileStamp(before) });
+    return success({ value, changed });
   } catch (error) {
     if (!isInputError) throw error;
     return failure(systemProblem(path, error));

@@ -6,8 +6,7 @@ import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { readTrace } from "../format/decode.ts";
 import { FILE_ENCODINGS, REFUSED_ENCODINGS } from "../fixtures/fileEncodings.ts";
 import { createTextNormalizer, findEncodingError, normalizeText } from "./textEncoding.ts";
-import type { LocatedEvent } from "../format/trace.ts";
-import { scanTraceFile } from "./traceFile.ts";
+import { readTraceTable } from "../table/traceTable.ts";
 
 const directory = directoryForSuite();
 
@@ -37,13 +36,9 @@ describe.each([
     const expected = await readTrace(file);
     writeFileSync(file, encode(text));
     expect(await readTrace(file)).toEqual(expected);
-    const scanned = await scanTraceFile(file);
+    const scanned = await readTraceTable(file);
     if (!scanned.ok || !expected.ok) throw new Error("the trace was rejected");
-    const { next } = scanned.value.read();
-    const events: LocatedEvent[] = [];
-    for (let located = await next(); located !== undefined; located = await next())
-      events.push({ line: located.line, event: located.event });
-    expect(events).toEqual(expected.value.events);
+    expect(scanned.value.table.slice()).toEqual(expected.value.events);
   });
 });
 

@@ -52,7 +52,7 @@ const MAX_FOREIGN_LINES = 100;
 export const OMITTED_HEADER: TraceHeader = { format: TRACE_FORMAT, version: TRACE_VERSION, spec: "" };
 
 /** Adds `seq` to a line that omits it. */
-export const withSeq = (value: unknown, seq: number): unknown =>
+const withSeq = (value: unknown, seq: number): unknown =>
   isObject(value) && !("seq" in value) ? { seq, ...value } : value;
 
 /**
@@ -84,21 +84,25 @@ const createCollector = (file: string) => {
     onEvent: (event) => events.push(event),
     onEventAfterLeadingGap: (event) => afterLeadingGap.push(event),
   };
-  const toTrace = (decoded: Result<DecodedEvents>): Result<Trace> => {
-    if (!decoded.ok) return decoded;
-    const { header, gap, secondGap } = decoded.value;
-    return success({
-      file,
-      header,
-      events,
-      ...(gap && { gap }),
-      ...(afterLeadingGap.length > 0 && {
-        afterLeadingGap: { events: afterLeadingGap, ...(secondGap && { gap: secondGap }) },
-      }),
-    });
-  };
+  const toTrace = (decoded: Result<DecodedEvents>): Result<Trace> =>
+    decoded.ok ? success(assembleTrace(file, decoded.value, events, afterLeadingGap)) : decoded;
   return { handlers, toTrace };
 };
+
+export const assembleTrace = (
+  file: string,
+  { header, gap, secondGap }: DecodedEvents,
+  events: readonly LocatedEvent[],
+  afterLeadingGap: readonly LocatedEvent[],
+): Trace => ({
+  file,
+  header,
+  events,
+  ...(gap && { gap }),
+  ...(afterLeadingGap.length > 0 && {
+    afterLeadingGap: { events: afterLeadingGap, ...(secondGap && { gap: secondGap }) },
+  }),
+});
 
 /** The header of a trace, and the number of events before the first gap. */
 export interface DecodedEvents {

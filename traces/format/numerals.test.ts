@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
-import { scanTraceFile } from "../files/traceFile.ts";
+import { readTraceTable } from "../table/traceTable.ts";
 import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { MINIMUM_THRESHOLDS, withThresholds } from "../fixtures/thresholds.ts";
 import { parseItfText } from "../logs/itf/fromItf.ts";
@@ -21,8 +21,8 @@ const write = (name: string, content: string | Buffer): string => {
 };
 
 const scan = async (content: string | Buffer): Promise<TraceEvent | string | undefined> => {
-  const file = await scanTraceFile(write("trace.ndjson", content));
-  return file.ok ? (await file.value.read().next())?.event : file.problems[0]?.message;
+  const file = await readTraceTable(write("trace.ndjson", content));
+  return file.ok ? file.value.table.slice()[0]?.event : file.problems[0]?.message;
 };
 
 const READERS: Readonly<Record<string, (line: string) => Promise<TraceEvent | string | undefined>>> = {

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Trace } from "../../../traces/format/trace.ts";
-import { FileChangedError, listCursor } from "../../../traces/files/traceFile.ts";
+import { EventTable } from "../../../traces/table/eventTable.ts";
 import { EMPTY_SPEC } from "../fixtures/emptySpec.ts";
 import { createStatsCollector } from "./traceStats.ts";
 import type { TraceSource } from "./traceSource.ts";
@@ -22,7 +22,7 @@ const sourceOf = (trace: Trace): TraceSource => ({
   events: trace.events.length,
   bytes: trace.events.length * 100,
   stats: createStatsCollector().stats(),
-  read: () => listCursor(trace.events),
+  table: EventTable.of(trace.events),
 });
 
 // oxlint-disable-next-line typescript/require-await -- all sources are available synchronously
@@ -57,7 +57,7 @@ const takeAll = async (sources: readonly TraceSource[], limits: BatchLimits) => 
       if (segment.hasNextSegment === true)
         batcher.resume(trace, [[{ kind: "int", value: segment.events.length }]]);
   }
-  return { batches, changedFiles: batcher.changedFiles };
+  return { batches };
 };
 
 const limitsOf = (overrides: Partial<BatchLimits>): BatchLimits => ({
@@ -145,18 +145,5 @@ describe("createBatcher", () => {
           batcher.resume(trace, [[{ kind: "string", value: "x".repeat(150) }]]);
     }
     expect(linesByFile(batches).get("b")).toEqual([2, 3, 4, 5, 6, 7]);
-  });
-
-  test("drops a trace whose file has changed, and keeps the others", async () => {
-    const changedSource = {
-      ...sourceOf(traceOf("b", 5, 1)),
-      read: () => ({ next: () => Promise.reject(new FileChangedError("b")) }),
-    };
-    const { batches, changedFiles } = await takeAll(
-      [sourceOf(traceOf("a", 5, 1)), changedSource, sourceOf(traceOf("c", 5, 1))],
-      limitsOf({}),
-    );
-    expect([...linesByFile(batches).keys()]).toEqual(["a", "c"]);
-    expect(changedFiles.map(({ code }) => code)).toEqual(["TRC004"]);
   });
 });

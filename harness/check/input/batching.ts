@@ -1,11 +1,11 @@
-import { FileChangedError, type EventCursor } from "../../../traces/files/traceFile.ts";
-import type { Problem } from "../../../traces/problem.ts";
-import { type TlaValue, canonicalText, fromItf } from "../../spec/values/value.ts";
+import { eventsOf } from "../../../traces/table/eventTable.ts";
+import { canonicalText, fromItf } from "../../spec/values/value.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { AuthoredSpec } from "./authoredForms.ts";
-import { expandEvent, groupSteps, type ExpandedStep, type Segment, isInitialStep } from "./composition.ts";
+import { expandEvent, type ExpandedStep, type Segment, isInitialStep } from "./composition.ts";
+import { SizeEstimator } from "./sizeEstimator.ts";
 import type { TraceSource } from "./traceSource.ts";
-import type { TraceHeader, TraceEvent } from "../../../traces/format/traceTypes.ts";
+import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 
 /** Segments that one TLC run can validate together, each mapped to its trace. */
@@ -16,16 +16,14 @@ export interface PendingTrace {
   readonly source: TraceSource;
   /** Traces with equal keys can share a TLC run. */
   readonly key: string;
-  readonly cursor: EventCursor;
-  /** Events that were read but left out of the previous segment, each expanded into its steps. */
-  readonly buffered: readonly EventSteps[];
+  /** The index of the first event of the segment, and of the first event after it. Before its batch, they are equal. */
+  readonly from: number;
+  readonly to: number;
   /** The start states of the next segment. Absent for a segment that starts in the initial states. */
   readonly start: Segment["start"];
   /** The maximum number of steps per segment, if this trace needs shorter segments than the default. */
   readonly maxSteps?: number;
 }
-
-type EventSteps = readonly ExpandedStep[];
 
 /** The parts of a spec that the batcher needs. */
 type BatchedSpec = AuthoredSpec & Pick<LoadedSpec, "modelValues" | "shape">;
@@ -55,8 +53,6 @@ export interface Batcher {
   readonly shorten: (segment: Segment, trace: PendingTrace) => boolean;
   /** Defers the segment until no other work is left, and then gives it a batch of its own. */
   readonly postpone: (segment: Segment, trace: PendingTrace) => void;
-  /** Problems for trace files that changed after they were scanned. */
-  readonly changedFiles: readonly Problem[];
 }
 
 /** Creates a batcher that reads traces on demand. Traces with different constants wait for a later batch. */
@@ -66,17 +62,12 @@ export const createBatcher = (
   limits: BatchLimits,
 ): Batcher => {
   const queues = createTraceQueues(sources, spec);
-  const changedFiles: Problem[] = [];
   const postponed: Batch[] = [];
-  const reportChangedFile = (error: unknown): undefined => {
-    if (!(error instanceof FileChangedError)) throw error;
-    changedFiles.push(error.problem);
-  };
   const take = async (): Promise<Batch | null> => {
     const key = await queues.longestQueueKey();
     if (key === undefined) return postponed.shift() ?? null;
     const batch = new Map<Segment, PendingTrace>();
-    const estimator = createSizeEstimator();
+    const estimator = new SizeEstimator();
     let bytes = 0;
     for (let trace = await queues.next(key); trace !== undefined; trace = await queues.next(key)) {
       // The search for an interleaving needs all events of a run at once.
@@ -85,44 +76,36 @@ export const createBatcher = (
         trace.source.order === undefined
           ? { ...limits, maxSteps }
           : { maxBytes: Infinity, maxSteps: Infinity };
-      const slice = await readSegment(trace, estimator, spec, segmentLimits).catch(reportChangedFile);
-      if (slice === undefined) continue;
-      const { taken, remaining, isOversized } = slice;
+      const { steps, to, isOversized } = readSegment(trace, estimator, spec, segmentLimits);
       // A trace that makes the batch too large is split if it is the only one. Otherwise it waits for the
       // next batch.
       if (isOversized && batch.size > 0) {
-        queues.requeue({ ...trace, buffered: [...taken, ...remaining] });
+        queues.requeue(trace);
         break;
       }
-      const segment = toSegment(trace, taken, spec);
-      batch.set(remaining.length > 0 ? { ...segment, hasNextSegment: true } : segment, {
+      const segment = toSegment(trace, steps, spec);
+      batch.set(to < trace.source.table.length ? { ...segment, hasNextSegment: true } : segment, {
         ...trace,
-        buffered: remaining,
+        to,
       });
       bytes += trace.source.bytes;
       if (bytes >= limits.bytesPerJob) break;
     }
-    // The batch is empty if every available trace file has changed.
-    return batch.size === 0 ? take() : batch;
+    return batch;
   };
-  const resume: Batcher["resume"] = (trace, start) => queues.requeue({ ...trace, start });
+  const resume: Batcher["resume"] = (trace, start) => queues.requeue({ ...trace, from: trace.to, start });
   const shorten: Batcher["shorten"] = ({ events }, trace) => {
     if (events.length <= MIN_SEGMENT_STEPS) return false;
-    const regrouped = groupSteps(events).map(({ steps }) => steps);
-    queues.requeue({
-      ...trace,
-      buffered: [...regrouped, ...trace.buffered],
-      maxSteps: Math.ceil(events.length / 16),
-    });
+    queues.requeue({ ...trace, to: trace.from, maxSteps: Math.ceil(events.length / 16) });
     return true;
   };
   const postpone: Batcher["postpone"] = (...entry) => void postponed.push(new Map([entry]));
-  return { take, resume, shorten, postpone, changedFiles };
+  return { take, resume, shorten, postpone };
 };
 
 const toSegment = (
   { source, start }: PendingTrace,
-  events: readonly EventSteps[],
+  events: readonly ExpandedStep[],
   spec: BatchedSpec,
 ): Segment => {
   const { file, header, order, gap, endTime } = source;
@@ -133,7 +116,7 @@ const toSegment = (
     header,
     order,
     isComplete,
-    events: events.flat(),
+    events,
     start,
     ...(gap === undefined && endTime && { endTime }),
   };
@@ -157,8 +140,8 @@ const createTraceQueues = (sources: AsyncIterator<TraceSource>, spec: BatchedSpe
     const trace: PendingTrace = {
       source,
       key,
-      cursor: source.read(),
-      buffered: [],
+      from: 0,
+      to: 0,
       start: source.start ?? source.midRunStart?.start,
     };
     queueOf(trace).push(trace);
@@ -193,42 +176,35 @@ const createTraceQueues = (sources: AsyncIterator<TraceSource>, spec: BatchedSpe
 };
 
 interface SegmentSlice {
-  readonly taken: readonly EventSteps[];
-  /** The first event that exceeds the limits, and any later events that were already read. */
-  readonly remaining: readonly EventSteps[];
+  readonly steps: readonly ExpandedStep[];
+  /** The index of the first event that exceeds the limits, or the length of the trace. */
+  readonly to: number;
   /** Whether the limit reached was the batch's size rather than the segment's length. */
   readonly isOversized: boolean;
 }
 
 /** Reads events up to the limits. Always takes at least one event, because an event cannot be split. */
-const readSegment = async (
-  { buffered, cursor, start = [] }: PendingTrace,
+const readSegment = (
+  { source, from, start = [] }: PendingTrace,
   estimator: SizeEstimator,
   spec: BatchedSpec,
-  limits: Omit<BatchLimits, "bytesPerJob">,
-): Promise<SegmentSlice> => {
-  const bufferedEvents = buffered.values();
-  /** Returns the buffered events first, and then the rest of the trace. */
-  const next = async (): Promise<EventSteps | undefined> => {
-    const bufferedEvent = bufferedEvents.next();
-    if (bufferedEvent.done !== true) return bufferedEvent.value;
-    const located = await cursor.next();
-    return located && expandEvent(located, spec);
-  };
+  { maxBytes, maxSteps }: Omit<BatchLimits, "bytesPerJob">,
+): SegmentSlice => {
   estimator.addStart(start);
-  const taken: EventSteps[] = [];
-  let stepCount = 0;
-  for (let steps = await next(); steps !== undefined; steps = await next()) {
-    const isOversized =
-      limits.maxBytes < Infinity && steps.reduce((_, { event }) => estimator.add(event), 0) > limits.maxBytes;
+  const steps: ExpandedStep[] = [];
+  let to = from;
+  for (const located of eventsOf(source.table, from)) {
+    const own = expandEvent(located, spec);
+    if (maxBytes < Infinity) for (const { event } of own) estimator.add(event);
+    const isOversized = estimator.bytes > maxBytes;
     // The Init events of a logged start give one state together.
-    const isStart = spec.declarations?.start !== undefined && steps.some((step) => isInitialStep(step, spec));
-    if (taken.length > 0 && !isStart && (isOversized || stepCount + steps.length > limits.maxSteps))
-      return { taken, remaining: [steps, ...bufferedEvents], isOversized };
-    taken.push(steps);
-    stepCount += steps.length;
+    const isStart = spec.declarations?.start !== undefined && own.some((step) => isInitialStep(step, spec));
+    if (to > from && !isStart && (isOversized || steps.length + own.length > maxSteps))
+      return { steps, to, isOversized };
+    for (const step of own) steps.push(step);
+    to += 1;
   }
-  return { taken, remaining: [], isOversized: false };
+  return { steps, to, isOversized: false };
 };
 
 /** Returns a key that is equal for traces with the same constants, which can share a TLC run. */
@@ -240,38 +216,3 @@ const constantsKey = (
     .map(([name, value]) => `${name} = ${canonicalText(fromItf(value, modelValues))}`)
     .sort()
     .join("; ");
-
-type SizeEstimator = ReturnType<typeof createSizeEstimator>;
-
-/**
- * Creates an estimator for the size of a batch's request. Each distinct value, argument vector and event is sent
- * once (tables.ts) and referenced by number.
- */
-export const createSizeEstimator = () => {
-  const idByText = new Map<string, number>();
-  const rows = new Set<string>();
-  let bytes = 0;
-  const intern = (name: string, value: unknown): number => {
-    const text = `${name} ${JSON.stringify(value)}`;
-    const existingId = idByText.get(text);
-    if (existingId !== undefined) return existingId;
-    bytes += text.length + VALUE_BYTES;
-    idByText.set(text, idByText.size);
-    return idByText.size - 1;
-  };
-  /** Adds an event and returns the new total in bytes. */
-  const add = ({ action = "", args, state = {}, where }: TraceEvent): number => {
-    const valueIds = Object.entries({ ...state, ...where }).map(([name, value]) => intern(name, value));
-    const row = `${action} ${args === undefined ? "" : intern(action, args)} ${valueIds.join(" ")}`;
-    bytes += rows.has(row) ? REFERENCE_BYTES : EVENT_BYTES;
-    rows.add(row);
-    return bytes;
-  };
-  const addStart = (states: readonly (readonly TlaValue[])[]): void => {
-    for (const value of states.flat()) bytes += canonicalText(value).length;
-  };
-  return { add, addStart };
-};
-
-/** The overhead in bytes of a value in a request, of a distinct event, and of a repeated event. */
-const [VALUE_BYTES, EVENT_BYTES, REFERENCE_BYTES] = [24, 60, 7];

@@ -1,7 +1,6 @@
-import { MAX_EVENTS, readTrace } from "../../../traces/format/decode.ts";
-import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
+import type { Trace } from "../../../traces/format/trace.ts";
 import { success, type Problem, type Result } from "../../../traces/problem.ts";
-import { thresholds } from "../../../traces/thresholds.ts";
+import { toTrace, type TraceTable } from "../../../traces/table/traceTable.ts";
 import { createYielder } from "../../common/createYielder.ts";
 import { fileSize } from "../../common/files.ts";
 import type { RunFilter } from "../../common/shard.ts";
@@ -11,7 +10,6 @@ import { inputOf, isTrace, type ReadLogs, isFile, type Run } from "./run.ts";
 import {
   EVENT_BYTES,
   openFileSource,
-  type OpenOptions,
   toTraceSource,
   type TraceSource,
   withHeader,
@@ -32,10 +30,10 @@ export interface Origin {
   readonly position?: number | undefined;
 }
 
-export interface ReadOptions extends Pick<OpenOptions, "onEvent"> {
+export interface ReadOptions {
   readonly signal?: AbortSignal | undefined;
   /** Returns the scan of a file that was read while the spec was loading. */
-  readonly takeScan?: (file: string) => Promise<Result<TraceSource>> | undefined;
+  readonly takeScan?: (file: string) => Promise<Result<TraceTable>> | undefined;
   /** Likewise for the logs of a run. */
   readonly takePrefetchedLogs?: (run: MergedRun) => Promise<ReadLogs["logs"]> | undefined;
   /** Selects the runs of this shard. */
@@ -84,18 +82,15 @@ export class RunReader {
     const hasItf = [...kinds.values()].some((kind) => kind.ok && kind.value === "itf");
     const spec = hasItf ? withItfChoices(loadedSpec) : loadedSpec;
     const bytes = files.reduce((sum, file) => sum + fileSize(file), 0);
-    const { signal, takeScan, ownsRun, onRead, onEvent } = this.#options;
-    const mayKeepEvents = files.length === 1 || bytes <= thresholds.keptTraceBytes;
+    const { signal, takeScan, ownsRun, onRead } = this.#options;
     const open = async (file: string): Promise<Result<TraceSource | undefined>> => {
       const opened = await openFileSource(file, spec, {
         kind: kinds.get(file),
         prefetched: takeScan?.(file),
         signal,
-        mayKeepEvents,
-        onEvent,
       });
       if (!opened.ok) return opened;
-      if ("read" in opened.value) {
+      if ("table" in opened.value) {
         if (ownsRun?.(undefined, file) === false) return success(undefined);
         if (opened.value.logged)
           onRead?.(fromAuthoredTrace(withHeader(opened.value.logged, spec), spec), spec);
@@ -176,20 +171,9 @@ export const readRuns = async (
   spec: LoadedSpec,
 ): Promise<{ readonly traces: readonly Trace[]; readonly problems: readonly Problem[] }> => {
   const traces: Trace[] = [];
-  let scanned = { file: "", events: [] as LocatedEvent[] };
-  const onEvent = (file: string, located: LocatedEvent): void => {
-    if (scanned.file !== file) scanned = { file, events: [] };
-    if (scanned.events.length < MAX_EVENTS) scanned.events.push(located);
-  };
-  const reader = new RunReader(runs, { onRead: (trace) => traces.push(trace), onEvent });
-  for await (const [{ file, header, gap, events, logged }] of (await reader.readFiles(spec)).entries) {
-    if (logged !== undefined) continue;
-    // The scan omits the events after a gap.
-    const isComplete = gap === undefined && scanned.file === file && scanned.events.length === events;
-    const trace = isComplete ? success({ file, header, events: [...scanned.events] }) : await readTrace(file);
-    if (trace.ok) traces.push(withHeader(trace.value, spec));
-    else reader.errors.push(...trace.problems);
-  }
+  const reader = new RunReader(runs, { onRead: (trace) => traces.push(trace) });
+  for await (const [source] of (await reader.readFiles(spec)).entries)
+    if (source.logged === undefined) traces.push(withHeader(toTrace(source), spec));
   await reader.readMerged(spec);
   return { traces, problems: reader.errors };
 };

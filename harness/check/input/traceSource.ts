@@ -2,12 +2,12 @@ import { type Problem, type Result, failure, success } from "../../../traces/pro
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { withoutUnloggedPredecessors } from "../../../traces/ordering/unloggedPredecessors.ts";
 import type { LocatedEvent, LocatedGap, LogTime, RunOrder, Trace } from "../../../traces/format/trace.ts";
-import { listCursor, scanTraceFile, type EventCursor } from "../../../traces/files/traceFile.ts";
+import { eventsOf, type EventList } from "../../../traces/table/eventTable.ts";
+import { readTraceTable, toTrace, type TraceTable } from "../../../traces/table/traceTable.ts";
 import type { RunTraces } from "../../../traces/logs/converters/fromRun.ts";
 import { isFromRecorder } from "../../../traces/histories/operations.ts";
-import { fileSize } from "../../common/files.ts";
 import { unfoldNamed } from "../../spec/actions/actionNames.ts";
-import { NO_DECLARATIONS, wholeOccurrences, type Declarations } from "../../spec/actions/actionContext.ts";
+import { NO_DECLARATIONS, wholeOccurrences } from "../../spec/actions/actionContext.ts";
 import { avoiding } from "../../spec/properties/avoidance.ts";
 import { itfConventions } from "../../spec/values/itfConventions.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -17,14 +17,13 @@ import { checkHeaderNames } from "./checkNames.ts";
 import { withoutChainLinks } from "./initChains.ts";
 import { allWithListsAsSets } from "./listsAsSets.ts";
 import { createStatsCollector, type TraceStats } from "./traceStats.ts";
-import { MAX_EVENTS, OMITTED_HEADER, readTrace } from "../../../traces/format/decode.ts";
+import { MAX_EVENTS, OMITTED_HEADER } from "../../../traces/format/decode.ts";
 import { readItf, type ItfParameter, type ItfSpec } from "../../../traces/logs/itf/fromItf.ts";
 import { readLog } from "../../../traces/logs/readLog.ts";
 import { hasFraction } from "./values/loggedAtoms.ts";
 import { checkFractions } from "./values/mappingProblems.ts";
 import { mapValues, type MappedTrace } from "./values/mapValues.ts";
 import type { RecordListener } from "../../../traces/logs/grouping/runRecords.ts";
-import { thresholds } from "../../../traces/thresholds.ts";
 import { heldRunProblem } from "./heldRuns.ts";
 import { FileInspector } from "./fileInspector.ts";
 import { checkRun, checkStart, startWarnings } from "./loggedStart.ts";
@@ -34,7 +33,7 @@ import { classifyFile, type FileKind } from "./fileKind.ts";
 import { prepareSingleLog } from "./singleLog.ts";
 import type { MergedRun, ReadLogs } from "./run.ts";
 
-/** A trace that has passed all checks that do not need TLC, and whose events can be read sequentially. */
+/** A trace that has passed all checks that do not need TLC. */
 export interface TraceSource {
   readonly file: string;
   readonly header: TraceHeader;
@@ -61,134 +60,115 @@ export interface TraceSource {
   readonly mapping?: Omit<MappedTrace, "trace">;
   /** The warnings that say what a logged start assumes. */
   readonly assumptions?: readonly Problem[];
-  /** The trace as it was logged. Absent for a file that is streamed. */
+  /** The trace as it was logged. Absent if `table` has the events as they were logged. */
   readonly logged?: Trace;
-  readonly read: () => EventCursor;
+  /** The events to validate. */
+  readonly table: EventList;
 }
-
-/**
- * Scans a whole trace file, so that all its format errors are known before TLC starts. Its names are checked
- * against the spec later. The statistics are incomplete if `needsStats` returns false.
- */
-export const scanSource = async (
-  file: string,
-  declarations: Declarations | undefined,
-  onEvent: (located: LocatedEvent) => void = () => undefined,
-  needsStats: () => boolean = () => true,
-): Promise<Result<TraceSource>> => {
-  let collector = createStatsCollector();
-  const onHeader = ({ constants }: TraceHeader): void => {
-    collector = createStatsCollector(constants);
-  };
-  const handleEvent = (located: LocatedEvent): void => {
-    if (needsStats()) collector.addLoggedEvent(located, declarations);
-    onEvent(located);
-  };
-  const scanned = await scanTraceFile(file, { onHeader, onEvent: handleEvent, maxEvents: Infinity });
-  return scanned.ok ? success({ ...scanned.value, stats: collector.stats() }) : scanned;
-};
 
 export interface OpenOptions {
   readonly kind?: Result<FileKind> | undefined;
-  readonly prefetched?: Promise<Result<TraceSource>>;
+  readonly prefetched?: Promise<Result<TraceTable>>;
   readonly signal?: AbortSignal;
-  /** Whether the events of a run to merge may stay in memory, so that its file is decoded only once. */
-  readonly mayKeepEvents?: boolean;
-  /** Receives the events of a trace file that is read but not validated. Its statistics are then incomplete. */
-  readonly onEvent?: ((file: string, located: LocatedEvent) => void) | undefined;
 }
 
 /**
- * Prepares a file for validation against a spec, scanning it unless `prefetched` holds the result. Returns a
+ * Prepares a file for validation against a spec, reading it unless `prefetched` holds the result. Returns a
  * run to merge instead if the line order is not the step order, because the file has several runs, or
  * concurrent operations or nodes. Rejects if the signal is aborted.
  */
 export const openFileSource = async (
   file: string,
   spec: LoadedSpec,
-  { kind, prefetched, signal, mayKeepEvents = false, onEvent }: OpenOptions = {},
+  { kind, prefetched, signal }: OpenOptions = {},
 ): Promise<Result<TraceSource | MergedRun | ReadLogs>> => {
   const records = collectRecordsFor(spec);
   const logRuns = await readAsLog(file, kind ?? (await classifyFile(file, spec)), spec, records?.addLog());
   if (logRuns !== undefined)
     return logRuns.ok ? toLogSource(file, { traces: logRuns.value, records }, spec) : logRuns;
-  const earlyScan = prefetched ?? (isSmallFile(file) ? scanSource(file, spec.declarations) : undefined);
-  // `fromRun` reads the files of a run in its own way.
-  const keepsEvents = mayKeepEvents && earlyScan === undefined && spec.declarations?.fromRun === undefined;
-  const inspector = new FileInspector(file, spec, keepsEvents);
-  const { order, start } = inspector;
-  const inspectEvent = (located: LocatedEvent): void => {
-    signal?.throwIfAborted();
-    inspector.add(located);
-    onEvent?.(file, located);
-  };
-  // The statistics of a run to merge are collected after the merge.
-  const scanned = await (earlyScan ??
-    scanSource(file, spec.declarations, inspectEvent, () => !order.needsMerge && onEvent === undefined));
-  if (!scanned.ok) return scanned;
-  if (earlyScan !== undefined) await forEachEvent(scanned.value, inspectEvent);
-  const { header, gap, events } = scanned.value;
+  const inspector = new FileInspector(file, spec);
+  const read = await inspectFile(file, inspector, { prefetched, signal });
+  if (!read.ok) return read;
+  const { header, gap, events } = read.value;
   if (gap !== undefined && events === 0) {
-    const trace = await readTrace(file);
-    if (trace.ok && startAtCompleteState(trace.value, spec) !== undefined)
-      return toFileSource(trace, undefined, spec);
+    const trace = toTrace(read.value);
+    if (startAtCompleteState(trace, spec) !== undefined) return toFileSource(trace, undefined, spec);
   }
   const problems = [
     ...checkHeaderNames({ file, header }, spec),
     ...inspector.nameProblems(),
-    ...checkStart({ file, events: start }, spec),
+    ...checkStart({ file, events: inspector.start }, spec),
   ];
-  return problems.length > 0 ? failure(...problems) : toScannedSource(scanned.value, inspector, spec);
+  return problems.length > 0 ? failure(...problems) : toTableSource(read.value, inspector, spec);
 };
 
-/** Decides whether a trace file is streamed, read into memory or merged. */
-const toScannedSource = async (
-  source: TraceSource,
-  { order, watch, seen, start, keptEvents }: FileInspector,
+/** Reads a trace file, so that all its errors are known before TLC starts, and shows each event to the inspector. */
+const inspectFile = async (
+  file: string,
+  inspector: FileInspector,
+  { prefetched, signal }: OpenOptions,
+): Promise<Result<TraceTable>> => {
+  const onEvent = (located: LocatedEvent): void => {
+    signal?.throwIfAborted();
+    inspector.add(located);
+  };
+  if (prefetched === undefined)
+    return readTraceTable(file, { onHeader: (header) => inspector.begin(header), onEvent });
+  const read = await prefetched;
+  if (!read.ok) return read;
+  inspector.begin(read.value.header);
+  for (const located of eventsOf(read.value.table)) onEvent(located);
+  return read;
+};
+
+/** Decides whether the table of a trace file is searched as it is, or after its values are mapped, or merged. */
+const toTableSource = (
+  trace: TraceTable,
+  inspector: FileInspector,
   spec: LoadedSpec,
-): Promise<Result<TraceSource | MergedRun | ReadLogs>> => {
-  const { file, header, gap, events, digest } = source;
-  const kind = order.kindOf(source);
-  // A conversion may depend on all values of the run, so the events cannot be streamed.
+): Result<TraceSource | MergedRun | ReadLogs> => {
+  const { order, watch, seen, start } = inspector;
+  const { file, header, events, digest } = trace;
+  const kind = order.kindOf(trace);
+  // A conversion may depend on all values of the run, so it needs all events at once.
   const needsMapping =
     spec.declarations?.values !== undefined ||
     seen.authoredForms ||
     seen.fraction ||
     hasFraction(header.constants);
-  // A second reading needs the events in memory, and a cached verdict would lack its doubt.
-  const hasDoubts = watch.hasDoubts && !isFromRecorder(source);
-  const doubts = hasDoubts ? watch.doubts().map((doubt) => ({ ...doubt, file })) : [];
-  const streamed = { ...source, assumptions: [...startWarnings(start, spec), ...doubts] };
-  if (kind === "only" && !needsMapping && (!hasDoubts || events > MAX_EVENTS)) return success(streamed);
+  // So does a second reading, and a cached verdict would lack its doubt.
+  const hasDoubts = watch.hasDoubts && !isFromRecorder(trace);
+  const inLineOrder = (table: EventList): Result<TraceSource> => {
+    const doubts = hasDoubts ? watch.doubts().map((doubt) => ({ ...doubt, file })) : [];
+    const assumptions = [...startWarnings(start, spec), ...doubts];
+    return success({ ...trace, table, stats: inspector.stats(), assumptions });
+  };
+  if (kind === "only" && !needsMapping && (!hasDoubts || events > MAX_EVENTS))
+    return inLineOrder(trace.table);
   if (events > MAX_EVENTS)
     return kind === "possible" && !needsMapping
-      ? success(withUntriedOrders(streamed))
+      ? inLineOrder(withUntriedOrders(trace.table))
       : failure(heldRunProblem(file, kind === "only" ? "values" : "unordered"));
-  if (kind === "only") return toFileSource(await readTrace(file), hasDoubts ? undefined : digest, spec);
-  const kept =
-    gap === undefined && keptEvents !== undefined ? { file, header, events: keptEvents } : undefined;
-  if (kind === "unknown") return success(toRunToMerge(file, kept && { traces: [kept] }));
-  const trace = kept === undefined ? await readTrace(file) : success(kept);
-  return trace.ok
-    ? success(toRunToMerge(file, { traces: [withoutUnloggedPredecessors(trace.value)] }))
-    : trace;
+  if (kind === "only") return toFileSource(toTrace(trace), hasDoubts ? undefined : digest, spec);
+  // `fromRun` reads the files of a run in its own way.
+  if (kind === "unknown" && spec.declarations?.fromRun !== undefined) return success({ files: [file] });
+  return success({
+    input: { files: [file] },
+    // The events of many files may wait for their merge, and only a table is small enough for that.
+    get logs() {
+      const logged = toTrace(trace);
+      return success({ traces: [kind === "unknown" ? logged : withoutUnloggedPredecessors(logged)] });
+    },
+  });
 };
 
+const UNTRIED_ORDERS = "a later line may have happened first, and the trace is too long to try other orders";
+
 /** Makes every mismatch inconclusive, for a trace that is too long to merge but may match in the order of its lines. */
-const withUntriedOrders = (source: TraceSource): TraceSource => ({
-  ...source,
-  read: () => {
-    const cursor = source.read();
-    const missingPredecessor =
-      "a later line may have happened first, and the trace is too long to try other orders";
-    return {
-      ...cursor,
-      next: async () => {
-        const located = await cursor.next();
-        return located && { ...located, missingPredecessor };
-      },
-    };
-  },
+const withUntriedOrders = (table: EventList): EventList => ({
+  length: table.length,
+  slice: (from, to) =>
+    table.slice(from, to).map((located) => ({ ...located, missingPredecessor: UNTRIED_ORDERS })),
 });
 
 const toLogSource = (
@@ -204,38 +184,17 @@ const toLogSource = (
   return trace.ok ? toTraceSource(trace.value, spec) : trace;
 };
 
-const toRunToMerge = (file: string, logs: RunTraces | undefined): MergedRun | ReadLogs => {
-  const input = { files: [file] };
-  return logs === undefined ? input : { input, logs: success(logs) };
-};
+const toRunToMerge = (file: string, logs: RunTraces): ReadLogs => ({
+  input: { files: [file] },
+  logs: success(logs),
+});
 
-/** Prepares a file that was read into memory. Its verdict is not cached if that would lose a warning. */
-const toFileSource = (
-  trace: Result<Trace>,
-  digest: string | undefined,
-  spec: LoadedSpec,
-): Result<TraceSource> => {
-  const source = trace.ok ? toTraceSource(trace.value, spec) : trace;
+/** Prepares a file whose events are in memory. Its verdict is not cached if that would lose a warning. */
+const toFileSource = (trace: Trace, digest: string | undefined, spec: LoadedSpec): Result<TraceSource> => {
+  const source = toTraceSource(trace, spec);
   return source.ok && source.value.mapping?.warnings.length === 0
     ? success({ ...source.value, digest })
     : source;
-};
-
-/**
- * Returns whether a file is short enough to keep decoded in memory. A pipe reports size 0 and does not count
- * as short.
- */
-export const isSmallFile = (file: string): boolean => {
-  const size = fileSize(file);
-  return size > 0 && size <= thresholds.decodedTraceBytes;
-};
-
-const forEachEvent = async (
-  { read }: TraceSource,
-  callback: (located: LocatedEvent) => void,
-): Promise<void> => {
-  const { next } = read();
-  for (let located = await next(); located !== undefined; located = await next()) callback(located);
 };
 
 /** Prepares a trace in memory for validation. */
@@ -267,7 +226,7 @@ export const toTraceSource = (loggedTrace: Trace, spec: LoadedSpec): Result<Trac
     mapping,
     assumptions: startWarnings(events, spec),
     logged: loggedTrace,
-    read: () => listCursor(events),
+    table: events,
   });
 };
 

@@ -23,7 +23,7 @@ const source: TraceSource = {
   events: 3,
   bytes: 100,
   stats: createStatsCollector().stats(),
-  read: () => ({ next: () => Promise.resolve(undefined) }),
+  table: [],
 };
 
 const segment = (overrides: Partial<SegmentResult>): SegmentResult => ({

@@ -111,7 +111,7 @@ export interface TraceAccumulator {
 }
 
 /** The information about a trace that is available without running TLC. */
-export type TraceSummary = Omit<TraceSource, "bytes" | "read">;
+export type TraceSummary = Omit<TraceSource, "bytes" | "table">;
 
 type SearchSummary = SegmentResult["search"];
 

@@ -1,6 +1,6 @@
-import { listCursor } from "../../../traces/files/traceFile.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
+import { EventTable } from "../../../traces/table/eventTable.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { startWarnings } from "../input/loggedStart.ts";
 import { EVENT_BYTES, type TraceSource } from "../input/traceSource.ts";
@@ -36,7 +36,7 @@ export const sourceAtRejection = async (
     gap: split.gap && log.lines.locate(split.gap),
     bytes: events.length * EVENT_BYTES,
     stats: createStatsCollector().stats(),
-    read: () => listCursor(events),
+    table: events,
   };
 };
 
@@ -50,27 +50,21 @@ export const sourceFromJournal = (
   const needsMapping = spec.declarations?.values !== undefined || hasFraction(header.constants);
   if (needsMapping || table.journal.start > 0 || split.lossBefore !== undefined) return undefined;
   const collector = createStatsCollector(header.constants);
-  let first: LocatedEvent | undefined;
-  let events = 0;
+  const events = new EventTable();
   for (const located of readSteps(part, table)) {
     if (eventHasFraction(located.event)) return undefined;
-    first ??= located;
-    events += 1;
+    events.add(located);
     collector.addLoggedEvent(located, spec.declarations);
   }
-  const read = (): ReturnType<TraceSource["read"]> => {
-    const steps = readSteps(part, table);
-    return { next: () => Promise.resolve(steps.next().value) };
-  };
   return {
     file,
     header,
-    events,
+    events: events.length,
     gap: split.gap && log.lines.locate(split.gap),
-    bytes: events * EVENT_BYTES,
+    bytes: events.length * EVENT_BYTES,
     stats: { ...collector.stats(), records: log.countsOf(split) },
-    assumptions: startWarnings(first ? [first] : [], spec),
-    read,
+    assumptions: startWarnings(events.slice(0, 1), spec),
+    table: events,
   };
 };
 

@@ -112,7 +112,7 @@ export const validateBatches = async (
   const take = async () => (session.hasEnded?.() === true ? null : batcher.take());
   await forEachBatch(take, Math.max(1, session.jobs), validate);
   const warnings = (session.reasons ?? "all") === "all" ? slowWarnings.slice(0, MAX_SLOW_WARNINGS) : [];
-  return { problems: [...batcher.changedFiles, ...problems], warnings };
+  return { problems, warnings };
 };
 
 const toWitness = (

@@ -2,9 +2,8 @@ import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describe, expect, test, vi } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { createRunPrefetcher, createTracePrefetcher } from "./prefetch.ts";
-import { scanSource } from "../input/traceSource.ts";
+import { readTraceTable, toTrace } from "../../../traces/table/traceTable.ts";
 import { toConverter } from "../../../traces/logs/converters/converter.ts";
 
 const directory = directoryForSuite();
@@ -22,11 +21,11 @@ describe("prefetching", () => {
   test("returns each short file once, with the same result as a later read, whether or not it is valid", async () => {
     const validFile = await writeTrace("valid.ndjson", [event(1, "a"), event(2, "b")]);
     const invalidFile = await writeTrace("invalid.ndjson", [event(1, "a"), event(3, "b")]);
-    const longFile = await writeTrace("long.ndjson", [event(1, "x".repeat(20_000))]);
+    const compressedFile = await writeTrace("long.ndjson.gz", [event(1, "x")]);
     const prefetcher = createTracePrefetcher([
       directory,
       path.join(directory, "none"),
-      longFile,
+      compressedFile,
       invalidFile,
       validFile,
     ]);
@@ -35,10 +34,10 @@ describe("prefetching", () => {
     prefetcher.start();
     const prefetched = await vi.waitUntil(() => prefetcher.take(validFile), { timeout: 20_000 });
     expect(prefetcher.take(validFile)).toBeUndefined();
-    expect(prefetcher.take(longFile)).toBeUndefined();
-    const scanned = await scanSource(validFile, NO_DECLARATIONS);
+    expect(prefetcher.take(compressedFile)).toBeUndefined();
+    const scanned = await readTraceTable(validFile);
     if (!prefetched.ok || !scanned.ok) throw new Error("expected a valid trace");
-    expect({ ...prefetched.value, read: null }).toEqual({ ...scanned.value, read: null });
+    expect(toTrace(prefetched.value)).toEqual(toTrace(scanned.value));
     expect(await prefetcher.take(invalidFile)).toMatchObject({
       ok: false,
       problems: [{ code: "TRC051", line: 3 }],

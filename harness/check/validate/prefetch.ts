@@ -1,14 +1,14 @@
 import { setImmediate } from "node:timers/promises";
 import type { Result } from "../../../traces/problem.ts";
 import type { RunConverters, RunTraces } from "../../../traces/logs/converters/fromRun.ts";
+import { uncompressedName } from "../../../traces/files/compression.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
-import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { fileSize } from "../../common/files.ts";
-import type { TraceSource } from "../input/traceSource.ts";
+import type { TraceTable } from "../../../traces/table/traceTable.ts";
 import type { MergedRun } from "../input/mergedRuns.ts";
 
 /** Reads the first traces or runs of a check while the spec is still being parsed. */
-export interface Prefetcher<Item = string, Content = TraceSource> {
+export interface Prefetcher<Item = string, Content = TraceTable> {
   /**
    * Starts reading. Reading continues until `stop` is called or there is enough input for the first TLC run.
    */
@@ -22,21 +22,18 @@ export interface Prefetcher<Item = string, Content = TraceSource> {
 
 export type RunPrefetcher = Prefetcher<MergedRun, RunTraces>;
 
-/**
- * Creates a prefetcher for trace files. Use it only without composed events, so that scanning does not depend
- * on the spec.
- */
+/** Creates a prefetcher for trace files. */
 export const createTracePrefetcher = (files: readonly string[]): Prefetcher =>
   createPrefetcher(files, async () => {
     // Also preload the code that validates the traces.
-    const [{ isSmallFile, scanSource }] = await Promise.all([
-      import("../input/traceSource.ts"),
+    const [{ readTraceTable }] = await Promise.all([
+      import("../../../traces/table/traceTable.ts"),
       import("./batches.ts"),
     ]);
-    // Longer files would have to be decoded a second time to check their names.
+    // The size of a compressed file says little about how long it takes to read.
     return {
       sizeOf: fileSize,
-      read: (file) => (isSmallFile(file) ? scanSource(file, NO_DECLARATIONS) : undefined),
+      read: (file) => (uncompressedName(file) === file ? readTraceTable(file) : undefined),
     };
   });
 

@@ -105,9 +105,9 @@ const followWith =
 const ROUTES: readonly { name: string; route: Route; only?: "trace" | "log"; stride?: [number, number] }[] = [
   { name: "held", route: validateWith({}) },
   {
-    name: "scanned",
+    name: "spilled",
     only: "trace",
-    route: validateWith({ decodedTraceBytes: 0, keptTextBytes: 0, keptOrderedEvents: 0 }),
+    route: validateWith({ tableBlockBytes: 1, tableMemoryBytes: 0 }),
   },
   {
     name: "streamed",

@@ -190,8 +190,7 @@ const findFiles = async (
     runs,
     plan,
     files,
-    // Composed events cannot be scanned ahead, because their meaning depends on the spec.
-    prefetcher: declarations.compose.size > 0 ? undefined : createTracePrefetcher(runs.filter(isFile)),
+    prefetcher: createTracePrefetcher(runs.filter(isFile)),
     traces: inReportOrder(allRuns).flatMap((run) => filesOf(run).slice(-1)),
     warnings: [...warnings, ...unreadIncarnationWarnings(explicitPaths, files)],
   };

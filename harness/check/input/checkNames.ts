@@ -28,9 +28,11 @@ export const checkTraceNames = (trace: Trace, spec: LoadedSpec): readonly Proble
   // A merged run renumbers the first event of each trace file. In a log, an event on that line may be the second.
   const startsFile = ({ line, file }: LocatedEvent, index: number): boolean =>
     line === FIRST_EVENT_LINE && trace.events.findIndex((other) => other.file === file) === index;
-  const problems = trace.events.flatMap((located, index) =>
-    checkEventNames(trace, located, spec, startsFile(located, index)),
-  );
+  const problems: Problem[] = [];
+  trace.events.forEach((located, index) => {
+    for (const problem of checkEventNames(trace, located, spec, startsFile(located, index)))
+      problems.push(problem);
+  });
   return [...checkHeaderNames(trace, spec), ...countRepeats(problems)];
 };
 
@@ -75,24 +77,18 @@ export const checkEventNames = (
 ): readonly Problem[] => {
   const { first, later } = knownNames(spec);
   const isFirst = startsFile || event.seq === 1;
-  const location = { file: file ?? trace.file, line };
   const isValid = hasValidNames(event, isFirst ? first : later);
   // Except with Quint, the other checks do not concern the action or its arguments.
   const logsState = (event.state ?? event.before ?? event.where ?? event.silent) !== undefined;
-  if (isValid && !logsState && spec.modules.quint === undefined) return [];
-  if (isValid)
-    return [
-      ...checkAmbiguousChanges(event, location, spec),
-      ...[
-        ...checkPredicateStep(event, spec),
-        ...checkOperators(event, spec),
-        ...checkAmbiguousValues(event, spec),
-      ].map((problem) => ({
-        ...problem,
-        ...location,
-      })),
-      ...(event.silent ?? []).flatMap((rule) => checkSilentRule(rule, location, spec)),
-    ];
+  if (isValid && !logsState && spec.modules.quint === undefined) return NO_PROBLEMS;
+  const location = { file: file ?? trace.file, line };
+  if (isValid) {
+    const problems = checkAmbiguousChanges(event, location, spec);
+    for (const check of VALUE_CHECKS)
+      for (const problem of check(event, spec)) problems.push({ ...problem, ...location });
+    for (const rule of event.silent ?? []) problems.push(...checkSilentRule(rule, location, spec));
+    return problems;
+  }
   const { action = "" } = event;
   const isInitial = first.actions.has(action) && !later.actions.has(action);
   if (isInitial && !isFirst) {
@@ -125,6 +121,10 @@ const checkPredicateStep = ({ action, where }: TraceEvent, spec: LoadedSpec): re
     ? [operatorProblem(`${action} is composed of several steps, but where tests a single step`, repair)]
     : [];
 };
+
+const VALUE_CHECKS = [checkPredicateStep, checkOperators, checkAmbiguousValues];
+
+const NO_PROBLEMS: readonly Problem[] = [];
 
 /** The maximum number of steps that one rule in an event's `silent` may allow. */
 const MAX_RULE_STEPS = 1000;
@@ -165,7 +165,7 @@ const checkAmbiguousChanges = (
   { action = "", state = {} }: TraceEvent,
   location: ProblemLocation,
   { declarations = NO_DECLARATIONS }: LoadedSpec,
-): readonly Problem[] => {
+): Problem[] => {
   const steps = declarations.compose.get(action);
   if (steps === undefined || (steps.length === 1 && (steps[0]?.times?.[1] ?? 1) === 1)) return [];
   return Object.entries(state)

@@ -88,7 +88,6 @@ export const stepsAsLogged = (
   located: LocatedEvent,
   declarations: Pick<Declarations, "compose"> = NO_DECLARATIONS,
 ): readonly ExpandedStep[] => {
-  // Read `event` only once: in a long trace, each access parses the line again.
   const { event, tookEffect } = located;
   if (tookEffect === false) {
     const optional = { maySkipAfterSilentSteps: true, isAlwaysSkipped: true };

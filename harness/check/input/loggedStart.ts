@@ -31,7 +31,7 @@ export const checkRun = (trace: Trace, spec: LoadedSpec): readonly Problem[] => 
       ? asFirstEvent(located)
       : located,
   );
-  const events = [...initial, ...trace.events.slice(initial.length)];
+  const events = initial.length === 0 ? trace.events : [...initial, ...trace.events.slice(initial.length)];
   return [...checkTraceNames({ ...trace, events }, spec), ...checkStart(trace, spec)];
 };
 

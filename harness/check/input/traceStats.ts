@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { createHash, hash, type Hash } from "node:crypto";
 import { type LoggedValue, isPartialFunction, type ItfValue } from "../../../traces/format/itf.ts";
 import type { TraceEvent, TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { canonicalText } from "../../../traces/format/jsonValue.ts";
@@ -114,7 +114,7 @@ export const createStatsCollector = (constants: TraceHeader["constants"] = {}) =
 
 /** Counts what steps log. Each name is looked up only once, because a log may have millions of steps. */
 class StepTally {
-  hash: ReturnType<typeof createBufferedHash> | undefined;
+  hash: BufferedHash | undefined;
   readonly composedArgs = new Set<string>();
   readonly #counts = { events: 0, withoutAction: 0, withoutArgs: 0, withoutState: 0 };
   readonly #actions = new Registry<string, Counter>(() => ({ count: 0 }));
@@ -136,7 +136,7 @@ class StepTally {
   });
 
   constructor(constants: TraceHeader["constants"]) {
-    this.hash = createBufferedHash(JSON.stringify(constants));
+    this.hash = new BufferedHash(JSON.stringify(constants));
   }
 
   add({ action, args, before, state, where }: TraceEvent, isAssertion: boolean): void {
@@ -159,14 +159,16 @@ class StepTally {
       if (isResult(state[name])) for (const counter of own.results.of(name)) counter.count += 1;
     }
     // A predicate checks the variables that it reads, whose values may vary even if its arguments do not.
-    const predicates = where === undefined ? [] : Object.keys(where);
-    for (const name of predicates)
+    let hasPredicates = false;
+    for (const name in where) {
+      hasPredicates = true;
       this.#predicates.set(name, mergeSummaries(this.#predicates.get(name), VARYING));
-    if (predicates.length > 0) this.hash?.append(JSON.stringify(where));
+    }
+    if (hasPredicates) this.hash?.append(JSON.stringify(where));
     this.#counts.events += 1;
     if (action === undefined) this.#counts.withoutAction += 1;
     if (!hasArgs) this.#counts.withoutArgs += 1;
-    if (!hasState && predicates.length === 0) this.#counts.withoutState += 1;
+    if (!hasState && !hasPredicates) this.#counts.withoutState += 1;
   }
 
   fields(): Omit<TraceStats, "traces"> {
@@ -186,7 +188,7 @@ class StepTally {
   }
 
   #track(tracker: ValueTracker, value: LoggedValue | undefined, isAssertion: boolean): void {
-    const json = this.hash && JSON.stringify(value);
+    const json = this.hash && (typeof value === "number" ? String(value) : JSON.stringify(value));
     this.hash?.append(`${tracker.hashInput}${json}`);
     tracker.track(value as LoggedValue, json, isAssertion);
   }
@@ -202,9 +204,7 @@ class Registry<Key, Value> extends Map<Key, Value> {
   }
 
   of(key: Key): Value {
-    let value = this.get(key);
-    if (value === undefined) this.set(key, (value = this.#create(key)));
-    return value;
+    return this.getOrInsertComputed(key, this.#create);
   }
 }
 
@@ -219,24 +219,26 @@ const toCounts = (counters: ReadonlyMap<string, Counter>): Readonly<Record<strin
 const isResult = (value: LoggedValue | undefined): boolean =>
   typeof value !== "object" || !("#size" in value || "#noneOf" in value);
 
-/** Creates a buffered hasher, because each call to `update` costs more than hashing one event. */
-const createBufferedHash = (prefix: string) => {
-  const hash = createHash("sha256");
-  let pending = prefix;
-  const flush = (): void => {
-    hash.update(pending);
-    pending = "";
-  };
-  const append = (text: string): void => {
-    pending += text;
-    if (pending.length > 4096) flush();
-  };
-  const digest = (): string => {
-    flush();
-    return hash.copy().digest("hex");
-  };
-  return { append, digest };
-};
+/** Collects its input, because each call of a hash function costs more than hashing one event. */
+class BufferedHash {
+  #pending: string;
+  #hash: Hash | undefined;
+
+  constructor(prefix: string) {
+    this.#pending = prefix;
+  }
+
+  append(text: string): void {
+    this.#pending += text;
+    if (this.#pending.length <= 4096) return;
+    (this.#hash ??= createHash("sha256")).update(this.#pending);
+    this.#pending = "";
+  }
+
+  digest(): string {
+    return this.#hash?.copy().update(this.#pending).digest("hex") ?? hash("sha256", this.#pending);
+  }
+}
 
 /** The length of the content hash in hexadecimal digits (128 bits). */
 const CONTENT_HASH_LENGTH = 32;
@@ -394,5 +396,5 @@ const MAX_TEXT_LENGTH = 64;
 
 const shortText = (value: ItfValue): string => {
   const text = canonicalText(value);
-  return text.length <= MAX_TEXT_LENGTH ? text : `sha256:${createHash("sha256").update(text).digest("hex")}`;
+  return text.length <= MAX_TEXT_LENGTH ? text : `sha256:${hash("sha256", text)}`;
 };

@@ -33,7 +33,9 @@ export const literalOf = (atom: Atom): Literal => {
 
 export const hasFraction = (value: ItfValue | undefined): boolean => {
   if (typeof value !== "object") return typeof value === "number" && !Number.isInteger(value);
-  return (isList(value) ? value : Object.values<ItfValue>(value)).some(hasFraction);
+  if (isList(value)) return value.some(hasFraction);
+  for (const key in value) if (hasFraction(value[key as keyof object])) return true;
+  return false;
 };
 
 export const eventHasFraction = ({ args, state, before, where, silent }: Partial<TraceEvent>): boolean =>

@@ -28,13 +28,13 @@ interface Cut {
 export const withoutCutLines = (timed: TimedRun): RunBeforeCuts | undefined => {
   const { run } = timed;
   const { events, cutLines = [] } = run;
+  if (cutLines.length === 0 && !events.some(({ isCut }) => isCut === true)) return undefined;
   const cuts: readonly Cut[] = [
     ...events.flatMap(({ isCut, file = run.file, line, also = [] }, index) =>
       isCut === true ? { place: { file, line: Math.max(line, ...also) }, index } : [],
     ),
     ...cutLines.map((place) => ({ place })),
   ];
-  if (cuts.length === 0) return undefined;
   const pastOfCut = createPastFinder(timed);
   const limits = cuts.map((cut) => ({ place: cut.place, past: pastOfCut(cut) }));
   const { place, past } = limits.reduce((least, limit) =>
@@ -63,7 +63,7 @@ const createPastFinder = ({ run, logs, ranges, skew = 0 }: TimedRun): ((cut: Cut
   const [predecessors, processOf] = [allPredecessors(order), processIndexes(order.processes)];
   const eventAt = (index: number): LocatedEvent => run.events[index] as LocatedEvent;
   const fileAt = (index: number): string => eventAt(index).file ?? run.file;
-  const rangeAt = (index: number): TimeRange => ranges[index] ?? rangeOf(eventAt(index).event);
+  const rangeAt = (index: number): TimeRange => ranges.at(index) ?? rangeOf(eventAt(index).event);
   const whole = [...run.events.keys()].filter((index) => eventAt(index).isCut !== true);
   const allFiles = [...run.events, ...(run.cutLines ?? [])].map(({ file = run.file }) => file);
   const filesByLog = groupRotatedFiles([...allFiles, ...logs]).logs;
@@ -102,9 +102,10 @@ export const withoutUncertainValues = (run: Trace): Trace => ({
  * witness. Without its node or an argument, it could take the place of a step that never happened.
  */
 export const findPartialEvent = ({ events }: Trace, witness: readonly number[]): number | undefined =>
-  witness.slice(0, -1).find((index) => {
-    const { event: cut, isCut } = events[index] ?? {};
-    if (cut === undefined || isCut !== true) return false;
+  witness.find((index, position) => {
+    const located = events[index];
+    if (located?.isCut !== true || position === witness.length - 1) return false;
+    const cut = located.event;
     const fields = fieldsOf(cut);
     return events.some(
       ({ event }) => event.action === cut.action && fieldsOf(event).some((name) => !fields.includes(name)),

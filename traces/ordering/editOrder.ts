@@ -47,8 +47,11 @@ export const concatOrders = (first: RunOrder, second: RunOrder): RunOrder => {
   };
 };
 
-export const indexRange = (from: number, to: number): readonly number[] =>
-  Array.from({ length: to - from }, (_, offset) => from + offset);
+export const indexRange = (from: number, to: number): readonly number[] => {
+  const indexes: number[] = [];
+  for (let index = from; index < to; index += 1) indexes.push(index);
+  return indexes;
+};
 
 /** Returns the relation of a run with one process. */
 export const sequentialOrder = (length: number): RunOrder => ({

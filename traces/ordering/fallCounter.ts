@@ -58,7 +58,8 @@ export class FallCounter {
       at === undefined ||
       printed?.isWrapped === true ||
       (timeWidthOf(step) === undefined && isReadFrom(at, printed));
-    const [time, kind] = isPrinted ? [printed?.ms, printed?.kind] : [at];
+    const time = isPrinted ? printed?.ms : at;
+    const kind = isPrinted ? printed?.kind : undefined;
     if (time === undefined || late !== undefined || !isOrderedByLine(step)) return;
     if (run !== undefined && !this.#hasSeveralRuns)
       this.#hasSeveralRuns = String(run) !== (this.#firstRun ??= detached(String(run)));

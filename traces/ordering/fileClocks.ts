@@ -3,7 +3,7 @@ import type { LocatedEvent, Trace } from "../format/trace.ts";
 import { groupBy } from "../groupBy.ts";
 import { isHistoryOperation } from "../histories/failedOperations.ts";
 import { isFromRecorder } from "../histories/operations.ts";
-import { hasOperations, hasTimestamp, isIndeterminate } from "./times.ts";
+import { hasOperations, hasTimestamp } from "./times.ts";
 
 // The nodes of a file with operations may be the threads of one host, which share a clock, or hosts whose lines a
 // collector has joined, and whose clocks differ by up to `skew`. Most files do not say which is the case.
@@ -21,7 +21,7 @@ export const hasOneClock = (trace: Pick<Trace, "header" | "events">): boolean =>
   trace.events.some(isHistoryOperation);
 
 /** Returns the nodes of the events that have times. The events without a node count as one more. */
-export const timedNodesOf = (events: readonly LocatedEvent[]): ReadonlySet<string | undefined> => {
+const timedNodesOf = (events: readonly LocatedEvent[]): ReadonlySet<string | undefined> => {
   const nodes = new Set<string | undefined>();
   for (const { event } of events) if (hasTimestamp(event)) nodes.add(event.node);
   return nodes;
@@ -47,18 +47,4 @@ export const mayDependOnClockOwner = (traces: readonly Trace[], skew = 0): boole
   return [...logs, ...ambiguous].some((files) =>
     hasOperationsAmongNodes({ events: files.flatMap(eventsOf) }),
   );
-};
-
-/** Gives each response without a node that of its invocation, whose clock it shares. */
-export const withNodesOfInvocations = (trace: Trace): Trace => {
-  const pendingNodes = new Map<string, string | undefined>();
-  const events = trace.events.map((located) => {
-    const { event } = located;
-    if (event.id === undefined) return located;
-    const node = event.node ?? (event.ended === undefined ? undefined : pendingNodes.get(event.id));
-    if (isIndeterminate(event)) pendingNodes.set(event.id, node);
-    else pendingNodes.delete(event.id);
-    return node === event.node ? located : { ...located, event: { ...event, node } };
-  });
-  return { ...trace, events };
 };

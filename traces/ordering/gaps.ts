@@ -1,8 +1,9 @@
+import { copyWith } from "../copyWith.ts";
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../format/trace.ts";
 import { isFromRecorder } from "../histories/operations.ts";
+import { OPERATION, type Columns } from "./columns.ts";
 import type { Process } from "./processes.ts";
 import { allPredecessors, futureOf, pastOf, restrictTo, type OrderedRun } from "./runOrder.ts";
-import { hasOperations } from "./times.ts";
 import { hasUnreadNodes, type UnreadFeature } from "./unreadEvents.ts";
 
 // A lost event may be any step, so it may explain every event that is not known to precede it. An event is *certain*
@@ -14,6 +15,7 @@ import { hasUnreadNodes, type UnreadFeature } from "./unreadEvents.ts";
 interface RunLogs {
   /** The files of the run, with one event per operation. */
   readonly traces: readonly Trace[];
+  readonly columns: Columns;
   /** The processes of `order`, followed by those of which no event was merged. */
   readonly processes: readonly Process[];
   /** The number of events that give the initial state. */
@@ -34,11 +36,10 @@ export const markUncertainEvents = (
   const limits = limitsOfCertainty(run.order, predecessors, gap, logs);
   const hasCertainEvents = limits.every(({ past }) => past.size > 0);
   const marked = run.events.map((located, index): LocatedEvent => {
-    const isInitial = hasCertainEvents && index < logs.initialCount;
-    const limit = isInitial ? undefined : limits.find(({ past }) => !past.has(index));
-    return limit === undefined
-      ? { ...located, isOptional: undefined }
-      : { ...located, missingPredecessor: limit.reason };
+    if (!hasCertainEvents || index >= logs.initialCount)
+      for (const { past, reason } of limits)
+        if (!past.has(index)) return copyWith(located, { missingPredecessor: reason });
+    return located.isOptional ? copyWith(located, { isOptional: undefined }) : located;
   });
   return keepCertainEvents({ ...run, events: marked });
 };
@@ -65,22 +66,24 @@ const limitsOfCertainty = (
   firstGap: LocatedGap | undefined,
   logs: RunLogs,
 ): readonly { readonly past: ReadonlySet<number>; readonly reason: string }[] => {
+  const markOf = (row: number): string | undefined => logs.columns.eventAt(row).missingPredecessor;
+  const pasts = new Map<string, ReadonlySet<number>>();
   /** Returns the lines of a log that its reader has not marked as uncertain, and their past. */
-  const pastOfLog = (file: string): ReadonlySet<number> =>
-    pastOf(
-      order.processes.flatMap((indexes, number) => {
-        const process = logs.processes[number];
-        return process?.file === file
-          ? indexes.filter((_, position) => process.events[position]?.missingPredecessor === undefined)
-          : [];
-      }),
-      predecessors,
-    );
+  const pastOfLog = (file: string): ReadonlySet<number> => {
+    const linesOf = (indexes: readonly number[], number: number): readonly number[] => {
+      const process = logs.processes[number];
+      return process?.file === file
+        ? indexes.filter((_, position) => markOf(process.rows[position] as number) === undefined)
+        : [];
+    };
+    const past = pasts.get(file) ?? pastOf(order.processes.flatMap(linesOf), predecessors);
+    pasts.set(file, past);
+    return past;
+  };
   const limits = logs.processes.flatMap((process) => {
-    const { file, gap, events } = process;
-    const mark = events.find(
-      ({ missingPredecessor }) => missingPredecessor !== undefined,
-    )?.missingPredecessor;
+    const { file, gap, rows } = process;
+    const markedRow = rows.find((row) => markOf(row) !== undefined);
+    const mark = markedRow === undefined ? undefined : markOf(markedRow);
     if (gap === undefined) return mark === undefined ? [] : { past: pastOfLog(file), reason: mark };
     const location = `${gap.file ?? file}:${gap.line}`;
     const early = kindOfEarlyLoss(process, gap, logs);
@@ -97,7 +100,7 @@ const limitsOfCertainty = (
 const kindOfEarlyLoss = (
   { file, hasSeparateNodes }: Process,
   gap: LocatedGap,
-  { traces, processes, skew }: RunLogs,
+  { traces, columns, processes, skew }: RunLogs,
 ): string | undefined => {
   const isUnread = (feature: UnreadFeature, { unread = [] }: Partial<LocatedGap> = {}): boolean =>
     unread.includes(feature);
@@ -107,11 +110,13 @@ const kindOfEarlyLoss = (
   const log = traces.find((trace) => trace.gap?.line === gap.line && trace.file === (gap.file ?? trace.file));
   const isRecorded = log !== undefined && isFromRecorder(log);
   if (hasSeparateNodes || (!isRecorded && hasUnreadNodes(gap, skew))) return "an event of another node";
-  const lines = processes.flatMap((process) => (process.file === file ? process.events : []));
+  const lines = processes.flatMap((process) => (process.file === file ? process.rows : []));
   // A log that records operations only when they return may have lost one that was invoked long before the gap.
   const logsInvocations =
-    gap.logsInvocations === true || isRecorded || lines.some(({ also }) => also !== undefined);
-  return !logsInvocations && (hasOperations(lines) || isUnread("operations", gap))
+    gap.logsInvocations === true ||
+    isRecorded ||
+    lines.some((row) => columns.eventAt(row).also !== undefined);
+  return !logsInvocations && (columns.some(lines, OPERATION) || isUnread("operations", gap))
     ? "the operation"
     : undefined;
 };

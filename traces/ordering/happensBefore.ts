@@ -1,26 +1,24 @@
-import { checkVectorClocks, clockEntry } from "./vectorClocks.ts";
 import { traceProblem } from "../format/codes.ts";
-import { groupBy } from "../groupBy.ts";
 import { excerpt } from "../format/jsonValue.ts";
-import type { Problem } from "../problem.ts";
+import { groupBy } from "../groupBy.ts";
 import {
-  orderByFileClock,
-  orderByLines,
-  orderByNodeClock,
-  orderByRank,
-  orderByWindows,
-} from "./intervalRelations.ts";
-import { isInitialEvent, type Process, type ProcessEvent } from "./processes.ts";
-import { NO_PREDECESSORS, tabulate, type NumberedEvents, type Relation } from "./relation.ts";
-import { countWhile, hasRanks, isOperation, isTimedLog } from "./times.ts";
+  HAS_AFTER,
+  HAS_CLOCK,
+  HAS_MESSAGE,
+  HAS_RANK,
+  NO_NODE,
+  OPERATION,
+  type Columns,
+  type Rows,
+} from "./columns.ts";
+import { orderByFileClock, orderByNodeClock, orderByRank, orderByWindows } from "./intervalRelations.ts";
+import { orderByPlaces } from "./linePlaces.ts";
+import { isInitialEvent, type Process } from "./processes.ts";
+import { MISSING, MISSING_SILENT, Relation } from "./relation.ts";
+import { isTimedBy } from "./times.ts";
+import { orderByVectorClocks } from "./vectorClocks.ts";
 
-/** In a list of predecessors, an event that is in no log. */
-export const MISSING = -1;
-/** Like `MISSING`, if the event may be a silent step. */
-export const MISSING_SILENT = -2;
-
-/** The happens-before relation between events of different processes. */
-export interface HappensBefore extends Relation, NumberedEvents {}
+export type HappensBefore = Relation<Process>;
 
 /**
  * Builds the happens-before relation from message ids, event ids, `nodeSeq`, vector clocks, timestamps,
@@ -28,60 +26,37 @@ export interface HappensBefore extends Relation, NumberedEvents {}
  * In that case it becomes a missing predecessor.
  */
 export const createHappensBefore = (
+  columns: Columns,
   processes: readonly Process[],
   silent: readonly string[] | undefined,
   hasSkew: boolean,
 ): HappensBefore => {
+  const relation = new Relation(columns, processes);
   const allowsMissing = silent !== undefined;
-  const numbered = numberEvents(processes);
-  const { events } = numbered;
   // The referenced event may have been lost in a gap. An event that refers to it then stays blocked.
   const mayBeLost = allowsMissing || processes.some(({ gap }) => gap);
-  const relations = [
-    orderByIds(events, MESSAGE_ID_FIELDS, { mayBeLost, isSilent: isSentByAny(events, silent) }),
-    orderByIds(events, EVENT_ID_FIELDS, { mayBeLost, isSilent: false }),
-    orderByNodeSeq(events, processes),
-    orderByVectorClocks(events, allowsMissing),
-    orderByNodeClock(processes, numbered),
-    orderByFileClock(processes, numbered, hasSkew),
-    orderByRank(processes, numbered),
-    orderByWindows(processes, numbered),
-    orderByLines(processes, numbered),
-  ].filter((relation) => relation !== undefined);
-  return {
-    ...numbered,
-    problems: relations.flatMap(({ problems }) => problems),
-    // This runs for every event, and most runs are ordered by only one of the relations.
-    predecessorsOf: (index) => {
-      let all = NO_PREDECESSORS;
-      for (const { predecessorsOf } of relations) {
-        const more = predecessorsOf(index);
-        if (more.length > 0) all = all.length === 0 ? more : all.concat(more);
-      }
-      return all;
-    },
-    describePredecessors: (index) => relations.flatMap((relation) => relation.describePredecessors(index)),
-  };
-};
-
-const numberEvents = (processes: readonly Process[]): NumberedEvents => {
-  const events: ProcessEvent[] = [];
-  const firstIndexes = new Map<Process, number>();
-  for (const sequence of processes) {
-    firstIndexes.set(sequence, events.length);
-    for (const { line, event } of sequence.events)
-      events.push({ index: events.length, sequence, file: sequence.file, line, event });
-  }
-  return { events, firstIndexOf: (process) => firstIndexes.get(process) ?? 0 };
+  if (columns.isUsed(HAS_MESSAGE))
+    orderByIds(relation, MESSAGE_IDS, mayBeLost, isSentByAny(columns, silent) ? MISSING_SILENT : MISSING);
+  if (columns.isUsed(HAS_AFTER)) orderByIds(relation, EVENT_IDS, mayBeLost, MISSING);
+  orderByNodeSeq(relation);
+  if (columns.isUsed(HAS_CLOCK)) orderByVectorClocks(relation, allowsMissing);
+  relation.startRule();
+  orderByNodeClock(relation);
+  orderByFileClock(relation, hasSkew);
+  orderByRank(relation);
+  orderByWindows(relation);
+  for (const [places, ofLog] of groupBy(processes, (process) => process.places))
+    if (places !== undefined) orderByPlaces(relation, ofLog, places);
+  return relation;
 };
 
 /** Returns whether any message is sent by one of the named actions. */
-const isSentByAny = (events: readonly ProcessEvent[], names: readonly string[] = []): boolean =>
-  names.length > 0 &&
-  events.some(
-    ({ event: { action = "", sent = [] } }) =>
-      sent.length > 0 && action.split("|").some((name) => names.includes(name.trim())),
-  );
+const isSentByAny = ({ events }: Columns, names: readonly string[] = []): boolean => {
+  const senders = new Set<string>();
+  for (const { event } of names.length === 0 ? [] : events)
+    if ((event.sent?.length ?? 0) > 0) senders.add(event.action ?? "");
+  return senders.values().some((action) => action.split("|").some((name) => names.includes(name.trim())));
+};
 
 /**
  * A pair of fields through which events refer to earlier events: one defines an id, and the other refers to
@@ -93,137 +68,100 @@ interface IdFields {
   readonly describe: (id: string) => string;
 }
 
-const MESSAGE_ID_FIELDS: IdFields = {
+const MESSAGE_IDS: IdFields = {
   defining: "sent",
   referring: "received",
   describe: (id) => `the send of ${excerpt(id)}`,
 };
-const EVENT_ID_FIELDS: IdFields = {
+const EVENT_IDS: IdFields = {
   defining: "id",
   referring: "after",
   describe: (id) => `the event ${excerpt(id)}`,
 };
 
 const orderByIds = (
-  events: readonly ProcessEvent[],
+  relation: HappensBefore,
   { defining, referring, describe }: IdFields,
-  { mayBeLost, isSilent }: { readonly mayBeLost: boolean; readonly isSilent: boolean },
-): Relation | undefined => {
-  if (events.every(({ event }) => event[referring] === undefined && (defining === "id" || !event.sent)))
-    return undefined;
-  const toList = (ids: string | readonly string[] | undefined): readonly string[] =>
-    typeof ids === "string" ? [ids] : (ids ?? []);
-  const definitions = new Map<string, ProcessEvent>();
-  const problems: Problem[] = [];
-  // Programs often number each log's records from 1, so a duplicate id matters only if an event refers to it.
-  const referencedIds =
-    defining === "id" ? new Set(events.flatMap(({ event }) => toList(event[referring]))) : undefined;
-  for (const located of events)
-    for (const id of toList(located.event[defining])) {
-      if (referencedIds?.has(id) === false) continue;
-      const earlier = definitions.get(id);
-      if (earlier === undefined) definitions.set(id, located);
-      else {
-        const text = `${defining}: expected a unique id, found ${excerpt(id)}, which is already used at ${earlier.file}:${earlier.line}`;
-        problems.push(traceProblem("TRC054", { file: located.file, line: located.line }, text));
-      }
+  mayBeLost: boolean,
+  missing: number,
+): void => {
+  const { columns, problems } = relation;
+  const forEachId = (
+    field: typeof defining | typeof referring,
+    visit: (id: string, row: number) => void,
+  ): void => {
+    for (const row of relation.rows) {
+      const ids = columns.eventAt(row).event[field];
+      if (typeof ids === "string") visit(ids, row);
+      else if (ids !== undefined) for (const id of ids) visit(id, row);
     }
-  for (const { file, line, event } of mayBeLost ? [] : events)
-    for (const id of toList(event[referring]))
-      if (!definitions.has(id)) {
-        const text = `${referring}: expected ${describe(id)} in some file, found none`;
-        problems.push(traceProblem("TRC061", { file, line }, text));
-      }
-  const idsOf = (index: number): readonly string[] => toList(events[index]?.event[referring]);
-  const missing = isSilent ? MISSING_SILENT : MISSING;
-  return {
-    problems,
-    predecessorsOf: (index) => idsOf(index).map((id) => definitions.get(id)?.index ?? missing),
-    describePredecessors: (index) => idsOf(index).map(describe),
   };
+  // Programs often number each log's records from 1, so a duplicate id matters only if an event refers to it.
+  const referencedIds = defining === "id" ? new Set<string>() : undefined;
+  if (referencedIds !== undefined) forEachId(referring, (id) => referencedIds.add(id));
+  const definitions = new Map<string, number>();
+  forEachId(defining, (id, row) => {
+    if (referencedIds?.has(id) === false) return;
+    const earlier = definitions.get(id);
+    if (earlier === undefined) return void definitions.set(id, row);
+    const { file, line } = relation.locate(earlier);
+    const text = `${defining}: expected a unique id, found ${excerpt(id)}, which is already used at ${file}:${line}`;
+    problems.push(traceProblem("TRC054", relation.locate(row), text));
+  });
+  relation.startRule((_, row, position) =>
+    describe([columns.eventAt(row).event[referring]].flat()[position] ?? ""),
+  );
+  forEachId(referring, (id, row) => {
+    const source = definitions.get(id);
+    relation.add(source ?? missing, row);
+    if (source !== undefined || mayBeLost) return;
+    const text = `${referring}: expected ${describe(id)} in some file, found none`;
+    problems.push(traceProblem("TRC061", relation.locate(row), text));
+  });
 };
 
 /**
  * Orders the events of nodes that appear in several files, which need `nodeSeq` or clocks. A node in one file
  * has that file's order.
  */
-const orderByNodeSeq = (
-  events: readonly ProcessEvent[],
-  processes: readonly Process[],
-): Relation | undefined => {
+const orderByNodeSeq = (relation: HappensBefore): void => {
+  const { columns, processes } = relation;
+  const eventAt = (row: number) => columns.eventAt(row).event;
+  relation.startRule((source) => `event ${eventAt(source).nodeSeq ?? 0} of ${excerpt(eventAt(source).node)}`);
+  const byNode = new Map<number, { readonly logs: Set<Process>; readonly parts: Rows[] }>();
   // The lines of a sorted export are already ordered by their ranks.
-  const ranked = new Set(processes.filter((process) => hasRanks(process.events)));
-  const numberedEvents = events.filter(({ sequence, event }) => !ranked.has(sequence) && !isOperation(event));
-  const problems: Problem[] = [];
-  const chains: (readonly number[])[] = [];
-  for (const [node, nodeEvents] of groupBy(numberedEvents, ({ event }) => event.node)) {
-    const nodeProcesses = [
-      ...new Set(nodeEvents.map(({ sequence }): Process => sequence.late?.log ?? sequence)),
-    ];
+  for (const process of processes.filter(({ rows }) => !columns.some(rows, HAS_RANK)))
+    for (const [node, rows] of columns.byNode(columns.rowsWithout(process.rows, OPERATION))) {
+      const { logs, parts } = byNode.get(node) ?? { logs: new Set<Process>(), parts: [] };
+      parts.push(rows);
+      byNode.set(node, { logs: logs.add(process.lateLog ?? process), parts });
+    }
+  for (const [number, { logs, parts }] of byNode) {
+    if (number === NO_NODE || logs.size === 1) continue;
+    const rows = parts.flat();
+    const { node } = eventAt(rows[0] ?? 0);
+    const isOrderedByClocks =
+      columns.some(rows, HAS_CLOCK) &&
+      rows.every((row) => columns.has(row, HAS_CLOCK) || isInitialEvent(eventAt(row)));
     if (
-      node === undefined ||
-      nodeProcesses.length === 1 ||
-      isOrderedByClocks(nodeEvents) ||
-      nodeProcesses.every((sequence) => isTimedLog(sequence.events, node))
+      isOrderedByClocks ||
+      logs.values().every((log) => log.rows.every((row) => isTimedBy(eventAt(row), node)))
     )
       continue;
     const byNodeSeq = new Map<number, number>();
-    for (const { index, file, line, event } of nodeEvents) {
-      const { nodeSeq } = event;
+    for (const row of rows) {
+      const { nodeSeq } = eventAt(row);
       if (nodeSeq === undefined || byNodeSeq.has(nodeSeq)) {
         const actual = nodeSeq === undefined ? "none" : `${nodeSeq} twice`;
         const text = `nodeSeq: expected a unique number because node ${excerpt(node)} appears in several files, found ${actual}`;
-        problems.push(traceProblem("TRC063", { file, line }, text));
-      } else byNodeSeq.set(nodeSeq, index);
+        relation.problems.push(traceProblem("TRC063", relation.locate(row), text));
+      } else byNodeSeq.set(nodeSeq, row);
     }
-    chains.push([...byNodeSeq].sort(([left], [right]) => left - right).map(([, index]) => index));
+    let previous: number | undefined;
+    for (const nodeSeq of Float64Array.from(byNodeSeq.keys()).sort()) {
+      const row = byNodeSeq.get(nodeSeq) as number;
+      if (previous !== undefined) relation.add(previous, row);
+      previous = row;
+    }
   }
-  if (chains.length === 0) return undefined;
-  const fill = (table: (readonly number[])[]): void => {
-    for (const chain of chains)
-      for (const [position, index] of chain.slice(1).entries())
-        table[index] = chain.slice(position, position + 1);
-  };
-  const describe = ({ event }: ProcessEvent): string =>
-    `event ${event.nodeSeq ?? 0} of ${excerpt(event.node)}`;
-  return { ...tabulate(events, fill, describe), problems };
 };
-
-const isOrderedByClocks = (events: readonly ProcessEvent[]): boolean =>
-  events.some(({ event }) => event.clock !== undefined) &&
-  events.every(({ event }) => event.clock !== undefined || isInitialEvent(event));
-
-/** Orders each event after all logged events that its vector clock includes. Problems: TRC055, TRC064. */
-const orderByVectorClocks = (
-  events: readonly ProcessEvent[],
-  allowsMissing: boolean,
-): Relation | undefined => {
-  if (events.every(({ event }) => event.clock === undefined)) return undefined;
-  const nodes = new Set(events.map(({ event }) => event.node ?? ""));
-  const clockedEvents = events
-    .flatMap(({ index, event: { node = "", clock } }) =>
-      clock ? { index, node, count: clockEntry(node, clock) } : [],
-    )
-    .sort((left, right) => left.count - right.count);
-  const eventsByNode = groupBy(clockedEvents, ({ node }) => node);
-  const includedEvents = (index: number): typeof clockedEvents => {
-    const { node: ownNode = "", clock = {} } = events[index]?.event ?? {};
-    return Object.entries(clock).flatMap(([node, count]) =>
-      allowsMissing && count > 0 && !nodes.has(node)
-        ? { index: MISSING, node, count }
-        : (lastUpTo(eventsByNode.get(node) ?? [], node === ownNode ? count - 1 : count) ?? []),
-    );
-  };
-  return {
-    problems: checkVectorClocks(events, nodes).filter(({ code }) => !allowsMissing || code !== "TRC064"),
-    predecessorsOf: (index) => includedEvents(index).map((included) => included.index),
-    describePredecessors: (index) =>
-      includedEvents(index).map(
-        ({ index: included, node, count }) =>
-          `${included === MISSING ? "any event" : `event ${count}`} of ${excerpt(node)} (included in its vector clock)`,
-      ),
-  };
-};
-
-const lastUpTo = <T extends { readonly count: number }>(sorted: readonly T[], count: number): T | undefined =>
-  sorted[countWhile(sorted, (item) => item.count <= count) - 1];

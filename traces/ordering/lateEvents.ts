@@ -1,7 +1,8 @@
 import type { LocatedEvent, Trace } from "../format/trace.ts";
 import type { TraceEvent } from "../format/traceTypes.ts";
 import type { Problem } from "../problem.ts";
-import { countWhile, isOperation, monotonicRanges, withStepRange } from "./times.ts";
+import type { Columns, Rows } from "./columns.ts";
+import { countBelow, isOperation, Ranges, setStepRange, sortedBy } from "./times.ts";
 
 // The step of a late event lies in a window that ends at its line. An event happens before another exactly if its
 // line precedes the other's window. This is an interval order, so a greedy assignment in the order of the windows'
@@ -12,66 +13,68 @@ export const isLate = ({ late = 0 }: TraceEvent): boolean => late !== 0;
 export const hasLateEvents = (events: readonly LocatedEvent[]): boolean =>
   events.some(({ event }) => isLate(event));
 
-/** An event of a log, whose step may precede those at the positions from `start` up to its own. */
-export interface StepWindow {
-  readonly located: LocatedEvent;
-  readonly position: number;
-  readonly start: number;
+/** Totally ordered events of a log. The step of each may precede the rows from its start up to its own. */
+export interface Chain {
+  readonly rows: Rows;
+  readonly starts: Rows;
 }
-
-/** Totally ordered events of a log. */
-export type Chain = readonly StepWindow[];
 
 /** The size of the happens-before relation is the number of events times the number of chains. */
 const MAX_CHAINS = 1000;
 
-/** Splits the events of a log into as few chains as possible. No step precedes the first `initialCount` events. */
-export const splitIntoChains = (events: readonly LocatedEvent[], initialCount: number): readonly Chain[] => {
-  const chains: StepWindow[][] = [];
-  for (const window of windowsOf(events, initialCount).toSorted((left, right) => left.start - right.start)) {
-    const chain = chains.find((candidate) => (candidate.at(-1)?.position ?? -1) < window.start);
-    if (chain === undefined) chains.push([window]);
-    else chain.push(window);
+/**
+ * Splits the events of a log into as few chains as possible, and gives their steps the times of their windows. No step
+ * precedes the first `initialCount` events.
+ */
+export const splitIntoChains = (columns: Columns, rows: Rows, initialCount: number): readonly Chain[] => {
+  const { starts, times } = windowsOf(columns, rows, initialCount);
+  const chains: { readonly rows: number[]; readonly starts: number[] }[] = [];
+  for (const position of sortedBy([...rows.keys()], starts)) {
+    const row = rows[position] as number;
+    const start = starts[position] as number;
+    columns.steps.set(row, times.startAt(position), times.endAt(position));
+    setStepRange(columns.eventAt(row).event, {
+      earliest: times.startAt(position),
+      latest: times.endAt(position),
+    });
+    let free = 0;
+    while ((chains[free]?.rows.at(-1) ?? -1) >= start) free += 1;
+    const chain = (chains[free] ??= { rows: [], starts: [] });
+    chain.rows.push(row);
+    chain.starts.push(start);
     // `checkChainCount` rejects the log.
     if (chains.length > MAX_CHAINS) break;
   }
   return chains;
 };
 
-export const windowsOf = (events: readonly LocatedEvent[], initialCount: number): readonly StepWindow[] => {
-  const ranges = monotonicRanges(events.map(({ event }) => event));
+/** Returns, for each position in `rows`, the row at which its window starts, and the times of that window. */
+export const windowsOf = (columns: Columns, rows: Rows, initialCount: number) => {
+  const positions = [...rows.keys()];
+  const logged = new Ranges(rows.length);
+  rows.forEach((row, position) => logged.set(position, columns.steps.startAt(row), columns.steps.endAt(row)));
+  logged.makeMonotonic(positions);
+  const [starts, times] = [new Float64Array(rows.length), logged.copy()];
   // Events of equal rank have no order, so a window includes all of them or none.
   const tieStarts: number[] = [];
-  return events.map((located, position) => {
-    const { event, rank } = located;
-    const isTied = rank !== undefined && rank === events[position - 1]?.rank;
-    const tieStart = isTied ? (tieStarts.at(-1) ?? 0) : position;
+  let previousRank: number | undefined;
+  rows.forEach((row, position) => {
+    const { event, rank } = columns.eventAt(row);
+    const tieStart = rank !== undefined && rank === previousRank ? (tieStarts.at(-1) ?? 0) : position;
     tieStarts.push(tieStart);
+    previousRank = rank;
     const { late = 0 } = event;
-    const timeAt = (index: number): number => ranges[index]?.earliest ?? -Infinity;
     const isCount = typeof late === "number";
     const first = isCount
       ? tieStart - late
-      : countWhile(ranges, ({ latest }) => latest < timeAt(position) - late.ms);
+      : countBelow(positions, logged.latest, logged.startAt(position) - late.ms);
     const start = Math.min(position, Math.max(initialCount, tieStarts[first] ?? 0));
-    const earliest = isCount ? timeAt(late === 0 ? start : start - 1) : timeAt(position) - late.ms;
-    const range = { earliest, latest: ranges[position]?.latest ?? Infinity };
-    return { located: { ...located, event: withStepRange(event, range) }, position, start };
+    starts[position] = rows[start] as number;
+    times.earliest[position] = isCount
+      ? (logged.earliest[late === 0 ? start : start - 1] ?? -Infinity)
+      : logged.startAt(position) - late.ms;
   });
-};
-
-/** Returns the events of a log that happen immediately before an event. */
-export const eventsBeforeWindow = (
-  { start }: StepWindow,
-  chains: readonly Chain[],
-): readonly { readonly chain: Chain; readonly index: number }[] => {
-  const candidates = chains.flatMap((chain) => {
-    const index = countWhile(chain, ({ position }) => position < start) - 1;
-    const window = chain[index];
-    return window === undefined ? [] : { chain, index, window };
-  });
-  const latestStart = Math.max(...candidates.map(({ window }) => window.start));
-  return candidates.filter(({ window }) => window.position >= latestStart);
+  return { starts, times };
 };
 
 /** Reports the first event of a log whose `late` has no meaning. */
@@ -100,10 +103,16 @@ export const checkLateEvents = ({ file, events }: Trace): readonly Problem[] => 
   return [];
 };
 
-export const checkChainCount = (file: string, chains: readonly Chain[]): readonly Problem[] => {
-  const excess = chains[MAX_CHAINS]?.[0]?.located;
+export const checkChainCount = (
+  columns: Columns,
+  file: string,
+  chains: readonly Chain[],
+): readonly Problem[] => {
+  const excess = chains[MAX_CHAINS]?.rows[0];
   const reason = `more than ${MAX_CHAINS} events would be concurrent`;
-  return excess === undefined ? [] : [lateProblem(file, excess, reason, "Use a smaller bound.")];
+  return excess === undefined
+    ? []
+    : [lateProblem(file, columns.eventAt(excess), reason, "Use a smaller bound.")];
 };
 
 const lateProblem = (

@@ -2,15 +2,16 @@ import type { LocatedEvent } from "../format/trace.ts";
 import type { TraceEvent } from "../format/traceTypes.ts";
 import { detached } from "../logs/logEntry.ts";
 import {
+  earliestOf,
   extentOf,
   hasTimestamp,
   isIndeterminate,
   isOperation,
-  rangeOf,
+  latestOf,
   timeWidthOf,
   widthOf,
 } from "./times.ts";
-import { clockEntry } from "./vectorClocks.ts";
+import { clockEntry, raiseCounts } from "./vectorClocks.ts";
 import { isWholeNumber } from "./wholeTimes.ts";
 
 // The parts of `LineOrder`, one for each kind of field that can order events otherwise than by their lines. Each
@@ -34,8 +35,8 @@ export class OperationTimes {
       this.hasTie ||= at === this.#latestResponse;
       return at < this.#latestResponse;
     }
-    const { earliest, latest } = rangeOf(event);
-    const overlaps = earliest <= this.#latestTime;
+    const latest = latestOf(event);
+    const overlaps = earliestOf(event) <= this.#latestTime;
     this.hasOperations = true;
     this.#latestTime = Math.max(this.#latestTime, latest);
     this.#latestResponse = Math.max(this.#latestResponse, latest);
@@ -128,9 +129,8 @@ export class NodeChanges {
       this.#node = event.node && detached(event.node);
       this.#latestBeforeChange = this.#latest;
     }
-    const { earliest, latest } = rangeOf(event);
-    this.hasTie = earliest <= this.#latestBeforeChange + this.#skew;
-    this.#latest = Math.max(this.#latest, latest);
+    this.hasTie = earliestOf(event) <= this.#latestBeforeChange + this.#skew;
+    this.#latest = Math.max(this.#latest, latestOf(event));
   }
 }
 
@@ -144,8 +144,7 @@ export class NodeClocks {
   add({ node = "", clock = {} }: TraceEvent): void {
     this.hasSeveralNodes ||= node !== (this.#firstNode ??= node);
     this.isReversed ||= clockEntry(node, clock) <= (this.#highestCounts.get(node) ?? -1);
-    for (const [name, count] of Object.entries(clock))
-      this.#highestCounts.set(name, Math.max(count, this.#highestCounts.get(name) ?? 0));
+    raiseCounts(this.#highestCounts, clock);
   }
 }
 

@@ -1,9 +1,20 @@
-import type { LocatedEvent } from "../format/trace.ts";
 import type { TraceEvent } from "../format/traceTypes.ts";
 import { groupBy } from "../groupBy.ts";
-import { hasLateEvents, windowsOf } from "./lateEvents.ts";
+import {
+  HAS_CLOCK,
+  HAS_RANK,
+  HAS_TIME,
+  INDETERMINATE,
+  LATE,
+  NO_NODE,
+  OPERATION,
+  type Columns,
+  type Rows,
+} from "./columns.ts";
+import { windowsOf } from "./lateEvents.ts";
 import { findOverlap } from "./lineOrderChecks.ts";
-import { hasRanks, hasTimestamp, isIndeterminate, isOperation } from "./times.ts";
+import type { Relation } from "./relation.ts";
+import { hasTimestamp } from "./times.ts";
 
 // A log may be split into several processes, but two of its lines keep their order unless both have the fields that
 // order them otherwise. The rule is about pairs of lines, so a line without those fields changes nothing between the
@@ -36,110 +47,95 @@ const keepsLineOrder = (left: number, right: number): boolean =>
     ? (left & right & (BY_TIME | BY_CLOCK)) === 0
     : ((left | right) & BY_POSITION) !== 0;
 
-const orderingOfStep = ({ node, at, clock }: TraceEvent, isTimed: boolean): number =>
-  node === undefined ? 0 : (isTimed && at !== undefined ? BY_TIME : 0) | (clock === undefined ? 0 : BY_CLOCK);
+const orderingOfStep = (columns: Columns, row: number, isTimed: boolean): number =>
+  columns.nodes[row] === NO_NODE
+    ? 0
+    : (isTimed && columns.has(row, HAS_TIME) ? BY_TIME : 0) | (columns.has(row, HAS_CLOCK) ? BY_CLOCK : 0);
 
-const hasSeveralNodes = (
-  steps: readonly LocatedEvent[],
-  isCounted: (event: TraceEvent) => boolean,
-): boolean => {
-  const first = steps.find(({ event }) => isCounted(event))?.event;
-  return first !== undefined && steps.some(({ event }) => event.node !== first.node && isCounted(event));
+const hasSeveralNodes = ({ nodes }: Columns, steps: Rows, isCounted: (row: number) => boolean): boolean => {
+  const first = steps.find(isCounted);
+  return first !== undefined && steps.some((row) => nodes[row] !== nodes[first] && isCounted(row));
 };
 
 /** Returns whether vector clocks or, if `isTimed` is set, timestamps order two steps in place of their lines. */
-export const hasSeparateNodes = (steps: readonly LocatedEvent[], isTimed: boolean): boolean =>
+export const hasSeparateNodes = (columns: Columns, steps: Rows, isTimed: boolean): boolean =>
   [BY_TIME, BY_CLOCK].some((bit) =>
-    hasSeveralNodes(steps, (event) => (orderingOfStep(event, isTimed) & bit) !== 0),
+    hasSeveralNodes(columns, steps, (row) => (orderingOfStep(columns, row, isTimed) & bit) !== 0),
   );
 
 /**
  * Returns whether a node's times must be compared with those of lines without a node, which another node may have
  * written. `late` and `order` say how far the lines of such a log are out of order, so they are trusted.
  */
-export const hasTimesWithoutNode = (steps: readonly LocatedEvent[]): boolean =>
-  hasSeveralNodes(steps, ({ at }) => at !== undefined) && !hasLateEvents(steps) && !hasRanks(steps);
+export const hasTimesWithoutNode = (columns: Columns, steps: Rows): boolean =>
+  hasSeveralNodes(columns, steps, (row) => columns.has(row, HAS_TIME)) &&
+  !columns.some(steps, LATE | HAS_RANK);
 
-/** The line of an event. Its step may precede those at the positions from `start` up to its own. */
-interface LinePlace {
-  readonly position: number;
-  readonly start: number;
-  readonly ordering: number;
+/** The lines of a log, by their positions in it. */
+export interface LinePlaces {
+  readonly firstRow: number;
+  readonly orderings: readonly number[];
+  /** If set, the step of each line may precede the rows from this one up to its own. */
+  readonly starts: Float64Array | undefined;
 }
-
-export type LinePlaces = ReadonlyMap<LocatedEvent, LinePlace>;
 
 /** Returns the places of a log's events, or undefined if the lines order no events of different processes. */
 export const placesOf = (
-  events: readonly LocatedEvent[],
+  columns: Columns,
+  rows: Rows,
   { isTimed, isSplitByNode }: { readonly isTimed: boolean; readonly isSplitByNode: boolean },
 ): LinePlaces | undefined => {
-  const firstFixed = firstPositionAmongOperations(events);
-  if (!isSplitByNode && firstFixed === events.length) return undefined;
-  const orderings = events.map(({ event }, position) => {
-    if (isOperation(event)) return AS_OPERATION;
-    const isFixed = position >= firstFixed && !hasTimestamp(event);
-    return orderingOfStep(event, isTimed) | (isFixed ? BY_POSITION : 0);
+  const firstFixed = firstPositionAmongOperations(columns, rows);
+  if (!isSplitByNode && firstFixed === rows.length) return undefined;
+  const orderings = rows.map((row, position) => {
+    if (columns.has(row, OPERATION)) return AS_OPERATION;
+    const isFixed = position >= firstFixed && !columns.has(row, HAS_TIME);
+    return orderingOfStep(columns, row, isTimed) | (isFixed ? BY_POSITION : 0);
   });
   const distinct = [...new Set(orderings)];
   if (!distinct.some((left) => distinct.some((right) => keepsLineOrder(left, right)))) return undefined;
-  const windows = hasLateEvents(events) || hasRanks(events) ? windowsOf(events, 0) : undefined;
-  return new Map(
-    events.map((located, position) => [
-      located,
-      { position, start: windows?.[position]?.start ?? position, ordering: orderings[position] ?? 0 },
-    ]),
-  );
+  const starts = columns.some(rows, LATE | HAS_RANK) ? windowsOf(columns, rows, 0).starts : undefined;
+  return { firstRow: rows[0] ?? 0, orderings, starts };
 };
 
 /**
  * Returns the position from which events without a time keep their place among the operations. If operations overlap,
  * their lines may be in any order, and only the assertions at the end are known to follow them.
  */
-const firstPositionAmongOperations = (events: readonly LocatedEvent[]): number => {
-  if (events.every(({ event }) => hasTimestamp(event)) || !events.some(({ event }) => isOperation(event)))
-    return events.length;
+const firstPositionAmongOperations = (columns: Columns, rows: Rows): number => {
+  if (!columns.some(rows, OPERATION) || rows.every((row) => columns.has(row, HAS_TIME))) return rows.length;
   const isAssertion = (event: TraceEvent): boolean =>
     !hasTimestamp(event) &&
     event.before !== undefined &&
     (event.action ?? event.state ?? event.where) === undefined;
+  const events = rows.map((row) => columns.eventAt(row));
   return findOverlap(events) === undefined ? 0 : events.findLastIndex(({ event }) => !isAssertion(event)) + 1;
 };
 
-/** A process of a log, whose events have consecutive indexes. */
-export interface PlacedProcess {
-  readonly events: readonly LocatedEvent[];
-  readonly firstIndex: number;
-  /** Processes with the same part are ordered among themselves in another way. */
-  readonly part: number;
-}
-
-/** Yields the indexes of events that their lines order, except pairs that follow from the order of each process. */
-export function* pairsInLineOrder(
-  processes: readonly PlacedProcess[],
-  places: LinePlaces,
-): Generator<readonly [earlier: number, later: number]> {
-  const groups = processes.flatMap(({ events, firstIndex, part }) => {
-    const members = events.map((located, offset) => ({
-      index: firstIndex + offset,
-      place: places.get(located) as LinePlace,
-      isIndeterminate: isIndeterminate(located.event),
-    }));
-    return [...groupBy(members, ({ place }) => place.ordering)].map(([ordering, group]) => ({
-      part,
-      ordering,
-      members: group,
-    }));
-  });
-  for (const above of groups.filter(({ members }) => !members[0].isIndeterminate))
+/**
+ * Orders the events of a log that keep the order of their lines, except pairs that follow from the order of each
+ * process. Processes with the same part are ordered among themselves in another way.
+ */
+export const orderByPlaces = (
+  relation: Relation,
+  processes: readonly { readonly rows: Rows; readonly part: number }[],
+  { firstRow, orderings, starts }: LinePlaces,
+): void => {
+  const groups = processes.flatMap(({ rows, part }) =>
+    Array.from(
+      groupBy(rows, (row) => orderings[row - firstRow] as number),
+      ([ordering, members]) => ({ part, ordering, members }),
+    ),
+  );
+  for (const above of groups.filter(({ members }) => !relation.columns.has(members[0], INDETERMINATE)))
     for (const below of groups) {
       if (above.part === below.part || !keepsLineOrder(above.ordering, below.ordering)) continue;
       let count = 0;
-      for (const { index, place } of below.members) {
+      for (const row of below.members) {
         const countBefore = count;
-        while ((above.members[count]?.place.position ?? Infinity) < place.start) count += 1;
-        const earlier = count > countBefore ? above.members[count - 1] : undefined;
-        if (earlier !== undefined) yield [earlier.index, index];
+        const start = starts?.[row - firstRow] ?? row;
+        while ((above.members[count] ?? Infinity) < start) count += 1;
+        if (count > countBefore) relation.add(above.members[count - 1] as number, row);
       }
     }
-}
+};

@@ -1,26 +1,22 @@
 import { copyWith } from "../copyWith.ts";
 import { joinOperations, type ParametersOf } from "../histories/operations.ts";
-import { createHappensBefore, MISSING, MISSING_SILENT, type HappensBefore } from "./happensBefore.ts";
+import { HAS_TIME, INDETERMINATE } from "./columns.ts";
+import { createHappensBefore, type HappensBefore } from "./happensBefore.ts";
 import { traceProblem } from "../format/codes.ts";
 import { canonicalText, excerpt } from "../format/jsonValue.ts";
-import {
-  type ProcessEvent,
-  isInitialEvent,
-  splitIntoProcesses,
-  type LateLog,
-  type Process,
-} from "./processes.ts";
+import { isInitialEvent, lateLogsOf, splitIntoProcesses, type Process } from "./processes.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { latestFiles } from "../files/rotatedLogs.ts";
-import { processIndexes, programOrderPredecessors } from "./runOrder.ts";
+import { MISSING, MISSING_SILENT, NO_EDGE } from "./relation.ts";
+import { PredecessorLists } from "./runOrder.ts";
 import { addTimestampOrder } from "./timestampOrder.ts";
 import type { TraceHeader, TraceEvent } from "../format/traceTypes.ts";
-import { compare, hasAnyTimestamp, isIndeterminate, isOperation, rangeOf } from "./times.ts";
+import { compare } from "./times.ts";
 import type { LocatedEvent, LocatedGap, RunOrder, Trace } from "../format/trace.ts";
 import { separateTimes } from "./exactTimes.ts";
 import { widenWholeTimes } from "./wholeTimes.ts";
 import { checkChainCount, checkLateEvents } from "./lateEvents.ts";
-import { withNodesOfInvocations, type ClockOwner } from "./fileClocks.ts";
+import type { ClockOwner } from "./fileClocks.ts";
 import { markUncertainEvents } from "./gaps.ts";
 
 /**
@@ -51,41 +47,41 @@ export const mergeTraces = (
   const separated = separateTimes(traces);
   if (!separated.ok) return separated;
   const hasNodeClocks = clockOwner === "node" && skew !== undefined && skew > 0;
-  const joined = separated.value.map((trace) =>
-    joinOperations(hasNodeClocks ? withNodesOfInvocations(trace) : trace, parametersOf),
-  );
-  const sorted = widenWholeTimes(joined, skew).toSorted((left, right) => compare(left.file, right.file));
+  const sorted = separated.value
+    .map((trace) => joinOperations(trace, parametersOf, hasNodeClocks))
+    .sort((left, right) => compare(left.file, right.file));
   const [first] = sorted;
   if (first === undefined) throw new Error("nothing to merge");
   const headerMismatches = sorted.slice(1).flatMap((trace) => compareHeaders(first, trace));
   if (headerMismatches.length > 0) return failure(...headerMismatches);
-  const processes = splitIntoProcesses(sorted, skew !== undefined, hasNodeClocks);
-  const lateProblems = [
-    ...sorted.flatMap(checkLateEvents),
-    ...lateLogsOf(processes).flatMap(({ file, chains }) => checkChainCount(file, chains)),
-  ];
+  widenWholeTimes(sorted, skew);
+  const lateProblems = sorted.flatMap(checkLateEvents);
+  const hasMarks = sorted.some((trace) => trace.events.some(({ missingPredecessor }) => missingPredecessor));
+  const { columns, processes } = splitIntoProcesses(sorted, skew !== undefined, hasNodeClocks);
+  for (const { file, chains } of lateLogsOf(processes))
+    lateProblems.push(...checkChainCount(columns, file, chains));
   if (lateProblems.length > 0) return failure(...lateProblems);
-  const happensBefore = createHappensBefore(processes, silent, skew !== undefined);
-  if (happensBefore.problems.length > 0) return failure(...happensBefore.problems);
-  const merged = mergeProcesses(processes, happensBefore, skew, setsInitialState);
+  const relation = createHappensBefore(columns, processes, silent, skew !== undefined);
+  if (relation.problems.length > 0) return failure(...relation.problems);
+  const merged = mergeProcesses(relation, skew, setsInitialState);
   if (!merged.ok) return merged;
   const { events, order, gap, ...logs } = merged.value;
   const file = latestFiles(sorted.map((trace) => trace.file)).join(" + ");
   const run = { file, header: mergedHeader(first.header, sorted), events, order };
   const timed = skew === undefined ? success(run) : addTimestampOrder(run, skew);
-  const hasMarks = sorted.some((trace) => trace.events.some(({ missingPredecessor }) => missingPredecessor));
   if (!timed.ok || (gap === undefined && !hasMarks)) return timed;
-  const marked = markUncertainEvents({ order, ...timed.value }, gap, { ...logs, traces: sorted, skew });
+  const marked = markUncertainEvents({ order, ...timed.value }, gap, {
+    ...logs,
+    columns,
+    traces: sorted,
+    skew,
+  });
   const totalEvents = processes.reduce(
-    (sum, sequence) => sum + sequence.events.length + (sequence.gap?.skipped ?? 0),
+    (sum, process) => sum + process.rows.length + (process.gap?.skipped ?? 0),
     0,
   );
   return success({ ...run, ...marked, gap: gap && { ...gap, skipped: totalEvents - marked.events.length } });
 };
-
-const lateLogsOf = (processes: readonly Process[]): readonly LateLog[] => [
-  ...new Set(processes.flatMap(({ late }) => late?.log ?? [])),
-];
 
 /** Information about events that only the spec and the config file can provide. */
 export interface MergeOptions {
@@ -131,179 +127,154 @@ interface MergedProcesses extends Pick<Trace, "events" | "gap"> {
 }
 
 const mergeProcesses = (
-  processes: readonly Process[],
-  happensBefore: HappensBefore,
+  relation: HappensBefore,
   skew: number | undefined,
   setsInitialState: (event: TraceEvent) => boolean,
 ): Result<MergedProcesses> => {
-  const merge = new Merge(processes, happensBefore);
+  const { columns, processes } = relation;
+  const merge = new Merge(relation);
+  const { heads, rows } = merge;
   // Each file may start with the initial state, which precedes all steps of the run.
-  const isInitial = (next: LocatedEvent | undefined): boolean =>
-    next !== undefined && setsInitialState(next.event);
-  for (const index of processes.keys()) while (isInitial(merge.heads[index]?.next) && merge.take(index));
-  const initialIndexes = [...merge.permutation.keys()];
-  const hasTimestamps = processes.map(({ events, late }) => hasAnyTimestamp(late?.log.events ?? events));
+  for (const head of heads)
+    while (head.row !== ENDED && setsInitialState(columns.eventAt(head.row).event) && merge.take(head));
+  const initialCount = rows.length;
+  const hasTimestamps = processes.map(
+    (process) => process.rows.length === 0 || columns.some((process.lateLog ?? process).rows, HAS_TIME),
+  );
   const isTimed = skew === undefined ? !hasTimestamps.includes(false) : hasTimestamps.includes(true);
   const takeNext = (): boolean => (isTimed ? merge.takeEarliest() : merge.takeFirst());
   while (merge.gap() === undefined && takeNext());
-  const { heads, permutation, order } = merge;
-  const gap = merge.gap() ?? findMissingPredecessor(heads, happensBefore);
-  const cycle = gap === undefined ? cycleProblems(merge, happensBefore) : [];
+  const gap = merge.gap() ?? findMissingPredecessor(heads, relation);
+  const cycle = gap === undefined ? cycleProblems(merge, relation) : [];
   if (cycle.length > 0) return failure(...cycle);
   // The remaining events of other processes may have happened before the gap, or after it.
-  const countBeforeGap = permutation.length;
+  const countBeforeGap = rows.length;
   while (takeNext());
-  const missing = merge.isComplete ? undefined : describeMissingPredecessors(order, processes, happensBefore);
-  const events = permutation.map((source, index) => {
-    const { sequence } = happensBefore.events[source] as ProcessEvent;
-    const located = sequence.events[source - happensBefore.firstIndexOf(sequence)] as LocatedEvent;
-    const event = copyWith(located.event, { seq: index + 1 });
-    const copy = copyWith(located, { file: located.file ?? sequence.file, event });
-    const missingPredecessor = missing?.get(index);
-    const marked = missingPredecessor === undefined ? copy : copyWith(copy, { missingPredecessor });
+  const missing = merge.isComplete ? undefined : describeMissingPredecessors(merge, relation);
+  const events = rows.map((row, index): LocatedEvent => {
+    const draft = columns.eventAt(row);
+    draft.event.seq = index + 1;
+    draft.file ??= relation.processOf(row).file;
+    // The draft keeps the marks of its reader, which gaps.ts needs.
+    const missingPredecessor = missing?.[index];
+    const marked = missingPredecessor === undefined ? draft : copyWith(draft, { missingPredecessor });
     return index < countBeforeGap ? marked : copyWith(marked, { isOptional: true });
   });
-  const isMerged = (_: Process, index: number): boolean => order.processes[index]?.length !== 0;
+  const merged = heads.filter(({ taken }) => taken.length > 0);
   return success<MergedProcesses>({
     events,
-    order: orderAfterInitial(order, initialIndexes),
+    order: {
+      processes: merged.map(({ taken }) => taken),
+      predecessors: predecessorsOf(merge, relation, initialCount),
+    },
     gap,
-    processes: [...processes.filter(isMerged), ...processes.filter((item, index) => !isMerged(item, index))],
-    initialCount: initialIndexes.length,
+    processes: [...merged, ...heads.filter(({ taken }) => taken.length === 0)].map(({ process }) => process),
+    initialCount,
   });
 };
 
-/** The next event of a process, if any, and its predecessors. */
+/** The row of a head whose process has no events left. */
+const ENDED = -1;
+
+/** How far a merge has advanced in one process. */
 interface Head {
   /** The index of the process. */
   readonly index: number;
-  readonly sequence: Process;
-  readonly position: number;
-  readonly next: LocatedEvent | undefined;
-  /** The index of `next` in the happens-before relation, to which `predecessors` also refer. */
-  readonly source: number;
-  readonly predecessors: readonly number[];
-  /**
-   * The event's time, made monotonic. Timestamps may go backward slightly if several threads wrote the file.
-   */
-  readonly time: number;
+  readonly process: Process;
+  /** The indexes in the merged run of the events that have been taken. */
+  readonly taken: number[];
+  /** The next event, and the first of its edges that may still block it. */
+  row: number;
+  edge: number;
+  /** The event's time, made monotonic. Timestamps may go backward slightly if several threads wrote the file. */
+  time: number;
+  /** Whether this event or an earlier one follows a silent step that is in no log. */
+  followsMissing: boolean;
 }
 
-const compareHeads = (left: Head, right: Head): number =>
-  compare(left.time, right.time) || left.index - right.index;
+const precedes = (left: Head, right: Head): boolean =>
+  left.time < right.time || (left.time === right.time && left.index < right.index);
 
 /** The state of a merge: the events taken so far and the next event of each process. */
 class Merge {
-  readonly #happensBefore: HappensBefore;
-  readonly heads: Head[];
-  /** The heads of the processes that have events left, by time and then by index. */
-  readonly #queue: Head[];
-  readonly #indexesWithGap: readonly number[];
-  /** The events taken so far, by their indexes in the happens-before relation. */
-  readonly permutation: number[] = [];
-  /** The inverse of `permutation`, which is -1 for an event that has not been taken. */
-  readonly #mergedIndexes: Int32Array;
-  readonly order: { readonly processes: readonly number[][]; readonly predecessors: (readonly number[])[] };
+  readonly heads: readonly Head[];
+  /** The events taken so far. */
+  readonly rows: number[] = [];
+  /** The inverse of `rows`, which is -1 for an event that has not been taken. */
+  readonly indexes: Int32Array;
   /** Whether every predecessor of the events taken so far is in some file. */
   isComplete = true;
+  readonly #relation: HappensBefore;
+  /** The heads of the processes that have events left, by time and then by index. */
+  readonly #queue: Head[];
+  readonly #headsWithGap: readonly Head[];
 
-  constructor(processes: readonly Process[], happensBefore: HappensBefore) {
-    this.#happensBefore = happensBefore;
-    this.#mergedIndexes = new Int32Array(happensBefore.events.length).fill(-1);
-    this.heads = processes.map((sequence, index) =>
-      this.#headAfter({
-        sequence,
+  constructor(relation: HappensBefore) {
+    this.#relation = relation;
+    this.indexes = new Int32Array(relation.columns.events.length).fill(-1);
+    this.heads = relation.processes.map((process, index) =>
+      this.#advance({
         index,
-        position: -1,
-        source: happensBefore.firstIndexOf(sequence) - 1,
+        process,
+        taken: [],
+        row: ENDED,
+        edge: NO_EDGE,
         time: -Infinity,
+        followsMissing: false,
       }),
     );
-    this.#queue = this.heads.filter(({ next }) => next !== undefined).sort(compareHeads);
-    this.#indexesWithGap = processes.flatMap(({ gap }, index) => (gap === undefined ? [] : [index]));
-    this.order = { processes: processes.map(() => []), predecessors: [] };
+    this.#queue = this.heads
+      .filter(({ row }) => row !== ENDED)
+      .sort((left, right) => compare(left.time, right.time));
+    this.#headsWithGap = this.heads.filter(({ process }) => process.gap !== undefined);
   }
 
-  #headAfter(previous: Omit<Head, "next" | "predecessors">): Head {
-    const { sequence, index, time: latest } = previous;
-    const position = previous.position + 1;
-    const source = previous.source + 1;
-    const next = sequence.events[position];
-    if (next === undefined)
-      return { index, sequence, position, next, source, predecessors: [], time: Infinity };
-    const { event } = next;
-    const time = isOperation(event)
-      ? rangeOf(event).latest
-      : next.hasInferredTime
-        ? latest
-        : (event.at ?? latest);
-    return {
-      index,
-      sequence,
-      position,
-      next,
-      source,
-      predecessors: this.#happensBefore.predecessorsOf(source),
-      time: Math.max(latest, time),
-    };
+  #advance(head: Head): Head {
+    const { rows } = head.process;
+    head.row = head.taken.length < rows.length ? (rows[head.taken.length] as number) : ENDED;
+    if (head.row === ENDED) return head;
+    head.edge = this.#relation.firstEdge(head.row);
+    head.time = Math.max(head.time, this.#relation.columns.times[head.row] as number);
+    return head;
   }
 
-  /** Takes the next event of a process. Returns false if there is none or it is blocked. */
-  take(index: number): boolean {
-    const { permutation, order } = this;
-    const head = this.heads[index];
-    if (head === undefined || !this.#isReady(head)) return false;
-    const predecessors: number[] = [];
-    for (const source of head.predecessors)
-      if (source < 0) this.isComplete = false;
-      else predecessors.push(this.#mergedIndexes[source] ?? -1);
-    order.processes[index]?.push(permutation.length);
-    order.predecessors.push(predecessors);
-    this.#mergedIndexes[head.source] = permutation.length;
-    permutation.push(head.source);
-    this.#replaceHead(head, this.#headAfter(head));
+  isTaken(row: number): boolean {
+    return row >= 0 && this.indexes[row] !== -1;
+  }
+
+  #isReady(head: Head): boolean {
+    if (head.row === ENDED) return false;
+    for (; head.edge !== NO_EDGE; head.edge = this.#relation.nextEdge(head.edge)) {
+      const source = this.#relation.sourceOf(head.edge);
+      if (source === MISSING_SILENT) head.followsMissing = true;
+      else if (!this.isTaken(source)) return false;
+    }
     return true;
   }
 
-  isTaken(source: number): boolean {
-    return source >= 0 && this.#mergedIndexes[source] !== -1;
-  }
-
-  /** The time of a process never decreases, so its new head can only move toward the end of the queue. */
-  #replaceHead(old: Head, head: Head): void {
+  /** Takes the next event of a process. Returns false if there is none or it is blocked. */
+  take(head: Head): boolean {
+    if (!this.#isReady(head)) return false;
+    if (head.followsMissing) this.isComplete = false;
+    this.indexes[head.row] = this.rows.length;
+    head.taken.push(this.rows.length);
+    this.rows.push(head.row);
     const queue = this.#queue;
-    this.heads[head.index] = head;
-    let position = queue.indexOf(old);
-    for (let later = queue[position + 1]; later !== undefined; later = queue[position + 1]) {
-      if (head.next !== undefined && compareHeads(head, later) < 0) break;
-      queue[position++] = later;
+    let position = queue.indexOf(head);
+    if (this.#advance(head).row === ENDED) {
+      queue.splice(position, 1);
+      return true;
     }
-    if (head.next === undefined) queue.pop();
-    else queue[position] = head;
+    // The time of a process never decreases, so its head can only move toward the end of the queue.
+    for (; position + 1 < queue.length && precedes(queue[position + 1] as Head, head); position += 1)
+      queue[position] = queue[position + 1] as Head;
+    queue[position] = head;
+    return true;
   }
 
   takeEarliest(): boolean {
-    const earliest = this.#queue.find((head) => this.#isReady(head));
-    return earliest !== undefined && this.#takeInLineOrder(earliest.index);
-  }
-
-  /** Like `take`, but among the chains of a log with late events, takes the first line that is not blocked. */
-  #takeInLineOrder(index: number): boolean {
-    const log = this.heads[index]?.sequence.late?.log;
-    if (log === undefined) return this.take(index);
-    const positions = this.heads.map((head) => {
-      const { late } = head.sequence;
-      return late?.log === log && this.#isReady(head)
-        ? (late.chain[head.position]?.position ?? Infinity)
-        : Infinity;
-    });
-    const first = Math.min(...positions);
-    return first < Infinity && this.take(positions.indexOf(first));
-  }
-
-  #isReady({ next, predecessors }: Head): boolean {
-    for (const source of predecessors) if (source !== MISSING_SILENT && !this.isTaken(source)) return false;
-    return next !== undefined;
+    for (const head of this.#queue) if (this.#isReady(head)) return this.#takeInLineOrder(head);
+    return false;
   }
 
   /**
@@ -311,104 +282,120 @@ class Merge {
    * choices.
    */
   takeFirst(): boolean {
-    const index = this.heads.findIndex((_, index) => this.#takeInLineOrder(index));
-    while (this.#takeInLineOrder(index));
-    return index >= 0;
+    for (const head of this.heads) {
+      if (!this.#takeInLineOrder(head)) continue;
+      while (this.#takeInLineOrder(head));
+      return true;
+    }
+    return false;
+  }
+
+  /** Like `take`, but among the chains of a log with late events, takes the first line that is not blocked. */
+  #takeInLineOrder(head: Head): boolean {
+    const { lateLog } = head.process;
+    if (lateLog === undefined) return this.take(head);
+    let first: Head | undefined;
+    for (const other of this.heads)
+      if (other.process.lateLog === lateLog && other.row < (first?.row ?? Infinity) && this.#isReady(other))
+        first = other;
+    return first !== undefined && this.take(first);
   }
 
   /** Returns a gap that the merge has reached. Later events in any file may depend on the missing events. */
   gap(): LocatedGap | undefined {
-    const head = this.#indexesWithGap
-      .map((index) => this.heads[index])
-      .find((candidate) => candidate?.next === undefined || isIndeterminate(candidate.next.event));
-    return head?.sequence.gap && { file: head.sequence.file, ...head.sequence.gap };
+    for (const { row, process } of this.#headsWithGap)
+      if (row === ENDED || this.#relation.columns.has(row, INDETERMINATE))
+        return process.gap && { file: process.file, ...process.gap };
+    return undefined;
   }
 }
 
-const cycleProblems = (merge: Merge, { describePredecessors }: HappensBefore): readonly Problem[] =>
-  merge.heads.flatMap(({ sequence: { file }, next, source, predecessors }) => {
-    if (next === undefined) return [];
-    const blocking = describePredecessors(source)[predecessors.findIndex((other) => !merge.isTaken(other))];
+/** Returns the predecessors of each merged event in other processes. Each first step follows the initial state. */
+const predecessorsOf = (
+  { rows, indexes, heads }: Merge,
+  relation: HappensBefore,
+  initialCount: number,
+): RunOrder["predecessors"] => {
+  const { processIndexes } = relation;
+  const lists = new PredecessorLists();
+  /** For each row, the latest event that has listed it as a predecessor. */
+  const lastSuccessors = new Int32Array(indexes.length).fill(-1);
+  const add = (source: number, row: number): void => {
+    if (source < 0 || lastSuccessors[source] === row || processIndexes[source] === processIndexes[row])
+      return;
+    lastSuccessors[source] = row;
+    lists.add(indexes[source] as number);
+  };
+  const firstSteps = heads.map(({ taken }) => taken.find((index) => index >= initialCount));
+  return rows.map((row, index) => {
+    const process = processIndexes[row] as number;
+    if (index === firstSteps[process])
+      for (let initial = 0; initial < initialCount; initial += 1) add(rows[initial] as number, row);
+    for (let edge = relation.firstEdge(row); edge !== NO_EDGE; edge = relation.nextEdge(edge))
+      add(relation.sourceOf(edge), row);
+    return lists.finish(process);
+  });
+};
+
+const cycleProblems = (merge: Merge, relation: HappensBefore): readonly Problem[] =>
+  merge.heads.flatMap(({ row }) => {
+    if (row === ENDED) return [];
+    const blocking = relation.describeFirst(row, (source) => !merge.isTaken(source));
     const text = `expected a causal order, found a cycle: this event must follow ${blocking ?? "nothing"}, which in turn must follow this event`;
-    return [traceProblem("TRC062", { file, line: next.line }, text)];
+    return [traceProblem("TRC062", relation.locate(row), text)];
   });
 
 /**
  * Returns a gap if an event's predecessor is in no file, which happens if a process is killed before it logs
  * the event.
  */
-const findMissingPredecessor = (
-  heads: readonly Head[],
-  { describePredecessors }: HappensBefore,
-): LocatedGap | undefined =>
-  heads.flatMap(({ sequence, next, source, predecessors }): readonly LocatedGap[] => {
-    if (next === undefined || !predecessors.includes(MISSING)) return [];
-    const missing = describePredecessors(source)[predecessors.indexOf(MISSING)];
+const findMissingPredecessor = (heads: readonly Head[], relation: HappensBefore): LocatedGap | undefined => {
+  for (const { row, process } of heads) {
+    const missing = row === ENDED ? undefined : relation.describeFirst(row, (source) => source === MISSING);
+    if (missing === undefined) continue;
+    const { file = process.file, line } = relation.columns.eventAt(row);
     const reason = `${missing} is not in any log: a log may be missing, or its program was killed before writing the event`;
-    return [{ file: next.file ?? sequence.file, line: next.line, skipped: 0, reason }];
-  })[0];
+    return { file, line, skipped: 0, reason };
+  }
+  return undefined;
+};
 
 /**
  * Returns a description for each merged event that may have happened after a send that may be a silent step.
  * Events that the missing event's process did log happened before it.
  */
 const describeMissingPredecessors = (
-  { processes: indexesByProcess, predecessors: predecessorsByEvent }: RunOrder,
-  processes: readonly Process[],
-  { firstIndexOf, predecessorsOf, describePredecessors }: HappensBefore,
-): ReadonlyMap<number, string> => {
-  const missingPredecessors = new Map<number, string>();
-  const previous = programOrderPredecessors(indexesByProcess);
-  const senders = processes.flatMap((sequence, index) =>
-    sequence.events.some(({ event }) => (event.sent ?? []).length > 0) ? [index] : [],
-  );
-  for (const [index, sequence] of processes.entries()) {
-    const first = firstIndexOf(sequence);
-    const missingOf = (position: number): number =>
-      predecessorsOf(first + position).findIndex((source) => source < 0);
-    const position = sequence.events.findIndex((_, candidate) => missingOf(candidate) >= 0);
+  { rows, indexes, heads }: Merge,
+  relation: HappensBefore,
+): readonly (string | undefined)[] => {
+  const descriptions = new Array<string | undefined>(rows.length).fill(undefined);
+  const sends = (row: number): boolean => (relation.columns.eventAt(row).event.sent?.length ?? 0) > 0;
+  const isMissing = (source: number): boolean => source < 0;
+  const senders = heads.filter(({ process }) => process.rows.some(sends));
+  for (const head of heads) {
+    const position = head.process.rows.findIndex(
+      (row) => relation.describeFirst(row, isMissing) !== undefined,
+    );
     if (position < 0) continue;
-    const description = `${describePredecessors(first + position)[missingOf(position)]} is not in any log`;
-    const [sender = -1, ...otherSenders] = senders.filter((senderIndex) => senderIndex !== index);
-    const unaffected = new Set([
-      ...(indexesByProcess[index]?.slice(0, position) ?? []),
-      ...((otherSenders.length === 0 && indexesByProcess[sender]) || []),
-    ]);
-    // The set grows during the iteration.
-    for (const eventIndex of unaffected)
-      for (const earlier of [
-        ...(predecessorsByEvent[eventIndex] ?? []),
-        previous.get(eventIndex) ?? eventIndex,
-      ])
-        unaffected.add(earlier);
-    for (const eventIndex of predecessorsByEvent.keys())
-      if (!unaffected.has(eventIndex)) missingPredecessors.set(eventIndex, description);
+    const description = `${relation.describeFirst(head.process.rows[position] as number, isMissing)} is not in any log`;
+    // For each process, the last event that is known to precede the missing one.
+    const lastUnaffected = heads.map(() => -1);
+    lastUnaffected[head.index] = head.taken.slice(0, position).at(-1) ?? -1;
+    const [sender, ...otherSenders] = senders.filter((other) => other !== head);
+    if (sender !== undefined && otherSenders.length === 0)
+      lastUnaffected[sender.index] = sender.taken.at(-1) ?? -1;
+    for (let index = rows.length - 1; index >= 0; index -= 1) {
+      const row = rows[index] as number;
+      if (index > (lastUnaffected[relation.processIndexes[row] as number] as number))
+        descriptions[index] = description;
+      else
+        for (let edge = relation.firstEdge(row); edge !== NO_EDGE; edge = relation.nextEdge(edge)) {
+          const source = relation.sourceOf(edge);
+          if (isMissing(source)) continue;
+          const process = relation.processIndexes[source] as number;
+          lastUnaffected[process] = Math.max(lastUnaffected[process] as number, indexes[source] as number);
+        }
+    }
   }
-  return missingPredecessors;
-};
-
-/** Removes empty processes, and orders the first step of each process after the initial-state events. */
-const orderAfterInitial = (
-  { processes, predecessors: predecessorsByEvent }: RunOrder,
-  initialIndexes: readonly number[],
-): RunOrder => {
-  const processOf = processIndexes(processes);
-  const firstStepIndexes = new Set(
-    processes.flatMap(
-      (sequence) => sequence.find((eventIndex) => !initialIndexes.includes(eventIndex)) ?? [],
-    ),
-  );
-  /** For each event, the latest event that has listed it as a predecessor. */
-  const lastSuccessors = new Int32Array(processOf.length).fill(-1);
-  return {
-    processes: processes.filter((sequence) => sequence.length > 0),
-    predecessors: predecessorsByEvent.map((direct, eventIndex) => {
-      const predecessors = firstStepIndexes.has(eventIndex) ? [...initialIndexes, ...direct] : direct;
-      return predecessors.filter((predecessor) => {
-        const isNew = lastSuccessors[predecessor] !== eventIndex;
-        lastSuccessors[predecessor] = eventIndex;
-        return isNew && processOf[predecessor] !== processOf[eventIndex];
-      });
-    }),
-  };
+  return descriptions;
 };

@@ -5,7 +5,7 @@ import { detached } from "../logs/logEntry.ts";
 import type { LogEvent } from "../logs/logEvent.ts";
 import { placeNear, ZONE_STEP } from "../logs/times/parseTime.ts";
 import type { PrintedTime } from "../logs/times/printedTime.ts";
-import { declaredWidthOf, timeWidthOf, widthOf, type TimeRange } from "./times.ts";
+import { declaredWidthOf, timeWidthOf, widthOf } from "./times.ts";
 
 type OrderingFields = Partial<Record<"order" | "nodeSeq" | "clock" | "began" | "ended", unknown>>;
 
@@ -26,21 +26,24 @@ const beforeArrival = (at: number | undefined, printed: PrintedTime | undefined)
   return at - time >= Math.max(1, printed.resolution) ? time : at;
 };
 
-/** Returns the range of an event by its own time, or else by the printed one. `resolution` applies if neither shows one. */
-export const printedRangeOf = (
-  event: TimeFields,
+/** Returns the start of an event's range by its own time, or else by the printed one. Without both, it is NaN. */
+export const printedStartOf = (
+  { at, began, ended, late }: TimeFields,
   printed: PrintedTime | undefined,
-  resolution = 0,
-): TimeRange | undefined => {
-  const { at, began, ended, late = 0 } = event;
-  const isOperation = (began ?? ended) !== undefined;
-  const time = isOperation ? (ended ?? began) : beforeArrival(at, printed);
-  if (time === undefined) return undefined;
-  const declared = time === at || isOperation ? declaredWidthOf(event)?.ms : undefined;
+): number => {
+  if ((began ?? ended) !== undefined) return began ?? -Infinity;
+  return (beforeArrival(at, printed) ?? NaN) - (typeof late === "object" ? late.ms : 0);
+};
+
+/** Returns the end of the same range. `resolution` applies if neither time shows one. */
+export const printedEndOf = (event: TimeFields, printed: PrintedTime | undefined, resolution = 0): number => {
+  const { at, began, ended } = event;
+  if (began !== undefined && ended === undefined) return Infinity;
+  const time = ended ?? beforeArrival(at, printed);
+  if (time === undefined) return NaN;
+  const declared = time === at || ended !== undefined ? declaredWidthOf(event)?.ms : undefined;
   const shown = (isReadFrom(time, printed) && printed.resolution) || resolution || timeWidthOf(event)?.ms;
-  const width = widthOf(declared ?? shown ?? 0);
-  if (isOperation) return { earliest: began ?? -Infinity, latest: (ended ?? Infinity) + width };
-  return { earliest: typeof late === "object" ? time - late.ms : time, latest: time + width };
+  return time + widthOf(declared ?? shown ?? 0);
 };
 
 /** A smaller time may be a counter, or come from a simulated clock. A time without a year is around the year 2000. */
@@ -88,7 +91,7 @@ export class TimeWatch {
   #fallsAbove: number | undefined;
   readonly #skew: number;
   /** Without a skew, the clocks need not be told apart. */
-  readonly #byClock: Map<string | undefined, number> | undefined;
+  readonly #byClock: Map<string | undefined, { latestStart: number }> | undefined;
 
   constructor(skew = 0) {
     this.#skew = skew;
@@ -99,24 +102,22 @@ export class TimeWatch {
     const copy = new TimeWatch(this.#skew);
     copy.#latestStart = this.#latestStart;
     copy.#fallsAbove = this.#fallsAbove;
-    for (const [clock, time] of this.#byClock ?? []) copy.#byClock?.set(clock, time);
+    for (const [clock, onClock] of this.#byClock ?? []) copy.#byClock?.set(clock, { ...onClock });
     return copy;
   }
 
-  /** Returns whether the time goes back. */
-  add(range: TimeRange | undefined, clock?: string, fallsAbove?: number): boolean {
-    if (range === undefined) return false;
+  /** Returns whether the time goes back. A range that ends at NaN is ignored. */
+  add(earliest: number, latest: number, clock?: string, fallsAbove?: number): boolean {
+    if (Number.isNaN(latest)) return false;
     const onClock = this.#byClock?.get(clock);
     const falls =
-      range.latest + this.#skew < this.#latestStart ||
-      range.latest < (onClock ?? -Infinity) ||
-      (range.earliest <= this.#latestStart && fallsAbove !== this.#fallsAbove);
+      latest + this.#skew < this.#latestStart ||
+      latest < (onClock?.latestStart ?? -Infinity) ||
+      (earliest <= this.#latestStart && fallsAbove !== this.#fallsAbove);
     this.#fallsAbove = fallsAbove;
-    this.#latestStart = Math.max(this.#latestStart, range.earliest);
-    this.#byClock?.set(
-      onClock === undefined ? clock && detached(clock) : clock,
-      Math.max(onClock ?? -Infinity, range.earliest),
-    );
+    this.#latestStart = Math.max(this.#latestStart, earliest);
+    if (onClock === undefined) this.#byClock?.set(clock && detached(clock), { latestStart: earliest });
+    else onClock.latestStart = Math.max(onClock.latestStart, earliest);
     return falls;
   }
 }

@@ -1,23 +1,24 @@
-import type { LocatedEvent, LocatedGap, Trace } from "../format/trace.ts";
+import type { LocatedGap, Trace } from "../format/trace.ts";
 import type { TraceEvent } from "../format/traceTypes.ts";
-import { isFromRecorder, withInferredTimes } from "../histories/operations.ts";
+import { createTimeInference, isFromRecorder, type Draft, type DraftTrace } from "../histories/operations.ts";
 import { groupBy } from "../groupBy.ts";
 import { groupRotatedFiles } from "../files/rotatedLogs.ts";
+import { Columns, HAS_RANK, HAS_TIME, INDETERMINATE, LATE, OPERATION, type Rows } from "./columns.ts";
+import { indexRange } from "./editOrder.ts";
 import {
-  compare,
-  hasRanks,
+  earliestOf,
   hasTimestamp,
-  isIndeterminate,
   isOperation,
-  isTimedLog,
-  loggedRangeOf,
-  rangeOf,
+  isTimedBy,
+  latestOf,
+  loggedEndOf,
+  sortedBy,
   type TimeRange,
 } from "./times.ts";
 import { hasSeparateNodes, hasTimesWithoutNode, placesOf, type LinePlaces } from "./linePlaces.ts";
-import { hasOneClock, hasOperationsAmongNodes, timedNodesOf } from "./fileClocks.ts";
+import { hasOneClock, hasOperationsAmongNodes } from "./fileClocks.ts";
 import { withUnreadParts } from "./unreadEvents.ts";
-import { hasLateEvents, splitIntoChains, type Chain } from "./lateEvents.ts";
+import { splitIntoChains, type Chain } from "./lateEvents.ts";
 
 /**
  * A process: a totally ordered sequence of events. It holds the events of one file, or non-overlapping
@@ -25,37 +26,33 @@ import { hasLateEvents, splitIntoChains, type Chain } from "./lateEvents.ts";
  */
 export interface Process {
   readonly file: string;
-  readonly events: readonly LocatedEvent[];
+  readonly rows: Rows;
   readonly gap?: LocatedGap | undefined;
   /** The part of its log: the operations, all steps, or the steps of one node. A part may have several processes. */
   readonly part: number;
   /** Whether its log has several nodes, whose steps need not be in the order of their lines. */
   readonly hasSeparateNodes: boolean;
   /** The nodes whose clocks gave its times, unless all nodes of its file share a clock. */
-  readonly clocks: ReadonlySet<string | undefined> | undefined;
+  readonly clocks: ReadonlySet<number> | undefined;
   /** Set if the lines of its log order some events of different parts. */
   readonly places: LinePlaces | undefined;
   /** Set if the process is one of the chains of a log with late events. */
-  readonly late?: { readonly log: LateLog; readonly chain: Chain };
+  readonly lateLog?: LateLog;
 }
 
 /** The `part` of the processes that hold operations. */
 export const OPERATIONS = -1;
 
 /** The events of all incarnations of a program. */
-type Log = Pick<Process, "file" | "events" | "gap">;
+type Log = Pick<DraftTrace, "file" | "events" | "gap">;
 
 export interface LateLog extends Process {
   readonly chains: readonly Chain[];
 }
 
-/** An event together with its process and that process's file. */
-export interface ProcessEvent extends Pick<LocatedEvent, "line" | "event"> {
-  /** The index among the events of all processes. */
-  readonly index: number;
-  readonly sequence: Process;
-  readonly file: string;
-}
+export const lateLogsOf = (processes: readonly Process[]): readonly LateLog[] => [
+  ...new Set(processes.flatMap(({ lateLog }) => lateLog ?? [])),
+];
 
 /**
  * Splits the traces of a run into processes. All incarnations of a program form one sequence of events. If
@@ -63,139 +60,132 @@ export interface ProcessEvent extends Pick<LocatedEvent, "line" | "event"> {
  * of different nodes are in different processes, unless their file is known to have one clock.
  */
 export const splitIntoProcesses = (
-  traces: readonly Trace[],
+  traces: readonly DraftTrace[],
   isTimed: boolean,
-  hasNodeClocks = false,
-): readonly Process[] => {
-  const receivedIds = new Set<string | undefined>();
-  for (const { events } of traces) for (const { event } of events) receivedIds.add(event.received);
-  return groupIncarnations(traces)
-    .flatMap((incarnations) =>
-      splitLog(
-        withStepTimes(joinIncarnations(incarnations, receivedIds), incarnations),
-        // A recorder writes the steps of all its nodes as they happen.
-        isTimed && !incarnations.every(isFromRecorder),
-        hasNodeClocks && !incarnations.some(hasOneClock),
-      ),
-    )
-    .flatMap(splitLateEvents);
+  hasNodeClocks: boolean,
+): { readonly columns: Columns; readonly processes: readonly Process[] } => {
+  let receivedIds: ReadonlySet<string | undefined> | undefined;
+  const isReceived = (id: string): boolean =>
+    (receivedIds ??= new Set(traces.flatMap(({ events }) => events.map(({ event }) => event.received)))).has(
+      id,
+    );
+  const events: Draft[] = [];
+  const logs = groupIncarnations(traces).map((incarnations) => {
+    const log = joinIncarnations(incarnations, isReceived);
+    const isRecorded = incarnations.every(isFromRecorder);
+    if (isRecorded) inferStepTimes(log.events);
+    const rows = indexRange(events.length, events.length + log.events.length);
+    for (const draft of log.events) events.push(draft);
+    // A recorder writes the steps of all its nodes as they happen.
+    return {
+      ...log,
+      rows,
+      isTimed: isTimed && !isRecorded,
+      hasNodeClocks: hasNodeClocks && !incarnations.some(hasOneClock),
+    };
+  });
+  const columns = new Columns(events);
+  const processes = logs.flatMap((log) => splitLog(columns, log));
+  return { columns, processes: processes.flatMap((process) => splitLateEvents(columns, process)) };
 };
 
-const splitLateEvents = (sequence: Process): readonly Process[] => {
-  if (!hasLateEvents(sequence.events)) return [sequence];
-  const { events, gap } = sequence;
-  const chains = splitIntoChains(
-    events,
-    events.findIndex(({ event }) => !isInitialEvent(event)),
-  );
-  const log = { ...sequence, chains };
-  return chains.map((chain) => ({
-    ...sequence,
-    events: chain.map(({ located }) => located),
-    gap: chain.at(-1)?.position === events.length - 1 ? gap : undefined,
-    late: { log, chain },
+const splitLateEvents = (columns: Columns, process: Process): readonly Process[] => {
+  const { rows, gap } = process;
+  if (!columns.some(rows, LATE)) return [process];
+  const initialCount = rows.findIndex((row) => !isInitialEvent(columns.eventAt(row).event));
+  const lateLog = { ...process, chains: splitIntoChains(columns, rows, initialCount) };
+  return lateLog.chains.map((chain) => ({
+    ...process,
+    rows: chain.rows,
+    gap: chain.rows.at(-1) === rows.at(-1) ? gap : undefined,
+    lateLog,
   }));
 };
 
 /**
- * Adds inferred timestamps to plain steps. Steps and operations go into different processes, and only
+ * Adds inferred timestamps to the plain steps of a recorder. Steps and operations go into different processes, and only
  * timestamps relate them.
  */
-const withStepTimes = (sequence: Log, incarnations: readonly Trace[]): Log => {
-  if (sequence.events.every(({ event }) => hasTimestamp(event))) return sequence;
-  const operations = incarnations.every(isFromRecorder)
-    ? sequence.events.filter(({ event }) => isOperation(event))
-    : [];
-  const first = timeRangeOf(operations)?.earliest;
-  return first === undefined
-    ? sequence
-    : { ...sequence, events: withInferredTimes(sequence.events, first - 1) };
+const inferStepTimes = (events: readonly Draft[]): void => {
+  if (events.every(({ event }) => hasTimestamp(event))) return;
+  const first = timeRangeOf(events.filter(({ event }) => isOperation(event)))?.earliest;
+  if (first === undefined) return;
+  const inferTime = createTimeInference(first - 1);
+  for (const draft of events) inferTime(draft.event, draft);
 };
 
 /** Splits a log into processes. Its gap goes to the process with the last event that is known to have happened. */
 const splitLog = (
-  { file, events, gap }: Log,
-  isTimed: boolean,
-  hasNodeClocks: boolean,
+  columns: Columns,
+  log: Log & { readonly rows: Rows; readonly isTimed: boolean; readonly hasNodeClocks: boolean },
 ): readonly Process[] => {
-  const operations = events.filter(({ event }) => isOperation(event));
-  const steps = operations.length === 0 ? events : events.filter(({ event }) => !isOperation(event));
-  const isSeparate = hasSeparateNodes(steps, isTimed);
-  const isSplitByNode = isSeparate || (isTimed && hasTimesWithoutNode(steps));
-  const stepParts = isSplitByNode ? splitByNode(steps) : [steps];
-  const hasSeparateClients = hasNodeClocks && hasOperationsAmongNodes({ events, gap });
-  const operationGroups = hasSeparateClients ? splitByNode(operations) : [operations];
-  const places = placesOf(events, { isTimed, isSplitByNode });
-  const last = events.findLast(({ event }) => !isIndeterminate(event)) ?? events.at(-1);
-  const toProcess = (sequence: readonly LocatedEvent[], part: number): Process => ({
+  const { file, rows, gap, isTimed, hasNodeClocks } = log;
+  const [operations, steps] = [columns.rowsWith(rows, OPERATION), columns.rowsWithout(rows, OPERATION)];
+  const isSeparate = hasSeparateNodes(columns, steps, isTimed);
+  const isSplitByNode = isSeparate || (isTimed && hasTimesWithoutNode(columns, steps));
+  const stepParts = isSplitByNode ? [...columns.byNode(steps).values()] : [steps];
+  const hasSeparateClients = hasNodeClocks && hasOperationsAmongNodes(log);
+  const operationGroups = hasSeparateClients ? [...columns.byNode(operations).values()] : [operations];
+  const places = placesOf(columns, rows, { isTimed, isSplitByNode });
+  const last = rows.findLast((row) => !columns.has(row, INDETERMINATE)) ?? rows.at(-1);
+  const toProcess = (sequence: Rows, part: number): Process => ({
     file,
-    events: sequence,
+    rows: sequence,
     gap: gap && (last === undefined || sequence.includes(last)) ? gap : undefined,
     part,
     hasSeparateNodes: isSeparate || hasSeparateClients,
-    clocks: hasNodeClocks ? timedNodesOf(sequence) : undefined,
+    clocks: hasNodeClocks ? new Set(columns.byNode(columns.rowsWith(sequence, HAS_TIME)).keys()) : undefined,
     places,
   });
   return [
     ...(steps.length === 0 && operations.length > 0 ? [] : stepParts).flatMap((partSteps, part) =>
-      splitByRank(partSteps).map((sequence) => toProcess(sequence, part)),
+      splitByRank(columns, partSteps).map((sequence) => toProcess(sequence, part)),
     ),
-    ...operationGroups.flatMap(splitOverlapping).map((sequence) => toProcess(sequence, OPERATIONS)),
+    ...operationGroups.flatMap((group) =>
+      splitOverlapping(columns, group).map((sequence) => toProcess(sequence, OPERATIONS)),
+    ),
   ];
 };
-
-const splitByNode = (events: readonly LocatedEvent[]): readonly (readonly LocatedEvent[])[] => [
-  ...groupBy(events, ({ event }) => event.node).values(),
-];
 
 /**
  * Splits operations into as few sequences as possible in which none overlaps the next. An indeterminate operation
  * gets its own sequence, because nothing could follow it.
  */
-const splitOverlapping = (operations: readonly LocatedEvent[]): readonly (readonly LocatedEvent[])[] => {
-  const byInvocation = operations.toSorted((left, right) =>
-    compare(invocationTime(left), invocationTime(right)),
-  );
-  const indeterminate = byInvocation
-    .filter(({ event }) => isIndeterminate(event))
-    .map((operation) => [operation]);
-  const chains: OperationChain[] = [];
-  for (const operation of byInvocation) {
-    const { node } = operation.event;
-    if (operation.event.ended === undefined) continue;
-    const ended = rangeOf(operation.event).latest;
-    const began = invocationTime(operation);
-    const target =
-      chains.find((chain) => chain.ended < began && chain.node === node) ??
-      chains.find((chain) => chain.ended < began);
-    if (target === undefined) chains.push({ operations: [operation], ended, node });
-    else {
-      target.operations.push(operation);
-      target.ended = ended;
-      target.node = node;
+const splitOverlapping = (columns: Columns, operations: Rows): readonly Rows[] => {
+  const { invocations, times, nodes } = columns;
+  const chains: number[][] = [];
+  const lastRows: number[] = [];
+  const indeterminate: Rows[] = [];
+  sortedBy(operations, invocations).forEach((row) => {
+    if (columns.has(row, INDETERMINATE)) return void indeterminate.push([row]);
+    const began = invocations[row] as number;
+    // The first free chain whose last operation has the same node, or else the first free chain, or else a new one.
+    let target = chains.length;
+    for (let chain = 0; chain < chains.length; chain += 1) {
+      const last = lastRows[chain] as number;
+      if ((times[last] as number) >= began) continue;
+      const isSameNode = nodes[last] === nodes[row];
+      if (isSameNode || target === chains.length) target = chain;
+      if (isSameNode) break;
     }
-  }
-  return [...chains.map((chain) => chain.operations), ...indeterminate];
+    (chains[target] ??= []).push(row);
+    lastRows[target] = row;
+  });
+  return [...chains, ...indeterminate];
 };
 
-/** Operations that do not overlap, with the response time and the node of the last. */
-interface OperationChain {
-  readonly operations: LocatedEvent[];
-  ended: number;
-  node: string | undefined;
-}
-
-const invocationTime = ({ event }: LocatedEvent): number => event.began ?? -Infinity;
-
 /** Splits events so that those with equal rank are in different sequences. */
-const splitByRank = (events: readonly LocatedEvent[]): readonly (readonly LocatedEvent[])[] => {
+const splitByRank = (columns: Columns, rows: Rows): readonly Rows[] => {
   // The windows of late events take the ranks into account.
-  if (!hasRanks(events) || hasLateEvents(events)) return [events];
-  const sequences: LocatedEvent[][] = [];
-  for (const located of events) {
-    const available = sequences.find((chain) => chain.at(-1)?.rank !== located.rank);
-    if (available === undefined) sequences.push([located]);
-    else available.push(located);
+  if (!columns.some(rows, HAS_RANK) || columns.some(rows, LATE)) return [rows];
+  const sequences: number[][] = [];
+  const lastRanks: (number | undefined)[] = [];
+  for (const row of rows) {
+    const { rank } = columns.eventAt(row);
+    let free = 0;
+    while (free < sequences.length && lastRanks[free] === rank) free += 1;
+    (sequences[free] ??= []).push(row);
+    lastRanks[free] = rank;
   }
   return sequences;
 };
@@ -204,16 +194,15 @@ const splitByRank = (events: readonly LocatedEvent[]): readonly (readonly Locate
  * Groups traces into the incarnations of each program, oldest first. Files are grouped by name, or because
  * they are logs of one node that follow each other in time.
  */
-const groupIncarnations = (traces: readonly Trace[]): readonly (readonly Trace[])[] => {
-  const tracesOfFile = (file: string): readonly Trace[] => traces.filter((trace) => trace.file === file);
+const groupIncarnations = (traces: readonly DraftTrace[]): readonly (readonly DraftTrace[])[] => {
+  if (traces.length === 1) return [traces];
+  const byFile = groupBy(traces, ({ file }) => file);
+  const tracesOfFile = (file: string): readonly DraftTrace[] => byFile.get(file) ?? [];
   // A file may begin in the second in which the one before it ends.
-  const timeRangeOfFile = (file: string) =>
-    timeRangeOf(
-      tracesOfFile(file).flatMap(({ events }) => events),
-      loggedRangeOf,
-    );
-  const files = traces.map(({ file }) => file);
-  const programs = groupRotatedFiles(files, timeRangeOfFile).logs.map((log) => log.flatMap(tracesOfFile));
+  const timeRangeOfFile = (file: string) => timeRangeOf(eventsOf(tracesOfFile(file)), loggedEndOf);
+  const programs = groupRotatedFiles([...byFile.keys()], timeRangeOfFile).logs.map((log) =>
+    log.flatMap(tracesOfFile),
+  );
   const spans = programs
     .flatMap((incarnations) => spanOf(incarnations) ?? [])
     .toSorted((left, right) => left.earliest - right.earliest);
@@ -230,35 +219,36 @@ const groupIncarnations = (traces: readonly Trace[]): readonly (readonly Trace[]
   return programs.filter((incarnations) => !absorbed.has(incarnations));
 };
 
+const eventsOf = (traces: readonly DraftTrace[]): readonly Draft[] =>
+  ([] as Draft[]).concat(...traces.map(({ events }) => events));
+
 /** The time range covered by the logs of a node. */
 interface Span extends TimeRange {
   readonly node: string;
-  readonly incarnations: Trace[];
+  readonly incarnations: DraftTrace[];
 }
 
-const spanOf = (incarnations: Trace[]): Span | undefined => {
-  const events = incarnations.flatMap((trace) => trace.events);
+const spanOf = (incarnations: DraftTrace[]): Span | undefined => {
+  const events = eventsOf(incarnations);
   const node = events[0]?.event.node;
-  if (node === undefined || !isTimedLog(events, node)) return undefined;
+  if (node === undefined || !events.every(({ event }) => isTimedBy(event, node))) return undefined;
   const times = timeRangeOf(events);
   return times && { node, incarnations, ...times };
 };
 
 /** Returns the time range of the events, or undefined unless they all have timestamps. */
-const timeRangeOf = (events: readonly LocatedEvent[], toRange = rangeOf): TimeRange | undefined => {
-  if (events.length === 0 || !events.every(({ event }) => hasTimestamp(event))) return undefined;
-  const ranges = events.map(({ event }) => toRange(event));
-  return {
-    earliest: ranges.reduce((min, { earliest }) => Math.min(min, earliest), Infinity),
-    latest: ranges.reduce((max, { latest }) => Math.max(max, latest), -Infinity),
-  };
+const timeRangeOf = (events: readonly Draft[], endOf = latestOf): TimeRange | undefined => {
+  const range = { earliest: Infinity, latest: -Infinity };
+  for (const { event } of events) {
+    if (!hasTimestamp(event)) return undefined;
+    range.earliest = Math.min(range.earliest, earliestOf(event));
+    range.latest = Math.max(range.latest, endOf(event));
+  }
+  return events.length === 0 ? undefined : range;
 };
 
 /** Concatenates all incarnations of a program into one log. */
-const joinIncarnations = (
-  incarnations: readonly Trace[],
-  receivedIds: ReadonlySet<string | undefined>,
-): Log => {
+const joinIncarnations = (incarnations: readonly DraftTrace[], isReceived: (id: string) => boolean): Log => {
   const file = incarnations.at(-1)?.file ?? "";
   const [single] = incarnations;
   if (single !== undefined && incarnations.length === 1)
@@ -268,7 +258,7 @@ const joinIncarnations = (
   const gapIndex = incarnations.findIndex(({ gap }) => gap !== undefined);
   const usable =
     missingStartGap !== undefined ? [] : gapIndex < 0 ? incarnations : incarnations.slice(0, gapIndex + 1);
-  const adapt = createRestartAdapter(receivedIds);
+  const adapt = createRestartAdapter(isReceived);
   const events = usable.flatMap((trace, index) => adapt(trace, index > 0));
   const gap = missingStartGap ?? usable.at(-1)?.gap;
   if (gap === undefined) return { file, events };
@@ -301,14 +291,17 @@ export const incarnationOf = ({ producer }: Trace["header"]): number => {
  * Creates a function that makes consecutive incarnations consistent. After a restart, a program may count
  * from 1 again, reuse ids, and log its recovered state as `Init`.
  */
-const createRestartAdapter = (receivedIds: ReadonlySet<string | undefined>) => {
+const createRestartAdapter = (isReceived: (id: string) => boolean) => {
   const lastNodeSeq = new Map<string, number>();
   const sentIds = new Set<string>();
-  return ({ file, events }: Trace, isRestart: boolean): readonly LocatedEvent[] => {
+  // Keep a duplicate id if it is received, so that the merge rejects it as ambiguous.
+  const isKept = (id: string): boolean => !sentIds.has(id) || isReceived(id);
+  return ({ file, events }: DraftTrace, isRestart: boolean): readonly Draft[] => {
     const offsets = new Map<string, number>();
-    return events.flatMap((located) => {
-      const event: { -readonly [Key in keyof TraceEvent]: TraceEvent[Key] } = { ...located.event };
+    return events.filter((draft) => {
+      const { event } = draft;
       const { node = "", nodeSeq } = event;
+      draft.file ??= file;
       if (nodeSeq !== undefined) {
         const previousSeq = lastNodeSeq.get(node) ?? 0;
         const offset = offsets.get(node) ?? (nodeSeq > previousSeq ? 0 : previousSeq);
@@ -316,18 +309,20 @@ const createRestartAdapter = (receivedIds: ReadonlySet<string | undefined>) => {
         event.nodeSeq = nodeSeq + offset;
         lastNodeSeq.set(node, event.nodeSeq);
       }
-      // Keep a duplicate id if it is received, so that the merge rejects it as ambiguous.
-      if (event.sent !== undefined)
-        event.sent = event.sent.filter((id) => !sentIds.has(id) || receivedIds.has(id));
-      for (const id of event.sent ?? []) sentIds.add(id);
-      if (!isRestart || event.seq !== 1 || !isInitialEvent(event)) return [{ file, ...located, event }];
+      if (event.sent !== undefined) {
+        if (!event.sent.every(isKept)) event.sent = event.sent.filter(isKept);
+        for (const id of event.sent) sentIds.add(id);
+      }
+      if (!isRestart || event.seq !== 1 || !isInitialEvent(event)) return true;
       delete event.action;
       delete event.args;
-      return Object.keys(event.state ?? {}).length === 0 ? [] : [{ file, ...located, event }];
+      return Object.keys(event.state ?? {}).length > 0;
     });
   };
 };
 
 /** Returns whether an event has a conventional name for the initial state. */
 export const isInitialEvent = ({ action = "" }: Pick<TraceEvent, "action">): boolean =>
-  /^init(ial)?$/iu.test(action);
+  INITIAL_NAME.test(action);
+
+const INITIAL_NAME = /^init(?:ial)?$/iu;

@@ -1,7 +1,14 @@
 import type { LocatedEvent } from "../format/trace.ts";
 import type { PrintedTime } from "../logs/times/printedTime.ts";
 import type { Problem } from "../problem.ts";
-import { isOrderedByLine, isWholeSecond, printedRangeOf, TimeOffset, TimeWatch } from "./printedTimes.ts";
+import {
+  isOrderedByLine,
+  isWholeSecond,
+  printedEndOf,
+  printedStartOf,
+  TimeOffset,
+  TimeWatch,
+} from "./printedTimes.ts";
 import { isInitialEvent } from "./processes.ts";
 import {
   CUT_LINE,
@@ -12,9 +19,11 @@ import {
   REPEATED_LINE,
   type TimeUse,
 } from "./readingDoubts.ts";
-import { declaredWidthOf, hasTimestamp, isInRepeatedHour, type TimeRange } from "./times.ts";
+import { declaredWidthOf, hasTimestamp, isInRepeatedHour } from "./times.ts";
 
 type Place = Pick<LocatedEvent, "file" | "line">;
+
+const NO_TIMES = {};
 
 /** Where a run diverges. */
 export interface Mismatch {
@@ -63,21 +72,22 @@ export class ReadingWatch {
     if (isCut) this.#cut ??= { file, line, seq: event.seq };
     if (isRepeat) this.#repeat ??= { file, line, seq: event.seq };
     this.#isUnordered ||= !isOrdered;
-    const range = (isUntimed ?? hasInferredTime) ? undefined : printedRangeOf(event, printed);
-    if (range === undefined || (event.seq === 1 && isInitialEvent(event))) return;
-    if (isOrdered && this.#goesBack(located, range)) this.fall ??= { file, line };
+    const latest = (isUntimed ?? hasInferredTime) ? NaN : printedEndOf(event, printed);
+    if (Number.isNaN(latest) || (event.seq === 1 && isInitialEvent(event))) return;
+    const earliest = printedStartOf(event, printed);
+    if (isOrdered && this.#goesBack(located, earliest, latest)) this.fall ??= { file, line };
     if (event.at === undefined || (this.#use.skew === undefined && !this.#use.hasDeadlines)) return;
     this.#hasSeveralNodes ||= event.node !== (this.#node ??= event.node);
     const width = declaredWidthOf(event);
     this.#resolution = Math.max(this.#resolution, width?.resolution ?? 0);
     this.#repeatsHour ||= isInRepeatedHour(event);
-    if (width !== undefined && range.earliest === event.at) return;
+    if (width !== undefined && earliest === event.at) return;
     (this.#offset ??= new TimeOffset()).add(event.at, printed);
-    this.#isCoarse ||= range.latest >= event.at + 1 || range.latest < event.at;
+    this.#isCoarse ||= latest >= event.at + 1 || latest < event.at;
     this.#hasWholeSeconds &&= isWholeSecond(event.at);
   }
 
-  #goesBack(located: LocatedEvent, range: TimeRange): boolean {
+  #goesBack(located: LocatedEvent, earliest: number, latest: number): boolean {
     const { event, printed, fallsAbove, file } = located;
     const clock = event.node ?? file;
     const isShared =
@@ -85,27 +95,32 @@ export class ReadingWatch {
       printed !== undefined &&
       event.at === printed.ms &&
       printed.kind === (this.#sharedKind ??= printed.kind);
-    if (isShared) return this.#times.add(range, clock, fallsAbove);
+    if (isShared) return this.#times.add(earliest, latest, clock, fallsAbove);
     if (this.#sharedKind !== undefined) this.#loggers ??= { [this.#sharedKind]: this.#times.copy() };
-    if (hasTimestamp(event) && this.#times.add(range, clock, fallsAbove)) return true;
+    if (hasTimestamp(event) && this.#times.add(earliest, latest, clock, fallsAbove)) return true;
     if (printed === undefined || !isOrderedByLine(event)) return false;
     this.#needsPrinted ||= event.at === undefined;
     const watch = ((this.#loggers ??= {})[printed.kind] ??= new TimeWatch(this.#use.skew));
-    const printedRange = event.at === undefined ? range : printedRangeOf({ late: event.late }, printed);
-    const falls = watch.add(printedRange, clock, fallsAbove);
-    return (this.#precedesArrival(printed, printedRange, clock) || falls) && this.#needsPrinted;
+    const line = event.at === undefined ? event : event.late === undefined ? NO_TIMES : { late: event.late };
+    const start = printedStartOf(line, printed);
+    const end = printedEndOf(line, printed);
+    const falls = watch.add(start, end, clock, fallsAbove);
+    return (this.#precedesArrival(printed, start, end, clock) || falls) && this.#needsPrinted;
   }
 
-  #precedesArrival({ kind, toArrival }: PrintedTime, range: TimeRange | undefined, clock?: string): boolean {
+  #precedesArrival(
+    { kind, toArrival }: PrintedTime,
+    earliest: number,
+    latest: number,
+    clock?: string,
+  ): boolean {
     const zoned = this.#loggers?.zoned;
     if (toArrival !== undefined)
       this.#arrivals ??= { watch: zoned?.copy() ?? new TimeWatch(this.#use.skew), zone: toArrival };
-    if (this.#arrivals === undefined || range === undefined || (toArrival === undefined && kind !== "zoned"))
-      return false;
+    if (this.#arrivals === undefined || (toArrival === undefined && kind !== "zoned")) return false;
     const zone =
       toArrival === undefined ? 0 : (this.#arrivals.zone = Math.min(this.#arrivals.zone, toArrival));
-    const shifted = { earliest: range.earliest + zone, latest: range.latest + zone };
-    return this.#arrivals.watch.add(shifted, clock) && zoned !== undefined;
+    return this.#arrivals.watch.add(earliest + zone, latest + zone, clock) && zoned !== undefined;
   }
 
   /** Whether the step of a later line may precede the steps so far, for all that their lines show. */

@@ -6,16 +6,16 @@ import type { TraceEvent } from "../format/traceTypes.ts";
 import { isFromRecorder } from "../histories/operations.ts";
 import { isOrderedByLine, TimeWatch } from "./printedTimes.ts";
 import { isInitialEvent } from "./processes.ts";
-import { orderOf, processIndexes, sortTopologically } from "./runOrder.ts";
-import { hasTimestamp, isOperation, monotonic, type TimeRange } from "./times.ts";
-import { directPredecessors } from "./timestampOrder.ts";
+import { NO_PREDECESSORS, orderOf, PredecessorLists, processIndexes, sortTopologically } from "./runOrder.ts";
+import { hasTimestamp, isOperation, Ranges, type TimeRange } from "./times.ts";
+import { orderByTimes } from "./timestampOrder.ts";
 import { clockEntry } from "./vectorClocks.ts";
 
 export interface TimedRun {
   readonly run: Trace;
   /** The log and the range of each event. */
   readonly logs: readonly string[];
-  readonly ranges: readonly (TimeRange | undefined)[];
+  readonly ranges: Ranges;
   readonly skew: number | undefined;
 }
 
@@ -38,7 +38,10 @@ const findFallIn = ({ run, ranges, skew }: TimedRun, process: Chain): number | u
   const watch = new TimeWatch(skew);
   return process.find((index) => {
     const { event, fallsAbove } = eventAt(run, index);
-    return hasOnlyItsLine(run, index) && watch.add(ranges[index], event.node, fallsAbove);
+    return (
+      hasOnlyItsLine(run, index) &&
+      watch.add(ranges.startAt(index), ranges.endAt(index), event.node, fallsAbove)
+    );
   });
 };
 
@@ -55,13 +58,15 @@ const isTimedStep = (event: TraceEvent): boolean =>
   event.node !== undefined && event.at !== undefined && !isOperation(event);
 
 const areOfTwoClocks = (run: Trace, from: number, to: number): boolean => {
-  const [{ event: first }, { event: second }] = [eventAt(run, from), eventAt(run, to)];
+  const first = eventAt(run, from).event;
+  const second = eventAt(run, to).event;
   return first.node !== second.node && isTimedStep(first) && isTimedStep(second);
 };
 
 /** Returns what orders two events of different processes. */
 const reasonOf = ({ run, logs, skew }: TimedRun, from: number, to: number): "other" | "lines" | "skew" => {
-  const [{ event: first }, { event: second }] = [eventAt(run, from), eventAt(run, to)];
+  const first = eventAt(run, from).event;
+  const second = eventAt(run, to).event;
   if (isDeclared(first, second)) return "other";
   const isSameNode = first.node !== undefined && first.node === second.node;
   if (logs[from] !== logs[to]) return skew === undefined || isSameNode ? "other" : "skew";
@@ -69,33 +74,34 @@ const reasonOf = ({ run, logs, skew }: TimedRun, from: number, to: number): "oth
   return hasOnlyItsLine(run, from) && hasOnlyItsLine(run, to) ? "lines" : "other";
 };
 
+// A comparison with an event that has no range is false.
+
 const isReversed = ({ ranges }: TimedRun, from: number, to: number): boolean =>
-  (ranges[to]?.latest ?? Infinity) < (ranges[from]?.earliest ?? -Infinity);
+  ranges.endAt(to) < ranges.startAt(from);
 
 const isProven = ({ run, ranges, skew = 0 }: TimedRun, from: number, to: number): boolean => {
   const tolerance = eventAt(run, from).event.node === eventAt(run, to).event.node ? 0 : skew;
-  return (ranges[from]?.latest ?? Infinity) + tolerance < (ranges[to]?.earliest ?? -Infinity);
+  return ranges.endAt(from) + tolerance < ranges.startAt(to);
 };
 
 /** Returns events that the order of the lines puts after one with a later time: at least one of each such log. */
 export const findFalls = (timed: TimedRun): readonly number[] => {
   const { processes, predecessors } = orderOf(timed.run);
-  const isFall = (to: number) => (from: number) =>
-    isReversed(timed, from, to) && reasonOf(timed, from, to) === "lines";
-  return [
-    ...processes.flatMap((process) => findFallIn(timed, process) ?? []),
-    ...[...predecessors.keys()].filter((to) => predecessors[to]?.some(isFall(to))),
-  ];
+  const falls = processes.flatMap((process) => findFallIn(timed, process) ?? []);
+  predecessors.forEach((direct, to) => {
+    for (const from of direct)
+      if (isReversed(timed, from, to) && reasonOf(timed, from, to) === "lines") return void falls.push(to);
+  });
+  return falls;
 };
 
 /** Returns the ranges of the events that have times of their own. Others lie between their neighbours. */
-const comparedRanges = ({ run, ranges }: TimedRun, chains: readonly Chain[]): readonly TimeRange[] => {
-  const compared = new Array<TimeRange>(ranges.length);
-  const rangeAt = (index: number): TimeRange =>
-    (hasTimestamp(eventAt(run, index).event) && ranges[index]) || ANY_TIME;
-  for (const chain of chains)
-    for (const [position, range] of monotonic(chain.map(rangeAt)).entries())
-      compared[chain[position] ?? 0] = range;
+const comparedRanges = ({ run, ranges }: TimedRun, chains: readonly Chain[]): Ranges => {
+  const compared = ranges.copy();
+  run.events.forEach(({ event }, index) => {
+    if (!hasTimestamp(event)) compared.set(index, NaN, NaN);
+  });
+  for (const chain of chains) compared.makeMonotonic(chain);
   return compared;
 };
 
@@ -104,32 +110,24 @@ export const findUnprovenOrder = (timed: TimedRun): number | undefined => {
   const { run, skew } = timed;
   if (skew === undefined || run.order === undefined) return undefined;
   const ranges = comparedRanges(timed, run.order.processes);
-  const isUnproven = (to: number) => (from: number) =>
-    !((ranges[from] as TimeRange).latest + skew < (ranges[to] as TimeRange).earliest) &&
-    reasonOf(timed, from, to) === "skew";
-  const index = run.order.predecessors.findIndex((direct, to) => direct.some(isUnproven(to)));
+  const index = run.order.predecessors.findIndex((direct, to) => {
+    for (const from of direct)
+      if (ranges.endAt(from) + skew >= ranges.startAt(to) && reasonOf(timed, from, to) === "skew")
+        return true;
+    return false;
+  });
   return index < 0 ? undefined : index;
 };
 
-/** Returns the predecessors that times give to the events of some chains. */
+/** Returns the predecessors that times give to the events of some chains. It makes the ranges monotonic. */
 const orderChains = (
   chains: readonly Chain[],
-  rangeAt: (index: number) => TimeRange | undefined,
+  ranges: Ranges,
   tolerance: number,
 ): ReadonlyMap<number, Chain> => {
-  const events = chains.flatMap((chain, process) =>
-    monotonic(chain.map((index) => rangeAt(index) ?? ANY_TIME)).map((range, position) => ({
-      ...range,
-      process,
-      index: chain[position] ?? 0,
-    })),
-  );
-  return new Map(
-    [...directPredecessors(events, tolerance)].map(([{ index }, earlier]) => [
-      index,
-      earlier.map((event) => event.index),
-    ]),
-  );
+  const predecessors = new Map<number, Chain>();
+  orderByTimes(chains, ranges, tolerance, (index, earlier) => predecessors.set(index, earlier));
+  return predecessors;
 };
 
 interface GrowingChain {
@@ -147,28 +145,29 @@ const laterOf = (left: TimeRange, right: TimeRange): TimeRange => ({
 
 /**
  * Splits a process into chains, and orders these by their times. Lines keep their order only up to the next line whose
- * time goes back, or the next file, because a line below may precede one above that has the same time.
+ * time goes back, or the next file, because a line below may precede one above that has the same time. `placed` receives
+ * the ranges that order the chains.
  */
-const splitAtFalls = (timed: TimedRun, process: Chain, isStrict: boolean) => {
+const splitAtFalls = (timed: TimedRun, process: Chain, isStrict: boolean, placed: Ranges) => {
   const { run, ranges, skew = 0 } = timed;
   const initial = process.filter((index) => isInitialEvent(eventAt(run, index).event));
   const lines = process.filter((index) => !initial.includes(index));
-  const starts = lines.flatMap((index) => ranges[index]?.earliest ?? []);
+  const starts = lines.filter((index) => ranges.has(index)).map((index) => ranges.startAt(index));
   const neverRises = starts.every((time, position) => time <= (starts[position - 1] ?? Infinity));
   const isNewestFirst = neverRises && starts[0] !== starts.at(-1);
   // Lines with equal times may then be reversed too. Whole seconds may also hide where two logs were concatenated.
-  const isCoarse = lines.some((index) => (ranges[index]?.latest ?? 0) - (ranges[index]?.earliest ?? 0) > 999);
+  const isCoarse = lines.some((index) => ranges.endAt(index) - ranges.startAt(index) > 999);
   const keepsTies = isStrict || !(neverRises || isCoarse);
-  const placed = new Map<number, TimeRange>();
   const chains: GrowingChain[] = [];
   let chain: GrowingChain | undefined;
   let previous: LocatedEvent | undefined;
   let furthest = NO_TIME;
   for (const index of isNewestFirst ? lines.toReversed() : lines) {
     // In a witness, a line without a time follows all lines above it.
-    const range = ranges[index] ?? (isStrict ? furthest : ANY_TIME);
-    furthest = laterOf(furthest, ranges[index] ?? NO_TIME);
-    placed.set(index, isStrict ? range : { ...range, latest: Math.max(range.latest, furthest.earliest) });
+    const own = ranges.at(index);
+    const range = own ?? (isStrict ? furthest : ANY_TIME);
+    furthest = laterOf(furthest, own ?? NO_TIME);
+    placed.set(index, range.earliest, isStrict ? range.latest : Math.max(range.latest, furthest.earliest));
     const located = eventAt(run, index);
     const isSamePart = located.file === previous?.file && located.fallsAbove === previous?.fallsAbove;
     previous = located;
@@ -179,14 +178,14 @@ const splitAtFalls = (timed: TimedRun, process: Chain, isStrict: boolean) => {
     chain.indexes.push(index);
     chain.range = laterOf(chain.range, {
       earliest: range.earliest,
-      latest: (ranges[index] ?? furthest).latest,
+      latest: (own ?? furthest).latest,
     });
   }
   const hasOneClock = new Set(lines.map((index) => eventAt(run, index).event.node)).size === 1;
   const parts = chains.map(({ indexes }) => indexes);
   return {
     chains: parts.with(0, [...initial, ...(parts[0] ?? [])]),
-    predecessors: orderChains(parts, (index) => placed.get(index), hasOneClock ? 0 : skew),
+    predecessors: orderChains(parts, placed, hasOneClock ? 0 : skew),
   };
 };
 
@@ -203,33 +202,42 @@ export const reorderByTimes = (timed: TimedRun, isStrict: boolean): Trace | unde
   const unordered = new Set(isStrict ? [] : findFalls(timed).map((index) => logs[index]));
   const isUnordered = (index: number): boolean =>
     unordered.has(logs[index]) && hasOnlyItsLine(run, index) && !isInitialEvent(eventAt(run, index).event);
+  const placed = new Ranges(run.events.length);
   const parts = processes.flatMap(
     (process) =>
       (findFallIn(timed, process) === undefined && !process.some(isUnordered)
         ? { chains: [process], predecessors: undefined }
-        : splitAtFalls(timed, process, isStrict)) ?? [],
+        : splitAtFalls(timed, process, isStrict, placed)) ?? [],
   );
   if (parts.length < processes.length) return undefined;
   const chains = parts.flatMap((part) => part.chains);
   const [chainOf, processOf] = [processIndexes(chains), processIndexes(processes)];
   const initial = [...run.events.keys()].filter((index) => isInitialEvent(eventAt(run, index).event));
-  const kept = first.map((direct, to) => [
-    ...direct.filter((from) => {
-      const reason = reasonOf(timed, from, to);
-      if (reason !== "lines") return reason === "other";
-      // Even without `skew`, times order the nodes that `fromRun` finds in one file.
-      const needsProof = isUnordered(to) || (!isStrict && areOfTwoClocks(run, from, to));
-      return needsProof ? isProven(timed, from, to) : !isReversed(timed, from, to);
-    }),
-    ...(parts[processOf[to] ?? 0]?.predecessors?.get(to) ?? []),
-    ...(chains[chainOf[to] ?? 0]?.[0] === to && !initial.includes(to) ? initial : []),
-  ]);
-  const compared = isStrict ? ranges : skew === undefined ? [] : comparedRanges(timed, chains);
+  const isKept = (from: number, to: number): boolean => {
+    const reason = reasonOf(timed, from, to);
+    if (reason !== "lines") return reason === "other";
+    // Even without `skew`, times order the nodes that `fromRun` finds in one file.
+    const needsProof = isUnordered(to) || (!isStrict && areOfTwoClocks(run, from, to));
+    return needsProof ? isProven(timed, from, to) : !isReversed(timed, from, to);
+  };
+  const compared = isStrict ? ranges.copy() : skew === undefined ? undefined : comparedRanges(timed, chains);
   const toOrder = (tolerance: number): RunOrder => {
-    const earlier = orderChains(chains, (index) => compared[index], tolerance);
-    const predecessors = kept.map((direct, to) =>
-      [...new Set([...direct, ...(earlier.get(to) ?? [])])].filter((from) => chainOf[from] !== chainOf[to]),
-    );
+    const earlier = compared && orderChains(chains, compared, tolerance);
+    const lists = new PredecessorLists();
+    /** For each event, the latest event that has listed it as a predecessor. */
+    const lastSuccessors = new Int32Array(first.length).fill(-1);
+    const add = (from: number, to: number): void => {
+      if (lastSuccessors[from] !== to && chainOf[from] !== chainOf[to]) lists.add(from);
+      lastSuccessors[from] = to;
+    };
+    const predecessors = first.map((direct, to) => {
+      for (const from of direct) if (isKept(from, to)) add(from, to);
+      for (const from of parts[processOf[to] ?? 0]?.predecessors?.get(to) ?? NO_PREDECESSORS) add(from, to);
+      if (chains[chainOf[to] ?? 0]?.[0] === to && !initial.includes(to))
+        for (const from of initial) add(from, to);
+      for (const from of earlier?.get(to) ?? NO_PREDECESSORS) add(from, to);
+      return lists.finish(chainOf[to] ?? 0);
+    });
     return { processes: chains, predecessors };
   };
   // If the times contradict what the events declare, the clocks differ by more than was assumed.

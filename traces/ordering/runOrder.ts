@@ -1,18 +1,51 @@
+import { copyWith } from "../copyWith.ts";
 import type { LocatedEvent, RunOrder, Trace } from "../format/trace.ts";
+
+export const NO_PREDECESSORS: readonly number[] = [];
+
+/** Builds one list of predecessors after another. Events share an empty list, and one that their process repeats. */
+export class PredecessorLists {
+  readonly #indexes: number[] = [];
+  #length = 0;
+  readonly #previous = new Map<number, readonly number[]>();
+
+  add(index: number): void {
+    this.#indexes[this.#length++] = index;
+  }
+
+  /** Returns the indexes that were added since the last call. */
+  finish(process: number): readonly number[] {
+    const length = this.#length;
+    if (length === 0) return NO_PREDECESSORS;
+    this.#length = 0;
+    const previous = this.#previous.get(process);
+    if (previous?.length === length) {
+      let same = 0;
+      while (same < length && previous[same] === this.#indexes[same]) same += 1;
+      if (same === length) return previous;
+    }
+    const list = this.#indexes.slice(0, length);
+    this.#previous.set(process, list);
+    return list;
+  }
+}
 
 /** Maps each event to its predecessor in program order. */
 export const programOrderPredecessors = (
   processes: RunOrder["processes"],
-): ReadonlyMap<number, number | undefined> =>
-  new Map(
-    processes.flatMap((sequence) =>
-      sequence.map((eventIndex, position) => [eventIndex, sequence[position - 1]] as const),
-    ),
-  );
+): ReadonlyMap<number, number | undefined> => {
+  const previous = new Map<number, number | undefined>();
+  for (const sequence of processes)
+    sequence.forEach((index, position) => previous.set(index, sequence[position - 1]));
+  return previous;
+};
 
 /** Maps each event to the index of its process. */
-export const processIndexes = (processes: RunOrder["processes"]): ArrayLike<number> => {
-  const indexes = new Int32Array(processes.reduce((sum, sequence) => sum + sequence.length, 0));
+export const processIndexes = (
+  processes: RunOrder["processes"],
+  length = processes.reduce((sum, sequence) => sum + sequence.length, 0),
+): ArrayLike<number> => {
+  const indexes = new Int32Array(length);
   for (const [processIndex, sequence] of processes.entries())
     for (const eventIndex of sequence) indexes[eventIndex] = processIndex;
   return indexes;
@@ -40,31 +73,57 @@ export const sortTopologically = <Located extends LocatedEvent>(
   { processes, predecessors }: RunOrder,
   rankOf = (eventIndex: number): number => eventIndex,
 ): { readonly events: readonly Located[]; readonly order: RunOrder } | undefined => {
-  const newIndexes = new Map<number, number>();
-  const remaining = processes.map((sequence) => sequence.toReversed());
-  const isReady = (eventIndex = -1): boolean =>
-    predecessors[eventIndex]?.every((oldIndex) => newIndexes.has(oldIndex)) === true;
-  while (newIndexes.size < events.length) {
-    const ready = remaining.filter((sequence) => isReady(sequence.at(-1)));
-    const next = ready
-      .toSorted((left, right) => rankOf(left.at(-1) ?? 0) - rankOf(right.at(-1) ?? 0))[0]
-      ?.pop();
-    if (next === undefined) return undefined;
-    newIndexes.set(next, newIndexes.size);
+  const newIndexes = new Int32Array(events.length).fill(-1);
+  const isTaken = (index: number): boolean => newIndexes[index] !== -1;
+  const heads = processes.map((sequence, process) => ({
+    sequence,
+    process,
+    taken: [] as number[],
+    index: 0,
+    rank: 0,
+  }));
+  /** The heads of the processes that have events left, with the next one last. */
+  const queue: typeof heads = [];
+  const enqueue = (head: (typeof heads)[number]): void => {
+    if (head.taken.length === head.sequence.length) return;
+    head.index = head.sequence[head.taken.length] as number;
+    head.rank = rankOf(head.index);
+    let position = queue.length;
+    for (; position > 0; position -= 1) {
+      const other = queue[position - 1] as typeof head;
+      if (other.rank > head.rank || (other.rank === head.rank && other.process > head.process)) break;
+      queue[position] = other;
+    }
+    queue[position] = head;
+  };
+  heads.toReversed().forEach(enqueue);
+  const isReady = ({ index }: (typeof heads)[number]): boolean =>
+    predecessors[index]?.every(isTaken) === true;
+  const sorted = { events: [] as Located[], predecessors: [] as (readonly number[])[] };
+  const lists = new PredecessorLists();
+  while (sorted.events.length < events.length) {
+    const position = queue.findLastIndex(isReady);
+    const head = queue[position];
+    if (head === undefined) return undefined;
+    for (const earlier of predecessors[head.index] ?? NO_PREDECESSORS)
+      lists.add(newIndexes[earlier] as number);
+    head.taken.push((newIndexes[head.index] = sorted.events.length));
+    sorted.events.push(renumbered(events[head.index] as Located, sorted.events.length));
+    sorted.predecessors.push(lists.finish(head.process));
+    queue.copyWithin(position, position + 1).pop();
+    enqueue(head);
   }
-  const renumber = (indexes: readonly number[] = []): number[] =>
-    indexes.map((oldIndex) => newIndexes.get(oldIndex) ?? 0);
   return {
-    events: [...newIndexes].flatMap(([oldIndex, eventIndex]) => {
-      const located = events[oldIndex];
-      return located === undefined ? [] : { ...located, event: { ...located.event, seq: eventIndex + 1 } };
-    }),
-    order: {
-      processes: processes.map(renumber),
-      predecessors: [...newIndexes.keys()].map((oldIndex) => renumber(predecessors[oldIndex])),
-    },
+    events: sorted.events,
+    order: { processes: heads.map(({ taken }) => taken), predecessors: sorted.predecessors },
   };
 };
+
+/** Returns an event with the number of an index. It is copied only if it has another. */
+const renumbered = <Located extends LocatedEvent>(located: Located, index: number): Located =>
+  located.event.seq === index + 1
+    ? located
+    : Object.assign({}, located, { event: copyWith(located.event, { seq: index + 1 }) });
 
 export type OrderedRun = Pick<Trace, "events"> & { readonly order: RunOrder };
 
@@ -72,12 +131,14 @@ export type OrderedRun = Pick<Trace, "events"> & { readonly order: RunOrder };
 export const orderOf = ({ events, order }: Pick<Trace, "events" | "order">): RunOrder =>
   order ?? { processes: [[...events.keys()]], predecessors: events.map(() => NO_PREDECESSORS) };
 
-const NO_PREDECESSORS: readonly number[] = [];
-
 /** Returns the direct predecessors of each event, including the one in its own process. */
 export const allPredecessors = ({ processes, predecessors }: RunOrder): readonly (readonly number[])[] => {
-  const previous = programOrderPredecessors(processes);
-  return predecessors.map((direct, index) => [...direct, previous.get(index) ?? []].flat());
+  const all = [...predecessors];
+  for (const sequence of processes)
+    sequence.forEach((index, position) => {
+      if (position > 0) all[index] = (all[index] ?? NO_PREDECESSORS).concat(sequence[position - 1] as number);
+    });
+  return all;
 };
 
 /** Returns the events and all that happen before them. */
@@ -104,18 +165,19 @@ export const futureOf = (
 
 /** Keeps a set of events. Between processes, an order that only a removed event has implied is lost. */
 export const restrictTo = ({ events, order }: OrderedRun, kept: ReadonlySet<number>): OrderedRun => {
-  const newIndexes = new Map(
-    [...events.keys()].filter((index) => kept.has(index)).map((old, index) => [old, index]),
-  );
-  const renumber = (indexes: readonly number[]): number[] =>
-    indexes.flatMap((index) => newIndexes.get(index) ?? []);
+  const newIndexes = new Int32Array(events.length).fill(-1);
+  const oldIndexes = [...events.keys()].filter((index) => kept.has(index));
+  oldIndexes.forEach((old, index) => (newIndexes[old] = index));
+  const lists = new PredecessorLists();
+  const renumber = (indexes: readonly number[] = NO_PREDECESSORS): readonly number[] => {
+    for (const index of indexes) if (newIndexes[index] !== -1) lists.add(newIndexes[index] as number);
+    return lists.finish(0);
+  };
   return {
-    events: events
-      .filter((_, index) => kept.has(index))
-      .map((located, index) => ({ ...located, event: { ...located.event, seq: index + 1 } })),
+    events: oldIndexes.map((old, index) => renumbered(events[old] as LocatedEvent, index)),
     order: {
-      processes: order.processes.map(renumber).filter((indexes) => indexes.length > 0),
-      predecessors: order.predecessors.filter((_, index) => kept.has(index)).map(renumber),
+      processes: order.processes.map((indexes) => renumber(indexes)).filter((indexes) => indexes.length > 0),
+      predecessors: oldIndexes.map((old) => renumber(order.predecessors[old])),
     },
   };
 };

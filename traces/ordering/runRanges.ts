@@ -4,46 +4,70 @@ import { groupRotatedFiles } from "../files/rotatedLogs.ts";
 import type { LocatedEvent, Trace } from "../format/trace.ts";
 import { groupBy } from "../groupBy.ts";
 import { DAY, placeNear, ZONE_STEP } from "../logs/times/parseTime.ts";
-import { usualKindOf } from "../logs/times/printedTime.ts";
+import { usualKindOf, type PrintedTime } from "../logs/times/printedTime.ts";
 import { shiftToward } from "../logs/times/shiftToward.ts";
-import { FIRST_DATE, isWholeSecond, ownTimeOf, printedRangeOf, TimeOffset } from "./printedTimes.ts";
+import {
+  FIRST_DATE,
+  isWholeSecond,
+  ownTimeOf,
+  printedEndOf,
+  printedStartOf,
+  TimeOffset,
+} from "./printedTimes.ts";
 import { isInitialEvent } from "./processes.ts";
-import { programOrderPredecessors } from "./runOrder.ts";
-import { countWhile, declaredWidthOf, type TimeRange } from "./times.ts";
+import { countWhile, declaredWidthOf, Ranges } from "./times.ts";
+
+/** Some events of one log, with their indexes in the run, and the printed times that count for them. */
+interface Log {
+  readonly indexes: readonly number[];
+  readonly events: readonly LocatedEvent[];
+  readonly printed: readonly (PrintedTime | undefined)[];
+}
+
+const splitByLog = (
+  { events: all }: Trace,
+  logs: readonly string[],
+  selected = [...all.keys()],
+): readonly Log[] =>
+  Array.from(groupBy(selected, (index) => logs[index]).values(), (indexes) => {
+    const events = indexes.map((index) => all[index] as LocatedEvent);
+    return { indexes, events, printed: events.map(({ printed }) => printed) };
+  });
 
 /** Drops the printed times that cannot be compared with most others of their log. */
-const withOneKind = (events: readonly LocatedEvent[]): readonly LocatedEvent[] => {
-  const kind = usualKindOf(events.map(({ printed }) => printed));
-  return events.map((located) =>
-    (located.printed?.kind ?? kind) === kind ? located : { ...located, printed: undefined },
-  );
+const withOneKind = (log: Log): Log => {
+  const kind = usualKindOf(log.printed);
+  if (kind === undefined) return log;
+  return { ...log, printed: log.printed.map((printed) => (printed?.kind === kind ? printed : undefined)) };
 };
 
 /** Gives a zone to the times that a container or syslog has wrapped, if all times of the run then have one. */
-const inZonesOfArrival = (
-  logs: readonly (readonly LocatedEvent[])[],
-): readonly (readonly LocatedEvent[])[] => {
-  const hasZone = ({ printed }: LocatedEvent): boolean =>
-    printed === undefined || printed.kind === "zoned" || printed.toArrival !== undefined;
-  if (!logs.every((events) => events.every(hasZone))) return logs;
-  return logs.map((events) => {
+const inZonesOfArrival = (logs: readonly Log[]): readonly Log[] => {
+  const isWrapped = (printed: PrintedTime | undefined): boolean => printed?.toArrival !== undefined;
+  const hasZone = (printed: PrintedTime | undefined): boolean =>
+    printed === undefined || printed.kind === "zoned" || isWrapped(printed);
+  if (!logs.some((log) => log.printed.some(isWrapped)) || !logs.every((log) => log.printed.every(hasZone)))
+    return logs;
+  return logs.map((log) => {
     // The line that has arrived soonest shows the zone best.
     const zones = new Map<string, number>();
-    for (const { printed: { kind = "", toArrival = Infinity } = {} } of events)
-      zones.set(kind, Math.min(toArrival, zones.get(kind) ?? Infinity));
-    return events.map((located) => {
-      const { printed } = located;
-      if (printed?.toArrival === undefined) return located;
+    for (const printed of log.printed)
+      if (printed?.toArrival !== undefined)
+        zones.set(printed.kind, Math.min(printed.toArrival, zones.get(printed.kind) ?? Infinity));
+    const inZone = (printed: PrintedTime | undefined): PrintedTime | undefined => {
+      if (printed?.toArrival === undefined) return printed;
       const ms = printed.ms + (zones.get(printed.kind) ?? 0);
-      return { ...located, printed: { ms, resolution: printed.resolution, kind: "zoned", isWrapped: true } };
-    });
+      return { ms, resolution: printed.resolution, kind: "zoned", isWrapped: true };
+    };
+    return { ...log, printed: log.printed.map(inZone) };
   });
 };
 
 /** Returns the log of each event, which is the same for all files of a rotated log. */
 export const logsOf = ({ file: run, events }: Trace): readonly string[] => {
   const files = events.map(({ file = run, log = file }) => log);
-  const { logs } = groupRotatedFiles([...new Set(files)]);
+  const { logs } = groupRotatedFiles(files.filter((file, index) => file !== files[index - 1]));
+  if (logs.every((log) => log.length === 1)) return files;
   const logOf = new Map(logs.flatMap((log) => log.map((file) => [file, log.at(-1)])));
   return files.map((file) => logOf.get(file) ?? file);
 };
@@ -55,9 +79,9 @@ interface Anchor {
 }
 
 /** Returns the anchors of the events that have both times, in order. `shift` is added to the printed times. */
-const anchorsOf = (events: readonly LocatedEvent[], shift: number): readonly Anchor[] => {
-  const anchors = events.flatMap((located) => {
-    const [time, { printed }] = [ownTimeOf(located), located];
+const anchorsOf = (log: Log, shift: number): readonly Anchor[] => {
+  const anchors = log.events.flatMap((located, position) => {
+    const [time, printed] = [ownTimeOf(located), log.printed[position]];
     if (time === undefined || printed === undefined) return [];
     const ms = printed.ms + shift;
     // The delay until a line arrives, and digits that the logger omits, are no part of the offset.
@@ -83,14 +107,15 @@ const nearestAnchor = (anchors: readonly Anchor[], ms: number): Anchor | undefin
 };
 
 /** Creates a function that moves a printed time of a log to the axis of the events' times. */
-const createPlacer = (logs: readonly (readonly LocatedEvent[])[]): ((log: number, ms: number) => number) => {
-  const firsts = logs.map((events) => events.find(({ printed }) => printed)?.printed);
+const createPlacer = (logs: readonly Log[]): ((log: number, ms: number) => number) => {
+  const firsts = logs.map((log) => log.printed.find((printed) => printed !== undefined));
   const reference = firsts.find((first) => first !== undefined);
   const shifts = firsts.map((first) => (first && reference ? shiftToward(first, reference) : 0));
-  const byLog = logs.map((events, log) => anchorsOf(events, shifts[log] ?? 0));
+  const byLog = logs.map((log, number) => anchorsOf(log, shifts[number] ?? 0));
   const all = byLog.flat().sort((left, right) => left.ms - right.ms);
   return (log, printed) => {
     const ms = printed + (shifts[log] ?? 0);
+    if (all.length === 0) return ms;
     const [own, any] = [nearestAnchor(byLog[log] ?? [], ms), nearestAnchor(all, ms)];
     // Another log may be in another zone, but it shows whether a day lies between the anchor and this time.
     const isOtherDay = own && any && Math.abs(Math.abs(own.offset - any.offset) - DAY) < 1000;
@@ -102,43 +127,59 @@ const createPlacer = (logs: readonly (readonly LocatedEvent[])[]): ((log: number
  * Returns the events without a time whose record has given its time to another event. The converter has read that time,
  * so it means that they did not happen then, like the crash that the line of a restart reveals.
  */
-export const stepsLeftWithoutTime = (events: readonly LocatedEvent[]): ReadonlySet<LocatedEvent> => {
-  const timeless = events.filter((located) => located.printed && ownTimeOf(located) === undefined);
-  if (timeless.length === 0) return new Set();
-  const lineOf = ({ file, line }: LocatedEvent): string => `${line} ${file}`;
-  // Different times show that a line has several records, and then nothing says which events share one.
-  const isOneReadRecord = (siblings: readonly LocatedEvent[]): boolean =>
-    siblings.every(({ printed }) => printed?.ms === siblings[0]?.printed?.ms) &&
-    siblings.some((located) => ownTimeOf(located) !== undefined);
-  const read = new Set(
-    [...groupBy(events, lineOf)].flatMap(([line, siblings]) => (isOneReadRecord(siblings) ? line : [])),
+export const stepsLeftWithoutTime = (
+  events: readonly LocatedEvent[],
+  printed: Log["printed"] = events.map((located) => located.printed),
+): ReadonlySet<LocatedEvent> => {
+  const hasOwnTime = (position: number): boolean => ownTimeOf(events[position] as LocatedEvent) !== undefined;
+  const isTimeless = (position: number): boolean => printed[position] !== undefined && !hasOwnTime(position);
+  if (!printed.some((_, position) => isTimeless(position))) return new Set();
+  const positions = [...events.keys()];
+  const lineAt = (position: number): number => (events[position] as LocatedEvent).line;
+  const timedLines = new Set(positions.filter(hasOwnTime).map(lineAt));
+  const sharedLines = new Set(
+    positions.filter((position) => isTimeless(position) && timedLines.has(lineAt(position))).map(lineAt),
   );
-  return new Set(timeless.filter((located) => read.has(lineOf(located))));
+  const records = groupBy(
+    positions.filter((position) => sharedLines.has(lineAt(position))),
+    (position) => `${lineAt(position)} ${events[position]?.file}`,
+  );
+  // Different times show that a line has several records, and then nothing says which events share one.
+  const isOneReadRecord = (siblings: readonly [number, ...number[]]): boolean =>
+    siblings.every((position) => printed[position]?.ms === printed[siblings[0]]?.ms) &&
+    siblings.some(hasOwnTime);
+  const timeless = [...records.values()].filter(isOneReadRecord).flat().filter(isTimeless);
+  return new Set(timeless.map((position) => events[position] as LocatedEvent));
 };
 
-const hasWholeSeconds = (log: readonly LocatedEvent[]): boolean => {
+const hasWholeSeconds = ({ events, printed }: Log): boolean => {
+  if (
+    events.every((located, position) =>
+      isWholeSecond(ownTimeOf(located) ?? printed[position]?.ms ?? FIRST_DATE),
+    )
+  )
+    return true;
   const offset = new TimeOffset();
-  for (const located of log) {
+  const keepsRounded = (located: LocatedEvent, position: number): boolean => {
     const time = ownTimeOf(located);
-    if (time !== undefined) offset.add(time, located.printed);
-  }
-  return (
-    offset.isRounded ||
-    log.every((located) => isWholeSecond(ownTimeOf(located) ?? located.printed?.ms ?? FIRST_DATE))
-  );
+    if (time === undefined) return true;
+    offset.add(time, printed[position]);
+    return offset.isRounded;
+  };
+  return events.every(keepsRounded) && offset.isRounded;
 };
 
 /** Returns the indexes of the selected events of each log for which `isFound` holds. */
 const findInLogs = (
-  { events }: Trace,
+  run: Trace,
   logs: readonly string[],
   isSelected: (located: LocatedEvent) => boolean,
-  isFound: (selected: readonly LocatedEvent[]) => boolean,
+  isFound: (selected: Log) => boolean,
 ): ReadonlySet<number> => {
-  const selected = [...events.keys()].filter((index) => isSelected(events[index] as LocatedEvent));
+  const selected = [...run.events.keys()].filter((index) => isSelected(run.events[index] as LocatedEvent));
   // One time alone measures nothing.
-  const byLog = selected.length < 2 ? [] : [...groupBy(selected, (index) => logs[index]).values()];
-  return new Set(byLog.filter((indexes) => isFound(indexes.flatMap((index) => events[index] ?? []))).flat());
+  const byLog = selected.length < 2 ? [] : splitByLog(run, logs, selected);
+  return new Set(byLog.filter(isFound).flatMap(({ indexes }) => indexes));
 };
 
 const hasTimeOfUnknownWidth = (located: LocatedEvent): boolean =>
@@ -154,46 +195,49 @@ export const findDerivedOperations = (run: Trace, logs: readonly string[]): Read
     run,
     logs,
     (located) => located.event.began !== undefined && located.event.ended !== undefined && !located.isUntimed,
-    (operations) =>
+    ({ events: operations }) =>
       operations.every(({ event }) => isWholeSecond(event.began ?? NaN)) !==
       operations.every(({ event }) => isWholeSecond(event.ended ?? NaN)),
   );
 
 /** Returns the range of each event on one time axis. The initial state has none, because it precedes all steps. */
-export const rangesOf = (run: Trace, logs: readonly string[]): readonly (TimeRange | undefined)[] => {
+export const rangesOf = (run: Trace, logs: readonly string[]): Ranges => {
   const { events, order } = run;
-  const byLog = [...groupBy([...events.keys()], (index) => logs[index]).values()];
-  const eventsByLog = inZonesOfArrival(
-    byLog.map((indexes) => indexes.flatMap((index) => events[index] ?? [])),
-  ).map(withOneKind);
+  const byLog = inZonesOfArrival(splitByLog(run, logs)).map(withOneKind);
   let place: ReturnType<typeof createPlacer> | undefined;
-  const ranges = new Array<TimeRange | undefined>(events.length);
-  for (const [log, indexes] of byLog.entries()) {
-    const own = eventsByLog[log] ?? [];
-    const isCoarse = hasWholeSeconds(own);
-    const timeless = stepsLeftWithoutTime(own);
-    for (const [position, located] of own.entries()) {
-      const { event, printed, hasInferredTime, isUntimed } = located;
-      if (hasInferredTime || isUntimed || isInitialEvent(event) || timeless.has(located)) continue;
-      const shifted =
-        printed && ownTimeOf(located) === undefined
-          ? { ...printed, ms: (place ??= createPlacer(eventsByLog))(log, printed.ms) }
-          : printed;
-      const range = printedRangeOf(event, shifted, isCoarse ? 1000 : 0);
-      if (!Number.isNaN(range?.latest)) ranges[indexes[position] ?? 0] = range;
-    }
+  const ranges = new Ranges(events.length);
+  for (const [number, log] of byLog.entries()) {
+    const resolution = hasWholeSeconds(log) ? 1000 : 0;
+    const timeless = stepsLeftWithoutTime(log.events, log.printed);
+    log.events.forEach((located, position) => {
+      const { event, hasInferredTime, isUntimed } = located;
+      if (
+        hasInferredTime ||
+        isUntimed ||
+        isInitialEvent(event) ||
+        (timeless.size > 0 && timeless.has(located))
+      )
+        return;
+      let printed = log.printed[position];
+      if (printed && ownTimeOf(located) === undefined) {
+        const ms = (place ??= createPlacer(byLog))(number, printed.ms);
+        if (ms !== printed.ms) printed = { ...printed, ms };
+      }
+      const latest = printedEndOf(event, printed, resolution);
+      if (!Number.isNaN(latest))
+        ranges.set(log.indexes[position] as number, printedStartOf(event, printed), latest);
+    });
   }
   // A step that is late by a number of lines may have happened directly after the previous one of its process.
   const isLateByLines = ({ event: { late } }: LocatedEvent): boolean => typeof late === "number" && late > 0;
-  for (const [index, previous = -1] of events.some(isLateByLines)
-    ? programOrderPredecessors(order?.processes ?? [])
-    : []) {
-    const [range, located] = [ranges[index], events[index]];
-    if (range && located && isLateByLines(located))
-      ranges[index] = {
-        ...range,
-        earliest: Math.min(range.earliest, ranges[previous]?.earliest ?? -Infinity),
-      };
-  }
+  for (const process of events.some(isLateByLines) ? (order?.processes ?? []) : [])
+    process.forEach((index, position) => {
+      if (!ranges.has(index) || !isLateByLines(events[index] as LocatedEvent)) return;
+      const previous = process[position - 1] ?? -1;
+      ranges.earliest[index] = Math.min(
+        ranges.startAt(index),
+        ranges.has(previous) ? ranges.startAt(previous) : -Infinity,
+      );
+    });
   return ranges;
 };

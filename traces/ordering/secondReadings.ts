@@ -9,7 +9,7 @@ import type { PrintedTime } from "../logs/times/printedTime.ts";
 import type { Problem } from "../problem.ts";
 import { findPartialEvent, withoutCutLines, withoutUncertainValues } from "./cutEvents.ts";
 import { mergeTraces } from "./merge.ts";
-import { printedRangeOf, TimeWatch } from "./printedTimes.ts";
+import { printedEndOf, printedStartOf, TimeWatch } from "./printedTimes.ts";
 import { isInitialEvent } from "./processes.ts";
 import {
   CONTINUED_LINE,
@@ -44,11 +44,11 @@ import {
   hasOperations,
   hasTimestamp,
   isInRepeatedHour,
+  Ranges,
   stepRangeOf,
   widthOf,
   withStepRange,
   withTimeWidth,
-  type TimeRange,
 } from "./times.ts";
 
 export interface SecondReading {
@@ -163,10 +163,8 @@ const fallingTimes = ({ run, skew }: TimedRun): Problem =>
 const byTimesOfWitness = (timed: TimedRun, witness: readonly number[]): readonly SecondReading[] => {
   const { run, ranges, skew } = timed;
   const watch = new TimeWatch();
-  const isEarly = (index: number): boolean => {
-    const range = ranges[index];
-    return watch.add(range && { earliest: range.earliest, latest: range.latest + (skew ?? 0) });
-  };
+  const isEarly = (index: number): boolean =>
+    watch.add(ranges.startAt(index), ranges.endAt(index) + (skew ?? 0));
   const [fall] = findFalls(timed);
   const index = fall ?? witness.find(isEarly);
   if (index === undefined) return [];
@@ -215,8 +213,9 @@ const byLongestDurations = ({ run, logs }: TimedRun, use: TimeUse): readonly Sec
 const byTimesOfRefutation = (timed: TimedRun, use: TimeUse): readonly SecondReading[] => {
   const { run, ranges } = timed;
   const isCoarse = ({ event }: LocatedEvent, index: number): boolean => {
-    const [assumed, range] = [stepRangeOf(event), hasTimestamp(event) ? ranges[index] : undefined];
-    return range !== undefined && (range.latest >= assumed.latest + 1 || range.latest < assumed.earliest);
+    if (!hasTimestamp(event)) return false;
+    const { earliest, latest } = stepRangeOf(event);
+    return ranges.endAt(index) >= latest + 1 || ranges.endAt(index) < earliest;
   };
   const imprecise =
     findUnprovenOrder(timed) ?? (use.hasDeadlines ? run.events.findIndex(isCoarse) : undefined);
@@ -232,10 +231,10 @@ const byRanges = (timed: TimedRun, index: number | undefined, doubt: Problem): r
 };
 
 /** Makes the deadlines use the ranges too. */
-const withRanges = (run: Trace, ranges: TimedRun["ranges"]): Trace => ({
+const withRanges = (run: Trace, ranges: Ranges): Trace => ({
   ...run,
   events: run.events.map((located, index) => {
-    const range = hasTimestamp(located.event) ? ranges[index] : undefined;
+    const range = hasTimestamp(located.event) ? ranges.at(index) : undefined;
     return range === undefined ? located : { ...located, event: withStepRange(located.event, range) };
   }),
 });
@@ -252,15 +251,20 @@ const privateClocksOf = (
   { run, logs, ranges }: TimedRun,
   includesLoggers: boolean,
 ): readonly PrivateClock[] => {
-  const clocks = new Map<string, PrivateClock>();
-  for (const [index, { event, printed, neededPosition }] of run.events.entries()) {
-    const log = logs[index] ?? "";
-    if (neededPosition !== undefined) clocks.set(`needs ${log}`, { log, kind: "needs" });
-    const isUnused = !hasTimestamp(event) && !isInitialEvent(event) && ranges[index] === undefined;
-    if (includesLoggers && printed && isUnused)
-      clocks.set(`${printed.kind} ${log}`, { log, kind: printed.kind });
-  }
-  return [...clocks.values()];
+  const clocks: PrivateClock[] = [];
+  const kindsByLog = new Map<string, Set<PrivateClock["kind"]>>();
+  const add = (log: string, kind: PrivateClock["kind"]): void => {
+    const kinds = kindsByLog.get(log) ?? new Set();
+    if (kinds.has(kind)) return;
+    kindsByLog.set(log, kinds.add(kind));
+    clocks.push({ log, kind });
+  };
+  run.events.forEach(({ event, printed, neededPosition }, index) => {
+    if (neededPosition !== undefined) add(logs[index] ?? "", "needs");
+    if (includesLoggers && printed && !hasTimestamp(event) && !ranges.has(index) && !isInitialEvent(event))
+      add(logs[index] ?? "", printed.kind);
+  });
+  return clocks;
 };
 
 const byPrivateClock = (
@@ -269,14 +273,15 @@ const byPrivateClock = (
   isStrict: boolean,
 ): readonly SecondReading[] => {
   const timeless = stepsLeftWithoutTime(run.events);
-  const rangeOn = (located: LocatedEvent): TimeRange | undefined => {
-    const { event, printed, neededPosition: position } = located;
-    if (kind === "needs")
-      return position === undefined ? undefined : { earliest: position, latest: position };
+  const ranges = new Ranges(run.events.length);
+  run.events.forEach((located, index) => {
+    const { event, printed, neededPosition: position = NaN } = located;
+    if (logs[index] !== log) return;
     const isOnClock = printed?.kind === kind && !hasTimestamp(event) && !isInitialEvent(event) && !event.late;
-    return isOnClock && !timeless.has(located) ? printedRangeOf(event, printed) : undefined;
-  };
-  const ranges = run.events.map((located, index) => (logs[index] === log ? rangeOn(located) : undefined));
+    if (kind === "needs") ranges.set(index, position, position);
+    else if (isOnClock && !timeless.has(located))
+      ranges.set(index, printedStartOf(event, printed), printedEndOf(event, printed));
+  });
   const onClock = { run, logs, ranges, skew: undefined };
   const [fall] = findFalls(onClock);
   const doubt = kind === "needs" ? LATER_NEED : FALLING_TIMES;

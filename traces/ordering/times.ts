@@ -56,17 +56,25 @@ export const widthOf = (resolution: number): number => Math.max(0, resolution - 
 /** Returns the distance from the time of an event to the end of its range. */
 export const extentOf = (event: object): number => widthOf(timeWidthOf(event)?.ms ?? 0);
 
-/** Returns the range of an event as if its times were exact. */
-export const loggedRangeOf = (event: TraceEvent): TimeRange =>
-  isOperation(event)
-    ? { earliest: event.began ?? -Infinity, latest: event.ended ?? Infinity }
-    : { earliest: event.at ?? -Infinity, latest: event.at ?? Infinity };
+export const earliestOf = ({ at, began, ended }: TraceEvent): number =>
+  began ?? (ended === undefined ? at : undefined) ?? -Infinity;
 
-export const rangeOf = (event: TraceEvent): TimeRange => {
-  const range = loggedRangeOf(event);
-  const extent = extentOf(event);
-  return extent === 0 ? range : { earliest: range.earliest, latest: range.latest + extent };
-};
+/** Returns the end of an event's range as if its times were exact. */
+export const loggedEndOf = ({ at, began, ended }: TraceEvent): number =>
+  ended ?? (began === undefined ? at : undefined) ?? Infinity;
+
+export const latestOf = (event: TraceEvent): number => loggedEndOf(event) + extentOf(event);
+
+/** Returns the range of an event as if its times were exact. */
+export const loggedRangeOf = (event: TraceEvent): TimeRange => ({
+  earliest: earliestOf(event),
+  latest: loggedEndOf(event),
+});
+
+export const rangeOf = (event: TraceEvent): TimeRange => ({
+  earliest: earliestOf(event),
+  latest: latestOf(event),
+});
 
 /** A symbol is copied with the event, but is neither validated nor written. */
 const STEP_RANGE = Symbol("step range");
@@ -79,71 +87,117 @@ export const withStepRange = (event: TraceEvent, range: TimeRange): RangedEvent 
   [STEP_RANGE]: range,
 });
 
+/** Like `withStepRange`, but changes the event. */
+export const setStepRange = (event: TraceEvent, range: TimeRange): void => {
+  (event as { [STEP_RANGE]?: TimeRange })[STEP_RANGE] = range;
+};
+
 /** Returns the times between which the step of an event happened. */
 export const stepRangeOf = (event: RangedEvent): TimeRange => event[STEP_RANGE] ?? rangeOf(event);
 
-export const hasRanks = (events: readonly LocatedEvent[]): boolean =>
-  events.some(({ rank }) => rank !== undefined);
-
 export const hasTimestamp = (event: TraceEvent): boolean => event.at !== undefined || isOperation(event);
 
-export const hasAnyTimestamp = (events: readonly LocatedEvent[]): boolean =>
-  events.length === 0 || events.some(({ event }) => hasTimestamp(event));
-
 /**
- * Returns whether a log belongs to one node and is ordered by timestamps instead of `nodeSeq`. A node may
- * write several such logs concurrently, with one clock.
+ * Returns whether an event belongs to a node and is ordered by a timestamp instead of `nodeSeq`. A node may write
+ * several logs of such events concurrently, with one clock.
  */
-export const isTimedLog = (events: readonly LocatedEvent[], node: string | undefined): boolean =>
-  node !== undefined &&
-  events.every(({ event }) => event.node === node && event.nodeSeq === undefined && hasTimestamp(event));
+export const isTimedBy = (event: TraceEvent, node: string | undefined): boolean =>
+  node !== undefined && event.node === node && event.nodeSeq === undefined && hasTimestamp(event);
 
 /**
  * Returns whether the events come from several nodes and all have vector clocks, which then define their
  * order.
  */
 export const usesVectorClocks = (events: readonly Pick<TraceEvent, "node" | "clock">[]): boolean =>
-  new Set(events.map(({ node }) => node)).size > 1 &&
-  events.every(({ node, clock }) => node !== undefined && clock !== undefined);
+  events.every(({ node, clock }) => node !== undefined && clock !== undefined) &&
+  events.some(({ node }) => node !== events[0]?.node);
 
-/**
- * Returns monotonic time ranges for the events of one process. If several threads wrote the log, a few
- * timestamps may go backward. An event without a timestamp happened between its neighbors.
- */
-export const monotonicRanges = (events: readonly TraceEvent[]): readonly TimeRange[] =>
-  monotonic(events.map(stepRangeOf));
+/** The ranges of many events, by their indexes. Both ends are NaN if an event has no range. */
+export class Ranges {
+  readonly earliest: Float64Array;
+  readonly latest: Float64Array;
 
-export const monotonic = (logged: readonly TimeRange[]): readonly TimeRange[] => {
-  // Each finite end becomes the highest so far, and each finite start the lowest from there on.
-  let [highestEnd, lowestStart] = [-Infinity, Infinity];
-  const ranges = logged.map(({ earliest, latest }) => ({
-    earliest,
-    latest: latest === Infinity ? latest : (highestEnd = Math.max(highestEnd, latest)),
-  }));
-  // An unknown end is that of the next event, and an unknown start that of the previous one.
-  let [nextEnd, previousStart] = [Infinity, -Infinity];
-  for (const range of ranges.toReversed()) {
-    range.latest = nextEnd = Math.min(nextEnd, range.latest);
-    if (range.earliest !== -Infinity) range.earliest = lowestStart = Math.min(lowestStart, range.earliest);
+  constructor(length: number) {
+    this.earliest = new Float64Array(length).fill(NaN);
+    this.latest = new Float64Array(length).fill(NaN);
   }
-  for (const range of ranges) range.earliest = previousStart = Math.max(previousStart, range.earliest);
-  return ranges;
-};
 
-/**
- * For each range, counts the ranges in `others` that ended before it started. Both lists must be sorted.
- */
-export const countEndedBefore = (
-  ranges: readonly TimeRange[],
-  others: readonly TimeRange[],
-): readonly number[] => {
-  // An indeterminate operation is a process of its own, so there may be many short lists that begin late.
-  const start = ranges[0]?.earliest ?? -Infinity;
-  let count = countWhile(others, ({ latest }) => latest < start);
-  return ranges.map(({ earliest }) => {
-    while ((others[count]?.latest ?? Infinity) < earliest) count += 1;
-    return count;
+  has(index: number): boolean {
+    return !Number.isNaN(this.latest[index] ?? NaN);
+  }
+
+  at(index: number): TimeRange | undefined {
+    return this.has(index) ? { earliest: this.startAt(index), latest: this.endAt(index) } : undefined;
+  }
+
+  startAt(index: number): number {
+    return this.earliest[index] as number;
+  }
+
+  endAt(index: number): number {
+    return this.latest[index] as number;
+  }
+
+  set(index: number, earliest: number, latest: number): void {
+    this.earliest[index] = earliest;
+    this.latest[index] = latest;
+  }
+
+  /** Stores `stepRangeOf(event)`. */
+  setToStep(index: number, event: RangedEvent): void {
+    const range = event[STEP_RANGE];
+    this.set(index, range?.earliest ?? earliestOf(event), range?.latest ?? latestOf(event));
+  }
+
+  copy(): Ranges {
+    const copy = new Ranges(this.latest.length);
+    copy.earliest.set(this.earliest);
+    copy.latest.set(this.latest);
+    return copy;
+  }
+
+  /**
+   * Makes the ranges of the events of one process monotonic. If several threads wrote the log, a few timestamps may go
+   * backward. An event without a timestamp happened between its neighbors.
+   */
+  makeMonotonic(process: readonly number[]): void {
+    const { earliest, latest } = this;
+    // Each finite end becomes the highest so far, and each finite start the lowest from there on.
+    let highestEnd = -Infinity;
+    for (const index of process) {
+      const end = latest[index] as number;
+      latest[index] = end < Infinity ? (highestEnd = Math.max(highestEnd, end)) : Infinity;
+    }
+    // An unknown end is that of the next event, and an unknown start that of the previous one.
+    let [nextEnd, lowestStart, previousStart] = [Infinity, Infinity, -Infinity];
+    for (let position = process.length - 1; position >= 0; position -= 1) {
+      const index = process[position] as number;
+      const start = earliest[index] as number;
+      latest[index] = nextEnd = Math.min(nextEnd, latest[index] as number);
+      earliest[index] = start > -Infinity ? (lowestStart = Math.min(lowestStart, start)) : -Infinity;
+    }
+    for (const index of process)
+      earliest[index] = previousStart = Math.max(previousStart, earliest[index] as number);
+  }
+}
+
+/** Sorts indexes by their values in a column. The sort is stable. */
+export const sortedBy = (indexes: readonly number[], column: Float64Array): number[] =>
+  indexes.toSorted((left, right) => {
+    const first = column[left] as number;
+    const second = column[right] as number;
+    return first < second ? -1 : first > second ? 1 : 0;
   });
+
+/** Counts the indexes whose value in a column is less than `bound`. They must be sorted by that value. */
+export const countBelow = (indexes: readonly number[], column: Float64Array, bound: number): number => {
+  let low = 0;
+  for (let high = indexes.length; low < high;) {
+    const middle = (low + high) >> 1;
+    if ((column[indexes[middle] as number] as number) < bound) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 };
 
 /** Returns the length of the prefix in which a condition holds. It must hold nowhere else. */

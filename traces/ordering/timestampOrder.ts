@@ -1,13 +1,8 @@
 import { traceProblem } from "../format/codes.ts";
-import type { LocatedEvent, RunOrder, Trace } from "../format/trace.ts";
+import type { LocatedEvent, Trace } from "../format/trace.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
-import { sortTopologically } from "./runOrder.ts";
-import { compare, hasTimestamp, monotonicRanges, type TimeRange } from "./times.ts";
-
-interface TimedEvent extends TimeRange {
-  readonly index: number;
-  readonly process: number;
-}
+import { PredecessorLists, processIndexes, sortTopologically } from "./runOrder.ts";
+import { hasTimestamp, Ranges, sortedBy } from "./times.ts";
 
 /** Two events that were merged in the opposite order of their times. */
 interface Reversal {
@@ -24,16 +19,21 @@ interface Reversal {
 export const addTimestampOrder = (trace: Trace, skew: number): Result<Trace> => {
   const { events, order } = trace;
   if (order === undefined) return success(trace);
+  const ranges = new Ranges(events.length);
+  events.forEach(({ event, hasInferredTime }, index) => {
+    if (!hasInferredTime) ranges.setToStep(index, event);
+  });
   const predecessors = [...order.predecessors];
   let widest: Reversal | undefined;
-  for (const [event, earlier] of directPredecessors(timedEventsOf(events, order), skew)) {
-    predecessors[event.index] = (predecessors[event.index] ?? []).concat(earlier.map(({ index }) => index));
-    for (const { index, latest } of earlier) {
-      const distance = event.earliest - latest;
-      if (index > event.index && distance > (widest?.distance ?? 0))
-        widest = { cause: event.index, effect: index, distance };
+  orderByTimes(order.processes, ranges, skew, (index, earlier) => {
+    const direct = predecessors[index] ?? [];
+    predecessors[index] = direct.length === 0 ? earlier : direct.concat(earlier);
+    for (const other of earlier) {
+      const distance = ranges.startAt(index) - ranges.endAt(other);
+      if (other > index && distance > (widest?.distance ?? 0))
+        widest = { cause: index, effect: other, distance };
     }
-  }
+  });
   if (widest === undefined) return success({ ...trace, order: { ...order, predecessors } });
   // An operation is merged at its response, but may have sent a message long before. Only a cycle is a
   // contradiction.
@@ -41,41 +41,48 @@ export const addTimestampOrder = (trace: Trace, skew: number): Result<Trace> => 
   return sorted === undefined ? failure(skewProblem(trace, widest, skew)) : success({ ...trace, ...sorted });
 };
 
-const timedEventsOf = (events: readonly LocatedEvent[], { processes }: RunOrder): readonly TimedEvent[] =>
-  processes.flatMap((indexes, process) =>
-    monotonicRanges(
-      indexes.map((index) => {
-        const { event, hasInferredTime } = events[index] as LocatedEvent;
-        return hasInferredTime ? { seq: event.seq } : event;
-      }),
-    ).map(({ earliest, latest }, position) => ({ earliest, latest, process, index: indexes[position] ?? 0 })),
-  );
-
 /**
- * Yields each event with those of other processes that ended more than `skew` before it started. One that precedes
- * another of them is left out, so the cost depends on the processes that are active at a time, and not on all.
+ * Makes the ranges of some processes monotonic, and visits each event for which events of other processes ended more
+ * than `skew` before it started. One that precedes another of them is left out, so the cost depends on the processes
+ * that are active at a time, and not on all.
  */
-export function* directPredecessors(
-  events: readonly TimedEvent[],
+export const orderByTimes = (
+  processes: readonly (readonly number[])[],
+  ranges: Ranges,
   skew: number,
-): Generator<readonly [TimedEvent, readonly TimedEvent[]]> {
+  visit: (index: number, earlier: readonly number[]) => void,
+): void => {
+  for (const process of processes) ranges.makeMonotonic(process);
+  const processOf = processIndexes(processes, ranges.latest.length);
+  const indexes = processes.flat();
   // The sort is stable, so the events of each process stay in their order.
-  const byEnd = events.toSorted((left, right) => compare(left.latest, right.latest));
-  let lastEnded: readonly TimedEvent[] = [];
-  let endedCount = 0;
-  for (const event of events.toSorted((left, right) => compare(left.earliest, right.earliest))) {
-    while ((byEnd[endedCount]?.latest ?? Infinity) + skew < event.earliest) {
-      const ended = byEnd[endedCount++] as TimedEvent;
-      lastEnded = [
-        ...lastEnded.filter(
-          ({ process, latest }) => process !== ended.process && latest + skew >= ended.earliest,
-        ),
-        ended,
-      ];
+  const byEnd = sortedBy(indexes, ranges.latest);
+  const lists = new PredecessorLists();
+  const lastEnded: number[] = [];
+  let [lastCount, endedCount] = [0, 0];
+  const addEnded = (ended: number): void => {
+    let kept = 0;
+    for (let position = 0; position < lastCount; position += 1) {
+      const other = lastEnded[position] as number;
+      if (processOf[other] !== processOf[ended] && ranges.endAt(other) + skew >= ranges.startAt(ended))
+        lastEnded[kept++] = other;
     }
-    yield [event, lastEnded.filter(({ process }) => process !== event.process)];
+    lastEnded[kept] = ended;
+    lastCount = kept + 1;
+  };
+  for (const index of sortedBy(indexes, ranges.earliest)) {
+    while (
+      endedCount < byEnd.length &&
+      ranges.endAt(byEnd[endedCount] as number) + skew < ranges.startAt(index)
+    )
+      addEnded(byEnd[endedCount++] as number);
+    for (let position = 0; position < lastCount; position += 1)
+      if (processOf[lastEnded[position] as number] !== processOf[index])
+        lists.add(lastEnded[position] as number);
+    const earlier = lists.finish(processOf[index] as number);
+    if (earlier.length > 0) visit(index, earlier);
   }
-}
+};
 
 const skewProblem = (trace: Trace, reversal: Reversal, skew: number): Problem => {
   const { file, events } = trace;

@@ -1,7 +1,7 @@
 import type { LocatedEvent } from "../format/trace.ts";
 import type { TraceEvent } from "../format/traceTypes.ts";
 import { groupBy } from "../groupBy.ts";
-import { compare, isOperation, loggedRangeOf } from "./times.ts";
+import { compare, earliestOf, isOperation, loggedEndOf, loggedRangeOf } from "./times.ts";
 
 // Operations with equal times count as overlapping, even if they have the same node, which may have several threads. If
 // the node is one thread, they happened one after the other. A log does not say which is the case.
@@ -15,9 +15,9 @@ export const mayHaveTouchingOperations = (events: readonly TraceEvent[]): boolea
   const endsByNode = new Map<string | undefined, Set<number>>();
   for (const event of events) {
     const ends = endsByNode.get(event.node) ?? new Set();
-    endsByNode.set(event.node, ends.add(loggedRangeOf(event).latest));
+    endsByNode.set(event.node, ends.add(loggedEndOf(event)));
   }
-  return events.some((event) => endsByNode.get(event.node)?.has(loggedRangeOf(event).earliest) === true);
+  return events.some((event) => endsByNode.get(event.node)?.has(earliestOf(event)) === true);
 };
 
 /**

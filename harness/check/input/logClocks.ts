@@ -24,8 +24,8 @@ export class CausalLinks {
   add(log: string, { sent, received, clock, after, id }: Links): void {
     const cause = received ?? clock ?? after;
     this.#hasCause ||= cause !== undefined;
-    const isLinked = (cause ?? id) !== undefined || [sent ?? []].flat().length > 0;
-    if (this.#isLinked.get(log) !== true) this.#isLinked.set(log, isLinked);
+    const sends = Array.isArray(sent) ? sent.length > 0 : (sent ?? undefined) !== undefined;
+    if (this.#isLinked.get(log) !== true) this.#isLinked.set(log, sends || (cause ?? id) !== undefined);
   }
 
   addTraces(traces: readonly Log[]): this {
@@ -83,18 +83,17 @@ const missingSkewProblem = (logs: readonly string[]): Problem => ({
 
 /** A step may lack a time if its record gives the time to another event, like the crash that a restart reveals. */
 const findUntimedStep = (traces: readonly Log[], hasPatterns: boolean): readonly Problem[] => {
-  const located = traces.flatMap((trace) =>
-    isFromRecorder(trace)
-      ? []
-      : trace.events.map(({ file = trace.file, line, event }) => ({ file, line, event })),
-  );
-  const untimed = located.filter(
-    ({ event }) => event.action !== undefined && !hasTimestamp(event) && !isInitialEvent(event),
+  const stepsWith = (isSelected: (event: TraceEvent) => boolean) =>
+    traces.flatMap((trace) =>
+      (isFromRecorder(trace) ? [] : trace.events)
+        .filter(({ event }) => isSelected(event))
+        .map(({ file = trace.file, line }) => ({ file, line })),
+    );
+  const untimed = stepsWith(
+    (event) => event.action !== undefined && !hasTimestamp(event) && !isInitialEvent(event),
   );
   if (untimed.length === 0) return [];
-  const timed = new Set(
-    located.flatMap(({ file, line, event }) => (hasTimestamp(event) ? `${line} ${file}` : [])),
-  );
+  const timed = new Set(stepsWith(hasTimestamp).map(({ file, line }) => `${line} ${file}`));
   const { file, line } = untimed.find((step) => !timed.has(`${step.line} ${step.file}`)) ?? {};
   return file === undefined
     ? []

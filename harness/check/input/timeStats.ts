@@ -50,18 +50,23 @@ const UNITS = [1e3, 1, 1e-3, 1e-6];
 const OTHER_TIME = 1;
 
 /** Returns one bit for each unit of a date, one for 0, and `OTHER_TIME`. */
-const kindOfTime = (time: number): number =>
-  time === 0 ? 2 << UNITS.length : OTHER_TIME << (UNITS.findIndex((unit) => isDateIn(unit, time)) + 1);
+const kindOfTime = (time: number): number => {
+  for (let unit = 0; unit < UNITS.length; unit += 1)
+    if (isDateIn(UNITS[unit] as number, time)) return 2 << unit;
+  return time === 0 ? 2 << UNITS.length : OTHER_TIME;
+};
 
 /** In milliseconds, this is more than 300 years. */
 const MAX_TIME = 1e13;
+
+const isUnlikely = (time: number): boolean => time > MAX_TIME || isDateIn(1000, time);
 
 interface LogTimes {
   /** Whether the log needs no further times. */
   isTimed: boolean;
   readonly offset: TimeOffset;
   /** The latest `at` of each node. */
-  readonly latest: Map<string | undefined, number>;
+  readonly latest: Map<string | undefined, { at: number }>;
 }
 
 const countOperation = (
@@ -89,12 +94,9 @@ export const createTimeCollector = () => {
     const { at, began, ended, node, late } = event;
     const first = isUntimed || hasInferredTime ? undefined : (began ?? ended ?? at);
     if (first === undefined && event.action === "Init") return;
-    const log = logs.get(file) ?? {
-      isTimed: false,
-      offset: new TimeOffset(),
-      latest: new Map<string | undefined, number>(),
-    };
-    logs.set(file, log);
+    let log = logs.get(file);
+    if (log === undefined)
+      logs.set(file, (log = { isTimed: false, offset: new TimeOffset(), latest: new Map() }));
     // A recorder writes times only from its first operation on.
     log.isTimed ||= first !== undefined || event.nodeSeq !== undefined;
     if (isUntimed) countOperation(untimedOperations, event);
@@ -107,13 +109,13 @@ export const createTimeCollector = () => {
     totals.min = Math.min(totals.min, first);
     totals.max = Math.max(totals.max, last);
     if (typeof late === "object") totals.late = Math.max(totals.late, late.ms);
-    unlikely ??= [first, last].find((time) => time > MAX_TIME || isDateIn(1000, time));
-    const isOperation = (began ?? ended) !== undefined;
-    const latest = log.latest.get(node) ?? -Infinity;
-    log.latest.set(node, isOperation ? latest : Math.max(latest, first));
-    if (!isOperation)
-      totals.stepBack = Math.max(totals.stepBack, latest - first - Math.floor(extentOf(event)));
+    unlikely ??= isUnlikely(first) ? first : isUnlikely(last) ? last : undefined;
     countOperation(operations, event);
+    let latest = log.latest.get(node);
+    if (latest === undefined) log.latest.set(node, (latest = { at: -Infinity }));
+    if ((began ?? ended) !== undefined) return;
+    totals.stepBack = Math.max(totals.stepBack, latest.at - first - Math.floor(extentOf(event)));
+    latest.at = Math.max(latest.at, first);
   };
   const fields = (): { readonly times?: TimeStats } => {
     const lacksResponses = untimedOperations.count > 0 && untimedOperations.ended === 0;

@@ -13,8 +13,7 @@ import {
 } from "../logEntry.ts";
 import { assignRuns } from "./runAssigner.ts";
 import { allOf, failure, success, type Problem, type Result } from "../../problem.ts";
-import { isOrderedByLine, printedRangeOf } from "../../ordering/printedTimes.ts";
-import type { TimeRange } from "../../ordering/times.ts";
+import { isOrderedByLine, printedEndOf, printedStartOf } from "../../ordering/printedTimes.ts";
 import { withLateLoss } from "../../ordering/unreadEvents.ts";
 import type { LocatedEvent, Trace } from "../../format/trace.ts";
 import { countRepeats } from "../../format/repeatedProblems.ts";
@@ -288,12 +287,11 @@ const markAfterIncompleteStep = (entries: readonly LogEntry[]): readonly LogEntr
 const markOvertaken = (entries: readonly LogEntry[]): readonly LogEntry[] => {
   const gap = entries.findIndex(isGap);
   if (gap < 0) return entries;
-  const rangeAt = ({ event, printed }: LogEntry): TimeRange | undefined =>
-    event && isStep(event) && isOrderedByLine(event) ? printedRangeOf(event, printed) : undefined;
-  const first = entries
-    .slice(gap)
-    .reduce((min, entry) => Math.min(min, rangeAt(entry)?.latest ?? min), Infinity);
-  const index = entries.slice(0, gap).findIndex((entry) => (rangeAt(entry)?.earliest ?? first) > first);
+  const timeAt = ({ event, printed }: LogEntry, timeOf: typeof printedStartOf): number =>
+    event && isStep(event) && isOrderedByLine(event) ? timeOf(event, printed) : NaN;
+  const ends = entries.slice(gap).map((entry) => timeAt(entry, printedEndOf));
+  const first = ends.reduce((min, end) => (end < min ? end : min), Infinity);
+  const index = entries.slice(0, gap).findIndex((entry) => timeAt(entry, printedStartOf) > first);
   return index < 0 ? entries : markUpToGap(entries, index, "a line after the gap has an earlier time");
 };
 

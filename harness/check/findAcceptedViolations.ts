@@ -4,7 +4,6 @@ import type { Problem } from "../../traces/problem.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import { joinNames, pluralize } from "../common/text.ts";
 import { ACCEPTED_VIOLATION } from "../common/warnings.ts";
-import { inputsOf, type MergedRun } from "./input/mergedRuns.ts";
 import {
   authoredName,
   listAcceptedProperties,
@@ -13,7 +12,8 @@ import {
 } from "./result/acceptedProperties.ts";
 import type { TraceOutcome, ValidatedTrace } from "./result/traceOutcome.ts";
 import type { ValidationResult } from "./result/validationResult.ts";
-import { validateTraces, type RunSession } from "./validateTraces.ts";
+import { type RunSession } from "./validateTraces.ts";
+import type { RunStore } from "./runStore.ts";
 
 /** These searches change no verdict, so a hard one is not worth waiting for. */
 const SEARCH_SECONDS = 10;
@@ -29,7 +29,7 @@ interface Violation {
 /** Searches the conforming runs again with the accepted properties, and adds a warning for those that they violate. */
 export const withAcceptedViolations = async (
   result: ValidationResult,
-  runs: readonly (string | MergedRun)[],
+  runs: RunStore,
   spec: LoadedSpec,
   session: RunSession,
 ): Promise<ValidationResult> => {
@@ -43,8 +43,8 @@ export const withAcceptedViolations = async (
     enabled: readonly string[],
   ): Promise<readonly Violation[]> => {
     if (traces.length === 0 || enabled.length === 0) return [];
-    const searched = await validateTraces(
-      inputsOf(traces, runs),
+    const searched = await runs.validateAgain(
+      traces,
       withOnlyProperties(fullSpec, (name) => enabled.includes(name) || !accepted.includes(name)),
       {
         ...session,

@@ -5,7 +5,7 @@ import { NO_DECLARATIONS } from "../spec/actions/actionContext.ts";
 import { createTestSession, loadFixtureSpec, withTempDir } from "./fixtures/validate.ts";
 import { applyDeclarations } from "./input/applyDeclarations.ts";
 import { withEvidence } from "./findEvidence.ts";
-import { validateTraces } from "./validateTraces.ts";
+import { RunStore } from "./runStore.ts";
 
 /** A run, as the events of each of its logs. */
 type Logs = readonly (readonly object[])[];
@@ -38,10 +38,12 @@ const findEvidence = (name: string, runLogs: readonly Logs[], silent: readonly s
     const loaded = await loadFixtureSpec("Evidence", directory);
     const spec = applyDeclarations(loaded, declarations, { silentOnCommandLine: false });
     if (!spec.ok) return spec.problems.map(({ code }) => code);
-    const runs = runLogs.map((logs, index) => writeRun(logs, path.join(directory, String(index))));
+    const runs = new RunStore(
+      runLogs.map((logs, index) => writeRun(logs, path.join(directory, String(index)))),
+    );
     const session = createTestSession(path.join(directory, "run"));
-    const result = await validateTraces(runs, spec.value, session);
-    expect(result.traces.map(({ outcome }) => outcome.report.verdict)).toEqual(runs.map(() => "conforms"));
+    const result = await runs.validate(spec.value, session);
+    expect(result.traces.map(({ outcome }) => outcome.report.verdict)).toEqual(runLogs.map(() => "conforms"));
     const [requirement] = (await withEvidence(result, runs, spec.value, session)).report.mustReach ?? [];
     expect(requirement?.undecided).toBeUndefined();
     return requirement?.reachedBy == null ? null : Number(path.basename(requirement.reachedBy));

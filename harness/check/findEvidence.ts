@@ -3,11 +3,11 @@ import { avoiding } from "../spec/properties/avoidance.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { TlcSession } from "../tlc/job.ts";
 import type { RequirementReport } from "./checkReport.ts";
-import { inputNameOf, runName, type MergedRun } from "./input/mergedRuns.ts";
 import { finalVerdicts, type FinalTrace } from "./result/doubtedRuns.ts";
 import type { ValidatedTrace, VerdictStore } from "./result/traceOutcome.ts";
 import type { ValidationResult } from "./result/validationResult.ts";
-import { validateTraces, type RunSession } from "./validateTraces.ts";
+import { type RunSession } from "./validateTraces.ts";
+import type { RunStore } from "./runStore.ts";
 
 // A conforming run is evidence for a name in `mustReach` if every behaviour that matches the run reaches it. The
 // witness alone does not show that: which witness the search finds depends on heuristics and on file names.
@@ -23,12 +23,11 @@ const FIRST_SEARCH_RUNS = 16;
 /** Adds to a result, which must have all its doubts, which of its runs reach the names in `mustReach`. */
 export const withEvidence = async (
   result: ValidationResult,
-  runs: readonly (string | MergedRun)[],
+  runs: RunStore,
   spec: LoadedSpec,
   { verdictsFor, ...session }: EvidenceSession,
 ): Promise<ValidationResult> => {
   const candidates = candidatesIn(result);
-  const runsByName = new Map(runs.map((run) => [runName(run), run]));
   let tlcRuns = result.report.tlc.runs;
   let searchCount = 0;
   const search = async (name: string): Promise<RequirementReport> => {
@@ -38,11 +37,10 @@ export const withEvidence = async (
     for (let from = 0, to = FIRST_SEARCH_RUNS; from < candidates.length; from = to, to *= 8) {
       session.progress(`looking for a run that reaches ${name}`);
       const searched = candidates.slice(from, to);
-      const { traces, report } = await validateTraces(
-        [...new Set(searched.flatMap((trace) => runsByName.get(inputNameOf(trace)) ?? []))],
-        restricted,
-        { ...options, runDir: path.join(session.runDir, `must-reach-${(searchCount += 1)}`) },
-      );
+      const { traces, report } = await runs.validateAgain(searched, restricted, {
+        ...options,
+        runDir: path.join(session.runDir, `must-reach-${(searchCount += 1)}`),
+      });
       tlcRuns += report.tlc.runs;
       const reports = new Map(traces.map(({ file, outcome }) => [file, outcome.report]));
       for (const { file } of searched) {

@@ -4,19 +4,35 @@ import { thresholds } from "../../traces/thresholds.ts";
 import { withEvaluatorPool } from "../evaluator/pool.ts";
 import { fileSize } from "../common/files.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
-import type { MergedRun } from "./input/mergedRuns.ts";
-import { inputOf, isTrace, inReportOrder, isFile, type Run } from "./input/run.ts";
+import {
+  type MergedRun,
+  filesOf,
+  runName,
+  inputOf,
+  isTrace,
+  inReportOrder,
+  isFile,
+  type Run,
+} from "./input/run.ts";
 import { combineResults } from "./result/validationResult.ts";
 import type { StreamSession } from "./stream/validateStream.ts";
 import { validateRuns, type ValidatedRuns } from "./validate/validateRuns.ts";
 import { NO_DECLARATIONS } from "../spec/actions/actionContext.ts";
+import type { AssembledInputs } from "./input/runReader.ts";
+import type { SplitLogs } from "./stream/wholeRuns.ts";
 
-export interface RunSession extends Omit<StreamSession, "counter"> {
+export interface RunSession extends Omit<StreamSession, "counter" | "assembled"> {
   /**
    * Whether to report the number of validated traces and each mismatch as progress. Set it only for the user's
    * own traces: for a mutated trace or a shrinking candidate, a mismatch is not a failure.
    */
   readonly showProgress?: boolean;
+}
+
+/** What has been read of the inputs of a command. */
+export interface KeptInputs {
+  readonly assembled: AssembledInputs;
+  readonly streamed: Map<Run, SplitLogs>;
 }
 
 /**
@@ -28,10 +44,12 @@ export const validateTraces = async (
   runs: readonly Run[],
   spec: LoadedSpec,
   { showProgress = false, ...options }: RunSession,
+  kept?: KeptInputs,
 ): Promise<ValidatedRuns> => {
   const session = { ...options, counter: showProgress ? { validated: 0, total: runs.length } : undefined };
-  const largeLogs = await selectLargeLogs(runs, spec);
-  if (largeLogs.length === 0) return validateRuns(runs, spec, session);
+  const largeLogs = await selectLargeLogs(runs, spec, kept);
+  const assembled = kept?.assembled;
+  if (largeLogs.length === 0) return validateRuns(runs, spec, { ...session, assembled });
   const [{ validateStream }, { finishedLogs }] = await Promise.all([
     import("./stream/validateStream.ts"),
     import("./stream/logSource.ts"),
@@ -39,15 +57,15 @@ export const validateTraces = async (
   const started = performance.now();
   const others = runs.filter((run) => !(largeLogs as readonly Run[]).includes(run));
   const results = await withEvaluatorPool(session, async (pooled) => {
-    const parts = others.length === 0 ? [] : [await validateRuns(others, spec, pooled)];
+    const parts = others.length === 0 ? [] : [await validateRuns(others, spec, { ...pooled, assembled })];
     for (const [index, run] of largeLogs.entries()) {
-      const source = finishedLogs(filesOf(run), session.signal);
+      const source = kept?.streamed.get(run) ?? finishedLogs(filesOf(run), session.signal);
+      const onRead = kept && ((logs: SplitLogs) => void kept.streamed.set(run, logs));
       const runDir = path.join(session.runDir, `log-${index + 1}`);
-      parts.push(await validateStream({ source, run }, spec, { ...pooled, runDir }));
+      parts.push(await validateStream({ source, run, onRead }, spec, { ...pooled, runDir }));
     }
     return parts;
   });
-  const { runName } = await import("./input/mergedRuns.ts");
   const names = inReportOrder(runs).map((run) =>
     isTrace(run) ? run.file : isFile(run) ? run : runName(inputOf(run)),
   );
@@ -62,10 +80,8 @@ export const validateTraces = async (
 /** A compressed log is assumed to be this many times larger than its file. */
 const COMPRESSION_RATIO = 20;
 
-const filesOf = (run: string | MergedRun): readonly string[] => (isFile(run) ? [run] : run.files);
-
 /** Estimates the size of a run's files after decompression. */
-export const estimateBytes = (run: string | MergedRun): number =>
+const estimateBytes = (run: string | MergedRun): number =>
   filesOf(run).reduce(
     (sum, file) => sum + fileSize(file) * (uncompressedName(file) === file ? 1 : COMPRESSION_RATIO),
     0,
@@ -75,12 +91,15 @@ export const estimateBytes = (run: string | MergedRun): number =>
 const selectLargeLogs = async (
   runs: readonly Run[],
   spec: LoadedSpec,
+  kept: KeptInputs | undefined,
 ): Promise<readonly (string | MergedRun)[]> => {
   const { fromLog, fromRun } = spec.declarations ?? NO_DECLARATIONS;
   if (fromRun !== undefined || fromLog === undefined) return [];
   const largeLogs: (string | MergedRun)[] = [];
   for (const run of runs) {
     if (!isFile(run) && !("files" in run)) continue;
+    if (kept?.streamed.has(run) === true) largeLogs.push(run);
+    if (kept?.streamed.has(run) === true || kept?.assembled.has(run) === true) continue;
     if (estimateBytes(run) <= thresholds.smallLogBytes) continue;
     const { classifyFiles, converterOf } = await import("./input/fileKind.ts");
     if (converterOf(await classifyFiles(filesOf(run), spec)) !== undefined) largeLogs.push(run);

@@ -4,7 +4,7 @@ import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import type { ConfigAdvice, SkippedStep } from "../checkReport.ts";
+import type { ConfigAdvice } from "../checkReport.ts";
 import { toTraceSource } from "../input/traceSource.ts";
 import { listCauses } from "../result/causes.ts";
 import { STOP_CAUSES } from "../result/inconclusiveReasons.ts";
@@ -15,6 +15,7 @@ import type { ValidationSession } from "../validate/session.ts";
 import { validateRuns } from "../validate/validateRuns.ts";
 import { applyChange, findStart, findUnloggedActions, toConfigKeys } from "./configChanges.ts";
 import { findAdvice, hasMismatch, type TryChange } from "./findAdvice.ts";
+import type { RunStore } from "../runStore.ts";
 
 // Advice is added to finished results, and changes no verdict. Whereas a correction (explain/corrections) edits a few
 // events near the divergence, advice changes the generated module, so each trial validates the whole run again.
@@ -26,13 +27,7 @@ export interface AdviceEntry {
 }
 
 export interface AdviceSession extends ValidationSession {
-  /** Reads a run again by its name in reports. Returns null if it is too large, or no longer readable. */
-  readonly traceOf: (trace: ValidatedTrace) => Promise<Trace | null>;
-  /** Finds the skipped records in the logs of a run that have the name of one of the actions. */
-  readonly findSkipped: (
-    trace: ValidatedTrace,
-    actions: readonly string[],
-  ) => Promise<readonly SkippedStep[]>;
+  readonly runs: Pick<RunStore, "traceOf" | "findSkippedSteps">;
   /** Returns the cache entry for a run and the actions to try, if the run can be cached. */
   readonly findEntry?: (
     trace: ValidatedTrace,
@@ -51,6 +46,9 @@ const [MIN_TRIAL_MS, MAX_TRIAL_MS] = [3000, 10_000];
 
 /** All trials together may take this many times as long as one. */
 const BUDGET_FACTOR = 3;
+
+/** Building a longer run would take most of the time that the trials have. */
+const MAX_EVENTS = 250_000;
 
 /** A longer run is only tried for this many events after the mismatch. */
 const MAX_FURTHER_EVENTS = 2000;
@@ -145,13 +143,16 @@ class Adviser {
   }
 
   async #search(validated: ValidatedTrace): Promise<ConfigAdvice | null> {
-    const { report, facts } = validated.outcome;
+    const {
+      file,
+      outcome: { report, facts },
+    } = validated;
     const spec = this.#spec;
-    const trace = await this.#session.traceOf(validated);
+    const trace = await this.#session.runs.traceOf(file, MAX_EVENTS);
     const source = trace && toTraceSource(trace, spec);
     if (trace === null || source?.ok !== true) return null;
     const { content, actions } = source.value.stats;
-    // The log may have grown, or `fromLog` may keep state. Most runs of a large log have no statistics.
+    // A trace file may have changed. Most runs of a large log have no statistics.
     if (facts.events > 0 ? facts.content !== content : report.events !== source.value.events) return null;
     const prefix = takePrefix(trace, report.matched + MAX_FURTHER_EVENTS);
     const candidates = {
@@ -169,7 +170,7 @@ class Adviser {
     const { startFrom } = change;
     const config = toConfigKeys(change, spec);
     const added = config.silent?.slice(-change.silent.length);
-    const skipped = added === undefined ? [] : await this.#session.findSkipped(validated, added);
+    const skipped = added === undefined ? [] : this.#session.runs.findSkippedSteps(validated, added);
     return {
       config,
       ...(startFrom && { startFrom }),

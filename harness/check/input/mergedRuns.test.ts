@@ -8,7 +8,8 @@ import { recordTrace } from "../../../traces/recorder/record.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { EMPTY_SPEC } from "../fixtures/emptySpec.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { findRuns, pathsForRun, runName, groupByDirectory } from "./mergedRuns.ts";
+import { findRuns, pathsForRun, groupByDirectory } from "./mergedRuns.ts";
+import { runName } from "./run.ts";
 import { readRuns } from "./runReader.ts";
 
 let directory = "";

@@ -21,7 +21,7 @@ import {
   type Result,
 } from "../../../traces/problem.ts";
 import { gapLine } from "../../../traces/recorder/recordLine.ts";
-import { latestFiles, groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
+import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { readRunLogs, type RunTraces } from "../../../traces/logs/converters/fromRun.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
@@ -43,13 +43,11 @@ import { setsInitialState } from "./loggedStart.ts";
 import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
 import { fromAuthoredTrace } from "./authoredForms.ts";
 import { areFromRunResults, classifyFiles, converterOf, FROM_RUN_PRODUCER } from "./fileKind.ts";
-import type { MergedRun, ReadLogs } from "./run.ts";
+import { nameInInput, runName, type MergedRun, type ReadLogs } from "./run.ts";
 import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
 import { lineOrderOf } from "../../../traces/ordering/lineOrder.ts";
 import { withoutUnloggedPredecessors } from "../../../traces/ordering/unloggedPredecessors.ts";
 import { checkLogClocks } from "./logClocks.ts";
-
-export type { MergedRun };
 
 /**
  * Finds the runs to merge in the given paths. Files passed directly form one run, and so does each directory
@@ -149,32 +147,6 @@ const partitionPaths = async (paths: readonly string[]) => {
     directories: paths.filter((_, index) => isDirectory(index)),
     files: paths.filter((_, index) => !isDirectory(index)),
   };
-};
-
-/** Returns the name of an input in reports. */
-export const runName = (run: string | MergedRun): string =>
-  typeof run === "string" ? run : (run.directory ?? latestFiles(run.files.toSorted()).join(" + "));
-
-/** Returns the name in reports of one of the runs that an input contains. */
-export const nameInInput = (input: string, run: string | undefined): string =>
-  run === undefined ? input : `${input} (${run})`;
-
-/** The names by which a result refers to its run. */
-export interface RunNames {
-  readonly file: string;
-  /** The name of the input, if it differs from `file`. Results that were read from a blob may lack it. */
-  readonly input?: string | undefined;
-}
-
-export const inputNameOf = ({ file, input }: RunNames): string => input ?? file;
-
-/** Returns the inputs that contain any of the traces, in their own order. */
-export const inputsOf = <Run extends string | MergedRun>(
-  traces: readonly RunNames[],
-  runs: readonly Run[],
-): readonly Run[] => {
-  const names = new Set(traces.map(inputNameOf));
-  return runs.filter((run) => names.has(runName(run)));
 };
 
 /**

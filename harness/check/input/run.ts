@@ -1,6 +1,7 @@
 import type { EndOfRun, Trace } from "../../../traces/format/trace.ts";
 import type { RunTraces } from "../../../traces/logs/converters/fromRun.ts";
 import type { Result } from "../../../traces/problem.ts";
+import { latestFiles } from "../../../traces/files/rotatedLogs.ts";
 
 /**
  * The files of one run, usually one per node and incarnation. A run found in a directory is named after the
@@ -35,3 +36,31 @@ export const isFile = (run: unknown): run is string => typeof run === "string";
 /** Reports list single files before runs with several files, however they were validated. */
 export const inReportOrder = <Input extends Run>(runs: readonly Input[]): readonly Input[] =>
   runs.toSorted((left, right) => Number(isFile(right)) - Number(isFile(left)));
+
+export const filesOf = (run: string | MergedRun): readonly string[] => (isFile(run) ? [run] : run.files);
+
+/** Returns the name of an input in reports. */
+export const runName = (run: string | MergedRun): string =>
+  typeof run === "string" ? run : (run.directory ?? latestFiles(run.files.toSorted()).join(" + "));
+
+/** Returns the name in reports of one of the runs that an input contains. */
+export const nameInInput = (input: string, run: string | undefined): string =>
+  run === undefined ? input : `${input} (${run})`;
+
+/** The names by which a result refers to its run. */
+export interface RunNames {
+  readonly file: string;
+  /** The name of the input, if it differs from `file`. Results that were read from a blob may lack it. */
+  readonly input?: string | undefined;
+}
+
+export const inputNameOf = ({ file, input }: RunNames): string => input ?? file;
+
+/** Returns the inputs that contain any of the traces, in their own order. */
+export const inputsOf = <Input extends string | MergedRun>(
+  traces: readonly RunNames[],
+  runs: readonly Input[],
+): readonly Input[] => {
+  const names = new Set(traces.map(inputNameOf));
+  return runs.filter((run) => names.has(runName(run)));
+};

@@ -5,8 +5,7 @@ import { createYielder } from "../../common/createYielder.ts";
 import { fileSize } from "../../common/files.ts";
 import type { RunFilter } from "../../common/shard.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import type { MergedRun } from "./mergedRuns.ts";
-import { inputOf, isTrace, type ReadLogs, isFile, type Run } from "./run.ts";
+import { type MergedRun, inputOf, isTrace, type ReadLogs, isFile, type Run } from "./run.ts";
 import {
   EVENT_BYTES,
   openFileSource,
@@ -17,6 +16,8 @@ import {
 } from "./traceSource.ts";
 import { fromAuthoredTrace } from "./authoredForms.ts";
 import { classifyFiles } from "./fileKind.ts";
+import type { mergeInput } from "./mergedRuns.ts";
+import { EventTable } from "../../../traces/table/eventTable.ts";
 
 /** Says where a source comes from. */
 export interface Origin {
@@ -30,8 +31,17 @@ export interface Origin {
   readonly position?: number | undefined;
 }
 
+type MergedRuns = Awaited<ReturnType<typeof mergeInput>> & { readonly logs: MergedRun };
+
+/** Returns the source for the only run of a file whose lines are its steps. */
+type KeptSource = (spec: LoadedSpec) => Result<TraceSource>;
+
+/** The runs of the inputs that have been read. A reader that finds an input here does not read it. */
+export type AssembledInputs = Map<Run, KeptSource | MergedRuns>;
+
 export interface ReadOptions {
   readonly signal?: AbortSignal | undefined;
+  readonly assembled?: AssembledInputs | undefined;
   /** Returns the scan of a file that was read while the spec was loading. */
   readonly takeScan?: (file: string) => Promise<Result<TraceTable>> | undefined;
   /** Likewise for the logs of a run. */
@@ -67,7 +77,7 @@ export class RunReader {
   unreadCount = 0;
   readonly #runs: readonly Run[];
   readonly #options: ReadOptions;
-  readonly #concurrentFiles = new Map<string, MergedRun | ReadLogs>();
+  readonly #concurrentFiles = new Map<string, MergedRun | ReadLogs | undefined>();
 
   constructor(runs: readonly Run[], options: ReadOptions) {
     this.#runs = runs;
@@ -82,18 +92,22 @@ export class RunReader {
     const hasItf = [...kinds.values()].some((kind) => kind.ok && kind.value === "itf");
     const spec = hasItf ? withItfChoices(loadedSpec) : loadedSpec;
     const bytes = files.reduce((sum, file) => sum + fileSize(file), 0);
-    const { signal, takeScan, ownsRun, onRead } = this.#options;
+    const { signal, takeScan, ownsRun, onRead, assembled } = this.#options;
     const open = async (file: string): Promise<Result<TraceSource | undefined>> => {
-      const opened = await openFileSource(file, spec, {
-        kind: kinds.get(file),
-        prefetched: takeScan?.(file),
-        signal,
-      });
+      const known = assembled?.get(file);
+      if (typeof known === "object") {
+        this.#concurrentFiles.set(file, undefined);
+        return success(undefined);
+      }
+      const opened =
+        known?.(spec) ??
+        (await openFileSource(file, spec, { kind: kinds.get(file), prefetched: takeScan?.(file), signal }));
       if (!opened.ok) return opened;
       if ("table" in opened.value) {
         if (ownsRun?.(undefined, file) === false) return success(undefined);
-        if (opened.value.logged)
-          onRead?.(fromAuthoredTrace(withHeader(opened.value.logged, spec), spec), spec);
+        const { logged } = opened.value;
+        if (known === undefined) assembled?.set(file, keepSource(opened.value));
+        if (logged) onRead?.(fromAuthoredTrace(withHeader(logged, spec), spec), spec);
         return success(opened.value);
       }
       this.#concurrentFiles.set(file, opened.value);
@@ -117,10 +131,15 @@ export class RunReader {
         else this.errors.push(...trace.problems);
         continue;
       }
-      const logs = await this.#take(run);
-      const { traces, problems, warnings, positions } = await mergeInput(logs, spec, this.#options.ownsRun);
-      for (const trace of traces)
-        origins.push({ run, trace, logs: inputOf(logs), position: positions.get(trace.file) });
+      const { assembled, ownsRun } = this.#options;
+      let merged = assembled?.get(run);
+      if (typeof merged !== "object") {
+        const read = await this.#take(run);
+        merged = { ...(await mergeInput(read, spec, ownsRun)), logs: inputOf(read) };
+        if (isFile(run) || !("logs" in run)) assembled?.set(run, merged);
+      }
+      const { traces, problems, warnings, positions, logs } = merged;
+      for (const trace of traces) origins.push({ run, trace, logs, position: positions.get(trace.file) });
       this.errors.push(...problems);
       this.warnings.push(...warnings);
     }
@@ -165,13 +184,29 @@ export class RunReader {
   }
 }
 
+/** Keeps the events of a source only in a table, because a command may read any number of files. */
+const keepSource = (source: TraceSource): KeptSource => {
+  if (source.logged === undefined) return () => success(source);
+  const { events, ...logged } = source.logged;
+  return fromTable(logged, EventTable.of(events), source.digest);
+};
+
+/** This is a function of its own, because a closure in `keepSource` would keep the source alive. */
+const fromTable =
+  (logged: Omit<Trace, "events">, table: EventTable, digest: string | undefined): KeptSource =>
+  (spec) => {
+    const source = toTraceSource({ ...logged, events: table.slice() }, spec);
+    return source.ok ? success({ ...source.value, digest }) : source;
+  };
+
 /** Returns all runs of a `RunReader` in memory, as they were logged. */
 export const readRuns = async (
   runs: readonly Run[],
   spec: LoadedSpec,
+  assembled?: AssembledInputs,
 ): Promise<{ readonly traces: readonly Trace[]; readonly problems: readonly Problem[] }> => {
   const traces: Trace[] = [];
-  const reader = new RunReader(runs, { onRead: (trace) => traces.push(trace) });
+  const reader = new RunReader(runs, { onRead: (trace) => traces.push(trace), assembled });
   for await (const [source] of (await reader.readFiles(spec)).entries)
     if (source.logged === undefined) traces.push(withHeader(toTrace(source), spec));
   await reader.readMerged(spec);

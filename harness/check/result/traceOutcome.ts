@@ -24,7 +24,7 @@ import {
   withTypeHint,
 } from "./inconclusiveReasons.ts";
 import { toEventLevelResult, type EventLevelResult } from "./eventLevelResult.ts";
-import type { RunNames } from "../input/mergedRuns.ts";
+import type { RunNames } from "../input/run.ts";
 import type { Problem } from "../../../traces/problem.ts";
 
 /**

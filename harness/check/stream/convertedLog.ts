@@ -44,17 +44,25 @@ export class ConvertedLog implements SplitLog {
   /** The operations that have no response yet, or undefined if the reader must be asked again. */
   #pending: Result<readonly LogEntry[]> | undefined;
 
-  constructor(file: string, conversion: Conversion, listener: RunListener) {
+  constructor(file: string, conversion: Conversion, listener: RunListener, reader?: LogReader) {
     this.file = file;
     this.#conversion = conversion;
     const { fromLog, onRecord, spec, onRecordErrors } = conversion;
     const [isComplete, keepsGoing] = [spec.declarations?.complete, onRecordErrors !== undefined];
-    this.#reader = new LogReader({ file, fromLog, onRecord, isComplete, keepsGoing });
+    this.#reader = reader ?? new LogReader({ file, fromLog, onRecord, isComplete, keepsGoing });
     this.lines = this.#reader.lines;
     this.cutLines = this.#reader.cutLines;
     this.endWatch = this.#reader.endWatch;
     this.warnings = this.#reader.counter.warnings;
     this.#splitter = this.#createSplitter(forwardTo(listener));
+  }
+
+  /** Returns this finished log for another table, which gets its records from `splitAgain`. */
+  copy(listener: RunListener): ConvertedLog {
+    const copy = new ConvertedLog(this.file, this.#conversion, listener, this.#reader);
+    copy.#splitter = this.#splitter;
+    copy.#isEnded = true;
+    return copy;
   }
 
   async push(text: LogText): Promise<readonly Problem[]> {

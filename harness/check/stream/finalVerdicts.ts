@@ -2,7 +2,7 @@ import path from "node:path";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { runName } from "../input/mergedRuns.ts";
+import { runName } from "../input/run.ts";
 import type { TraceSource } from "../input/traceSource.ts";
 import { literalsOf } from "../result/causeKey.ts";
 import { addDoubt } from "../result/doubtedRuns.ts";
@@ -18,14 +18,14 @@ import { confirmsRejection, groupByRejection, toSharedDecision } from "./sharedR
 import type { StreamRun } from "./runTable.ts";
 import type { Decision, StreamResults } from "./streamResults.ts";
 import { isErrorInLog } from "./toleratedErrors.ts";
-import type { StreamContext, WholeRuns } from "./wholeRuns.ts";
+import type { SplitLogs, WholeRuns } from "./wholeRuns.ts";
 import { scopeOf } from "../result/warningScope.ts";
 
 /** After this number of errors, further runs would probably repeat them. */
 const MAX_ERRORS = 20;
 
 export interface Stages {
-  readonly context: StreamContext;
+  readonly context: SplitLogs;
   readonly monitored: MonitoredRuns;
   readonly whole: WholeRuns;
   readonly results: StreamResults;

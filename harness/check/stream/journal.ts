@@ -36,6 +36,8 @@ interface JournalFile {
   readonly start: Position;
 }
 
+const keptFiles = new FinalizationRegistry<number>(closeSync);
+
 const viewOf = ({ buffer, byteOffset, length }: Buffer): DataView => new DataView(buffer, byteOffset, length);
 
 /**
@@ -121,6 +123,23 @@ export class Journal {
         offset += size;
         position += size;
       }
+    }
+  }
+
+  /**
+   * Takes the place of `close` if the records are still needed. They leave the memory, and the files lose their names, so
+   * that the disk space is free when the journal has been collected, or however the process ends.
+   */
+  keep(): void {
+    if (this.#bufferLength > 0 && (this.failure ?? this.#writeBuffer()) === undefined) {
+      this.#bufferStart = this.end;
+      this.#bufferLength = 0;
+      this.#buffer = Buffer.alloc(0);
+      this.#view = viewOf(this.#buffer);
+    }
+    for (const { name, descriptor } of this.#files) {
+      rmSync(name, { force: true });
+      keptFiles.register(this, descriptor);
     }
   }
 

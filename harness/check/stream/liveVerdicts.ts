@@ -311,8 +311,8 @@ export class LiveVerdicts {
 
   /** From now on, later lines count only for the runs that they may unblock. */
   async #stop(): Promise<void> {
-    const { table, endWatches } = this.#stages.context;
-    for (const watch of endWatches()) watch?.stop();
+    const { table, logs } = this.#stages.context;
+    for (const { endWatch } of logs.values()) endWatch?.stop();
     if (!this.#isStopping) await this.#search([...this.#changed]);
     this.#isStopping = true;
     table.isClosed = true;

@@ -81,6 +81,8 @@ export interface TableOptions {
   readonly onChange: (run: StreamRun) => void;
 }
 
+const ignore = (): void => undefined;
+
 /** Joins the runs of several logs by name, and writes their records to the journal. */
 export class RunTable {
   /** In the order of their first records. */
@@ -90,7 +92,7 @@ export class RunTable {
   records = 0;
   /** Whether the runs that start from now on are ignored. */
   isClosed = false;
-  readonly #options: TableOptions;
+  #options: TableOptions;
   /** Whether another shard has some of the runs. */
   isShard = false;
   readonly #runsByName = new Map<string | undefined, StreamRun>();
@@ -104,7 +106,7 @@ export class RunTable {
 
   /** Returns the listener for one more log, which may not exist yet. */
   listenTo(getLog: () => SplitLog): RunListener {
-    const { journal, onStep, onGap, onChange } = this.#options;
+    const { journal } = this;
     /** Null for a run that is ignored. */
     const parts: (RunPart | null)[] = [];
     const otherChain = this.#logByChain.push(getLog) - 1;
@@ -121,25 +123,36 @@ export class RunTable {
         part.last = journal.append(part.chain, part.last, payload);
         part.run.records += 1;
         this.records += 1;
-        onChange(part.run);
+        this.#options.onChange(part.run);
       },
       step: (split, located) => {
         const part = openPart(split);
         if (part === null || part.run.hold !== undefined) return;
-        onStep(part, located);
-        onChange(part.run);
+        this.#options.onStep(part, located);
+        this.#options.onChange(part.run);
       },
       gap: (split) => {
         const part = openPart(split);
-        if (part !== null) onGap(part);
+        if (part !== null) this.#options.onGap(part);
       },
       hold: (split, reason) => {
         const run = openPart(split)?.run;
         if (run === undefined) return;
         run.hold ??= reason;
-        onChange(run);
+        this.#options.onChange(run);
       },
     };
+  }
+
+  /** Keeps the records for the rest of the command, and lets go of the monitor. No record may follow. */
+  keep(): void {
+    this.journal.keep();
+    this.#options = { ...this.#options, onStep: ignore, onGap: ignore, onChange: ignore };
+    for (const run of this.runs) run.monitored = run.steps = undefined;
+  }
+
+  runNamed(name: string | undefined): StreamRun | undefined {
+    return this.#runsByName.get(name);
   }
 
   /** Returns the records of a part from a position on, or undefined if the journal has dropped some. */

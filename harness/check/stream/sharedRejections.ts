@@ -7,14 +7,14 @@ import type { TraceOutcome } from "../result/traceOutcome.ts";
 import type { MonitoredRuns } from "./monitoredRuns.ts";
 import type { StreamRun } from "./runTable.ts";
 import type { Decision } from "./streamResults.ts";
-import type { StreamContext, WholeRuns } from "./wholeRuns.ts";
+import type { SplitLogs, WholeRuns } from "./wholeRuns.ts";
 
 // The monitor gives runs the same rejection if they have the same states and the same next event, up to a renaming of
 // ids. That rejection is a refutation by the search (docs/maintainers/search.md), so only one of the runs has to be
 // searched again, to find the cause.
 
 interface Sources {
-  readonly context: StreamContext;
+  readonly context: SplitLogs;
   readonly monitored: MonitoredRuns;
   readonly whole: WholeRuns;
 }

@@ -8,15 +8,13 @@ import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { HoldReason, StreamingReport } from "../checkReport.ts";
 import { describeHeldRuns, sumStreaming } from "../input/heldRuns.ts";
-import { nameInInput, runName } from "../input/mergedRuns.ts";
+import { nameInInput, runName } from "../input/run.ts";
 import { planSilentSteps } from "../module/silentSteps.ts";
 import type { MonitorTotals } from "../monitor/monitor.ts";
-import { listCauses } from "../result/causes.ts";
 import { addDoubt } from "../result/doubtedRuns.ts";
 import { decideTraceVerdict, NO_SEARCH } from "../result/traceVerdict.ts";
 import { reasonFromGaps } from "../result/inconclusiveReasons.ts";
 import { NO_STATS, NO_SUMS, OutcomeFolder, reachedNames } from "../result/outcomeFolder.ts";
-import { MANY_RUNS, selectShownRuns } from "../result/shownRuns.ts";
 import { takesStep, UNNAMED } from "../result/takenSteps.ts";
 import type { TraceOutcome, ValidatedTrace } from "../result/traceOutcome.ts";
 import { createReportMetadata, summarizeSpec } from "../result/validationResult.ts";
@@ -26,7 +24,7 @@ import { validateRuns, type ValidatedRuns } from "../validate/validateRuns.ts";
 import { statsOfConforming } from "./conformingStats.ts";
 import type { MonitoredRuns } from "./monitoredRuns.ts";
 import type { StreamRun } from "./runTable.ts";
-import type { StreamContext, WholeRuns } from "./wholeRuns.ts";
+import type { SplitLogs, WholeRuns } from "./wholeRuns.ts";
 
 type Report = TraceOutcome["report"];
 
@@ -38,14 +36,14 @@ export interface Decision {
   readonly reordered?: Trace | undefined;
 }
 
-/** The number of events that are kept for reports, besides those of explained runs: of searched runs, and of others. */
+/** The number of events that are kept for reports in the order that the search found, besides those of explained runs. */
 const MAX_KEPT_EVENTS = 20_000;
 
 /** No log has more runs than this. */
 const RUNS_PER_LOG = 2 ** 32;
 
 interface Sources {
-  readonly context: StreamContext;
+  readonly context: SplitLogs;
   readonly monitored: MonitoredRuns;
   readonly whole: WholeRuns;
 }
@@ -162,10 +160,11 @@ export class StreamResults {
   }
 
   toResult(problems: readonly Problem[], session: MeteredSession): ValidatedRuns {
-    const { table, input, isSingleRun } = this.#sources.context;
-    const inputName = runName(input());
-    const singleName = isSingleRun() ? (this.#singleName ?? inputName) : undefined;
-    const logs = groupRotatedFiles(input().files).logs.map((files) => files.at(-1));
+    const { context } = this.#sources;
+    const { table } = context;
+    const inputName = runName(context.input());
+    const singleName = context.isSingleRun() ? (this.#singleName ?? inputName) : undefined;
+    const logs = groupRotatedFiles(context.input().files).logs.map((files) => files.at(-1));
     const hasOneRun =
       table.runs.length === 1 && table.runs[0]?.parts.every(({ log }) => log.countRuns() === 1);
     const runs = table.runs.filter((run) => this.#outcomes.has(run));
@@ -183,7 +182,6 @@ export class StreamResults {
       };
     });
     const spec = summarizeSpec(this.#spec, this.#coverage);
-    if (singleName === undefined) this.#keepShownRuns(runs, traces, spec.literals);
     const errors = [...problems, ...this.errors];
     const streaming = this.#countHeld(runs, traces);
     return {
@@ -211,27 +209,6 @@ export class StreamResults {
       return reason === undefined ? [] : describeHeldRuns(reason, names.length, names);
     });
     return sumStreaming([{ streamed: groups.get(undefined)?.length ?? 0, reasons }]);
-  }
-
-  /** Keeps the events of the runs that reports show, which could otherwise only be had by reading the log again. */
-  #keepShownRuns(
-    runs: readonly StreamRun[],
-    traces: readonly ValidatedTrace[],
-    literals?: readonly string[],
-  ): void {
-    const verdicts = traces.map(({ file, outcome }) => ({ file, verdict: outcome.report.verdict }));
-    const shown = selectShownRuns(traces.length > MANY_RUNS ? verdicts : [], listCauses(traces, literals));
-    const runsByName = new Map(
-      traces.flatMap(({ file }, index) => (shown.has(file) ? [[file, runs[index]] as const] : [])),
-    );
-    let remaining = MAX_KEPT_EVENTS;
-    for (const file of shown) {
-      const run = runsByName.get(file);
-      if (run === undefined || run.records > remaining || this.#reordered.has(file)) continue;
-      const trace = this.#sources.whole.traceOf(run, file);
-      if (trace !== undefined) this.#reordered.set(file, trace);
-      remaining -= run.records;
-    }
   }
 
   /** Returns the number of runs whose logged start is an initial state. */

@@ -7,7 +7,7 @@ import { planCoverage } from "../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isImpure } from "../../spec/syntax/variablesRead.ts";
 import type { HoldReason } from "../checkReport.ts";
-import type { MergedRun } from "../input/mergedRuns.ts";
+import type { MergedRun } from "../input/run.ts";
 import { collectRecordsFor } from "../input/runSetup.ts";
 import { heldRunProblem } from "../input/heldRuns.ts";
 import { Monitor } from "../monitor/monitor.ts";
@@ -16,17 +16,17 @@ import type { MeteredSession, ValidationSession } from "../validate/session.ts";
 import type { ValidatedRuns } from "../validate/validateRuns.ts";
 import { ConvertedLog } from "./convertedLog.ts";
 import { FinalVerdicts, type Stages } from "./finalVerdicts.ts";
-import { Journal } from "./journal.ts";
+import { Journal, type Payload } from "./journal.ts";
 import { LiveVerdicts } from "./liveVerdicts.ts";
-import type { Delivery, LogSource, LogText } from "./logSource.ts";
+import type { Delivery, LogSource, LogText, SourceEnd } from "./logSource.ts";
 import { MonitoredRuns } from "./monitoredRuns.ts";
 import { BYTES, ProgressMeter } from "./progressMeter.ts";
 import { RunTable, type RunPart, type StreamRun } from "./runTable.ts";
-import { hasTrace, type SplitLog } from "./splitLog.ts";
+import { type RunListener, type SplitLog } from "./splitLog.ts";
 import { StreamResults } from "./streamResults.ts";
 import { ToleratedErrors } from "./toleratedErrors.ts";
 import { TraceLog } from "./traceLog.ts";
-import { WholeRuns } from "./wholeRuns.ts";
+import { SplitLogs, WholeRuns } from "./wholeRuns.ts";
 import { classifyFile } from "../input/fileKind.ts";
 import { removeTemporary } from "../../tlc/removeTemporary.ts";
 
@@ -36,9 +36,12 @@ export interface StreamSession extends ValidationSession {
 }
 
 export interface StreamInput {
-  readonly source: LogSource;
+  /** The logs to read, or those that an earlier call has read. */
+  readonly source: LogSource | SplitLogs;
   /** What reports call the logs: a file that is not merged, or the files of a run. By default, the logs that were read. */
   readonly run?: string | MergedRun;
+  /** Receives the logs after they have been read to their end and validated. */
+  readonly onRead?: ((logs: SplitLogs) => void) | undefined;
 }
 
 /** The disk space for the journal of growing logs. */
@@ -73,6 +76,9 @@ interface Pass extends Stages {
 
 class StreamCheck {
   readonly #input: StreamInput;
+  /** Undefined if the logs have already been read. */
+  readonly #source: LogSource | undefined;
+  readonly #isLive: boolean;
   readonly #spec: LoadedSpec;
   /** The spec for logs that have not ended, and are therefore not complete. */
   readonly #openSpec: LoadedSpec;
@@ -84,38 +90,46 @@ class StreamCheck {
   readonly #tolerated: ToleratedErrors | undefined;
   readonly #announcedGaps = new Set<string>();
   readonly #progress: ProgressMeter;
+  #isEnded = false;
   #passCount = 0;
   #pass: Pass;
 
   constructor(input: StreamInput, spec: LoadedSpec, session: StreamSession & MeteredSession) {
     const { declarations } = spec;
+    const { source } = input;
     this.#input = input;
+    this.#source = source instanceof SplitLogs ? undefined : source;
+    this.#isLive = this.#source?.isLive === true;
     this.#spec = spec;
     this.#openSpec = declarations?.complete
       ? { ...spec, declarations: { ...declarations, complete: false } }
       : spec;
     this.#session = session;
-    const keepsGoing = input.source.isLive && session.keepGoing === true;
+    const keepsGoing = this.#isLive && session.keepGoing === true;
     this.#tolerated = keepsGoing ? new ToleratedErrors(session.progress) : undefined;
-    this.#records = collectRecordsFor(spec);
-    this.#progress = new ProgressMeter(session, BYTES, input.source.bytes ?? 0);
+    this.#records = source instanceof SplitLogs ? source.records : collectRecordsFor(spec);
+    this.#progress = new ProgressMeter(session, BYTES, this.#source?.bytes ?? 0);
     this.#pass = this.#createPass();
   }
 
   async run(): Promise<ValidatedRuns> {
     const { source } = this.#input;
-    const { isEnded, problems } = await source.read((delivery) => this.#consume(delivery));
+    const { isEnded, problems } =
+      source instanceof SplitLogs
+        ? await this.#copy(source)
+        : await source.read((delivery) => this.#consume(delivery));
+    this.#isEnded = isEnded;
     this.#problems.push(...problems);
     if (isEnded) for (const log of this.#logs.values()) await this.#end(log);
     await this.#confirmSplit();
     const { results } = this.#pass;
     if (isEnded && this.#problems.length === 0) await this.#checkEmptyLogs();
     // A finished log with an error has no verdicts, but those that live checking has reached still count.
-    if (source.isLive || (isEnded && this.#problems.length === 0)) await this.#finish(isEnded);
+    if (this.#isLive || (isEnded && this.#problems.length === 0)) await this.#finish(isEnded);
     if (this.#session.signal?.aborted === true) this.#problems.push(INTERRUPTED);
     // A doubt about a line concerns all runs of its log, but is counted for one. That run may be in another shard, or
     // live checking may have decided it before the line was read.
-    if (source.isLive || this.#pass.context.table.isShard)
+    if (this.#isLive || this.#pass.context.table.isShard)
       for (const { file, warnings } of this.#logs.values())
         results.warnings = [
           ...results.warnings,
@@ -125,7 +139,36 @@ class StreamCheck {
   }
 
   close(): void {
-    this.#pass.context.table.journal.close();
+    const { context } = this.#pass;
+    const { onRead } = this.#input;
+    if (onRead !== undefined && this.#source !== undefined && this.#isEnded) {
+      context.table.keep();
+      onRead(context);
+    } else context.table.journal.close();
+  }
+
+  /** Takes the entries of logs from the journal of an earlier check. */
+  async #copy({ table, logs }: SplitLogs): Promise<SourceEnd> {
+    const { failure } = table.journal;
+    if (failure !== undefined) return { isEnded: false, problems: [failure] };
+    for (const [file, original] of logs) {
+      if (!(original instanceof ConvertedLog)) throw new Error(`${file} was not converted`);
+      const listener = this.#pass.context.table.listenTo(() => log);
+      const log: SplitLog = original.copy(listener);
+      this.#logs.set(file, log);
+      this.#endedLogs.add(log);
+      await this.#splitAgain(log, table.scan(original), listener);
+    }
+    return { isEnded: this.#session.signal?.aborted !== true, problems: [] };
+  }
+
+  async #splitAgain(log: SplitLog, records: Iterable<Payload>, listener: RunListener): Promise<void> {
+    const { live, monitored } = this.#pass;
+    for (const problems of log.splitAgain(records, listener)) {
+      this.#problems.push(...problems);
+      if (live === undefined && monitored.waitingSteps > thresholds.smallLogRecords)
+        await monitored.advance();
+    }
   }
 
   async #consume(delivery: Delivery): Promise<boolean> {
@@ -151,7 +194,7 @@ class StreamCheck {
 
   async #open({ log: file, text }: LogText): Promise<SplitLog | undefined> {
     const spec = this.#spec;
-    const { isLive } = this.#input.source;
+    const isLive = this.#isLive;
     const kind = await classifyFile(file, spec, isLive ? text.toString() : undefined);
     if (!kind.ok) return void this.#problems.push(...kind.problems);
     const listener = this.#pass.context.table.listenTo(() => log);
@@ -182,15 +225,12 @@ class StreamCheck {
       if (table.journal.start > 0)
         return void this.#problems.push(table.journal.failure ?? cannotSplitAgainProblem(logs));
       this.#pass = this.#createPass();
-      const { context, monitored } = this.#pass;
-      for (const log of logs) {
-        const listener = context.table.listenTo(() => log);
-        for (const problems of log.splitAgain(table.scan(log), listener)) {
-          this.#problems.push(...problems);
-          if (this.#pass.live === undefined && monitored.waitingSteps > thresholds.smallLogRecords)
-            await monitored.advance();
-        }
-      }
+      for (const log of logs)
+        await this.#splitAgain(
+          log,
+          table.scan(log),
+          this.#pass.context.table.listenTo(() => log),
+        );
       table.journal.close();
     }
   }
@@ -250,9 +290,9 @@ class StreamCheck {
   #createPass(): Pass {
     const spec = this.#spec;
     const session = this.#session;
-    const { source, run: input } = this.#input;
+
     const directory = path.join(session.runDir, `pass-${(this.#passCount += 1)}`);
-    const journal = new Journal(directory, source.isLive ? LIVE_JOURNAL_BYTES : Infinity);
+    const journal = new Journal(directory, this.#isLive ? LIVE_JOURNAL_BYTES : Infinity);
     const coverage = session.coverage === true ? planCoverage(spec) : undefined;
     const monitored = new MonitoredRuns(spec, { ...session, coverage });
     const table = new RunTable({
@@ -263,16 +303,14 @@ class StreamCheck {
       onGap: (part) => this.#announceGap(part),
       onChange: (run: StreamRun) => live?.onChange(run),
     });
-    const context = {
+    const context = new SplitLogs({
       table,
-      input: () => (typeof input === "object" ? input : { files: input ? [input] : [...this.#logs.keys()] }),
-      isSingleRun: () => typeof input === "string" && this.#logs.get(input)?.countRuns() === 1,
+      logs: this.#logs,
       records: this.#records,
       tolerated: this.#tolerated,
-      cutLines: () => [...this.#logs.values()].flatMap((log) => log.cutLines),
-      endWatches: () => [...this.#logs.values()].map((log) => log.endWatch),
-      lossReason: (run: StreamRun) => source.lossReason() ?? findLoss([...this.#logs.values()], run),
-    };
+      run: this.#input.run,
+      source: this.#source,
+    });
     const whole = new WholeRuns(context);
     const stages = {
       context,
@@ -282,7 +320,7 @@ class StreamCheck {
     };
     const final = new FinalVerdicts(stages, session);
     const liveSession = { ...session, keepGoing: session.keepGoing === true };
-    const live = source.isLive ? new LiveVerdicts(stages, final, this.#openSpec, liveSession) : undefined;
+    const live = this.#isLive ? new LiveVerdicts(stages, final, this.#openSpec, liveSession) : undefined;
     return { ...stages, final, live };
   }
 
@@ -295,19 +333,13 @@ class StreamCheck {
   }
 
   #announceGap({ log, split: { gap } }: RunPart): void {
-    if (gap === undefined || !this.#input.source.isLive || this.#announcedGaps.size >= MAX_ANNOUNCED_GAPS)
-      return;
+    if (gap === undefined || !this.#isLive || this.#announcedGaps.size >= MAX_ANNOUNCED_GAPS) return;
     const { file = log.file, line, reason } = log.lines.locate(gap);
     const text = `${file}:${line}: ${reason}; later events of the runs that this may concern are not validated`;
     if (!this.#announcedGaps.has(text)) this.#session.progress(text);
     this.#announcedGaps.add(text);
   }
 }
-
-const findLoss = (logs: readonly SplitLog[], { parts }: StreamRun): string | undefined => {
-  const hasRun = (log: SplitLog): boolean => parts.some((part) => part.log === log && hasTrace(part.split));
-  return logs.flatMap((log) => log.lossReason() ?? (hasRun(log) ? undefined : log.unassignedLoss()) ?? [])[0];
-};
 
 const INTERRUPTED: Problem = {
   code: "INC061",

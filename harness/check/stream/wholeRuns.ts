@@ -1,13 +1,12 @@
 import path from "node:path";
 import { MAX_EVENTS } from "../../../traces/format/decode.ts";
 import type { EndOfRun, LogEnd, Trace } from "../../../traces/format/trace.ts";
-import { endOfLogs, type LogEndWatch } from "../../../traces/logs/logEnd.ts";
-import type { LogLine } from "../../../traces/logs/logEvent.ts";
+import { endOfLogs } from "../../../traces/logs/logEnd.ts";
 import type { RunRecords } from "../../../traces/logs/grouping/runRecords.ts";
 import { allOf, success, type Result } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { nameInInput, runName, type MergedRun } from "../input/mergedRuns.ts";
+import { nameInInput, runName, type MergedRun, isTrace, type ReadLogs } from "../input/run.ts";
 import { withRunSetup } from "../input/runSetup.ts";
 import { prepareSingleLog } from "../input/singleLog.ts";
 import type { TraceOutcome } from "../result/traceOutcome.ts";
@@ -16,24 +15,63 @@ import { validateRuns, type ValidatedRuns } from "../validate/validateRuns.ts";
 import type { RunTable, StreamRun } from "./runTable.ts";
 import type { ToleratedErrors } from "./toleratedErrors.ts";
 import type { Location } from "./window.ts";
-import { isTrace, type ReadLogs } from "../input/run.ts";
+import type { LogSource } from "./logSource.ts";
+import { hasTrace, type SplitLog } from "./splitLog.ts";
 
-/** What the stages of a check know about its logs. */
-export interface StreamContext {
+/** The logs of one input, converted and split into runs. Their entries are in the journal of the table. */
+export class SplitLogs {
   readonly table: RunTable;
-  /** Returns the logs as reports name them. */
-  readonly input: () => MergedRun;
-  /** Returns whether the input is one file that is not merged, and has one run. That run is named after the file. */
-  readonly isSingleRun: () => boolean;
+  readonly logs: ReadonlyMap<string, SplitLog>;
   readonly records: RunRecords | undefined;
   /** Set if the check goes on after an error in a log. */
   readonly tolerated: ToleratedErrors | undefined;
+  readonly #run: SplitInput["run"];
+  readonly #source: SplitInput["source"];
+
+  constructor({ table, logs, records, tolerated, run, source }: SplitInput) {
+    this.table = table;
+    this.logs = logs;
+    this.records = records;
+    this.tolerated = tolerated;
+    this.#run = run;
+    this.#source = source;
+  }
+
+  /** Returns the logs as reports name them. */
+  input(): MergedRun {
+    const run = this.#run;
+    return typeof run === "object" ? run : { files: run ? [run] : [...this.logs.keys()] };
+  }
+
+  /** Returns whether the input is one file that is not merged, and has one run. That run is named after the file. */
+  isSingleRun(): boolean {
+    return typeof this.#run === "string" && this.logs.get(this.#run)?.countRuns() === 1;
+  }
+
   /** Returns why events of the run may be missing, apart from its own gaps. */
-  readonly lossReason: (run: StreamRun) => string | undefined;
-  /** Returns the last lines of the logs that have no newline and may be the step of any run. */
-  readonly cutLines: () => readonly LogLine[];
-  /** Returns what watches the times of each log. */
-  readonly endWatches: () => readonly (LogEndWatch | undefined)[];
+  lossReason({ parts }: StreamRun): string | undefined {
+    const hasRun = (log: SplitLog): boolean => parts.some((part) => part.log === log && hasTrace(part.split));
+    const lossIn = (log: SplitLog) =>
+      log.lossReason() ?? (hasRun(log) ? undefined : log.unassignedLoss()) ?? [];
+    return this.#source?.lossReason() ?? [...this.logs.values()].flatMap(lossIn)[0];
+  }
+
+  /** Builds the run that has this name in reports. The result is empty if the journal cannot give it. */
+  find(name: string, spec: LoadedSpec): readonly (ReadLogs | Trace)[] {
+    const { table } = this;
+    const inputName = runName(this.input());
+    const run =
+      table.runs.length === 1
+        ? table.runs[0]
+        : table.runNamed(name === inputName ? undefined : name.slice(inputName.length + 2, -1));
+    const whole = new WholeRuns(this);
+    return run && whole.has(run) ? whole.toInput(run, this.input(), spec) : [];
+  }
+}
+
+interface SplitInput extends Pick<SplitLogs, "table" | "logs" | "records" | "tolerated"> {
+  readonly run: string | MergedRun | undefined;
+  readonly source: Pick<LogSource, "lossReason"> | undefined;
 }
 
 export interface GroupResult {
@@ -50,9 +88,9 @@ export const locationKey = ({ file = "", line = 0 }: Location): string => `${fil
 export class WholeRuns {
   /** For some runs, the locations of events that are left out. */
   readonly omitted = new Map<StreamRun, ReadonlySet<string>>();
-  readonly #context: StreamContext;
+  readonly #context: SplitLogs;
 
-  constructor(context: StreamContext) {
+  constructor(context: SplitLogs) {
     this.#context = context;
   }
 
@@ -72,7 +110,7 @@ export class WholeRuns {
   }
 
   #logEnds(): readonly (EndOfRun | undefined)[] {
-    return this.#context.endWatches().map((watch) => watch?.endOf);
+    return [...this.#context.logs.values()].map((log) => log.endWatch?.endOf);
   }
 
   nameOf({ name }: StreamRun, inputName = runName(this.#context.input())): string {
@@ -90,7 +128,7 @@ export class WholeRuns {
     for (const group of toGroups(runs)) {
       if (session.signal?.aborted === true) return;
       const runDir = path.join(session.runDir, `group-${(count += 1)}`);
-      const inputsByRun = group.map((run) => this.#toInput(run, input, spec));
+      const inputsByRun = group.map((run) => this.toInput(run, input, spec));
       const inputs = inputsByRun.flat();
       const result = await validateRuns(inputs, spec, {
         ...session,
@@ -111,21 +149,14 @@ export class WholeRuns {
     }
   }
 
-  /** Returns the events of a sequential run for a report, without searching it. */
-  traceOf(run: StreamRun, file: string): Trace | undefined {
-    const traces = run.hold === undefined && this.has(run) ? this.#build(run) : undefined;
-    const [trace] = traces?.ok === true ? traces.value : [];
-    return trace && { ...trace, file, events: trace.events.map((event) => ({ file: trace.file, ...event })) };
-  }
-
-  #toInput(run: StreamRun, input: MergedRun, spec: LoadedSpec): readonly (ReadLogs | Trace)[] {
-    const { table, records, isSingleRun } = this.#context;
+  toInput(run: StreamRun, input: MergedRun, spec: LoadedSpec): readonly (ReadLogs | Trace)[] {
+    const { table, records } = this.#context;
     const traces = this.#build(run);
     if (traces.ok && traces.value.every(({ events, gap }) => events.length === 0 && !gap)) return [];
-    const [only] = traces.ok && table.runs.length === 1 && isSingleRun() ? traces.value : [];
+    const [only] = traces.ok && table.runs.length === 1 && this.#context.isSingleRun() ? traces.value : [];
     const log = only && prepareSingleLog(only, spec);
     const single = log?.isSequential ? withRunSetup(log.trace, records?.of(run.name), spec) : undefined;
-    const cutLines = this.#context.cutLines();
+    const cutLines = [...this.#context.logs.values()].flatMap((other) => other.cutLines);
     if (single?.ok === true) return [{ ...single.value, cutLines, logEnd: this.logEndOf(run) }];
     const logs = traces.ok
       ? success({ traces: log ? traces.value.with(0, log.trace) : traces.value, records })

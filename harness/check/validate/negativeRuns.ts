@@ -5,7 +5,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import { isRegularFile, tryOrNull } from "../../common/files.ts";
 import { joinNames } from "../../common/text.ts";
 import type { TraceReport } from "../checkReport.ts";
-import { inputNameOf, nameInInput, runName, type MergedRun } from "../input/mergedRuns.ts";
+import { inputNameOf, nameInInput, runName, type MergedRun } from "../input/run.ts";
 import type { ValidatedTrace } from "../result/traceOutcome.ts";
 import type { ValidationResult } from "../result/validationResult.ts";
 

@@ -5,7 +5,7 @@ import { uncompressedName } from "../../../traces/files/compression.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import { fileSize } from "../../common/files.ts";
 import type { TraceTable } from "../../../traces/table/traceTable.ts";
-import type { MergedRun } from "../input/mergedRuns.ts";
+import type { MergedRun } from "../input/run.ts";
 
 /** Reads the first traces or runs of a check while the spec is still being parsed. */
 export interface Prefetcher<Item = string, Content = TraceTable> {

@@ -4,7 +4,8 @@ import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
 import { isOperation, rangeOf, type TimeRange } from "../../../traces/ordering/times.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { TraceReport } from "../checkReport.ts";
-import { findEarlierIncarnations, type MergedRun } from "../input/mergedRuns.ts";
+import { findEarlierIncarnations } from "../input/mergedRuns.ts";
+import type { MergedRun } from "../input/run.ts";
 
 // The files of a restarted program do not show whether they belong to one run. If they do not match the spec,
 // a warning (TRC065) explains how they were grouped and how to change that.

@@ -5,7 +5,8 @@ import type { CostMeter } from "../result/validationResult.ts";
 import type { BatchSession } from "./batches.ts";
 import type { Prefetcher, RunPrefetcher } from "./prefetch.ts";
 
-export interface ValidationSession extends Omit<BatchSession, "coverage">, Pick<ReadOptions, "onRead"> {
+export interface ValidationSession
+  extends Omit<BatchSession, "coverage">, Pick<ReadOptions, "onRead" | "assembled"> {
   /** Whether to report which branches of the spec the traces took. */
   readonly coverage?: boolean;
   /** The cache of verdicts from earlier checks. */

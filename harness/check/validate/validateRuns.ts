@@ -101,6 +101,7 @@ const readAndSearch = async (
     signal,
     ownsRun,
     onRead: session.onRead,
+    assembled: session.assembled,
     takeScan: (file) => prefetcher?.take(file),
     takePrefetchedLogs: (run) => runPrefetcher?.take(run),
   });

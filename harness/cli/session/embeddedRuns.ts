@@ -4,13 +4,12 @@ import type { TraceReport } from "../../check/checkReport.ts";
 
 type Run = Pick<TraceReport, "file" | "verdict" | "events" | "abridged">;
 
-/** The number of events that may be read again from one log, for all its embedded runs together. */
-const MAX_REREAD_EVENTS = 200_000;
+/** A log of this many events contributes one run, one of half as many two, and so on. */
+const LARGE_LOG_EVENTS = 200_000;
 
 /**
- * Selects the runs whose events a blob embeds. To embed a named run, its whole log must be read again, so a large log
- * contributes only its first few runs. Diverging runs come first. The check has kept the explained examples of the
- * causes, so these are always selected.
+ * Selects the runs whose events a blob embeds. To keep blobs small, a large log contributes only its first few runs.
+ * Diverging runs come first, and the explained examples of the causes are always selected.
  */
 export const selectEmbeddedRuns = <T extends Run>(
   runs: readonly T[],
@@ -23,7 +22,7 @@ export const selectEmbeddedRuns = <T extends Run>(
     const byVerdict = ["diverges", "inconclusive", "conforms"].flatMap((wanted) =>
       group.filter(({ verdict }) => verdict === wanted),
     );
-    const limit = Math.floor(MAX_REREAD_EVENTS / logEvents);
+    const limit = Math.floor(LARGE_LOG_EVENTS / logEvents);
     return byVerdict.filter(
       ({ file, abridged }, index) => index < limit || (examples.has(file) && !abridged),
     );

@@ -1,6 +1,6 @@
 import { unreadFileWarnings } from "../../../traces/files/unreadFiles.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import type { MergedRun } from "../../check/input/mergedRuns.ts";
+import type { MergedRun } from "../../check/input/run.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
 import type { Project } from "../config/project.ts";
 import { failOn } from "./command.ts";

@@ -6,7 +6,7 @@ import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.t
 import { FILE_ENCODINGS } from "../../../traces/fixtures/fileEncodings.ts";
 import { EMPTY_SPEC } from "../../check/fixtures/emptySpec.ts";
 import { expandGlobs, readReportText } from "./userFiles.ts";
-import { findCheckedRun } from "./checkedRuns.ts";
+import { readRuns } from "../../check/input/runReader.ts";
 
 const tempDir = directoryForSuite();
 
@@ -20,7 +20,7 @@ test.each(FILE_ENCODINGS)("readReportText decodes a module saved as: %s", (_enco
 test.each([
   ["sequential operations", [1, 2], [3, 4], ["Put", "Take"]],
   ["overlapping operations, by response time", [1, 4], [2, 3], ["Take", "Put"]],
-])("findCheckedRun orders operations as validation does: %s", async (_, put, take, actions) => {
+])("readRuns orders operations as validation does: %s", async (_, put, take, actions) => {
   const file = path.join(tempDir, "calls.ndjson");
   const timeOf = ({ began = 0, ended = began }: { began?: number; ended?: number }): number => ended;
   const events = [
@@ -33,11 +33,7 @@ test.each([
     .map((event, index) => ({ seq: index + 1, ...event }));
   const records = [{ format: "tla-trace", version: 1, spec: "Queue" }, ...events];
   writeFileSync(file, records.map((line) => `${JSON.stringify(line)}\n`).join(""));
-  const trace = await findCheckedRun(
-    file,
-    { runs: [{ files: [file] }], traces: [{ file }] },
-    { spec: EMPTY_SPEC },
-  );
+  const [trace] = (await readRuns([{ files: [file] }], EMPTY_SPEC)).traces;
   expect(trace?.events.map(({ event }) => [event.seq, event.action])).toEqual(
     actions.map((action, index) => [index + 1, action]),
   );

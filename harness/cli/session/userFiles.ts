@@ -11,7 +11,7 @@ import { errorReason, usageProblem, type ReadFile } from "./options.ts";
 export const HTML_REPORT_FILE = "report.html";
 
 /** The size limit for files that are read again for a report. */
-export const MAX_REPORT_FILE_BYTES = 64 * 1024 * 1024;
+const MAX_REPORT_FILE_BYTES = 64 * 1024 * 1024;
 
 export const isPattern = (text: string): boolean => /[*?{[]/.test(text) && !existsSync(text);
 

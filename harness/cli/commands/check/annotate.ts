@@ -1,14 +1,14 @@
 import type { ValidationResult } from "../../../check/result/validationResult.ts";
-import type { Runs } from "../../session/groupRuns.ts";
 import type { OpenedProject } from "../../session/openProject.ts";
 import { addTraceSides } from "../../sides/addSides.ts";
 import { addAdvice } from "./advice.ts";
 import { addEvidence, addKnownWeaknesses } from "./evidence.ts";
+import type { RunStore } from "../../../check/runStore.ts";
 
 /** Adds advice, evidence and source lines to the verdicts of `check` and `run`. Call it after `markNegativeRuns`, with all doubts. */
 export const annotate = async (
   marked: ValidationResult,
-  runs: Runs,
+  runs: RunStore,
   { project, spec, session }: Pick<OpenedProject<unknown>, "project" | "spec" | "session">,
   options: Readonly<Partial<Record<"everyOrder" | "skipsTrials" | "isPartOfSuite", boolean>>>,
 ): Promise<ValidationResult> => {

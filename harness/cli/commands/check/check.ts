@@ -5,9 +5,8 @@ import { buildCheckReport, type ValidationResult } from "../../../check/result/v
 import { requireStep } from "../../../check/result/takenSteps.ts";
 import { finalVerdicts } from "../../../check/result/doubtedRuns.ts";
 import { writeVerdicts } from "../../../check/result/verdictsFile.ts";
-import { MANY_RUNS } from "../../../check/result/shownRuns.ts";
 import type { ValidatedRuns } from "../../../check/validate/validateRuns.ts";
-import { validateTraces, type RunSession } from "../../../check/validateTraces.ts";
+import { type RunSession } from "../../../check/validateTraces.ts";
 import type { DisplayedRun } from "../../../report/behaviour/behaviour.ts";
 import { formatCheckReport } from "../../../report/text/checkText.ts";
 import type { MultiSpecReport, FailedReport } from "../../../report/report.ts";
@@ -22,7 +21,6 @@ import { hashFiles } from "../../session/shardPlan.ts";
 import type { CoverageOptions } from "../coverage.ts";
 import { resolveGroup, openProject, type OpenedProject } from "../../session/openProject.ts";
 import { pickFlags, type CommandContext, type CommandResult } from "../../session/options.ts";
-import { findCheckedRun } from "../../session/checkedRuns.ts";
 import { addTraceSides } from "../../sides/addSides.ts";
 import { findConfiguredTraces, findInput, type CheckInput, type InputOptions } from "./findInput.ts";
 import { annotate } from "./annotate.ts";
@@ -120,7 +118,7 @@ export const checkOpened = async (
 ): Promise<CommandResult<CheckReport>> => {
   const { everyOrder, skipsTrials = false } = options;
   const coverage = wantsCoverage(options);
-  const { prefetcher, runPrefetcher, runs, plan, traces, files } = input;
+  const { prefetcher, runPrefetcher, runs, store, plan, traces, files } = input;
   // A cached verdict includes the results of the trials.
   const verdicts = skipsTrials ? undefined : session.cache?.verdicts(spec, { coverage });
   const trials = { triesOtherOrder: !skipsTrials, includeLikelyCauses: !skipsTrials };
@@ -128,7 +126,7 @@ export const checkOpened = async (
   const runSession = { ...session, ...searchOptions, prefetcher, runPrefetcher, ownsRun: plan.ownsRun };
   const { reordered, ...runResults } = await validateInput({ spec, input, project }, runSession, options);
   const marked = await markNegativeRuns(runResults, plan.withOwnNegativeRuns(project), runs);
-  const validation = await annotate(marked, runs, { project, spec, session }, options);
+  const validation = await annotate(marked, store, { project, spec, session }, options);
   // Import coverage lazily, because loading its dependencies takes longer than a fully cached check.
   const writeErrors = coverage
     ? await (await import("../coverage.ts")).writeCoverage(buildCheckReport(validation), spec, options)
@@ -149,11 +147,11 @@ export const checkOpened = async (
   const reported = new Set(report.traces.map(({ file }) => file));
   const selected = finalVerdicts(validated).traces.filter(({ file }) => reported.has(file));
   writeVerdicts(session.runDir, selected);
-  const rereaders = createRereaders({ reordered, traces: validated.traces }, runs, { spec, session });
-  if (blobRequest === undefined) return { ...toCheckResult(report, options), ...rereaders };
+  const accessors = createRunAccessors(reordered, store, { spec, session });
+  if (blobRequest === undefined) return { ...toCheckResult(report, options), ...accessors };
   return {
     ...toCheckResult(blobRequest.shard.of === 1 ? report : toShardReport(report, blobRequest.shard), options),
-    ...rereaders,
+    ...accessors,
     shardResult: {
       ...blobRequest,
       input: {
@@ -173,7 +171,7 @@ const validateInput = async (
   { witness: directory }: CheckOptions,
 ): Promise<ValidatedRuns> => {
   const validate = async (hooks?: Partial<RunSession>): Promise<ValidatedRuns> => {
-    const { reordered, ...result } = await validateTraces(input.runs, spec, {
+    const { reordered, ...result } = await input.store.validate(spec, {
       ...session,
       ...hooks,
     });
@@ -184,18 +182,13 @@ const validateInput = async (
   return validateWithWitnesses(validate, { directory, project, spec, toolchain: session.toolchain }, session);
 };
 
-/** One of many runs is not worth reading a larger log into memory. The check keeps the runs that reports show. */
-const MAX_BYTES_AMONG_MANY_RUNS = 4 * 1024 * 1024;
-
-/** Creates the functions with which reports read a run again. */
-const createRereaders = (
-  { reordered, traces }: Pick<ValidatedRuns, "reordered" | "traces">,
-  runs: CheckInput["runs"],
+/** Creates the functions with which reports get the events of a run. */
+const createRunAccessors = (
+  reordered: ValidatedRuns["reordered"],
+  store: CheckInput["store"],
   { spec, session }: Pick<OpenedProject<unknown>, "spec" | "session">,
 ): Pick<CommandResult, "traceOf" | "specStates"> => {
-  const limit = traces.length > MANY_RUNS ? { maxBytes: MAX_BYTES_AMONG_MANY_RUNS } : {};
-  const findRun = async (file: string): Promise<Trace | null> =>
-    reordered.get(file) ?? findCheckedRun(file, { runs, traces }, { spec, ...limit });
+  const findRun = async (file: string): Promise<Trace | null> => reordered.get(file) ?? store.traceOf(file);
   const traceOf = async (file: string): Promise<Trace | null> => {
     const trace = await findRun(file);
     return trace && (await import("../../../check/input/leadIn.ts")).validatedPartOf(trace, spec);
@@ -240,13 +233,23 @@ const checkGrowingLogs: CheckCommand = async (paths, options, context) => {
     const message = "with fromRun or a group of systems, --follow supports neither pipes nor --keep-going";
     throw usageError("USE025", message, "Omit --follow.");
   }
+  const { reloadConfig } = await import("../../config/readConfig.ts");
   const { repeatCheckOnChange } = await import("./repeatCheck.ts");
-  const validate = (checkContext: CommandContext, { rotatedFiles, doubts }: LogScan): Promise<CheckResult> =>
-    check(
+  const { file: configFile } = opened.project;
+  let isFirst = true;
+  const validate = async (
+    checkContext: CommandContext,
+    { rotatedFiles, doubts }: LogScan,
+  ): Promise<CheckResult> => {
+    // Each check converts the logs from their start, so a converter must forget the state that it has kept.
+    if (!isFirst && configFile != null) await reloadConfig(configFile);
+    isFirst = false;
+    return check(
       paths.length > 0 ? [...paths, ...rotatedFiles] : paths,
       { ...options, follow: false, doubts, ...(system === undefined && { merge: true }) },
       checkContext,
     );
+  };
   const pendingCodes = [
     "INC062",
     "VAC012",

@@ -1,5 +1,5 @@
 import type { Problem } from "../../../../traces/problem.ts";
-import type { MergedRun } from "../../../check/input/mergedRuns.ts";
+import type { MergedRun } from "../../../check/input/run.ts";
 import { authoredName, type RelaxedSpec } from "../../../check/result/acceptedProperties.ts";
 import { withFindings } from "../../../check/result/propertyViolations.ts";
 import type { ValidationResult } from "../../../check/result/validationResult.ts";
@@ -7,6 +7,7 @@ import type { RunSession } from "../../../check/validateTraces.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { Project } from "../../config/project.ts";
 import type { Session } from "../../session/session.ts";
+import type { RunStore } from "../../../check/runStore.ts";
 
 // Applies `mustReject`, `mustReach`, `findings` and accepted violations for `check` and `run`. The code is imported
 // lazily, because a fully cached check without these keys does not need it.
@@ -25,7 +26,7 @@ export const markNegativeRuns = async (
 /** Call it after `markNegativeRuns`, because a negative run is no evidence. */
 export const addEvidence = async (
   result: ValidationResult,
-  runs: Runs,
+  runs: RunStore,
   spec: LoadedSpec,
   session: Session,
 ): Promise<ValidationResult> => {
@@ -52,7 +53,7 @@ export const addFindings = (
 /** Adds the findings for the violations that fail, and warnings for those that are accepted. */
 export const addKnownWeaknesses = async (
   result: ValidationResult,
-  runs: Runs,
+  runs: RunStore,
   { project, spec }: { readonly project: Project; readonly spec: RelaxedSpec },
   session: RunSession,
 ): Promise<ValidationResult> => {

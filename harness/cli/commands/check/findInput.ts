@@ -4,8 +4,7 @@ import { traceProblem } from "../../../../traces/format/codes.ts";
 import { findTraces } from "../../../../traces/files/traceFile.ts";
 import { unreadIncarnationWarnings } from "../../../../traces/files/unreadFiles.ts";
 import type { ValidationResult } from "../../../check/result/validationResult.ts";
-import { inReportOrder, isFile } from "../../../check/input/run.ts";
-import type { MergedRun } from "../../../check/input/mergedRuns.ts";
+import { type MergedRun, filesOf, inReportOrder, runName, isFile } from "../../../check/input/run.ts";
 import {
   type RunPrefetcher,
   createRunPrefetcher,
@@ -35,6 +34,7 @@ import type { CheckReport } from "../../../check/checkReport.ts";
 import { countRuns } from "../../../check/result/causes.ts";
 import { splitRunName } from "../../session/namedRun.ts";
 import { refuseUncheckedSystems } from "./uncheckedSystems.ts";
+import { RunStore } from "../../../check/runStore.ts";
 
 export interface InputOptions extends CommonOptions {
   /** Whether to merge the named files into one run. Each directory is a separate run. */
@@ -61,6 +61,7 @@ export const findConfiguredTraces = async ({ traces }: Project): Promise<readonl
 interface FoundFiles {
   /** The runs that this shard reads. */
   readonly runs: readonly (string | MergedRun)[];
+  readonly store: RunStore;
   readonly plan: ShardPlan;
   readonly prefetcher?: Prefetcher | undefined;
   readonly runPrefetcher?: RunPrefetcher | undefined;
@@ -153,7 +154,7 @@ const findFiles = async (
     explicitPaths.length > 0 ? await expandGlobs(explicitPaths) : await findConfiguredTraces(project);
   const grouping = await chooseGrouping(paths, project, options);
   if (mergesLogs(grouping)) {
-    const { findRuns, findRunsForFromRun, runName, groupByDirectory } =
+    const { findRuns, findRunsForFromRun, groupByDirectory } =
       await import("../../../check/input/mergedRuns.ts");
     const discoverRuns = grouping.fromRun === undefined ? findRuns : findRunsForFromRun;
     const find = async () =>
@@ -183,11 +184,11 @@ const findFiles = async (
     (left, right) => Number(previouslyFailed.has(right)) - Number(previouslyFailed.has(left)),
   );
   const { runs: allRuns, warnings } = await groupIntoRuns(files, grouping);
-  const filesOf = (run: string | MergedRun) => (typeof run === "string" ? [run] : run.files);
   const plan = await planShard(allRuns, project, options);
   const { runs } = plan;
   return {
     runs,
+    store: new RunStore(runs),
     plan,
     files,
     prefetcher: createTracePrefetcher(runs.filter(isFile)),
@@ -216,8 +217,10 @@ const chooseGrouping = async (
 
 const withRunPrefetcher = (runs: readonly MergedRun[], { declarations }: Project) => {
   const { fromLog, fromRun } = declarations;
-  if (fromLog === undefined || fromRun === undefined || needsRunRecords(declarations)) return { runs };
-  return { runs, runPrefetcher: createRunPrefetcher(runs, { fromLog, fromRun }) };
+  const store = new RunStore(runs);
+  if (fromLog === undefined || fromRun === undefined || needsRunRecords(declarations)) return { runs, store };
+  const converters = { fromLog: store.skipped.watch(fromLog), fromRun };
+  return { runs, store, runPrefetcher: createRunPrefetcher(runs, converters) };
 };
 
 /**

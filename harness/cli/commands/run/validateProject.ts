@@ -5,7 +5,7 @@ import { findTraces } from "../../../../traces/files/traceFile.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { distinctProblems, failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import type { CheckReport, TraceReport } from "../../../check/checkReport.ts";
-import { inputsOf } from "../../../check/input/mergedRuns.ts";
+import { inputsOf } from "../../../check/input/run.ts";
 import type { TraceOutcome } from "../../../check/result/traceOutcome.ts";
 import { countRuns } from "../../../check/result/causes.ts";
 import {
@@ -21,7 +21,7 @@ import { listRotatedFiles, unlistedRotationProblem } from "../../../check/stream
 import { missingLogProblems } from "../../../check/validate/negativeRuns.ts";
 import { toDisplayPath } from "../../../report/cases/displayPath.ts";
 import { describeExpectation } from "../../../report/text/checkText.ts";
-import { validateTraces, type RunSession } from "../../../check/validateTraces.ts";
+import { type RunSession } from "../../../check/validateTraces.ts";
 import type { CoveragePart } from "../../../report/projectCoverage.ts";
 import type { ProjectReport, SelfTestReport } from "../../../report/report.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
@@ -31,7 +31,6 @@ import type { Project } from "../../config/project.ts";
 import { openSpec } from "../../session/openSpec.ts";
 import type { Session } from "../../session/session.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
-import { findCheckedRun } from "../../session/checkedRuns.ts";
 import { annotate } from "../check/annotate.ts";
 import { markNegativeRuns, withInputWarnings } from "../check/evidence.ts";
 import type { Recording } from "../record.ts";
@@ -40,10 +39,11 @@ import type { Bail } from "./bail.ts";
 import { coverageOfTraces } from "./coverageParts.ts";
 import { prepareTraceSelfTests, type TraceSelfTests } from "./traceSelfTests.ts";
 import { commandForProject, inSubdirectory, isAborted, type RunSettings } from "./projectSession.ts";
-import { groupIntoRuns, mergesLogs, warnUnreadFiles, type Runs } from "../../session/groupRuns.ts";
+import { groupIntoRuns, mergesLogs, warnUnreadFiles } from "../../session/groupRuns.ts";
 import { defaultRecordRequest, NOTHING_RECORDED, recordRuns, type RecordingHooks } from "./recordRuns.ts";
 import { hasRunsToValidate } from "./workUnits.ts";
 import { quoteReport } from "../../session/quoteLines.ts";
+import { RunStore } from "../../../check/runStore.ts";
 
 export interface ProjectValidation
   extends Pick<ProjectReport, "check" | "failures" | "mustReach">, Pick<SelfTestReport, "badTraces"> {
@@ -54,7 +54,7 @@ export interface ProjectValidation
   readonly coverage?: CoveragePart;
   readonly recording: Recording;
   readonly problems: readonly Problem[];
-  /** Returns a trace in the order in which it was validated, or null if it cannot be read again. */
+  /** Returns a trace in the order in which it was validated, or null if it is not available. */
   readonly traceOf: (name: string) => Promise<Trace | null>;
 }
 
@@ -143,12 +143,13 @@ const validateFiles = async (
   // The recorder has written its traces after the start of the session.
   const startedAt = Date.now();
   const written = [...project.traces, ...(project.mustReject ?? []).map(({ file }) => path.dirname(file))];
-  const { runs, warnings } = await groupIntoRuns(files, spec.declarations, written);
+  const { runs: inputs, warnings } = await groupIntoRuns(files, spec.declarations, written);
+  const runs = new RunStore(inputs);
   session.progress(`validating ${pluralize(files.length, "trace file")}`);
   const { quickResult, isPartial } = await findVerdicts(runs, { project, spec }, settings.bail, session);
   const reasonsSession = inSubdirectory(session, "reasons");
   const { explained, reordered } = await explainDivergences(quickResult, runs, spec, reasonsSession);
-  const marked = await markNegativeRuns(explained, project, runs);
+  const marked = await markNegativeRuns(explained, project, inputs);
   const doubted = withInputWarnings(marked, [...warnings, ...unread]);
   const validation = await annotate(doubted, runs, { project, spec, session }, { isPartOfSuite: isPartial });
   const final = finalVerdicts(validation);
@@ -169,10 +170,9 @@ const validateFiles = async (
     ? "inconclusive"
     : overallVerdict(traces.map((trace) => trace.verdict));
   settings.announce({ check: { ...report, traces, verdict } });
-  const checked = { runs, traces: validation.traces };
   const positive = final.traces.filter(({ outcome }) => outcome.report.expected === undefined);
   const readInOrder = async (run: string): Promise<Trace | null> =>
-    quickResult.reordered.get(run) ?? findCheckedRun(run, checked, { spec, maxBytes: Infinity });
+    quickResult.reordered.get(run) ?? runs.traceOf(run, Infinity);
   const sample = { traces: positive, runs, size: project.witnesses, project, spec };
   const explain = commandForProject("check", project, { "--verbose": true });
   const check = { ...report, ...summarize(traces, report), traces, verdict, explain };
@@ -186,9 +186,7 @@ const validateFiles = async (
     spec,
     problems: distinctProblems([...problems, ...requireStep(report).errors]),
     traceOf: async (name) =>
-      reordered.get(name) ??
-      quickResult.reordered.get(name) ??
-      (await findCheckedRun(name, checked, { spec })),
+      reordered.get(name) ?? quickResult.reordered.get(name) ?? (await runs.traceOf(name)),
   };
 };
 
@@ -200,7 +198,7 @@ const MAX_BAIL_DIVERGENCES = 3;
  * out, the result is partial, and says nothing about vacuity or `mustReach`.
  */
 const findVerdicts = async (
-  runs: Runs,
+  runs: RunStore,
   { project, spec }: { readonly project: Project; readonly spec: LoadedSpec },
   bail: Bail,
   session: Session,
@@ -214,7 +212,7 @@ const findVerdicts = async (
     return isFailure(outcome);
   };
   const quickSession = withCachedVerdicts(session, spec, { coverage: true });
-  const result = await validateTraces(runs, spec, {
+  const result = await runs.validate(spec, {
     ...quickSession,
     showProgress: true,
     endsAt,
@@ -224,7 +222,8 @@ const findVerdicts = async (
     .toSorted((left, right) => left.outcome.report.matched - right.outcome.report.matched);
   const omitted = new Set(failed.slice(MAX_BAIL_DIVERGENCES));
   const traces = result.traces.filter((trace) => !omitted.has(trace));
-  const isPartial = failed.length > 0 && (omitted.size > 0 || inputsOf(traces, runs).length < runs.length);
+  const isPartial =
+    failed.length > 0 && (omitted.size > 0 || inputsOf(traces, runs.inputs).length < runs.inputs.length);
   return { quickResult: { ...result, traces }, isPartial };
 };
 
@@ -325,15 +324,14 @@ export const findTraceFiles = async (patterns: readonly string[]): Promise<Resul
  */
 const explainDivergences = async (
   result: ValidationResult,
-  runs: Runs,
+  runs: RunStore,
   spec: LoadedSpec,
   session: Session,
 ) => {
   const diverging = result.traces.filter((trace) => isDiverging(trace) && !trace.outcome.expected);
   if (diverging.length === 0) return { explained: result, reordered: new Map<string, Trace>() };
   session.progress(`explaining ${pluralize(diverging.length, "divergence")}`);
-  const divergingRuns = inputsOf(diverging, runs);
-  const { reordered, ...validation } = await validateTraces(divergingRuns, spec, session);
+  const { reordered, ...validation } = await runs.validateAgain(diverging, spec, session);
   const outcomes = new Map(validation.traces.map(({ file, outcome }) => [file, outcome]));
   const traces = result.traces.map((trace) => {
     const outcome = outcomes.get(trace.file);

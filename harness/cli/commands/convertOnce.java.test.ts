@@ -1,0 +1,164 @@
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import * as fc from "fast-check";
+import { expect, test, vi } from "vitest";
+import { withThresholds } from "../../../traces/fixtures/thresholds.ts";
+import { withTempDir } from "../../check/fixtures/validate.ts";
+import { checkReportsIn } from "../../report/report.ts";
+import { check } from "./check/check.ts";
+import { mutate } from "./mutate.ts";
+import { run } from "./run/run.ts";
+import { shrink } from "./shrink.ts";
+
+const SPEC = `---- MODULE Till ----
+EXTENDS Integers
+VARIABLE cash
+Init == cash = 0
+Sell(k) == cash < 100 /\\ cash' = cash + k
+Refund == cash > 0 /\\ cash' = cash - 1
+Next == Refund \\/ \\E k \\in 1..9 : Sell(k)
+Busy == cash > 4
+Full == cash > 100
+Small == cash < 4
+====`;
+
+const COMMANDS = ["check", "group", "run", "mutate", "shrink"] as const;
+
+const FEATURES = fc.record({
+  command: fc.constantFrom(...COMMANDS),
+  /** How the converter gets the records: with one log and one run, with named runs, merged, or all at once. */
+  reading: fc.constantFrom("single", "named", "merged", "fromRun"),
+  isLarge: fc.boolean(),
+  /** The last total is too small, so that advice makes Refund silent. */
+  diverges: fc.boolean(),
+  mustReach: fc.boolean(),
+  acceptsViolation: fc.boolean(),
+  mustReject: fc.boolean(),
+});
+type Features = typeof FEATURES extends fc.Arbitrary<infer Value> ? Value : never;
+
+/** The converter keeps the total of each run, and writes a line to `calls` for each record that it gets. */
+const configOf = ({
+  command,
+  reading,
+  diverges,
+  mustReach,
+  acceptsViolation,
+  mustReject,
+}: Features): string => `
+import { appendFileSync } from "node:fs";
+const system = (name) => {
+  const totals = new Map();
+  const note = (text) => appendFileSync(new URL("calls", import.meta.url), name + " " + text + "\\n");
+  const toEvent = ({ run, amount, lost = 0 }) => {
+    totals.set(run, (totals.get(run) ?? 0) + amount - lost);
+    return { action: "Sell", args: { k: amount }, state: { cash: totals.get(run) }, ...(run && { run }) };
+  };
+  return {
+    spec: "Till.tla",
+    cfg: "${acceptsViolation ? "Small" : "Till"}.cfg",
+    traces: ["logs/sales.log"],
+    maySkip: ["*"],
+    merge: ${reading === "merged" || reading === "fromRun"},
+    fromLog: (record, { line }) => {
+      note(line);
+      return record.amount === undefined ? null : ${reading === "fromRun" ? "record" : "toEvent(record)"};
+    },
+    ${reading === "fromRun" ? "fromRun: (records) => (note('run'), records.map((record) => ({ file: record.file, line: record.line, ...toEvent(record) })))," : ""}
+    ${mustReach ? 'mustReach: ["Busy", "Full"],' : ""}
+    ${acceptsViolation ? 'acknowledge: [{ code: "CFG110", about: ["Small"], reason: "known" }],' : ""}
+    ${mustReject && diverges ? 'mustReject: [{ file: "logs/sales.log", line: 3' + (reading === "named" ? ', run: "a"' : "") + " }]," : ""}
+  };
+};
+export default { edition: 2027, ...${command === "group" ? '{ projects: ["a", "b"].map((name) => ({ ...system(name), name: "till/" + name })) }' : 'system("a")'} };`;
+
+const writeProject = (directory: string, features: Features) => {
+  const [a, b] = features.reading === "named" ? [{ run: "a" }, { run: "b" }] : [];
+  const records = [
+    { ...a, amount: 2 },
+    { message: "refunded a coin" },
+    { ...a, amount: 3, lost: Number(features.diverges) },
+    ...(b ? [{ ...b, amount: 6 }] : []),
+  ];
+  const files = {
+    "Till.tla": SPEC,
+    "Till.cfg": "INIT Init\nNEXT Next",
+    "Small.cfg": "INIT Init\nNEXT Next\nINVARIANT Small",
+    "conformance.config.mjs": configOf(features),
+    "logs/sales.log": records.map((record) => `${JSON.stringify(record)}\n`).join(""),
+  };
+  mkdirSync(path.join(directory, "logs"));
+  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(directory, name), text);
+  return {
+    log: path.join(directory, "logs", "sales.log"),
+    options: { config: path.join(directory, "conformance.config.mjs"), outDir: path.join(directory, "out") },
+    lines: records.map((_, index) => String(index + 1)),
+    readCalls: () => readFileSync(path.join(directory, "calls"), "utf8").trim().split("\n"),
+  };
+};
+
+const context = { env: process.env, progress: () => undefined, signal: new AbortController().signal };
+
+const expectOneConversion = (features: Features) =>
+  withTempDir(async (directory) => {
+    const { command, reading, isLarge, diverges, mustReach, mustReject } = features;
+    const { log, options, lines, readCalls } = writeProject(directory, features);
+    const commands = {
+      check: () => check([log], options, context),
+      group: () => check([log], { ...options, project: "till" }, context),
+      run: () => run(options, context),
+      mutate: () => mutate([log], options, context),
+      shrink: () => shrink([reading === "named" ? `${log} (a)` : log], options, context),
+    };
+    const limits = isLarge ? { smallLogBytes: 0, smallLogRecords: 0, journalBufferBytes: 64 } : {};
+    const result = await withThresholds(limits, async () => commands[command]());
+    const isCheck = command === "check" || command === "group";
+    const reports = isCheck ? checkReportsIn(result.json) : [];
+    expect(reports).toHaveLength({ check: 1, group: 2, run: 0, mutate: 0, shrink: 0 }[command]);
+    for (const { traces, spec, mustReach: evidence } of reports) {
+      const [first] = traces;
+      expect(first?.verdict).toBe(diverges ? "diverges" : "conforms");
+      const trace = await result.traceOf?.(first?.file ?? "", spec);
+      expect(trace?.events.map(({ event }) => event.state)).toEqual([
+        { cash: 2 },
+        { cash: diverges ? 4 : 5 },
+      ]);
+      if (diverges && !mustReject)
+        expect(first?.advice).toMatchObject({ skipped: [{ action: "Refund", count: 1, line: 2 }] });
+      const busy = traces.find(({ verdict }) => verdict === "conforms")?.file ?? null;
+      if (mustReach) expect(evidence?.map(({ reachedBy }) => reachedBy)).toEqual([busy, null]);
+    }
+    const calls = [...lines, ...(reading === "fromRun" ? ["run"] : [])];
+    const systems = command === "group" ? ["a", "b"] : ["a"];
+    expect(readCalls().toSorted()).toEqual(systems.flatMap((name) => calls.map((call) => `${name} ${call}`)));
+  });
+
+const ALL = { diverges: true, mustReach: true, acceptsViolation: true, mustReject: false } as const;
+
+test.each<Features>([
+  { ...ALL, command: "check", reading: "single", isLarge: false, diverges: false },
+  { ...ALL, command: "check", reading: "named", isLarge: true },
+])("each record is converted once: $reading log, large: $isLarge", expectOneConversion);
+
+test.each(await fc.sample(FEATURES, { numRuns: 40, seed: 1 }))(
+  "each record is converted once: %j",
+  { tags: "nightly" },
+  expectOneConversion,
+);
+
+test("--follow gives fromRun a new state for each check", { tags: "nightly" }, () =>
+  withTempDir(async (directory) => {
+    const features = { ...ALL, diverges: false, mustReach: false, isLarge: false } as const;
+    const { log, options, readCalls } = writeProject(directory, {
+      ...features,
+      command: "check",
+      reading: "fromRun",
+    });
+    const controller = new AbortController();
+    const following = check([log], { ...options, follow: true }, { ...context, signal: controller.signal });
+    await vi.waitFor(() => expect(readCalls()).toContain("a run"), { timeout: 60_000 });
+    appendFileSync(log, '{"amount":1}\n');
+    controller.abort();
+    expect((await following).json).toMatchObject({ traces: [{ verdict: "conforms", events: 3 }] });
+  }),
+);

@@ -1,4 +1,4 @@
-/** A string is sent as it is, so it must be a word, a TLA+ value, a decimal in quotes, or the text of a list. */
+/** A string is sent as it is, so it must be a word, a TLA+ value, a decimal in quotes, or the text of a list or a column. */
 type Item = number | string;
 
 /**

@@ -5,7 +5,7 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { Anomaly, AnomalyOperation, DivergenceReason } from "../checkReport.ts";
 import { countCompleteEvents, groupSteps } from "../input/composition.ts";
 import type { AnomalyOutput } from "../search/mergedRefutation.ts";
-import { toRunEvents, type RunEvent } from "../search/runEvents.ts";
+import { RunEvents } from "../search/runEvents.ts";
 import { runSearch, type SearchSession } from "../search/runSearch.ts";
 import { valueReaderOf } from "../search/searchOutput.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
@@ -24,7 +24,7 @@ export const isRefutedHistory = ({ outcome, matched, hitSilentBound, input }: Se
   input.events.some(({ event, checkedEvent = event }) => isOperation(checkedEvent));
 
 interface FoundAnomaly extends AnomalyOutput {
-  readonly events: readonly RunEvent[];
+  readonly events: RunEvents;
   readonly valueAt: ValueReader;
 }
 
@@ -44,7 +44,7 @@ export const findAnomalies = async (
   // Value merging finds the conflict together with the refutation.
   const known = results.flatMap(({ input, merged }) =>
     merged
-      ? [[input, { ...merged.anomaly, events: toRunEvents(input, true), valueAt: merged.valueAt }] as const]
+      ? [[input, { ...merged.anomaly, events: new RunEvents(input, true), valueAt: merged.valueAt }] as const]
       : [],
   );
   if (sorted.length === 0) return { anomalies: new Map(known), runs: 0 };
@@ -119,7 +119,7 @@ const obstacleProbes = (
 ): readonly (readonly [Obstacle, SegmentResult])[] =>
   (found?.obstacles ?? []).flatMap((obstacle) => {
     const start = listedStates([elementsOf(found?.valueAt(obstacle.state))]);
-    const events = found?.events[obstacle.event]?.steps;
+    const events = found?.events.stepsOf(obstacle.event);
     if (start === null || events === undefined) return [];
     const trace = { ...history.trace, start, events };
     return [
@@ -171,38 +171,34 @@ const withAnomaly = (
   );
   const numberOf = (index: number): number => numbers.get(index) ?? 0;
   const isAlone = conflict.every((index) => numberOf(index) === divergence.event);
-  const candidates = new Map((isAlone ? writers : []).map((index) => [index, events[index]]));
+  const candidates = new Map((isAlone ? writers : []).map((index) => [index, events.stepsOf(index)]));
   const sources = findValueSources(divergence.why[0], candidates, spec.modelValues);
   const listed = listOperations(found, sources.keys());
-  const ancestors = new Map(listed.map((index) => [index, ancestorsOf(index, events)]));
-  const operations = listed.flatMap((index): readonly AnomalyOperation[] => {
-    const step = events[index]?.steps[0];
-    if (step === undefined) return [];
-    const { line, file, also, part, event, checkedEvent = event, indeterminate } = step;
+  const ancestors = new Map(listed.map((index) => [index, events.ancestorsOf(index)]));
+  const operations = listed.map((index): AnomalyOperation => {
+    const { line, file, also, part, event, checkedEvent = event, indeterminate } = events.firstStep(index);
     const obstacle = found.obstacles.find((candidate) => candidate.event === index);
     const why = obstacle && reasons.get(obstacle);
     const { action = null, args = {}, before, state, node } = checkedEvent;
     const server = node === undefined ? undefined : trace.header.producer?.details?.[`node of ${node}`];
-    return [
-      {
-        line,
-        file,
-        also,
-        node,
-        server: server?.toString(),
-        event: numberOf(index),
-        action: part?.event ?? action,
-        args,
-        before,
-        state,
-        conflicts: conflict.includes(index),
-        after: listed.filter((other) => ancestors.get(index)?.has(other)).map(numberOf),
-        enables: conflict.filter((other) => enablers[other] === index).map(numberOf),
-        blockedAfter: why && { event: numberOf(obstacle.after), why },
-        values: sources.get(index),
-        indeterminate,
-      },
-    ];
+    return {
+      line,
+      file,
+      also,
+      node,
+      server: server?.toString(),
+      event: numberOf(index),
+      action: part?.event ?? action,
+      args,
+      before,
+      state,
+      conflicts: conflict.includes(index),
+      after: listed.filter((other) => ancestors.get(index)?.has(other)).map(numberOf),
+      enables: conflict.filter((other) => enablers[other] === index).map(numberOf),
+      blockedAfter: why && { event: numberOf(obstacle.after), why },
+      values: sources.get(index),
+      indeterminate,
+    };
   });
   const values = operations.flatMap(({ args, before = {}, state = {} }) => [args, before, state]);
   const anomaly: Anomaly = {
@@ -214,13 +210,4 @@ const withAnomaly = (
     ),
   };
   return { ...result, explanation: { ...explanation, divergence: { ...divergence, anomaly } } };
-};
-
-/** Returns the events that happen before an event. */
-const ancestorsOf = (index: number, events: readonly RunEvent[]): ReadonlySet<number> => {
-  const ancestors = new Set(events[index]?.predecessors);
-  // The set grows during iteration.
-  for (const ancestor of ancestors)
-    for (const earlier of events[ancestor]?.predecessors ?? []) ancestors.add(earlier);
-  return ancestors;
 };

@@ -9,7 +9,7 @@ import {
   type ExpandedStep,
   type Segment,
 } from "../input/composition.ts";
-import { toRunEvents } from "../search/runEvents.ts";
+import { RunEvents } from "../search/runEvents.ts";
 import { searchBatch } from "../search/searchBatch.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import type { TraceSession } from "../search/traceEvaluator.ts";
@@ -118,10 +118,7 @@ const isCloser = (result: SegmentResult, other: SegmentResult): boolean =>
 
 /** Returns the positions of the matched events that need not precede the event at a position, last first. */
 const concurrentPositions = ({ input, order }: SegmentResult, position: number): readonly number[] => {
-  const events = toRunEvents(input, false);
-  const past = new Set([itemAt(order, position).index]);
-  for (const index of past)
-    for (const predecessor of itemAt(events, index).predecessors) past.add(predecessor);
+  const past = new RunEvents(input, false).ancestorsOf(itemAt(order, position).index);
   return order
     .slice(0, position)
     .flatMap(({ index }, earlier) => (past.has(index) ? [] : earlier))
@@ -225,8 +222,9 @@ const withRemainingEvents = (
   { input, trace, order, explanation }: SegmentResult,
 ): SegmentResult => {
   const future = new Set([itemAt(order, hiding).index]);
-  for (const [index, { predecessors }] of toRunEvents(input, false).entries())
-    if (predecessors.some((predecessor) => future.has(predecessor))) future.add(index);
+  const events = new RunEvents(input, false);
+  for (let index = 0; index < events.length; index++)
+    if (events.predecessorsOf(index).some((predecessor) => future.has(predecessor))) future.add(index);
   const taken = new Set(trial.trace.events.map(({ event }) => event.seq));
   const remaining = groupSteps(trace.events)
     .map(({ steps }, position) => ({ steps, index: itemAt(order, position).index }))

@@ -1,7 +1,7 @@
 import { sortValueText } from "../../common/numericOrder.ts";
 import { partTexts } from "../../spec/values/valueDisplay.ts";
 import type { DivergenceReason } from "../checkReport.ts";
-import type { RunEvent } from "../search/runEvents.ts";
+import type { EventSteps } from "../search/runEvents.ts";
 
 /** A value in more operations than this, such as a key, identifies none of them. */
 const MAX_OPERATIONS_PER_VALUE = 2;
@@ -12,14 +12,14 @@ const MAX_OPERATIONS_PER_VALUE = 2;
  */
 export const findValueSources = (
   reason: DivergenceReason | undefined,
-  writers: ReadonlyMap<number, RunEvent | undefined>,
+  writers: ReadonlyMap<number, EventSteps>,
   modelValues: ReadonlySet<string>,
 ): ReadonlyMap<number, readonly string[]> => {
   const writersByValue = new Map(
     differingValues(reason).map((text) => [sortValueText(text), new Set<number>()]),
   );
   for (const [index, writer] of writers) {
-    const args = writer?.steps.flatMap(({ event }) => Object.values(event.args ?? {})) ?? [];
+    const args = writer.flatMap(({ event }) => Object.values(event.args ?? {}));
     for (const text of partTexts(args, modelValues)) writersByValue.get(sortValueText(text))?.add(index);
   }
   const sources = new Map<number, readonly string[]>();

@@ -8,7 +8,7 @@ import type { EnabledAction } from "../checkReport.ts";
 import type { Segment } from "../input/composition.ts";
 import { parseStep } from "./stepLabels.ts";
 import { completeVocabulary } from "../module/vocabulary.ts";
-import { toRunEvents } from "./runEvents.ts";
+import { RunEvents } from "./runEvents.ts";
 import { searchFields } from "./searchInput.ts";
 import { elementsOf, type State } from "./states.ts";
 import { withTraceEvaluator, type TraceSession } from "./traceEvaluator.ts";
@@ -91,7 +91,7 @@ const requestMatches = async (
   session: TraceSession & MatchLimits,
 ): Promise<Answer<MatchList>> => {
   const { segment } = request;
-  const events = toRunEvents(segment, false);
+  const events = new RunEvents(segment, false);
   const runs = [{ segment, events, mode: "exhaustive", isEveryOrder: false } as const];
   const answer = await withTraceEvaluator([segment], spec, session, ({ evaluator, tables, batchFields }) =>
     evaluator.request<EncodedMatches>(request.method, {

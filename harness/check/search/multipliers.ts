@@ -4,7 +4,7 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { StateMultiplier } from "../checkReport.ts";
 import { labelledOccurrences } from "../module/actionSteps.ts";
 import { planSilentSteps } from "../module/silentSteps.ts";
-import type { RunEvent } from "./runEvents.ts";
+import type { EventSteps, RunEvents } from "./runEvents.ts";
 import { unloggedArguments } from "./slowSearch.ts";
 
 /** The output of Multipliers.java. `source` is the occurrence number of a silent action, or else an event. */
@@ -20,7 +20,7 @@ const MIN_SHARE = 0.1;
 /** Returns what has multiplied the states of a search, largest first. */
 export const describeMultipliers = (
   { states: total, multipliers }: MultiplierCounts,
-  events: readonly RunEvent[],
+  events: RunEvents,
   spec: LoadedSpec,
 ): readonly StateMultiplier[] => {
   const described = multipliers.flatMap(({ kind, source, states }): StateMultiplier | [] => {
@@ -29,8 +29,7 @@ export const describeMultipliers = (
       const action = labelledOccurrences(spec)[source - 1]?.name;
       return action === undefined ? [] : { kind, states, action, repair: silentRepair(action, spec) };
     }
-    const steps = events[source]?.steps;
-    if (steps === undefined) return [];
+    const steps = events.stepsOf(source);
     const [{ file, line, part, event, checkedEvent }] = steps;
     const action = part?.event ?? (checkedEvent ?? event).action;
     return { kind, states, action, file, line, repair: EVENT_REPAIRS[kind](steps, spec) };
@@ -57,9 +56,7 @@ const silentRepair = (action: string, spec: LoadedSpec): string =>
     ? "Log this action, set a lower maxSilent, or allow it only before the events that need it (docs/unlogged-actions.md#allow-silent-steps-for-one-event)."
     : "Log this action, or narrow times, args or where in the silent rules of the events.";
 
-type Steps = RunEvent["steps"];
-
-const choiceRepair = (steps: Steps, spec: LoadedSpec): string => {
+const choiceRepair = (steps: EventSteps, spec: LoadedSpec): string => {
   const names = [...new Set(steps.flatMap((step) => unloggedArguments(step, spec)))];
   const args =
     names.length === 0
@@ -74,7 +71,7 @@ const choiceRepair = (steps: Steps, spec: LoadedSpec): string => {
 
 const EVENT_REPAIRS = {
   choice: choiceRepair,
-  order: ([{ event }]: Steps): string =>
+  order: ([{ event }]: EventSteps): string =>
     isOperation(event)
       ? "Record fewer concurrent operations."
       : "Log message ids, vector clocks or timestamps, with the smallest skew that is true.",

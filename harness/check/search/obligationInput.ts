@@ -6,6 +6,7 @@ import { obligationsOf } from "../../spec/properties/obligations.ts";
 import { isInitialStep, type ExpandedStep, type Segment } from "../input/composition.ts";
 import { isRefutedByCounting } from "../module/analysis/sequenceLength.ts";
 import { variablesRead } from "../../spec/syntax/variablesRead.ts";
+import type { RunEvents } from "./runEvents.ts";
 
 /** Returns the definitions that Obligation.java evaluates. */
 export const obligationDefinitions = (spec: LoadedSpec): readonly string[] =>
@@ -54,6 +55,13 @@ export const createTimingSerializer = (
     const countsAsStep = !isIndeterminate(event) && !isInitialStep(step, spec);
     return ` ${Number(countsAsStep)} "${earliest}" "${latest + skew}"`;
   };
+};
+
+/** Returns what deadlines need to know about each event, or nothing if there are no obligations. */
+export const serializeTimes = (segment: Segment, events: RunEvents, spec: LoadedSpec): readonly string[] => {
+  if (obligationsOf(spec).obligations.length === 0) return [];
+  const serialize = createTimingSerializer(segment, spec);
+  return Array.from({ length: events.length }, (_, index) => serialize(events.firstStep(index)));
 };
 
 /** The time at which the logs end (logEnd.ts) counts only if it can be compared with the time of every event. */

@@ -1,94 +1,151 @@
-import { copyWith } from "../../../traces/copyWith.ts";
 import type { RunOrder } from "../../../traces/format/trace.ts";
-import { groupSteps, type ExpandedStep, type Segment } from "../input/composition.ts";
+import type { ExpandedStep, Segment } from "../input/composition.ts";
 import type { OrderedEvent } from "./segmentResult.ts";
 
-/**
- * An event of a run, as represented in the search. Its steps are taken consecutively, with only silent steps
- * in between.
- */
-export interface RunEvent {
-  readonly steps: readonly [ExpandedStep, ...ExpandedStep[]];
-  /** The index of the event's first step in the segment. */
-  readonly offset: number;
-  /** The number of the event's process. */
-  readonly process: number;
+/** The steps of an event. They are taken consecutively, with only silent steps in between. */
+export type EventSteps = readonly [ExpandedStep, ...ExpandedStep[]];
+
+const NO_EVENTS: readonly number[] = [];
+
+/** The events of a segment and their happens-before relation. An event is an index, and has no object of its own. */
+export class RunEvents {
+  readonly length: number;
+  /** The number of processes that must run to completion. */
+  readonly processCount: number;
+
+  readonly #steps: readonly ExpandedStep[];
+  readonly #dependencies: RunOrder["predecessors"];
+  /** The index of each event's first step, and then the number of steps. Absent if each event is one step. */
+  readonly #offsets: readonly number[] | undefined;
+  /** For each event, its process and its predecessor in that process, or -1. Absent for a single trace. */
+  readonly #processes: Int32Array | undefined;
+  readonly #previous: Int32Array | undefined;
+  readonly #detached = new Set<number>();
+
+  /** Unless `allowDetached` is set, an indeterminate operation keeps its position in its process. */
+  constructor({ events: steps, order }: Segment, allowDetached: boolean) {
+    this.#steps = steps;
+    this.#dependencies = order?.predecessors ?? [];
+    this.#offsets = steps.some(({ hasNextStep }) => hasNextStep) ? offsetsOfEvents(steps) : undefined;
+    this.length = this.#offsets === undefined ? steps.length : this.#offsets.length - 1;
+    const lastEvents = order?.processes.map((sequence) => sequence.at(-1) ?? -1) ?? [this.length - 1];
+    for (const index of allowDetached ? lastEvents : [])
+      if (index >= 0 && this.isIndeterminate(index)) this.#detached.add(index);
+    if (this.#detached.size > 0)
+      for (const direct of this.#dependencies) for (const index of direct) this.#detached.delete(index);
+    this.processCount = Number(this.length > this.#detached.size);
+    if (order === undefined) return;
+    this.processCount = 0;
+    this.#processes = new Int32Array(this.length);
+    this.#previous = new Int32Array(this.length);
+    for (const sequence of order.processes) {
+      let previous = -1;
+      for (const index of sequence) {
+        if (index >= this.length)
+          throw new Error("the happens-before order refers to an event that is not in the run");
+        this.#processes[index] = this.processCount;
+        this.#previous[index] = previous;
+        previous = index;
+      }
+      if (sequence[0] !== undefined && !this.isDetached(sequence[0])) this.processCount += 1;
+    }
+  }
+
+  /** Returns the index of an event's first step in the segment. For `length`, it returns the number of steps. */
+  offsetOf(index: number): number {
+    return this.#offsets?.[index] ?? index;
+  }
+
+  stepCountOf(index: number): number {
+    return this.offsetOf(index + 1) - this.offsetOf(index);
+  }
+
+  stepAt(offset: number): ExpandedStep {
+    const step = this.#steps[offset];
+    if (step === undefined) throw new Error("the search refers to an event that is not in the run");
+    return step;
+  }
+
+  firstStep(index: number): ExpandedStep {
+    return this.stepAt(index < this.length ? this.offsetOf(index) : -1);
+  }
+
+  stepsOf(index: number): EventSteps {
+    return [this.firstStep(index), ...this.#steps.slice(this.offsetOf(index) + 1, this.offsetOf(index + 1))];
+  }
+
+  processOf(index: number): number {
+    return this.#processes?.[index] ?? 0;
+  }
+
+  /** Returns the previous event of the same process, or -1. */
+  previousOf(index: number): number {
+    return this.#previous?.[index] ?? index - 1;
+  }
+
+  /** Returns the immediate happens-before predecessors in other processes. */
+  dependenciesOf(index: number): readonly number[] {
+    return this.#dependencies[index] ?? NO_EVENTS;
+  }
+
+  /** Returns all immediate happens-before predecessors, starting with that of the same process. */
+  predecessorsOf(index: number): readonly number[] {
+    const previous = this.previousOf(index);
+    return previous < 0 ? this.dependenciesOf(index) : [previous, ...this.dependenciesOf(index)];
+  }
+
+  /** Returns the highest index of a predecessor, or -1. */
+  latestPredecessor(index: number): number {
+    let latest = this.previousOf(index);
+    for (const other of this.dependenciesOf(index)) latest = Math.max(latest, other);
+    return latest;
+  }
+
+  /** Returns whether an event is an operation without a response, which takes either all of its steps or none. */
+  isIndeterminate(index: number): boolean {
+    return this.firstStep(index).indeterminate === true;
+  }
+
   /**
-   * The indexes of the event's immediate happens-before predecessors, including the previous event of its
-   * process.
+   * Returns whether an event is an indeterminate operation on which no other event depends. It may take effect at any
+   * time after its invocation.
    */
-  readonly predecessors: readonly number[];
-  /**
-   * Whether the event is an operation without a response. Such an operation takes either all of its steps or
-   * none.
-   */
-  readonly isIndeterminate: boolean;
-  /**
-   * Whether the event is an indeterminate operation on which no other event depends. It may take effect at
-   * any time after its invocation.
-   */
-  readonly isDetached: boolean;
+  isDetached(index: number): boolean {
+    return this.isIndeterminate(index) && this.#detached.has(index);
+  }
+
+  /** Returns the events that happen before an event. */
+  ancestorsOf(index: number): ReadonlySet<number> {
+    const ancestors = new Set(this.predecessorsOf(index));
+    // The set grows during iteration.
+    for (const ancestor of ancestors)
+      for (const earlier of this.predecessorsOf(ancestor)) ancestors.add(earlier);
+    return ancestors;
+  }
 }
 
-/**
- * Groups the steps of a segment into events. Unless `allowDetached` is set, an indeterminate operation keeps
- * its position in its process.
- */
-export const toRunEvents = (
-  { events: steps, order }: Segment,
-  allowDetached: boolean,
-): readonly RunEvent[] => {
-  const groups = groupSteps(steps);
-  const { processes, predecessors: dependencies }: RunOrder = order ?? {
-    processes: [[...groups.keys()]],
-    predecessors: [],
-  };
-  const isDependedOn = new Uint8Array(groups.length);
-  for (const direct of dependencies) for (const index of direct) isDependedOn[index] = 1;
-  // An empty array that is filled out of order would become a hash table.
-  const events = new Array<RunEvent>(groups.length);
-  let process = 0;
-  for (const processEvents of processes) {
-    for (const [position, index] of processEvents.entries()) {
-      const group = groups[index];
-      if (group === undefined)
-        throw new Error("the happens-before order refers to an event that is not in the run");
-      const isIndeterminate = group.steps[0].indeterminate === true;
-      const isLast = position === processEvents.length - 1 && isDependedOn[index] === 0;
-      const previous = processEvents[position - 1];
-      const crossProcessPredecessors = dependencies[index] ?? [];
-      events[index] = {
-        steps: group.steps,
-        offset: group.offset,
-        process,
-        isIndeterminate,
-        predecessors:
-          previous === undefined ? crossProcessPredecessors : [previous, ...crossProcessPredecessors],
-        isDetached: allowDetached && isIndeterminate && isLast,
-      };
-    }
-    if (events[processEvents[0] ?? -1]?.isDetached === false) process += 1;
-  }
-  return events;
+const offsetsOfEvents = (steps: readonly ExpandedStep[]): readonly number[] => {
+  const offsets = [0];
+  for (let end = 1; end <= steps.length; end++)
+    if (end === steps.length || steps[end - 1]?.hasNextStep !== true) offsets.push(end);
+  return offsets;
 };
 
 /**
  * Verifies, independently of the search, that an interleaving respects the happens-before relation. A
  * complete interleaving must also contain every event that is not detached.
  */
-export const assertValidOrder = (
-  events: readonly RunEvent[],
-  order: readonly number[],
-  isComplete: boolean,
-): void => {
+export const assertValidOrder = (events: RunEvents, order: readonly number[], isComplete: boolean): void => {
   const visited = new Uint8Array(events.length);
   const isVisited = (index: number): boolean => visited[index] === 1;
   for (const index of order) {
-    if (isVisited(index) || events[index]?.predecessors.every(isVisited) !== true)
+    const previous = events.previousOf(index);
+    const isReady = (previous < 0 || isVisited(previous)) && events.dependenciesOf(index).every(isVisited);
+    if (visited[index] !== 0 || !isReady)
       throw new Error(`the search ordered event ${index + 1} twice or before one of its predecessors`);
     visited[index] = 1;
   }
-  if (isComplete && events.some(({ isDetached }, index) => !isDetached && !isVisited(index)))
+  if (isComplete && visited.some((isSet, index) => isSet === 0 && !events.isDetached(index)))
     throw new Error("the search omitted a required event");
 };
 
@@ -97,7 +154,7 @@ export const assertValidOrder = (
  * operations that are not on the path have no effect.
  */
 export const completeOrder = (
-  events: readonly RunEvent[],
+  events: RunEvents,
   path: { readonly order: readonly number[]; readonly skipped: readonly number[] },
   next?: number,
 ): readonly OrderedEvent[] => {
@@ -107,12 +164,13 @@ export const completeOrder = (
   const add = (index: number, isOnPath: boolean): void => {
     if (isListed[index] === 1) return;
     isListed[index] = 1;
-    const isIndeterminate = events[index]?.isIndeterminate === true;
-    order.push(isIndeterminate ? { index, tookEffect: isOnPath && !skipped.has(index) } : { index });
+    order.push(
+      events.isIndeterminate(index) ? { index, tookEffect: isOnPath && !skipped.has(index) } : { index },
+    );
   };
   for (const index of path.order) add(index, true);
   if (next !== undefined) add(next, false);
-  for (const index of events.keys()) add(index, false);
+  for (let index = 0; index < events.length; index++) add(index, false);
   return order;
 };
 
@@ -122,25 +180,29 @@ export const completeOrder = (
  */
 export const stepsInOrder = (
   segment: Segment,
-  events: readonly RunEvent[],
+  events: RunEvents,
   order: readonly OrderedEvent[],
 ): readonly ExpandedStep[] => {
   if (segment.order === undefined && order.every(({ tookEffect }) => tookEffect === undefined))
     return segment.events;
-  const firstSeq = events.reduce((min, { steps }) => Math.min(min, steps[0].event.seq), Infinity);
+  let firstSeq = Infinity;
+  for (let index = 0; index < events.length; index++)
+    firstSeq = Math.min(firstSeq, events.firstStep(index).event.seq);
   const steps: ExpandedStep[] = [];
   order.forEach(({ index, tookEffect }, position) => {
-    for (const step of events[index]?.steps ?? [])
+    for (let offset = events.offsetOf(index); offset < events.offsetOf(index + 1); offset++) {
+      const step = events.stepAt(offset);
       steps.push(
         decidedStep(step, segment.order === undefined ? step.event.seq : firstSeq + position, tookEffect),
       );
+    }
   });
   return steps;
 };
 
 const decidedStep = (original: ExpandedStep, seq: number, tookEffect: boolean | undefined): ExpandedStep => {
   const step = original.indeterminate ? { ...original, indeterminate: undefined } : original;
-  if (tookEffect !== false) return copyWith(step, { event: copyWith(step.event, { seq }) });
+  if (tookEffect !== false) return seq === step.event.seq ? step : { ...step, event: { ...step.event, seq } };
   const optional = { maySkipAfterSilentSteps: true, isAlwaysSkipped: true };
   return {
     ...step,

@@ -8,7 +8,7 @@ import { joinNames } from "../../common/text.ts";
 import { throttleProgress } from "../../common/throttleProgress.ts";
 import type { Segment } from "../input/composition.ts";
 import { FurthestPoint } from "./furthestPoint.ts";
-import { toRunEvents } from "./runEvents.ts";
+import { RunEvents } from "./runEvents.ts";
 import { searchFields } from "./searchInput.ts";
 import type { AnomalyRequest, SearchProgress, SearchedRun, SearchOutput } from "./searchOutput.ts";
 import type { SlowChoice } from "./slowChoice.ts";
@@ -70,7 +70,7 @@ export const runSearch = (
     const isEveryOrder = everyOrder && segment.order !== undefined && !isTotalOrder(segment.order);
     // The final states of a segment include those after its last operation, even if that operation is
     // indeterminate.
-    const events = toRunEvents(segment, !isEveryOrder && segment.hasNextSegment !== true);
+    const events = new RunEvents(segment, !isEveryOrder && segment.hasNextSegment !== true);
     return {
       segment,
       events,
@@ -156,7 +156,7 @@ class OutputReader {
 
   #describePlace({ segment, events }: SearchedRun): string {
     const lines = this.point.next
-      .flatMap((index) => events[index]?.steps[0] ?? [])
+      .map((index) => events.firstStep(index))
       .map(({ file = segment.file, line }) => `${file}:${line}`);
     const isStuck = performance.now() - this.#lastAdvanceTime > STUCK_MS;
     return lines.length === 0 ? "" : `; ${isStuck ? "stuck at" : "next is"} ${joinNames(lines, MAX_LINES)}`;

@@ -4,7 +4,7 @@ import { isSingleProcess, type Segment } from "../input/composition.ts";
 import { mayOmitInitialStates } from "../module/initialValues.ts";
 import { withoutFurtherStrings } from "../module/modelValuesAt.ts";
 import { markOrderDependence } from "./orderDependence.ts";
-import { toRunEvents } from "./runEvents.ts";
+import { RunEvents } from "./runEvents.ts";
 import type { SearchSession } from "./runSearch.ts";
 import { searchBatch } from "./searchBatch.ts";
 import type { BatchResult, InconclusiveReason, SegmentResult } from "./segmentResult.ts";
@@ -147,9 +147,9 @@ const UNDETERMINED_STATE: InconclusiveReason = {
  * an event is not enabled, but the same interleaving may also lead to other states.
  */
 const confirmInterleaving = ({ input, trace, order }: SegmentResult): Confirmation => {
-  const events = toRunEvents(input, false);
+  const events = new RunEvents(input, false);
   const orderedSteps = order.flatMap(({ index }, position) =>
-    (events[index]?.steps ?? []).map((step) => ({ ...step, event: { ...step.event, seq: position + 1 } })),
+    events.stepsOf(index).map((step) => ({ ...step, event: { ...step.event, seq: position + 1 } })),
   );
   return {
     segment: { ...trace, events: orderedSteps },

@@ -1,6 +1,8 @@
 import { isLate } from "../../../traces/ordering/lateEvents.ts";
-import { createNumbering } from "../../common/collections.ts";
+import { hasOperations } from "../../../traces/ordering/times.ts";
+import { createNumbering, memoizeByValue } from "../../common/collections.ts";
 import { encodePlan } from "../../evaluator/branches.ts";
+import { Column } from "../../evaluator/column.ts";
 import { encodeFields, encodeList, type Fields } from "../../evaluator/fields.ts";
 import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -17,16 +19,16 @@ import {
 import type { BatchTables } from "../module/tables.ts";
 import { createMergeFields } from "./mergeInput.ts";
 import {
-  createTimingSerializer,
   findUnreachableGoals,
   serializeEndTime,
   serializeObligations,
+  serializeTimes,
 } from "./obligationInput.ts";
-import { computeSearchHints } from "./orderings.ts";
-import type { RunEvent } from "./runEvents.ts";
+import { findFirstUses } from "./firstUses.ts";
+import type { RunEvents } from "./runEvents.ts";
 import type { SearchedRun } from "./searchOutput.ts";
 
-// Builds the fields that Batch.java and Run.java read.
+// Builds the fields that Batch.java and RunReader.java read.
 
 export interface SearchRequest {
   readonly runs: readonly SearchedRun[];
@@ -42,13 +44,37 @@ export interface SearchRequest {
  */
 const LOOK_BACK = 2 * LIKELY_CAUSE_WINDOW;
 
-const encodeFlags = (...bits: readonly boolean[]): number =>
-  bits.reduce((sum, bit, index) => sum + (bit ? 1 << index : 0), 0);
+/** The flags of an event and of a step, which Event.java declares. */
+const EVENT_FLAGS = { indeterminate: 1, detached: 2, readOnly: 4, initial: 8, late: 16 } as const;
+const STEP_FLAGS = { optional: 1, optionalAfterSilent: 2, leftOut: 4, direct: 8, unnamed: 16 } as const;
 
 export const searchFields = (request: SearchRequest, spec: LoadedSpec): Fields => {
-  const footprints = createNumbering(footprintKey);
-  const runs = serializeRuns(request, spec, (footprint) => footprints.number(footprint) - 1);
-  return { ...settingsFields(request, footprints.items, spec), runs };
+  const { tables } = request;
+  const columns = new EventColumns(tables, spec);
+  const initialValueNumbers = new Map(
+    tables.initialValues.map((initialValues, index) => [initialValues, index + 1]),
+  );
+  const mergeFields = createMergeFields(tables, spec);
+  const runs = request.runs.map((run, runIndex) => {
+    const { segment, events, mode, isEveryOrder, anomaly } = run;
+    const usesReductions = mode === "default";
+    return encodeFields({
+      processes: events.processCount,
+      first: initialValueNumbers.get(tables.initialValues[runIndex] ?? "") ?? 0,
+      continues: segment.hasNextSegment === true,
+      reduces: usesReductions,
+      everyOrder: isEveryOrder,
+      isComplete: segment.isComplete === true,
+      endTime: serializeEndTime(segment, spec),
+      unreachableGoals: usesReductions ? findUnreachableGoals(segment, spec) : [],
+      starts: tables.startStates[runIndex] ?? [],
+      ...columns.addRun(run, runIndex),
+      matched: anomaly?.path ?? [],
+      shrinks: anomaly?.shrinks === true,
+      ...mergeFields(run),
+    });
+  });
+  return { ...settingsFields(request, columns.footprints.items, spec), ...columns.fields(), runs };
 };
 
 /** Returns the fields that `readSettings` in Batch.java reads. */
@@ -94,108 +120,137 @@ const createAccessSerializer = (
     encodeList([variables.indexOf(access.variable), modeOf(access), ...pairs(access.part, "")]);
 };
 
-/** Returns a function from the distinct events of an event's steps to its footprint. */
-const createFootprintLookup = (
-  tables: BatchTables,
-  spec: LoadedSpec,
-): ((eventIndexes: readonly number[]) => Footprint) => {
-  // Many steps are the same distinct event, and so share a footprint.
-  const footprintsByEventIndex: Footprint[] = [];
-  return (eventIndexes) => {
-    const stepFootprints = eventIndexes.map(
-      (eventIndex) =>
-        (footprintsByEventIndex[eventIndex] ??= footprintsOf(spec)(
-          tables.representativeEvents[eventIndex] ?? { seq: 0 },
-        )),
-    );
-    return (stepFootprints.length === 1 ? stepFootprints[0] : undefined) ?? stepFootprints.flat();
+/** The events of all runs of a request, in the columns that RunReader.java reads. */
+class EventColumns {
+  readonly footprints = createNumbering(footprintKey);
+
+  readonly #tables: BatchTables;
+  readonly #spec: LoadedSpec;
+  readonly #columns = {
+    eventFlags: new Column(),
+    processNumbers: new Column(),
+    /** For each event, the numbers of its steps, silent rules and predecessors. */
+    stepCounts: new Column(),
+    ruleCounts: new Column(),
+    predecessorCounts: new Column(),
+    kinds: new Column(),
+    stepFlags: new Column(),
+    rules: new Column(),
+    predecessors: new Column(),
+    /** Only for the runs that have them. */
+    footprintNumbers: new Column(),
+    firstUses: new Column(),
   };
-};
-
-const serializeRuns = (
-  { runs, tables }: SearchRequest,
-  spec: LoadedSpec,
-  numberOf: (footprint: Footprint) => number,
-): readonly string[] => {
-  const stepSignatures = createNumbering();
-  const initialValueNumbers = new Map(
-    tables.initialValues.map((initialValues, index) => [initialValues, index + 1]),
+  /** For each kind, the number of its footprint from 1, or 0 until an event needs it. */
+  readonly #footprintNumbers: Int32Array;
+  readonly #isReadOnly: boolean[] = [];
+  readonly #isInitial = memoizeByValue((action: string | undefined) =>
+    isInitialStep({ event: { seq: 0, action } }, this.#spec),
   );
-  const footprintOf = createFootprintLookup(tables, spec);
-  const mergeFields = createMergeFields(tables, spec);
-  return runs.map((run, runIndex) => {
-    const { segment, events, mode, isEveryOrder, anomaly } = run;
-    const usesReductions = mode === "default";
-    const kinds = tables.kinds[runIndex] ?? [];
-    const eventIndexes = events.map(({ offset, steps }) => kinds.slice(offset, offset + steps.length));
-    // Only the second step of an event can have rules.
-    const rules = events.map(
-      ({ offset, steps }) => (steps[1] && tables.silentRules[runIndex]?.get(offset + 1)) ?? [],
-    );
-    const withRules = (indexes: readonly number[], index: number): Footprint => {
-      const ownRules = rules[index] ?? [];
-      return footprintOf(
-        ownRules.length === 0 ? indexes : [...indexes, ...ownRules.map(([number]) => number - 1)],
-      );
-    };
+
+  constructor(tables: BatchTables, spec: LoadedSpec) {
+    this.#tables = tables;
+    this.#spec = spec;
+    this.#footprintNumbers = new Int32Array(tables.representativeEvents.length);
+  }
+
+  /** Appends the events of a run, and returns the fields of the run that describe them. */
+  addRun({ segment, events, mode, anomaly }: SearchedRun, runIndex: number): Fields {
+    const columns = this.#columns;
+    const kinds = this.#tables.kinds[runIndex] ?? [];
+    const silentRules = this.#tables.silentRules[runIndex];
     // A single trace is totally ordered, so its verdict needs no footprints.
-    const footprints =
-      usesReductions && (segment.order ?? anomaly) !== undefined ? eventIndexes.map(withRules) : undefined;
-    const isReadOnly = (index: number): boolean =>
-      footprints?.[index] !== undefined && onlyReads(footprints[index]);
-    const { orderings, firstUses } = computeSearchHints(events, isReadOnly);
-    const serializeTiming = createTimingSerializer(segment, spec);
-    const serializeEvent = (event: RunEvent, index: number): string => {
-      const { steps, process, predecessors } = event;
-      const stepSignature = `${encodeList(eventIndexes[index] ?? [])} ${encodeList(steps.map(stepFlags))} ${encodeList(rules[index]?.flat() ?? [])}`;
-      const footprint = numberOf(footprints?.[index] ?? NO_FOOTPRINT);
-      return `${eventFlags(event, isReadOnly(index), spec)} ${stepSignature} ${stepSignatures.number(stepSignature)} ${footprint} ${firstUses[index] ?? -1} ${process} ${encodeList(predecessors)}${serializeTiming(steps[0])}`;
+    const hasFootprints = mode === "default" && (segment.order ?? anomaly) !== undefined;
+    const readOnly = new Uint8Array(hasFootprints ? events.length : 0);
+    let hasOneOrder = events.processCount <= 1;
+    for (let index = 0; index < events.length; index++) {
+      const offset = events.offsetOf(index);
+      const end = events.offsetOf(index + 1);
+      // Only the second step of an event can have rules.
+      const rules = end > offset + 1 ? silentRules?.get(offset + 1) : undefined;
+      let flags = this.#flagsOf(events, index);
+      hasOneOrder &&= (flags & EVENT_FLAGS.detached) === 0;
+      columns.stepCounts.push(end - offset);
+      for (let step = offset; step < end; step++) {
+        columns.kinds.push(kinds[step] ?? 0);
+        columns.stepFlags.push(stepFlags(events.stepAt(step)));
+        if (isLate(events.stepAt(step).event)) flags |= EVENT_FLAGS.late;
+      }
+      columns.ruleCounts.push(rules?.length ?? 0);
+      if (rules !== undefined) for (const item of rules.flat()) columns.rules.push(item);
+      if (hasFootprints) {
+        const footprint =
+          end === offset + 1
+            ? this.#footprintOfKind(kinds[offset] ?? 0)
+            : this.#footprintOfKinds([
+                ...kinds.slice(offset, end),
+                ...(rules ?? []).map(([kind]) => kind - 1),
+              ]);
+        columns.footprintNumbers.push(footprint - 1);
+        readOnly[index] = Number(this.#isReadOnly[footprint - 1]);
+        if (readOnly[index] === 1) flags |= EVENT_FLAGS.readOnly;
+      }
+      columns.eventFlags.push(flags);
+      columns.processNumbers.push(events.processOf(index));
+      this.#addPredecessors(events, index);
+    }
+    const isHistory = !hasOneOrder && hasOperations(segment.events);
+    if (isHistory)
+      for (const firstUse of findFirstUses(events, (index) => readOnly[index] === 1))
+        columns.firstUses.push(firstUse);
+    return {
+      hasFootprints,
+      isHistory,
+      events: events.length,
+      times: serializeTimes(segment, events, this.#spec),
     };
-    return encodeFields({
-      processes: countProcesses(events),
-      first: initialValueNumbers.get(tables.initialValues[runIndex] ?? "") ?? 0,
-      continues: segment.hasNextSegment === true,
-      reduces: usesReductions,
-      everyOrder: isEveryOrder,
-      isComplete: segment.isComplete === true,
-      endTime: serializeEndTime(segment, spec),
-      unreachableGoals: usesReductions ? findUnreachableGoals(segment, spec) : [],
-      starts: tables.startStates[runIndex] ?? [],
-      events: events.map(serializeEvent),
-      orderings: orderings.map(encodeList),
-      matched: anomaly?.path ?? [],
-      shrinks: anomaly?.shrinks === true,
-      ...mergeFields(run),
-    });
-  });
-};
+  }
 
-/** Returns the flags of an event, which Event.java declares. */
-const eventFlags = (
-  { isIndeterminate, isDetached, steps }: RunEvent,
-  isReadOnly: boolean,
-  spec: LoadedSpec,
-): number =>
-  encodeFlags(
-    isIndeterminate,
-    isDetached,
-    isReadOnly,
-    isInitialStep(steps[0], spec),
-    steps.some(({ event }) => isLate(event)),
+  fields(): Fields {
+    return Object.fromEntries(Object.entries(this.#columns).map(([name, column]) => [name, column.encode()]));
+  }
+
+  #flagsOf(events: RunEvents, index: number): number {
+    return (
+      (events.isIndeterminate(index) ? EVENT_FLAGS.indeterminate : 0) |
+      (events.isDetached(index) ? EVENT_FLAGS.detached : 0) |
+      (this.#isInitial(events.firstStep(index).event.action) ? EVENT_FLAGS.initial : 0)
+    );
+  }
+
+  #addPredecessors(events: RunEvents, index: number): void {
+    const { predecessorCounts, predecessors } = this.#columns;
+    const previous = events.previousOf(index);
+    const dependencies = events.dependenciesOf(index);
+    predecessorCounts.push(dependencies.length + (previous < 0 ? 0 : 1));
+    if (previous >= 0) predecessors.push(previous);
+    for (const other of dependencies) predecessors.push(other);
+  }
+
+  #footprintOfKind(kind: number): number {
+    return (this.#footprintNumbers[kind] ||= this.#number(
+      footprintsOf(this.#spec)(this.#tables.representativeEvents[kind] ?? { seq: 0 }),
+    ));
+  }
+
+  #footprintOfKinds(kinds: readonly number[]): number {
+    return this.#unionOf(kinds.map((kind) => this.#footprintOfKind(kind)));
+  }
+
+  readonly #unionOf = memoizeByValue((numbers: readonly number[]) =>
+    this.#number(numbers.flatMap((number) => this.footprints.items[number - 1] ?? [])),
   );
 
-const countProcesses = (events: readonly RunEvent[]): number =>
-  events.reduce((count, { process, isDetached }) => (isDetached ? count : Math.max(count, process + 1)), 0);
+  #number(footprint: Footprint): number {
+    const number = this.footprints.number(footprint);
+    this.#isReadOnly[number - 1] ??= onlyReads(footprint);
+    return number;
+  }
+}
 
-/** The placeholder for events whose footprints the search does not use. */
-const NO_FOOTPRINT: Footprint = [];
-
-/** Returns the flags of a step, which Event.java declares. */
 export const stepFlags = ({ optional, followsStateCheck, event }: ExpandedStep): number =>
-  encodeFlags(
-    optional !== undefined,
-    optional?.maySkipAfterSilentSteps === true,
-    optional?.isAlwaysSkipped === true,
-    followsStateCheck === true,
-    event.action === undefined,
-  );
+  (optional === undefined ? 0 : STEP_FLAGS.optional) |
+  (optional?.maySkipAfterSilentSteps === true ? STEP_FLAGS.optionalAfterSilent : 0) |
+  (optional?.isAlwaysSkipped === true ? STEP_FLAGS.leftOut : 0) |
+  (followsStateCheck === true ? STEP_FLAGS.direct : 0) |
+  (event.action === undefined ? STEP_FLAGS.unnamed : 0);

@@ -15,7 +15,7 @@ import { initialStatesFailure, unknownInitialStateReason } from "../module/initi
 import { parseStep } from "./stepLabels.ts";
 import { toSilentCycle, planSilentSteps } from "../module/silentSteps.ts";
 import { withObligations, type ObligationOutput } from "./obligationOutput.ts";
-import { assertValidOrder, completeOrder, stepsInOrder, type RunEvent } from "./runEvents.ts";
+import { assertValidOrder, completeOrder, stepsInOrder, type RunEvents } from "./runEvents.ts";
 import { labelledOccurrences } from "../module/actionSteps.ts";
 import type { AnomalyOutput, MergedOutput } from "./mergedRefutation.ts";
 import type { SegmentResult } from "./segmentResult.ts";
@@ -126,7 +126,7 @@ interface SearchFailure extends EvaluationFailure {
 
 export interface SearchedRun {
   readonly segment: Segment;
-  readonly events: readonly RunEvent[];
+  readonly events: RunEvents;
   readonly mode: SearchReport["mode"];
   /** Whether to search for an interleaving that does not match, instead of one that does. */
   readonly isEveryOrder: boolean;
@@ -263,7 +263,7 @@ export const pathResult = (
   const steps = stepsInOrder(segment, events, order);
   /** For each position in the order, the index of that event's first step in `trace`. */
   const offsets = [0];
-  for (const { index } of order) offsets.push((offsets.at(-1) ?? 0) + (events[index]?.steps.length ?? 0));
+  for (const { index } of order) offsets.push((offsets.at(-1) ?? 0) + events.stepCountOf(index));
   const stepCount = (count: number): number => offsets[count] ?? 0;
   const plan = planSilentSteps(spec);
   const matched = output.end === "witness" ? steps.length : stepCount(path.length) + next.step;
@@ -380,15 +380,13 @@ export const findWaitingEvents = (
   return heads
     .toSorted((left, right) => left - right)
     .flatMap((index) => {
-      const event = events[index];
-      const pendingPredecessors =
-        event?.predecessors.filter((predecessor) => !matchedEvents.has(predecessor)) ?? [];
-      const blocker = events[pendingPredecessors[0] ?? -1]?.steps[0];
-      if (event === undefined || blocker === undefined || event.isIndeterminate) return [];
+      const step = events.firstStep(index);
+      const pending = events.predecessorsOf(index).filter((predecessor) => !matchedEvents.has(predecessor));
+      if (pending[0] === undefined || events.isIndeterminate(index)) return [];
       // An operation that is invoked much later is unrelated to the mismatch.
-      const isLate =
-        isOperation(event.steps[0].event) &&
-        !pendingPredecessors.every((predecessor) => candidates.has(predecessor));
-      return isLate ? [] : [toWaitingEvent(event.steps[0], { reasons: [], blocker }, spec)];
+      const isLate = isOperation(step.event) && !pending.every((predecessor) => candidates.has(predecessor));
+      return isLate
+        ? []
+        : [toWaitingEvent(step, { reasons: [], blocker: events.firstStep(pending[0]) }, spec)];
     });
 };

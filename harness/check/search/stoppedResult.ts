@@ -30,10 +30,7 @@ export const toStoppedResult = (
   const { sample, counts = { states: 0, multipliers: [] } } = point;
   // With obligations, the output has a path through all events.
   const next = output.obligations === undefined ? point.next : [];
-  const ready = next.flatMap((index) => {
-    const step = run.events[index]?.steps[0];
-    return step === undefined ? [] : toWaitingEvent(step, { reasons: [] }, spec);
-  });
+  const ready = next.map((index) => toWaitingEvent(run.events.firstStep(index), { reasons: [] }, spec));
   const waiting = findWaitingEvents({ ...output, blocked: next.map((event) => ({ event })) }, run, spec);
   const stuck = {
     next: [...ready, ...firstOfOtherLogs(waiting, ready)],

@@ -1,6 +1,6 @@
 import { isPartialFunction, type ItfValue, type LoggedValue } from "../../../../traces/format/itf.ts";
 import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
-import { distinctItems, memoizeByValue, memoizeByIdentity, memoize } from "../../../common/collections.ts";
+import { distinctItems, memoizeByIdentity, memoize } from "../../../common/collections.ts";
 import { occurrencesOf, type ActionOccurrence } from "../../../spec/actions/actionContext.ts";
 import { makeCall, collectReachable } from "../../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
@@ -121,7 +121,7 @@ const createActionFootprints = (spec: LoadedSpec, writesAll: Footprint) => {
       throw error;
     }
   });
-  const footprintOf = memoize(([action, args]: Call): Footprint => {
+  const footprintOf = (action: string | undefined, args: Arguments): Footprint => {
     const entries = Object.entries(args);
     if (entries.some(([, value]) => typeof value === "object")) return analyze([action, args]).accesses;
     const scalars = new Map(entries.map(([name, value]) => [placeholderOf(name), toAbstractValue(value)]));
@@ -131,23 +131,47 @@ const createActionFootprints = (spec: LoadedSpec, writesAll: Footprint) => {
     return distinctAccesses(
       accesses.map((access) => ({ ...access, part: replaceScalars(access.part, scalars) })),
     );
-  });
+  };
   // Histories contain many distinct values that do not identify any cell. Omitting an argument can only
   // enlarge a footprint, so it is sound to guess from the placeholders which scalar arguments matter.
-  const relevantNamesOf = memoizeByValue((action: string | undefined) =>
-    memoize((names: readonly string[]) => {
-      const text = serialize(analyze([action, withPlaceholders(names)]).accesses);
-      return names.filter((name) => text.includes(JSON.stringify(placeholderOf(name))));
-    }, String),
-  );
+  const relevantNamesOf = (action: string | undefined, names: readonly string[]): readonly string[] => {
+    const text = serialize(analyze([action, withPlaceholders(names)]).accesses);
+    return names.filter((name) => text.includes(JSON.stringify(placeholderOf(name))));
+  };
+  const byNames = new Trie<{ readonly relevant: readonly string[]; readonly byValues: Trie<Footprint> }>();
   return (action: string | undefined, args: Arguments): Footprint => {
-    const relevant = relevantNamesOf(action)(Object.keys(args));
-    const entries = Object.entries(args).filter(
-      ([name, value]) => typeof value === "object" || relevant.includes(name),
-    );
-    return footprintOf([action, Object.fromEntries(entries)]);
+    let names = byNames.child(action);
+    for (const name in args) names = names.child(name);
+    const { relevant, byValues } = (names.value ??= {
+      relevant: relevantNamesOf(action, Object.keys(args)),
+      byValues: new Trie(),
+    });
+    let values = byValues;
+    for (const name in args) {
+      const value = args[name];
+      if (typeof value === "object") values = values.child(Object).child(JSON.stringify(value));
+      else values = values.child(relevant.includes(name) ? value : undefined);
+    }
+    return (values.value ??= footprintOf(
+      action,
+      Object.fromEntries(
+        Object.entries(args).filter(([name, value]) => typeof value === "object" || relevant.includes(name)),
+      ),
+    ));
   };
 };
+
+/** A map from lists of keys, in which a lookup allocates nothing. */
+class Trie<Value> {
+  value: Value | undefined;
+  #children: Map<unknown, Trie<Value>> | undefined;
+
+  child(key: unknown): Trie<Value> {
+    let child = this.#children?.get(key);
+    if (child === undefined) (this.#children ??= new Map()).set(key, (child = new Trie()));
+    return child;
+  }
+}
 
 /**
  * Returns a function that computes the footprint of an event. A step that cannot be analyzed is assumed to

@@ -63,6 +63,14 @@ public class Input {
     return field(name).numbers();
   }
 
+  public Column column(String name) {
+    int length = number(name),
+      start = at + 1;
+    if (start + length > text.length()) throw unexpected("a column of " + length + " bytes");
+    at = start + length;
+    return new Column(text, start, at);
+  }
+
   public String word(String name) {
     return field(name).word();
   }
@@ -95,18 +103,8 @@ public class Input {
     return new IllegalArgumentException("expected " + expected + ", but found " + found);
   }
 
-  /** A long history has millions of numbers, so a valid one is read without making a string. */
   public int number() {
-    skipSpace();
-    int end = at < text.length() && text.charAt(at) == '-' ? at + 1 : at,
-      first = end;
-    long number = 0;
-    char c = ' ';
-    for (; end < text.length() && (c = text.charAt(end)) >= '0' && c <= '9'; end++) number = 10 * number + (c - '0');
-    if (end == first || end - first > 10 || number > Integer.MAX_VALUE || c != ' ') return Integer.parseInt(word());
-    boolean isNegative = first > at;
-    at = end;
-    return (int) (isNegative ? -number : number);
+    return Integer.parseInt(word());
   }
 
   /** Reads a floating-point number, which is written in quotes. */

@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Writes maps, collections, numbers and Booleans as JSON in ASCII. Any other object becomes a string. */
+/** Writes maps, collections, arrays of ints, numbers and Booleans as JSON in ASCII. Any other object becomes a string. */
 public final class Json {
 
   public static Map<String, Object> object(Object... keysAndValues) {
@@ -21,7 +21,11 @@ public final class Json {
 
   private static void append(Object value, StringBuilder text) {
     if (value == null || value instanceof Number || value instanceof Boolean) text.append(value);
-    else if (value instanceof Map || value instanceof Collection) {
+    else if (value instanceof int[] numbers) {
+      text.append('[');
+      for (int i = 0; i < numbers.length; i++) (i == 0 ? text : text.append(',')).append(numbers[i]);
+      text.append(']');
+    } else if (value instanceof Map || value instanceof Collection) {
       boolean isMap = value instanceof Map;
       String separator = "";
       text.append(isMap ? '{' : '[');

@@ -70,10 +70,7 @@ public final class Advance {
     for (int count = in.number("events"); count > 0; count--) {
       Event event = new Event(in.number(), in.number(), in.numbers(), in.numbers(), SilentRules.read(in), 0, null, -1);
       events.add(event);
-      if (batch.obligations.isEmpty()) continue;
-      event.countsAsStep = in.flag();
-      event.earliest = in.decimal();
-      event.latest = in.decimal();
+      if (!batch.obligations.isEmpty()) event.readTimes(in);
     }
     run = Run.sequence(events);
     run.first = in.number("first");

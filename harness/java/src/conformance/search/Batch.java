@@ -28,6 +28,8 @@ import tlc2.value.impl.Value;
 public final class Batch {
 
   private static final int MOST_FOR_COVERAGE = 1_000_000;
+  /** The moves for each step that the partitions of a run and the guided search of the whole need at least. */
+  private static final int PARTITIONED_MOVES_PER_STEP = 2;
 
   final Model model;
   final int variableCount;
@@ -165,10 +167,10 @@ public final class Batch {
 
   /** Returns whether all runs were searched to their end. */
   public boolean search() throws InterruptedException {
-    Footprint[] footprints = readSettings();
+    RunReader runs = new RunReader(this);
     watchdog.start();
     try {
-      return searchAll(footprints);
+      return searchAll(runs);
     } finally {
       watchdog.interrupt();
       watchdog.join();
@@ -176,7 +178,7 @@ public final class Batch {
   }
 
   /** Searches the runs in order, and stops after a run that reaches a limit. */
-  private boolean searchAll(Footprint[] footprints) {
+  private boolean searchAll(RunReader runs) {
     Evaluator evaluator = null;
     for (int number = 0, count = in.number("runs"); number < count; number++) {
       if (evaluator == null || evaluator.size() > Thresholds.cachedSearchStates) evaluator = new Evaluator(
@@ -184,7 +186,7 @@ public final class Batch {
         properties,
         Mode.EXACT
       );
-      run = Run.read(in, footprints, !obligations.isEmpty());
+      run = runs.read();
       furthest = null;
       unverified = null;
       hasReordered = false;
@@ -245,7 +247,7 @@ public final class Batch {
   }
 
   private Result search(Evaluator evaluator) {
-    Search first = new Search(run, evaluator, new Candidates(run, this, 0, null));
+    Search first = newSearch(evaluator);
     boolean hasAlternatives = !run.continues && !run.everyOrder && (hasSilent || !run.hasOneOrder());
     if (
       mayChoose &&
@@ -259,6 +261,17 @@ public final class Batch {
       Result relaxed = search(new Evaluator(this, properties, Mode.RELAXED));
       if (relaxed.isRefutation) return relaxed;
     }
+    boolean mayPartition = hasAlternatives && run.reduces && !hasSilent && run.enforced == null;
+    Partition partition = null;
+    if (mayPartition && run.required > firstPassBudget) {
+      // The first search of a long run only continues while it is cheaper than that of the partitions would be.
+      first.movesPerStep = PARTITIONED_MOVES_PER_STEP;
+      if (first.advance(firstPassBudget) == Status.OPEN) partition = new Partition(run, evaluator.withoutProperties());
+      if (partition != null && !partition.hasParts()) {
+        first.movesPerStep = Search.MOVES_PER_STEP;
+        first.stalled = 0;
+      }
+    }
     if (!run.continues && !run.everyOrder) first = SuccessorOrder.alternate(first, hasAlternatives);
     if (first.advance(hasAlternatives ? firstPassBudget : Long.MAX_VALUE) != Status.OPEN) {
       try {
@@ -271,14 +284,15 @@ public final class Batch {
       return Result.of(first, first);
     }
 
-    if (run.reduces && !hasSilent && run.enforced == null) {
+    if (mayPartition) {
       // Undoing an event would inspect unknown values.
       Search eager =
         evaluator.mode == Mode.ABSTRACT ? null : new EagerEvents(run, evaluator).decide(first.best.cut.events);
       if (eager != null) return Result.of(eager, eager);
-      Partition partition = new Partition(run, evaluator.withoutProperties());
-      if (partition.search()) {
-        Search guided = new Search(run, evaluator, new Candidates(run, this, 0, null));
+      if (partition == null) partition = new Partition(run, evaluator.withoutProperties());
+      if (partition.hasParts()) {
+        partition.search();
+        Search guided = newSearch(evaluator);
         if (partition.refuted != null) {
           reductions.add(Candidates.PARTITIONING);
           try {
@@ -298,6 +312,7 @@ public final class Batch {
     }
 
     Portfolio portfolio = new Portfolio(run, evaluator);
+    portfolio.forgets = !needsStates();
     if (portfolio.advance(Long.MAX_VALUE) == Status.WITNESS) return Result.of(portfolio.leader, portfolio.leader);
     Search shown = portfolio.leader;
     try {
@@ -310,6 +325,16 @@ public final class Batch {
       portfolio.decisive(),
       shown.best == null || shown.best.cut.events >= first.best.cut.events ? shown : first
     );
+  }
+
+  private Search newSearch(Evaluator evaluator) {
+    Search search = new Search(run, evaluator, new Candidates(run, this, 0, null));
+    return needsStates() ? search : search.forgetting();
+  }
+
+  /** Whether the result depends on the states along the whole path. */
+  private boolean needsStates() {
+    return wantsStates || coverage != null || !obligations.isEmpty();
   }
 
   /** Called before each move. Ends the search if a limit has been reached. */

@@ -76,7 +76,7 @@ final class Budgets {
   private static Map<Object, BigInteger> effectsOf(Event operation, Search probe) {
     Map<Object, BigInteger> effects = new LinkedHashMap<>();
     Node node = probe.best;
-    for (int i = 0; i < MOST_SAMPLES && node != null; i++, node = node.parent) {
+    for (int i = 0; i < MOST_SAMPLES && node != null && node.state != null; i++, node = node.parent) {
       List<State> states = probe.evaluator.step(node.state, Evaluator.TAKE, operation.kinds[0]).states;
       if (states.isEmpty()) continue;
       for (int variable = 0; variable < probe.evaluator.batch.variableCount; variable++) {

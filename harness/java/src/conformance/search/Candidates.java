@@ -1,5 +1,6 @@
 package conformance.search;
 
+import conformance.search.Orderings.Heuristic;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,13 +23,10 @@ final class Candidates {
     CLOCK_LIMITS = "clock-limits",
     POSTPONEMENT = "postponement",
     PROJECTION = "projection";
-  /** A key of a detached operation; see orderings.ts. */
-  private static final int FALLBACK = Integer.MAX_VALUE;
-
   private final Run run;
   private final Batch batch;
   final int ordering;
-  private final int[] keys;
+  private final Heuristic heuristic;
   private boolean hasFallbacks;
   /** Null without partial-order reduction. */
   final PersistentSets persistentSets;
@@ -45,7 +43,7 @@ final class Candidates {
     this.batch = batch;
     this.ordering = ordering;
     this.persistentSets = persistentSets;
-    keys = ordering < run.orderings.length ? run.orderings[ordering] : null;
+    heuristic = run.orderings.heuristics[ordering];
     for (Event event : run.detached) hasFallbacks |= isFallback(event);
   }
 
@@ -70,7 +68,7 @@ final class Candidates {
     if (persistentSets != null) node.processes = persistentSet(node, search);
     List<Event> moves = new ArrayList<>();
     for (Event event : cut.candidates) if (isAllowed(event, node) && !isReplaced(event, moves)) moves.add(event);
-    return moves.size() == cut.candidates.length ? cut.candidates : moves.toArray(new Event[0]);
+    return moves.size() == cut.candidates.length ? cut.candidates : moves.toArray(Event.NONE);
   }
 
   /**
@@ -113,8 +111,9 @@ final class Candidates {
    * also wait for it. In a witness that begins with the other event, the two can be swapped.
    */
   boolean isReplaced(Event event, List<Event> moves) {
-    others: for (Event other : moves) {
-      if (!run.mayMoveEvents() || other.shape != event.shape || !other.hasFlagsOf(event)) continue;
+    others: for (int i = 0; i < moves.size(); i++) {
+      Event other = moves.get(i);
+      if (other.shape != event.shape || !run.mayMoveEvents() || !other.hasFlagsOf(event)) continue;
       for (Event successor : event.successors) if (!other.happensBefore(successor)) continue others;
       return applied(SYMMETRY);
     }
@@ -122,11 +121,10 @@ final class Candidates {
   }
 
   /**
-   * Returns all detached operations that a node may try, or null. The operations invoked or observed closest to this
+   * Returns all detached operations that a node may try. The operations invoked or observed closest to this
    * point come first.
    */
   Event[] detachedAt(Node node) {
-    if (node.isDecided) return null;
     List<Event> invoked = new ArrayList<>();
     for (Cut.Link link = node.cut.invoked; link != null; link = link.next) {
       if (isAllowed(link.event, node)) {
@@ -135,7 +133,14 @@ final class Candidates {
     }
     // Equal operations are always used in the same order, so that subsumption can compare the sets of used operations.
     List<Event> moves = new ArrayList<>();
-    for (Event event : inMergedOrder(invoked)) if (!isReplaced(event, moves)) moves.add(event);
+    LongMap<List<Event>> byShape = new LongMap<>();
+    for (Event event : inMergedOrder(invoked)) {
+      List<Event> similar = byShape.get(event.shape);
+      if (similar == null) byShape.put(event.shape, (similar = new ArrayList<>(1)));
+      if (isReplaced(event, similar)) continue;
+      similar.add(event);
+      moves.add(event);
+    }
     int now = node.cut.candidates.length == 0 ? run.events.size() : urgent(Arrays.asList(node.cut.candidates)).id;
     int[] ranks = new int[moves.size()];
     for (int i = 0; i < ranks.length; i++) {
@@ -144,29 +149,29 @@ final class Candidates {
       for (Event predecessor : event.predecessors) invocation = Math.max(invocation, predecessor.id);
       ranks[i] = Math.abs((event.firstUse < 0 ? invocation : event.firstUse) - now);
     }
-    return moves.isEmpty() ? null : sorted(moves, ranks);
+    return sorted(moves, ranks);
   }
 
-  /** orderings.ts explains the three keys of each event. */
   private Event[] sort(Cut cut) {
     List<Event> events = cut.ready(run);
-    if (run.hasOneOrder() || events.isEmpty()) return events.toArray(new Event[0]);
+    if (run.hasOneOrder() || events.isEmpty()) return events.toArray(Event.NONE);
     Event urgent = urgent(events);
     for (Cut.Link link = cut.observed; link != null; link = link.next) events.add(link.event);
     int firstFallback = events.size();
     if (hasFallbacks) events.addAll(fallbacksAt(cut));
+    int urgentKey = run.orderings.urgentKey(heuristic, urgent);
     int[] ranks = new int[events.size()];
     for (int i = 0; i < ranks.length; i++) {
       Event event = events.get(i);
-      if (i >= firstFallback) ranks[i] = Math.max(keys[3 * urgent.id + 1], 2 * urgent.id);
-      else ranks[i] = keys == null ? event.id : keys[3 * event.id + (event == urgent ? 1 : 0)];
+      if (i >= firstFallback) ranks[i] = Math.max(urgentKey, 2 * urgent.id);
+      else ranks[i] = event == urgent ? urgentKey : run.orderings.key(heuristic, event);
     }
     Event[] sorted = sorted(events, ranks);
-    return keys == null || keys[2] == Integer.MAX_VALUE ? sorted : lazily(sorted, urgent);
+    return heuristic == Heuristic.STACK ? lazily(sorted, urgent) : sorted;
   }
 
   private boolean isFallback(Event event) {
-    return keys != null && event.firstUse < 0 && keys[3 * event.id + 1] == FALLBACK;
+    return event.firstUse < 0 && run.orderings.urgentKey(heuristic, event) == Orderings.FALLBACK;
   }
 
   /** Returns the invoked detached operations that are tried as soon as the urgent event is blocked. */
@@ -190,7 +195,7 @@ final class Candidates {
     int horizon = -1;
     for (int i = sorted.length - 1; i >= 0; i--) {
       Event event = sorted[i];
-      int own = keys[3 * event.id + 2];
+      int own = run.orderings.horizon(event);
       if (event != urgent && own >= 0 && event.id > horizon) later.add(event);
       else {
         order.addFirst(event);

@@ -114,7 +114,7 @@ final class Clocks {
     List<Reading> found = readings.get(kind);
     if (found != null) return found;
     found = new ArrayList<>(0);
-    Value[] patterns = events.patternsOf(events.kinds[kind]);
+    Value[] patterns = events.patternsOf(events.valueOf(kind));
     for (Clock clock : all) {
       if (patterns[clock.variable] != null) addReadings(clock, kind, patterns[clock.variable], List.of(), found);
     }

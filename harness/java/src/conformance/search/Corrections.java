@@ -180,7 +180,7 @@ public final class Corrections {
         0
       );
     }
-    String action = ((TupleValue) batch.events.kinds[kind]).elems[0].toString();
+    String action = ((TupleValue) batch.events.valueOf(kind)).elems[0].toString();
     if (largeActions.contains(action)) return List.of();
     Successors next = unedited.evaluator.step(node.state, Evaluator.TAKE_LABELLED, kind);
     if (next.isTruncated) largeActions.add(action);

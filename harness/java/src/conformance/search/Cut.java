@@ -19,8 +19,11 @@ final class Cut {
     }
   }
 
-  final int[] positions;
-  int id;
+  /** The most nodes of a cut among which a state is looked up without a table. */
+  private static final int MOST_LISTED = 8;
+
+  /** Null once the search has forgotten the cut. */
+  int[] positions;
   /** The numbers of matched events, and of their steps. */
   int events;
   int steps;
@@ -35,6 +38,8 @@ final class Cut {
   int spareTicks;
   /** The most recent node with this cut. `Node.sibling` links to the other nodes. */
   Node nodes;
+  /** The most recent node with each state, by the id of the state. Null while there are few nodes. */
+  private LongMap<Node> byState;
 
   Cut(int[] positions) {
     this.positions = positions;
@@ -42,7 +47,7 @@ final class Cut {
 
   static Cut first(Run run) {
     Cut cut = new Cut(new int[run.processes.size()]);
-    cut.invoke(run.detached);
+    cut.invoke(run.detached.toArray(Event.NONE));
     return cut;
   }
 
@@ -59,12 +64,46 @@ final class Cut {
     invoke(matched.successors);
   }
 
-  private void invoke(List<Event> some) {
+  private void invoke(Event[] some) {
     for (Event event : some) {
       if (!event.is(Event.DETACHED) || !event.isReady(positions)) continue;
       invoked = new Link(event, invoked);
       if (event.firstUse >= 0) observed = new Link(event, observed);
     }
+  }
+
+  /** Returns the most recent node with a state, or null. `Node.twin` links to the others. */
+  Node nodeWith(Evaluator.State state) {
+    if (byState != null) return byState.get(state.id);
+    Node node = nodes;
+    while (node != null && node.state != state) node = node.sibling;
+    return node;
+  }
+
+  void add(Node node) {
+    node.sibling = nodes;
+    nodes = node;
+    if (byState != null) {
+      byState.put(node.state.id, node);
+      return;
+    }
+    int count = 0;
+    for (Node other = nodes; other != null; other = other.sibling) count++;
+    if (count <= MOST_LISTED) return;
+    byState = new LongMap<>();
+    for (Node other = nodes; other != null; other = other.sibling) {
+      if (byState.get(other.state.id) == null) byState.put(other.state.id, other);
+    }
+  }
+
+  /** Keeps only what a path through the cut needs in order to list its events. */
+  void forget() {
+    while (nodes != null) nodes = nodes.forget();
+    positions = null;
+    byState = null;
+    candidates = null;
+    persistentSets = null;
+    observed = null;
   }
 
   boolean contains(Event event) {

@@ -16,11 +16,9 @@ import conformance.internals.Thresholds;
 import conformance.protocol.Property;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import tlc2.util.FP64;
 import tlc2.value.impl.BoolValue;
@@ -41,6 +39,8 @@ final class Evaluator extends Choices.Policy {
     /** The variables, and then the monitors. */
     Value[] values;
     long[] fingerprints;
+    /** That of the whole state, once it has been interned. */
+    long fingerprint;
     /** The open choices without which the state would not have been reached, or null. */
     Choice choices;
 
@@ -124,6 +124,8 @@ final class Evaluator extends Choices.Policy {
     "Conf_Listed",
   };
 
+  /** The key of an evaluation that is not cached. No state has the id in it. */
+  private static final long UNCACHED = Long.MIN_VALUE;
   /** The combinations of open choices that one evaluation may have: the orders of seven elements. */
   static final int MOST_ORDERED = 7;
   static final int MOST_COMBINATIONS = 5_040;
@@ -137,8 +139,8 @@ final class Evaluator extends Choices.Policy {
   private final boolean keepsChoices;
   private final Spec spec;
   private final int variableCount;
-  private final Map<Long, State> states = new HashMap<>();
-  private final Map<Long, Successors> cache = new HashMap<>();
+  private final StateTable states = new StateTable();
+  private LongMap<Successors> cache = new LongMap<>();
   /** Set during `firstSteps`. */
   private StateLimit limit;
   private Evaluator withoutProperties, withFirstChoices;
@@ -194,8 +196,10 @@ final class Evaluator extends Choices.Policy {
 
   /** Returns the successors of a state under an event. `kind` is the index of the event among the distinct events. */
   Successors step(State from, int action, int kind) {
+    long key = keyOf(from, action, kind);
+    Successors known = cache.get(key);
     try {
-      return evaluate(action, from, batch.events.kinds[kind], keyOf(from, action, kind));
+      return known != null ? known : evaluate(action, from, batch.events.valueOf(kind), key);
     } catch (EventGuard.Refusal refusal) {
       refusal.kind = kind;
       throw refusal;
@@ -224,7 +228,7 @@ final class Evaluator extends Choices.Policy {
    * one of the states must not have them cached.
    */
   Successors relevantSilent(State from, List<Integer> kinds, boolean isCached) {
-    Long key = isCached ? keyOf(from, SILENT, kinds == null ? 0 : batch.relevanceOf(kinds)) : null;
+    long key = isCached ? keyOf(from, SILENT, kinds == null ? 0 : batch.relevanceOf(kinds)) : UNCACHED;
     if (kinds == null) return evaluate(SILENT, from, null, key);
     Value[] numbers = new Value[kinds.size()];
     for (int i = 0; i < numbers.length; i++) numbers[i] = IntValue.gen(kinds.get(i) + 1);
@@ -237,18 +241,16 @@ final class Evaluator extends Choices.Policy {
 
   /** Returns the steps of one of the actions in Next, with any arguments. */
   Successors actionSteps(State from, int action) {
-    return evaluate(ACTION, from, IntValue.gen(action + 1), null);
+    return evaluate(ACTION, from, IntValue.gen(action + 1), UNCACHED);
   }
 
   /** In a pure spec, the successors depend only on the state and the event, so each pair is evaluated once. */
-  private Successors evaluate(int action, State from, Value given, Long key) {
-    // Multiplying by an odd number keeps the keys distinct, and spreads their hash codes.
-    if (key != null) key *= 0x9E3779B97F4A7C15L;
-    Successors result = key == null ? null : cache.get(key);
+  private Successors evaluate(int action, State from, Value given, long key) {
+    Successors result = cache.get(key);
     if (result != null) return result;
     result = withAllChoices(action, from, given, null);
     if (limit != null && limit.hasOmittedStates) result.isTruncated = true;
-    else if (key != null && batch.isPure) cache.put(key, result);
+    else if (key != UNCACHED && batch.isPure) cache.put(key, result);
     return result;
   }
 
@@ -308,16 +310,24 @@ final class Evaluator extends Choices.Policy {
   }
 
   private State intern(State state) {
+    state.fingerprint = fingerprint(state);
+    State known = states.get(state.fingerprint);
+    if (known != null) return known;
     state.evaluator = this;
-    state.id = stateCount;
-    State known = states.putIfAbsent(fingerprint(state), state);
-    if (known == null) stateCount++;
-    return known == null ? state : known;
+    state.id = stateCount++;
+    states.add(state);
+    return state;
   }
 
   /** Frees a state to which no node and no cached step refers. */
   void forget(State state) {
-    states.remove(fingerprint(state));
+    states.remove(state);
+  }
+
+  /** Frees the cached steps, and the states to which no search refers. Equal states remain the same object. */
+  void forgetSteps() {
+    cache = new LongMap<>();
+    states.release();
   }
 
   Successors evaluateOnce(int action, State from, Value given, Value[] start, Choice choices) {
@@ -398,14 +408,16 @@ final class Evaluator extends Choices.Policy {
       }
       // A state that has been seen before satisfies the invariants, but perhaps only with other choices.
       boolean isKnown =
+        !properties.isEmpty() &&
         batch.isPure &&
         !batch.choices.haveMattered &&
         to.values.length == variableCount &&
-        states.containsKey(fingerprint(to));
+        states.get(fingerprint(to)) != null;
       int monitor = variableCount;
       // A property must neither hold nor fail because of our choice.
       batch.choices.results.isSuspended = true;
-      for (Property property : properties) {
+      for (int i = 0; i < properties.size(); i++) {
+        Property property = properties.get(i);
         if (property.kind == Property.STATE && isKnown) continue;
         if (
           property.kind == Property.MONITOR

@@ -1,12 +1,11 @@
 package conformance.search;
 
-import java.util.ArrayList;
-import java.util.List;
+import conformance.protocol.Input;
 
 /** An event of a run, and its position in the happens-before relation. */
 final class Event {
 
-  /** The flags of an event. searchInput.ts explains them. */
+  /** The flags of an event, which searchInput.ts sets. */
   static final int INDETERMINATE = 1,
     DETACHED = 2,
     READ_ONLY = 4,
@@ -19,6 +18,8 @@ final class Event {
     DIRECT = 8,
     UNNAMED = 16;
 
+  static final Event[] NONE = {};
+
   /** The index of the event in the whole run. Events that happen before it have lower indexes. */
   final int id;
   final int flags;
@@ -30,7 +31,7 @@ final class Event {
   /** Equal for events that have the same steps. */
   final int shape;
   final Footprint footprint;
-  /** A hint: the index of the first other event that contains a value which this event introduced, or -1. */
+  /** A hint: the index of the first other event that contains a value which this event introduced. See Orderings. */
   final int firstUse;
 
   /** For deadlines: whether the event counts as a step, and the bounds of its time. */
@@ -43,7 +44,7 @@ final class Event {
   /** The direct predecessors in other processes. */
   Event[] predecessors;
   /** The direct successors, including the one in the same process. */
-  final List<Event> successors = new ArrayList<>(2);
+  Event[] successors = NONE;
   /**
    * The vector clock: for each process that must run to completion, how many of its events happen before this event.
    */
@@ -69,6 +70,12 @@ final class Event {
     this.shape = shape;
     this.footprint = footprint;
     this.firstUse = firstUse;
+  }
+
+  void readTimes(Input in) {
+    countsAsStep = in.flag();
+    earliest = in.decimal();
+    latest = in.decimal();
   }
 
   /** Returns a copy of the event without its position in a run. */

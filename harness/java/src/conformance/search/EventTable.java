@@ -9,6 +9,7 @@ import conformance.internals.Observer;
 import conformance.internals.Spec;
 import conformance.internals.SpecState;
 import conformance.internals.StateLimit;
+import conformance.protocol.Column;
 import conformance.protocol.Input;
 import conformance.protocol.Request;
 import java.util.ArrayList;
@@ -30,11 +31,19 @@ final class EventTable {
   private static final IntValue UNLOGGED = IntValue.gen(0),
     ASSIGNED = IntValue.gen(1),
     MATCHED = IntValue.gen(2);
+  /** The kind of the pattern that has a complete value (patterns.ts). */
+  private static final IntValue VALUE_PATTERN = IntValue.gen(1);
   /** The index of the first variable in an event, after the action and its arguments. */
   private static final int FIRST_VARIABLE = 2;
 
-  /** Events that `add` appends leave unused entries at the end. */
-  Value[] kinds;
+  /** The parts to which cells refer, numbered from 1. */
+  private final Value[] parts;
+  /** The rows of cells, the index at which each begins, and the number of variables and definitions that end a row. */
+  private int[] cells = new int[16];
+  private final int[] starts;
+  private final int loggedNames;
+  /** The events with picks and those that `add` appends, by kind. Any other value is built whenever it is needed. */
+  private final LongMap<Value> kept = new LongMap<>();
   private int count;
   /** The picks of the events that have any (itfPicks.ts). */
   private final Map<Value, Value> picks = new IdentityHashMap<>();
@@ -57,22 +66,48 @@ final class EventTable {
     directSteps = narrows && !mayChoose ? new HashMap<>() : null;
     variableNumbers = in.numbers("stateVariables");
     for (int variable : in.numbers("infiniteVariables")) infinite.add(FIRST_VARIABLE + variable);
-    Value[] parts = ((TupleValue) in.value("eventParts")).elems;
-    kinds = new Value[(count = in.number("distinctEvents"))];
-    for (int kind = 0; kind < kinds.length; kind++) {
-      int[] numbers = in.numbers();
-      Value[] event = new Value[numbers.length - 1];
-      for (int i = 0; i < event.length; i++) event[i] = i == 0 ? IntValue.gen(numbers[i]) : parts[numbers[i] - 1];
-      kinds[kind] = new TupleValue(event);
-      if (numbers[event.length] > 0) picks.put(kinds[kind], parts[numbers[event.length] - 1]);
+    loggedNames = in.number("loggedNames");
+    parts = ((TupleValue) in.value("eventParts")).elems;
+    starts = new int[(count = in.number("distinctEvents")) + 1];
+    Column column = in.column("cells");
+    for (int kind = 0; kind < count; kind++) {
+      int end = (starts[kind + 1] = starts[kind] + column.next());
+      if (end > cells.length) cells = Arrays.copyOf(cells, 2 * end);
+      for (int i = starts[kind]; i < end; i++) cells[i] = column.next();
+      int picksCell = cells[end - loggedNames - 1];
+      if (picksCell == 0) continue;
+      kept.put(kind, valueOf(kind));
+      picks.put(kept.get(kind), partOf(picksCell));
     }
+  }
+
+  int size() {
+    return count;
   }
 
   /** Adds an event that is not in the request, and returns its kind. */
   int add(Value event) {
-    if (count == kinds.length) kinds = Arrays.copyOf(kinds, 2 * count + 1);
-    kinds[count] = event;
+    kept.put(count, event);
     return count++;
+  }
+
+  /** Returns an event as the trace module takes it. */
+  Value valueOf(int kind) {
+    Value known = kept.size() == 0 ? null : kept.get(kind);
+    if (known != null) return known;
+    int start = starts[kind],
+      firstVariable = starts[kind + 1] - loggedNames;
+    Value[] arguments = new Value[firstVariable - start - 2],
+      event = new Value[FIRST_VARIABLE + loggedNames];
+    for (int i = 0; i < arguments.length; i++) arguments[i] = partOf(cells[start + 1 + i]);
+    for (int i = 0; i < loggedNames; i++) event[FIRST_VARIABLE + i] = partOf(cells[firstVariable + i]);
+    event[0] = IntValue.gen(cells[start]);
+    event[1] = new TupleValue(arguments);
+    return new TupleValue(event);
+  }
+
+  private Value partOf(int cell) {
+    return cell > 0 ? parts[cell - 1] : new TupleValue(new TupleValue(VALUE_PATTERN, IntValue.gen(~cell)));
   }
 
   /**
@@ -109,11 +144,11 @@ final class EventTable {
       return spec.successors(action, from, event, observer, logged);
     } catch (Failure failure) {
       if (failure.getCause() instanceof StackOverflowError) throw failure;
-      Value[] parts = ((TupleValue) event).elems;
-      for (List<Integer> variables : repairsOf(parts)) {
+      Value[] items = ((TupleValue) event).elems;
+      for (List<Integer> variables : repairsOf(items)) {
         Request.checkCancelled();
         try {
-          List<SpecState> states = spec.successors(action, from, withMatched(parts, variables), observer, logged);
+          List<SpecState> states = spec.successors(action, from, withMatched(items, variables), observer, logged);
           lastRepair = variables;
           return states;
         } catch (Failure again) {
@@ -142,12 +177,12 @@ final class EventTable {
   }
 
   LoggedState loggedState(Value event, SpecState from) {
-    return new LoggedState(spec, patternsOf(event), from, picks.get(event));
+    return new LoggedState(spec, patternsOf(event), from, picks.isEmpty() ? null : picks.get(event));
   }
 
   /** Returns the number of the action in the vocabulary, or 0 if the event names none. */
   int actionOf(int kind) {
-    return ((IntValue) ((TupleValue) kinds[kind]).elems[0]).val;
+    return ((IntValue) ((TupleValue) valueOf(kind)).elems[0]).val;
   }
 
   /** Returns the pattern of each variable of the spec, or null if it is not logged. */

@@ -5,12 +5,19 @@ import conformance.protocol.Input;
 /** The parts of the state that an event reads and writes, as computed by footprint.ts. */
 final class Footprint {
 
+  /** For the events of a run whose search uses no footprints. */
+  static final Footprint NONE = new Footprint();
+
   private static final int READ = 0;
 
   /** Each access is a variable, a mode, and then pairs of a path and a value that identify the accessed part. */
   private final int[][] accesses;
   /** For each pair of modes, whether the order of two accesses to the same part can matter. */
   private final int[][] modeConflicts;
+
+  private Footprint() {
+    accesses = modeConflicts = new int[0][];
+  }
 
   Footprint(Input in, int[][] modeConflicts) {
     this.modeConflicts = modeConflicts;

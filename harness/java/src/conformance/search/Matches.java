@@ -40,9 +40,9 @@ public final class Matches {
 
   public Object answer(Request request) throws InterruptedException {
     Input in = request.in;
-    Footprint[] footprints = batch.readSettings();
+    RunReader runs = new RunReader(batch);
     if (in.number("runs") != 1) throw new IllegalStateException("the request must have one run");
-    run = Run.read(in, footprints, !batch.obligations.isEmpty());
+    run = runs.read();
     int position = in.number("position"),
       limit = in.number("limit");
     listingMilliseconds = in.number("listingMilliseconds");

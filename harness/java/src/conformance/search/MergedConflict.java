@@ -143,7 +143,7 @@ final class MergedConflict {
       if (!isOriginal) all.set(event.id, merging.renaming.rename(whole.events.get(event.id), attempt.kept, true));
     }
     Run run = whole.project(all, required);
-    run.orderings = new int[0][];
+    run.orderings = Orderings.NONE;
     if (!isOriginal) run.starts = sample.run.starts;
     for (Event event : sample.order()) run.matched.add(run.events.get(event.id));
     run.blocked = run.events.get(firstBlocked(sample).id);

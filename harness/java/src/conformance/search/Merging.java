@@ -208,7 +208,7 @@ final class Merging {
     }
     Run variant = whole.project(renamed, required);
     variant.starts = renaming.initialStates(kept);
-    variant.orderings = new int[0][];
+    variant.orderings = Orderings.NONE;
     return new Search(variant, evaluator, new Candidates(variant, evaluator.batch, 0, null));
   }
 }

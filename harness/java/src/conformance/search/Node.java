@@ -11,6 +11,7 @@ import tlc2.value.impl.Value;
 final class Node implements Comparable<Node> {
 
   Cut cut;
+  /** Null once the search has forgotten the node. */
   State state;
   /** The detached operations that have taken effect, by process. */
   BitSet used;
@@ -68,6 +69,16 @@ final class Node implements Comparable<Node> {
   Multipliers.Counter multiplier;
   float weight;
   Event firstTaken;
+
+  /** Drops the state and the links to other nodes of the cut. Returns the previous node of the cut. */
+  Node forget() {
+    Node previous = sibling;
+    state = null;
+    sibling = twin = null;
+    moves = null;
+    processes = null;
+    return previous;
+  }
 
   boolean endsEvent() {
     return label == null && event != null && !isInsideEvent();

@@ -22,37 +22,75 @@ final class Partition {
   /** A limit is needed because all pairs of distinct footprints are compared. */
   private static final int MOST_FOOTPRINTS = 10_000;
 
+  /** One partition. Its copy of the run and its searches exist only until it has a witness. */
+  private final class Part {
+
+    final List<Event> events;
+    Portfolio portfolio;
+    /** The events of the whole run, in the order of the witness. */
+    List<Event> witness;
+
+    Part(List<Event> initial) {
+      events = new ArrayList<>(initial);
+    }
+
+    Status advance(long patience) {
+      if (witness != null) return Status.WITNESS;
+      if (portfolio == null) {
+        Run projected = run.project(events, Subhistories.idsOf(events));
+        projected.mergePlan = run.mergePlan;
+        projected.whole = run;
+        portfolio = new Portfolio(projected, evaluator);
+        portfolio.forgets = true;
+      }
+      Status status = portfolio.advance(patience);
+      if (status != Status.WITNESS) return status;
+      witness = order();
+      portfolio = null;
+      return status;
+    }
+
+    List<Event> order() {
+      if (witness != null) return witness;
+      List<Event> order = portfolio.leader.order();
+      for (int i = 0; i < order.size(); i++) order.set(i, run.events.get(order.get(i).id));
+      return order;
+    }
+  }
+
   private final Run run;
-  private final Map<Integer, List<Event>> members = new LinkedHashMap<>();
-  private final List<Portfolio> parts = new ArrayList<>();
+  private final Evaluator evaluator;
+  /** Empty if the run has fewer than two partitions. */
+  private final List<Part> parts = new ArrayList<>();
   /** The searches of a partition that has no witness, or null. */
   Portfolio refuted;
 
   Partition(Run run, Evaluator withoutProperties) {
     this.run = run;
+    evaluator = withoutProperties;
     if (!beginsWithInitialEvents()) return;
     Map<Footprint, Integer> groups = groups();
+    Map<Integer, Part> members = new LinkedHashMap<>();
     List<Event> initial = new ArrayList<>();
     for (Event event : run.events) {
       Integer group = groups.get(event.footprint);
       if (event.is(Event.INITIAL)) initial.add(event);
       else if (group != null && group >= 0) {
-        if (!members.containsKey(group)) members.put(group, new ArrayList<>(initial));
-        members.get(group).add(event);
+        Part part = members.get(group);
+        if (part == null) members.put(group, (part = new Part(initial)));
+        part.events.add(event);
       }
     }
-    if (members.size() < 2) return;
-    for (List<Event> part : members.values()) {
-      Run projected = run.project(part, Subhistories.idsOf(part));
-      projected.mergePlan = run.mergePlan;
-      projected.whole = run;
-      parts.add(new Portfolio(projected, withoutProperties));
-    }
+    if (members.size() > 1) parts.addAll(members.values());
+  }
+
+  boolean hasParts() {
+    return !parts.isEmpty();
   }
 
   /** Returns the events in the partition of an event, or null if it has none or there is no other. */
   List<Event> partOf(Event event) {
-    for (List<Event> part : members.values()) if (members.size() > 1 && part.contains(event)) return part;
+    for (Part part : parts) if (part.events.contains(event)) return part.events;
     return null;
   }
 
@@ -110,22 +148,18 @@ final class Partition {
     return groups;
   }
 
-  /**
-   * Searches the partitions in rounds, so that a hard partition does not hide one that has no witness. Returns false if
-   * the run cannot be partitioned.
-   */
-  boolean search() {
-    boolean isOpen = !parts.isEmpty();
+  /** Searches the partitions in rounds, so that a hard partition does not hide one that has no witness. */
+  void search() {
+    boolean isOpen = true;
     for (long patience = Thresholds.trialMoves; isOpen && refuted == null; patience *= 4) {
       isOpen = false;
-      for (Portfolio part : parts) {
+      for (Part part : parts) {
         Status status = part.advance(patience);
         isOpen |= status == Status.OPEN;
-        if (status != Status.EXHAUSTED || part.decisive().failure != null) continue;
-        if (refuted == null || blockedAt(part.leader) < blockedAt(refuted.leader)) refuted = part;
+        if (status != Status.EXHAUSTED || part.portfolio.decisive().failure != null) continue;
+        if (refuted == null || blockedAt(part.portfolio.leader) < blockedAt(refuted.leader)) refuted = part.portfolio;
       }
     }
-    return !parts.isEmpty();
   }
 
   private static int blockedAt(Search search) {
@@ -141,13 +175,13 @@ final class Partition {
     // For each event, its predecessor in the order of its partition. The first event is its own predecessor.
     Event[] previous = new Event[run.events.size()];
     boolean[] isInPart = new boolean[previous.length];
-    for (Portfolio part : parts) {
-      for (Event event : part.leader.run.events) isInPart[event.id] = !event.is(Event.INITIAL);
+    for (Part part : parts) {
+      for (Event event : part.events) isInPart[event.id] = !event.is(Event.INITIAL);
       Event earlier = null;
-      for (Event own : part.leader.order()) {
-        if (own.is(Event.INITIAL)) continue;
-        previous[own.id] = earlier == null ? run.events.get(own.id) : earlier;
-        earlier = run.events.get(own.id);
+      for (Event event : part.order()) {
+        if (event.is(Event.INITIAL)) continue;
+        previous[event.id] = earlier == null ? event : earlier;
+        earlier = event;
       }
     }
     List<Event> order = new ArrayList<>();

@@ -1,7 +1,9 @@
 package conformance.search;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Partial-order reduction. A set of processes is closed if, for the next event of each of them, it also has a process
@@ -14,6 +16,9 @@ import java.util.List;
  */
 final class PersistentSets {
 
+  /** The most footprints of which `canReduce` compares all pairs. */
+  private static final int MOST_COMPARED = 1_000;
+
   private final Run run;
   private final boolean[] visible;
   private final int size;
@@ -23,6 +28,24 @@ final class PersistentSets {
     this.visible = visible;
     size = run.processes.size() + run.detached.size();
     for (Event event : run.events) event.lastConflicts = null;
+  }
+
+  /**
+   * Returns whether two events of a run are independent, and one of them writes. Otherwise a closed set has all ready
+   * events as soon as one of them writes, as in the history of one register or queue.
+   */
+  static boolean canReduce(Run run) {
+    Set<Footprint> writers = new HashSet<>(),
+      all = new HashSet<>();
+    for (Event event : run.events) {
+      if (!all.add(event.footprint)) continue;
+      if (!event.is(Event.READ_ONLY)) writers.add(event.footprint);
+      for (Footprint other : event.is(Event.READ_ONLY) ? writers : all) {
+        if (!event.footprint.conflictsWith(other)) return true;
+      }
+      if (all.size() > MOST_COMPARED) return true;
+    }
+    return false;
   }
 
   /** Returns one closed set for each ready event, smallest first, omitting sets that include an earlier set. */

@@ -18,6 +18,8 @@ final class Portfolio {
   private PersistentSets persistentSets;
   /** The search that has the result, or that has matched the most events. */
   Search leader;
+  /** Whether the caller needs only the events of a long path, and not its states. */
+  boolean forgets;
   /** The searches that have not had their trial yet. */
   private final List<Search> trials = new ArrayList<>();
   /** Null if it does not apply, or cannot refute the run. */
@@ -101,8 +103,10 @@ final class Portfolio {
     Batch batch = evaluator.batch;
     // A silent step may conflict with any event.
     persistentSets =
-      run.mayMoveEvents() && !batch.hasSilent && !run.hasOneOrder() ? new PersistentSets(run, visible) : null;
-    for (int ordering = 0; ordering < Math.max(1, run.orderings.length); ordering++) trials.add(search(ordering));
+      run.mayMoveEvents() && !batch.hasSilent && !run.hasOneOrder() && PersistentSets.canReduce(run)
+        ? new PersistentSets(run, visible)
+        : null;
+    for (int ordering = 0; ordering < run.orderings.heuristics.length; ordering++) trials.add(search(ordering));
     if (batch.hasSilent) {
       trials.add(1, search(0));
       trials.get(1).defersSilent = trials.get(1).postponement.isActive = false;
@@ -112,6 +116,8 @@ final class Portfolio {
       trials.get(1).successorOrder.prefersLikely = false;
     }
     leader = trials.get(0);
+    // The later trials share their cached steps.
+    if (forgets) leader.forgetting();
   }
 
   private void runTrials() {

@@ -80,7 +80,7 @@ final class Projection {
 
   /** After a step with an open choice, nothing is known. */
   private List<Value[]> successors(Value[] from, int action, int kind) {
-    Value event = batch.events.kinds[kind];
+    Value event = batch.events.valueOf(kind);
     LoggedState logged = batch.events.loggedState(event, null);
     Choices.Policy policy = new Choices.Policy(Mode.FIRST);
     batch.setLabelled(false);

@@ -77,7 +77,7 @@ final class Renaming {
     for (Event event : events) {
       Mentions own = new Mentions();
       for (int kind : event.kinds) {
-        if (!kinds.containsKey(kind)) kinds.put(kind, eventTemplate(Patterns.itemsOf(table.kinds[kind])));
+        if (!kinds.containsKey(kind)) kinds.put(kind, eventTemplate(Patterns.itemsOf(table.valueOf(kind))));
         collect(kinds.get(kind), false, own);
       }
       mentions.put(event.id, own);

@@ -10,6 +10,8 @@ import conformance.search.Evaluator.Successors;
 import conformance.search.Search.Obstacle;
 import conformance.search.Search.Status;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -171,16 +173,17 @@ final class Result {
   private void addPath(Search search, Node last) {
     fields.put("reductions", search.evaluator.batch.reductions);
     if (last == null) return;
-    List<Object> order = new ArrayList<>(),
-      skipped = new ArrayList<>(),
+    List<Object> skipped = new ArrayList<>(),
       silent = new ArrayList<>();
     List<Object> stuttering = new ArrayList<>(),
       cycles = new ArrayList<>();
     List<Node> path = pathTo(last);
+    int[] order = new int[path.size()];
+    int count = 0;
     for (Node node : path.subList(1, path.size())) {
       int step = node.event == null ? 0 : node.done;
-      if (node.label != null) silent.add(List.of(order.size(), step, node.label, node.times));
-      else if (!node.isInsideEvent()) order.add(node.event.id);
+      if (node.label != null) silent.add(List.of(count, step, node.label, node.times));
+      else if (!node.isInsideEvent()) order[count++] = node.event.id;
       if (node.isSkipped) skipped.add(node.event.id);
       if (mayStutter(node, search)) stuttering.add(node.event.id);
     }
@@ -188,7 +191,18 @@ final class Result {
       cycles.add(List.of(nextEvent(cycle.getValue(), search).id, cycle.getKey()));
     }
     fields.putAll(
-      object("order", order, "skipped", skipped, "silent", silent, "stuttering", stuttering, "cycles", cycles)
+      object(
+        "order",
+        Arrays.copyOf(order, count),
+        "skipped",
+        skipped,
+        "silent",
+        silent,
+        "stuttering",
+        stuttering,
+        "cycles",
+        cycles
+      )
     );
     Set<String> names = last.state.choices == null ? new LinkedHashSet<>() : last.state.choices.nameOrder();
     if (!search.evaluator.isComplete()) names.addAll(search.evaluator.batch.choices.orderedNames.values());
@@ -319,16 +333,19 @@ final class Result {
   private void addFrontier(Search search, Run refuted) {
     fields.put("violated", search.violated);
     if (search.best == null) return;
-    Set<Integer> suspects = new HashSet<>();
-    for (Event event : refuted.events) suspects.add(event.id);
+    BitSet suspects = Subhistories.idsOf(refuted.events);
     List<Object> blocked = new ArrayList<>();
     for (Event event : search.best.cut.ready(search.run)) {
-      blocked.add(blocked(search, event, suspects.contains(event.id)));
+      blocked.add(blocked(search, event, suspects.get(event.id)));
     }
     fields.put("blocked", blocked);
     Node earlier = search.best;
     int steps = earlier.cut.steps - search.evaluator.batch.lookBack;
-    while (earlier.parent != null && (earlier.cut.steps > steps || earlier.isInsideEvent() || earlier.silent > 0)) {
+    while (
+      earlier.parent != null &&
+      earlier.parent.state != null &&
+      (earlier.cut.steps > steps || earlier.isInsideEvent() || earlier.silent > 0)
+    ) {
       earlier = earlier.parent;
     }
     int events = 0;

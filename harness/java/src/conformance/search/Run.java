@@ -1,6 +1,5 @@
 package conformance.search;
 
-import conformance.protocol.Input;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -35,8 +34,7 @@ final class Run {
   int[] unreachableGoals;
   /** The obligations that a witness has to meet. Null while the search ignores them. */
   Obligations enforced;
-  /** Ordering heuristics. Each has three keys for each event. */
-  int[][] orderings;
+  Orderings orderings = Orderings.NONE;
   /** Null unless values may be merged. `whole` is this run, or the one of which it is a partition. */
   MergePlan mergePlan;
   Run whole = this;
@@ -48,55 +46,14 @@ final class Run {
   Event blocked;
   boolean shrinks;
 
-  private Run(int processCount) {
+  Run(int processCount) {
     for (int i = 0; i < processCount; i++) processes.add(new ArrayList<>());
-  }
-
-  static Run read(Input in, Footprint[] footprints, boolean hasTimes) {
-    Run run = new Run(in.number("processes"));
-    run.first = in.number("first");
-    run.continues = in.flag("continues");
-    run.reduces = in.flag("reduces");
-    run.everyOrder = in.flag("everyOrder");
-    run.isComplete = in.flag("isComplete");
-    run.endTime = in.decimal("endTime");
-    run.unreachableGoals = in.numbers("unreachableGoals");
-    run.starts = new Value[in.number("starts")];
-    for (int i = 0; i < run.starts.length; i++) run.starts[i] = in.value();
-    for (int id = 0, count = in.number("events"); id < count; id++) {
-      Event event = new Event(
-        id,
-        in.number(),
-        in.numbers(),
-        in.numbers(),
-        SilentRules.read(in),
-        in.number(),
-        footprints[in.number()],
-        in.number()
-      );
-      int process = in.number();
-      List<Event> predecessors = new ArrayList<>();
-      for (int other : in.numbers()) predecessors.add(run.events.get(other));
-      run.add(event, process, predecessors);
-      if (!hasTimes) continue;
-      event.countsAsStep = in.flag();
-      event.earliest = in.decimal();
-      event.latest = in.decimal();
-    }
-    run.orderings = new int[in.number("orderings")][];
-    for (int i = 0; i < run.orderings.length; i++) run.orderings[i] = in.numbers();
-    for (int id : in.numbers("matched")) run.matched.add(run.events.get(id));
-    if (!run.matched.isEmpty()) run.blocked = run.matched.remove(run.matched.size() - 1);
-    run.shrinks = in.flag("shrinks");
-    run.mergePlan = MergePlan.read(in);
-    return run;
   }
 
   /** Returns the run of one process, without reductions. */
   static Run sequence(List<Event> events) {
     Run run = new Run(1);
     run.starts = new Value[0];
-    run.orderings = new int[0][];
     for (Event event : events) run.add(event, 0, List.of());
     return run;
   }
@@ -111,42 +68,72 @@ final class Run {
     run.starts = starts;
     run.reduces = reduces;
     run.orderings = orderings;
+    List<Event> predecessors = new ArrayList<>();
     for (Event event : part) {
-      List<Event> predecessors = new ArrayList<>();
-      for (List<Event> process : run.processes) {
-        int count = process.size();
-        while (count > 0 && !events.get(process.get(count - 1).id).happensBefore(event)) count--;
-        if (count > 0) predecessors.add(process.get(count - 1));
+      predecessors.clear();
+      for (int process = 0; process < processes.size(); process++) {
+        Event latest = latestBefore(event.clock[process], run.processes.get(process));
+        if (latest != null) predecessors.add(latest);
       }
       run.add(event.copy(!required.get(event.id)), event.process, predecessors);
     }
     return run;
   }
 
-  private void add(Event event, int process, List<Event> predecessors) {
+  /** Returns the last of some copies from one process whose original is before a position, or null. It is near the end. */
+  private Event latestBefore(int position, List<Event> copies) {
+    int low = copies.size() - 1,
+      high = copies.size();
+    for (int stride = 1; low >= 0 && events.get(copies.get(low).id).position >= position; stride *= 2) {
+      high = low;
+      low = Math.max(-1, low - stride);
+    }
+    while (high - low > 1) {
+      int middle = (low + high) >>> 1;
+      if (events.get(copies.get(middle).id).position < position) low = middle;
+      else high = middle;
+    }
+    return low < 0 ? null : copies.get(low);
+  }
+
+  /** Appends an event. Of its predecessors, it keeps those that no other one implies. */
+  void add(Event event, int process, List<Event> predecessors) {
     boolean isDetached = event.is(Event.DETACHED);
     List<Event> own = isDetached ? detached : processes.get(process);
-    Event previous = isDetached || own.isEmpty() ? null : own.get(own.size() - 1);
     event.process = isDetached ? processes.size() + own.size() : process;
     event.position = isDetached ? 0 : own.size();
     event.clock = new int[processes.size()];
-    if (previous != null) link(previous, event);
-    List<Event> direct = new ArrayList<>();
-    for (Event predecessor : predecessors) {
-      if (predecessor.happensBefore(event)) continue;
-      link(predecessor, event);
-      direct.add(predecessor);
+    event.predecessors = Event.NONE;
+    if (event.position > 0) link(own.getLast(), event);
+    for (Event latest; (latest = latestUnlinked(predecessors, event)) != null; ) {
+      link(latest, event);
+      event.predecessors = append(event.predecessors, latest);
     }
-    event.predecessors = direct.toArray(new Event[0]);
     own.add(event);
     events.add(event);
     if (!isDetached) required++;
   }
 
+  private static Event latestUnlinked(List<Event> predecessors, Event event) {
+    Event latest = null;
+    for (int i = 0; i < predecessors.size(); i++) {
+      Event other = predecessors.get(i);
+      if (other.position >= event.clock[other.process] && (latest == null || other.id > latest.id)) latest = other;
+    }
+    return latest;
+  }
+
   private static void link(Event predecessor, Event event) {
     for (int i = 0; i < event.clock.length; i++) event.clock[i] = Math.max(event.clock[i], predecessor.clock[i]);
     event.clock[predecessor.process] = predecessor.position + 1;
-    predecessor.successors.add(event);
+    predecessor.successors = append(predecessor.successors, event);
+  }
+
+  private static Event[] append(Event[] events, Event last) {
+    Event[] longer = new Event[events.length + 1];
+    System.arraycopy(events, 0, longer, 0, events.length);
+    longer[events.length] = last;
+    return longer;
   }
 
   List<Event> concurrentWith(Event event) {

@@ -10,11 +10,11 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -68,8 +68,12 @@ final class Search {
   final Candidates candidates;
   final SuccessorOrder successorOrder;
   private final Map<Cut, Cut> cuts = new HashMap<>();
-  private final Map<Long, Node> visited = new HashMap<>();
-  private final PriorityQueue<Node> queue = new PriorityQueue<>();
+  private final NodeQueue queue = new NodeQueue();
+  /** Whether the search forgets the nodes far behind the best one, and the number of events before which it has. */
+  private boolean forgets;
+  private int horizon;
+  /** Whether a forgotten node had moves left, so that an empty queue refutes nothing. */
+  private boolean hasLostMoves;
   /** Nodes whose silent steps were not all taken, because of the bound. */
   private final List<Node> bounded = new ArrayList<>();
   final Postponement postponement;
@@ -99,6 +103,7 @@ final class Search {
   int approachingNodes;
   /** The moves so far, less an allowance for each step of progress. */
   long stalled;
+  int movesPerStep = MOVES_PER_STEP;
   /** The largest number of steps that any path has matched. */
   int deepest;
   /** If the run continues: the nodes in which it can end. */
@@ -134,6 +139,10 @@ final class Search {
     if (initial == null) start(evaluator.initial(run.first, run.starts));
     while (status == Status.OPEN && stalled < patience && mayContinue.getAsBoolean()) {
       batch.watch(this);
+      if (
+        forgets && failure == null && best != null && best.cut.events >= horizon + 2 * batch.firstPassBudget
+      ) forget();
+      if (hasLostMoves && queue.isEmpty()) restart();
       Node node = queue.poll();
       if (isRefutedByProjection(node == null)) return (status = Status.EXHAUSTED);
       if (node == null && resumePostponed()) continue;
@@ -143,6 +152,45 @@ final class Search {
       else move(node);
     }
     return status;
+  }
+
+  /**
+   * Lets the search of a long run keep only the events of the path far behind its best node. See "Forgetting" in
+   * docs/maintainers/search.md. The caller must not need the states or the other nodes there.
+   */
+  Search forgetting() {
+    forgets = batch.firstPassBudget > 0 && !batch.hasSilent && !run.hasOneOrder();
+    forgets &= !run.continues && !run.everyOrder && run.enforced == null;
+    // The report says which of these events can be stuttering steps.
+    for (int i = 0; i < run.events.size() && forgets; i++) {
+      for (int flags : run.events.get(i).stepFlags) forgets &= (flags & Event.UNNAMED) == 0;
+    }
+    return this;
+  }
+
+  private void forget() {
+    horizon = best.cut.events - batch.firstPassBudget;
+    hasLostMoves |= queue.removeBefore(horizon);
+    // The watchdog may still be describing an earlier node.
+    synchronized (batch.watchdog) {
+      for (Iterator<Cut> known = cuts.keySet().iterator(); known.hasNext(); ) {
+        Cut cut = known.next();
+        if (cut.events >= horizon) continue;
+        known.remove();
+        cut.forget();
+      }
+    }
+    evaluator.forgetSteps();
+  }
+
+  /** Starts again, and forgets nothing. */
+  private void restart() {
+    forgets = hasLostMoves = false;
+    cuts.clear();
+    best = null;
+    failure = null;
+    deepest = 0;
+    start(initial);
   }
 
   /** The search first spends some moves on the furthest event, so that its explanation has the states that matter. */
@@ -261,9 +309,10 @@ final class Search {
     boolean takesGuide =
       node.stage == EVENTS && node.cursor == 0 && isGuided(node) && !node.isInsideEvent() && !run.everyOrder;
     if (node.moves == null && node.stage == EVENTS && !takesGuide) node.moves = firstMoves(node);
+    if (node.moves == null && node.stage == DETACHED) node.moves = candidates.detachedAt(node);
     int stage = node.stage;
     int debt = node.debt + (penalty(node) == LAST_RESORT ? NEEDLESS_SILENT : penalty(node));
-    List<Node> children = new ArrayList<>();
+    List<Node> children = new ArrayList<>(1);
     if (takesGuide) {
       node.cursor = 1;
       take(node, guide.get(node.guided), children);
@@ -274,7 +323,7 @@ final class Search {
     }
     if (!takesGuide && (node.moves == null || node.cursor == node.moves.length)) nextStage(node);
     if (node.stage != CLOSED) enqueue(node);
-    for (Node child : children) child.debt = child.approaches ? node.debt : debt;
+    for (int i = 0; i < children.size(); i++) children.get(i).debt = children.get(i).approaches ? node.debt : debt;
     visitAll(children);
   }
 
@@ -305,10 +354,7 @@ final class Search {
 
   private boolean hasMoves(Node node, int stage) {
     if (stage == CLOSED) return true;
-    if (stage == DETACHED) {
-      node.moves = node.isInsideEvent() || node.cut.invoked == null ? null : candidates.detachedAt(node);
-      return node.moves != null;
-    }
+    if (stage == DETACHED) return !node.isInsideEvent() && !node.isDecided && node.cut.invoked != null;
     if (node.ruleCounts != null) return stage == ANY_SILENT;
     if (!allowsSilent(node)) return false;
     if (stage == RELEVANT_SILENT) return node.isStuck && (node.counted < batch.maxRelevantSilent || timetable != null);
@@ -363,7 +409,9 @@ final class Search {
     if (event.is(Event.DETACHED) && step == 0 && node.used.get(event.process)) return;
     if (node.ruleCounts != null && !event.rules.areSatisfied(node.ruleCounts)) return;
     if (mayTake(node, event, step)) {
-      for (State state : successorOrder.sort(successors(node, event, step), node.state, event, step)) {
+      List<State> states = successorOrder.sort(successors(node, event, step), node.state, event, step);
+      for (int i = 0; i < states.size(); i++) {
+        State state = states.get(i);
         Node child = child(node, state, event, step + 1);
         child.isDirect =
           child.isInsideEvent() &&
@@ -442,9 +490,10 @@ final class Search {
 
   /** The states to which a step of an event leads. An optional step may also leave the state as it is. */
   List<State> successors(Node node, Event event, int step) {
-    List<State> states = List.of();
-    for (Successors successors : evaluate(node, event, step)) {
-      List<State> more = note(node, event, successors);
+    List<Successors> results = evaluate(node, event, step);
+    List<State> states = note(node, event, results.get(0));
+    for (int i = 1; i < results.size(); i++) {
+      List<State> more = note(node, event, results.get(i));
       if (states.isEmpty()) states = more;
       else (states = new ArrayList<>(states)).addAll(more);
     }
@@ -483,7 +532,6 @@ final class Search {
     node.cut = cuts.putIfAbsent(cut, cut);
     if (node.cut == null) {
       node.cut = cut;
-      cut.id = cuts.size();
       cut.follow(parent.cut, event);
     }
     return node;
@@ -614,28 +662,27 @@ final class Search {
 
   /** Of the successors of one step, the first is tried first. */
   private void visitAll(List<Node> siblings) {
-    List<Node> open = new ArrayList<>();
-    int before = nodes;
-    for (Node node : siblings) if (visit(node, nodes - before + 1)) open.add(node);
-    for (int i = open.size() - 1; i >= 0; i--) enqueue(open.get(i));
+    int before = nodes,
+      open = 0;
+    for (int i = 0; i < siblings.size(); i++) {
+      if (visit(siblings.get(i), nodes - before + 1)) siblings.set(open++, siblings.get(i));
+    }
+    while (open > 0) enqueue(siblings.get(--open));
   }
 
   /** Returns whether the node is new and has events left to match, or obligations to meet. */
   private boolean visit(Node node, int option) {
     if (!isInTime(node)) return false;
-    long key = key(node);
-    node.twin = visited.get(key);
+    node.twin = node.cut.nodeWith(node.state);
     if (isCovered(node, node.twin)) return false;
-    visited.put(key, node);
-    node.sibling = node.cut.nodes;
-    node.cut.nodes = node;
+    node.cut.add(node);
     nodes++;
     batch.multipliers.count(node, option, node.depth() > deepest);
     if (node.approaches) approachingNodes++;
     if (node.depth() > deepest) {
       deepest = node.depth();
       node.debt = 0;
-      stalled = Math.max(0, stalled - MOVES_PER_STEP);
+      stalled = Math.max(0, stalled - movesPerStep);
       batch.watchdog.noteProgress();
     }
     if (best == null || node.cut.events > best.cut.events) {
@@ -657,10 +704,6 @@ final class Search {
 
   private boolean isInTime(Node node) {
     return run.enforced == null || run.enforced.advance(this, node);
-  }
-
-  private static long key(Node node) {
-    return (((long) node.cut.id << 32) | node.state.id) * 0x9E3779B97F4A7C15L;
   }
 
   /**
@@ -702,7 +745,7 @@ final class Search {
         if (effect == Effect.OVERSHOOTS || (effect.isTick() && followsAllTicks)) continue;
         Node beyond = silentChild(node, state);
         beyond.counted = Integer.MAX_VALUE;
-        if (isInTime(beyond) && !isCovered(beyond, visited.get(key(beyond)))) return true;
+        if (isInTime(beyond) && !isCovered(beyond, beyond.cut.nodeWith(state))) return true;
       }
     }
     return false;

@@ -13,7 +13,10 @@ final class SilentRules {
 
   /** Returns null if the event has no rules. */
   static SilentRules read(Input in) {
-    int[] triples = in.numbers();
+    return of(in.numbers());
+  }
+
+  static SilentRules of(int[] triples) {
     return triples.length == 0 ? null : new SilentRules(triples);
   }
 

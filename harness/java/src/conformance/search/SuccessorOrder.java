@@ -49,7 +49,7 @@ final class SuccessorOrder {
     List<State> sorted = new ArrayList<>(states);
     if (event.isUnnamed(step)) {
       EventTable events = evaluator.batch.events;
-      Value[] patterns = events.patternsOf(events.kinds[event.kinds[step]]);
+      Value[] patterns = events.patternsOf(events.valueOf(event.kinds[step]));
       sorted.sort(Comparator.comparingInt(state -> countUnloggedChanges(from, state, patterns)));
     } else sorted.sort(Comparator.comparing(state -> stutters(from, state)));
     evaluator.batch.hasReordered |= !sorted.equals(states);

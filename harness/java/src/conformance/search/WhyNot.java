@@ -232,7 +232,7 @@ public final class WhyNot {
       List<Object> parts;
       beginChoices(state.choices);
       try {
-        action = new DisabledAction(definitions, root, targets, batch.events.kinds[kind], state.source);
+        action = new DisabledAction(definitions, root, targets, batch.events.valueOf(kind), state.source);
         parts = action.guards(Math.max(3, Math.min(200, MAX_GUARDS / states.size())));
       } finally {
         endChoices();

@@ -90,7 +90,7 @@ export const THRESHOLD_TABLE = {
 
   // The search
 
-  /** The moves that the first pass may waste before the reductions start. */
+  /** The moves that the first pass may waste before the reductions start, and the events that a search remembers. */
   firstPassBudget: [2000, 1],
   /** With more combinations of arguments, all silent steps are treated as relevant. */
   silentCombinations: [200, 0],

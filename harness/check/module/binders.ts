@@ -18,10 +18,9 @@ const bindersWithArguments = (
   parameters: readonly string[],
   isBound: (position: number | null) => boolean,
 ): readonly string[] =>
-  rewriteBinders(occurrence, parameters, ({ set, mayBeLarge, positions }) => {
+  rewriteBinders(occurrence, parameters, ({ set, operand, positions }) => {
     if (positions.every(isBound)) return null;
     if (positions.includes(null)) return set;
-    const operand = mayBeLarge ? symbolicText(set) : set;
     const args = positions.map((position) => `Conf_a[${position ?? 0}]`);
     const [argument = ""] = args;
     if (args.length === 1)
@@ -60,10 +59,24 @@ export const argumentConstraints = (
 
 const stripParentheses = ({ text }: ActionArgument): string => text.replace(/^\(+|\)+$/gu, "");
 
-/** A pattern of a binder, `x` or `<<x, y>>`, and its domain. */
-interface BoundPattern {
+/** The set from which a binder chooses. */
+interface Range {
   readonly set: string;
   readonly mayBeLarge: boolean;
+  /** The same set, for an operator that need not list it. */
+  readonly operand: string;
+}
+
+/** Returns undefined for a binder without a set. */
+export const rangeOf = ({ group: { domain }, scope }: Binder): Range | undefined => {
+  if (domain === null) return undefined;
+  const set = printExpression(domain, scope);
+  const mayBeLarge = symbolicSetOf(domain, scope) !== null;
+  return { set, mayBeLarge, operand: mayBeLarge ? symbolicText(set) : set };
+};
+
+/** A pattern of a binder, `x` or `<<x, y>>`, and its domain. */
+interface BoundPattern extends Range {
   /** The position in `Conf_a` of each symbol. It is null if events do not log the value. */
   readonly positions: readonly (number | null)[];
 }
@@ -78,17 +91,15 @@ export const rewriteBinders = (
   domainText: (pattern: BoundPattern) => string | null,
 ): readonly string[] =>
   occurrence.binders.map((binder) => {
-    const { group, scope } = binder;
-    if (group.domain === null) return binder.text;
-    const set = printExpression(group.domain, scope);
-    const mayBeLarge = symbolicSetOf(group.domain, scope) !== null;
+    const { group } = binder;
+    const range = rangeOf(binder);
+    if (range === undefined) return binder.text;
+    const { set, mayBeLarge, operand } = range;
     const patterns = patternsOf(binder, occurrence.args, parameters).map(({ text, symbols }) => {
       const positions = group.tuple && symbols.length < 2 ? [null] : symbols.map(({ position }) => position);
       // In `\E t \in Nat : Tick(t) \/ Stop`, any element will do for Stop.
       const isIrrelevant = mayBeLarge && !isUsed(text, occurrence);
-      const domain = isIrrelevant
-        ? `Conf_Representatives(${symbolicText(set)})`
-        : domainText({ set, mayBeLarge, positions });
+      const domain = isIrrelevant ? `Conf_Representatives(${operand})` : domainText({ ...range, positions });
       return { text, domain };
     });
     return patterns.every(({ domain }) => domain === set)

@@ -1,11 +1,8 @@
-import { occurrencesOf, type ActionOccurrence, type Binder } from "../../spec/actions/actionContext.ts";
+import type { ActionOccurrence, Binder } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { printExpression } from "../../spec/syntax/printExpression.ts";
-import { symbolicSetOf, symbolicText } from "../../spec/syntax/symbolicSet.ts";
-import { argumentsOfNamesakes } from "../input/loggedPicks.ts";
-import { constrainedPicks } from "../input/values/mappingPlan.ts";
 import { labelledStep } from "./actionSteps.ts";
-import { argumentConstraints, boundArgumentsOf } from "./binders.ts";
+import { argumentConstraints, boundArgumentsOf, rangeOf } from "./binders.ts";
+import { callsOf } from "./stepModule.ts";
 import type { Vocabulary } from "./vocabulary.ts";
 
 // "Direct calls" in docs/maintainers/search.md argues why these definitions have the steps of `Conf_Take`.
@@ -51,12 +48,11 @@ const onlyCallOf = (
   logged: readonly string[],
   spec: LoadedSpec,
 ): ActionOccurrence | undefined => {
-  const [occurrence, another] = occurrencesOf(action, spec.shape);
-  return occurrence?.leaf === true &&
+  const [call, another] = callsOf(action, logged, spec);
+  return call?.occurrence.leaf === true &&
     another === undefined &&
-    argumentsOfNamesakes(occurrence, logged, spec).length === 0 &&
-    constrainedPicks(occurrence, { action, logged }, spec).length === 0
-    ? occurrence
+    call.namesakes.length + call.picks.length === 0
+    ? call.occurrence
     : undefined;
 };
 
@@ -65,13 +61,12 @@ const directSymbolsOf = (
   { args, binders }: ActionOccurrence,
   logged: readonly string[],
 ): readonly DirectSymbol[] => {
-  const { group, scope, constant, guardCount } = binder;
-  if (!constant || guardCount > 0 || group.tuple || group.domain === null) return [];
-  const set = printExpression(group.domain, scope);
-  const words = new Set(set.match(/\w+/gu));
+  const { group, constant, guardCount } = binder;
+  const range = rangeOf(binder);
+  if (!constant || guardCount > 0 || group.tuple || range === undefined) return [];
+  const words = new Set(range.set.match(/\w+/gu));
   if (binders.some(({ names }) => names.some((name) => words.has(name)))) return [];
-  const range = symbolicSetOf(group.domain, scope) === null ? set : symbolicText(set);
   return boundArgumentsOf(binder, args, logged).flatMap(({ name, position }) =>
-    position === null ? [] : { name, position, range },
+    position === null ? [] : { name, position, range: range.operand },
   );
 };

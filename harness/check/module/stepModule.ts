@@ -39,6 +39,20 @@ export const conjunctionLines = (
   ...conjuncts.map((conjunct) => `  /\\ ${conjunct}`),
 ];
 
+/** An occurrence of an action, with the logged arguments that decide whether an event can be a step of it. */
+interface Call {
+  readonly occurrence: ActionOccurrence;
+  readonly namesakes: ReturnType<typeof argumentsOfNamesakes>;
+  readonly picks: readonly string[];
+}
+
+export const callsOf = (action: string, logged: readonly string[], spec: LoadedSpec): readonly Call[] =>
+  occurrencesOf(action, spec.shape).map((occurrence) => ({
+    occurrence,
+    namesakes: argumentsOfNamesakes(occurrence, logged, spec),
+    picks: constrainedPicks(occurrence, { action, logged }, spec),
+  }));
+
 /**
  * Defines one operator per action. For example, `Conf_Step1(Conf_a)` is a step of the first action with an
  * event's arguments.
@@ -49,11 +63,11 @@ const stepDefinitions = (
 ): readonly string[] =>
   actions.map((action, index) => {
     const parameters = parametersByAction[index] ?? [];
-    const disjuncts = occurrencesOf(action, spec.shape).map((occurrence) =>
-      argumentsOfNamesakes(occurrence, parameters, spec).reduce(
+    const disjuncts = callsOf(action, parameters, spec).map((call) =>
+      call.namesakes.reduce(
         (step, { own, foreign }) =>
           `(IF (${areUnlogged(own, parameters)}) => (${areUnlogged(foreign, parameters)}) THEN ${step} ELSE FALSE)`,
-        `(${stepWithArguments(spec, occurrence, { action, logged: parameters })})`,
+        `(${stepWithArguments(spec, call, parameters)})`,
       ),
     );
     const head = `Conf_Step${index + 1}${parameters.length === 0 ? "" : "(Conf_a)"}`;
@@ -66,12 +80,10 @@ const areUnlogged = (selected: readonly string[], parameters: readonly string[])
 /** An event that logs picks of branches matches only the branches that make all of these picks. */
 const stepWithArguments = (
   spec: LoadedSpec,
-  action: ActionOccurrence,
-  names: { readonly action: string; readonly logged: readonly string[] },
+  { occurrence: action, picks }: Call,
+  parameters: readonly string[],
 ): string => {
-  const parameters = names.logged;
   const whole = labelledStep(spec, action, argumentConstraints(action, parameters));
-  const picks = constrainedPicks(action, names, spec);
   if (picks.length === 0) return whole;
   const branches = splitAtPicks(action).flatMap((branch) => {
     const absent = picks.filter((name) => !hasArgument(branch, name));

@@ -174,6 +174,19 @@ describe("reductions", () => {
   });
 });
 
+test("a search that has forgotten its first choice does not refute the run, but makes the choice again", async () => {
+  const forgotten = (read: string): readonly Log[] =>
+    padLogs([log("SetX 1"), log("SetX 2")], log(work(1, 12), read, "Clear"), 2, 1);
+  const runs = {
+    "conforms: the first write is last": forgotten("GetX 1"),
+    "conforms: the second write is last": forgotten("GetX 2"),
+    "diverges: no write has the value": forgotten("GetX 3"),
+  };
+  const reports = await checkRuns(runs, { firstPassBudget: 3 });
+  expect(wrongVerdicts(reports)).toEqual([]);
+  expect(Object.values(reports).map(({ matched }) => matched)).toEqual([18, 18, 16]);
+});
+
 describe("partial-order reduction preserves", NIGHTLY, () => {
   // The writes to x and y commute, but x stays 1 until y is 0 again. The write to x must therefore be delayed
   // although it is ready.

@@ -46,10 +46,11 @@ public final class Domain {
 
   /** Returns the element that a logged argument denotes. Returns null if it is incomplete, or denotes none or two. */
   static Value onlyMatch(Value set, Value argument) {
+    Value[] parts = Patterns.itemsOf(argument);
+    Value value = parts.length == 1 ? Patterns.valueOf(parts[0]) : null;
+    if (value != null) return Sets.contains(set, value) ? value : null;
     List<Value> members = Sets.firstElements(members(set, valuesOf(argument)), 2);
-    return members.size() == 1 && Patterns.matches(members.get(0), Patterns.itemsOf(argument)[0])
-      ? members.get(0)
-      : null;
+    return members.size() == 1 && Patterns.matches(members.get(0), parts[0]) ? members.get(0) : null;
   }
 
   /** Returns a subset with one element. If none is found, the result is empty, although the set need not be. */

@@ -3,6 +3,7 @@ package conformance.search;
 import conformance.search.Evaluator.State;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,6 +67,14 @@ final class Budgets {
 
   long[] costsOf(Event operation) {
     return costsByShape.get(operation.shape);
+  }
+
+  /** Returns the budgets in which the costs are not zero. */
+  static int[] spentBy(long[] costs) {
+    int[] budgets = new int[costs.length];
+    int count = 0;
+    for (int i = 0; i < costs.length; i++) if (costs[i] != 0) budgets[count++] = i;
+    return Arrays.copyOf(budgets, count);
   }
 
   private void add(Object name) {

@@ -39,6 +39,8 @@ final class Conflict {
   private List<Node> prefix;
   /** A factor for the budgets. */
   private final int effort;
+  /** Whether a search without a given prefix has refuted the operations that are now required. */
+  private boolean isProven;
   private int undecided;
   private long deadline;
 
@@ -70,6 +72,7 @@ final class Conflict {
     witnesses.clear();
     witnesses.put(blocked, path);
     undecided = 0;
+    isProven = false;
     deadline = System.nanoTime() + effort * MILLISECONDS * 1_000_000;
     // After the first conflicting operation, one more window has to pass without a new one.
     for (int size = 4, known = 1; mayContinue(); size *= 2) {
@@ -79,9 +82,9 @@ final class Conflict {
       if (from == 0 || (known > 1 && known == witnesses.size())) break;
       known = witnesses.size();
     }
-    // A given prefix excludes linearizations, so only this search proves the conflict.
+    // A given prefix excludes linearizations, so only a search without one proves the conflict.
     watchdog.clearBudget();
-    return histories.search(present, required, List.of()).status == Status.EXHAUSTED;
+    return isProven || histories.search(present, required, List.of()).status == Status.EXHAUSTED;
   }
 
   private boolean mayContinue() {
@@ -128,7 +131,10 @@ final class Conflict {
     required.andNot(ids);
     watchdog.setBudget(effort * MOVES_PER_SEARCH, effort * MILLISECONDS_PER_SEARCH);
     Outcome outcome = histories.search(present, required, prefix);
-    if (outcome.status == Status.EXHAUSTED) return;
+    if (outcome.status == Status.EXHAUSTED) {
+      isProven = prefix.isEmpty();
+      return;
+    }
     required.or(ids);
     if (outcome.status == Status.OPEN) undecided++;
     if (operations.size() > 1) {

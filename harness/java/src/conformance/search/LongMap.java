@@ -6,7 +6,7 @@ import java.util.List;
 /** A hash table with linear probing, which needs no object for a key or an entry. Values must not be null. */
 final class LongMap<V> {
 
-  private long[] keys = new long[16];
+  private long[] keys = new long[4];
   private Object[] values = new Object[keys.length];
   private int size;
 

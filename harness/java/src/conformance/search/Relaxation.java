@@ -24,7 +24,7 @@ final class Relaxation {
   private static final class Vertex {
 
     final State state;
-    final Map<Integer, Vertex[]> successors = new HashMap<>();
+    final LongMap<Vertex[]> successors = new LongMap<>();
     /** The number of the latest cut that has this state, and the least that a path to the state in that cut spends. */
     int cutNumber = -1;
     long[] spent;
@@ -56,9 +56,10 @@ final class Relaxation {
 
     final Event event;
     /** Equal for events that have the same successor states. */
-    final Integer key;
-    /** For a detached operation. */
+    final int key;
+    /** For a detached operation: its costs, and the budgets in which they are not zero. */
     long[] costs;
+    int[] budgets;
     /** For any other event, once it has been enabled. */
     Entrance target;
 
@@ -73,7 +74,7 @@ final class Relaxation {
   /** Beyond these sizes, the relaxation would take the memory that the exact search needs. */
   private static final int MOST_STATES = 100_000,
     MOST_WAITING = 2_000_000;
-  private static final Integer SILENT = -1;
+  private static final int SILENT = -1;
 
   /** Evaluates the steps, and has the result: it is EXHAUSTED once the run is refuted. It makes no moves of its own. */
   final Search search;
@@ -191,6 +192,7 @@ final class Relaxation {
       if (!shapes.add(link.event.shape)) continue;
       Move move = new Move(link.event);
       move.costs = costs;
+      move.budgets = Budgets.spentBy(costs);
       detached.add(move);
     }
   }
@@ -230,19 +232,17 @@ final class Relaxation {
   private void expand(Vertex vertex) {
     vertex.isQueued = false;
     for (Move move : detached) {
-      if (isAffordable(vertex.spent, move.costs)) {
-        for (Vertex next : successors(vertex, move)) {
-          reach(next, vertex.spent, move.costs);
-        }
-      }
+      if (!isAffordable(vertex.spent, move)) continue;
+      for (Vertex next : successors(vertex, move)) if (next != vertex) reach(next, vertex.spent, move.costs);
     }
     if (!batch.hasSilent) return;
     vertex.isShared = true;
     for (Vertex next : successors(vertex, null)) reach(next, vertex.spent, null);
   }
 
-  private boolean isAffordable(long[] spent, long[] costs) {
-    for (int i = 0; i < limits.length; i++) if (spent[i] + costs[i] > limits[i]) return false;
+  /** What a path has spent is within the limits, which only grow along a path. */
+  private boolean isAffordable(long[] spent, Move move) {
+    for (int i : move.budgets) if (spent[i] + move.costs[i] > limits[i]) return false;
     return true;
   }
 
@@ -289,7 +289,7 @@ final class Relaxation {
   /** Returns the states after a move, or after any silent step if the move is null. */
   private Vertex[] successors(Vertex vertex, Move move) {
     work++;
-    Integer key = move == null ? SILENT : move.key;
+    int key = move == null ? SILENT : move.key;
     Vertex[] found = vertex.successors.get(key);
     if (found != null) return found;
     work += STEPS_PER_MOVE;

@@ -208,7 +208,9 @@ final class Result {
     if (!search.evaluator.isComplete()) names.addAll(search.evaluator.batch.choices.orderedNames.values());
     if (!names.isEmpty()) fields.put("nameOrder", names);
     if (search.evaluator.batch.coverage != null) addBranches(search, path);
-    if (search.nodes - search.approachingNodes > MANY_NODES && search.run.hasOneOrder()) addWidths(path);
+    // A search that has hardly left its path is not slow, however long the path is.
+    int nodes = search.nodes - search.approachingNodes;
+    if (nodes > MANY_NODES && nodes > 2 * last.cut.events && search.run.hasOneOrder()) addWidths(path);
   }
 
   private void addBranches(Search search, List<Node> path) {

@@ -34,6 +34,15 @@ const PACKAGE = {
   vitestSetupEnd: "harness/cli/api/vitestSetupEnd.ts",
 };
 
+/** The modules that every `check` loads. They are built as one chunk, together with what they import. */
+const CORE = [
+  "harness/cli/commands/check/check.ts",
+  "harness/cli/config/readConfig.ts",
+  "harness/cli/program/reporters.ts",
+  "harness/check/input/runReader.ts",
+  "harness/check/validate/validateSources.ts",
+];
+
 /** The recorder runs in production code, so it is one small file, built as both ESM and CommonJS. */
 const RECORDER = "traces/recorder/record.ts";
 
@@ -144,7 +153,7 @@ const bundle = async (/** @type {boolean} */ minifies) => {
       entryPoints: PACKAGE,
       outdir: "dist",
       splitting: true,
-      plugins: [OMIT_UNUSED_EXPORTS, OMIT_SCHEMA_DESCRIPTIONS],
+      plugins: [JOIN_CORE, OMIT_UNUSED_EXPORTS, OMIT_SCHEMA_DESCRIPTIONS],
       chunkNames: "chunks/[name]-[hash]",
     }),
     build({
@@ -190,6 +199,31 @@ const digestOfSources = () => {
   for (const file of ["package.json", "package-lock.json", "scripts/build.js", ...files.toSorted()])
     hash.update(`\0${file}\0`).update(readFileSync(file));
   return hash.digest("hex");
+};
+
+/**
+ * The bundler makes a chunk for each set of lazy modules that share code, and Node would spend 0.2 s on resolving the
+ * imports between hundreds of chunks. Here every lazy module imports all of `CORE`, which is therefore not divided.
+ * The command line itself is exempt, so that `--help` loads little.
+ *
+ * @type {import("esbuild").Plugin}
+ */
+const JOIN_CORE = {
+  name: "join-core",
+  setup: ({ onResolve, onLoad }) => {
+    onResolve({ filter: /^\..*\.ts$/ }, ({ kind, importer, resolveDir, path: file }) =>
+      kind === "dynamic-import" && importer !== path.resolve(PACKAGE.cli)
+        ? { namespace: "lazy", path: path.relative(ROOT, path.resolve(resolveDir, file)) }
+        : undefined,
+    );
+    onLoad({ namespace: "lazy", filter: /./ }, ({ path: file }) => ({
+      resolveDir: ROOT,
+      contents: [
+        ...CORE.map((core) => `import "./${core}";`),
+        `export * from ${JSON.stringify(`./${file}`)};`,
+      ].join("\n"),
+    }));
+  },
 };
 
 /**

@@ -53,7 +53,7 @@ const VIEWER = {
   page: "harness/debug/viewer/page.html",
 };
 
-/** The TLA+ modules that generated modules extend, and the specs that warm up and test TLC. */
+/** The TLA+ modules that generated modules extend, and the specs that train the class archive and test TLC. */
 const TLA_FILES = [
   "harness/spec/generate/Conf_Lib.tla",
   "harness/evaluator/Conf_Service.tla",

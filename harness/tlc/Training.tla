@@ -1,5 +1,5 @@
 ---- MODULE Training ----
-\* Exercises the TLA+ features that trace validation uses, so that the JVM loads their classes (see classArchive.ts and Resident.java).
+\* Exercises the TLA+ features that trace validation uses, so that the JVM loads their classes (see classArchive.ts).
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 VARIABLES n, log
 ASSUME TLCSet(1, <<{}, [a |-> 0]>>)

@@ -1,4 +1,4 @@
-import { access, constants, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { access, constants, open, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { crc32 } from "node:zlib";
 import { once } from "../common/collections.ts";
@@ -123,7 +123,19 @@ const archivePath = (basePath: string, checksum: number): string =>
   `${basePath}-${checksum.toString(16)}.jsa`;
 
 /** Computes the checksum of an archive. The JVM does not verify archives and crashes on a truncated one. */
-const checksumOf = (file: string): Promise<number | undefined> => readFile(file).then(crc32, () => undefined);
+const checksumOf = async (file: string): Promise<number | undefined> => {
+  // Reading the whole file at once would take longer, and keep 12 MB of memory.
+  const buffer = Buffer.allocUnsafe(512 * 1024);
+  try {
+    await using handle = await open(file);
+    let checksum = 0;
+    for (let count; (count = (await handle.read(buffer)).bytesRead) > 0;)
+      checksum = crc32(buffer.subarray(0, count), checksum);
+    return checksum;
+  } catch {
+    return undefined;
+  }
+};
 
 const buildArchive = async (installation: Installation, basePath: string): Promise<string | undefined> => {
   const directory = path.dirname(basePath);

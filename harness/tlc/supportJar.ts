@@ -53,7 +53,7 @@ export interface SupportJar {
 }
 
 /** Part of the cache key. Increment it if the same inputs lead to a different jar. */
-const FORMAT = 4;
+const FORMAT = 5;
 
 /** The patches that are neither for a bug of TLC nor for its own integers. */
 const OTHER_PATCHES = [
@@ -171,6 +171,8 @@ const buildSupportJar = async (jar: Jar, allowsLargeIntegers: boolean) => {
   const entries = new Map<string, Buffer>(toEntries([...included, ...bugs.classes, ...integers.classes]));
   entries.set(STATEFUL_CLASSES_ENTRY, Buffer.from(listStatefulClasses(originals.values())));
   entries.set("effects.txt", Buffer.from([...EFFECTS].map((entry) => entry.join("=")).join("\n")));
+  // Resident.java explains why this table is empty.
+  entries.set("xml-encodings.properties", Buffer.alloc(0));
   for (const [name, text] of await readCorrectedNaturals(jar)) entries.set(name, text);
   if (hasLargeIntegers) entries.set(INTEGERS_ENTRY, Buffer.alloc(0));
   const issues = [...new Set(bugs.applied.map(({ issue }) => issue))];

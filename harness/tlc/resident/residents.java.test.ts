@@ -175,26 +175,6 @@ describe.skipIf(
     expect(await runFixture("Counter.ok")).toMatchObject({ pid, status: 0, stderrTail: "" });
   });
 
-  it.each([150, 1500])(
-    "does not leak warm-up output into a run that starts %i ms after SANY",
-    async (delayMs) => {
-      // A unique memory size ensures that no idle resident JVM is reused.
-      const memoryMiB = 512 + delayMs;
-      await exportXml({
-        toolchain: toolchain(),
-        memoryMiB,
-        module: path.join(SPECS, "Counter.tla"),
-        runDir: root,
-      });
-      await new Promise((resolve) => setTimeout(resolve, delayMs));
-      const { text, stderrTail } = await runFixture("Counter.ok", { memoryMiB });
-      expect(stderrTail).toBe("");
-      expect(normalize(text)).toBe(
-        normalize((await withPlainTlc(() => runFixture("Counter.ok", { memoryMiB }))).text),
-      );
-    },
-  );
-
   it("is not used for a run that collects coverage or reads its own duration", async () => {
     const { pid } = await leaveIdleJvm();
     expect((await runFixture("Counter.ok", { coverage: true })).pid).not.toBe(pid);

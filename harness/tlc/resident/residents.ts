@@ -6,13 +6,7 @@ import path from "node:path";
 import { archiveOptions } from "../classArchive.ts";
 import { javaOptions } from "../java.ts";
 import { killGroup } from "../killGroup.ts";
-import {
-  RESIDENT_ARGUMENTS,
-  residentInput,
-  residentRequest,
-  tlcJavaArguments,
-  trainingSpec,
-} from "../program.ts";
+import { RESIDENT_ARGUMENTS, residentInput, residentRequest, tlcJavaArguments } from "../program.ts";
 import { onShutdown } from "../shutdown.ts";
 import { supervise, type Child, type ChildExit, type ChildLimits } from "../supervise.ts";
 import type { Toolchain } from "../toolchain.ts";
@@ -75,26 +69,25 @@ const idleJvms: ResidentJvm[] = [];
 
 const MAX_IDLE_MILLISECONDS = 15 * 60_000;
 
+/** Each thread of a search allocates, so the young generation grows with the cores. */
+const YOUNG_MIB_PER_CORE = 24;
+
 /**
- * Returns options that enlarge the young generation. Every garbage collection copies the tables of earlier
- * runs, so fewer collections save time.
+ * Returns the options that keep a resident JVM cheap. It would otherwise enlarge its young generation to hundreds of
+ * MiB, which saves no time, and spend a third of a short run on compiling methods that do not become hot.
  */
-const youngGenerationOptions = (memoryMiB: number): readonly string[] => {
-  const youngMiB = Math.floor(Math.min(400, memoryMiB / 4));
-  // The JVM warns on stdout if options from the environment conflict with this one.
-  return [`-XX:NewSize=${youngMiB}m`, "-Xlog:all=off:stdout"];
-};
+const tuningOptions = (memoryMiB: number): readonly string[] => [
+  `-Xmn${Math.floor(Math.min(YOUNG_MIB_PER_CORE * os.availableParallelism(), 400, memoryMiB / 4))}m`,
+  "-XX:CompileThresholdScaling=5",
+  // The JVM warns on stdout if options from the environment conflict with these.
+  "-Xlog:all=off:stdout",
+];
 
 const spawnJava = async ({ toolchain, memoryMiB = MIN_HEAP_MIB }: JvmRequirements) => {
   const archive = archiveOptions(await toolchain.classArchive?.getIfBuilt());
   const scratch = mkdtempSync(path.join(os.tmpdir(), "tla-conformance-"));
   const options = tlcJavaArguments({ toolchain, memoryMiB, isShortRun: true }, scratch);
-  const residentOptions = [
-    ...youngGenerationOptions(memoryMiB),
-    `-Dtlaconformance.scratch=${scratch}`,
-    `-Dtraining=${trainingSpec()}`,
-    `-DnoGenerateSpecTE=${toolchain.jar.noGenerateSpecTE === true}`,
-  ];
+  const residentOptions = [...tuningOptions(memoryMiB), `-Dtlaconformance.scratch=${scratch}`];
   const { file, args, cwd } = withAsciiPaths({
     file: toolchain.java.path,
     args: [...archive, ...residentOptions, ...options, ...RESIDENT_ARGUMENTS],

@@ -15,8 +15,11 @@ import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import javax.management.MBeanServerFactory;
 import tla2sany.SANY;
 import tla2sany.xml.XMLExporter;
@@ -44,16 +47,12 @@ public final class Resident {
   private static final int WIND_DOWN_MILLISECONDS = 200;
   /** The JVM exits once its heap exceeds this size, because it would not release the memory while it is idle. */
   private static final long LARGE_HEAP = 1L << 30;
-  /** If no TLC request arrives within this time after SANY, the command is assumed to be still reading its traces. */
-  private static final int IDLE_MILLISECONDS = 100;
 
   /**
    * The directory that this JVM owns and deletes, or null in a training run. This is not java.io.tmpdir, because
    * _JAVA_OPTIONS may point that to a directory of the user.
    */
   private static final String SCRATCH = System.getProperty("tlaconformance.scratch");
-
-  private static volatile int requests;
 
   private static final PrintStream OUT = stream(FileDescriptor.out);
   private static final PrintStream ERR = stream(FileDescriptor.err);
@@ -71,6 +70,7 @@ public final class Resident {
       }
     );
     spareMonitors();
+    spareCharsets();
     Pristine pristine = new Pristine();
     boolean isTraining = args.length > 0;
     InputStream in = new BufferedInputStream(isTraining ? new FileInputStream(args[0]) : System.in);
@@ -81,13 +81,15 @@ public final class Resident {
         continue;
       }
       input = RunInput.open();
-      requests += 1;
-      Thread serving = new Serving(request, pristine, requests == 1);
+      Thread serving = new Serving(request, pristine);
       serving.start();
       // Outside training, this thread keeps reading so that it notices when the parent process is gone.
       if (isTraining) serving.join();
     }
-    if (isTraining) System.exit(0);
+    if (isTraining) {
+      loadOwnClasses();
+      System.exit(0);
+    }
     RunInput.exitAtEnd();
   }
 
@@ -99,6 +101,31 @@ public final class Resident {
       server.set(null, MBeanServerFactory.newMBeanServer());
     } catch (ReflectiveOperationException | RuntimeException otherJava) {
       // This is only an optimization, so other JVMs can do without it.
+    }
+  }
+
+  /** Gives the XML serializer an empty table of encodings, or it would load every charset. It still finds UTF-8. */
+  private static void spareCharsets() {
+    String table = ClassLoader.getSystemResource("xml-encodings.properties").toString();
+    System.setProperty("com.sun.org.apache.xalan.internal.serialize.encodings", table);
+  }
+
+  /** Adds the classes of the evaluator to a class archive, although a training run does not use them. */
+  private static void loadOwnClasses() throws Exception {
+    File jar = new File(Resident.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    try (ZipFile classes = new ZipFile(jar)) {
+      for (ZipEntry entry : Collections.list(classes.entries())) {
+        if (!entry.getName().startsWith("conformance/")) continue;
+        try {
+          Class.forName(
+            entry.getName().replace(".class", "").replace('/', '.'),
+            false,
+            Resident.class.getClassLoader()
+          );
+        } catch (LinkageError otherBuild) {
+          // No run can use this class either.
+        }
+      }
     }
   }
 
@@ -129,23 +156,19 @@ public final class Resident {
 
     private final List<String> request;
     private final Pristine pristine;
-    private final boolean isFirst;
 
-    Serving(List<String> request, Pristine pristine, boolean isFirst) {
+    Serving(List<String> request, Pristine pristine) {
       this.request = request;
       this.pristine = pristine;
-      this.isFirst = isFirst;
     }
 
     @Override
     public void run() {
       try {
-        Run run = new Run(request, false);
+        Run run = new Run(request);
         synchronized (pristine) {
           finish(run);
-          if (
-            run.hasCrashed || Runtime.getRuntime().totalMemory() > LARGE_HEAP || !run.windDown(WIND_DOWN_MILLISECONDS)
-          ) {
+          if (run.hasCrashed || Runtime.getRuntime().totalMemory() > LARGE_HEAP || !run.windDown()) {
             System.exit(run.status);
           }
           removeDirectories();
@@ -154,29 +177,9 @@ public final class Resident {
         ERR.write(END);
         ERR.println(run.status);
         flush();
-        if (isFirst && !request.get(1).equals(CHECKER)) warmUp();
       } catch (ReflectiveOperationException | InterruptedException | Error error) {
         error.printStackTrace();
         System.exit(1);
-      }
-    }
-
-    /** Warms up TLC while the command is still reading its traces, because the first run takes 0.25 s longer. */
-    private void warmUp() throws ReflectiveOperationException, InterruptedException {
-      String spec = System.getProperty("training");
-      if (spec == null) return;
-      Thread.sleep(IDLE_MILLISECONDS);
-      String states = new File(SCRATCH, "training").getPath();
-      List<String> training = new ArrayList<>(
-        List.of(SCRATCH, CHECKER, "-tool", "-deadlock", "-metadir", states, spec)
-      );
-      if (Boolean.getBoolean("noGenerateSpecTE")) training.add("-noGenerateSpecTE");
-      Run run = new Run(training, true);
-      synchronized (pristine) {
-        if (requests > 1) return;
-        finish(run);
-        // Exiting would abort a waiting request, so allow a slow machine more time.
-        if (run.hasCrashed || !run.windDown(50 * WIND_DOWN_MILLISECONDS)) System.exit(1);
       }
     }
 
@@ -205,21 +208,18 @@ public final class Resident {
   private static final class Run extends Thread {
 
     private final List<String> request;
-    private final boolean isSilent;
     private final ThreadGroup threads = getThreadGroup();
     int status = 1;
     boolean hasCrashed = true;
 
-    Run(List<String> request, boolean isSilent) {
+    Run(List<String> request) {
       super(new ThreadGroup("run"), "main");
       this.request = request;
-      this.isSilent = isSilent;
     }
 
     @Override
     public void run() {
       ToolIO.setUserDir(request.get(0));
-      if (isSilent) ToolIO.out = ToolIO.err = new PrintStream(OutputStream.nullOutputStream());
       String[] args = request.subList(2, request.size()).toArray(new String[0]);
       try {
         String program = request.get(1);
@@ -263,7 +263,7 @@ public final class Resident {
      * Stops the threads that TLC leaves behind. Returns false if one keeps running, because it might then write to the
      * output of the next run.
      */
-    boolean windDown(int milliseconds) throws InterruptedException {
+    boolean windDown() throws InterruptedException {
       if (TLCGlobals.mainChecker instanceof ModelChecker) {
         ((ModelChecker) TLCGlobals.mainChecker).theStateQueue.finishAll();
       }
@@ -271,7 +271,7 @@ public final class Resident {
       for (int index = threads.enumerate(left) - 1; index >= 0; index--) {
         // Skip idle pool threads, which the JVM terminates by itself.
         if (left[index].getName().startsWith("pool-") || left[index] instanceof ForkJoinWorkerThread) continue;
-        left[index].join(milliseconds);
+        left[index].join(WIND_DOWN_MILLISECONDS);
         if (left[index].isAlive()) return false;
       }
       return true;

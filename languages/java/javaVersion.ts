@@ -1,3 +1,4 @@
+import { MIN_JAVA_VERSION } from "../../harness/tlc/java.ts";
 import type { SetupError } from "../language.ts";
 import { gradleVersion, usesGradle } from "./buildCommands.ts";
 import { findBuildRoot, readBuildScript } from "./gradle.ts";
@@ -38,9 +39,9 @@ export const gradleTargetHints = (): readonly string[] => {
 
 /** Returns a JDK that runs the build tool and, if possible, compiles the project. */
 export const workflowJavaVersion = (): number => {
-  if (!usesGradle(".")) return Math.max(25, mavenTarget());
+  if (!usesGradle(".")) return Math.max(MIN_JAVA_VERSION, mavenTarget());
   // Gradle runs on Java 17 since 7.3, on 21 since 8.5, and on 25 since 9.1.
   const version = gradleVersion() ?? Infinity;
   if (version < 805) return version < 703 ? 11 : 17;
-  return version < 901 ? 21 : Math.max(25, ...gradleTargets());
+  return version < 901 ? 21 : Math.max(MIN_JAVA_VERSION, ...gradleTargets());
 };

@@ -100,7 +100,7 @@ export class RecordExtractor {
         else for (const extraction of extractions) this.#keep(extraction, { file, line });
         for (const { doubts } of extractions) if (doubts) this.ledger.addDoubts(doubts, { file, line });
         const objects = extractions.flatMap((extraction) => extraction.objects);
-        seams.add(file, record, objects[0] && { at: timeOf(objects[0]), node: nodeOf(objects[0]) });
+        seams.add(file, record, objects[0] && timeAndNodeOf(objects[0]));
         hasJson ||= typeof value === "object";
         const reason = objects.length === 0 ? truncationReason(record) : undefined;
         if (followsLostStart(record)) this.damaged.push(gapAt({ file, line }, record.parseError));
@@ -244,15 +244,15 @@ const extractFrom = (
   return all.find((item) => typeof item === "string") ?? (all as readonly Extraction[]);
 };
 
-/** Returns the field `at` of an object for `fromRun`, unless it is a getter, which may throw. */
-const timeOf = (object: object): number | undefined => {
-  const time: unknown = Object.getOwnPropertyDescriptor(object, "at")?.value;
-  return typeof time === "number" || time instanceof Date ? Number(time) : undefined;
-};
-
-const nodeOf = (object: object): string | undefined => {
-  const node: unknown = Object.getOwnPropertyDescriptor(object, "node")?.value;
-  return typeof node === "string" ? node : undefined;
+/** Returns the time and the node of an object for `fromRun`. It skips getters, which may throw. */
+const timeAndNodeOf = (object: object): { readonly at?: number; readonly node?: string } => {
+  const [at, node] = ["at", "node"].map(
+    (name): unknown => Object.getOwnPropertyDescriptor(object, name)?.value,
+  );
+  return {
+    ...((typeof at === "number" || at instanceof Date) && { at: Number(at) }),
+    ...(typeof node === "string" && { node }),
+  };
 };
 
 /** A getter stays a getter, because it may guard a field that the record has twice. */

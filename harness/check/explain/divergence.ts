@@ -156,11 +156,8 @@ interface Candidate extends Pick<Successor, "violations" | "falsePredicate" | "b
   readonly differences: readonly ValueDifference[];
 }
 
-const listCandidates = ({ traceEvent, shape, successors }: DivergenceEvidence): readonly Candidate[] => {
-  // In a long trace, each access to `event` parses the line again.
-  const { event } = traceEvent;
-  return successors.map((step) => ({ ...step, differences: stateDifferences(event, step, shape) }));
-};
+const listCandidates = ({ traceEvent, shape, successors }: DivergenceEvidence): readonly Candidate[] =>
+  successors.map((step) => ({ ...step, differences: stateDifferences(traceEvent.event, step, shape) }));
 
 /** Prefers candidates that violate no property, because only those show what the spec expects. */
 const findNearest = (candidates: readonly Candidate[]): Candidate | undefined =>

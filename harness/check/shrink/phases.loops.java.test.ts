@@ -19,7 +19,7 @@ const DIVERGENCE: Divergence = {
 };
 
 describe("loopCandidates", () => {
-  test("removes cycles that return to the same states, longest first", async () => {
+  test("removes all cycles that return to the same states, and else one, longest first", async () => {
     const events = [
       turn(true),
       turn(false),
@@ -36,6 +36,7 @@ describe("loopCandidates", () => {
       }),
     );
     expect(candidates.map((candidate) => candidate.events.map(({ seq }) => seq))).toEqual([
+      [3, 4, 5, 7],
       [3, 4, 5, 6, 7],
       [1, 4, 5, 6, 7],
       [1, 2, 3, 4, 5, 7],

@@ -13,7 +13,7 @@ import {
 } from "./candidates.ts";
 import { findShorterPath } from "./shorterPath.ts";
 import { computeSemantics } from "../mutate/equivalence/semantics.ts";
-import { isSameSet, statesAfterPrefix } from "../mutate/equivalence/equivalence.ts";
+import { statesAfterPrefix } from "../mutate/equivalence/equivalence.ts";
 import { isPartialFunction, type ItfRecord, type ItfValue } from "../../../traces/format/itf.ts";
 import { isList, isMap } from "../../../traces/format/jsonValue.ts";
 import { isTraceEvent } from "../../../traces/format/validateLine.ts";
@@ -46,7 +46,11 @@ export const dropLoops = async (context: ShrinkContext): Promise<void> => {
     if (length <= LOOP_REMOVAL_THRESHOLD) return;
     const runDir = path.join(session.runDir, `loops-${length}-${round}`);
     const candidates = await loopCandidates(best.get(), spec, { ...session, runDir });
-    if (!(await tryCandidates(context, candidates, "loops"))) return;
+    // The first candidate fails only if it is not well-formed, as when it receives a message that a cycle sends.
+    const isSmaller =
+      (await tryCandidates(context, candidates.slice(0, 1), "loops")) ||
+      (await tryCandidates(context, candidates.slice(1), "loops"));
+    if (!isSmaller) return;
   }
 };
 
@@ -163,8 +167,8 @@ const MAX_SIZE_PER_EVENT = 20;
 
 /**
  * Returns candidates that omit the events between two positions at which TLC finds the same set of states.
- * The rest of the trace then matches, or fails to match, exactly as before. Returns no candidates if the
- * states are not all known.
+ * The rest of the trace then matches, or fails to match, exactly as before. The first candidate has no such cycle left,
+ * and each other lacks one. Returns no candidates if the states are not all known.
  */
 export const loopCandidates = async (
   { trace }: DivergingTrace,
@@ -179,17 +183,22 @@ export const loopCandidates = async (
   session.total.runs += runs;
   const semantics = semanticsByTrace.get(prefix);
   if (semantics === undefined) return [];
-  const statesByPosition = trace.events.map((_, index) => statesAfterPrefix(semantics, index));
+  const keys = trace.events.map((_, index) =>
+    [...statesAfterPrefix(semantics, index)].sort((a, b) => a - b).join(),
+  );
+  const lastPositions = new Map(keys.map((key, index) => [key, index]));
+  const cycles = keys
+    .map((key, start) => ({ start, end: lastPositions.get(key) ?? start }))
+    .filter(({ start, end }) => end > start);
+  if (cycles.length === 0) return [];
+  const disjoint: Removal[] = [];
+  for (const cycle of cycles) if (cycle.start > (disjoint.at(-1)?.end ?? -1)) disjoint.push(cycle);
+  const longest = cycles.toSorted((left, right) => right.end - right.start - (left.end - left.start));
   const { header, events } = toCandidate({ trace });
-  return statesByPosition
-    .map((states, from) => ({
-      from,
-      size: statesByPosition.findLastIndex((laterStates) => isSameSet(states, laterStates)) - from,
-    }))
-    .filter(({ size }) => size > 0)
-    .sort((left, right) => right.size - left.size)
-    .slice(0, MAX_LOOP_CANDIDATES)
-    .map(({ from, size }) => ({ header, events: events.toSpliced(from, size) }));
+  return [disjoint, ...longest.slice(0, MAX_LOOP_CANDIDATES).map((cycle) => [cycle])].map((removals) => ({
+    header,
+    events: applyRemovals(events, removals),
+  }));
 };
 
 /**
@@ -360,8 +369,11 @@ const combineRemovals = async <T>(
   return removals.slice(0, 1);
 };
 
-const applyRemovals = <T>(items: readonly T[], removals: readonly Removal[]): readonly T[] =>
-  items.filter((_, index) => !removals.some(({ start, end }) => start <= index && index < end));
+const applyRemovals = <T>(items: readonly T[], removals: readonly Removal[]): readonly T[] => {
+  const isRemoved = new Uint8Array(items.length);
+  for (const { start, end } of removals) isRemoved.fill(1, start, end);
+  return items.filter((_, index) => isRemoved[index] === 0);
+};
 
 /** Tracks the smallest diverging trace found so far. */
 export interface BestTrace {

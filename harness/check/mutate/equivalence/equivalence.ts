@@ -192,7 +192,7 @@ export const statesAfterPrefix = (
 const isSameStep = (left: TransitionRelation, right: TransitionRelation | undefined): boolean =>
   left.size === right?.size && [...left].every(([from, to]) => isSameSet(to, right.get(from)));
 
-export const isSameSet = (left: ReadonlySet<number>, right: ReadonlySet<number> | undefined): boolean =>
+const isSameSet = (left: ReadonlySet<number>, right: ReadonlySet<number> | undefined): boolean =>
   left.size === right?.size && isSubset(left, right);
 
 const isSubset = (subset: ReadonlySet<number>, superset: ReadonlySet<number>): boolean =>

@@ -1,6 +1,8 @@
 import type { TraceEvent } from "../format/traceTypes.ts";
+import { exactTimesOf } from "../ordering/exactTimes.ts";
 import { isIndeterminate } from "../ordering/times.ts";
 import type { LocatedEvent, Trace } from "../format/trace.ts";
+import { EventTable, forEachEvent, type ListedTrace } from "../table/eventTable.ts";
 import { historyInvocationLine } from "./failedOperations.ts";
 
 /** Returns the parameter names of an action. */
@@ -8,13 +10,15 @@ export type ParametersOf = (action: string) => readonly string[];
 
 type Mutable<Fields> = { -readonly [Field in keyof Fields]: Fields[Field] };
 
-/** The only copy that a merge makes of an event. Its passes change the copy in place, and the merged run keeps it. */
+/** An event that belongs to one merge. Its passes change the event in place, and the merged run keeps it. */
 export interface Draft extends Mutable<LocatedEvent> {
   event: Mutable<TraceEvent>;
 }
 
 export interface DraftTrace extends Trace {
   readonly events: readonly Draft[];
+  /** Whether any line carries the digits of its times, including the lines that have given no event. */
+  readonly hasExactTimes: boolean;
 }
 
 /**
@@ -22,62 +26,51 @@ export interface DraftTrace extends Trace {
  * event at the position of the response. An invocation without a response stays as an indeterminate
  * operation. A response with neither an action nor a state means that the operation had no effect, so it is
  * dropped. With `inheritsNode`, a response without a node gets that of its invocation, whose clock it shares.
+ * Of the lines of a table, only the result and the pending invocations exist as objects at a time.
  */
 export const joinOperations = (
-  trace: Trace,
+  trace: ListedTrace,
   parametersOf?: ParametersOf,
   inheritsNode = false,
 ): DraftTrace => {
-  const lines = trace.events;
-  const { partners, hasInvocations } = findPartners(lines);
   const isRecorded = isFromRecorder(trace);
-  const inferTime = isRecorded && hasInvocations ? createTimeInference() : undefined;
-  const toDraft = (located: LocatedEvent, invocation: LocatedEvent | undefined): Draft => {
-    // See copyWith.ts for why this is no spread.
-    const draft: Draft = Object.assign({}, located);
-    draft.event =
-      isRecorded && isReadOnlyOperation(located.event)
-        ? withStateAsBefore(located.event)
-        : Object.assign({}, located.event);
-    if (invocation === undefined) return draft;
+  const needsCopies = !(trace.events instanceof EventTable);
+  /** A completed invocation leaves a hole. */
+  const drafts: (Draft | undefined)[] = [];
+  const pendingById = new Map<string, number>();
+  const times = new InferredTimes();
+  const seen = { responses: false, exactTimes: false };
+  forEachEvent(trace.events, (located) => {
+    const draft = needsCopies ? copyOf(located) : (located as Draft);
+    if (isRecorded && isReadOnlyOperation(draft.event)) draft.event = withStateAsBefore(draft.event);
+    if (isRecorded) times.add(draft);
+    const { event } = draft;
+    const { id } = event;
+    seen.exactTimes ||= exactTimesOf(event) !== undefined;
+    if (id === undefined) return void drafts.push(draft);
+    if (isIndeterminate(event)) return void pendingById.set(id, drafts.push(draft) - 1);
+    const position = event.ended === undefined ? undefined : pendingById.get(id);
+    pendingById.delete(id);
+    if (position === undefined) return void drafts.push(draft);
+    const invocation = drafts[position] as Draft;
+    drafts[position] = undefined;
+    seen.responses = true;
+    if (!hasEffect(event)) return;
     draft.also = [invocation.line];
     draft.isResponse = true;
-    if (inheritsNode && invocation.event.node !== undefined) draft.event.node ??= invocation.event.node;
-    inherit(draft.event, invocation.event, parametersOf);
-    return draft;
-  };
-  const events: Draft[] = [];
-  lines.forEach((located, index) => {
-    const partner = partners[index] as number;
-    const isKept = partner === NO_PARTNER || (partner < index && hasEffect(located.event));
-    const draft = isKept ? toDraft(located, partner === NO_PARTNER ? undefined : lines[partner]) : undefined;
-    inferTime?.(located.event, draft);
-    if (draft !== undefined) events.push(draft);
+    if (inheritsNode && invocation.event.node !== undefined) event.node ??= invocation.event.node;
+    inherit(event, invocation.event, parametersOf);
+    drafts.push(draft);
   });
-  return { ...trace, events };
+  if (seen.responses || pendingById.size > 0) times.apply();
+  return { ...trace, events: drafts.filter((draft) => draft !== undefined), hasExactTimes: seen.exactTimes };
 };
 
-const NO_PARTNER = -1;
-
-/** Returns, for each response and each completed invocation, the index of the other. */
-const findPartners = (lines: readonly LocatedEvent[]) => {
-  const pendingById = new Map<string, number>();
-  const partners = new Int32Array(lines.length).fill(NO_PARTNER);
-  let hasResponses = false;
-  for (let index = 0; index < lines.length; index += 1) {
-    const { event } = lines[index] as LocatedEvent;
-    const { id } = event;
-    if (id === undefined) continue;
-    const invocation = event.ended === undefined ? undefined : pendingById.get(id);
-    if (invocation !== undefined) {
-      partners[index] = invocation;
-      partners[invocation] = index;
-      hasResponses = true;
-    }
-    if (isIndeterminate(event)) pendingById.set(id, index);
-    else pendingById.delete(id);
-  }
-  return { partners, hasInvocations: hasResponses || pendingById.size > 0 };
+/** See copyWith.ts for why this is no spread. */
+const copyOf = (located: LocatedEvent): Draft => {
+  const draft: Draft = Object.assign({}, located);
+  draft.event = Object.assign({}, located.event);
+  return draft;
 };
 
 /** Returns the line of the invocation, if an event is at the response of an operation. */
@@ -136,20 +129,37 @@ export const isFromRecorder = ({ header }: Pick<Trace, "header">): boolean =>
   header.producer?.name === "tla-conformance/record";
 
 /**
- * Creates a function that is called for each line, and gives its draft a timestamp if it has none. A recorder
- * timestamps steps only after the first operation is invoked, so a step without a timestamp happened after the
- * preceding lines and before any later invocation. `start` is a time before all others.
+ * Infers timestamps for events without one. A recorder timestamps steps only after the first operation is
+ * invoked, so a step without a timestamp happened after the preceding lines and before any later invocation.
  */
-export const createTimeInference = (start = -Infinity) => {
-  let latest = start;
-  return ({ at, began, ended }: TraceEvent, draft: Draft | undefined): void => {
-    const time = ended ?? began ?? at;
-    if (time !== undefined && time > latest) latest = time;
-    if (time !== undefined || latest === -Infinity || draft === undefined) return;
-    draft.hasInferredTime = true;
-    draft.event.at = latest + EPSILON_MS;
-  };
-};
+export class InferredTimes {
+  #latest: number;
+  readonly #drafts: Draft[] = [];
+  readonly #times: number[] = [];
+
+  /** `start` is a time before all others. */
+  constructor(start = -Infinity) {
+    this.#latest = start;
+  }
+
+  /** Takes each line in turn. */
+  add(draft: Draft): void {
+    const { event } = draft;
+    const time = event.ended ?? event.began ?? event.at;
+    if (time !== undefined) this.#latest = Math.max(this.#latest, time);
+    else if (this.#latest > -Infinity) {
+      this.#drafts.push(draft);
+      this.#times.push(this.#latest + EPSILON_MS);
+    }
+  }
+
+  apply(): void {
+    this.#drafts.forEach((draft, index) => {
+      draft.hasInferredTime = true;
+      draft.event.at = this.#times[index];
+    });
+  }
+}
 
 /**
  * The offset of an inferred timestamp, in milliseconds. The recorder's timestamps are at least twice as far

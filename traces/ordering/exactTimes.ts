@@ -3,7 +3,8 @@ import { compareDecimals, decimal, parseDecimal, type Decimal } from "../format/
 import type { LocatedEvent, Trace } from "../format/trace.ts";
 import type { TraceEvent } from "../format/traceTypes.ts";
 import { groupBy } from "../groupBy.ts";
-import { failure, success, type Result } from "../problem.ts";
+import { failure, success, type Problem, type Result } from "../problem.ts";
+import { sortedBy } from "./times.ts";
 
 // An event's times are numbers, which round nanoseconds since 1970 to multiples of 256. Rounding never reverses two
 // times, but it can make them equal, and then consecutive operations appear to overlap. An event therefore carries
@@ -29,8 +30,9 @@ export const withExactTimes = <Event extends object>(event: Event, times: ExactT
 const numeralOf = (event: TraceEvent, field: TimeField): string =>
   exactTimesOf(event)?.[field] ?? String(event[field]);
 
-const exactTime = (event: TraceEvent, field: TimeField): Decimal =>
-  parseDecimal(numeralOf(event, field)) ?? decimal(0n);
+const toDecimal = (numeral: string): Decimal => parseDecimal(numeral) ?? decimal(0n);
+
+const exactTime = (event: TraceEvent, field: TimeField): Decimal => toDecimal(numeralOf(event, field));
 
 /** Creates a check, called for each event of a file, that no operation ends before it begins. */
 export const createIntervalCheck = (problems: ProblemList): ((located: LocatedEvent) => void) => {
@@ -56,12 +58,12 @@ export const createIntervalCheck = (problems: ProblemList): ((located: LocatedEv
   };
 };
 
-interface Timestamp {
-  readonly file: string;
-  readonly line: number;
-  readonly event: { -readonly [Field in keyof TraceEvent]: TraceEvent[Field] };
-  readonly field: TimeField;
-  readonly time: number;
+/** The times of a run. A timestamp is an index into each list. */
+interface Timestamps {
+  readonly events: { -readonly [Field in keyof TraceEvent]: TraceEvent[Field] }[];
+  readonly fields: TimeField[];
+  readonly times: number[];
+  readonly numerals: (string | null | undefined)[];
 }
 
 /**
@@ -69,49 +71,71 @@ interface Timestamp {
  * TRC038 if the order of two operations depends on digits that are lost.
  */
 export const separateTimes = (traces: readonly Trace[]): Result<readonly Trace[]> => {
-  if (!traces.some(({ events }) => events.some(({ event }) => exactTimesOf(event)))) return success(traces);
-  const copies = traces.map((trace) => ({
-    ...trace,
-    events: trace.events.map((located) => ({ ...located, event: { ...located.event } })),
-  }));
-  const timestamps = copies.flatMap((trace) =>
-    trace.events.flatMap(({ file = trace.file, line, event }) =>
-      TIME_FIELDS.flatMap((field): readonly Timestamp[] => {
-        const time = event[field];
-        return time === undefined ? [] : [{ file, line, event, field, time }];
-      }),
-    ),
-  );
-  let latest = -Infinity;
-  for (const [time, tied] of [...groupBy(timestamps, ({ time }) => time)].sort(
-    ([left], [right]) => left - right,
-  )) {
-    const isKnown = tied.every(({ event, field }) => exactTimesOf(event)?.[field] !== null);
-    const ambiguous = isKnown ? undefined : findAmbiguousResponse(tied);
-    if (ambiguous !== undefined) {
-      const text = `ended: the time ${time} is rounded, and another operation begins at the same rounded time`;
-      return failure(traceProblem("TRC038", { file: ambiguous.file, line: ambiguous.line }, text));
+  const timestamps: Timestamps = { events: [], fields: [], times: [], numerals: [] };
+  const { events, fields, times, numerals } = timestamps;
+  const copyEvent = (located: LocatedEvent): LocatedEvent => {
+    const { [EXACT]: exact, ...event } = located.event as TraceEvent & { readonly [EXACT]?: ExactTimes };
+    for (const field of TIME_FIELDS) {
+      const time = event[field];
+      if (time === undefined) continue;
+      events.push(event);
+      fields.push(field);
+      times.push(time);
+      numerals.push(exact?.[field]);
     }
-    for (const equal of isKnown && tied.length > 1 ? splitByExactTime(tied) : [tied]) {
+    return { ...located, event };
+  };
+  const copies = traces.map((trace) => ({ ...trace, events: trace.events.map(copyEvent) }));
+  const sorted = sortedBy([...times.keys()], Float64Array.from(times));
+  let latest = -Infinity;
+  for (let start = 0, end = 1; start < sorted.length; start = end++) {
+    const time = times[sorted[start] as number] as number;
+    while (end < sorted.length && times[sorted[end] as number] === time) end += 1;
+    if (end === start + 1 && time > latest) {
+      latest = time;
+      continue;
+    }
+    const tied = sorted.slice(start, end);
+    const isKnown = tied.every((timestamp) => numerals[timestamp] !== null);
+    const ambiguous = isKnown ? undefined : findAmbiguousResponse(tied, timestamps);
+    if (ambiguous !== undefined) return failure(roundedTimeProblem(copies, ambiguous, time));
+    for (const equal of isKnown ? splitByExactTime(tied, timestamps) : [tied]) {
       latest = time > latest ? time : latest + Math.abs(latest) * Number.EPSILON;
-      for (const { event, field } of equal) event[field] = latest;
+      for (const timestamp of equal)
+        (events[timestamp] as Timestamps["events"][number])[fields[timestamp] as TimeField] = latest;
     }
   }
-  for (const { event } of timestamps) Reflect.deleteProperty(event, EXACT);
   return success(copies);
 };
 
-const splitByExactTime = (tied: readonly Timestamp[]): Iterable<readonly Timestamp[]> =>
-  groupBy(
-    tied
-      .map((timestamp) => ({ ...timestamp, exact: exactTime(timestamp.event, timestamp.field) }))
-      .sort((left, right) => compareDecimals(left.exact, right.exact)),
-    ({ exact }) => `${exact.digits}e${exact.exponent}`,
-  ).values();
+const splitByExactTime = (
+  tied: readonly number[],
+  { times, numerals }: Timestamps,
+): Iterable<readonly number[]> => {
+  const byNumeral = groupBy(tied, (timestamp) => numerals[timestamp] ?? String(times[timestamp]));
+  if (byNumeral.size === 1) return [tied];
+  const sorted = [...byNumeral]
+    .map(([numeral, equal]) => ({ exact: toDecimal(numeral), equal }))
+    .sort((left, right) => compareDecimals(left.exact, right.exact));
+  return groupBy(sorted, ({ exact }) => `${exact.digits}e${exact.exponent}`)
+    .values()
+    .map((groups) => groups.flatMap(({ equal }) => equal));
+};
 
-const findAmbiguousResponse = (tied: readonly Timestamp[]): Timestamp | undefined => {
-  const invocations = tied.filter(({ field }) => field === "began");
-  return tied.find(
-    ({ field, event }) => field === "ended" && invocations.some((other) => other.event !== event),
-  );
+const findAmbiguousResponse = (
+  tied: readonly number[],
+  { events, fields }: Timestamps,
+): TraceEvent | undefined => {
+  const eventsWith = (field: TimeField) =>
+    tied.filter((timestamp) => fields[timestamp] === field).map((timestamp) => events[timestamp]);
+  const invocations = eventsWith("began");
+  return eventsWith("ended").find((event) => invocations.some((other) => other !== event));
+};
+
+const roundedTimeProblem = (traces: readonly Trace[], response: TraceEvent, time: number): Problem => {
+  const isResponse = ({ event }: LocatedEvent): boolean => event === response;
+  const trace = traces.find(({ events }) => events.some(isResponse)) as Trace;
+  const { file = trace.file, line } = trace.events.find(isResponse) as LocatedEvent;
+  const text = `ended: the time ${time} is rounded, and another operation begins at the same rounded time`;
+  return traceProblem("TRC038", { file, line }, text);
 };

@@ -3,6 +3,7 @@ import type { LocatedEvent, Trace } from "../format/trace.ts";
 import { groupBy } from "../groupBy.ts";
 import { isHistoryOperation } from "../histories/failedOperations.ts";
 import { isFromRecorder } from "../histories/operations.ts";
+import { withEventObjects, type ListedTrace } from "../table/eventTable.ts";
 import { hasOperations, hasTimestamp } from "./times.ts";
 
 // The nodes of a file with operations may be the threads of one host, which share a clock, or hosts whose lines a
@@ -32,8 +33,8 @@ export const hasOperationsAmongNodes = ({ events, gap }: Pick<Trace, "events" | 
   gap?.unread?.includes("clients") === true || (hasOperations(events) && timedNodesOf(events).size > 1);
 
 /** Returns false if the order of a run is the same for both kinds of `ClockOwner`. */
-export const mayDependOnClockOwner = (traces: readonly Trace[], skew = 0): boolean => {
-  const unknown = skew === 0 ? [] : traces.filter((trace) => !hasOneClock(trace));
+export const mayDependOnClockOwner = (traces: readonly ListedTrace[], skew = 0): boolean => {
+  const unknown = skew === 0 ? [] : traces.map(withEventObjects).filter((trace) => !hasOneClock(trace));
   if (unknown.some(hasOperationsAmongNodes)) return true;
   if (!unknown.some(({ events }) => hasOperations(events))) return false;
   // A rotated log has a trace for each part, and `fromRun` gives one for each node.

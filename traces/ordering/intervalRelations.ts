@@ -149,63 +149,58 @@ const orderByIntervals = <T extends Sequence>(
   const completed = sequences.filter(
     ({ rows: [first] }) => first !== undefined && ranges.endAt(first) < Infinity,
   );
+  const peers = new Peers(ranges, completed.length);
   for (const current of sequences) {
     const [first] = current.rows;
-    if (first === undefined) continue;
-    const peers = completed
-      .filter((other) => isComparable(current, other))
-      .map(({ rows }) => new Peer(rows, ranges, ranges.startAt(first)));
-    if (peers.length === 0) continue;
-    for (const row of current.rows) {
-      const latestStart = advancePeers(peers, ranges.startAt(row));
-      addLastEvents(relation, row, peers, hasSharedClock ? latestStart : -Infinity);
-    }
+    const comparable = completed.filter((other) => isComparable(current, other));
+    if (first === undefined || comparable.length === 0) continue;
+    peers.start(comparable, ranges.startAt(first));
+    current.rows.forEach((row) => peers.orderBefore(row, relation, hasSharedClock));
   }
 };
 
-/** Moves the peers to a time. Returns the latest start of their last events. */
-const advancePeers = (peers: readonly Peer[], time: number): number => {
-  let latestStart = -Infinity;
-  for (const peer of peers) {
-    while (peer.nextEnd < time) peer.moveTo(peer.count + 1);
-    if (peer.start > latestStart) latestStart = peer.start;
-  }
-  return latestStart;
-};
-
-const addLastEvents = (
-  relation: Relation,
-  row: number,
-  peers: readonly Peer[],
-  earliestEnd: number,
-): void => {
-  for (const peer of peers) if (peer.count > 0 && peer.end >= earliestEnd) relation.add(peer.last, row);
-};
-
-/** Another sequence, and the last of its events that has ended before some time. */
-class Peer {
-  /** The number of events that have ended. */
-  count = 0;
-  last = -1;
-  start = -Infinity;
-  end = -Infinity;
-  nextEnd = Infinity;
-  readonly #rows: Rows;
+/** The other sequences, with the last event of each that has ended before the current event. */
+class Peers {
+  #sequences: readonly Sequence[] = [];
   readonly #ranges: Ranges;
+  /** For each sequence: the number of events that have ended, the last of them, and the end of the next. */
+  readonly #counts: Int32Array;
+  readonly #lastRows: Int32Array;
+  readonly #nextEnds: Float64Array;
 
-  constructor(rows: Rows, ranges: Ranges, time: number) {
-    this.#rows = rows;
+  constructor(ranges: Ranges, capacity: number) {
     this.#ranges = ranges;
-    this.moveTo(countBelow(rows, ranges.latest, time));
+    this.#counts = new Int32Array(capacity);
+    this.#lastRows = new Int32Array(capacity);
+    this.#nextEnds = new Float64Array(capacity);
   }
 
-  moveTo(count: number): void {
+  start(sequences: readonly Sequence[], time: number): void {
+    this.#sequences = sequences;
+    sequences.forEach(({ rows }, peer) => this.#move(peer, countBelow(rows, this.#ranges.latest, time)));
+  }
+
+  #move(peer: number, count: number): void {
+    const { rows } = this.#sequences[peer] as Sequence;
+    this.#counts[peer] = count;
+    this.#lastRows[peer] = count === 0 ? -1 : (rows[count - 1] as number);
+    this.#nextEnds[peer] = count === rows.length ? Infinity : this.#ranges.endAt(rows[count] as number);
+  }
+
+  orderBefore(row: number, relation: Relation, omitsImplied: boolean): void {
     const { earliest, latest } = this.#ranges;
-    this.count = count;
-    this.nextEnd = count < this.#rows.length ? (latest[this.#rows[count] as number] as number) : Infinity;
-    if (count === 0) return;
-    this.last = this.#rows[count - 1] as number;
-    this.end = latest[this.last] as number;
-    this.start = Math.min(earliest[this.last] as number, this.end);
+    const { length } = this.#sequences;
+    const time = earliest[row] as number;
+    let latestStart = -Infinity;
+    for (let peer = 0; peer < length; peer += 1) {
+      while ((this.#nextEnds[peer] as number) < time) this.#move(peer, (this.#counts[peer] as number) + 1);
+      const last = this.#lastRows[peer] as number;
+      if (omitsImplied && last >= 0)
+        latestStart = Math.max(latestStart, Math.min(earliest[last] as number, latest[last] as number));
+    }
+    for (let peer = 0; peer < length; peer += 1) {
+      const last = this.#lastRows[peer] as number;
+      if (last >= 0 && (latest[last] as number) >= latestStart) relation.add(last, row);
+    }
   }
 }

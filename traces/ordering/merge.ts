@@ -1,5 +1,5 @@
 import { copyWith } from "../copyWith.ts";
-import { joinOperations, type ParametersOf } from "../histories/operations.ts";
+import { joinOperations, type DraftTrace, type ParametersOf } from "../histories/operations.ts";
 import { HAS_TIME, INDETERMINATE } from "./columns.ts";
 import { createHappensBefore, type HappensBefore } from "./happensBefore.ts";
 import { traceProblem } from "../format/codes.ts";
@@ -7,6 +7,7 @@ import { canonicalText, excerpt } from "../format/jsonValue.ts";
 import { isInitialEvent, lateLogsOf, splitIntoProcesses, type Process } from "./processes.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { latestFiles } from "../files/rotatedLogs.ts";
+import { withEventObjects, type ListedTrace } from "../table/eventTable.ts";
 import { MISSING, MISSING_SILENT, NO_EDGE } from "./relation.ts";
 import { PredecessorLists } from "./runOrder.ts";
 import { addTimestampOrder } from "./timestampOrder.ts";
@@ -37,19 +38,17 @@ import { markUncertainEvents } from "./gaps.ts";
  * it is rejected. For a run with a gap, see gaps.ts. Problems: TRC038, TRC054, TRC055, TRC060 to TRC064, TRC066, CFG084. Throws if `traces` is empty.
  */
 export const mergeTraces = (
-  traces: readonly Trace[],
+  traces: readonly ListedTrace[],
   skew?: number,
   silent?: readonly string[],
   { parametersOf, setsInitialState = isInitialEvent, checkRun, clockOwner }: MergeOptions = {},
 ): Result<Trace> => {
-  const refusals = checkRun?.(traces) ?? [];
+  const refusals = checkRun?.(traces.map(withEventObjects)) ?? [];
   if (refusals.length > 0) return failure(...refusals);
-  const separated = separateTimes(traces);
-  if (!separated.ok) return separated;
   const hasNodeClocks = clockOwner === "node" && skew !== undefined && skew > 0;
-  const sorted = separated.value
-    .map((trace) => joinOperations(trace, parametersOf, hasNodeClocks))
-    .sort((left, right) => compare(left.file, right.file));
+  const joined = joinAll(traces, (trace) => joinOperations(trace, parametersOf, hasNodeClocks));
+  if (!joined.ok) return joined;
+  const sorted = joined.value.toSorted((left, right) => compare(left.file, right.file));
   const [first] = sorted;
   if (first === undefined) throw new Error("nothing to merge");
   const headerMismatches = sorted.slice(1).flatMap((trace) => compareHeaders(first, trace));
@@ -81,6 +80,17 @@ export const mergeTraces = (
     0,
   );
   return success({ ...run, ...marked, gap: gap && { ...gap, skipped: totalEvents - marked.events.length } });
+};
+
+/** Rounded times must be separated before the lines are joined, but only reading a table shows that it has any. */
+const joinAll = (
+  traces: readonly ListedTrace[],
+  join: (trace: ListedTrace) => DraftTrace,
+): Result<readonly DraftTrace[]> => {
+  const joined = traces.map(join);
+  if (!joined.some(({ hasExactTimes }) => hasExactTimes)) return success(joined);
+  const separated = separateTimes(traces.map(withEventObjects));
+  return separated.ok ? success(separated.value.map(join)) : separated;
 };
 
 /** Information about events that only the spec and the config file can provide. */

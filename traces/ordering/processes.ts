@@ -1,6 +1,6 @@
 import type { LocatedGap, Trace } from "../format/trace.ts";
 import type { TraceEvent } from "../format/traceTypes.ts";
-import { createTimeInference, isFromRecorder, type Draft, type DraftTrace } from "../histories/operations.ts";
+import { InferredTimes, isFromRecorder, type Draft, type DraftTrace } from "../histories/operations.ts";
 import { groupBy } from "../groupBy.ts";
 import { groupRotatedFiles } from "../files/rotatedLogs.ts";
 import { Columns, HAS_RANK, HAS_TIME, INDETERMINATE, LATE, OPERATION, type Rows } from "./columns.ts";
@@ -69,13 +69,12 @@ export const splitIntoProcesses = (
     (receivedIds ??= new Set(traces.flatMap(({ events }) => events.map(({ event }) => event.received)))).has(
       id,
     );
-  const events: Draft[] = [];
+  let rowCount = 0;
   const logs = groupIncarnations(traces).map((incarnations) => {
     const log = joinIncarnations(incarnations, isReceived);
     const isRecorded = incarnations.every(isFromRecorder);
     if (isRecorded) inferStepTimes(log.events);
-    const rows = indexRange(events.length, events.length + log.events.length);
-    for (const draft of log.events) events.push(draft);
+    const rows = indexRange(rowCount, (rowCount += log.events.length));
     // A recorder writes the steps of all its nodes as they happen.
     return {
       ...log,
@@ -84,7 +83,7 @@ export const splitIntoProcesses = (
       hasNodeClocks: hasNodeClocks && !incarnations.some(hasOneClock),
     };
   });
-  const columns = new Columns(events);
+  const columns = new Columns(eventsOf(logs));
   const processes = logs.flatMap((log) => splitLog(columns, log));
   return { columns, processes: processes.flatMap((process) => splitLateEvents(columns, process)) };
 };
@@ -110,8 +109,9 @@ const inferStepTimes = (events: readonly Draft[]): void => {
   if (events.every(({ event }) => hasTimestamp(event))) return;
   const first = timeRangeOf(events.filter(({ event }) => isOperation(event)))?.earliest;
   if (first === undefined) return;
-  const inferTime = createTimeInference(first - 1);
-  for (const draft of events) inferTime(draft.event, draft);
+  const times = new InferredTimes(first - 1);
+  for (const draft of events) times.add(draft);
+  times.apply();
 };
 
 /** Splits a log into processes. Its gap goes to the process with the last event that is known to have happened. */
@@ -219,7 +219,7 @@ const groupIncarnations = (traces: readonly DraftTrace[]): readonly (readonly Dr
   return programs.filter((incarnations) => !absorbed.has(incarnations));
 };
 
-const eventsOf = (traces: readonly DraftTrace[]): readonly Draft[] =>
+const eventsOf = (traces: readonly Log[]): readonly Draft[] =>
   ([] as Draft[]).concat(...traces.map(({ events }) => events));
 
 /** The time range covered by the logs of a node. */

@@ -25,14 +25,21 @@ interface Log {
 }
 
 const splitByLog = (
-  { events: all }: Trace,
+  { events }: Trace,
   logs: readonly string[],
-  selected = [...all.keys()],
-): readonly Log[] =>
-  Array.from(groupBy(selected, (index) => logs[index]).values(), (indexes) => {
-    const events = indexes.map((index) => all[index] as LocatedEvent);
-    return { indexes, events, printed: events.map(({ printed }) => printed) };
+  isSelected?: (located: LocatedEvent) => boolean,
+): readonly Log[] => {
+  const byName = new Map<string | undefined, { [Field in keyof Log]: Log[Field][number][] }>();
+  events.forEach((located, index) => {
+    if (isSelected?.(located) === false) return;
+    let log = byName.get(logs[index]);
+    if (log === undefined) byName.set(logs[index], (log = { indexes: [], events: [], printed: [] }));
+    log.indexes.push(index);
+    log.events.push(located);
+    log.printed.push(located.printed);
   });
+  return [...byName.values()];
+};
 
 /** Drops the printed times that cannot be compared with most others of their log. */
 const withOneKind = (log: Log): Log => {
@@ -176,9 +183,9 @@ const findInLogs = (
   isSelected: (located: LocatedEvent) => boolean,
   isFound: (selected: Log) => boolean,
 ): ReadonlySet<number> => {
-  const selected = [...run.events.keys()].filter((index) => isSelected(run.events[index] as LocatedEvent));
+  const byLog = splitByLog(run, logs, isSelected);
   // One time alone measures nothing.
-  const byLog = selected.length < 2 ? [] : splitByLog(run, logs, selected);
+  if (byLog.length === 1 && byLog[0]?.events.length === 1) return new Set();
   return new Set(byLog.filter(isFound).flatMap(({ indexes }) => indexes));
 };
 

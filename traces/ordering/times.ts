@@ -164,20 +164,27 @@ export class Ranges {
     const { earliest, latest } = this;
     // Each finite end becomes the highest so far, and each finite start the lowest from there on.
     let highestEnd = -Infinity;
-    for (const index of process) {
+    for (let position = 0; position < process.length; position += 1) {
+      const index = process[position] as number;
       const end = latest[index] as number;
       latest[index] = end < Infinity ? (highestEnd = Math.max(highestEnd, end)) : Infinity;
     }
     // An unknown end is that of the next event, and an unknown start that of the previous one.
-    let [nextEnd, lowestStart, previousStart] = [Infinity, Infinity, -Infinity];
+    let nextEnd = Infinity;
+    let lowestStart = Infinity;
     for (let position = process.length - 1; position >= 0; position -= 1) {
       const index = process[position] as number;
       const start = earliest[index] as number;
       latest[index] = nextEnd = Math.min(nextEnd, latest[index] as number);
       earliest[index] = start > -Infinity ? (lowestStart = Math.min(lowestStart, start)) : -Infinity;
     }
-    for (const index of process)
-      earliest[index] = previousStart = Math.max(previousStart, earliest[index] as number);
+    for (let position = 1; position < process.length; position += 1) {
+      const index = process[position] as number;
+      earliest[index] = Math.max(
+        earliest[process[position - 1] as number] as number,
+        earliest[index] as number,
+      );
+    }
   }
 }
 

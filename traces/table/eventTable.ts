@@ -1,4 +1,4 @@
-import type { LocatedEvent } from "../format/trace.ts";
+import type { LocatedEvent, Trace } from "../format/trace.ts";
 import { thresholds } from "../thresholds.ts";
 import { BlockBuilder, readRow, type Block } from "./block.ts";
 import { storeBlock } from "./blockStore.ts";
@@ -82,3 +82,18 @@ export function* eventsOf(list: EventList, from = 0): Generator<LocatedEvent, un
   for (let start = from; start < list.length; start += thresholds.tableSliceEvents)
     yield* list.slice(start, start + thresholds.tableSliceEvents);
 }
+
+/** Like `eventsOf`, without the cost of a generator. */
+export const forEachEvent = (list: EventList, visit: (located: LocatedEvent) => void): void => {
+  for (let start = 0; start < list.length; start += thresholds.tableSliceEvents)
+    list.slice(start, start + thresholds.tableSliceEvents).forEach(visit);
+};
+
+/** A trace whose events may still be in a table. */
+export interface ListedTrace extends Omit<Trace, "events"> {
+  readonly events: EventList;
+}
+
+/** Returns a trace with all its events as objects. */
+export const withEventObjects = (trace: ListedTrace): Trace =>
+  Array.isArray(trace.events) ? (trace as Trace) : { ...trace, events: trace.events.slice() };

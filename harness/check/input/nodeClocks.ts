@@ -2,6 +2,7 @@ import { TRACE_CODES } from "../../../traces/format/codes.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { mayDependOnClockOwner, type ClockOwner } from "../../../traces/ordering/fileClocks.ts";
 import { failure, type Result } from "../../../traces/problem.ts";
+import type { ListedTrace } from "../../../traces/table/eventTable.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 
 /** This is no field of the run, because a changed copy of the run must not inherit it. */
@@ -12,7 +13,7 @@ const mergesByNode = new WeakMap<Trace, () => Result<Trace>>();
  * allows the fewest orders, so that a witness holds in either case.
  */
 export const mergeWithClocks = (
-  logs: readonly Trace[],
+  logs: readonly ListedTrace[],
   { declarations }: Pick<LoadedSpec, "declarations">,
   merge: (clockOwner: ClockOwner | undefined) => Result<Trace>,
 ): Result<Trace> => {

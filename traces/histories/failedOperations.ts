@@ -188,8 +188,10 @@ const isAbortedTest = (file: string, earlierRecords: readonly unknown[]): boolea
   return match !== null && (statSync(file, { throwIfNoEntry: false })?.size ?? Infinity) <= "[]\r\n".length;
 };
 
-const isUnsuccessfulHistory = ({ gap }: Trace): boolean => gap?.hasNoSuccess === true;
+const isUnsuccessfulHistory = ({ gap }: Pick<Trace, "gap">): boolean => gap?.hasNoSuccess === true;
 
 /** A client whose operations all failed hides no event, so its gap is dropped if the run has other logs. */
-export const withoutUnsuccessfulHistories = (traces: readonly Trace[]): readonly Trace[] =>
+export const withoutUnsuccessfulHistories = <Log extends Pick<Trace, "gap">>(
+  traces: readonly Log[],
+): readonly Log[] =>
   traces.every(isUnsuccessfulHistory) ? traces : traces.filter((trace) => !isUnsuccessfulHistory(trace));

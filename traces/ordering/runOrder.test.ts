@@ -1,7 +1,9 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { EventTable } from "../table/eventTable.ts";
 import { mergeTraces } from "./merge.ts";
 import { isTotalOrder, programOrderPredecessors } from "./runOrder.ts";
+import { withStepRange } from "./times.ts";
 import { addTimestampOrder } from "./timestampOrder.ts";
 import type { TraceEvent } from "../format/traceTypes.ts";
 import type { Trace } from "../format/trace.ts";
@@ -231,4 +233,43 @@ test("an operation may send a message long before its response", () => {
     "3 c",
   ]);
   expect(run.ok && orderEdges(run.value)).toEqual(["a1 < b1", "b1 < c1"]);
+});
+
+test("a merge changes none of its events, and gives the same run if they are in tables", () => {
+  const traces = [
+    recordedTrace("a.ndjson.1", { action: "Init", state: { x: 0 } }, { node: "a", nodeSeq: 1, sent: ["m"] }),
+    recordedTrace(
+      "a.ndjson",
+      { action: "Init", state: { x: 1 } },
+      { id: "1", action: "Put", args: { key: 1 }, began: 1.5 },
+      { id: "2", action: "Put", began: 2 },
+      { node: "a", nodeSeq: 1, sent: ["m"] },
+      { id: "1", action: "Put", args: { old: 0 }, ended: 4 },
+    ),
+    log("b", { at: 1 }, { at: 9, late: 1 }),
+  ];
+  const original = structuredClone(traces);
+  const merged = mergeTraces(traces, 1);
+  expect(merged.ok && merged.value.events).toHaveLength(8);
+  expect(traces).toStrictEqual(original);
+  const tables = traces.map((trace) => ({ ...trace, events: EventTable.of(trace.events) }));
+  expect(mergeTraces(tables, 1)).toStrictEqual(merged);
+  expect(tables.map(({ events }) => events.slice())).toStrictEqual(original.map(({ events }) => events));
+});
+
+test("events share their lists of predecessors if these are empty, or repeated in a process", () => {
+  const run = mergeTraces([log("a", { at: 1 }, { at: 2 }), log("b", { at: 10 }, { at: 11 })], 0);
+  const predecessors = (run.ok && run.value.order?.predecessors) || [];
+  expect(predecessors).toEqual([[], [], [1], [1]]);
+  expect(new Set(predecessors).size).toBe(2);
+});
+
+test("the range of a step orders it in its file, even if no event has a timestamp", () => {
+  const trace = log("a", {}, {});
+  const events = trace.events.map((located, index) => ({
+    ...located,
+    rank: 0,
+    event: withStepRange(located.event, { earliest: index, latest: index }),
+  }));
+  expect(orderEdges(merge({ ...trace, events }))).toEqual(["a1 < a2"]);
 });

@@ -3,7 +3,7 @@ import { readRegularFile, requireUnchanged } from "../files/regularFile.ts";
 import { assembleTrace, decodeEvents, type DecodedEvents, type EventOptions } from "../format/decode.ts";
 import type { LocatedEvent, Trace } from "../format/trace.ts";
 import { success, type Result } from "../problem.ts";
-import { EventTable, type EventList } from "./eventTable.ts";
+import { EventTable, type EventList, type ListedTrace } from "./eventTable.ts";
 
 /** A well-formed trace file of any length. */
 export interface TraceTable extends DecodedEvents {
@@ -49,3 +49,9 @@ export const readTraceTable = async (
 /** Returns a trace with all its events as objects. */
 export const toTrace = (trace: Omit<TraceTable, "bytes" | "digest">): Trace =>
   assembleTrace(trace.file, trace, trace.table.slice(), trace.afterLeadingGap?.slice() ?? []);
+
+/** Returns a trace whose events stay in their table. */
+export const toListedTrace = (trace: Omit<TraceTable, "bytes" | "digest">): ListedTrace => ({
+  ...toTrace({ ...trace, table: [] }),
+  events: trace.table,
+});

@@ -47,6 +47,8 @@ import { nameInInput, runName, type MergedRun, type ReadLogs } from "./run.ts";
 import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
 import { lineOrderOf } from "../../../traces/ordering/lineOrder.ts";
 import { withoutUnloggedPredecessors } from "../../../traces/ordering/unloggedPredecessors.ts";
+import { withEventObjects, type ListedTrace } from "../../../traces/table/eventTable.ts";
+import { signatureOf } from "../../spec/actions/specSignature.ts";
 import { checkLogClocks } from "./logClocks.ts";
 
 /**
@@ -198,7 +200,10 @@ export const mergeInput = async (
 };
 
 /** Logs for which `fromRun` returns only a timeline have no verdict, so nothing else in the report names them. */
-const warnNotValidated = (file: string, { traces, story: timeline }: RunTraces): readonly Problem[] => {
+const warnNotValidated = (
+  file: string,
+  { traces, story: timeline }: RunTraces<ListedTrace>,
+): readonly Problem[] => {
   if (traces.length > 0 || timeline === undefined) return [];
   const reason = timeline[0]?.text ?? "fromRun returned no event";
   return [
@@ -227,11 +232,12 @@ const mergeLogs = (run: ReadLogs, spec: LoadedSpec, ownsRun: RunFilter): Result<
   });
   const traces = withoutUnsuccessfulHistories(runTraces.value.traces)
     .filter((trace) => ownsRun(trace.run, input.files[0] ?? ""))
-    .map((trace) =>
-      spec.declarations?.fromRun === undefined
-        ? fromAuthoredTrace(withHeader(trace, spec), spec)
-        : withListsAsSets(withSpecName(trace), spec),
-    );
+    .map((trace): ListedTrace => {
+      if (spec.declarations?.fromRun !== undefined)
+        return withListsAsSets(withSpecName(withEventObjects(trace)), spec);
+      const named = withHeader(trace, spec);
+      return signatureOf(spec) === null ? named : fromAuthoredTrace(withEventObjects(named), spec);
+    });
   const losses = new Set(runTraces.value.traces.flatMap(({ unassignedLoss }) => unassignedLoss ?? []));
   const cutLines = [
     ...new Set([...(run.cutLines ?? []), ...runTraces.value.traces.flatMap((trace) => trace.cutLines ?? [])]),
@@ -309,7 +315,7 @@ export const withOrder = (trace: Trace, spec: LoadedSpec, needsOrder = hasLateEv
 /** Merges the traces that have the same run name. `losses` are the unassigned losses of all logs. */
 const mergeByRunName = (
   { input: run, lossReason, cutLines = [], logEnds = [] }: ReadLogs,
-  { traces, story: timeline, records }: RunTraces,
+  { traces, story: timeline, records }: RunTraces<ListedTrace>,
   losses: readonly string[],
   spec: LoadedSpec,
 ): Result<readonly Trace[]> => {
@@ -318,10 +324,12 @@ const mergeByRunName = (
   const areConverted = traces.some((trace) => trace.records !== undefined);
   const mergeRun = (
     name: string | undefined,
-    logTraces: readonly Trace[],
+    logTraces: readonly ListedTrace[],
     clockOwner: ClockOwner | undefined,
   ): Result<Trace> => {
-    const refusals = areConverted ? checkLogClocks(logTraces, spec.declarations ?? NO_DECLARATIONS) : [];
+    const refusals = areConverted
+      ? checkLogClocks(logTraces.map(withEventObjects), spec.declarations ?? NO_DECLARATIONS)
+      : [];
     if (refusals.length > 0) return failure(...refusals);
     const merged = mergeTraces(logTraces, skew, silent, mergeOptionsFor(spec, clockOwner));
     if (!merged.ok) return merged;

@@ -1,6 +1,7 @@
 import type { EndOfRun, Trace } from "../../../traces/format/trace.ts";
 import type { RunTraces } from "../../../traces/logs/converters/fromRun.ts";
 import type { Result } from "../../../traces/problem.ts";
+import type { ListedTrace } from "../../../traces/table/eventTable.ts";
 import { latestFiles } from "../../../traces/files/rotatedLogs.ts";
 
 /**
@@ -15,7 +16,7 @@ export interface MergedRun {
 /** Logs that have been read, but not merged. They may be only those parts of the input that belong to one run. */
 export interface ReadLogs {
   readonly input: MergedRun;
-  readonly logs: Result<RunTraces>;
+  readonly logs: Result<RunTraces<ListedTrace>>;
   /** Why the logs may be missing lines anywhere, in which case a mismatch is inconclusive. */
   readonly lossReason?: string | undefined;
   /** The cut lines of all logs of the input, including those that have no event of these runs. */

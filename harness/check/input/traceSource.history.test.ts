@@ -3,6 +3,7 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { readTrace } from "../../../traces/format/decode.ts";
+import { withEventObjects } from "../../../traces/table/eventTable.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { openFileSource } from "./traceSource.ts";
 
@@ -42,6 +43,7 @@ test.each([3, 1200])(
     const { file, run } = await open(first);
     const read = await readTrace(file);
     await rm(file);
-    expect("logs" in run && run.logs).toStrictEqual({ ok: true, value: { traces: [read.ok && read.value] } });
+    const traces = "logs" in run && run.logs.ok ? run.logs.value.traces : [];
+    expect(traces.map(withEventObjects)).toStrictEqual([read.ok && read.value]);
   },
 );

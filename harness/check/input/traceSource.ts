@@ -3,7 +3,7 @@ import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { withoutUnloggedPredecessors } from "../../../traces/ordering/unloggedPredecessors.ts";
 import type { LocatedEvent, LocatedGap, LogTime, RunOrder, Trace } from "../../../traces/format/trace.ts";
 import { eventsOf, type EventList } from "../../../traces/table/eventTable.ts";
-import { readTraceTable, toTrace, type TraceTable } from "../../../traces/table/traceTable.ts";
+import { readTraceTable, toListedTrace, toTrace, type TraceTable } from "../../../traces/table/traceTable.ts";
 import type { RunTraces } from "../../../traces/logs/converters/fromRun.ts";
 import { isFromRecorder } from "../../../traces/histories/operations.ts";
 import { unfoldNamed } from "../../spec/actions/actionNames.ts";
@@ -156,8 +156,8 @@ const toTableSource = (
     input: { files: [file] },
     // The events of many files may wait for their merge, and only a table is small enough for that.
     get logs() {
-      const logged = toTrace(trace);
-      return success({ traces: [kind === "unknown" ? logged : withoutUnloggedPredecessors(logged)] });
+      const logged = kind === "unknown" ? toListedTrace(trace) : withoutUnloggedPredecessors(toTrace(trace));
+      return success({ traces: [logged] });
     },
   });
 };
@@ -236,7 +236,10 @@ export const EVENT_BYTES = 150;
 type Spec = Pick<LoadedSpec, "behaviour" | "declarations" | "model" | "modelValues" | "modules" | "shape">;
 
 /** Gives a trace without a header the name of its spec, so that it can be merged and written. */
-export const withHeader = (trace: Trace, { model }: Pick<LoadedSpec, "model">): Trace =>
+export const withHeader = <Log extends Pick<Trace, "header">>(
+  trace: Log,
+  { model }: Pick<LoadedSpec, "model">,
+): Log =>
   trace.header.spec === OMITTED_HEADER.spec
     ? { ...trace, header: { ...trace.header, spec: model.rootModule } }
     : trace;

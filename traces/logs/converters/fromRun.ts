@@ -33,8 +33,8 @@ export interface RunConverters {
 }
 
 /** The traces of a run, one per node, and its timeline. */
-export interface RunTraces {
-  readonly traces: readonly Trace[];
+export interface RunTraces<Log = Trace> {
+  readonly traces: readonly Log[];
   /** The records of the logs, if they were collected. */
   readonly records?: RunRecords | undefined;
   readonly story?: readonly TimelineEntry[] | undefined;

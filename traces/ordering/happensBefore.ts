@@ -15,6 +15,7 @@ import { orderByFileClock, orderByNodeClock, orderByRank, orderByWindows } from 
 import { orderByPlaces } from "./linePlaces.ts";
 import { isInitialEvent, type Process } from "./processes.ts";
 import { MISSING, MISSING_SILENT, Relation } from "./relation.ts";
+import { concatenate } from "./runOrder.ts";
 import { isTimedBy } from "./times.ts";
 import { orderByVectorClocks } from "./vectorClocks.ts";
 
@@ -138,7 +139,7 @@ const orderByNodeSeq = (relation: HappensBefore): void => {
     }
   for (const [number, { logs, parts }] of byNode) {
     if (number === NO_NODE || logs.size === 1) continue;
-    const rows = parts.flat();
+    const rows = concatenate(parts);
     const { node } = eventAt(rows[0] ?? 0);
     const isOrderedByClocks =
       columns.some(rows, HAS_CLOCK) &&

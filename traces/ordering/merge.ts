@@ -215,7 +215,7 @@ class Merge {
   /** Whether every predecessor of the events taken so far is in some file. */
   isComplete = true;
   readonly #relation: HappensBefore;
-  /** The heads of the processes that have events left, by time and then by index. */
+  /** The heads of the processes that have events left, by time and then by index, with the earliest last. */
   readonly #queue: Head[];
   readonly #headsWithGap: readonly Head[];
 
@@ -235,7 +235,8 @@ class Merge {
     );
     this.#queue = this.heads
       .filter(({ row }) => row !== ENDED)
-      .sort((left, right) => compare(left.time, right.time));
+      .sort((left, right) => compare(left.time, right.time))
+      .reverse();
     this.#headsWithGap = this.heads.filter(({ process }) => process.gap !== undefined);
   }
 
@@ -270,20 +271,23 @@ class Merge {
     head.taken.push(this.rows.length);
     this.rows.push(head.row);
     const queue = this.#queue;
-    let position = queue.indexOf(head);
+    let position = queue.lastIndexOf(head);
     if (this.#advance(head).row === ENDED) {
       queue.splice(position, 1);
       return true;
     }
-    // The time of a process never decreases, so its head can only move toward the end of the queue.
-    for (; position + 1 < queue.length && precedes(queue[position + 1] as Head, head); position += 1)
-      queue[position] = queue[position + 1] as Head;
+    // The time of a process never decreases, so its head can only move toward the start of the queue.
+    for (; position > 0 && precedes(queue[position - 1] as Head, head); position -= 1)
+      queue[position] = queue[position - 1] as Head;
     queue[position] = head;
     return true;
   }
 
   takeEarliest(): boolean {
-    for (const head of this.#queue) if (this.#isReady(head)) return this.#takeInLineOrder(head);
+    for (let position = this.#queue.length - 1; position >= 0; position -= 1) {
+      const head = this.#queue[position] as Head;
+      if (this.#isReady(head)) return this.#takeInLineOrder(head);
+    }
     return false;
   }
 

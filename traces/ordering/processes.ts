@@ -5,6 +5,7 @@ import { groupBy } from "../groupBy.ts";
 import { groupRotatedFiles } from "../files/rotatedLogs.ts";
 import { Columns, HAS_RANK, HAS_TIME, INDETERMINATE, LATE, OPERATION, type Rows } from "./columns.ts";
 import { indexRange } from "./editOrder.ts";
+import { concatenate } from "./runOrder.ts";
 import {
   earliestOf,
   hasTimestamp,
@@ -220,7 +221,7 @@ const groupIncarnations = (traces: readonly DraftTrace[]): readonly (readonly Dr
 };
 
 const eventsOf = (traces: readonly Log[]): readonly Draft[] =>
-  ([] as Draft[]).concat(...traces.map(({ events }) => events));
+  concatenate(traces.map(({ events }) => events));
 
 /** The time range covered by the logs of a node. */
 interface Span extends TimeRange {
@@ -259,7 +260,7 @@ const joinIncarnations = (incarnations: readonly DraftTrace[], isReceived: (id: 
   const usable =
     missingStartGap !== undefined ? [] : gapIndex < 0 ? incarnations : incarnations.slice(0, gapIndex + 1);
   const adapt = createRestartAdapter(isReceived);
-  const events = usable.flatMap((trace, index) => adapt(trace, index > 0));
+  const events = concatenate(usable.map((trace, index) => adapt(trace, index > 0)));
   const gap = missingStartGap ?? usable.at(-1)?.gap;
   if (gap === undefined) return { file, events };
   const skipped = incarnations

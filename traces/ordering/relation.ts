@@ -1,5 +1,6 @@
 import type { Problem } from "../problem.ts";
 import type { Columns, Rows } from "./columns.ts";
+import { concatenate } from "./runOrder.ts";
 
 /** In place of a predecessor, an event that is in no log. */
 export const MISSING = -1;
@@ -46,7 +47,7 @@ export class Relation<Process extends ProcessRows = ProcessRows> {
 
   /** The rows of the first process, then those of the second, and so on. */
   get rows(): Rows {
-    return (this.#rows ??= this.processes.flatMap(({ rows }) => rows));
+    return (this.#rows ??= concatenate(this.processes.map(({ rows }) => rows)));
   }
 
   processOf(row: number): Process {

@@ -258,7 +258,7 @@ test("a merge changes none of its events, and gives the same run if they are in 
 });
 
 test("events share their lists of predecessors if these are empty, or repeated in a process", () => {
-  const run = mergeTraces([log("a", { at: 1 }, { at: 2 }), log("b", { at: 10 }, { at: 11 })], 0);
+  const run = mergeTraces([log("a", { at: 1 }, { at: 2 }), log("b", { at: 10 }, { at: 11 })], 3);
   const predecessors = (run.ok && run.value.order?.predecessors) || [];
   expect(predecessors).toEqual([[], [], [1], [1]]);
   expect(new Set(predecessors).size).toBe(2);

@@ -3,6 +3,14 @@ import type { LocatedEvent, RunOrder, Trace } from "../format/trace.ts";
 
 export const NO_PREDECESSORS: readonly number[] = [];
 
+/** `lists.flat()`, which is several times slower for long lists. */
+export const concatenate = <Item>(lists: readonly (readonly Item[])[]): readonly Item[] => {
+  if (lists.length === 1) return lists[0] ?? [];
+  const items: Item[] = [];
+  for (const list of lists) list.forEach((item) => items.push(item));
+  return items;
+};
+
 /** Builds one list of predecessors after another. Events share an empty list, and one that their process repeats. */
 export class PredecessorLists {
   readonly #indexes: number[] = [];

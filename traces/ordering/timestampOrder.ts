@@ -1,7 +1,7 @@
 import { traceProblem } from "../format/codes.ts";
 import type { LocatedEvent, Trace } from "../format/trace.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
-import { PredecessorLists, processIndexes, sortTopologically } from "./runOrder.ts";
+import { concatenate, PredecessorLists, processIndexes, sortTopologically } from "./runOrder.ts";
 import { hasTimestamp, Ranges, sortedBy } from "./times.ts";
 
 /** Two events that were merged in the opposite order of their times. */
@@ -54,7 +54,7 @@ export const orderByTimes = (
 ): void => {
   for (const process of processes) ranges.makeMonotonic(process);
   const processOf = processIndexes(processes, ranges.latest.length);
-  const indexes = processes.flat();
+  const indexes = concatenate(processes);
   // The sort is stable, so the events of each process stay in their order.
   const byEnd = sortedBy(indexes, ranges.latest);
   const lists = new PredecessorLists();

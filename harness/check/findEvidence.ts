@@ -3,10 +3,10 @@ import { avoiding } from "../spec/properties/avoidance.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { TlcSession } from "../tlc/job.ts";
 import type { RequirementReport } from "./checkReport.ts";
-import { finalVerdicts, type FinalTrace } from "./result/doubtedRuns.ts";
+import { decideRuns, type FinalTrace } from "./result/decide.ts";
 import type { ValidatedTrace, VerdictStore } from "./result/traceOutcome.ts";
 import type { ValidationResult } from "./result/validationResult.ts";
-import { type RunSession } from "./validateTraces.ts";
+import type { RunSession } from "./validateTraces.ts";
 import type { RunStore } from "./runStore.ts";
 
 // A conforming run is evidence for a name in `mustReach` if every behaviour that matches the run reaches it. The
@@ -27,6 +27,7 @@ export const withEvidence = async (
   spec: LoadedSpec,
   { verdictsFor, ...session }: EvidenceSession,
 ): Promise<ValidationResult> => {
+  if (runs.isLive) return withLoggedEvidence(result, spec);
   const candidates = candidatesIn(result);
   let tlcRuns = result.report.tlc.runs;
   let searchCount = 0;
@@ -63,7 +64,7 @@ export const withEvidence = async (
 };
 
 /** Like `withEvidence`, for live checking, which keeps too few events to search them again. */
-export const withLoggedEvidence = (result: ValidationResult, spec: LoadedSpec): ValidationResult => {
+const withLoggedEvidence = (result: ValidationResult, spec: LoadedSpec): ValidationResult => {
   const undecided = "--follow recognizes only actions that events name, so check the log again without it";
   const mustReach = spec.declarations?.mustReach?.map(
     (name) =>
@@ -73,7 +74,7 @@ export const withLoggedEvidence = (result: ValidationResult, spec: LoadedSpec): 
 };
 
 const candidatesIn = (result: ValidationResult): readonly FinalTrace[] =>
-  finalVerdicts(result).traces.filter(
+  decideRuns(result).traces.filter(
     ({ outcome }) => outcome.report.verdict === "conforms" && !outcome.expected,
   );
 

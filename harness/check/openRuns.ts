@@ -3,20 +3,18 @@ import { projectOrder } from "../../traces/ordering/editOrder.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { CheckReport, TraceReport } from "./checkReport.ts";
 import type { Run } from "./input/run.ts";
-import { readRuns } from "./input/runReader.ts";
-import { buildCheckReport, type ValidationResult } from "./result/validationResult.ts";
-import { finalVerdicts } from "./result/doubtedRuns.ts";
-import { writeVerdicts } from "./result/verdictsFile.ts";
-import { validateRuns } from "./validate/validateRuns.ts";
+import type { ValidationResult } from "./result/validationResult.ts";
+import type { Scope } from "./result/decide.ts";
 import type { RunSession } from "./validateTraces.ts";
+import { checkRuns } from "./checkRuns.ts";
+import { RunStore } from "./runStore.ts";
 
 /** The runs that the user has named. */
 export interface RunInput {
   readonly runs: readonly Run[];
   /** The trace files among `runs` that are opened without `fromRun` if `check` gets no run from that function. */
   readonly plainTraces?: readonly string[];
-  /** Reduces the report to the run that the user has named. All runs are validated, because they share doubts. */
-  readonly select?: (report: CheckReport) => CheckReport;
+  readonly select?: Scope["select"];
   /** Adds the problems that concern the choice of files. Some of them are doubts, and so affect verdicts. */
   readonly addProblems?: (result: ValidationResult) => Promise<ValidationResult>;
 }
@@ -32,9 +30,10 @@ export interface OpenedRun {
 
 /** Reads runs into memory and validates them, for the commands that go on to work with their events. */
 export const openRuns = async (
-  { runs, plainTraces = [], select, addProblems }: RunInput,
+  { runs, plainTraces = [], select, addProblems = (result) => Promise.resolve(result) }: RunInput,
   loadedSpec: LoadedSpec,
   session: RunSession,
+  scope?: Scope,
 ): Promise<{
   readonly spec: LoadedSpec;
   readonly report: CheckReport;
@@ -46,25 +45,23 @@ export const openRuns = async (
     byName.set(trace.file, trace);
     if (needed !== loadedSpec) spec = needed;
   };
-  const { reordered, ...result } = await validateRuns(runs, loadedSpec, { ...session, onRead });
+  const store = new RunStore(runs);
+  const plan = { session, search: { onRead }, addProblems, scope: { ...scope, select } };
+  const { report, result } = await checkRuns(store, loadedSpec, plan);
   if (result.traces.length === 0 && plainTraces.length > 0 && session.signal?.aborted !== true) {
     const reason = result.report.errors[0]?.message ?? "fromRun returned no event";
     session.progress(`opening the trace files without fromRun, because check finds no run: ${reason}\n`);
-    return openRuns({ runs: plainTraces, select, addProblems }, loadedSpec, session);
+    return openRuns({ runs: plainTraces, select, addProblems }, loadedSpec, session, scope);
   }
-  const validation = (await addProblems?.(result)) ?? result;
-  writeVerdicts(session.runDir, finalVerdicts(validation).traces);
-  const whole = buildCheckReport(validation);
-  const report = select?.(whole) ?? whole;
-  // These trace files were streamed, or had a cached verdict.
-  const { traces, problems } = await readRuns(
+  // These trace files are only in tables, or had a cached verdict.
+  const { traces, problems } = await store.read(
     report.traces.flatMap(({ file }) => (byName.has(file) ? [] : file)),
     spec,
   );
   for (const trace of traces) byName.set(trace.file, trace);
   const opened = report.traces.flatMap((traceReport): OpenedRun | [] => {
     const logged = byName.get(traceReport.file);
-    return logged ? { report: traceReport, logged, trace: reordered.get(logged.file) ?? logged } : [];
+    return logged ? { report: traceReport, logged, trace: store.reordered.get(logged.file) ?? logged } : [];
   });
   return { spec, report: { ...report, errors: [...report.errors, ...problems] }, runs: opened };
 };

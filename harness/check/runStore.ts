@@ -1,14 +1,27 @@
 import type { Trace } from "../../traces/format/trace.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { SkippedStep } from "./checkReport.ts";
-import { filesOf, inputsOf, type MergedRun, type RunNames } from "./input/run.ts";
+import {
+  filesOf,
+  inputNameOf,
+  isFile,
+  runName,
+  inputsOf,
+  type MergedRun,
+  type Run,
+  type RunNames,
+} from "./input/run.ts";
 import { SkippedRecords } from "./input/skippedRecords.ts";
 import type { ValidatedTrace } from "./result/traceOutcome.ts";
-import type { ValidatedRuns } from "./validate/validateRuns.ts";
-import { validateTraces, type KeptInputs, type RunSession } from "./validateTraces.ts";
+import { type ValidatedRuns, validateTraces, type KeptInputs, type RunSession } from "./validateTraces.ts";
+import { type ValidationResult } from "./result/validationResult.ts";
+import type { GrowingLogs } from "./stream/logSource.ts";
+import type { readRuns } from "./input/runReader.ts";
 
 /** The events of a longer run would take too much memory in a report or a trial. */
 const MAX_REPORTED_EVENTS = 500_000;
+
+const hasFiles = (run: Run): run is string | MergedRun => isFile(run) || "files" in run;
 
 /**
  * The runs of one system in one command. `validate` reads and converts the inputs, and everything after it uses the runs
@@ -16,19 +29,39 @@ const MAX_REPORTED_EVENTS = 500_000;
  * them a wrong verdict. A trace file with a cached verdict is read when its events are first needed.
  */
 export class RunStore {
-  readonly inputs: readonly (string | MergedRun)[];
   readonly skipped = new SkippedRecords();
+  /** The runs that were validated in an order other than their line order, by name. */
+  readonly reordered = new Map<string, Trace>();
+  readonly #source: readonly Run[] | GrowingLogs;
   readonly #kept: KeptInputs = { assembled: new Map(), streamed: new Map() };
   #validated: { readonly spec: LoadedSpec; readonly traces: readonly ValidatedTrace[] } | undefined;
   #tracesByName: ReadonlyMap<string, ValidatedTrace> | undefined;
+  #inputsByName: ReadonlyMap<string, string | MergedRun> | undefined;
 
-  constructor(inputs: readonly (string | MergedRun)[]) {
-    this.inputs = inputs;
+  constructor(source: readonly Run[] | GrowingLogs) {
+    this.#source = source;
   }
 
-  async validate(spec: LoadedSpec, session: RunSession): Promise<ValidatedRuns> {
-    const result = await validateTraces(this.inputs, this.skipped.watchSpec(spec), session, this.#kept);
+  /** Whether the logs are still growing. They keep too few events for another search. */
+  get isLive(): boolean {
+    return "read" in this.#source;
+  }
+
+  /** The inputs that are files. */
+  get inputs(): readonly (string | MergedRun)[] {
+    const source = this.#source;
+    return "read" in source ? [{ files: source.logs }] : source.filter(hasFiles);
+  }
+
+  async validate(
+    spec: LoadedSpec,
+    session: RunSession,
+    { keepsSkipped = false } = {},
+  ): Promise<ValidationResult> {
+    const watched = keepsSkipped ? this.skipped.watchSpec(spec) : spec;
+    const { reordered, ...result } = await validateTraces(this.#source, watched, session, this.#kept);
     this.#validated = { spec, traces: result.traces };
+    for (const [name, trace] of reordered) this.reordered.set(name, trace);
     return result;
   }
 
@@ -37,17 +70,26 @@ export class RunStore {
     return validateTraces(inputsOf(runs, this.inputs), spec, session, this.#kept);
   }
 
+  /** Like `traceOf`, but in the order that the search has found. Reports number the events so. */
+  async inSearchOrder(name: string, maxEvents?: number): Promise<Trace | null> {
+    return this.reordered.get(name) ?? this.traceOf(name, maxEvents);
+  }
+
   /** Returns a validated run as it was logged, by its name in reports, or null if it is too long. */
   async traceOf(name: string, maxEvents = MAX_REPORTED_EVENTS): Promise<Trace | null> {
     if (this.#validated === undefined) return null;
     const { spec, traces } = this.#validated;
     const validated = (this.#tracesByName ??= new Map(traces.map((trace) => [trace.file, trace]))).get(name);
-    const [input] = validated ? inputsOf([validated], this.inputs) : [];
+    this.#inputsByName ??= new Map(this.inputs.map((input) => [runName(input), input]));
+    const input = validated && this.#inputsByName.get(inputNameOf(validated));
     if (input === undefined || (validated?.outcome.report.events ?? 0) > maxEvents) return null;
-    const { readRuns } = await import("./input/runReader.ts");
     const runs = this.#kept.streamed.get(input)?.find(name, spec) ?? [input];
-    const read = await readRuns(runs, spec, this.#kept.assembled);
-    return read.traces.find(({ file }) => file === name) ?? null;
+    return (await this.read(runs, spec)).traces.find(({ file }) => file === name) ?? null;
+  }
+
+  /** Returns all runs of some inputs as they were logged. */
+  async read(inputs: readonly Run[], spec: LoadedSpec): ReturnType<typeof readRuns> {
+    return (await import("./input/runReader.ts")).readRuns(inputs, spec, this.#kept.assembled);
   }
 
   /** Finds the skipped records in the logs of a run whose message has the name of one of the actions. */

@@ -9,7 +9,7 @@ import type { CheckReport } from "./checkReport.ts";
 import { withAuthoredNames } from "./input/authoredNames.ts";
 import { FROM_RUN_PRODUCER } from "./input/fileKind.ts";
 import { joinLeadIn, type ValidatedPart } from "./input/leadIn.ts";
-import { buildCheckReport } from "./result/validationResult.ts";
+import { decide } from "./result/decide.ts";
 import { validateTraces, type RunSession } from "./validateTraces.ts";
 
 // A run in memory has facts that a trace file cannot express, such as its happens-before relation and its doubts.
@@ -48,9 +48,7 @@ export const validateBeforeSaving = async (
   await writeFile(copy, text);
   const { merge, fromRun } = spec.declarations ?? {};
   const run = merge === true && fromRun === undefined ? { files: [copy] } : copy;
-  const report = buildCheckReport(
-    await validateTraces([run], spec, { ...session, includeLikelyCauses: false }),
-  );
+  const report = decide(await validateTraces([run], spec, { ...session, includeLikelyCauses: false }));
   return parseJson(JSON.stringify(report), (_, value: unknown) =>
     typeof value === "string" ? value.replaceAll(copy, () => file) : value,
   ) as CheckReport;

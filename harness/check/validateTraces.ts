@@ -14,12 +14,25 @@ import {
   isFile,
   type Run,
 } from "./input/run.ts";
-import { combineResults } from "./result/validationResult.ts";
-import type { StreamSession } from "./stream/validateStream.ts";
-import { validateRuns, type ValidatedRuns } from "./validate/validateRuns.ts";
+import {
+  createCostMeter,
+  createNameLookup,
+  createReportMetadata,
+  inInputOrder,
+  summarizeSpec,
+  type ValidationResult,
+} from "./result/validationResult.ts";
+import type { StreamInput, StreamSession } from "./stream/searchLogs.ts";
+import { searchRuns, type Findings } from "./validate/searchRuns.ts";
 import { NO_DECLARATIONS } from "../spec/actions/actionContext.ts";
 import type { AssembledInputs } from "./input/runReader.ts";
 import type { SplitLogs } from "./stream/wholeRuns.ts";
+import type { LogSource } from "./stream/logSource.ts";
+import type { MeteredSession } from "./validate/session.ts";
+import { distinctProblems } from "../../traces/problem.ts";
+import { planCoverage } from "../spec/actions/coveragePlan.ts";
+import { sumStreaming } from "./input/heldRuns.ts";
+import { itemAt } from "../evaluator/values.ts";
 
 export interface RunSession extends Omit<StreamSession, "counter" | "assembled"> {
   /**
@@ -29,6 +42,8 @@ export interface RunSession extends Omit<StreamSession, "counter" | "assembled">
   readonly showProgress?: boolean;
 }
 
+export interface ValidatedRuns extends ValidationResult, Pick<Findings, "reordered"> {}
+
 /** What has been read of the inputs of a command. */
 export interface KeptInputs {
   readonly assembled: AssembledInputs;
@@ -36,44 +51,64 @@ export interface KeptInputs {
 }
 
 /**
- * Validates runs with TLC. Each run gets one of three verdicts, independently of the others. If the lines
- * of a log do not give the order of its steps (lineOrder.ts), or a run has several logs,
- * TLC searches for an interleaving that matches the spec.
+ * Reads, converts, assembles and searches runs, or logs that are still growing. Each run gets a witness, a refutation, or
+ * the reason why there is neither, independently of the others. `decide` turns these findings into verdicts.
+ *
+ * Size only chooses how the search gets its events. Large and growing logs pass through the monitor while they are read,
+ * and it hands the runs that it does not accept to `searchRuns`, which searches all other runs at once.
  */
-export const validateTraces = async (
-  runs: readonly Run[],
+export const validateTraces = (
+  input: readonly Run[] | LogSource,
   spec: LoadedSpec,
   { showProgress = false, ...options }: RunSession,
   kept?: KeptInputs,
-): Promise<ValidatedRuns> => {
-  const session = { ...options, counter: showProgress ? { validated: 0, total: runs.length } : undefined };
-  const largeLogs = await selectLargeLogs(runs, spec, kept);
-  const assembled = kept?.assembled;
-  if (largeLogs.length === 0) return validateRuns(runs, spec, { ...session, assembled });
-  const [{ validateStream }, { finishedLogs }] = await Promise.all([
-    import("./stream/validateStream.ts"),
-    import("./stream/logSource.ts"),
-  ]);
-  const started = performance.now();
-  const others = runs.filter((run) => !(largeLogs as readonly Run[]).includes(run));
-  const results = await withEvaluatorPool(session, async (pooled) => {
-    const parts = others.length === 0 ? [] : [await validateRuns(others, spec, { ...pooled, assembled })];
-    for (const [index, run] of largeLogs.entries()) {
-      const source = kept?.streamed.get(run) ?? finishedLogs(filesOf(run), session.signal);
-      const onRead = kept && ((logs: SplitLogs) => void kept.streamed.set(run, logs));
+): Promise<ValidatedRuns> =>
+  withEvaluatorPool(options, async (pooled) => {
+    const runs = "read" in input ? [] : input;
+    const counter = showProgress ? { validated: 0, total: runs.length } : undefined;
+    const session = { ...pooled, counter, meter: createCostMeter() };
+    const streams = "read" in input ? [{ source: input }] : await openLargeLogs(runs, spec, session, kept);
+    const streamed = new Set<unknown>(streams.map(({ run }: StreamInput) => run));
+    const others = runs.filter((run) => !streamed.has(run));
+    const parts: Findings[] = [];
+    if (others.length > 0 || streams.length === 0)
+      parts.push(await searchRuns(others, spec, { ...session, assembled: kept?.assembled }));
+    for (const [index, stream] of streams.entries()) {
+      const { searchLogs } = await import("./stream/searchLogs.ts");
       const runDir = path.join(session.runDir, `log-${index + 1}`);
-      parts.push(await validateStream({ source, run, onRead }, spec, { ...pooled, runDir }));
+      parts.push(await searchLogs(stream, spec, { ...session, runDir }));
     }
-    return parts;
+    return toResult(parts, runs, session);
   });
-  const names = inReportOrder(runs).map((run) =>
-    isTrace(run) ? run.file : isFile(run) ? run : runName(inputOf(run)),
-  );
-  const { report, ...combined } = combineResults(results, names);
+
+const toResult = (
+  parts: readonly Findings[],
+  runs: readonly Run[],
+  session: MeteredSession,
+): ValidatedRuns => {
+  const { spec, cache } = itemAt(parts, 0);
+  let traces = parts.flatMap((part) => part.traces);
+  let errors = distinctProblems(parts.flatMap((part) => part.errors));
+  if (parts.length > 1) {
+    const indexOf = createNameLookup(
+      inReportOrder(runs).map((run) => (isTrace(run) ? run.file : runName(isFile(run) ? run : inputOf(run)))),
+    );
+    traces = inInputOrder(traces, indexOf);
+    errors = errors.toSorted((left, right) => indexOf(left.file) - indexOf(right.file));
+  }
+  const totals = parts.flatMap((part) => part.totals ?? []);
+  const streaming = sumStreaming(parts.flatMap((part) => part.streaming ?? []));
+  const warnings = distinctProblems(parts.flatMap((part) => part.warnings));
   return {
-    ...combined,
-    report: { ...report, runDir: session.runDir, durationMs: Math.round(performance.now() - started) },
-    reordered: new Map(results.flatMap(({ reordered }) => [...reordered])),
+    spec: summarizeSpec(spec, session.coverage === true ? planCoverage(spec) : undefined),
+    traces,
+    ...(totals.length > 0 && { totals }),
+    reordered: new Map(parts.flatMap(({ reordered }) => [...reordered])),
+    report: {
+      ...createReportMetadata({ errors, warnings }, spec, session),
+      ...(cache && { cache }),
+      ...(streaming && { streaming }),
+    },
   };
 };
 
@@ -87,22 +122,27 @@ const estimateBytes = (run: string | MergedRun): number =>
     0,
   );
 
-/** Returns the runs whose files are logs for `fromLog` that are too large to be read whole. */
-const selectLargeLogs = async (
+/** Opens the runs whose files are logs for `fromLog` that are too large to be read whole. */
+const openLargeLogs = async (
   runs: readonly Run[],
   spec: LoadedSpec,
+  { signal, onRead }: RunSession,
   kept: KeptInputs | undefined,
-): Promise<readonly (string | MergedRun)[]> => {
+): Promise<readonly StreamInput[]> => {
   const { fromLog, fromRun } = spec.declarations ?? NO_DECLARATIONS;
-  if (fromRun !== undefined || fromLog === undefined) return [];
-  const largeLogs: (string | MergedRun)[] = [];
+  if (fromRun !== undefined || fromLog === undefined || onRead !== undefined) return [];
+  const streams: StreamInput[] = [];
   for (const run of runs) {
     if (!isFile(run) && !("files" in run)) continue;
-    if (kept?.streamed.has(run) === true) largeLogs.push(run);
-    if (kept?.streamed.has(run) === true || kept?.assembled.has(run) === true) continue;
-    if (estimateBytes(run) <= thresholds.smallLogBytes) continue;
-    const { classifyFiles, converterOf } = await import("./input/fileKind.ts");
-    if (converterOf(await classifyFiles(filesOf(run), spec)) !== undefined) largeLogs.push(run);
+    const source = kept?.streamed.get(run);
+    if (source !== undefined) streams.push({ run, source });
+    else if (kept?.assembled.has(run) !== true && estimateBytes(run) > thresholds.smallLogBytes) {
+      const { classifyFiles, converterOf } = await import("./input/fileKind.ts");
+      if (converterOf(await classifyFiles(filesOf(run), spec)) === undefined) continue;
+      const { finishedLogs } = await import("./stream/logSource.ts");
+      const keep = kept && ((logs: SplitLogs) => void kept.streamed.set(run, logs));
+      streams.push({ run, source: finishedLogs(filesOf(run), signal), keep });
+    }
   }
-  return largeLogs;
+  return streams;
 };

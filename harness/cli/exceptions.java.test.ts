@@ -23,7 +23,7 @@ const STAGES: readonly (Stage & { readonly call: number; readonly paths: readonl
   { file: "harness/check/search/searchOutput.ts", name: "toSegmentResult", call: 4, paths: TRACES },
   { file: "harness/check/explain/explain.ts", name: "explainTraces", call: 1, paths: TRACES },
   { file: "harness/check/result/traceVerdict.ts", name: "decideTraceVerdict", call: 1, paths: TRACES },
-  { file: "harness/check/result/validationResult.ts", name: "buildCheckReport", call: 1, paths: TRACES },
+  { file: "harness/check/result/decide.ts", name: "decide", call: 1, paths: TRACES },
   { file: "traces/logs/logRecords.ts", name: "RecordParser.push", call: 12, paths: LOGS },
   { file: "traces/logs/grouping/runSplitter.ts", name: "RunSplitter.push", call: 12, paths: LOGS },
   { file: "harness/check/stream/journal.ts", name: "Journal.append", call: 500, paths: LOGS },

@@ -38,8 +38,8 @@ import { findStoredForm, type TraceWithReport } from "./storedForm.ts";
 import { parseDraftTrace, parseEdit } from "./drafts.ts";
 import { findNextEvents } from "./nextEvents.ts";
 import { isIndeterminate } from "../../traces/ordering/times.ts";
-import { finalVerdicts, toInconclusive, type FinalTrace } from "../check/result/doubtedRuns.ts";
-import type { TraceOutcome } from "../check/result/traceOutcome.ts";
+import { decideRuns, type FinalTrace } from "../check/result/decide.ts";
+import { toInconclusive, type TraceOutcome } from "../check/result/traceOutcome.ts";
 import { toDisplayed } from "../report/display.ts";
 
 interface LoadedTrace extends TraceWithReport {
@@ -299,7 +299,7 @@ export class Debugger {
     const fixedCount = Math.min(from.position, edited.events.length);
     const runs = [{ ...joinLeadIn(edited), order: order && withFixedPrefix(order, fixedCount) }];
     const result = await this.#run(({ session }) => validateTraces(runs, this.#spec, session));
-    const [validatedTrace] = finalVerdicts(result).traces;
+    const [validatedTrace] = decideRuns(result).traces;
     if (validatedTrace === undefined) return failure(...result.report.errors);
     const report = {
       file: validatedTrace.file,

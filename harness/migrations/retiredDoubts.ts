@@ -2,8 +2,7 @@
 // Such input is now refused, or read without that guess.
 import type { Problem } from "../../traces/problem.ts";
 import { collectWarnings, inputOf, WHOLE_CHECK, type Target } from "../check/result/checkWarnings.ts";
-import { toInconclusive } from "../check/result/doubtedRuns.ts";
-import type { ValidatedTrace } from "../check/result/traceOutcome.ts";
+import { toInconclusive, type ValidatedTrace } from "../check/result/traceOutcome.ts";
 import type { ValidationResult } from "../check/result/validationResult.ts";
 import { GUESS } from "../common/doubts.ts";
 import { openWarnings } from "../common/warnings.ts";

@@ -9,9 +9,8 @@ import type { Problem } from "../../traces/problem.ts";
 import type { CheckReport } from "../check/checkReport.ts";
 import { hasDates } from "../check/input/timeStats.ts";
 import { countRuns, listCauses } from "../check/result/causes.ts";
-import { addDoubt } from "../check/result/doubtedRuns.ts";
+import { addDoubt, type TraceOutcome, type ValidatedTrace } from "../check/result/traceOutcome.ts";
 import type { TimeSettings } from "../check/result/timeWarnings.ts";
-import type { TraceOutcome, ValidatedTrace } from "../check/result/traceOutcome.ts";
 import { createNameLookup, type ValidationResult } from "../check/result/validationResult.ts";
 import { scopeOf } from "../check/result/warningScope.ts";
 import { checkReportsIn } from "../report/report.ts";
@@ -101,7 +100,7 @@ const upgradeResult = (result: ValidationResult, names: readonly string[]): Vali
       outcome: files ? { ...outcome, report: { ...outcome.report, ...files } } : outcome,
     };
   };
-  // Versions without `uncheckedChoices` may have stored warnings that `buildCheckReport` computes from all shards.
+  // Versions without `uncheckedChoices` may have stored warnings that `decide` computes from all shards.
   const warnings = report.warnings.filter(
     (warning) =>
       uncheckedChoices !== undefined ||

@@ -11,8 +11,7 @@ import { STOP_CAUSES } from "../result/inconclusiveReasons.ts";
 import { hasOnlyPropertyViolations } from "../result/propertyViolations.ts";
 import type { ValidatedTrace } from "../result/traceOutcome.ts";
 import type { ValidationResult } from "../result/validationResult.ts";
-import type { ValidationSession } from "../validate/session.ts";
-import { validateRuns } from "../validate/validateRuns.ts";
+import { validateTraces, type RunSession } from "../validateTraces.ts";
 import { applyChange, findStart, findUnloggedActions, toConfigKeys } from "./configChanges.ts";
 import { findAdvice, hasMismatch, type TryChange } from "./findAdvice.ts";
 import type { RunStore } from "../runStore.ts";
@@ -26,7 +25,7 @@ export interface AdviceEntry {
   readonly save: (advice: ConfigAdvice | null) => void;
 }
 
-export interface AdviceSession extends ValidationSession {
+export interface AdviceSession extends RunSession {
   readonly runs: Pick<RunStore, "traceOf" | "findSkippedSteps">;
   /** Returns the cache entry for a run and the actions to try, if the run can be cached. */
   readonly findEntry?: (
@@ -191,7 +190,7 @@ class Adviser {
       if (this.#trialCount === 0) progress("trying whether silent or start in the config file would help");
       // `timeoutSeconds` applies to each segment of a long run separately.
       const limit = AbortSignal.timeout(limitMs);
-      const { traces, report } = await validateRuns([changed.trace], changed.spec, {
+      const { traces, report } = await validateTraces([changed.trace], changed.spec, {
         ...this.#session,
         reasons: "conforms",
         progress: () => undefined,

@@ -4,7 +4,7 @@ import type { Trace } from "../../../traces/format/trace.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import { expandTrace } from "../input/composition.ts";
 import { completeVocabulary } from "../module/vocabulary.ts";
-import { buildCheckReport } from "../result/validationResult.ts";
+import { decide, withholdPass } from "../result/decide.ts";
 import { validateTraces, type RunSession } from "../validateTraces.ts";
 import type { CheckReport, TraceReport } from "../checkReport.ts";
 import { openRuns, type OpenedRun, type RunInput } from "../openRuns.ts";
@@ -22,7 +22,6 @@ import { OPERATORS, type Edit, type Mutant, type OperatorName } from "./mutant.t
 import { decodeTrace } from "../../../traces/format/decode.ts";
 import { encodeHeader } from "../../../traces/format/encode.ts";
 import type { Verdict } from "../../common/verdict.ts";
-import { requireStep, withdrawPass } from "../result/takenSteps.ts";
 import { mapKeepingDigits } from "../input/values/mapValues.ts";
 
 export interface MutateOptions extends MutantOptions {
@@ -41,12 +40,10 @@ export const mutate = (input: RunInput, spec: LoadedSpec, options: MutateOptions
 const mutateInPool: typeof mutate = async (input, loadedSpec, options) => {
   const startTime = performance.now();
   const { session, seed, limit, operators } = options;
-  const firstSession = {
-    ...session,
-    runDir: path.join(session.runDir, "originals"),
-    includeLikelyCauses: false,
-  };
-  const { spec, report: originalsReport, runs } = await openRuns(input, loadedSpec, firstSession);
+  const runDir = path.join(session.runDir, "originals");
+  const firstSession = { ...session, runDir, includeLikelyCauses: false };
+  const opened = await openRuns(input, loadedSpec, firstSession, { requiresStep: true });
+  const { spec, report: originalsReport, runs } = opened;
   const { values: originals, problems } = selectOriginals(runs, spec);
   // With the names of the originals, the module that has validated them also serves their mutants.
   const segments = originals.map((trace) => expandTrace(trace, spec));
@@ -71,7 +68,7 @@ const mutateInPool: typeof mutate = async (input, loadedSpec, options) => {
   const resultsFor = (operator: OperatorName) => results.filter((result) => result.operator === operator);
   const reasons = (outcome: MutantOutcome) =>
     results.flatMap((result) => (result.outcome === outcome ? [result.reason] : []));
-  const { verdict, errors } = requireMutant(requireStep(originalsReport), accumulator, problems);
+  const { verdict, errors } = requireMutant(originalsReport, accumulator, problems);
   return {
     command: "mutate",
     verdict,
@@ -106,7 +103,7 @@ const requireMutant = (
   earlierProblems: readonly Problem[],
 ): CheckReport =>
   report.verdict === "conforms" && results.length + problems.length + earlierProblems.length === 0
-    ? withdrawPass(report, NO_MUTANT)
+    ? withholdPass(report, [NO_MUTANT])
     : report;
 
 const NO_MUTANT: Problem = {
@@ -289,7 +286,7 @@ const findSurvivors = async (
     includeLikelyCauses: false,
     reasons: "none",
   });
-  const report = buildCheckReport(validation, { ofVariants: true });
+  const report = decide(validation, { ofVariants: true });
   accumulator.runs += report.tlc.runs;
   const names = new Set(decoded.map(({ mutant }) => mutant.name));
   accumulator.problems.push(...report.errors.filter(({ file = "" }) => !names.has(file)));

@@ -7,10 +7,10 @@ import type { TraceSource } from "../input/traceSource.ts";
 import type { TraceStats } from "../input/traceStats.ts";
 import { findLostModelValues } from "../input/values/lostModelValues.ts";
 import { countSilentSteps, locateCycles, type LocatedCycle } from "../module/silentSteps.ts";
-import type { SegmentResult, SwappedOperations } from "../search/segmentResult.ts";
+import type { SegmentResult, SwappedOperations, InconclusiveReason } from "../search/segmentResult.ts";
 import { createTraceCoverage, type CoverageCounts } from "./coverage.ts";
 import { takesStep, UNNAMED } from "./takenSteps.ts";
-import { decideTraceVerdict, type Finding } from "./traceVerdict.ts";
+import { decideTraceVerdict, NO_SEARCH, type Finding } from "./traceVerdict.ts";
 import {
   reasonFromGaps,
   reasonFromImpureSpec,
@@ -353,3 +353,36 @@ const locateEvaluationError = (
     },
   };
 };
+
+/** Withdraws what the search has found for a run. The reason follows "all events match the spec, but", or the place of the mismatch. */
+export const toInconclusive = (
+  file: string,
+  outcome: TraceOutcome,
+  doubt: InconclusiveReason & Pick<TraceReport, "doubt">,
+): TraceOutcome => {
+  const { divergence, expected, search = NO_SEARCH, ...report } = outcome.report;
+  const finding = divergence
+    ? `${divergence.file ?? file}:${divergence.line} does not match the spec`
+    : "all events match the spec";
+  const decided = decideTraceVerdict({
+    hasWitness: report.verdict === "conforms",
+    divergence,
+    doubts: [{ ...doubt, reason: `${finding}, but ${doubt.reason}` }],
+    search,
+  });
+  const unmet = expected && { expected: { ...expected, met: false } };
+  return { ...outcome, causeKey: undefined, report: { ...report, ...NO_VERDICT, ...decided, ...unmet } };
+};
+
+/** Removes the details that only a conclusive verdict has. */
+const NO_VERDICT = {
+  waiting: undefined,
+  broken: undefined,
+  findings: undefined,
+  dependsOnOrder: undefined,
+};
+
+export const addDoubt = (outcome: TraceOutcome, doubt: Problem): TraceOutcome => ({
+  ...outcome,
+  doubts: [...(outcome.doubts ?? []), doubt],
+});

@@ -1,7 +1,7 @@
 import { closeSync, mkdirSync, openSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { thresholds } from "../../../traces/thresholds.ts";
-import type { FinalTrace } from "./doubtedRuns.ts";
+import type { FinalTrace } from "./decide.ts";
 
 /** The name of the file in a run directory that has one line for each run. */
 export const VERDICTS_FILE = "verdicts.ndjson";

@@ -2,7 +2,8 @@ import { QUOTED } from "../../../traces/format/jsonValue.ts";
 import path from "node:path";
 import type { TraceEvent, TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { firstSeqAfter, joinLeadIn, splitLeadIn, type LeadIn, type ValidatedPart } from "../input/leadIn.ts";
-import { buildCheckReport, type CostMeter } from "../result/validationResult.ts";
+import type { CostMeter } from "../result/validationResult.ts";
+import { decide } from "../result/decide.ts";
 import type { Run } from "../input/run.ts";
 import { validateTraces, type RunSession } from "../validateTraces.ts";
 import type { CheckReport, Divergence, DivergenceReason } from "../checkReport.ts";
@@ -47,7 +48,7 @@ export const validateInDirectory = async (
   { total, ...session }: ShrinkSession,
 ): Promise<CheckReport> => {
   const runDir = path.join(session.runDir, directory);
-  const report = buildCheckReport(
+  const report = decide(
     await validateTraces(runs, spec, { ...session, runDir, includeLikelyCauses: false }),
     { ofVariants: true },
   );

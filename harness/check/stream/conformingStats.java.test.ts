@@ -6,7 +6,7 @@ import type { LogEvent } from "../../../traces/logs/logEvent.ts";
 import { toConverter } from "../../../traces/logs/converters/converter.ts";
 import { loadTestSpec } from "../fixtures/runs.ts";
 import { createTestSession, withTempDir } from "../fixtures/validate.ts";
-import { buildCheckReport } from "../result/validationResult.ts";
+import { decide } from "../result/decide.ts";
 import { validateTraces } from "../validateTraces.ts";
 
 const MODULE = String.raw`
@@ -31,7 +31,7 @@ test.for([
       const declarations = { fromLog: toConverter((record: unknown) => record as LogEvent) };
       const spec = await loadTestSpec(directory, { module: MODULE, declarations });
       const result = await validateTraces([file], spec, createTestSession(path.join(directory, "run")));
-      const { counts, warnings } = buildCheckReport(result);
+      const { counts, warnings } = decide(result);
       const namesOf = (...codes: readonly string[]): readonly string[] =>
         warnings.flatMap(({ code, message }) => (codes.includes(code) ? message.split(": ").slice(-1) : []));
       expect(counts).toMatchObject({ conforms: 1101, diverges: 1 });

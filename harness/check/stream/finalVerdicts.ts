@@ -5,9 +5,8 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { runName } from "../input/run.ts";
 import type { TraceSource } from "../input/traceSource.ts";
 import { literalsOf } from "../result/causeKey.ts";
-import { addDoubt } from "../result/doubtedRuns.ts";
+import { addDoubt, type TraceOutcome } from "../result/traceOutcome.ts";
 import { mismatchOf, overdueDoubtOf } from "../validate/confirmReading.ts";
-import type { TraceOutcome } from "../result/traceOutcome.ts";
 import type { MeteredSession } from "../validate/session.ts";
 import { validateSource, type Problems } from "../validate/validateSources.ts";
 import { abridge, CauseExamples } from "./causeExamples.ts";
@@ -152,7 +151,7 @@ export class FinalVerdicts {
     let count = 0;
     for await (const { runs: group, refused, outcomes, result } of whole.validate(runs, spec, session)) {
       progress.update((count += group.length), "searching");
-      this.#addProblems(result.report, refused);
+      this.#addProblems(result, refused);
       for (const [run, trace] of outcomes)
         onDecision({ run, ...trace, reordered: result.reordered.get(trace.file) });
       if (results.errors.length >= MAX_ERRORS) return;

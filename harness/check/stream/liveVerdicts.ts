@@ -190,8 +190,8 @@ export class LiveVerdicts {
 
   #onSearched(run: StreamRun, { refused, outcomes, result }: GroupResult): void {
     const { file = "", outcome } = outcomes.get(run) ?? {};
-    if (result.report.errors.length > 0 && refused.includes(run)) {
-      this.#block(run, result.report.errors);
+    if (result.errors.length > 0 && refused.includes(run)) {
+      this.#block(run, result.errors);
       return;
     }
     this.#setMatched(run, outcome?.report.matched ?? 0);

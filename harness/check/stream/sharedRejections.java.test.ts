@@ -5,7 +5,7 @@ import { fromHistory } from "../../../traces/histories/fromHistory.ts";
 import type { FromLog, LogEvent } from "../../../traces/logs/logEvent.ts";
 import { toConverter } from "../../../traces/logs/converters/converter.ts";
 import { withThresholds } from "../../../traces/fixtures/thresholds.ts";
-import { type Thresholds } from "../../../traces/thresholds.ts";
+import type { Thresholds } from "../../../traces/thresholds.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { CheckReport } from "../checkReport.ts";
@@ -17,10 +17,10 @@ import {
   validateRunsToReport,
   type TestSession,
 } from "../fixtures/validate.ts";
-import { buildCheckReport } from "../result/validationResult.ts";
+import { decide } from "../result/decide.ts";
 import { GRACE_PERIOD_MS } from "./liveVerdicts.ts";
 import type { LogSource } from "./logSource.ts";
-import { validateStream } from "./validateStream.ts";
+import { validateTraces } from "../validateTraces.ts";
 
 /**
  * Client 1 may close any lease, so not all ids are alike. A stalled lease exceeds every bound on silent steps, and the
@@ -189,7 +189,7 @@ const followWithPendingOperations = (runs: number, limits: Partial<Thresholds>):
     };
     const source = { isLive: true, read, lossReason: () => undefined };
     const session = createTestSession(path.join(directory, "run"));
-    return buildCheckReport(await withThresholds(limits, () => validateStream({ source }, spec, session)));
+    return decide(await withThresholds(limits, () => validateTraces(source, spec, session)));
   });
 
 describe("runs that share a rejection", { timeout: 240_000 }, () => {

@@ -4,23 +4,20 @@ import { groupBy } from "../../../traces/groupBy.ts";
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
 import { distinctProblems, success, type Problem } from "../../../traces/problem.ts";
 import { itemAt } from "../../evaluator/values.ts";
-import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { HoldReason, StreamingReport } from "../checkReport.ts";
 import { describeHeldRuns, sumStreaming } from "../input/heldRuns.ts";
 import { nameInInput, runName } from "../input/run.ts";
 import { planSilentSteps } from "../module/silentSteps.ts";
 import type { MonitorTotals } from "../monitor/monitor.ts";
-import { addDoubt } from "../result/doubtedRuns.ts";
+import { addDoubt, type TraceOutcome, type ValidatedTrace } from "../result/traceOutcome.ts";
 import { decideTraceVerdict, NO_SEARCH } from "../result/traceVerdict.ts";
 import { reasonFromGaps } from "../result/inconclusiveReasons.ts";
 import { NO_STATS, NO_SUMS, OutcomeFolder, reachedNames } from "../result/outcomeFolder.ts";
 import { takesStep, UNNAMED } from "../result/takenSteps.ts";
-import type { TraceOutcome, ValidatedTrace } from "../result/traceOutcome.ts";
-import { createReportMetadata, summarizeSpec } from "../result/validationResult.ts";
 import type { InconclusiveReason } from "../search/segmentResult.ts";
 import type { MeteredSession } from "../validate/session.ts";
-import { validateRuns, type ValidatedRuns } from "../validate/validateRuns.ts";
+import { searchRuns, type Findings } from "../validate/searchRuns.ts";
 import { statsOfConforming } from "./conformingStats.ts";
 import type { MonitoredRuns } from "./monitoredRuns.ts";
 import type { StreamRun } from "./runTable.ts";
@@ -65,7 +62,6 @@ export class StreamResults {
   isSmall = false;
   readonly #sources: Sources;
   readonly #spec: LoadedSpec;
-  readonly #coverage: CoveragePlan | undefined;
   readonly #folder: OutcomeFolder;
   readonly #outcomes = new Map<StreamRun, TraceOutcome>();
   readonly #reordered = new Map<string, Trace>();
@@ -74,10 +70,9 @@ export class StreamResults {
   /** The single run of a file that is not merged is named after the file, unless it had to be ordered. */
   #singleName: string | undefined;
 
-  constructor(sources: Sources, spec: LoadedSpec, coverage?: CoveragePlan) {
+  constructor(sources: Sources, spec: LoadedSpec) {
     this.#sources = sources;
     this.#spec = spec;
-    this.#coverage = coverage;
     this.#folder = new OutcomeFolder(spec);
   }
 
@@ -154,12 +149,12 @@ export class StreamResults {
   /** Adds the result for histories in which no operation succeeded. */
   async addEmptyHistories(traces: readonly Trace[], session: MeteredSession): Promise<void> {
     const run = { input: this.#sources.context.input(), logs: success({ traces }) };
-    const result = await validateRuns([run], this.#spec, { ...session, counter: undefined });
+    const result = await searchRuns([run], this.#spec, { ...session, counter: undefined });
     this.#emptyHistories = result.traces;
-    this.errors = [...this.errors, ...result.report.errors];
+    this.errors = [...this.errors, ...result.errors];
   }
 
-  toResult(problems: readonly Problem[], session: MeteredSession): ValidatedRuns {
+  toFindings(problems: readonly Problem[]): Findings {
     const { context } = this.#sources;
     const { table } = context;
     const inputName = runName(context.input());
@@ -181,18 +176,14 @@ export class StreamResults {
         position: hasOneRun ? undefined : position,
       };
     });
-    const spec = summarizeSpec(this.#spec, this.#coverage);
-    const errors = [...problems, ...this.errors];
-    const streaming = this.#countHeld(runs, traces);
     return {
-      spec,
+      spec: this.#spec,
       traces: traces.concat(this.#emptyHistories),
       totals: this.#folder.totals(inputName),
       reordered: this.#reordered,
-      report: {
-        ...createReportMetadata({ warnings: this.warnings, errors }, this.#spec, session),
-        ...(streaming && { streaming }),
-      },
+      errors: [...problems, ...this.errors],
+      warnings: this.warnings,
+      streaming: this.#countHeld(runs, traces),
     };
   }
 

@@ -11,12 +11,13 @@ import { withRunSetup } from "../input/runSetup.ts";
 import { prepareSingleLog } from "../input/singleLog.ts";
 import type { TraceOutcome } from "../result/traceOutcome.ts";
 import type { MeteredSession } from "../validate/session.ts";
-import { validateRuns, type ValidatedRuns } from "../validate/validateRuns.ts";
+import { searchRuns, type Findings } from "../validate/searchRuns.ts";
 import type { RunTable, StreamRun } from "./runTable.ts";
 import type { ToleratedErrors } from "./toleratedErrors.ts";
 import type { Location } from "./window.ts";
 import type { LogSource } from "./logSource.ts";
 import { hasTrace, type SplitLog } from "./splitLog.ts";
+import { createCostMeter } from "../result/validationResult.ts";
 
 /** The logs of one input, converted and split into runs. Their entries are in the journal of the table. */
 export class SplitLogs {
@@ -79,7 +80,7 @@ export interface GroupResult {
   /** The runs that have events, but no outcome because of an error. */
   readonly refused: readonly StreamRun[];
   readonly outcomes: ReadonlyMap<StreamRun, { readonly file: string; readonly outcome: TraceOutcome }>;
-  readonly result: ValidatedRuns;
+  readonly result: Findings;
 }
 
 export const locationKey = ({ file = "", line = 0 }: Location): string => `${file}:${line}`;
@@ -130,13 +131,16 @@ export class WholeRuns {
       const runDir = path.join(session.runDir, `group-${(count += 1)}`);
       const inputsByRun = group.map((run) => this.toInput(run, input, spec));
       const inputs = inputsByRun.flat();
-      const result = await validateRuns(inputs, spec, {
+      // The time limit of a second reading depends on the time that this group has taken.
+      const meter = createCostMeter();
+      const result = await searchRuns(inputs, spec, {
         ...session,
         runDir,
+        meter,
         counter: undefined,
         isLogged: true,
       });
-      session.meter.runs += result.report.tlc.runs;
+      session.meter.runs += meter.runs;
       const byName = new Map(result.traces.map((trace) => [trace.file, trace]));
       const isSingle = inputs.some(isTrace);
       const pairs = group.flatMap((run) => {

@@ -12,12 +12,12 @@ import { checkRun, setsInitialState, startEvents, startWarnings } from "../input
 import { timeUseOf } from "../input/timeStats.ts";
 import { createStatsCollector } from "../input/traceStats.ts";
 import {
+  addDoubt,
   createTraceAccumulator,
   type TraceAccumulator,
   type TraceOutcome,
   type TraceSummary,
 } from "../result/traceOutcome.ts";
-import { addDoubt } from "../result/doubtedRuns.ts";
 import type { CostMeter } from "../result/validationResult.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import type { BatchSession } from "../validate/batches.ts";

@@ -28,7 +28,9 @@ interface TraceStream {
 }
 
 export interface BatchSession
-  extends Pick<SearchSession, "search" | "everyOrder" | "coverage" | "vocabulary">, EvaluatorSession {
+  extends
+    Pick<SearchSession, "search" | "everyOrder" | "triesOtherOrder" | "coverage" | "vocabulary">,
+    EvaluatorSession {
   /** Called for each conforming run. */
   readonly onWitness?: ((witness: Witness) => void) | undefined;
   /** Whether to search for the likely causes of divergences. Defaults to true. */

@@ -4,44 +4,46 @@ import type { Trace } from "../../../traces/format/trace.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { TraceReport } from "../checkReport.ts";
 import { assumesFileClocks, withNodeClocks } from "../input/nodeClocks.ts";
-import { addDoubt, toInconclusive } from "../result/doubtedRuns.ts";
-import { searchAgain, type Search } from "./searchAgain.ts";
+import { addDoubt, toInconclusive } from "../result/traceOutcome.ts";
+import { searchAgain, type Confirmation, type Search } from "./confirmation.ts";
 import type { DecidedTrace } from "./validateSources.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { MeteredSession } from "./session.ts";
 
 /**
- * Extends a search of merged runs. If the nodes of a file may have separate clocks, the run has more orders
+ * If the nodes of a file may have separate clocks, the run has more orders
  * than were searched. A verdict about all orders therefore needs a second search: a divergence, or a pass with
  * `--every-order`. That search never turns a divergence into a pass.
  */
-export const withConfirmedClocks =
-  (search: Search): Search =>
-  async (sources, spec, session, onDecided) => {
-    const aboutAllOrders = session.everyOrder === true ? "conforms" : "diverges";
-    const unconfirmed = new Map<Trace, DecidedTrace>();
-    const first = await search(sources, spec, session, (decided) => {
-      const { trace, outcome } = decided;
-      if (trace && outcome.report.verdict === aboutAllOrders && assumesFileClocks(trace))
-        unconfirmed.set(trace, decided);
-      else onDecided(decided);
-    });
-    if (unconfirmed.size === 0) return first;
+export const confirmClocks = (search: Search, spec: LoadedSpec, session: MeteredSession): Confirmation => {
+  const aboutAllOrders = session.everyOrder === true ? "conforms" : "diverges";
+  const unconfirmed = new Map<Trace, DecidedTrace>();
+  const review: Confirmation["review"] = (decided) => {
+    const { trace, outcome } = decided;
+    if (!trace || outcome.report.verdict !== aboutAllOrders || !assumesFileClocks(trace)) return decided;
+    unconfirmed.set(trace, decided);
+    return undefined;
+  };
+  const finish: Confirmation["finish"] = async () => {
     const { results, errors } = await searchAgain([...unconfirmed.keys()], {
       search,
       spec,
       session: { ...session, runDir: path.join(session.runDir, "node-clocks") },
       vary: withNodeClocks,
     });
-    for (const [trace, decided] of unconfirmed) {
+    const confirmed = [...unconfirmed].map(([trace, decided]) => {
       const second = results.get(trace);
       const isConfirmed = second?.outcome.report.verdict === aboutAllOrders;
-      if (aboutAllOrders === "conforms") onDecided(isConfirmed ? decided : withSharedClockDoubt(decided));
-      else if (isConfirmed) {
-        // The first mismatch may be one that the skew explains.
-        onDecided({ ...decided, trace: second.trace, outcome: second.outcome, order: second.order });
-      } else onDecided(withoutRefutation(decided, second?.outcome.report));
-    }
-    return { ...first, errors: [...first.errors, ...errors] };
+      if (aboutAllOrders === "conforms") return isConfirmed ? decided : withSharedClockDoubt(decided);
+      // The first mismatch may be one that the skew explains.
+      return isConfirmed
+        ? { ...decided, trace: second.trace, outcome: second.outcome, order: second.order }
+        : withoutRefutation(decided, second?.outcome.report);
+    });
+    return { confirmed, errors };
   };
+  return { review, finish };
+};
 
 const SHARED_CLOCK: Problem = {
   ...traceProblem(

@@ -9,12 +9,11 @@ import type { Mismatch } from "../../../traces/ordering/readingWatch.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { timeUseOf } from "../input/timeStats.ts";
-import type { Entry, Origin } from "../input/runReader.ts";
 import { isTrace } from "../input/run.ts";
-import { addDoubt } from "../result/doubtedRuns.ts";
-import type { TraceOutcome } from "../result/traceOutcome.ts";
-import { describeTrial, searchAgain, toTrialSession, type Search } from "./searchAgain.ts";
+import { addDoubt, type TraceOutcome } from "../result/traceOutcome.ts";
+import { describeTrial, searchAgain, toTrialSession, type Confirmation } from "./confirmation.ts";
 import { validateSources, type DecidedTrace } from "./validateSources.ts";
+import type { MeteredSession } from "./session.ts";
 
 export const mismatchOf = ({ report: { divergence, matched } }: TraceOutcome): Mismatch | undefined =>
   divergence && { seq: matched + 1, isAtStep: divergence.unmet === undefined };
@@ -55,39 +54,28 @@ const readingsOf = (
 };
 
 /**
- * Extends a search. If the records of a run contradict the reading on which its verdict rests, the run is validated
+ * If the records of a run contradict the reading on which its verdict rests, the run is validated
  * again as they suggest (secondReadings.ts). Another result is a doubt, and never replaces the verdict.
  */
-export const withConfirmedReading =
-  (search: Search): Search =>
-  async (sources, spec, session, onDecided) => {
-    const { isLogged } = session;
-    // The verdicts of a trial are not reported.
-    if (!(isLogged ?? session.reasons !== "conforms")) return search(sources, spec, session, onDecided);
-    const logged = new Map<Origin["run"], Trace | undefined>();
-    async function* entries(): AsyncGenerator<Entry> {
-      for await (const entry of sources.entries) {
-        if (entry[1].trace === undefined) logged.set(entry[1].run, entry[0].logged);
-        yield entry;
-      }
-    }
-    const waiting: { readonly decided: DecidedTrace; readonly readings: readonly SecondReading[] }[] = [];
-    const problems = await search({ ...sources, entries: entries() }, spec, session, (decided) => {
-      // A trace in memory has been rearranged on purpose, as a mutant is.
-      const run =
-        isTrace(decided.run) && isLogged !== true ? undefined : (decided.trace ?? logged.get(decided.run));
-      logged.delete(decided.run);
-      const first = run && firstResultOf(decided);
-      const readings = (run && first ? readingsOf(run, first, decided.outcome, spec) : []).filter(
-        ({ doubt }) => doubt.code !== "TRC071" || spec.declarations?.isSkewUnknown !== true,
-      );
-      if (readings.length === 0) onDecided(decided);
-      else waiting.push({ decided, readings });
-    });
+export const confirmReadings = (spec: LoadedSpec, session: MeteredSession): Confirmation => {
+  const waiting: { readonly decided: DecidedTrace; readonly readings: readonly SecondReading[] }[] = [];
+  const review: Confirmation["review"] = (decided) => {
+    // A trace in memory has been rearranged on purpose, as a mutant is.
+    const run =
+      isTrace(decided.run) && session.isLogged !== true ? undefined : (decided.trace ?? decided.logged);
+    const first = run && firstResultOf(decided);
+    const readings = (run && first ? readingsOf(run, first, decided.outcome, spec) : []).filter(
+      ({ doubt }) => doubt.code !== "TRC071" || spec.declarations?.isSkewUnknown !== true,
+    );
+    if (readings.length === 0) return decided;
+    waiting.push({ decided, readings });
+    return undefined;
+  };
+  const finish: Confirmation["finish"] = async () => {
     const traces = waiting.flatMap(({ readings }) => readings).flatMap(({ trace }) => trace ?? []);
     const trial = { search: validateSources, spec, session: toTrialSession(session, "second-reading") };
     const { results } = await searchAgain(traces, trial);
-    for (const { decided, readings } of waiting) {
+    const confirmed = waiting.map(({ decided, readings }) => {
       const doubts = readings.flatMap(({ doubt, trace }) => {
         const second = trace && results.get(trace)?.outcome.report;
         if (second?.verdict === decided.outcome.report.verdict) return [];
@@ -99,7 +87,9 @@ export const withConfirmedReading =
               message: `${doubt.message}; with that taken into account, the run ${describeTrial(second)}`,
             };
       });
-      onDecided({ ...decided, outcome: doubts.reduce(addDoubt, decided.outcome) });
-    }
-    return problems;
+      return { ...decided, outcome: doubts.reduce(addDoubt, decided.outcome) };
+    });
+    return { confirmed };
   };
+  return { review, finish };
+};

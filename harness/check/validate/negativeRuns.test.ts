@@ -3,7 +3,8 @@ import { describe, expect, it } from "vitest";
 import { exitCode } from "../../common/verdict.ts";
 import type { RequirementReport } from "../checkReport.ts";
 import { EMPTY_STATS } from "../input/traceStats.ts";
-import { buildCheckReport, combineResults, type ValidationResult } from "../result/validationResult.ts";
+import { combineResults, type ValidationResult } from "../result/validationResult.ts";
+import { decide } from "../result/decide.ts";
 import { withNegativeRuns, type NegativeRun } from "./negativeRuns.ts";
 
 // Any existing files can stand for the logs, because they are not read.
@@ -26,7 +27,7 @@ const divergesAt = (line: number, file?: string) => ({
 
 /** Returns whether each run meets its expectation, and the codes of the errors. */
 const summarize = (...parameters: Parameters<typeof withNegativeRuns>) => {
-  const { traces, errors } = buildCheckReport(withNegativeRuns(...parameters));
+  const { traces, errors } = decide(withNegativeRuns(...parameters));
   return [...traces.map(({ expected }) => expected?.met), ...errors.map(({ code }) => code)];
 };
 
@@ -91,8 +92,8 @@ describe("mustReach in a report", () => {
     resultOf({ [file]: {} }, [{ name: "Conflict", reachedBy: isEvidence ? file : null }]);
 
   it("fails only if no shard has the evidence", () => {
-    const outcomeOf = (...parameters: Parameters<typeof buildCheckReport>) => {
-      const { verdict, errors } = buildCheckReport(...parameters);
+    const outcomeOf = (...parameters: Parameters<typeof decide>) => {
+      const { verdict, errors } = decide(...parameters);
       return [verdict, exitCode(["conforms"], errors)];
     };
     const merged = (isEvidence: boolean) =>

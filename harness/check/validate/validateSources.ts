@@ -9,11 +9,14 @@ import type { TraceOutcome } from "../result/traceOutcome.ts";
 import type { OrderedEvent, SegmentResult } from "../search/segmentResult.ts";
 import { validateBatches } from "./batches.ts";
 import type { MeteredSession } from "./session.ts";
+import type { Trace } from "../../../traces/format/trace.ts";
 
 /** A trace with its name in reports, its origin and its outcome. */
 export interface DecidedTrace extends Origin {
   readonly file: string;
   readonly outcome: TraceOutcome;
+  /** The events of a source in memory. They are only kept until the finding is confirmed. */
+  readonly logged?: Trace | undefined;
   /** For a run with several processes, the interleaving that matches, or else the one with the longest matching prefix. */
   readonly order?: readonly OrderedEvent[] | undefined;
 }
@@ -28,7 +31,7 @@ export const validateSources = async (
   { entries, bytes }: Sources,
   spec: LoadedSpec,
   { verdicts, ...options }: MeteredSession,
-  onDecided: (trace: DecidedTrace, withIdSets?: TraceSource["logged"]) => void,
+  onDecided: (trace: DecidedTrace) => void,
 ): Promise<Problems> => {
   // A source holds a whole parsed file, so it must not outlive its search.
   const origins = new WeakMap<TraceSource, Origin>();
@@ -50,10 +53,8 @@ export const validateSources = async (
     }
     const origin = origins.get(source);
     if (origin === undefined) throw new Error(`${source.file} was searched, but not read`);
-    onDecided(
-      { ...origin, file: source.file, outcome, order: source.order && lastSegment.order },
-      source.logged?.idSets && source.logged,
-    );
+    const { file, logged } = source;
+    onDecided({ ...origin, file, logged, outcome, order: source.order && lastSegment.order });
   };
   const session = { ...options, coverage: options.coverage === true ? planCoverage(spec) : undefined };
   const { problems, warnings } = await withEvaluatorPool(session, (pooled) =>

@@ -1,7 +1,6 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
-import type { CheckReport } from "../../check/checkReport.ts";
 import {
   type CoverageDocument,
   mergeIntoCoverageFile,
@@ -22,6 +21,8 @@ import { findOutputConflicts } from "../../common/outputFiles.ts";
 import { exitCode } from "../../common/verdict.ts";
 import { defineCommand, orFail } from "../session/command.ts";
 import { LCOV } from "../session/outputKinds.ts";
+import { totalCoverage } from "../../check/result/checkWarnings.ts";
+import type { ValidationResult } from "../../check/result/validationResult.ts";
 
 /** Runs `tla-conformance coverage FILE|DIR ...`, which combines the coverage of several checks. */
 export const coverage = defineCommand(
@@ -62,15 +63,19 @@ export interface CoverageOptions {
  * Writes the coverage of a check to its run directory and to the requested files. Returns any write errors.
  */
 export const writeCoverage = async (
-  report: CheckReport,
+  result: ValidationResult,
   spec: LoadedSpec,
   options: CoverageOptions,
 ): Promise<readonly Problem[]> => {
-  if (report.coverage === undefined) return [];
+  const total = totalCoverage(result);
+  if (total === undefined) return [];
   const version = await computeSpecVersion(spec);
-  const document = toCoverageDocument(report.coverage, { spec: version, traces: report.traces.length });
+  const document = toCoverageDocument(total, { spec: version, traces: result.traces.length });
   return [
-    ...(await writeFileAtomically(path.join(report.runDir, COVERAGE_FILE), serializeCoverage(document))),
+    ...(await writeFileAtomically(
+      path.join(result.report.runDir, COVERAGE_FILE),
+      serializeCoverage(document),
+    )),
     ...(await writeFiles(document, { lcov: options.lcov })),
   ];
 };

@@ -3,7 +3,8 @@ import path from "node:path";
 import { inflateRawSync } from "node:zlib";
 import { beforeEach, describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { buildCheckReport, combineResults } from "../../check/result/validationResult.ts";
+import { combineResults } from "../../check/result/validationResult.ts";
+import { decide } from "../../check/result/decide.ts";
 import { createStatsCollector } from "../../check/input/traceStats.ts";
 import { coverGraph } from "../../replay/graph/cover.ts";
 import { counterWith, counter, counterGraph } from "../../replay/fixtures/counter.ts";
@@ -266,7 +267,7 @@ describe("merging check shards", () => {
       },
     };
     const report = {
-      ...buildCheckReport(combineResults([part], Object.keys(traces))),
+      ...decide(combineResults([part], Object.keys(traces))),
       shard: formatShard(shard),
     };
     const findings = { kind: "check", part, traces: ["good", "bad"], strict: false } as const;

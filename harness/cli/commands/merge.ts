@@ -1,8 +1,8 @@
 import { readdir, stat } from "node:fs/promises";
 import path from "node:path";
 import { allOf, distinctProblems, type Problem, type Result } from "../../../traces/problem.ts";
-import { buildCheckReport, combineResults } from "../../check/result/validationResult.ts";
-import { requireStep } from "../../check/result/takenSteps.ts";
+import { combineResults } from "../../check/result/validationResult.ts";
+import { decide } from "../../check/result/decide.ts";
 import { combineReplayShards, buildReplayReport } from "../../replay/shardResult.ts";
 import { combineSimulations } from "../../replay/simulation/simulationReport.ts";
 import { combineCoverage } from "../../report/projectCoverage.ts";
@@ -100,7 +100,7 @@ const combineFindings = (findings: readonly ShardFindings[], verbose: boolean): 
       const validationResults = findings.flatMap((shardFindings) =>
         shardFindings.kind === "check" ? [shardFindings.part] : [],
       );
-      return toCheckResult(buildCheckReport(combineResults(validationResults, first.traces)), {
+      return toCheckResult(decide(combineResults(validationResults, first.traces), { requiresStep: true }), {
         strict: first.strict,
         verbose,
       });
@@ -113,7 +113,7 @@ const combineFindings = (findings: readonly ShardFindings[], verbose: boolean): 
         const validationResults = shards
           .filter((shard) => shard.name === name)
           .map(({ part: validationResult }) => validationResult);
-        return { name, ...requireStep(buildCheckReport(combineResults(validationResults, traces))) };
+        return { name, ...decide(combineResults(validationResults, traces), { requiresStep: true }) };
       });
       const durationMs = Math.max(...checks.map((check) => check.durationMs));
       const errors = checks.flatMap((check) => check.errors);

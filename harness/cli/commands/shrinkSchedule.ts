@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { SCHEDULE_FILE } from "../../../traces/files/clusterRun.ts";
-import { withInputWarnings } from "./check/evidence.ts";
-import { buildCheckReport } from "../../check/result/validationResult.ts";
+import { withInputWarnings } from "../../check/result/validationResult.ts";
+import { decide } from "../../check/result/decide.ts";
 import { validateTraces } from "../../check/validateTraces.ts";
 import { readSchedule } from "../../cluster/plan.ts";
 import { formatSchedule, SCHEDULE_SUFFIX, type Schedule, type Step } from "../../cluster/schedule.ts";
@@ -121,9 +121,7 @@ const runOnce = async (
   const report =
     recording.problems.length > 0
       ? undefined
-      : buildCheckReport(
-          withInputWarnings(await validateTraces(runs, spec, { ...quiet, ...VERDICTS_ONLY }), warnings),
-        );
+      : decide(withInputWarnings(await validateTraces(runs, spec, { ...quiet, ...VERDICTS_ONLY }), warnings));
   const problems = report?.errors ?? recording.problems;
   if (isFirst) failOn(...problems.filter((problem) => outcomeOfProblem(problem) !== "inconclusive"));
   if (report === undefined || problems.length > 0)

@@ -2,7 +2,7 @@ import { failure, success, type Result } from "../../../traces/problem.ts";
 import { applyDeclarations } from "../../check/input/applyDeclarations.ts";
 import { withInitChains } from "../../check/input/initChains.ts";
 import { withoutAcceptedProperties } from "../../check/result/acceptedProperties.ts";
-import { unknownFindingProblems } from "../../check/result/findingNames.ts";
+import { unknownFindingProblems } from "../../check/result/knownFindings.ts";
 import { collectSpecWarnings } from "../../check/result/specWarnings.ts";
 import { specErrors } from "../../common/acceptableErrors.ts";
 import type { ConfigDefinitions } from "../../spec/load/configDefinitions.ts";

@@ -4,8 +4,8 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import { event, loadTestSpec, traceText } from "../../check/fixtures/runs.ts";
 import { createTestSession, withTempDir } from "../../check/fixtures/validate.ts";
-import { buildCheckReport } from "../../check/result/validationResult.ts";
-import { validateRuns } from "../../check/validate/validateRuns.ts";
+import { decide } from "../../check/result/decide.ts";
+import { validateTraces } from "../../check/validateTraces.ts";
 import { createRandom, type Random } from "./fixtures/random.ts";
 import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
 
@@ -56,7 +56,7 @@ test(`a pass is flagged if and only if it reorders a thread (seed ${seed})`, () 
       return file;
     });
     const session = { ...createTestSession(path.join(directory, "out")), reasons: "conforms" } as const;
-    const result = await validateRuns(files, await loadTestSpec(directory, {}), session);
+    const result = await validateTraces(files, await loadTestSpec(directory, {}), session);
     const outcomes = new Map(result.traces.map(({ file, outcome }) => [file, outcome]));
     const found = files.map((file) =>
       outcomes.get(file)?.swapped?.isNeeded === true ? "flagged" : outcomes.get(file)?.report.verdict,
@@ -66,7 +66,7 @@ test(`a pass is flagged if and only if it reorders a thread (seed ${seed})`, () 
       return isLinearizable(operations, false) ? "flagged" : "diverges";
     });
     expect(found).toEqual(expected);
-    expect(buildCheckReport(result).warnings.map(({ code }) => code)).toContain("VAC017");
+    expect(decide(result).warnings.map(({ code }) => code)).toContain("VAC017");
   }));
 
 test("a pass that moves a step without a time past its node's operation is doubted", () =>
@@ -82,9 +82,9 @@ test("a pass that moves a step without a time past its node's operation is doubt
       return file;
     });
     const session = createTestSession(path.join(directory, "out"));
-    const result = await validateRuns(files, await loadTestSpec(directory, {}), session);
+    const result = await validateTraces(files, await loadTestSpec(directory, {}), session);
     expect(result.traces.map(({ outcome }) => outcome.swapped?.isNeeded)).toEqual([true, undefined]);
-    expect(buildCheckReport(result).warnings.filter(({ code }) => code === "VAC017")).toMatchObject([
+    expect(decide(result).warnings.filter(({ code }) => code === "VAC017")).toMatchObject([
       { file: files[0] },
     ]);
   }));

@@ -1,12 +1,6 @@
 import type { Problem } from "../../../../traces/problem.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import type { CheckReport, TraceReport } from "../../../check/checkReport.ts";
-import { buildCheckReport, type ValidationResult } from "../../../check/result/validationResult.ts";
-import { requireStep } from "../../../check/result/takenSteps.ts";
-import { finalVerdicts } from "../../../check/result/doubtedRuns.ts";
-import { writeVerdicts } from "../../../check/result/verdictsFile.ts";
-import type { ValidatedRuns } from "../../../check/validate/validateRuns.ts";
-import { type RunSession } from "../../../check/validateTraces.ts";
 import type { DisplayedRun } from "../../../report/behaviour/behaviour.ts";
 import { formatCheckReport } from "../../../report/text/checkText.ts";
 import type { MultiSpecReport, FailedReport } from "../../../report/report.ts";
@@ -23,10 +17,9 @@ import { resolveGroup, openProject, type OpenedProject } from "../../session/ope
 import { pickFlags, type CommandContext, type CommandResult } from "../../session/options.ts";
 import { addTraceSides } from "../../sides/addSides.ts";
 import { findConfiguredTraces, findInput, type CheckInput, type InputOptions } from "./findInput.ts";
-import { annotate } from "./annotate.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
 import { refuseUnconvertedLogs } from "./unconvertedLogs.ts";
-import { markNegativeRuns, withInputWarnings } from "./evidence.ts";
+import { withInputWarnings, type ValidationResult } from "../../../check/result/validationResult.ts";
 import { findDefaultGroup, refuseUncheckedSystems } from "./uncheckedSystems.ts";
 import type { LogScan } from "./repeatCheck.ts";
 import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
@@ -35,6 +28,8 @@ import { quoteReport } from "../../session/quoteLines.ts";
 import { withQuotes } from "../../../check/result/storedQuotes.ts";
 import { withProposals } from "../../propose/withProposals.ts";
 import { isStream } from "../../../../traces/files/streams.ts";
+import { checkRuns } from "../../../check/checkRuns.ts";
+import { planCheck } from "./checkPlan.ts";
 
 export interface CheckOptions extends InputOptions, CoverageOptions {
   /** Whether any warning fails the command like a divergence. */
@@ -116,85 +111,97 @@ export const checkOpened = async (
   options: CheckOptions,
   blobRequest?: Awaited<ReturnType<typeof prepareBlob>>,
 ): Promise<CommandResult<CheckReport>> => {
-  const { everyOrder, skipsTrials = false } = options;
+  const { everyOrder, skipsTrials = false, isPartOfSuite = false, witness: directory } = options;
   const coverage = wantsCoverage(options);
-  const { prefetcher, runPrefetcher, runs, store, plan, traces, files } = input;
-  // A cached verdict includes the results of the trials.
-  const verdicts = skipsTrials ? undefined : session.cache?.verdicts(spec, { coverage });
-  const trials = { triesOtherOrder: !skipsTrials, includeLikelyCauses: !skipsTrials };
-  const searchOptions = { everyOrder, ...trials, showProgress: true, coverage, verdicts };
-  const runSession = { ...session, ...searchOptions, prefetcher, runPrefetcher, ownsRun: plan.ownsRun };
-  const { reordered, ...runResults } = await validateInput({ spec, input, project }, runSession, options);
-  const marked = await markNegativeRuns(runResults, plan.withOwnNegativeRuns(project), runs);
-  const validation = await annotate(marked, store, { project, spec, session }, options);
-  // Import coverage lazily, because loading its dependencies takes longer than a fully cached check.
-  const writeErrors = coverage
-    ? await (await import("../coverage.ts")).writeCoverage(buildCheckReport(validation), spec, options)
-    : [];
-  const validated: ValidationResult = {
-    spec: validation.spec,
-    traces: validation.traces,
-    totals: validation.totals,
-    report: {
-      ...validation.report,
-      explain: formatExplainCommand(options),
-      warnings: [...validation.report.warnings, ...(session.cache?.close() ?? [])],
-      errors: [...validation.report.errors, ...writeErrors],
+  const { prefetcher, runPrefetcher, store, plan: shardPlan, traces, files } = input;
+  const plan = planCheck(store, { project: shardPlan.withOwnNegativeRuns(project), spec, session });
+  const target =
+    directory === undefined ? undefined : { directory, project, spec, toolchain: session.toolchain };
+  const witnesses = target && (await import("./witnesses.ts")).planWitnesses(target, session);
+  const shard = blobRequest?.shard ?? SINGLE_SHARD;
+  const checked = await checkRuns(store, spec, {
+    ...plan,
+    search: {
+      everyOrder,
+      coverage,
+      prefetcher,
+      runPrefetcher,
+      ownsRun: shardPlan.ownsRun,
+      showProgress: true,
+      includeLikelyCauses: !skipsTrials,
+      triesOtherOrder: !skipsTrials,
+      // A cached verdict includes the results of the trials.
+      verdicts: skipsTrials ? undefined : session.cache?.verdicts(spec, { coverage }),
+      ...witnesses?.search,
     },
+    addProblems: async (result) => withInputWarnings(await input.addProblems(result), input.warnings),
+    addWitnesses: witnesses?.addWitnesses,
+    // `--every-order` allows no silent actions.
+    advice: everyOrder === true || skipsTrials ? undefined : plan.advice,
+    evidence: isPartOfSuite ? undefined : plan.evidence,
+    annotate: (found) => annotate(found, { project, spec, session }, options),
+    scope: { isShard: shard.of > 1, requiresStep: shard.of === 1 && !isPartOfSuite, select: input.select },
+  });
+  const report = await quoteReport(checked.report, session.startedAt);
+  const result = {
+    ...toCheckResult(toShardReport(report, shard), options),
+    ...createRunAccessors(store, { spec, session }),
   };
-  const isShard = (blobRequest?.shard.of ?? 1) > 1;
-  const report = await quoteReport(input.select(buildCheckReport(validated, { isShard })), session.startedAt);
-  const reported = new Set(report.traces.map(({ file }) => file));
-  const selected = finalVerdicts(validated).traces.filter(({ file }) => reported.has(file));
-  writeVerdicts(session.runDir, selected);
-  const accessors = createRunAccessors(reordered, store, { spec, session });
-  if (blobRequest === undefined) return { ...toCheckResult(report, options), ...accessors };
+  if (blobRequest === undefined) return result;
   return {
-    ...toCheckResult(blobRequest.shard.of === 1 ? report : toShardReport(report, blobRequest.shard), options),
-    ...accessors,
+    ...result,
     shardResult: {
       ...blobRequest,
       input: {
         ...specDigests(spec),
         cfg: await hashFiles([spec.cfgFile]),
-        ...(await plan.inputDigests(files, project)),
+        ...(await shardPlan.inputDigests(files, project)),
       },
-      found: { kind: "check", part: withQuotes(validated, report), traces, strict: options.strict === true },
+      found: {
+        kind: "check",
+        part: withQuotes(checked.result, report),
+        traces,
+        strict: options.strict === true,
+      },
     },
   };
 };
 
-/** Validates the runs, adds the doubts about their files, and exports the witnesses if `--witness` asks for them. */
-const validateInput = async (
-  { spec, input, project }: Omit<OpenedProject<CheckInput>, "session">,
-  session: RunSession,
-  { witness: directory }: CheckOptions,
-): Promise<ValidatedRuns> => {
-  const validate = async (hooks?: Partial<RunSession>): Promise<ValidatedRuns> => {
-    const { reordered, ...result } = await input.store.validate(spec, {
-      ...session,
-      ...hooks,
-    });
-    return { ...withInputWarnings(await input.addProblems(result), input.warnings), reordered };
+/** Adds the lines of the spec and the code, writes the coverage, and closes the cache. */
+const annotate = async (
+  found: ValidationResult,
+  { project, spec, session }: Pick<OpenedProject<unknown>, "project" | "spec" | "session">,
+  options: CheckOptions,
+): Promise<ValidationResult> => {
+  // A test knows the line that recorded each event.
+  const result = await addTraceSides(found, {
+    spec,
+    session,
+    project: options.skipsTrials === true ? undefined : project,
+  });
+  // Import coverage lazily, because loading its dependencies takes longer than a fully cached check.
+  const writeErrors = wantsCoverage(options)
+    ? await (await import("../coverage.ts")).writeCoverage(result, spec, options)
+    : [];
+  const warnings = [...result.report.warnings, ...(session.cache?.close() ?? [])];
+  const errors = [...result.report.errors, ...writeErrors];
+  return {
+    ...result,
+    report: { ...result.report, explain: formatExplainCommand(options), warnings, errors },
   };
-  if (directory === undefined) return validate();
-  const { validateWithWitnesses } = await import("./witnesses.ts");
-  return validateWithWitnesses(validate, { directory, project, spec, toolchain: session.toolchain }, session);
 };
 
 /** Creates the functions with which reports get the events of a run. */
 const createRunAccessors = (
-  reordered: ValidatedRuns["reordered"],
   store: CheckInput["store"],
   { spec, session }: Pick<OpenedProject<unknown>, "spec" | "session">,
 ): Pick<CommandResult, "traceOf" | "specStates"> => {
-  const findRun = async (file: string): Promise<Trace | null> => reordered.get(file) ?? store.traceOf(file);
   const traceOf = async (file: string): Promise<Trace | null> => {
-    const trace = await findRun(file);
+    const trace = await store.inSearchOrder(file);
     return trace && (await import("../../../check/input/leadIn.ts")).validatedPartOf(trace, spec);
   };
   const specStates = async ({ file, matched }: TraceReport): Promise<DisplayedRun | null> => {
-    const trace = await findRun(file);
+    const trace = await store.inSearchOrder(file);
     const { computeSpecStates } = await import("../../../debug/counterexampleSteps.ts");
     return trace && computeSpecStates(trace, { spec, session, matched });
   };
@@ -220,14 +227,8 @@ const checkGrowingLogs: CheckCommand = async (paths, options, context) => {
       options,
       paths.length > 0 ? "given" : "configured",
     );
-    const result = await addTraceSides(await followLogs(opened, { ...options, pipes }), opened);
-    const warned = withInputWarnings(result, warnings);
-    writeVerdicts(opened.session.runDir, finalVerdicts(warned).traces);
-    const report = await quoteReport(
-      buildCheckReport(warned, { isShard: shard.of > 1 }),
-      opened.session.startedAt,
-    );
-    return toCheckResult(shard.of === 1 ? report : toShardReport(report, shard), options);
+    const report = await followLogs(opened, { ...options, pipes }, warnings);
+    return toCheckResult(toShardReport(await quoteReport(report, opened.session.startedAt), shard), options);
   }
   if (pipes.length > 0 || options.keepGoing === true) {
     const message = "with fromRun or a group of systems, --follow supports neither pipes nor --keep-going";
@@ -262,28 +263,23 @@ const checkGrowingLogs: CheckCommand = async (paths, options, context) => {
 };
 
 /**
- * Marks a report as that of one shard. Vacuity warnings are removed, because only `merge` sees all traces.
+ * Marks a report as that of one of several shards. Vacuity warnings are removed, because only `merge` sees all traces.
  */
-const toShardReport = (report: CheckReport, shard: Shard): CheckReport => ({
-  ...report,
-  shard: formatShard(shard),
-  warnings: report.warnings.filter(({ code }) => !code.startsWith("VAC") || code === "VAC019"),
-});
+const toShardReport = (report: CheckReport, shard: Shard): CheckReport =>
+  shard.of === 1
+    ? report
+    : {
+        ...report,
+        shard: formatShard(shard),
+        warnings: report.warnings.filter(({ code }) => !code.startsWith("VAC") || code === "VAC019"),
+      };
 
-/**
- * Builds the command result for a report, which may have been combined from several shards. A single shard does not
- * need a step, because another shard may have one.
- */
+/** Builds the command result for a report, which may have been combined from several shards. */
 export const toCheckResult = (
-  baseReport: CheckReport,
-  {
-    strict = false,
-    verbose = false,
-    isPartOfSuite = false,
-  }: Pick<CheckOptions, "strict" | "verbose" | "isPartOfSuite">,
+  decided: CheckReport,
+  { strict = false, verbose = false }: Pick<CheckOptions, "strict" | "verbose">,
 ): CommandResult<CheckReport> => {
-  const isWhole = baseReport.shard === undefined && !isPartOfSuite;
-  const report = { ...(isWhole ? requireStep(baseReport) : baseReport), ...(strict && { strict }) };
+  const report = { ...decided, ...(strict && { strict }) };
   const verdicts = report.traces.map(({ verdict }) => verdict);
   // A shard may be empty, because there can be more shards than traces.
   if (report.shard !== undefined && verdicts.length === 0) verdicts.push("conforms");

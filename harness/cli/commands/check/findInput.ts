@@ -3,7 +3,6 @@ import type { Problem } from "../../../../traces/problem.ts";
 import { traceProblem } from "../../../../traces/format/codes.ts";
 import { findTraces } from "../../../../traces/files/traceFile.ts";
 import { unreadIncarnationWarnings } from "../../../../traces/files/unreadFiles.ts";
-import type { ValidationResult } from "../../../check/result/validationResult.ts";
 import { type MergedRun, filesOf, inReportOrder, runName, isFile } from "../../../check/input/run.ts";
 import {
   type RunPrefetcher,
@@ -26,7 +25,7 @@ import { planShard, type ShardPlan } from "../../session/shardPlan.ts";
 import { openProject, type OpenedProject } from "../../session/openProject.ts";
 import type { CommandContext, CommonOptions } from "../../session/options.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
-import { withInputWarnings } from "./evidence.ts";
+import { withInputWarnings, type ValidationResult } from "../../../check/result/validationResult.ts";
 import { refuseUnconvertedLogs } from "./unconvertedLogs.ts";
 import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
 import type { RunInput } from "../../../check/openRuns.ts";

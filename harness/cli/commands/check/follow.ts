@@ -13,10 +13,7 @@ import {
   listAcceptedProperties,
   type RelaxedSpec,
 } from "../../../check/result/acceptedProperties.ts";
-import type { ValidationResult } from "../../../check/result/validationResult.ts";
-import { withLoggedEvidence } from "../../../check/findEvidence.ts";
 import { GrowingLogs } from "../../../check/stream/logSource.ts";
-import { validateStream } from "../../../check/stream/validateStream.ts";
 import { isDoubt } from "../../../common/doubts.ts";
 import { tryOrNull } from "../../../common/files.ts";
 import { createLiveRunFilter } from "../../../common/shard.ts";
@@ -27,7 +24,11 @@ import { requireWholeLogs } from "../../session/groupRuns.ts";
 import type { OpenedProject } from "../../session/openProject.ts";
 import type { CommonOptions } from "../../session/options.ts";
 import { expandGlobs, isPattern } from "../../session/userFiles.ts";
-import { addFindings, markNegativeRuns, withInputWarnings } from "./evidence.ts";
+import { withInputWarnings, type ValidationResult } from "../../../check/result/validationResult.ts";
+import type { CheckReport } from "../../../check/checkReport.ts";
+import { checkRuns } from "../../../check/checkRuns.ts";
+import { RunStore } from "../../../check/runStore.ts";
+import { planCheck } from "./checkPlan.ts";
 
 interface FollowOptions extends Pick<CommonOptions, "shard"> {
   readonly merge?: boolean | undefined;
@@ -40,7 +41,8 @@ interface FollowOptions extends Pick<CommonOptions, "shard"> {
 export const followLogs = async (
   { input: logs, project, spec, session: { signal, ...session } }: OpenedProject<readonly string[]>,
   { merge, keepGoing, pipes, shard }: FollowOptions,
-): Promise<ValidationResult> => {
+  systemWarnings: readonly Problem[],
+): Promise<CheckReport> => {
   const patterns = logs.filter((log) => !pipes.includes(log));
   const files = await withoutCopies(await expandGlobs(patterns));
   const directory = files.find((file) => tryOrNull(() => statSync(file).isDirectory()));
@@ -59,15 +61,24 @@ export const followLogs = async (
       : async () => (await expandGlobs(patterns)).filter((name) => !isPattern(name));
   const source = new GrowingLogs({ findFiles, pipes }, signal);
   const ownsRun = shard && createLiveRunFilter(shard);
-  // The remaining events are validated even after Ctrl-C.
-  const { reordered: _, ...result } = await withoutInterrupts(() =>
-    validateStream({ source }, spec, { ...session, keepGoing, ownsRun }),
+  const runs = new RunStore(source);
+  const isShard = (shard?.of ?? 1) > 1;
+  const addProblems = (result: ValidationResult): Promise<ValidationResult> => {
+    const warned = withInputWarnings(result, [...warnings, ...source.doubts()]);
+    return Promise.resolve(withInputWarnings(withAllLogs(warned, source.logs), systemWarnings));
+  };
+  // The remaining events are validated even after Ctrl-C, so the session has no signal.
+  const { report } = await withoutInterrupts(() =>
+    checkRuns(runs, spec, {
+      ...planCheck(runs, { project, spec, session }),
+      search: { keepGoing, ownsRun },
+      addProblems,
+      advice: undefined,
+      findsAcceptedViolations: false,
+      scope: { isShard, requiresStep: !isShard },
+    }),
   );
-  const marked = await markNegativeRuns(addFindings(result, project, spec), project, [
-    { files: source.logs },
-  ]);
-  const warned = withInputWarnings(marked, [...warnings, ...source.doubts()]);
-  return withLoggedEvidence(withAllLogs(warned, source.logs), spec);
+  return report;
 };
 
 /** All logs are one input. A doubt may name one of their rotated files, which reports do not list. */

@@ -2,8 +2,8 @@ import path from "node:path";
 import { glob } from "tinyglobby";
 import { runDirectoryOf } from "../../../../traces/files/clusterRun.ts";
 import { success, type Problem } from "../../../../traces/problem.ts";
-import { finalVerdicts } from "../../../check/result/doubtedRuns.ts";
-import { withInputWarnings } from "../check/evidence.ts";
+import { decideRuns } from "../../../check/result/decide.ts";
+import { withInputWarnings } from "../../../check/result/validationResult.ts";
 import { validateTraces } from "../../../check/validateTraces.ts";
 import { readFileStart } from "../../../common/files.ts";
 import type { ReplayDriver } from "../../../replay/driver.ts";
@@ -271,7 +271,7 @@ const killByTraces = async (project: Project, progress: MutantProgress): Promise
   const result = await progress.schedule.validating(session, (queued) =>
     validateTraces(runs, spec, withCachedVerdicts(queued, spec)),
   );
-  for (const { file, outcome } of finalVerdicts(withInputWarnings(result, warnings)).traces) {
+  for (const { file, outcome } of decideRuns(withInputWarnings(result, warnings)).traces) {
     const { verdict, divergence } = outcome.report;
     const mutant = mutantByRun.get(file);
     if (mutant !== undefined && verdict === "diverges" && !killed.has(mutant))

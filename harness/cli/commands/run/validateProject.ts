@@ -5,45 +5,36 @@ import { findTraces } from "../../../../traces/files/traceFile.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { distinctProblems, failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import type { CheckReport, TraceReport } from "../../../check/checkReport.ts";
-import { inputsOf } from "../../../check/input/run.ts";
 import type { TraceOutcome } from "../../../check/result/traceOutcome.ts";
 import { countRuns } from "../../../check/result/causes.ts";
-import {
-  buildCheckReport,
-  isDiverging,
-  type ValidationResult,
-} from "../../../check/result/validationResult.ts";
-import { openErrors } from "../../../common/acceptableErrors.ts";
-import { faultsOf, finalVerdicts, unvalidatedRunProblems } from "../../../check/result/doubtedRuns.ts";
-import { conformWithoutSteps, requireStep } from "../../../check/result/takenSteps.ts";
-import { writeVerdicts } from "../../../check/result/verdictsFile.ts";
+import { decideRuns, missingStepProblems } from "../../../check/result/decide.ts";
 import { listRotatedFiles, unlistedRotationProblem } from "../../../check/stream/logListing.ts";
 import { missingLogProblems } from "../../../check/validate/negativeRuns.ts";
 import { toDisplayPath } from "../../../report/cases/displayPath.ts";
 import { describeExpectation } from "../../../report/text/checkText.ts";
-import { type RunSession } from "../../../check/validateTraces.ts";
+import type { RunSession } from "../../../check/validateTraces.ts";
 import type { CoveragePart } from "../../../report/projectCoverage.ts";
 import type { ProjectReport, SelfTestReport } from "../../../report/report.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { pluralize } from "../../../common/text.ts";
-import { overallVerdict } from "../../../common/verdict.ts";
 import type { Project } from "../../config/project.ts";
 import { openSpec } from "../../session/openSpec.ts";
 import type { Session } from "../../session/session.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
-import { annotate } from "../check/annotate.ts";
-import { markNegativeRuns, withInputWarnings } from "../check/evidence.ts";
+import { withInputWarnings } from "../../../check/result/validationResult.ts";
 import type { Recording } from "../record.ts";
 import type { Announce } from "./announce.ts";
 import type { Bail } from "./bail.ts";
 import { coverageOfTraces } from "./coverageParts.ts";
 import { prepareTraceSelfTests, type TraceSelfTests } from "./traceSelfTests.ts";
-import { commandForProject, inSubdirectory, isAborted, type RunSettings } from "./projectSession.ts";
+import { commandForProject, isAborted, type RunSettings } from "./projectSession.ts";
 import { groupIntoRuns, mergesLogs, warnUnreadFiles } from "../../session/groupRuns.ts";
 import { defaultRecordRequest, NOTHING_RECORDED, recordRuns, type RecordingHooks } from "./recordRuns.ts";
 import { hasRunsToValidate } from "./workUnits.ts";
 import { quoteReport } from "../../session/quoteLines.ts";
 import { RunStore } from "../../../check/runStore.ts";
+import { checkRuns } from "../../../check/checkRuns.ts";
+import { planCheck } from "../check/checkPlan.ts";
 
 export interface ProjectValidation
   extends Pick<ProjectReport, "check" | "failures" | "mustReach">, Pick<SelfTestReport, "badTraces"> {
@@ -146,63 +137,7 @@ const validateFiles = async (
   const { runs: inputs, warnings } = await groupIntoRuns(files, spec.declarations, written);
   const runs = new RunStore(inputs);
   session.progress(`validating ${pluralize(files.length, "trace file")}`);
-  const { quickResult, isPartial } = await findVerdicts(runs, { project, spec }, settings.bail, session);
-  const reasonsSession = inSubdirectory(session, "reasons");
-  const { explained, reordered } = await explainDivergences(quickResult, runs, spec, reasonsSession);
-  const marked = await markNegativeRuns(explained, project, inputs);
-  const doubted = withInputWarnings(marked, [...warnings, ...unread]);
-  const validation = await annotate(doubted, runs, { project, spec, session }, { isPartOfSuite: isPartial });
-  const final = finalVerdicts(validation);
-  writeVerdicts(session.runDir, final.traces);
-  // `run` itself reports unmet requirements and accepted negative traces.
-  const unquoted = {
-    ...buildCheckReport(validation),
-    errors: [
-      ...validation.report.errors,
-      ...openErrors(faultsOf(validation, isPartial), []),
-      ...unvalidatedRunProblems(validation, isPartial),
-    ],
-    ...(isPartial && { warnings: validation.report.warnings }),
-  };
-  const { mustReach, ...report } = await quoteReport(unquoted, session.startedAt, startedAt);
-  const traces = report.traces.filter(({ expected }) => expected === undefined);
-  const verdict = conformWithoutSteps(traces)
-    ? "inconclusive"
-    : overallVerdict(traces.map((trace) => trace.verdict));
-  settings.announce({ check: { ...report, traces, verdict } });
-  const positive = final.traces.filter(({ outcome }) => outcome.report.expected === undefined);
-  const readInOrder = async (run: string): Promise<Trace | null> =>
-    quickResult.reordered.get(run) ?? runs.traceOf(run, Infinity);
-  const sample = { traces: positive, runs, size: project.witnesses, project, spec };
-  const explain = commandForProject("check", project, { "--verbose": true });
-  const check = { ...report, ...summarize(traces, report), traces, verdict, explain };
-  return {
-    selfTests: prepareTraceSelfTests({ sample, traces, readInOrder }, settings, session),
-    check: traces.length === 0 ? null : check,
-    coverage: coverageOfTraces(spec, final),
-    mustReach,
-    badTraces: tallyNegativeTraces(report.traces),
-    ...remarks,
-    spec,
-    problems: distinctProblems([...problems, ...requireStep(report).errors]),
-    traceOf: async (name) =>
-      reordered.get(name) ?? quickResult.reordered.get(name) ?? (await runs.traceOf(name)),
-  };
-};
-
-/** With `--bail`, only this many diverging traces are explained and reported. */
-const MAX_BAIL_DIVERGENCES = 3;
-
-/**
- * Validates runs without explanations. With `--bail`, the first unexpected divergence ends the search. If runs are left
- * out, the result is partial, and says nothing about vacuity or `mustReach`.
- */
-const findVerdicts = async (
-  runs: RunStore,
-  { project, spec }: { readonly project: Project; readonly spec: LoadedSpec },
-  bail: Bail,
-  session: Session,
-) => {
+  const { bail } = settings;
   // Only the explanation shows whether a divergence is the one that `mustReject` expects.
   const mayEnd = bail.isEnabled && project.mustReject === undefined;
   const isFailure = ({ report, expected }: TraceOutcome): boolean =>
@@ -211,20 +146,34 @@ const findVerdicts = async (
     if (isFailure(outcome)) bail.stopOthers(project.name);
     return isFailure(outcome);
   };
-  const quickSession = withCachedVerdicts(session, spec, { coverage: true });
-  const result = await runs.validate(spec, {
-    ...quickSession,
-    showProgress: true,
-    endsAt,
+  const checked = await checkRuns(runs, spec, {
+    ...planCheck(runs, { project, spec, session }),
+    search: { ...withCachedVerdicts(session, spec, { coverage: true }), showProgress: true, endsAt },
+    isFailure,
+    explainsLater: true,
+    addProblems: (result) => Promise.resolve(withInputWarnings(result, [...warnings, ...unread])),
+    scope: { ofSystem: true },
   });
-  const failed = result.traces
-    .filter(({ outcome }) => isFailure(outcome))
-    .toSorted((left, right) => left.outcome.report.matched - right.outcome.report.matched);
-  const omitted = new Set(failed.slice(MAX_BAIL_DIVERGENCES));
-  const traces = result.traces.filter((trace) => !omitted.has(trace));
-  const isPartial =
-    failed.length > 0 && (omitted.size > 0 || inputsOf(traces, runs.inputs).length < runs.inputs.length);
-  return { quickResult: { ...result, traces }, isPartial };
+  const { mustReach, ...report } = await quoteReport(checked.report, session.startedAt, startedAt);
+  const traces = report.traces.filter(({ expected }) => expected === undefined);
+  settings.announce({ check: { ...report, traces } });
+  const final = decideRuns(checked.result);
+  const positive = final.traces.filter(({ outcome }) => outcome.report.expected === undefined);
+  const readInOrder = (run: string): Promise<Trace | null> => runs.inSearchOrder(run, Infinity);
+  const sample = { traces: positive, runs, size: project.witnesses, project, spec };
+  const explain = commandForProject("check", project, { "--verbose": true });
+  const check = { ...report, ...summarize(traces, report), traces, explain };
+  return {
+    selfTests: prepareTraceSelfTests({ sample, traces, readInOrder }, settings, session),
+    check: traces.length === 0 ? null : check,
+    coverage: coverageOfTraces(spec, final),
+    mustReach,
+    badTraces: tallyNegativeTraces(report.traces),
+    ...remarks,
+    spec,
+    problems: distinctProblems([...problems, ...report.errors, ...missingStepProblems(report)]),
+    traceOf: (name) => runs.inSearchOrder(name),
+  };
 };
 
 /** Returns the counts and the causes for some of the traces of a report. */
@@ -317,27 +266,3 @@ const findOtherLogs = async (
 /** Expands files, directories and glob patterns. A pattern that matches nothing is an error, like a missing file. */
 export const findTraceFiles = async (patterns: readonly string[]): Promise<Result<readonly string[]>> =>
   patterns.length === 0 ? success([]) : findTraces(await expandGlobs(patterns));
-
-/**
- * Validates the diverging traces again, this time with full explanations, unless their headers expect a divergence.
- * The logs in `mustReject` are included, because the explanation determines which concurrent events are rejected.
- */
-const explainDivergences = async (
-  result: ValidationResult,
-  runs: RunStore,
-  spec: LoadedSpec,
-  session: Session,
-) => {
-  const diverging = result.traces.filter((trace) => isDiverging(trace) && !trace.outcome.expected);
-  if (diverging.length === 0) return { explained: result, reordered: new Map<string, Trace>() };
-  session.progress(`explaining ${pluralize(diverging.length, "divergence")}`);
-  const { reordered, ...validation } = await runs.validateAgain(diverging, spec, session);
-  const outcomes = new Map(validation.traces.map(({ file, outcome }) => [file, outcome]));
-  const traces = result.traces.map((trace) => {
-    const outcome = outcomes.get(trace.file);
-    if (outcome === undefined) return trace;
-    const { report, causeKey, doubts } = outcome;
-    return { ...trace, outcome: { ...trace.outcome, report, causeKey, doubts } };
-  });
-  return { explained: { ...result, traces }, reordered };
-};

@@ -10,6 +10,20 @@ import type { DecidedTrace, validateSources } from "./validateSources.ts";
 
 export type Search = typeof validateSources;
 
+/**
+ * Tests the findings that rest on a guess, by searching variants of their runs. It can add a doubt to a finding or
+ * withdraw it, but never turns a refutation into a witness, or a witness into a refutation.
+ */
+export interface Confirmation {
+  /** Returns the finding if it needs no further search, and otherwise keeps it. */
+  readonly review: (decided: DecidedTrace) => DecidedTrace | undefined;
+  /** Searches the variants, and returns the findings that were kept. */
+  readonly finish: () => Promise<{
+    readonly confirmed: readonly DecidedTrace[];
+    readonly errors?: readonly Problem[];
+  }>;
+}
+
 interface SecondSearch {
   readonly search: Search;
   readonly spec: LoadedSpec;

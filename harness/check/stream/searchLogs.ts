@@ -1,8 +1,7 @@
 import path from "node:path";
 import { uncompressedName } from "../../../traces/files/compression.ts";
-import { type Problem } from "../../../traces/problem.ts";
+import type { Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
-import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import { planCoverage } from "../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isImpure } from "../../spec/syntax/variablesRead.ts";
@@ -11,9 +10,8 @@ import type { MergedRun } from "../input/run.ts";
 import { collectRecordsFor } from "../input/runSetup.ts";
 import { heldRunProblem } from "../input/heldRuns.ts";
 import { Monitor } from "../monitor/monitor.ts";
-import { createCostMeter } from "../result/validationResult.ts";
 import type { MeteredSession, ValidationSession } from "../validate/session.ts";
-import type { ValidatedRuns } from "../validate/validateRuns.ts";
+import type { Findings } from "../validate/searchRuns.ts";
 import { ConvertedLog } from "./convertedLog.ts";
 import { FinalVerdicts, type Stages } from "./finalVerdicts.ts";
 import { Journal, type Payload } from "./journal.ts";
@@ -41,7 +39,7 @@ export interface StreamInput {
   /** What reports call the logs: a file that is not merged, or the files of a run. By default, the logs that were read. */
   readonly run?: string | MergedRun;
   /** Receives the logs after they have been read to their end and validated. */
-  readonly onRead?: ((logs: SplitLogs) => void) | undefined;
+  readonly keep?: ((logs: SplitLogs) => void) | undefined;
 }
 
 /** The disk space for the journal of growing logs. */
@@ -51,22 +49,26 @@ const LIVE_JOURNAL_BYTES = 2 ** 30;
 const MAX_ANNOUNCED_GAPS = 10;
 
 /**
- * Validates all runs in some logs, finished or growing: read, convert, split by run, order, decide. Sequential runs go
+ * Searches all runs in some logs, finished or growing, while they are read, converted and split. Sequential runs go
  * to the monitor as they are read. The others, and those that it does not accept, go from the journal to the search.
  */
-export const validateStream = (
+export const searchLogs = async (
   input: StreamInput,
   spec: LoadedSpec,
-  session: StreamSession,
-): Promise<ValidatedRuns> =>
-  withEvaluatorPool(session, async (pooled) => {
-    const check = new StreamCheck(input, spec, { ...pooled, meter: createCostMeter() });
-    try {
-      return await check.run();
-    } finally {
-      check.close();
+  session: StreamSession & MeteredSession,
+): Promise<Findings> => {
+  const check = new StreamCheck(input, spec, session);
+  try {
+    return await check.run();
+  } finally {
+    check.close();
+    if (check.isLive) {
+      // The loaded modules have their files in that directory.
+      await session.evaluators?.close();
+      await removeTemporary(path.join(session.runDir, "provisional"));
     }
-  }).finally(() => removeTemporary(path.join(session.runDir, "provisional")));
+  }
+};
 
 /** The stages after splitting. They are replaced if the logs must be split again. */
 interface Pass extends Stages {
@@ -78,7 +80,7 @@ class StreamCheck {
   readonly #input: StreamInput;
   /** Undefined if the logs have already been read. */
   readonly #source: LogSource | undefined;
-  readonly #isLive: boolean;
+  readonly isLive: boolean;
   readonly #spec: LoadedSpec;
   /** The spec for logs that have not ended, and are therefore not complete. */
   readonly #openSpec: LoadedSpec;
@@ -99,20 +101,20 @@ class StreamCheck {
     const { source } = input;
     this.#input = input;
     this.#source = source instanceof SplitLogs ? undefined : source;
-    this.#isLive = this.#source?.isLive === true;
+    this.isLive = this.#source?.isLive === true;
     this.#spec = spec;
     this.#openSpec = declarations?.complete
       ? { ...spec, declarations: { ...declarations, complete: false } }
       : spec;
     this.#session = session;
-    const keepsGoing = this.#isLive && session.keepGoing === true;
+    const keepsGoing = this.isLive && session.keepGoing === true;
     this.#tolerated = keepsGoing ? new ToleratedErrors(session.progress) : undefined;
     this.#records = source instanceof SplitLogs ? source.records : collectRecordsFor(spec);
     this.#progress = new ProgressMeter(session, BYTES, this.#source?.bytes ?? 0);
     this.#pass = this.#createPass();
   }
 
-  async run(): Promise<ValidatedRuns> {
+  async run(): Promise<Findings> {
     const { source } = this.#input;
     const { isEnded, problems } =
       source instanceof SplitLogs
@@ -125,25 +127,25 @@ class StreamCheck {
     const { results } = this.#pass;
     if (isEnded && this.#problems.length === 0) await this.#checkEmptyLogs();
     // A finished log with an error has no verdicts, but those that live checking has reached still count.
-    if (this.#isLive || (isEnded && this.#problems.length === 0)) await this.#finish(isEnded);
+    if (this.isLive || (isEnded && this.#problems.length === 0)) await this.#finish(isEnded);
     if (this.#session.signal?.aborted === true) this.#problems.push(INTERRUPTED);
     // A doubt about a line concerns all runs of its log, but is counted for one. That run may be in another shard, or
     // live checking may have decided it before the line was read.
-    if (this.#isLive || this.#pass.context.table.isShard)
+    if (this.isLive || this.#pass.context.table.isShard)
       for (const { file, warnings } of this.#logs.values())
         results.warnings = [
           ...results.warnings,
           ...warnings.map((warning) => ({ ...warning, files: [file] })),
         ];
-    return results.toResult([...(this.#tolerated?.problems() ?? []), ...this.#problems], this.#session);
+    return results.toFindings([...(this.#tolerated?.problems() ?? []), ...this.#problems]);
   }
 
   close(): void {
     const { context } = this.#pass;
-    const { onRead } = this.#input;
-    if (onRead !== undefined && this.#source !== undefined && this.#isEnded) {
+    const { keep } = this.#input;
+    if (keep !== undefined && this.#source !== undefined && this.#isEnded) {
       context.table.keep();
-      onRead(context);
+      keep(context);
     } else context.table.journal.close();
   }
 
@@ -194,7 +196,7 @@ class StreamCheck {
 
   async #open({ log: file, text }: LogText): Promise<SplitLog | undefined> {
     const spec = this.#spec;
-    const isLive = this.#isLive;
+    const isLive = this.isLive;
     const kind = await classifyFile(file, spec, isLive ? text.toString() : undefined);
     if (!kind.ok) return void this.#problems.push(...kind.problems);
     const listener = this.#pass.context.table.listenTo(() => log);
@@ -292,7 +294,7 @@ class StreamCheck {
     const session = this.#session;
 
     const directory = path.join(session.runDir, `pass-${(this.#passCount += 1)}`);
-    const journal = new Journal(directory, this.#isLive ? LIVE_JOURNAL_BYTES : Infinity);
+    const journal = new Journal(directory, this.isLive ? LIVE_JOURNAL_BYTES : Infinity);
     const coverage = session.coverage === true ? planCoverage(spec) : undefined;
     const monitored = new MonitoredRuns(spec, { ...session, coverage });
     const table = new RunTable({
@@ -316,11 +318,11 @@ class StreamCheck {
       context,
       monitored,
       whole,
-      results: new StreamResults({ context, monitored, whole }, spec, coverage),
+      results: new StreamResults({ context, monitored, whole }, spec),
     };
     const final = new FinalVerdicts(stages, session);
     const liveSession = { ...session, keepGoing: session.keepGoing === true };
-    const live = this.#isLive ? new LiveVerdicts(stages, final, this.#openSpec, liveSession) : undefined;
+    const live = this.isLive ? new LiveVerdicts(stages, final, this.#openSpec, liveSession) : undefined;
     return { ...stages, final, live };
   }
 
@@ -333,7 +335,7 @@ class StreamCheck {
   }
 
   #announceGap({ log, split: { gap } }: RunPart): void {
-    if (gap === undefined || !this.#isLive || this.#announcedGaps.size >= MAX_ANNOUNCED_GAPS) return;
+    if (gap === undefined || !this.isLive || this.#announcedGaps.size >= MAX_ANNOUNCED_GAPS) return;
     const { file = log.file, line, reason } = log.lines.locate(gap);
     const text = `${file}:${line}: ${reason}; later events of the runs that this may concern are not validated`;
     if (!this.#announcedGaps.has(text)) this.#session.progress(text);

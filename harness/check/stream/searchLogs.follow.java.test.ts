@@ -14,17 +14,17 @@ import {
   type Log,
   type Options,
 } from "../fixtures/runs.ts";
-import { buildCheckReport } from "../result/validationResult.ts";
+import { decide } from "../result/decide.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { GrowingLogs } from "./logSource.ts";
-import { validateStream, type StreamSession } from "./validateStream.ts";
+import { validateTraces, type RunSession } from "../validateTraces.ts";
 import { toConverter } from "../../../traces/logs/converters/converter.ts";
 
 const validateLive = (
   findFiles: () => Promise<readonly string[]>,
   spec: LoadedSpec,
-  { signal, ...session }: StreamSession,
-) => validateStream({ source: new GrowingLogs({ findFiles }, signal) }, spec, session);
+  { signal, ...session }: RunSession,
+) => validateTraces(new GrowingLogs({ findFiles }, signal), spec, session);
 
 /**
  * Writes the logs of two Workshop.tla processes, one `[process, action]` step at a time, during live
@@ -60,7 +60,7 @@ const validateWhileWriting = (
       ...spec,
       declarations: { ...NO_DECLARATIONS, isSkewUnknown: true as const, fromLog: toConverter(fromLog) },
     };
-    return buildCheckReport(await validateLive(() => Promise.resolve(files), specWithFromLog, session));
+    return decide(await validateLive(() => Promise.resolve(files), specWithFromLog, session));
   });
 
 describe("live checking of growing logs", () => {
@@ -89,7 +89,7 @@ describe("live checking of growing logs", () => {
         },
         createTestSession(path.join(directory, "run")),
       );
-      expect(buildCheckReport(result)).toMatchObject({
+      expect(decide(result)).toMatchObject({
         verdict: "diverges",
         traces: [{ records: { read: 4, mapped: 2 } }],
       });
@@ -106,7 +106,7 @@ describe("live checking of growing logs", () => {
         spec,
         createTestSession(path.join(directory, "run")),
       );
-      expect(buildCheckReport(result).errors).toMatchObject([{ code: "TRC067", line: 2 }]);
+      expect(decide(result).errors).toMatchObject([{ code: "TRC067", line: 2 }]);
     }));
 
   test("stops at the first event that the spec does not allow", async () => {
@@ -146,7 +146,7 @@ const validateInParts = (parts: readonly Log[], options: Options = {}): Promise<
       signal: abortController.signal,
       progress,
     });
-    return buildCheckReport(await validateLive(() => Promise.resolve([file]), spec, session));
+    return decide(await validateLive(() => Promise.resolve([file]), spec, session));
   });
 
 describe("a later part of a growing log", { tags: "nightly" }, () => {

@@ -3,35 +3,32 @@ import type { Trace } from "../../../traces/format/trace.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import { makeDirectory } from "../../common/files.ts";
-import { planCoverage } from "../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { inReportOrder, isFile, type Run } from "../input/run.ts";
-import {
-  createCostMeter,
-  createReportMetadata,
-  isDiverging,
-  summarizeSpec,
-  type ValidationResult,
-} from "../result/validationResult.ts";
+import { isDiverging, type ValidationResult } from "../result/validationResult.ts";
 import type { MeteredSession, ValidationSession } from "./session.ts";
-import type { DecidedTrace } from "./validateSources.ts";
+import type { DecidedTrace, Problems } from "./validateSources.ts";
+import type { CheckReport } from "../checkReport.ts";
 
-export interface ValidatedRuns extends ValidationResult {
+/** What a search has found for some inputs. */
+export interface Findings
+  extends Problems, Pick<ValidationResult, "traces" | "totals">, Pick<CheckReport, "cache" | "streaming"> {
+  /** The spec as the inputs needed it. */
+  readonly spec: LoadedSpec;
   /** The runs that were validated in an order other than their line order, by name. */
   readonly reordered: ReadonlyMap<string, Trace>;
 }
 
 /**
- * Validates runs without the monitor: looks up cached verdicts, then reads and searches the other runs. A run that
+ * Looks up cached findings, then reads and searches the other runs. A run that
  * cannot be read is reported as errors. Of files whose line order is their step order, only a few batches, and one
  * segment of each long trace, are in memory at a time.
  */
-export const validateRuns = async (
+export const searchRuns = async (
   runs: readonly Run[],
   loadedSpec: LoadedSpec,
-  { endsAt, ...options }: ValidationSession,
-): Promise<ValidatedRuns> => {
-  const session = { ...options, meter: createCostMeter() };
+  { endsAt, ...session }: MeteredSession,
+): Promise<Findings> => {
   await makeDirectory(session.runDir);
   const decided: DecidedTrace[] = [];
   let isEnded = false;
@@ -54,13 +51,12 @@ export const validateRuns = async (
     session,
   );
   return {
-    spec: summarizeSpec(spec, session.coverage === true ? planCoverage(spec) : undefined),
+    spec,
     traces,
     reordered,
-    report: {
-      ...createReportMetadata({ errors, warnings: [...warnings, ...runWarnings] }, spec, session),
-      ...(session.verdicts && { cache: { hits: cached.size, misses: count } }),
-    },
+    errors,
+    warnings: [...warnings, ...runWarnings],
+    cache: session.verdicts && { hits: cached.size, misses: count },
   };
 };
 
@@ -91,10 +87,9 @@ const readAndSearch = async (
   { hasEnded, ...session }: MeteredSession,
   record: (trace: DecidedTrace) => void,
 ) => {
-  const [{ RunReader }, { withConfirmedReading }, search] = await Promise.all([
+  const [{ RunReader }, { confirmedSearch }] = await Promise.all([
     import("../input/runReader.ts"),
-    import("./confirmReading.ts"),
-    importSearch(loadedSpec, session),
+    import("./confirmedSearch.ts"),
   ]);
   const { signal, ownsRun, prefetcher, runPrefetcher, counter } = session;
   const reader = new RunReader(runs, {
@@ -109,21 +104,12 @@ const readAndSearch = async (
   const { spec, ...sources } = await reader.readFiles(loadedSpec);
   // A verdict that takes several searches needs all of them.
   const fileSession = spec.declarations?.idConstants === undefined ? { ...session, hasEnded } : session;
-  const results =
-    files.length === 0 ? [] : [await withConfirmedReading(search)(sources, spec, fileSession, record)];
+  const results = files.length === 0 ? [] : [await confirmedSearch(sources, spec, fileSession, record)];
   const merged = hasEnded?.() === true ? undefined : await reader.readMerged(loadedSpec);
   if (merged !== undefined) {
     if (counter !== undefined) counter.total += reader.count - runs.length;
     const runDir = files.length === 0 ? session.runDir : path.join(session.runDir, "any-order");
-    const { withConfirmedClocks } = await import("./confirmClocks.ts");
-    results.push(
-      await withConfirmedReading(withConfirmedClocks(search))(
-        merged,
-        loadedSpec,
-        { ...session, runDir },
-        record,
-      ),
-    );
+    results.push(await confirmedSearch(merged, loadedSpec, { ...session, runDir }, record));
   }
   const { count, unreadCount } = reader;
   const errors = [
@@ -137,12 +123,6 @@ const readAndSearch = async (
   const once = errors.filter((error) => error.code !== "CFG135" || error === zoneError);
   return { spec, count, errors: distinctProblems(once), warnings: distinctProblems(warnings) };
 };
-
-/** A search that only asks whether runs conform is itself a trial, whose verdicts are not reported. */
-const importSearch = async ({ declarations }: LoadedSpec, { reasons }: ValidationSession) =>
-  declarations?.idConstants === undefined || reasons === "conforms"
-    ? (await import("./validateSources.ts")).validateSources
-    : (await import("./ids/searchWithTrials.ts")).searchWithTrials;
 
 const interruptedProblem = (unreadCount: number, total: number): Problem => ({
   code: "INC061",

@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import type { Problem } from "../../../traces/problem.ts";
 import type { TimeStats } from "../input/timeStats.ts";
 import { collectWarnings, type WarningSources } from "./checkWarnings.ts";
-import { addDoubt, faultsOf, finalVerdicts, unvalidatedRunProblems } from "./doubtedRuns.ts";
+import { faultsOf, decideRuns, unvalidatedRunProblems } from "./decide.ts";
+import { addDoubt, type ValidatedTrace } from "./traceOutcome.ts";
 import { NO_STATS, NO_SUMS } from "./outcomeFolder.ts";
-import type { ValidatedTrace } from "./traceOutcome.ts";
 
 const run = (file: string, input?: string, times?: TimeStats): ValidatedTrace => ({
   file,
@@ -32,7 +32,7 @@ const resultOf = (traces: readonly ValidatedTrace[], ...warnings: readonly Probl
 });
 
 const doubted = (result: WarningSources): readonly string[] =>
-  finalVerdicts(result).traces.flatMap(({ file, outcome }) =>
+  decideRuns(result).traces.flatMap(({ file, outcome }) =>
     outcome.report.verdict === "inconclusive" ? file : [],
   );
 

@@ -102,6 +102,11 @@ describe("mergeTraces", () => {
     expect(mergeProblems(first)).toEqual(["TRC061 A.ndjson:3"]);
   });
 
+  test("names the file that has the line of a problem, in a rotated log", () => {
+    const events = first.events.map((located) => ({ ...located, file: "A.ndjson.1" }));
+    expect(mergeProblems({ ...first, events })).toEqual(["TRC061 A.ndjson.1:3"]);
+  });
+
   test("rejects a message id that is sent in two files", () => {
     const copy = recordedTrace("C.ndjson", [nodeEvent("C", { sent: ["A.1"] })]);
     expect(mergeProblems(first, second, copy)).toEqual(["TRC054 C.ndjson:2"]);

@@ -55,7 +55,8 @@ export class Relation<Process extends ProcessRows = ProcessRows> {
   }
 
   locate(row: number): { readonly file: string; readonly line: number } {
-    return { file: this.processOf(row).file, line: this.columns.eventAt(row).line };
+    const { file = this.processOf(row).file, line } = this.columns.eventAt(row);
+    return { file, line };
   }
 
   /** Sets how the edges that are added from now on are described. */

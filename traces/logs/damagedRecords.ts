@@ -23,16 +23,15 @@ export const entriesOfRecord = (
   forms: Set<EventForm>,
   partTimes?: ReadonlyMap<object, LogRecord["printed"]>,
 ): readonly LogEntry[] => {
-  const { line } = record;
   const isTruncated = truncationReason(record) !== undefined;
   // A function written for objects finds no fields in a fragment, but may still return an action.
-  const isWhole = (event: LogEvent): boolean => !isTruncated || !hasOnlyUndefinedValues(event);
-  const isEvent = events.some((event) => isStep(event) && isWhole(event));
+  const whole = isTruncated ? events.filter((event) => !hasOnlyUndefinedValues(event)) : events;
+  const isEvent = whole.some(isStep);
   if (isEvent && !isTruncated) addForms(record, forms);
   const mayBeLost = (!isEvent || isTruncated) && events.every(({ lost }) => lost !== false);
   const entries = mayBeLost ? [...gapCandidates(record, isEvent)] : [];
-  for (const event of events.filter(isWhole)) {
-    const location = { line };
+  for (const event of whole) {
+    const location = { line: record.line };
     if (event.lost === true) entries.push({ location, ...REPORTED_LOSS });
     const relevantIf = isTruncated && isStep(event) ? "plainText" : undefined;
     const printed = partTimes?.get(event) ?? record.printed;
@@ -88,7 +87,7 @@ const addForms = (record: LogRecord, forms: Set<EventForm>): void => {
 
 /** Returns the strings in a record that may contain an embedded object. */
 const embeddedStrings = ({ value }: LogRecord): readonly (readonly [form: EventForm, text: string])[] => {
-  if (typeof value === "string") return [["embeddedInText", value]];
+  if (typeof value === "string") return value.includes("{") ? [["embeddedInText", value]] : [];
   const strings: (readonly [EventForm, string])[] = [];
   if (!isObject(value)) return strings;
   for (const name in value) {

@@ -26,6 +26,7 @@ import {
   normalizeEvent,
   type Conversion,
 } from "./converters/fromLog.ts";
+import { snapshotEvents } from "./converters/snapshot.ts";
 import { SeamCheck } from "./fileSeams.ts";
 import type { LineMap, FileText } from "./lineMap.ts";
 import {
@@ -319,6 +320,8 @@ export class LogReader {
     this.#waiting = continuation === "follows" ? records.splice(-1) : [];
     const last = continuation === "none" ? records.at(-1) : undefined;
     const { file: log, fromLog } = this.#options;
+    // Patterns build new objects for each record.
+    const snapshot = fromLog.patterns ? (events: unknown) => events : snapshotEvents;
     for (const record of records) {
       const { line } = record;
       const place = {
@@ -335,7 +338,12 @@ export class LogReader {
       const mayBeLast = continuation === "paused" && record === records.at(-1);
       try {
         const pending = withDeferredResults(fromLog.convert, (convert) => ({
-          conversions: convertRecord(record, mayBeLast ? this.#watchIsLast(convert) : convert, place),
+          conversions: convertRecord(
+            record,
+            mayBeLast ? this.#watchIsLast(convert) : convert,
+            place,
+            snapshot,
+          ),
         }));
         const result = pending instanceof Promise ? await pending : pending;
         const conversions = typeof result === "string" ? result : result.conversions;
@@ -376,6 +384,7 @@ export class LogReader {
   #addRecord(record: LogRecord, conversions: readonly Conversion[]): void {
     const file = this.#file;
     const { line, text } = record;
+    const place = { file, line };
     if (Array.isArray(record.value) && conversions[0]?.value !== record.value) this.#ledger.noteList();
     const checkedEvents: LogEvent[] = [];
     const invalidEvents: ReturnedEvent[] = [];
@@ -403,22 +412,21 @@ export class LogReader {
     );
     const isDamaged = entries.some(isDoubtful) && conversions.every(({ notes }) => notes.length === 0);
     let hasRuns = true;
-    if (isDamaged) this.#countDamaged(record.value, entries, { file, line });
+    if (isDamaged) this.#countDamaged(record.value, entries, place);
     else
       for (const [index, conversion] of conversions.entries())
-        hasRuns = this.#count(conversion, units[index] ?? [], invalidEvents, { file, line }) && hasRuns;
-    for (const { doubts } of conversions) if (doubts) this.#ledger.addDoubts(doubts, { file, line });
+        hasRuns = this.#count(conversion, units[index] ?? [], invalidEvents, place) && hasRuns;
+    for (const { doubts } of conversions) if (doubts) this.#ledger.addDoubts(doubts, place);
     // A fragment of a record lacks values, but is a gap.
     if (truncationReason(record) === undefined)
-      for (const event of checkedEvents) this.#ledger.checkUndefined(event, { file, line });
+      for (const event of checkedEvents) this.#ledger.checkUndefined(event, place);
     if (this.#options.fromLog.lateEvents !== true && checkedEvents.some(({ late }) => late !== undefined))
-      this.#ledger.warn(UNDECLARED_LATE, { file, line });
-    this.#seams.add(file, record, checkedEvents.find(isStep));
+      this.#ledger.warn(UNDECLARED_LATE, place);
+    const firstStep = checkedEvents.find(isStep);
+    this.#seams.add(file, record, firstStep);
     if (record.flaw !== undefined && !(isDamaged && entries.some(this.#isGap)))
       this.#noteFlaw(record, checkedEvents);
-    const ofRecord = repeatedParts
-      ? undefined
-      : this.#repeats.add(record, checkedEvents.some(isStep) ? checkedEvents : []);
+    const ofRecord = repeatedParts ? undefined : this.#repeats.add(record, firstStep ? checkedEvents : []);
     if (this.endWatch !== undefined) this.#watchEnd(this.endWatch, record, entries);
     for (const entry of entries) {
       const isRepeat = ofRecord ?? (entry.event && repeatedParts?.get(entry.event));

@@ -322,7 +322,7 @@ export const findTruncatedObject = (text: string): string | undefined => {
  * it opens.
  */
 export const isObjectTail = (text: string): boolean => {
-  if (!/\}[\s,\]]*$/.test(text) || !/"\s*[:,}\]]|^[\w.-]+\}/.test(text)) return false;
+  if (!text.includes("}") || !/\}[\s,\]]*$/.test(text) || !/"\s*[:,}\]]|^[\w.-]+\}/.test(text)) return false;
   // The text may start inside a string.
   return [text, `"${text}`].every((candidate) => {
     const withoutStrings = splitAtStrings(candidate)
@@ -332,7 +332,7 @@ export const isObjectTail = (text: string): boolean => {
   });
 };
 
-export const containsObject = (text: string): boolean => OBJECT.test(text);
+export const containsObject = (text: string): boolean => text.includes("{") && OBJECT.test(text);
 
 const OBJECT = /\{\s*"/;
 

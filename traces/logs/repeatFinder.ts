@@ -24,11 +24,15 @@ export class RepeatFinder {
   add(record: LogRecord, events: readonly Event[]): RecordFacts["isRepeat"] {
     const { printed } = record;
     const timed = events.find(({ at }) => typeof at === "number");
-    const time = printed?.ms ?? Number(timed?.at);
+    const time = printed?.ms ?? (timed ? Number(timed.at) : NaN);
     const resolution = (timed && declaredWidthOf(timed)?.resolution) ?? printed?.resolution ?? Infinity;
     const hasId = events.some(({ id }) => id !== undefined);
-    const [previous, isLate] = [this.#previous, time < this.#latest];
-    if (time > this.#latest) [this.#latest, this.#isReplaying] = [time, false];
+    const previous = this.#previous;
+    const isLate = time < this.#latest;
+    if (time > this.#latest) {
+      this.#latest = time;
+      this.#isReplaying = false;
+    }
     this.#previous = undefined;
     if (events.length === 0 || !(hasId || resolution < 1000)) return undefined;
     const hash = (this.#previous = hashOf(contentOf(record, events)));

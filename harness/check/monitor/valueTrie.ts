@@ -13,7 +13,10 @@ const NODE_BYTES = 250;
  */
 export class ValueTrie<Item> {
   item: Item | undefined;
-  #children: Map<unknown, ValueTrie<Item>> | undefined;
+  /** Most nodes have one child, which is found without hashing its key. */
+  #firstKey: unknown;
+  #firstChild: ValueTrie<Item> | undefined;
+  #otherChildren: Map<unknown, ValueTrie<Item>> | undefined;
 
   /** Returns the node of a value. Creates missing nodes only if there is `onGrowth`, which receives their sizes. */
   find(value: unknown, onGrowth?: (bytes: number) => void): ValueTrie<Item> | undefined {
@@ -31,10 +34,12 @@ export class ValueTrie<Item> {
   }
 
   #child(key: unknown, onGrowth: ((bytes: number) => void) | undefined): ValueTrie<Item> | undefined {
-    const known = this.#children?.get(key);
+    const known = key === this.#firstKey ? this.#firstChild : this.#otherChildren?.get(key);
     if (known !== undefined || onGrowth === undefined) return known;
     const child = new ValueTrie<Item>();
-    (this.#children ??= new Map()).set(typeof key === "string" ? detached(key) : key, child);
+    const kept = typeof key === "string" ? detached(key) : key;
+    if (this.#firstChild === undefined) [this.#firstKey, this.#firstChild] = [kept, child];
+    else (this.#otherChildren ??= new Map()).set(kept, child);
     onGrowth(NODE_BYTES + (typeof key === "string" ? key.length : 0));
     return child;
   }

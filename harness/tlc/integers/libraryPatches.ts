@@ -1,6 +1,5 @@
 import { readFile, stat } from "node:fs/promises";
 import path from "node:path";
-import { glob } from "tinyglobby";
 import { replaceFile } from "../../common/files.ts";
 import { findCompanions, MAX_JAR_BYTES } from "../jar.ts";
 import type { TlcJob } from "../job.ts";
@@ -15,6 +14,7 @@ const JSON_CLASS = /(?:^|\/)(?:Conf_Big)?Json\.class$/;
 
 const readJsonClasses = async (library: string): Promise<readonly Buffer[]> => {
   if ((await stat(library)).isDirectory()) {
+    const { glob } = await import("tinyglobby");
     const files = await glob("**/Json.class", { cwd: library, absolute: true, ignore: "**/node_modules/**" });
     return Promise.all(files.map((file) => readFile(file)));
   }

@@ -18,6 +18,9 @@ export class DeferredResult extends Error {
   }
 }
 
+/** How a call of `fromLog` has ended. */
+type Outcome = { readonly value: ReturnType<Convert> } | { readonly error: unknown };
+
 /**
  * Reruns `convert` until all results are available. `convert` must make the same calls each time, and each
  * call reaches `fromLog` only once. Returns a promise only if a result was deferred, because a log may have a
@@ -26,31 +29,33 @@ export class DeferredResult extends Error {
 export const withDeferredResults = <T>(
   fromLog: Convert,
   convert: (fromLog: Convert) => T,
-  results: ResultThunk[] = [],
+  outcomes: Outcome[] = [],
 ): T | Promise<T | string> => {
   let callCount = 0;
   try {
-    return convert((record, position) =>
-      (results[callCount++] ??= memoize(() => fromLog(record, position)))(),
-    );
+    return convert((record, position) => {
+      const outcome = (outcomes[callCount++] ??= outcomeOf(fromLog, record, position));
+      if ("error" in outcome) throw outcome.error;
+      return outcome.value;
+    });
   } catch (error) {
     if (!(error instanceof DeferredResult)) throw error;
     return error.result.then((result) =>
       typeof result === "string"
         ? result
-        : withDeferredResults(fromLog, convert, results.with(callCount - 1, memoize(result))),
+        : withDeferredResults(fromLog, convert, outcomes.with(callCount - 1, outcomeOf(result))),
     );
   }
 };
 
-const memoize = (result: ResultThunk): ResultThunk => {
+const outcomeOf = <Arguments extends readonly unknown[]>(
+  call: (...args: Arguments) => ReturnType<Convert>,
+  ...args: Arguments
+): Outcome => {
   try {
-    const value = result();
-    return () => value;
+    return { value: call(...args) };
   } catch (error) {
-    return () => {
-      throw error;
-    };
+    return { error };
   }
 };
 

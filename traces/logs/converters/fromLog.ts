@@ -7,7 +7,6 @@ import { callConverter } from "./converter.ts";
 import type { Convert, RecordDoubt } from "./convertResult.ts";
 import { RECORD_SEPARATOR, type LogRecord } from "../logRecords.ts";
 import { describeValue, hasFields, hasOnlyUndefinedValues } from "./eventFields.ts";
-import { snapshotEvents } from "./snapshot.ts";
 import { toId } from "../eventIds.ts";
 
 /** The result of one call of `fromLog`. */
@@ -35,10 +34,11 @@ export const convertRecord = (
   { value, text, parts, parseError }: LogRecord,
   fromLog: Convert,
   position: LogPlace,
+  snapshot: (events: unknown) => unknown,
 ): Conversions => {
   const convert = (part: unknown, unguarded: unknown, isLast = position.isLast): Conversions => {
     const place = isLast === position.isLast ? position : { ...position, isLast };
-    const result = callConverter(fromLog, part, place, snapshotEvents);
+    const result = callConverter(fromLog, part, place, snapshot);
     const notes = takeEntryNotes(position.earlier);
     return result.ok ? toConversions(unguarded, result.value, notes, result.doubts) : result.reason;
   };

@@ -43,7 +43,8 @@ class Encoder {
 
   /** Returns false if the value cannot be encoded. */
   write(value: unknown, depth = MAX_DEPTH): boolean {
-    if (typeof value === "string") this.#writeString(value);
+    if (value === undefined) this.#writeTag(FIRST_CONSTANT);
+    else if (typeof value === "string") this.#writeString(value);
     else if (typeof value === "number") this.#writeNumber(NUMBER, value);
     else if (typeof value === "object" && value !== null)
       return depth > 0 && this.#writeObject(value, depth - 1);

@@ -7,7 +7,7 @@ import {
   type Remark,
   type Step,
 } from "./matchValue.ts";
-import { isUnchecked, type Pattern, type Segment } from "./parsePattern.ts";
+import { isUnchecked, TIME_TARGET, type Pattern, type Segment } from "./parsePattern.ts";
 import { LineError, matchesAt, ValueScanner } from "./printedValues.ts";
 
 // Each segment of a pattern takes the first place where it matches after the segment before it, and never tries a
@@ -197,12 +197,13 @@ const compileSegment = (
     return position;
   };
   const startsWithValue = prefix === "";
+  const skipWords = compileWordSkipper(segment, following, options);
   return (attempt, from, { maxStart, isStart, isEnd }) => {
     const { scanner, values, starts, remarks } = attempt;
     const { text } = scanner;
     const [count, remarkCount] = [values.length, remarks.length];
     let endsLeft = maxEnds;
-    for (let position = from; endsLeft > 0;) {
+    for (let position = skipWords && maxStart > 0 ? skipWords(scanner, from) : from; endsLeft > 0;) {
       search.lastIndex = position;
       const start = startsWithValue ? afterPythonHeader(text, position) : search.exec(text)?.index;
       if (start === undefined || (isFirst && start > maxStart)) break;
@@ -218,6 +219,25 @@ const compileSegment = (
     }
     return -1;
   };
+};
+
+/**
+ * A segment that begins with a value is tried at every word, but that value must end where the text after it matches.
+ * Returns a function that skips the words which end earlier. A time may span words, and an empty column needs none.
+ */
+const compileWordSkipper = (
+  { prefix, captures: [first, second] }: Segment,
+  following: Following,
+  options: Options,
+): ((scanner: ValueScanner, from: number) => number) | undefined => {
+  if (prefix !== "" || !first || first.placeholder.targets.includes(TIME_TARGET) || options.allowsEmpty)
+    return undefined;
+  const suffix = new RegExp(`(?=${endSource(first.suffix, second ? "value" : following, options)})`, "g");
+  return (scanner, from) =>
+    scanner.skipPlainWords(
+      from,
+      matchesAt(suffix, scanner.text, from) ? suffix.lastIndex : scanner.text.length,
+    );
 };
 
 /** Returns where a value can begin in the word at a position, or undefined at the end of the text. */

@@ -84,6 +84,21 @@ export class ValueScanner {
     return text.length;
   }
 
+  /**
+   * Skips the words from `start` on that have no quote or bracket, and whose space is before `limit`. No value that
+   * begins in such a word reaches `limit`. Returns the start of the first other word.
+   */
+  skipPlainWords(start: number, limit: number): number {
+    const { text } = this;
+    let wordStart = start;
+    for (let position = start; (position = skipPlain(text, position, NO_STOP)) < limit; position += 1) {
+      const char = text[position];
+      if (char === " " && text[position + 1] !== "{") wordStart = position + 1;
+      else if (char !== "," && char !== ";") break;
+    }
+    return wordStart;
+  }
+
   /** Returns the position after the quote or bracket that closes the one at `start`, or -1. */
   endOfGroup(start: number): number {
     const { text } = this;

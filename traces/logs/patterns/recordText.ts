@@ -44,7 +44,8 @@ export const textsOf = (record: unknown, depth = 0): readonly string[] => {
 };
 
 const logfmtMessage = (line: string): string | undefined => {
-  const key = /^\w+=/.test(line) ? /(?:^| )(?:msg|message|event)=(?=["'])/.exec(line) : null;
+  const key =
+    line.includes("=") && /^\w+=/.test(line) ? /(?:^| )(?:msg|message|event)=(?=["'])/.exec(line) : null;
   if (key === null) return undefined;
   const start = key.index + key[0].length;
   const end = new ValueScanner(line).endOfGroup(start);

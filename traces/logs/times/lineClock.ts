@@ -56,7 +56,8 @@ export class LineClock {
     if (minute === undefined || !text.startsWith(minute.head)) return undefined;
     let index = minute.head.length;
     const seconds = 10 * digitAt(text, index) + digitAt(text, index + 1);
-    let [fraction, scale] = [0, 1];
+    let fraction = 0;
+    let scale = 1;
     index += 2;
     if ((text[index] === "." || text[index] === ",") && digitAt(text, index + 1) >= 0)
       for (index += 1; digitAt(text, index) >= 0; index += 1, scale *= 10)

@@ -23,6 +23,7 @@ import { domainsOf } from "../idDomains.ts";
 import { modelValueSets } from "../values/lostModelValues.ts";
 import type { MappingPlan } from "../values/mappingPlan.ts";
 import { createEventBuilder, type BuildContext } from "./buildEvent.ts";
+import { KnownTexts } from "./knownTexts.ts";
 import { createNoneWatch } from "./printedNones.ts";
 import { TimeReader } from "./readTime.ts";
 import { ValueReader } from "./readValue.ts";
@@ -118,6 +119,7 @@ const createContext = (plan: MappingPlan, spec: LoadedSpec): BuildContext => {
     times: new TimeReader(spec.declarations),
     isFreeName: (action, argument) => ["STRING", ...idConstants].includes(domainsOf(spec)(action)(argument)),
     watchNones: createNoneWatch(spec),
+    knownNames: new KnownTexts(),
     namesLikeNone: memoizeByIdentity(() => new Set()),
   };
 };

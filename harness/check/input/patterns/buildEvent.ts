@@ -20,6 +20,7 @@ import type { LoggedClasses } from "../values/loggedAtoms.ts";
 import type { ValueClass } from "../values/valueClass.ts";
 import { requireWholeList } from "./bareLists.ts";
 import { fileValueOf } from "./fileValue.ts";
+import { KnownTexts } from "./knownTexts.ts";
 import type { TimeReader } from "./readTime.ts";
 import { createTimeBuilder } from "./buildTime.ts";
 import {
@@ -53,6 +54,8 @@ export interface BuildContext {
   /** The words such as `-` that these arguments have had in a log. They are names in the rest of that log too. */
   readonly namesLikeNone: (log: LogPlace["earlier"]) => Set<string>;
   readonly watchNones: (text: string) => void;
+  /** The names of runs and nodes, which all rows read alike. */
+  readonly knownNames: KnownTexts;
 }
 
 interface Line {
@@ -68,6 +71,13 @@ type Builder = (line: Line) => unknown;
 /** The usual form of an id, about which there is never a doubt. */
 const NUMBERED_NAME = /^(?:\w[\w-]*)?\d$/;
 
+/** The texts of a placeholder that are read only once. */
+interface Memory {
+  readonly known: KnownTexts;
+  /** Returns whether a text has this value in every line, and never a doubt. */
+  readonly isFixed: (text: string, value: unknown) => boolean;
+}
+
 /** Returns a function that adds the doubts about a value that is read as a name. */
 const createNameCheck = (row: PatternRow) => {
   const isFromFile = row.placeholders.map(({ field = "" }) => FILE_FIELD.test(field));
@@ -81,18 +91,26 @@ const createNameCheck = (row: PatternRow) => {
 };
 
 /** Returns the builders for single placeholders of a row. */
-const createValueBuilders = (row: PatternRow, { reader, times, namesLikeNone, watchNones }: BuildContext) => {
+const createValueBuilders = (row: PatternRow, context: BuildContext) => {
+  const { reader, times, namesLikeNone, watchNones, knownNames } = context;
   const textAt = (
     source: number,
     place: ValueClass,
     read: (text: string, line: Line) => unknown,
+    memory?: Memory,
   ): Builder => {
     const { isEnclosed = false, targets: names = [] } = row.placeholders[source] ?? {};
     return (line) => {
       const text = line.texts[source] ?? "";
-      watchNones(text);
       try {
-        return read(isEnclosed ? withoutEnclosure(text, place) : text, line);
+        const content = isEnclosed ? withoutEnclosure(text, place) : text;
+        const known = memory?.known.get(content);
+        if (known !== undefined) return known;
+        watchNones(text);
+        const value = read(content, line);
+        if (memory?.known.hasRoomFor(content) === true && memory.isFixed(content, value))
+          memory.known.set(content, value);
+        return value;
       } catch (error) {
         if (!(error instanceof LineError)) throw error;
         throw new LineError(`{${names.join(", ")}} is ${excerpt(text)}, but ${error.message}`);
@@ -101,31 +119,47 @@ const createValueBuilders = (row: PatternRow, { reader, times, namesLikeNone, wa
   };
   const checkName = createNameCheck(row);
   const boundsAt = (source: number) => (row.placeholders[source]?.isEnclosed === true ? "pattern" : "none");
-  const valueAt = (source: number, place = UNKNOWN_PLACE, isFreeName = false): Builder =>
-    textAt(source, place, (text, line) => {
+  const valueAt = (source: number, place = UNKNOWN_PLACE, isFreeName = false): Builder => {
+    const needsNameCheck = (value: unknown): value is string =>
+      typeof value === "string" && !isSpecName(value, place) && !NUMBERED_NAME.test(value);
+    const read = (text: string, line: Line): unknown => {
       const names = isAmbiguousNone(text, place) ? namesLikeNone(line.place.earlier) : undefined;
       if (isFreeName) names?.add(text);
       const list = isFreeName ? undefined : reader.readBareList(text, place);
       if (list !== undefined) requireWholeList(line.match, source, row.words);
       const value = list ?? (names?.has(text) === true ? text : reader.read(text, place, boundsAt(source)));
       if (Array.isArray(value)) line.doubts.push(...findDroppedText(row, line.match, source));
-      if (typeof value !== "string" || isSpecName(value, place) || NUMBERED_NAME.test(value)) return value;
+      if (!needsNameCheck(value)) return value;
       if (mayBeNone(value, place)) line.doubts.push(possibleNone(row, value));
       return checkName(value, source, line, place.facts.elementOf.size > 0);
-    });
+    };
+    const isFixed = (text: string, value: unknown): boolean =>
+      typeof value !== "object" && !needsNameCheck(value) && !isAmbiguousNone(text, place);
+    return textAt(source, place, read, { known: new KnownTexts(), isFixed });
+  };
   const eventFieldOf = ({ name, source }: Target): Entries => {
-    const entry = (field: keyof ReturnedEvent, read: (text: string, line: Line) => string): Entries => [
-      [field, textAt(source, UNKNOWN_PLACE, (text, line) => read(readText(text), line))],
-    ];
-    if (name === "@run" || name === "@node")
-      return entry(name === "@run" ? "run" : "node", (text, line) => {
+    if (name === "@run" || name === "@node") {
+      const read = (printed: string, line: Line): string => {
+        const text = readText(printed);
         if (NUMBERED_NAME.test(text)) return text;
         if (mayMeanNone(text) || isOptionText(text)) line.doubts.push(possibleNone(row, text));
         else if (text === line.texts[source]) requirePlainId(text);
         return checkName(text, source, line);
-      });
+      };
+      const isFixed = (printed: string): boolean => NUMBERED_NAME.test(readText(printed));
+      return [
+        [
+          name === "@run" ? "run" : "node",
+          textAt(source, UNKNOWN_PLACE, read, { known: knownNames, isFixed }),
+        ],
+      ];
+    }
     const buildTime = createTimeBuilder(name, row, source, times);
-    return buildTime ? [...entry("at", buildTime), [TIME_WIDTH, () => times.width]] : [];
+    if (buildTime === undefined) return [];
+    return [
+      ["at", textAt(source, UNKNOWN_PLACE, (text, line) => buildTime(readText(text), line))],
+      [TIME_WIDTH, () => times.width],
+    ];
   };
   return { valueAt, eventFieldOf };
 };

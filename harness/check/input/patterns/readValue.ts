@@ -68,7 +68,7 @@ export const mayBeNone = (value: string, place: ValueClass): boolean =>
 
 /** Returns whether a word that `ValueReader` takes for "none" could also be a name, as `-` and `NULL` could. */
 export const isAmbiguousNone = (text: string, place: ValueClass): boolean =>
-  /^[a-z/-]+$/i.test(text) && mayBeNone(text, place) && describe(place).hasStrings && !NULL_WORDS.has(text);
+  describe(place).hasStrings && /^[a-z/-]+$/i.test(text) && mayBeNone(text, place) && !NULL_WORDS.has(text);
 
 const OPTION_NAME = /^(?:Some|Optional(?:Int|Long|Double|\.of)?)$/;
 

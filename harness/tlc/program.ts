@@ -158,9 +158,13 @@ export const trainingSpec = (): string => packageFile("dist", "tla", "Training.t
 export const classPathOf = (jar: JarPaths, extraEntries: readonly string[] = []): string =>
   [jar.support.path, jar.path, ...extraEntries].join(path.delimiter);
 
-/** The arguments that start Resident.java and allow it to disable the JVM's management beans. */
+/**
+ * The arguments that start Resident.java and allow it to disable the JVM's management beans. It needs no locale data,
+ * which is slow to load: TLC formats only numbers and numeric dates, and the root locale does that like `en-US`.
+ */
 export const RESIDENT_ARGUMENTS: readonly string[] = [
   "--add-opens=java.management/java.lang.management=ALL-UNNAMED",
+  "-Djava.locale.providers=SPI",
   "conformance.resident.Resident",
 ];
 

@@ -160,7 +160,7 @@ export class RunAssigner<Run extends AssignedRun> {
       if (event?.run === undefined || !isRelevant(entry, this.#forms)) continue;
       if (event.began !== undefined) this.#sharedLosses = "all";
       if (this.#sharedLosses !== "none") continue;
-      const name = `${event.run}`;
+      const name = String(event.run);
       if (name === this.#scannedName) continue;
       if (names.has(name) || this.#runsByName.has(name)) this.#sharedLosses = "unnamed";
       names.add(name);
@@ -188,7 +188,7 @@ export class RunAssigner<Run extends AssignedRun> {
       return;
     }
     if (isLoss) this.#unsharedLosses.add(isNamed ? "named" : "unnamed");
-    if (isNamed) this.#name = `${event.run}`;
+    if (isNamed) this.#name = String(event.run);
     const run = this.#runsByName.get(this.#name) ?? this.#startRun(event, location);
     if (run === undefined) return;
     if (!isNamed && (isLoss || isStep(event))) this.#latestLoss = isLoss ? location : undefined;

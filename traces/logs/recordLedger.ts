@@ -53,7 +53,7 @@ export class RecordLedger {
 
   /** Returns the place of a record with these events. It counts for the run that was named last. */
   placeOf({ file, line }: LogLine, events: readonly ReturnedEvent[] = []): RecordPlace {
-    for (const { run } of events) if (run !== undefined) this.#run = `${run}`;
+    for (const { run } of events) if (run !== undefined) this.#run = String(run);
     return { file, line, run: this.#run };
   }
 

@@ -38,7 +38,7 @@ import {
   type LogEntry,
 } from "./logEntry.ts";
 import { LogEndWatch } from "./logEnd.ts";
-import type { LogEvent, LogLine, ReturnedEvent } from "./logEvent.ts";
+import type { LogEvent, LogLine, LogPlace, ReturnedEvent } from "./logEvent.ts";
 import { createEarlier, type LogConverter } from "./converters/converter.ts";
 import type { Convert } from "./converters/convertResult.ts";
 import { isCutRecord, type LogRecord } from "./logRecords.ts";
@@ -319,9 +319,7 @@ export class LogReader {
     const records = this.#waiting.concat(parsed);
     this.#waiting = continuation === "follows" ? records.splice(-1) : [];
     const last = continuation === "none" ? records.at(-1) : undefined;
-    const { file: log, fromLog } = this.#options;
-    // Patterns build new objects for each record.
-    const snapshot = fromLog.patterns ? (events: unknown) => events : snapshotEvents;
+    const { file: log } = this.#options;
     for (const record of records) {
       const { line } = record;
       const place = {
@@ -337,14 +335,7 @@ export class LogReader {
       this.#hasGuessedIsLast = false;
       const mayBeLast = continuation === "paused" && record === records.at(-1);
       try {
-        const pending = withDeferredResults(fromLog.convert, (convert) => ({
-          conversions: convertRecord(
-            record,
-            mayBeLast ? this.#watchIsLast(convert) : convert,
-            place,
-            snapshot,
-          ),
-        }));
+        const pending = this.#convertRecord(record, place, mayBeLast);
         const result = pending instanceof Promise ? await pending : pending;
         const conversions = typeof result === "string" ? result : result.conversions;
         if (typeof conversions === "string") {
@@ -367,6 +358,15 @@ export class LogReader {
     if (mayMissEvents && this.#hasGuessedIsLast)
       this.#lossReason ??= `the last record of ${file} was converted before fromLog could be told isLast`;
     return success(undefined);
+  }
+
+  #convertRecord(record: LogRecord, place: LogPlace, mayBeLast: boolean) {
+    const { convert: fromLog, patterns } = this.#options.fromLog;
+    // Patterns build new objects for each record.
+    const snapshot = patterns ? unchanged : snapshotEvents;
+    return withDeferredResults(fromLog, (convert) => ({
+      conversions: convertRecord(record, mayBeLast ? this.#watchIsLast(convert) : convert, place, snapshot),
+    }));
   }
 
   #atRecord(problem: Problem, record: LogRecord): Problem {
@@ -583,6 +583,8 @@ export class LogReader {
     };
   }
 }
+
+const unchanged = (events: unknown): unknown => events;
 
 const isDoubtful = ({ gapReason, relevantIf }: LogEntry): boolean => (gapReason ?? relevantIf) !== undefined;
 

@@ -14,8 +14,12 @@ const JSON_CLASS = /(?:^|\/)(?:Conf_Big)?Json\.class$/;
 
 const readJsonClasses = async (library: string): Promise<readonly Buffer[]> => {
   if ((await stat(library)).isDirectory()) {
-    const { glob } = await import("tinyglobby");
-    const files = await glob("**/Json.class", { cwd: library, absolute: true, ignore: "**/node_modules/**" });
+    const tinyglobby = await import("tinyglobby");
+    const files = await tinyglobby.glob("**/Json.class", {
+      cwd: library,
+      absolute: true,
+      ignore: "**/node_modules/**",
+    });
     return Promise.all(files.map((file) => readFile(file)));
   }
   const classes: Buffer[] = [];

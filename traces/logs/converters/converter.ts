@@ -75,7 +75,7 @@ export const callConverter = (
 
 /**
  * Creates the `earlier` of a log. A parameter with a default value does not count as one, so reading records that are
- * not kept is an error. The symbols with which a history reader marks its log still work.
+ * not kept is an error. The symbols with which a history reader marks its log still work. Patterns read no records.
  */
 export const createEarlier = ({ keepsEarlier, patterns }: LogConverter): unknown[] =>
   keepsEarlier || patterns !== undefined

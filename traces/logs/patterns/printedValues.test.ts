@@ -4,9 +4,9 @@ import { ValueScanner } from "./printedValues.ts";
 
 const PIECES = [..." \t:,;=\"'([{<>}])".split(""), " ", " ", "a", "b", "12", "é", "Vote", " { t: ", "Set(1)"];
 
-test("skips only words that a search would try, and whose values end before the limit", () => {
+test("skips only words that a search would try, and whose values end before the limit", async () => {
   const texts = fc.array(fc.constantFrom(...PIECES), { maxLength: 14 }).map((pieces) => pieces.join(""));
-  fc.assert(
+  await fc.assert(
     fc.property(texts, fc.nat(), (text, position) => {
       const scanner = new ValueScanner(text);
       const limit = position % (text.length + 1);

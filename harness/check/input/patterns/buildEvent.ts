@@ -90,10 +90,10 @@ const createNameCheck = (row: PatternRow) => {
   };
 };
 
-/** Returns the builders for single placeholders of a row. */
-const createValueBuilders = (row: PatternRow, context: BuildContext) => {
-  const { reader, times, namesLikeNone, watchNones, knownNames } = context;
-  const textAt = (
+/** Returns a function that makes a builder from a reader of the text of one placeholder. */
+const createTextBuilder =
+  (row: PatternRow, { watchNones }: BuildContext) =>
+  (
     source: number,
     place: ValueClass,
     read: (text: string, line: Line) => unknown,
@@ -117,6 +117,11 @@ const createValueBuilders = (row: PatternRow, context: BuildContext) => {
       }
     };
   };
+
+/** Returns the builders for single placeholders of a row. */
+const createValueBuilders = (row: PatternRow, context: BuildContext) => {
+  const { reader, times, namesLikeNone, knownNames } = context;
+  const textAt = createTextBuilder(row, context);
   const checkName = createNameCheck(row);
   const boundsAt = (source: number) => (row.placeholders[source]?.isEnclosed === true ? "pattern" : "none");
   const valueAt = (source: number, place = UNKNOWN_PLACE, isFreeName = false): Builder => {

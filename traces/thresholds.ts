@@ -108,7 +108,7 @@ export const THRESHOLD_TABLE = {
 
   // Large sets
 
-  /** From this size on, the set of a choice is reduced to the logged elements instead of being listed. */
+  /** From this size on, the set of a choice is reduced instead of being listed, and a fingerprint is updated. */
   largeSetSize: [1000, 1],
   /** From this size on, the set of a quantifier is split into cells. */
   splitSetSize: [256, 2],

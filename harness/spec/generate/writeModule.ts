@@ -84,7 +84,11 @@ export const moduleFiles = (
   const { name, lines, names, registers, constants = [], data, bundled = [] } = module;
   const definitions = [
     ...declarationLines(names),
-    ...constants.map(({ operator, text }) => `${operator} == ${text}`),
+    // TLC evaluates a definition that the cfg names wherever it is used, but any other constant only once.
+    ...constants.flatMap(({ operator, text }) => [
+      `${operator}Value == ${text}`,
+      `${operator} == ${operator}Value`,
+    ]),
     ...(data ?? []),
     ...(registers?.lines() ?? []),
   ];

@@ -18,6 +18,7 @@ import tlc2.value.impl.Conf_BigRange;
 import tlc2.value.impl.Enumerable;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.IntervalValue;
+import tlc2.value.impl.ModelValue;
 import tlc2.value.impl.SetCapValue;
 import tlc2.value.impl.SetCupValue;
 import tlc2.value.impl.SetDiffValue;
@@ -177,18 +178,27 @@ final class Sets {
   }
 
   private static boolean isListedIn(SetEnumValue set, Value value) {
-    int size = set.elems.size();
-    // TLC can search a sorted set of numbers faster.
-    if (
-      size > 0 &&
-      set.isNormalized() &&
-      Equality.typeOf(value) == Type.NUMBER &&
-      Equality.typeOf(set.elems.elementAt(size / 2)) == Type.NUMBER
-    ) {
-      return set.member(value);
+    int low = 0,
+      high = set.elems.size();
+    // In a sorted set, each comparison with an element of the same kind halves the candidates.
+    while (low < high && set.isNormalized()) {
+      int middle = (low + high) >>> 1;
+      Value element = set.elems.elementAt(middle);
+      if (!areSimilarAtoms(value, element)) break;
+      int order = value.compareTo(element);
+      if (order == 0) return true;
+      if (order < 0) high = middle;
+      else low = middle + 1;
     }
-    for (int i = 0; i < size; i++) if (Equality.areEqual(value, set.elems.elementAt(i))) return true;
+    for (int i = low; i < high; i++) if (Equality.areEqual(value, set.elems.elementAt(i))) return true;
     return false;
+  }
+
+  /** Returns whether two values are numbers, strings, or model values of one type. TLC can compare those. */
+  private static boolean areSimilarAtoms(Value left, Value right) {
+    if (left instanceof ModelValue name) return right instanceof ModelValue other && name.type == other.type;
+    Type type = Equality.typeOf(left);
+    return (type == Type.NUMBER || type == Type.STRING) && type == Equality.typeOf(right);
   }
 
   private static boolean passes(SetPredValue filter, Value element) {

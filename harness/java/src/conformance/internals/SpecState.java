@@ -1,7 +1,6 @@
 package conformance.internals;
 
 import tlc2.tool.TLCState;
-import tlc2.util.FP64;
 import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
 
@@ -63,8 +62,13 @@ public final class SpecState {
             "The state is not completely specified: the variable " + spec.variables[i] + " is not assigned"
           );
         }
-        boolean isSame = similar != null && similar.values()[i] == found[i];
-        fingerprints[i] = isSame ? similar.fingerprints[i] : found[i].fingerPrint(FP64.New());
+        Value previous = similar == null ? null : similar.values()[i];
+        long known = similar == null ? 0 : similar.fingerprints[i];
+        if (found[i] != previous) tlc.bind(
+          spec.variables[i],
+          (found[i] = Fingerprints.sortedAfter(previous, found[i]))
+        );
+        fingerprints[i] = found[i] == previous ? known : Fingerprints.of(found[i], previous, known);
       }
     } catch (RuntimeException | StackOverflowError error) {
       throw Failure.of(error);

@@ -171,7 +171,7 @@ final class Candidates {
   }
 
   private boolean isFallback(Event event) {
-    return event.firstUse < 0 && run.orderings.urgentKey(heuristic, event) == Orderings.FALLBACK;
+    return event.firstUse == Orderings.NO_VALUE && run.orderings.urgentKey(heuristic, event) == Orderings.FALLBACK;
   }
 
   /** Returns the invoked detached operations that are tried as soon as the urgent event is blocked. */

@@ -43,6 +43,8 @@ final class Event {
   int position;
   /** The direct predecessors in other processes. */
   Event[] predecessors;
+  /** The highest id of a predecessor in any process, or -1. */
+  int latestPredecessor = -1;
   /** The direct successors, including the one in the same process. */
   Event[] successors = NONE;
   /**

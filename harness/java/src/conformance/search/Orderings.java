@@ -138,10 +138,7 @@ final class Orderings {
   }
 
   private int latestPredecessor(int id) {
-    Event event = run.events.get(id);
-    int latest = event.position == 0 ? -1 : run.processes.get(event.process).get(event.position - 1).id;
-    for (Event predecessor : event.predecessors) latest = Math.max(latest, predecessor.id);
-    return latest;
+    return run.events.get(id).latestPredecessor;
   }
 
   /** Returns the time just before the first use of any value that is introduced after an operation has returned. */

@@ -4,7 +4,9 @@ import conformance.internals.Thresholds;
 import conformance.search.Search.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,19 +27,14 @@ final class Partition {
   /** One partition. Its copy of the run and its searches exist only until it has a witness. */
   private final class Part {
 
-    final List<Event> events;
+    final List<Event> events = new ArrayList<>(run.initial);
     Portfolio portfolio;
-    /** The events of the whole run, in the order of the witness. */
-    List<Event> witness;
-
-    Part(List<Event> initial) {
-      events = new ArrayList<>(initial);
-    }
+    boolean hasWitness;
 
     Status advance(long patience) {
-      if (witness != null) return Status.WITNESS;
+      if (hasWitness) return Status.WITNESS;
       if (portfolio == null) {
-        Run projected = run.project(events, Subhistories.idsOf(events));
+        Run projected = run.project(events, null);
         projected.mergePlan = run.mergePlan;
         projected.whole = run;
         portfolio = new Portfolio(projected, evaluator);
@@ -45,43 +42,49 @@ final class Partition {
       }
       Status status = portfolio.advance(patience);
       if (status != Status.WITNESS) return status;
-      witness = order();
+      notePath(portfolio.leader);
+      hasWitness = true;
       portfolio = null;
       return status;
     }
-
-    List<Event> order() {
-      if (witness != null) return witness;
-      List<Event> order = portfolio.leader.order();
-      for (int i = 0; i < order.size(); i++) order.set(i, run.events.get(order.get(i).id));
-      return order;
-    }
   }
+
+  /** In `previous`: the event is in no partition, or is not on the best path of its partition, or is the first there. */
+  private static final int FREE = -1,
+    UNREACHED = -2,
+    FIRST = -3;
 
   private final Run run;
   private final Evaluator evaluator;
   /** Empty if the run has fewer than two partitions. */
   private final List<Part> parts = new ArrayList<>();
+  /** For each event, the id of the event before it on the best path of its partition. */
+  private final int[] previous;
   /** The searches of a partition that has no witness, or null. */
   Portfolio refuted;
 
   Partition(Run run, Evaluator withoutProperties) {
     this.run = run;
     evaluator = withoutProperties;
+    previous = new int[run.events.size()];
+    Arrays.fill(previous, FREE);
     if (!beginsWithInitialEvents()) return;
+    Map<Integer, Part> partsByGroup = new LinkedHashMap<>();
+    Map<Footprint, Part> partsByFootprint = new HashMap<>();
     Map<Footprint, Integer> groups = groups();
-    Map<Integer, Part> members = new LinkedHashMap<>();
-    List<Event> initial = new ArrayList<>();
-    for (Event event : run.events) {
-      Integer group = groups.get(event.footprint);
-      if (event.is(Event.INITIAL)) initial.add(event);
-      else if (group != null && group >= 0) {
-        Part part = members.get(group);
-        if (part == null) members.put(group, (part = new Part(initial)));
-        part.events.add(event);
-      }
+    for (Footprint footprint : run.firstByFootprint.keySet()) {
+      int group = groups.get(footprint);
+      if (group >= 0 && !partsByGroup.containsKey(group)) partsByGroup.put(group, new Part());
+      partsByFootprint.put(footprint, partsByGroup.get(group));
     }
-    if (members.size() > 1) parts.addAll(members.values());
+    if (partsByGroup.size() < 2) return;
+    parts.addAll(partsByGroup.values());
+    for (Event event : run.events) {
+      Part part = event.is(Event.INITIAL) ? null : partsByFootprint.get(event.footprint);
+      if (part == null) continue;
+      part.events.add(event);
+      previous[event.id] = UNREACHED;
+    }
   }
 
   boolean hasParts() {
@@ -98,12 +101,8 @@ final class Partition {
    * Events that specify the initial state belong to every partition. This is sound if they happen before all others.
    */
   private boolean beginsWithInitialEvents() {
-    for (Event initial : run.events) {
-      if (initial.is(Event.INITIAL)) {
-        for (Event other : run.events) {
-          if (!other.is(Event.INITIAL) && !initial.happensBefore(other)) return false;
-        }
-      }
+    for (Event initial : run.initial) {
+      for (Event other : run.events) if (!other.is(Event.INITIAL) && !initial.happensBefore(other)) return false;
     }
     return true;
   }
@@ -116,10 +115,9 @@ final class Partition {
     Map<Footprint, Integer> groups = new IdentityHashMap<>();
     List<Footprint> writers = new ArrayList<>();
     List<Footprint> readers = new ArrayList<>();
-    for (Event event : run.events) {
-      if (!event.is(Event.INITIAL) && groups.put(event.footprint, -1) == null) {
-        (event.is(Event.READ_ONLY) ? readers : writers).add(event.footprint);
-      }
+    for (Event event : run.firstByFootprint.values()) {
+      groups.put(event.footprint, -1);
+      (event.is(Event.READ_ONLY) ? readers : writers).add(event.footprint);
     }
     if (groups.size() > MOST_FOOTPRINTS) return groups;
     int count = 0;
@@ -170,40 +168,44 @@ final class Partition {
     return first;
   }
 
+  private void notePath(Search search) {
+    int later = -1;
+    for (Node node = search.best; node != null; node = node.parent) {
+      if (!node.endsEvent() || node.event.is(Event.INITIAL)) continue;
+      if (later >= 0) previous[later] = node.event.id;
+      previous[(later = node.event.id)] = FIRST;
+    }
+  }
+
   /** Interleaves the best orders of the partitions, as far as the happens-before relation allows. */
   List<Event> order() {
-    // For each event, its predecessor in the order of its partition. The first event is its own predecessor.
-    Event[] previous = new Event[run.events.size()];
-    boolean[] isInPart = new boolean[previous.length];
-    for (Part part : parts) {
-      for (Event event : part.events) isInPart[event.id] = !event.is(Event.INITIAL);
-      Event earlier = null;
-      for (Event event : part.order()) {
-        if (event.is(Event.INITIAL)) continue;
-        previous[event.id] = earlier == null ? event : earlier;
-        earlier = event;
-      }
-    }
-    List<Event> order = new ArrayList<>();
+    for (Part part : parts) if (!part.hasWitness) notePath(part.portfolio.leader);
+    List<Event> order = new ArrayList<>(previous.length);
     boolean[] isTaken = new boolean[previous.length];
     int[] positions = new int[run.processes.size()];
-    while (true) {
-      Event next = null;
-      for (int process = 0; process < positions.length; process++) {
-        Event event = run.head(process, positions);
-        if (event == null || (isInPart[event.id] && previous[event.id] == null)) continue;
-        // Indeterminate operations belong to no process, so they are taken when another event waits for them.
-        Event before = previous[event.id];
-        while (before != null && before != event && !isTaken[before.id] && before.is(Event.DETACHED)) {
-          before = previous[(event = before).id];
-        }
-        boolean mayBeNext = event.isReady(positions) && (before == null || before == event || isTaken[before.id]);
-        if (mayBeNext && (next == null || event.id < next.id)) next = event;
-      }
-      if (next == null) return order;
+    for (Event next; (next = nextEvent(positions, isTaken)) != null; ) {
       order.add(next);
       isTaken[next.id] = true;
       if (!next.is(Event.DETACHED)) positions[next.process]++;
     }
+    return order;
+  }
+
+  /** Returns the earliest ready event whose predecessor in its partition has been taken, or null. */
+  private Event nextEvent(int[] positions, boolean[] isTaken) {
+    Event next = null;
+    for (int process = 0; process < positions.length; process++) {
+      Event event = run.head(process, positions);
+      if (event == null || previous[event.id] == UNREACHED) continue;
+      // Indeterminate operations belong to no process, so they are taken when another event waits for them.
+      int before = previous[event.id];
+      while (before >= 0 && !isTaken[before] && run.events.get(before).is(Event.DETACHED)) {
+        event = run.events.get(before);
+        before = previous[before];
+      }
+      boolean isEarliest = next == null || event.id < next.id;
+      if (isEarliest && (before < 0 || isTaken[before]) && event.isReady(positions)) next = event;
+    }
+    return next;
   }
 }

@@ -1,9 +1,7 @@
 package conformance.search;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Partial-order reduction. A set of processes is closed if, for the next event of each of them, it also has a process
@@ -35,15 +33,10 @@ final class PersistentSets {
    * events as soon as one of them writes, as in the history of one register or queue.
    */
   static boolean canReduce(Run run) {
-    Set<Footprint> writers = new HashSet<>(),
-      all = new HashSet<>();
-    for (Event event : run.events) {
-      if (!all.add(event.footprint)) continue;
-      if (!event.is(Event.READ_ONLY)) writers.add(event.footprint);
-      for (Footprint other : event.is(Event.READ_ONLY) ? writers : all) {
-        if (!event.footprint.conflictsWith(other)) return true;
-      }
-      if (all.size() > MOST_COMPARED) return true;
+    if (run.firstByFootprint.size() > MOST_COMPARED) return true;
+    for (Event writer : run.firstByFootprint.values()) {
+      if (writer.is(Event.READ_ONLY)) continue;
+      for (Footprint other : run.firstByFootprint.keySet()) if (!writer.footprint.conflictsWith(other)) return true;
     }
     return false;
   }

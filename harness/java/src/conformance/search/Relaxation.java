@@ -25,6 +25,8 @@ final class Relaxation {
 
     final State state;
     final LongMap<Vertex[]> successors = new LongMap<>();
+    /** The successors under the detached operations, by their slots, because every cut looks up all of them. */
+    Vertex[][] bySlot = {};
     /** The number of the latest cut that has this state, and the least that a path to the state in that cut spends. */
     int cutNumber = -1;
     long[] spent;
@@ -57,9 +59,10 @@ final class Relaxation {
     final Event event;
     /** Equal for events that have the same successor states. */
     final int key;
-    /** For a detached operation: its costs, and the budgets in which they are not zero. */
+    /** For a detached operation: its costs, the budgets in which they are not zero, and the slot of its shape. */
     long[] costs;
     int[] budgets;
+    int slot;
     /** For any other event, once it has been enabled. */
     Entrance target;
 
@@ -101,6 +104,8 @@ final class Relaxation {
   private final ArrayDeque<Vertex> queue = new ArrayDeque<>();
   /** One of each group of identical operations in `invoked`, and the sum of the costs of all of them. */
   private final List<Move> detached = new ArrayList<>();
+  /** The moves of all groups so far, by their shape. */
+  private final Map<Integer, Move> groups = new HashMap<>();
   private Cut.Link invoked;
   private final long[] limits;
 
@@ -119,8 +124,7 @@ final class Relaxation {
   /** Steps have to depend on the state alone, and silent steps are only taken between events. */
   static boolean appliesTo(Run run, Batch batch) {
     if (!run.reduces || run.detached.isEmpty() || run.enforced != null || !batch.isPure) return false;
-    for (Event event : run.events) if (batch.hasSilent && event.kinds.length > 1) return false;
-    return true;
+    return !batch.hasSilent || !run.hasComposed;
   }
 
   boolean isRefuted() {
@@ -190,9 +194,14 @@ final class Relaxation {
       for (int i = 0; i < limits.length; i++) limits[i] += costs[i];
       work++;
       if (!shapes.add(link.event.shape)) continue;
-      Move move = new Move(link.event);
-      move.costs = costs;
-      move.budgets = Budgets.spentBy(costs);
+      Move move = groups.get(link.event.shape);
+      if (move == null) {
+        move = new Move(link.event);
+        move.costs = costs;
+        move.budgets = Budgets.spentBy(costs);
+        move.slot = groups.size();
+        groups.put(link.event.shape, move);
+      }
       detached.add(move);
     }
   }
@@ -231,9 +240,13 @@ final class Relaxation {
   /** Takes the steps that stay in the cut. Silent steps cost nothing, and have no bound. */
   private void expand(Vertex vertex) {
     vertex.isQueued = false;
-    for (Move move : detached) {
+    if (vertex.bySlot.length < groups.size()) vertex.bySlot = Arrays.copyOf(vertex.bySlot, groups.size());
+    for (int i = 0; i < detached.size(); i++) {
+      Move move = detached.get(i);
       if (!isAffordable(vertex.spent, move)) continue;
-      for (Vertex next : successors(vertex, move)) if (next != vertex) reach(next, vertex.spent, move.costs);
+      if (vertex.bySlot[move.slot] == null) vertex.bySlot[move.slot] = evaluate(vertex, move);
+      work++;
+      for (Vertex next : vertex.bySlot[move.slot]) if (next != vertex) reach(next, vertex.spent, move.costs);
     }
     if (!batch.hasSilent) return;
     vertex.isShared = true;
@@ -291,16 +304,18 @@ final class Relaxation {
     work++;
     int key = move == null ? SILENT : move.key;
     Vertex[] found = vertex.successors.get(key);
-    if (found != null) return found;
+    if (found == null) vertex.successors.put(key, (found = evaluate(vertex, move)));
+    return found;
+  }
+
+  private Vertex[] evaluate(Vertex vertex, Move move) {
     work += STEPS_PER_MOVE;
     Node node = search.nodeAt(vertex.state);
     List<Vertex> next = new ArrayList<>();
     for (State state : move == null ? search.silentSuccessors(node) : search.outcomes(node, move.event)) {
       next.add(vertexOf(state));
     }
-    found = next.toArray(new Vertex[0]);
-    vertex.successors.put(key, found);
-    return found;
+    return next.toArray(new Vertex[0]);
   }
 
   private Vertex vertexOf(State state) {

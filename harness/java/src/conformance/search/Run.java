@@ -2,7 +2,9 @@ package conformance.search;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import tlc2.value.impl.Value;
 
 /** The events of a run and their happens-before relation. A single trace is a run with one process. */
@@ -13,6 +15,11 @@ final class Run {
   final List<List<Event>> processes = new ArrayList<>();
   /** The indeterminate operations that no other event waits for. Each may take effect once, or never. */
   final List<Event> detached = new ArrayList<>();
+  /** The events that specify the initial state, and for each footprint of the others, the first that has it. */
+  final List<Event> initial = new ArrayList<>();
+  final Map<Footprint, Event> firstByFootprint = new LinkedHashMap<>();
+  /** Whether some event has several steps, and whether some step names no action. */
+  boolean hasComposed, hasUnnamed;
   /** The number of events in all processes. */
   int required;
 
@@ -60,7 +67,7 @@ final class Run {
 
   /**
    * Returns the run restricted to some of its events, with the same happens-before relation among them. The events
-   * whose ids are not in `required` become indeterminate.
+   * whose ids are not in `required` become indeterminate, unless that is null.
    */
   Run project(List<Event> part, BitSet required) {
     Run run = new Run(processes.size());
@@ -70,14 +77,19 @@ final class Run {
     run.orderings = orderings;
     List<Event> predecessors = new ArrayList<>();
     for (Event event : part) {
-      predecessors.clear();
-      for (int process = 0; process < processes.size(); process++) {
-        Event latest = latestBefore(event.clock[process], run.processes.get(process));
-        if (latest != null) predecessors.add(latest);
-      }
-      run.add(event.copy(!required.get(event.id)), event.process, predecessors);
+      listPredecessors(event, run, predecessors);
+      run.add(event.copy(required != null && !required.get(event.id)), event.process, predecessors);
     }
     return run;
+  }
+
+  /** Lists the latest event of each process of a projection that happens before an event of this run. */
+  private void listPredecessors(Event event, Run projection, List<Event> predecessors) {
+    predecessors.clear();
+    for (int process = 0; process < processes.size(); process++) {
+      Event latest = latestBefore(event.clock[process], projection.processes.get(process));
+      if (latest != null) predecessors.add(latest);
+    }
   }
 
   /** Returns the last of some copies from one process whose original is before a position, or null. It is near the end. */
@@ -112,6 +124,10 @@ final class Run {
     own.add(event);
     events.add(event);
     if (!isDetached) required++;
+    if (event.is(Event.INITIAL)) initial.add(event);
+    else firstByFootprint.putIfAbsent(event.footprint, event);
+    hasComposed |= event.kinds.length > 1;
+    for (int step = 0; step < event.kinds.length; step++) hasUnnamed |= event.isUnnamed(step);
   }
 
   private static Event latestUnlinked(List<Event> predecessors, Event event) {
@@ -126,6 +142,7 @@ final class Run {
   private static void link(Event predecessor, Event event) {
     for (int i = 0; i < event.clock.length; i++) event.clock[i] = Math.max(event.clock[i], predecessor.clock[i]);
     event.clock[predecessor.process] = predecessor.position + 1;
+    event.latestPredecessor = Math.max(event.latestPredecessor, predecessor.id);
     predecessor.successors = append(predecessor.successors, event);
   }
 

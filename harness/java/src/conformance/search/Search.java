@@ -162,9 +162,7 @@ final class Search {
     forgets = batch.firstPassBudget > 0 && !batch.hasSilent && !run.hasOneOrder();
     forgets &= !run.continues && !run.everyOrder && run.enforced == null;
     // The report says which of these events can be stuttering steps.
-    for (int i = 0; i < run.events.size() && forgets; i++) {
-      for (int flags : run.events.get(i).stepFlags) forgets &= (flags & Event.UNNAMED) == 0;
-    }
+    forgets &= !run.hasUnnamed;
     return this;
   }
 

@@ -26,21 +26,18 @@ final class FurthestPoint {
 
   /** Returns how the path to a node differs from that to an earlier one, which may be null. Any thread may call this. */
   static Object pathChange(Node previous, Node latest, Run run) {
-    List<Object> added = new ArrayList<>(),
-      next = new ArrayList<>();
+    List<Object> next = new ArrayList<>();
     int removed = 0;
-    for (Node from = previous, to = latest; from != to; ) {
-      if (from == null || (to != null && to.cut.events >= from.cut.events)) {
-        if (to.endsEvent()) added.add(to.isSkipped ? ~to.event.id : to.event.id);
-        to = to.parent;
-      } else {
-        if (from.endsEvent()) removed++;
+    Node common = latest;
+    for (Node from = previous; from != common; ) {
+      if (from == null || (common != null && common.cut.events >= from.cut.events)) common = common.parent;
+      else {
+        removed += from.eventCount();
         from = from.parent;
       }
     }
-    Collections.reverse(added);
     for (Event event : nextEvents(latest.cut, run)) next.add(event.id);
-    return object("removed", removed, "added", added, "next", next);
+    return object("removed", removed, "added", latest.eventsSince(common), "next", next);
   }
 
   /** Returns some of the states before each next event. Only the thread of the search may read TLC's values. */

@@ -44,6 +44,9 @@ final class Node implements Comparable<Node> {
   int times = 1;
   /** Whether the silent step has brought a clock closer to a reading. */
   boolean approaches;
+  /** Set if the node only stands for a part of a path that the search has forgotten: the result of `eventsSince`. */
+  int[] forgotten;
+
   /** The previous node with the same cut, and with the same cut and state. */
   Node sibling;
   Node twin;
@@ -78,6 +81,42 @@ final class Node implements Comparable<Node> {
     moves = null;
     processes = null;
     return previous;
+  }
+
+  /** Replaces the nodes before this one, back to the root or the previous replacement, by a single node. */
+  void forgetPath() {
+    Node summary = new Node();
+    summary.cut = parent.cut;
+    summary.parent = parent;
+    while (summary.parent.parent != null && summary.parent.forgotten == null) summary.parent = summary.parent.parent;
+    summary.forgotten = parent.eventsSince(summary.parent);
+    parent = summary;
+  }
+
+  /**
+   * Returns the ids of the events on the path from an ancestor, or from the root for null. An indeterminate operation
+   * that had no effect is written as `~id`.
+   */
+  int[] eventsSince(Node ancestor) {
+    int count = 0;
+    for (Node node = this; node != ancestor; node = node.parent) count += node.eventCount();
+    int[] ids = new int[count];
+    for (Node node = this; node != ancestor; node = node.parent) {
+      count -= node.eventCount();
+      if (node.forgotten != null) System.arraycopy(node.forgotten, 0, ids, count, node.forgotten.length);
+      else if (node.endsEvent()) ids[count] = node.isSkipped ? ~node.event.id : node.event.id;
+    }
+    return ids;
+  }
+
+  /** Returns the id in an item of `eventsSince`. */
+  static int idOf(int item) {
+    return item < 0 ? ~item : item;
+  }
+
+  /** Returns the number of events that the path gains with this node. */
+  int eventCount() {
+    return forgotten != null ? forgotten.length : endsEvent() ? 1 : 0;
   }
 
   boolean endsEvent() {

@@ -169,11 +169,12 @@ final class Partition {
   }
 
   private void notePath(Search search) {
-    int later = -1;
-    for (Node node = search.best; node != null; node = node.parent) {
-      if (!node.endsEvent() || node.event.is(Event.INITIAL)) continue;
-      if (later >= 0) previous[later] = node.event.id;
-      previous[(later = node.event.id)] = FIRST;
+    int earlier = FIRST;
+    for (int item : search.best == null ? new int[0] : search.best.eventsSince(null)) {
+      // The initial events belong to all partitions.
+      if (previous[Node.idOf(item)] == FREE) continue;
+      previous[Node.idOf(item)] = earlier;
+      earlier = Node.idOf(item);
     }
   }
 

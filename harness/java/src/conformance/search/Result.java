@@ -10,7 +10,6 @@ import conformance.search.Evaluator.Successors;
 import conformance.search.Search.Obstacle;
 import conformance.search.Search.Status;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
@@ -178,31 +177,20 @@ final class Result {
     List<Object> stuttering = new ArrayList<>(),
       cycles = new ArrayList<>();
     List<Node> path = pathTo(last);
-    int[] order = new int[path.size()];
+    int[] order = last.eventsSince(null);
+    for (int i = 0; i < order.length; i++) if (order[i] < 0) skipped.add((order[i] = ~order[i]));
     int count = 0;
     for (Node node : path.subList(1, path.size())) {
       int step = node.event == null ? 0 : node.done;
       if (node.label != null) silent.add(List.of(count, step, node.label, node.times));
-      else if (!node.isInsideEvent()) order[count++] = node.event.id;
-      if (node.isSkipped) skipped.add(node.event.id);
-      if (mayStutter(node, search)) stuttering.add(node.event.id);
+      count += node.eventCount();
+      if (search.run.hasUnnamed && mayStutter(node, search)) stuttering.add(node.event.id);
     }
     for (Map.Entry<Set<Integer>, Node> cycle : search.cycles.entrySet()) {
       cycles.add(List.of(nextEvent(cycle.getValue(), search).id, cycle.getKey()));
     }
     fields.putAll(
-      object(
-        "order",
-        Arrays.copyOf(order, count),
-        "skipped",
-        skipped,
-        "silent",
-        silent,
-        "stuttering",
-        stuttering,
-        "cycles",
-        cycles
-      )
+      object("order", order, "skipped", skipped, "silent", silent, "stuttering", stuttering, "cycles", cycles)
     );
     Set<String> names = last.state.choices == null ? new LinkedHashSet<>() : last.state.choices.nameOrder();
     if (!search.evaluator.isComplete()) names.addAll(search.evaluator.batch.choices.orderedNames.values());
@@ -350,12 +338,7 @@ final class Result {
     ) {
       earlier = earlier.parent;
     }
-    int events = 0;
-    for (Node node = earlier; node.parent != null; node = node.parent) {
-      if (node.label == null && !node.isInsideEvent()) {
-        events++;
-      }
-    }
+    int events = earlier.eventsSince(null).length;
     Set<State> states = new LinkedHashSet<>();
     for (Node node : nodesOf(earlier.cut)) {
       if (node.silent == 0 && !node.isInsideEvent() && node.used.equals(earlier.used)) states.add(node.state);

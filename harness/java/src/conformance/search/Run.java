@@ -18,8 +18,8 @@ final class Run {
   /** The events that specify the initial state, and for each footprint of the others, the first that has it. */
   final List<Event> initial = new ArrayList<>();
   final Map<Footprint, Event> firstByFootprint = new LinkedHashMap<>();
-  /** Whether some event has several steps, and whether some step names no action. */
-  boolean hasComposed, hasUnnamed;
+  /** Whether some event has several steps, has silent rules, or has a step that names no action. */
+  boolean hasComposed, hasRules, hasUnnamed;
   /** The number of events in all processes. */
   int required;
 
@@ -127,6 +127,7 @@ final class Run {
     if (event.is(Event.INITIAL)) initial.add(event);
     else firstByFootprint.putIfAbsent(event.footprint, event);
     hasComposed |= event.kinds.length > 1;
+    hasRules |= event.rules != null;
     for (int step = 0; step < event.kinds.length; step++) hasUnnamed |= event.isUnnamed(step);
   }
 
@@ -151,6 +152,17 @@ final class Run {
     System.arraycopy(events, 0, longer, 0, events.length);
     longer[events.length] = last;
     return longer;
+  }
+
+  /** Returns the event with an id. In a projection, the ids rise but have gaps. */
+  Event eventOf(int id) {
+    int low = 0;
+    for (int high = Math.min(id, events.size() - 1); low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (events.get(middle).id < id) low = middle + 1;
+      else high = middle;
+    }
+    return events.get(low);
   }
 
   List<Event> concurrentWith(Event event) {

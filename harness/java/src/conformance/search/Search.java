@@ -161,8 +161,8 @@ final class Search {
   Search forgetting() {
     forgets = batch.firstPassBudget > 0 && !batch.hasSilent && !run.hasOneOrder();
     forgets &= !run.continues && !run.everyOrder && run.enforced == null;
-    // The report says which of these events can be stuttering steps.
-    forgets &= !run.hasUnnamed;
+    // The report has the stuttering and the silent steps of these events.
+    forgets &= !run.hasUnnamed && !run.hasRules;
     return this;
   }
 
@@ -171,6 +171,9 @@ final class Search {
     hasLostMoves |= queue.removeBefore(horizon);
     // The watchdog may still be describing an earlier node.
     synchronized (batch.watchdog) {
+      Node oldest = best;
+      while (oldest.parent.cut.events >= horizon) oldest = oldest.parent;
+      oldest.forgetPath();
       for (Iterator<Cut> known = cuts.keySet().iterator(); known.hasNext(); ) {
         Cut cut = known.next();
         if (cut.events >= horizon) continue;
@@ -255,11 +258,11 @@ final class Search {
   /** The events on the path to the best node. */
   List<Event> order() {
     List<Event> order = new ArrayList<>();
-    for (Node node : eventNodes()) order.add(node.event);
+    for (int item : best == null ? new int[0] : best.eventsSince(null)) order.add(run.eventOf(Node.idOf(item)));
     return order;
   }
 
-  /** The last node of each event on the path to the best node. */
+  /** The last node of each event on the path to the best node, if the search does not forget. */
   List<Node> eventNodes() {
     List<Node> path = new ArrayList<>();
     for (Node node = best; node != null; node = node.parent) {

@@ -5,70 +5,44 @@ import type { RelaxedSpec } from "./result/acceptedProperties.ts";
 import { decide, decideRuns, type Scope } from "./result/decide.ts";
 import type { FindingsByProperty } from "./result/knownFindings.ts";
 import { explainDivergences, stopAtFailures } from "./quickSearch.ts";
-import type { TraceOutcome, VerdictStore } from "./result/traceOutcome.ts";
+import type { TraceOutcome, ValidatedTrace, VerdictStore } from "./result/traceOutcome.ts";
 import type { ValidationResult } from "./result/validationResult.ts";
 import { writeVerdicts } from "./result/verdictsFile.ts";
 import type { RunStore } from "./runStore.ts";
 import type { NegativeRun } from "./validate/negativeRuns.ts";
 import type { RunSession } from "./validateTraces.ts";
 
-/**
- * The way from logs to a verdict, for `check`, `run`, tests, `debug`, `mutate` and `shrink`. The code of a step is only
- * loaded if the step is needed.
- */
+/** The way from logs to a verdict, for `check`, `run`, tests, `debug`, `mutate` and `shrink`. */
 export const checkRuns = async (runs: RunStore, spec: RelaxedSpec, plan: CheckPlan): Promise<CheckedRuns> => {
-  const { session, mustReject, advice, evidence } = plan;
+  const check = { ...plan, runs, spec };
 
   // Read the records, convert them to events, and assemble these into runs. Search for a behaviour of the spec that
-  // matches each run, which gives a witness, a refutation, or neither. These four stages overlap, so that a log of any
-  // size fits in memory. The runs stay in the store, so that no later step converts a record again.
-  let result = await runs.validate(
-    spec,
-    { ...session, ...plan.search },
-    { keepsSkipped: advice !== undefined },
-  );
-  const stopped = plan.isFailure && stopAtFailures(result, runs, plan.isFailure);
-  result = stopped ?? result;
+  // matches each run, which gives a witness, a refutation, or neither. These stages overlap, so that a log of any size
+  // fits in memory. The runs stay in the store, so that no later step converts a record again.
+  const found = await runs.validate(spec, { ...plan.session, ...plan.search }, plan.advice !== undefined);
+  const stopped = plan.isFailure && stopAtFailures(found, runs, plan.isFailure);
+  let result = stopped ?? found;
 
-  // Explain the refutations, if the search has left that for later.
-  if (plan.explainsLater === true) result = await explainDivergences(result, runs, spec, session);
+  // Explain the refutations, unless the search has done so.
+  if (plan.explainsLater === true) result = await explainDivergences(result, runs, spec, plan.session);
 
-  // Add the doubts about the choice of files. Now all doubts are known.
+  // Add the doubts about the choice of files. After that, all doubts are known.
   result = await plan.addProblems(result);
   if (plan.addWitnesses) result = await plan.addWitnesses(result);
 
-  // Compare the findings with what the config file expects. These steps search the stored runs with a changed spec.
-  if (mustReject)
-    result = (await import("./validate/negativeRuns.ts")).withNegativeRuns(result, mustReject, runs.inputs);
-  if (
-    advice &&
-    result.traces.some(({ outcome }) => !outcome.expected && outcome.report.verdict !== "conforms")
-  )
-    result = await (
-      await import("./advice/withAdvice.ts")
-    ).withAdvice(result, spec, { ...session, ...advice, runs });
-  if (evidence && !stopped && spec.declarations?.mustReach)
-    result = await (
-      await import("./findEvidence.ts")
-    ).withEvidence(result, runs, spec, { ...session, ...evidence });
-  if (plan.findsAcceptedViolations === true && spec.fullCfg) {
-    const { withAcceptedViolations } = await import("./findAcceptedViolations.ts");
-    result = await withAcceptedViolations(result, runs, spec, {
-      ...session,
-      everyOrder: plan.search?.everyOrder,
-    });
-  }
-  if (plan.findings)
-    result = (await import("./result/knownFindings.ts")).withFindings(result, plan.findings, spec);
+  // Add what the config file asks for. Advice, evidence and accepted violations search the runs with a changed spec.
+  result = await markNegativeRuns(result, check);
+  result = await addAdvice(result, check);
+  if (stopped === undefined) result = await addEvidence(result, check);
+  result = await addAcceptedViolations(result, check);
+  result = await addKnownFindings(result, check);
   if (plan.annotate) result = await plan.annotate(result);
 
   // Decide. This comes last, because `merge` decides again from the results of all shards.
   const report = decide(result, { ...plan.scope, ...(stopped && { isShard: true }) });
   const reported = plan.scope?.select && new Set(report.traces.map(({ file }) => file));
-  writeVerdicts(
-    session.runDir,
-    decideRuns(result).traces.filter(({ file }) => reported?.has(file) ?? true),
-  );
+  const final = decideRuns(result).traces.filter(({ file }) => reported?.has(file) ?? true);
+  writeVerdicts(plan.session.runDir, final);
   return { report, result };
 };
 
@@ -103,3 +77,42 @@ export interface CheckedRuns {
   /** The findings and doubts from which the report was decided. */
   readonly result: ValidationResult;
 }
+
+// Each of these steps loads its code only if it is needed.
+
+type OptionalStep = (
+  result: ValidationResult,
+  check: CheckPlan & { readonly runs: RunStore; readonly spec: RelaxedSpec },
+) => Promise<ValidationResult>;
+
+const markNegativeRuns: OptionalStep = async (result, { mustReject, runs }) => {
+  if (mustReject === undefined) return result;
+  const { withNegativeRuns } = await import("./validate/negativeRuns.ts");
+  return withNegativeRuns(result, mustReject, runs.inputs);
+};
+
+const addAdvice: OptionalStep = async (result, { advice, runs, spec, session }) => {
+  const isFailure = ({ outcome }: ValidatedTrace): boolean =>
+    !outcome.expected && outcome.report.verdict !== "conforms";
+  if (advice === undefined || !result.traces.some(isFailure)) return result;
+  const { withAdvice } = await import("./advice/withAdvice.ts");
+  return withAdvice(result, spec, { ...session, ...advice, runs });
+};
+
+const addEvidence: OptionalStep = async (result, { evidence, runs, spec, session }) => {
+  if (evidence === undefined || spec.declarations?.mustReach === undefined) return result;
+  const { withEvidence } = await import("./findEvidence.ts");
+  return withEvidence(result, runs, spec, { ...session, ...evidence });
+};
+
+const addAcceptedViolations: OptionalStep = async (result, { runs, spec, session, ...plan }) => {
+  if (plan.findsAcceptedViolations !== true || spec.fullCfg === undefined) return result;
+  const { withAcceptedViolations } = await import("./findAcceptedViolations.ts");
+  return withAcceptedViolations(result, runs, spec, { ...session, everyOrder: plan.search?.everyOrder });
+};
+
+const addKnownFindings: OptionalStep = async (result, { findings, spec }) => {
+  if (findings === undefined) return result;
+  const { withFindings } = await import("./result/knownFindings.ts");
+  return withFindings(result, findings, spec);
+};

@@ -53,11 +53,8 @@ export class RunStore {
     return "read" in source ? [{ files: source.logs }] : source.filter(hasFiles);
   }
 
-  async validate(
-    spec: LoadedSpec,
-    session: RunSession,
-    { keepsSkipped = false } = {},
-  ): Promise<ValidationResult> {
+  /** Reads and validates all inputs. Call it once. `keepsSkipped` prepares for `findSkippedSteps`. */
+  async validate(spec: LoadedSpec, session: RunSession, keepsSkipped = false): Promise<ValidationResult> {
     const watched = keepsSkipped ? this.skipped.watchSpec(spec) : spec;
     const { reordered, ...result } = await validateTraces(this.#source, watched, session, this.#kept);
     this.#validated = { spec, traces: result.traces };

@@ -3,7 +3,13 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { deserialize, serialize } from "node:v8";
 import { thresholds } from "../thresholds.ts";
-import type { Block } from "./block.ts";
+
+/** Data that `serialize` can copy, apart from `kept`, which stays in memory. */
+interface Storable {
+  /** The approximate size in memory. */
+  readonly bytes: number;
+  readonly kept?: unknown;
+}
 
 /** Gives back the memory budget of a block, or closes a file, when no table needs it any more. */
 const cleanup = new FinalizationRegistry<() => void>((release) => release());
@@ -11,7 +17,7 @@ const cleanup = new FinalizationRegistry<() => void>((release) => release());
 let residentBytes = 0;
 
 /** Keeps a block in memory while all tables together are within their budget, and else on the disk. */
-export const storeBlock = (block: Block): (() => Block) => {
+export const storeBlock = <Block extends Storable>(block: Block): (() => Block) => {
   const { bytes } = block;
   const load = residentBytes + bytes > thresholds.tableMemoryBytes ? spill(block) : undefined;
   if (load !== undefined) return load;
@@ -42,7 +48,7 @@ const openSpillFile = (): SpillFile => {
 };
 
 /** Returns undefined if the disk is full or cannot be written. The block then stays in memory. */
-const spill = ({ kept, ...data }: Block): (() => Block) | undefined => {
+const spill = <Block extends Storable>({ kept, ...data }: Block): (() => Block) | undefined => {
   const bytes = serialize(data);
   try {
     const file = currentFile?.deref() ?? openSpillFile();
@@ -58,19 +64,20 @@ const spill = ({ kept, ...data }: Block): (() => Block) | undefined => {
 };
 
 /** A block is read in several slices. */
-let latest: { readonly load: () => Block; readonly block: Block } | undefined;
+let latest: { readonly load: () => Storable; readonly block: Storable } | undefined;
 
-const createLoader = (
+const createLoader = <Block extends Storable>(
   file: SpillFile,
   position: number,
   length: number,
   kept: Block["kept"],
 ): (() => Block) =>
   function load(): Block {
-    if (latest?.load === load) return latest.block;
+    if (latest?.load === load) return latest.block as Block;
     const bytes = Buffer.allocUnsafe(length);
     if (readSync(file.descriptor, bytes, 0, length, position) !== length)
       throw new Error("a temporary file with events is incomplete");
-    latest = { load, block: { ...(deserialize(bytes) as Omit<Block, "kept">), kept } };
-    return latest.block;
+    const block = { ...(deserialize(bytes) as Block), kept };
+    latest = { load, block };
+    return block;
   };

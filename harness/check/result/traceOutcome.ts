@@ -205,7 +205,7 @@ const reportPending = ({
 };
 
 interface StepCounts {
-  readonly actions: Map<string, ActionCount>;
+  readonly actions: Map<string, { -readonly [Counter in keyof ActionCount]: ActionCount[Counter] }>;
   /** The counts without the operations that may have had no effect. */
   readonly certainSteps: Map<string, number>;
 }
@@ -217,8 +217,9 @@ const countSteps = (
   coverage: ReturnType<typeof createTraceCoverage> | undefined,
 ): void => {
   const increment = (name: string, counter: keyof ActionCount, times = 1): void => {
-    const counts = actions.get(name) ?? { matched: 0 };
-    actions.set(name, { ...counts, [counter]: (counts[counter] ?? 0) + times });
+    let counts = actions.get(name);
+    if (counts === undefined) actions.set(name, (counts = { matched: 0 }));
+    counts[counter] = (counts[counter] ?? 0) + times;
   };
   const prefix = result.trace.events.slice(0, Math.max(0, result.matched));
   for (const { event, optional, checkedEvent } of prefix) {
@@ -229,10 +230,11 @@ const countSteps = (
       certainSteps.set(name, (certainSteps.get(name) ?? 0) + 1);
   }
   for (const { action, times } of result.silent) increment(action, "silent", times);
+  if (coverage === undefined) return;
   // An operation without effect takes no branch, and the path through merged logs ends with a complete event.
   const steps = prefix.filter(({ optional }) => optional?.isAlwaysSkipped !== true).length;
   const stepsOnPath = result.branches?.filter((step) => step.silent !== true).length;
-  coverage?.add({ matched: stepsOnPath ?? steps, branches: result.branches ?? [] });
+  coverage.add({ matched: stepsOnPath ?? steps, branches: result.branches ?? [] });
 };
 
 const mergeSilentReports = (previous?: SilentReport, next?: SilentReport): SilentReport | undefined =>

@@ -64,3 +64,19 @@ test("keeps only its buffer if it cannot write to the disk", () =>
     expect(journal.readChain(last, last)).toEqual(["g"]);
     return Promise.resolve();
   }));
+
+test.each([0, Infinity])(
+  "a kept journal has no named file, with %d bytes of memory for tables",
+  (tableMemoryBytes) =>
+    withSmallBuffer((directory) =>
+      withThresholds({ tableMemoryBytes }, () => {
+        const payloads = ["x".repeat(100), "a", { kept: 1n }, "y".repeat(100), "b", "c"];
+        const journal = new Journal(directory);
+        const [last = NO_RECORD] = fill(journal, payloads);
+        journal.keep();
+        expect(readdirSync(directory)).toEqual([]);
+        expect([...journal.scan(() => true)].map(({ payload }) => payload)).toEqual(payloads);
+        expect(journal.readChain(last)).toEqual(payloads.filter((_, index) => index % 2 === 0));
+      }),
+    ),
+);

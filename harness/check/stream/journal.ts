@@ -2,6 +2,7 @@ import { closeSync, mkdirSync, openSync, readSync, rmSync, writeSync } from "nod
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
+import { storeBlock } from "../../../traces/table/blockStore.ts";
 
 /** The position of a record, counted in bytes from the first one ever written. */
 export type Position = number;
@@ -54,6 +55,8 @@ export class Journal {
   readonly #objects = new Map<Position, object>();
   #buffer: Buffer;
   #view: DataView;
+  /** Takes the place of the buffer in a journal that is kept. */
+  #loadBuffer: (() => { readonly records: Buffer }) | undefined;
   #bufferStart: Position = 0;
   #bufferLength = 0;
   #start: Position = 0;
@@ -127,16 +130,15 @@ export class Journal {
   }
 
   /**
-   * Takes the place of `close` if the records are still needed. They leave the memory, and the files lose their names, so
-   * that the disk space is free when the journal has been collected, or however the process ends.
+   * Takes the place of `close` if the records are still needed. No record may follow. The files lose their names, so that
+   * the disk space is free when the journal has been collected, or however the process ends. The buffer is stored like the
+   * block of a table, because a command may keep thousands of journals.
    */
   keep(): void {
-    if (this.#bufferLength > 0 && (this.failure ?? this.#writeBuffer()) === undefined) {
-      this.#bufferStart = this.end;
-      this.#bufferLength = 0;
-      this.#buffer = Buffer.alloc(0);
-      this.#view = viewOf(this.#buffer);
-    }
+    const records = Buffer.from(this.#buffer.subarray(0, this.#bufferLength));
+    this.#loadBuffer = storeBlock({ records, bytes: records.length });
+    this.#buffer = Buffer.alloc(0);
+    this.#view = viewOf(this.#buffer);
     for (const { name, descriptor } of this.#files) {
       rmSync(name, { force: true });
       keptFiles.register(this, descriptor);
@@ -165,7 +167,10 @@ export class Journal {
 
   #read(position: Position, size: number): Buffer {
     const offset = position - this.#bufferStart;
-    if (offset >= 0) return this.#buffer.subarray(offset, Math.min(offset + size, this.#bufferLength));
+    if (offset >= 0) {
+      const buffer = this.#loadBuffer?.().records ?? this.#buffer;
+      return buffer.subarray(offset, Math.min(offset + size, this.#bufferLength));
+    }
     const file = this.#files.findLast(({ start }) => start <= position);
     if (file === undefined) throw new Error(`the journal has no record at ${position}`);
     const bytes = Buffer.allocUnsafe(size);

@@ -4,12 +4,11 @@ import { groupBy } from "../../../../traces/groupBy.ts";
 import type { Problem } from "../../../../traces/problem.ts";
 import { conformWithoutSteps } from "../../../check/result/decide.ts";
 import { formatErrors, joinLines } from "../../../report/lines.ts";
-import { applyAcknowledgements } from "../../../common/warnings.ts";
+import { applyAcknowledgements, isOnlyCounted } from "../../../common/warnings.ts";
 import { catchProblems } from "../../session/command.ts";
 import type { CommandContext } from "../../session/options.ts";
 import { formatFailure } from "./host/failureText.ts";
 import { hadNoEffect } from "./host/hadNoEffect.ts";
-import { createWarningFilter } from "./host/newWarnings.ts";
 import { areSplitBySettings, groupTestTraces, type Reading, type TraceGroup } from "./host/readings.ts";
 import { readTestTraces, type RecordedFile, type TestTrace } from "./host/testTrace.ts";
 import { validateRun, type RunResult } from "./host/validateRun.ts";
@@ -17,6 +16,7 @@ import { WarmProjects, type WarmProject } from "./host/warmProjects.ts";
 import { openErrors } from "../../../common/acceptableErrors.ts";
 import { problemLines } from "../../../common/text.ts";
 import { describeDoubt, openDoubts } from "../../../common/doubts.ts";
+import { warningLine } from "../../../common/warningText.ts";
 
 // Decides whether a test passes, for every test integration (docs/reference/tests.md).
 
@@ -250,4 +250,29 @@ const READING_NAMES: Readonly<Record<Reading["kind"], string>> = {
 const ambiguityWarning = (test: string, accepted: Reading, rejected: Reading): Problem => {
   const message = `the traces of ${test || "this test"} conform as ${READING_NAMES[accepted.kind]}, but not as ${READING_NAMES[rejected.kind]}`;
   return { ...traceProblem("TRC075", {}, message), about: [test] };
+};
+
+/** These warnings ask for more varied runs, which no single test is expected to supply, or restate its failure. */
+const SUITE_WARNINGS: ReadonlySet<string> = new Set([
+  "VAC003",
+  "VAC004",
+  "VAC005",
+  "VAC008",
+  "VAC010",
+  "VAC016",
+]);
+
+/** Creates a function that formats those warnings about a spec's traces that it has not formatted before. */
+const createWarningFilter = () => {
+  const shown = new Set<string>();
+  return (warnings: readonly Problem[], specFile: string): readonly string[] =>
+    warnings.flatMap((warning) => {
+      const { code, about, message } = warning;
+      if (SUITE_WARNINGS.has(code) || isOnlyCounted(warning)) return [];
+      // A message about a trace has its file name or its counts, and so differs for each test.
+      const subjects = about ?? [/^(?:VAC|TRC)/.test(code) ? "" : message];
+      const countBefore = shown.size;
+      for (const subject of subjects) shown.add(`${specFile} ${code} ${subject}`);
+      return shown.size > countBefore ? [warningLine(warning)] : [];
+    });
 };

@@ -22,7 +22,6 @@ import { runBoth } from "./schedule.ts";
 import { undecidedMutantWarnings } from "./untestedDriver.ts";
 import { testModels } from "./testModels.ts";
 import { NO_MUTANTS, testMutants } from "./testMutants.ts";
-import { unreadLogProblems } from "./unreadLogs.ts";
 import { collectTraces, NOT_VALIDATED, validateProject, type ProjectValidation } from "./validateProject.ts";
 import {
   hasRunsToValidate,
@@ -330,5 +329,27 @@ const checkGeneratedTypes = async (project: Project, session: Session): Promise<
   const file = path.relative(process.cwd(), types);
   return [
     { code: "CFG075", file, message: "the generated types are out of date", repair: `Run ${command}.` },
+  ];
+};
+
+/** Returns an error if the config file says how to read a system's logs, but gives `run` nothing to compare. */
+const unreadLogProblems = ({
+  name,
+  file,
+  traces,
+  record,
+  driver,
+  declarations,
+}: Project): readonly Problem[] => {
+  // Every other key for logs needs `patterns` or `fromLog`, both of which declare a converter.
+  const readsLogs = (declarations.fromLog ?? declarations.fromRun ?? declarations.start) !== undefined;
+  if (!readsLogs || traces.length > 0 || record !== null || driver !== null) return [];
+  return [
+    {
+      code: "INC067",
+      ...(file !== null && { file: path.relative(process.cwd(), file) }),
+      message: `the config file says how to read the logs of ${name}, but sets no traces, record or driver, so no code was checked`,
+      repair: 'Add the logs to the config file, as in "traces": ["logs/*.log"].',
+    },
   ];
 };

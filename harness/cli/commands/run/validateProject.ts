@@ -26,8 +26,7 @@ import type { Recording } from "../record.ts";
 import type { Announce } from "./announce.ts";
 import type { Bail } from "./bail.ts";
 import { coverageOfTraces } from "./coverageParts.ts";
-import { prepareTraceSelfTests, type TraceSelfTests } from "./traceSelfTests.ts";
-import { commandForProject, isAborted, type RunSettings } from "./projectSession.ts";
+import { commandForProject, isAborted, type RunSettings, inSubdirectory } from "./projectSession.ts";
 import { groupIntoRuns, mergesLogs, warnUnreadFiles } from "../../session/groupRuns.ts";
 import { defaultRecordRequest, NOTHING_RECORDED, recordRuns, type RecordingHooks } from "./recordRuns.ts";
 import { hasRunsToValidate } from "./workUnits.ts";
@@ -35,6 +34,9 @@ import { quoteReport } from "../../session/quoteLines.ts";
 import { RunStore } from "../../../check/runStore.ts";
 import { checkRuns } from "../../../check/checkRuns.ts";
 import { planCheck } from "../check/checkPlan.ts";
+import { checkWitnessSample, type WitnessSample } from "../check/witnesses.ts";
+import { mutateSample } from "./mutateSample.ts";
+import { runBoth } from "./schedule.ts";
 
 export interface ProjectValidation
   extends Pick<ProjectReport, "check" | "failures" | "mustReach">, Pick<SelfTestReport, "badTraces"> {
@@ -266,3 +268,34 @@ const findOtherLogs = async (
 /** Expands files, directories and glob patterns. A pattern that matches nothing is an error, like a missing file. */
 export const findTraceFiles = async (patterns: readonly string[]): Promise<Result<readonly string[]>> =>
   patterns.length === 0 ? success([]) : findTraces(await expandGlobs(patterns));
+
+interface TraceSelfTests extends Pick<SelfTestReport, "mistakes" | "witnesses"> {
+  readonly problems: readonly Problem[];
+}
+
+interface ValidatedTraces {
+  readonly sample: WitnessSample;
+  readonly traces: readonly TraceReport[];
+  readonly readInOrder: (run: string) => Promise<Trace | null>;
+}
+
+/** Returns the function that rechecks witnesses and mutates traces, or undefined if it would have nothing to do. */
+const prepareTraceSelfTests = (
+  { sample, traces, readInOrder }: ValidatedTraces,
+  { schedule, mutation }: RunSettings,
+  session: Session,
+): (() => Promise<TraceSelfTests>) | undefined => {
+  if ((!mutation && sample.size === 0) || traces.every(({ verdict }) => verdict !== "conforms"))
+    return undefined;
+  const recheck = async () =>
+    sample.size === 0 || isAborted(session)
+      ? undefined
+      : checkWitnessSample(sample, inSubdirectory(session, "witnesses"));
+  const mutate = (queued: Session) => mutateSample(traces, readInOrder, sample.spec, queued);
+  return async () => {
+    const [rechecked, mistakes] = await runBoth(schedule, recheck, async () =>
+      mutation ? schedule.validating(inSubdirectory(session, "mistakes"), mutate) : null,
+    );
+    return { witnesses: rechecked?.tally, mistakes, problems: rechecked?.problems ?? [] };
+  };
+};

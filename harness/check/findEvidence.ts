@@ -4,7 +4,7 @@ import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { TlcSession } from "../tlc/job.ts";
 import type { RequirementReport } from "./checkReport.ts";
 import { decideRuns, type FinalTrace } from "./result/decide.ts";
-import type { ValidatedTrace, VerdictStore } from "./result/traceOutcome.ts";
+import type { TraceOutcome, ValidatedTrace, VerdictStore } from "./result/traceOutcome.ts";
 import type { ValidationResult } from "./result/validationResult.ts";
 import type { RunSession } from "./validateTraces.ts";
 import type { RunStore } from "./runStore.ts";
@@ -35,17 +35,22 @@ export const withEvidence = async (
     const restricted = avoiding(name, spec);
     const options = { ...session, verdicts: verdictsFor?.(restricted), reasons: "conforms" } as const;
     let undecided: string | undefined;
+    // A search covers all runs of its inputs, so a log with many runs needs only one.
+    const reports = new Map<string, TraceOutcome["report"]>();
+    let error: string | undefined;
     for (let from = 0, to = FIRST_SEARCH_RUNS; from < candidates.length; from = to, to *= 8) {
-      session.progress(`looking for a run that reaches ${name}`);
       const searched = candidates.slice(from, to);
-      const { traces, report } = await runs.validateAgain(searched, restricted, {
-        ...options,
-        runDir: path.join(session.runDir, `must-reach-${(searchCount += 1)}`),
-      });
-      tlcRuns += report.tlc.runs;
-      const reports = new Map(traces.map(({ file, outcome }) => [file, outcome.report]));
+      const unknown = searched.filter(({ file }) => !reports.has(file));
+      if (unknown.length > 0) {
+        session.progress(`looking for a run that reaches ${name}`);
+        const runDir = path.join(session.runDir, `must-reach-${(searchCount += 1)}`);
+        const { traces, report } = await runs.validateAgain(unknown, restricted, { ...options, runDir });
+        tlcRuns += report.tlc.runs;
+        error = report.errors[0]?.message;
+        for (const { file, outcome } of traces) reports.set(file, outcome.report);
+      }
       for (const { file } of searched) {
-        const { verdict, reason = report.errors[0]?.message } = reports.get(file) ?? {};
+        const { verdict, reason = error } = reports.get(file) ?? {};
         if (verdict === "diverges") return { name, reachedBy: file };
         if (verdict !== "conforms")
           undecided ??= `the search of ${file} did not finish (${reason ?? "no result"})`;

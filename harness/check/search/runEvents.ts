@@ -20,7 +20,8 @@ export class RunEvents {
   /** For each event, its process and its predecessor in that process, or -1. Absent for a single trace. */
   readonly #processes: Int32Array | undefined;
   readonly #previous: Int32Array | undefined;
-  readonly #detached = new Set<number>();
+  /** Absent if no event is detached. */
+  readonly #detached: Uint8Array | undefined;
 
   /** Unless `allowDetached` is set, an indeterminate operation keeps its position in its process. */
   constructor({ events: steps, order }: Segment, allowDetached: boolean) {
@@ -29,11 +30,12 @@ export class RunEvents {
     this.#offsets = steps.some(({ hasNextStep }) => hasNextStep) ? offsetsOfEvents(steps) : undefined;
     this.length = this.#offsets === undefined ? steps.length : this.#offsets.length - 1;
     const lastEvents = order?.processes.map((sequence) => sequence.at(-1) ?? -1) ?? [this.length - 1];
-    for (const index of allowDetached ? lastEvents : [])
-      if (index >= 0 && this.isIndeterminate(index)) this.#detached.add(index);
-    if (this.#detached.size > 0)
-      for (const direct of this.#dependencies) for (const index of direct) this.#detached.delete(index);
-    this.processCount = Number(this.length > this.#detached.size);
+    const optional = allowDetached
+      ? lastEvents.filter((index) => index >= 0 && this.isIndeterminate(index))
+      : [];
+    this.#detached =
+      optional.length === 0 ? undefined : markIndependent(optional, this.#dependencies, this.length);
+    this.processCount = Number(this.length > optional.length);
     if (order === undefined) return;
     this.processCount = 0;
     this.#processes = new Int32Array(this.length);
@@ -111,7 +113,7 @@ export class RunEvents {
    * time after its invocation.
    */
   isDetached(index: number): boolean {
-    return this.isIndeterminate(index) && this.#detached.has(index);
+    return this.#detached?.[index] === 1;
   }
 
   /** Returns the events that happen before an event. */
@@ -123,6 +125,18 @@ export class RunEvents {
     return ancestors;
   }
 }
+
+/** Marks those of some events on which no event of another process depends. */
+const markIndependent = (
+  indexes: readonly number[],
+  dependencies: RunOrder["predecessors"],
+  length: number,
+): Uint8Array => {
+  const marks = new Uint8Array(length);
+  for (const index of indexes) marks[index] = 1;
+  for (const direct of dependencies) for (const index of direct) marks[index] = 0;
+  return marks;
+};
 
 const offsetsOfEvents = (steps: readonly ExpandedStep[]): readonly number[] => {
   const offsets = [0];

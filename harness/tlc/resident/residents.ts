@@ -69,15 +69,13 @@ const idleJvms: ResidentJvm[] = [];
 
 const MAX_IDLE_MILLISECONDS = 15 * 60_000;
 
-/** Each thread of a search allocates, so the young generation grows with the cores. */
-const YOUNG_MIB_PER_CORE = 24;
-
 /**
- * Returns the options that keep a resident JVM cheap. It would otherwise enlarge its young generation to hundreds of
- * MiB, which saves no time, and spend a third of a short run on compiling methods that do not become hot.
+ * Returns the options that keep a resident JVM cheap. Its young generation starts small and grows by a tenth at each
+ * collection, so only a long command gets hundreds of MiB, with which it collects less often. By default, the JVM would
+ * also spend a third of a short run on compiling methods that never become hot.
  */
-const tuningOptions = (memoryMiB: number): readonly string[] => [
-  `-Xmn${Math.floor(Math.min(YOUNG_MIB_PER_CORE * os.availableParallelism(), 400, memoryMiB / 4))}m`,
+const TUNING_OPTIONS: readonly string[] = [
+  ...["-XX:NewSize=48m", "-XX:YoungGenerationSizeIncrement=10", "-XX:YoungGenerationSizeSupplement=0"],
   "-XX:CompileThresholdScaling=5",
   // The JVM warns on stdout if options from the environment conflict with these.
   "-Xlog:all=off:stdout",
@@ -87,7 +85,7 @@ const spawnJava = async ({ toolchain, memoryMiB = MIN_HEAP_MIB }: JvmRequirement
   const archive = archiveOptions(await toolchain.classArchive?.getIfBuilt());
   const scratch = mkdtempSync(path.join(os.tmpdir(), "tla-conformance-"));
   const options = tlcJavaArguments({ toolchain, memoryMiB, isShortRun: true }, scratch);
-  const residentOptions = [...tuningOptions(memoryMiB), `-Dtlaconformance.scratch=${scratch}`];
+  const residentOptions = [...TUNING_OPTIONS, `-Dtlaconformance.scratch=${scratch}`];
   const { file, args, cwd } = withAsciiPaths({
     file: toolchain.java.path,
     args: [...archive, ...residentOptions, ...options, ...RESIDENT_ARGUMENTS],

@@ -232,12 +232,11 @@ const compileWordSkipper = (
 ): ((scanner: ValueScanner, from: number) => number) | undefined => {
   if (prefix !== "" || !first || first.placeholder.targets.includes(TIME_TARGET) || options.allowsEmpty)
     return undefined;
-  const suffix = new RegExp(`(?=${endSource(first.suffix, second ? "value" : following, options)})`, "g");
-  return (scanner, from) =>
-    scanner.skipPlainWords(
-      from,
-      matchesAt(suffix, scanner.text, from) ? suffix.lastIndex : scanner.text.length,
-    );
+  const suffix = new RegExp(endSource(first.suffix, second ? "value" : following, options), "g");
+  return (scanner, from) => {
+    suffix.lastIndex = from;
+    return scanner.skipPlainWords(from, suffix.exec(scanner.text)?.index ?? scanner.text.length);
+  };
 };
 
 /** Returns where a value can begin in the word at a position, or undefined at the end of the text. */

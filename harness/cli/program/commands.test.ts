@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { Command } from "commander";
 import { describe, expect, test } from "vitest";
+import { LANGUAGES } from "../../../languages/languages.ts";
 import { packageFile } from "../../common/files.ts";
 import { addCommands } from "./commands.ts";
 
@@ -76,3 +77,12 @@ describe.each(program.commands.map((command) => [command.name(), command] as con
     });
   },
 );
+
+test.each([
+  ["init", LANGUAGES],
+  ["types", LANGUAGES.filter(({ types }) => types !== undefined)],
+])("%s offers every language that supports it", (name, languages) => {
+  const command = program.commands.find((candidate) => candidate.name() === name);
+  const option = command?.options.find(({ long }) => long === "--language");
+  expect(option?.argChoices).toEqual(languages.map((language) => language.name));
+});

@@ -1,10 +1,12 @@
 import { Argument, type Command, type Option } from "commander";
-import { LANGUAGES } from "../../../languages/languages.ts";
 import type { CommandResult } from "../session/options.ts";
 import { COMMAND_EXAMPLES } from "./helpExamples.ts";
 import { arrangeOptions, GROUPS } from "./optionGroups.ts";
 import { integerParser, parseFraction, parseSimulationSize, parseTimeLimit } from "./optionParsers.ts";
 import * as shared from "./sharedOptions.ts";
+
+/** These repeat languages.ts, which takes too long to load for every command. */
+const LANGUAGE_NAMES = ["typescript", "javascript", "go", "rust", "java", "python", "cpp"];
 
 // The definitions of the commands. After changing them, run `npm run schemas`, which generates the tables of
 // docs/reference/cli.md.
@@ -68,7 +70,7 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
         "write only a config file, with a row for each kind of line in this log or directory",
       ).conflicts("language"),
       general("--language <name>", "the project's language (default: detected from its files)").choices(
-        LANGUAGES.map(({ name }) => name),
+        LANGUAGE_NAMES,
       ),
       general("--agents", "add the files for coding agents: instructions and the MCP server configuration"),
       general("--vscode", "add a VS Code task that shows failures in the editor"),
@@ -325,7 +327,7 @@ const SPEC_COMMANDS: readonly CommandDefinition[] = [
       general(
         "--language <name>",
         "the output language (default: inferred from the file extension, or typescript)",
-      ).choices(LANGUAGES.flatMap(({ name, types }) => (types === undefined ? [] : [name]))),
+      ).choices(LANGUAGE_NAMES.filter((name) => name !== "javascript")),
       ...shared.TLC_OPTIONS,
     ],
     load: async () => (await import("../commands/types.ts")).types,

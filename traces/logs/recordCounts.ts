@@ -54,9 +54,9 @@ export class RecordCounter {
   readonly #patterns: LogConverter["patterns"];
   readonly #countedTallies = new Map<string | undefined, Tally>();
   /** The runs of the mapped records that are not in the tallies yet. */
-  readonly #mappedRuns: (string | undefined)[] = [];
+  #mappedRuns: (string | undefined)[] = [];
   /** The rows of `patterns` that these records have matched. */
-  readonly #mappedRows: (number | undefined)[] = [];
+  #mappedRows: (number | undefined)[] = [];
   readonly #shapes = new Map<string, string>();
   readonly #warned = new Set<string>();
   readonly #onSkip: LogConverter["onSkip"];
@@ -104,8 +104,8 @@ export class RecordCounter {
   readonly allowsLine = (line: string): boolean => {
     const row = this.#patterns?.rows[this.#patterns.find(line)?.index ?? -1];
     if (row !== undefined) return row.action === null;
-    const skipped = { record: line, message: messageOf(line), kind: "", isEntry: false };
-    return checkSkipped(skipped, this.#maySkip ?? []) === undefined;
+    const about = { message: messageOf(line), isEntry: false };
+    return checkSkipped({ record: line }, about, this.#maySkip ?? []) === undefined;
   };
 
   /** Returns whether `maySkip` allows it. */
@@ -199,13 +199,15 @@ export class RecordCounter {
   }
 
   #countMapped(): void {
-    const rows = this.#mappedRows.splice(0);
-    for (const [index, run] of this.#mappedRuns.splice(0).entries()) {
-      const tally = tallyIn(this.#countedTallies, run);
+    const runs = this.#mappedRuns;
+    for (let index = 0; index < runs.length; index++) {
+      const tally = tallyIn(this.#countedTallies, runs[index]);
       tally.read += 1;
       tally.mapped += 1;
-      this.#countRow(tally, rows[index]);
+      this.#countRow(tally, this.#mappedRows[index]);
     }
+    this.#mappedRuns = [];
+    this.#mappedRows = [];
   }
 
   #countRow(tally: Tally, row: number | undefined): void {
@@ -219,11 +221,12 @@ export class RecordCounter {
   }
 
   #skip(skipped: Skipped, message: string, place: RecordPlace, source?: string): boolean {
-    const [tally, kind, { file, line }] = [this.#tallyOf(place), kindOf(message), place];
-    this.#onSkip?.(message, kind, place);
+    const tally = this.#tallyOf(place);
+    const { file, line } = place;
+    this.#onSkip?.(message, place);
     const isEntry = source !== undefined;
     const row = this.#patterns?.rows[this.#patterns.find(skipped.record)?.index ?? -1];
-    const shown = isEntry ? kind : this.#describe(skipped, message, kind, row?.pattern);
+    const shown = isEntry ? kindOf(message) : this.#describe(skipped, message, row?.pattern);
     tally.kinds ??= new Map();
     let counted = tally.kinds.get(shown);
     if (counted === undefined) {
@@ -242,17 +245,18 @@ export class RecordCounter {
       const kept = mostFrequent([...tally.kinds.values()], MAX_TRACKED_KINDS / 2);
       tally.kinds = new Map(kept.map((known) => [known.kind, known]));
     }
-    const problem = this.#findRefusal({ ...skipped, message, kind, isEntry }, row?.pattern);
+    const problem = this.#findRefusal(skipped, { message, isEntry }, row?.pattern);
     if (problem !== undefined) this.refuse(problem, place);
     return problem === undefined;
   }
 
   /** `row` is the pattern of the record's `null` row. */
-  #findRefusal(skipped: SkippedWithKind, row: string | undefined): Problem | undefined {
-    const { record, message, isEntry } = skipped;
+  #findRefusal(skipped: Skipped, about: SkippedMessage, row: string | undefined): Problem | undefined {
+    const { record } = skipped;
+    const { message, isEntry } = about;
     // The rules of a history say which of its entries have no effect.
     if (isEntry && this.#maySkip === undefined) return undefined;
-    const problem = row === undefined ? checkSkipped(skipped, this.#maySkip ?? []) : undefined;
+    const problem = row === undefined ? checkSkipped(skipped, about, this.#maySkip ?? []) : undefined;
     if (this.#patterns === undefined || problem?.code === "CFG073") return problem;
     if (problem !== undefined) return this.#patterns.findHiddenStep(record) ?? MISSING_ROW;
     return this.#patterns.findHiddenStep(record, row ?? this.#findEntry(message) ?? "*");
@@ -264,10 +268,11 @@ export class RecordCounter {
   }
 
   /** Returns what reports show of a skipped record: the pattern that the user has written for it, or else its shape. */
-  #describe({ record, part }: Skipped, message: string, kind: string, row: string | undefined): string {
+  #describe({ record, part }: Skipped, message: string, row: string | undefined): string {
     const pattern = row ?? this.#findEntry(message);
     if (pattern !== undefined && pattern !== "*") return pattern;
     if (namesKind(part ? part.value : record, message)) return message;
+    const kind = kindOf(message);
     const known = this.#shapes.get(kind);
     if (known !== undefined) return known;
     if (this.#shapes.size === MAX_TRACKED_KINDS) this.#shapes.clear();
@@ -285,15 +290,18 @@ const tallyIn = (tallies: Map<string | undefined, Tally>, run: string | undefine
   return tally;
 };
 
-interface SkippedWithKind extends Skipped {
+interface SkippedMessage {
   readonly message: string;
-  readonly kind: string;
   /** Whether it is an entry of a history, whose message is not taken from its fields. */
   readonly isEntry: boolean;
 }
 
-const checkSkipped = (skipped: SkippedWithKind, maySkip: MaySkip): Problem | undefined => {
-  const { record, part, message, kind, isEntry } = skipped;
+const checkSkipped = (
+  skipped: Skipped,
+  { message, isEntry }: SkippedMessage,
+  maySkip: MaySkip,
+): Problem | undefined => {
+  const { record, part } = skipped;
   const isFunction = typeof maySkip === "function";
   // The kind of a whole record stands for all its parts.
   if (
@@ -305,6 +313,7 @@ const checkSkipped = (skipped: SkippedWithKind, maySkip: MaySkip): Problem | und
   if (result?.ok === false)
     return { code: "CFG073", message: `maySkip in the config file failed: ${result.reason}` };
   if (result?.value) return undefined;
+  const kind = kindOf(message);
   const isNarrow = matchesKind(message, kind) && (hasOwnWord(kind) || !kind.includes("*"));
   const entry = isNarrow ? jsonText(kind) : "its kind";
   const fix = `If it is not a step, ${isFunction ? "return true for it from" : `add ${entry} to`} maySkip in the config file.`;

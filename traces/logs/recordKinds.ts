@@ -24,7 +24,10 @@ export const messageOf = (record: unknown, fields: readonly string[] = MESSAGE_F
   const message =
     findMessage(record, fields, 0) ??
     (isObject(record) ? `{${Object.keys(record).join(", ")}}` : Array.isArray(record) ? "[]" : "null");
-  return message.slice(0, MAX_MESSAGE_LENGTH).replaceAll(/\s+/g, " ").trim();
+  return message
+    .slice(0, MAX_MESSAGE_LENGTH)
+    .replaceAll(/\s\s+|[^\S ]/g, " ")
+    .trim();
 };
 
 /** Returns the message under which existing config files may list a record in `maySkip`. */
@@ -75,7 +78,7 @@ export const kindOf = (message: string): string => {
   if (message.length <= 32 && /^[\w.:-]*$/.test(message) && !/\d{4}/.test(message)) return message;
   const kind = message
     .replaceAll(/(?<=:\/\/)\S+/g, "*")
-    .replaceAll(/\w+/g, (word) => (isId(word) ? "*" : word.replaceAll(/\d+/g, "*")))
+    .replaceAll(/\b[A-Za-z_]*\d\w*/g, (word) => (isId(word) ? "*" : word.replaceAll(/\d+/g, "*")))
     .replaceAll(/\*(?:(?:[-+:.,/_ T]|-[a-f]{4}-)*\*)+(?:Z\b)?/g, "*")
     // The time, process and thread with which a line begins.
     .replace(/^[^\p{L}*]*\*\P{L}* /u, "* ");

@@ -59,7 +59,7 @@ export class SkippedRecords {
     return actions.flatMap((name) => sorted.filter(({ action }) => action === name).slice(0, MAX_KINDS));
   }
 
-  readonly #add: SkipListener = (message, _kind, { file, line }) => {
+  readonly #add: SkipListener = (message, { file, line }) => {
     if (file !== this.#file || this.#latestLength > BLOCK_LENGTH) this.#endBlock();
     this.#file = file;
     this.#length += message.length + 1;

@@ -44,9 +44,9 @@ export const proposeSkips = async (
   const lenient: LogConverter = {
     ...fromLog,
     maySkip: ["*"],
-    onSkip: (message, kind) => {
+    onSkip: (message) => {
       if (typeof declared === "object" && !declared.some((entry) => matchesKind(message, entry)))
-        keep(skipped, message, kind);
+        keep(skipped, message, kindOf(message));
     },
   };
   const watch =

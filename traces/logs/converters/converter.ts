@@ -38,7 +38,7 @@ export interface TimedLog {
 }
 
 /** Is told of each record that gives no event. */
-export type SkipListener = (message: string, kind: string, place: LogLine) => void;
+export type SkipListener = (message: string, place: LogLine) => void;
 
 /** Adapts a function. One with a single parameter does not get the earlier records. */
 export const toConverter = (fromLog: FromLog, options?: Partial<LogConverter>): LogConverter => ({

@@ -33,18 +33,16 @@ const matchAnywhere = (row: PatternRow, text: string) => {
   }
 };
 
-const hasLetters = ({ words }: PatternRow): boolean => words.some((word) => /\p{L}/u.test(word));
-
 /** Returns the first row whose words a text has in any order and case, or whose column marks it has. */
 export const findSimilarRow = (
   rows: readonly PatternRow[],
   texts: readonly string[],
 ): PatternRow | undefined => {
   const lowercase = texts.map((text) => text.toLowerCase());
-  return rows.find((row) =>
-    hasLetters(row)
-      ? lowercase.some((text) => row.words.every((word) => text.includes(word.toLowerCase())))
-      : row.words.some((word) => /[,;|]/.test(word)) && texts.some((text) => hasInOrder(text, row.words)),
+  return rows.find(({ words, lowercaseWords }) =>
+    lowercaseWords
+      ? lowercase.some((text) => lowercaseWords.every((word) => text.includes(word)))
+      : words.some((word) => /[,;|]/.test(word)) && texts.some((text) => hasInOrder(text, words)),
   );
 };
 
@@ -66,7 +64,7 @@ export const findSwallowedStep = (
   texts: readonly string[],
   { above, steps }: Readonly<Record<"above" | "steps", readonly PatternRow[]>>,
 ): Problem | undefined => {
-  const isUnnamed = (step: PatternRow): boolean => !hasLetters(step) || !hasInOrder(skippedBy, step.words);
+  const isUnnamed = (step: PatternRow): boolean => !step.lowercaseWords || !hasInOrder(skippedBy, step.words);
   const similar = findSimilarRow(steps, texts) === undefined ? [] : steps.filter(isUnnamed);
   const words =
     similar.length === 0 ? [] : (skippedBy.replaceAll(/\{[^{}]*\}/g, " ").match(/[^\s*]+/g) ?? []);

@@ -2,6 +2,7 @@
 // `raft:` and `[raft]` have the same form as `rejected:` and `[rejected]`. The layouts are frozen: change them only to
 // correct a wrong verdict, because the key `header` declares any other.
 
+import { detached } from "../logEntry.ts";
 import { mayBeOutcome } from "./outcomeWords.ts";
 import { TIMESTAMP } from "../times/timeScanner.ts";
 
@@ -93,11 +94,27 @@ const LAST_NAME = /(?<![\w$-])[A-Za-z][\w$-]*(?=(?::\d+)?(?: *[\]|\t]| *:(?!:)| 
 
 const IS_LEVEL = new RegExp(`^${LEVEL}$|^(?:error|fatal)$`);
 
+/** Most logs have few loggers and threads. */
+const MAX_NAMES = 1000;
+const outcomeNames = new Map<string, boolean>();
+
+const isOutcomeName = (name: string): boolean => {
+  const known = outcomeNames.get(name);
+  if (known !== undefined) return known;
+  if (outcomeNames.size === MAX_NAMES) outcomeNames.clear();
+  const isOutcome = mayBeOutcome(name);
+  outcomeNames.set(detached(name), isOutcome);
+  return isOutcome;
+};
+
 /** `vote.rejected:`, `PreVote -` and `[rejected] INFO` have the form of a header, but may say what happened. */
 const findOutcome = (header: string): number | undefined => {
-  for (const { 0: name, index } of header.matchAll(LAST_NAME))
-    if (mayBeOutcome(name) && !(IS_LEVEL.test(name) && !/[.:]/.test(header.charAt(index - 1))))
+  LAST_NAME.lastIndex = 0;
+  for (let match; (match = LAST_NAME.exec(header)) !== null;) {
+    const { 0: name, index } = match;
+    if (isOutcomeName(name) && !(IS_LEVEL.test(name) && !/[.:]/.test(header.charAt(index - 1))))
       return header.slice(0, index).search(/[[\w.$-]*$/);
+  }
   return undefined;
 };
 

@@ -72,6 +72,7 @@ const parseRow = (
   if (typeof parsed === "string") return parsed;
   const { placeholders, segments } = parsed;
   const isChecked = action !== null || placeholders.some(({ targets }) => targets.some(isAsserted));
+  const words = wordsOf(parsed);
   const fields = new Set(
     [parsed, ...headers].flatMap((part) => part.placeholders.flatMap(({ field }) => field ?? [])),
   );
@@ -86,7 +87,8 @@ const parseRow = (
       fields,
       headers.some(({ match }) => match !== undefined),
     ),
-    words: wordsOf(parsed),
+    words,
+    lowercaseWords: /\p{L}/u.test(words.join("")) ? words.map((word) => word.toLowerCase()) : undefined,
     beginsWithStar: isEmptySegment(segments[0]),
     endsWithStar: isEmptySegment(segments.at(-1)),
   };

@@ -16,6 +16,8 @@ export interface PatternRow {
   /** What a match must cover to be the whole message. */
   readonly extent: MessageExtent;
   readonly words: readonly string[];
+  /** The words in lower case. Absent if none of them has a letter. */
+  readonly lowercaseWords: readonly string[] | undefined;
   readonly beginsWithStar: boolean;
   readonly endsWithStar: boolean;
   /** The fields that the row or a header reads. */

@@ -197,13 +197,14 @@ const compileSegment = (
     return position;
   };
   const startsWithValue = prefix === "";
-  const skipWords = compileWordSkipper(segment, following, options);
+  const findFirstEnd = compileFirstEnd(segment, following, options);
   return (attempt, from, { maxStart, isStart, isEnd }) => {
     const { scanner, values, starts, remarks } = attempt;
     const { text } = scanner;
     const [count, remarkCount] = [values.length, remarks.length];
     let endsLeft = maxEnds;
-    for (let position = skipWords && maxStart > 0 ? skipWords(scanner, from) : from; endsLeft > 0;) {
+    const firstEnd = findFirstEnd && maxStart > 0 ? findFirstEnd(text, from) : 0;
+    for (let position = scanner.skipPlainWords(from, firstEnd); endsLeft > 0;) {
       search.lastIndex = position;
       const start = startsWithValue ? afterPythonHeader(text, position) : search.exec(text)?.index;
       if (start === undefined || (isFirst && start > maxStart)) break;
@@ -215,7 +216,9 @@ const compileSegment = (
       }
       if (values.length > count) values.length = starts.length = count;
       if (remarks.length > remarkCount) remarks.length = remarkCount;
-      position = startsWithValue ? scanner.nextWordStart(position) : start + 1;
+      position = startsWithValue
+        ? scanner.skipPlainWords(scanner.nextWordStart(position), firstEnd)
+        : start + 1;
     }
     return -1;
   };
@@ -223,19 +226,19 @@ const compileSegment = (
 
 /**
  * A segment that begins with a value is tried at every word, but that value must end where the text after it matches.
- * Returns a function that skips the words which end earlier. A time may span words, and an empty column needs none.
+ * Returns a function that finds the first such place. A time may span words, and an empty column needs none.
  */
-const compileWordSkipper = (
+const compileFirstEnd = (
   { prefix, captures: [first, second] }: Segment,
   following: Following,
   options: Options,
-): ((scanner: ValueScanner, from: number) => number) | undefined => {
+): ((text: string, from: number) => number) | undefined => {
   if (prefix !== "" || !first || first.placeholder.targets.includes(TIME_TARGET) || options.allowsEmpty)
     return undefined;
   const suffix = new RegExp(endSource(first.suffix, second ? "value" : following, options), "g");
-  return (scanner, from) => {
+  return (text, from) => {
     suffix.lastIndex = from;
-    return scanner.skipPlainWords(from, suffix.exec(scanner.text)?.index ?? scanner.text.length);
+    return suffix.exec(text)?.index ?? text.length;
   };
 };
 

@@ -89,6 +89,7 @@ export class ValueScanner {
    * begins in such a word reaches `limit`. Returns the start of the first other word.
    */
   skipPlainWords(start: number, limit: number): number {
+    if (start >= limit) return start;
     const { text } = this;
     let wordStart = start;
     for (let position = start; (position = skipPlain(text, position, NO_STOP)) < limit; position += 1) {

@@ -77,6 +77,8 @@ const MAX_IDLE_MILLISECONDS = 15 * 60_000;
 const TUNING_OPTIONS: readonly string[] = [
   ...["-XX:NewSize=48m", "-XX:YoungGenerationSizeIncrement=10", "-XX:YoungGenerationSizeSupplement=0"],
   "-XX:CompileThresholdScaling=5",
+  // The file with the counters for jstat takes time to set up, and a JVM that is killed leaves it behind.
+  "-XX:-UsePerfData",
   // The JVM warns on stdout if options from the environment conflict with these.
   "-Xlog:all=off:stdout",
 ];

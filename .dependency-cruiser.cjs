@@ -24,13 +24,15 @@ const layerRules = LAYERS.map((layer, index) => ({
 
 /** The stages of the pipeline in harness/check. A stage may not import a later stage. */
 const STAGES = [
-  "input",
-  "module",
+  "read",
+  "convert",
+  "assemble",
+  "matcher",
   "search",
   "witness",
   "explain",
-  "result",
-  "validate",
+  "decide",
+  "schedule",
   "monitor",
   "stream",
   "mutate",
@@ -131,7 +133,7 @@ module.exports = {
       comment: "Model-based testing and the debugger ask the evaluator, and do not generate TLA+ for traces.",
       severity: "error",
       from: { path: "^harness/(replay|debug)/", pathNot: "\\.test\\.ts$" },
-      to: { path: "^harness/check/module/" },
+      to: { path: "^harness/check/matcher/" },
     },
     ...layerRules,
     ...stageRules,

@@ -39,8 +39,8 @@ const CORE = [
   "harness/cli/commands/check/check.ts",
   "harness/cli/config/readConfig.ts",
   "harness/cli/program/reporters.ts",
-  "harness/check/input/runReader.ts",
-  "harness/check/validate/validateSources.ts",
+  "harness/check/assemble/runReader.ts",
+  "harness/check/schedule/validateSources.ts",
 ];
 
 /** The recorder runs in production code, so it is one small file, built as both ESM and CommonJS. */

@@ -6,7 +6,7 @@ import type { Deadline } from "../spec/properties/deadline.ts";
 import type { Assignment, FailureSides } from "../common/failureSides.ts";
 import type { Verdict } from "../common/verdict.ts";
 import type { EvaluationError } from "../spec/generate/evaluationError.ts";
-import type { CoverageReport } from "./result/coverageReport.ts";
+import type { CoverageReport } from "./coverage/coverageReport.ts";
 
 /** The result of `tla-conformance check`, as printed by `--json`. */
 export interface CheckReport {

@@ -1,15 +1,15 @@
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { AdviceSession } from "./advice/withAdvice.ts";
 import type { CheckReport } from "./checkReport.ts";
-import type { RelaxedSpec } from "./result/acceptedProperties.ts";
-import { decide, decideRuns, type Scope } from "./result/decide.ts";
-import type { FindingsByProperty } from "./result/knownFindings.ts";
+import type { RelaxedSpec } from "./decide/acceptedProperties.ts";
+import { decide, decideRuns, type Scope } from "./decide/decide.ts";
+import type { FindingsByProperty } from "./decide/knownFindings.ts";
 import { explainDivergences, stopAtFailures } from "./quickSearch.ts";
-import type { TraceOutcome, ValidatedTrace, VerdictStore } from "./result/traceOutcome.ts";
-import type { ValidationResult } from "./result/validationResult.ts";
-import { writeVerdicts } from "./result/verdictsFile.ts";
+import type { TraceOutcome, ValidatedTrace, VerdictStore } from "./decide/traceOutcome.ts";
+import type { ValidationResult } from "./decide/validationResult.ts";
+import { writeVerdicts } from "./decide/verdictsFile.ts";
 import type { RunStore } from "./runStore.ts";
-import type { NegativeRun } from "./validate/negativeRuns.ts";
+import type { NegativeRun } from "./decide/negativeRuns.ts";
 import type { RunSession } from "./validateTraces.ts";
 
 /** The way from logs to a verdict, for `check`, `run`, tests, `debug`, `mutate` and `shrink`. */
@@ -87,7 +87,7 @@ type OptionalStep = (
 
 const markNegativeRuns: OptionalStep = async (result, { mustReject, runs }) => {
   if (mustReject === undefined) return result;
-  const { withNegativeRuns } = await import("./validate/negativeRuns.ts");
+  const { withNegativeRuns } = await import("./decide/negativeRuns.ts");
   return withNegativeRuns(result, mustReject, runs.inputs);
 };
 
@@ -113,6 +113,6 @@ const addAcceptedViolations: OptionalStep = async (result, { runs, spec, session
 
 const addKnownFindings: OptionalStep = async (result, { findings, spec }) => {
   if (findings === undefined) return result;
-  const { withFindings } = await import("./result/knownFindings.ts");
+  const { withFindings } = await import("./decide/knownFindings.ts");
   return withFindings(result, findings, spec);
 };

@@ -9,9 +9,9 @@ import {
   listAcceptedProperties,
   withAllProperties,
   withOnlyProperties,
-} from "./result/acceptedProperties.ts";
-import type { TraceOutcome, ValidatedTrace } from "./result/traceOutcome.ts";
-import type { ValidationResult } from "./result/validationResult.ts";
+} from "./decide/acceptedProperties.ts";
+import type { TraceOutcome, ValidatedTrace } from "./decide/traceOutcome.ts";
+import type { ValidationResult } from "./decide/validationResult.ts";
 import { type RunSession } from "./validateTraces.ts";
 import type { RunStore } from "./runStore.ts";
 

@@ -3,7 +3,7 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { NO_DECLARATIONS } from "../spec/actions/actionContext.ts";
 import { createTestSession, loadFixtureSpec, withTempDir } from "./fixtures/validate.ts";
-import { applyDeclarations } from "./input/applyDeclarations.ts";
+import { applyDeclarations } from "./assemble/applyDeclarations.ts";
 import { withEvidence } from "./findEvidence.ts";
 import { RunStore } from "./runStore.ts";
 

@@ -3,9 +3,9 @@ import { avoiding } from "../spec/properties/avoidance.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { TlcSession } from "../tlc/job.ts";
 import type { RequirementReport } from "./checkReport.ts";
-import { decideRuns, type FinalTrace } from "./result/decide.ts";
-import type { TraceOutcome, ValidatedTrace, VerdictStore } from "./result/traceOutcome.ts";
-import type { ValidationResult } from "./result/validationResult.ts";
+import { decideRuns, type FinalTrace } from "./decide/decide.ts";
+import type { TraceOutcome, ValidatedTrace, VerdictStore } from "./decide/traceOutcome.ts";
+import type { ValidationResult } from "./decide/validationResult.ts";
 import type { RunSession } from "./validateTraces.ts";
 import type { RunStore } from "./runStore.ts";
 

@@ -1,9 +1,9 @@
 import path from "node:path";
 import { pluralize } from "../common/text.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
-import { inputsOf } from "./input/run.ts";
-import type { TraceOutcome } from "./result/traceOutcome.ts";
-import { isDiverging, type ValidationResult } from "./result/validationResult.ts";
+import { inputsOf } from "./read/run.ts";
+import type { TraceOutcome } from "./decide/traceOutcome.ts";
+import { isDiverging, type ValidationResult } from "./decide/validationResult.ts";
 import type { RunStore } from "./runStore.ts";
 import type { RunSession } from "./validateTraces.ts";
 

@@ -10,13 +10,13 @@ import {
   type MergedRun,
   type Run,
   type RunNames,
-} from "./input/run.ts";
-import { SkippedRecords } from "./input/skippedRecords.ts";
-import type { ValidatedTrace } from "./result/traceOutcome.ts";
+} from "./read/run.ts";
+import { SkippedRecords } from "./convert/skippedRecords.ts";
+import type { ValidatedTrace } from "./decide/traceOutcome.ts";
 import { type ValidatedRuns, validateTraces, type KeptInputs, type RunSession } from "./validateTraces.ts";
-import { type ValidationResult } from "./result/validationResult.ts";
-import type { GrowingLogs } from "./stream/logSource.ts";
-import type { readRuns } from "./input/runReader.ts";
+import { type ValidationResult } from "./decide/validationResult.ts";
+import type { GrowingLogs } from "./read/logSource.ts";
+import type { readRuns } from "./assemble/runReader.ts";
 
 /** The events of a longer run would take too much memory in a report or a trial. */
 const MAX_REPORTED_EVENTS = 500_000;
@@ -86,7 +86,7 @@ export class RunStore {
 
   /** Returns all runs of some inputs as they were logged. */
   async read(inputs: readonly Run[], spec: LoadedSpec): ReturnType<typeof readRuns> {
-    return (await import("./input/runReader.ts")).readRuns(inputs, spec, this.#kept.assembled);
+    return (await import("./assemble/runReader.ts")).readRuns(inputs, spec, this.#kept.assembled);
   }
 
   /** Finds the skipped records in the logs of a run whose message has the name of one of the actions. */

@@ -6,10 +6,10 @@ import type { Trace } from "../../traces/format/trace.ts";
 import { makeDirectory } from "../common/files.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { CheckReport } from "./checkReport.ts";
-import { withAuthoredNames } from "./input/authoredNames.ts";
-import { FROM_RUN_PRODUCER } from "./input/fileKind.ts";
-import { joinLeadIn, type ValidatedPart } from "./input/leadIn.ts";
-import { decide } from "./result/decide.ts";
+import { withAuthoredNames } from "./convert/authoredNames.ts";
+import { FROM_RUN_PRODUCER } from "./read/fileKind.ts";
+import { joinLeadIn, type ValidatedPart } from "./assemble/leadIn.ts";
+import { decide } from "./decide/decide.ts";
 import { validateTraces, type RunSession } from "./validateTraces.ts";
 
 // A run in memory has facts that a trace file cannot express, such as its happens-before relation and its doubts.

@@ -12,8 +12,8 @@ import {
   type TestTrace,
   validateRunsToReport,
 } from "./fixtures/validate.ts";
-import { applyDeclarations } from "./input/applyDeclarations.ts";
-import { findRuns } from "./input/mergedRuns.ts";
+import { applyDeclarations } from "./assemble/applyDeclarations.ts";
+import { findRuns } from "./assemble/mergedRuns.ts";
 
 const COMPOSE = new Map([
   ["HandleVote", [{ action: "ReceiveVote" }, { action: "Reply", args: { i: "j" } }]],

@@ -10,7 +10,7 @@ import {
   type Event,
   type FixtureReport,
 } from "./fixtures/validate.ts";
-import { applyDeclarations } from "./input/applyDeclarations.ts";
+import { applyDeclarations } from "./assemble/applyDeclarations.ts";
 
 /**
  * Poll receives one to three messages, Glance up to two, and Pair exactly two. Round sends one and receives

@@ -13,7 +13,7 @@ import {
   inReportOrder,
   isFile,
   type Run,
-} from "./input/run.ts";
+} from "./read/run.ts";
 import {
   createCostMeter,
   createNameLookup,
@@ -21,17 +21,17 @@ import {
   inInputOrder,
   summarizeSpec,
   type ValidationResult,
-} from "./result/validationResult.ts";
+} from "./decide/validationResult.ts";
 import type { StreamInput, StreamSession } from "./stream/searchLogs.ts";
-import { searchRuns, type Findings } from "./validate/searchRuns.ts";
+import { searchRuns, type Findings } from "./schedule/searchRuns.ts";
 import { NO_DECLARATIONS } from "../spec/actions/actionContext.ts";
-import type { AssembledInputs } from "./input/runReader.ts";
+import type { AssembledInputs } from "./assemble/runReader.ts";
 import type { SplitLogs } from "./stream/wholeRuns.ts";
-import type { LogSource } from "./stream/logSource.ts";
-import type { MeteredSession } from "./validate/session.ts";
+import type { LogSource } from "./read/logSource.ts";
+import type { MeteredSession } from "./schedule/session.ts";
 import { distinctProblems } from "../../traces/problem.ts";
 import { planCoverage } from "../spec/actions/coveragePlan.ts";
-import { sumStreaming } from "./input/heldRuns.ts";
+import { sumStreaming } from "./assemble/heldRuns.ts";
 import { itemAt } from "../evaluator/values.ts";
 
 export interface RunSession extends Omit<StreamSession, "counter" | "assembled"> {
@@ -137,9 +137,9 @@ const openLargeLogs = async (
     const source = kept?.streamed.get(run);
     if (source !== undefined) streams.push({ run, source });
     else if (kept?.assembled.has(run) !== true && estimateBytes(run) > thresholds.smallLogBytes) {
-      const { classifyFiles, converterOf } = await import("./input/fileKind.ts");
+      const { classifyFiles, converterOf } = await import("./read/fileKind.ts");
       if (converterOf(await classifyFiles(filesOf(run), spec)) === undefined) continue;
-      const { finishedLogs } = await import("./stream/logSource.ts");
+      const { finishedLogs } = await import("./read/logSource.ts");
       const keep = kept && ((logs: SplitLogs) => void kept.streamed.set(run, logs));
       streams.push({ run, source: finishedLogs(filesOf(run), signal), keep });
     }

@@ -14,16 +14,16 @@ const LOGS = ["a.log", "b.log"];
 
 /** Each stage, with the call that throws and the input. */
 const STAGES: readonly (Stage & { readonly call: number; readonly paths: readonly string[] })[] = [
-  { file: "harness/check/module/tables.ts", name: "buildTables", call: 4, paths: TRACES },
+  { file: "harness/check/matcher/tables.ts", name: "buildTables", call: 4, paths: TRACES },
   { file: "traces/format/exactLine.ts", name: "parseLineWithNumerals", call: 2000, paths: TRACES },
-  { file: "harness/check/input/traceSource.ts", name: "openFileSource", call: 3, paths: TRACES },
-  { file: "harness/check/input/composition.ts", name: "expandEvent", call: 1000, paths: TRACES },
+  { file: "harness/check/assemble/traceSource.ts", name: "openFileSource", call: 3, paths: TRACES },
+  { file: "harness/check/convert/composition.ts", name: "expandEvent", call: 1000, paths: TRACES },
   { file: "harness/check/search/searchInput.ts", name: "searchFields", call: 4, paths: TRACES },
   { file: "harness/evaluator/connection.ts", name: "Connection.request", call: 4, paths: TRACES },
   { file: "harness/check/search/searchOutput.ts", name: "toSegmentResult", call: 4, paths: TRACES },
   { file: "harness/check/explain/explain.ts", name: "explainTraces", call: 1, paths: TRACES },
-  { file: "harness/check/result/traceVerdict.ts", name: "decideTraceVerdict", call: 1, paths: TRACES },
-  { file: "harness/check/result/decide.ts", name: "decide", call: 1, paths: TRACES },
+  { file: "harness/check/decide/traceVerdict.ts", name: "decideTraceVerdict", call: 1, paths: TRACES },
+  { file: "harness/check/decide/decide.ts", name: "decide", call: 1, paths: TRACES },
   { file: "traces/logs/logRecords.ts", name: "RecordParser.push", call: 12, paths: LOGS },
   { file: "traces/logs/grouping/runSplitter.ts", name: "RunSplitter.push", call: 12, paths: LOGS },
   { file: "harness/check/stream/journal.ts", name: "Journal.append", call: 500, paths: LOGS },

@@ -5,7 +5,7 @@ import { toBehaviour, type DisplayedRun } from "../report/behaviour/behaviour.ts
 import { loadSpec, type LoadedSpec, type SpecSource } from "../spec/load/loadSpec.ts";
 import { fromItf, canonicalText, stateText } from "../spec/values/value.ts";
 import type { TlcSession } from "../tlc/job.ts";
-import { validatedPartOf } from "../check/input/leadIn.ts";
+import { validatedPartOf } from "../check/assemble/leadIn.ts";
 import { findPath, withVocabularyOf, type Match } from "../check/search/matches.ts";
 import { formatState } from "./state.ts";
 import { segmentOf } from "./traceNavigator.ts";

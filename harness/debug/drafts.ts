@@ -1,14 +1,14 @@
 import { decodeTrace } from "../../traces/format/decode.ts";
 import { allOf, failure, success, type Result } from "../../traces/problem.ts";
 import type { TraceEvent } from "../../traces/format/traceTypes.ts";
-import { firstSeqAfter, splitLeadIn, type ValidatedPart } from "../check/input/leadIn.ts";
-import { fromAuthoredTrace } from "../check/input/authoredForms.ts";
-import { checkTraceNames } from "../check/input/checkNames.ts";
+import { firstSeqAfter, splitLeadIn, type ValidatedPart } from "../check/assemble/leadIn.ts";
+import { fromAuthoredTrace } from "../check/convert/authoredForms.ts";
+import { checkTraceNames } from "../check/convert/checkNames.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import { toItf } from "../spec/values/value.ts";
 import type { EventOrStep, TakenStep } from "./protocol.ts";
 import { toNamedValues, parseState } from "./state.ts";
-import { mapKeepingDigits } from "../check/input/values/mapValues.ts";
+import { mapKeepingDigits } from "../check/convert/values/mapValues.ts";
 import { projectOrder } from "../../traces/ordering/editOrder.ts";
 import { withoutReferences } from "../../traces/ordering/sequentialTrace.ts";
 

@@ -3,7 +3,7 @@ import { toSequentialTrace } from "../../traces/ordering/sequentialTrace.ts";
 import { hasOperations } from "../../traces/ordering/times.ts";
 import { failure, success, type Result } from "../../traces/problem.ts";
 import type { CheckReport, TraceReport } from "../check/checkReport.ts";
-import type { ValidatedPart } from "../check/input/leadIn.ts";
+import type { ValidatedPart } from "../check/assemble/leadIn.ts";
 import { encodeForSaving } from "../check/storedTrace.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 

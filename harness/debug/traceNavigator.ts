@@ -1,7 +1,7 @@
 import type { Trace } from "../../traces/format/trace.ts";
-import { expandEvent, type Segment } from "../check/input/composition.ts";
-import { joinLeadIn, type ValidatedPart } from "../check/input/leadIn.ts";
-import { startAtCompleteState } from "../check/input/midRunStart.ts";
+import { expandEvent, type Segment } from "../check/convert/composition.ts";
+import { joinLeadIn, type ValidatedPart } from "../check/assemble/leadIn.ts";
+import { startAtCompleteState } from "../check/assemble/midRunStart.ts";
 import type { MatchLimits, MatchList } from "../check/search/matches.ts";
 import type { Answer } from "../evaluator/answer.ts";
 import { containsUnlistedSet } from "../evaluator/values.ts";

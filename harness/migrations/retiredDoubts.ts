@@ -1,9 +1,9 @@
 // Versions 1.3.0 and 1.4.0 stored these doubts next to a verdict, which they withheld only when the blobs were merged.
 // Such input is now refused, or read without that guess.
 import type { Problem } from "../../traces/problem.ts";
-import { collectWarnings, inputOf, WHOLE_CHECK, type Target } from "../check/result/checkWarnings.ts";
-import { toInconclusive, type ValidatedTrace } from "../check/result/traceOutcome.ts";
-import type { ValidationResult } from "../check/result/validationResult.ts";
+import { collectWarnings, inputOf, WHOLE_CHECK, type Target } from "../check/decide/checkWarnings.ts";
+import { toInconclusive, type ValidatedTrace } from "../check/decide/traceOutcome.ts";
+import type { ValidationResult } from "../check/decide/validationResult.ts";
 import { GUESS } from "../common/doubts.ts";
 import { openWarnings } from "../common/warnings.ts";
 

@@ -7,12 +7,12 @@ import {
 } from "../../traces/ordering/readingDoubts.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { CheckReport } from "../check/checkReport.ts";
-import { hasDates } from "../check/input/timeStats.ts";
-import { countRuns, listCauses } from "../check/result/causes.ts";
-import { addDoubt, type TraceOutcome, type ValidatedTrace } from "../check/result/traceOutcome.ts";
-import type { TimeSettings } from "../check/result/timeWarnings.ts";
-import { createNameLookup, type ValidationResult } from "../check/result/validationResult.ts";
-import { scopeOf } from "../check/result/warningScope.ts";
+import { hasDates } from "../check/assemble/timeStats.ts";
+import { countRuns, listCauses } from "../check/decide/causes.ts";
+import { addDoubt, type TraceOutcome, type ValidatedTrace } from "../check/decide/traceOutcome.ts";
+import type { TimeSettings } from "../check/decide/timeWarnings.ts";
+import { createNameLookup, type ValidationResult } from "../check/decide/validationResult.ts";
+import { scopeOf } from "../check/decide/warningScope.ts";
 import { checkReportsIn } from "../report/report.ts";
 import type { ShardFindings } from "../cli/session/options.ts";
 import { mapResults } from "../cli/session/sharedOutcomes.ts";

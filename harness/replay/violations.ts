@@ -1,4 +1,4 @@
-import { authoredName, listProperties } from "../check/result/acceptedProperties.ts";
+import { authoredName, listProperties } from "../check/decide/acceptedProperties.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { StateGraph, ViolationLookup } from "./graph/stateGraph.ts";
 import type { DifferenceReason } from "./replayReport.ts";

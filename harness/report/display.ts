@@ -1,7 +1,7 @@
 import type { LoggedValue } from "../../traces/format/itf.ts";
 import { isObject } from "../../traces/format/jsonValue.ts";
 import { formatDifferences, showLoggedValue } from "../check/explain/differenceText.ts";
-import { toDifference } from "../check/module/valueDifference.ts";
+import { toDifference } from "../check/matcher/valueDifference.ts";
 import { hasNotations, notationOf, type Place, type Printer } from "../common/notation.ts";
 import type { LeafDifference } from "../spec/values/value.ts";
 import { displayedValue } from "../spec/values/valueDisplay.ts";

@@ -1,4 +1,4 @@
-import type { CoveredAction, CoveredBranch } from "../check/result/coverageReport.ts";
+import type { CoveredAction, CoveredBranch } from "../check/coverage/coverageReport.ts";
 
 // The line coverage of a spec, which lcov and the HTML report share.
 

@@ -1,7 +1,7 @@
 import { mistakeOf } from "../../traces/format/repeatedProblems.ts";
 import { groupItems } from "../common/collections.ts";
 import type { Problem } from "../../traces/problem.ts";
-import type { BranchLocation } from "../check/result/coverageReport.ts";
+import type { BranchLocation } from "../check/coverage/coverageReport.ts";
 import { escapeLine, truncateText, problemLines } from "../common/text.ts";
 import { formatModulePlace } from "../common/definitionsPlace.ts";
 

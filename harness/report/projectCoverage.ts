@@ -4,7 +4,7 @@ import type {
   CoverageReport,
   CoveredAction,
   CoveredBranch,
-} from "../check/result/coverageReport.ts";
+} from "../check/coverage/coverageReport.ts";
 import { groupItems } from "../common/collections.ts";
 
 /** The checks that compare code with a spec, in report order. */

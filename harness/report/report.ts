@@ -1,7 +1,7 @@
 import type { Problem } from "../../traces/problem.ts";
 import type { CheckReport, RequirementReport, TraceReport } from "../check/checkReport.ts";
-import type { CoverageDocument } from "../check/result/coverageFiles.ts";
-import type { CoverageReport } from "../check/result/coverageReport.ts";
+import type { CoverageDocument } from "../check/coverage/coverageFiles.ts";
+import type { CoverageReport } from "../check/coverage/coverageReport.ts";
 import type { MutateReport, Tally } from "../check/mutate/mutate.ts";
 import type { ShrinkReport } from "../check/shrink/phases.ts";
 import type { RunEvidence } from "../cluster/evidence.ts";

@@ -3,8 +3,8 @@
  * a file that is missing here, unless only its worker threads start them.
  */
 export const PROCESS_TESTS: readonly string[] = [
-  "harness/check/result/verdictStore.test.ts",
-  "harness/check/stream/logSource.test.ts",
+  "harness/check/decide/verdictStore.test.ts",
+  "harness/check/read/logSource.test.ts",
   "harness/cli/commands/record.test.ts",
   "harness/cli/commands/run/outdatedGraphs.test.ts",
   "harness/cli/config/logProgram.test.ts",

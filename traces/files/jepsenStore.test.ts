@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
 import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
-import { findTraces } from "./traceFile.ts";
+import { findTraces } from "./findTraces.ts";
 
 const root = directoryForSuite();
 

@@ -7,7 +7,7 @@ import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { readTrace } from "../format/decode.ts";
 import { readTraceTable } from "../table/traceTable.ts";
-import { findTraces } from "./traceFile.ts";
+import { findTraces } from "./findTraces.ts";
 import type { Result } from "../problem.ts";
 import { readRegularFile } from "./regularFile.ts";
 

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { directoryForTest } from "../fixtures/temporaryDirectory.ts";
 import { writeFiles } from "../fixtures/writeFiles.ts";
 import { IGNORE_ALL } from "./generatedDirectory.ts";
-import { findTraces } from "./traceFile.ts";
+import { findTraces } from "./findTraces.ts";
 import { unreadFileWarnings, unreadIncarnationWarnings } from "./unreadFiles.ts";
 
 const TRACE = '{"format":"tla-trace","version":1,"spec":"Spec"}\n';

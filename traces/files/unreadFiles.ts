@@ -8,7 +8,7 @@ import { withoutJepsenTests } from "./jepsenStore.ts";
 import { readTextPrefix } from "./regularFile.ts";
 import { parseLogParts } from "./rotatedLogs.ts";
 import { isClusterTimeline } from "./clusterRun.ts";
-import { listFiles } from "./traceFile.ts";
+import { listFiles } from "./findTraces.ts";
 
 /** Matches the names that say that a file is a log. */
 const LOG_NAME = /\.(?:log|jsonl|edn|ndjson)(?![a-z])/iu;

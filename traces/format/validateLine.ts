@@ -23,7 +23,7 @@ import { fixForField } from "./fieldFixes.ts";
 
 // Validates single lines against trace.schema.json. TLA+ values have a specialized validator, which dispatches on the ITF
 // tag and also checks what JSON Schema cannot express: distinct function keys. Whether TLC can represent a number
-// depends on the config file, and is checked in harness/check/input/values.
+// depends on the config file, and is checked in harness/check/convert/values.
 
 export const isTraceEvent = (value: unknown): value is TraceEvent =>
   validateEvent(value).length === 0 && hasContent(value);

@@ -5,12 +5,12 @@ import { NO_DECLARATIONS, splitActionNames } from "../../spec/actions/actionCont
 import { signatureOf } from "../../spec/actions/specSignature.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { ConfigAdvice } from "../checkReport.ts";
-import { applyDeclarations } from "../input/applyDeclarations.ts";
-import { authorNameOf } from "../input/authoredNames.ts";
-import { setsInitialState } from "../input/loggedStart.ts";
-import { withInitialEvent } from "../input/runSetup.ts";
-import { footprintsOf, onlyReads } from "../module/analysis/footprint.ts";
-import { planSilentSteps } from "../module/silentSteps.ts";
+import { applyDeclarations } from "../assemble/applyDeclarations.ts";
+import { authorNameOf } from "../convert/authoredNames.ts";
+import { setsInitialState } from "../convert/loggedStart.ts";
+import { withInitialEvent } from "../assemble/runSetup.ts";
+import { footprintsOf, onlyReads } from "../matcher/analysis/footprint.ts";
+import { planSilentSteps } from "../matcher/silentSteps.ts";
 
 /** A change of the config file that may let a diverging run match. */
 export interface ConfigChange {

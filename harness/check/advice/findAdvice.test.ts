@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { TraceOutcome } from "../result/traceOutcome.ts";
+import type { TraceOutcome } from "../decide/traceOutcome.ts";
 import type { ConfigChange } from "./configChanges.ts";
 import { findAdvice, type Trial } from "./findAdvice.ts";
 

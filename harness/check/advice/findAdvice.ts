@@ -1,5 +1,5 @@
 import type { ConfigAdvice, Divergence } from "../checkReport.ts";
-import type { TraceOutcome } from "../result/traceOutcome.ts";
+import type { TraceOutcome } from "../decide/traceOutcome.ts";
 import type { ConfigChange } from "./configChanges.ts";
 
 /** The outcome of a run with a change of the config file. */

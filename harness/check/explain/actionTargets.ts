@@ -6,12 +6,12 @@ import { innerExpression, type Expression } from "../../spec/syntax/expression.t
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { symbolicSetOf } from "../../spec/syntax/symbolicSet.ts";
 import { fromItf, interpretationsOf, seq } from "../../spec/values/value.ts";
-import { modelValuesAt } from "../module/modelValuesAt.ts";
+import { modelValuesAt } from "../matcher/modelValuesAt.ts";
 import type { SourceRange } from "../../tlc/messages.ts";
-import { patternsOf } from "../module/binders.ts";
-import type { Vocabulary } from "../module/vocabulary.ts";
+import { patternsOf } from "../matcher/binders.ts";
+import type { Vocabulary } from "../matcher/vocabulary.ts";
 import { encodeTuple } from "../search/steps.ts";
-import { occurrencesWith } from "../input/loggedPicks.ts";
+import { occurrencesWith } from "../convert/loggedPicks.ts";
 
 // Tells DisabledAction.java where the action of an event occurs in Next. A target consists of the locations that lead
 // to the occurrence, the location of its body and of those in earlier conjuncts, the positions of the logged

@@ -3,7 +3,7 @@ import { isOperation } from "../../../traces/ordering/times.ts";
 import type { ValueReader } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { Anomaly, AnomalyOperation, DivergenceReason } from "../checkReport.ts";
-import { countCompleteEvents, groupSteps } from "../input/composition.ts";
+import { countCompleteEvents, groupSteps } from "../convert/composition.ts";
 import type { AnomalyOutput } from "../search/mergedRefutation.ts";
 import { RunEvents } from "../search/runEvents.ts";
 import { runSearch, type SearchSession } from "../search/runSearch.ts";

@@ -5,7 +5,7 @@ import { formatLoggedValue, isSizeText } from "../../spec/values/valueDisplay.ts
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import { truncateAroundDifference, truncateText } from "../../common/text.ts";
 import type { Difference, ElementDifference } from "../checkReport.ts";
-import { sizeOf } from "../module/requiredValue.ts";
+import { sizeOf } from "../matcher/requiredValue.ts";
 
 /** Formats a logged value for the reader, in numeric order. */
 export const showLoggedValue = (logged: LoggedValue, modelValues: ModelValues): string =>

@@ -13,8 +13,8 @@ import type {
 } from "../checkReport.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import { modelValuesIn } from "../search/waitingEvent.ts";
-import { argumentsMatch, stateDifferences, variablesOfPaths } from "../module/requiredValue.ts";
-import { countDifferences, toDifference, type ValueDifference } from "../module/valueDifference.ts";
+import { argumentsMatch, stateDifferences, variablesOfPaths } from "../matcher/requiredValue.ts";
+import { countDifferences, toDifference, type ValueDifference } from "../matcher/valueDifference.ts";
 import { formatDifferences } from "./differenceText.ts";
 import { describeOtherInstances } from "./otherInstances.ts";
 import { possibleSteps } from "./possibleSteps.ts";

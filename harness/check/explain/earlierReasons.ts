@@ -8,7 +8,7 @@ import {
   isSingleProcess,
   type ExpandedStep,
   type Segment,
-} from "../input/composition.ts";
+} from "../convert/composition.ts";
 import { RunEvents } from "../search/runEvents.ts";
 import { searchBatch } from "../search/searchBatch.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";

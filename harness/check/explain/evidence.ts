@@ -1,8 +1,8 @@
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TlaValue } from "../../spec/values/value.ts";
 import type { DivergenceReason, IncompletePart } from "../checkReport.ts";
-import type { ExpandedStep } from "../input/composition.ts";
-import type { StateShape } from "../module/requiredValue.ts";
+import type { ExpandedStep } from "../convert/composition.ts";
+import type { StateShape } from "../matcher/requiredValue.ts";
 import type { State } from "../search/states.ts";
 import type { SpecStep } from "../search/steps.ts";
 import type { Binding } from "./actionTargets.ts";

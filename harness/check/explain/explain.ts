@@ -5,7 +5,7 @@ import { itemAt } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { canonicalText } from "../../spec/values/value.ts";
 import type { Divergence, IncompletePart } from "../checkReport.ts";
-import { completeVocabulary } from "../module/vocabulary.ts";
+import { completeVocabulary } from "../matcher/vocabulary.ts";
 import type { Explanation, SegmentResult } from "../search/segmentResult.ts";
 import { listedStates, takeStates } from "../search/states.ts";
 import { listSteps } from "../search/steps.ts";

@@ -7,7 +7,7 @@ import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import { truncateText, needsTruncation } from "../../common/text.ts";
 import type { DivergenceReason } from "../checkReport.ts";
 import type { DivergenceEvidence, FalsePart, MissingArgument } from "./evidence.ts";
-import { comparesLargeValues, countDifferences } from "../module/valueDifference.ts";
+import { comparesLargeValues, countDifferences } from "../matcher/valueDifference.ts";
 import { describeClosestMatch, findNearestElement } from "./nearestElement.ts";
 
 type GuardReason = Extract<DivergenceReason, { kind: "guard" }>;

@@ -11,9 +11,9 @@ import {
   replaceAtoms,
   type Atom,
   type Site,
-} from "../input/values/loggedAtoms.ts";
-import { planMappings } from "../input/values/mappingPlan.ts";
-import { findTypeMismatches } from "../input/values/typeHints.ts";
+} from "../convert/values/loggedAtoms.ts";
+import { planMappings } from "../convert/values/mappingPlan.ts";
+import { findTypeMismatches } from "../convert/values/typeHints.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 
 /**

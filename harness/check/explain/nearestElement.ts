@@ -3,7 +3,7 @@ import type { LoggedValue } from "../../../traces/format/itf.ts";
 import { canonicalText, type TlaValue } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import { joinNames, truncateText } from "../../common/text.ts";
-import { partialDifferences } from "../module/requiredValue.ts";
+import { partialDifferences } from "../matcher/requiredValue.ts";
 
 /** The maximum length of a set's text. Larger sets would take too long to parse. */
 const MAX_TEXT_LENGTH = 2_000_000;

@@ -1,7 +1,7 @@
 import { set, type TlaValue } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import type { OperandComparison } from "../checkReport.ts";
-import { diffByElements, toDifference } from "../module/valueDifference.ts";
+import { diffByElements, toDifference } from "../matcher/valueDifference.ts";
 
 /** The source texts of the operands of a false comparison, and the relation that `logged` should have to `expected`. */
 export interface FailedComparison {

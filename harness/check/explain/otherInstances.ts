@@ -3,7 +3,7 @@ import { inNumericOrder } from "../../common/numericOrder.ts";
 import { truncateText } from "../../common/text.ts";
 import { toItf } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
-import { argumentsMatch } from "../module/requiredValue.ts";
+import { argumentsMatch } from "../matcher/requiredValue.ts";
 import type { DivergenceEvidence } from "./evidence.ts";
 import { describeClosestMatch } from "./nearestElement.ts";
 

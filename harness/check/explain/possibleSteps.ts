@@ -4,7 +4,7 @@ import { canonicalText, toItf } from "../../spec/values/value.ts";
 import type { EnabledAction } from "../checkReport.ts";
 import { namedArguments } from "../search/stepLabels.ts";
 import type { SpecStep } from "../search/steps.ts";
-import { loggedPicksOfEvent } from "../input/loggedPicks.ts";
+import { loggedPicksOfEvent } from "../convert/loggedPicks.ts";
 import type { DivergenceEvidence } from "./evidence.ts";
 
 interface PossibleStep {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Stop } from "../../evaluator/answer.ts";
 import { describeStop } from "./tlcFailure.ts";
-import { createLikelyCauseWarnings } from "../result/checkWarnings.ts";
+import { createLikelyCauseWarnings } from "../decide/checkWarnings.ts";
 
 const spec = { specFile: "specs/Spec.tla" };
 

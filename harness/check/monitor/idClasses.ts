@@ -1,6 +1,6 @@
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { unitOf } from "../input/values/conversions.ts";
-import type { MappingPlan } from "../input/values/mappingPlan.ts";
+import { unitOf } from "../convert/values/conversions.ts";
+import type { MappingPlan } from "../convert/values/mappingPlan.ts";
 import {
   contains,
   isSmall,
@@ -8,7 +8,7 @@ import {
   typesOf,
   type Use,
   type ValueClass,
-} from "../input/values/valueClass.ts";
+} from "../convert/values/valueClass.ts";
 
 /** A class of values that the spec only copies and tests for equality. docs/maintainers/search.md has the argument. */
 export interface IdClass {

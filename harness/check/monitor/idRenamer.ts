@@ -7,7 +7,7 @@ import { memoizeByIdentity } from "../../common/collections.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { obligationsOf } from "../../spec/properties/obligations.ts";
 import { toItf, type TlaValue } from "../../spec/values/value.ts";
-import type { SilentRule } from "../input/composition.ts";
+import type { SilentRule } from "../convert/composition.ts";
 import {
   atomText,
   hasFraction,
@@ -19,10 +19,10 @@ import {
   type Atom,
   type AtomVisitor,
   type Site,
-} from "../input/values/loggedAtoms.ts";
-import { planMappings, type MappingPlan } from "../input/values/mappingPlan.ts";
-import { wholeMilliseconds } from "../input/values/quantities.ts";
-import type { ValueClass } from "../input/values/valueClass.ts";
+} from "../convert/values/loggedAtoms.ts";
+import { planMappings, type MappingPlan } from "../convert/values/mappingPlan.ts";
+import { wholeMilliseconds } from "../convert/values/quantities.ts";
+import type { ValueClass } from "../convert/values/valueClass.ts";
 import {
   asConvertedClass,
   asIdClass,

@@ -1,6 +1,6 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { isInitialStep } from "../input/composition.ts";
+import { isInitialStep } from "../convert/composition.ts";
 
 /** Like `isInitialStep`, for an event that has not been expanded. The name of a composed event is no action either. */
 export const isInitialEvent = (located: LocatedEvent, spec: LoadedSpec): boolean =>

@@ -6,10 +6,10 @@ import { itemAt } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { obligationsOf } from "../../spec/properties/obligations.ts";
 import { isImpure } from "../../spec/syntax/variablesRead.ts";
-import { expandEvent } from "../input/composition.ts";
+import { expandEvent } from "../convert/composition.ts";
 import { childValues, seq, withChildValues, type TlaValue } from "../../spec/values/value.ts";
 import { elementsOf } from "../search/states.ts";
-import { eventHasFraction, hasFraction } from "../input/values/loggedAtoms.ts";
+import { eventHasFraction, hasFraction } from "../convert/values/loggedAtoms.ts";
 import type { AdvanceClient, MonitorSession, Question, QuestionEvent } from "./advanceRequest.ts";
 import {
   INITIAL_STATES,
@@ -20,7 +20,7 @@ import {
 } from "./answerCache.ts";
 import { isInTime, shortestDeadline, triggerTime } from "./deadlines.ts";
 import { IdRenamer, type EventContent } from "./idRenamer.ts";
-import { mayOmitInitialStates } from "../module/initialValues.ts";
+import { mayOmitInitialStates } from "../matcher/initialValues.ts";
 import { isInitialEvent } from "./initialEvent.ts";
 import type { RunState } from "./runState.ts";
 import {

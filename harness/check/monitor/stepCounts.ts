@@ -1,7 +1,7 @@
 import { createNumbering } from "../../common/collections.ts";
 import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
 import type { ActionCount, CheckReport } from "../checkReport.ts";
-import { createTraceCoverage, type CoverageCounts } from "../result/coverage.ts";
+import { createTraceCoverage, type CoverageCounts } from "../coverage/coverage.ts";
 import type { EventBranches } from "../search/segmentResult.ts";
 
 /** Something about a step that reports count. A spec has only a few different ones. */

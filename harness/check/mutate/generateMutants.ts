@@ -34,7 +34,7 @@ import { leafOccurrences, parametersOf } from "../../spec/actions/actionContext.
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { tokenizeCfg } from "../../spec/load/cfg.ts";
 import { createNeighborCheck, programOrderPredecessors } from "../../../traces/ordering/runOrder.ts";
-import { toModuleEvent } from "../input/authoredForms.ts";
+import { toModuleEvent } from "../convert/authoredForms.ts";
 
 /** Selects which mutants to generate. */
 export interface MutantOptions {

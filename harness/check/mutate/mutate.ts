@@ -2,9 +2,9 @@ import path from "node:path";
 import { partitionResults, type Problem } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
-import { expandTrace } from "../input/composition.ts";
-import { completeVocabulary } from "../module/vocabulary.ts";
-import { decide, withholdPass } from "../result/decide.ts";
+import { expandTrace } from "../convert/composition.ts";
+import { completeVocabulary } from "../matcher/vocabulary.ts";
+import { decide, withholdPass } from "../decide/decide.ts";
 import { validateTraces, type RunSession } from "../validateTraces.ts";
 import type { CheckReport, TraceReport } from "../checkReport.ts";
 import { openRuns, type OpenedRun, type RunInput } from "../openRuns.ts";
@@ -22,7 +22,7 @@ import { OPERATORS, type Edit, type Mutant, type OperatorName } from "./mutant.t
 import { decodeTrace } from "../../../traces/format/decode.ts";
 import { encodeHeader } from "../../../traces/format/encode.ts";
 import type { Verdict } from "../../common/verdict.ts";
-import { mapKeepingDigits } from "../input/values/mapValues.ts";
+import { mapKeepingDigits } from "../convert/values/mapValues.ts";
 
 export interface MutateOptions extends MutantOptions {
   readonly session: RunSession;

@@ -2,9 +2,9 @@ import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { encodeFields, type Fields } from "../../evaluator/fields.ts";
 import { stringLiteral } from "../../spec/generate/moduleText.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { clocksOf } from "../module/analysis/clocks.ts";
-import { tuple } from "../module/tlaText.ts";
-import type { Vocabulary } from "../module/vocabulary.ts";
+import { clocksOf } from "../matcher/analysis/clocks.ts";
+import { tuple } from "../matcher/tlaText.ts";
+import type { Vocabulary } from "../matcher/vocabulary.ts";
 
 /** Returns the fields about the state that silent steps change, which Batch.java and Clocks.java read. */
 export const clockFields = (

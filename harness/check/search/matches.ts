@@ -5,14 +5,14 @@ import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { readEvaluationFailure, type EvaluationFailure } from "../../spec/generate/runModule.ts";
 import type { EnabledAction } from "../checkReport.ts";
-import type { Segment } from "../input/composition.ts";
+import type { Segment } from "../convert/composition.ts";
 import { parseStep } from "./stepLabels.ts";
-import { completeVocabulary } from "../module/vocabulary.ts";
+import { completeVocabulary } from "../matcher/vocabulary.ts";
 import { RunEvents } from "./runEvents.ts";
 import { searchFields } from "./searchInput.ts";
 import { elementsOf, type State } from "./states.ts";
 import { withTraceEvaluator, type TraceSession } from "./traceEvaluator.ts";
-import { labelledOccurrences } from "../module/actionSteps.ts";
+import { labelledOccurrences } from "../matcher/actionSteps.ts";
 
 // Asks the search for the states along a trace. A segment must have no `order`. Obligations are ignored.
 

@@ -5,12 +5,12 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { valueText } from "../../spec/generate/moduleText.ts";
 import { int, seq, string, type TlaValue } from "../../spec/values/value.ts";
 import { hasOperations } from "../../../traces/ordering/times.ts";
-import { isInitialStep, STATE_CHECK } from "../input/composition.ts";
-import type { Literal, ValueClass } from "../input/values/valueClass.ts";
-import { planMerging, type MergePlan } from "../module/analysis/merging.ts";
-import { planSilentSteps } from "../module/silentSteps.ts";
-import type { BatchTables } from "../module/tables.ts";
-import { loggedPicksOfEvent } from "../input/loggedPicks.ts";
+import { isInitialStep, STATE_CHECK } from "../convert/composition.ts";
+import type { Literal, ValueClass } from "../convert/values/valueClass.ts";
+import { planMerging, type MergePlan } from "../matcher/analysis/merging.ts";
+import { planSilentSteps } from "../matcher/silentSteps.ts";
+import type { BatchTables } from "../matcher/tables.ts";
+import { loggedPicksOfEvent } from "../convert/loggedPicks.ts";
 import type { SearchedRun } from "./searchOutput.ts";
 
 const NO_MERGING: Fields = { merges: false };

@@ -2,8 +2,8 @@ import { isOperation } from "../../../traces/ordering/times.ts";
 import { groupItems } from "../../common/collections.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { StateMultiplier } from "../checkReport.ts";
-import { labelledOccurrences } from "../module/actionSteps.ts";
-import { planSilentSteps } from "../module/silentSteps.ts";
+import { labelledOccurrences } from "../matcher/actionSteps.ts";
+import { planSilentSteps } from "../matcher/silentSteps.ts";
 import type { EventSteps, RunEvents } from "./runEvents.ts";
 import { unloggedArguments } from "./slowSearch.ts";
 

@@ -3,8 +3,8 @@ import { hasTimestamp, isIndeterminate, stepRangeOf } from "../../../traces/orde
 import { encodeFields } from "../../evaluator/fields.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { obligationsOf } from "../../spec/properties/obligations.ts";
-import { isInitialStep, type ExpandedStep, type Segment } from "../input/composition.ts";
-import { isRefutedByCounting } from "../module/analysis/sequenceLength.ts";
+import { isInitialStep, type ExpandedStep, type Segment } from "../convert/composition.ts";
+import { isRefutedByCounting } from "../matcher/analysis/sequenceLength.ts";
 import { variablesRead } from "../../spec/syntax/variablesRead.ts";
 import type { RunEvents } from "./runEvents.ts";
 

@@ -4,7 +4,7 @@ import { isEnforced, obligationsOf } from "../../spec/properties/obligations.ts"
 import { smallIntOf, canonicalText, int, seq, string, type TlaValue } from "../../spec/values/value.ts";
 import { toOneLineMessage } from "../../tlc/outcome.ts";
 import type { PendingObligation, UnmetObligations } from "../checkReport.ts";
-import { groupSteps, type Segment } from "../input/composition.ts";
+import { groupSteps, type Segment } from "../convert/composition.ts";
 import { missingTimesReason } from "./obligationInput.ts";
 import type { SegmentResult } from "./segmentResult.ts";
 import { elementsOf } from "./states.ts";

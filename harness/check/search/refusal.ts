@@ -1,9 +1,9 @@
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { RefusedCall } from "../../evaluator/answer.ts";
-import { ioProblem } from "../input/checkOperators.ts";
-import type { Segment } from "../input/composition.ts";
-import type { BatchTables } from "../module/tables.ts";
+import { ioProblem } from "../convert/checkOperators.ts";
+import type { Segment } from "../convert/composition.ts";
+import type { BatchTables } from "../matcher/tables.ts";
 
 /** Reports a refused call at the first event that is of its kind, or else at the first that names its operator. */
 export const refusalProblem = (

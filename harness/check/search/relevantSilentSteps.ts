@@ -10,9 +10,9 @@ import {
   modesConflict,
   type Access,
   type Footprint,
-} from "../module/analysis/footprint.ts";
-import type { SilentPlan } from "../module/silentSteps.ts";
-import { tuple } from "../module/tlaText.ts";
+} from "../matcher/analysis/footprint.ts";
+import type { SilentPlan } from "../matcher/silentSteps.ts";
+import { tuple } from "../matcher/tlaText.ts";
 
 /**
  * Returns a TLA+ table of the silent steps that are relevant to each event, directly or through other silent

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { RunOrder } from "../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import type { ExpandedStep, Segment } from "../input/composition.ts";
+import type { ExpandedStep, Segment } from "../convert/composition.ts";
 import { findFirstUses } from "./firstUses.ts";
 import { assertValidOrder, RunEvents } from "./runEvents.ts";
 

@@ -1,5 +1,5 @@
 import type { RunOrder } from "../../../traces/format/trace.ts";
-import type { ExpandedStep, Segment } from "../input/composition.ts";
+import type { ExpandedStep, Segment } from "../convert/composition.ts";
 import type { OrderedEvent } from "./segmentResult.ts";
 
 /** The steps of an event. They are taken consecutively, with only silent steps in between. */

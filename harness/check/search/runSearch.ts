@@ -6,7 +6,7 @@ import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { joinNames } from "../../common/text.ts";
 import { throttleProgress } from "../../common/throttleProgress.ts";
-import type { Segment } from "../input/composition.ts";
+import type { Segment } from "../convert/composition.ts";
 import { FurthestPoint } from "./furthestPoint.ts";
 import { RunEvents } from "./runEvents.ts";
 import { searchFields } from "./searchInput.ts";

@@ -1,8 +1,8 @@
 import path from "node:path";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { isSingleProcess, type Segment } from "../input/composition.ts";
-import { mayOmitInitialStates } from "../module/initialValues.ts";
-import { withoutFurtherStrings } from "../module/modelValuesAt.ts";
+import { isSingleProcess, type Segment } from "../convert/composition.ts";
+import { mayOmitInitialStates } from "../matcher/initialValues.ts";
+import { withoutFurtherStrings } from "../matcher/modelValuesAt.ts";
 import { markOrderDependence } from "./orderDependence.ts";
 import { RunEvents } from "./runEvents.ts";
 import type { SearchSession } from "./runSearch.ts";

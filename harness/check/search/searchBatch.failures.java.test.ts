@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { validateFixture, type Event, type FixtureReport, type TestTrace } from "../fixtures/validate.ts";
 import { change } from "../fixtures/mutate.ts";
-import type { VerdictStore } from "../result/traceOutcome.ts";
+import type { VerdictStore } from "../decide/traceOutcome.ts";
 
 const increments = (count: number): readonly Event[] =>
   Array.from({ length: count }, (_, index) => ({ action: "Up", state: { n: index + 1 } }));

@@ -13,7 +13,7 @@ import {
   type Runs,
 } from "../fixtures/runs.ts";
 import { withTempDir } from "../fixtures/validate.ts";
-import { applyDeclarations } from "../input/applyDeclarations.ts";
+import { applyDeclarations } from "../assemble/applyDeclarations.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 
 const NIGHTLY = { tags: "nightly" };

@@ -14,8 +14,8 @@ import {
 import { change, drop } from "../fixtures/mutate.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { SegmentResult } from "./segmentResult.ts";
-import { validateBatch } from "../validate/batches.ts";
-import type { Segment } from "../input/composition.ts";
+import { validateBatch } from "../schedule/batches.ts";
+import type { Segment } from "../convert/composition.ts";
 
 const guesses: readonly Event[] = [
   { action: "Guess", state: { shown: 3 } },

@@ -13,9 +13,9 @@ import {
 } from "../fixtures/validate.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import type { SegmentResult } from "./segmentResult.ts";
-import { validateBatch } from "../validate/batches.ts";
-import type { Segment } from "../input/composition.ts";
-import { applyDeclarations } from "../input/applyDeclarations.ts";
+import { validateBatch } from "../schedule/batches.ts";
+import type { Segment } from "../convert/composition.ts";
+import { applyDeclarations } from "../assemble/applyDeclarations.ts";
 
 const withDeclarations = (spec: LoadedSpec, overrides: Partial<Declarations>): LoadedSpec => {
   const declarations = { silent: [], compose: new Map(), ...overrides };

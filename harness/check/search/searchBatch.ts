@@ -5,7 +5,7 @@ import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { formatEvaluationError } from "../../spec/generate/runModule.ts";
 import { outOfMemoryText, outOfTimeText } from "../../tlc/outcome.ts";
-import type { Segment } from "../input/composition.ts";
+import type { Segment } from "../convert/composition.ts";
 import { runSearch, type SearchSession } from "./runSearch.ts";
 import { toSegmentResult, unfinishedOutput, type SearchOutput } from "./searchOutput.ts";
 import type { BatchResult, InconclusiveReason, SegmentResult } from "./segmentResult.ts";

@@ -7,7 +7,7 @@ import { encodeFields, encodeList, type Fields } from "../../evaluator/fields.ts
 import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { LIKELY_CAUSE_WINDOW } from "../likelyCauseWindow.ts";
-import { isInitialStep, type ExpandedStep } from "../input/composition.ts";
+import { isInitialStep, type ExpandedStep } from "../convert/composition.ts";
 import {
   footprintsOf,
   footprintKey,
@@ -15,8 +15,8 @@ import {
   type Access,
   type Footprint,
   onlyReads,
-} from "../module/analysis/footprint.ts";
-import type { BatchTables } from "../module/tables.ts";
+} from "../matcher/analysis/footprint.ts";
+import type { BatchTables } from "../matcher/tables.ts";
 import { createMergeFields } from "./mergeInput.ts";
 import {
   findUnreachableGoals,

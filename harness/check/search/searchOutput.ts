@@ -10,13 +10,13 @@ import {
 } from "../../spec/generate/runModule.ts";
 import type { SearchReport, BlockedEvent } from "../checkReport.ts";
 import { toWaitingEvent } from "./waitingEvent.ts";
-import { groupSteps, type Segment } from "../input/composition.ts";
-import { initialStatesFailure, unknownInitialStateReason } from "../module/initialValues.ts";
+import { groupSteps, type Segment } from "../convert/composition.ts";
+import { initialStatesFailure, unknownInitialStateReason } from "../matcher/initialValues.ts";
 import { parseStep } from "./stepLabels.ts";
-import { toSilentCycle, planSilentSteps } from "../module/silentSteps.ts";
+import { toSilentCycle, planSilentSteps } from "../matcher/silentSteps.ts";
 import { withObligations, type ObligationOutput } from "./obligationOutput.ts";
 import { assertValidOrder, completeOrder, stepsInOrder, type RunEvents } from "./runEvents.ts";
-import { labelledOccurrences } from "../module/actionSteps.ts";
+import { labelledOccurrences } from "../matcher/actionSteps.ts";
 import type { AnomalyOutput, MergedOutput } from "./mergedRefutation.ts";
 import type { SegmentResult } from "./segmentResult.ts";
 import type { FurthestPointUpdate } from "./furthestPoint.ts";

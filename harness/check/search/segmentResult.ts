@@ -9,8 +9,8 @@ import type {
   PendingObligation,
   UnmetObligations,
 } from "../checkReport.ts";
-import type { Segment } from "../input/composition.ts";
-import type { SilentCycle, SilentStep } from "../module/silentSteps.ts";
+import type { Segment } from "../convert/composition.ts";
+import type { SilentCycle, SilentStep } from "../matcher/silentSteps.ts";
 import type { MergedRefutation } from "./mergedRefutation.ts";
 import type { LazyState, State } from "./states.ts";
 import type { WitnessStep } from "./witness.ts";

@@ -1,6 +1,6 @@
 // @module-tag nightly
 import { expect, test } from "vitest";
-import { applyDeclarations } from "../input/applyDeclarations.ts";
+import { applyDeclarations } from "../assemble/applyDeclarations.ts";
 import {
   loadFixtureSpec,
   withTempDir,

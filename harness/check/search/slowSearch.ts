@@ -4,7 +4,7 @@ import { parametersOf } from "../../spec/actions/actionContext.ts";
 import type { ValueReader } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { canonicalText, type TlaValue } from "../../spec/values/value.ts";
-import { groupSteps, type ExpandedStep, type Segment } from "../input/composition.ts";
+import { groupSteps, type ExpandedStep, type Segment } from "../convert/composition.ts";
 import { elementsOf } from "./states.ts";
 
 /** The number of states that the search of a single trace visited, as printed by the search. */

@@ -18,7 +18,7 @@ import { model, printValue, quote, seq, type TlaValue, type ValueStyle } from ".
 import { elementsOf, type State } from "./states.ts";
 import { decodeLabel } from "./stepLabels.ts";
 import { withTraceEvaluator, type TraceSession } from "./traceEvaluator.ts";
-import { labelledOccurrences } from "../module/actionSteps.ts";
+import { labelledOccurrences } from "../matcher/actionSteps.ts";
 
 /** Asks for the steps of all actions from any of some states. */
 export interface StepQuery {

@@ -7,7 +7,7 @@ import {
   mayHaveTouchingOperations,
 } from "../../../traces/ordering/touchingOperations.ts";
 import { findUntimedSteps } from "../../../traces/ordering/untimedSteps.ts";
-import { groupSteps, type ExpandedStep, type Segment } from "../input/composition.ts";
+import { groupSteps, type ExpandedStep, type Segment } from "../convert/composition.ts";
 import type { SegmentResult, SwappedOperations } from "./segmentResult.ts";
 
 /** A witness that is none if each node is one thread. */

@@ -1,8 +1,8 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { EnabledAction, BlockedEvent, DivergenceReason } from "../checkReport.ts";
-import { isStateAssertion, type ExpandedStep } from "../input/composition.ts";
-import type { StateShape } from "../module/requiredValue.ts";
+import { isStateAssertion, type ExpandedStep } from "../convert/composition.ts";
+import type { StateShape } from "../matcher/requiredValue.ts";
 
 /** Returns the strings in the steps' arguments that are model values, sorted by name. */
 export const modelValuesIn = (

@@ -2,8 +2,8 @@ import type { ItfValue } from "../../../traces/format/itf.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TlaValue } from "../../spec/values/value.ts";
-import type { ExpandedStep } from "../input/composition.ts";
-import type { SilentStep } from "../module/silentSteps.ts";
+import type { ExpandedStep } from "../convert/composition.ts";
+import type { SilentStep } from "../matcher/silentSteps.ts";
 import type { State } from "./states.ts";
 
 /** A behaviour of the spec that matches a run. */

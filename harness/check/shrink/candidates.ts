@@ -1,10 +1,16 @@
 import { QUOTED } from "../../../traces/format/jsonValue.ts";
 import path from "node:path";
 import type { TraceEvent, TraceHeader } from "../../../traces/format/traceTypes.ts";
-import { firstSeqAfter, joinLeadIn, splitLeadIn, type LeadIn, type ValidatedPart } from "../input/leadIn.ts";
-import type { CostMeter } from "../result/validationResult.ts";
-import { decide } from "../result/decide.ts";
-import type { Run } from "../input/run.ts";
+import {
+  firstSeqAfter,
+  joinLeadIn,
+  splitLeadIn,
+  type LeadIn,
+  type ValidatedPart,
+} from "../assemble/leadIn.ts";
+import type { CostMeter } from "../decide/validationResult.ts";
+import { decide } from "../decide/decide.ts";
+import type { Run } from "../read/run.ts";
 import { validateTraces, type RunSession } from "../validateTraces.ts";
 import type { CheckReport, Divergence, DivergenceReason } from "../checkReport.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";

@@ -3,7 +3,7 @@ import { withTempDir, createTestSession } from "../fixtures/validate.ts";
 import { fill, note, makeTrace, turn } from "../mutate/fixtures/traces.ts";
 import { loadValve } from "../mutate/fixtures/valve.ts";
 import type { Divergence } from "../checkReport.ts";
-import { createCostMeter } from "../result/validationResult.ts";
+import { createCostMeter } from "../decide/validationResult.ts";
 import { loopCandidates } from "./phases.ts";
 
 const DIVERGENCE: Divergence = {

@@ -1,12 +1,12 @@
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import type { Divergence } from "../checkReport.ts";
-import { validatedPartOf, type ValidatedPart } from "../input/leadIn.ts";
+import { validatedPartOf, type ValidatedPart } from "../assemble/leadIn.ts";
 import { encodeForSaving, validateBeforeSaving } from "../storedTrace.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
-import { expandTrace } from "../input/composition.ts";
-import { completeVocabulary, loggedVocabulary, type Vocabulary } from "../module/vocabulary.ts";
-import { createCostMeter } from "../result/validationResult.ts";
+import { expandTrace } from "../convert/composition.ts";
+import { completeVocabulary, loggedVocabulary, type Vocabulary } from "../matcher/vocabulary.ts";
+import { createCostMeter } from "../decide/validationResult.ts";
 import type { RunSession } from "../validateTraces.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import {
@@ -31,7 +31,7 @@ import {
 } from "./phases.ts";
 import { isShrunkAsHistory, shrinkHistory } from "./shrinkHistory.ts";
 import { openRuns, type RunInput } from "../openRuns.ts";
-import { withOrder } from "../input/mergedRuns.ts";
+import { withOrder } from "../assemble/mergedRuns.ts";
 import { toSequentialTrace } from "../../../traces/ordering/sequentialTrace.ts";
 import { hasOperations } from "../../../traces/ordering/times.ts";
 

@@ -4,10 +4,10 @@ import { HISTORY_PRODUCER } from "../../../traces/ordering/fileClocks.ts";
 import { hasOperations } from "../../../traces/ordering/times.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { findAnomalies, isRefutedHistory } from "../explain/anomaly.ts";
-import { expandTrace } from "../input/composition.ts";
+import { expandTrace } from "../convert/composition.ts";
 import { latestFiles } from "../../../traces/files/rotatedLogs.ts";
-import { withNodeClocks } from "../input/nodeClocks.ts";
-import { mapValues } from "../input/values/mapValues.ts";
+import { withNodeClocks } from "../assemble/nodeClocks.ts";
+import { mapValues } from "../convert/values/mapValues.ts";
 import { searchBatch } from "../search/searchBatch.ts";
 import type { ShrinkSession } from "./candidates.ts";
 

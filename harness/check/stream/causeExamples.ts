@@ -1,7 +1,7 @@
-import { causeKey, type KeyOptions } from "../result/causeKey.ts";
-import { FEW_FAILURES } from "../result/causes.ts";
+import { causeKey, type KeyOptions } from "../decide/causeKey.ts";
+import { FEW_FAILURES } from "../decide/causes.ts";
 import type { Divergence } from "../checkReport.ts";
-import type { TraceOutcome } from "../result/traceOutcome.ts";
+import type { TraceOutcome } from "../decide/traceOutcome.ts";
 import type { Decision } from "./streamResults.ts";
 
 /** The number of causes that get an example with a full explanation. */

@@ -6,7 +6,7 @@ import type { LogEvent } from "../../../traces/logs/logEvent.ts";
 import { toConverter } from "../../../traces/logs/converters/converter.ts";
 import { loadTestSpec } from "../fixtures/runs.ts";
 import { createTestSession, withTempDir } from "../fixtures/validate.ts";
-import { decide } from "../result/decide.ts";
+import { decide } from "../decide/decide.ts";
 import { validateTraces } from "../validateTraces.ts";
 
 const MODULE = String.raw`

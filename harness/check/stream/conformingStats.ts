@@ -1,6 +1,6 @@
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { splitActionNames } from "../../spec/actions/actionContext.ts";
-import { createStatsCollector, type TraceStats } from "../input/traceStats.ts";
+import { createStatsCollector, type TraceStats } from "../assemble/traceStats.ts";
 import type { MonitoredRuns } from "./monitoredRuns.ts";
 import type { RunTable, StreamRun } from "./runTable.ts";
 import { thresholds } from "../../../traces/thresholds.ts";

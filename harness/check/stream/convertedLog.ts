@@ -12,10 +12,10 @@ import { RunSplitter, type SplitListener } from "../../../traces/logs/grouping/r
 import { success, type Problem, type Result } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { allWithListsAsSets, eventWithListsAsSets } from "../input/listsAsSets.ts";
-import { timeUseOf } from "../input/timeStats.ts";
+import { allWithListsAsSets, eventWithListsAsSets } from "../convert/listsAsSets.ts";
+import { timeUseOf } from "../assemble/timeStats.ts";
 import type { Payload } from "./journal.ts";
-import type { LogText } from "./logSource.ts";
+import type { LogText } from "../read/logSource.ts";
 import { hasTrace, type Continuation, type LogRun, type RunListener, type SplitLog } from "./splitLog.ts";
 import type { RecordSummary } from "./windowOrder.ts";
 

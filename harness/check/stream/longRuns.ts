@@ -2,10 +2,10 @@ import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { EventTable } from "../../../traces/table/eventTable.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { startWarnings } from "../input/loggedStart.ts";
-import { EVENT_BYTES, type TraceSource } from "../input/traceSource.ts";
-import { createStatsCollector } from "../input/traceStats.ts";
-import { eventHasFraction, hasFraction } from "../input/values/loggedAtoms.ts";
+import { startWarnings } from "../convert/loggedStart.ts";
+import { EVENT_BYTES, type TraceSource } from "../assemble/traceSource.ts";
+import { createStatsCollector } from "../assemble/traceStats.ts";
+import { eventHasFraction, hasFraction } from "../convert/values/loggedAtoms.ts";
 import type { Monitor } from "../monitor/monitor.ts";
 import type { RunPart, RunTable } from "./runTable.ts";
 

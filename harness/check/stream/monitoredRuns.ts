@@ -4,10 +4,10 @@ import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { limitHeapGrowth } from "../../common/heapGrowth.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { checkEventNames, checkHeaderNames } from "../input/checkNames.ts";
-import { withListsAsSets } from "../input/listsAsSets.ts";
-import { checkStart, startWarnings } from "../input/loggedStart.ts";
-import { createStatsCollector } from "../input/traceStats.ts";
+import { checkEventNames, checkHeaderNames } from "../convert/checkNames.ts";
+import { withListsAsSets } from "../convert/listsAsSets.ts";
+import { checkStart, startWarnings } from "../convert/loggedStart.ts";
+import { createStatsCollector } from "../assemble/traceStats.ts";
 import { Monitor, type MonitorSession, type RunEvents } from "../monitor/monitor.ts";
 import type { RunPart, StreamRun } from "./runTable.ts";
 

@@ -1,4 +1,4 @@
-import type { ValidationSession } from "../validate/session.ts";
+import type { ValidationSession } from "../schedule/session.ts";
 
 type Session = Pick<ValidationSession, "progress" | "progressBar" | "counter">;
 

@@ -14,9 +14,9 @@ import {
   type Log,
   type Options,
 } from "../fixtures/runs.ts";
-import { decide } from "../result/decide.ts";
+import { decide } from "../decide/decide.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { GrowingLogs } from "./logSource.ts";
+import { GrowingLogs } from "../read/logSource.ts";
 import { validateTraces, type RunSession } from "../validateTraces.ts";
 import { toConverter } from "../../../traces/logs/converters/converter.ts";
 

@@ -17,9 +17,9 @@ import {
   validateRunsToReport,
   type TestSession,
 } from "../fixtures/validate.ts";
-import { decide } from "../result/decide.ts";
+import { decide } from "../decide/decide.ts";
 import { GRACE_PERIOD_MS } from "./liveVerdicts.ts";
-import type { LogSource } from "./logSource.ts";
+import type { LogSource } from "../read/logSource.ts";
 import { validateTraces } from "../validateTraces.ts";
 
 /**

@@ -1,9 +1,9 @@
 import { groupBy } from "../../../traces/groupBy.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { decideTraceVerdict } from "../result/traceVerdict.ts";
-import { NO_STATS } from "../result/outcomeFolder.ts";
-import type { TraceOutcome } from "../result/traceOutcome.ts";
+import { decideTraceVerdict } from "../decide/traceVerdict.ts";
+import { NO_STATS } from "../decide/outcomeFolder.ts";
+import type { TraceOutcome } from "../decide/traceOutcome.ts";
 import type { MonitoredRuns } from "./monitoredRuns.ts";
 import type { StreamRun } from "./runTable.ts";
 import type { Decision } from "./streamResults.ts";

@@ -6,7 +6,7 @@ import type { SplitRun } from "../../../traces/logs/grouping/runSplitter.ts";
 import type { Problem, Result } from "../../../traces/problem.ts";
 import type { HoldReason } from "../checkReport.ts";
 import type { Payload } from "./journal.ts";
-import type { LogText } from "./logSource.ts";
+import type { LogText } from "../read/logSource.ts";
 import type { RecordSummary } from "./windowOrder.ts";
 
 /** What one log has of a run. */

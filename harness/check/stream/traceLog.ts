@@ -22,11 +22,11 @@ import { isOperation } from "../../../traces/ordering/times.ts";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { isTraceStart } from "../../../traces/files/fileStart.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { fromAuthoredEvent } from "../input/authoredForms.ts";
-import { timeUseOf } from "../input/timeStats.ts";
-import { withHeader } from "../input/traceSource.ts";
+import { fromAuthoredEvent } from "../convert/authoredForms.ts";
+import { timeUseOf } from "../assemble/timeStats.ts";
+import { withHeader } from "../assemble/traceSource.ts";
 import type { Payload } from "./journal.ts";
-import type { LogText } from "./logSource.ts";
+import type { LogText } from "../read/logSource.ts";
 import { hasTrace, type Continuation, type LogRun, type RunListener, type SplitLog } from "./splitLog.ts";
 
 const createReader = (

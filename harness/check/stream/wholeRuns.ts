@@ -6,18 +6,18 @@ import type { RunRecords } from "../../../traces/logs/grouping/runRecords.ts";
 import { allOf, success, type Result } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { nameInInput, runName, type MergedRun, isTrace, type ReadLogs } from "../input/run.ts";
-import { withRunSetup } from "../input/runSetup.ts";
-import { prepareSingleLog } from "../input/singleLog.ts";
-import type { TraceOutcome } from "../result/traceOutcome.ts";
-import type { MeteredSession } from "../validate/session.ts";
-import { searchRuns, type Findings } from "../validate/searchRuns.ts";
+import { nameInInput, runName, type MergedRun, isTrace, type ReadLogs } from "../read/run.ts";
+import { withRunSetup } from "../assemble/runSetup.ts";
+import { prepareSingleLog } from "../assemble/singleLog.ts";
+import type { TraceOutcome } from "../decide/traceOutcome.ts";
+import type { MeteredSession } from "../schedule/session.ts";
+import { searchRuns, type Findings } from "../schedule/searchRuns.ts";
 import type { RunTable, StreamRun } from "./runTable.ts";
 import type { ToleratedErrors } from "./toleratedErrors.ts";
 import type { Location } from "./window.ts";
-import type { LogSource } from "./logSource.ts";
+import type { LogSource } from "../read/logSource.ts";
 import { hasTrace, type SplitLog } from "./splitLog.ts";
-import { createCostMeter } from "../result/validationResult.ts";
+import { createCostMeter } from "../decide/validationResult.ts";
 
 /** The logs of one input, converted and split into runs. Their entries are in the journal of the table. */
 export class SplitLogs {

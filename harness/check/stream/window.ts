@@ -7,24 +7,24 @@ import { ReadingWatch } from "../../../traces/ordering/readingWatch.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { countCompleteEvents } from "../input/composition.ts";
-import { checkRun, setsInitialState, startEvents, startWarnings } from "../input/loggedStart.ts";
-import { timeUseOf } from "../input/timeStats.ts";
-import { createStatsCollector } from "../input/traceStats.ts";
+import { countCompleteEvents } from "../convert/composition.ts";
+import { checkRun, setsInitialState, startEvents, startWarnings } from "../convert/loggedStart.ts";
+import { timeUseOf } from "../assemble/timeStats.ts";
+import { createStatsCollector } from "../assemble/traceStats.ts";
 import {
   addDoubt,
   createTraceAccumulator,
   type TraceAccumulator,
   type TraceOutcome,
   type TraceSummary,
-} from "../result/traceOutcome.ts";
-import type { CostMeter } from "../result/validationResult.ts";
+} from "../decide/traceOutcome.ts";
+import type { CostMeter } from "../decide/validationResult.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
-import type { BatchSession } from "../validate/batches.ts";
-import { mismatchOf } from "../validate/confirmReading.ts";
+import type { BatchSession } from "../schedule/batches.ts";
+import { mismatchOf } from "../schedule/confirm/confirmReading.ts";
 import { addRecent, OrderSummary } from "./windowOrder.ts";
 import { validateWindowSegment, type WindowSegment } from "./windowSegment.ts";
-import { checkLogClocks, CausalLinks } from "../input/logClocks.ts";
+import { checkLogClocks, CausalLinks } from "../assemble/logClocks.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 
 /** The number of events beyond which the window is not searched again for an event that must come earlier. */

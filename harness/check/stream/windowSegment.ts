@@ -6,11 +6,11 @@ import { success, type Problem, type Result } from "../../../traces/problem.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { expandTrace, type Segment } from "../input/composition.ts";
-import { mergeOptionsFor } from "../input/mergedRuns.ts";
-import type { CostMeter } from "../result/validationResult.ts";
+import { expandTrace, type Segment } from "../convert/composition.ts";
+import { mergeOptionsFor } from "../assemble/mergedRuns.ts";
+import type { CostMeter } from "../decide/validationResult.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
-import { validateBatch, type BatchSession } from "../validate/batches.ts";
+import { validateBatch, type BatchSession } from "../schedule/batches.ts";
 
 /**
  * A batch of events from the logs of a run, with its start states. Without `start`, it starts in the initial

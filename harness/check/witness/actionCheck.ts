@@ -3,7 +3,7 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { printExpression } from "../../spec/syntax/printExpression.ts";
 import { quote } from "../../spec/values/value.ts";
 import { groupItems } from "../../common/collections.ts";
-import { occurrencesWith } from "../input/loggedPicks.ts";
+import { occurrencesWith } from "../convert/loggedPicks.ts";
 import type { WitnessEntry } from "./entries.ts";
 import type { WitnessNames } from "./names.ts";
 import type { SetSizes } from "./setSizes.ts";

@@ -3,10 +3,10 @@ import { occurrencesOf } from "../../spec/actions/actionContext.ts";
 import { argumentsWith } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { fromItf, childValues, sameValue, type TlaValue } from "../../spec/values/value.ts";
-import { STATE_CHECK } from "../input/composition.ts";
+import { STATE_CHECK } from "../convert/composition.ts";
 import type { Witness, WitnessStep } from "../search/witness.ts";
-import { predicateOperands } from "../module/loggedOperators.ts";
-import { modelValuesAt } from "../module/modelValuesAt.ts";
+import { predicateOperands } from "../matcher/loggedOperators.ts";
+import { modelValuesAt } from "../matcher/modelValuesAt.ts";
 
 /** Pseudo-actions for entries that do not correspond to a named action of the spec. */
 const INITIAL = "(initial)";

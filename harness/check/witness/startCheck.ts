@@ -1,8 +1,8 @@
 import { initialAction } from "../../spec/actions/behaviour.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { entriesOf, interpretationsOf, sameValue, type TlaValue } from "../../spec/values/value.ts";
-import { initialChoices } from "../module/initialValues.ts";
-import { startParts } from "../module/startStates.ts";
+import { initialChoices } from "../matcher/initialValues.ts";
+import { startParts } from "../matcher/startStates.ts";
 import type { Witness } from "../search/witness.ts";
 import { stripParentheses } from "./actionCheck.ts";
 import type { WitnessNames } from "./names.ts";

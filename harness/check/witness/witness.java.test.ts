@@ -14,7 +14,7 @@ import { packageFile } from "../../common/files.ts";
 import { int, model, record, seq, string, type TlaValue } from "../../spec/values/value.ts";
 import { createTestSession } from "../fixtures/validate.ts";
 import { readZip } from "../../tlc/zip.ts";
-import { STATE_CHECK } from "../input/composition.ts";
+import { STATE_CHECK } from "../convert/composition.ts";
 import type { WitnessStep } from "../search/witness.ts";
 import { stepOf, createWitnessTarget, checkWithTlc, witnessOf, writeAndCheck } from "./fixtures/witnesses.ts";
 import { recheckWitness } from "./recheck.ts";

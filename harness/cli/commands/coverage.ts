@@ -13,7 +13,7 @@ import {
   toCoverageReport,
   computeSpecVersion,
   writeFileAtomically,
-} from "../../check/result/coverageFiles.ts";
+} from "../../check/coverage/coverageFiles.ts";
 import { formatCoverageReport } from "../../report/text/coverageText.ts";
 import { formatLcov } from "../../report/text/lcovText.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -21,8 +21,8 @@ import { findOutputConflicts } from "../../common/outputFiles.ts";
 import { exitCode } from "../../common/verdict.ts";
 import { defineCommand, orFail } from "../session/command.ts";
 import { LCOV } from "../session/outputKinds.ts";
-import { totalCoverage } from "../../check/result/checkWarnings.ts";
-import type { ValidationResult } from "../../check/result/validationResult.ts";
+import { totalCoverage } from "../../check/decide/checkWarnings.ts";
+import type { ValidationResult } from "../../check/decide/validationResult.ts";
 
 /** Runs `tla-conformance coverage FILE|DIR ...`, which combines the coverage of several checks. */
 export const coverage = defineCommand(

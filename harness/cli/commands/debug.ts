@@ -23,7 +23,7 @@ import { happensBeforeOf, openRuns, type RunInput } from "../../check/openRuns.t
 import { createLineReader } from "../../report/behaviour/caseBehaviour.ts";
 import { openInput, type InputOptions } from "./check/findInput.ts";
 import { readReportFile, readReportText } from "../session/userFiles.ts";
-import { mapKeepingDigits } from "../../check/input/values/mapValues.ts";
+import { mapKeepingDigits } from "../../check/convert/values/mapValues.ts";
 import { parseQuintOptions } from "../session/quintOptions.ts";
 import { removeTemporary } from "../../tlc/removeTemporary.ts";
 

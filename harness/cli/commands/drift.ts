@@ -1,7 +1,7 @@
 import path from "node:path";
 import { isInitialEvent } from "../../../traces/ordering/processes.ts";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
-import { computeSpecVersion } from "../../check/result/coverageFiles.ts";
+import { computeSpecVersion } from "../../check/coverage/coverageFiles.ts";
 import { catchProblems, defineCommand, orFail } from "../session/command.ts";
 import { distinctItems, groupItems } from "../../common/collections.ts";
 import { realPath } from "../../common/files.ts";

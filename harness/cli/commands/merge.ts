@@ -1,8 +1,8 @@
 import { readdir, stat } from "node:fs/promises";
 import path from "node:path";
 import { allOf, distinctProblems, type Problem, type Result } from "../../../traces/problem.ts";
-import { combineResults } from "../../check/result/validationResult.ts";
-import { decide } from "../../check/result/decide.ts";
+import { combineResults } from "../../check/decide/validationResult.ts";
+import { decide } from "../../check/decide/decide.ts";
 import { combineReplayShards, buildReplayReport } from "../../replay/shardResult.ts";
 import { combineSimulations } from "../../replay/simulation/simulationReport.ts";
 import { combineCoverage } from "../../report/projectCoverage.ts";

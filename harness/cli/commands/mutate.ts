@@ -12,7 +12,7 @@ import { parsePositiveInteger, usageProblem, type CommandContext } from "../sess
 import { parseLimits } from "../session/session.ts";
 import { NEW_FILE } from "../session/outputKinds.ts";
 import { writeText } from "../session/userFiles.ts";
-import { splitLeadIn } from "../../check/input/leadIn.ts";
+import { splitLeadIn } from "../../check/assemble/leadIn.ts";
 import { encodeForSaving } from "../../check/storedTrace.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { toDisplayed } from "../../report/display.ts";

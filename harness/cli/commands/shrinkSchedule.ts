@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { SCHEDULE_FILE } from "../../../traces/files/clusterRun.ts";
-import { withInputWarnings } from "../../check/result/validationResult.ts";
-import { decide } from "../../check/result/decide.ts";
+import { withInputWarnings } from "../../check/decide/validationResult.ts";
+import { decide } from "../../check/decide/decide.ts";
 import { validateTraces } from "../../check/validateTraces.ts";
 import { readSchedule } from "../../cluster/plan.ts";
 import { formatSchedule, SCHEDULE_SUFFIX, type Schedule, type Step } from "../../cluster/schedule.ts";

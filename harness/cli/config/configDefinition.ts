@@ -1,7 +1,7 @@
 import * as Schema from "@effect/schema/Schema";
 import * as SchemaGetter from "@effect/schema/SchemaGetter";
-import { MAX_REPETITIONS } from "../../check/input/composition.ts";
-import { MAX_SILENT_STEPS } from "../../check/module/silentSteps.ts";
+import { MAX_REPETITIONS } from "../../check/convert/composition.ts";
+import { MAX_SILENT_STEPS } from "../../check/matcher/silentSteps.ts";
 import { REPORTERS } from "../../report/reporter.ts";
 
 // The definition of the config file. After changing it, run `npm run schemas`, which generates configTypes.ts (where the

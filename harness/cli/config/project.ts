@@ -1,5 +1,5 @@
-import type { DeclarationSource } from "../../check/input/applyDeclarations.ts";
-import type { NegativeRun } from "../../check/validate/negativeRuns.ts";
+import type { DeclarationSource } from "../../check/assemble/applyDeclarations.ts";
+import type { NegativeRun } from "../../check/decide/negativeRuns.ts";
 import type { ModelCheckRequest } from "../../spec/model/checkModels.ts";
 import type { DriverCommand } from "../../replay/driverFile/commandDriver.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";

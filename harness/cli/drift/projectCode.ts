@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import path from "node:path";
-import { authorNameOf } from "../../check/input/authoredNames.ts";
+import { authorNameOf } from "../../check/convert/authoredNames.ts";
 import { realPath } from "../../common/files.ts";
 import { leafOccurrences } from "../../spec/actions/actionContext.ts";
 import { signatureOf } from "../../spec/actions/specSignature.ts";

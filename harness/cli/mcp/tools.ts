@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import pLimit from "p-limit";
-import { findTraces } from "../../../traces/files/traceFile.ts";
+import { findTraces } from "../../../traces/files/findTraces.ts";
 import type { StateChange, State } from "../../debug/protocol.ts";
 import type { Debugger } from "../../debug/debugger.ts";
 import { isPathFileName, readPathFile } from "../../replay/simulation/pathFile.ts";

@@ -1,7 +1,7 @@
 import { createReadStream } from "node:fs";
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
-import { VERDICTS_FILE } from "../../check/result/verdictsFile.ts";
+import { VERDICTS_FILE } from "../../check/decide/verdictsFile.ts";
 import { isRegularFile } from "../../common/files.ts";
 import { removeOutput, writeOutputs, type OutputKind } from "../../common/outputFiles.ts";
 import { checkReportsIn } from "../../report/report.ts";

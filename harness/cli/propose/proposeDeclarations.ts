@@ -1,7 +1,7 @@
 import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
 import type { Choice, ConfigKeys, Problem } from "../../../traces/problem.ts";
-import { declaresSkew } from "../../check/input/logClocks.ts";
-import { timeUseOf } from "../../check/input/timeStats.ts";
+import { declaresSkew } from "../../check/assemble/logClocks.ts";
+import { timeUseOf } from "../../check/assemble/timeStats.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
 import { MERGE_CHOICE, skewChoice, ZONE_CHOICE } from "./choices.ts";
 import { describeTimes, proposeHeaders } from "./proposeHeader.ts";

@@ -1,8 +1,8 @@
 import path from "node:path";
-import { findTraces } from "../../../traces/files/traceFile.ts";
+import { findTraces } from "../../../traces/files/findTraces.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import { areLogs } from "../../check/input/fileKind.ts";
-import { findRuns, findRunsForFromRun, groupByDirectory } from "../../check/input/mergedRuns.ts";
+import { areLogs } from "../../check/read/fileKind.ts";
+import { findRuns, findRunsForFromRun, groupByDirectory } from "../../check/assemble/mergedRuns.ts";
 import type { Project } from "../config/project.ts";
 import { reloadConfig } from "../config/readConfig.ts";
 import { catchProblems, orFail } from "../session/command.ts";

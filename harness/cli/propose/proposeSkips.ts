@@ -10,7 +10,7 @@ import type { LogEvent } from "../../../traces/logs/logEvent.ts";
 import { LogReader, type ReaderOptions } from "../../../traces/logs/logReader.ts";
 import { kindOf, matchesKind, messageOf, hasOwnWord } from "../../../traces/logs/recordKinds.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
-import { CausalLinks, type Links } from "../../check/input/logClocks.ts";
+import { CausalLinks, type Links } from "../../check/assemble/logClocks.ts";
 
 /** What the events of a function show, and the `maySkip` that allows its other records. */
 interface Reading {

@@ -8,7 +8,7 @@ import { isItfFile, isTraceStart } from "../../../traces/files/fileStart.ts";
 import { isObject } from "../../../traces/format/jsonValue.ts";
 import type { RecordCounts } from "../../../traces/logs/logEvent.ts";
 import { parseJson } from "../../../traces/format/parseJson.ts";
-import { MANY_RUNS } from "../../check/result/shownRuns.ts";
+import { MANY_RUNS } from "../../check/decide/shownRuns.ts";
 import { tryOrNull, fileSize, packageVersion } from "../../common/files.ts";
 import { createIgnoredDirectory } from "../../common/ignoredDirectory.ts";
 import { hasNotations, loadedNotations } from "../../common/notation.ts";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { isStandardInput } from "../../../traces/files/streams.ts";
-import { findTraces, listFiles } from "../../../traces/files/traceFile.ts";
+import { findTraces, listFiles } from "../../../traces/files/findTraces.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { findOutputConflicts, type Output, type OutputKind } from "../../common/outputFiles.ts";
 import { findConfig } from "../config/findConfig.ts";

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
-import { FROM_RUN_PRODUCER } from "../../check/input/fileKind.ts";
+import { FROM_RUN_PRODUCER } from "../../check/read/fileKind.ts";
 import { groupIntoRuns } from "./groupRuns.ts";
 import { catchProblems } from "./command.ts";
 

@@ -1,6 +1,6 @@
 import { unreadFileWarnings } from "../../../traces/files/unreadFiles.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import type { MergedRun } from "../../check/input/run.ts";
+import type { MergedRun } from "../../check/read/run.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
 import type { Project } from "../config/project.ts";
 import { failOn } from "./command.ts";
@@ -26,7 +26,7 @@ export const groupIntoRuns = async (
   paths: readonly string[] = [],
 ): Promise<{ readonly runs: Runs; readonly warnings: readonly Problem[] }> => {
   if (mergesLogs(grouping)) {
-    const { groupByDirectory } = await import("../../check/input/mergedRuns.ts");
+    const { groupByDirectory } = await import("../../check/assemble/mergedRuns.ts");
     const runs = await separateSavedTraces(await groupByDirectory(files), grouping);
     return { runs, warnings: await checkMergedFiles(runs, grouping, paths) };
   }
@@ -42,7 +42,7 @@ export const separateSavedTraces = async (
   { fromRun }: Grouping,
 ): Promise<readonly MergedRun[]> => {
   if (fromRun === undefined) return runs;
-  const { areFromRunResults } = await import("../../check/input/fileKind.ts");
+  const { areFromRunResults } = await import("../../check/read/fileKind.ts");
   const separated: MergedRun[] = [];
   for (const run of runs) {
     const saved: string[] = [];
@@ -96,4 +96,4 @@ export const warnUnreadFiles = async (
         (await import("../../../traces/logs/mayHaveStep.ts")).mayHaveStep(file, files, fromLog)),
   );
 
-const importLogFiles = () => import("../../check/input/logFiles.ts");
+const importLogFiles = () => import("../../check/read/logFiles.ts");

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { allOf, failure, success, type Result } from "../../../traces/problem.ts";
-import { MAX_SILENT_STEPS } from "../../check/module/silentSteps.ts";
-import type { Prefetcher } from "../../check/validate/prefetch.ts";
+import { MAX_SILENT_STEPS } from "../../check/matcher/silentSteps.ts";
+import type { Prefetcher } from "../../check/schedule/prefetch.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { packageFile } from "../../common/files.ts";

@@ -1,9 +1,9 @@
 import { failure, success, type Result } from "../../../traces/problem.ts";
-import { applyDeclarations } from "../../check/input/applyDeclarations.ts";
-import { withInitChains } from "../../check/input/initChains.ts";
-import { withoutAcceptedProperties } from "../../check/result/acceptedProperties.ts";
-import { unknownFindingProblems } from "../../check/result/knownFindings.ts";
-import { collectSpecWarnings } from "../../check/result/specWarnings.ts";
+import { applyDeclarations } from "../../check/assemble/applyDeclarations.ts";
+import { withInitChains } from "../../check/convert/initChains.ts";
+import { withoutAcceptedProperties } from "../../check/decide/acceptedProperties.ts";
+import { unknownFindingProblems } from "../../check/decide/knownFindings.ts";
+import { collectSpecWarnings } from "../../check/decide/specWarnings.ts";
 import { specErrors } from "../../common/acceptableErrors.ts";
 import type { ConfigDefinitions } from "../../spec/load/configDefinitions.ts";
 import type { SpecFiles } from "../../spec/load/loadModel.ts";

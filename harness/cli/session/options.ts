@@ -2,7 +2,7 @@ import { errorCode } from "../../common/files.ts";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { SpecFiles, TraceReport } from "../../check/checkReport.ts";
-import type { ValidationResult } from "../../check/result/validationResult.ts";
+import type { ValidationResult } from "../../check/decide/validationResult.ts";
 import type { SimulationResult } from "../../replay/simulation/simulationReport.ts";
 import type { ReplayShardResult } from "../../replay/shardResult.ts";
 import type { ReplayReport } from "../../replay/replayReport.ts";

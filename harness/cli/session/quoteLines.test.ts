@@ -3,7 +3,7 @@ import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { readLines } from "../../../traces/files/readLines.ts";
 import { writeFiles } from "../../../traces/fixtures/writeFiles.ts";
-import { combineQuotes, restoreQuotes, withQuotes } from "../../check/result/storedQuotes.ts";
+import { combineQuotes, restoreQuotes, withQuotes } from "../../check/decide/storedQuotes.ts";
 import { readConfig } from "../config/readConfig.ts";
 import { quoteLines } from "./quoteLines.ts";
 

@@ -1,8 +1,8 @@
 import { readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
-import type { VerdictStore } from "../../check/result/traceOutcome.ts";
-import { createVerdictStore } from "../../check/result/verdictStore.ts";
+import type { VerdictStore } from "../../check/decide/traceOutcome.ts";
+import { createVerdictStore } from "../../check/decide/verdictStore.ts";
 import { cacheDirectory, type Environment } from "../../common/files.ts";
 import type { GraphCacheEntry } from "../../replay/graph/graph.ts";
 import { openGraphStore } from "../../replay/graph/graphStore.ts";

@@ -1,5 +1,5 @@
-import type { TraceOutcome } from "../../check/result/traceOutcome.ts";
-import type { ValidationResult } from "../../check/result/validationResult.ts";
+import type { TraceOutcome } from "../../check/decide/traceOutcome.ts";
+import type { ValidationResult } from "../../check/decide/validationResult.ts";
 import type { ShardFindings } from "./options.ts";
 
 // Many runs of a large log have the same outcome object. A blob stores each such object once.

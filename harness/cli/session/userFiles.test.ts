@@ -6,7 +6,7 @@ import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.t
 import { FILE_ENCODINGS } from "../../../traces/fixtures/fileEncodings.ts";
 import { EMPTY_SPEC } from "../../check/fixtures/emptySpec.ts";
 import { expandGlobs, readReportText } from "./userFiles.ts";
-import { readRuns } from "../../check/input/runReader.ts";
+import { readRuns } from "../../check/assemble/runReader.ts";
 
 const tempDir = directoryForSuite();
 

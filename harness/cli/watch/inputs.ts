@@ -1,6 +1,6 @@
 import { existsSync, statSync } from "node:fs";
 import path from "node:path";
-import { LOG_EXTENSION } from "../../../traces/files/traceFile.ts";
+import { LOG_EXTENSION } from "../../../traces/files/findTraces.ts";
 import { isRegularFile, tryOrNull, isInside } from "../../common/files.ts";
 import type { SpawnOptions } from "../../replay/driverFile/spawnGuarded.ts";
 import { findQuintImports } from "../../spec/load/quintImports.ts";

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { checkRuns, loadTestSpec, type Options } from "../../check/fixtures/runs.ts";
 import { createTestSession, withTempDir } from "../../check/fixtures/validate.ts";
 import { Monitor } from "../../check/monitor/monitor.ts";
-import { createCostMeter } from "../../check/result/validationResult.ts";
+import { createCostMeter } from "../../check/decide/validationResult.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import {
   CLOCK_SPEC,

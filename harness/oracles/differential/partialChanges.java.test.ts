@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { ItfValue } from "../../../traces/format/itf.ts";
 import { fromItf } from "../../spec/values/value.ts";
 import { validateFixture } from "../../check/fixtures/validate.ts";
-import { stateDifferences } from "../../check/module/requiredValue.ts";
+import { stateDifferences } from "../../check/matcher/requiredValue.ts";
 import { createRandom, itemAt, type Random } from "./fixtures/random.ts";
 
 // The oracle tries every message for each partial element. Messages are represented by their indexes.

@@ -4,7 +4,7 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import { event, loadTestSpec, traceText } from "../../check/fixtures/runs.ts";
 import { createTestSession, withTempDir } from "../../check/fixtures/validate.ts";
-import { decide } from "../../check/result/decide.ts";
+import { decide } from "../../check/decide/decide.ts";
 import { validateTraces } from "../../check/validateTraces.ts";
 import { createRandom, type Random } from "./fixtures/random.ts";
 import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";

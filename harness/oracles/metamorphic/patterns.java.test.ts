@@ -5,7 +5,7 @@ import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.t
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { Result } from "../../../traces/problem.ts";
 import { createTestSession, SPEC_CACHE, validateRunsToReport } from "../../check/fixtures/validate.ts";
-import { applyDeclarations } from "../../check/input/applyDeclarations.ts";
+import { applyDeclarations } from "../../check/assemble/applyDeclarations.ts";
 import { declarationsIn } from "../../cli/config/fixtures/declarations.ts";
 import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { createRandom } from "../differential/fixtures/random.ts";

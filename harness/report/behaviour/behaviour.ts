@@ -5,7 +5,7 @@ import type { CounterexampleStep } from "../../spec/model/modelReport.ts";
 import { toItf, collectModelValueNames, type TlaValue } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import { formatActionCall } from "../../check/explain/corrections/correctionText.ts";
-import { requiredValue } from "../../check/module/requiredValue.ts";
+import { requiredValue } from "../../check/matcher/requiredValue.ts";
 import type { Printer } from "../../common/notation.ts";
 
 /**

@@ -3,7 +3,7 @@ import { createRequire } from "node:module";
 import ajvDraft04 from "ajv-draft-04";
 import { describe, expect, it } from "vitest";
 import xml2js from "xml2js";
-import { countRuns, listCauses } from "../../check/result/causes.ts";
+import { countRuns, listCauses } from "../../check/decide/causes.ts";
 import type { CheckReport, TraceReport } from "../../check/checkReport.ts";
 import type { ReportSources } from "../behaviour/caseBehaviour.ts";
 import type { Report } from "../report.ts";

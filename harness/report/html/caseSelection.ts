@@ -1,5 +1,5 @@
 import type { CheckReport, TraceReport } from "../../check/checkReport.ts";
-import { MANY_RUNS, selectShownRuns } from "../../check/result/shownRuns.ts";
+import { MANY_RUNS, selectShownRuns } from "../../check/decide/shownRuns.ts";
 import type { Verdict } from "../../common/verdict.ts";
 import type { Case } from "../cases/case.ts";
 import type { PageData } from "./pageData.ts";

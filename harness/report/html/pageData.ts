@@ -5,7 +5,7 @@ import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import type { RunEvidence } from "../../cluster/evidence.ts";
-import type { CoverageReport } from "../../check/result/coverageReport.ts";
+import type { CoverageReport } from "../../check/coverage/coverageReport.ts";
 import type { FailureSides, SourceLine } from "../../common/failureSides.ts";
 import type { SummaryTable } from "../summary/summaryTable.ts";
 import type { LogNames } from "../behaviour/nodeAssignment.ts";

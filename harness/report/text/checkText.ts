@@ -7,8 +7,8 @@ import type {
   SilentReport,
   TraceReport,
 } from "../../check/checkReport.ts";
-import { hasOnlyPropertyViolations } from "../../check/result/propertyViolations.ts";
-import { MANY_RUNS } from "../../check/result/shownRuns.ts";
+import { hasOnlyPropertyViolations } from "../../check/decide/propertyViolations.ts";
+import { MANY_RUNS } from "../../check/decide/shownRuns.ts";
 import { describeHangs } from "../hangs.ts";
 import type { MultiSpecReport } from "../report.ts";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
@@ -45,7 +45,7 @@ import { formatStuck } from "./stuckText.ts";
 import { formatWitnesses } from "./witnessText.ts";
 import { sortNumerically } from "../../common/numericOrder.ts";
 import { displaying } from "../display.ts";
-import { scopeOf } from "../../check/result/warningScope.ts";
+import { scopeOf } from "../../check/decide/warningScope.ts";
 import { GUESS } from "../../common/doubts.ts";
 
 /**

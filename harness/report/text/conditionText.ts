@@ -1,7 +1,7 @@
 import type { DivergenceReason } from "../../check/checkReport.ts";
 import { formatDifferences } from "../../check/explain/differenceText.ts";
 import { MAX_GROUP_SIZE } from "../../check/explain/reasonGroups.ts";
-import { comparesLargeValues, isLargeText } from "../../check/module/valueDifference.ts";
+import { comparesLargeValues, isLargeText } from "../../check/matcher/valueDifference.ts";
 import { groupItems, splitCommon } from "../../common/collections.ts";
 import { sortNumerically, sortValueText } from "../../common/numericOrder.ts";
 import { canonicalText } from "../../spec/values/value.ts";

@@ -1,4 +1,4 @@
-import type { CoveredBranch, CoverageReport } from "../../check/result/coverageReport.ts";
+import type { CoveredBranch, CoverageReport } from "../../check/coverage/coverageReport.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { untakenActionNames, type ProjectCoverage } from "../projectCoverage.ts";
 import type { CoverageFilesReport, ProjectReport } from "../report.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { TraceReport } from "../../check/checkReport.ts";
-import { describeHeldRuns, sumStreaming } from "../../check/input/heldRuns.ts";
+import { describeHeldRuns, sumStreaming } from "../../check/assemble/heldRuns.ts";
 import { formatHeldRuns } from "./heldRunsText.ts";
 
 const streaming = sumStreaming([

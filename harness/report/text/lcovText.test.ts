@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type CoverageDocument, createEmptyCoverageDocument } from "../../check/result/coverageFiles.ts";
+import { type CoverageDocument, createEmptyCoverageDocument } from "../../check/coverage/coverageFiles.ts";
 import { formatLcov } from "./lcovText.ts";
 
 const at = (line: number, module = "M") => ({ module, line, column: 1 });

@@ -1,5 +1,5 @@
-import type { CoverageDocument } from "../../check/result/coverageFiles.ts";
-import type { CoveredAction } from "../../check/result/coverageReport.ts";
+import type { CoverageDocument } from "../../check/coverage/coverageFiles.ts";
+import type { CoveredAction } from "../../check/coverage/coverageReport.ts";
 import { countLines } from "../lineCounts.ts";
 
 /**

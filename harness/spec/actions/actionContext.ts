@@ -356,7 +356,7 @@ const toImpureCall = (call: Application, model: SpecModel): ImpureCall | null =>
 
 /** The user's declarations of how the events of a trace correspond to steps of the spec. */
 export interface Declarations {
-  /** How logged values are mapped to values that TLC can represent (check/input/values). */
+  /** How logged values are mapped to values that TLC can represent (check/convert/values). */
   readonly values?: Readonly<Record<string, string>> | undefined;
   /** The actions that may occur without an event. */
   readonly silent: readonly string[];

@@ -61,7 +61,7 @@ export interface LoadedSpec extends Pick<SpecFiles, "specFile" | "cfgFile" | "qu
    * (SPC022).
    */
   readonly warnings: readonly Problem[];
-  /** How the events of a trace correspond to steps, if the user declared it (check/input/applyDeclarations.ts). */
+  /** How the events of a trace correspond to steps, if the user declared it (check/assemble/applyDeclarations.ts). */
   readonly declarations?: Declarations;
 }
 

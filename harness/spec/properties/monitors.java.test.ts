@@ -1,7 +1,7 @@
 import path from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { loadFixtureSpec, withTempDir } from "../../check/fixtures/validate.ts";
-import { collectSpecWarnings } from "../../check/result/specWarnings.ts";
+import { collectSpecWarnings } from "../../check/decide/specWarnings.ts";
 import { symbolsUsedBy } from "../syntax/expression.ts";
 import { runPrinting } from "../fixtures/runPrinting.ts";
 import type { LoadedSpec } from "../load/loadSpec.ts";

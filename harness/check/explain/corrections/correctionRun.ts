@@ -4,8 +4,8 @@ import { createLoggedValueReader, itemAt, type EncodedValue } from "../../../eva
 import { leafOccurrences } from "../../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { seq, type TlaValue } from "../../../spec/values/value.ts";
-import { isInitialStep, type ExpandedStep, type Segment } from "../../input/composition.ts";
-import type { BatchTables } from "../../module/tables.ts";
+import { isInitialStep, type ExpandedStep, type Segment } from "../../convert/composition.ts";
+import type { BatchTables } from "../../matcher/tables.ts";
 import { stepFlags } from "../../search/searchInput.ts";
 import { withTraceEvaluator, type TraceSession } from "../../search/traceEvaluator.ts";
 import { MATCH_MODE, type Edit, type Variant } from "./variant.ts";

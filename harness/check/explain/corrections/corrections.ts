@@ -8,13 +8,13 @@ import type { SegmentResult } from "../../search/segmentResult.ts";
 import { groupItems } from "../../../common/collections.ts";
 import { parseStep } from "../../search/stepLabels.ts";
 import type { TraceSession } from "../../search/traceEvaluator.ts";
-import { labelledOccurrences } from "../../module/actionSteps.ts";
+import { labelledOccurrences } from "../../matcher/actionSteps.ts";
 import { eventKey, generateVariants, type Edit, type Move } from "./variant.ts";
 import { describeStop, type TlcFailure } from "../tlcFailure.ts";
 import { runCorrections, type Correction, type CorrectionTask } from "./correctionRun.ts";
-import { countCompleteEvents, type ExpandedStep, type Segment } from "../../input/composition.ts";
-import { argumentsMatch, stateDifferences } from "../../module/requiredValue.ts";
-import { countDifferences, toDifference } from "../../module/valueDifference.ts";
+import { countCompleteEvents, type ExpandedStep, type Segment } from "../../convert/composition.ts";
+import { argumentsMatch, stateDifferences } from "../../matcher/requiredValue.ts";
+import { countDifferences, toDifference } from "../../matcher/valueDifference.ts";
 import { formatDifferences } from "../differenceText.ts";
 import { formatAlternatives, formatOtherEvent, formatOtherPositions, formatMove } from "./correctionText.ts";
 

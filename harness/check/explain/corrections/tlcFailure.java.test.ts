@@ -10,7 +10,7 @@ import {
 } from "../../fixtures/validate.ts";
 import { int } from "../../../spec/values/value.ts";
 import type { SegmentResult } from "../../search/segmentResult.ts";
-import type { TraceOutcome, VerdictStore } from "../../result/traceOutcome.ts";
+import type { TraceOutcome, VerdictStore } from "../../decide/traceOutcome.ts";
 import { explainTraces } from "../explain.ts";
 import { findLikelyCauses } from "./corrections.ts";
 

@@ -2,7 +2,7 @@ import type { Trace } from "../../../../traces/format/trace.ts";
 import { encodeFields, encodeList, type Fields } from "../../../evaluator/fields.ts";
 import { itemAt } from "../../../evaluator/values.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
-import { expandTrace, groupSteps, isInitialStep, type ExpandedStep } from "../../input/composition.ts";
+import { expandTrace, groupSteps, isInitialStep, type ExpandedStep } from "../../convert/composition.ts";
 import { withTraceEvaluator, type TraceSession } from "../../search/traceEvaluator.ts";
 
 /** A trace whose semantics should be computed, skipping the first `from` events. */

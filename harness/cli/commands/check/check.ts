@@ -15,17 +15,17 @@ import { hashFiles } from "../../session/shardPlan.ts";
 import type { CoverageOptions } from "../coverage.ts";
 import { resolveGroup, openProject, type OpenedProject } from "../../session/openProject.ts";
 import { pickFlags, type CommandContext, type CommandResult } from "../../session/options.ts";
-import { addTraceSides } from "../../sides/addSides.ts";
+import { addTraceSides } from "../../sourcePointers/addSides.ts";
 import { findConfiguredTraces, findInput, type CheckInput, type InputOptions } from "./findInput.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
 import { refuseUnconvertedLogs } from "./unconvertedLogs.ts";
-import { withInputWarnings, type ValidationResult } from "../../../check/result/validationResult.ts";
+import { withInputWarnings, type ValidationResult } from "../../../check/decide/validationResult.ts";
 import { findDefaultGroup, refuseUncheckedSystems } from "./uncheckedSystems.ts";
 import type { LogScan } from "./repeatCheck.ts";
 import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
 import { parseQuintOptions, quintFlags } from "../../session/quintOptions.ts";
 import { quoteReport } from "../../session/quoteLines.ts";
-import { withQuotes } from "../../../check/result/storedQuotes.ts";
+import { withQuotes } from "../../../check/decide/storedQuotes.ts";
 import { withProposals } from "../../propose/withProposals.ts";
 import { isStream } from "../../../../traces/files/streams.ts";
 import { checkRuns } from "../../../check/checkRuns.ts";
@@ -198,7 +198,7 @@ const createRunAccessors = (
 ): Pick<CommandResult, "traceOf" | "specStates"> => {
   const traceOf = async (file: string): Promise<Trace | null> => {
     const trace = await store.inSearchOrder(file);
-    return trace && (await import("../../../check/input/leadIn.ts")).validatedPartOf(trace, spec);
+    return trace && (await import("../../../check/assemble/leadIn.ts")).validatedPartOf(trace, spec);
   };
   const specStates = async ({ file, matched }: TraceReport): Promise<DisplayedRun | null> => {
     const trace = await store.inSearchOrder(file);

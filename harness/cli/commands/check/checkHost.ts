@@ -2,7 +2,7 @@ import { rm } from "node:fs/promises";
 import { traceProblem } from "../../../../traces/format/codes.ts";
 import { groupBy } from "../../../../traces/groupBy.ts";
 import type { Problem } from "../../../../traces/problem.ts";
-import { conformWithoutSteps } from "../../../check/result/decide.ts";
+import { conformWithoutSteps } from "../../../check/decide/decide.ts";
 import { formatErrors, joinLines } from "../../../report/lines.ts";
 import { applyAcknowledgements, isOnlyCounted } from "../../../common/warnings.ts";
 import { catchProblems } from "../../session/command.ts";

@@ -4,7 +4,7 @@ import type { ConfigAdvice } from "../../../check/checkReport.ts";
 import type { RunStore } from "../../../check/runStore.ts";
 import type { OpenedProject } from "../../session/openProject.ts";
 import { hashFiles } from "../../session/shardPlan.ts";
-import { addTraceSides } from "../../sides/addSides.ts";
+import { addTraceSides } from "../../sourcePointers/addSides.ts";
 
 /** Returns the steps of a check that the config file asks for, with their caches. */
 export const planCheck = (

@@ -1,15 +1,15 @@
 import path from "node:path";
 import type { Problem } from "../../../../traces/problem.ts";
 import { traceProblem } from "../../../../traces/format/codes.ts";
-import { findTraces } from "../../../../traces/files/traceFile.ts";
+import { findTraces } from "../../../../traces/files/findTraces.ts";
 import { unreadIncarnationWarnings } from "../../../../traces/files/unreadFiles.ts";
-import { type MergedRun, filesOf, inReportOrder, runName, isFile } from "../../../check/input/run.ts";
+import { type MergedRun, filesOf, inReportOrder, runName, isFile } from "../../../check/read/run.ts";
 import {
   type RunPrefetcher,
   createRunPrefetcher,
   createTracePrefetcher,
   type Prefetcher,
-} from "../../../check/validate/prefetch.ts";
+} from "../../../check/schedule/prefetch.ts";
 import { pluralize } from "../../../common/text.ts";
 import { failOn, usageError, orFail } from "../../session/command.ts";
 import {
@@ -25,12 +25,12 @@ import { planShard, type ShardPlan } from "../../session/shardPlan.ts";
 import { openProject, type OpenedProject } from "../../session/openProject.ts";
 import type { CommandContext, CommonOptions } from "../../session/options.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
-import { withInputWarnings, type ValidationResult } from "../../../check/result/validationResult.ts";
+import { withInputWarnings, type ValidationResult } from "../../../check/decide/validationResult.ts";
 import { refuseUnconvertedLogs } from "./unconvertedLogs.ts";
 import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
 import type { RunInput } from "../../../check/openRuns.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
-import { countRuns } from "../../../check/result/causes.ts";
+import { countRuns } from "../../../check/decide/causes.ts";
 import { splitRunName } from "../../session/namedRun.ts";
 import { refuseUncheckedSystems } from "./uncheckedSystems.ts";
 import { RunStore } from "../../../check/runStore.ts";
@@ -130,7 +130,7 @@ export const openInput = async (
 
 /** Returns the trace files and ITF files that `fromRun` has not produced. */
 const findPlainTraces = async (files: readonly string[]): Promise<readonly string[]> => {
-  const { areLogs, areFromRunResults } = await import("../../../check/input/fileKind.ts");
+  const { areLogs, areFromRunResults } = await import("../../../check/read/fileKind.ts");
   const traces: string[] = [];
   for (const file of files)
     if (!(await areLogs([file])) && !(await areFromRunResults([file]))) traces.push(file);
@@ -154,7 +154,7 @@ const findFiles = async (
   const grouping = await chooseGrouping(paths, project, options);
   if (mergesLogs(grouping)) {
     const { findRuns, findRunsForFromRun, groupByDirectory } =
-      await import("../../../check/input/mergedRuns.ts");
+      await import("../../../check/assemble/mergedRuns.ts");
     const discoverRuns = grouping.fromRun === undefined ? findRuns : findRunsForFromRun;
     const find = async () =>
       explicitPaths.length > 0 ? orFail(await discoverRuns(paths)) : groupByDirectory(paths);
@@ -204,8 +204,8 @@ const chooseGrouping = async (
 ): Promise<Project["declarations"]> => {
   const grouping = { ...declarations, merge: merge ?? (everyOrder || declarations.merge) };
   if (declarations.fromRun === undefined || merge === true) return grouping;
-  const { findRunsForFromRun } = await import("../../../check/input/mergedRuns.ts");
-  const { areFromRunResults } = await import("../../../check/input/fileKind.ts");
+  const { findRunsForFromRun } = await import("../../../check/assemble/mergedRuns.ts");
+  const { areFromRunResults } = await import("../../../check/read/fileKind.ts");
   const asTraces = { ...grouping, fromRun: undefined, merge: false };
   const traces = await findTraces(paths);
   if (!traces.ok || !(await areFromRunResults(traces.value))) return grouping;

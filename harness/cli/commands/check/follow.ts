@@ -7,13 +7,13 @@ import {
   liveMergeWarnings,
   similarNameWarnings,
   unreadRotationWarnings,
-} from "../../../check/input/logFiles.ts";
+} from "../../../check/read/logFiles.ts";
 import {
   authoredName,
   listAcceptedProperties,
   type RelaxedSpec,
-} from "../../../check/result/acceptedProperties.ts";
-import { GrowingLogs } from "../../../check/stream/logSource.ts";
+} from "../../../check/decide/acceptedProperties.ts";
+import { GrowingLogs } from "../../../check/read/logSource.ts";
 import { isDoubt } from "../../../common/doubts.ts";
 import { tryOrNull } from "../../../common/files.ts";
 import { createLiveRunFilter } from "../../../common/shard.ts";
@@ -24,7 +24,7 @@ import { requireWholeLogs } from "../../session/groupRuns.ts";
 import type { OpenedProject } from "../../session/openProject.ts";
 import type { CommonOptions } from "../../session/options.ts";
 import { expandGlobs, isPattern } from "../../session/userFiles.ts";
-import { withInputWarnings, type ValidationResult } from "../../../check/result/validationResult.ts";
+import { withInputWarnings, type ValidationResult } from "../../../check/decide/validationResult.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { checkRuns } from "../../../check/checkRuns.ts";
 import { RunStore } from "../../../check/runStore.ts";

@@ -1,9 +1,9 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { TraceReport } from "../../../check/checkReport.ts";
-import { findRunsForFromRun } from "../../../check/input/mergedRuns.ts";
-import { listRotatedFiles, statFiles, unlistedRotationProblem } from "../../../check/stream/logListing.ts";
+import { findRunsForFromRun } from "../../../check/assemble/mergedRuns.ts";
+import { listRotatedFiles, statFiles, unlistedRotationProblem } from "../../../check/read/logListing.ts";
 import { GRACE_PERIOD_MS } from "../../../check/stream/liveVerdicts.ts";
-import { createVanishedLineCheck } from "../../../check/stream/vanishedLines.ts";
+import { createVanishedLineCheck } from "../../../check/read/vanishedLines.ts";
 import { fileSize } from "../../../common/files.ts";
 import { checkReportsIn, type Report } from "../../../report/report.ts";
 import { withoutInterrupts } from "../../../tlc/shutdown.ts";

@@ -29,7 +29,7 @@ export const refuseUnconvertedLogs = async (
 };
 
 const findLog = async (files: readonly string[]): Promise<string | undefined> => {
-  const { areLogs } = await import("../../../check/input/fileKind.ts");
+  const { areLogs } = await import("../../../check/read/fileKind.ts");
   for (const file of files) if (await areLogs([file])) return file;
   return undefined;
 };

@@ -1,8 +1,8 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { encodeTrace } from "../../../../traces/format/encode.ts";
-import { initialEventName } from "../../../check/input/runSetup.ts";
-import { withOnlyProperties } from "../../../check/result/acceptedProperties.ts";
+import { initialEventName } from "../../../check/assemble/runSetup.ts";
+import { withOnlyProperties } from "../../../check/decide/acceptedProperties.ts";
 import { DISABLED_MARK, type PathReport } from "../../../replay/pathText.ts";
 import { toBehaviour } from "../../../report/behaviour/behaviour.ts";
 import { formatPathOutcome } from "../../../report/text/pathText.ts";

@@ -10,7 +10,7 @@ import { formatParallelReport } from "../../../report/text/replayText.ts";
 import { exitCode } from "../../../common/verdict.ts";
 import { commandError, orFail } from "../../session/command.ts";
 import { pickFlags, parsePositiveInteger, type CommandResult } from "../../session/options.ts";
-import { addReplaySides } from "../../sides/addSides.ts";
+import { addReplaySides } from "../../sourcePointers/addSides.ts";
 import { formatReplayCommand, type ReplayCommandOptions, type ReplayJob } from "./replayJob.ts";
 
 /** Parses the time to spend searching for races, in seconds. Fails with USE001 if it is invalid. */

@@ -29,7 +29,7 @@ import {
   type CommandResult,
 } from "../../session/options.ts";
 import { parseDriverOption } from "../../session/driverOption.ts";
-import { addReplaySides, addShardSides } from "../../sides/addSides.ts";
+import { addReplaySides, addShardSides } from "../../sourcePointers/addSides.ts";
 import { emitSuite, validateEmitOptions } from "./emit.ts";
 import { parseRaceSeconds, replayParallel } from "./parallel.ts";
 import {

@@ -16,7 +16,7 @@ import { findConfig } from "../../config/project.ts";
 import { selectProjects } from "../../session/openProject.ts";
 import { orFail, usageError } from "../../session/command.ts";
 import type { CommandResult } from "../../session/options.ts";
-import { addReplaySides } from "../../sides/addSides.ts";
+import { addReplaySides } from "../../sourcePointers/addSides.ts";
 import { formatReplayCommand, type ReplayCommandOptions, type ReplayJob } from "./replayJob.ts";
 import { isQuintFile } from "../../../quint/origin.ts";
 

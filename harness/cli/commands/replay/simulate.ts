@@ -16,7 +16,7 @@ import { orFail } from "../../session/command.ts";
 import { parseDuration, type CommandResult } from "../../session/options.ts";
 import type { Session } from "../../session/session.ts";
 import type { DriverUnderTest } from "../../session/testDriver.ts";
-import { addReplaySides } from "../../sides/addSides.ts";
+import { addReplaySides } from "../../sourcePointers/addSides.ts";
 import {
   DEFAULT_RANDOM_DEPTH,
   formatReplayCommand,

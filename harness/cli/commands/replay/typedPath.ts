@@ -15,7 +15,7 @@ import { exitCode } from "../../../common/verdict.ts";
 import { orFail } from "../../session/command.ts";
 import type { CommandResult } from "../../session/options.ts";
 import { createGraphRequest } from "../../session/session.ts";
-import { addReplaySides } from "../../sides/addSides.ts";
+import { addReplaySides } from "../../sourcePointers/addSides.ts";
 import type { ReplayJob } from "./replayJob.ts";
 
 /** Runs `tla-conformance replay --path STEPS`. */

@@ -1,6 +1,6 @@
-import { createEmptyCoverage, sumCoverage } from "../../../check/result/coverage.ts";
-import type { CoveredAction, CoveredBranch } from "../../../check/result/coverageReport.ts";
-import type { FinalResult } from "../../../check/result/decide.ts";
+import { createEmptyCoverage, sumCoverage } from "../../../check/coverage/coverage.ts";
+import type { CoveredAction, CoveredBranch } from "../../../check/coverage/coverageReport.ts";
+import type { FinalResult } from "../../../check/decide/decide.ts";
 import { checkBranches } from "../../../replay/graph/checks/deadBranches.ts";
 import type { StateGraph } from "../../../replay/graph/stateGraph.ts";
 import { isPureModel } from "../../../replay/model/modelModule.ts";

@@ -5,8 +5,8 @@ import { findClusterLogs, SCHEDULE_FILE } from "../../../../traces/files/cluster
 import { encodeTrace } from "../../../../traces/format/encode.ts";
 import { failure, partitionResults, success, type Result } from "../../../../traces/problem.ts";
 import type { TraceReport } from "../../../check/checkReport.ts";
-import { findEarlierIncarnations } from "../../../check/input/mergedRuns.ts";
-import { readRuns } from "../../../check/input/runReader.ts";
+import { findEarlierIncarnations } from "../../../check/assemble/mergedRuns.ts";
+import { readRuns } from "../../../check/assemble/runReader.ts";
 import type { ClusterOptions } from "../../../cluster/options.ts";
 import { isInside, tryOrNull } from "../../../common/files.ts";
 import type { ProjectReport } from "../../../report/report.ts";

@@ -11,7 +11,7 @@ import { openSpec } from "../../session/openSpec.ts";
 import { createGraphRequest, type Session } from "../../session/session.ts";
 import { specForDriver } from "../../session/specForDriver.ts";
 import type { DriverUnderTest } from "../../session/testDriver.ts";
-import { addReplaySides } from "../../sides/addSides.ts";
+import { addReplaySides } from "../../sourcePointers/addSides.ts";
 import { walkStepsFromEnvironment } from "../../../replay/random/walkSteps.ts";
 import { replayBuiltGraph } from "../replay/replay.ts";
 import type { ReplayedGraph } from "./coverageParts.ts";

@@ -1,7 +1,7 @@
 import path from "node:path";
 import pLimit from "p-limit";
 import { distinctProblems, type Problem } from "../../../../traces/problem.ts";
-import { unmetRequirementProblems } from "../../../check/result/requirements.ts";
+import { unmetRequirementProblems } from "../../../check/decide/requirements.ts";
 import type { ProjectReport, RunReport } from "../../../report/report.ts";
 import { listCheckOutcomes } from "../../../report/summary/checkOutcomes.ts";
 import { formatRunReport, projectWarnings } from "../../../report/text/runText.ts";

@@ -15,7 +15,7 @@ import { openSpec } from "../../session/openSpec.ts";
 import type { Session } from "../../session/session.ts";
 import { specForDriver } from "../../session/specForDriver.ts";
 import type { DriverUnderTest } from "../../session/testDriver.ts";
-import { addReplaySides } from "../../sides/addSides.ts";
+import { addReplaySides } from "../../sourcePointers/addSides.ts";
 import { createSimulationRequest, simulateDriver } from "../replay/simulate.ts";
 import { coverageOfBehaviours } from "./coverageParts.ts";
 import { commandForProject, isAborted, replayCommand, testDriverExclusively } from "./projectSession.ts";

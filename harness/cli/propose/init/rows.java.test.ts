@@ -8,7 +8,7 @@ import { SECRET_LINES, secrets } from "../../../../traces/logs/fixtures/secretLi
 import { parseLogRecords } from "../../../../traces/logs/logRecords.ts";
 import { atKey } from "../../../../traces/logs/partialValues.ts";
 import { createTestSession, SPEC_CACHE, withTempDir } from "../../../check/fixtures/validate.ts";
-import { applyDeclarations } from "../../../check/input/applyDeclarations.ts";
+import { applyDeclarations } from "../../../check/assemble/applyDeclarations.ts";
 import { loadSpec, type LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { declarationsIn } from "../../config/fixtures/declarations.ts";
 import { orFail } from "../../session/command.ts";

@@ -1,6 +1,6 @@
 import { groupBy } from "../../../../traces/groupBy.ts";
-import { classifyValues } from "../../../check/input/values/mappingPlan.ts";
-import type { ValueClass } from "../../../check/input/values/valueClass.ts";
+import { classifyValues } from "../../../check/convert/values/mappingPlan.ts";
+import type { ValueClass } from "../../../check/convert/values/valueClass.ts";
 import { memoize } from "../../../common/collections.ts";
 import { createNameFinder, stemsOf } from "../../../common/words.ts";
 import { wholeOccurrences } from "../../../spec/actions/actionContext.ts";

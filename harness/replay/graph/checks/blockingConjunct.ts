@@ -1,4 +1,4 @@
-import { toBranchLocation } from "../../../check/result/coverage.ts";
+import { toBranchLocation } from "../../../check/coverage/coverage.ts";
 import type { Branch, Formula } from "../../../spec/actions/actionStructure.ts";
 import type { Expression } from "../../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";

@@ -1,5 +1,5 @@
 import type { Problem } from "../../../../traces/problem.ts";
-import { formatFraction } from "../../../check/result/vacuity.ts";
+import { formatFraction } from "../../../check/decide/vacuity.ts";
 import type { EvaluatorSession } from "../../../evaluator/pool.ts";
 import { leafOccurrences } from "../../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";

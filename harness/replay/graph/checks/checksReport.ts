@@ -1,4 +1,4 @@
-import type { BranchLocation } from "../../../check/result/coverageReport.ts";
+import type { BranchLocation } from "../../../check/coverage/coverageReport.ts";
 
 /**
  * The analysis of a state graph, reported as `checks` by `tla-conformance graph`. It covers only the explored

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { failure, success } from "../../../../traces/problem.ts";
 import { thresholds } from "../../../../traces/thresholds.ts";
-import { toBranchLocation } from "../../../check/result/coverage.ts";
+import { toBranchLocation } from "../../../check/coverage/coverage.ts";
 import { encodePlan, formulasOf } from "../../../evaluator/branches.ts";
 import { encodeSpecValue } from "../../../evaluator/values.ts";
 import type { Formula } from "../../../spec/actions/actionStructure.ts";

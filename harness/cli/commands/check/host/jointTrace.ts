@@ -5,7 +5,7 @@ import { encodeTrace } from "../../../../../traces/format/encode.ts";
 import type { LocatedEvent, Trace } from "../../../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../../../traces/format/traceTypes.ts";
 import { isTraceEvent } from "../../../../../traces/format/validateLine.ts";
-import { setsInitialState } from "../../../../check/input/loggedStart.ts";
+import { setsInitialState } from "../../../../check/convert/loggedStart.ts";
 import type { LoadedSpec } from "../../../../spec/load/loadSpec.ts";
 import { recordedAt, type TestTrace } from "./testTrace.ts";
 

@@ -2,7 +2,7 @@ import { readRegularFile, requireUnchanged } from "../../../../../traces/files/r
 import { traceProblem } from "../../../../../traces/format/codes.ts";
 import { decodeTrace } from "../../../../../traces/format/decode.ts";
 import type { LocatedEvent, Trace } from "../../../../../traces/format/trace.ts";
-import { findEarlierIncarnations } from "../../../../check/input/mergedRuns.ts";
+import { findEarlierIncarnations } from "../../../../check/assemble/mergedRuns.ts";
 import { commandError, orFail } from "../../../session/command.ts";
 import type { CommandResult } from "../../../session/options.ts";
 import type { CheckOptions } from "../check.ts";

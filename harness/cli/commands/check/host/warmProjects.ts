@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import { mkdtemp } from "node:fs/promises";
 import path from "node:path";
 import type { CheckReport } from "../../../../check/checkReport.ts";
-import { completeVocabulary } from "../../../../check/module/vocabulary.ts";
+import { completeVocabulary } from "../../../../check/matcher/vocabulary.ts";
 import { EvaluatorPool } from "../../../../evaluator/pool.ts";
 import { isRegularFile, isInside, tryOrNull } from "../../../../common/files.ts";
 import { findConfig } from "../../../config/project.ts";

@@ -1,0 +1,214 @@
+import type { Trace } from "../../../traces/format/trace.ts";
+import { success, type Problem, type Result } from "../../../traces/problem.ts";
+import { toTrace, type TraceTable } from "../../../traces/table/traceTable.ts";
+import { createYielder } from "../../common/createYielder.ts";
+import { fileSize } from "../../common/files.ts";
+import type { RunFilter } from "../../common/shard.ts";
+import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { type MergedRun, inputOf, isTrace, type ReadLogs, isFile, type Run } from "../read/run.ts";
+import {
+  EVENT_BYTES,
+  openFileSource,
+  toTraceSource,
+  type TraceSource,
+  withHeader,
+  withItfChoices,
+} from "./traceSource.ts";
+import { fromAuthoredTrace } from "../convert/authoredForms.ts";
+import { classifyFiles } from "../read/fileKind.ts";
+import type { mergeInput } from "./mergedRuns.ts";
+import { EventTable } from "../../../traces/table/eventTable.ts";
+
+/** Says where a source comes from. */
+export interface Origin {
+  /** The input. If its logs have several runs, each of them has this input. */
+  readonly run: Run;
+  /** The events, unless the source reads them from a file in line order. */
+  readonly trace?: Trace;
+  /** The logs that were merged into `trace`. */
+  readonly logs?: MergedRun;
+  /** If the logs have several runs, the index of this one, counting those of other shards. */
+  readonly position?: number | undefined;
+}
+
+type MergedRuns = Awaited<ReturnType<typeof mergeInput>> & { readonly logs: MergedRun };
+
+/** Returns the source for the only run of a file whose lines are its steps. */
+type KeptSource = (spec: LoadedSpec) => Result<TraceSource>;
+
+/** The runs of the inputs that have been read. A reader that finds an input here does not read it. */
+export type AssembledInputs = Map<Run, KeptSource | MergedRuns>;
+
+export interface ReadOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly assembled?: AssembledInputs | undefined;
+  /** Returns the scan of a file that was read while the spec was loading. */
+  readonly takeScan?: (file: string) => Promise<Result<TraceTable>> | undefined;
+  /** Likewise for the logs of a run. */
+  readonly takePrefetchedLogs?: (run: MergedRun) => Promise<ReadLogs["logs"]> | undefined;
+  /** Selects the runs of this shard. */
+  readonly ownsRun?: RunFilter | undefined;
+  /** Receives each run that is read into memory, as it was logged, and the spec that it needs. */
+  readonly onRead?: ((trace: Trace, spec: LoadedSpec) => void) | undefined;
+}
+
+export type Entry = readonly [TraceSource, Origin];
+
+/** Sources that are prepared on demand. */
+export interface Sources {
+  readonly entries: AsyncIterable<Entry> | Iterable<Entry>;
+  /** Their approximate total size. */
+  readonly bytes: number;
+}
+
+type MergedOrigin = Origin & { readonly trace: Trace };
+
+/**
+ * Turns runs into sources for the search. Only reading a file shows whether its line order is its step order, so
+ * call `readFiles` first, and `readMerged` when its sources are exhausted.
+ */
+export class RunReader {
+  /** The problems of the runs that have no source. */
+  readonly errors: Problem[] = [];
+  readonly warnings: Problem[] = [];
+  /** The number of traces. It changes when logs are merged, because they can have any number of runs. */
+  count: number;
+  /** The number of traces that were not read because of an interruption. */
+  unreadCount = 0;
+  readonly #runs: readonly Run[];
+  readonly #options: ReadOptions;
+  readonly #concurrentFiles = new Map<string, MergedRun | ReadLogs | undefined>();
+
+  constructor(runs: readonly Run[], options: ReadOptions) {
+    this.#runs = runs;
+    this.#options = options;
+    this.count = runs.length;
+  }
+
+  /** Reads the files whose line order is their step order. ITF files need the returned spec. */
+  async readFiles(loadedSpec: LoadedSpec): Promise<Sources & { readonly spec: LoadedSpec }> {
+    const files = this.#runs.filter(isFile);
+    const kinds = new Map(await classifyFiles(files, loadedSpec));
+    const hasItf = [...kinds.values()].some((kind) => kind.ok && kind.value === "itf");
+    const spec = hasItf ? withItfChoices(loadedSpec) : loadedSpec;
+    const bytes = files.reduce((sum, file) => sum + fileSize(file), 0);
+    const { signal, takeScan, ownsRun, onRead, assembled } = this.#options;
+    const open = async (file: string): Promise<Result<TraceSource | undefined>> => {
+      const known = assembled?.get(file);
+      if (typeof known === "object") {
+        this.#concurrentFiles.set(file, undefined);
+        return success(undefined);
+      }
+      const opened =
+        known?.(spec) ??
+        (await openFileSource(file, spec, { kind: kinds.get(file), prefetched: takeScan?.(file), signal }));
+      if (!opened.ok) return opened;
+      if ("table" in opened.value) {
+        if (ownsRun?.(undefined, file) === false) return success(undefined);
+        const { logged } = opened.value;
+        if (known === undefined) assembled?.set(file, keepSource(opened.value));
+        if (logged) onRead?.(fromAuthoredTrace(withHeader(logged, spec), spec), spec);
+        return success(opened.value);
+      }
+      this.#concurrentFiles.set(file, opened.value);
+      return success(undefined);
+    };
+    const origins = files.map((run) => ({ run }));
+    return { spec, bytes, entries: this.#prepare(origins, ({ run }) => open(run)) };
+  }
+
+  /** Reads all other runs into memory, and orders their events. Returns undefined if there are none. */
+  async readMerged(spec: LoadedSpec): Promise<Sources | undefined> {
+    const runs = this.#runs.filter((run) => !isFile(run) || this.#concurrentFiles.has(run));
+    if (runs.length === 0) return undefined;
+    // Most checks do not need to merge logs.
+    const { mergeInput, withOrder } = await import("./mergedRuns.ts");
+    const origins: MergedOrigin[] = [];
+    for (const run of runs) {
+      if (isTrace(run)) {
+        const trace = withOrder(run, spec);
+        if (trace.ok) origins.push({ run, trace: trace.value });
+        else this.errors.push(...trace.problems);
+        continue;
+      }
+      const { assembled, ownsRun } = this.#options;
+      let merged = assembled?.get(run);
+      if (typeof merged !== "object") {
+        const read = await this.#take(run);
+        merged = { ...(await mergeInput(read, spec, ownsRun)), logs: inputOf(read) };
+        if (isFile(run) || !("logs" in run)) assembled?.set(run, merged);
+      }
+      const { traces, problems, warnings, positions, logs } = merged;
+      for (const trace of traces) origins.push({ run, trace, logs, position: positions.get(trace.file) });
+      this.errors.push(...problems);
+      this.warnings.push(...warnings);
+    }
+    for (const { trace } of origins) this.#options.onRead?.(trace, spec);
+    this.count += origins.length - runs.length;
+    return {
+      bytes: origins.reduce((sum, { trace }) => sum + trace.events.length * EVENT_BYTES, 0),
+      entries: this.#prepare(origins, ({ trace }) => Promise.resolve(toTraceSource(trace, spec))),
+    };
+  }
+
+  /** Returns a run with its logs, if they have been read. They are not kept, so that their memory can be freed. */
+  async #take(run: Exclude<Run, Trace>): Promise<MergedRun | ReadLogs> {
+    if (isFile(run)) {
+      const opened = this.#concurrentFiles.get(run) ?? { files: [run] };
+      this.#concurrentFiles.delete(run);
+      return opened;
+    }
+    if ("logs" in run) return run;
+    const logs = await this.#options.takePrefetchedLogs?.(run);
+    return logs === undefined ? run : { input: run, logs };
+  }
+
+  async *#prepare<From extends Origin>(
+    origins: readonly From[],
+    open: (origin: From) => Promise<Result<TraceSource | undefined>>,
+  ): AsyncGenerator<Entry> {
+    const { signal } = this.#options;
+    const yieldToEventLoop = createYielder();
+    for (const [index, origin] of origins.entries()) {
+      const source = await open(origin).catch((error: unknown) => {
+        if (signal?.aborted !== true) throw error;
+      });
+      await yieldToEventLoop();
+      if (source === undefined || signal?.aborted === true) {
+        this.unreadCount += origins.length - index;
+        return;
+      }
+      if (!source.ok) this.errors.push(...source.problems);
+      else if (source.value !== undefined) yield [source.value, origin];
+    }
+  }
+}
+
+/** Keeps the events of a source only in a table, because a command may read any number of files. */
+const keepSource = (source: TraceSource): KeptSource => {
+  if (source.logged === undefined) return () => success(source);
+  const { events, ...logged } = source.logged;
+  return fromTable(logged, EventTable.of(events), source.digest);
+};
+
+/** This is a function of its own, because a closure in `keepSource` would keep the source alive. */
+const fromTable =
+  (logged: Omit<Trace, "events">, table: EventTable, digest: string | undefined): KeptSource =>
+  (spec) => {
+    const source = toTraceSource({ ...logged, events: table.slice() }, spec);
+    return source.ok ? success({ ...source.value, digest }) : source;
+  };
+
+/** Returns all runs of a `RunReader` in memory, as they were logged. */
+export const readRuns = async (
+  runs: readonly Run[],
+  spec: LoadedSpec,
+  assembled?: AssembledInputs,
+): Promise<{ readonly traces: readonly Trace[]; readonly problems: readonly Problem[] }> => {
+  const traces: Trace[] = [];
+  const reader = new RunReader(runs, { onRead: (trace) => traces.push(trace), assembled });
+  for await (const [source] of (await reader.readFiles(spec)).entries)
+    if (source.logged === undefined) traces.push(withHeader(toTrace(source), spec));
+  await reader.readMerged(spec);
+  return { traces, problems: reader.errors };
+};

@@ -1,0 +1,75 @@
+import path from "node:path";
+import { TRACE_CODES, traceProblem } from "../../../../traces/format/codes.ts";
+import type { Trace } from "../../../../traces/format/trace.ts";
+import type { Problem } from "../../../../traces/problem.ts";
+import type { TraceReport } from "../../checkReport.ts";
+import { assumesFileClocks, withNodeClocks } from "../../assemble/nodeClocks.ts";
+import { addDoubt, toInconclusive } from "../../decide/traceOutcome.ts";
+import { searchAgain, type Confirmation, type Search } from "./confirmation.ts";
+import type { DecidedTrace } from "../validateSources.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { MeteredSession } from "../session.ts";
+
+/**
+ * If the nodes of a file may have separate clocks, the run has more orders
+ * than were searched. A verdict about all orders therefore needs a second search: a divergence, or a pass with
+ * `--every-order`. That search never turns a divergence into a pass.
+ */
+export const confirmClocks = (search: Search, spec: LoadedSpec, session: MeteredSession): Confirmation => {
+  const aboutAllOrders = session.everyOrder === true ? "conforms" : "diverges";
+  const unconfirmed = new Map<Trace, DecidedTrace>();
+  const review: Confirmation["review"] = (decided) => {
+    const { trace, outcome } = decided;
+    if (!trace || outcome.report.verdict !== aboutAllOrders || !assumesFileClocks(trace)) return decided;
+    unconfirmed.set(trace, decided);
+    return undefined;
+  };
+  const finish: Confirmation["finish"] = async () => {
+    const { results, errors } = await searchAgain([...unconfirmed.keys()], {
+      search,
+      spec,
+      session: { ...session, runDir: path.join(session.runDir, "node-clocks") },
+      vary: withNodeClocks,
+    });
+    const confirmed = [...unconfirmed].map(([trace, decided]) => {
+      const second = results.get(trace);
+      const isConfirmed = second?.outcome.report.verdict === aboutAllOrders;
+      if (aboutAllOrders === "conforms") return isConfirmed ? decided : withSharedClockDoubt(decided);
+      // The first mismatch may be one that the skew explains.
+      return isConfirmed
+        ? { ...decided, trace: second.trace, outcome: second.outcome, order: second.order }
+        : withoutRefutation(decided, second?.outcome.report);
+    });
+    return { confirmed, errors };
+  };
+  return { review, finish };
+};
+
+const SHARED_CLOCK: Problem = {
+  ...traceProblem(
+    "TRC081",
+    {},
+    "every order matches, but only nodes with one clock for each file were tried",
+  ),
+};
+
+const withSharedClockDoubt = ({ outcome, ...decided }: DecidedTrace): DecidedTrace => ({
+  ...decided,
+  outcome: addDoubt(outcome, SHARED_CLOCK),
+});
+
+const withoutRefutation = (
+  decided: DecidedTrace,
+  second: Pick<TraceReport, "verdict" | "reason"> | undefined,
+): DecidedTrace => {
+  const otherwise =
+    second?.verdict === "conforms"
+      ? "conforms"
+      : `is undecided (${second?.reason ?? "the search did not end"})`;
+  const finding = `that assumes that the nodes of a file share a clock: the run ${otherwise} if their clocks differ by skew`;
+  const reason = `${finding}. ${TRACE_CODES.TRC080.repair} ${TRACE_CODES.TRC081.repair.slice(0, -1)}`;
+  return {
+    ...decided,
+    outcome: toInconclusive(decided.file, decided.outcome, { cause: "clock-skew", reason }),
+  };
+};

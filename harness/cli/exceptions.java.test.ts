@@ -22,7 +22,7 @@ const STAGES: readonly (Stage & { readonly call: number; readonly paths: readonl
   { file: "harness/evaluator/connection.ts", name: "Connection.request", call: 4, paths: TRACES },
   { file: "harness/check/search/searchOutput.ts", name: "toSegmentResult", call: 4, paths: TRACES },
   { file: "harness/check/explain/explain.ts", name: "explainTraces", call: 1, paths: TRACES },
-  { file: "harness/check/decide/traceVerdict.ts", name: "decideTraceVerdict", call: 1, paths: TRACES },
+  { file: "harness/check/decide/traceVerdict.ts", name: "classifyFinding", call: 1, paths: TRACES },
   { file: "harness/check/decide/decide.ts", name: "decide", call: 1, paths: TRACES },
   { file: "traces/logs/logRecords.ts", name: "RecordParser.push", call: 12, paths: LOGS },
   { file: "traces/logs/grouping/runSplitter.ts", name: "RunSplitter.push", call: 12, paths: LOGS },

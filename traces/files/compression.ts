@@ -71,11 +71,11 @@ export async function* decompressChunks(bytes: AsyncIterable<Buffer>): AsyncGene
 /** Returns the content of a whole file, which may be plain. Throws `UnreadableInput`. */
 export const decompress = async (bytes: Buffer): Promise<Buffer> => {
   if (formatOf(bytes) === "zstd") await loadZstd();
-  return decompressAgain(bytes);
+  return decompressSync(bytes);
 };
 
 /** Like `decompress`, for a file that this process has read before. Loading the zstd decoder is asynchronous. */
-export const decompressAgain = (bytes: Buffer): Buffer => {
+export const decompressSync = (bytes: Buffer): Buffer => {
   const format = formatOf(bytes);
   if (format === undefined) return bytes;
   const content = tryDecoding(format, bytes);

@@ -10,7 +10,7 @@ import { countSilentSteps, locateCycles, type LocatedCycle } from "../matcher/si
 import type { SegmentResult, SwappedOperations, InconclusiveReason } from "../search/segmentResult.ts";
 import { createTraceCoverage, type CoverageCounts } from "../coverage/coverage.ts";
 import { takesStep, UNNAMED } from "./takenSteps.ts";
-import { decideTraceVerdict, NO_SEARCH, type Finding } from "./traceVerdict.ts";
+import { classifyFinding, NO_SEARCH, type Finding } from "./traceVerdict.ts";
 import {
   reasonFromGaps,
   reasonFromImpureSpec,
@@ -262,12 +262,12 @@ interface Totals extends Pick<TraceReport, "matched" | "silent">, Pick<StepCount
 const toLoggedValues = <Part>({ mapping }: TraceSummary, part: Part): Part =>
   mapping?.restore?.(part) ?? part;
 
-/** Returns the doubts about the witness, about the refutation, or why there is neither. */
-const listDoubts = (
+/** Returns why the witness or the refutation may prove nothing, or why there is neither. */
+const listReasons = (
   source: TraceSummary,
   { result, eventResult, untriedCall }: LastSegment,
   spec: LoadedSpec,
-): Finding["doubts"] => {
+): Finding["reasons"] => {
   const { divergence, doubt: ofSilentBound } = eventResult;
   const ofSearch = result.doubt && withTypeHint(result.doubt, result, spec);
   const doubts =
@@ -301,10 +301,10 @@ const buildTraceReport = (
     midRunStart,
   } = source;
   const { result, eventResult } = lastSegment;
-  const { verdict, ...decided } = decideTraceVerdict({
+  const { verdict, ...decided } = classifyFinding({
     hasWitness: result.outcome === "accepted",
     divergence: toLoggedValues(source, eventResult.divergence ?? undefined),
-    doubts: listDoubts(source, lastSegment, spec),
+    reasons: listReasons(source, lastSegment, spec),
     search,
   });
   const { waiting = [] } = result.explanation ?? {};
@@ -366,10 +366,10 @@ export const toInconclusive = (
   const finding = divergence
     ? `${divergence.file ?? file}:${divergence.line} does not match the spec`
     : "all events match the spec";
-  const decided = decideTraceVerdict({
+  const decided = classifyFinding({
     hasWitness: report.verdict === "conforms",
     divergence,
-    doubts: [{ ...doubt, reason: `${finding}, but ${doubt.reason}` }],
+    reasons: [{ ...doubt, reason: `${finding}, but ${doubt.reason}` }],
     search,
   });
   const unmet = expected && { expected: { ...expected, met: false } };

@@ -3,7 +3,7 @@ import { globSync } from "tinyglobby";
 import { expect, test } from "vitest";
 import { packageFile } from "../../common/files.ts";
 import type { Divergence } from "../checkReport.ts";
-import { decideTraceVerdict } from "./traceVerdict.ts";
+import { classifyFinding } from "./traceVerdict.ts";
 
 const search = { mode: "default", reductions: [], moves: 1 } as const;
 const divergence = { line: 4 } as Divergence;
@@ -11,34 +11,34 @@ const gap = { cause: "gap", reason: "a line is lost" } as const;
 const mapping = { cause: "value-mapping", reason: "a value is rounded" } as const;
 
 test.each([
-  ["a witness", { hasWitness: true, doubts: [undefined] }, { verdict: "conforms" }, "witness"],
+  ["a witness", { hasWitness: true, reasons: [undefined] }, { verdict: "conforms" }, "witness"],
   [
     "a refutation",
-    { hasWitness: false, divergence, doubts: [] },
+    { hasWitness: false, divergence, reasons: [] },
     { verdict: "diverges", divergence },
     "refutation",
   ],
-  ["neither", { hasWitness: false, doubts: [] }, { verdict: "inconclusive" }, null],
+  ["neither", { hasWitness: false, reasons: [] }, { verdict: "inconclusive" }, null],
   [
     "a doubted witness",
-    { hasWitness: true, doubts: [undefined, gap] },
+    { hasWitness: true, reasons: [undefined, gap] },
     { verdict: "inconclusive", ...gap },
     null,
   ],
   [
     "a refutation with two doubts",
-    { hasWitness: false, divergence, doubts: [gap, mapping] },
+    { hasWitness: false, divergence, reasons: [gap, mapping] },
     { verdict: "inconclusive", ...gap },
     null,
   ],
   [
     "a refutation of mapped values",
-    { hasWitness: false, divergence, doubts: [mapping] },
+    { hasWitness: false, divergence, reasons: [mapping] },
     { verdict: "inconclusive", mismatch: divergence, ...mapping },
     null,
   ],
 ])("decides the verdict for %s", (_, finding, expected, decidedBy) => {
-  expect(decideTraceVerdict({ ...finding, search })).toEqual({
+  expect(classifyFinding({ ...finding, search })).toEqual({
     ...expected,
     search: { ...search, decidedBy },
   });

@@ -8,7 +8,7 @@ export interface Finding {
   /** The event at which a search that ran to its end has refuted the run. */
   readonly divergence?: Divergence | undefined;
   /** The reasons why this may prove nothing, or undefined for each stage that has none. The report gives the first. */
-  readonly doubts: readonly (InconclusiveReason | undefined)[];
+  readonly reasons: readonly (InconclusiveReason | undefined)[];
   readonly search: Omit<SearchReport, "decidedBy">;
 }
 
@@ -31,11 +31,11 @@ const SHOWS_MISMATCH: ReadonlySet<InconclusiveCause | undefined> = new Set([
 ]);
 
 /**
- * Decides the verdict of a run. No other function does: `conforms` needs a witness, `diverges` needs a refutation,
- * and any doubt makes either of them `inconclusive`.
+ * Classifies the finding of one search. `conforms` needs a witness, `diverges` needs a refutation, and any of the
+ * reasons makes either of them `inconclusive`. `decide` makes the verdict, which a doubt may still withhold.
  */
-export const decideTraceVerdict = ({ hasWitness, divergence, doubts, search }: Finding): Decided => {
-  const doubt = doubts.find((candidate) => candidate !== undefined);
+export const classifyFinding = ({ hasWitness, divergence, reasons, search }: Finding): Decided => {
+  const doubt = reasons.find((candidate) => candidate !== undefined);
   if (doubt === undefined && hasWitness)
     return { verdict: "conforms", search: { ...search, decidedBy: "witness" } };
   if (doubt === undefined && divergence !== undefined)

@@ -15,7 +15,7 @@ import type { MergedRefutation } from "./mergedRefutation.ts";
 import type { LazyState, State } from "./states.ts";
 import type { WitnessStep } from "./witness.ts";
 
-/** A reason why a search proves nothing about a run. `decideTraceVerdict` turns it into an inconclusive verdict. */
+/** A reason why a search proves nothing about a run. `classifyFinding` turns it into an inconclusive verdict. */
 export interface InconclusiveReason {
   readonly cause: InconclusiveCause;
   readonly reason: string;

@@ -1,7 +1,7 @@
 import { groupBy } from "../../../traces/groupBy.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { decideTraceVerdict } from "../decide/traceVerdict.ts";
+import { classifyFinding } from "../decide/traceVerdict.ts";
 import { NO_STATS } from "../decide/outcomeFolder.ts";
 import type { TraceOutcome } from "../decide/traceOutcome.ts";
 import type { MonitoredRuns } from "./monitoredRuns.ts";
@@ -69,7 +69,7 @@ export const toSharedDecision = (
     throw new Error("the run shares no rejection");
   const { file, line, event } = part.log.lines.locate(rejected);
   const { actions, coverage, silentSteps } = monitored.monitor.totalsOf([run.monitored]);
-  const decided = decideTraceVerdict({
+  const decided = classifyFinding({
     hasWitness: false,
     divergence: {
       line,
@@ -85,7 +85,7 @@ export const toSharedDecision = (
       summary: `${event.action ?? "the step"} is not allowed by the spec in this state`,
     },
     // `groupByRejection` admits no run with a doubt of its own, and the confirmed run had none.
-    doubts: [],
+    reasons: [],
     search,
   });
   const report: TraceOutcome["report"] = {

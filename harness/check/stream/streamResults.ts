@@ -11,7 +11,7 @@ import { nameInInput, runName } from "../read/run.ts";
 import { planSilentSteps } from "../matcher/silentSteps.ts";
 import type { MonitorTotals } from "../monitor/monitor.ts";
 import { addDoubt, type TraceOutcome, type ValidatedTrace } from "../decide/traceOutcome.ts";
-import { decideTraceVerdict, NO_SEARCH } from "../decide/traceVerdict.ts";
+import { classifyFinding, NO_SEARCH } from "../decide/traceVerdict.ts";
 import { reasonFromGaps } from "../decide/inconclusiveReasons.ts";
 import { NO_STATS, NO_SUMS, OutcomeFolder, reachedNames } from "../decide/outcomeFolder.ts";
 import { takesStep, UNNAMED } from "../decide/takenSteps.ts";
@@ -46,7 +46,7 @@ interface Sources {
 }
 
 /** All runs that the monitor has accepted to their end share this. */
-const WITNESSED = decideTraceVerdict({ hasWitness: true, doubts: [], search: NO_SEARCH });
+const WITNESSED = classifyFinding({ hasWitness: true, reasons: [], search: NO_SEARCH });
 
 const UNTRIED_IDS: Problem = {
   code: "CFG130",
@@ -140,7 +140,7 @@ export class StreamResults {
       reason: `${reason}. Check the logs without --follow`,
     };
     this.#addReport(run, {
-      ...decideTraceVerdict({ hasWitness: false, doubts: [doubt], search: NO_SEARCH }),
+      ...classifyFinding({ hasWitness: false, reasons: [doubt], search: NO_SEARCH }),
       events: Math.max(run.matched, run.records),
       matched: run.matched,
     });
@@ -271,9 +271,9 @@ export class StreamResults {
     };
     const gap = part?.split.gap && part.log.lines.locate(part.split.gap);
     if (gap !== undefined) {
-      const decided = decideTraceVerdict({
+      const decided = classifyFinding({
         hasWitness: true,
-        doubts: [reasonFromGaps({ gap })],
+        reasons: [reasonFromGaps({ gap })],
         search: NO_SEARCH,
       });
       return { ...report, ...decided, events: matched + gap.skipped };

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
-import { decompressAgain } from "../../../traces/files/compression.ts";
+import { decompressSync } from "../../../traces/files/compression.ts";
 import { normalizeText } from "../../../traces/files/textEncoding.ts";
 import { tryOrNull } from "../../common/files.ts";
 import { writeOutputs, type OutputKind } from "../../common/outputFiles.ts";
@@ -47,7 +47,7 @@ export const readReportFile: ReadFile = (file) =>
   tryOrNull(() => {
     const stats = statSync(file);
     if (!stats.isFile() || stats.size > MAX_REPORT_FILE_BYTES) return null;
-    return normalizeText(decompressAgain(readFileSync(file)));
+    return normalizeText(decompressSync(readFileSync(file)));
   });
 
 export const readReportText = (file: string): string | null => readReportFile(file)?.toString() ?? null;

@@ -46,7 +46,8 @@ final class Quantifiers implements ToolCopy.Enumerator {
   /** May be null. */
   private final NarrowingCosts costs;
   private final boolean narrowsFromStart;
-  private final long startTime = System.nanoTime();
+  /** The time of the first choice. Most evaluations have none, and need not read the clock. */
+  private long startTime;
   /** The number of values that were tried or tested. */
   private long values;
   /** The choice for which the most values were tried. Another thread reads it. */
@@ -171,6 +172,7 @@ final class Quantifiers implements ToolCopy.Enumerator {
     }
 
     void count(double more) {
+      if (busiest == null) startTime = System.nanoTime();
       tried += more;
       values += (long) Math.min(more, Thresholds.quantifierValues);
       if (busiest != this && (busiest == null || tried > busiest.tried)) busiest = this;

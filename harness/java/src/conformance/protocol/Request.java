@@ -42,8 +42,13 @@ public final class Request {
 
   /** Sends a part of the answer, which stays valid even if the request is never finished. */
   public void sendPart(Object part) {
+    sendPart(part, false);
+  }
+
+  /** `isFollowed` promises another reply before the spec is evaluated again, for which the part may then wait. */
+  public void sendPart(Object part, boolean isFollowed) {
     if (Failure.takeOverflow()) sendLimited();
-    replies.send(id, "part", part);
+    replies.send(id, "part", part, isFollowed);
     sentParts++;
   }
 

@@ -22,8 +22,9 @@ import tlc2.value.impl.Value;
  */
 final class Budgets {
 
-  private static final int MOST_BUDGETS = 64,
-    MOST_SAMPLES = 200;
+  /** The relaxation keeps a set of budgets in the bits of a long. */
+  private static final int MOST_BUDGETS = Long.SIZE;
+  private static final int MOST_SAMPLES = 200;
   /** Larger costs are scaled down, so that a long holds the sum over all operations. */
   private static final int MOST_COST_BITS = 32;
 

@@ -112,7 +112,7 @@ final class Cut {
 
   /** Returns the next event of each process, if all events that happen before that event have been matched. */
   List<Event> ready(Run run) {
-    List<Event> ready = new ArrayList<>();
+    ArrayList<Event> ready = new ArrayList<>();
     for (int process = 0; process < positions.length; process++) {
       Event head = run.head(process, positions);
       if (head != null && head.isReady(positions)) ready.add(head);
@@ -125,10 +125,11 @@ final class Cut {
     return Arrays.equals(positions, ((Cut) other).positions);
   }
 
+  /** The cuts of a single trace have consecutive codes, so a table of them is filled in the order of its memory. */
   @Override
   public int hashCode() {
     int hash = 0;
-    for (int position : positions) hash = (hash + position) * 0x9E3779B1;
+    for (int position : positions) hash = hash * 0x9E3779B1 + position;
     return hash;
   }
 }

@@ -1,6 +1,7 @@
 package conformance.search;
 
 import conformance.search.Evaluator.State;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import tlc2.value.impl.IntValue;
@@ -98,15 +99,17 @@ final class Node implements Comparable<Node> {
    * that had no effect is written as `~id`.
    */
   int[] eventsSince(Node ancestor) {
+    int[] ids = new int[16];
     int count = 0;
-    for (Node node = this; node != ancestor; node = node.parent) count += node.eventCount();
-    int[] ids = new int[count];
     for (Node node = this; node != ancestor; node = node.parent) {
-      count -= node.eventCount();
-      if (node.forgotten != null) System.arraycopy(node.forgotten, 0, ids, count, node.forgotten.length);
-      else if (node.endsEvent()) ids[count] = node.isSkipped ? ~node.event.id : node.event.id;
+      int more = node.eventCount();
+      if (count + more > ids.length) ids = Arrays.copyOf(ids, 2 * (count + more));
+      if (node.forgotten != null) while (more > 0) ids[count++] = node.forgotten[--more];
+      else if (more > 0) ids[count++] = node.isSkipped ? ~node.event.id : node.event.id;
     }
-    return ids;
+    int[] inOrder = new int[count];
+    for (int i = 0; i < count; i++) inOrder[i] = ids[count - 1 - i];
+    return inOrder;
   }
 
   /** Returns the id in an item of `eventsSince`. */

@@ -32,6 +32,8 @@ final class Relaxation {
     long[] spent;
     /** Whether `spent` is shared with another cut, and has to be copied before it changes. */
     boolean isShared;
+    /** A bit for each budget in which `spent` is above `floor`. No path can lower the others. */
+    long lowerable;
     boolean isQueued;
     /** The read-only event that is the state's only move in that cut, or null. */
     Move read;
@@ -103,11 +105,13 @@ final class Relaxation {
   private final List<Vertex> reached = new ArrayList<>();
   private final ArrayDeque<Vertex> queue = new ArrayDeque<>();
   /** One of each group of identical operations in `invoked`, and the sum of the costs of all of them. */
-  private final List<Move> detached = new ArrayList<>();
+  private final ArrayList<Move> detached = new ArrayList<>();
   /** The moves of all groups so far, by their shape. */
   private final Map<Integer, Move> groups = new HashMap<>();
   private Cut.Link invoked;
   private final long[] limits;
+  /** The least that any path has spent when it enters the cut. No cost is negative, so no path in the cut spends less. */
+  private final long[] floor;
 
   /** `probe` is a search of the run that has started. */
   Relaxation(Search probe) {
@@ -117,6 +121,7 @@ final class Relaxation {
     search.advance(0);
     budgets = new Budgets(run.detached, probe);
     limits = new long[budgets.size()];
+    floor = new long[limits.length];
     Entrance first = entranceOf(Cut.first(run));
     for (State state : search.initial.states) enter(first, vertexOf(state), new long[limits.length]);
   }
@@ -166,6 +171,9 @@ final class Relaxation {
     }
     listMoves();
     if (cut.invoked != invoked) listDetached();
+    Arrays.fill(floor, Long.MAX_VALUE);
+    for (long[] spent : entrance.spent)
+      for (int i = 0; i < floor.length; i++) if (spent[i] < floor[i]) floor[i] = spent[i];
     for (int i = 0; i < entrance.vertices.size(); i++) reach(entrance.vertices.get(i), entrance.spent.get(i), null);
   }
 
@@ -214,20 +222,29 @@ final class Relaxation {
       vertex.cutNumber = cutNumber;
       vertex.spent = costs == null ? spent : sum(spent, costs);
       vertex.isShared = costs == null;
+      vertex.lowerable = budgetsAboveFloor(vertex.spent);
       vertex.read = enabledRead(vertex);
       reached.add(vertex);
     }
-    for (int i = 0; i < spent.length && !isNew && spent != vertex.spent; i++) {
+    for (long left = isNew || spent == vertex.spent ? 0 : vertex.lowerable; left != 0; left &= left - 1) {
+      int i = Long.numberOfTrailingZeros(left);
       long total = costs == null ? spent[i] : spent[i] + costs[i];
       if (total >= vertex.spent[i]) continue;
       if (vertex.isShared) vertex.spent = vertex.spent.clone();
       vertex.isShared = false;
       vertex.spent[i] = total;
+      if (total == floor[i]) vertex.lowerable &= ~(1L << i);
       isLower = true;
     }
     if (!(isNew || isLower) || vertex.isQueued || vertex.read != null) return;
     vertex.isQueued = true;
     queue.add(vertex);
+  }
+
+  private long budgetsAboveFloor(long[] spent) {
+    long bits = 0;
+    for (int i = 0; i < spent.length; i++) if (spent[i] > floor[i]) bits |= 1L << i;
+    return bits;
   }
 
   private Move enabledRead(Vertex vertex) {

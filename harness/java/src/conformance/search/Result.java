@@ -176,11 +176,13 @@ final class Result {
       silent = new ArrayList<>();
     List<Object> stuttering = new ArrayList<>(),
       cycles = new ArrayList<>();
-    List<Node> path = pathTo(last);
     int[] order = last.eventsSince(null);
     for (int i = 0; i < order.length; i++) if (order[i] < 0) skipped.add((order[i] = ~order[i]));
     int count = 0;
-    for (Node node : path.subList(1, path.size())) {
+    // Each pass over a long path is slow, because its nodes are scattered in memory.
+    boolean hasHiddenSteps = search.evaluator.batch.hasSilent || search.run.hasRules || search.run.hasUnnamed;
+    for (Node node : hasHiddenSteps ? pathTo(last) : List.<Node>of()) {
+      if (node.parent == null) continue;
       int step = node.event == null ? 0 : node.done;
       if (node.label != null) silent.add(List.of(count, step, node.label, node.times));
       count += node.eventCount();
@@ -195,10 +197,10 @@ final class Result {
     Set<String> names = last.state.choices == null ? new LinkedHashSet<>() : last.state.choices.nameOrder();
     if (!search.evaluator.isComplete()) names.addAll(search.evaluator.batch.choices.orderedNames.values());
     if (!names.isEmpty()) fields.put("nameOrder", names);
-    if (search.evaluator.batch.coverage != null) addBranches(search, path);
+    if (search.evaluator.batch.coverage != null) addBranches(search, pathTo(last));
     // A search that has hardly left its path is not slow, however long the path is.
     int nodes = search.nodes - search.approachingNodes;
-    if (nodes > MANY_NODES && nodes > 2 * last.cut.events && search.run.hasOneOrder()) addWidths(path);
+    if (nodes > MANY_NODES && nodes > 2 * last.cut.events && search.run.hasOneOrder()) addWidths(pathTo(last));
   }
 
   private void addBranches(Search search, List<Node> path) {

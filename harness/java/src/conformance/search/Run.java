@@ -10,9 +10,10 @@ import tlc2.value.impl.Value;
 /** The events of a run and their happens-before relation. A single trace is a run with one process. */
 final class Run {
 
-  final List<Event> events = new ArrayList<>();
+  /** The lists that every move reads are declared as ArrayList, because the quick JIT compiler inlines no interface. */
+  final ArrayList<Event> events = new ArrayList<>();
   /** The processes that must run to completion. */
-  final List<List<Event>> processes = new ArrayList<>();
+  final ArrayList<ArrayList<Event>> processes = new ArrayList<>();
   /** The indeterminate operations that no other event waits for. Each may take effect once, or never. */
   final List<Event> detached = new ArrayList<>();
   /** The events that specify the initial state, and for each footprint of the others, the first that has it. */
@@ -93,7 +94,7 @@ final class Run {
   }
 
   /** Returns the last of some copies from one process whose original is before a position, or null. It is near the end. */
-  private Event latestBefore(int position, List<Event> copies) {
+  private Event latestBefore(int position, ArrayList<Event> copies) {
     int low = copies.size() - 1,
       high = copies.size();
     for (int stride = 1; low >= 0 && events.get(copies.get(low).id).position >= position; stride *= 2) {
@@ -117,10 +118,7 @@ final class Run {
     event.clock = new int[processes.size()];
     event.predecessors = Event.NONE;
     if (event.position > 0) link(own.getLast(), event);
-    for (Event latest; (latest = latestUnlinked(predecessors, event)) != null; ) {
-      link(latest, event);
-      event.predecessors = append(event.predecessors, latest);
-    }
+    if (!predecessors.isEmpty()) linkLatestFirst(predecessors.toArray(new Event[predecessors.size()]), event);
     own.add(event);
     events.add(event);
     if (!isDetached) required++;
@@ -131,13 +129,21 @@ final class Run {
     for (int step = 0; step < event.kinds.length; step++) hasUnnamed |= event.isUnnamed(step);
   }
 
-  private static Event latestUnlinked(List<Event> predecessors, Event event) {
-    Event latest = null;
-    for (int i = 0; i < predecessors.size(); i++) {
-      Event other = predecessors.get(i);
-      if (other.position >= event.clock[other.process] && (latest == null || other.id > latest.id)) latest = other;
+  /** Each round drops the candidates that the links so far imply, and links the latest of the others. */
+  private static void linkLatestFirst(Event[] candidates, Event event) {
+    for (int count = candidates.length, left; ; count = left) {
+      Event latest = null;
+      left = 0;
+      for (int i = 0; i < count; i++) {
+        Event other = candidates[i];
+        if (other.position < event.clock[other.process]) continue;
+        candidates[left++] = other;
+        if (latest == null || other.id > latest.id) latest = other;
+      }
+      if (latest == null) return;
+      link(latest, event);
+      event.predecessors = append(event.predecessors, latest);
     }
-    return latest;
   }
 
   private static void link(Event predecessor, Event event) {
@@ -189,7 +195,7 @@ final class Run {
 
   /** Returns the next event of a process, or null if the process has ended. */
   Event head(int process, int[] positions) {
-    List<Event> own = processes.get(process);
+    ArrayList<Event> own = processes.get(process);
     return positions[process] < own.size() ? own.get(positions[process]) : null;
   }
 }

@@ -111,8 +111,9 @@ final class Watchdog extends Thread {
     lastMove = Long.MAX_VALUE;
   }
 
+  /** The next reply is the progress that `begin` sends, or the end of the request. */
   synchronized void end(Result result) {
-    request.sendPart(result.toJson(run, moves, (System.nanoTime() - runStart) / 1_000_000_000));
+    request.sendPart(result.toJson(run, moves, (System.nanoTime() - runStart) / 1_000_000_000), true);
     run = -1;
   }
 

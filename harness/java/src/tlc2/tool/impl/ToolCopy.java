@@ -134,6 +134,7 @@ public class ToolCopy extends Tool {
   private final UniqueString membership = UniqueString.uniqueStringOf("\\in");
   private final UniqueString inclusion = UniqueString.uniqueStringOf("\\subseteq");
   private final UniqueString assertion = UniqueString.uniqueStringOf("Assert");
+  private final UniqueString actionMark = UniqueString.uniqueStringOf("Conf_Action");
   private final UniqueString choose = UniqueString.uniqueStringOf("Conf_Choose");
 
   /** `enter` and `leave` are only called if `isObserved` is set. An impure spec repeats evaluations as TLC does. */
@@ -294,6 +295,17 @@ public class ToolCopy extends Tool {
     CostModel costs
   ) {
     UniqueString operator = node.getOperator().getName();
+    // Only an observer needs the mark of an action, for which TLC would bind and look up the parameters.
+    if (operator == actionMark && !isObserved) return getNextStates(
+      action,
+      node.getArgs()[1],
+      rest,
+      context,
+      from,
+      to,
+      out,
+      costs
+    );
     // The first part of a composed action does not lead to the next state.
     if (operator == composition) enumerator = null;
     if (assertsAreGuards && operator == assertion && lookup(node.getOperator(), context, false) instanceof OpValue) {

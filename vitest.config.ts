@@ -50,8 +50,8 @@ const common = {
   execArgv: V8_OPTIONS,
   // A repeated run transforms only the modules that have changed.
   fsModuleCache: true,
-  // Config files import the build, which needs no transformation.
-  server: { deps: { external: [/\/dist\/.*\.js$/u] } },
+  // Config files import the build, which needs no transformation. Only Node gives a copy of a module its own imports.
+  server: { deps: { external: [/\/dist\/.*\.js$/u, /\?copy=\d+$/u] } },
   globalSetup: ["scripts/testSetup/build.ts"],
   setupFiles: [
     "scripts/testSetup/seedProperties.ts",

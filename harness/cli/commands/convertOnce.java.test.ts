@@ -28,6 +28,9 @@ const FEATURES = fc.record({
   command: fc.constantFrom(...COMMANDS),
   /** How the converter gets the records: with one log and one run, with named runs, merged, or all at once. */
   reading: fc.constantFrom("single", "named", "merged", "fromRun"),
+  /** The file in which the totals are kept. All systems use the same variable. */
+  totalsIn: fc.constantFrom("config", "totals.mjs", "totals.cjs", "totals.ts"),
+  configName: fc.constantFrom("conformance.config.mjs", "conformance.config.ts"),
   isLarge: fc.boolean(),
   /** The last total is too small, so that advice makes Refund silent. */
   diverges: fc.boolean(),
@@ -37,18 +40,23 @@ const FEATURES = fc.record({
 });
 type Features = typeof FEATURES extends fc.Arbitrary<infer Value> ? Value : never;
 
+const systemsOf = (command: Features["command"]): readonly string[] =>
+  command === "group" || command === "run" ? ["a", "b"] : ["a"];
+
 /** The converter keeps the total of each run, and writes a line to `calls` for each record that it gets. */
 const configOf = ({
   command,
   reading,
+  totalsIn,
   diverges,
   mustReach,
   acceptsViolation,
   mustReject,
 }: Features): string => `
 import { appendFileSync } from "node:fs";
+${totalsIn === "config" ? "const totals = new Map();" : `import totals from "./${totalsIn}";`}
+await Promise.resolve();
 const system = (name) => {
-  const totals = new Map();
   const note = (text) => appendFileSync(new URL("calls", import.meta.url), name + " " + text + "\\n");
   const toEvent = ({ run, amount, lost = 0 }) => {
     totals.set(run, (totals.get(run) ?? 0) + amount - lost);
@@ -70,7 +78,7 @@ const system = (name) => {
     ${mustReject && diverges ? 'mustReject: [{ file: "logs/sales.log", line: 3' + (reading === "named" ? ', run: "a"' : "") + " }]," : ""}
   };
 };
-export default { edition: 2027, ...${command === "group" ? '{ projects: ["a", "b"].map((name) => ({ ...system(name), name: "till/" + name })) }' : 'system("a")'} };`;
+export default { edition: 2027, ...${systemsOf(command).length > 1 ? '{ projects: ["a", "b"].map((name) => ({ ...system(name), name: "till/" + name })) }' : 'system("a")'} };`;
 
 const writeProject = (directory: string, features: Features) => {
   const [a, b] = features.reading === "named" ? [{ run: "a" }, { run: "b" }] : [];
@@ -84,14 +92,17 @@ const writeProject = (directory: string, features: Features) => {
     "Till.tla": SPEC,
     "Till.cfg": "INIT Init\nNEXT Next",
     "Small.cfg": "INIT Init\nNEXT Next\nINVARIANT Small",
-    "conformance.config.mjs": configOf(features),
+    [features.configName]: configOf(features),
+    "totals.mjs": "export default new Map();",
+    "totals.ts": "export default new Map<string, number>();",
+    "totals.cjs": "module.exports = new Map();",
     "logs/sales.log": records.map((record) => `${JSON.stringify(record)}\n`).join(""),
   };
   mkdirSync(path.join(directory, "logs"));
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(directory, name), text);
   return {
     log: path.join(directory, "logs", "sales.log"),
-    options: { config: path.join(directory, "conformance.config.mjs"), outDir: path.join(directory, "out") },
+    options: { config: path.join(directory, features.configName), outDir: path.join(directory, "out") },
     lines: records.map((_, index) => String(index + 1)),
     readCalls: () => readFileSync(path.join(directory, "calls"), "utf8").trim().split("\n"),
   };
@@ -115,6 +126,10 @@ const expectOneConversion = (features: Features) =>
     const isCheck = command === "check" || command === "group";
     const reports = isCheck ? checkReportsIn(result.json) : [];
     expect(reports).toHaveLength({ check: 1, group: 2, run: 0, mutate: 0, shrink: 0 }[command]);
+    if (command === "run" && !diverges)
+      expect(result.json).toMatchObject({
+        targets: systemsOf(command).map(() => ({ check: { verdict: "conforms" } })),
+      });
     for (const { traces, spec, mustReach: evidence } of reports) {
       const [first] = traces;
       expect(first?.verdict).toBe(diverges ? "diverges" : "conforms");
@@ -129,14 +144,21 @@ const expectOneConversion = (features: Features) =>
       if (mustReach) expect(evidence?.map(({ reachedBy }) => reachedBy)).toEqual([busy, null]);
     }
     const calls = [...lines, ...(reading === "fromRun" ? ["run"] : [])];
-    const systems = command === "group" ? ["a", "b"] : ["a"];
+    const systems = systemsOf(command);
     expect(readCalls().toSorted()).toEqual(systems.flatMap((name) => calls.map((call) => `${name} ${call}`)));
   });
 
-const ALL = { diverges: true, mustReach: true, acceptsViolation: true, mustReject: false } as const;
+const ALL = {
+  diverges: true,
+  mustReach: true,
+  acceptsViolation: true,
+  mustReject: false,
+  totalsIn: "config",
+  configName: "conformance.config.mjs",
+} as const;
 
 test.each<Features>([
-  { ...ALL, command: "check", reading: "single", isLarge: false, diverges: false },
+  { ...ALL, command: "group", reading: "single", isLarge: false, diverges: false, totalsIn: "totals.mjs" },
   { ...ALL, command: "check", reading: "named", isLarge: true },
 ])("each record is converted once: $reading log, large: $isLarge", expectOneConversion);
 

@@ -13,19 +13,19 @@ import { escapeCiCommands } from "../../common/text.ts";
  * of JSON, `{"file":..,"line":..,"record":..}`, and responds with one line: an event, an array of events, or
  * null.
  */
-export const createProgramFromLog = (program: SpawnOptions): FromLog => {
+export const createProgramFromLog = (program: SpawnOptions, system?: string): FromLog => {
   let parseRecord: FromLog | undefined;
-  return (record, location) => (parseRecord ??= startProgram(program))(record, location);
+  return (record, location) => (parseRecord ??= startProgram(program, system))(record, location);
 };
 
 /**
  * The functions that stop the running parsers. Reloading the config file, as `--watch` does, restarts its
- * parser.
+ * parsers. Each system has its own.
  */
 const stopFunctions = new Map<string, () => void>();
 
-const startProgram = (program: SpawnOptions): FromLog => {
-  const key = JSON.stringify([program.directory, program.command]);
+const startProgram = (program: SpawnOptions, system: string | undefined): FromLog => {
+  const key = JSON.stringify([program.directory, program.command, system]);
   stopFunctions.get(key)?.();
   // Python would otherwise buffer its responses until it exits, and use a legacy code page on Windows.
   const environment = { PYTHONUNBUFFERED: "1", PYTHONIOENCODING: "utf-8" };

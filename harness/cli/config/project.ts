@@ -43,6 +43,8 @@ export interface Project {
   /** The known bugs that a violation of each property may indicate. */
   readonly findings?: Readonly<Record<string, readonly string[]>> | undefined;
   readonly declarations: Declarations;
+  /** Set if functions of the config file read the logs. They may keep state: see `claimFunctions`. */
+  readonly hasLogFunctions?: boolean;
   readonly declaredIn: DeclarationSource;
 }
 

@@ -127,6 +127,8 @@ const resolveReporter = (configFile: string, { name, file }: Reporter): Reporter
 
 const isComplete = (system: PartialSystem): system is SystemConfig => system.spec !== undefined;
 
+const LOG_FUNCTIONS = ["fromLog", "fromRun", "constants", "start", "maySkip"] as const;
+
 const toProject = (file: string, system: SystemConfig, isMultiProject: boolean): Project => {
   const resolve = (name: string): string => path.resolve(path.dirname(file), name);
   const { driver, types, quint, cfg = system.spec } = system;
@@ -168,6 +170,7 @@ const toProject = (file: string, system: SystemConfig, isMultiProject: boolean):
     regressions: resolve(path.join("regressions", isMultiProject ? (system.name ?? "") : "")),
     witnesses: system.witnesses ?? 0,
     slow: system.slow === true,
+    hasLogFunctions: LOG_FUNCTIONS.some((key) => typeof system[key] === "function"),
     declaredIn: { file, silentOnCommandLine: false },
   };
 };
@@ -231,7 +234,7 @@ const toFunctions = (file: string, system: PartialSystem): Partial<Declarations>
   const { fromLog, fromRun, constants, start, maySkip, lateEvents, patterns } = system;
   const converter =
     typeof fromLog === "object"
-      ? registerLogProgram({ ...fromLog, directory: path.dirname(path.resolve(file)) })
+      ? registerLogProgram({ ...fromLog, directory: path.dirname(path.resolve(file)) }, system.name)
       : fromLog && toConverter(fromLog as FromLog);
   const skips = maySkip as LogConverter["maySkip"];
   const hasSkew = typeof system.skew === "number";
@@ -255,8 +258,8 @@ const toFunctions = (file: string, system: PartialSystem): Partial<Declarations>
 
 const logPrograms = new WeakMap<Convert, SpawnOptions>();
 
-const registerLogProgram = (program: SpawnOptions): LogConverter => {
-  const fromLog = createProgramFromLog(program);
+const registerLogProgram = (program: SpawnOptions, system: string | undefined): LogConverter => {
+  const fromLog = createProgramFromLog(program, system);
   logPrograms.set(fromLog, program);
   return toConverter(fromLog);
 };
@@ -265,27 +268,48 @@ const registerLogProgram = (program: SpawnOptions): LogConverter => {
 export const logProgramOf = ({ declarations: { fromLog } }: Project): SpawnOptions | undefined =>
   fromLog && logPrograms.get(fromLog.convert);
 
-/** The default exports that replace those in Node's cache of modules, by absolute path. */
-const reloadedModules = new Map<string, Result<unknown>>();
+/** The default exports that `readConfig` uses, by absolute path. The caches of the loaders may have another copy. */
+const loadedModules = new Map<string, Result<unknown>>();
 
 /** Makes `readConfig` use the current text of a config file and its imports. Returns false if they cannot be loaded. */
 export const reloadConfig = async (file: string): Promise<boolean> => {
   usedConfig = undefined;
   if (file.endsWith(".json")) return true;
-  const content = await loadModule(file, {
-    code: "CFG060",
-    repair: MINIMAL_CONFIG,
-    isCopy: true,
-  });
-  reloadedModules.set(path.resolve(file), content);
+  const content = await loadModule(file, { code: "CFG060", repair: MINIMAL_CONFIG, isCopy: true });
+  loadedModules.set(path.resolve(file), content);
+  claimedConfigs.delete(path.resolve(file));
   return content.ok;
+};
+
+/** The config files whose functions, as `readConfig` returns them, belong to a system. */
+const claimedConfigs = new Set<string>();
+
+/**
+ * Reads a config file for a caller that shares its functions, and the variables that they use, with no other. The first
+ * caller gets those of `readConfig`. For each later one, the file and its imports are executed again. Problems: CFG060.
+ */
+export const claimConfig = async (file: string): Promise<Result<ConfigFile>> => {
+  if (!claimedConfigs.has(path.resolve(file))) {
+    claimedConfigs.add(path.resolve(file));
+    return readConfig(file);
+  }
+  const repair =
+    "Start servers in `record`, and load ES modules with import. Or check one system at a time, with --project.";
+  const content = await loadModule(file, { code: "CFG060", repair, isCopy: true });
+  if (content.ok) return decodeConfig(file, content.value);
+  const prefix = "each system needs its own execution of the config file, but the second time";
+  return failure(
+    ...content.problems.map((problem) => ({ ...problem, message: `${prefix} ${problem.message}` })),
+  );
 };
 
 const load = async (file: string): Promise<Result<unknown>> => {
   if (file.endsWith(".json")) return loadJson(file);
   if (/\.(js|mjs|cjs|ts|mts)$/.test(file)) {
-    usedConfig = path.resolve(file);
-    return reloadedModules.get(usedConfig) ?? loadModule(file, { code: "CFG060", repair: MINIMAL_CONFIG });
+    const key = (usedConfig = path.resolve(file));
+    const content =
+      loadedModules.get(key) ?? (await loadModule(file, { code: "CFG060", repair: MINIMAL_CONFIG }));
+    return content.ok ? loadedModules.getOrInsert(key, content) : content;
   }
   return invalid(file, "the name of a config file must end in .json, .js, .mjs, .cjs or .ts");
 };

@@ -4,9 +4,8 @@ import type { Problem } from "../../../traces/problem.ts";
 import { areLogs } from "../../check/read/fileKind.ts";
 import { findRuns, findRunsForFromRun, groupByDirectory } from "../../check/assemble/mergedRuns.ts";
 import type { Project } from "../config/project.ts";
-import { reloadConfig } from "../config/readConfig.ts";
 import { catchProblems, orFail } from "../session/command.ts";
-import { selectProjects } from "../session/openProject.ts";
+import { claimFunctions, selectProjects } from "../session/openProject.ts";
 import { expandGlobs } from "../session/userFiles.ts";
 import { formatProposal } from "./proposalText.ts";
 import { proposeDeclarations, type Proposal } from "./proposeDeclarations.ts";
@@ -20,16 +19,18 @@ export const proposeFor = async (
   const { options, signal } = request;
   // Whatever goes wrong here, the errors of the command stand.
   const result = await catchProblems(async () => {
-    const [used] = await selectProjects(options);
-    // A converter may have kept state from the first reading.
-    const configFile = used?.declaredIn.file;
-    if (configFile !== undefined && !(await reloadConfig(configFile))) return undefined;
     const found = await findRefusedLogs(await selectProjects(options), errors, request);
     if (found === undefined) return undefined;
-    const { project, runs } = found;
+    // A converter may have kept state from the first reading.
+    const project = await claimFunctions(found.project, options);
     const merge = options.merge ?? (options.everyOrder === true || project.declarations.merge);
-    const proposal = await proposeDeclarations(runs, { ...project.declarations, merge }, errors, signal);
-    const lines = formatProposal(proposal, configFile ?? "");
+    const proposal = await proposeDeclarations(
+      found.runs,
+      { ...project.declarations, merge },
+      errors,
+      signal,
+    );
+    const lines = formatProposal(proposal, project.declaredIn.file ?? "");
     return lines.length === 0 ? undefined : { proposal, lines };
   });
   return result.ok ? result.value : undefined;

@@ -31,6 +31,8 @@ interface OpenOptions<Input> {
   readonly resolveInput?: (project: Project) => Input | Promise<Input>;
   /** The spec and cfg to use unless the command line selects a model. */
   readonly model?: ModelFiles;
+  /** Set if the caller only looks at the system, and leaves its logs to another command. */
+  readonly convertsNoLogs?: boolean;
   /** Returns a reader that prefetches the input while SANY parses the spec. */
   readonly prefetch?: (input: Input) => Pick<Prefetcher, "start" | "stop"> | undefined;
 }
@@ -50,9 +52,11 @@ export const openProject = async <Input = undefined>(
   command: string,
   options: CommonOptions,
   context: CommandContext,
-  { purpose, resolveInput, model, prefetch }: OpenOptions<Input>,
+  { purpose, resolveInput, model, convertsNoLogs, prefetch }: OpenOptions<Input>,
 ): Promise<OpenedProject<Input>> => {
-  const configuredProject = await selectProject(options);
+  const selected = await selectProject(options);
+  const convertsLogs = purpose === "traces" && convertsNoLogs !== true;
+  const configuredProject = convertsLogs ? await claimFunctions(selected, options) : selected;
   const usesDefaultGraph = purpose === "graph" && !selectsModel(options);
   const replayModel = usesDefaultGraph ? configuredProject.models.find(({ replay }) => replay) : undefined;
   const project = {
@@ -78,20 +82,37 @@ export const openProject = async <Input = undefined>(
 const filesOf = ({ specFile, cfgFile, quint }: ModelFiles): ModelFiles => ({ specFile, cfgFile, quint });
 
 /** Returns the system that `--spec` or `--project` selects, or else the first system in the config file. */
-export const selectProject = async (options: CommonOptions): Promise<Project> => {
-  const [project] = await selectProjects(options);
+export const selectProject = async (options: CommonOptions, read = readConfig): Promise<Project> => {
+  const [project] = await selectProjects(options, read);
   if (project === undefined) throw new Error("expected the config file to have at least one system");
   return project;
+};
+
+/**
+ * Returns a selected system with functions that nothing else calls. They may keep state, such as a running total, in
+ * variables that the functions of other systems also use, so a system needs this before it converts its logs. The whole
+ * system comes from one execution of the config file, because `record` may pass values to `fromLog`.
+ */
+export const claimFunctions = async (project: Project, options: CommonOptions): Promise<Project> => {
+  if (project.hasLogFunctions !== true) return project;
+  const { claimConfig } = await import("../config/readConfig.ts");
+  const selection = options.spec === undefined && { config: project.declaredIn.file, project: project.name };
+  return selectProject({ ...options, ...selection }, claimConfig);
 };
 
 /**
  * Returns the selected systems, or all systems in the config file if none is selected. The result is never
  * empty.
  */
-export const selectProjects = async (options: CommonOptions): Promise<readonly Project[]> => {
+export const selectProjects = async (
+  options: CommonOptions,
+  read = readConfig,
+): Promise<readonly Project[]> => {
   const { spec } = options;
   const projects =
-    spec === undefined ? await projectsFromConfig(options) : [await projectFromCommandLine(spec, options)];
+    spec === undefined
+      ? await projectsFromConfig(options, read)
+      : [await projectFromCommandLine(spec, options, read)];
   return orFail(allOf(projects.map((project) => withOptions(project, options))));
 };
 
@@ -105,20 +126,20 @@ export const resolveGroup = async (options: CommonOptions): Promise<readonly str
   return projects.ok && projects.value.length > 1 ? projects.value.map(({ name }) => name) : [];
 };
 
-const projectsFromConfig = async ({
-  config,
-  project: projectName,
-}: CommonOptions): Promise<readonly Project[]> => {
+const projectsFromConfig = async (
+  { config, project: projectName }: CommonOptions,
+  read = readConfig,
+): Promise<readonly Project[]> => {
   const bundledConfig = config === undefined ? findBundledConfig(projectName) : null;
   const file = config ?? findConfig(process.cwd()) ?? bundledConfig;
   if (file === null) throw missingConfigError();
-  const { projects } = orFail(await readConfig(file));
+  const { projects } = orFail(await read(file));
   const matches = projects.filter(({ name }) => projectName === undefined || name === projectName);
   if (matches.length === 0)
     matches.push(...projects.filter(({ name }) => name.startsWith(`${projectName ?? ""}/`)));
   if (matches.length > 0) return matches;
   if (bundledConfig !== null && bundledConfig !== file)
-    return projectsFromConfig({ config: bundledConfig, project: projectName });
+    return projectsFromConfig({ config: bundledConfig, project: projectName }, read);
   if (projects.length === 0) {
     const repair = "Add `spec` and `cfg` to the config file, or pass --spec and --cfg.";
     throw commandError({ code: "CFG060", file, message: "the config file does not specify a spec", repair });
@@ -144,6 +165,7 @@ const findBundledConfig = (projectName = ""): string | null => {
 const projectFromCommandLine = async (
   spec: string,
   { config, cfg = isQuintFile(spec) ? spec : undefined, project }: CommonOptions,
+  read: typeof readConfig,
 ): Promise<Project> => {
   if (cfg === undefined)
     throw usageError("USE011", "--spec requires --cfg, the TLC cfg file for the spec", cfgFix(spec));
@@ -152,7 +174,7 @@ const projectFromCommandLine = async (
       "USE025",
       "--project and --spec cannot be combined: --project selects a system from the config file",
     );
-  const settings = config === undefined ? NO_SETTINGS : await settingsFor(spec, config);
+  const settings = config === undefined ? NO_SETTINGS : await settingsFor(spec, config, read);
   const quint = isQuintFile(spec) ? settings.quint : undefined;
   const source = { specFile: spec, cfgFile: cfg, libraries: settings.libraries, quint };
   return {
@@ -191,8 +213,8 @@ const NO_SETTINGS: Settings = {
   declarations: NO_DECLARATIONS,
 };
 
-const settingsFor = async (spec: string, config: string): Promise<Settings> => {
-  const project = orFail(await readConfig(config)).projectFor(spec);
+const settingsFor = async (spec: string, config: string, read: typeof readConfig): Promise<Settings> => {
+  const project = orFail(await read(config)).projectFor(spec);
   if (project !== undefined) return project;
   throw usageError(
     "USE025",

@@ -1,6 +1,3 @@
-import { createRequire } from "node:module";
-import { isModuleNamespaceObject } from "node:util/types";
-
 /** Node never frees the earlier copies of a module. */
 const MAX_RELOADS = 50;
 
@@ -18,12 +15,6 @@ const processState = (): string =>
     process.getActiveResourcesInfo().filter((resource) => !HARMLESS_RESOURCE.test(resource)),
   ]);
 
-/** `require` takes an ES module from a cache that cannot be cleared, so the module keeps its state. */
-const hasRequiredEsModule = (file: string): boolean =>
-  Object.entries(createRequire(file).cache).some(
-    ([name, module]) => !name.includes("node_modules") && isModuleNamespaceObject(module?.exports),
-  );
-
 /**
  * Returns a function that loads a config file again between two runs, or returns false if that takes a new process.
  * Call this before any code of the user has run.
@@ -33,6 +24,6 @@ export const createConfigReloader = (): ((file: string) => Promise<boolean>) => 
   let reloads = 0;
   return async (file) => {
     if ((reloads += 1) > MAX_RELOADS || processState() !== initialState) return false;
-    return (await (await import("../config/readConfig.ts")).reloadConfig(file)) && !hasRequiredEsModule(file);
+    return (await import("../config/readConfig.ts")).reloadConfig(file);
   };
 };

@@ -7,7 +7,7 @@ import { cacheDirectory, errorCode } from "../../common/files.ts";
 import { trustedFiles } from "../../common/searchUpwards.ts";
 import { firstLine, errorToString } from "../../common/text.ts";
 import { awaitUserCode } from "../../tlc/signalWatchdog.ts";
-import { prepareCopy } from "./moduleCopy.ts";
+import { loadCopy } from "./moduleCopy.ts";
 import { userCode } from "./userCode.ts";
 
 /** Describes the role of a user's JavaScript module, for error messages. */
@@ -38,7 +38,9 @@ export const loadModule = async (
   try {
     userCode.hasRun = true;
     provideOwnPackage(file, source.value);
-    const namespace = await withTimeLimit(limitMs, awaitUserCode(importModule(path.resolve(file), kind)));
+    const load = (query = ""): Promise<unknown> =>
+      withTimeLimit(limitMs, awaitUserCode(importModule(path.resolve(file), query)));
+    const namespace = await (kind.isCopy === true ? loadCopy(load) : load());
     const hasDefaultExport = typeof namespace === "object" && namespace !== null && "default" in namespace;
     return hasDefaultExport
       ? success(namespace.default)
@@ -49,13 +51,12 @@ export const loadModule = async (
   }
 };
 
-const importModule = async (file: string, kind: ModuleKind): Promise<unknown> => {
-  const query = kind.isCopy === true ? prepareCopy() : "";
-  if (/\.[cm]?ts$/.test(file)) return importTypeScript(file, kind);
+const importModule = async (file: string, query: string): Promise<unknown> => {
+  if (/\.[cm]?ts$/.test(file)) return importTypeScript(file);
   try {
     return await import(pathToFileURL(file).href + query);
   } catch (error) {
-    if (isTypeScriptImportError(error)) return importTypeScript(file, kind);
+    if (isTypeScriptImportError(error)) return importTypeScript(file);
     throw error;
   }
 };
@@ -65,17 +66,13 @@ const importModule = async (file: string, kind: ModuleKind): Promise<unknown> =>
  * `./lock.js` as a name for lock.ts, imports without an extension and the path aliases of a tsconfig.json.
  * All of these are common in code written for a compiler or a bundler.
  */
-const importTypeScript = async (file: string, { isCopy }: ModuleKind): Promise<unknown> => {
+const importTypeScript = async (file: string): Promise<unknown> => {
   const { createJiti } = await import("jiti");
   // By default, jiti runs what it finds in /tmp/jiti, and follows the aliases of any tsconfig.json in a parent.
   const fsCache = path.join(cacheDirectory(process.env), "jiti");
   const [tsconfig] = trustedFiles(path.dirname(file), ["tsconfig.json"]);
-  const load = (tsconfigPaths: string | false): unknown => {
-    const jiti = createJiti(pathToFileURL(file).href, { tsconfigPaths, fsCache });
-    // `import` leaves ES modules to Node, whose cache cannot be cleared. Only it supports a top-level await.
-    // oxlint-disable-next-line typescript/no-deprecated -- No other call also compiles those modules.
-    return isCopy === true ? jiti(file) : jiti.import(file);
-  };
+  const load = (tsconfigPaths: string | false): Promise<unknown> =>
+    createJiti(pathToFileURL(file).href, { tsconfigPaths, fsCache }).import(file);
   try {
     return await load(tsconfig ?? false);
   } catch (error) {

@@ -13,7 +13,7 @@ import { prepareBlob } from "../../session/blob.ts";
 import { copyStreams, findStreams } from "../../session/copyStreams.ts";
 import { hashFiles } from "../../session/shardPlan.ts";
 import type { CoverageOptions } from "../coverage.ts";
-import { resolveGroup, openProject, type OpenedProject } from "../../session/openProject.ts";
+import { resolveGroup, openProject, selectProject, type OpenedProject } from "../../session/openProject.ts";
 import { pickFlags, type CommandContext, type CommandResult } from "../../session/options.ts";
 import { addTraceSides } from "../../sourcePointers/addSides.ts";
 import { findConfiguredTraces, findInput, type CheckInput, type InputOptions } from "./findInput.ts";
@@ -214,13 +214,16 @@ const checkGrowingLogs: CheckCommand = async (paths, options, context) => {
   // All systems of a group validate the same logs, so the first system is enough to find them.
   const [system] = await resolveGroup(options);
   const systemOptions = system === undefined ? options : { ...options, project: system };
+  const isRepeated =
+    system !== undefined || (await selectProject(options)).declarations.fromRun !== undefined;
   const opened = await openProject("check", systemOptions, context, {
     purpose: "traces",
+    convertsNoLogs: isRepeated,
     resolveInput: (project) => (paths.length > 0 ? paths : findConfiguredTraces(project)),
   });
   await refuseUnconvertedLogs(await expandGlobs(opened.input), options, pipes);
   const { shard = SINGLE_SHARD } = options;
-  if (system === undefined && opened.spec.declarations?.fromRun === undefined) {
+  if (!isRepeated) {
     const { followLogs } = await import("./follow.ts");
     const warnings = await refuseUncheckedSystems(
       opened.project,
@@ -242,7 +245,7 @@ const checkGrowingLogs: CheckCommand = async (paths, options, context) => {
     checkContext: CommandContext,
     { rotatedFiles, doubts }: LogScan,
   ): Promise<CheckResult> => {
-    // Each check converts the logs from their start, so a converter must forget the state that it has kept.
+    // The config file may list the logs, of which there may be more by now.
     if (!isFirst && configFile != null) await reloadConfig(configFile);
     isFirst = false;
     return check(

@@ -12,7 +12,7 @@ import type { Project } from "../../config/project.ts";
 import { compareWithBase, findBase } from "../../drift/baseline.ts";
 import { prepareBlob } from "../../session/blob.ts";
 import { catchProblems, defineCommand, INTERRUPTED, isInterrupted } from "../../session/command.ts";
-import { selectProjects } from "../../session/openProject.ts";
+import { claimFunctions, selectProjects } from "../../session/openProject.ts";
 import type { CommandContext, CommandResult, CommonOptions } from "../../session/options.ts";
 import { openSession, type Session } from "../../session/session.ts";
 import { findDrift, hasLinks } from "../drift.ts";
@@ -43,7 +43,8 @@ const runProjects = defineCommand("run", async (options: RunOptions, context: Co
   const startTime = performance.now();
   const blobRequest = await prepareBlob("run", [], asFlags(options));
   const selected = await selectProjects(options);
-  const projects = withoutSlowProjects(selected, options);
+  const included = withoutSlowProjects(selected, options);
+  const projects = await Promise.all(included.map((project) => claimFunctions(project, options)));
   const bail = new Bail(options.bail === true, projects, context.signal);
   const schedule = createSchedule(await openSession("run", options, context), projects.length, options);
   const { session } = schedule;
@@ -79,7 +80,7 @@ const runProjects = defineCommand("run", async (options: RunOptions, context: Co
     mutation,
     seed,
     targets: projectReports,
-    slowProjects: selected.filter((project) => !projects.includes(project)).map(({ name }) => name),
+    slowProjects: selected.filter((project) => !included.includes(project)).map(({ name }) => name),
     errors: await quoteLines(errors, session.startedAt),
     runDir,
     durationMs: Math.round(performance.now() - startTime),

@@ -31,6 +31,8 @@ const FEATURES = fc.record({
   /** The file in which the totals are kept. All systems use the same variable. */
   totalsIn: fc.constantFrom("config", "totals.mjs", "totals.cjs", "totals.ts"),
   configName: fc.constantFrom("conformance.config.mjs", "conformance.config.ts"),
+  /** Each line is an array with one record. */
+  hasArrays: fc.boolean(),
   isLarge: fc.boolean(),
   /** The last total is too small, so that advice makes Refund silent. */
   diverges: fc.boolean(),
@@ -43,7 +45,7 @@ type Features = typeof FEATURES extends fc.Arbitrary<infer Value> ? Value : neve
 const systemsOf = (command: Features["command"]): readonly string[] =>
   command === "group" || command === "run" ? ["a", "b"] : ["a"];
 
-/** The converter keeps the total of each run, and writes a line to `calls` for each record that it gets. */
+/** The converter keeps the total of each run, and writes a line to `calls` for each record that it gets. A call too many spoils the total. */
 const configOf = ({
   command,
   reading,
@@ -57,6 +59,7 @@ import { appendFileSync } from "node:fs";
 ${totalsIn === "config" ? "const totals = new Map();" : `import totals from "./${totalsIn}";`}
 await Promise.resolve();
 const system = (name) => {
+  let calls = 0;
   const note = (text) => appendFileSync(new URL("calls", import.meta.url), name + " " + text + "\\n");
   const toEvent = ({ run, amount, lost = 0 }) => {
     totals.set(run, (totals.get(run) ?? 0) + amount - lost);
@@ -70,7 +73,10 @@ const system = (name) => {
     merge: ${reading === "merged" || reading === "fromRun"},
     fromLog: (record, { line }) => {
       note(line);
-      return record.amount === undefined ? null : ${reading === "fromRun" ? "record" : "toEvent(record)"};
+      const surplus = (calls += 1) - line;
+      if (record.amount === undefined) return null;
+      const sale = { ...record, lost: (record.lost ?? 0) + surplus };
+      return ${reading === "fromRun" ? "sale" : "toEvent(sale)"};
     },
     ${reading === "fromRun" ? "fromRun: (records) => (note('run'), records.map((record) => ({ file: record.file, line: record.line, ...toEvent(record) })))," : ""}
     ${mustReach ? 'mustReach: ["Busy", "Full"],' : ""}
@@ -96,7 +102,9 @@ const writeProject = (directory: string, features: Features) => {
     "totals.mjs": "export default new Map();",
     "totals.ts": "export default new Map<string, number>();",
     "totals.cjs": "module.exports = new Map();",
-    "logs/sales.log": records.map((record) => `${JSON.stringify(record)}\n`).join(""),
+    "logs/sales.log": records
+      .map((record) => `${JSON.stringify(features.hasArrays ? [record] : record)}\n`)
+      .join(""),
   };
   mkdirSync(path.join(directory, "logs"));
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(directory, name), text);
@@ -143,6 +151,8 @@ const expectOneConversion = (features: Features) =>
       const busy = traces.find(({ verdict }) => verdict === "conforms")?.file ?? null;
       if (mustReach) expect(evidence?.map(({ reachedBy }) => reachedBy)).toEqual([busy, null]);
     }
+    // The copy on which arrays are tried writes to `calls` too.
+    if (features.hasArrays) return;
     const calls = [...lines, ...(reading === "fromRun" ? ["run"] : [])];
     const systems = systemsOf(command);
     expect(readCalls().toSorted()).toEqual(systems.flatMap((name) => calls.map((call) => `${name} ${call}`)));
@@ -153,13 +163,14 @@ const ALL = {
   mustReach: true,
   acceptsViolation: true,
   mustReject: false,
+  hasArrays: false,
   totalsIn: "config",
   configName: "conformance.config.mjs",
 } as const;
 
 test.each<Features>([
   { ...ALL, command: "group", reading: "single", isLarge: false, diverges: false, totalsIn: "totals.mjs" },
-  { ...ALL, command: "check", reading: "named", isLarge: true },
+  { ...ALL, command: "check", reading: "named", isLarge: true, hasArrays: true },
 ])("each record is converted once: $reading log, large: $isLarge", expectOneConversion);
 
 test.each(await fc.sample(FEATURES, { numRuns: 40, seed: 1 }))(

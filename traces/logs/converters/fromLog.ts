@@ -79,8 +79,10 @@ export const convertRecord = (
 };
 
 const hasStep = (conversions: Conversions): boolean =>
-  typeof conversions !== "string" &&
-  conversions.some(({ events }) => events.some((event) => isStep(event) && !hasOnlyUndefinedValues(event)));
+  typeof conversions !== "string" && conversions.some(({ events }) => events.some(isKnownStep));
+
+/** Returns whether an event is a step that shows that `fromLog` has understood its record. */
+export const isKnownStep = (event: ReturnedEvent): boolean => isStep(event) && !hasOnlyUndefinedValues(event);
 
 const toConversions = (
   value: unknown,

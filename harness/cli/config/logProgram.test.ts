@@ -32,6 +32,25 @@ const writeProgram = (name: string, handlerSource: string): readonly string[] =>
 const LOG = path.join(root, "run.log");
 writeFileSync(LOG, 'starts\n{"took":"c1"}\n{"took":"c2"}\n');
 
+it("gives each system its own process of a program", async () => {
+  const handlerSource = `console.log(JSON.stringify({ action: "A", args: { n: (globalThis.n = (globalThis.n ?? 0) + 1) } }));`;
+  const system = {
+    spec: "A.tla",
+    cfg: "A.cfg",
+    fromLog: { command: writeProgram("count.cjs", handlerSource) },
+  };
+  const config = path.join(root, "systems.json");
+  writeFileSync(config, JSON.stringify({ projects: ["a", "b"].map((name) => ({ ...system, name })) }));
+  const read = await readConfig(config);
+  const [a, b] = read.ok ? read.value.projects.map(({ declarations }) => declarations.fromLog) : [];
+  const firstCounts: unknown[] = [];
+  for (const fromLog of [a, b, a]) {
+    const traces = fromLog && (await readLog(LOG, { spec: "A", fromLog }));
+    firstCounts.push(traces?.ok === true && traces.value[0]?.events[0]?.event.args);
+  }
+  expect(firstCounts).toEqual([{ n: 1 }, { n: 1 }, { n: 4 }]);
+});
+
 it("converts each record to events with an external program", async () => {
   const handlerSource = `console.log(JSON.stringify(typeof record === "string" ? null :
     [{ action: "Acquire", args: { c: record.took, line } }, ...(isLast ? [{ action: "Stop" }] : [])]));`;

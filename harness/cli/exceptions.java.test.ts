@@ -15,7 +15,7 @@ const LOGS = ["a.log", "b.log"];
 /** Each stage, with the call that throws and the input. */
 const STAGES: readonly (Stage & { readonly call: number; readonly paths: readonly string[] })[] = [
   { file: "harness/check/matcher/tables.ts", name: "buildTables", call: 4, paths: TRACES },
-  { file: "traces/format/exactLine.ts", name: "parseLineWithNumerals", call: 2000, paths: TRACES },
+  { file: "traces/format/exactLine.ts", name: "parseLineWithNumerals", call: 1500, paths: TRACES },
   { file: "harness/check/assemble/traceSource.ts", name: "openFileSource", call: 3, paths: TRACES },
   { file: "harness/check/convert/composition.ts", name: "expandEvent", call: 1000, paths: TRACES },
   { file: "harness/check/search/searchInput.ts", name: "searchFields", call: 4, paths: TRACES },

@@ -2,7 +2,7 @@ import type { RunOrder, Trace } from "../../traces/format/trace.ts";
 import { projectOrder } from "../../traces/ordering/editOrder.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { CheckReport, TraceReport } from "./checkReport.ts";
-import type { Run } from "./read/run.ts";
+import type { RunInput } from "./read/run.ts";
 import type { ValidationResult } from "./decide/validationResult.ts";
 import type { Scope } from "./decide/decide.ts";
 import type { RunSession } from "./validateTraces.ts";
@@ -10,8 +10,8 @@ import { checkRuns } from "./checkRuns.ts";
 import { RunStore } from "./runStore.ts";
 
 /** The runs that the user has named. */
-export interface RunInput {
-  readonly runs: readonly Run[];
+export interface NamedRuns {
+  readonly runs: readonly RunInput[];
   /** The trace files among `runs` that are opened without `fromRun` if `check` gets no run from that function. */
   readonly plainTraces?: readonly string[];
   readonly select?: Scope["select"];
@@ -30,7 +30,7 @@ export interface OpenedRun {
 
 /** Reads runs into memory and validates them, for the commands that go on to work with their events. */
 export const openRuns = async (
-  { runs, plainTraces = [], select, addProblems = (result) => Promise.resolve(result) }: RunInput,
+  { runs, plainTraces = [], select, addProblems = (result) => Promise.resolve(result) }: NamedRuns,
   loadedSpec: LoadedSpec,
   session: RunSession,
   scope?: Scope,

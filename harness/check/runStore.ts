@@ -7,8 +7,8 @@ import {
   isFile,
   runName,
   inputsOf,
-  type MergedRun,
-  type Run,
+  type FileGroup,
+  type RunInput,
   type RunNames,
 } from "./read/run.ts";
 import { SkippedRecords } from "./convert/skippedRecords.ts";
@@ -21,7 +21,7 @@ import type { readRuns } from "./assemble/runReader.ts";
 /** The events of a longer run would take too much memory in a report or a trial. */
 const MAX_REPORTED_EVENTS = 500_000;
 
-const hasFiles = (run: Run): run is string | MergedRun => isFile(run) || "files" in run;
+const hasFiles = (run: RunInput): run is string | FileGroup => isFile(run) || "files" in run;
 
 /**
  * The runs of one system in one command. `validate` reads and converts the inputs, and everything after it uses the runs
@@ -32,13 +32,13 @@ export class RunStore {
   readonly skipped = new SkippedRecords();
   /** The runs that were validated in an order other than their line order, by name. */
   readonly reordered = new Map<string, Trace>();
-  readonly #source: readonly Run[] | GrowingLogs;
+  readonly #source: readonly RunInput[] | GrowingLogs;
   readonly #kept: KeptInputs = { assembled: new Map(), streamed: new Map() };
   #validated: { readonly spec: LoadedSpec; readonly traces: readonly ValidatedTrace[] } | undefined;
   #tracesByName: ReadonlyMap<string, ValidatedTrace> | undefined;
-  #inputsByName: ReadonlyMap<string, string | MergedRun> | undefined;
+  #inputsByName: ReadonlyMap<string, string | FileGroup> | undefined;
 
-  constructor(source: readonly Run[] | GrowingLogs) {
+  constructor(source: readonly RunInput[] | GrowingLogs) {
     this.#source = source;
   }
 
@@ -48,7 +48,7 @@ export class RunStore {
   }
 
   /** The inputs that are files. */
-  get inputs(): readonly (string | MergedRun)[] {
+  get inputs(): readonly (string | FileGroup)[] {
     const source = this.#source;
     return "read" in source ? [{ files: source.logs }] : source.filter(hasFiles);
   }
@@ -85,7 +85,7 @@ export class RunStore {
   }
 
   /** Returns all runs of some inputs as they were logged. */
-  async read(inputs: readonly Run[], spec: LoadedSpec): ReturnType<typeof readRuns> {
+  async read(inputs: readonly RunInput[], spec: LoadedSpec): ReturnType<typeof readRuns> {
     return (await import("./assemble/runReader.ts")).readRuns(inputs, spec, this.#kept.assembled);
   }
 

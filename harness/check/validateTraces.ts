@@ -5,14 +5,14 @@ import { withEvaluatorPool } from "../evaluator/pool.ts";
 import { fileSize } from "../common/files.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import {
-  type MergedRun,
+  type FileGroup,
   filesOf,
   runName,
   inputOf,
   isTrace,
   inReportOrder,
   isFile,
-  type Run,
+  type RunInput,
 } from "./read/run.ts";
 import {
   createCostMeter,
@@ -47,7 +47,7 @@ export interface ValidatedRuns extends ValidationResult, Pick<Findings, "reorder
 /** What has been read of the inputs of a command. */
 export interface KeptInputs {
   readonly assembled: AssembledInputs;
-  readonly streamed: Map<Run, SplitLogs>;
+  readonly streamed: Map<RunInput, SplitLogs>;
 }
 
 /**
@@ -58,7 +58,7 @@ export interface KeptInputs {
  * and it hands the runs that it does not accept to `searchRuns`, which searches all other runs at once.
  */
 export const validateTraces = (
-  input: readonly Run[] | LogSource,
+  input: readonly RunInput[] | LogSource,
   spec: LoadedSpec,
   { showProgress = false, ...options }: RunSession,
   kept?: KeptInputs,
@@ -83,7 +83,7 @@ export const validateTraces = (
 
 const toResult = (
   parts: readonly Findings[],
-  runs: readonly Run[],
+  runs: readonly RunInput[],
   session: MeteredSession,
 ): ValidatedRuns => {
   const { spec, cache } = itemAt(parts, 0);
@@ -116,7 +116,7 @@ const toResult = (
 const COMPRESSION_RATIO = 20;
 
 /** Estimates the size of a run's files after decompression. */
-const estimateBytes = (run: string | MergedRun): number =>
+const estimateBytes = (run: string | FileGroup): number =>
   filesOf(run).reduce(
     (sum, file) => sum + fileSize(file) * (uncompressedName(file) === file ? 1 : COMPRESSION_RATIO),
     0,
@@ -124,7 +124,7 @@ const estimateBytes = (run: string | MergedRun): number =>
 
 /** Opens the runs whose files are logs for `fromLog` that are too large to be read whole. */
 const openLargeLogs = async (
-  runs: readonly Run[],
+  runs: readonly RunInput[],
   spec: LoadedSpec,
   { signal, onRead }: RunSession,
   kept: KeptInputs | undefined,

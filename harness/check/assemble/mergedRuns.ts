@@ -43,7 +43,7 @@ import { setsInitialState } from "../convert/loggedStart.ts";
 import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
 import { fromAuthoredTrace } from "../convert/authoredForms.ts";
 import { areFromRunResults, classifyFiles, converterOf, FROM_RUN_PRODUCER } from "../read/fileKind.ts";
-import { nameInInput, runName, type MergedRun, type ReadLogs } from "../read/run.ts";
+import { nameInInput, runName, type FileGroup, type ReadLogs } from "../read/run.ts";
 import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
 import { lineOrderOf } from "../../../traces/ordering/lineOrder.ts";
 import { withoutUnloggedPredecessors } from "../../../traces/ordering/unloggedPredecessors.ts";
@@ -55,7 +55,7 @@ import { checkLogClocks } from "./logClocks.ts";
  * Finds the runs to merge in the given paths. Files passed directly form one run, and so does each directory
  * or subdirectory that contains traces. Problems: TRC001, TRC002, TRC005.
  */
-export const findRuns = async (paths: readonly string[]): Promise<Result<readonly MergedRun[]>> => {
+export const findRuns = async (paths: readonly string[]): Promise<Result<readonly FileGroup[]>> => {
   const { directories, files } = await partitionPaths(paths);
   const explicitFiles = files.length > 0 || directories.length === 0 ? await findTraces(files) : success([]);
   const nestedFiles = directories.length === 0 ? success([]) : await findTraces(directories);
@@ -70,9 +70,9 @@ export const findRuns = async (paths: readonly string[]): Promise<Result<readonl
  * Finds the runs for `fromRun`, which needs all logs of a run together. Each directory is one run that
  * includes every text file below it, unless it has several runs of a cluster, which stay separate.
  */
-export const findRunsForFromRun = async (paths: readonly string[]): Promise<Result<readonly MergedRun[]>> => {
+export const findRunsForFromRun = async (paths: readonly string[]): Promise<Result<readonly FileGroup[]>> => {
   const { directories, files } = await partitionPaths(paths);
-  const runs: MergedRun[] = [];
+  const runs: FileGroup[] = [];
   for (const directory of directories) {
     const textFiles = await findTextFiles(directory);
     if (textFiles.length === 0)
@@ -101,7 +101,7 @@ const findTextFiles = async (directory: string): Promise<readonly string[]> => {
 };
 
 /** Groups files into one run per directory. The logs of a cluster's run are one run, in whatever directories. */
-export const groupByDirectory = async (files: readonly string[]): Promise<readonly MergedRun[]> => {
+export const groupByDirectory = async (files: readonly string[]): Promise<readonly FileGroup[]> => {
   const runs = new Map<string, string[]>();
   // A log's rotated files may have been moved to a separate directory.
   const directoryByFile = new Map(
@@ -122,7 +122,7 @@ export const groupByDirectory = async (files: readonly string[]): Promise<readon
  * Adds the files of earlier incarnations, whose number the recorder writes in each header. Files passed
  * explicitly always stay in the run.
  */
-const withEarlierIncarnations = async (run: MergedRun): Promise<MergedRun> => {
+const withEarlierIncarnations = async (run: FileGroup): Promise<FileGroup> => {
   const earlier = await Promise.all(run.files.map(findEarlierIncarnations));
   return { ...run, files: [...new Set([...run.files, ...earlier.flat()])] };
 };
@@ -157,7 +157,7 @@ const partitionPaths = async (paths: readonly string[]) => {
  */
 export const pathsForRun = async (
   name: string,
-  { directory, files }: MergedRun,
+  { directory, files }: FileGroup,
   { declarations }: Pick<LoadedSpec, "declarations">,
 ): Promise<readonly string[] | undefined> => {
   const find = declarations?.fromRun === undefined ? findRuns : findRunsForFromRun;
@@ -173,7 +173,7 @@ export const pathsForRun = async (
 
 /** Reads the logs of one input unless they have been read, and merges each of its runs that `ownsRun` selects. */
 export const mergeInput = async (
-  run: MergedRun | ReadLogs,
+  run: FileGroup | ReadLogs,
   spec: LoadedSpec,
   ownsRun: RunFilter = () => true,
 ) => {

@@ -5,7 +5,7 @@ import { createYielder } from "../../common/createYielder.ts";
 import { fileSize } from "../../common/files.ts";
 import type { RunFilter } from "../../common/shard.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { type MergedRun, inputOf, isTrace, type ReadLogs, isFile, type Run } from "../read/run.ts";
+import { type FileGroup, inputOf, isTrace, type ReadLogs, isFile, type RunInput } from "../read/run.ts";
 import {
   EVENT_BYTES,
   openFileSource,
@@ -22,22 +22,22 @@ import { EventTable } from "../../../traces/table/eventTable.ts";
 /** Says where a source comes from. */
 export interface Origin {
   /** The input. If its logs have several runs, each of them has this input. */
-  readonly run: Run;
+  readonly run: RunInput;
   /** The events, unless the source reads them from a file in line order. */
   readonly trace?: Trace;
   /** The logs that were merged into `trace`. */
-  readonly logs?: MergedRun;
+  readonly logs?: FileGroup;
   /** If the logs have several runs, the index of this one, counting those of other shards. */
   readonly position?: number | undefined;
 }
 
-type MergedRuns = Awaited<ReturnType<typeof mergeInput>> & { readonly logs: MergedRun };
+type MergedRuns = Awaited<ReturnType<typeof mergeInput>> & { readonly logs: FileGroup };
 
 /** Returns the source for the only run of a file whose lines are its steps. */
 type KeptSource = (spec: LoadedSpec) => Result<TraceSource>;
 
 /** The runs of the inputs that have been read. A reader that finds an input here does not read it. */
-export type AssembledInputs = Map<Run, KeptSource | MergedRuns>;
+export type AssembledInputs = Map<RunInput, KeptSource | MergedRuns>;
 
 export interface ReadOptions {
   readonly signal?: AbortSignal | undefined;
@@ -45,7 +45,7 @@ export interface ReadOptions {
   /** Returns the scan of a file that was read while the spec was loading. */
   readonly takeScan?: (file: string) => Promise<Result<TraceTable>> | undefined;
   /** Likewise for the logs of a run. */
-  readonly takePrefetchedLogs?: (run: MergedRun) => Promise<ReadLogs["logs"]> | undefined;
+  readonly takePrefetchedLogs?: (run: FileGroup) => Promise<ReadLogs["logs"]> | undefined;
   /** Selects the runs of this shard. */
   readonly ownsRun?: RunFilter | undefined;
   /** Receives each run that is read into memory, as it was logged, and the spec that it needs. */
@@ -75,11 +75,11 @@ export class RunReader {
   count: number;
   /** The number of traces that were not read because of an interruption. */
   unreadCount = 0;
-  readonly #runs: readonly Run[];
+  readonly #runs: readonly RunInput[];
   readonly #options: ReadOptions;
-  readonly #concurrentFiles = new Map<string, MergedRun | ReadLogs | undefined>();
+  readonly #concurrentFiles = new Map<string, FileGroup | ReadLogs | undefined>();
 
-  constructor(runs: readonly Run[], options: ReadOptions) {
+  constructor(runs: readonly RunInput[], options: ReadOptions) {
     this.#runs = runs;
     this.#options = options;
     this.count = runs.length;
@@ -152,7 +152,7 @@ export class RunReader {
   }
 
   /** Returns a run with its logs, if they have been read. They are not kept, so that their memory can be freed. */
-  async #take(run: Exclude<Run, Trace>): Promise<MergedRun | ReadLogs> {
+  async #take(run: Exclude<RunInput, Trace>): Promise<FileGroup | ReadLogs> {
     if (isFile(run)) {
       const opened = this.#concurrentFiles.get(run) ?? { files: [run] };
       this.#concurrentFiles.delete(run);
@@ -201,7 +201,7 @@ const fromTable =
 
 /** Returns all runs of a `RunReader` in memory, as they were logged. */
 export const readRuns = async (
-  runs: readonly Run[],
+  runs: readonly RunInput[],
   spec: LoadedSpec,
   assembled?: AssembledInputs,
 ): Promise<{ readonly traces: readonly Trace[]; readonly problems: readonly Problem[] }> => {

@@ -31,7 +31,7 @@ import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
 import { quintLabelsOf } from "../convert/quintLabels.ts";
 import { classifyFile, type FileKind } from "../read/fileKind.ts";
 import { prepareSingleLog } from "./singleLog.ts";
-import type { MergedRun, ReadLogs } from "../read/run.ts";
+import type { FileGroup, ReadLogs } from "../read/run.ts";
 
 /** A trace that has passed all checks that do not need TLC. */
 export interface TraceSource {
@@ -81,7 +81,7 @@ export const openFileSource = async (
   file: string,
   spec: LoadedSpec,
   { kind, prefetched, signal }: OpenOptions = {},
-): Promise<Result<TraceSource | MergedRun | ReadLogs>> => {
+): Promise<Result<TraceSource | FileGroup | ReadLogs>> => {
   const records = collectRecordsFor(spec);
   const logRuns = await readAsLog(file, kind ?? (await classifyFile(file, spec)), spec, records?.addLog());
   if (logRuns !== undefined)
@@ -126,7 +126,7 @@ const toTableSource = (
   trace: TraceTable,
   inspector: FileInspector,
   spec: LoadedSpec,
-): Result<TraceSource | MergedRun | ReadLogs> => {
+): Result<TraceSource | FileGroup | ReadLogs> => {
   const { order, watch, seen, start } = inspector;
   const { file, header, events, digest } = trace;
   const kind = order.kindOf(trace);
@@ -175,7 +175,7 @@ const toLogSource = (
   file: string,
   log: RunTraces,
   spec: LoadedSpec,
-): Result<TraceSource | MergedRun | ReadLogs> => {
+): Result<TraceSource | FileGroup | ReadLogs> => {
   const [run, ...otherRuns] = log.traces;
   if (run === undefined || otherRuns.length > 0) return success(toRunToMerge(file, log));
   const single = prepareSingleLog(run, spec);

@@ -5,7 +5,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import { isRegularFile, tryOrNull } from "../../common/files.ts";
 import { joinNames } from "../../common/text.ts";
 import type { TraceReport } from "../checkReport.ts";
-import { inputNameOf, nameInInput, runName, type MergedRun } from "../read/run.ts";
+import { inputNameOf, nameInInput, runName, type FileGroup } from "../read/run.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";
 import type { ValidationResult } from "./validationResult.ts";
 
@@ -26,7 +26,7 @@ export interface NegativeRun {
 export const withNegativeRuns = (
   result: ValidationResult,
   entries: readonly NegativeRun[],
-  runs: readonly (string | MergedRun)[],
+  runs: readonly (string | FileGroup)[],
 ): ValidationResult => {
   const marked = new Map<ValidatedTrace, ValidatedTrace>();
   const runByFile = new Map(

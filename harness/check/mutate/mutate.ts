@@ -7,7 +7,7 @@ import { completeVocabulary } from "../matcher/vocabulary.ts";
 import { decide, withholdPass } from "../decide/decide.ts";
 import { validateTraces, type RunSession } from "../validateTraces.ts";
 import type { CheckReport, TraceReport } from "../checkReport.ts";
-import { openRuns, type OpenedRun, type RunInput } from "../openRuns.ts";
+import { openRuns, type OpenedRun, type NamedRuns } from "../openRuns.ts";
 import { toOriginal, withOriginalOrder } from "./mutantOrder.ts";
 import { toSequentialTrace } from "../../../traces/ordering/sequentialTrace.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -34,7 +34,7 @@ export interface MutateOptions extends MutantOptions {
  * Mutation-tests trace validation: mutates conforming traces and reports how many of the mutants are
  * rejected.
  */
-export const mutate = (input: RunInput, spec: LoadedSpec, options: MutateOptions): Promise<MutateReport> =>
+export const mutate = (input: NamedRuns, spec: LoadedSpec, options: MutateOptions): Promise<MutateReport> =>
   withEvaluatorPool(options.session, (session) => mutateInPool(input, spec, { ...options, session }));
 
 const mutateInPool: typeof mutate = async (input, loadedSpec, options) => {

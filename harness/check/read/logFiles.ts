@@ -19,7 +19,7 @@ import { readTextPrefix } from "../../../traces/files/regularFile.ts";
 import { tryOrNull } from "../../common/files.ts";
 import { areLogs } from "./fileKind.ts";
 import { listClusterLogs } from "../../../traces/files/clusterRun.ts";
-import type { MergedRun } from "./run.ts";
+import type { FileGroup } from "./run.ts";
 
 // Log files can be ambiguous: several files may be one rotated log, or the logs of one run. These
 // functions choose an interpretation and warn about it.
@@ -98,7 +98,7 @@ export const similarNameWarnings = async (files: readonly string[]): Promise<rea
  * nodes of one run. A directory that is among `paths` is declared to be a run, and so is that of a cluster.
  */
 export const findUnmergedLogs = async (
-  runs: readonly MergedRun[],
+  runs: readonly FileGroup[],
   paths: readonly string[],
 ): Promise<Problem | null> => {
   const named = new Set(paths.map((entry) => path.resolve(entry)));

@@ -8,14 +8,14 @@ import { latestFiles } from "../../../traces/files/rotatedLogs.ts";
  * The files of one run, usually one per node and incarnation. A run found in a directory is named after the
  * directory.
  */
-export interface MergedRun {
+export interface FileGroup {
   readonly files: readonly string[];
   readonly directory?: string | undefined;
 }
 
 /** Logs that have been read, but not merged. They may be only those parts of the input that belong to one run. */
 export interface ReadLogs {
-  readonly input: MergedRun;
+  readonly input: FileGroup;
   readonly logs: Result<RunTraces<ListedTrace>>;
   /** Why the logs may be missing lines anywhere, in which case a mismatch is inconclusive. */
   readonly lossReason?: string | undefined;
@@ -25,23 +25,23 @@ export interface ReadLogs {
   readonly logEnds?: readonly (EndOfRun | undefined)[];
 }
 
-/** A run to validate: the path of a trace or log, logs to read and merge, logs to merge, or a trace in memory. */
-export type Run = string | MergedRun | ReadLogs | Trace;
+/** An input with one or more runs: the path of a trace or log, files to read and merge, logs to merge, or a trace. */
+export type RunInput = string | FileGroup | ReadLogs | Trace;
 
-export const isTrace = (run: Run): run is Trace => typeof run === "object" && "events" in run;
+export const isTrace = (run: RunInput): run is Trace => typeof run === "object" && "events" in run;
 
-export const inputOf = (run: MergedRun | ReadLogs): MergedRun => ("logs" in run ? run.input : run);
+export const inputOf = (run: FileGroup | ReadLogs): FileGroup => ("logs" in run ? run.input : run);
 
 export const isFile = (run: unknown): run is string => typeof run === "string";
 
 /** Reports list single files before runs with several files, however they were validated. */
-export const inReportOrder = <Input extends Run>(runs: readonly Input[]): readonly Input[] =>
+export const inReportOrder = <Input extends RunInput>(runs: readonly Input[]): readonly Input[] =>
   runs.toSorted((left, right) => Number(isFile(right)) - Number(isFile(left)));
 
-export const filesOf = (run: string | MergedRun): readonly string[] => (isFile(run) ? [run] : run.files);
+export const filesOf = (run: string | FileGroup): readonly string[] => (isFile(run) ? [run] : run.files);
 
 /** Returns the name of an input in reports. */
-export const runName = (run: string | MergedRun): string =>
+export const runName = (run: string | FileGroup): string =>
   typeof run === "string" ? run : (run.directory ?? latestFiles(run.files.toSorted()).join(" + "));
 
 /** Returns the name in reports of one of the runs that an input contains. */
@@ -58,7 +58,7 @@ export interface RunNames {
 export const inputNameOf = ({ file, input }: RunNames): string => input ?? file;
 
 /** Returns the inputs that contain any of the traces, in their own order. */
-export const inputsOf = <Input extends string | MergedRun>(
+export const inputsOf = <Input extends string | FileGroup>(
   traces: readonly RunNames[],
   runs: readonly Input[],
 ): readonly Input[] => {

@@ -5,7 +5,7 @@ import { uncompressedName } from "../../../traces/files/compression.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import { fileSize } from "../../common/files.ts";
 import type { TraceTable } from "../../../traces/table/traceTable.ts";
-import type { MergedRun } from "../read/run.ts";
+import type { FileGroup } from "../read/run.ts";
 
 /** Reads the first traces or runs of a check while the spec is still being parsed. */
 export interface Prefetcher<Item = string, Content = TraceTable> {
@@ -20,7 +20,7 @@ export interface Prefetcher<Item = string, Content = TraceTable> {
   readonly take: (item: Item) => Promise<Result<Content>> | undefined;
 }
 
-export type RunPrefetcher = Prefetcher<MergedRun, RunTraces>;
+export type RunPrefetcher = Prefetcher<FileGroup, RunTraces>;
 
 /** Creates a prefetcher for trace files. */
 export const createTracePrefetcher = (files: readonly string[]): Prefetcher =>
@@ -42,7 +42,7 @@ export const createTracePrefetcher = (files: readonly string[]): Prefetcher =>
  * headers.
  */
 export const createRunPrefetcher = (
-  runs: readonly MergedRun[],
+  runs: readonly FileGroup[],
   converters: Omit<RunConverters, "spec">,
 ): RunPrefetcher =>
   createPrefetcher(runs, async () => {

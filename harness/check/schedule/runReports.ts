@@ -6,7 +6,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TraceReport } from "../checkReport.ts";
 import { pathsForRun } from "../assemble/mergedRuns.ts";
-import { runName, type MergedRun } from "../read/run.ts";
+import { runName, type FileGroup } from "../read/run.ts";
 import type { ValidatedTrace } from "../decide/traceOutcome.ts";
 import { isDiverging } from "../decide/validationResult.ts";
 import type { OrderedEvent } from "../search/segmentResult.ts";
@@ -80,8 +80,8 @@ const listWarnings = async (
 /** Creates a function that returns a run's files and timeline. */
 const createRunDescriber = (spec: LoadedSpec) => {
   // The named runs of the same logs have the same paths.
-  const pathsOfNamed = new Map<MergedRun, readonly string[] | undefined>();
-  return async ({ file, story }: Trace, logs: MergedRun): Promise<Partial<TraceReport>> => {
+  const pathsOfNamed = new Map<FileGroup, readonly string[] | undefined>();
+  return async ({ file, story }: Trace, logs: FileGroup): Promise<Partial<TraceReport>> => {
     const isNamed = file !== runName(logs);
     const paths = (isNamed ? pathsOfNamed.get(logs) : undefined) ?? (await pathsForRun(file, logs, spec));
     if (isNamed) pathsOfNamed.set(logs, paths);

@@ -5,7 +5,7 @@ import { isOperation, rangeOf, type TimeRange } from "../../../traces/ordering/t
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { TraceReport } from "../checkReport.ts";
 import { findEarlierIncarnations } from "../assemble/mergedRuns.ts";
-import type { MergedRun } from "../read/run.ts";
+import type { FileGroup } from "../read/run.ts";
 
 // The files of a restarted program do not show whether they belong to one run. If they do not match the spec,
 // a warning (TRC065) explains how they were grouped and how to change that.
@@ -28,7 +28,7 @@ export const unmergedRestartWarnings = async (files: readonly string[]): Promise
 };
 
 /** Warns about a diverging run that combines several incarnations or rotated files. */
-export const mergedRestartWarnings = ({ files }: MergedRun): readonly Problem[] =>
+export const mergedRestartWarnings = ({ files }: FileGroup): readonly Problem[] =>
   groupRotatedFiles(files).logs.flatMap((log) => {
     const [file = "", ...earlier] = log.toReversed();
     if (earlier.length === 0) return [];

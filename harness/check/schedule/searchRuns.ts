@@ -4,7 +4,7 @@ import { groupBy } from "../../../traces/groupBy.ts";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import { makeDirectory } from "../../common/files.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { inReportOrder, isFile, type Run } from "../read/run.ts";
+import { inReportOrder, isFile, type RunInput } from "../read/run.ts";
 import { isDiverging, type ValidationResult } from "../decide/validationResult.ts";
 import type { MeteredSession, ValidationSession } from "./session.ts";
 import type { DecidedTrace, Problems } from "./validateSources.ts";
@@ -25,7 +25,7 @@ export interface Findings
  * segment of each long trace, are in memory at a time.
  */
 export const searchRuns = async (
-  runs: readonly Run[],
+  runs: readonly RunInput[],
   loadedSpec: LoadedSpec,
   { endsAt, ...session }: MeteredSession,
 ): Promise<Findings> => {
@@ -82,7 +82,7 @@ const isStillTrace = async (file: string, spec: LoadedSpec): Promise<boolean> =>
 
 /** The code that reads traces and runs TLC is imported lazily, because cached verdicts do not need it. */
 const readAndSearch = async (
-  runs: readonly Run[],
+  runs: readonly RunInput[],
   loadedSpec: LoadedSpec,
   { hasEnded, ...session }: MeteredSession,
   record: (trace: DecidedTrace) => void,
@@ -130,7 +130,10 @@ const interruptedProblem = (unreadCount: number, total: number): Problem => ({
   repair: "Run it again: the verdicts found so far are cached.",
 });
 
-const inInputOrder = (traces: readonly DecidedTrace[], runs: readonly Run[]): readonly DecidedTrace[] => {
+const inInputOrder = (
+  traces: readonly DecidedTrace[],
+  runs: readonly RunInput[],
+): readonly DecidedTrace[] => {
   const byRun = groupBy(traces, ({ run }) => run);
   return inReportOrder([...new Set(runs)]).flatMap((run) =>
     (byRun.get(run) ?? []).toSorted((left, right) => (left.position ?? 0) - (right.position ?? 0)),

@@ -10,7 +10,7 @@ import {
 } from "../assemble/leadIn.ts";
 import type { CostMeter } from "../decide/validationResult.ts";
 import { decide } from "../decide/decide.ts";
-import type { Run } from "../read/run.ts";
+import type { RunInput } from "../read/run.ts";
 import { validateTraces, type RunSession } from "../validateTraces.ts";
 import type { CheckReport, Divergence, DivergenceReason } from "../checkReport.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -49,7 +49,7 @@ export interface ShrinkSession extends RunSession {
 /** Validates runs in a subdirectory of the session's run directory. */
 export const validateInDirectory = async (
   directory: string,
-  runs: readonly Run[],
+  runs: readonly RunInput[],
   spec: LoadedSpec,
   { total, ...session }: ShrinkSession,
 ): Promise<CheckReport> => {

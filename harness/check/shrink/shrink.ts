@@ -30,7 +30,7 @@ import {
   type ShrunkTraceSummary,
 } from "./phases.ts";
 import { isShrunkAsHistory, shrinkHistory } from "./shrinkHistory.ts";
-import { openRuns, type RunInput } from "../openRuns.ts";
+import { openRuns, type NamedRuns } from "../openRuns.ts";
 import { withOrder } from "../assemble/mergedRuns.ts";
 import { toSequentialTrace } from "../../../traces/ordering/sequentialTrace.ts";
 import { hasOperations } from "../../../traces/ordering/times.ts";
@@ -42,7 +42,7 @@ export interface ShrinkOptions {
 }
 
 /** Searches for the shortest trace that diverges for the same reason as the first diverging run of the input. */
-export const shrink = (input: RunInput, spec: LoadedSpec, options: ShrinkOptions): Promise<ShrinkReport> =>
+export const shrink = (input: NamedRuns, spec: LoadedSpec, options: ShrinkOptions): Promise<ShrinkReport> =>
   withEvaluatorPool(options.session, (session) => shrinkInPool(input, spec, { ...options, session }));
 
 const shrinkInPool: typeof shrink = async (input, loadedSpec, options) => {

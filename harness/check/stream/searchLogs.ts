@@ -6,7 +6,7 @@ import { planCoverage } from "../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isImpure } from "../../spec/syntax/variablesRead.ts";
 import type { HoldReason } from "../checkReport.ts";
-import type { MergedRun } from "../read/run.ts";
+import type { FileGroup } from "../read/run.ts";
 import { collectRecordsFor } from "../assemble/runSetup.ts";
 import { heldRunProblem } from "../assemble/heldRuns.ts";
 import { Monitor } from "../monitor/monitor.ts";
@@ -37,7 +37,7 @@ export interface StreamInput {
   /** The logs to read, or those that an earlier call has read. */
   readonly source: LogSource | SplitLogs;
   /** What reports call the logs: a file that is not merged, or the files of a run. By default, the logs that were read. */
-  readonly run?: string | MergedRun;
+  readonly run?: string | FileGroup;
   /** Receives the logs after they have been read to their end and validated. */
   readonly keep?: ((logs: SplitLogs) => void) | undefined;
 }

@@ -6,7 +6,7 @@ import type { RunRecords } from "../../../traces/logs/grouping/runRecords.ts";
 import { allOf, success, type Result } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { nameInInput, runName, type MergedRun, isTrace, type ReadLogs } from "../read/run.ts";
+import { nameInInput, runName, type FileGroup, isTrace, type ReadLogs } from "../read/run.ts";
 import { withRunSetup } from "../assemble/runSetup.ts";
 import { prepareSingleLog } from "../assemble/singleLog.ts";
 import type { TraceOutcome } from "../decide/traceOutcome.ts";
@@ -39,7 +39,7 @@ export class SplitLogs {
   }
 
   /** Returns the logs as reports name them. */
-  input(): MergedRun {
+  input(): FileGroup {
     const run = this.#run;
     return typeof run === "object" ? run : { files: run ? [run] : [...this.logs.keys()] };
   }
@@ -71,7 +71,7 @@ export class SplitLogs {
 }
 
 interface SplitInput extends Pick<SplitLogs, "table" | "logs" | "records" | "tolerated"> {
-  readonly run: string | MergedRun | undefined;
+  readonly run: string | FileGroup | undefined;
   readonly source: Pick<LogSource, "lossReason"> | undefined;
 }
 
@@ -153,7 +153,7 @@ export class WholeRuns {
     }
   }
 
-  toInput(run: StreamRun, input: MergedRun, spec: LoadedSpec): readonly (ReadLogs | Trace)[] {
+  toInput(run: StreamRun, input: FileGroup, spec: LoadedSpec): readonly (ReadLogs | Trace)[] {
     const { table, records } = this.#context;
     const traces = this.#build(run);
     if (traces.ok && traces.value.every(({ events, gap }) => events.length === 0 && !gap)) return [];

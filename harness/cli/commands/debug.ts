@@ -19,7 +19,7 @@ import { createReportSources } from "../session/reportFormats.ts";
 import type { GraphOptions } from "../session/session.ts";
 import type { ReplayCommandOptions } from "./replay/replayJob.ts";
 import { canOpenBrowser, openBrowser } from "./show.ts";
-import { happensBeforeOf, openRuns, type RunInput } from "../../check/openRuns.ts";
+import { happensBeforeOf, openRuns, type NamedRuns } from "../../check/openRuns.ts";
 import { createLineReader } from "../../report/behaviour/caseBehaviour.ts";
 import { openInput, type InputOptions } from "./check/findInput.ts";
 import { readReportFile, readReportText } from "../session/userFiles.ts";
@@ -127,7 +127,7 @@ const openPath = async (
 };
 
 const openTrace = async (
-  { project, session, spec: loadedSpec, input }: OpenedProject<RunInput>,
+  { project, session, spec: loadedSpec, input }: OpenedProject<NamedRuns>,
   options: CommonOptions,
 ): Promise<DebugSession> => {
   const verdicts = session.cache?.verdicts(loadedSpec, { coverage: false });

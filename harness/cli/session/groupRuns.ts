@@ -1,13 +1,13 @@
 import { unreadFileWarnings } from "../../../traces/files/unreadFiles.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import type { MergedRun } from "../../check/read/run.ts";
+import type { FileGroup } from "../../check/read/run.ts";
 import type { Declarations } from "../../spec/actions/actionContext.ts";
 import type { Project } from "../config/project.ts";
 import { failOn } from "./command.ts";
 import { expandGlobs } from "./userFiles.ts";
 
 /** Runs to validate. Each is the path of one file, or several logs to merge. */
-export type Runs = readonly (string | MergedRun)[];
+export type Runs = readonly (string | FileGroup)[];
 
 type Grouping = Pick<Declarations, "merge" | "fromLog" | "fromRun" | "acknowledge">;
 
@@ -38,12 +38,12 @@ export const groupIntoRuns = async (
 
 /** A trace that was saved from a result of `fromRun` is a whole run, whichever files are next to it. */
 export const separateSavedTraces = async (
-  runs: readonly MergedRun[],
+  runs: readonly FileGroup[],
   { fromRun }: Grouping,
-): Promise<readonly MergedRun[]> => {
+): Promise<readonly FileGroup[]> => {
   if (fromRun === undefined) return runs;
   const { areFromRunResults } = await import("../../check/read/fileKind.ts");
-  const separated: MergedRun[] = [];
+  const separated: FileGroup[] = [];
   for (const run of runs) {
     const saved: string[] = [];
     for (const file of run.files) if (await areFromRunResults([file])) saved.push(file);
@@ -56,7 +56,7 @@ export const separateSavedTraces = async (
 
 /** Returns the warnings about the files of merged runs, for the `paths` that the user has written. Fails like `requireWholeLogs`. */
 export const checkMergedFiles = async (
-  runs: readonly MergedRun[],
+  runs: readonly FileGroup[],
   grouping: Grouping,
   paths: readonly string[],
 ): Promise<readonly Problem[]> => {
@@ -74,7 +74,7 @@ export const checkMergedFiles = async (
 };
 
 /** Fails if a file of a rotated log is missing, duplicated or out of order. Returns the doubts about the order. */
-export const requireWholeLogs = async (runs: readonly MergedRun[]): Promise<readonly Problem[]> => {
+export const requireWholeLogs = async (runs: readonly FileGroup[]): Promise<readonly Problem[]> => {
   const { checkRotatedLogs } = await importLogFiles();
   const results = [];
   for (const { files } of runs) results.push(await checkRotatedLogs(files));

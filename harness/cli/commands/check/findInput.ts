@@ -3,7 +3,7 @@ import type { Problem } from "../../../../traces/problem.ts";
 import { traceProblem } from "../../../../traces/format/codes.ts";
 import { findTraces } from "../../../../traces/files/findTraces.ts";
 import { unreadIncarnationWarnings } from "../../../../traces/files/unreadFiles.ts";
-import { type MergedRun, filesOf, inReportOrder, runName, isFile } from "../../../check/read/run.ts";
+import { type FileGroup, filesOf, inReportOrder, runName, isFile } from "../../../check/read/run.ts";
 import {
   type RunPrefetcher,
   createRunPrefetcher,
@@ -28,7 +28,7 @@ import { expandGlobs } from "../../session/userFiles.ts";
 import { withInputWarnings, type ValidationResult } from "../../../check/decide/validationResult.ts";
 import { refuseUnconvertedLogs } from "./unconvertedLogs.ts";
 import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
-import type { RunInput } from "../../../check/openRuns.ts";
+import type { NamedRuns } from "../../../check/openRuns.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { countRuns } from "../../../check/decide/causes.ts";
 import { splitRunName } from "../../session/namedRun.ts";
@@ -41,7 +41,7 @@ export interface InputOptions extends CommonOptions {
   /** Whether every interleaving that the logs of a run allow must match the spec. */
   readonly everyOrder?: boolean;
   /** The runs that the files form if they are merged, for a caller that knows them. */
-  readonly mergedRuns?: readonly MergedRun[];
+  readonly mergedRuns?: readonly FileGroup[];
   /** Receives the files that explicit paths resolve to, before they are parsed. It may throw to refuse them. */
   readonly onFiles?: (files: readonly string[]) => void;
 }
@@ -59,7 +59,7 @@ export const findConfiguredTraces = async ({ traces }: Project): Promise<readonl
 /** The traces that the given paths resolve to. */
 interface FoundFiles {
   /** The runs that this shard reads. */
-  readonly runs: readonly (string | MergedRun)[];
+  readonly runs: readonly (string | FileGroup)[];
   readonly store: RunStore;
   readonly plan: ShardPlan;
   readonly prefetcher?: Prefetcher | undefined;
@@ -71,7 +71,7 @@ interface FoundFiles {
   readonly warnings: readonly Problem[];
 }
 
-export type CheckInput = FoundFiles & Required<Pick<RunInput, "select" | "addProblems">>;
+export type CheckInput = FoundFiles & Required<Pick<NamedRuns, "select" | "addProblems">>;
 
 /** Resolves paths to runs, for every command that takes traces or logs. Those in `previouslyFailed` come first. */
 export const findInput = async (
@@ -113,7 +113,7 @@ export const openInput = async (
   paths: readonly string[],
   options: InputOptions,
   context: CommandContext,
-): Promise<OpenedProject<RunInput>> => {
+): Promise<OpenedProject<NamedRuns>> => {
   const copies = await copyStreams(paths, options, context);
   const opened = await openProject(command, { ...options, copyDirectory: copies?.copyDirectory }, context, {
     purpose: "traces",
@@ -214,7 +214,7 @@ const chooseGrouping = async (
   return (await areFromRunResults(files)) ? asTraces : grouping;
 };
 
-const withRunPrefetcher = (runs: readonly MergedRun[], { declarations }: Project) => {
+const withRunPrefetcher = (runs: readonly FileGroup[], { declarations }: Project) => {
   const { fromLog, fromRun } = declarations;
   const store = new RunStore(runs);
   if (fromLog === undefined || fromRun === undefined || needsRunRecords(declarations)) return { runs, store };
@@ -226,7 +226,7 @@ const withRunPrefetcher = (runs: readonly MergedRun[], { declarations }: Project
  * Returns TRC070 if one run has files from several directories. The shell expands `runs/*\/*.log` into a flat list of
  * files, which hides that they belong to different runs.
  */
-const mixedDirectoryProblems = ({ directory, files }: MergedRun): readonly Problem[] => {
+const mixedDirectoryProblems = ({ directory, files }: FileGroup): readonly Problem[] => {
   const directories = new Set(files.map((file) => path.dirname(file)));
   if (directory !== undefined || directories.size < 2) return [];
   const message = `these ${pluralize(files.length, "log")} from ${directories.size} directories would be validated as one run`;

@@ -1,5 +1,6 @@
 import type { RunOrder, Trace } from "../../traces/format/trace.ts";
 import { projectOrder } from "../../traces/ordering/editOrder.ts";
+import { withEventObjects } from "../../traces/table/eventTable.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { CheckReport, TraceReport } from "./checkReport.ts";
 import type { RunInput } from "./read/run.ts";
@@ -61,7 +62,9 @@ export const openRuns = async (
   for (const trace of traces) byName.set(trace.file, trace);
   const opened = report.traces.flatMap((traceReport): OpenedRun | [] => {
     const logged = byName.get(traceReport.file);
-    return logged ? { report: traceReport, logged, trace: store.reordered.get(logged.file) ?? logged } : [];
+    return logged
+      ? { report: traceReport, logged, trace: withEventObjects(store.reordered.get(logged.file) ?? logged) }
+      : [];
   });
   return { spec, report: { ...report, errors: [...report.errors, ...problems] }, runs: opened };
 };

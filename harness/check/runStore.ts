@@ -1,4 +1,5 @@
 import type { Trace } from "../../traces/format/trace.ts";
+import { withEventObjects, type ListedTrace } from "../../traces/table/eventTable.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { SkippedStep } from "./checkReport.ts";
 import {
@@ -31,7 +32,7 @@ const hasFiles = (run: RunInput): run is string | FileGroup => isFile(run) || "f
 export class RunStore {
   readonly skipped = new SkippedRecords();
   /** The runs that were validated in an order other than their line order, by name. */
-  readonly reordered = new Map<string, Trace>();
+  readonly reordered = new Map<string, ListedTrace>();
   readonly #source: readonly RunInput[] | GrowingLogs;
   readonly #kept: KeptInputs = { assembled: new Map(), streamed: new Map() };
   #validated: { readonly spec: LoadedSpec; readonly traces: readonly ValidatedTrace[] } | undefined;
@@ -69,7 +70,8 @@ export class RunStore {
 
   /** Like `traceOf`, but in the order that the search has found. Reports number the events so. */
   async inSearchOrder(name: string, maxEvents?: number): Promise<Trace | null> {
-    return this.reordered.get(name) ?? this.traceOf(name, maxEvents);
+    const reordered = this.reordered.get(name);
+    return reordered ? withEventObjects(reordered) : this.traceOf(name, maxEvents);
   }
 
   /** Returns a validated run as it was logged, by its name in reports, or null if it is too long. */

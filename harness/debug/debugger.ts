@@ -12,6 +12,7 @@ import { validateBatch } from "../check/schedule/batches.ts";
 import { validateTraces } from "../check/validateTraces.ts";
 import { toEventLevelResult } from "../check/decide/eventLevelResult.ts";
 import { EvaluatorPool, type EvaluatorSession } from "../evaluator/pool.ts";
+import { withEventObjects } from "../../traces/table/eventTable.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import { findMember, signatureOf } from "../spec/actions/specSignature.ts";
 import type {
@@ -305,7 +306,7 @@ export class Debugger {
       file: validatedTrace.file,
       ...withDoubtOf(this.openedTrace.report, validatedTrace).report,
     };
-    const trace = result.reordered.get(edited.file) ?? edited;
+    const trace = withEventObjects(result.reordered.get(edited.file) ?? edited);
     const indexes = trace.interleaving?.indexes;
     return success(
       this.#addTrace({

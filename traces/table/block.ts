@@ -77,6 +77,9 @@ export class BlockBuilder {
       layout = layout.with(key, false);
       if (key !== "event") this.#set(layout.last, writer.write(located[key as keyof LocatedEvent]));
     }
+    // These refer to all operations of a history, which must not be copied for each.
+    for (const key of Object.getOwnPropertySymbols(located))
+      this.#set((layout = layout.with(key, false)).last, writer.keep(Reflect.get(located, key)));
     for (const key in event) this.#set((layout = layout.with(key, true)).last, writer.write(event[key]));
     for (const key of Object.getOwnPropertySymbols(event))
       // Widths are compared by identity, and a later line may still narrow one.

@@ -72,6 +72,17 @@ test("an event keeps what is known about its times", () =>
     return Promise.resolve();
   }));
 
+test("an operation of a history still refers to what its reader has observed", () =>
+  withThresholds({ tableMemoryBytes: 0 }, () => {
+    const observation = { attempts: [] };
+    const key = Symbol("observation");
+    const operation = { line: 2, event: { seq: 1 }, [key]: observation };
+    const [read = {}] = EventTable.of([operation]).slice();
+    expect(read).toStrictEqual(operation);
+    expect(Reflect.get(read, key)).toBe(observation);
+    return Promise.resolve();
+  }));
+
 test.for(["", "missing"])("a large table leaves no file, and needs none (%s)", async (subdirectory) => {
   const directory = mkdtempSync(path.join(tmpdir(), "table-"));
   onTestFinished(() => {

@@ -94,6 +94,12 @@ export interface ListedTrace extends Omit<Trace, "events"> {
   readonly events: EventList;
 }
 
+/** Returns a trace whose events are in a new table. This is the form in which a command keeps a run. */
+export const withEventTable = (trace: Trace): ListedTrace => ({
+  ...trace,
+  events: EventTable.of(trace.events),
+});
+
 /** Returns a trace with all its events as objects. */
 export const withEventObjects = (trace: ListedTrace): Trace =>
   Array.isArray(trace.events) ? (trace as Trace) : { ...trace, events: trace.events.slice() };

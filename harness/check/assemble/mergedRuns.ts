@@ -47,7 +47,7 @@ import { nameInInput, runName, type FileGroup, type ReadLogs } from "../read/run
 import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
 import { lineOrderOf } from "../../../traces/ordering/lineOrder.ts";
 import { withoutUnloggedPredecessors } from "../../../traces/ordering/unloggedPredecessors.ts";
-import { withEventObjects, type ListedTrace } from "../../../traces/table/eventTable.ts";
+import { withEventObjects, withEventTable, type ListedTrace } from "../../../traces/table/eventTable.ts";
 import { signatureOf } from "../../spec/actions/specSignature.ts";
 import { checkLogClocks } from "./logClocks.ts";
 
@@ -218,7 +218,7 @@ const warnNotValidated = (
 };
 
 /** Merges the logs of a run. The result has several traces if the logs name several runs. */
-const mergeLogs = (run: ReadLogs, spec: LoadedSpec, ownsRun: RunFilter): Result<readonly Trace[]> => {
+const mergeLogs = (run: ReadLogs, spec: LoadedSpec, ownsRun: RunFilter): Result<readonly ListedTrace[]> => {
   const { input, logs: runTraces } = run;
   if (!runTraces.ok) return runTraces;
   // The logs may have been read before SANY reported the module's name.
@@ -318,7 +318,7 @@ const mergeByRunName = (
   { traces, story: timeline, records }: RunTraces<ListedTrace>,
   losses: readonly string[],
   spec: LoadedSpec,
-): Result<readonly Trace[]> => {
+): Result<readonly ListedTrace[]> => {
   const { skew, silent } = spec.declarations ?? NO_DECLARATIONS;
   // Every converter counts its records.
   const areConverted = traces.some((trace) => trace.records !== undefined);
@@ -326,7 +326,7 @@ const mergeByRunName = (
     name: string | undefined,
     logTraces: readonly ListedTrace[],
     clockOwner: ClockOwner | undefined,
-  ): Result<Trace> => {
+  ): Result<ListedTrace> => {
     const refusals = areConverted
       ? checkLogClocks(logTraces.map(withEventObjects), spec.declarations ?? NO_DECLARATIONS)
       : [];
@@ -348,7 +348,7 @@ const mergeByRunName = (
     );
     // The line that a negative trace names is unambiguous if the run has no other file.
     const expect = logTraces.length === 1 ? logTraces[0]?.header.expect : undefined;
-    return withRunSetup(
+    const trace = withRunSetup(
       {
         ...merged.value,
         ...(expect && { header: { ...merged.value.header, expect } }),
@@ -362,6 +362,7 @@ const mergeByRunName = (
       records?.of(name),
       spec,
     );
+    return trace.ok ? success(withEventTable(trace.value)) : trace;
   };
   return allOf(
     [...groupBy(traces, (trace) => trace.run)].map(([name, logs]) =>

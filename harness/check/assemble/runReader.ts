@@ -17,14 +17,14 @@ import {
 import { fromAuthoredTrace } from "../convert/authoredForms.ts";
 import { classifyFiles } from "../read/fileKind.ts";
 import type { mergeInput } from "./mergedRuns.ts";
-import { EventTable } from "../../../traces/table/eventTable.ts";
+import { withEventObjects, withEventTable, type ListedTrace } from "../../../traces/table/eventTable.ts";
 
 /** Says where a source comes from. */
 export interface Origin {
   /** The input. If its logs have several runs, each of them has this input. */
   readonly run: RunInput;
   /** The events, unless the source reads them from a file in line order. */
-  readonly trace?: Trace;
+  readonly trace?: ListedTrace;
   /** The logs that were merged into `trace`. */
   readonly logs?: FileGroup;
   /** If the logs have several runs, the index of this one, counting those of other shards. */
@@ -33,11 +33,12 @@ export interface Origin {
 
 type MergedRuns = Awaited<ReturnType<typeof mergeInput>> & { readonly logs: FileGroup };
 
-/** Returns the source for the only run of a file whose lines are its steps. */
-type KeptSource = (spec: LoadedSpec) => Result<TraceSource>;
+/** The only run of a file whose lines are its steps. */
+type KeptFile =
+  { readonly source: TraceSource } | { readonly trace: ListedTrace; readonly digest: string | undefined };
 
 /** The runs of the inputs that have been read. A reader that finds an input here does not read it. */
-export type AssembledInputs = Map<RunInput, KeptSource | MergedRuns>;
+export type AssembledInputs = Map<RunInput, KeptFile | MergedRuns>;
 
 export interface ReadOptions {
   readonly signal?: AbortSignal | undefined;
@@ -61,7 +62,7 @@ export interface Sources {
   readonly bytes: number;
 }
 
-type MergedOrigin = Origin & { readonly trace: Trace };
+type MergedOrigin = Origin & { readonly trace: ListedTrace };
 
 /**
  * Turns runs into sources for the search. Only reading a file shows whether its line order is its step order, so
@@ -95,12 +96,12 @@ export class RunReader {
     const { signal, takeScan, ownsRun, onRead, assembled } = this.#options;
     const open = async (file: string): Promise<Result<TraceSource | undefined>> => {
       const known = assembled?.get(file);
-      if (typeof known === "object") {
+      if (known !== undefined && "logs" in known) {
         this.#concurrentFiles.set(file, undefined);
         return success(undefined);
       }
       const opened =
-        known?.(spec) ??
+        (known && reopenSource(known, spec)) ??
         (await openFileSource(file, spec, { kind: kinds.get(file), prefetched: takeScan?.(file), signal }));
       if (!opened.ok) return opened;
       if ("table" in opened.value) {
@@ -133,7 +134,7 @@ export class RunReader {
       }
       const { assembled, ownsRun } = this.#options;
       let merged = assembled?.get(run);
-      if (typeof merged !== "object") {
+      if (merged === undefined || !("logs" in merged)) {
         const read = await this.#take(run);
         merged = { ...(await mergeInput(read, spec, ownsRun)), logs: inputOf(read) };
         if (isFile(run) || !("logs" in run)) assembled?.set(run, merged);
@@ -143,7 +144,7 @@ export class RunReader {
       this.errors.push(...problems);
       this.warnings.push(...warnings);
     }
-    for (const { trace } of origins) this.#options.onRead?.(trace, spec);
+    for (const { trace } of origins) this.#options.onRead?.(withEventObjects(trace), spec);
     this.count += origins.length - runs.length;
     return {
       bytes: origins.reduce((sum, { trace }) => sum + trace.events.length * EVENT_BYTES, 0),
@@ -184,20 +185,15 @@ export class RunReader {
   }
 }
 
-/** Keeps the events of a source only in a table, because a command may read any number of files. */
-const keepSource = (source: TraceSource): KeptSource => {
-  if (source.logged === undefined) return () => success(source);
-  const { events, ...logged } = source.logged;
-  return fromTable(logged, EventTable.of(events), source.digest);
-};
+/** A source with event objects is prepared again for each use, because a command may read any number of files. */
+const keepSource = (source: TraceSource): KeptFile =>
+  source.logged === undefined ? { source } : { trace: withEventTable(source.logged), digest: source.digest };
 
-/** This is a function of its own, because a closure in `keepSource` would keep the source alive. */
-const fromTable =
-  (logged: Omit<Trace, "events">, table: EventTable, digest: string | undefined): KeptSource =>
-  (spec) => {
-    const source = toTraceSource({ ...logged, events: table.slice() }, spec);
-    return source.ok ? success({ ...source.value, digest }) : source;
-  };
+const reopenSource = (kept: KeptFile, spec: LoadedSpec): Result<TraceSource> => {
+  if ("source" in kept) return success(kept.source);
+  const source = toTraceSource(kept.trace, spec);
+  return source.ok ? success({ ...source.value, digest: kept.digest }) : source;
+};
 
 /** Returns all runs of a `RunReader` in memory, as they were logged. */
 export const readRuns = async (

@@ -2,7 +2,12 @@ import { type Problem, type Result, failure, success } from "../../../traces/pro
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { withoutUnloggedPredecessors } from "../../../traces/ordering/unloggedPredecessors.ts";
 import type { LocatedEvent, LocatedGap, LogTime, RunOrder, Trace } from "../../../traces/format/trace.ts";
-import { eventsOf, type EventList } from "../../../traces/table/eventTable.ts";
+import {
+  forEachEvent,
+  withEventObjects,
+  type EventList,
+  type ListedTrace,
+} from "../../../traces/table/eventTable.ts";
 import { readTraceTable, toListedTrace, toTrace, type TraceTable } from "../../../traces/table/traceTable.ts";
 import type { RunTraces } from "../../../traces/logs/converters/fromRun.ts";
 import { isFromRecorder } from "../../../traces/histories/operations.ts";
@@ -117,7 +122,7 @@ const inspectFile = async (
   const read = await prefetched;
   if (!read.ok) return read;
   inspector.begin(read.value.header);
-  for (const located of eventsOf(read.value.table)) onEvent(located);
+  forEachEvent(read.value.table, onEvent);
   return read;
 };
 
@@ -197,8 +202,12 @@ const toFileSource = (trace: Trace, digest: string | undefined, spec: LoadedSpec
     : source;
 };
 
-/** Prepares a trace in memory for validation. */
-export const toTraceSource = (loggedTrace: Trace, spec: LoadedSpec): Result<TraceSource> => {
+/**
+ * Prepares a run that is searched as a whole. Its events become objects, which the source shares with its segment and
+ * with the confirmations of its finding, so a source must not outlive those.
+ */
+export const toTraceSource = (run: ListedTrace, spec: LoadedSpec): Result<TraceSource> => {
+  const loggedTrace = withEventObjects(run);
   const mapped = mapValues(loggedTrace, spec);
   if (!mapped.ok) return mapped;
   const { trace: fullTrace, ...mapping } = mapped.value;

@@ -10,6 +10,7 @@ import type { CheckReport, TraceReport } from "../checkReport.ts";
 import { openRuns, type OpenedRun, type NamedRuns } from "../openRuns.ts";
 import { toOriginal, withOriginalOrder } from "./mutantOrder.ts";
 import { toSequentialTrace } from "../../../traces/ordering/sequentialTrace.ts";
+import { withEventObjects } from "../../../traces/table/eventTable.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { generateMutants, type MutantOptions, createOperatorContext } from "./generateMutants.ts";
 import {
@@ -299,7 +300,10 @@ const findSurvivors = async (
     const trace = reports.get(mutant.name);
     if (error !== undefined) accumulator.results.push(createResult(mutant, "refused", error.code));
     else if (trace?.verdict === "conforms")
-      accepted.push({ mutant, trace: validation.reordered.get(mutant.name) ?? survivor.trace });
+      accepted.push({
+        mutant,
+        trace: withEventObjects(validation.reordered.get(mutant.name) ?? survivor.trace),
+      });
     else accumulator.results.push(classifyNonconforming(mutant, trace));
   }
   return accepted;

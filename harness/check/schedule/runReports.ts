@@ -1,6 +1,7 @@
 import { copyWith } from "../../../traces/copyWith.ts";
 import { traceProblem } from "../../../traces/format/codes.ts";
-import type { Trace } from "../../../traces/format/trace.ts";
+import type { LocatedEvent } from "../../../traces/format/trace.ts";
+import { withEventObjects, type ListedTrace } from "../../../traces/table/eventTable.ts";
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -22,7 +23,7 @@ import type { DecidedTrace } from "./validateSources.ts";
 
 export interface RunReports {
   readonly traces: readonly ValidatedTrace[];
-  readonly reordered: ReadonlyMap<string, Trace>;
+  readonly reordered: ReadonlyMap<string, ListedTrace>;
   readonly runWarnings: readonly Problem[];
 }
 
@@ -35,7 +36,7 @@ export const completeRunReports = async (
   const decided = await withViolatedProperties(searched, spec, session);
   const describe = createRunDescriber(spec);
   const traces: ValidatedTrace[] = [];
-  const reordered = new Map<string, Trace>();
+  const reordered = new Map<string, ListedTrace>();
   for (const { file, outcome, trace, logs, position, order } of decided) {
     const report = trace && logs ? { ...outcome.report, ...(await describe(trace, logs)) } : outcome.report;
     const input = logs && runName(logs);
@@ -60,6 +61,16 @@ const listWarnings = async (
     trace && logs ? { trace, logs, outcome } : [],
   );
   const allFiles = [...new Set(merged.map(({ logs }) => logs))].flatMap(({ files }) => files);
+  const comparesTimes = declarations?.skew !== undefined || declarations?.isSkewUnknown === true;
+  const ofSeveralFiles = merged
+    .filter(({ logs }) => logs.files.length > 1)
+    .map(({ trace: listed, outcome }) => {
+      const trace = withEventObjects(listed);
+      return {
+        rotation: ambiguousRotationWarnings(trace, allFiles),
+        times: comparesTimes ? [] : unusedTimestampWarnings(trace, outcome.report, allFiles),
+      };
+    });
   return [
     ...(await unmergedRestartWarnings(diverging.flatMap(({ file, trace }) => (trace ? [] : file)))),
     ...diverging
@@ -70,10 +81,8 @@ const listWarnings = async (
     ...diverging.flatMap(({ file, logs }) =>
       logs && file === runName(logs) ? mergedRestartWarnings(logs) : [],
     ),
-    ...merged.flatMap(({ trace }) => ambiguousRotationWarnings(trace, allFiles)),
-    ...(declarations?.skew === undefined && !declarations?.isSkewUnknown ? merged : []).flatMap(
-      ({ trace, outcome }) => unusedTimestampWarnings(trace, outcome.report, allFiles),
-    ),
+    ...ofSeveralFiles.flatMap(({ rotation }) => rotation),
+    ...ofSeveralFiles.flatMap(({ times }) => times),
   ];
 };
 
@@ -81,7 +90,7 @@ const listWarnings = async (
 const createRunDescriber = (spec: LoadedSpec) => {
   // The named runs of the same logs have the same paths.
   const pathsOfNamed = new Map<FileGroup, readonly string[] | undefined>();
-  return async ({ file, story }: Trace, logs: FileGroup): Promise<Partial<TraceReport>> => {
+  return async ({ file, story }: ListedTrace, logs: FileGroup): Promise<Partial<TraceReport>> => {
     const isNamed = file !== runName(logs);
     const paths = (isNamed ? pathsOfNamed.get(logs) : undefined) ?? (await pathsForRun(file, logs, spec));
     if (isNamed) pathsOfNamed.set(logs, paths);
@@ -89,20 +98,28 @@ const createRunDescriber = (spec: LoadedSpec) => {
   };
 };
 
-/** Returns the run with its events renumbered in the order that the search found. */
+/** Returns the run with its events renumbered in the order that the search found. They are derived on demand. */
 const reorderTrace = (
-  { file, header, gap, events, order: of }: Trace,
+  { file, header, gap, events, order: of }: ListedTrace,
   order: readonly OrderedEvent[],
-): Trace => ({
-  file,
-  header,
-  gap,
-  interleaving: of && { of, indexes: order.map(({ index }) => index) },
-  events: order.flatMap(({ index, tookEffect }, position) => {
-    const located = events[index];
-    if (located === undefined) return [];
-    const event = copyWith(located.event, { seq: position + 1 });
-    if (event.late !== undefined) Reflect.deleteProperty(event, "late");
-    return copyWith(located, tookEffect === undefined ? { event } : { tookEffect, event });
-  }),
-});
+): ListedTrace => {
+  const indexes = order.map(({ index }) => index);
+  const effects = new Map<number, boolean>();
+  for (const { index, tookEffect } of order) if (tookEffect !== undefined) effects.set(index, tookEffect);
+  const slice = (from = 0, to?: number): readonly LocatedEvent[] => {
+    const logged = events.slice();
+    return indexes.slice(from, to).map((index, offset) => {
+      const [located, tookEffect] = [logged[index] as LocatedEvent, effects.get(index)];
+      const event = copyWith(located.event, { seq: from + offset + 1 });
+      if (event.late !== undefined) Reflect.deleteProperty(event, "late");
+      return copyWith(located, tookEffect === undefined ? { event } : { tookEffect, event });
+    });
+  };
+  return {
+    file,
+    header,
+    gap,
+    interleaving: of && { of, indexes },
+    events: { length: indexes.length, slice },
+  };
+};

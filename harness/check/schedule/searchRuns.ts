@@ -1,5 +1,5 @@
 import path from "node:path";
-import type { Trace } from "../../../traces/format/trace.ts";
+import type { ListedTrace } from "../../../traces/table/eventTable.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import { makeDirectory } from "../../common/files.ts";
@@ -16,7 +16,7 @@ export interface Findings
   /** The spec as the inputs needed it. */
   readonly spec: LoadedSpec;
   /** The runs that were validated in an order other than their line order, by name. */
-  readonly reordered: ReadonlyMap<string, Trace>;
+  readonly reordered: ReadonlyMap<string, ListedTrace>;
 }
 
 /**
@@ -149,5 +149,5 @@ const completeReports = async (
   const isPlain = decided.every((trace) => trace.trace === undefined && !isDiverging(trace));
   if (!isPlain) return (await import("./runReports.ts")).completeRunReports(decided, spec, session);
   const traces = decided.map(({ file, outcome }) => ({ file, outcome }));
-  return { traces, reordered: new Map<string, Trace>(), runWarnings: [] };
+  return { traces, reordered: new Map<string, ListedTrace>(), runWarnings: [] };
 };

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { hasOperations } from "../../../traces/ordering/times.ts";
-import type { Trace } from "../../../traces/format/trace.ts";
+import type { ListedTrace } from "../../../traces/table/eventTable.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { PropertyViolation } from "../checkReport.ts";
 import { toTraceSource } from "../assemble/traceSource.ts";
@@ -31,7 +31,7 @@ export const withViolatedProperties = async (
     const { trace, outcome, order } = decided;
     const runDir = path.join(session.runDir, `properties-${index + 1}`);
     const violations =
-      violatedNames(outcome).length === 0 || trace?.order === undefined || hasOperations(trace.events)
+      violatedNames(outcome).length === 0 || trace?.order === undefined || hasOperations(trace.events.slice())
         ? undefined
         : await findViolations(trace, outcome, spec, { ...session, runDir });
     traces.push({ ...decided, outcome: violations?.outcome ?? outcome, order: violations?.order ?? order });
@@ -47,7 +47,7 @@ const isRefutedBy = (name: string, outcome: TraceOutcome): boolean =>
   violatedNames(outcome).every((other) => other === name) && blamedProperties(outcome.report).includes(name);
 
 const findViolations = async (
-  run: Trace,
+  run: ListedTrace,
   initialOutcome: TraceOutcome,
   spec: LoadedSpec,
   session: MeteredSession,

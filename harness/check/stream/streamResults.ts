@@ -1,5 +1,6 @@
 import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
+import type { ListedTrace } from "../../../traces/table/eventTable.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
 import { distinctProblems, success, type Problem } from "../../../traces/problem.ts";
@@ -30,7 +31,7 @@ export interface Decision {
   readonly file: string;
   readonly outcome: TraceOutcome;
   /** The run in the order that the search found, if that is not the order of its lines. */
-  readonly reordered?: Trace | undefined;
+  readonly reordered?: ListedTrace | undefined;
 }
 
 /** The number of events that are kept for reports in the order that the search found, besides those of explained runs. */
@@ -64,7 +65,7 @@ export class StreamResults {
   readonly #spec: LoadedSpec;
   readonly #folder: OutcomeFolder;
   readonly #outcomes = new Map<StreamRun, TraceOutcome>();
-  readonly #reordered = new Map<string, Trace>();
+  readonly #reordered = new Map<string, ListedTrace>();
   #reorderedEvents = 0;
   #emptyHistories: readonly ValidatedTrace[] = [];
   /** The single run of a file that is not merged is named after the file, unless it had to be ordered. */

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { TRACE_CODES, traceProblem } from "../../../../traces/format/codes.ts";
-import type { Trace } from "../../../../traces/format/trace.ts";
+import { withEventObjects, type ListedTrace } from "../../../../traces/table/eventTable.ts";
 import type { Problem } from "../../../../traces/problem.ts";
 import type { TraceReport } from "../../checkReport.ts";
 import { assumesFileClocks, withNodeClocks } from "../../assemble/nodeClocks.ts";
@@ -17,7 +17,7 @@ import type { MeteredSession } from "../session.ts";
  */
 export const confirmClocks = (search: Search, spec: LoadedSpec, session: MeteredSession): Confirmation => {
   const aboutAllOrders = session.everyOrder === true ? "conforms" : "diverges";
-  const unconfirmed = new Map<Trace, DecidedTrace>();
+  const unconfirmed = new Map<ListedTrace, DecidedTrace>();
   const review: Confirmation["review"] = (decided) => {
     const { trace, outcome } = decided;
     if (!trace || outcome.report.verdict !== aboutAllOrders || !assumesFileClocks(trace)) return decided;
@@ -36,9 +36,9 @@ export const confirmClocks = (search: Search, spec: LoadedSpec, session: Metered
       const isConfirmed = second?.outcome.report.verdict === aboutAllOrders;
       if (aboutAllOrders === "conforms") return isConfirmed ? decided : withSharedClockDoubt(decided);
       // The first mismatch may be one that the skew explains.
-      return isConfirmed
-        ? { ...decided, trace: second.trace, outcome: second.outcome, order: second.order }
-        : withoutRefutation(decided, second?.outcome.report);
+      if (!isConfirmed) return withoutRefutation(decided, second?.outcome.report);
+      const { trace: variant = trace, outcome, order } = second;
+      return { ...decided, trace: variant, logged: withEventObjects(variant), outcome, order };
     });
     return { confirmed, errors };
   };

@@ -61,8 +61,7 @@ export const confirmReadings = (spec: LoadedSpec, session: MeteredSession): Conf
   const waiting: { readonly decided: DecidedTrace; readonly readings: readonly SecondReading[] }[] = [];
   const review: Confirmation["review"] = (decided) => {
     // A trace in memory has been rearranged on purpose, as a mutant is.
-    const run =
-      isTrace(decided.run) && session.isLogged !== true ? undefined : (decided.trace ?? decided.logged);
+    const run = isTrace(decided.run) && session.isLogged !== true ? undefined : decided.logged;
     const first = run && firstResultOf(decided);
     const readings = (run && first ? readingsOf(run, first, decided.outcome, spec) : []).filter(
       ({ doubt }) => doubt.code !== "TRC071" || spec.declarations?.isSkewUnknown !== true,

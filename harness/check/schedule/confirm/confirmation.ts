@@ -1,5 +1,6 @@
 import path from "node:path";
 import type { Trace } from "../../../../traces/format/trace.ts";
+import { withEventObjects, type ListedTrace } from "../../../../traces/table/eventTable.ts";
 import type { Problem } from "../../../../traces/problem.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { Origin } from "../../assemble/runReader.ts";
@@ -30,32 +31,34 @@ interface SecondSearch {
   /** It needs a run directory of its own. */
   readonly session: MeteredSession;
   /** Returns the variant of a run to search. It is called as late as possible, because it may take much memory. */
-  readonly vary?: (run: Trace) => Trace;
+  readonly vary?: (run: ListedTrace) => Trace;
 }
 
 /** Searches variants of decided runs, without counting them or exporting witnesses. A refused variant has no result. */
 export const searchAgain = async (
-  runs: readonly Trace[],
-  { search, spec, session, vary = (run) => run }: SecondSearch,
+  runs: readonly ListedTrace[],
+  { search, spec, session, vary = withEventObjects }: SecondSearch,
 ): Promise<{
-  readonly results: ReadonlyMap<Origin["run"], DecidedTrace>;
+  readonly results: ReadonlyMap<ListedTrace, DecidedTrace>;
   readonly errors: readonly Problem[];
 }> => {
+  const originals = new Map<Origin["run"], ListedTrace>();
   function* entries(): Generator<readonly [TraceSource, Origin]> {
     for (const run of runs) {
       const trace = vary(run);
       const source = toTraceSource(trace, spec);
-      if (source.ok) yield [source.value, { run, trace }];
+      originals.set(trace, run);
+      if (source.ok) yield [source.value, { run: trace, trace }];
     }
   }
-  const results = new Map<Origin["run"], DecidedTrace>();
+  const results = new Map<ListedTrace, DecidedTrace>();
   if (runs.length === 0) return { results, errors: [] };
   const bytes = runs.reduce((sum, { events }) => sum + events.length * EVENT_BYTES, 0);
   const { errors } = await search(
     { entries: entries(), bytes },
     spec,
     { ...session, counter: undefined, onWitness: undefined },
-    (decided) => results.set(decided.run, decided),
+    (decided) => results.set(originals.get(decided.run) as ListedTrace, decided),
   );
   return { results, errors };
 };

@@ -54,11 +54,19 @@ const gapCandidates = (record: LogRecord, isEvent: boolean): readonly LogEntry[]
   if (truncation !== undefined && isEvent) return [gapCandidate(truncation, "notPlainText")];
   if (parseError !== undefined) return [gapCandidate(parseError, "containsJson")];
   if (truncation !== undefined) return [gapCandidate(truncation, "jsonRecord")];
-  return embeddedStrings(record).flatMap(([form, text]) => {
+  const embedded = embeddedStrings(record).flatMap(([form, text]) => {
     const reason = findTruncatedObject(text);
     return reason === undefined || isEdn(text) ? [] : [gapCandidate(reason, form)];
   });
+  return record.startsWithJson === true ? [...embedded, gapCandidate(TEXT_FOLLOWS, "jsonRecord")] : embedded;
 };
+
+/** Other output may have been written before the newline of a record. */
+const TEXT_FOLLOWS = "other text follows its JSON on the same line";
+
+/** Returns the reason why a text that gives no event may have been a step, if the log has JSON records. */
+export const damageOf = (record: LogRecord): string | undefined =>
+  truncationReason(record) ?? (record.startsWithJson && TEXT_FOLLOWS);
 
 /**
  * Returns the reason why a text is a fragment of an object, whose start or end is missing. `{"ann"} takes 1`
@@ -78,7 +86,7 @@ export const truncationReason = ({ value, parseError }: LogRecord): string | und
 const isEdn = (text: string): boolean => isEdnMapAt(text, 0) && parseEdnLine(text, 0).end !== undefined;
 
 const addForms = (record: LogRecord, forms: Set<EventForm>): void => {
-  const isJson = isObject(record.value) || record.parts !== undefined;
+  const isJson = isObject(record.value) || Array.isArray(record.value);
   forms.add(isJson ? "jsonRecord" : "textLine");
   if (isJson) forms.add("containsJson");
   for (const [form, text] of embeddedStrings(record))

@@ -1,5 +1,4 @@
 import { longNumerals } from "../format/exactJson.ts";
-import { isObject } from "../format/jsonValue.ts";
 import type { LocatedGap, RecordFacts } from "../format/trace.ts";
 import { groupBy } from "../groupBy.ts";
 import { takeEntryNotes } from "../histories/entryNotes.ts";
@@ -8,16 +7,17 @@ import { takePendingOperations } from "../histories/pendingOperations.ts";
 import { failure, success, type Problem, type Result } from "../problem.ts";
 import { splitBatch, type Unit } from "./converters/batches.ts";
 import { callUserFunction } from "./converters/callUserFunction.ts";
-import { truncationReason } from "./damagedRecords.ts";
-import { withDeferredResults } from "./converters/deferredResults.ts";
+import { damageOf } from "./damagedRecords.ts";
+import { arrayFixFor, UnusedArrays } from "./arrayLines.ts";
+import { withDeferredResult } from "./converters/deferredResults.ts";
 import { describeValue, hasFields } from "./converters/eventFields.ts";
-import { guardDuplicateKeys, hasOnlyTime, isMapped, isStep, type Results } from "./converters/fromLog.ts";
+import { hasOnlyTime, isMapped, isStep, type Results } from "./converters/fromLog.ts";
 import { SeamCheck } from "./fileSeams.ts";
 import type { LogLine, LogPlace, ReturnedEvent, RunEvent } from "./logEvent.ts";
-import { callConverter, createEarlier, type LogConverter } from "./converters/converter.ts";
+import { callConverter, beginLog, type LogConverter } from "./converters/converter.ts";
 import type { Convert, RecordDoubt } from "./converters/convertResult.ts";
 import { RepeatFinder } from "./repeatFinder.ts";
-import { followsLostStart, isCutRecord, RECORD_SEPARATOR, type LogRecord } from "./logRecords.ts";
+import { followsLostStart, isCutRecord, type LogRecord } from "./logRecords.ts";
 import { doubtOfFlaw, withCutLineAdvice } from "./readerWarnings.ts";
 import type { RecordTime } from "./converters/runLogEnds.ts";
 import { RecordLedger } from "./recordLedger.ts";
@@ -68,15 +68,16 @@ export class RecordExtractor {
     onRecord: RecordListener | undefined,
   ): Promise<Result<readonly LogLine[]>> {
     const extracted: LogLine[] = [];
-    const earlier = createEarlier(this.#fromLog);
+    const earlier = beginLog(this.#fromLog);
     const gaps: LocatedGap[] = [];
     const logName = log.at(-1) ?? "";
     this.#repeats = new RepeatFinder();
     const seams = new SeamCheck(logName, (problem, place) => this.ledger.warn(problem, place));
+    const arrays = new UnusedArrays(this.#fromLog);
     let hasJson = false;
     const times: RecordTime[] | undefined = this.#fromLog.hasDeadlines === true ? [] : undefined;
     if (times !== undefined) this.times.push(times);
-    const parts = await readLogRecords(log, this.ledger.counter.allowsLine);
+    const parts = await readLogRecords(log, { allowsLine: this.ledger.counter.allowsLine });
     if (!parts.ok) return parts;
     for (const { file, records, hasNextFile } of parts.value) {
       for (const record of records) {
@@ -84,35 +85,32 @@ export class RecordExtractor {
         onRecord?.(record, []);
         this.ledger.counter.beginRecord(file, record);
         const place = { file: logName, line, earlier, isLast: false, [PRINTED_TIME]: record.printed };
-        const pending = withDeferredResults(this.#fromLog.convert, (convert) =>
+        const pending = withDeferredResult(this.#fromLog.convert, (convert) =>
           extractFrom(record, convert, place),
         );
-        const extractions = pending instanceof Promise ? await pending : pending;
-        if (typeof extractions === "string")
-          return failure(
-            this.ledger.counter.withSource(
-              withCutLineAdvice(converterProblem("fromLog", extractions, { file, line }), record),
-            ),
-          );
-        if (extractions[0]?.value !== value) this.ledger.noteList();
+        const extraction = pending instanceof Promise ? await pending : pending;
+        if (typeof extraction === "string") return failure(this.#problemAt(file, record, extraction));
+        const { objects, doubts } = extraction;
+        if (record.isElement === true) this.ledger.noteList();
         const notes = takeEntryNotes(earlier);
+        arrays.add(file, record, notes.length > 0 || objects.length > 0);
         if (notes.length > 0) this.ledger.counter.addEntries(notes, { file, line });
-        else for (const extraction of extractions) this.#keep(extraction, { file, line });
-        for (const { doubts } of extractions) if (doubts) this.ledger.addDoubts(doubts, { file, line });
-        const objects = extractions.flatMap((extraction) => extraction.objects);
+        else this.#keep(extraction, { file, line });
+        if (doubts) this.ledger.addDoubts(doubts, { file, line });
         seams.add(file, record, objects[0] && timeAndNodeOf(objects[0]));
         hasJson ||= typeof value === "object";
-        const reason = objects.length === 0 ? truncationReason(record) : undefined;
+        const reason = objects.length === 0 ? damageOf(record) : undefined;
         if (followsLostStart(record)) this.damaged.push(gapAt({ file, line }, record.parseError));
         else if (reason !== undefined) gaps.push(gapAt({ file, line }, reason));
         times?.push(recordTimeOf(record, file, objects));
         for (const object of objects) extracted.push(withPlace(object, { file, line }));
-        this.#noteSharedLine(record, extractions, lineKey({ file, line }));
+        this.#noteSharedLine(record, extraction, lineKey({ file, line }));
         if (reason === undefined) this.#noteFacts(record, objects, { file, line }, logName);
         if (this.#fromLog.keepsEarlier) earlier.push(value);
       }
       if (hasNextFile) seams.endFile(file);
     }
+    if (arrays.problem !== undefined) return failure(arrays.problem);
     if (hasJson) this.damaged.push(...gaps.slice(0, 1));
     const pending = callUserFunction(takePendingOperations, earlier);
     if (!pending.ok) return failure(converterProblem("fromLog", pending.reason, { file: logName }));
@@ -162,11 +160,18 @@ export class RecordExtractor {
     ];
   }
 
-  #noteSharedLine(record: LogRecord, extractions: readonly Extraction[], key: string): void {
-    if (typeof record.value !== "object" && record.parts === undefined) return;
+  #problemAt(file: string, record: LogRecord, reason: string): Problem {
+    const problem = converterProblem("fromLog", reason, { file, line: record.line });
+    return this.ledger.counter.withSource(
+      withCutLineAdvice({ ...problem, repair: arrayFixFor(record) }, record),
+    );
+  }
+
+  #noteSharedLine(record: LogRecord, extraction: Extraction, key: string): void {
+    if (typeof record.value !== "object") return;
     const previous = this.facts.get(key)?.printed;
     const times = this.sharedLines.get(key) ?? (previous ? [previous] : []);
-    for (const unit of extractions.flatMap(unitsOf)) {
+    for (const unit of unitsOf(extraction)) {
       const time = unit.events.length > 0 ? this.#partClock.read(unit, record) : undefined;
       if (time !== undefined && time.ms !== times.at(-1)?.ms) times.push(time);
     }
@@ -180,13 +185,15 @@ export class RecordExtractor {
     if (doubt !== undefined) this.ledger.warn(doubt, place);
     if (isCut === true) this.cutLines.push(place);
     const isRepeat = this.#repeats.add(record, objects);
+    // An event cites only a line, which may have several records.
+    const earlierText = this.facts.get(lineKey(place))?.text;
     if (objects.length > 0)
       this.facts.set(lineKey(place), {
         log: log === place.file ? undefined : log,
         printed,
         isCut,
         isRepeat,
-        text: longNumerals(text).length > 0 ? text : undefined,
+        text: longNumerals(text).length > 0 ? (earlierText ?? "") + text : earlierText,
       });
   }
 
@@ -213,35 +220,21 @@ const unitsOf = ({ value: record, objects, results }: Extraction): readonly Unit
 const keptFirst = (left: Unit, right: Unit): number =>
   Math.sign(right.events.length) - Math.sign(left.events.length);
 
-/** Calls `fromLog` with a record, and with its parts if it does not understand the whole. Returns a reason on failure. */
-const extractFrom = (
-  { value, text, parts = [] }: LogRecord,
-  fromLog: Convert,
-  place: LogPlace,
-): readonly Extraction[] | string => {
-  const extract = (guarded: unknown, original: unknown): Extraction | string => {
-    const result = callConverter(fromLog, guarded, place, snapshotRecords);
-    if (!result.ok) return result.reason;
-    const items = [result.value].flat();
-    const objects = items.filter((item) => typeof item === "object" && item !== null);
-    const invalid = objects.find((object) => !hasFields(object) && !Array.isArray(object));
-    if (invalid !== undefined) return `it returned ${describeValue(invalid)}, not a plain object`;
-    const results = items.map((item) => (typeof item === "object" && item !== null ? KEPT : undefined));
-    return {
-      value: original,
-      objects,
-      doubts: result.doubts,
-      results: Array.isArray(result.value) ? results : undefined,
-    };
+/** Calls `fromLog` with a record. Returns a reason on failure. */
+const extractFrom = (record: LogRecord, fromLog: Convert, place: LogPlace): Extraction | string => {
+  const result = callConverter(fromLog, record, place, snapshotRecords);
+  if (!result.ok) return result.reason;
+  const items = [result.value].flat();
+  const objects = items.filter((item) => typeof item === "object" && item !== null);
+  const invalid = objects.find((object) => !hasFields(object) && !Array.isArray(object));
+  if (invalid !== undefined) return `it returned ${describeValue(invalid)}, not a plain object`;
+  const results = items.map((item) => (typeof item === "object" && item !== null ? KEPT : undefined));
+  return {
+    value: record.value,
+    objects,
+    doubts: result.doubts,
+    results: Array.isArray(result.value) ? results : undefined,
   };
-  const guarded = guardDuplicateKeys(value, text);
-  const whole = extract(guarded, value);
-  // A `fromLog` that removes the separator itself expects text.
-  const first = typeof whole === "string" && text.startsWith(RECORD_SEPARATOR) ? extract(text, text) : whole;
-  const isList = Array.isArray(guarded) && parts.length > 0 && parts.every(isObject);
-  const isUnderstood = typeof first !== "string" && (first.objects.length > 0 || first.results !== undefined);
-  const all = isList && !isUnderstood ? parts.map((part, index) => extract(guarded[index], part)) : [first];
-  return all.find((item) => typeof item === "string") ?? (all as readonly Extraction[]);
 };
 
 /** Returns the time and the node of an object for `fromRun`. It skips getters, which may throw. */

@@ -16,7 +16,8 @@ import { failure, success, type Problem, type Result } from "../problem.ts";
 import { splitBatch, type Unit } from "./converters/batches.ts";
 import { callUserFunction } from "./converters/callUserFunction.ts";
 import { entriesOfRecord, truncationReason } from "./damagedRecords.ts";
-import { withDeferredResults } from "./converters/deferredResults.ts";
+import { arrayFixFor, UnusedArrays } from "./arrayLines.ts";
+import { withDeferredResult } from "./converters/deferredResults.ts";
 import { checkEvent, hasOnlyUndefinedValues } from "./converters/eventFields.ts";
 import {
   convertRecord,
@@ -39,7 +40,7 @@ import {
 } from "./logEntry.ts";
 import { LogEndWatch } from "./logEnd.ts";
 import type { LogEvent, LogLine, LogPlace, ReturnedEvent } from "./logEvent.ts";
-import { createEarlier, type LogConverter } from "./converters/converter.ts";
+import { beginLog, type LogConverter } from "./converters/converter.ts";
 import type { Convert } from "./converters/convertResult.ts";
 import { isCutRecord, type LogRecord } from "./logRecords.ts";
 import type { RecordCounter } from "./recordCounts.ts";
@@ -102,7 +103,7 @@ export const checkHeldEntries = (file: string, entries: readonly LogEntry[]): Re
       });
 
 /**
- * Converts a log, finished or growing, to entries. `fromLog` is called for each record in order. The entries do not
+ * Converts a log, finished or growing, to entries. `fromLog` is called once for each record, in order. The entries do not
  * depend on where the chunks end. Their lines are numbered through all files of a rotated log, and `lines` translates
  * those numbers. Wait for each call before the next, and make none after a failure.
  */
@@ -128,6 +129,7 @@ export class LogReader {
   readonly #seams: SeamCheck;
   readonly #partClock = new PartClock();
   readonly #repeats = new RepeatFinder();
+  readonly #arrays: UnusedArrays;
   /** The conditions under which the log has a step. Undefined stands for a step without a condition. */
   readonly #stepConditions = new Set<Condition | undefined>();
   #invalidEvents = createRepeatCounter();
@@ -158,11 +160,15 @@ export class LogReader {
       fromLog.hasDeadlines === true
         ? new LogEndWatch(this.#forms, this.mayBeLate, fromLog.hasNodeClocks)
         : undefined;
-    this.#records = new RecordStream(file, this.counter.allowsLine);
+    this.#records = new RecordStream(file, {
+      allowsLine: this.counter.allowsLine,
+      hasPatterns: fromLog.patterns !== undefined,
+    });
+    this.#arrays = new UnusedArrays(fromLog);
     this.lines = this.#records.lines;
     this.#file = file;
     this.#keepsEarlier = fromLog.keepsEarlier;
-    this.#earlier = createEarlier(fromLog);
+    this.#earlier = beginLog(fromLog);
   }
 
   get forms(): LogBatch["forms"] {
@@ -218,6 +224,7 @@ export class LogReader {
     );
     this.#checkDirection();
     this.#ledger.end();
+    if (this.#arrays.problem !== undefined) this.#invalidEvents.add(this.#arrays.problem);
     if (!pending.ok) return failure(...this.#invalidEvents.problems(), ...pending.problems);
     const problems = this.#options.keepsGoing === true ? [] : this.problems();
     if (problems.length > 0) return failure(...problems);
@@ -337,9 +344,9 @@ export class LogReader {
       try {
         const pending = this.#convertRecord(record, place, mayBeLast);
         const result = pending instanceof Promise ? await pending : pending;
-        const conversions = typeof result === "string" ? result : result.conversions;
-        if (typeof conversions === "string") {
-          const problem = this.#atRecord(this.#recordProblem({ file, line }, conversions), record);
+        const conversion = typeof result === "string" ? result : result.conversion;
+        if (typeof conversion === "string") {
+          const problem = this.#atRecord(this.#recordProblem({ file, line }, conversion, record), record);
           // A program that has ended, and a history whose operations cannot be paired, give no further events.
           const isFinal = typeof result === "string" || tracksPendingOperations(this.#earlier);
           if (isFinal || this.#options.keepsGoing !== true)
@@ -347,7 +354,7 @@ export class LogReader {
           this.#invalidEvents.add(problem);
           this.#ledger.addInvalid({ file, line });
           this.#addGapFor([], { file, line });
-        } else this.#addRecord(record, conversions);
+        } else this.#addRecord(record, conversion);
       } catch (error) {
         return failure(overflowProblem(error, { file, line }));
       }
@@ -364,8 +371,8 @@ export class LogReader {
     const { convert: fromLog, patterns } = this.#options.fromLog;
     // Patterns build new objects for each record.
     const snapshot = patterns ? unchanged : snapshotEvents;
-    return withDeferredResults(fromLog, (convert) => ({
-      conversions: convertRecord(record, mayBeLast ? this.#watchIsLast(convert) : convert, place, snapshot),
+    return withDeferredResult(fromLog, (convert) => ({
+      conversion: convertRecord(record, mayBeLast ? this.#watchIsLast(convert) : convert, place, snapshot),
     }));
   }
 
@@ -381,28 +388,29 @@ export class LogReader {
     return (record, place) => convert(record, Object.defineProperty({ ...place }, "isLast", { get }));
   }
 
-  #addRecord(record: LogRecord, conversions: readonly Conversion[]): void {
+  #addRecord(record: LogRecord, conversion: Conversion): void {
     const file = this.#file;
     const { line, text } = record;
+    const { events, notes, doubts } = conversion;
     const place = { file, line };
-    if (Array.isArray(record.value) && conversions[0]?.value !== record.value) this.#ledger.noteList();
+    if (record.isElement === true) this.#ledger.noteList();
+    this.#arrays.add(file, record, notes.length > 0 || events.some(isMapped));
     const checkedEvents: LogEvent[] = [];
     const invalidEvents: ReturnedEvent[] = [];
-    const units = conversions.map(unitsOf);
+    const units = unitsOf(record.value, conversion);
     const partTimes = this.#timesOfParts(record, units);
-    const repeatedParts = partTimes && this.#findRepeatedParts(record, units.flat(), partTimes);
-    for (const { events } of conversions)
-      for (const event of events) {
-        const checked = checkEvent(event, { callback: "fromLog", file, line, text });
-        if (checked.ok) {
-          checkedEvents.push(checked.value);
-          partTimes?.set(checked.value, partTimes.get(event));
-          repeatedParts?.set(checked.value, repeatedParts.get(event));
-          continue;
-        }
-        invalidEvents.push(event);
-        for (const problem of checked.problems) this.#invalidEvents.add(this.#atRecord(problem, record));
+    const repeatedParts = partTimes && this.#findRepeatedParts(record, units, partTimes);
+    for (const event of events) {
+      const checked = checkEvent(event, { callback: "fromLog", file, line, text });
+      if (checked.ok) {
+        checkedEvents.push(checked.value);
+        partTimes?.set(checked.value, partTimes.get(event));
+        repeatedParts?.set(checked.value, repeatedParts.get(event));
+        continue;
       }
+      invalidEvents.push(event);
+      for (const problem of checked.problems) this.#invalidEvents.add(this.#atRecord(problem, record));
+    }
     this.#options.onRecord?.(record, checkedEvents);
     const entries = entriesOfRecord(
       this.#lineShift === 0 ? record : { ...record, line: this.#lastLine },
@@ -410,13 +418,10 @@ export class LogReader {
       this.#forms,
       partTimes,
     );
-    const isDamaged = entries.some(isDoubtful) && conversions.every(({ notes }) => notes.length === 0);
-    let hasRuns = true;
+    const isDamaged = entries.some(isDoubtful) && notes.length === 0;
     if (isDamaged) this.#countDamaged(record.value, entries, place);
-    else
-      for (const [index, conversion] of conversions.entries())
-        hasRuns = this.#count(conversion, units[index] ?? [], invalidEvents, place) && hasRuns;
-    for (const { doubts } of conversions) if (doubts) this.#ledger.addDoubts(doubts, place);
+    const hasRuns = isDamaged || this.#count(conversion, units, invalidEvents, place);
+    if (doubts) this.#ledger.addDoubts(doubts, place);
     // A fragment of a record lacks values, but is a gap.
     if (truncationReason(record) === undefined)
       for (const event of checkedEvents) this.#ledger.checkUndefined(event, place);
@@ -467,13 +472,10 @@ export class LogReader {
   }
 
   /** Returns the printed time of each event, if the record has parts. */
-  #timesOfParts(
-    record: LogRecord,
-    units: readonly (readonly Unit[])[],
-  ): Map<object, PrintedTime | undefined> | undefined {
-    if (record.parts === undefined && units[0]?.[0]?.part === undefined) return undefined;
+  #timesOfParts(record: LogRecord, units: readonly Unit[]): Map<object, PrintedTime | undefined> | undefined {
+    if (units[0]?.part === undefined) return undefined;
     return new Map(
-      units.flat().flatMap((unit) => unit.events.map((event) => [event, this.#partClock.read(unit, record)])),
+      units.flatMap((unit) => unit.events.map((event) => [event, this.#partClock.read(unit, record)])),
     );
   }
 
@@ -571,10 +573,10 @@ export class LogReader {
     return success(undefined);
   }
 
-  #recordProblem(location: Pick<Problem, "file" | "line">, reason: string): Problem {
+  #recordProblem(location: Pick<Problem, "file" | "line">, reason: string, record?: LogRecord): Problem {
     const repair = this.#options.fromLog.patterns
       ? "Correct the pattern, or add a row for this kind of line above it."
-      : "If this record is not a step, make fromLog return null for it.";
+      : ((record && arrayFixFor(record)) ?? "If this record is not a step, make fromLog return null for it.");
     return {
       code: "CFG073",
       ...location,
@@ -589,7 +591,7 @@ const unchanged = (events: unknown): unknown => events;
 const isDoubtful = ({ gapReason, relevantIf }: LogEntry): boolean => (gapReason ?? relevantIf) !== undefined;
 
 /** The events of a history are checked one by one, but its reader counts the entries. */
-const unitsOf = ({ value: record, events, results, notes }: Conversion): readonly Unit[] => {
+const unitsOf = (record: unknown, { events, results, notes }: Conversion): readonly Unit[] => {
   if (notes.length > 0) return events.map((event) => ({ record, events: [event] }));
   return results === undefined ? [{ record, events }] : splitBatch(record, results);
 };

@@ -13,11 +13,10 @@ export interface LogRecord {
   readonly value: unknown;
   /** The record's source text. */
   readonly text: string;
-  /**
-   * An alternative reading of the record: the elements of an array, or the JSON values that precede other
-   * text.
-   */
-  readonly parts?: readonly unknown[];
+  /** Set for an element of an array that is on one line. */
+  readonly isElement?: true;
+  /** Set for a line of text that begins with a complete JSON object. */
+  readonly startsWithJson?: true;
   /** The parse error, if the record starts like JSON but is incomplete. */
   readonly parseError?: string;
   /** The time that its logger has printed. */
@@ -43,6 +42,8 @@ export const isCutRecord = ({ flaw }: LogRecord): RecordFacts["isCut"] =>
  * Splits a log into records. The format may change from line to line. JSON values may be one per line, several per
  * line, spread over several lines, in an array or in a JSON text sequence. Any other line is a text record. An EDN history entry is one text
  * record, however many lines it spans. The records do not depend on how the lines are divided among the calls.
+ *
+ * The text alone decides what a record is. A converter may keep state, so it is never tried on another reading.
  */
 export class RecordParser {
   /** The lines that are not parsed yet, because the record that they start may continue. */
@@ -52,11 +53,15 @@ export class RecordParser {
   /** An unfinished record is parsed again only when the text has doubled, which keeps the total time linear. */
   #retryLength = 0;
   /** How the log starts. Undefined as long as it has only whitespace and a bracket. */
-  #start: "objectArray" | "scalarArray" | "other" | undefined;
+  #start: "objectArray" | "arrayLines" | "scalarArray" | "other" | undefined;
   /** The line on which an array of objects breaks off, if the log ends now. */
   #unclosedLine: number | undefined;
 
-  constructor(firstLine = 1) {
+  /** Whether a line with an array of strings is a list of records too. Patterns can read no array. */
+  readonly #splitsTexts: boolean;
+
+  constructor(firstLine = 1, splitsTexts = false) {
+    this.#splitsTexts = splitsTexts;
     this.#line = firstLine;
   }
 
@@ -88,6 +93,8 @@ export class RecordParser {
       if (continuation !== "none" && /^\s*(?:\[\s*)?$/.test(text)) return [];
       const isScalarArray = /^\s*\[\s*\r?\n\s*[^\s{]/.test(text);
       this.#start = isScalarArray ? "scalarArray" : /^\s*\[\s*\{/.test(text) ? "objectArray" : "other";
+      if (this.#start === "objectArray" && /^\s*\[.*\}\s*\][ \t]*\r?\n/.test(text))
+        this.#start = "arrayLines";
     }
     if (this.#start === "scalarArray") {
       if (continuation === "follows") return [];
@@ -100,9 +107,13 @@ export class RecordParser {
         return list.map((value: unknown) => ({ line, value, text: "" }));
       }
     }
-    const content = this.#start === "objectArray" ? text.trimEnd() : "";
-    if (content !== "")
-      this.#unclosedLine = content.endsWith("]") ? undefined : this.#line + countNewlines(content);
+    const content = this.#start === "other" ? "" : text.trimEnd();
+    if (content !== "") {
+      const isInArray =
+        this.#start === "objectArray" || /^\s*\[\s*\{/.test(content.slice(content.lastIndexOf("\n") + 1));
+      this.#unclosedLine =
+        isInArray && !content.endsWith("]") ? this.#line + countNewlines(content) : undefined;
+    }
     return this.#parseLines(text, continuation);
   }
 
@@ -120,8 +131,9 @@ export class RecordParser {
       if (!SEPARATOR_LINE.test(content) || tryParseJson(content) !== undefined) {
         const line = this.#line;
         const record = parseWholeLine(content, line);
-        if (record !== undefined)
-          records.push(start === index ? record : { ...record, text: RECORD_SEPARATOR + content });
+        if (record !== undefined && this.#isList(record.value))
+          for (const element of elementsOf(record.value, record)) records.push(element);
+        else if (record !== undefined) records.push(record);
         else {
           const source = isUnterminated ? text.slice(0, end) : text;
           const result = parseRecordsAt(source, { index: start, line, content }, continuation);
@@ -136,6 +148,11 @@ export class RecordParser {
     }
     this.#text = text.slice(index);
     return records;
+  }
+
+  #isList(value: unknown): value is readonly unknown[] {
+    if (!Array.isArray(value) || value.length === 0) return false;
+    return value.every((item) => isObject(item) || (this.#splitsTexts && typeof item === "string"));
   }
 }
 
@@ -156,7 +173,7 @@ const lineContent = (text: string, start: number, end: number): string => {
 };
 
 /** In a JSON text sequence (RFC 7464), this character precedes each value. */
-export const RECORD_SEPARATOR = "\u001e";
+const RECORD_SEPARATOR = "\u001e";
 
 /** Matches the separators before a JSON object or array, or on an otherwise empty line. */
 const SEQUENCE_START = /\u001e+(?=\s*(?:[{[]|$)|\r?\n)/y;
@@ -205,9 +222,20 @@ const parseWholeLine = (text: string, line: number): LogRecord | undefined => {
     return { line, value: text, text, parseError };
   }
   const parsed = tryParseJson(text);
-  if (parsed === undefined) return undefined;
-  const { value } = parsed;
-  return Array.isArray(value) ? { line, value, text, parts: value } : { line, value, text };
+  return parsed && { line, value: parsed.value, text };
+};
+
+/** Returns the elements of the array on a line, each with its own text. */
+const elementsOf = (list: readonly unknown[], { line, text: original }: LogRecord): readonly LogRecord[] => {
+  const text = /NaN|Infinity/.test(original) ? withoutNonFinite(original) : original;
+  let start = text.indexOf("[") + 1;
+  return list.map((value) => {
+    const end = endOfValue(text, start);
+    if (typeof end !== "number") throw new Error(`expected an element of a parsed array: ${end.message}`);
+    const json = text.slice(start, end).trimStart();
+    start = text.indexOf(",", end) + 1;
+    return { line, value, text: json, isElement: true };
+  });
 };
 
 /** A line of a text: the index at which it starts, its number, and its text. */
@@ -248,7 +276,7 @@ const parseRecordsAt = (
     const json = text.slice(start, end);
     records.push({ line: startLine, value: parseRecordJson(json), text: json });
     const next = endOfMatch(OBJECT_END, text, end);
-    if (next === undefined) return asText({ parts: records.map(({ value }) => value) });
+    if (next === undefined) return asText({ startsWithJson: true });
     if (text.charAt(next - 1) === "\n" || next === text.length) return { records, end: next };
     startLine += countNewlines(json);
     start = next;
@@ -288,12 +316,15 @@ export const tryParseJson = (text: string): { readonly value: unknown } | undefi
   try {
     return { value: parseRecordJson(text) };
   } catch {
-    const sanitized = splitAtStrings(text)
-      .map((part, index) => (index % 2 === 0 ? part.replace(NON_FINITE, "null") : part))
-      .join("");
+    const sanitized = withoutNonFinite(text);
     return sanitized === text ? undefined : tryParseJson(sanitized);
   }
 };
+
+const withoutNonFinite = (json: string): string =>
+  splitAtStrings(json)
+    .map((part, index) => (index % 2 === 0 ? part.replace(NON_FINITE, "null") : part))
+    .join("");
 
 const VALUE_START = /^\s*(?:\{\s*["}]|[["]|-?(?:\d+(?:[\s.eE]|$)|Infinity)|true|false|null|NaN)/;
 const VALUE_END = /[}\]"\d\s]$|(?:true|false|null|NaN|Infinity)$/;

@@ -17,7 +17,7 @@ export const mayHaveStep = async (
 ): Promise<boolean> => {
   if (patterns === undefined) return !isTable(file) || logs.some(isTable);
   if (ARCHIVE.test(file)) return true;
-  const parts = await readLogRecords([file]);
+  const parts = await readLogRecords([file], { hasPatterns: true });
   const isStep = (record: unknown): boolean =>
     patterns.rows[patterns.find(record)?.index ?? -1]?.isChecked === true ||
     patterns.findHiddenStep(record, "*") !== undefined;

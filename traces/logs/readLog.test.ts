@@ -65,13 +65,10 @@ describe("readLog", () => {
     });
   });
 
-  it("reads a JSON text sequence, also for a fromLog that removes the separators itself", async () => {
+  it("reads a JSON text sequence", async () => {
     const events = [{ event: { action: "A" } }, { event: { action: "B" } }, { event: { action: "C" } }];
     const mixed = '\u001e{"n":1,"did":"A"}\u001e{"n":2,"did":"B"}\n\u001e{\n "n": 3,\n "did": "C"\n}\n';
     expect(await readFirstRun(mixed, fromLine)).toMatchObject({ value: { events } });
-    const lines = ["A", "B", "C"].map((did) => `\u001e{"did":"${did}"}\n`).join("");
-    const fromString: FromLog = (line) => ({ action: (JSON.parse((line as string).slice(1)) as Line).did });
-    expect(await readFirstRun(lines, fromString)).toMatchObject({ value: { events } });
     const truncated = '\u001e{"n":1,"did":"A"}\n\u001e{"n":2,"d\u001e{"n":3,"did":"C"}\n';
     expect(await readFirstRun(truncated, fromLine)).toMatchObject({ value: { gap: { line: 2 } } });
   });
@@ -224,6 +221,14 @@ describe("readLog", () => {
     });
   });
 
+  it("adds a gap where text follows a JSON record, unless the steps are lines of text", async () => {
+    expect(await readFirstRun('{"did":"A"}\n{"did":"B"}warning\n', fromLine)).toMatchObject({
+      value: { gap: { line: 2 } },
+    });
+    const trace = await readFirstRun('{"n":1} did A by b\n{"n":2} idle\n', fromText);
+    expect(trace.ok && [trace.value.events.length, trace.value.gap]).toEqual([1, undefined]);
+  });
+
   it("reads plain text that contains braces", async () => {
     const text = '{"ann"} takes 1\n{ben} takes {"job":2}\n{"a": {ben} takes 3\nben} takes "4"}\n';
     const trace = await readFirstRun(text, () => ({ action: "Take" }));
@@ -336,6 +341,24 @@ describe("an array on one line", () => {
     const fromLog: FromLog = (record) => ({ action: (record as Line).did?.trim() });
     expect(await actionsIn('{"did":"A"}\n[{"did":"B"},{"did":1}]', fromLog)).toMatch(/not a function/);
     expect(await actionsIn('{"did":"A"}\n[{"did":"B","n":1,"n":2}]', fromLog)).toEqual(["A", "B"]);
+    expect(await actionsIn('[{"did":"A","n":NaN}, {"did":"B","did":"C"}]', fromLog)).toMatch(/twice/);
+  });
+
+  type List = readonly Line[];
+  const WRAP = /jq -c/;
+  it.each<readonly [string, string, (record: never) => unknown, RegExp]>([
+    ["maps it", '[{"did":"A"}]', (list: List) => list.map(({ did }) => ({ action: did })), WRAP],
+    ["takes it as a value", '[{"n":1}]', (shelf: List) => ({ state: { shelf } }), WRAP],
+    [
+      "skips all else",
+      'B\n[{"did":"A"}]',
+      (record: unknown) => (Array.isArray(record) ? { action: "A" } : record === "B" && { action: "B" }),
+      WRAP,
+    ],
+    ["expects its strings", '["A","B"]', (line: string) => ({ action: line.trim() }), /\.flat\(\)\.map/],
+  ])("is refused if the function %s", async (...[, text, fromLog, fix]) => {
+    const trace = await readFirstRun(text, fromLog as never);
+    expect(trace.ok || trace.problems[0]?.repair).toMatch(fix);
   });
 });
 

@@ -106,11 +106,6 @@ describe("a part of a batch that gives no event", () => {
       ({ steps }: { steps: string[] }) => orNothing(batch(...steps)),
     ],
     ["a line of text", "a;c", (line: string) => line.split(";").map((name) => ({ action: ACTIONS[name] }))],
-    [
-      "an array",
-      [{ k: "a" }, { k: "c" }],
-      (list: { k: string }[]) => list.flatMap(({ k }) => (k in ACTIONS ? { action: "A" } : [])),
-    ],
   ])("is found in %s", async (_, record, convert) => {
     expect(await read([record], convert, [])).toBe("CFG095 at 1");
   });

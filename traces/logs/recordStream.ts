@@ -27,8 +27,12 @@ export interface FileRecords {
   readonly hasNextFile: boolean;
 }
 
-/** Returns whether a log may have a line that is no step, such as the banner of a restart. */
-type LineFilter = (line: string) => boolean;
+/** What the config file says about the lines of a log. */
+interface LineRules {
+  /** Returns whether the log may have a line that is no step, such as the banner of a restart. */
+  readonly allowsLine?: (line: string) => boolean;
+  readonly hasPatterns?: boolean;
+}
 
 /** The bytes after the last newline. */
 class PartialLine {
@@ -61,7 +65,7 @@ export class RecordStream {
   readonly #joiner = new ContainerLineJoiner();
   readonly #clock = new LogClock();
   readonly #partial = new PartialLine();
-  #parser = new RecordParser();
+  #parser: RecordParser;
   #span: Span;
   #linesRead = 0;
   /** A file that waits for its first newline, because the previous file has ended within a line. */
@@ -70,10 +74,11 @@ export class RecordStream {
   #firstLine: string | undefined;
   #timedLine = "";
   #continuedLine: number | undefined;
-  readonly #allowsLine: LineFilter;
+  readonly #rules: LineRules;
 
-  constructor(log: string, allowsLine: LineFilter = () => true) {
-    this.#allowsLine = allowsLine;
+  constructor(log: string, rules: LineRules = {}) {
+    this.#rules = rules;
+    this.#parser = new RecordParser(1, rules.hasPatterns);
     this.lines = new LineMap(log);
     this.#span = { file: log, logOffset: 0, fileOffset: 0 };
   }
@@ -124,11 +129,12 @@ export class RecordStream {
         first: this.#firstLine ?? "",
         timed: this.#timedLine,
       });
-    if (continues === "likely" && this.#allowsLine(rest.trimEnd())) this.#continuedLine = this.#linesRead + 1;
+    if (continues === "likely" && this.#rules.allowsLine?.(rest.trimEnd()) !== false)
+      this.#continuedLine = this.#linesRead + 1;
     if (continues && end < 0) return [this.#read(bytes, "follows")];
     const ended = this.#read(continues ? bytes.subarray(0, end + 1) : NO_BYTES, "none", true);
     this.#span = span;
-    this.#parser = new RecordParser(span.fileOffset + 1);
+    this.#parser = new RecordParser(span.fileOffset + 1, this.#rules.hasPatterns);
     this.#joiner.update({ line: span.fileOffset + 1 });
     this.#linesRead = span.fileOffset;
     this.#firstFlaw = continues === undefined ? "rest" : undefined;
@@ -224,9 +230,9 @@ export const readDocument = async (file: string): Promise<Result<string>> => {
 /** Reads all records of a log, for `fromRun`, which receives them at once. Reports CFG073 if a file is too large. */
 export const readLogRecords = async (
   files: readonly string[],
-  allowsLine?: LineFilter,
+  rules?: LineRules,
 ): Promise<Result<readonly FileRecords[]>> => {
-  const stream = new RecordStream(files.at(-1) ?? "", allowsLine);
+  const stream = new RecordStream(files.at(-1) ?? "", rules);
   const parts: FileRecords[] = [];
   for (const file of files) {
     const bytes = await readWhole(file, "Keep only the lines that fromLog uses, for example with grep.");

@@ -51,7 +51,7 @@ type Event = Readonly<Partial<Record<"at" | "id" | "node", unknown>>>;
 const contentOf = ({ text, value, printed }: LogRecord, events: readonly Event[]): string => {
   const hasOwnTime = printed?.isWrapped === true && printed.resolution < 1000 && isObject(value);
   const line = hasOwnTime ? textsOf(value).at(-1) : undefined;
-  // The elements of an array on one line have no text.
+  // The items of a batch have no text.
   return line === undefined
     ? text || JSON.stringify(value, (_, part: unknown) => (typeof part === "bigint" ? String(part) : part))
     : `${events.map(({ node }) => String(node)).join()} ${line}`;

@@ -5,6 +5,7 @@ import { expect, test, vi } from "vitest";
 import { withThresholds } from "../../../traces/fixtures/thresholds.ts";
 import { withTempDir } from "../../check/fixtures/validate.ts";
 import { checkReportsIn } from "../../report/report.ts";
+import { CheckHost } from "./check/checkHost.ts";
 import { check } from "./check/check.ts";
 import { mutate } from "./mutate.ts";
 import { run } from "./run/run.ts";
@@ -24,6 +25,14 @@ Small == cash < 4
 
 const COMMANDS = ["check", "group", "run", "mutate", "shrink"] as const;
 
+/** How a record is written on its line. */
+const LAYOUTS = {
+  object: (record: object) => JSON.stringify(record),
+  list: (record: object) => JSON.stringify([record]),
+  row: (record: object) => JSON.stringify(Object.entries(record)),
+  text: (record: object) => `${JSON.stringify(record)} done`,
+};
+
 const FEATURES = fc.record({
   command: fc.constantFrom(...COMMANDS),
   /** How the converter gets the records: with one log and one run, with named runs, merged, or all at once. */
@@ -31,8 +40,9 @@ const FEATURES = fc.record({
   /** The file in which the totals are kept. All systems use the same variable. */
   totalsIn: fc.constantFrom("config", "totals.mjs", "totals.cjs", "totals.ts"),
   configName: fc.constantFrom("conformance.config.mjs", "conformance.config.ts"),
-  /** Each line is an array with one record. */
-  hasArrays: fc.boolean(),
+  layout: fc.constantFrom(...(Object.keys(LAYOUTS) as (keyof typeof LAYOUTS)[])),
+  /** The converter is a program. */
+  isExternal: fc.boolean(),
   isLarge: fc.boolean(),
   /** The last total is too small, so that advice makes Refund silent. */
   diverges: fc.boolean(),
@@ -54,6 +64,7 @@ const configOf = ({
   mustReach,
   acceptsViolation,
   mustReject,
+  isExternal,
 }: Features): string => `
 import { appendFileSync } from "node:fs";
 ${totalsIn === "config" ? "const totals = new Map();" : `import totals from "./${totalsIn}";`}
@@ -65,14 +76,15 @@ const system = (name) => {
     totals.set(run, (totals.get(run) ?? 0) + amount - lost);
     return { action: "Sell", args: { k: amount }, state: { cash: totals.get(run) }, ...(run && { run }) };
   };
-  return {
+  const config = {
     spec: "Till.tla",
     cfg: "${acceptsViolation ? "Small" : "Till"}.cfg",
     traces: ["logs/sales.log"],
     maySkip: ["*"],
     merge: ${reading === "merged" || reading === "fromRun"},
-    fromLog: (record, { line }) => {
+    fromLog: (given, { line }) => {
       note(line);
+      const record = Array.isArray(given) ? Object.fromEntries(given) : typeof given === "string" ? JSON.parse(given.slice(0, -5)) : given;
       const surplus = (calls += 1) - line;
       if (record.amount === undefined) return null;
       const sale = { ...record, lost: (record.lost ?? 0) + surplus };
@@ -83,8 +95,19 @@ const system = (name) => {
     ${acceptsViolation ? 'acknowledge: [{ code: "CFG110", about: ["Small"], reason: "known" }],' : ""}
     ${mustReject && diverges ? 'mustReject: [{ file: "logs/sales.log", line: 3' + (reading === "named" ? ', run: "a"' : "") + " }]," : ""}
   };
+  return ${isExternal} && !process.argv.includes("parse") ? { ...config, fromLog: { command: [process.execPath, "parser.mjs", "parse", name] } } : config;
 };
 export default { edition: 2027, ...${systemsOf(command).length > 1 ? '{ projects: ["a", "b"].map((name) => ({ ...system(name), name: "till/" + name })) }' : 'system("a")'} };`;
+
+/** Runs the function of the config file in a process of its own. */
+const parserOf = ({ configName }: Features): string => `
+import { createInterface } from "node:readline";
+import config from "./${configName}";
+const { fromLog } = config.projects?.find(({ name }) => name === "till/" + process.argv[3]) ?? config;
+for await (const line of createInterface({ input: process.stdin })) {
+  const { record, ...place } = JSON.parse(line);
+  console.log(JSON.stringify(fromLog(record, place)));
+}`;
 
 const writeProject = (directory: string, features: Features) => {
   const [a, b] = features.reading === "named" ? [{ run: "a" }, { run: "b" }] : [];
@@ -99,12 +122,11 @@ const writeProject = (directory: string, features: Features) => {
     "Till.cfg": "INIT Init\nNEXT Next",
     "Small.cfg": "INIT Init\nNEXT Next\nINVARIANT Small",
     [features.configName]: configOf(features),
+    "parser.mjs": parserOf(features),
     "totals.mjs": "export default new Map();",
     "totals.ts": "export default new Map<string, number>();",
     "totals.cjs": "module.exports = new Map();",
-    "logs/sales.log": records
-      .map((record) => `${JSON.stringify(features.hasArrays ? [record] : record)}\n`)
-      .join(""),
+    "logs/sales.log": records.map((record) => `${LAYOUTS[features.layout](record)}\n`).join(""),
   };
   mkdirSync(path.join(directory, "logs"));
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(directory, name), text);
@@ -146,13 +168,12 @@ const expectOneConversion = (features: Features) =>
         { cash: 2 },
         { cash: diverges ? 4 : 5 },
       ]);
-      if (diverges && !mustReject)
+      // An array has no message that could name an action.
+      if (diverges && !mustReject && features.layout !== "row")
         expect(first?.advice).toMatchObject({ skipped: [{ action: "Refund", count: 1, line: 2 }] });
       const busy = traces.find(({ verdict }) => verdict === "conforms")?.file ?? null;
       if (mustReach) expect(evidence?.map(({ reachedBy }) => reachedBy)).toEqual([busy, null]);
     }
-    // The copy on which arrays are tried writes to `calls` too.
-    if (features.hasArrays) return;
     const calls = [...lines, ...(reading === "fromRun" ? ["run"] : [])];
     const systems = systemsOf(command);
     expect(readCalls().toSorted()).toEqual(systems.flatMap((name) => calls.map((call) => `${name} ${call}`)));
@@ -163,20 +184,45 @@ const ALL = {
   mustReach: true,
   acceptsViolation: true,
   mustReject: false,
-  hasArrays: false,
+  layout: "object",
+  isExternal: false,
   totalsIn: "config",
   configName: "conformance.config.mjs",
 } as const;
 
 test.each<Features>([
   { ...ALL, command: "group", reading: "single", isLarge: false, diverges: false, totalsIn: "totals.mjs" },
-  { ...ALL, command: "check", reading: "named", isLarge: true, hasArrays: true },
+  { ...ALL, command: "check", reading: "named", isLarge: true, layout: "list" },
 ])("each record is converted once: $reading log, large: $isLarge", expectOneConversion);
 
 test.each(await fc.sample(FEATURES, { numRuns: 40, seed: 1 }))(
   "each record is converted once: %j",
   { tags: "nightly" },
   expectOneConversion,
+);
+
+test("each test of a process gets a converter without state", { tags: "nightly" }, () =>
+  withTempDir(async (directory) => {
+    const features = { ...ALL, diverges: false, mustReach: false, acceptsViolation: false, isLarge: false };
+    const { log, options, lines, readCalls } = writeProject(directory, {
+      ...features,
+      command: "check",
+      reading: "single",
+    });
+    const file = path.join(directory, "test.ndjson");
+    writeFileSync(file, '{"format":"tla-trace","version":1,"spec":"Till"}\n{"seq":1,"action":"Sell"}\n');
+    const host = new CheckHost(directory, context);
+    try {
+      for (const name of ["first", "second"]) {
+        const traces = [{ file, options: { config: options.config, paths: [log] } }];
+        const { passed, text } = await host.validate({ test: name, directory, traces });
+        expect(passed, text).toBe(true);
+      }
+    } finally {
+      await host.close();
+    }
+    expect(readCalls()).toEqual([...lines, ...lines].map((line) => `a ${line}`));
+  }),
 );
 
 test("--follow gives fromRun a new state for each check", { tags: "nightly" }, () =>

@@ -105,28 +105,24 @@ it("rejects output lines that do not correspond to a record", async () => {
 it("rejects an extra output line after the last element of a list", async () => {
   const log = path.join(root, "list.log");
   const printEvent = 'console.log(JSON.stringify({ action: "Acquire" }));';
-  for (const [list, printFirstElement] of [
-    ['[{"n":1},{"n":2}]', printEvent],
-    ["[1,2]", 'console.log("null");'],
-  ] as const) {
-    writeFileSync(log, `start\n${list}\n`);
-    const handlerSource = `if (Array.isArray(record)) console.log("null");
-      else if (isLast) console.log('null\\n{"action":"Acquire"}'); else if (line === 1) ${printEvent} else ${printFirstElement}`;
-    expect(await readWithProgram(log, writeProgram("list.cjs", handlerSource))).toMatchObject({
-      problems: [
-        { code: "CFG073", message: expect.stringMatching(/more lines than it received/) as unknown },
-      ],
-    });
-  }
+  writeFileSync(log, '[{"n":1},{"n":2}]\n');
+  const handlerSource = `if (isLast) console.log('null\\n{"action":"Acquire"}'); else ${printEvent}`;
+  expect(await readWithProgram(log, writeProgram("list.cjs", handlerSource))).toMatchObject({
+    problems: [{ code: "CFG073", message: expect.stringMatching(/more lines than it received/) as unknown }],
+  });
 });
 
-it("sends each element of a record to a slow program only once", async () => {
+it("sends each record to a slow program only once", async () => {
   const log = path.join(root, "slow.log");
-  writeFileSync(log, "[1,2]\n");
+  writeFileSync(log, '[{"a":1},{"a":2}]\n[1,2]\n');
   const handlerSource = `const args = { n: (globalThis.asked = (globalThis.asked ?? 0) + 1) };
-    setTimeout(() => console.log(JSON.stringify(Array.isArray(record) ? null : { action: "A", args })), 120);`;
+    setTimeout(() => console.log(JSON.stringify({ action: "A", args })), 120);`;
   const traces = await readWithProgram(log, writeProgram("slow.cjs", handlerSource));
-  expect(traces.ok && traces.value[0]?.events.map(({ event }) => event.args)).toEqual([{ n: 2 }, { n: 3 }]);
+  expect(traces.ok && traces.value[0]?.events.map(({ event }) => event.args)).toEqual([
+    { n: 1 },
+    { n: 2 },
+    { n: 3 },
+  ]);
 });
 
 it.skipIf(process.platform === "win32")("stops waiting and terminates the program on a signal", async () => {

@@ -38,7 +38,7 @@ const startProgram = (program: SpawnOptions, system: string | undefined): FromLo
   let endReason: string | undefined;
   const fail = (reason: string): never => {
     endReason ??= reason;
-    // An ordinary error would be ignored if the record can be read in another way, such as part by part.
+    // An ordinary error would be ignored for a damaged record, and with --keep-going.
     throw new DeferredResult(Promise.resolve(`${name}: ${endReason}`));
   };
   /**

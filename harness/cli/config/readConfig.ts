@@ -2,8 +2,6 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { toConverter, type LogConverter } from "../../../traces/logs/converters/converter.ts";
 import type { Convert } from "../../../traces/logs/converters/convertResult.ts";
-import { withholdArrays } from "../../../traces/logs/converters/withholdArrays.ts";
-import { READS_HISTORY } from "../../../traces/histories/entryNotes.ts";
 import { isObject, findJsonError } from "../../../traces/format/jsonValue.ts";
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import { compileRule, type Rule, type Validator } from "../../../traces/format/jsonSchemaValidator.ts";
@@ -237,7 +235,7 @@ const toFunctions = (file: string, system: PartialSystem): Partial<Declarations>
   const converter =
     typeof fromLog === "object"
       ? registerLogProgram({ ...fromLog, directory: path.dirname(path.resolve(file)) }, system.name)
-      : fromLog && toLogConverter(fromLog as FromLog, file, system);
+      : fromLog && toConverter(fromLog as FromLog);
   const skips = maySkip as LogConverter["maySkip"];
   const hasSkew = typeof system.skew === "number";
   const hasNodeClocks = system.skew !== undefined;
@@ -256,19 +254,6 @@ const toFunctions = (file: string, system: PartialSystem): Partial<Declarations>
     idConstants: typeof constants === "object" ? Object.keys(constants) : undefined,
     startOf: typeof start === "function" ? start : undefined,
   };
-};
-
-const toLogConverter = (fromLog: FromLog, file: string, { name, fromRun }: PartialSystem): LogConverter => {
-  // A history reader has no state that an array could change.
-  if (READS_HISTORY in fromLog) return toConverter(fromLog);
-  const loadCopy = async (): Promise<FromLog | undefined> => {
-    const content = await loadModule(file, { code: "CFG060", repair: MINIMAL_CONFIG, isCopy: true });
-    if (!content.ok || validateConfig(content.value).length > 0) return undefined;
-    const config = content.value as PartialSystem | { readonly projects: readonly PartialSystem[] };
-    const copy = ("projects" in config ? config.projects : [config]).find((system) => system.name === name);
-    return typeof copy?.fromLog === "function" ? (copy.fromLog as FromLog) : undefined;
-  };
-  return toConverter(fromLog, { convert: withholdArrays(fromLog, loadCopy, fromRun !== undefined) });
 };
 
 const logPrograms = new WeakMap<Convert, SpawnOptions>();

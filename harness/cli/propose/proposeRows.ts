@@ -39,13 +39,12 @@ export const proposeRows = async (
   const yieldToEventLoop = createYielder();
   for (const file of files)
     await scanLog(file, async (records) => {
-      for (const { value, parts, line } of records)
-        for (const record of Array.isArray(value) && parts ? parts : [value]) {
-          const row = table.rows[table.find(record)?.index ?? -1];
-          if (row?.isChecked === true) added.addForm(row, row.pattern);
-          if (row?.isChecked === true || counter.skip({ record }, NO_PLACE)) continue;
-          if (!added.add(record, `${file}:${line}`)) unsettled ??= `${file}:${line}`;
-        }
+      for (const { value: record, line } of records) {
+        const row = table.rows[table.find(record)?.index ?? -1];
+        if (row?.isChecked === true) added.addForm(row, row.pattern);
+        if (row?.isChecked === true || counter.skip({ record }, NO_PLACE)) continue;
+        if (!added.add(record, `${file}:${line}`)) unsettled ??= `${file}:${line}`;
+      }
       await yieldToEventLoop();
       return signal?.aborted !== true;
     });

@@ -44,7 +44,7 @@ const isTrace = ({ text, value }: LogRecord): boolean =>
     value["seq"] === 1 &&
     Object.keys(value).every((name) => /^(?:seq|action|args|state)$/.test(name)));
 
-/** Reads a log as `check` would, for as long as `visit` returns true. */
+/** Reads a log as `check` would with `patterns`, for as long as `visit` returns true. */
 export const scanLog = async (
   file: string,
   visit: (records: readonly LogRecord[]) => boolean | Promise<boolean>,
@@ -53,7 +53,7 @@ export const scanLog = async (
     visit(orFail(parts).flatMap(({ records }) => records));
   orFail(
     await readRegularFile(file, async (chunks) => {
-      const stream = new RecordStream(file);
+      const stream = new RecordStream(file, { hasPatterns: true });
       for await (const text of chunks) if (!(await visitAll(stream.push({ file, text })))) return;
       await visitAll(stream.end());
     }),
@@ -68,9 +68,7 @@ export const sampleRecords = async (files: readonly string[]): Promise<readonly 
   for (const file of files.slice(0, MAX_SAMPLED_RECORDS / 100)) {
     const limit = sample.length + Math.max(100, MAX_SAMPLED_RECORDS / files.length);
     await scanLog(file, (records) => {
-      for (const { value, parts } of records)
-        for (const record of Array.isArray(value) && parts ? parts : [value])
-          if (sample.length < limit) sample.push(record);
+      for (const { value } of records) if (sample.length < limit) sample.push(value);
       return sample.length < limit;
     });
   }

@@ -1,4 +1,7 @@
 import type { Problem } from "../../problem.ts";
+import { excerpt, isObject } from "../../format/jsonValue.ts";
+import type { LogRecord } from "../logRecords.ts";
+import { guardDuplicateKeys } from "./duplicateKeys.ts";
 import type { FromLog, LogLine, LogPlace } from "../logEvent.ts";
 import { takeRepeatedKeys, watchRepeatedKeys } from "../repeatedKeys.ts";
 import type { PatternTable } from "../patterns/patternTypes.ts";
@@ -28,6 +31,8 @@ export interface LogConverter {
   readonly checkRun?: (logs: readonly TimedLog[]) => readonly Problem[];
   /** What the events of all its logs have shown. Patterns never leave a value undefined. */
   readonly undefinedValues?: UndefinedValues | undefined;
+  /** Whether a function has been given a log, from which it may have kept state. */
+  readonly usage?: { hasRead: boolean } | undefined;
   readonly onSkip?: SkipListener | undefined;
 }
 
@@ -45,23 +50,29 @@ export const toConverter = (fromLog: FromLog, options?: Partial<LogConverter>): 
   convert: fromLog,
   keepsEarlier: fromLog.length !== 1,
   undefinedValues: new UndefinedValues(),
+  usage: { hasRead: false },
   ...options,
   maySkip: options?.maySkip ?? (READS_HISTORY in fromLog ? ["*"] : undefined),
 });
 
-/** Converts a record, and copies the events at once with `snapshot`, which may read a repeated key too. */
+/**
+ * Converts a record, and copies the events at once with `snapshot`, which may read a repeated key too. This is the only
+ * call of a converter. It may keep state, so no record may come here twice.
+ */
 export const callConverter = (
   convert: Convert,
-  record: unknown,
+  { value, text, isElement }: LogRecord,
   place: LogPlace,
   snapshot: (events: unknown) => unknown,
 ): CallResult<unknown> & { readonly doubts?: readonly RecordDoubt[] } => {
   let doubts: readonly RecordDoubt[] | undefined;
   let result: CallResult<unknown>;
+  const record = guardDuplicateKeys(value, text);
   watchRepeatedKeys();
   try {
     result = callUserFunction(() => {
       const converted = convert(record, place);
+      if (isElement === true) refuseElementAsValue(converted, record);
       if (!(converted instanceof EventsWithDoubts)) return snapshot(converted);
       doubts = converted.doubts;
       return snapshot(converted.events);
@@ -70,15 +81,29 @@ export const callConverter = (
     const reads = takeRepeatedKeys();
     if (reads !== undefined) doubts = [...(doubts ?? []), ...reads];
   }
+  // A function for objects need not expect the empty list of them.
+  if (!result.ok && Array.isArray(value) && value.length === 0) return { ok: true, value: undefined };
   return doubts === undefined ? result : { ...result, doubts };
 };
 
+/** Throws if the element of an array is the value of a variable or an argument, for which the array may be meant. */
+const refuseElementAsValue = (returned: unknown, element: unknown): void => {
+  for (const event of [returned].flat().filter(isObject))
+    for (const values of [event["args"], event["state"], event["before"]].filter(isObject))
+      for (const name of Object.keys(values))
+        if (values[name] === element)
+          throw new Error(
+            `${excerpt(name)} is one element of this line's array; if that is meant, write { ...record }`,
+          );
+};
+
 /**
- * Creates the `earlier` of a log. A parameter with a default value does not count as one, so reading records that are
+ * Begins a log, and creates its `earlier`. A parameter with a default value does not count as one, so reading records that are
  * not kept is an error. The symbols with which a history reader marks its log still work. Patterns read no records.
  */
-export const createEarlier = ({ keepsEarlier, patterns }: LogConverter): unknown[] =>
-  keepsEarlier || patterns !== undefined
+export const beginLog = ({ keepsEarlier, patterns, usage }: LogConverter): unknown[] => {
+  if (usage !== undefined) usage.hasRead = true;
+  return keepsEarlier || patterns !== undefined
     ? []
     : new Proxy<unknown[]>([], {
         get: (target, key): unknown => {
@@ -88,3 +113,4 @@ export const createEarlier = ({ keepsEarlier, patterns }: LogConverter): unknown
           );
         },
       });
+};

@@ -1,7 +1,7 @@
 import type { Convert } from "./convertResult.ts";
 
 // `fromLog` is synchronous, and Node cannot handle signals while it runs. A `fromLog` that must wait for an
-// external program therefore throws, and the record is converted again once the result is available.
+// external program therefore throws, and the conversion of the record goes on once the result is available.
 
 /** Returns what `fromLog` would have returned, or throws what it would have thrown. */
 type ResultThunk = () => ReturnType<Convert>;
@@ -18,44 +18,21 @@ export class DeferredResult extends Error {
   }
 }
 
-/** How a call of `fromLog` has ended. */
-type Outcome = { readonly value: ReturnType<Convert> } | { readonly error: unknown };
-
 /**
- * Reruns `convert` until all results are available. `convert` must make the same calls each time, and each
- * call reaches `fromLog` only once. Returns a promise only if a result was deferred, because a log may have a
- * million records.
+ * Passes `fromLog` to `convert`, which calls it once. If the result is deferred, `convert` runs again, with a function
+ * that returns that result. Only then does this return a promise, because a log may have a million records.
  */
-export const withDeferredResults = <T>(
+export const withDeferredResult = <T>(
   fromLog: Convert,
   convert: (fromLog: Convert) => T,
-  outcomes: Outcome[] = [],
 ): T | Promise<T | string> => {
-  let callCount = 0;
   try {
-    return convert((record, position) => {
-      const outcome = (outcomes[callCount++] ??= outcomeOf(fromLog, record, position));
-      if ("error" in outcome) throw outcome.error;
-      return outcome.value;
-    });
+    return convert(fromLog);
   } catch (error) {
     if (!(error instanceof DeferredResult)) throw error;
     return error.result.then((result) =>
-      typeof result === "string"
-        ? result
-        : withDeferredResults(fromLog, convert, outcomes.with(callCount - 1, outcomeOf(result))),
+      typeof result === "string" ? result : withDeferredResult(result, convert),
     );
-  }
-};
-
-const outcomeOf = <Arguments extends readonly unknown[]>(
-  call: (...args: Arguments) => ReturnType<Convert>,
-  ...args: Arguments
-): Outcome => {
-  try {
-    return { value: call(...args) };
-  } catch (error) {
-    return { error };
   }
 };
 

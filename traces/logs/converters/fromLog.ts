@@ -1,22 +1,17 @@
-import escapeStringRegexp from "escape-string-regexp";
-import { countKeys } from "../../format/jsonOutline.ts";
-import { endOfValue, isObject, scanJson } from "../../format/jsonValue.ts";
 import { takeEntryNotes, type EntryNote } from "../../histories/entryNotes.ts";
 import type { ReturnedEvent, LogPlace } from "../logEvent.ts";
 import { callConverter } from "./converter.ts";
 import type { Convert, RecordDoubt } from "./convertResult.ts";
-import { RECORD_SEPARATOR, type LogRecord } from "../logRecords.ts";
-import { describeValue, hasFields, hasOnlyUndefinedValues } from "./eventFields.ts";
+import type { LogRecord } from "../logRecords.ts";
+import { describeValue, hasFields } from "./eventFields.ts";
 import { toId } from "../eventIds.ts";
 
 /** The result of one call of `fromLog`. */
 export interface Conversion {
-  /** The record, or the part of it that was converted. */
-  readonly value: unknown;
   readonly events: readonly ReturnedEvent[];
   /** Set if `fromLog` returned an array. */
   readonly results?: Results | undefined;
-  /** The entries that a history reader found in the value. */
+  /** The entries that a history reader found in the record. */
   readonly notes: readonly EntryNote[];
   readonly doubts?: readonly RecordDoubt[] | undefined;
 }
@@ -24,73 +19,31 @@ export interface Conversion {
 /** The elements of the array that `fromLog` returned, with undefined for each that is not an event. */
 export type Results = readonly (ReturnedEvent | undefined)[];
 
-type Conversions = readonly Conversion[] | string;
-
-/**
- * Converts a record with `fromLog`. If the whole record yields no step, converts its parts instead. Returns
- * an error message on failure.
- */
+/** Converts a record with `fromLog`. Returns an error message on failure. */
 export const convertRecord = (
-  { value, text, parts, parseError }: LogRecord,
+  record: LogRecord,
   fromLog: Convert,
-  position: LogPlace,
+  place: LogPlace,
   snapshot: (events: unknown) => unknown,
-): Conversions => {
-  const convert = (part: unknown, unguarded: unknown, isLast = position.isLast): Conversions => {
-    const place = isLast === position.isLast ? position : { ...position, isLast };
-    const result = callConverter(fromLog, part, place, snapshot);
-    const notes = takeEntryNotes(position.earlier);
-    return result.ok ? toConversions(unguarded, result.value, notes, result.doubts) : result.reason;
-  };
-  const guarded = guardDuplicateKeys(value, text);
-  const whole = convert(guarded, value);
-  if (parseError !== undefined) return typeof whole === "string" ? [{ value, events: [], notes: [] }] : whole;
-  // A `fromLog` that removes the separator itself expects text.
-  if (typeof whole === "string" && text.startsWith(RECORD_SEPARATOR)) {
-    const asText = convert(text, text);
-    return typeof asText === "string" ? whole : asText;
-  }
-  if (parts === undefined) return whole;
-  const isList = Array.isArray(value) && parts.length > 0 && parts.every(isObject);
-  // A step that `fromLog` returns for any last record does not show that it understands arrays.
-  if (hasStep(whole) && !(isList && position.isLast && !hasStep(convert(guarded, value, false))))
-    return whole;
-  const conversions: Conversion[] = [];
-  for (const [index, part] of (Array.isArray(guarded) ? (guarded as unknown[]) : parts).entries()) {
-    const converted = convert(part, parts[index], position.isLast && index === parts.length - 1);
-    if (typeof converted === "string")
-      return hasStep(conversions) || (isList && !hasStep(whole)) ? converted : whole;
-    conversions.push(...converted);
-  }
-  if (hasStep(conversions)) return conversions;
-  if (hasStep(whole)) return whole;
-  if (parts.some(isObject)) return conversions;
-  // An array of scalars is a single record, such as a row of a table.
-  return typeof whole !== "string" && whole.some(({ events }) => events.some(isStep))
-    ? whole
-    : [
-        {
-          value,
-          events: conversions.flatMap(({ events }) => events),
-          notes: [],
-          doubts: conversions.flatMap(({ doubts = [] }) => doubts),
-        },
-      ];
+): Conversion | string => {
+  const result = callConverter(fromLog, record, place, snapshot);
+  const notes = takeEntryNotes(place.earlier);
+  const conversion = result.ok
+    ? toConversion(record.value, result.value, notes, result.doubts)
+    : result.reason;
+  // A damaged record may be a gap instead.
+  return typeof conversion === "string" && record.parseError !== undefined
+    ? { events: [], notes: [] }
+    : conversion;
 };
 
-const hasStep = (conversions: Conversions): boolean =>
-  typeof conversions !== "string" && conversions.some(({ events }) => events.some(isKnownStep));
-
-/** Returns whether an event is a step that shows that `fromLog` has understood its record. */
-export const isKnownStep = (event: ReturnedEvent): boolean => isStep(event) && !hasOnlyUndefinedValues(event);
-
-const toConversions = (
+const toConversion = (
   value: unknown,
   returned: unknown,
   notes: Conversion["notes"],
   doubts: Conversion["doubts"],
-): Conversions => {
-  if (hasFields(returned)) return [{ value, events: [toEvent(returned, value)], notes, doubts }];
+): Conversion | string => {
+  if (hasFields(returned)) return { events: [toEvent(returned, value)], notes, doubts, results: undefined };
   const items = Array.isArray(returned) ? (returned as readonly unknown[]) : [returned];
   const invalidValue = items.find(
     (item) => item && !hasFields(item) && !(Array.isArray(item) && item.length === 0),
@@ -99,7 +52,7 @@ const toConversions = (
     return `fromLog returned ${describeValue(invalidValue)}, not an event such as { action: "Acquire" }`;
   const results = items.map((item) => (hasFields(item) ? toEvent(item, value) : undefined));
   const events = results.filter((event) => event !== undefined);
-  return [{ value, events, notes, doubts, results: Array.isArray(returned) ? results : undefined }];
+  return { events, notes, doubts, results: Array.isArray(returned) ? results : undefined };
 };
 
 /** A record that has nothing but the logged variables has no message whose lookup could have failed. */
@@ -184,54 +137,3 @@ export type SortKey = readonly (number | bigint)[];
 /** Returns the sort key of an event. */
 export const sortKeyOf = ({ order = [] }: ReturnedEvent): SortKey =>
   Array.isArray(order) ? (order as SortKey) : [order as number];
-
-// JSON.parse silently drops one of two duplicate keys. That is usually harmless, so
-// a record is rejected only if an event depends on the affected value.
-
-/** Returns the record, with a throwing getter for each key that the text has twice with different values. */
-export const guardDuplicateKeys = (value: unknown, text: string): unknown => {
-  if (typeof value !== "object" || value === null || text === "") return value;
-  if (countKeys(value, MAX_COUNTED_DEPTH) === countKeysAtMost(text)) return value;
-  const names = scanJson(text).duplicateKeys.filter((name) => isAmbiguous(name, text));
-  if (names.length === 0) return value;
-  const copy = structuredClone(value);
-  const parts: unknown[] = [copy];
-  for (const part of parts) {
-    if (typeof part !== "object" || part === null) continue;
-    for (const inner of Object.values(part)) parts.push(inner);
-    for (const name of names)
-      if (Object.hasOwn(part, name))
-        Object.defineProperty(part, name, { enumerable: true, get: () => throwDuplicateKey(name) });
-  }
-  return copy;
-};
-
-const MAX_COUNTED_DEPTH = 100;
-
-/** Counts the colons after a quote or whitespace, which include those of all keys in a JSON text. */
-const countKeysAtMost = (text: string): number => {
-  let count = 0;
-  for (let colon = text.indexOf(":"); colon >= 0; colon = text.indexOf(":", colon + 1))
-    if (text.charCodeAt(colon - 1) <= QUOTE) count += 1;
-  return count;
-};
-
-/** All whitespace of JSON has lower codes. */
-const QUOTE = 0x22;
-
-const isAmbiguous = (name: string, text: string): boolean => {
-  const pattern = new RegExp(`${escapeStringRegexp(JSON.stringify(name))}\\s*:\\s*`, "g");
-  const values = [...text.matchAll(pattern)].map(({ 0: match, index }) => {
-    const start = index + match.length;
-    const end = endOfValue(text, start);
-    return typeof end === "number" ? text.slice(start, end) : "";
-  });
-  return new Set(values).size !== 1;
-};
-
-const throwDuplicateKey = (name: string): never => {
-  const error = new Error(`it has the field ${JSON.stringify(name)} twice, with different values`);
-  // Attribute the error to the code that read the field.
-  Error.captureStackTrace(error, throwDuplicateKey);
-  throw error;
-};

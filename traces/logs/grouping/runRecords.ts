@@ -1,4 +1,3 @@
-import { isObject } from "../../format/jsonValue.ts";
 import type { LogEvent } from "../logEvent.ts";
 import type { LogRecord } from "../logRecords.ts";
 
@@ -20,14 +19,13 @@ export const createRunRecords = (limit = Infinity): RunRecords => {
     const recordsByRun = new Map<string | undefined, unknown[]>();
     logs.push(recordsByRun);
     let currentRun: string | undefined;
-    return ({ value, parts = [] }, events) => {
+    return ({ value }, events) => {
       const names = events.flatMap(({ run }) => (run === undefined ? [] : String(run)));
       currentRun = names.at(-1) ?? currentRun;
       for (const run of new Set([...names, currentRun])) {
         const records = recordsByRun.get(run) ?? [];
         recordsByRun.set(run, records);
-        for (const record of parts.length > 0 && parts.every(isObject) ? parts : [value])
-          if (records.length < limit) records.push(record);
+        if (records.length < limit) records.push(value);
       }
     };
   };

@@ -3,7 +3,7 @@ import type { LogRecord } from "../logRecords.ts";
 import { LogClock } from "./logClock.ts";
 import type { PrintedTime } from "./printedTime.ts";
 
-/** Reads the times of the items of arrays and batches. Only the converter's results show that a record has such parts. */
+/** Reads the times of the items of batches. Only the converter's results show that a record has such parts. */
 export class PartClock {
   readonly #clock = new LogClock();
 

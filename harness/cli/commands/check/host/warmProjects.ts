@@ -68,12 +68,10 @@ export class WarmProjects {
       const options = { ...given, project };
       const outDir = given.outDir ?? (await mkdtemp(path.join(this.#scratch, "project-")));
       try {
-        const opened = await openProject("check", { ...options, outDir }, this.#context, {
-          purpose: "traces",
-        });
-        projects.push(
-          new WarmProject(opened, options, await refuseUncheckedSystems(opened.project, given, "test")),
-        );
+        const open = () => openProject("check", { ...options, outDir }, this.#context, { purpose: "traces" });
+        const opened = await open();
+        const warnings = await refuseUncheckedSystems(opened.project, given, "test");
+        projects.push(new WarmProject(opened, open, options, warnings));
       } catch (error) {
         if (given.outDir === undefined) await removeTemporary(outDir);
         throw error;
@@ -94,17 +92,24 @@ export class WarmProjects {
 
 /** A project whose module stays loaded in TLC. */
 export class WarmProject {
-  readonly opened: OpenedProject<unknown>;
+  opened: OpenedProject<unknown>;
   readonly options: TestOptions;
   readonly inputs: readonly string[];
+  readonly #openAgain: () => Promise<OpenedProject<unknown>>;
   readonly #versions: string;
   readonly #evaluators = new EvaluatorPool();
   readonly #vocabulary: ReturnType<typeof completeVocabulary>;
   readonly #warnings: readonly Problem[];
   #checkCount = 0;
 
-  constructor(opened: OpenedProject<unknown>, options: TestOptions, warnings: readonly Problem[]) {
+  constructor(
+    opened: OpenedProject<unknown>,
+    openAgain: () => Promise<OpenedProject<unknown>>,
+    options: TestOptions,
+    warnings: readonly Problem[],
+  ) {
     this.opened = opened;
+    this.#openAgain = openAgain;
     this.#warnings = warnings;
     this.options = options;
     this.inputs = findInputs(opened, options);
@@ -127,6 +132,11 @@ export class WarmProject {
   async check(files: readonly string[]): Promise<CommandResult<CheckReport>> {
     this.#checkCount += 1;
     if (this.#checkCount % CHECKS_PER_LOAD === 0) await this.unload();
+    // A converter may have kept state from the logs of an earlier check. Most tests record traces, which need none.
+    if (this.opened.project.declarations.fromLog?.usage?.hasRead === true) {
+      await this.unload();
+      this.opened = await this.#openAgain();
+    }
     // `mustReject` concerns all runs of a project together.
     const project = { ...this.opened.project, mustReject: undefined };
     const options = {

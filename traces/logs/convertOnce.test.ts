@@ -1,0 +1,77 @@
+import { writeFileSync } from "node:fs";
+import path from "node:path";
+import * as fc from "fast-check";
+import { expect, test } from "vitest";
+import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
+import { toConverter } from "./converters/converter.ts";
+import { DeferredResult } from "./converters/deferredResults.ts";
+import { readRunLogs } from "./converters/fromRun.ts";
+import type { FromLog } from "./logEvent.ts";
+import { readLog } from "./readLog.ts";
+
+const directory = directoryForSuite();
+
+/** Some text of a log, and its records as the manual defines them. */
+interface Piece {
+  readonly text: string;
+  readonly records: readonly unknown[];
+}
+
+const SCALAR = fc.oneof(fc.nat(9), fc.constantFrom("a", "b, c", "]", null));
+const OBJECT = fc.dictionary(fc.constantFrom("a", "b"), fc.oneof(SCALAR, fc.array(SCALAR)), {
+  noNullPrototype: true,
+});
+const OBJECTS = fc.array(OBJECT, { minLength: 1, maxLength: 3 });
+
+const asJson = (value: unknown): Piece => ({ text: JSON.stringify(value), records: [value] });
+const asText = (text: string): Piece => ({ text, records: [text] });
+
+const PIECE: fc.Arbitrary<Piece> = fc.oneof(
+  fc.oneof(SCALAR, OBJECT, fc.array(fc.oneof(SCALAR, fc.array(OBJECT)))).map(asJson),
+  fc.tuple(SCALAR, OBJECT).map(asJson),
+  OBJECTS.map((records) => ({ text: JSON.stringify(records), records })),
+  OBJECT.map((record) => ({ text: JSON.stringify(record, null, 1), records: [record] })),
+  fc.tuple(OBJECTS, fc.constantFrom("", " ", "\u001e")).map(([records, separator]) => ({
+    text: records.map((record) => separator + JSON.stringify(record)).join(""),
+    records,
+  })),
+  fc
+    .tuple(fc.constantFrom("", "at "), OBJECT, fc.constantFrom(" done", "done"))
+    .map(([before, object, after]) => asText(before + JSON.stringify(object) + after)),
+);
+
+test("fromLog gets each record once and in order, whatever it does with the record", () =>
+  fc.assert(
+    fc.property(
+      fc.record({
+        pieces: fc.array(PIECE, { minLength: 1, maxLength: 5 }),
+        reactions: fc.array(fc.constantFrom("step", "skip", "skip", "throw", "stepIfLast")),
+        hasFromRun: fc.boolean(),
+        isDeferred: fc.boolean(),
+      }),
+      async ({ pieces, reactions, hasFromRun, isDeferred }) => {
+        const file = path.join(directory, "a.log");
+        writeFileSync(file, pieces.map(({ text }) => `${text}\n`).join(""));
+        const calls: unknown[] = [];
+        let hasThrown = false;
+        const convert: FromLog = (record, { isLast }) => {
+          calls.push({ record, isLast });
+          const reaction = reactions[calls.length - 1] ?? "skip";
+          const react = (): ReturnType<FromLog> => {
+            hasThrown ||= reaction === "throw";
+            if (reaction === "throw") throw new Error("unexpected record");
+            return (reaction === "step" || (reaction === "stepIfLast" && isLast)) && { action: "A" };
+          };
+          if (isDeferred) throw new DeferredResult(Promise.resolve(react));
+          return react();
+        };
+        const options = { spec: "Spec", fromLog: toConverter(convert, { maySkip: () => true }) };
+        await (hasFromRun ? readRunLogs([file], { ...options, fromRun: () => [] }) : readLog(file, options));
+        const expected = pieces
+          .flatMap(({ records }) => records)
+          .map((record, index, all) => ({ record, isLast: !hasFromRun && index === all.length - 1 }));
+        expect(calls).toEqual((hasThrown as boolean) ? expected.slice(0, calls.length) : expected);
+      },
+    ),
+    { numRuns: 300 },
+  ));

@@ -190,6 +190,11 @@ describe("operations that are nanoseconds apart", () => {
       ),
     ));
 
+  test("may be logged next to a coarser time that is the sort key", async () => {
+    const log = '{"end":1790000000001,"start":1790000000001000001}\n';
+    expect(await read(log, ({ end }: Fields) => ({ action: "A", order: end }))).toMatchObject({ ok: true });
+  });
+
   test("keep their order in a trace, for any 64-bit times", () =>
     fc.assert(
       fc.property(integers64, async (times) => {

@@ -44,12 +44,16 @@ export const checkEvent = (event: ReturnedEvent, origin: EventOrigin): Result<Lo
     : success(exact);
 };
 
-/** Rounding can make two keys equal, and events with equal keys keep the order of their lines. */
+/**
+ * Rounding can make two keys equal, and events with equal keys keep the order of their lines. A record may have the key
+ * itself too, such as milliseconds next to nanoseconds.
+ */
 const isRoundedKey = (part: number | bigint, text: string): boolean =>
   typeof part === "number" &&
   (Math.abs(part) > Number.MAX_SAFE_INTEGER ||
     findSources(part, roundedNumerals(text).filter(isInteger)).some(
-      (source) => formatDecimal(source) !== String(part),
+      (source) =>
+        formatDecimal(source) !== String(part) && text.match(NUMERAL)?.includes(String(part)) !== true,
     ));
 
 const isInteger = (numeral: string): boolean => /^-?\d+$/.test(numeral);

@@ -7,7 +7,7 @@ import type { LocatedEvent } from "../format/trace.ts";
 import { withThresholds } from "../fixtures/thresholds.ts";
 import { exactTimesOf, withExactTimes } from "../ordering/exactTimes.ts";
 import { stepRangeOf, timeWidthOf, WHOLE_NUMBER, withStepRange, withTimeWidth } from "../ordering/times.ts";
-import { eventsOf, EventTable } from "./eventTable.ts";
+import { EventTable, slicesOf } from "./eventTable.ts";
 
 const key = fc.oneof(fc.constantFrom("__proto__", "event", "#set", "0", "\n"), fc.string({ unit: "binary" }));
 const value = fc.anything({
@@ -51,7 +51,7 @@ test.for([
           array.push(...events);
           expect(table.length).toBe(array.length);
           expect(table.slice(from, to)).toStrictEqual(array.slice(from, to));
-          expect([...eventsOf(table, from)]).toStrictEqual(array.slice(from));
+          expect([...slicesOf(table, from)].flat()).toStrictEqual(array.slice(from));
         }
         const keysOf = (row: LocatedEvent) => [Object.keys(row), Object.keys(row.event)];
         expect(table.slice().map(keysOf)).toEqual(array.map(keysOf));

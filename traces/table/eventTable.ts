@@ -77,16 +77,14 @@ export class EventTable implements EventList {
   }
 }
 
-/** Yields the events of a list from an index on. Only a few of a table's events exist as objects at a time. */
-export function* eventsOf(list: EventList, from = 0): Generator<LocatedEvent, undefined> {
+/** Yields the events of a list from an index on, in slices, so that only a few of a table's events are objects at a time. */
+export function* slicesOf(list: EventList, from = 0): Generator<readonly LocatedEvent[], undefined> {
   for (let start = from; start < list.length; start += thresholds.tableSliceEvents)
-    yield* list.slice(start, start + thresholds.tableSliceEvents);
+    yield list.slice(start, start + thresholds.tableSliceEvents);
 }
 
-/** Like `eventsOf`, without the cost of a generator. */
 export const forEachEvent = (list: EventList, visit: (located: LocatedEvent) => void): void => {
-  for (let start = 0; start < list.length; start += thresholds.tableSliceEvents)
-    list.slice(start, start + thresholds.tableSliceEvents).forEach(visit);
+  for (const slice of slicesOf(list)) slice.forEach(visit);
 };
 
 /** A trace whose events may still be in a table. */

@@ -1,4 +1,5 @@
 import path from "node:path";
+import { setTimeout } from "node:timers/promises";
 import type { Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import { withEvaluatorPool, type EvaluatorSession } from "../../evaluator/pool.ts";
@@ -141,9 +142,15 @@ const batchLimits = (bytes: number, { jobs, memoryMiB, onWitness }: BatchSession
   ),
 });
 
+/** About the time until a new JVM searches at full speed. */
+const JVM_START_MS = 1000;
+
 /**
  * Validates up to `jobs` batches concurrently. If no batch is available, waits for the running ones, which
  * may queue more segments.
+ *
+ * Each further concurrent batch needs another JVM, whose start costs more than it saves if the search is about as fast
+ * as the reading. A batch therefore first waits for a running one, for as long as it took to read it.
  */
 const forEachBatch = async (
   take: Batcher["take"],
@@ -151,17 +158,22 @@ const forEachBatch = async (
   validate: (batch: Batch) => Promise<void>,
 ) => {
   const running = new Set<Promise<unknown>>();
+  let mostRunning = 1;
   for (;;) {
     // Take a snapshot, because a batch may finish and queue more work while `take` is reading.
     const inFlight = [...running];
+    const start = performance.now();
     const batch = inFlight.length < jobs ? await take() : null;
     if (batch === null && inFlight.length === 0) return;
     if (batch === null) await Promise.race(inFlight);
     else {
+      const patience = Math.min(performance.now() - start, JVM_START_MS);
+      if (running.size >= mostRunning)
+        await Promise.race([...running, setTimeout(patience, undefined, { ref: false })]);
       const run: Promise<unknown> = validate(batch).then(() => running.delete(run));
       // A failed batch stays in the set, so that `Promise.race` rethrows its error.
       run.catch(() => undefined);
-      running.add(run);
+      mostRunning = Math.max(mostRunning, running.add(run).size);
     }
   }
 };

@@ -1,4 +1,4 @@
-import { eventsOf } from "../../../traces/table/eventTable.ts";
+import { slicesOf } from "../../../traces/table/eventTable.ts";
 import { canonicalText, fromItf } from "../../spec/values/value.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { AuthoredSpec } from "../convert/authoredForms.ts";
@@ -193,17 +193,18 @@ const readSegment = (
   estimator.addStart(start);
   const steps: ExpandedStep[] = [];
   let to = from;
-  for (const located of eventsOf(source.table, from)) {
-    const own = expandEvent(located, spec);
-    if (maxBytes < Infinity) for (const { event } of own) estimator.add(event);
-    const isOversized = estimator.bytes > maxBytes;
-    // The Init events of a logged start give one state together.
-    const isStart = spec.declarations?.start !== undefined && own.some((step) => isInitialStep(step, spec));
-    if (to > from && !isStart && (isOversized || steps.length + own.length > maxSteps))
-      return { steps, to, isOversized };
-    for (const step of own) steps.push(step);
-    to += 1;
-  }
+  for (const slice of slicesOf(source.table, from))
+    for (const located of slice) {
+      const own = expandEvent(located, spec);
+      if (maxBytes < Infinity) for (const { event } of own) estimator.add(event);
+      const isOversized = estimator.bytes > maxBytes;
+      // The Init events of a logged start give one state together.
+      const isStart = spec.declarations?.start !== undefined && own.some((step) => isInitialStep(step, spec));
+      if (to > from && !isStart && (isOversized || steps.length + own.length > maxSteps))
+        return { steps, to, isOversized };
+      for (const step of own) steps.push(step);
+      to += 1;
+    }
   return { steps, to, isOversized: false };
 };
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { formatTrace } from "../../report/text/checkText.ts";
 import type { TraceReport } from "../checkReport.ts";
 import { linearizations, randomHistories, type Operation } from "../fixtures/linearizations.ts";
-import { checkRuns, log, operation, sequential, type Options } from "../fixtures/runs.ts";
+import { checkRuns, log, operation, sequential, type Options, type Reports } from "../fixtures/runs.ts";
 
 const NIGHTLY = { tags: "nightly" };
 const EXPLAIN: Options = { reasons: "all", includeLikelyCauses: false };
@@ -57,6 +57,41 @@ describe("the anomaly of a history", () => {
     ]);
   });
 
+  test("is the same if the search has refuted only its partition", async () => {
+    const others = sequential(
+      1,
+      ...repeat(12, (index) => `${index % 2 === 0 ? "SetY" : "GetY"} ${index >> 1}`),
+    );
+    const runs = {
+      stale: [log(others, sequential(2, "SetX 1", "SetX 2", "GetX 2", "SetX 3", "GetX 1"))],
+      flickering: [log(others, operation("SetX 1", 1), sequential(2, "GetX 1", "GetX 0"))],
+      duplicate: [
+        log(others, operation("Put 1", 1, 2), operation("Take 1", 3, 5), operation("Take 1", 4, 6)),
+      ],
+    };
+    const describeAll = (reports: Reports): readonly object[] =>
+      Object.values(reports).map(({ search, divergence }) => ({
+        isPartitioned: search?.reductions.includes("partitioning"),
+        // The numbers of the events depend on the order that the search has found.
+        operations: divergence?.anomaly?.operations.map(
+          ({ line, conflicts, after, enables, blockedAfter }) => [
+            line,
+            conflicts,
+            after.length,
+            enables.length,
+            blockedAfter?.why,
+          ],
+        ),
+      }));
+    const ofWhole = describeAll(await checkRuns(runs, EXPLAIN));
+    expect(ofWhole).toMatchObject(
+      Array(3).fill({ isPartitioned: false, operations: expect.any(Array) as unknown }),
+    );
+    expect(describeAll(await checkRuns(runs, { ...EXPLAIN, firstPassBudget: 1 }))).toEqual(
+      ofWhole.map((description) => ({ ...description, isPartitioned: true })),
+    );
+  });
+
   test(
     "shows the previous read of a counter if there are too many subsets to prove a conflict",
     NIGHTLY,
@@ -109,31 +144,35 @@ describe("the anomaly of a history", () => {
     },
   );
 
-  test("is a minimal conflict according to the enumeration of all orders and subsets", NIGHTLY, async () => {
-    const texts = ["SetX 1", "SetX 2", "SetX 0", "IncX", "GetX 0", "GetX 1", "GetX 2", "SetY 1", "GetY 0"];
-    const histories = (await randomHistories(texts, 600)).filter(
-      (history) => !linearizations(history).some(isValid),
-    );
-    const runs = histories.map(
-      (history, index) =>
-        [index, [history.map(({ text, began, ended }) => operation(text, began, ended))]] as const,
-    );
-    const reports = await checkRuns(Object.fromEntries(runs), EXPLAIN);
-    const sizes = histories.map((history, index) => {
-      const { operations = [] } = reports[index]?.divergence?.anomaly ?? {};
-      const conflict = operations.flatMap(({ line, conflicts }) => (conflicts && history[line - 2]) || []);
-      const canOrder = (dropped?: Operation) =>
-        linearizations(
+  test.for([2000, 1])(
+    "is a minimal conflict according to the enumeration of all orders and subsets, with a first pass of %i moves",
+    NIGHTLY,
+    async (firstPassBudget) => {
+      const texts = ["SetX 1", "SetX 2", "SetX 0", "IncX", "GetX 0", "GetX 1", "GetX 2", "SetY 1", "GetY 0"];
+      const histories = (await randomHistories(texts, 600)).filter(
+        (history) => !linearizations(history).some(isValid),
+      );
+      const runs = histories.map(
+        (history, index) =>
+          [index, [history.map(({ text, began, ended }) => operation(text, began, ended))]] as const,
+      );
+      const reports = await checkRuns(Object.fromEntries(runs), { ...EXPLAIN, firstPassBudget });
+      const sizes = histories.map((history, index) => {
+        const { operations = [] } = reports[index]?.divergence?.anomaly ?? {};
+        const conflict = operations.flatMap(({ line, conflicts }) => (conflicts && history[line - 2]) || []);
+        const canOrder = (dropped?: Operation) =>
+          linearizations(
+            history,
+            history.filter((other) => other === dropped || !conflict.includes(other)),
+          ).some(isValid);
+        expect({ history, isConflict: !canOrder(), isMinimal: conflict.every(canOrder) }).toEqual({
           history,
-          history.filter((other) => other === dropped || !conflict.includes(other)),
-        ).some(isValid);
-      expect({ history, isConflict: !canOrder(), isMinimal: conflict.every(canOrder) }).toEqual({
-        history,
-        isConflict: true,
-        isMinimal: true,
+          isConflict: true,
+          isMinimal: true,
+        });
+        return conflict.length;
       });
-      return conflict.length;
-    });
-    expect(sizes.filter((size) => size > 1).length).toBeGreaterThan(30);
-  });
+      expect(sizes.filter((size) => size > 1).length).toBeGreaterThan(30);
+    },
+  );
 });

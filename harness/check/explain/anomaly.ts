@@ -1,13 +1,13 @@
 import path from "node:path";
 import { isOperation } from "../../../traces/ordering/times.ts";
-import type { ValueReader } from "../../evaluator/values.ts";
+import { itemAt, type ValueReader } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { Anomaly, AnomalyOperation, DivergenceReason } from "../checkReport.ts";
-import { countCompleteEvents, groupSteps } from "../convert/composition.ts";
+import { countCompleteEvents, groupSteps, type Segment } from "../convert/composition.ts";
 import type { AnomalyOutput } from "../search/mergedRefutation.ts";
 import { RunEvents } from "../search/runEvents.ts";
 import { runSearch, type SearchSession } from "../search/runSearch.ts";
-import { valueReaderOf } from "../search/searchOutput.ts";
+import { valueReaderOf, type AnomalyRequest } from "../search/searchOutput.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import { modelValuesIn } from "../search/waitingEvent.ts";
 import { elementsOf, listedStates } from "../search/states.ts";
@@ -23,41 +23,97 @@ export const isRefutedHistory = ({ outcome, matched, hitSilentBound, input }: Se
   !hitSilentBound &&
   input.events.some(({ event, checkedEvent = event }) => isOperation(checkedEvent));
 
+/** The operations of a refuted history among which a conflict is looked for. */
+interface Scope {
+  readonly history: SegmentResult;
+  readonly segment: Segment;
+  /** For each event of `segment`, its index in the history. Absent if it is the whole history. */
+  readonly indexes?: readonly number[] | undefined;
+  readonly path: AnomalyRequest["path"];
+}
+
+/** Its indexes refer to `events`. */
 interface FoundAnomaly extends AnomalyOutput {
   readonly events: RunEvents;
+  readonly indexInHistory: (index: number) => number;
   readonly valueAt: ValueReader;
+}
+
+const wholeHistory = (history: SegmentResult): Scope => {
+  const { input, trace, matched, order } = history;
+  const path = order.slice(0, countCompleteEvents(trace.events.slice(0, matched)) + 1);
+  return { history, segment: input, path: path.map(({ index }) => index) };
+};
+
+/** Returns the partition that the search has refuted, if it has the blocked operation, and else the whole history. */
+const smallestScope = (history: SegmentResult): Scope => {
+  const { input, partition } = history;
+  const whole = wholeHistory(history);
+  if (input.order === undefined || partition?.events.includes(whole.path.at(-1) ?? -1) !== true) return whole;
+  const events = new RunEvents(input, false);
+  const positions = new Int32Array(events.length).fill(-1);
+  partition.events.forEach((index, position) => (positions[index] = position));
+  const project = (indexes: readonly number[]): readonly number[] =>
+    indexes.map((index) => positions[index] ?? -1).filter((position) => position >= 0);
+  // The empty processes remain, because the first event of a single process may describe the initial state.
+  const order = {
+    processes: input.order.processes.map(project),
+    predecessors: partition.predecessors.map(project),
+  };
+  const segment = { ...input, order, events: partition.events.flatMap((index) => events.stepsOf(index)) };
+  return { history, segment, indexes: partition.events, path: project(whole.path) };
+};
+
+type AnomalySession = SearchSession & { readonly shrinks?: boolean };
+
+interface FoundAnomalies {
+  readonly anomalies: ReadonlyMap<Segment, FoundAnomaly>;
+  readonly runs: number;
 }
 
 /** Finds the conflicting operations of refuted histories. A history may have no result. */
 export const findAnomalies = async (
   results: readonly SegmentResult[],
   spec: LoadedSpec,
-  { shrinks = false, ...session }: SearchSession & { readonly shrinks?: boolean },
-): Promise<{
-  readonly anomalies: ReadonlyMap<SegmentResult["input"], FoundAnomaly>;
-  readonly runs: number;
-}> => {
+  session: AnomalySession,
+): Promise<FoundAnomalies> => {
   // Of the histories that diverge for the same reason, the report explains the shortest.
   const sorted = results
     .filter(({ merged }) => merged === undefined)
     .toSorted((left, right) => left.matched - right.matched);
   // Value merging finds the conflict together with the refutation.
-  const known = results.flatMap(({ input, merged }) =>
-    merged
-      ? [[input, { ...merged.anomaly, events: new RunEvents(input, true), valueAt: merged.valueAt }] as const]
-      : [],
+  const known = results.flatMap(({ input, merged }): (readonly [Segment, FoundAnomaly])[] => {
+    if (merged === undefined) return [];
+    const { anomaly, valueAt } = merged;
+    return [
+      [input, { ...anomaly, events: new RunEvents(input, true), indexInHistory: (index) => index, valueAt }],
+    ];
+  });
+  const first = await searchScopes(sorted.map(smallestScope), spec, session);
+  // The blocked operation may only conflict with a property, or with an operation that reads several partitions.
+  const wider = first.withoutConflict.flatMap(({ history, indexes }) =>
+    indexes ? wholeHistory(history) : [],
   );
-  if (sorted.length === 0) return { anomalies: new Map(known), runs: 0 };
-  const anomalies = sorted.map(({ trace, matched, order }) => ({
-    shrinks,
-    path: order.slice(0, countCompleteEvents(trace.events.slice(0, matched)) + 1).map(({ index }) => index),
-  }));
+  const second = await searchScopes(wider, spec, { ...session, runDir: path.join(session.runDir, "whole") });
+  return {
+    anomalies: new Map([...known, ...first.anomalies, ...second.anomalies]),
+    runs: first.runs + second.runs,
+  };
+};
+
+const searchScopes = async (
+  scopes: readonly Scope[],
+  spec: LoadedSpec,
+  { shrinks = false, ...session }: AnomalySession,
+): Promise<FoundAnomalies & { readonly withoutConflict: readonly Scope[] }> => {
+  const anomalies = new Map<Segment, FoundAnomaly>();
+  if (scopes.length === 0) return { anomalies, runs: 0, withoutConflict: [] };
   const { runs, outputs, tlcRuns } = await runSearch(
-    sorted.map(({ input }) => input),
+    scopes.map(({ segment }) => segment),
     spec,
     {
       ...session,
-      anomalies,
+      anomalies: scopes.map(({ path, indexes }) => ({ path, shrinks, isPartition: indexes !== undefined })),
       search: "default",
       coverage: undefined,
       progress: () => undefined,
@@ -68,14 +124,20 @@ export const findAnomalies = async (
       ),
     },
   );
-  const found = new Map(
-    runs.flatMap(({ segment, events }, index) => {
-      const output = outputs[index];
-      if (output?.anomaly === undefined) return [];
-      return [[segment, { ...output.anomaly, events, valueAt: valueReaderOf(output) }] as const];
-    }),
-  );
-  return { anomalies: new Map([...known, ...found]), runs: tlcRuns };
+  const withoutConflict: Scope[] = [];
+  for (const [position, output] of outputs.entries()) {
+    const [scope, { events }] = [itemAt(scopes, position), itemAt(runs, position)];
+    const indexInHistory = (index: number): number => scope.indexes?.[index] ?? index;
+    if (output.anomaly !== undefined)
+      anomalies.set(scope.history.input, {
+        ...output.anomaly,
+        events,
+        indexInHistory,
+        valueAt: valueReaderOf(output),
+      });
+    else if (output.end === "exhausted") withoutConflict.push(scope);
+  }
+  return { anomalies, runs: tlcRuns, withoutConflict };
 };
 
 /** Adds anomalies to the explanations of histories. `unmatched` are the same results without explanations. */
@@ -169,7 +231,7 @@ const withAnomaly = (
   const numbers = new Map(
     groupSteps(trace.events).map(({ steps }, position) => [order[position]?.index, steps[0].event.seq]),
   );
-  const numberOf = (index: number): number => numbers.get(index) ?? 0;
+  const numberOf = (index: number): number => numbers.get(found.indexInHistory(index)) ?? 0;
   const isAlone = conflict.every((index) => numberOf(index) === divergence.event);
   const candidates = new Map((isAlone ? writers : []).map((index) => [index, events.stepsOf(index)]));
   const sources = findValueSources(divergence.why[0], candidates, spec.modelValues);

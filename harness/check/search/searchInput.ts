@@ -71,6 +71,7 @@ export const searchFields = (request: SearchRequest, spec: LoadedSpec): Fields =
       ...columns.addRun(run, runIndex),
       matched: anomaly?.path ?? [],
       shrinks: anomaly?.shrinks === true,
+      isPartition: anomaly?.isPartition === true,
       ...mergeFields(run),
     });
   });

@@ -92,6 +92,7 @@ export interface SearchOutput {
   readonly obligations?: ObligationOutput;
   readonly anomaly?: AnomalyOutput;
   readonly merged?: MergedOutput;
+  readonly partition?: SegmentResult["partition"];
   /** Whether the logged start is an initial state of the spec. */
   readonly isStartInitial?: boolean;
 }
@@ -101,6 +102,8 @@ export interface AnomalyRequest {
   /** The events of the longest linearization, and then the blocked operation. */
   readonly path: readonly number[];
   readonly shrinks: boolean;
+  /** Whether the segment is only one partition of the history. */
+  readonly isPartition: boolean;
 }
 
 interface BlockedEventOutput {
@@ -210,6 +213,7 @@ const toMatchResult = (output: SearchOutput, run: SearchedRun, spec: LoadedSpec)
     ...result,
     outcome: "rejected",
     alternatives,
+    partition: output.partition,
     waitingEvents: isUnpartitioned ? findWaitingEvents(output, run, spec) : [],
   };
 };

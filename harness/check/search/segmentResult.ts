@@ -121,9 +121,18 @@ export interface SegmentResult {
   readonly waitingEvents?: readonly BlockedEvent[];
   /** Set if the search was stopped after it had found an initial state. */
   readonly stuck?: StuckReport | undefined;
+  /** Set if the search has refuted one partition of the run. */
+  readonly partition?: RefutedPartition | undefined;
   /** Set if value merging has refuted the history. */
   readonly merged?: MergedRefutation;
   readonly explanation?: Explanation;
+}
+
+/** Events are identified by their index in the input. */
+export interface RefutedPartition {
+  readonly events: readonly number[];
+  /** For each of these, its direct predecessors in the other processes of the partition. */
+  readonly predecessors: readonly (readonly number[])[];
 }
 
 /** Two events of one node that a witness has swapped. */

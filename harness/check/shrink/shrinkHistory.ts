@@ -50,10 +50,10 @@ export const shrinkHistory = async (
   if (!results.some(isRefutedHistory)) return null;
   const shrunk = await findAnomalies(results, spec, { ...session, shrinks: true });
   session.total.runs += shrunk.runs;
-  const kept = shrunk.anomalies.get(segment)?.kept;
-  if (kept === undefined) return null;
-  const events = kept
-    .flatMap((index) => history.events[index] ?? [])
+  const found = shrunk.anomalies.get(segment);
+  if (found?.kept === undefined) return null;
+  const events = found.kept
+    .flatMap((index) => history.events[found.indexInHistory(index)] ?? [])
     .map(({ event }, index) => ({
       line: index + 2,
       event: {

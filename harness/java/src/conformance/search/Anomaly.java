@@ -29,7 +29,7 @@ final class Anomaly {
     List<Event> part = batch.hasSilent ? null : new Partition(run, plain.evaluator).partOf(run.blocked);
     Conflict conflict = part == null ? null : Conflict.find(plain, part);
     if (conflict == null) conflict = Conflict.find(plain, run.events);
-    if (conflict == null && plain.evaluator != evaluator) {
+    if (conflict == null && plain.evaluator != evaluator && !run.isPartition) {
       conflict = Conflict.find(new Subhistories(run, evaluator), run.events);
     }
     return Result.anomaly(conflict == null ? null : describe(conflict));

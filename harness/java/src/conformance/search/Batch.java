@@ -304,7 +304,7 @@ public final class Batch {
             request.sendLimited();
             guided = first;
           }
-          return Result.of(partition.refuted.decisive(), guided);
+          return Result.of(partition.refuted.decisive(), guided).withPartition(partition.refuted.leader.run);
         }
         guided.guide = partition.order();
         if (guided.advance(firstPassBudget) != Status.OPEN) return Result.of(guided, guided);

@@ -121,6 +121,14 @@ final class Result {
     return this;
   }
 
+  /** Adds the partition that has no witness, so that its explanation needs no other events. */
+  Result withPartition(Run part) {
+    List<Object> predecessors = new ArrayList<>();
+    for (Event event : part.events) predecessors.add(Anomaly.ids(List.of(event.predecessors)));
+    fields.put("partition", object("events", Anomaly.ids(part.events), "predecessors", predecessors));
+    return this;
+  }
+
   Result withInitialStart(boolean isStartInitial) {
     fields.put("isStartInitial", isStartInitial);
     return this;

@@ -53,6 +53,8 @@ final class Run {
   final List<Event> matched = new ArrayList<>();
   Event blocked;
   boolean shrinks;
+  /** Whether the run is only one partition of that history, so that the properties do not apply to it. */
+  boolean isPartition;
 
   Run(int processCount) {
     for (int i = 0; i < processCount; i++) processes.add(new ArrayList<>());

@@ -69,6 +69,7 @@ final class RunReader {
     for (int id : in.numbers("matched")) run.matched.add(run.events.get(id));
     if (!run.matched.isEmpty()) run.blocked = run.matched.removeLast();
     run.shrinks = in.flag("shrinks");
+    run.isPartition = in.flag("isPartition");
     run.mergePlan = MergePlan.read(in);
     return run;
   }

@@ -26,9 +26,10 @@ export const THRESHOLD_TABLE = {
 
   // Streaming and the journal
 
-  /** A log up to this size is read whole, so that many logs can share a search. A larger one is streamed. */
-  smallLogBytes: [MIB, 0],
-  /** Up to this number of records, a streamed log skips the monitor. It is also the monitor's number of steps per turn. */
+  /**
+   * The logs of an input with fewer entries stay in memory, so that many logs can share a search. It is also the monitor's
+   * number of steps per turn.
+   */
   smallLogRecords: [20_000, 0],
   /** The text whose records are in memory together. With more, V8 moves them to the old generation of its heap. */
   sliceBytes: [16 * KIB, 1],

@@ -1,6 +1,7 @@
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { AdviceSession } from "./advice/withAdvice.ts";
 import type { CheckReport } from "./checkReport.ts";
+import type { Converters } from "./convert/converters.ts";
 import type { RelaxedSpec } from "./decide/acceptedProperties.ts";
 import { decide, decideRuns, type Scope } from "./decide/decide.ts";
 import type { FindingsByProperty } from "./decide/knownFindings.ts";
@@ -19,7 +20,11 @@ export const checkRuns = async (runs: RunStore, spec: RelaxedSpec, plan: CheckPl
   // Read the records, convert them to events, and assemble these into runs. Search for a behaviour of the spec that
   // matches each run, which gives a witness, a refutation, or neither. These stages overlap, so that a log of any size
   // fits in memory. The runs stay in the store, so that no later step converts a record again.
-  const found = await runs.validate(spec, { ...plan.session, ...plan.search }, plan.advice !== undefined);
+  const found = await runs.validate(
+    { spec, converters: plan.converters },
+    { ...plan.session, ...plan.search },
+    plan.advice !== undefined,
+  );
   const stopped = plan.isFailure && stopAtFailures(found, runs, plan.isFailure);
   let result = stopped ?? found;
 
@@ -50,6 +55,7 @@ type Step = (result: ValidationResult) => Promise<ValidationResult>;
 
 /** What a command needs of a check. A step whose field is absent is left out. */
 export interface CheckPlan {
+  readonly converters: Converters;
   /** The settings of all searches. */
   readonly session: RunSession;
   /** The settings of the first search alone, such as the cache of verdicts. */

@@ -42,7 +42,7 @@ const findEvidence = (name: string, runLogs: readonly Logs[], silent: readonly s
       runLogs.map((logs, index) => writeRun(logs, path.join(directory, String(index)))),
     );
     const session = createTestSession(path.join(directory, "run"));
-    const result = await runs.validate(spec.value, session);
+    const result = await runs.validate({ spec: spec.value, converters: {} }, session);
     expect(result.traces.map(({ outcome }) => outcome.report.verdict)).toEqual(runLogs.map(() => "conforms"));
     const [requirement] = (await withEvidence(result, runs, spec.value, session)).report.mustReach ?? [];
     expect(requirement?.undecided).toBeUndefined();

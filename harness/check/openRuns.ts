@@ -3,6 +3,7 @@ import { projectOrder } from "../../traces/ordering/editOrder.ts";
 import { withEventObjects } from "../../traces/table/eventTable.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { CheckReport, TraceReport } from "./checkReport.ts";
+import type { Converters } from "./convert/converters.ts";
 import type { RunInput } from "./read/run.ts";
 import type { ValidationResult } from "./decide/validationResult.ts";
 import type { Scope } from "./decide/decide.ts";
@@ -13,6 +14,8 @@ import { RunStore } from "./runStore.ts";
 /** The runs that the user has named. */
 export interface NamedRuns {
   readonly runs: readonly RunInput[];
+  /** Absent if they are traces. */
+  readonly converters?: Converters;
   /** The trace files among `runs` that are opened without `fromRun` if `check` gets no run from that function. */
   readonly plainTraces?: readonly string[];
   readonly select?: Scope["select"];
@@ -31,7 +34,13 @@ export interface OpenedRun {
 
 /** Reads runs into memory and validates them, for the commands that go on to work with their events. */
 export const openRuns = async (
-  { runs, plainTraces = [], select, addProblems = (result) => Promise.resolve(result) }: NamedRuns,
+  {
+    runs,
+    converters = {},
+    plainTraces = [],
+    select,
+    addProblems = (result) => Promise.resolve(result),
+  }: NamedRuns,
   loadedSpec: LoadedSpec,
   session: RunSession,
   scope?: Scope,
@@ -47,7 +56,7 @@ export const openRuns = async (
     if (needed !== loadedSpec) spec = needed;
   };
   const store = new RunStore(runs);
-  const plan = { session, search: { onRead }, addProblems, scope: { ...scope, select } };
+  const plan = { converters, session, search: { onRead }, addProblems, scope: { ...scope, select } };
   const { report, result } = await checkRuns(store, loadedSpec, plan);
   if (result.traces.length === 0 && plainTraces.length > 0 && session.signal?.aborted !== true) {
     const reason = result.report.errors[0]?.message ?? "fromRun returned no event";

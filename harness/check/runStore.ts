@@ -5,13 +5,14 @@ import type { SkippedStep } from "./checkReport.ts";
 import {
   filesOf,
   inputNameOf,
-  isFile,
+  hasFiles,
   runName,
   inputsOf,
   type FileGroup,
   type RunInput,
   type RunNames,
 } from "./read/run.ts";
+import type { ConvertibleSpec } from "./convert/converters.ts";
 import { SkippedRecords } from "./convert/skippedRecords.ts";
 import type { ValidatedTrace } from "./decide/traceOutcome.ts";
 import { type ValidatedRuns, validateTraces, type KeptInputs, type RunSession } from "./validateTraces.ts";
@@ -21,8 +22,6 @@ import type { readRuns } from "./assemble/runReader.ts";
 
 /** The events of a longer run would take too much memory in a report or a trial. */
 const MAX_REPORTED_EVENTS = 500_000;
-
-const hasFiles = (run: RunInput): run is string | FileGroup => isFile(run) || "files" in run;
 
 /**
  * The runs of one system in one command. `validate` reads and converts the inputs, and everything after it uses the runs
@@ -34,7 +33,7 @@ export class RunStore {
   /** The runs that were validated in an order other than their line order, by name. */
   readonly reordered = new Map<string, ListedTrace>();
   readonly #source: readonly RunInput[] | GrowingLogs;
-  readonly #kept: KeptInputs = { assembled: new Map(), streamed: new Map() };
+  #kept: KeptInputs = { converters: {}, converted: new Map(), streamed: new Map(), assembled: new Map() };
   #validated: { readonly spec: LoadedSpec; readonly traces: readonly ValidatedTrace[] } | undefined;
   #tracesByName: ReadonlyMap<string, ValidatedTrace> | undefined;
   #inputsByName: ReadonlyMap<string, string | FileGroup> | undefined;
@@ -55,9 +54,15 @@ export class RunStore {
   }
 
   /** Reads and validates all inputs. Call it once. `keepsSkipped` prepares for `findSkippedSteps`. */
-  async validate(spec: LoadedSpec, session: RunSession, keepsSkipped = false): Promise<ValidationResult> {
-    const watched = keepsSkipped ? this.skipped.watchSpec(spec) : spec;
-    const { reordered, ...result } = await validateTraces(this.#source, watched, session, this.#kept);
+  async validate(
+    { spec, converters }: ConvertibleSpec,
+    session: RunSession,
+    keepsSkipped = false,
+  ): Promise<ValidationResult> {
+    const fromLog =
+      keepsSkipped && converters.fromLog ? this.skipped.watch(converters.fromLog) : converters.fromLog;
+    this.#kept = { ...this.#kept, converters: { ...converters, fromLog } };
+    const { reordered, ...result } = await validateTraces(this.#source, spec, session, this.#kept);
     this.#validated = { spec, traces: result.traces };
     for (const [name, trace] of reordered) this.reordered.set(name, trace);
     return result;
@@ -88,7 +93,7 @@ export class RunStore {
 
   /** Returns all runs of some inputs as they were logged. */
   async read(inputs: readonly RunInput[], spec: LoadedSpec): ReturnType<typeof readRuns> {
-    return (await import("./assemble/runReader.ts")).readRuns(inputs, spec, this.#kept.assembled);
+    return (await import("./assemble/runReader.ts")).readRuns(inputs, spec, this.#kept);
   }
 
   /** Finds the skipped records in the logs of a run whose message has the name of one of the actions. */

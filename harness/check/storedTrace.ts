@@ -19,7 +19,9 @@ import { validateTraces, type RunSession } from "./validateTraces.ts";
 export const encodeForSaving = (part: ValidatedPart, spec: LoadedSpec): string => {
   const { header, leadIn } = part;
   const [start] = withAuthoredNames({ ...part, events: leadIn ? [leadIn.start] : [] }, spec).events;
-  const bypass = spec.declarations?.fromRun && { producer: { ...header.producer, name: FROM_RUN_PRODUCER } };
+  const bypass = spec.declarations?.conversion === "fromRun" && {
+    producer: { ...header.producer, name: FROM_RUN_PRODUCER },
+  };
   return encodeTrace(
     joinLeadIn({
       ...withAuthoredNames(withLateFields(part), spec),
@@ -46,8 +48,8 @@ export const validateBeforeSaving = async (
   const copy = path.join(session.runDir, "unsaved.ndjson");
   await makeDirectory(session.runDir);
   await writeFile(copy, text);
-  const { merge, fromRun } = spec.declarations ?? {};
-  const run = merge === true && fromRun === undefined ? { files: [copy] } : copy;
+  const { merge, conversion } = spec.declarations ?? {};
+  const run = merge === true && conversion !== "fromRun" ? { files: [copy] } : copy;
   const report = decide(await validateTraces([run], spec, { ...session, includeLikelyCauses: false }));
   return parseJson(JSON.stringify(report), (_, value: unknown) =>
     typeof value === "string" ? value.replaceAll(copy, () => file) : value,

@@ -1,12 +1,10 @@
 import path from "node:path";
-import { uncompressedName } from "../../traces/files/compression.ts";
-import { thresholds } from "../../traces/thresholds.ts";
 import { withEvaluatorPool } from "../evaluator/pool.ts";
-import { fileSize } from "../common/files.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import {
   type FileGroup,
-  filesOf,
+  hasFiles,
+  type ReadLogs,
   runName,
   inputOf,
   isTrace,
@@ -22,9 +20,11 @@ import {
   summarizeSpec,
   type ValidationResult,
 } from "./decide/validationResult.ts";
-import type { StreamInput, StreamSession } from "./stream/searchLogs.ts";
+import type { Converters } from "./convert/converters.ts";
+import type { OpenStream } from "./convert/convertLogs.ts";
+import type { RunPrefetcher } from "./schedule/prefetch.ts";
+import type { StreamSession } from "./stream/searchLogs.ts";
 import { searchRuns, type Findings } from "./schedule/searchRuns.ts";
-import { NO_DECLARATIONS } from "../spec/actions/actionContext.ts";
 import type { AssembledInputs } from "./assemble/runReader.ts";
 import type { SplitLogs } from "./stream/wholeRuns.ts";
 import type { LogSource } from "./read/logSource.ts";
@@ -34,7 +34,9 @@ import { planCoverage } from "../spec/actions/coveragePlan.ts";
 import { sumStreaming } from "./assemble/heldRuns.ts";
 import { itemAt } from "../evaluator/values.ts";
 
-export interface RunSession extends Omit<StreamSession, "counter" | "assembled"> {
+export interface RunSession extends Omit<StreamSession, "counter" | "converted" | "assembled"> {
+  /** The runs that `fromRun` has converted while the spec was loading. */
+  readonly runPrefetcher?: Pick<RunPrefetcher, "take"> | undefined;
   /**
    * Whether to report the number of validated traces and each mismatch as progress. Set it only for the user's
    * own traces: for a mutated trace or a shrinking candidate, a mismatch is not a failure.
@@ -44,42 +46,78 @@ export interface RunSession extends Omit<StreamSession, "counter" | "assembled">
 
 export interface ValidatedRuns extends ValidationResult, Pick<Findings, "reordered"> {}
 
-/** What has been read of the inputs of a command. */
+/** The converters of a command's inputs, and what has been made of these inputs. */
 export interface KeptInputs {
-  readonly assembled: AssembledInputs;
+  readonly converters: Converters;
+  readonly converted: Map<RunInput, ReadLogs>;
   readonly streamed: Map<RunInput, SplitLogs>;
+  readonly assembled?: AssembledInputs;
 }
 
 /**
  * Reads, converts, assembles and searches runs, or logs that are still growing. Each run gets a witness, a refutation, or
  * the reason why there is neither, independently of the others. `decide` turns these findings into verdicts.
- *
- * Size only chooses how the search gets its events. Large and growing logs pass through the monitor while they are read,
- * and it hands the runs that it does not accept to `searchRuns`, which searches all other runs at once.
  */
 export const validateTraces = (
   input: readonly RunInput[] | LogSource,
   spec: LoadedSpec,
   { showProgress = false, ...options }: RunSession,
-  kept?: KeptInputs,
+  kept: KeptInputs = { converters: {}, converted: new Map(), streamed: new Map() },
 ): Promise<ValidatedRuns> =>
   withEvaluatorPool(options, async (pooled) => {
     const runs = "read" in input ? [] : input;
     const counter = showProgress ? { validated: 0, total: runs.length } : undefined;
     const session = { ...pooled, counter, meter: createCostMeter() };
-    const streams = "read" in input ? [{ source: input }] : await openLargeLogs(runs, spec, session, kept);
-    const streamed = new Set<unknown>(streams.map(({ run }: StreamInput) => run));
-    const others = runs.filter((run) => !streamed.has(run));
-    const parts: Findings[] = [];
-    if (others.length > 0 || streams.length === 0)
-      parts.push(await searchRuns(others, spec, { ...session, assembled: kept?.assembled }));
-    for (const [index, stream] of streams.entries()) {
-      const { searchLogs } = await import("./stream/searchLogs.ts");
-      const runDir = path.join(session.runDir, `log-${index + 1}`);
-      parts.push(await searchLogs(stream, spec, { ...session, runDir }));
+    // Read and convert the logs. The runs of those that do not fit in memory are searched on the way.
+    const streamed = new Map<unknown, Findings>();
+    for (const logs of "read" in input ? [input] : runs.filter(hasFiles)) {
+      const runDir = path.join(session.runDir, `log-${streamed.size + 1}`);
+      const findings = await convertOrStream(logs, spec, { ...session, runDir }, kept);
+      if (findings !== undefined) streamed.set(logs, findings);
     }
-    return toResult(parts, runs, session);
+    // Assemble and search all other runs together, so that they share their requests to TLC.
+    const others = runs.filter((run) => !streamed.has(run));
+    const { converted, assembled } = kept;
+    const parts =
+      others.length > 0 || streamed.size === 0
+        ? [await searchRuns(others, spec, { ...session, converted, assembled })]
+        : [];
+    return toResult([...parts, ...streamed.values()], runs, session);
   });
+
+/** Adds the runs in the logs of an input to `kept`, or returns their findings if they were streamed. */
+const convertOrStream = async (
+  input: string | FileGroup | LogSource,
+  spec: LoadedSpec,
+  session: RunSession & MeteredSession,
+  { converters, converted, streamed }: KeptInputs,
+): Promise<Findings | undefined> => {
+  const run = isFile(input) || "files" in input ? input : undefined;
+  if (run !== undefined) {
+    if (converters.fromLog === undefined || converted.has(run)) return undefined;
+    const logs = streamed.get(run);
+    if (logs) return (await import("./stream/searchLogs.ts")).searchLogsAgain(run, logs, spec, session);
+  }
+  const { convertInput } = await import("./convert/convertInput.ts");
+  const { signal, keepGoing, runPrefetcher, onRead } = session;
+  const openStream: OpenStream<Findings> = async (logs, problems) => {
+    const { LogSearch } = await import("./stream/searchLogs.ts");
+    const keep = run === undefined ? undefined : (split: SplitLogs) => void streamed.set(run, split);
+    return new LogSearch({ ...logs, run, keep }, spec, session, problems);
+  };
+  const result = await convertInput(input, {
+    spec,
+    converters,
+    signal,
+    session,
+    keepGoing,
+    takePrefetched: (group) => runPrefetcher?.take(group),
+    openStream: onRead === undefined ? openStream : undefined,
+  });
+  if (result === undefined || "streamed" in result) return result?.streamed;
+  if (run !== undefined) converted.set(run, result);
+  return undefined;
+};
 
 const toResult = (
   parts: readonly Findings[],
@@ -110,39 +148,4 @@ const toResult = (
       ...(streaming && { streaming }),
     },
   };
-};
-
-/** A compressed log is assumed to be this many times larger than its file. */
-const COMPRESSION_RATIO = 20;
-
-/** Estimates the size of a run's files after decompression. */
-const estimateBytes = (run: string | FileGroup): number =>
-  filesOf(run).reduce(
-    (sum, file) => sum + fileSize(file) * (uncompressedName(file) === file ? 1 : COMPRESSION_RATIO),
-    0,
-  );
-
-/** Opens the runs whose files are logs for `fromLog` that are too large to be read whole. */
-const openLargeLogs = async (
-  runs: readonly RunInput[],
-  spec: LoadedSpec,
-  { signal, onRead }: RunSession,
-  kept: KeptInputs | undefined,
-): Promise<readonly StreamInput[]> => {
-  const { fromLog, fromRun } = spec.declarations ?? NO_DECLARATIONS;
-  if (fromRun !== undefined || fromLog === undefined || onRead !== undefined) return [];
-  const streams: StreamInput[] = [];
-  for (const run of runs) {
-    if (!isFile(run) && !("files" in run)) continue;
-    const source = kept?.streamed.get(run);
-    if (source !== undefined) streams.push({ run, source });
-    else if (kept?.assembled.has(run) !== true && estimateBytes(run) > thresholds.smallLogBytes) {
-      const { classifyFiles, converterOf } = await import("./read/fileKind.ts");
-      if (converterOf(await classifyFiles(filesOf(run), spec)) === undefined) continue;
-      const { finishedLogs } = await import("./read/logSource.ts");
-      const keep = kept && ((logs: SplitLogs) => void kept.streamed.set(run, logs));
-      streams.push({ run, source: finishedLogs(filesOf(run), signal), keep });
-    }
-  }
-  return streams;
 };

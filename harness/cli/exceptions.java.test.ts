@@ -37,7 +37,6 @@ const THRESHOLDS: Partial<Thresholds> = {
   tableMemoryBytes: 0,
   minBatchBytes: 1,
   segmentEvents: 100,
-  smallLogBytes: 0,
   smallLogRecords: 50,
   sliceBytes: 2000,
 };

@@ -15,7 +15,7 @@ test("every identifier in architecture.md is defined in the file that the page n
   expect(references.length).toBeGreaterThan(10);
   for (const [, name = "", file = ""] of references)
     expect(readFileSync(packageFile(file), "utf8"), `${name} in ${file}`).toMatch(
-      new RegExp(`^(?:export )?const ${name}\\b`, "mu"),
+      new RegExp(`^(?:export )?(?:const|class) ${name}\\b`, "mu"),
     );
 });
 

@@ -6,7 +6,7 @@ import { readTraceTable } from "../table/traceTable.ts";
 import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { MINIMUM_THRESHOLDS, withThresholds } from "../fixtures/thresholds.ts";
 import { parseItfText } from "../logs/itf/fromItf.ts";
-import { readLog } from "../logs/readLog.ts";
+import { readLog } from "../logs/fixtures/readLog.ts";
 import { exactTimesOf } from "../ordering/exactTimes.ts";
 import type { TraceEvent } from "./traceTypes.ts";
 import { toConverter } from "../logs/converters/converter.ts";

@@ -6,7 +6,7 @@ import {
   withoutUnsuccessfulHistories,
 } from "./failedOperations.ts";
 import { writeFiles } from "../fixtures/writeFiles.ts";
-import { readLog } from "../logs/readLog.ts";
+import { readLog } from "../logs/fixtures/readLog.ts";
 import { takeEntryNotes } from "./entryNotes.ts";
 import { fromHistory } from "./fromHistory.ts";
 import { toConverter } from "../logs/converters/converter.ts";

@@ -7,7 +7,7 @@ import { fromHistory, type HistoryCall } from "./fromHistory.ts";
 import type { FromLog, RunEvent } from "../logs/logEvent.ts";
 import { toConverter } from "../logs/converters/converter.ts";
 import { mergeTraces } from "../ordering/merge.ts";
-import { readLog } from "../logs/readLog.ts";
+import { readLog } from "../logs/fixtures/readLog.ts";
 import { readRunLogs } from "../logs/converters/fromRun.ts";
 
 const directory = directoryForSuite();

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import type { LogEvent } from "./logEvent.ts";
 import { toConverter } from "./converters/converter.ts";
-import { readLog } from "./readLog.ts";
+import { readLog } from "./fixtures/readLog.ts";
 
 const directory = directoryForSuite();
 

@@ -7,7 +7,7 @@ import { toConverter } from "./converters/converter.ts";
 import { DeferredResult } from "./converters/deferredResults.ts";
 import { readRunLogs } from "./converters/fromRun.ts";
 import type { FromLog } from "./logEvent.ts";
-import { readLog } from "./readLog.ts";
+import { readLog } from "./fixtures/readLog.ts";
 
 const directory = directoryForSuite();
 

@@ -6,7 +6,7 @@ import { FILE_ENCODINGS } from "../fixtures/fileEncodings.ts";
 import type { FromLog } from "./logEvent.ts";
 import { toConverter } from "./converters/converter.ts";
 import { failure, success } from "../problem.ts";
-import { readLog } from "./readLog.ts";
+import { readLog } from "./fixtures/readLog.ts";
 import { isTraceStart } from "../files/fileStart.ts";
 
 const directory = directoryForSuite();

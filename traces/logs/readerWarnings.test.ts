@@ -3,7 +3,7 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { LogReader } from "./logReader.ts";
-import { readLog } from "./readLog.ts";
+import { readLog } from "./fixtures/readLog.ts";
 import { toConverter, type LogConverter } from "./converters/converter.ts";
 import { atKey, withFields } from "./partialValues.ts";
 

@@ -8,7 +8,7 @@ import { readRunLogs } from "./converters/fromRun.ts";
 import type { FromLog, FromRun } from "./logEvent.ts";
 import { toConverter, type LogConverter } from "./converters/converter.ts";
 import { LogReader } from "./logReader.ts";
-import { readLog } from "./readLog.ts";
+import { readLog } from "./fixtures/readLog.ts";
 import { RecordCounter } from "./recordCounts.ts";
 import { kindOf, matchesKind, messageOf } from "./recordKinds.ts";
 

@@ -9,7 +9,7 @@ import { readRunLogs } from "./converters/fromRun.ts";
 import type { FromLog, FromRun, LogEvent } from "./logEvent.ts";
 import { parseLogfmt } from "./logfmt.ts";
 import { parsePatternTable } from "./patterns/patternTable.ts";
-import { readLog } from "./readLog.ts";
+import { readLog } from "./fixtures/readLog.ts";
 
 /** Lists the errors, or else the warnings. */
 const warningsOf = (traces: Result<readonly Trace[]>): readonly string[] =>

@@ -15,8 +15,6 @@ import { initialAction } from "../../spec/actions/behaviour.ts";
 import { ifPrintable } from "../../spec/syntax/scope.ts";
 import { authorNameOf } from "../convert/authoredNames.ts";
 import { checkIdConstants } from "../convert/idConstants.ts";
-import { timeUseOf } from "./timeStats.ts";
-import { bindPatterns } from "../convert/patterns/bindPatterns.ts";
 import { IN_CFG } from "../../../traces/specTerms.ts";
 
 /**
@@ -82,17 +80,8 @@ export const applyDeclarations = (
     })),
   );
   if (problems.length > 0) return failure(...problems);
-  const declared = { ...spec, declarations: { ...declarations, silent, compose } };
-  const fromLog = bindPatterns(withDeadlines(declarations), declared);
-  return fromLog.ok
-    ? success({ ...declared, declarations: { ...declared.declarations, fromLog: fromLog.value } })
-    : failure(...fromLog.problems.map((problem) => ({ ...problem, ...location })));
+  return success({ ...spec, declarations: { ...declarations, silent, compose } });
 };
-
-const withDeadlines = (declarations: Declarations): Declarations["fromLog"] =>
-  declarations.fromLog && timeUseOf(declarations).hasDeadlines
-    ? { ...declarations.fromLog, hasDeadlines: true }
-    : declarations.fromLog;
 
 const checkInit = ({ start }: Declarations, spec: LoadedSpec): readonly Problem[] => {
   if (start === undefined || ifPrintable(() => initialAction(spec), null) !== null) return [];

@@ -2,25 +2,19 @@ import { expect, test } from "vitest";
 import { writeFiles } from "../../../traces/fixtures/writeFiles.ts";
 import { toConverter } from "../../../traces/logs/converters/converter.ts";
 import type { FromLog } from "../../../traces/logs/logEvent.ts";
-import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
 import { EMPTY_SPEC } from "../fixtures/emptySpec.ts";
-import { readRuns } from "./runReader.ts";
+import { readLogRuns, splitSettings, type TestSettings } from "../fixtures/testSpec.ts";
 
 const step = (fields = {}) => ({ action: "Step", ...fields });
 
 const fromLog = toConverter(((record) => record) as FromLog);
-const fromRun: Partial<Declarations> = { fromRun: (records) => records };
+const fromRun: TestSettings = { fromRun: (records) => records };
 
 const [SEND, RECEIVE] = [step({ node: "a", clock: { a: 1 } }), step({ node: "b", clock: { a: 1, b: 1 } })];
 const HEADER = { format: "tla-trace", version: 1, spec: "Net" };
 const ACCEPTED = [{ code: "VAC015", reason: "A crash has no time." }];
 
-type Case = readonly [
-  name: string,
-  isRefused: boolean,
-  Partial<Declarations>,
-  ...logs: (readonly object[])[],
-];
+type Case = readonly [name: string, isRefused: boolean, TestSettings, ...logs: (readonly object[])[]];
 
 const CASES: readonly Case[] = [
   ["two logs", true, {}, [step()], [step()]],
@@ -43,7 +37,7 @@ test.for(CASES)("%s: refused is %s", async ([, isRefused, declared, ...logs]) =>
   );
   const files = writeFiles(Object.fromEntries(texts));
   const model = { ...EMPTY_SPEC.model, rootModule: "Net" };
-  const spec = { ...EMPTY_SPEC, model, declarations: { ...NO_DECLARATIONS, fromLog, ...declared } };
-  const { problems } = await readRuns([{ files }], spec);
+  const spec = { ...EMPTY_SPEC, model, ...splitSettings({ fromLog, ...declared }) };
+  const { problems } = await readLogRuns([{ files }], spec);
   expect(problems.map(({ code }) => code)).toEqual(isRefused ? ["CFG134"] : []);
 });

@@ -51,9 +51,9 @@ export const checkLogClocks = (
   declarations: Declarations,
   links?: CausalLinks,
 ): readonly Problem[] => {
-  const { fromLog, fromRun, skew, acknowledge = [] } = declarations;
-  if (fromLog === undefined || traces.length < 2 || traces.every(isFromRecorder)) return [];
-  const acceptsUntimed = fromLog.patterns === undefined && acknowledge.some(({ code }) => code === "VAC015");
+  const { conversion, skew, acknowledge = [] } = declarations;
+  if (conversion === undefined || traces.length < 2 || traces.every(isFromRecorder)) return [];
+  const acceptsUntimed = conversion !== "patterns" && acknowledge.some(({ code }) => code === "VAC015");
   if (declaresSkew(declarations) && (skew === undefined || acceptsUntimed)) return [];
   if ((links ?? new CausalLinks().addTraces(traces)).ordersAllLogs) return [];
   const files = new Set<string>();
@@ -61,16 +61,15 @@ export const checkLogClocks = (
   for (const { file: name, events } of traces)
     for (const { file = name, log = file, event } of events) {
       // The lines of a file do not order the nodes that `fromRun` finds in it.
-      files.add(fromRun === undefined ? log : name);
+      files.add(conversion === "fromRun" ? name : log);
       nodes.add(hasTimestamp(event) ? event.node : undefined);
     }
   const names = [...files].toSorted();
-  const logs = fromRun === undefined ? groupRotatedFiles(names).logs.flatMap((log) => log.slice(-1)) : names;
+  const logs =
+    conversion === "fromRun" ? names : groupRotatedFiles(names).logs.flatMap((log) => log.slice(-1));
   // The logs of one node share its clock.
   if (logs.length < 2 || (nodes.size === 1 && !nodes.has(undefined))) return [];
-  return skew === undefined
-    ? [missingSkewProblem(logs)]
-    : findUntimedStep(traces, fromLog.patterns !== undefined);
+  return skew === undefined ? [missingSkewProblem(logs)] : findUntimedStep(traces, conversion === "patterns");
 };
 
 const missingSkewProblem = (logs: readonly string[]): Problem => ({

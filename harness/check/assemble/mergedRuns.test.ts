@@ -5,12 +5,12 @@ import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts
 import type { FromLog, FromRun } from "../../../traces/logs/logEvent.ts";
 import { toConverter } from "../../../traces/logs/converters/converter.ts";
 import { recordTrace } from "../../../traces/recorder/record.ts";
-import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { EMPTY_SPEC } from "../fixtures/emptySpec.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { findRuns, pathsForRun, groupByDirectory } from "./mergedRuns.ts";
 import { runName } from "../read/run.ts";
 import { readRuns } from "./runReader.ts";
+import { readLogRuns, splitSettings } from "../fixtures/testSpec.ts";
 
 let directory = "";
 beforeEach(() => {
@@ -155,11 +155,11 @@ describe("runs with several files", () => {
     const specWithFromLog = {
       ...spec,
       model,
-      declarations: { ...NO_DECLARATIONS, isSkewUnknown: true as const, fromLog: toConverter(fromLog) },
+      ...splitSettings({ isSkewUnknown: true, fromLog: toConverter(fromLog) }),
     };
     const runs = await groupByDirectory(files);
     expect(runs).toHaveLength(1);
-    const { traces, problems } = await readRuns(runs, specWithFromLog);
+    const { traces, problems } = await readLogRuns(runs, specWithFromLog);
     expect(problems).toEqual([]);
     const evaEvents = traces[0]?.events.filter(({ event }) => event.node === "eva");
     expect(evaEvents?.map(({ file, line, event }) => [file, line, event.args?.["n"]])).toEqual([
@@ -172,9 +172,9 @@ describe("runs with several files", () => {
     const specWithFromRun = {
       ...spec,
       model,
-      declarations: { ...specWithFromLog.declarations, fromRun },
+      ...splitSettings({ isSkewUnknown: true, fromLog: toConverter(fromLog), fromRun }),
     };
-    const [run] = (await readRuns(runs, specWithFromRun)).traces;
+    const [run] = (await readLogRuns(runs, specWithFromRun)).traces;
     expect(run?.events.filter(({ event }) => event.node === "eva").map(({ file }) => file)).toEqual(
       evaEvents?.map(({ file }) => file),
     );

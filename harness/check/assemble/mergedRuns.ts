@@ -4,7 +4,6 @@ import path from "node:path";
 import { traceProblem } from "../../../traces/format/codes.ts";
 import { withoutUnsuccessfulHistories } from "../../../traces/histories/failedOperations.ts";
 import { endOfLogs } from "../../../traces/logs/logEnd.ts";
-import { readLog } from "../../../traces/logs/readLog.ts";
 import { decodeTrace, readTrace } from "../../../traces/format/decode.ts";
 import { listClusterLogs, runDirectoryOf } from "../../../traces/files/clusterRun.ts";
 import { IGNORE_FILE } from "../../../traces/files/generatedDirectory.ts";
@@ -23,7 +22,7 @@ import {
 import { gapLine } from "../../../traces/recorder/recordLine.ts";
 import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
-import { readRunLogs, type RunTraces } from "../../../traces/logs/converters/fromRun.ts";
+import type { RunTraces } from "../../../traces/logs/converters/fromRun.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { RunFilter } from "../../common/shard.ts";
 import { isInside } from "../../common/files.ts";
@@ -31,18 +30,17 @@ import { memoize } from "../../common/collections.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { declaredArgumentsOf } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { allWithListsAsSets, withListsAsSets } from "../convert/listsAsSets.ts";
-import { toTraceList, readAsLog, withHeader } from "./traceSource.ts";
+import { withListsAsSets } from "../convert/listsAsSets.ts";
+import { readIfItf, withHeader } from "./traceSource.ts";
 import { mergeWithClocks } from "./nodeClocks.ts";
 import type { ClockOwner } from "../../../traces/ordering/fileClocks.ts";
 import { composedArguments } from "../convert/composition.ts";
-import type { RecordListener } from "../../../traces/logs/grouping/runRecords.ts";
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
 import { readHeader } from "../../../traces/files/fileStart.ts";
 import { setsInitialState } from "../convert/loggedStart.ts";
-import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
+import { withRunSetup } from "./runSetup.ts";
 import { fromAuthoredTrace } from "../convert/authoredForms.ts";
-import { areFromRunResults, classifyFiles, converterOf, FROM_RUN_PRODUCER } from "../read/fileKind.ts";
+import { classifyFiles, FROM_RUN_PRODUCER } from "../read/fileKind.ts";
 import { nameInInput, runName, type FileGroup, type ReadLogs } from "../read/run.ts";
 import { hasLateEvents } from "../../../traces/ordering/lateEvents.ts";
 import { lineOrderOf } from "../../../traces/ordering/lineOrder.ts";
@@ -160,7 +158,7 @@ export const pathsForRun = async (
   { directory, files }: FileGroup,
   { declarations }: Pick<LoadedSpec, "declarations">,
 ): Promise<readonly string[] | undefined> => {
-  const find = declarations?.fromRun === undefined ? findRuns : findRunsForFromRun;
+  const find = declarations?.conversion === "fromRun" ? findRunsForFromRun : findRuns;
   const directoryRuns = directory === undefined ? undefined : await find([directory]);
   const [rediscovered, ...extraRuns] = directoryRuns?.ok === true ? directoryRuns.value : [];
   const isSameRun =
@@ -171,7 +169,7 @@ export const pathsForRun = async (
   return paths.length === 1 && paths[0] === name ? undefined : paths;
 };
 
-/** Reads the logs of one input unless they have been read, and merges each of its runs that `ownsRun` selects. */
+/** Reads the trace files of one input unless they have been read, and merges each of its runs that `ownsRun` selects. */
 export const mergeInput = async (
   run: FileGroup | ReadLogs,
   spec: LoadedSpec,
@@ -184,7 +182,7 @@ export const mergeInput = async (
     if (!ownsRun(name, file)) others.add(name);
     return !others.has(name);
   };
-  const read = "logs" in run ? run : { input: run, logs: await readRunTraces(run.files, spec) };
+  const read = await withTraceFiles(run, spec);
   const { values, problems } = partitionResults([mergeLogs(read, spec, isSelected)]);
   const baseName = runName(read.input);
   /** For logs that have several runs, the index of each by its name in reports, counting those of other shards. */
@@ -233,7 +231,7 @@ const mergeLogs = (run: ReadLogs, spec: LoadedSpec, ownsRun: RunFilter): Result<
   const traces = withoutUnsuccessfulHistories(runTraces.value.traces)
     .filter((trace) => ownsRun(trace.run, input.files[0] ?? ""))
     .map((trace): ListedTrace => {
-      if (spec.declarations?.fromRun !== undefined)
+      if (spec.declarations?.conversion === "fromRun")
         return withListsAsSets(withSpecName(withEventObjects(trace)), spec);
       const named = withHeader(trace, spec);
       return signatureOf(spec) === null ? named : fromAuthoredTrace(withEventObjects(named), spec);
@@ -252,34 +250,17 @@ const mergeLogs = (run: ReadLogs, spec: LoadedSpec, ownsRun: RunFilter): Result<
   return mergeByRunName({ ...run, cutLines, logEnds }, { ...runTraces.value, traces }, [...losses], spec);
 };
 
-const readRunTraces = async (files: readonly string[], spec: LoadedSpec): Promise<Result<RunTraces>> => {
-  const { fromLog, fromRun } = spec.declarations ?? NO_DECLARATIONS;
-  const records = collectRecordsFor(spec);
-  if (fromLog !== undefined && fromRun !== undefined && !(await areFromRunResults(files)))
-    return readRunLogs(files, { spec: spec.model.rootModule, fromLog, fromRun }, records);
-  const logs = await Promise.all(
-    groupRotatedFiles(files).logs.map((log) => readLogFiles(log, spec, records?.addLog())),
-  );
-  const result = allOf(logs.flat());
-  return result.ok ? success({ traces: result.value.flat(), records }) : result;
-};
-
-/** Reads the files of one rotated log, or the traces of all incarnations of a program. */
-const readLogFiles = async (
-  files: readonly string[],
-  spec: LoadedSpec,
-  onRecord: RecordListener | undefined,
-): Promise<readonly Result<readonly Trace[]>[]> => {
-  const kinds = await classifyFiles(files, spec);
-  const fromLog = files.length > 1 ? converterOf(kinds) : undefined;
-  if (fromLog !== undefined)
-    return [
-      allWithListsAsSets(await readLog(files, { spec: spec.model.rootModule, fromLog, onRecord }), spec),
-    ];
-  const results: Result<readonly Trace[]>[] = [];
-  for (const [file, kind] of kinds)
-    results.push((await readAsLog(file, kind, spec, onRecord)) ?? (await readRunFile(file)));
-  return results;
+const withTraceFiles = async (run: FileGroup | ReadLogs, spec: LoadedSpec): Promise<ReadLogs> => {
+  const read: ReadLogs =
+    "logs" in run ? run : { input: run, logs: success({ traces: [] }), otherFiles: run.files };
+  const { logs, otherFiles = [] } = read;
+  const results: Result<Trace>[] = [];
+  for (const [file, kind] of await classifyFiles(groupRotatedFiles(otherFiles).logs.flat()))
+    results.push((await readIfItf(file, kind, spec)) ?? (await readRunFile(file)));
+  const { values, problems } = partitionResults(results);
+  if (!logs.ok || problems.length > 0)
+    return { ...read, logs: failure(...(logs.ok ? [] : logs.problems), ...problems) };
+  return { ...read, logs: success({ ...logs.value, traces: [...logs.value.traces, ...values] }) };
 };
 
 export const mergeOptionsFor = (
@@ -294,7 +275,6 @@ export const mergeOptionsFor = (
       String,
     ),
     setsInitialState: (event) => setsInitialState({ event }, spec),
-    checkRun: declarations.fromLog?.checkRun,
   };
 };
 
@@ -314,7 +294,7 @@ export const withOrder = (trace: Trace, spec: LoadedSpec, needsOrder = hasLateEv
 
 /** Merges the traces that have the same run name. `losses` are the unassigned losses of all logs. */
 const mergeByRunName = (
-  { input: run, lossReason, cutLines = [], logEnds = [] }: ReadLogs,
+  { input: run, lossReason, checkRun, cutLines = [], logEnds = [] }: ReadLogs,
   { traces, story: timeline, records }: RunTraces<ListedTrace>,
   losses: readonly string[],
   spec: LoadedSpec,
@@ -331,7 +311,7 @@ const mergeByRunName = (
       ? checkLogClocks(logTraces.map(withEventObjects), spec.declarations ?? NO_DECLARATIONS)
       : [];
     if (refusals.length > 0) return failure(...refusals);
-    const merged = mergeTraces(logTraces, skew, silent, mergeOptionsFor(spec, clockOwner));
+    const merged = mergeTraces(logTraces, skew, silent, { ...mergeOptionsFor(spec, clockOwner), checkRun });
     if (!merged.ok) return merged;
     // An empty run would conform to any spec.
     if (merged.value.events.length === 0 && merged.value.gap === undefined) {
@@ -359,7 +339,7 @@ const mergeByRunName = (
         ...(logEnd && { logEnd }),
         ...(timeline && { story: timeline }),
       },
-      records?.of(name),
+      records?.setupOf(name),
       spec,
     );
     return trace.ok ? success(withEventTable(trace.value)) : trace;
@@ -375,17 +355,16 @@ const mergeByRunName = (
  * Reads one trace of a run. Its process may have been killed, so the file may have a truncated last line or no
  * events.
  */
-const readRunFile = async (file: string): Promise<Result<readonly Trace[]>> => {
+const readRunFile = async (file: string): Promise<Result<Trace>> => {
   const result = await readTrace(file);
-  if (result.ok || !result.problems.every(({ code }) => TRUNCATION_CODES.has(code)))
-    return toTraceList(result);
+  if (result.ok || !result.problems.every(({ code }) => TRUNCATION_CODES.has(code))) return result;
   const text = await readFile(file, "utf8");
   const completeLines = text.slice(0, text.lastIndexOf("\n") + 1);
   const gap =
     text === completeLines
       ? ""
       : gapLine(completeLines.split("\n").length - 1, `${file} ${TRUNCATED_REASON}`);
-  return toTraceList(await decodeTrace(file, completeLines + gap, { allowNoEvents: true }));
+  return decodeTrace(file, completeLines + gap, { allowNoEvents: true });
 };
 
 const TRUNCATION_CODES = new Set(["TRC011", "TRC019"]);

@@ -9,6 +9,7 @@ import { type FileGroup, inputOf, isTrace, type ReadLogs, isFile, type RunInput 
 import {
   EVENT_BYTES,
   openFileSource,
+  toLogSource,
   toTraceSource,
   type TraceSource,
   withHeader,
@@ -41,12 +42,12 @@ type KeptFile =
 export type AssembledInputs = Map<RunInput, KeptFile | MergedRuns>;
 
 export interface ReadOptions {
+  /** The runs of the inputs that have logs. */
+  readonly converted?: ReadonlyMap<RunInput, ReadLogs> | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly assembled?: AssembledInputs | undefined;
   /** Returns the scan of a file that was read while the spec was loading. */
   readonly takeScan?: (file: string) => Promise<Result<TraceTable>> | undefined;
-  /** Likewise for the logs of a run. */
-  readonly takePrefetchedLogs?: (run: FileGroup) => Promise<ReadLogs["logs"]> | undefined;
   /** Selects the runs of this shard. */
   readonly ownsRun?: RunFilter | undefined;
   /** Receives each run that is read into memory, as it was logged, and the spec that it needs. */
@@ -78,7 +79,7 @@ export class RunReader {
   unreadCount = 0;
   readonly #runs: readonly RunInput[];
   readonly #options: ReadOptions;
-  readonly #concurrentFiles = new Map<string, FileGroup | ReadLogs | undefined>();
+  readonly #concurrentFiles = new Map<string, ReadLogs | undefined>();
 
   constructor(runs: readonly RunInput[], options: ReadOptions) {
     this.#runs = runs;
@@ -88,26 +89,28 @@ export class RunReader {
 
   /** Reads the files whose line order is their step order. ITF files need the returned spec. */
   async readFiles(loadedSpec: LoadedSpec): Promise<Sources & { readonly spec: LoadedSpec }> {
+    const { signal, takeScan, ownsRun, onRead, assembled, converted } = this.#options;
     const files = this.#runs.filter(isFile);
-    const kinds = new Map(await classifyFiles(files, loadedSpec));
+    const kinds = new Map(await classifyFiles(files.filter((file) => !converted?.has(file))));
     const hasItf = [...kinds.values()].some((kind) => kind.ok && kind.value === "itf");
     const spec = hasItf ? withItfChoices(loadedSpec) : loadedSpec;
     const bytes = files.reduce((sum, file) => sum + fileSize(file), 0);
-    const { signal, takeScan, ownsRun, onRead, assembled } = this.#options;
     const open = async (file: string): Promise<Result<TraceSource | undefined>> => {
       const known = assembled?.get(file);
       if (known !== undefined && "logs" in known) {
         this.#concurrentFiles.set(file, undefined);
         return success(undefined);
       }
+      const logs = converted?.get(file);
       const opened =
         (known && reopenSource(known, spec)) ??
+        (logs && toLogSource(logs, spec)) ??
         (await openFileSource(file, spec, { kind: kinds.get(file), prefetched: takeScan?.(file), signal }));
       if (!opened.ok) return opened;
       if ("table" in opened.value) {
         if (ownsRun?.(undefined, file) === false) return success(undefined);
         const { logged } = opened.value;
-        if (known === undefined) assembled?.set(file, keepSource(opened.value));
+        if ((known ?? logs) === undefined) assembled?.set(file, keepSource(opened.value));
         if (logged) onRead?.(fromAuthoredTrace(withHeader(logged, spec), spec), spec);
         return success(opened.value);
       }
@@ -135,7 +138,7 @@ export class RunReader {
       const { assembled, ownsRun } = this.#options;
       let merged = assembled?.get(run);
       if (merged === undefined || !("logs" in merged)) {
-        const read = await this.#take(run);
+        const read = this.#take(run);
         merged = { ...(await mergeInput(read, spec, ownsRun)), logs: inputOf(read) };
         if (isFile(run) || !("logs" in run)) assembled?.set(run, merged);
       }
@@ -152,16 +155,12 @@ export class RunReader {
     };
   }
 
-  /** Returns a run with its logs, if they have been read. They are not kept, so that their memory can be freed. */
-  async #take(run: Exclude<RunInput, Trace>): Promise<FileGroup | ReadLogs> {
-    if (isFile(run)) {
-      const opened = this.#concurrentFiles.get(run) ?? { files: [run] };
-      this.#concurrentFiles.delete(run);
-      return opened;
-    }
-    if ("logs" in run) return run;
-    const logs = await this.#options.takePrefetchedLogs?.(run);
-    return logs === undefined ? run : { input: run, logs };
+  /** Returns a run with its logs, if they have been read. */
+  #take(run: Exclude<RunInput, Trace>): FileGroup | ReadLogs {
+    if (!isFile(run)) return this.#options.converted?.get(run) ?? run;
+    const opened = this.#concurrentFiles.get(run) ?? { files: [run] };
+    this.#concurrentFiles.delete(run);
+    return opened;
   }
 
   async *#prepare<From extends Origin>(
@@ -199,10 +198,10 @@ const reopenSource = (kept: KeptFile, spec: LoadedSpec): Result<TraceSource> => 
 export const readRuns = async (
   runs: readonly RunInput[],
   spec: LoadedSpec,
-  assembled?: AssembledInputs,
+  kept?: Pick<ReadOptions, "converted" | "assembled">,
 ): Promise<{ readonly traces: readonly Trace[]; readonly problems: readonly Problem[] }> => {
   const traces: Trace[] = [];
-  const reader = new RunReader(runs, { onRead: (trace) => traces.push(trace), assembled });
+  const reader = new RunReader(runs, { ...kept, onRead: (trace) => traces.push(trace) });
   for await (const [source] of (await reader.readFiles(spec)).entries)
     if (source.logged === undefined) traces.push(withHeader(toTrace(source), spec));
   await reader.readMerged(spec);

@@ -3,34 +3,31 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import type { LogEvent } from "../../../traces/logs/logEvent.ts";
 import { toConverter } from "../../../traces/logs/converters/converter.ts";
-import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { withTempDir } from "../fixtures/validate.ts";
-import { readRuns } from "./runReader.ts";
-import { openFileSource } from "./traceSource.ts";
+import { readLogRuns, splitSettings, type TestSettings } from "../fixtures/testSpec.ts";
 
-const specWith = (declarations: Partial<Declarations>) =>
+const specWith = (declarations: TestSettings) =>
   ({
     model: { rootModule: "S", constants: [{ name: "N" }], variables: [{ name: "x" }] },
     modules: {},
     shape: { occurrences: [] },
     behaviour: { initConjuncts: [] },
-    declarations: {
-      ...NO_DECLARATIONS,
+    ...splitSettings({
       isSkewUnknown: true,
       fromLog: toConverter((record) => record as object, { maySkip: ["*"] }),
       ...declarations,
-    },
+    }),
   }) as unknown as LoadedSpec;
 
-const read = (logs: Readonly<Record<string, readonly LogEvent[]>>, declarations: Partial<Declarations>) =>
+const read = (logs: Readonly<Record<string, readonly LogEvent[]>>, declarations: TestSettings) =>
   withTempDir((directory) => {
     const files = Object.entries(logs).map(([name, records]) => {
       const file = path.join(directory, name);
       writeFileSync(file, records.map((record) => `${JSON.stringify(record)}\n`).join(""));
       return file;
     });
-    return readRuns([{ files }], specWith(declarations));
+    return readLogRuns([{ files }], specWith(declarations));
   });
 
 const step = { action: "A" };
@@ -88,7 +85,7 @@ test("fromLog converts a log whose records are also valid events", () =>
     const fromLog = (): never => {
       throw new Error("called");
     };
-    expect(await openFileSource(file, specWith({ fromLog: toConverter(fromLog) }))).toMatchObject({
+    expect(await readLogRuns([file], specWith({ fromLog: toConverter(fromLog) }))).toMatchObject({
       problems: [{ code: "CFG073" }],
     });
   }));

@@ -1,13 +1,11 @@
 import { canonicalText } from "../../../traces/format/jsonValue.ts";
 import type { RunOrder, Trace } from "../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import { callUserFunction } from "../../../traces/logs/converters/callUserFunction.ts";
 import { describeValue, hasFields } from "../../../traces/logs/converters/eventFields.ts";
-import type { FromRecords } from "../../../traces/logs/logEvent.ts";
 import { buildTraces } from "../../../traces/logs/grouping/logRuns.ts";
-import { createRunRecords, type RunRecords } from "../../../traces/logs/grouping/runRecords.ts";
+import type { RunSetup } from "../../../traces/logs/grouping/runRecords.ts";
 import { allOf, distinctProblems, failure, success, type Result } from "../../../traces/problem.ts";
-import { needsRunRecords, NO_DECLARATIONS, occurrencesOf } from "../../spec/actions/actionContext.ts";
+import { occurrencesOf } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { suggestName } from "../../common/text.ts";
 import { findIdSets, toIdConstant } from "../convert/idConstants.ts";
@@ -19,24 +17,13 @@ import { withListsAsSets } from "../convert/listsAsSets.ts";
 type ConfigKey = "constants" | "start";
 type Values = NonNullable<Trace["header"]["constants"]>;
 
-/** Returns a collector if the config file needs the records. For sets of ids, one record shows that a run is from a log. */
-export const collectRecordsFor = ({ declarations = NO_DECLARATIONS }: LoadedSpec): RunRecords | undefined => {
-  const hasFunction = (declarations.constantsOf ?? declarations.startOf) !== undefined;
-  return needsRunRecords(declarations) ? createRunRecords(hasFunction ? Infinity : 1) : undefined;
-};
-
 /** Adds the constants and the start that the config file computes. A trace file has no records and is unchanged. */
-export const withRunSetup = (
-  trace: Trace,
-  records: readonly unknown[] | undefined,
-  spec: LoadedSpec,
-): Result<Trace> => {
-  if (records === undefined || records.length === 0) return success(trace);
-  const { constantsOf, startOf } = spec.declarations ?? NO_DECLARATIONS;
-  const context = { file: trace.file, records, spec };
-  const constants = computeParts("constants", constantsOf, context);
+export const withRunSetup = (trace: Trace, setup: RunSetup | undefined, spec: LoadedSpec): Result<Trace> => {
+  if (setup === undefined) return success(trace);
+  const context = { file: trace.file, spec };
+  const constants = encodeParts("constants", setup.constants, context);
   if (!constants.ok) return constants;
-  const parts = computeParts("start", startOf, context);
+  const parts = encodeParts("start", setup.start, context);
   if (!parts.ok) return parts;
   const started = parts.value.reduceRight((rest, state) => withInitialEvent(rest, state, spec), trace);
   const sets = findIdSets(started, spec);
@@ -49,18 +36,16 @@ export const withRunSetup = (
 
 interface SetupContext {
   readonly file: string;
-  readonly records: readonly unknown[];
   readonly spec: LoadedSpec;
 }
 
 /** `start` may return an array, such as one part for each node. */
-const computeParts = (
+const encodeParts = (
   key: ConfigKey,
-  compute: FromRecords | undefined,
+  result: RunSetup[ConfigKey],
   context: SetupContext,
 ): Result<readonly Values[]> => {
-  if (compute === undefined) return success([]);
-  const result = callUserFunction(compute, [...context.records]);
+  if (result === undefined) return success([]);
   if (!result.ok) return setupFailure(key, context.file, result.reason);
   const parts = key === "start" ? [result.value].flat() : [result.value];
   const encoded = allOf(parts.map((part) => encodeValues(key, part, context)));

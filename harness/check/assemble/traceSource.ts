@@ -9,7 +9,6 @@ import {
   type ListedTrace,
 } from "../../../traces/table/eventTable.ts";
 import { readTraceTable, toListedTrace, toTrace, type TraceTable } from "../../../traces/table/traceTable.ts";
-import type { RunTraces } from "../../../traces/logs/converters/fromRun.ts";
 import { isFromRecorder } from "../../../traces/histories/operations.ts";
 import { unfoldNamed } from "../../spec/actions/actionNames.ts";
 import { NO_DECLARATIONS, wholeOccurrences } from "../../spec/actions/actionContext.ts";
@@ -20,23 +19,20 @@ import { startAtCompleteState, type MidRunStart } from "./midRunStart.ts";
 import type { Segment } from "../convert/composition.ts";
 import { checkHeaderNames } from "../convert/checkNames.ts";
 import { withoutChainLinks } from "../convert/initChains.ts";
-import { allWithListsAsSets } from "../convert/listsAsSets.ts";
 import { createStatsCollector, type TraceStats } from "./traceStats.ts";
 import { MAX_EVENTS, OMITTED_HEADER } from "../../../traces/format/decode.ts";
 import { readItf, type ItfParameter, type ItfSpec } from "../../../traces/logs/itf/fromItf.ts";
-import { readLog } from "../../../traces/logs/readLog.ts";
 import { hasFraction } from "../convert/values/loggedAtoms.ts";
 import { checkFractions } from "../convert/values/mappingProblems.ts";
 import { mapValues, type MappedTrace } from "../convert/values/mapValues.ts";
-import type { RecordListener } from "../../../traces/logs/grouping/runRecords.ts";
 import { heldRunProblem } from "./heldRuns.ts";
 import { FileInspector } from "./fileInspector.ts";
 import { checkRun, checkStart, startWarnings } from "../convert/loggedStart.ts";
-import { collectRecordsFor, withRunSetup } from "./runSetup.ts";
+import { withRunSetup } from "./runSetup.ts";
 import { quintLabelsOf } from "../convert/quintLabels.ts";
 import { classifyFile, type FileKind } from "../read/fileKind.ts";
 import { prepareSingleLog } from "./singleLog.ts";
-import type { FileGroup, ReadLogs } from "../read/run.ts";
+import type { ReadLogs } from "../read/run.ts";
 
 /** A trace that has passed all checks that do not need TLC. */
 export interface TraceSource {
@@ -78,7 +74,7 @@ export interface OpenOptions {
 }
 
 /**
- * Prepares a file for validation against a spec, reading it unless `prefetched` holds the result. Returns a
+ * Prepares a trace file or an ITF file for validation against a spec, reading it unless `prefetched` holds the result. Returns a
  * run to merge instead if the line order is not the step order, because the file has several runs, or
  * concurrent operations or nodes. Rejects if the signal is aborted.
  */
@@ -86,11 +82,12 @@ export const openFileSource = async (
   file: string,
   spec: LoadedSpec,
   { kind, prefetched, signal }: OpenOptions = {},
-): Promise<Result<TraceSource | FileGroup | ReadLogs>> => {
-  const records = collectRecordsFor(spec);
-  const logRuns = await readAsLog(file, kind ?? (await classifyFile(file, spec)), spec, records?.addLog());
-  if (logRuns !== undefined)
-    return logRuns.ok ? toLogSource(file, { traces: logRuns.value, records }, spec) : logRuns;
+): Promise<Result<TraceSource | ReadLogs>> => {
+  const itf = await readIfItf(file, kind ?? (await classifyFile(file)), spec);
+  if (itf !== undefined)
+    return itf.ok
+      ? toLogSource({ input: { files: [file] }, logs: success({ traces: [itf.value] }) }, spec)
+      : itf;
   const inspector = new FileInspector(file, spec);
   const read = await inspectFile(file, inspector, { prefetched, signal });
   if (!read.ok) return read;
@@ -131,7 +128,7 @@ const toTableSource = (
   trace: TraceTable,
   inspector: FileInspector,
   spec: LoadedSpec,
-): Result<TraceSource | FileGroup | ReadLogs> => {
+): Result<TraceSource | ReadLogs> => {
   const { order, watch, seen, start } = inspector;
   const { file, header, events, digest } = trace;
   const kind = order.kindOf(trace);
@@ -155,8 +152,6 @@ const toTableSource = (
       ? inLineOrder(withUntriedOrders(trace.table))
       : failure(heldRunProblem(file, kind === "only" ? "values" : "unordered"));
   if (kind === "only") return toFileSource(toTrace(trace), hasDoubts ? undefined : digest, spec);
-  // `fromRun` reads the files of a run in its own way.
-  if (kind === "unknown" && spec.declarations?.fromRun !== undefined) return success({ files: [file] });
   return success({
     input: { files: [file] },
     // The events of many files may wait for their merge, and only a table is small enough for that.
@@ -176,23 +171,17 @@ const withUntriedOrders = (table: EventList): EventList => ({
     table.slice(from, to).map((located) => ({ ...located, missingPredecessor: UNTRIED_ORDERS })),
 });
 
-const toLogSource = (
-  file: string,
-  log: RunTraces,
-  spec: LoadedSpec,
-): Result<TraceSource | FileGroup | ReadLogs> => {
-  const [run, ...otherRuns] = log.traces;
-  if (run === undefined || otherRuns.length > 0) return success(toRunToMerge(file, log));
-  const single = prepareSingleLog(run, spec);
-  if (!single.isSequential) return success(toRunToMerge(file, { ...log, traces: [single.trace] }));
-  const trace = withRunSetup(run, log.records?.of(run.run), spec);
+/** Prepares the converted runs of one file. Returns them for merging, unless there is one whose lines are its steps. */
+export const toLogSource = (read: ReadLogs, spec: LoadedSpec): Result<TraceSource | ReadLogs> => {
+  if (!read.logs.ok) return read.logs;
+  const { traces, records } = read.logs.value;
+  const [run, ...otherRuns] = traces;
+  if (run === undefined || otherRuns.length > 0) return success(read);
+  const single = prepareSingleLog(withEventObjects(run), spec);
+  if (!single.isSequential) return success({ ...read, logs: success({ traces: [single.trace], records }) });
+  const trace = withRunSetup(single.trace, records?.setupOf(run.run), spec);
   return trace.ok ? toTraceSource(trace.value, spec) : trace;
 };
-
-const toRunToMerge = (file: string, logs: RunTraces): ReadLogs => ({
-  input: { files: [file] },
-  logs: success(logs),
-});
 
 /** Prepares a file whose events are in memory. Its verdict is not cached if that would lose a warning. */
 const toFileSource = (trace: Trace, digest: string | undefined, spec: LoadedSpec): Result<TraceSource> => {
@@ -253,26 +242,16 @@ export const withHeader = <Log extends Pick<Trace, "header">>(
     ? { ...trace, header: { ...trace.header, spec: model.rootModule } }
     : trace;
 
-/**
- * Reads the runs in a log or ITF file. Returns undefined for a trace file, and for a log if no `fromLog` is
- * configured.
- */
-export const readAsLog = async (
+/** Reads the run in an ITF file. Returns undefined for a trace file. */
+export const readIfItf = async (
   file: string,
   kind: Result<FileKind>,
   spec: LoadedSpec,
-  onRecord?: RecordListener,
-): Promise<Result<readonly Trace[]> | undefined> => {
+): Promise<Result<Trace> | undefined> => {
   if (!kind.ok) return kind;
-  if (kind.value === "trace") return undefined;
-  if (kind.value === "itf") {
-    const run = await readItf(file, toItfSpec(spec));
-    return run.ok ? success([await withoutChainLinks(run.value, spec)]) : run;
-  }
-  return allWithListsAsSets(
-    await readLog(file, { spec: spec.model.rootModule, fromLog: kind.value, onRecord }),
-    spec,
-  );
+  if (kind.value !== "itf") return undefined;
+  const run = await readItf(file, toItfSpec(spec));
+  return run.ok ? success(await withoutChainLinks(run.value, spec)) : run;
 };
 
 /**
@@ -285,9 +264,6 @@ export const withItfChoices = (spec: LoadedSpec): LoadedSpec => {
   const { avoids } = spec.declarations ?? NO_DECLARATIONS;
   return avoids === undefined ? unfolded : avoiding(avoids, unfolded);
 };
-
-export const toTraceList = (run: Result<Trace>): Result<readonly Trace[]> =>
-  run.ok ? success([run.value]) : run;
 
 const toItfSpec = (spec: Spec): ItfSpec => {
   const { model, modelValues } = spec;

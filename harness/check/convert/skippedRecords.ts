@@ -3,7 +3,6 @@ import { parseJson } from "../../../traces/format/parseJson.ts";
 import type { LogConverter, SkipListener } from "../../../traces/logs/converters/converter.ts";
 import { kindOf } from "../../../traces/logs/recordKinds.ts";
 import { createNameFinder } from "../../common/words.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { SkippedStep } from "../checkReport.ts";
 
 type SkippedRecord = readonly [line: number, message: string];
@@ -30,13 +29,6 @@ export class SkippedRecords {
   /** Returns a converter whose skipped records are kept here. */
   watch(converter: LogConverter): LogConverter {
     return { ...converter, onSkip: this.#add };
-  }
-
-  watchSpec(spec: LoadedSpec): LoadedSpec {
-    const { declarations } = spec;
-    return declarations?.fromLog
-      ? { ...spec, declarations: { ...declarations, fromLog: this.watch(declarations.fromLog) } }
-      : spec;
   }
 
   /** Finds the most frequent kinds of messages in some logs that have the name of an action. */

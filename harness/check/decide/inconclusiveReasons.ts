@@ -144,7 +144,7 @@ export const reasonFromUntypedList = (
   spec: LoadedSpec,
 ): InconclusiveReason | undefined => {
   // A part of a streamed run does not say where it comes from.
-  const mayBeConverted = (stats.records ?? start ?? spec.declarations?.fromLog) !== undefined;
+  const mayBeConverted = (stats.records ?? start ?? spec.declarations?.conversion) !== undefined;
   const place = mayBeConverted ? findUntypedList(input, spec) : undefined;
   if (place === undefined) return undefined;
   const reason = `${summary}; however, the spec is too large to infer whether the array at ${place} is a set. Return a Set, or { "#tup": [...] } for a sequence`;

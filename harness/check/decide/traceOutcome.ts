@@ -50,8 +50,6 @@ export interface TraceOutcome {
   readonly swapped?: SwappedOperations;
   /** The guesses on which the verdict of this run rests. */
   readonly doubts?: readonly Problem[];
-  /** Set in the cache if the file has no header. A config file with `fromLog` reads such a file as a log. */
-  readonly isHeaderless?: true;
   /** Whether this is a negative trace, whose header expects a divergence. */
   readonly expected: boolean;
   /** The action counts for the matched prefix. */

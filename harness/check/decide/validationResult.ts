@@ -88,7 +88,7 @@ const analyzeSpec = memoizeByIdentity((spec: LoadedSpec): SpecSummary => ({
   times: timeSettingsOf(spec.declarations),
   uncheckedChoices: findUncheckedChoices(spec),
   literals: [...literalsOf(spec.model)],
-  ...(spec.declarations?.fromRun && { usesFromRun: true }),
+  ...(spec.declarations?.conversion === "fromRun" && { usesFromRun: true }),
   shape: summarizeShape(spec),
   model: { variables: summarizeVariables(spec) },
 }));

@@ -2,14 +2,8 @@ import { isItfFile, isItfStart, isTraceStart, readHeader } from "../../../traces
 import { readTextPrefix } from "../../../traces/files/regularFile.ts";
 import { success, type Result, failure } from "../../../traces/problem.ts";
 import { isTlcDumpStart, tlcDumpProblem } from "../../../traces/logs/itf/tlcDump.ts";
-import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
 
-/** How a file is read: as a trace, as ITF, or as a log with this converter. */
-export type FileKind = "trace" | "itf" | LogConverter;
-
-type Spec = Pick<LoadedSpec, "declarations">;
+export type FileKind = "trace" | "itf" | "log";
 
 /** Returns the kind that a file has whatever the config file says. */
 const declaredKind = (file: string, start: string): "trace" | "itf" | undefined =>
@@ -21,33 +15,25 @@ const declaredKind = (file: string, start: string): "trace" | "itf" | undefined 
  */
 export const classifyFile = async (
   file: string,
-  { declarations: { fromLog } = NO_DECLARATIONS }: Spec,
+  hasConverter = false,
   start?: string,
 ): Promise<Result<FileKind>> => {
-  if (file.endsWith(".ndjson") && fromLog === undefined) return success("trace");
+  if (file.endsWith(".ndjson") && !hasConverter) return success("trace");
   // The reader of traces reports why a file is unreadable.
   const text = start ?? (await readTextPrefix(file));
   if (text === undefined) return success("trace");
   const declared = declaredKind(file, text);
   if (declared !== undefined) return success(declared);
-  if (fromLog !== undefined) return success(fromLog);
+  if (hasConverter) return success("log");
   return isTlcDumpStart(text) ? failure(tlcDumpProblem(file)) : success(isItfStart(text) ? "itf" : "trace");
 };
 
 export type FileKinds = readonly (readonly [file: string, kind: Result<FileKind>])[];
 
-export const classifyFiles = async (files: readonly string[], spec: Spec): Promise<FileKinds> => {
+export const classifyFiles = async (files: readonly string[], hasConverter = false): Promise<FileKinds> => {
   const kinds: FileKinds[number][] = [];
-  for (const file of files) kinds.push([file, await classifyFile(file, spec)]);
+  for (const file of files) kinds.push([file, await classifyFile(file, hasConverter)]);
   return kinds;
-};
-
-/** Returns the converter of files that are all logs. */
-export const converterOf = (kinds: FileKinds): LogConverter | undefined => {
-  const converters = kinds.flatMap(([, kind]) =>
-    kind.ok && typeof kind.value !== "string" ? kind.value : [],
-  );
-  return converters.length === kinds.length ? converters.at(-1) : undefined;
 };
 
 /**

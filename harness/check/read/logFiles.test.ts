@@ -6,7 +6,6 @@ import { writeFiles as writeFilesTo } from "../../../traces/fixtures/writeFiles.
 import { fromHistory } from "../../../traces/histories/fromHistory.ts";
 import type { FromLog, LogEvent } from "../../../traces/logs/logEvent.ts";
 import { toConverter } from "../../../traces/logs/converters/converter.ts";
-import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import { EMPTY_SPEC } from "../fixtures/emptySpec.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import {
@@ -17,7 +16,7 @@ import {
   unreadRotationWarnings,
 } from "./logFiles.ts";
 import { findRuns } from "../assemble/mergedRuns.ts";
-import { readRuns } from "../assemble/runReader.ts";
+import { readLogRuns, splitSettings } from "../fixtures/testSpec.ts";
 
 let directory = "";
 beforeEach(() => {
@@ -35,9 +34,9 @@ const readDirectory = async (fromLog = passThrough) => {
   const spec = {
     ...EMPTY_SPEC,
     model: { rootModule: "Count" },
-    declarations: { ...NO_DECLARATIONS, fromLog: toConverter(fromLog, { maySkip: ["{}"] }) },
+    ...splitSettings({ fromLog: toConverter(fromLog, { maySkip: ["{}"] }) }),
   };
-  const { traces, problems } = await readRuns(runs.ok ? runs.value : [], spec as LoadedSpec);
+  const { traces, problems } = await readLogRuns(runs.ok ? runs.value : [], spec as unknown as LoadedSpec);
   const actions = traces.map(({ events }) => events.map(({ event }) => event.action).join(""));
   return { traces, actions, codes: problems.map(({ code }) => code) };
 };

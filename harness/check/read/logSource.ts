@@ -4,7 +4,7 @@ import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
 import { readStreamLines } from "../../../traces/files/streams.ts";
 import { runExclusively } from "../../../traces/logs/converters/deferredResults.ts";
 import type { FileText } from "../../../traces/logs/lineMap.ts";
-import { success, type Problem } from "../../../traces/problem.ts";
+import { partitionResults, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import { fileSize } from "../../common/files.ts";
 import { LiveLogs } from "./liveLogs.ts";
@@ -48,7 +48,13 @@ export interface LogSource {
   readonly lossReason: () => string | undefined;
 }
 
-/** Reads files that no longer change, one log after the other. */
+export const INTERRUPTED: Problem = {
+  code: "INC061",
+  message: "the check was interrupted before all runs of the logs were validated",
+  repair: "Run it again.",
+};
+
+/** Reads files that no longer change, one log after the other. If the consumer declines, the next log follows. */
 export const finishedLogs = (files: readonly string[], signal?: AbortSignal): LogSource => {
   let bytesRead = 0;
   const readFile = async (log: string, file: string, consume: Consumer) => {
@@ -67,18 +73,18 @@ export const finishedLogs = (files: readonly string[], signal?: AbortSignal): Lo
     };
     return requireUnchanged(await readRegularFile(file, deliver, ({ length }) => (bytesRead += length)));
   };
-  const read = async (consume: Consumer): Promise<SourceEnd> => {
-    for (const parts of groupRotatedFiles(files).logs) {
-      const log = parts.at(-1) ?? "";
-      for (const file of parts) {
-        const isRead = await readFile(log, file, consume);
-        if (!isRead.ok || !isRead.value)
-          return { isEnded: false, problems: isRead.ok ? [] : isRead.problems };
-      }
-      if (!(await consume({ texts: [], isCaughtUp: false, waitedMs: 0, endedLog: log })))
-        return { isEnded: false, problems: [] };
+  const readLog = async (parts: readonly string[], consume: Consumer): Promise<Result<boolean>> => {
+    const log = parts.at(-1) ?? "";
+    for (const file of parts) {
+      const isRead = await readFile(log, file, consume);
+      if (!isRead.ok || !isRead.value) return isRead;
     }
-    return { isEnded: true, problems: [] };
+    return success(await consume({ texts: [], isCaughtUp: false, waitedMs: 0, endedLog: log }));
+  };
+  const read = async (consume: Consumer): Promise<SourceEnd> => {
+    const logs: Result<boolean>[] = [];
+    for (const parts of groupRotatedFiles(files).logs) logs.push(await readLog(parts, consume));
+    return { isEnded: logs.every((log) => log.ok && log.value), problems: partitionResults(logs).problems };
   };
   const bytes = files.reduce((sum, file) => sum + fileSize(file), 0);
   // A stateful `fromLog` must not see two logs at a time.

@@ -1,4 +1,5 @@
 import type { EndOfRun, Trace } from "../../../traces/format/trace.ts";
+import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
 import type { RunTraces } from "../../../traces/logs/converters/fromRun.ts";
 import type { Result } from "../../../traces/problem.ts";
 import type { ListedTrace } from "../../../traces/table/eventTable.ts";
@@ -17,6 +18,9 @@ export interface FileGroup {
 export interface ReadLogs {
   readonly input: FileGroup;
   readonly logs: Result<RunTraces<ListedTrace>>;
+  /** The trace files of the input, which are still to be read. */
+  readonly otherFiles?: readonly string[];
+  readonly checkRun?: LogConverter["checkRun"];
   /** Why the logs may be missing lines anywhere, in which case a mismatch is inconclusive. */
   readonly lossReason?: string | undefined;
   /** The cut lines of all logs of the input, including those that have no event of these runs. */
@@ -33,6 +37,8 @@ export const isTrace = (run: RunInput): run is Trace => typeof run === "object" 
 export const inputOf = (run: FileGroup | ReadLogs): FileGroup => ("logs" in run ? run.input : run);
 
 export const isFile = (run: unknown): run is string => typeof run === "string";
+
+export const hasFiles = (run: RunInput): run is string | FileGroup => isFile(run) || "files" in run;
 
 /** Reports list single files before runs with several files, however they were validated. */
 export const inReportOrder = <Input extends RunInput>(runs: readonly Input[]): readonly Input[] =>

@@ -38,7 +38,7 @@ export const searchRuns = async (
     decided.push(trace);
     if (session.counter !== undefined) session.counter.validated += 1;
   };
-  await findCached(runs.filter(isFile), loadedSpec, session, record);
+  await findCached(runs.filter(isFile), session, record);
   const cached = new Set(decided.map(({ run }) => run));
   const uncached = runs.filter((run) => !cached.has(run));
   const { spec, count, errors, warnings } =
@@ -62,22 +62,15 @@ export const searchRuns = async (
 
 const findCached = async (
   files: readonly string[],
-  spec: LoadedSpec,
-  { verdicts, signal }: ValidationSession,
+  { verdicts, converted, signal }: ValidationSession,
   record: (trace: DecidedTrace) => void,
 ): Promise<void> => {
   for (const file of files) {
     if (signal?.aborted === true) return;
-    const outcome = await verdicts?.find(file);
-    if (outcome !== undefined && (!outcome.isHeaderless || (await isStillTrace(file, spec))))
-      record({ run: file, file, outcome });
+    // The key of a cached verdict cannot cover the function that converts a log.
+    const outcome = converted?.has(file) === true ? undefined : await verdicts?.find(file);
+    if (outcome !== undefined) record({ run: file, file, outcome });
   }
-};
-
-/** A file without a header is a log once there is a converter. The key of a cached verdict cannot cover a function. */
-const isStillTrace = async (file: string, spec: LoadedSpec): Promise<boolean> => {
-  const kind = await (await import("../read/fileKind.ts")).classifyFile(file, spec);
-  return kind.ok && kind.value === "trace";
 };
 
 /** The code that reads traces and runs TLC is imported lazily, because cached verdicts do not need it. */
@@ -91,14 +84,14 @@ const readAndSearch = async (
     import("../assemble/runReader.ts"),
     import("./confirm/confirmedSearch.ts"),
   ]);
-  const { signal, ownsRun, prefetcher, runPrefetcher, counter } = session;
+  const { signal, ownsRun, prefetcher, counter } = session;
   const reader = new RunReader(runs, {
     signal,
     ownsRun,
     onRead: session.onRead,
+    converted: session.converted,
     assembled: session.assembled,
     takeScan: (file) => prefetcher?.take(file),
-    takePrefetchedLogs: (run) => runPrefetcher?.take(run),
   });
   const files = runs.filter(isFile);
   const { spec, ...sources } = await reader.readFiles(loadedSpec);

@@ -1,4 +1,3 @@
-import { OMITTED_HEADER } from "../../../traces/format/decode.ts";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import { planCoverage } from "../../spec/actions/coveragePlan.ts";
@@ -47,10 +46,8 @@ export const validateSources = async (
     const warnings = [...(source.mapping?.warnings ?? []), ...assumptions];
     inputWarnings.push(...warnings);
     // A cached verdict would not say what was rounded or assumed.
-    if (warnings.length === 0 && isCacheable(lastSegment) && source.digest !== undefined) {
-      const isHeaderless = source.header.spec === OMITTED_HEADER.spec;
-      verdicts?.save(source.digest, isHeaderless ? { ...outcome, isHeaderless } : outcome);
-    }
+    if (warnings.length === 0 && isCacheable(lastSegment) && source.digest !== undefined)
+      verdicts?.save(source.digest, outcome);
     const origin = origins.get(source);
     if (origin === undefined) throw new Error(`${source.file} was searched, but not read`);
     const { file, logged } = source;

@@ -5,9 +5,7 @@ import { expect, test } from "vitest";
 import type { LogEvent } from "../../../traces/logs/logEvent.ts";
 import { toConverter } from "../../../traces/logs/converters/converter.ts";
 import { loadTestSpec } from "../fixtures/runs.ts";
-import { createTestSession, withTempDir } from "../fixtures/validate.ts";
-import { decide } from "../decide/decide.ts";
-import { validateTraces } from "../validateTraces.ts";
+import { createTestSession, validateRunsToReport, withTempDir } from "../fixtures/validate.ts";
 
 const MODULE = String.raw`
 VARIABLES x, y
@@ -30,8 +28,8 @@ test.for([
       writeFileSync(file, [set(-1, 1, { y: 1 }), ...conforming, set(-2, last)].join(""));
       const declarations = { fromLog: toConverter((record: unknown) => record as LogEvent) };
       const spec = await loadTestSpec(directory, { module: MODULE, declarations });
-      const result = await validateTraces([file], spec, createTestSession(path.join(directory, "run")));
-      const { counts, warnings } = decide(result);
+      const session = createTestSession(path.join(directory, "run"));
+      const { counts, warnings } = await validateRunsToReport([file], spec, session);
       const namesOf = (...codes: readonly string[]): readonly string[] =>
         warnings.flatMap(({ code, message }) => (codes.includes(code) ? message.split(": ").slice(-1) : []));
       expect(counts).toMatchObject({ conforms: 1101, diverges: 1 });

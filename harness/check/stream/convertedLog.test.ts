@@ -7,14 +7,14 @@ import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { FromLog, LogEvent } from "../../../traces/logs/logEvent.ts";
 import { toConverter } from "../../../traces/logs/converters/converter.ts";
-import { readLog } from "../../../traces/logs/readLog.ts";
+import { readLog } from "../../../traces/logs/fixtures/readLog.ts";
 import { mergeTraces } from "../../../traces/ordering/merge.ts";
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { ConvertedLog } from "./convertedLog.ts";
 import type { Payload } from "./journal.ts";
 import { hasTrace, type LogRun, type RunListener } from "./splitLog.ts";
 import { EMPTY_SPEC } from "../fixtures/emptySpec.ts";
+import { openSplitLog } from "./fixtures/splitLog.ts";
 
 const spec = { ...EMPTY_SPEC, model: { rootModule: "Spec" } } as LoadedSpec;
 
@@ -73,14 +73,18 @@ const stream = async (files: readonly (readonly [string, string])[], log: string
     gap: stateOf,
     hold: stateOf,
   };
-  const reader = new ConvertedLog(log, { spec, fromLog: toConverter(fromLog), isLive: false }, listener);
+  const { sink, log: reader } = openSplitLog(
+    log,
+    { spec, fromLog: toConverter(fromLog), isLive: false },
+    listener,
+  );
   for (const [file, text] of files)
     for (let start = 0; start < text.length; start += chunkSize) {
       const lineOffset = start === 0 ? 0 : undefined;
-      const chunk = { log, file, lineOffset, text: text.slice(start, start + chunkSize) };
-      expect(await reader.push(chunk)).toEqual([]);
+      const chunk = { file, lineOffset, text: text.slice(start, start + chunkSize) };
+      expect(await sink.push(chunk)).toEqual([]);
     }
-  expect(await reader.end()).toEqual([]);
+  expect(await sink.end()).toEqual([]);
   while (!reader.isConfirmed()) {
     const journal = records;
     records = [];
@@ -138,14 +142,14 @@ test.for<readonly [reason: string, fields: object]>([
   const ignore = (): void => undefined;
   const hold: RunListener["hold"] = (_, why) => void reasons.push(why);
   const conversion = { spec, fromLog: toConverter((record: unknown) => record as object), isLive: false };
-  const log = new ConvertedLog("a.log", conversion, { record: ignore, step: ignore, gap: ignore, hold });
+  const { sink } = openSplitLog("a.log", conversion, { record: ignore, step: ignore, gap: ignore, hold });
   const records = [
     { action: "A", order: 1 },
     { action: "A", order: 2, ...fields },
   ];
   const text = records.map((record) => `${JSON.stringify(record)}\n`).join("");
-  await log.push({ log: "a.log", file: "a.log", lineOffset: 0, text });
-  expect(await log.end()).toEqual([]);
+  await sink.push({ file: "a.log", lineOffset: 0, text });
+  expect(await sink.end()).toEqual([]);
   expect(reasons).toEqual([reason]);
 });
 
@@ -160,16 +164,16 @@ test.for<readonly [fields: object, held: readonly string[]]>([
     const gap: RunListener["gap"] = ({ name }) => void calls.push(`${name}: gap`);
     const hold: RunListener["hold"] = ({ name }, why) => void calls.push(`${name}: ${why}`);
     const conversion = { spec, fromLog: toConverter((record: unknown) => record as object), isLive: false };
-    const log = new ConvertedLog("a.log", conversion, { record: ignore, step: ignore, gap, hold });
+    const { sink } = openSplitLog("a.log", conversion, { record: ignore, step: ignore, gap, hold });
     const push = (records: readonly object[], lineOffset?: number) => {
       const text = records.map((record) => `${JSON.stringify(record)}\n`).join("");
-      return log.push({ log: "a.log", file: "a.log", lineOffset, text });
+      return sink.push({ file: "a.log", lineOffset, text });
     };
     const stepOf = (run: string): object => ({ run, action: "A" });
     await push([stepOf("a"), { run: "a", lost: true }, stepOf("b"), stepOf("c"), stepOf("c")], 0);
     expect(calls).toEqual(["a: gap"]);
     await push([{ ...stepOf("b"), ...fields }]);
-    expect(await log.end()).toEqual([]);
+    expect(await sink.end()).toEqual([]);
     expect(calls.slice(1)).toEqual(expected);
   },
 );
@@ -180,11 +184,15 @@ test.for<readonly [reads: string, convert: FromLog, isDoubtful: boolean]>([
 ])("a growing log is rotated, and fromLog reads %s", async ([, convert, isDoubtful]) => {
   const ignore = (): void => undefined;
   const listener = { record: ignore, step: ignore, gap: ignore, hold: ignore };
-  const reader = new ConvertedLog("a.log", { spec, fromLog: toConverter(convert), isLive: true }, listener);
-  const text = { log: "a.log", file: "a.log", lineOffset: 0, text: "{}\n" };
-  await reader.push(text);
-  await reader.flush();
+  const { sink, log: reader } = openSplitLog(
+    "a.log",
+    { spec, fromLog: toConverter(convert), isLive: true },
+    listener,
+  );
+  const text = { file: "a.log", lineOffset: 0, text: "{}\n" };
+  await sink.push(text);
+  await sink.flush();
   expect(reader.lossReason()).toBeUndefined();
-  await reader.push(text);
+  await sink.push(text);
   expect(reader.lossReason() !== undefined).toBe(isDoubtful);
 });

@@ -3,11 +3,9 @@ import { decodeEntry, encodeEntry } from "../../../traces/logs/grouping/entryByt
 import type { LineMap } from "../../../traces/logs/lineMap.ts";
 import type { LogBatch, LogEntry } from "../../../traces/logs/logEntry.ts";
 import type { LogLine, RecordCounts } from "../../../traces/logs/logEvent.ts";
-import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
-import { LogReader } from "../../../traces/logs/logReader.ts";
+import type { LogReader } from "../../../traces/logs/logReader.ts";
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
 import type { LogFacts } from "../../../traces/logs/grouping/runAssigner.ts";
-import type { RecordListener } from "../../../traces/logs/grouping/runRecords.ts";
 import { RunSplitter, type SplitListener } from "../../../traces/logs/grouping/runSplitter.ts";
 import { success, type Problem, type Result } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
@@ -15,21 +13,19 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { allWithListsAsSets, eventWithListsAsSets } from "../convert/listsAsSets.ts";
 import { timeUseOf } from "../assemble/timeStats.ts";
 import type { Payload } from "./journal.ts";
-import type { LogText } from "../read/logSource.ts";
+import type { ConvertingLog } from "../convert/convertingLog.ts";
 import { hasTrace, type Continuation, type LogRun, type RunListener, type SplitLog } from "./splitLog.ts";
 import type { RecordSummary } from "./windowOrder.ts";
 
 export interface Conversion {
   readonly spec: LoadedSpec;
-  readonly fromLog: LogConverter;
-  readonly onRecord?: RecordListener | undefined;
   /** Whether invalid records are reported at once. Otherwise they are counted up to the end of the log. */
   readonly isLive: boolean;
   /** If set, it receives the errors of single records, and the log is read on. */
   readonly onRecordErrors?: ((problems: readonly Problem[]) => void) | undefined;
 }
 
-/** A log whose records `fromLog` converts. */
+/** Splits the entries of a converted log. */
 export class ConvertedLog implements SplitLog {
   readonly file: string;
   readonly hasPlainLists = true;
@@ -38,18 +34,17 @@ export class ConvertedLog implements SplitLog {
   readonly endWatch: SplitLog["endWatch"];
   readonly warnings: readonly Problem[];
   readonly #conversion: Conversion;
+  readonly #log: ConvertingLog;
   readonly #reader: LogReader;
   #splitter: RunSplitter;
-  #isEnded = false;
   /** The operations that have no response yet, or undefined if the reader must be asked again. */
   #pending: Result<readonly LogEntry[]> | undefined;
 
-  constructor(file: string, conversion: Conversion, listener: RunListener, reader?: LogReader) {
-    this.file = file;
+  constructor(log: ConvertingLog, conversion: Conversion, listener: RunListener) {
+    this.file = log.file;
     this.#conversion = conversion;
-    const { fromLog, onRecord, spec, onRecordErrors } = conversion;
-    const [isComplete, keepsGoing] = [spec.declarations?.complete, onRecordErrors !== undefined];
-    this.#reader = reader ?? new LogReader({ file, fromLog, onRecord, isComplete, keepsGoing });
+    this.#log = log;
+    this.#reader = log.reader;
     this.lines = this.#reader.lines;
     this.cutLines = this.#reader.cutLines;
     this.endWatch = this.#reader.endWatch;
@@ -59,37 +54,19 @@ export class ConvertedLog implements SplitLog {
 
   /** Returns this finished log for another table, which gets its records from `splitAgain`. */
   copy(listener: RunListener): ConvertedLog {
-    const copy = new ConvertedLog(this.file, this.#conversion, listener, this.#reader);
+    const copy = new ConvertedLog(this.#log, this.#conversion, listener);
     copy.#splitter = this.#splitter;
-    copy.#isEnded = true;
     return copy;
   }
 
-  async push(text: LogText): Promise<readonly Problem[]> {
-    const bytes = typeof text.text === "string" ? Buffer.from(text.text) : text.text;
-    for (let start = 0; ; start += thresholds.sliceBytes) {
-      const lineOffset = start === 0 ? text.lineOffset : undefined;
-      const slice = {
-        file: text.file,
-        lineOffset,
-        text: bytes.subarray(start, start + thresholds.sliceBytes),
-      };
-      const problems = this.#split(await this.#reader.push(slice));
-      if (problems.length > 0 || start + thresholds.sliceBytes >= bytes.length) return problems;
-    }
-  }
-
-  async flush(): Promise<readonly Problem[]> {
-    return this.#split(await this.#reader.flush());
-  }
-
-  async end(): Promise<readonly Problem[]> {
-    const batch = await this.#reader.end();
-    this.#conversion.onRecordErrors?.(this.#reader.problems());
+  add(batch: Result<LogBatch>): readonly Problem[] {
+    const { isLive, onRecordErrors } = this.#conversion;
+    onRecordErrors?.(this.#reader.problems());
     if (!batch.ok) return batch.problems;
-    this.#isEnded = true;
+    this.#pending = undefined;
     this.#splitter.push(batch.value);
-    return this.#splitProblems();
+    if (isLive) return [...this.#reader.problems(), ...this.#splitProblems()];
+    return this.#log.isEnded || this.#splitter.isFull ? this.#splitProblems() : [];
   }
 
   build(run: LogRun, records: readonly Payload[]): Result<readonly Trace[]> {
@@ -171,18 +148,9 @@ export class ConvertedLog implements SplitLog {
   }
 
   #pendingOf({ name }: LogRun): Result<readonly LogEntry[]> {
-    const pending = this.#isEnded ? success([]) : (this.#pending ??= this.#reader.pendingEntries());
+    const pending = this.#log.isEnded ? success([]) : (this.#pending ??= this.#reader.pendingEntries());
     if (!pending.ok) return pending;
     return success(pending.value.filter(({ event }) => (event?.run?.toString() ?? name) === name));
-  }
-
-  #split(batch: Result<LogBatch>): readonly Problem[] {
-    if (!batch.ok) return batch.problems;
-    this.#pending = undefined;
-    this.#splitter.push(batch.value);
-    this.#conversion.onRecordErrors?.(this.#reader.problems());
-    if (this.#conversion.isLive) return [...this.#reader.problems(), ...this.#splitProblems()];
-    return this.#splitter.isFull ? this.#splitProblems() : [];
   }
 
   #splitProblems(): readonly Problem[] {

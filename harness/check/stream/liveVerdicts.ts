@@ -207,7 +207,11 @@ export class LiveVerdicts {
     const { context, whole } = this.#stages;
     const mayStart = run.records > thresholds.windowEvents && whole.has(run) && context.records === undefined;
     if (mayStart && !this.#windows.has(run))
-      this.#windows.set(run, { window: new RunWindow(this.#spec), position: 0, summaries: new Map() });
+      this.#windows.set(run, {
+        window: new RunWindow(this.#spec, context.checkRun),
+        position: 0,
+        summaries: new Map(),
+      });
     const state = this.#windows.get(run);
     if (state === undefined) return undefined;
     const continuation = this.#continuationOf(run, state);

@@ -12,7 +12,7 @@ import { validateSource, type Problems } from "../schedule/validateSources.ts";
 import { abridge, CauseExamples } from "./causeExamples.ts";
 import { sourceAtRejection, sourceFromJournal } from "./longRuns.ts";
 import type { MonitoredRuns } from "./monitoredRuns.ts";
-import { ProgressMeter, RUNS } from "./progressMeter.ts";
+import { ProgressMeter, RUNS } from "../read/progressMeter.ts";
 import { confirmsRejection, groupByRejection, toSharedDecision } from "./sharedRejections.ts";
 import type { StreamRun } from "./runTable.ts";
 import type { Decision, StreamResults } from "./streamResults.ts";

@@ -2,7 +2,6 @@ import { appendFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { recordTrace } from "../../../traces/recorder/record.ts";
-import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import type { CheckReport } from "../checkReport.ts";
 import { loadFixtureSpec, withTempDir, createTestSession } from "../fixtures/validate.ts";
 import {
@@ -15,16 +14,21 @@ import {
   type Options,
 } from "../fixtures/runs.ts";
 import { decide } from "../decide/decide.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { GrowingLogs } from "../read/logSource.ts";
-import { validateTraces, type RunSession } from "../validateTraces.ts";
+import type { RunSession } from "../validateTraces.ts";
 import { toConverter } from "../../../traces/logs/converters/converter.ts";
+import { splitSettings, type TestSpec } from "../fixtures/testSpec.ts";
+import { RunStore } from "../runStore.ts";
 
 const validateLive = (
   findFiles: () => Promise<readonly string[]>,
-  spec: LoadedSpec,
+  spec: TestSpec,
   { signal, ...session }: RunSession,
-) => validateTraces(new GrowingLogs({ findFiles }, signal), spec, session);
+) =>
+  new RunStore(new GrowingLogs({ findFiles }, signal)).validate(
+    { spec, converters: spec.converters ?? {} },
+    session,
+  );
 
 /**
  * Writes the logs of two Workshop.tla processes, one `[process, action]` step at a time, during live
@@ -58,7 +62,7 @@ const validateWhileWriting = (
     };
     const specWithFromLog = {
       ...spec,
-      declarations: { ...NO_DECLARATIONS, isSkewUnknown: true as const, fromLog: toConverter(fromLog) },
+      ...splitSettings({ isSkewUnknown: true, fromLog: toConverter(fromLog) }),
     };
     return decide(await validateLive(() => Promise.resolve(files), specWithFromLog, session));
   });
@@ -85,7 +89,7 @@ describe("live checking of growing logs", () => {
         () => Promise.resolve(files),
         {
           ...spec,
-          declarations: { ...NO_DECLARATIONS, fromLog: toConverter(fromLog, { maySkip: ["noise"] }) },
+          ...splitSettings({ fromLog: toConverter(fromLog, { maySkip: ["noise"] }) }),
         },
         createTestSession(path.join(directory, "run")),
       );

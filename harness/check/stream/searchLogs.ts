@@ -1,5 +1,4 @@
 import path from "node:path";
-import { uncompressedName } from "../../../traces/files/compression.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import { planCoverage } from "../../spec/actions/coveragePlan.ts";
@@ -7,7 +6,6 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { isImpure } from "../../spec/syntax/variablesRead.ts";
 import type { HoldReason } from "../checkReport.ts";
 import type { FileGroup } from "../read/run.ts";
-import { collectRecordsFor } from "../assemble/runSetup.ts";
 import { heldRunProblem } from "../assemble/heldRuns.ts";
 import { Monitor } from "../monitor/monitor.ts";
 import type { MeteredSession, ValidationSession } from "../schedule/session.ts";
@@ -16,16 +14,16 @@ import { ConvertedLog } from "./convertedLog.ts";
 import { FinalVerdicts, type Stages } from "./remainingRuns.ts";
 import { Journal, type Payload } from "./journal.ts";
 import { LiveVerdicts } from "./liveVerdicts.ts";
-import type { Delivery, LogSource, LogText, SourceEnd } from "../read/logSource.ts";
+import { INTERRUPTED, type Delivery, type LogSource } from "../read/logSource.ts";
+import type { ConvertingLog, TextSink } from "../convert/convertingLog.ts";
+import type { LogStream } from "../convert/convertLogs.ts";
 import { MonitoredRuns } from "./monitoredRuns.ts";
-import { BYTES, ProgressMeter } from "./progressMeter.ts";
 import { RunTable, type RunPart, type StreamRun } from "./runTable.ts";
 import { type RunListener, type SplitLog } from "./splitLog.ts";
 import { StreamResults } from "./streamResults.ts";
 import { ToleratedErrors } from "./toleratedErrors.ts";
 import { TraceLog } from "./traceLog.ts";
 import { SplitLogs, WholeRuns } from "./wholeRuns.ts";
-import { classifyFile } from "../read/fileKind.ts";
 import { removeTemporary } from "../../tlc/removeTemporary.ts";
 
 export interface StreamSession extends ValidationSession {
@@ -33,11 +31,11 @@ export interface StreamSession extends ValidationSession {
   readonly keepGoing?: boolean | undefined;
 }
 
-export interface StreamInput {
-  /** The logs to read, or those that an earlier call has read. */
-  readonly source: LogSource | SplitLogs;
+export interface StreamInput extends Pick<SplitLogs, "records" | "checkRun"> {
+  /** Absent if the logs have already been read. */
+  readonly source?: LogSource;
   /** What reports call the logs: a file that is not merged, or the files of a run. By default, the logs that were read. */
-  readonly run?: string | FileGroup;
+  readonly run: string | FileGroup | undefined;
   /** Receives the logs after they have been read to their end and validated. */
   readonly keep?: ((logs: SplitLogs) => void) | undefined;
 }
@@ -48,25 +46,18 @@ const LIVE_JOURNAL_BYTES = 2 ** 30;
 /** The number of gaps that live checking announces. */
 const MAX_ANNOUNCED_GAPS = 10;
 
-/**
- * Searches all runs in some logs, finished or growing, while they are read, converted and split. Sequential runs go
- * to the monitor as they are read. The others, and those that it does not accept, go from the journal to the search.
- */
-export const searchLogs = async (
-  input: StreamInput,
+/** Searches the runs of logs again, from the journal of an earlier search. */
+export const searchLogsAgain = async (
+  run: string | FileGroup,
+  logs: SplitLogs,
   spec: LoadedSpec,
   session: StreamSession & MeteredSession,
 ): Promise<Findings> => {
-  const check = new StreamCheck(input, spec, session);
+  const search = new LogSearch({ run, records: logs.records, checkRun: logs.checkRun }, spec, session, []);
   try {
-    return await check.run();
+    return await search.finish(await search.copy(logs));
   } finally {
-    check.close();
-    if (check.isLive) {
-      // The loaded modules have their files in that directory.
-      await session.evaluators?.close();
-      await removeTemporary(path.join(session.runDir, "provisional"));
-    }
+    await search.close();
   }
 };
 
@@ -76,62 +67,86 @@ interface Pass extends Stages {
   readonly live: LiveVerdicts | undefined;
 }
 
-class StreamCheck {
+/**
+ * Searches all runs in some logs, finished or growing, while they are converted and split. Sequential runs go to the
+ * monitor at once. The others, and those that it does not accept, go from the journal to the search.
+ */
+export class LogSearch implements LogStream<Findings> {
   readonly #input: StreamInput;
-  /** Undefined if the logs have already been read. */
-  readonly #source: LogSource | undefined;
-  readonly isLive: boolean;
+  readonly #isLive: boolean;
   readonly #spec: LoadedSpec;
   /** The spec for logs that have not ended, and are therefore not complete. */
   readonly #openSpec: LoadedSpec;
   readonly #session: StreamSession & MeteredSession;
-  readonly #records: ReturnType<typeof collectRecordsFor>;
   readonly #logs = new Map<string, SplitLog>();
-  readonly #endedLogs = new Set<SplitLog>();
-  readonly #problems: Problem[] = [];
+  readonly #problems: Problem[];
   readonly #tolerated: ToleratedErrors | undefined;
   readonly #announcedGaps = new Set<string>();
-  readonly #progress: ProgressMeter;
   #isEnded = false;
   #passCount = 0;
   #pass: Pass;
 
-  constructor(input: StreamInput, spec: LoadedSpec, session: StreamSession & MeteredSession) {
+  constructor(
+    input: StreamInput,
+    spec: LoadedSpec,
+    session: StreamSession & MeteredSession,
+    problems: Problem[],
+  ) {
     const { declarations } = spec;
-    const { source } = input;
     this.#input = input;
-    this.#source = source instanceof SplitLogs ? undefined : source;
-    this.isLive = this.#source?.isLive === true;
+    this.#problems = problems;
+    this.#isLive = input.source?.isLive === true;
     this.#spec = spec;
     this.#openSpec = declarations?.complete
       ? { ...spec, declarations: { ...declarations, complete: false } }
       : spec;
     this.#session = session;
-    const keepsGoing = this.isLive && session.keepGoing === true;
+    const keepsGoing = this.#isLive && session.keepGoing === true;
     this.#tolerated = keepsGoing ? new ToleratedErrors(session.progress) : undefined;
-    this.#records = source instanceof SplitLogs ? source.records : collectRecordsFor(spec);
-    this.#progress = new ProgressMeter(session, BYTES, this.#source?.bytes ?? 0);
     this.#pass = this.#createPass();
   }
 
-  async run(): Promise<Findings> {
-    const { source } = this.#input;
-    const { isEnded, problems } =
-      source instanceof SplitLogs
-        ? await this.#copy(source)
-        : await source.read((delivery) => this.#consume(delivery));
+  addLog(converting: ConvertingLog): void {
+    const onRecordErrors = this.#tolerated?.add.bind(this.#tolerated);
+    const conversion = { spec: this.#spec, isLive: this.#isLive, onRecordErrors };
+    const log: ConvertedLog = new ConvertedLog(
+      converting,
+      conversion,
+      this.#listenTo(() => log),
+    );
+    this.#logs.set(log.file, log);
+    this.#problems.push(...converting.passTo((batch) => log.add(batch)));
+  }
+
+  addTraceFile(file: string): TextSink {
+    const log: TraceLog = new TraceLog(
+      file,
+      this.#spec,
+      this.#listenTo(() => log),
+    );
+    this.#logs.set(file, log);
+    return log;
+  }
+
+  async update(delivery: Delivery): Promise<boolean> {
+    if (this.#pass.live !== undefined) await this.#confirmSplit();
+    const { live, monitored } = this.#pass;
+    if (live !== undefined) return live.update(delivery);
+    if (monitored.waitingSteps > thresholds.smallLogRecords) await monitored.advance();
+    return true;
+  }
+
+  async finish(isEnded: boolean): Promise<Findings> {
     this.#isEnded = isEnded;
-    this.#problems.push(...problems);
-    if (isEnded) for (const log of this.#logs.values()) await this.#end(log);
     await this.#confirmSplit();
     const { results } = this.#pass;
     if (isEnded && this.#problems.length === 0) await this.#checkEmptyLogs();
     // A finished log with an error has no verdicts, but those that live checking has reached still count.
-    if (this.isLive || (isEnded && this.#problems.length === 0)) await this.#finish(isEnded);
+    if (this.#isLive || (isEnded && this.#problems.length === 0)) await this.#searchOpenRuns(isEnded);
     if (this.#session.signal?.aborted === true) this.#problems.push(INTERRUPTED);
     // A doubt about a line concerns all runs of its log, but is counted for one. That run may be in another shard, or
     // live checking may have decided it before the line was read.
-    if (this.isLive || this.#pass.context.table.isShard)
+    if (this.#isLive || this.#pass.context.table.isShard)
       for (const { file, warnings } of this.#logs.values())
         results.warnings = [
           ...results.warnings,
@@ -140,28 +155,38 @@ class StreamCheck {
     return results.toFindings([...(this.#tolerated?.problems() ?? []), ...this.#problems]);
   }
 
-  close(): void {
+  async close(): Promise<void> {
     const { context } = this.#pass;
     const { keep } = this.#input;
-    if (keep !== undefined && this.#source !== undefined && this.#isEnded) {
+    if (keep !== undefined && this.#isEnded) {
       context.table.keep();
       keep(context);
     } else context.table.journal.close();
+    if (!this.#isLive) return;
+    // The loaded modules have their files in that directory.
+    await this.#session.evaluators?.close();
+    await removeTemporary(path.join(this.#session.runDir, "provisional"));
   }
 
-  /** Takes the entries of logs from the journal of an earlier check. */
-  async #copy({ table, logs }: SplitLogs): Promise<SourceEnd> {
+  /** Takes the entries of logs from the journal of an earlier search. Returns whether it has got them all. */
+  async copy({ table, logs }: SplitLogs): Promise<boolean> {
     const { failure } = table.journal;
-    if (failure !== undefined) return { isEnded: false, problems: [failure] };
+    if (failure !== undefined) {
+      this.#problems.push(failure);
+      return false;
+    }
     for (const [file, original] of logs) {
       if (!(original instanceof ConvertedLog)) throw new Error(`${file} was not converted`);
-      const listener = this.#pass.context.table.listenTo(() => log);
+      const listener = this.#listenTo(() => log);
       const log: SplitLog = original.copy(listener);
       this.#logs.set(file, log);
-      this.#endedLogs.add(log);
       await this.#splitAgain(log, table.scan(original), listener);
     }
-    return { isEnded: this.#session.signal?.aborted !== true, problems: [] };
+    return this.#session.signal?.aborted !== true;
+  }
+
+  #listenTo(getLog: () => SplitLog): RunListener {
+    return this.#pass.context.table.listenTo(getLog);
   }
 
   async #splitAgain(log: SplitLog, records: Iterable<Payload>, listener: RunListener): Promise<void> {
@@ -171,52 +196,6 @@ class StreamCheck {
       if (live === undefined && monitored.waitingSteps > thresholds.smallLogRecords)
         await monitored.advance();
     }
-  }
-
-  async #consume(delivery: Delivery): Promise<boolean> {
-    const { texts, isCaughtUp, endedLog } = delivery;
-    for (const text of texts) {
-      const log = this.#logs.get(text.log) ?? (await this.#open(text));
-      if (log !== undefined) this.#problems.push(...(await log.push(text)));
-      if (this.#problems.length > 0) return false;
-    }
-    if (isCaughtUp) for (const log of this.#logs.values()) this.#problems.push(...(await log.flush()));
-    if (endedLog !== undefined)
-      await this.#end(
-        this.#logs.get(endedLog) ?? (await this.#open({ log: endedLog, file: endedLog, text: "" })),
-      );
-    if (this.#problems.length > 0) return false;
-    if (this.#pass.live !== undefined) await this.#confirmSplit();
-    const { live, monitored } = this.#pass;
-    if (live !== undefined) return live.update(delivery);
-    if (monitored.waitingSteps > thresholds.smallLogRecords) await monitored.advance();
-    this.#reportProgress(delivery);
-    return true;
-  }
-
-  async #open({ log: file, text }: LogText): Promise<SplitLog | undefined> {
-    const spec = this.#spec;
-    const isLive = this.isLive;
-    const kind = await classifyFile(file, spec, isLive ? text.toString() : undefined);
-    if (!kind.ok) return void this.#problems.push(...kind.problems);
-    const listener = this.#pass.context.table.listenTo(() => log);
-    const onRecordErrors = this.#tolerated?.add.bind(this.#tolerated);
-    const log: SplitLog =
-      typeof kind.value === "object"
-        ? new ConvertedLog(
-            file,
-            { spec, fromLog: kind.value, onRecord: this.#records?.addLog(), isLive, onRecordErrors },
-            listener,
-          )
-        : new TraceLog(file, spec, listener);
-    this.#logs.set(file, log);
-    return log;
-  }
-
-  async #end(log: SplitLog | undefined): Promise<void> {
-    if (log === undefined || this.#endedLogs.has(log)) return;
-    this.#endedLogs.add(log);
-    this.#problems.push(...(await log.end()));
   }
 
   /** Starts again from the journal while later lines have changed the meaning of earlier ones. */
@@ -231,7 +210,7 @@ class StreamCheck {
         await this.#splitAgain(
           log,
           table.scan(log),
-          this.#pass.context.table.listenTo(() => log),
+          this.#listenTo(() => log),
         );
       table.journal.close();
     }
@@ -248,7 +227,7 @@ class StreamCheck {
       await this.#pass.results.addEmptyHistories(traces, this.#session);
   }
 
-  async #finish(isEnded: boolean): Promise<void> {
+  async #searchOpenRuns(isEnded: boolean): Promise<void> {
     const { context, monitored, results, final, live, whole } = this.#pass;
     const spec = isEnded ? this.#spec : this.#openSpec;
     const isComplete = spec.declarations?.complete === true;
@@ -281,20 +260,12 @@ class StreamCheck {
       else this.#problems.push(heldRunProblem(whole.nameOf(run), run.hold ?? "values"));
   }
 
-  #reportProgress({ bytesRead, texts: [text] }: Delivery): void {
-    if (bytesRead === undefined || text === undefined) return;
-    // A compressed file is read at once, so only its records show how far the check is.
-    const records =
-      uncompressedName(text.file) === text.file ? "" : `, ${this.#pass.context.table.records} records`;
-    this.#progress.update(bytesRead, `${path.basename(text.file)}${records}`);
-  }
-
   #createPass(): Pass {
     const spec = this.#spec;
     const session = this.#session;
 
     const directory = path.join(session.runDir, `pass-${(this.#passCount += 1)}`);
-    const journal = new Journal(directory, this.isLive ? LIVE_JOURNAL_BYTES : Infinity);
+    const journal = new Journal(directory, this.#isLive ? LIVE_JOURNAL_BYTES : Infinity);
     const coverage = session.coverage === true ? planCoverage(spec) : undefined;
     const monitored = new MonitoredRuns(spec, { ...session, coverage });
     const table = new RunTable({
@@ -306,12 +277,10 @@ class StreamCheck {
       onChange: (run: StreamRun) => live?.onChange(run),
     });
     const context = new SplitLogs({
+      ...this.#input,
       table,
       logs: this.#logs,
-      records: this.#records,
       tolerated: this.#tolerated,
-      run: this.#input.run,
-      source: this.#source,
     });
     const whole = new WholeRuns(context);
     const stages = {
@@ -322,32 +291,26 @@ class StreamCheck {
     };
     const final = new FinalVerdicts(stages, session);
     const liveSession = { ...session, keepGoing: session.keepGoing === true };
-    const live = this.isLive ? new LiveVerdicts(stages, final, this.#openSpec, liveSession) : undefined;
+    const live = this.#isLive ? new LiveVerdicts(stages, final, this.#openSpec, liveSession) : undefined;
     return { ...stages, final, live };
   }
 
   #reasonToHoldAll(): HoldReason | undefined {
     const { onWitness, search } = this.#session;
-    if (this.#records !== undefined) return "setup";
+    if (this.#input.records !== undefined) return "setup";
     if (onWitness !== undefined || search === "exhaustive") return "search";
     if (this.#spec.declarations?.values === undefined || Monitor.supports(this.#spec)) return undefined;
     return isImpure(this.#spec) ? "impure" : "values";
   }
 
   #announceGap({ log, split: { gap } }: RunPart): void {
-    if (gap === undefined || !this.isLive || this.#announcedGaps.size >= MAX_ANNOUNCED_GAPS) return;
+    if (gap === undefined || !this.#isLive || this.#announcedGaps.size >= MAX_ANNOUNCED_GAPS) return;
     const { file = log.file, line, reason } = log.lines.locate(gap);
     const text = `${file}:${line}: ${reason}; later events of the runs that this may concern are not validated`;
     if (!this.#announcedGaps.has(text)) this.#session.progress(text);
     this.#announcedGaps.add(text);
   }
 }
-
-const INTERRUPTED: Problem = {
-  code: "INC061",
-  message: "the check was interrupted before all runs of the log were validated",
-  repair: "Run it again.",
-};
 
 const EMPTY_INPUT: Problem = {
   code: "CFG074",

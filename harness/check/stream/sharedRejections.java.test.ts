@@ -4,10 +4,7 @@ import { describe, expect, test } from "vitest";
 import { fromHistory } from "../../../traces/histories/fromHistory.ts";
 import type { FromLog, LogEvent } from "../../../traces/logs/logEvent.ts";
 import { toConverter } from "../../../traces/logs/converters/converter.ts";
-import { withThresholds } from "../../../traces/fixtures/thresholds.ts";
 import type { Thresholds } from "../../../traces/thresholds.ts";
-import type { Declarations } from "../../spec/actions/actionContext.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { CheckReport } from "../checkReport.ts";
 import { createRandom, type Random } from "../../oracles/differential/fixtures/random.ts";
 import { loadTestSpec } from "../fixtures/runs.ts";
@@ -17,10 +14,9 @@ import {
   validateRunsToReport,
   type TestSession,
 } from "../fixtures/validate.ts";
-import { decide } from "../decide/decide.ts";
 import { GRACE_PERIOD_MS } from "./liveVerdicts.ts";
 import type { LogSource } from "../read/logSource.ts";
-import { validateTraces } from "../validateTraces.ts";
+import type { TestSettings } from "../fixtures/testSpec.ts";
 
 /**
  * Client 1 may close any lease, so not all ids are alike. A stalled lease exceeds every bound on silent steps, and the
@@ -40,7 +36,7 @@ Resume(c) == Move("stalled", "open") /\ owner = c /\ UNCHANGED owner
 Tick == phase = "stalled" /\ ticks' = ticks + 1 /\ UNCHANGED <<phase, owner>>
 Next == Tick \/ \E c \in Nat : Open(c) \/ Use(c) \/ Close(c) \/ Stall(c) \/ Resume(c)`;
 
-const loadLease = (directory: string, declarations: Partial<Declarations>): Promise<LoadedSpec> =>
+const loadLease = (directory: string, declarations: TestSettings) =>
   loadTestSpec(directory, { module: LEASE, declarations: { silent: ["Tick"], ...declarations } });
 
 /** A record of the first log, unless it names another. */
@@ -96,7 +92,7 @@ interface Scenario {
   readonly variations: readonly (keyof typeof VARIATIONS)[];
   /** Whether the runs follow each other, with a truncated record after half of them. Otherwise they are interleaved. */
   readonly isDamaged?: boolean;
-  readonly declarations?: Partial<Declarations>;
+  readonly declarations?: TestSettings;
 }
 
 const RUNS = 500;
@@ -151,7 +147,7 @@ const validateBothWays = (scenario: Scenario, otherLog?: string): Promise<CheckR
       const session = { ...createTestSession(path.join(directory, name)), ...options };
       return validateRunsToReport([{ files }], spec, session);
     };
-    const streamed = await validate("streamed", { smallLogBytes: 0, smallLogRecords: 100 });
+    const streamed = await validate("streamed", { smallLogRecords: 100 });
     const exhaustive = await validate("exhaustive", { search: "exhaustive", reasons: "conforms" });
     expect([...streamed.errors, ...exhaustive.errors]).toEqual([]);
     expect(exhaustive.traces).toHaveLength(RUNS);
@@ -189,7 +185,7 @@ const followWithPendingOperations = (runs: number, limits: Partial<Thresholds>):
     };
     const source = { isLive: true, read, lossReason: () => undefined };
     const session = createTestSession(path.join(directory, "run"));
-    return decide(await withThresholds(limits, () => validateTraces(source, spec, session)));
+    return validateRunsToReport(source, spec, { ...session, ...limits });
   });
 
 describe("runs that share a rejection", { timeout: 240_000 }, () => {
@@ -228,7 +224,6 @@ Next == Set \/ Use`;
         writeFileSync(file, records.map((record) => `${JSON.stringify(record)}\n`).join(""));
         const session = {
           ...createTestSession(path.join(directory, "run")),
-          smallLogBytes: 0,
           smallLogRecords: 100,
         };
         const { traces } = await validateRunsToReport([{ files: [file] }], spec, session);

@@ -6,7 +6,6 @@ import type { SplitRun } from "../../../traces/logs/grouping/runSplitter.ts";
 import type { Problem, Result } from "../../../traces/problem.ts";
 import type { HoldReason } from "../checkReport.ts";
 import type { Payload } from "./journal.ts";
-import type { LogText } from "../read/logSource.ts";
 import type { RecordSummary } from "./windowOrder.ts";
 
 /** What one log has of a run. */
@@ -32,7 +31,7 @@ export interface RunListener {
 export type Continuation = { readonly traces: readonly Trace[]; readonly commit: () => void } | string;
 
 /**
- * Reads one log or trace file, and splits it into runs. In steps, gaps and records, the lines of all files of a rotated
+ * Splits one log or trace file into runs. In steps, gaps and records, the lines of all files of a rotated
  * log are numbered consecutively, and `lines` translates those numbers. Traces and problems are already translated.
  */
 export interface SplitLog {
@@ -47,10 +46,6 @@ export interface SplitLog {
   readonly endWatch?: LogEndWatch | undefined;
   /** What was assumed in reading its records so far. */
   readonly warnings: readonly Problem[];
-  readonly push: (text: LogText) => Promise<readonly Problem[]>;
-  /** Passes on the records that were held back, because no more text is available for now. */
-  readonly flush: () => Promise<readonly Problem[]>;
-  readonly end: () => Promise<readonly Problem[]>;
   /** Builds the traces of a run, one for each file in which it has steps, from all its records. */
   readonly build: (run: LogRun, records: readonly Payload[]) => Result<readonly Trace[]>;
   readonly buildContinuation: (

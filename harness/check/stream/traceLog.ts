@@ -26,7 +26,8 @@ import { fromAuthoredEvent } from "../convert/authoredForms.ts";
 import { timeUseOf } from "../assemble/timeStats.ts";
 import { withHeader } from "../assemble/traceSource.ts";
 import type { Payload } from "./journal.ts";
-import type { LogText } from "../read/logSource.ts";
+import type { FileText } from "../../../traces/logs/lineMap.ts";
+import type { TextSink } from "../convert/convertingLog.ts";
 import { hasTrace, type Continuation, type LogRun, type RunListener, type SplitLog } from "./splitLog.ts";
 
 const createReader = (
@@ -73,7 +74,7 @@ class Incarnation implements LogRun {
 }
 
 /** A growing file in the trace format. Its records are its lines, each preceded by its number. */
-export class TraceLog implements SplitLog {
+export class TraceLog implements SplitLog, TextSink {
   readonly file: string;
   readonly hasPlainLists = false;
   readonly cutLines = [];
@@ -92,7 +93,7 @@ export class TraceLog implements SplitLog {
     this.#listener = listener;
   }
 
-  push(text: LogText): Promise<readonly Problem[]> {
+  push(text: FileText): Promise<readonly Problem[]> {
     const { isInLine } = this.lines;
     const { bytes, started } = this.lines.add(text);
     const chunk = started !== undefined && isInLine ? Buffer.concat([Buffer.from("\n"), bytes]) : bytes;

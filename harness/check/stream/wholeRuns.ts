@@ -24,15 +24,17 @@ export class SplitLogs {
   readonly table: RunTable;
   readonly logs: ReadonlyMap<string, SplitLog>;
   readonly records: RunRecords | undefined;
+  readonly checkRun: ReadLogs["checkRun"];
   /** Set if the check goes on after an error in a log. */
   readonly tolerated: ToleratedErrors | undefined;
   readonly #run: SplitInput["run"];
   readonly #source: SplitInput["source"];
 
-  constructor({ table, logs, records, tolerated, run, source }: SplitInput) {
+  constructor({ table, logs, records, checkRun, tolerated, run, source }: SplitInput) {
     this.table = table;
     this.logs = logs;
     this.records = records;
+    this.checkRun = checkRun;
     this.tolerated = tolerated;
     this.#run = run;
     this.#source = source;
@@ -70,9 +72,9 @@ export class SplitLogs {
   }
 }
 
-interface SplitInput extends Pick<SplitLogs, "table" | "logs" | "records" | "tolerated"> {
+interface SplitInput extends Pick<SplitLogs, "table" | "logs" | "records" | "checkRun" | "tolerated"> {
   readonly run: string | FileGroup | undefined;
-  readonly source: Pick<LogSource, "lossReason"> | undefined;
+  readonly source?: Pick<LogSource, "lossReason"> | undefined;
 }
 
 export interface GroupResult {
@@ -154,18 +156,27 @@ export class WholeRuns {
   }
 
   toInput(run: StreamRun, input: FileGroup, spec: LoadedSpec): readonly (ReadLogs | Trace)[] {
-    const { table, records } = this.#context;
+    const { table, records, checkRun } = this.#context;
     const traces = this.#build(run);
     if (traces.ok && traces.value.every(({ events, gap }) => events.length === 0 && !gap)) return [];
     const [only] = traces.ok && table.runs.length === 1 && this.#context.isSingleRun() ? traces.value : [];
     const log = only && prepareSingleLog(only, spec);
-    const single = log?.isSequential ? withRunSetup(log.trace, records?.of(run.name), spec) : undefined;
+    const single = log?.isSequential ? withRunSetup(log.trace, records?.setupOf(run.name), spec) : undefined;
     const cutLines = [...this.#context.logs.values()].flatMap((other) => other.cutLines);
     if (single?.ok === true) return [{ ...single.value, cutLines, logEnd: this.logEndOf(run) }];
     const logs = traces.ok
       ? success({ traces: log ? traces.value.with(0, log.trace) : traces.value, records })
       : traces;
-    return [{ input, logs, lossReason: this.#context.lossReason(run), cutLines, logEnds: this.#logEnds() }];
+    return [
+      {
+        input,
+        logs,
+        checkRun,
+        lossReason: this.#context.lossReason(run),
+        cutLines,
+        logEnds: this.#logEnds(),
+      },
+    ];
   }
 
   #build(run: StreamRun): Result<readonly Trace[]> {

@@ -26,6 +26,7 @@ import { addRecent, OrderSummary } from "./windowOrder.ts";
 import { validateWindowSegment, type WindowSegment } from "./windowSegment.ts";
 import { checkLogClocks, CausalLinks } from "../assemble/logClocks.ts";
 import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
+import type { ReadLogs } from "../read/run.ts";
 
 /** The number of events beyond which the window is not searched again for an event that must come earlier. */
 const MAX_REORDERED_EVENTS = 5000;
@@ -55,6 +56,7 @@ interface MatchedSegment extends WindowSegment {
  */
 export class RunWindow {
   readonly #spec: LoadedSpec;
+  readonly #checkLogs: ReadLogs["checkRun"];
   readonly #segments: MatchedSegment[] = [];
   readonly #headers = new Map<string, TraceHeader>();
   readonly #ids = new Set<string>();
@@ -68,8 +70,9 @@ export class RunWindow {
   readonly #latestChunks = new Map<string, Trace>();
   readonly #links = new CausalLinks();
 
-  constructor(spec: LoadedSpec) {
+  constructor(spec: LoadedSpec, checkLogs?: ReadLogs["checkRun"]) {
     this.#spec = spec;
+    this.#checkLogs = checkLogs;
     this.#matched = new OrderSummary(spec.declarations?.skew);
     this.#evicted = new OrderSummary(spec.declarations?.skew);
     this.#watch = new ReadingWatch(timeUseOf(spec.declarations));
@@ -189,10 +192,15 @@ export class RunWindow {
   #validate(segment: WindowSegment, session: WindowSession) {
     const headers = new Map(this.#headers);
     for (const { file, header } of segment.chunks) if (!headers.has(file)) headers.set(file, header);
-    return validateWindowSegment(segment, { headers, ids: this.#ids }, this.#spec, {
-      ...session,
-      coverage: undefined,
-    });
+    return validateWindowSegment(
+      segment,
+      { headers, ids: this.#ids, checkRun: this.#checkLogs },
+      this.#spec,
+      {
+        ...session,
+        coverage: undefined,
+      },
+    );
   }
 
   #commit(chunks: readonly Trace[], segment: MatchedSegment): void {

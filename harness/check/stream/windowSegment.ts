@@ -11,6 +11,7 @@ import { mergeOptionsFor } from "../assemble/mergedRuns.ts";
 import type { CostMeter } from "../decide/validationResult.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import { validateBatch, type BatchSession } from "../schedule/batches.ts";
+import type { ReadLogs } from "../read/run.ts";
 
 /**
  * A batch of events from the logs of a run, with its start states. Without `start`, it starts in the initial
@@ -28,7 +29,7 @@ export interface WindowSegment {
  * The context from earlier segments: the header of each log, and the ids of events that are already
  * validated.
  */
-interface SegmentContext {
+interface SegmentContext extends Pick<ReadLogs, "checkRun"> {
   readonly headers: ReadonlyMap<string, TraceHeader>;
   readonly ids: ReadonlySet<string>;
 }
@@ -81,7 +82,7 @@ export const validateWindowSegment = async (
 /** Merges the chunks of all logs into one trace, dropping references to events that are already validated. */
 const mergeChunks = (
   { chunks, eventOffset }: WindowSegment,
-  { headers, ids }: SegmentContext,
+  { headers, ids, checkRun }: SegmentContext,
   spec: LoadedSpec,
 ): Result<Trace> => {
   const allEvents = chunks.flatMap((chunk) => chunk.events);
@@ -95,7 +96,10 @@ const mergeChunks = (
     const events = logChunks.flatMap((chunk) => chunk.events).map(dropOldReferences);
     return logChunks.length === 0 ? [] : { file, header, events };
   });
-  const merged = mergeTraces(logs, spec.declarations?.skew, undefined, mergeOptionsFor(spec));
+  const merged = mergeTraces(logs, spec.declarations?.skew, undefined, {
+    ...mergeOptionsFor(spec),
+    checkRun,
+  });
   if (!merged.ok) return merged;
   const renumbered = merged.value.events.map((located) => ({
     ...located,

@@ -151,7 +151,7 @@ const expectOneConversion = (features: Features) =>
       mutate: () => mutate([log], options, context),
       shrink: () => shrink([reading === "named" ? `${log} (a)` : log], options, context),
     };
-    const limits = isLarge ? { smallLogBytes: 0, smallLogRecords: 0, journalBufferBytes: 64 } : {};
+    const limits = isLarge ? { smallLogRecords: 0, journalBufferBytes: 64 } : {};
     const result = await withThresholds(limits, async () => commands[command]());
     const isCheck = command === "check" || command === "group";
     const reports = isCheck ? checkReportsIn(result.json) : [];

@@ -112,7 +112,7 @@ const openPath = async (
   if (trace === undefined) return result;
   context.progress(`${result.text}\n`);
   const opened = await openTrace(
-    { ...trace, input: { runs: [trace.file] } },
+    { ...trace, converters: {}, input: { runs: [trace.file] } },
     {
       ...options,
       config: undefined,

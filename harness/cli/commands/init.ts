@@ -180,7 +180,7 @@ const setUpProject = async (
     lines: [],
     installSteps: project.wheel?.advice ?? (isToolDeclared() ? [] : INSTALL_STEPS),
     nextSteps: [
-      ...(existing?.declarations.fromLog === undefined ? [LOG_STEP] : []),
+      ...(existing?.converters.fromLog === undefined ? [LOG_STEP] : []),
       ...formatNextSteps(project, existing),
     ],
   };

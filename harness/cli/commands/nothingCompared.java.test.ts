@@ -95,7 +95,7 @@ const outcomeOf = async (command: string, cwd = directory): Promise<string> => {
 };
 
 const asLargeLog = <Result>(callback: () => Promise<Result>) =>
-  withThresholds({ smallLogBytes: 0 }, callback);
+  withThresholds({ smallLogRecords: 0 }, callback);
 
 test("model refuses a config file that leaves it no model", async () => {
   const project = directoryForTest();

@@ -182,7 +182,7 @@ const runRecorder = async (
   if (problems.length > 0) return success({ files: [], ...remarks });
   // Logs may have any file name.
   const logs =
-    declarations?.fromLog === undefined || paths !== undefined
+    declarations?.conversion === undefined || paths !== undefined
       ? []
       : await glob("**/*", { cwd: directory, absolute: true });
   if (logs.length > 0) return success({ files: logs.toSorted(), ...remarks });

@@ -3,7 +3,6 @@ import path from "node:path";
 import { SCHEDULE_FILE } from "../../../traces/files/clusterRun.ts";
 import { withInputWarnings } from "../../check/decide/validationResult.ts";
 import { decide } from "../../check/decide/decide.ts";
-import { validateTraces } from "../../check/validateTraces.ts";
 import { readSchedule } from "../../cluster/plan.ts";
 import { formatSchedule, SCHEDULE_SUFFIX, type Schedule, type Step } from "../../cluster/schedule.ts";
 import { ClusterError, toSettings } from "../../cluster/settings.ts";
@@ -29,6 +28,7 @@ import { checkMutant } from "./record.ts";
 import { inSubdirectory } from "./run/projectSession.ts";
 import { clusterOptionsOf, defaultRecordRequest, recordRuns } from "./run/recordRuns.ts";
 import { VERDICTS_ONLY } from "./run/validateProject.ts";
+import { RunStore } from "../../check/runStore.ts";
 
 export interface ShrinkOptions extends CommonOptions {
   readonly out?: string;
@@ -108,7 +108,7 @@ const readClusterSchedule = async (file: string, project: Project): Promise<Sche
  */
 const runOnce = async (
   steps: readonly Step[],
-  { project, session, spec }: OpenedProject<unknown>,
+  { project, session, spec, converters }: OpenedProject<unknown>,
   mutant: string | undefined,
   isFirst: boolean,
 ): Promise<RunOutcome> => {
@@ -121,7 +121,12 @@ const runOnce = async (
   const report =
     recording.problems.length > 0
       ? undefined
-      : decide(withInputWarnings(await validateTraces(runs, spec, { ...quiet, ...VERDICTS_ONLY }), warnings));
+      : decide(
+          withInputWarnings(
+            await new RunStore(runs).validate({ spec, converters }, { ...quiet, ...VERDICTS_ONLY }),
+            warnings,
+          ),
+        );
   const problems = report?.errors ?? recording.problems;
   if (isFirst) failOn(...problems.filter((problem) => outcomeOfProblem(problem) !== "inconclusive"));
   if (report === undefined || problems.length > 0)

@@ -4,7 +4,7 @@ import path from "node:path";
 import { expect, it, vi } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { packageFile } from "../../common/files.ts";
-import { readLog } from "../../../traces/logs/readLog.ts";
+import { readLog } from "../../../traces/logs/fixtures/readLog.ts";
 import { readConfig } from "./readConfig.ts";
 
 const root = directoryForSuite();
@@ -15,7 +15,7 @@ const readWithProgram = async (log: string, command: readonly string[]) => {
   writeFileSync(config, JSON.stringify({ fromLog: { command }, maySkip: ["starts", "statistics"] }));
   const configResult = await readConfig(config);
   if (!configResult.ok) throw new Error(JSON.stringify(configResult.problems));
-  const fromLog = configResult.value.projectFor("Spec.tla")?.declarations.fromLog;
+  const fromLog = configResult.value.projectFor("Spec.tla")?.converters.fromLog;
   if (fromLog === undefined) throw new Error("no fromLog");
   return readLog(log, { spec: "Lock", fromLog });
 };
@@ -42,7 +42,7 @@ it("gives each system its own process of a program", async () => {
   const config = path.join(root, "systems.json");
   writeFileSync(config, JSON.stringify({ projects: ["a", "b"].map((name) => ({ ...system, name })) }));
   const read = await readConfig(config);
-  const [a, b] = read.ok ? read.value.projects.map(({ declarations }) => declarations.fromLog) : [];
+  const [a, b] = read.ok ? read.value.projects.map(({ converters }) => converters.fromLog) : [];
   const firstCounts: unknown[] = [];
   for (const fromLog of [a, b, a]) {
     const traces = fromLog && (await readLog(LOG, { spec: "A", fromLog }));

@@ -7,6 +7,7 @@ import type { Acknowledgement } from "../../common/warnings.ts";
 import type { RecordFunction } from "./defineConfig.ts";
 import type { ActionNames } from "../../spec/actions/actionNames.ts";
 import type { QuintOptions } from "../../quint/origin.ts";
+import type { Converters } from "../../check/convert/converters.ts";
 
 /** A system defined by a config file or on the command line. Paths are absolute or relative to the working directory. */
 export interface Project {
@@ -43,6 +44,7 @@ export interface Project {
   /** The known bugs that a violation of each property may indicate. */
   readonly findings?: Readonly<Record<string, readonly string[]>> | undefined;
   readonly declarations: Declarations;
+  readonly converters: Converters;
   /** Set if functions of the config file read the logs. They may keep state: see `claimFunctions`. */
   readonly hasLogFunctions?: boolean;
   readonly declaredIn: DeclarationSource;

@@ -8,7 +8,6 @@ import { compileRule, type Rule, type Validator } from "../../../traces/format/j
 import { memoize } from "../../common/collections.ts";
 import type { SpawnOptions } from "../../replay/driverFile/spawnGuarded.ts";
 import { parseReporter, type Reporter } from "../../report/reporter.ts";
-import type { Declarations } from "../../spec/actions/actionContext.ts";
 import { loadModule } from "../../spec/load/loadModule.ts";
 import { readInput } from "../../spec/load/readInput.ts";
 import { tryOrNull } from "../../common/files.ts";
@@ -24,6 +23,7 @@ import { modelName } from "../../spec/load/loadModel.ts";
 import { registerConfigFile } from "./configFiles.ts";
 import { jsonSyntaxProblem, MINIMAL_CONFIG, schemaProblem } from "./configProblems.ts";
 import type { FromLog } from "../../../traces/logs/logEvent.ts";
+import { declarationsOf, type Converters } from "../../check/convert/converters.ts";
 
 /** A decoded config file. It either defines systems, or only adds settings for a spec given on the command line. */
 export interface ConfigFile {
@@ -178,7 +178,7 @@ const toProject = (file: string, system: SystemConfig, isMultiProject: boolean):
 const sharedSettings = (
   file: string,
   system: PartialSystem,
-): Pick<Project, "quint" | "libraries" | "acknowledge" | "findings" | "declarations"> => {
+): Pick<Project, "quint" | "libraries" | "acknowledge" | "findings" | "declarations" | "converters"> => {
   const {
     quint,
     libraries = [],
@@ -189,7 +189,8 @@ const sharedSettings = (
     complete,
     deadlines,
   } = system;
-  const { definitions, skew, merge, mustReach, values, start } = system;
+  const { definitions, skew, merge, mustReach, values, start, constants } = system;
+  const converters = toConverters(file, system);
   const steps = Object.entries(compose).map(
     ([name, eventSteps]) =>
       [
@@ -202,6 +203,7 @@ const sharedSettings = (
     libraries: libraries.map((name) => path.resolve(path.dirname(file), name)),
     acknowledge,
     ...(system.findings && { findings: system.findings }),
+    converters,
     declarations: {
       silent,
       maxSilent,
@@ -211,7 +213,8 @@ const sharedSettings = (
       merge,
       values,
       start: start && "logged",
-      ...toFunctions(file, system),
+      ...declarationsOf(converters),
+      idConstants: typeof constants === "object" ? Object.keys(constants) : undefined,
       ...acknowledgedFacts(acknowledge),
       mustReach: mustReach?.length ? [...new Set(mustReach)] : undefined,
       compose: new Map(steps),
@@ -230,7 +233,7 @@ let usedConfig: string | undefined;
  */
 export const findUsedConfig = (): string | undefined => usedConfig;
 
-const toFunctions = (file: string, system: PartialSystem): Partial<Declarations> => {
+const toConverters = (file: string, system: PartialSystem): Converters => {
   const { fromLog, fromRun, constants, start, maySkip, lateEvents, patterns } = system;
   const converter =
     typeof fromLog === "object"
@@ -251,7 +254,6 @@ const toFunctions = (file: string, system: PartialSystem): Partial<Declarations>
         },
     fromRun,
     constantsOf: typeof constants === "function" ? constants : undefined,
-    idConstants: typeof constants === "object" ? Object.keys(constants) : undefined,
     startOf: typeof start === "function" ? start : undefined,
   };
 };
@@ -265,7 +267,7 @@ const registerLogProgram = (program: SpawnOptions, system: string | undefined): 
 };
 
 /** Returns the external program that implements `fromLog`, if there is one. */
-export const logProgramOf = ({ declarations: { fromLog } }: Project): SpawnOptions | undefined =>
+export const logProgramOf = ({ converters: { fromLog } }: Project): SpawnOptions | undefined =>
   fromLog && logPrograms.get(fromLog.convert);
 
 /** The default exports that `readConfig` uses, by absolute path. The caches of the loaders may have another copy. */

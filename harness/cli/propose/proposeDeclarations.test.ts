@@ -6,18 +6,14 @@ import type { Rows } from "../../../traces/logs/patterns/patternTable.ts";
 import { RecordCounter } from "../../../traces/logs/recordCounts.ts";
 import { FORMATS, printEntry } from "../../oracles/truth/fixtures/formats.ts";
 import { toLocalTime } from "../../oracles/truth/fixtures/calendar.ts";
-import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
 import { unboundConverter } from "../config/logKeys.ts";
 import { formatProposal } from "./proposalText.ts";
 import { proposeDeclarations } from "./proposeDeclarations.ts";
+import { splitSettings, type TestSettings } from "../../check/fixtures/testSpec.ts";
 
-const propose = (logs: readonly (readonly string[])[], declared: Partial<Declarations>) => {
+const propose = (logs: readonly (readonly string[])[], declared: TestSettings) => {
   const texts = logs.map((lines, index) => [`${"abc"[index]}.log`, `${lines.join("\n")}\n`] as const);
-  return proposeDeclarations(
-    [writeFiles(Object.fromEntries(texts))],
-    { ...NO_DECLARATIONS, ...declared },
-    [],
-  );
+  return proposeDeclarations([writeFiles(Object.fromEntries(texts))], splitSettings(declared), []);
 };
 
 const tableOf = (rows: Rows, header?: string) => ({ fromLog: unboundConverter(rows, header, undefined) });

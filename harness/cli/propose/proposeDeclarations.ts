@@ -2,13 +2,13 @@ import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
 import type { Choice, ConfigKeys, Problem } from "../../../traces/problem.ts";
 import { declaresSkew } from "../../check/assemble/logClocks.ts";
 import { timeUseOf } from "../../check/assemble/timeStats.ts";
-import type { Declarations } from "../../spec/actions/actionContext.ts";
 import { MERGE_CHOICE, skewChoice, ZONE_CHOICE } from "./choices.ts";
 import { describeTimes, proposeHeaders } from "./proposeHeader.ts";
 import { proposeRows, type ProposedRow } from "./proposeRows.ts";
 import { proposeSkips } from "./proposeSkips.ts";
 import { withHeader, withRows } from "./trialTables.ts";
 import { sampleRecords } from "./readLogs.ts";
+import type { Project } from "../config/project.ts";
 
 /** All that a config file lacks for some logs. */
 export interface Proposal {
@@ -25,18 +25,19 @@ type Runs = readonly (readonly string[])[];
 /** Reads the logs, and tries each proposal on them. Each of `runs` has the files that `merge` would make one run. */
 export const proposeDeclarations = async (
   runs: Runs,
-  declarations: Declarations,
+  { declarations, converters }: Pick<Project, "declarations" | "converters">,
   errors: readonly Problem[],
   signal?: AbortSignal,
 ): Promise<Proposal> => {
-  const { fromLog, fromRun, merge, skew } = declarations;
+  const { fromLog, fromRun } = converters;
+  const { merge, skew } = declarations;
   const lacksMerge = merge === undefined && fromRun === undefined && runs.flat().length > 1;
   const isMerged = merge !== false || fromRun !== undefined;
   const hasSeveralClocks = isMerged && runs.some((files) => groupRotatedFiles(files).logs.length > 1);
   const lacksSkew = hasSeveralClocks && !declaresSkew(declarations);
   const mergeChoices = lacksMerge ? [MERGE_CHOICE] : [];
   if (fromLog?.patterns === undefined) {
-    const { maySkip, hasCauses, hasTimes } = await proposeSkips(runs, declarations, signal);
+    const { maySkip, hasCauses, hasTimes } = await proposeSkips(runs, converters, signal);
     const asksSkew = (lacksSkew && !hasCauses) || errors.some(({ code }) => code === "CFG134");
     const timeStep = hasTimes ? undefined : "fromLog must return the time of each record as at";
     return {

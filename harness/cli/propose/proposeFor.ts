@@ -26,7 +26,7 @@ export const proposeFor = async (
     const merge = options.merge ?? (options.everyOrder === true || project.declarations.merge);
     const proposal = await proposeDeclarations(
       found.runs,
-      { ...project.declarations, merge },
+      { ...project, declarations: { ...project.declarations, merge } },
       errors,
       signal,
     );
@@ -43,7 +43,7 @@ const findRefusedLogs = async (
   { paths }: ProposalRequest,
 ) => {
   const refused = errors.flatMap(({ file, files }) => files ?? file ?? []).map((file) => path.resolve(file));
-  const converting = projects.filter(({ declarations }) => declarations.fromLog !== undefined);
+  const converting = projects.filter(({ converters }) => converters.fromLog !== undefined);
   for (const project of paths.length > 0 ? converting.slice(0, 1) : converting) {
     const runs = await findLogs(project, paths);
     if (runs.flat().some((file) => refused.includes(path.resolve(file)))) return { project, runs };
@@ -51,18 +51,18 @@ const findRefusedLogs = async (
   // The logs were recorded by this command, or copied from a pipe.
   const [project, other] = converting;
   const directories = [...new Set(refused.map((file) => path.dirname(file)))];
-  const isMerged = project?.declarations.merge === true || project?.declarations.fromRun !== undefined;
+  const isMerged = project?.declarations.merge === true || project?.converters.fromRun !== undefined;
   return project && other === undefined
     ? { project, runs: await findLogs(project, isMerged ? directories : [...new Set(refused)]) }
     : undefined;
 };
 
 const findLogs = async (
-  { traces, declarations }: Project,
+  { traces, converters }: Project,
   paths: readonly string[],
 ): Promise<readonly (readonly string[])[]> => {
   const written = await expandGlobs(paths.length > 0 ? paths : traces);
-  const find = declarations.fromRun === undefined ? findRuns : findRunsForFromRun;
+  const find = converters.fromRun === undefined ? findRuns : findRunsForFromRun;
   const found = await catchProblems(async () =>
     paths.length > 0 ? orFail(await find(written)) : groupByDirectory(orFail(await findTraces(written))),
   );

@@ -9,8 +9,8 @@ import { detached } from "../../../traces/logs/logEntry.ts";
 import type { LogEvent } from "../../../traces/logs/logEvent.ts";
 import { LogReader, type ReaderOptions } from "../../../traces/logs/logReader.ts";
 import { kindOf, matchesKind, messageOf, hasOwnWord } from "../../../traces/logs/recordKinds.ts";
-import type { Declarations } from "../../spec/actions/actionContext.ts";
 import { CausalLinks, type Links } from "../../check/assemble/logClocks.ts";
+import type { Converters } from "../../check/convert/converters.ts";
 
 /** What the events of a function show, and the `maySkip` that allows its other records. */
 interface Reading {
@@ -25,7 +25,7 @@ const MAX_KINDS = 5000;
 /** Converts the logs with `fromLog`, and proposes entries for the kinds of record that give no event. */
 export const proposeSkips = async (
   runs: readonly (readonly string[])[],
-  { fromLog, fromRun }: Declarations,
+  { fromLog, fromRun }: Converters,
   signal?: AbortSignal,
 ): Promise<Reading> => {
   /** One message of each kind. */

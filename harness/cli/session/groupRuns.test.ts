@@ -13,7 +13,7 @@ it("merges a saved result of fromRun neither with logs nor with another one", as
   const files = ["a.log", "b.log", "c.ndjson", "d.ndjson"].map((name) => path.join(directory, name));
   for (const file of files)
     writeFileSync(file, `${JSON.stringify(file.endsWith(".log") ? { file } : header)}\n`);
-  const { runs } = await groupIntoRuns(files, { fromRun: () => [] });
+  const { runs } = await groupIntoRuns(files, { conversion: "fromRun" });
   expect(runs).toMatchObject([{ files: files.slice(0, 2) }, { files: [files[2]] }, { files: [files[3]] }]);
 });
 
@@ -38,7 +38,7 @@ it.each<[string, string, { named?: string; text?: string; merge?: boolean }, boo
     }
     const paths = named?.split(" ").map((name) => path.join(directory, title, name));
     const result = await catchProblems(() =>
-      groupIntoRuns(files, { merge, fromRun: merge ? undefined : () => [] }, paths),
+      groupIntoRuns(files, { merge, conversion: merge ? undefined : "fromRun" }, paths),
     );
     expect((result.ok ? result.value.warnings : result.problems).map(({ code }) => code)).toEqual(
       expected ? ["TRC070"] : [],

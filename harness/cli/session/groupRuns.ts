@@ -9,11 +9,11 @@ import { expandGlobs } from "./userFiles.ts";
 /** Runs to validate. Each is the path of one file, or several logs to merge. */
 export type Runs = readonly (string | FileGroup)[];
 
-type Grouping = Pick<Declarations, "merge" | "fromLog" | "fromRun" | "acknowledge">;
+type Grouping = Pick<Declarations, "merge" | "conversion" | "acknowledge">;
 
 /** Returns whether the files in each directory form one run. `fromRun` always needs them together. */
-export const mergesLogs = ({ merge, fromRun }: Grouping = {}): boolean =>
-  merge === true || fromRun !== undefined;
+export const mergesLogs = ({ merge, conversion }: Grouping = {}): boolean =>
+  merge === true || conversion === "fromRun";
 
 /**
  * Groups files into runs: one per directory if the logs are merged, and otherwise one per file.
@@ -30,7 +30,7 @@ export const groupIntoRuns = async (
     const runs = await separateSavedTraces(await groupByDirectory(files), grouping);
     return { runs, warnings: await checkMergedFiles(runs, grouping, paths) };
   }
-  if (grouping.merge === false || grouping.fromLog === undefined) return { runs: files, warnings: [] };
+  if (grouping.merge === false || grouping.conversion === undefined) return { runs: files, warnings: [] };
   const { requireOneLog, unreadRotationWarnings } = await importLogFiles();
   failOn(await requireOneLog(files));
   return { runs: files, warnings: await unreadRotationWarnings(files) };
@@ -39,9 +39,9 @@ export const groupIntoRuns = async (
 /** A trace that was saved from a result of `fromRun` is a whole run, whichever files are next to it. */
 export const separateSavedTraces = async (
   runs: readonly FileGroup[],
-  { fromRun }: Grouping,
+  { conversion }: Grouping,
 ): Promise<readonly FileGroup[]> => {
-  if (fromRun === undefined) return runs;
+  if (conversion !== "fromRun") return runs;
   const { areFromRunResults } = await import("../../check/read/fileKind.ts");
   const separated: FileGroup[] = [];
   for (const run of runs) {
@@ -65,7 +65,7 @@ export const checkMergedFiles = async (
   if (grouping.merge === true && !isAccepted) failOn(await findUnmergedLogs(runs, paths));
   const allFiles = runs.flatMap(({ files }) => files);
   // `fromRun` orders the records of all files itself.
-  const mayBeMisread = grouping.fromRun === undefined && grouping.fromLog !== undefined;
+  const mayBeMisread = grouping.conversion !== undefined && grouping.conversion !== "fromRun";
   return [
     ...(await requireWholeLogs(runs)),
     ...(mayBeMisread ? await similarNameWarnings(allFiles) : []),
@@ -86,7 +86,7 @@ export const requireWholeLogs = async (runs: readonly FileGroup[]): Promise<read
 export const warnUnreadFiles = async (
   paths: readonly string[],
   files: readonly string[],
-  { traces, declarations: { fromLog } }: Project,
+  { traces, converters: { fromLog } }: Project,
 ): Promise<readonly Problem[]> =>
   unreadFileWarnings(
     await expandGlobs(paths.length > 0 ? paths : traces),

@@ -11,12 +11,13 @@ import { acknowledgeCodes } from "../../common/warnings.ts";
 import { acknowledgedFacts } from "../config/acknowledgedFacts.ts";
 import { findConfig, type Project } from "../config/project.ts";
 import { parsePositiveInteger, usageProblem, type CommandContext, type CommonOptions } from "./options.ts";
-import { openSpec, type ModelFiles } from "./openSpec.ts";
+import { openSpec, openSpecForTraces, type ModelFiles } from "./openSpec.ts";
 import { openSession, parseLimits, type Session } from "./session.ts";
 import { parseQuintOptions, requireQuintSpec, selectsModel } from "./quintOptions.ts";
 import { isQuintFile } from "../../quint/origin.ts";
 import { modelName } from "../../spec/load/loadModel.ts";
 import { quoteCommand } from "../../common/text.ts";
+import type { ConvertibleSpec } from "../../check/convert/converters.ts";
 
 interface OpenOptions<Input> {
   /**
@@ -31,17 +32,16 @@ interface OpenOptions<Input> {
   readonly resolveInput?: (project: Project) => Input | Promise<Input>;
   /** The spec and cfg to use unless the command line selects a model. */
   readonly model?: ModelFiles;
-  /** Set if the caller only looks at the system, and leaves its logs to another command. */
+  /** Set if another command converts the logs of the system. */
   readonly convertsNoLogs?: boolean;
   /** Returns a reader that prefetches the input while SANY parses the spec. */
   readonly prefetch?: (input: Input) => Pick<Prefetcher, "start" | "stop"> | undefined;
 }
 
-export interface OpenedProject<Input> {
+export interface OpenedProject<Input> extends ConvertibleSpec {
   readonly project: Project;
   readonly input: Input;
   readonly session: Session;
-  readonly spec: LoadedSpec;
 }
 
 /**
@@ -74,10 +74,16 @@ export const openProject = async <Input = undefined>(
     session.progress(`cfg: ${path.relative(process.cwd(), project.cfgFile)}`);
   const reader = prefetch?.(input);
   const loadSession = { ...session, whileParsing: reader?.start };
-  const spec = await openSpec(project, purpose === "graph" ? project : purpose, loadSession);
+  const opened =
+    purpose === "traces"
+      ? await openSpecForTraces(project, loadSession)
+      : withoutConverters(await openSpec(project, purpose === "graph" ? project : purpose, loadSession));
   reader?.stop();
-  return { project, input, session, spec: orFail(spec) };
+  return { project, input, session, ...orFail(opened) };
 };
+
+const withoutConverters = (spec: Result<LoadedSpec>): Result<ConvertibleSpec> =>
+  spec.ok ? success({ spec: spec.value, converters: {} }) : spec;
 
 const filesOf = ({ specFile, cfgFile, quint }: ModelFiles): ModelFiles => ({ specFile, cfgFile, quint });
 
@@ -211,6 +217,7 @@ const NO_SETTINGS: Settings = {
   witnesses: 0,
   acknowledge: [],
   declarations: NO_DECLARATIONS,
+  converters: {},
 };
 
 const settingsFor = async (spec: string, config: string, read: typeof readConfig): Promise<Settings> => {

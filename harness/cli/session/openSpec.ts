@@ -11,6 +11,7 @@ import { countUnknownNames, loadSpec, type LoadedSpec, type SpecSource } from ".
 import type { Project } from "../config/project.ts";
 import type { Session } from "./session.ts";
 import { quoteLines } from "./quoteLines.ts";
+import type { ConvertibleSpec } from "../../check/convert/converters.ts";
 
 /** The files of a model in the config file, on the command line or in a path file. */
 export type ModelFiles = Pick<Project, "specFile" | "cfgFile" | "quint">;
@@ -22,25 +23,32 @@ type SpecUse = "traces" | "names" | ModelFiles;
 
 /**
  * Loads a spec of a project, usually from the cache. Every command does so here, so that they all see the same spec.
- * For traces, the spec has the declarations that map events to steps. Refuses a spec that may not mean what
- * it says, or whose cfg has a formula that would go unchecked (acceptableErrors.ts).
+ * Refuses a model that may not mean what it says, or whose cfg has a formula that would go unchecked (acceptableErrors.ts).
  */
 export const openSpec = async (
   project: Project,
-  use: SpecUse,
+  use: Exclude<SpecUse, "traces">,
   session: LoadSession,
 ): Promise<Result<LoadedSpec>> => {
-  const files = await specFilesFor(project, use, session);
-  const spec = await loadSpec({ ...files, ...session });
+  const spec = await loadSpec({ ...(await specFilesFor(project, use, session)), ...session });
   if (!spec.ok || use === "names") return spec;
-  const opened = use === "traces" ? withDeclarations(spec.value, project, session) : spec;
-  if (!opened.ok) return opened;
-  const found = use === "traces" ? collectSpecWarnings(opened.value) : spec.value.warnings;
-  const errors = specErrors(found, project.acknowledge);
+  const errors = specErrors(spec.value.warnings, project.acknowledge);
   if (errors.length > 0) return failure(...(await quoteLines(errors, session.startedAt)));
-  if (use === "traces") return opened;
   const warnings = await quoteLines(spec.value.warnings, session.startedAt);
   return warnings === spec.value.warnings ? spec : success({ ...spec.value, warnings });
+};
+
+/** Like `openSpec`, with the declarations that map events to steps, and the converters of logs. */
+export const openSpecForTraces = async (
+  project: Project,
+  session: LoadSession,
+): Promise<Result<ConvertibleSpec>> => {
+  const spec = await loadSpec({ ...(await specFilesFor(project, "traces", session)), ...session });
+  const declared = spec.ok ? withDeclarations(spec.value, project, session) : spec;
+  const opened = declared.ok ? await withConverters(declared.value, project) : declared;
+  if (!opened.ok) return opened;
+  const errors = specErrors(collectSpecWarnings(opened.value.spec), project.acknowledge);
+  return errors.length > 0 ? failure(...(await quoteLines(errors, session.startedAt))) : opened;
 };
 
 /**
@@ -87,4 +95,15 @@ const withDeclarations = (spec: LoadedSpec, project: Project, session: Session):
   if (problems.length > 0) return failure(...problems);
   const declared = applyDeclarations(withInitChains(spec, session), declarations, declaredIn);
   return declared.ok ? withoutAcceptedProperties(declared.value, acknowledge, declaredIn.file) : declared;
+};
+
+const withConverters = async (
+  spec: LoadedSpec,
+  { converters, declaredIn: { file } }: Project,
+): Promise<Result<ConvertibleSpec>> => {
+  if (converters.fromLog === undefined) return success({ spec, converters });
+  const bound = (await import("../../check/convert/bindConverters.ts")).bindConverters(converters, spec);
+  return bound.ok
+    ? bound
+    : failure(...bound.problems.map((problem) => ({ ...problem, ...(file && { file }) })));
 };

@@ -7,7 +7,6 @@ import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionCon
 import type { Project } from "../config/project.ts";
 import type { Runs } from "./groupRuns.ts";
 import { KEY_DIGEST, planShard, type ShardPlan } from "./shardPlan.ts";
-import { toConverter } from "../../../traces/logs/converters/converter.ts";
 
 const root = directoryForSuite();
 const write = (name: string, text: string): string => {
@@ -24,7 +23,7 @@ const planAll = (
   mustReject?: Project["mustReject"],
 ) => {
   const project = {
-    declarations: { ...NO_DECLARATIONS, fromLog: toConverter(() => null), ...declarations },
+    declarations: { ...NO_DECLARATIONS, conversion: "fromLog", ...declarations },
     declaredIn: { file: otherLog },
     mustReject,
   } as Project;
@@ -51,7 +50,7 @@ it("divides named runs by key, and everything else by size", async () => {
 it("keeps a log whole for fromRun, for mustReject without a run, and if two inputs contain it", async () => {
   const overlapping = [{ files: [log] }, { files: [log, otherLog] }];
   for (const [inputs, { plans }] of [
-    [[log], await planAll([log], { fromRun: () => [] })],
+    [[log], await planAll([log], { conversion: "fromRun" })],
     [[log], await planAll([log], {}, [{ file: log, line: 1 }])],
     [overlapping, await planAll(overlapping)],
   ] as const)

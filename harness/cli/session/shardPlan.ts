@@ -110,7 +110,7 @@ const findSharedInputs = async (
   const shared = new Set<Input>();
   const allFiles = inputs.flatMap(filesOf);
   // `fromRun` derives the events from all records at once, which each shard would have to repeat.
-  if (declarations.fromRun !== undefined || declarations.fromLog === undefined) return shared;
+  if (declarations.conversion === "fromRun" || declarations.conversion === undefined) return shared;
   const { areLogs } = await import("../../check/read/fileKind.ts");
   // An entry without `run` claims that its log has a single run, which only a shard with the whole log can check.
   const wholeLogs = new Set(

@@ -4,7 +4,6 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import type { LogEvent } from "../../../traces/logs/logEvent.ts";
 import { toConverter } from "../../../traces/logs/converters/converter.ts";
-import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
 import {
   createTestSession,
   loadFixtureSpec,
@@ -13,6 +12,7 @@ import {
   withTempDir,
 } from "../../check/fixtures/validate.ts";
 import { createRandom } from "./fixtures/random.ts";
+import { splitSettings } from "../../check/fixtures/testSpec.ts";
 
 const generateCase = (seed: number) => {
   const random = createRandom(seed);
@@ -32,11 +32,8 @@ const generateCase = (seed: number) => {
 
 test("an array is a set only in a log, and only where the spec has a set", () =>
   withTempDir(async (directory) => {
-    const declarations = {
-      ...NO_DECLARATIONS,
-      fromLog: toConverter((record: unknown) => record as LogEvent),
-    };
-    const spec = { ...(await loadFixtureSpec("Groups", directory)), declarations };
+    const settings = splitSettings({ fromLog: toConverter((record: unknown) => record as LogEvent) });
+    const spec = { ...(await loadFixtureSpec("Groups", directory)), ...settings };
     const session = { ...createTestSession(path.join(directory, "run")), includeLikelyCauses: false };
     const cases = Array.from({ length: 60 }, (_, seed) => ({
       ...generateCase(seed),

@@ -113,7 +113,7 @@ const ROUTES: readonly { name: string; route: Route; only?: "trace" | "log"; str
     name: "streamed",
     only: "log",
     stride: [9, 1],
-    route: validateWith({ smallLogBytes: 0, smallLogRecords: 0 }),
+    route: validateWith({ smallLogRecords: 0 }),
   },
   { name: "followed", stride: [40, 5], route: followWith({}) },
   { name: "followed in a window", stride: [Infinity, 3], route: followWith({ windowEvents: 1 }) },

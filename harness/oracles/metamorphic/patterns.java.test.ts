@@ -5,8 +5,7 @@ import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.t
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { Result } from "../../../traces/problem.ts";
 import { createTestSession, SPEC_CACHE, validateRunsToReport } from "../../check/fixtures/validate.ts";
-import { applyDeclarations } from "../../check/assemble/applyDeclarations.ts";
-import { declarationsIn } from "../../cli/config/fixtures/declarations.ts";
+import { applyConfig } from "../../cli/config/fixtures/settings.ts";
 import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { createRandom } from "../differential/fixtures/random.ts";
 import { TEST_SEED } from "../differential/fixtures/seeds.ts";
@@ -31,7 +30,7 @@ const writeRun = (steps: readonly Step[], { messagesOf, fileOf }: Style) => {
   return { runDirectory, run: fileOf ? { files } : (files[0] ?? "") };
 };
 
-const STREAMED = { smallLogBytes: 0, smallLogRecords: 0, countedRecords: 1 };
+const STREAMED = { smallLogRecords: 0, countedRecords: 1 };
 
 describe(
   "a run keeps its verdict, or is refused or in doubt, if patterns read it from a log",
@@ -48,8 +47,7 @@ describe(
         const random = createRandom(TEST_SEED, table);
         const style = createStyle(random);
         const { patterns, fileOf, doubt } = style;
-        const declarations = declarationsIn({ patterns, timeZone: "UTC", ...(fileOf && { skew: 0 }) });
-        const spec = valueOf(applyDeclarations(desk, declarations, { silentOnCommandLine: false }));
+        const spec = valueOf(applyConfig({ patterns, timeZone: "UTC", ...(fileOf && { skew: 0 }) }, desk));
         const runs = [false, true, false, true, false, true].map((isWrong) => ({
           isWrong,
           ...writeRun(generateSteps(random, isWrong), style),

@@ -15,8 +15,6 @@ import type { SourceRange } from "../../tlc/messages.ts";
 import { printExpression } from "../syntax/printExpression.ts";
 import { unqualifiedName, type Scope } from "../syntax/scope.ts";
 import { definitionEffect } from "../syntax/specModel.ts";
-import type { FromRecords, FromRun } from "../../../traces/logs/logEvent.ts";
-import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
 import type { Acknowledgement } from "../../common/warnings.ts";
 
 /**
@@ -387,16 +385,12 @@ export interface Declarations {
   readonly avoids?: string;
   /** Whether the files in each directory are the logs of a single run. */
   readonly merge?: boolean;
-  /** Converts the records of a log that is not in the trace format. */
-  readonly fromLog?: LogConverter;
-  /** Builds the events of a run from the records that `fromLog` returned for all its logs. */
-  readonly fromRun?: FromRun;
+  /** What turns logs into events, if anything does. */
+  readonly conversion?: "patterns" | "fromLog" | "fromRun" | undefined;
   /** Set if the variables of a run's Init events replace those of the spec's initial states. */
   readonly start?: "logged";
-  /** Computes the state of an Init event that the logs do not have. */
-  readonly startOf?: FromRecords;
-  /** Computes the constants of a run. */
-  readonly constantsOf?: FromRecords;
+  /** Whether a function computes the constants or the start of a run from its records. */
+  readonly computesSetup?: boolean | undefined;
   /** The constants that are the sets of ids in the events of a run. */
   readonly idConstants?: readonly string[] | undefined;
   /** The warnings that the user accepts. The search does not read them. */
@@ -421,8 +415,5 @@ export const NO_DECLARATIONS: Declarations = { silent: [], compose: new Map() };
 export const DEFAULT_MAX_SILENT = 3;
 
 /** Returns whether all records of a run must be read before its first event can be validated. */
-export const needsRunRecords = ({
-  constantsOf,
-  startOf,
-  idConstants,
-}: Declarations = NO_DECLARATIONS): boolean => (constantsOf ?? startOf ?? idConstants) !== undefined;
+export const needsRunRecords = ({ computesSetup, idConstants }: Declarations = NO_DECLARATIONS): boolean =>
+  computesSetup === true || idConstants !== undefined;

@@ -2,21 +2,20 @@ import { isDeepStrictEqual } from "node:util";
 import { memoizeByIdentity } from "../../common/collections.ts";
 import type { LoadedSpec } from "./loadSpec.ts";
 
-const withoutCode = (fields: object = {}): unknown =>
+const withoutCode = (fields: object): unknown =>
   Object.entries(fields).map(([name, value]: readonly [string, unknown]) => [
     name,
     typeof value === "function" || value,
   ]);
 
 /**
- * Memoizes a static analysis, also for a later spec that differs only in functions such as `fromLog`, which the
- * analysis therefore must not use. Under `--watch`, an unchanged spec keeps its `shape` from run to run.
+ * Memoizes a static analysis, also for a later spec that is equal apart from its functions.
+ * Under `--watch`, an unchanged spec keeps its `shape` from run to run.
  */
 export const memoizeBySpec = <Value>(analyze: (spec: LoadedSpec) => Value): ((spec: LoadedSpec) => Value) => {
   const latestByShape = new WeakMap<object, { readonly inputs: unknown; readonly value: Value }>();
   return memoizeByIdentity((spec: LoadedSpec) => {
-    const { declarations, ...fields } = spec;
-    const inputs = [withoutCode(declarations), withoutCode(fields)];
+    const inputs = withoutCode(spec);
     const latest = latestByShape.get(spec.shape);
     if (latest !== undefined && isDeepStrictEqual(latest.inputs, inputs)) return latest.value;
     const value = analyze(spec);

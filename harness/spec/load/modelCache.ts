@@ -157,13 +157,20 @@ export const specDigests = (spec: LoadedSpec): Readonly<Record<"modules" | "decl
 const withoutOmittedPicks = (key: string, value: unknown): unknown =>
   key === "omittedPicks" ? undefined : value;
 
-/** Serializes the declarations, omitting functions, the converter of logs and what the search does not read. */
+/** The declarations that do not affect the search of a trace file. */
+const UNSEARCHED: ReadonlySet<string> = new Set<keyof Declarations>([
+  "conversion",
+  "computesSetup",
+  "acknowledge",
+]);
+
 const serializeDeclarations = (declarations: Declarations): readonly string[] =>
   Object.entries(declarations)
-    .map(([name, value]: readonly [string, unknown]) => [name, value instanceof Map ? [...value] : value])
+    .map(
+      ([name, value]: readonly [string, unknown]) =>
+        [name, value instanceof Map ? [...value] : value] as const,
+    )
     .flatMap(([name, value]) =>
-      value === undefined || typeof value === "function" || name === "fromLog" || name === "acknowledge"
-        ? []
-        : [JSON.stringify([name, value], withoutOmittedPicks)],
+      value === undefined || UNSEARCHED.has(name) ? [] : [JSON.stringify([name, value], withoutOmittedPicks)],
     )
     .toSorted();

@@ -13,7 +13,7 @@ import type { Result } from "../../problem.ts";
 import { readRunLogs } from "./fromRun.ts";
 import type { FromLog, FromRun } from "../logEvent.ts";
 import { toConverter } from "./converter.ts";
-import { readLog } from "../readLog.ts";
+import { readLog } from "../fixtures/readLog.ts";
 import { parseExactJson } from "../../format/exactJson.ts";
 
 const directory = directoryForSuite();

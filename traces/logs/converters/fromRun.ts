@@ -36,13 +36,13 @@ export interface RunConverters {
 export interface RunTraces<Log = Trace> {
   readonly traces: readonly Log[];
   /** The records of the logs, if they were collected. */
-  readonly records?: RunRecords | undefined;
+  readonly records?: Pick<RunRecords, "setupOf"> | undefined;
   readonly story?: readonly TimelineEntry[] | undefined;
 }
 
 /**
  * Reads all logs of a run. `fromLog` extracts the relevant records of each log, and `fromRun` converts them
- * to events. Reports the same problems as `readLog`.
+ * to events. Reports the same problems as `LogReader` and `buildLogTraces`.
  */
 export const readRunLogs = async (
   files: readonly string[],

@@ -5,11 +5,10 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { directoryForSuite } from "../../../../traces/fixtures/temporaryDirectory.ts";
 import { atKey, withFields } from "../../../../traces/logs/partialValues.ts";
 import type { Result } from "../../../../traces/problem.ts";
-import { declarationsIn } from "../../../cli/config/fixtures/declarations.ts";
+import { applyConfig } from "../../../cli/config/fixtures/settings.ts";
 import { formatCheckReport } from "../../../report/text/checkText.ts";
 import { loadSpec, type LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { createTestSession, SPEC_CACHE, validateRunsToReport } from "../../fixtures/validate.ts";
-import { applyDeclarations } from "../../assemble/applyDeclarations.ts";
 import { readSingleRun } from "../../fixtures/readSingleRun.ts";
 import { EventsWithDoubts } from "../../../../traces/logs/converters/convertResult.ts";
 
@@ -23,12 +22,10 @@ const valueOf = <T>(result: Result<T>): T => {
   );
 };
 
-const declare = (config: object): LoadedSpec => {
-  return valueOf(applyDeclarations(depot, declarationsIn(config), { silentOnCommandLine: false }));
-};
+const declare = (config: object) => valueOf(applyConfig(config, depot));
 
 const converter = (pattern: string, action: string, config = {}) => {
-  const fromLog = declare({ patterns: { [pattern]: action }, ...config }).declarations?.fromLog;
+  const fromLog = declare({ patterns: { [pattern]: action }, ...config }).converters?.fromLog;
   return (record: unknown) => {
     const converted = fromLog?.convert(record, { file: "logs/t1.log", line: 1, earlier: [], isLast: false });
     const event = converted instanceof EventsWithDoubts ? converted.events : converted;
@@ -265,7 +262,7 @@ describe("patterns", () => {
     name: string,
     ...lines: readonly string[]
   ): Promise<string | undefined> => {
-    const spec = applyDeclarations(depot, declarationsIn(config), { silentOnCommandLine: false });
+    const spec = applyConfig(config, depot);
     const run = spec.ok ? await readSingleRun(writeLog(name, ...lines), spec.value) : spec;
     return (run.ok ? run.value.records?.warnings : run.problems)?.[0]?.code;
   };
@@ -407,7 +404,7 @@ describe("patterns", () => {
     expect(await codeOf({ patterns: { docks: "Dock" }, ...keys }, "split.log", "docks", line)).toBe(code);
   });
 
-  const LARGE = { smallLogBytes: 0, smallLogRecords: 0, countedRecords: 1 };
+  const LARGE = { smallLogRecords: 0, countedRecords: 1 };
 
   test.each([
     ["a small log", "a", CONFIG, {}],

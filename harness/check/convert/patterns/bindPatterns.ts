@@ -1,5 +1,4 @@
 import { jsonText } from "../../../../traces/format/jsonValue.ts";
-import type { LogConverter } from "../../../../traces/logs/converters/converter.ts";
 import {
   EventsWithDoubts,
   type RecordDoubt,
@@ -18,13 +17,14 @@ import {
 } from "../../../../traces/problem.ts";
 import { memoizeByIdentity } from "../../../common/collections.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { Converters, ConvertibleSpec } from "../converters.ts";
 import { classifyEvents } from "../idConstants.ts";
 import { domainsOf } from "../idDomains.ts";
 import { modelValueSets } from "../values/lostModelValues.ts";
 import type { MappingPlan } from "../values/mappingPlan.ts";
 import { createEventBuilder, type BuildContext } from "./buildEvent.ts";
 import { KnownTexts } from "./knownTexts.ts";
-import { createNoneWatch } from "./printedNones.ts";
+import { createNoneWatch, type SpecWithNones } from "./printedNones.ts";
 import { TimeReader } from "./readTime.ts";
 import { ValueReader } from "./readValue.ts";
 import { resolveRow, resolveTime, type ResolvedRow, type Section } from "./resolveTargets.ts";
@@ -37,12 +37,12 @@ import { findLabelProblem } from "./unreadLabels.ts";
  * Completes the converter for the `patterns` of a config file, which needs the names and types of the spec. Any other
  * converter is returned as it is. Problems: CFG120, CFG121, CFG124.
  */
-export const bindPatterns = (
-  converter: LogConverter | undefined,
-  spec: LoadedSpec,
-): Result<LogConverter | undefined> => {
-  if (converter?.patterns === undefined) return success(converter);
+export const bindPatterns = (system: ConvertibleSpec): Result<ConvertibleSpec> => {
+  const { converters } = system;
+  const converter = converters.fromLog;
+  if (converter?.patterns === undefined) return success(system);
   const table = converter.patterns;
+  const spec: SpecWithNones = { ...system.spec, nones: { hasQuoted: false } };
   // A line that has none of the headers is read as with the last entry.
   const headers = [...table.headers, undefined];
   const variants = table.rows.flatMap((row) => headers.map((header) => withHeader(row, header)));
@@ -58,7 +58,7 @@ export const bindPatterns = (
   const events = resolved.value.flatMap((row) => (row ? { line: 1, event: toExample(row) } : []));
   const plan = classifyEvents({ events }, spec);
   if (!plan.ok) return plan;
-  const context = createContext(plan.value, spec);
+  const context = createContext(plan.value, spec, converters);
   const builders = variants.map((row, index) => {
     const resolvedRow = resolved.value[index] ?? (converter.hasDeadlines ? resolveTime(row) : undefined);
     return resolvedRow && createEventBuilder(resolvedRow, row, context);
@@ -87,7 +87,8 @@ export const bindPatterns = (
       throw new LineError(`with the pattern ${jsonText(row?.pattern)}, ${error.message}`);
     }
   };
-  return success({ ...converter, convert, checkRun: context.times.checkRun });
+  const fromLog = { ...converter, convert, checkRun: context.times.checkRun };
+  return success({ spec, converters: { ...converters, fromLog } });
 };
 
 /** A misspelled name in a header would check nothing. */
@@ -107,8 +108,8 @@ const findUnusedNames = (
   );
 };
 
-const createContext = (plan: MappingPlan, spec: LoadedSpec): BuildContext => {
-  const { idConstants = [], constantsOf } = spec.declarations ?? {};
+const createContext = (plan: MappingPlan, spec: SpecWithNones, { constantsOf }: Converters): BuildContext => {
+  const { idConstants = [] } = spec.declarations ?? {};
   const nameSets = modelValueSets(spec).filter(
     (name) => constantsOf !== undefined || idConstants.includes(name),
   );

@@ -1,4 +1,3 @@
-import type { PatternTable } from "../../../../traces/logs/patterns/patternTypes.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { isNoneName } from "../values/valueClass.ts";
 
@@ -6,21 +5,22 @@ import { isNoneName } from "../values/valueClass.ts";
 // it matches both. `patterns` know more: a word without quotes, such as `null`, is the model value. That is lost only
 // if some line has the name in quotes, which may mean either.
 
-const withQuotedNone = new WeakSet<PatternTable["rows"]>();
+/** A spec whose logs `patterns` read. */
+export interface SpecWithNones extends LoadedSpec {
+  /** What the lines so far have shown. */
+  readonly nones?: { hasQuoted: boolean };
+}
 
 /** Returns a function that must see the text of each value, before the event with that value is validated. */
-export const createNoneWatch = ({ modelValues, declarations }: LoadedSpec): ((text: string) => void) => {
-  const rows = declarations?.fromLog?.patterns?.rows;
+export const createNoneWatch = ({ modelValues, nones }: SpecWithNones): ((text: string) => void) => {
   const names = [...modelValues].filter(isNoneName);
-  if (rows === undefined || names.length === 0) return () => undefined;
+  if (nones === undefined || names.length === 0) return () => undefined;
   const quoted = new RegExp(`["'](?:${names.join("|")})\\\\?["']`);
   return (text) => {
-    if (quoted.test(text)) withQuotedNone.add(rows);
+    if (quoted.test(text)) nones.hasQuoted = true;
   };
 };
 
 /** Returns whether a logged name such as `None` can only have been read from a word that means none. */
-export const isPrintedNone = (name: string, { declarations }: LoadedSpec): boolean => {
-  const rows = declarations?.fromLog?.patterns?.rows;
-  return rows !== undefined && isNoneName(name) && !withQuotedNone.has(rows);
-};
+export const isPrintedNone = (name: string, { nones }: SpecWithNones): boolean =>
+  nones?.hasQuoted === false && isNoneName(name);

@@ -24,6 +24,7 @@ import { readSingleRun } from "../../fixtures/readSingleRun.ts";
 import { toTraceSource } from "../../assemble/traceSource.ts";
 import { mapValues, mapKeepingDigits } from "./mapValues.ts";
 import { findTypeMismatches } from "./typeHints.ts";
+import { splitSettings } from "../../fixtures/testSpec.ts";
 
 const directory = directoryForSuite();
 
@@ -36,7 +37,7 @@ type Values = Readonly<Record<string, string>>;
 let loaded: LoadedSpec;
 const specWith = (values?: Values, fromLog?: FromLog): LoadedSpec => ({
   ...loaded,
-  declarations: { ...NO_DECLARATIONS, values, fromLog: fromLog && toConverter(fromLog) },
+  ...splitSettings({ values, fromLog: fromLog && toConverter(fromLog) }),
 });
 
 const write = (name: string, text: string): string => {

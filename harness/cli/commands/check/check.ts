@@ -107,7 +107,7 @@ const wantsCoverage = ({ coverage, lcov }: CheckOptions): boolean => coverage ==
 
 /** Validates the traces that `findInput` has found, and builds the report. */
 export const checkOpened = async (
-  { session, spec, input, project }: OpenedProject<CheckInput>,
+  { session, spec, converters, input, project }: OpenedProject<CheckInput>,
   options: CheckOptions,
   blobRequest?: Awaited<ReturnType<typeof prepareBlob>>,
 ): Promise<CommandResult<CheckReport>> => {
@@ -121,6 +121,7 @@ export const checkOpened = async (
   const shard = blobRequest?.shard ?? SINGLE_SHARD;
   const checked = await checkRuns(store, spec, {
     ...plan,
+    converters,
     search: {
       everyOrder,
       coverage,
@@ -214,8 +215,7 @@ const checkGrowingLogs: CheckCommand = async (paths, options, context) => {
   // All systems of a group validate the same logs, so the first system is enough to find them.
   const [system] = await resolveGroup(options);
   const systemOptions = system === undefined ? options : { ...options, project: system };
-  const isRepeated =
-    system !== undefined || (await selectProject(options)).declarations.fromRun !== undefined;
+  const isRepeated = system !== undefined || (await selectProject(options)).converters.fromRun !== undefined;
   const opened = await openProject("check", systemOptions, context, {
     purpose: "traces",
     convertsNoLogs: isRepeated,

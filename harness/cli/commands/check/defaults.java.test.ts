@@ -87,7 +87,7 @@ describe("whole seconds", () => {
   });
 
   test("have the same verdicts in a large log", { tags: "nightly" }, async () => {
-    const thresholds = { smallLogBytes: 0, smallLogRecords: 0 };
+    const thresholds = { smallLogRecords: 0 };
     expect(await withThresholds(thresholds, () => resultsOf(keys, logs, {}, LIVE))).toEqual(expected);
   });
 

@@ -122,9 +122,8 @@ test("a doubt withdraws the verdicts of its own logs, unless its row is acknowle
 
 test("a doubt in a later run of a streamed log is not lost", async () => {
   const logs = { "a.log": "r1 in a=1 ok\nr2 in a=1 ok\nr3 in a=1 a=2\n" };
-  const { results, streaming, exitCode } = await withThresholds(
-    { smallLogBytes: 0, smallLogRecords: 0 },
-    () => check(`patterns: { "{@run} in a={a} *": "In" }`, logs),
+  const { results, streaming, exitCode } = await withThresholds({ smallLogRecords: 0 }, () =>
+    check(`patterns: { "{@run} in a={a} *": "In" }`, logs),
   );
   expect([streaming?.streamed, results.at(-1), exitCode]).toEqual([3, "CFG125", 2]);
 });
@@ -240,7 +239,7 @@ describe("a doubt", { tags: "nightly" }, () => {
 
   test("refuses the unit of short runs in a streamed log", async () => {
     const runs = [0, 1000].map((at) => lines({ run: at, at }, { ...OUT, run: at, at: at + 30 }));
-    const checked = withThresholds({ smallLogBytes: 0, smallLogRecords: 0 }, () =>
+    const checked = withThresholds({ smallLogRecords: 0 }, () =>
       check(TIMED, { "a.log": runs.join("") }, {}, LIVE),
     );
     await expect(checked).rejects.toThrow("error VAC016");
@@ -330,7 +329,7 @@ Next == \E u \in User : Sell(u)
 
   test("doubts only those runs of a streamed log whose verdict changes in the order of the times", async () => {
     const logs = { "a.log": "10:00:04 r1 in 1\n10:00:03 r1 out 1\n10:00:02 r2 in 1\n" };
-    const { results, streaming } = await withThresholds({ smallLogBytes: 0, smallLogRecords: 0 }, () =>
+    const { results, streaming } = await withThresholds({ smallLogRecords: 0 }, () =>
       check(`patterns: { "{@run} in {a}": "In", "{@run} out {a}": "Out" }`, logs),
     );
     expect([streaming?.streamed, results]).toEqual([2, ["CFG128", "conforms"]]);

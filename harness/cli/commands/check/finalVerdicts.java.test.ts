@@ -39,7 +39,7 @@ const LOGS = { "doubtful.log": "null in\n", "clear.log": "in\n", "wrong.log": "o
 
 describe.each([
   ["read whole", {}],
-  ["streamed", { smallLogBytes: 0, smallLogRecords: 0 }],
+  ["streamed", { smallLogRecords: 0 }],
 ])("logs that are %s", (_, thresholds) => {
   test("have their final verdicts stored, and only those are evidence", async () => {
     const { results, runDir, mustReach } = await withThresholds(thresholds, () =>

@@ -119,13 +119,13 @@ export const openInput = async (
     purpose: "traces",
     resolveInput: (project) => findInput(copies?.paths ?? paths, project, options),
   });
-  const { input, project } = opened;
+  const { input, project, converters } = opened;
   const warnings = [...input.warnings, ...(await refuseUncheckedSystems(project, options, "given"))];
   const addProblems = async (result: ValidationResult): Promise<ValidationResult> =>
     withInputWarnings(await input.addProblems(result), warnings);
-  const mayBypass = project.declarations.fromRun !== undefined && options.merge !== true;
+  const mayBypass = project.converters.fromRun !== undefined && options.merge !== true;
   const plainTraces = mayBypass ? await findPlainTraces(input.files) : [];
-  return { ...opened, input: { ...input, addProblems, plainTraces } };
+  return { ...opened, input: { ...input, converters, addProblems, plainTraces } };
 };
 
 /** Returns the trace files and ITF files that `fromRun` has not produced. */
@@ -155,7 +155,7 @@ const findFiles = async (
   if (mergesLogs(grouping)) {
     const { findRuns, findRunsForFromRun, groupByDirectory } =
       await import("../../../check/assemble/mergedRuns.ts");
-    const discoverRuns = grouping.fromRun === undefined ? findRuns : findRunsForFromRun;
+    const discoverRuns = grouping.conversion === "fromRun" ? findRunsForFromRun : findRuns;
     const find = async () =>
       explicitPaths.length > 0 ? orFail(await discoverRuns(paths)) : groupByDirectory(paths);
     const allRuns = options.mergedRuns ?? (await separateSavedTraces(await find(), grouping));
@@ -203,10 +203,10 @@ const chooseGrouping = async (
   { merge, everyOrder = false }: InputOptions,
 ): Promise<Project["declarations"]> => {
   const grouping = { ...declarations, merge: merge ?? (everyOrder || declarations.merge) };
-  if (declarations.fromRun === undefined || merge === true) return grouping;
+  if (declarations.conversion !== "fromRun" || merge === true) return grouping;
   const { findRunsForFromRun } = await import("../../../check/assemble/mergedRuns.ts");
   const { areFromRunResults } = await import("../../../check/read/fileKind.ts");
-  const asTraces = { ...grouping, fromRun: undefined, merge: false };
+  const asTraces = { ...grouping, conversion: undefined, merge: false };
   const traces = await findTraces(paths);
   if (!traces.ok || !(await areFromRunResults(traces.value))) return grouping;
   // A trace that was saved among the logs must not hide them.
@@ -214,8 +214,10 @@ const chooseGrouping = async (
   return (await areFromRunResults(files)) ? asTraces : grouping;
 };
 
-const withRunPrefetcher = (runs: readonly FileGroup[], { declarations }: Project) => {
-  const { fromLog, fromRun } = declarations;
+const withRunPrefetcher = (
+  runs: readonly FileGroup[],
+  { declarations, converters: { fromLog, fromRun } }: Project,
+) => {
   const store = new RunStore(runs);
   if (fromLog === undefined || fromRun === undefined || needsRunRecords(declarations)) return { runs, store };
   const converters = { fromLog: store.skipped.watch(fromLog), fromRun };

@@ -39,7 +39,13 @@ interface FollowOptions extends Pick<CommonOptions, "shard"> {
 
 /** Validates logs while they grow, until a run diverges, the user presses Ctrl-C, or all of them are pipes that ended. */
 export const followLogs = async (
-  { input: logs, project, spec, session: { signal, ...session } }: OpenedProject<readonly string[]>,
+  {
+    input: logs,
+    project,
+    spec,
+    converters,
+    session: { signal, ...session },
+  }: OpenedProject<readonly string[]>,
   { merge, keepGoing, pipes, shard }: FollowOptions,
   systemWarnings: readonly Problem[],
 ): Promise<CheckReport> => {
@@ -71,6 +77,7 @@ export const followLogs = async (
   const { report } = await withoutInterrupts(() =>
     checkRuns(runs, spec, {
       ...planCheck(runs, { project, spec, session }),
+      converters,
       search: { keepGoing, ownsRun },
       addProblems,
       advice: undefined,

@@ -141,8 +141,8 @@ const checkLogs = (keys: string, logs: Files | string) =>
 
 describe.each([
   ["whole", {}],
-  ["streamed", { smallLogBytes: 0, smallLogRecords: 0 }],
-  ["streamed as long runs", { smallLogBytes: 0, smallLogRecords: 0, longRunRecords: 1 }],
+  ["streamed", { smallLogRecords: 0 }],
+  ["streamed as long runs", { smallLogRecords: 0, longRunRecords: 1 }],
 ])("logs that are %s", (route, limits) => {
   for (const row of [...QUICK, ...FURTHER]) {
     const [name, keys, logs, expected] = row;

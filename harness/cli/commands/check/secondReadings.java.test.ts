@@ -107,7 +107,7 @@ test.for<readonly [string, string]>([
   ).toEqual([result]);
 });
 
-const ROUTES = [{}, { smallLogBytes: 0, smallLogRecords: 0 }];
+const ROUTES = [{}, { smallLogRecords: 0 }];
 
 const FROM_MESSAGE = String.raw`fromLog: (line) => {
   const [, action, v] = /(Write|Read) (\d+)$/.exec(line);

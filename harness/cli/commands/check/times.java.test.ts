@@ -42,7 +42,7 @@ test("a missing zone is reported once, with a line", async () => {
 
 describe.for([
   ["read whole", {}],
-  ["streamed", { smallLogBytes: 0, smallLogRecords: 0 }],
+  ["streamed", { smallLogRecords: 0 }],
 ] as const)("logs that are %s", { tags: "nightly" }, ([, thresholds]) => {
   const resultsOf: typeof check = (keys, logs) => withThresholds(thresholds, () => check(keys, logs));
 

@@ -67,10 +67,11 @@ const mayDisagree = (left: Project, right: Project): boolean =>
   path.parse(left.specFile).name === path.parse(right.specFile).name &&
   !isDeepStrictEqual(settingsOf(left), settingsOf(right));
 
-const settingsOf = ({ specFile, cfgFile, libraries, quint, declarations }: Project) => ({
+const settingsOf = ({ specFile, cfgFile, libraries, quint, declarations, converters }: Project) => ({
   specFile,
   cfgFile,
   libraries,
   quint,
   declarations,
+  converters,
 });

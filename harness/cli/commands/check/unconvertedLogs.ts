@@ -19,7 +19,7 @@ export const refuseUnconvertedLogs = async (
   if (log === undefined) return;
   const { readConfig } = await import("../../config/readConfig.ts");
   const { projects, projectFor } = orFail(await readConfig(configFile));
-  if ((projectFor(spec) ?? projects[0])?.declarations.fromLog === undefined) return;
+  if ((projectFor(spec) ?? projects[0])?.converters.fromLog === undefined) return;
   const name = path.relative(process.cwd(), configFile);
   throw usageError(
     "USE025",

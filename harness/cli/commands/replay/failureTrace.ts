@@ -11,7 +11,7 @@ import { acknowledgeCodes } from "../../../common/warnings.ts";
 import { NO_DECLARATIONS } from "../../../spec/actions/actionContext.ts";
 import { orFail } from "../../session/command.ts";
 import { openProject } from "../../session/openProject.ts";
-import { openSpec } from "../../session/openSpec.ts";
+import { openSpecForTraces } from "../../session/openSpec.ts";
 import type { CommandContext } from "../../session/options.ts";
 import type { ReplayCommandOptions } from "./replayJob.ts";
 import { replay } from "./replay.ts";
@@ -38,8 +38,16 @@ export const traceFailingPath = async (givenOptions: ReplayCommandOptions, conte
   // The test has accepted the spec already, and only one property matters here.
   const acknowledge = acknowledgeCodes(Object.keys(ACCEPTABLE_ERRORS));
   const declarations = { ...NO_DECLARATIONS, definitions: project.declarations.definitions };
-  const model = { ...project, declarations, acknowledge, findings: undefined, file: null, driver: null };
-  const loaded = orFail(await openSpec(model, "traces", session));
+  const model = {
+    ...project,
+    declarations,
+    converters: {},
+    acknowledge,
+    findings: undefined,
+    file: null,
+    driver: null,
+  };
+  const { spec: loaded } = orFail(await openSpecForTraces(model, session));
   // A test path may pass through states that violate an accepted property.
   const violated = failure.why.flatMap((reason) => (reason.kind === "property" ? reason.name : []));
   const spec = withOnlyProperties(

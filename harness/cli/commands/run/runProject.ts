@@ -167,7 +167,7 @@ const checkCode = async (project: Project, models: readonly ProjectModel[], cont
 const testChecks = async (
   project: Project,
   { graphs, simulations }: ModelTests,
-  { spec, selfTests }: ProjectValidation,
+  { opened, selfTests }: ProjectValidation,
   { begin, sessionFor, runTask, ...settings }: ProjectContext,
 ) => {
   const mutate = async () => {
@@ -176,7 +176,7 @@ const testChecks = async (
       ...settings,
       graphs,
       simulations: simulations.passed,
-      spec,
+      opened,
       session: sessionFor("mutants"),
     };
     // A simulation that fails without a mutant cannot test one, which would then seem to survive.
@@ -342,7 +342,7 @@ const unreadLogProblems = ({
   declarations,
 }: Project): readonly Problem[] => {
   // Every other key for logs needs `patterns` or `fromLog`, both of which declare a converter.
-  const readsLogs = (declarations.fromLog ?? declarations.fromRun ?? declarations.start) !== undefined;
+  const readsLogs = (declarations.conversion ?? declarations.start) !== undefined;
   if (!readsLogs || traces.length > 0 || record !== null || driver !== null) return [];
   return [
     {

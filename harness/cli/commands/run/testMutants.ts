@@ -4,7 +4,6 @@ import { runDirectoryOf } from "../../../../traces/files/clusterRun.ts";
 import { success, type Problem } from "../../../../traces/problem.ts";
 import { decideRuns } from "../../../check/decide/decide.ts";
 import { withInputWarnings } from "../../../check/decide/validationResult.ts";
-import { validateTraces } from "../../../check/validateTraces.ts";
 import { readFileStart } from "../../../common/files.ts";
 import type { ReplayDriver } from "../../../replay/driver.ts";
 import { createDriveRequest } from "../../../replay/driveRequest.ts";
@@ -14,11 +13,10 @@ import { walkStepsFromEnvironment } from "../../../replay/random/walkSteps.ts";
 import { firstDifference, type DifferenceSearch } from "../../../replay/firstDifference.ts";
 import { runInSlices, runToCompletion } from "../../../replay/pausableTask.ts";
 import type { MutantReport, SelfTestReport } from "../../../report/report.ts";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { pluralize } from "../../../common/text.ts";
 import type { Project } from "../../config/project.ts";
 import { isInterrupted } from "../../session/command.ts";
-import { openSpec } from "../../session/openSpec.ts";
+import { openSpecForTraces } from "../../session/openSpec.ts";
 import type { Session } from "../../session/session.ts";
 import { inSubdirectory, isAborted, runExclusively, type RunSettings } from "./projectSession.ts";
 import { groupIntoRuns, mergesLogs } from "../../session/groupRuns.ts";
@@ -26,6 +24,8 @@ import { defaultRecordRequest, recordRuns } from "./recordRuns.ts";
 import type { ModelGraph } from "./replayModels.ts";
 import { simulateMutant, type SimulatedModel } from "./simulateModel.ts";
 import { withCachedVerdicts } from "./validateProject.ts";
+import type { ConvertibleSpec } from "../../../check/convert/converters.ts";
+import { RunStore } from "../../../check/runStore.ts";
 
 interface MutantResults extends Pick<SelfTestReport, "mutants" | "untried"> {
   readonly problems: readonly Problem[];
@@ -41,7 +41,7 @@ interface MutantInput extends RunSettings {
   /** The simulations that the unchanged implementation has passed. */
   readonly simulations: readonly SimulatedModel[];
   /** The spec that validated the system's traces, or null if another shard validates them. */
-  readonly spec: LoadedSpec | null;
+  readonly opened: ConvertibleSpec | null;
   readonly session: Session;
 }
 
@@ -233,9 +233,10 @@ const killBySimulation = async (project: Project, progress: MutantProgress): Pro
 const killByTraces = async (project: Project, progress: MutantProgress): Promise<void> => {
   const { seed, session, survivors, killed, startupErrors, recordingErrors } = progress;
   if (project.record === null) return;
-  const loaded = progress.spec === null ? await openSpec(project, "traces", session) : success(progress.spec);
+  const loaded =
+    progress.opened === null ? await openSpecForTraces(project, session) : success(progress.opened);
   if (!loaded.ok) return;
-  const spec = loaded.value;
+  const { spec } = loaded.value;
   const mutants = survivors();
   session.progress(`recording traces of ${pluralize(mutants.length, "mutant")}`);
   const mutantByRun = new Map<string, string>();
@@ -269,7 +270,7 @@ const killByTraces = async (project: Project, progress: MutantProgress): Promise
   if (mutantByRun.size === 0) return;
   const { runs, warnings } = await groupIntoRuns(files, spec.declarations);
   const result = await progress.schedule.validating(session, (queued) =>
-    validateTraces(runs, spec, withCachedVerdicts(queued, spec)),
+    new RunStore(runs).validate(loaded.value, withCachedVerdicts(queued, spec)),
   );
   for (const { file, outcome } of decideRuns(withInputWarnings(result, warnings)).traces) {
     const { verdict, divergence } = outcome.report;

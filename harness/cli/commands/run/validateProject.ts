@@ -18,7 +18,7 @@ import type { ProjectReport, SelfTestReport } from "../../../report/report.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { pluralize } from "../../../common/text.ts";
 import type { Project } from "../../config/project.ts";
-import { openSpec } from "../../session/openSpec.ts";
+import { openSpecForTraces } from "../../session/openSpec.ts";
 import type { Session } from "../../session/session.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
 import { withInputWarnings } from "../../../check/decide/validationResult.ts";
@@ -37,13 +37,14 @@ import { planCheck } from "../check/checkPlan.ts";
 import { checkWitnessSample, type WitnessSample } from "../check/witnesses.ts";
 import { mutateSample } from "./mutateSample.ts";
 import { runBoth } from "./schedule.ts";
+import type { ConvertibleSpec } from "../../../check/convert/converters.ts";
 
 export interface ProjectValidation
   extends Pick<ProjectReport, "check" | "failures" | "mustReach">, Pick<SelfTestReport, "badTraces"> {
   /** Tests the validation itself. Absent if there is nothing to test. */
   readonly selfTests?: (() => Promise<TraceSelfTests>) | undefined;
-  /** The loaded spec, or null if there was nothing to validate. */
-  readonly spec: LoadedSpec | null;
+  /** Null if there was nothing to validate. */
+  readonly opened: ConvertibleSpec | null;
   readonly coverage?: CoveragePart;
   readonly recording: Recording;
   readonly problems: readonly Problem[];
@@ -64,7 +65,7 @@ export const NOT_VALIDATED: ProjectValidation = {
   badTraces: null,
   failures: [],
   recording: NOTHING_RECORDED,
-  spec: null,
+  opened: null,
   problems: [],
   traceOf: () => Promise.resolve(null),
 };
@@ -82,7 +83,7 @@ export const withCachedVerdicts = (
   return { ...session, ...options, verdicts: session.cache?.verdicts(spec, options) };
 };
 
-type CollectedTraces = Awaited<ReturnType<typeof collectTraceFiles>> & { readonly spec: LoadedSpec };
+type CollectedTraces = Awaited<ReturnType<typeof collectTraceFiles>> & { readonly opened: ConvertibleSpec };
 
 /** Loads the spec for a system's traces, and records them. Fails without problems if there is nothing to do. */
 export const collectTraces = async (
@@ -91,13 +92,13 @@ export const collectTraces = async (
   session: Session,
 ): Promise<Result<CollectedTraces>> => {
   if (isAborted(session) || !hasRunsToValidate(project)) return failure();
-  const loaded = await openSpec(project, "traces", session);
+  const loaded = await openSpecForTraces(project, session);
   if (!loaded.ok) return loaded;
-  const collected = await collectTraceFiles(project, loaded.value, settings, session);
+  const collected = await collectTraceFiles(project, loaded.value.spec, settings, session);
   const { problems } = collected;
   settings.announce({ problems });
   if (problems.length > 0) settings.bail.stopOthers(project.name);
-  return success({ ...collected, spec: loaded.value });
+  return success({ ...collected, opened: loaded.value });
 };
 
 /**
@@ -111,8 +112,8 @@ export const validateProject = async (
   session: Session,
 ): Promise<ProjectValidation> => {
   if (!collected.ok) return { ...NOT_VALIDATED, problems: collected.problems };
-  const { files, spec, failures, recording, problems } = collected.value;
-  const skipped = { ...NOT_VALIDATED, spec, failures, recording, problems };
+  const { files, opened, failures, recording, problems } = collected.value;
+  const skipped = { ...NOT_VALIDATED, opened, failures, recording, problems };
   const validation =
     files.length === 0
       ? skipped
@@ -129,10 +130,11 @@ export const validateProject = async (
 
 const validateFiles = async (
   project: Project,
-  { files, spec, problems, unread, ...remarks }: CollectedTraces,
+  { files, problems, unread, ...remarks }: CollectedTraces,
   settings: ValidationSettings,
   session: Session,
 ): Promise<ProjectValidation> => {
+  const { spec, converters } = remarks.opened;
   // The recorder has written its traces after the start of the session.
   const startedAt = Date.now();
   const written = [...project.traces, ...(project.mustReject ?? []).map(({ file }) => path.dirname(file))];
@@ -150,6 +152,7 @@ const validateFiles = async (
   };
   const checked = await checkRuns(runs, spec, {
     ...planCheck(runs, { project, spec, session }),
+    converters,
     search: { ...withCachedVerdicts(session, spec, { coverage: true }), showProgress: true, endsAt },
     isFailure,
     explainsLater: true,
@@ -172,7 +175,6 @@ const validateFiles = async (
     mustReach,
     badTraces: tallyNegativeTraces(report.traces),
     ...remarks,
-    spec,
     problems: distinctProblems([...problems, ...report.errors, ...missingStepProblems(report)]),
     traceOf: (name) => runs.inSearchOrder(name),
   };

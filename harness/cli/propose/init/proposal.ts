@@ -55,8 +55,8 @@ export const propose = async (
 ): Promise<Proposal> => {
   const files = await listLogs(log);
   const outline = outlineSpec(withActionNames(model.spec, "inner"));
-  const { specFile, declarations } = existing?.project ?? {};
-  const converter = specFile === path.resolve(model.specFile) ? declarations?.fromLog : undefined;
+  const { specFile, converters } = existing?.project ?? {};
+  const converter = specFile === path.resolve(model.specFile) ? converters?.fromLog : undefined;
   const draft = await draftRows(files, outline, converter?.patterns && converter, signal);
   if (draft.rows.length === 0 && converter === undefined)
     throw commandError({

@@ -8,9 +8,8 @@ import { SECRET_LINES, secrets } from "../../../../traces/logs/fixtures/secretLi
 import { parseLogRecords } from "../../../../traces/logs/logRecords.ts";
 import { atKey } from "../../../../traces/logs/partialValues.ts";
 import { createTestSession, SPEC_CACHE, withTempDir } from "../../../check/fixtures/validate.ts";
-import { applyDeclarations } from "../../../check/assemble/applyDeclarations.ts";
 import { loadSpec, type LoadedSpec } from "../../../spec/load/loadSpec.ts";
-import { declarationsIn } from "../../config/fixtures/declarations.ts";
+import { applyConfig, settingsIn } from "../../config/fixtures/settings.ts";
 import { orFail } from "../../session/command.ts";
 import { describeKind, renderConfig, renderRows } from "./configText.ts";
 import { draftRows } from "./draft.ts";
@@ -37,7 +36,7 @@ const propose = async (lines: readonly (string | object)[], existing?: object, s
   const file = path.join(root, "a.log");
   const log = lines.map((line) => `${typeof line === "string" ? line : JSON.stringify(line)}\n`).join("");
   writeFileSync(file, log);
-  const draft = await draftRows([file], outline, existing && declarationsIn(existing).fromLog, signal);
+  const draft = await draftRows([file], outline, existing && settingsIn(existing).converters.fromLog, signal);
   const text = renderConfig(draft, outline, []);
   const config = evaluate(text);
   const records = parseLogRecords(log).map(({ value }) => value);
@@ -45,12 +44,10 @@ const propose = async (lines: readonly (string | object)[], existing?: object, s
 };
 
 const convert = (config: object, record: unknown) => {
-  const { declarations } = orFail(
-    applyDeclarations(spec, declarationsIn(config), { silentOnCommandLine: false }),
-  );
+  const { converters } = orFail(applyConfig(config, spec));
   return {
-    event: declarations?.fromLog?.convert(record, { file: "", line: 1, earlier: [], isLast: false }),
-    doubts: declarations?.fromLog?.patterns?.findDoubts(record),
+    event: converters?.fromLog?.convert(record, { file: "", line: 1, earlier: [], isLast: false }),
+    doubts: converters?.fromLog?.patterns?.findDoubts(record),
   };
 };
 
@@ -118,7 +115,7 @@ describe("the proposed table", () => {
       ["", "not"],
     ])("keeps %j and %j apart", async (...words) => {
       const { config, records } = await propose(words.map((word) => `INFO ${template.replace("%", word)}`));
-      const table = declarationsIn(config).fromLog?.patterns;
+      const table = settingsIn(config).converters.fromLog?.patterns;
       expect(new Set(records.map((record) => table?.find(record)?.index))).toEqual(new Set([0, 1]));
     });
   });
@@ -142,7 +139,7 @@ describe("the proposed table", () => {
   test("has no row that also matches a kind without a row", async () => {
     const lines = Array.from({ length: MAX_ROWS + 1 }, (_, index) => `${wordFor(index)} paused`);
     const { config, draft } = await propose(["paused", ...lines]);
-    const table = declarationsIn(config).fromLog?.patterns;
+    const table = settingsIn(config).converters.fromLog?.patterns;
     expect(draft.rest.map(({ example }) => table?.find(example))).toEqual([undefined, undefined]);
   });
 
@@ -240,7 +237,7 @@ describe("the proposed table", () => {
           patterns: { unused: null },
         },
       );
-      const table = declarationsIn(config).fromLog?.patterns;
+      const table = settingsIn(config).converters.fromLog?.patterns;
       expect(records.filter((record) => !table?.find(record))).toHaveLength(countLines(draft.rest));
     });
     await fc.assert(property, { seed: 1, numRuns: 40 });

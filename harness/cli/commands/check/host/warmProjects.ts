@@ -133,7 +133,7 @@ export class WarmProject {
     this.#checkCount += 1;
     if (this.#checkCount % CHECKS_PER_LOAD === 0) await this.unload();
     // A converter may have kept state from the logs of an earlier check. Most tests record traces, which need none.
-    if (this.opened.project.declarations.fromLog?.usage?.hasRead === true) {
+    if (this.opened.project.converters.fromLog?.usage?.hasRead === true) {
       await this.unload();
       this.opened = await this.#openAgain();
     }

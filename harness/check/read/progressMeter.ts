@@ -1,6 +1,9 @@
-import type { ValidationSession } from "../schedule/session.ts";
+import type { TlcSession } from "../../tlc/job.ts";
 
-type Session = Pick<ValidationSession, "progress" | "progressBar" | "counter">;
+export interface ProgressSession extends Pick<TlcSession, "progress" | "progressBar"> {
+  /** Absent if the session shows no progress. */
+  readonly counter?: object | undefined;
+}
 
 export interface Unit {
   readonly name: string;
@@ -16,13 +19,13 @@ const LINE_INTERVAL_MS = 5000;
 
 /** Shows how much of a known amount of work is done, at what rate, and how long the rest will take. */
 export class ProgressMeter {
-  readonly #session: Session;
+  readonly #session: ProgressSession;
   readonly #unit: Unit;
   readonly #total: number;
   readonly #startTime: number;
   #shownTime: number;
 
-  constructor(session: Session, unit: Unit, total: number, time = performance.now()) {
+  constructor(session: ProgressSession, unit: Unit, total: number, time = performance.now()) {
     this.#session = session;
     this.#unit = unit;
     this.#total = total;

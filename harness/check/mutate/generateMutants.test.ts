@@ -86,6 +86,41 @@ test("does not treat a mutant as a duplicate of a trace with different constants
   expect(truncatedMutants(2)).toHaveLength(1);
 });
 
+test("the splices are those of every pair of different events", async () => {
+  const actions = fc.array(fc.array(fc.constantFrom("Go", "Stop", "Rest"), { maxLength: 5 }), {
+    maxLength: 3,
+  });
+  await fc.assert(
+    fc.property(actions, (lists) => {
+      const inputs = lists.map((list, index) =>
+        makeTrace(
+          list.map((action) => ({ action })),
+          `t${index}`,
+        ),
+      );
+      const expected = new Set<string>();
+      for (const first of lists)
+        for (const second of lists.filter((list) => list !== first))
+          for (let before = 1; before < first.length; before += 1)
+            for (let from = 1; from < second.length; from += 1)
+              if (first[before] !== second[from])
+                expected.add([...first.slice(0, before), ...second.slice(from)].join());
+      for (const list of lists) expected.delete(list.join());
+      const spliced = mutantsOf(inputs, { operators: ["splice"], limit: 100 });
+      expect(new Set(spliced.map(({ events }) => events.map(({ action }) => action).join()))).toEqual(
+        expected,
+      );
+    }),
+  );
+});
+
+test("changing an element that a set lists twice into another element is no change", () => {
+  const texts = (items: readonly number[]) =>
+    valueChanges({ "#set": items }, "x", contextOf([])).map(({ text }) => text);
+  expect(texts([1, 2])).toContain("1 -> 2");
+  expect(texts([1, 1, 2])).not.toContain("1 -> 2");
+});
+
 describe("mutants of arbitrary traces", () => {
   test("differ from the original traces and from each other", async () => {
     await fc.assert(

@@ -34,6 +34,8 @@ import { leafOccurrences, parametersOf } from "../../spec/actions/actionContext.
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { tokenizeCfg } from "../../spec/load/cfg.ts";
 import { createNeighborCheck, programOrderPredecessors } from "../../../traces/ordering/runOrder.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
+import { itemAt } from "../../evaluator/values.ts";
 import { toModuleEvent } from "../convert/authoredForms.ts";
 
 /** Selects which mutants to generate. */
@@ -67,7 +69,7 @@ export function* generateMutants(
     for (const [index, original] of traces.entries())
       for (const operator of pass) {
         const random = createRandom(`${seed}/${operator}/${index}`);
-        const edits = sample(EDITS[operator](original, context), limit * OVERSAMPLING, random);
+        const edits = SAMPLERS[operator](original, context, limit * OVERSAMPLING, random);
         let count = 0;
         for (const edit of edits) {
           if (count === limit) break;
@@ -156,26 +158,58 @@ function* truncations({ events }: Trace): Generator<Edit> {
     };
 }
 
-/** Yields the edits that join a prefix of this trace to a suffix of another trace with the same constants. */
-function* splices(trace: Trace, { traces }: OperatorContext): Generator<Edit> {
-  const constants = constantsKey(trace);
-  for (const otherTrace of traces) {
-    if (otherTrace === trace || constantsKey(otherTrace) !== constants) continue;
-    for (const [before, { event }] of trace.events.entries())
-      for (const [from, { event: next }] of otherTrace.events.entries())
-        // If both traces have the same next event, splicing one event later gives the same mutant.
-        if (before > 0 && from > 0 && eventKey(event) !== eventKey(next))
-          yield {
-            change: `the first ${before} events, followed by ${otherTrace.file} from event ${from + 1}`,
-            means: "the end of another run is accepted",
-            ifDifferent: ", although it may follow a state that the other run was not in",
-            before,
-            removed: trace.events.length - before,
-            added: () => spliceSuffix(trace.events.slice(0, before), otherTrace.events.slice(from)),
-            suffix: { trace: otherTrace, from },
-          };
+/**
+ * Samples the edits that join a prefix of this trace to a suffix of another trace with the same constants. Every pair of
+ * events gives one, so they are counted instead of listed.
+ */
+const sampleSplices: Sampler = (trace, { traces }, count, random) => {
+  const others = traces.filter((other) => other !== trace && constantsKey(other) === constantsKey(trace));
+  const keys = trace.events.map(({ event }) => eventKey(event));
+  // If both traces have the same next event, splicing one event later gives the same mutant.
+  function* cuts(): Generator<{ readonly other: Trace; readonly before: number; readonly suffixes: number }> {
+    for (const other of others) {
+      const starts = countSuffixStarts(other);
+      for (const [before, key] of keys.entries())
+        if (before > 0)
+          yield { other, before, suffixes: Math.max(0, other.events.length - 1) - (starts.get(key) ?? 0) };
+    }
   }
-}
+  const total = cuts().reduce((sum, { suffixes }) => sum + suffixes, 0);
+  const drawn = new Set<number>();
+  while (drawn.size < Math.min(count, total)) drawn.add(Math.floor(random() * total));
+  const lastFirst = [...drawn].sort((left, right) => right - left);
+  const edits: Edit[] = [];
+  let first = 0;
+  for (const { other, before, suffixes } of cuts()) {
+    let froms: readonly number[] | undefined;
+    while ((lastFirst.at(-1) ?? total) < first + suffixes) {
+      froms ??= other.events.flatMap(({ event }, from) =>
+        from > 0 && eventKey(event) !== keys[before] ? from : [],
+      );
+      edits.push(splice(trace, before, other, itemAt(froms, (lastFirst.pop() ?? 0) - first)));
+    }
+    first += suffixes;
+  }
+  return shuffle(edits, random);
+};
+
+/** Counts the events of a trace by their key, except for the first. */
+const countSuffixStarts = memoizeByIdentity(({ events }: Trace): ReadonlyMap<string, number> => {
+  const counts = new Map<string, number>();
+  for (const { event } of events.slice(1))
+    counts.set(eventKey(event), (counts.get(eventKey(event)) ?? 0) + 1);
+  return counts;
+});
+
+const splice = (trace: Trace, before: number, other: Trace, from: number): Edit => ({
+  change: `the first ${before} events, followed by ${other.file} from event ${from + 1}`,
+  means: "the end of another run is accepted",
+  ifDifferent: ", although it may follow a state that the other run was not in",
+  before,
+  removed: trace.events.length - before,
+  added: () => spliceSuffix(trace.events.slice(0, before), other.events.slice(from)),
+  suffix: { trace: other, from },
+});
 
 /**
  * Returns the suffix without the sends of message ids that the prefix already sends, because each id may be
@@ -484,18 +518,25 @@ const misspell = (name: string): string => {
     .join("");
 };
 
-/** The mutation operators. Each one yields all of its possible edits to a trace, in a fixed order. */
-const EDITS: Readonly<Record<OperatorName, (trace: Trace, context: OperatorContext) => Iterable<Edit>>> = {
-  delete: atEachEvent(deletions),
-  duplicate: atEachEvent(duplications),
-  swap: orderedSwaps,
-  rename: atEachEvent(renames),
-  value: atEachEvent(wrongValues),
-  argument: atEachEvent(wrongArguments),
-  drop: atEachEvent(omissions),
-  misspell: atEachEvent(misspellings),
-  truncate: truncations,
-  splice: splices,
+/** Returns a uniform sample of at most `count` of an operator's edits to a trace, in random order. */
+type Sampler = (trace: Trace, context: OperatorContext, count: number, random: Random) => readonly Edit[];
+
+const sampleOf =
+  (listEdits: (trace: Trace, context: OperatorContext) => Iterable<Edit>): Sampler =>
+  (trace, context, count, random) =>
+    sample(listEdits(trace, context), count, random);
+
+const SAMPLERS: Readonly<Record<OperatorName, Sampler>> = {
+  delete: sampleOf(atEachEvent(deletions)),
+  duplicate: sampleOf(atEachEvent(duplications)),
+  swap: sampleOf(orderedSwaps),
+  rename: sampleOf(atEachEvent(renames)),
+  value: sampleOf(atEachEvent(wrongValues)),
+  argument: sampleOf(atEachEvent(wrongArguments)),
+  drop: sampleOf(atEachEvent(omissions)),
+  misspell: sampleOf(atEachEvent(misspellings)),
+  truncate: sampleOf(truncations),
+  splice: sampleSplices,
 };
 
 /**

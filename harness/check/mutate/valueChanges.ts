@@ -56,19 +56,23 @@ export const changesWithin = (
   value: ItfValue,
   pathPattern: string,
   changesOf: (value: ItfValue, pathPattern: string) => readonly ValueChange[],
-): readonly ValueChange[] => [
-  ...changesOf(value, pathPattern),
-  ...childValues(value).flatMap((child) =>
-    changesWithin(child.value, pathPattern + child.pathPattern, changesOf)
-      .map((change) => ({
-        text: change.text,
-        path: child.path + change.path,
-        value: () => child.replaceWith(change.value()),
-      }))
-      // Skip changes that leave a set unchanged, which can happen if the new element equals another element.
-      .filter((change) => child.pathPattern !== "{}" || canonicalText(change.value()) !== keyOf(value)),
-  ),
-];
+): readonly ValueChange[] => {
+  const nested = childValues(value).flatMap((child) =>
+    changesWithin(child.value, pathPattern + child.pathPattern, changesOf).map((change) => ({
+      text: change.text,
+      path: child.path + change.path,
+      value: () => child.replaceWith(change.value()),
+    })),
+  );
+  // A changed element is missing from its set afterwards, unless the set lists it twice.
+  const isEffective = (change: ValueChange): boolean => canonicalText(change.value()) !== keyOf(value);
+  return [...changesOf(value, pathPattern), ...(hasDuplicates(value) ? nested.filter(isEffective) : nested)];
+};
+
+const hasDuplicates = (value: ItfValue): boolean => {
+  const list = asList(value);
+  return list?.kind === "set" && new Set(list.items.map(keyOf)).size < list.items.length;
+};
 
 /** Returns the possible replacements for a number, boolean or string. */
 const scalarReplacements = (
@@ -107,7 +111,6 @@ const elementChanges = (
   if (list === null) return [];
   const { kind, items, rebuild } = list;
   const itemKeys = new Set(items.map(keyOf));
-  const hasDuplicates = kind === "set" && itemKeys.size < items.length;
   const [last] = items.slice(-1);
   const observed = observedValues(`${pathPattern}${kind === "set" ? "{}" : "[]"}`);
   // In a sequence, the last element may also be repeated.
@@ -115,7 +118,7 @@ const elementChanges = (
   const additions =
     kind === "set" ? observed.filter((item) => !itemKeys.has(keyOf(item))) : sequenceAdditions;
   return [
-    ...(hasDuplicates ? [] : items).map((item, index) => ({
+    ...(hasDuplicates(value) ? [] : items).map((item, index) => ({
       path: "",
       text: `without ${formatShortValue(item)}`,
       value: () => rebuild(items.toSpliced(index, 1)),

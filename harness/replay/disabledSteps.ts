@@ -79,7 +79,11 @@ export const createAvailableStepFinder = (steps: readonly GraphLabel[]) => {
   const argumentTexts = steps.map(({ args, chosen = [] }) =>
     chosen.flatMap((name) => (args[name] === undefined ? [] : [canonicalText(args[name])])),
   );
-  const texts = new Set(argumentTexts.flat());
+  const uses = Map.groupBy(argumentTexts.flat(), (text) => text);
+  // There may be as many steps as states. A state therefore examines only the steps whose rarest value it contains.
+  const byRarity = (left: string, right: string): number =>
+    (uses.get(left)?.length ?? 0) - (uses.get(right)?.length ?? 0);
+  const stepsByValue = Map.groupBy(steps.keys(), (step) => argumentTexts[step]?.toSorted(byRarity)[0]);
   /** Caches the argument values that occur in each value. States mostly share the objects of equal parts. */
   const cache = new WeakMap<TlaValue, ReadonlySet<string>>();
   const valuesIn = (value: TlaValue): ReadonlySet<string> => {
@@ -87,14 +91,15 @@ export const createAvailableStepFinder = (steps: readonly GraphLabel[]) => {
     if (cached !== undefined) return cached;
     const text = canonicalText(value);
     const present = new Set(childValues(value).flatMap((part) => [...valuesIn(part)]));
-    if (texts.has(text)) present.add(text);
+    if (uses.has(text)) present.add(text);
     cache.set(value, present);
     return present;
   };
   return (state: ReadonlyMap<string, TlaValue>): readonly number[] => {
     const present = new Set([...state.values()].flatMap((value) => [...valuesIn(value)]));
-    return argumentTexts.flatMap((values, step) =>
-      values.every((value) => present.has(value)) ? [step] : [],
-    );
+    return [undefined, ...present]
+      .flatMap((value) => stepsByValue.get(value) ?? NONE)
+      .filter((step) => argumentTexts[step]?.every((value) => present.has(value)))
+      .sort((left, right) => left - right);
   };
 };

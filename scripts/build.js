@@ -17,31 +17,40 @@ import { buildSystems } from "./buildSystems.js";
 
 const ROOT = path.resolve(import.meta.dirname, "..");
 
-/** The entry points: the CLI, the modules that package.json exports, and the scripts of child processes. */
-const PACKAGE = {
+/** The entry points that are run: the CLI, and the scripts of threads and child processes. */
+const PROGRAMS = {
   cli: "harness/cli.ts",
   commandHost: "harness/replay/driverFile/commandHost.ts",
   driverHost: "harness/replay/driverFile/driverHost.ts",
   gatewayHost: "harness/cluster/gatewayHost.ts",
-  index: "harness/cli/api/index.ts",
   logHost: "harness/cli/config/logHost.ts",
   proxyHost: "harness/cluster/proxyHost.ts",
   quintHost: "harness/quint/quintHost.ts",
+};
+
+/** The entry points that package.json exports. */
+const LIBRARIES = {
+  index: "harness/cli/api/index.ts",
   suite: "harness/cli/suite/runDriverSuite.ts",
   vitest: "harness/cli/api/vitest.ts",
+};
+
+/**
+ * All of these entry points are in one file, which exports a function for each, and runs a module only when it is needed.
+ * It is CommonJS, because only a script can have a code cache that includes its functions (codeCache.ts).
+ */
+const BUNDLE = "tool.cjs";
+
+/** The small modules that are not part of the bundle: those that load it, and those that vitest must load itself. */
+const SEPARATE_MODULES = {
+  codeCache: "harness/cli/program/codeCache.ts",
+  requireNodeVersion: "harness/cli/program/requireNodeVersion.ts",
   vitestGlobalSetup: "harness/cli/api/vitestGlobalSetup.ts",
   vitestSetup: "harness/cli/api/vitestSetup.ts",
   vitestSetupEnd: "harness/cli/api/vitestSetupEnd.ts",
 };
 
-/** The modules that every `check` loads. They are built as one chunk, together with what they import. */
-const CORE = [
-  "harness/cli/commands/check/check.ts",
-  "harness/cli/config/readConfig.ts",
-  "harness/cli/program/reporters.ts",
-  "harness/check/assemble/runReader.ts",
-  "harness/check/schedule/validateSources.ts",
-];
+const IMPORT_MODULE = "harness/common/importModule.ts";
 
 /** The recorder runs in production code, so it is one small file, built as both ESM and CommonJS. */
 const RECORDER = "traces/recorder/record.ts";
@@ -84,6 +93,10 @@ const BUNDLED_CONFIGS = {
 const REQUIRE_BANNER =
   'import { createRequire as createRequireHere } from "node:module"; const require = createRequireHere(import.meta.url);';
 
+/** Gives the bundle what its sources have as ES modules. */
+const BUNDLE_BANNER =
+  '"use strict"; const importMeta = { dirname: __dirname, filename: __filename, url: require("node:url").pathToFileURL(__filename).href };';
+
 /** Records the inputs of the last build. Its directory is not published. */
 const STAMP = "dist/systems/built.json";
 
@@ -110,7 +123,7 @@ const main = async () => {
   const tlc = stamp.isPackage ? [] : await copyTlc();
   if (isCheckoutSetup(process.env) || stamp.isPackage) return;
   writeFileSync("dist/licences.txt", [...licensesOf(stamp.inputs), ...tlc].join(LICENSE_SEPARATOR));
-  await writeTypes([PACKAGE.index, RECORDER, PACKAGE.suite, PACKAGE.vitest, BUNDLED_CONFIGS.broker.projects]);
+  await writeTypes([...Object.values(LIBRARIES), RECORDER, BUNDLED_CONFIGS.broker.projects]);
   // If TLC was not available, the next package build must try again.
   writeFileSync(STAMP, JSON.stringify({ ...stamp, isPackage: tlc.length > 0 }));
 };
@@ -121,7 +134,7 @@ const updateBundle = async (isClean) => {
   /** @type {Stamp | undefined} */
   const last = existsSync(STAMP) ? JSON.parse(readFileSync(STAMP, "utf8")) : undefined;
   if (last?.sources === sources && (last.isClean || !isClean)) return last;
-  // A development build keeps the files of earlier builds, because a running command may still load them.
+  // A development build overwrites the files in place, because a running command may still load them.
   rmSync(isClean ? "dist" : STAMP, { recursive: true, force: true });
   const stamp = { sources, isClean, inputs: await bundle(isClean) };
   writeFileSync(STAMP, JSON.stringify(stamp));
@@ -144,18 +157,22 @@ const bundle = async (/** @type {boolean} */ minifies) => {
     // This shortens the start of the command. Names are kept for the stack traces in bug reports.
     minifyWhitespace: minifies,
     minifySyntax: minifies,
-    banner: { js: REQUIRE_BANNER },
   };
-  const recorder = { ...common, entryPoints: { record: RECORDER }, outdir: "dist", banner: {}, minify: true };
-  const [{ metafile }] = await Promise.all([
+  const recorder = { ...common, entryPoints: { record: RECORDER }, outdir: "dist", minify: true };
+  const [{ metafile, outputFiles }] = await Promise.all([
     build({
       ...common,
-      entryPoints: PACKAGE,
-      outdir: "dist",
-      splitting: true,
-      plugins: [JOIN_CORE, OMIT_UNUSED_EXPORTS, OMIT_SCHEMA_DESCRIPTIONS],
-      chunkNames: "chunks/[name]-[hash]",
+      stdin: { contents: entryTable(), resolveDir: ROOT },
+      write: false,
+      metafile: true,
+      format: "cjs",
+      banner: { js: BUNDLE_BANNER },
+      define: { "import.meta": "importMeta" },
+      supported: { "dynamic-import": false },
+      plugins: [SEPARATE_IMPORT_MODULE, OMIT_UNUSED_EXPORTS, OMIT_SCHEMA_DESCRIPTIONS],
     }),
+    build({ ...common, entryPoints: [IMPORT_MODULE], outfile: "dist/importModule.cjs", format: "cjs" }),
+    build({ ...common, entryPoints: SEPARATE_MODULES, outdir: "dist" }),
     build({
       ...common,
       entryPoints: Object.fromEntries(
@@ -165,11 +182,14 @@ const bundle = async (/** @type {boolean} */ minifies) => {
         ]),
       ),
       outdir: "dist/known",
+      banner: { js: REQUIRE_BANNER },
       splitting: true,
     }),
     build(recorder),
     build({ ...recorder, format: "cjs", outExtension: { ".js": ".cjs" } }),
   ]);
+  writeFileSync(path.join("dist", BUNDLE), toAscii(outputFiles[0]?.text ?? ""));
+  await writeEntryPoints(build);
   await buildSystems();
   mkdirSync("dist/tla", { recursive: true });
   for (const file of TLA_FILES) copyFileSync(file, path.join("dist/tla", path.basename(file)));
@@ -202,28 +222,63 @@ const digestOfSources = () => {
 };
 
 /**
- * The bundler makes a chunk for each set of lazy modules that share code, and Node would spend 0.2 s on resolving the
- * imports between hundreds of chunks. Here every lazy module imports all of `CORE`, which is therefore not divided.
- * The command line itself is exempt, so that `--help` loads little.
- *
- * @type {import("esbuild").Plugin}
+ * One other character would make Node keep the whole source with two bytes per character. esbuild leaves them only in
+ * comments, in regular expressions, where an escape means the same, and in raw templates, where it does not.
  */
-const JOIN_CORE = {
-  name: "join-core",
-  setup: ({ onResolve, onLoad }) => {
-    onResolve({ filter: /^\..*\.ts$/ }, ({ kind, importer, resolveDir, path: file }) =>
-      kind === "dynamic-import" && importer !== path.resolve(PACKAGE.cli)
-        ? { namespace: "lazy", path: path.relative(ROOT, path.resolve(resolveDir, file)) }
-        : undefined,
+const toAscii = (/** @type {string} */ code) => {
+  const [raw] = /String\.raw`[^`]*[^\0-\x7f]/.exec(code) ?? [];
+  if (raw !== undefined) throw new Error(`a raw template must be ASCII: ${raw}`);
+  return code.replaceAll(
+    /\\[\0-\x7f]|\\?([^\0-\x7f])/g,
+    (text, /** @type {string | undefined} */ character) =>
+      character === undefined ? text : `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
+};
+
+const entryTable = () =>
+  Object.entries({ ...PROGRAMS, ...LIBRARIES })
+    .map(([name, file]) => `exports.${name} = () => require("./${file}");`)
+    .join("\n");
+
+/**
+ * Writes a module for each entry point of the bundle. A library uses `require`, so that it shares the bundle with the
+ * command that has loaded the user's code, and so that a test runner can load it into its own context.
+ *
+ * @param {typeof import("esbuild").build} build
+ */
+const writeEntryPoints = async (build) => {
+  for (const name of Object.keys(PROGRAMS)) {
+    const lines = [
+      ...(name === "cli" ? CLI_PREFIX : []),
+      'import { runEntry } from "./codeCache.js";',
+      `runEntry(process.getBuiltinModule("node:path").join(import.meta.dirname, "${BUNDLE}"), "${name}");`,
+    ];
+    writeFileSync(`dist/${name}.js`, `${lines.join("\n")}\n`, { mode: name === "cli" ? 0o755 : 0o644 });
+  }
+  const { metafile } = await build({
+    entryPoints: LIBRARIES,
+    outdir: "dist",
+    format: "esm",
+    write: false,
+    metafile: true,
+  });
+  for (const [file, { exports }] of Object.entries(metafile.outputs)) {
+    const entry = `createRequire(import.meta.url)("./${BUNDLE}").${path.basename(file, ".js")}()`;
+    writeFileSync(
+      file,
+      `import { createRequire } from "node:module";\nexport const { ${exports.join(", ")} } = ${entry};\n`,
     );
-    onLoad({ namespace: "lazy", filter: /./ }, ({ path: file }) => ({
-      resolveDir: ROOT,
-      contents: [
-        ...CORE.map((core) => `import "./${core}";`),
-        `export * from ${JSON.stringify(`./${file}`)};`,
-      ].join("\n"),
-    }));
-  },
+  }
+};
+
+/** An older Node must be refused before it meets the syntax of the bundle. */
+const CLI_PREFIX = ["#!/usr/bin/env node", 'import "./requireNodeVersion.js";'];
+
+/** @type {import("esbuild").Plugin} */
+const SEPARATE_IMPORT_MODULE = {
+  name: "separate-import-module",
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /\/importModule\.ts$/ }, () => ({ path: "./importModule.cjs", external: true })),
 };
 
 /**

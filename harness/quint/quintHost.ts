@@ -203,4 +203,4 @@ const toProblems = ({ msg, stage }: StageError, file: string): readonly Problem[
   });
 };
 
-parentPort?.postMessage(await compileAndTranslate(workerData as CompileRequest));
+void compileAndTranslate(workerData as CompileRequest).then((result) => parentPort?.postMessage(result));

@@ -6,6 +6,7 @@ import { EXIT_CODES } from "../../common/verdict.ts";
 import { doctor as runDoctor, type DoctorCheck } from "../../tlc/doctor.ts";
 import { cacheDirectory, type Environment } from "../../common/files.ts";
 import { JRE_VERSION_TO_INSTALL, installJava } from "../../tlc/install/installJava.ts";
+import { codeDirectory } from "../program/codeCache.ts";
 import { defineCommand, usageError, orFail } from "../session/command.ts";
 import type { CommandContext, CommonOptions } from "../session/options.ts";
 import { archiveDirectory } from "../../tlc/classArchive.ts";
@@ -93,12 +94,16 @@ const entrySizes = async (directory: string): Promise<readonly number[]> => {
 };
 
 /**
- * Deletes the cached results and the JVM class archive. A failure is returned as a failed check for the
+ * Deletes the cached results, the JVM class archive and the compiled code. A failure is returned as a failed check for the
  * report.
  */
 const clearCache = async (env: Environment): Promise<readonly DoctorCheck[]> => {
   try {
-    for (const directory of [...Object.values(storeDirectories(env)), archiveDirectory(cacheDirectory(env))])
+    for (const directory of [
+      ...Object.values(storeDirectories(env)),
+      archiveDirectory(cacheDirectory(env)),
+      codeDirectory(env),
+    ])
       await rm(directory, { recursive: true, force: true });
     return [];
   } catch (error) {

@@ -1,9 +1,11 @@
 import path from "node:path";
 import { pathToFileURL } from "node:url";
+import type * as jiti from "jiti";
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import { provideOwnPackage } from "./provideOwnPackage.ts";
 import { readInput } from "./readInput.ts";
 import { cacheDirectory, errorCode } from "../../common/files.ts";
+import { importModule } from "../../common/importModule.ts";
 import { trustedFiles } from "../../common/searchUpwards.ts";
 import { firstLine, errorToString } from "../../common/text.ts";
 import { awaitUserCode } from "../../tlc/signalWatchdog.ts";
@@ -39,7 +41,7 @@ export const loadModule = async (
     userCode.hasRun = true;
     provideOwnPackage(file, source.value);
     const load = (query = ""): Promise<unknown> =>
-      withTimeLimit(limitMs, awaitUserCode(importModule(path.resolve(file), query)));
+      withTimeLimit(limitMs, awaitUserCode(importFile(path.resolve(file), query)));
     const namespace = await (kind.isCopy === true ? loadCopy(load) : load());
     const hasDefaultExport = typeof namespace === "object" && namespace !== null && "default" in namespace;
     return hasDefaultExport
@@ -51,10 +53,10 @@ export const loadModule = async (
   }
 };
 
-const importModule = async (file: string, query: string): Promise<unknown> => {
+const importFile = async (file: string, query: string): Promise<unknown> => {
   if (/\.[cm]?ts$/.test(file)) return importTypeScript(file);
   try {
-    return await import(pathToFileURL(file).href + query);
+    return await importModule(pathToFileURL(file).href + query);
   } catch (error) {
     if (isTypeScriptImportError(error)) return importTypeScript(file);
     throw error;
@@ -67,7 +69,7 @@ const importModule = async (file: string, query: string): Promise<unknown> => {
  * All of these are common in code written for a compiler or a bundler.
  */
 const importTypeScript = async (file: string): Promise<unknown> => {
-  const { createJiti } = await import("jiti");
+  const { createJiti } = (await importModule("jiti")) as typeof jiti;
   // By default, jiti runs what it finds in /tmp/jiti, and follows the aliases of any tsconfig.json in a parent.
   const fsCache = path.join(cacheDirectory(process.env), "jiti");
   const [tsconfig] = trustedFiles(path.dirname(file), ["tsconfig.json"]);

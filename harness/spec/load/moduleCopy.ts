@@ -29,9 +29,10 @@ const oneAtATime = pLimit(1);
  */
 export const loadCopy = <T>(load: (query: string) => Promise<T>): Promise<T> =>
   oneAtATime(async () => {
-    // This is the cache of CommonJS and of jiti.
+    // This is the cache of CommonJS and of jiti. It also has the bundle of this tool.
     const { cache } = createRequire(process.execPath);
-    for (const file of Object.keys(cache)) if (!SHARED.test(file)) Reflect.deleteProperty(cache, file);
+    for (const file of Object.keys(cache))
+      if (!SHARED.test(file) && file !== import.meta.filename) Reflect.deleteProperty(cache, file);
     if ((copies += 1) === 1) registerHooks({ resolve });
     loadingQuery = `?copy=${copies}`;
     const copy = await load(loadingQuery).finally(() => (loadingQuery = undefined));

@@ -1,6 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import type { SpecNames } from "../harness/spec/types/specNames.ts";
 
+/** The values of `--language`, in the order in which `init` tries to detect the languages. */
+export const LANGUAGE_NAMES = ["typescript", "javascript", "go", "rust", "java", "python", "cpp"] as const;
+
 /**
  * Describes a supported language. Its client, templates and examples are in the directory of the same name.
  */

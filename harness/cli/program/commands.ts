@@ -3,10 +3,8 @@ import type { CommandResult } from "../session/options.ts";
 import { COMMAND_EXAMPLES } from "./helpExamples.ts";
 import { arrangeOptions, GROUPS } from "./optionGroups.ts";
 import { integerParser, parseFraction, parseSimulationSize, parseTimeLimit } from "./optionParsers.ts";
+import { LANGUAGE_NAMES } from "../../../languages/language.ts";
 import * as shared from "./sharedOptions.ts";
-
-/** These repeat languages.ts, which takes too long to load for every command. */
-const LANGUAGE_NAMES = ["typescript", "javascript", "go", "rust", "java", "python", "cpp"];
 
 // The definitions of the commands. After changing them, run `npm run schemas`, which generates the tables of
 // docs/reference/cli.md.

@@ -6,7 +6,7 @@ import type { Trace } from "../../../traces/format/trace.ts";
 import { constantsKey, rawEvents, OPERATORS, type Mutant, type OperatorName } from "./mutant.ts";
 import { makeTrace, type DraftEvent } from "./fixtures/traces.ts";
 import { traceKey, generateMutants, renumberEvents, type OperatorContext } from "./generateMutants.ts";
-import { encodeMutant } from "./mutate.ts";
+import { decodeMutant } from "./mutate.ts";
 import { collectValues, valueChanges } from "./valueChanges.ts";
 
 const contextOf = (traces: readonly Trace[]): OperatorContext => ({
@@ -72,6 +72,9 @@ const event: fc.Arbitrary<DraftEvent> = fc.record(
 const traces = fc
   .array(fc.array(event, { minLength: 1, maxLength: 6 }), { minLength: 1, maxLength: 3 })
   .map((lists) => lists.map((events, index) => makeTrace(events, `t${index}.ndjson`)));
+
+const encodeMutant = ({ original, events }: Mutant): string =>
+  [original.header, ...events].map((line) => `${JSON.stringify(line)}\n`).join("");
 
 const keyOf = ({ original, events }: Mutant): string => traceKey(constantsKey(original), events);
 
@@ -159,6 +162,7 @@ describe("mutants of arbitrary traces", () => {
       fc.property(traces, async (inputs) => {
         for (const mutant of mutantsOf(inputs, { limit: 4 })) {
           const decoded = await decodeTrace(mutant.name, encodeMutant(mutant));
+          expect(decodeMutant(mutant)).toEqual(decoded);
           const mayBreak = mutant.operator === "misspell" || mutant.operator === "drop";
           expect(decoded.ok || mayBreak, `${mutant.edit.change} ${JSON.stringify(decoded)}`).toBe(true);
         }

@@ -84,7 +84,7 @@ export function* generateMutants(
       }
 }
 
-const applyEdit = ({ events }: Trace, { before, removed, added }: Edit): readonly RawEvent[] => [
+export const applyEdit = ({ events }: Trace, { before, removed, added }: Edit): readonly RawEvent[] => [
   ...rawEvents(events.slice(0, before)),
   ...added(),
   ...rawEvents(events.slice(before + removed)),

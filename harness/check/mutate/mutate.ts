@@ -1,5 +1,5 @@
 import path from "node:path";
-import { partitionResults, type Problem } from "../../../traces/problem.ts";
+import { partitionResults, type Problem, type Result } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import { expandTrace } from "../convert/composition.ts";
@@ -12,16 +12,17 @@ import { toOriginal, withOriginalOrder } from "./mutantOrder.ts";
 import { toSequentialTrace } from "../../../traces/ordering/sequentialTrace.ts";
 import { withEventObjects } from "../../../traces/table/eventTable.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { generateMutants, type MutantOptions, createOperatorContext } from "./generateMutants.ts";
+import { applyEdit, generateMutants, type MutantOptions, createOperatorContext } from "./generateMutants.ts";
 import {
   compareWithOriginals,
   type Comparison,
   type Equivalence,
   type Survivor,
 } from "./equivalence/equivalence.ts";
-import { OPERATORS, type Edit, type Mutant, type OperatorName } from "./mutant.ts";
-import { decodeTrace } from "../../../traces/format/decode.ts";
+import { OPERATORS, type Edit, type Mutant, type OperatorName, type RawEvent } from "./mutant.ts";
+import { decodeConvertedLines, parseLine, type JsonLine } from "../../../traces/format/decode.ts";
 import { encodeHeader } from "../../../traces/format/encode.ts";
+import { memoizeByIdentity } from "../../common/collections.ts";
 import type { Verdict } from "../../common/verdict.ts";
 import { mapKeepingDigits } from "../convert/values/mapValues.ts";
 
@@ -275,7 +276,7 @@ const findSurvivors = async (
 ): Promise<readonly Survivor[]> => {
   const decoded: Survivor[] = [];
   for (const mutant of mutants) {
-    const trace = await decodeTrace(mutant.name, encodeMutant(mutant));
+    const trace = decodeMutant(mutant);
     if (trace.ok) decoded.push({ mutant, trace: withOriginalOrder(trace.value, mutant) });
     else accumulator.results.push(createResult(mutant, "refused", trace.problems[0]?.code));
   }
@@ -309,18 +310,24 @@ const findSurvivors = async (
   return accepted;
 };
 
-/**
- * Serializes a mutant as a trace file. The header's `expect` field is omitted, because it applies only to the
- * original.
- */
-export const encodeMutant = ({
-  original: { header },
-  events,
-}: Pick<Mutant, "original" | "events">): string => {
-  const { expect, ...withoutExpectation } = header;
-  const headerLine = encodeHeader(expect === undefined ? header : withoutExpectation);
-  return [headerLine, ...events.map((event) => JSON.stringify(event)), ""].join("\n");
+/** Decodes a mutant as if it were a file. The header's `expect` is omitted, because it applies only to the original. */
+export const decodeMutant = ({ name, original, edit, events }: Mutant): Result<Trace> => {
+  const { expect, ...withoutExpectation } = original.header;
+  const header = parseText(encodeHeader(expect === undefined ? original.header : withoutExpectation));
+  const lines = applyEdit(original, edit).map((event, index): JsonLine => {
+    const line = parseEvent(event);
+    const { seq, nodeSeq } = events[index] ?? {};
+    return line.ok
+      ? { ok: true, value: { ...(line.value as RawEvent), seq, ...(nodeSeq !== undefined && { nodeSeq }) } }
+      : line;
+  });
+  return decodeConvertedLines(name, [header, ...lines]);
 };
+
+const parseText = (text: string): JsonLine => parseLine({ bytes: Buffer.from(text), tooLong: false, terminated: true });
+
+/** Mutants share most of their events, apart from the numbers. */
+const parseEvent = memoizeByIdentity((event: RawEvent) => parseText(JSON.stringify(event)));
 
 /** Classifies a mutant that does not conform. It is killed if it diverges, and inconclusive otherwise. */
 const classifyNonconforming = (mutant: Mutant, report: TraceReport | undefined): MutantResult => {

@@ -1,8 +1,7 @@
-import { setFlagsFromString } from "node:v8";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import { limitHeapGrowth } from "../../common/heapGrowth.ts";
+import { limitHeapGrowth, setV8Flag } from "../../common/heapGrowth.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { checkEventNames, checkHeaderNames } from "../convert/checkNames.ts";
 import { withListsAsSets } from "../convert/listsAsSets.ts";
@@ -18,7 +17,7 @@ const LARGE_BATCH_STEPS = 2000;
 
 /** Only the first steps of a log wait for the monitor, but V8 would conclude from them that all steps live long. */
 const keepHeapSmall = (): void => {
-  setFlagsFromString("--no-allocation-site-pretenuring");
+  setV8Flag("--no-allocation-site-pretenuring");
   limitHeapGrowth();
 };
 

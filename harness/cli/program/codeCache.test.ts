@@ -12,6 +12,7 @@ import path from "node:path";
 import { Script } from "node:vm";
 import { afterEach, expect, test, vi } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
+import { setV8Flag } from "../../common/heapGrowth.ts";
 import { requireWithCodeCache } from "./codeCache.ts";
 
 const root = directoryForSuite();
@@ -52,6 +53,14 @@ test("the code is saved once for each occasion", () => {
   const serialize = vi.spyOn(Script.prototype, "createCachedData");
   for (const occasion of ["exit 0", "exit 1", "exit 0", "exit 1"]) load(occasion);
   expect(serialize).toHaveBeenCalledTimes(2);
+});
+
+test("no code is saved under other flags of V8, because the next start would reject it", () => {
+  const { file, directory } = createModule("flags");
+  const { save } = requireWithCodeCache(file, "check", directory);
+  setV8Flag("--heap-growing-percent=41");
+  save("exit 0");
+  expect(existsSync(directory)).toBe(false);
 });
 
 test("an edit that keeps the length of the source is not missed", () => {

@@ -2,6 +2,7 @@ import { createRequire, Module } from "node:module";
 import path from "node:path";
 import { Script } from "node:vm";
 import { cacheDirectory, tryOrNull, type Environment } from "../../common/files.ts";
+import { BEFORE_V8_FLAG } from "../../common/heapGrowth.ts";
 
 // Most of a short command's time in Node goes into compiling the bundle. Node's own compile cache does not help enough:
 // it is written before a module runs, and so lacks every function, because V8 compiles a function at its first call.
@@ -11,6 +12,7 @@ import { cacheDirectory, tryOrNull, type Environment } from "../../common/files.
 // An `import` of these modules would also load their lazy parts.
 const fs = process.getBuiltinModule("node:fs");
 const { crc32 } = process.getBuiltinModule("node:zlib");
+const { cachedDataVersionTag } = process.getBuiltinModule("node:v8");
 
 /** The number of files that are kept. Each has about 3 MB. */
 const MAX_FILES = 32;
@@ -39,6 +41,7 @@ export const runEntry = (bundle: string, entry: string): void => {
   }
   // A command that diverges runs other code than one that conforms, or that refuses its options.
   process.on("exit", (code) => save(`exit ${code}`));
+  process.once(BEFORE_V8_FLAG, () => save("tuning"));
   setTimeout(save, SAVE_AFTER_MS, "running").unref();
 };
 
@@ -54,8 +57,9 @@ export const requireWithCodeCache = (
   directory = usableDirectory(),
 ): CachedModule => {
   const source = fs.readFileSync(file);
-  // V8 checks its own version and flags, but only the length of the source.
-  const cacheFile = directory && path.join(directory, `${use}-${crc32(source, crc32(process.version))}`);
+  // The tag stands for V8's version and flags. Of the source, V8 checks only the length.
+  const tag = cachedDataVersionTag();
+  const cacheFile = directory && path.join(directory, `${use}-${crc32(source, tag)}`);
   const cached = cacheFile === null ? null : tryOrNull(() => readCache(cacheFile));
   const script = new Script(Module.wrap(source.toString()), { filename: file, cachedData: cached?.code });
   const occasions = new Set(script.cachedDataRejected === false ? cached?.occasions : []);
@@ -65,7 +69,7 @@ export const requireWithCodeCache = (
   const run = script.runInThisContext() as (...parameters: unknown[]) => void;
   run(module.exports, require, module, file, path.dirname(file));
   const save = (occasion: string): void => {
-    if (cacheFile === null || occasions.has(occasion)) return;
+    if (cacheFile === null || occasions.has(occasion) || cachedDataVersionTag() !== tag) return;
     occasions.add(occasion);
     // The cache is only an optimization.
     tryOrNull(() => writeCache(cacheFile, [...occasions], script));

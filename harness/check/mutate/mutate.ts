@@ -324,7 +324,8 @@ export const decodeMutant = ({ name, original, edit, events }: Mutant): Result<T
   return decodeConvertedLines(name, [header, ...lines]);
 };
 
-const parseText = (text: string): JsonLine => parseLine({ bytes: Buffer.from(text), tooLong: false, terminated: true });
+const parseText = (text: string): JsonLine =>
+  parseLine({ bytes: Buffer.from(text), tooLong: false, terminated: true });
 
 /** Mutants share most of their events, apart from the numbers. */
 const parseEvent = memoizeByIdentity((event: RawEvent) => parseText(JSON.stringify(event)));

@@ -1,7 +1,7 @@
-import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
 import { parseJson } from "../../../traces/format/parseJson.ts";
 import type { LogConverter, SkipListener } from "../../../traces/logs/converters/converter.ts";
 import { kindOf } from "../../../traces/logs/recordKinds.ts";
+import { storeBlock } from "../../../traces/table/blockStore.ts";
 import { createNameFinder } from "../../common/words.ts";
 import type { SkippedStep } from "../checkReport.ts";
 
@@ -9,7 +9,7 @@ type SkippedRecord = readonly [line: number, message: string];
 
 /** The number of kinds that are reported for each action. */
 const MAX_KINDS = 5;
-/** The length of the messages that are compressed together. */
+/** The length of the messages that are stored together. */
 const BLOCK_LENGTH = 64 * 1024;
 /** Beyond this length of all messages, searching them would take longer than the trials that they comment on. */
 const MAX_LENGTH = 64 * 1024 * 1024;
@@ -20,7 +20,7 @@ const MAX_LENGTH = 64 * 1024 * 1024;
  */
 export class SkippedRecords {
   /** Null for a file of which some messages are missing. */
-  readonly #blocks = new Map<string, Buffer[] | null>();
+  readonly #blocks = new Map<string, (() => { readonly json: string })[] | null>();
   #file = "";
   #latest: SkippedRecord[] = [];
   #latestLength = 0;
@@ -39,8 +39,8 @@ export class SkippedRecords {
     for (const [file, blocks] of this.#blocks) {
       if (!files.includes(file)) continue;
       if (blocks === null) return [];
-      for (const block of blocks)
-        for (const [line, message] of parseJson(zstdDecompressSync(block).toString()) as SkippedRecord[])
+      for (const load of blocks)
+        for (const [line, message] of parseJson(load().json) as SkippedRecord[])
           for (const action of findActions(message)) {
             const kind = kindOf(message);
             const step = steps.get(`${action} ${kind}`) ?? { action, kind, count: 0, file, line };
@@ -63,8 +63,8 @@ export class SkippedRecords {
   #endBlock(): void {
     if (this.#latest.length === 0) return;
     if (!this.#blocks.has(this.#file)) this.#blocks.set(this.#file, []);
-    // The result of the compression is a view of a much larger buffer.
-    this.#blocks.get(this.#file)?.push(Buffer.from(zstdCompressSync(JSON.stringify(this.#latest))));
+    const json = JSON.stringify(this.#latest);
+    this.#blocks.get(this.#file)?.push(storeBlock({ json, bytes: json.length }));
     this.#latest = [];
     this.#latestLength = 0;
   }

@@ -35,8 +35,8 @@ export const THRESHOLD_TABLE = {
   sliceBytes: [16 * KIB, 1],
   /** The text of growing logs that is read ahead while the consumer is busy. */
   queuedBytes: [MIB, 1],
-  /** The mapped records that are counted together, so that the processor overlaps the lookups of their runs. */
-  countedRecords: [200, 1],
+  /** The mapped records that are counted together, so that the counts of their runs stay in the processor's cache. */
+  countedRecords: [10_000, 1],
   /** The memory from which the journal's entries are cut. */
   entryPoolBytes: [64 * KIB, 1],
   /** The records of the journal that stay in memory. Older ones go to its files. */

@@ -65,10 +65,12 @@ export class InexactFraction extends Error {
 /** Returns the numerals in any text, also inside strings, that are long enough to be at risk of rounding. */
 export const longNumerals = (text: string): readonly string[] => {
   if (text === latest.text) return latest.numerals;
-  if (!hasLongNumeral(text)) return [];
+  if (!hasLongNumeral(text)) return NO_NUMERALS;
   latest = { text, numerals: (text.match(NUMERAL) ?? []).filter(hasLongNumeral) };
   return latest.numerals;
 };
+
+const NO_NUMERALS: readonly string[] = [];
 
 /** Each time and each event of a record asks for the numerals of the same text. */
 let latest: { readonly text: string; readonly numerals: readonly string[] } = { text: "", numerals: [] };

@@ -218,10 +218,17 @@ const structValidator = (
   required: readonly string[] = validators.map(([name]) => name),
 ): Validator => {
   // A Map, so that keys such as __proto__ and constructor are not found on a prototype.
-  const fields = new Map(validators);
+  const fields = new Map(
+    validators.map(([name, validate]) => [name, { validate, isRequired: required.includes(name) }]),
+  );
   const isValid = (struct: Readonly<Record<string, unknown>>): boolean => {
-    for (const name of Object.keys(struct)) if (fields.get(name)?.(struct[name]).length !== 0) return false;
-    return required.every((name) => Object.hasOwn(struct, name));
+    let requiredCount = 0;
+    for (const name in struct) {
+      const field = fields.get(name);
+      if (field?.validate(struct[name]).length !== 0) return false;
+      if (field.isRequired) requiredCount += 1;
+    }
+    return requiredCount === required.length;
   };
   return (value) => {
     if (typeOf(value) !== type) return violation(type, value);

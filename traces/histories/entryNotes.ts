@@ -43,4 +43,6 @@ export const entryNotesOf = (earlierRecords: readonly unknown[]): EntryNote[] =>
 
 /** This runs for every record of every log. `earlierRecords` may be a proxy, so it is accessed only once. */
 export const takeEntryNotes = (earlierRecords: readonly unknown[]): readonly EntryNote[] =>
-  (Reflect.get(earlierRecords, KEY) as EntryNote[] | undefined)?.splice(0) ?? [];
+  (Reflect.get(earlierRecords, KEY) as EntryNote[] | undefined)?.splice(0) ?? NO_NOTES;
+
+const NO_NOTES: readonly EntryNote[] = [];

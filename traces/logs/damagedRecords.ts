@@ -29,16 +29,22 @@ export const entriesOfRecord = (
   const isEvent = whole.some(isStep);
   if (isEvent && !isTruncated) addForms(record, forms);
   const mayBeLost = (!isEvent || isTruncated) && events.every(({ lost }) => lost !== false);
-  const entries = mayBeLost ? [...gapCandidates(record, isEvent)] : [];
-  for (const event of whole) {
-    const location = { line: record.line };
-    if (event.lost === true) entries.push({ location, ...REPORTED_LOSS });
-    const relevantIf = isTruncated && isStep(event) ? "plainText" : undefined;
-    const printed = partTimes?.get(event) ?? record.printed;
-    entries.push({ location, event, relevantIf, printed, isCut: isCutRecord(record) });
-  }
-  return entries;
+  const isCut = isCutRecord(record);
+  const entries = whole.map((event): LogEntry => ({
+    location: { line: record.line },
+    event,
+    relevantIf: isTruncated && isStep(event) ? "plainText" : undefined,
+    printed: partTimes?.get(event) ?? record.printed,
+    isCut,
+  }));
+  const withLosses = whole.some(isLost) ? entries.flatMap(withReportedLoss) : entries;
+  return mayBeLost ? [...gapCandidates(record, isEvent), ...withLosses] : withLosses;
 };
+
+const isLost = ({ lost }: LogEvent): boolean => lost === true;
+
+const withReportedLoss = (entry: LogEntry): readonly LogEntry[] =>
+  entry.event?.lost === true ? [{ location: entry.location, ...REPORTED_LOSS }, entry] : [entry];
 
 /** Returns the possible gaps for a record that is not an event, or that is truncated but looks like one. */
 const gapCandidates = (record: LogRecord, isEvent: boolean): readonly LogEntry[] => {
@@ -87,10 +93,10 @@ const isEdn = (text: string): boolean => isEdnMapAt(text, 0) && parseEdnLine(tex
 
 const addForms = (record: LogRecord, forms: Set<EventForm>): void => {
   const isJson = isObject(record.value) || Array.isArray(record.value);
-  forms.add(isJson ? "jsonRecord" : "textLine");
-  if (isJson) forms.add("containsJson");
-  for (const [form, text] of embeddedStrings(record))
-    if (containsObject(text)) forms.add("containsJson").add(form);
+  const form = isJson ? "jsonRecord" : "textLine";
+  if (!forms.has(form)) forms.add(form).add(isJson ? "containsJson" : form);
+  for (const [place, text] of embeddedStrings(record))
+    if (containsObject(text)) forms.add("containsJson").add(place);
 };
 
 /** Returns the strings in a record that may contain an embedded object. */

@@ -223,8 +223,8 @@ const keptFirst = (left: Unit, right: Unit): number =>
 /** Calls `fromLog` with a record. Returns a reason on failure. */
 const extractFrom = (record: LogRecord, fromLog: Convert, place: LogPlace): Extraction | string => {
   const result = callConverter(fromLog, record, place, snapshotRecords);
-  if (!result.ok) return result.reason;
-  const items = [result.value].flat();
+  if (typeof result === "string") return result;
+  const items = [result.returned].flat();
   const objects = items.filter((item) => typeof item === "object" && item !== null);
   const invalid = objects.find((object) => !hasFields(object) && !Array.isArray(object));
   if (invalid !== undefined) return `it returned ${describeValue(invalid)}, not a plain object`;
@@ -233,7 +233,7 @@ const extractFrom = (record: LogRecord, fromLog: Convert, place: LogPlace): Extr
     value: record.value,
     objects,
     doubts: result.doubts,
-    results: Array.isArray(result.value) ? results : undefined,
+    results: Array.isArray(result.returned) ? results : undefined,
   };
 };
 

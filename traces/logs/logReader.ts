@@ -393,24 +393,26 @@ export class LogReader {
     const { line, text } = record;
     const { events, notes, doubts } = conversion;
     const place = { file, line };
-    if (record.isElement === true) this.#ledger.noteList();
-    this.#arrays.add(file, record, notes.length > 0 || events.some(isMapped));
-    const checkedEvents: LogEvent[] = [];
-    const invalidEvents: ReturnedEvent[] = [];
+    if (record.isElement === true) {
+      this.#ledger.noteList();
+      this.#arrays.add(file, record, notes.length > 0 || events.some(isMapped));
+    }
     const units = unitsOf(record.value, conversion);
     const partTimes = this.#timesOfParts(record, units);
     const repeatedParts = partTimes && this.#findRepeatedParts(record, units, partTimes);
-    for (const event of events) {
-      const checked = checkEvent(event, { callback: "fromLog", file, line, text });
-      if (checked.ok) {
-        checkedEvents.push(checked.value);
-        partTimes?.set(checked.value, partTimes.get(event));
-        repeatedParts?.set(checked.value, repeatedParts.get(event));
-        continue;
+    const checked = events.map((event) => {
+      const result = checkEvent(event, { callback: "fromLog", file, line, text });
+      if (!result.ok) {
+        for (const problem of result.problems) this.#invalidEvents.add(this.#atRecord(problem, record));
+        return undefined;
       }
-      invalidEvents.push(event);
-      for (const problem of checked.problems) this.#invalidEvents.add(this.#atRecord(problem, record));
-    }
+      partTimes?.set(result.value, partTimes.get(event));
+      repeatedParts?.set(result.value, repeatedParts.get(event));
+      return result.value;
+    });
+    const isValid = checked.every((event) => event !== undefined);
+    const checkedEvents = isValid ? checked : checked.filter((event) => event !== undefined);
+    const invalidEvents = isValid ? NO_EVENTS : events.filter((_, index) => checked[index] === undefined);
     this.#options.onRecord?.(record, checkedEvents);
     const entries = entriesOfRecord(
       this.#lineShift === 0 ? record : { ...record, line: this.#lastLine },
@@ -431,7 +433,9 @@ export class LogReader {
     this.#seams.add(file, record, firstStep);
     if (record.flaw !== undefined && !(isDamaged && entries.some(this.#isGap)))
       this.#noteFlaw(record, checkedEvents);
-    const ofRecord = repeatedParts ? undefined : this.#repeats.add(record, firstStep ? checkedEvents : []);
+    const ofRecord = repeatedParts
+      ? undefined
+      : this.#repeats.add(record, firstStep ? checkedEvents : NO_EVENTS);
     if (this.endWatch !== undefined) this.#watchEnd(this.endWatch, record, entries);
     for (const entry of entries) {
       const isRepeat = ofRecord ?? (entry.event && repeatedParts?.get(entry.event));
@@ -585,6 +589,8 @@ export class LogReader {
     };
   }
 }
+
+const NO_EVENTS: readonly LogEvent[] = [];
 
 const unchanged = (events: unknown): unknown => events;
 

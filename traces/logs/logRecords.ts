@@ -134,6 +134,8 @@ export class RecordParser {
         if (record !== undefined && this.#isList(record.value))
           for (const element of elementsOf(record.value, record)) records.push(element);
         else if (record !== undefined) records.push(record);
+        else if (!content.includes("{") && !content.includes("#"))
+          records.push({ line, value: content, text: content });
         else {
           const source = isUnterminated ? text.slice(0, end) : text;
           const result = parseRecordsAt(source, { index: start, line, content }, continuation);
@@ -255,7 +257,6 @@ const parseRecordsAt = (
     records: [{ line, value: content, text: content, ...extra }],
     end: index,
   });
-  if (!content.includes("{") && !content.includes("#")) return asText();
   if (continuation !== "none" && endOfMatch(UNDECIDED_OBJECT, text, index) !== undefined) return undefined;
   const entryEnd = endOfHistoryEntry(text, index);
   if (entryEnd === "unknown" && continuation === "follows") return undefined;

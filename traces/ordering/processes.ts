@@ -324,6 +324,6 @@ const createRestartAdapter = (isReceived: (id: string) => boolean) => {
 
 /** Returns whether an event has a conventional name for the initial state. */
 export const isInitialEvent = ({ action = "" }: Pick<TraceEvent, "action">): boolean =>
-  INITIAL_NAME.test(action);
+  (action.length === "init".length || action.length === "initial".length) && INITIAL_NAME.test(action);
 
 const INITIAL_NAME = /^init(?:ial)?$/iu;

@@ -55,35 +55,52 @@ export const toConverter = (fromLog: FromLog, options?: Partial<LogConverter>): 
   maySkip: options?.maySkip ?? (READS_HISTORY in fromLog ? ["*"] : undefined),
 });
 
+/** A copy of what a converter has returned. */
+interface Returned {
+  readonly returned: unknown;
+  readonly doubts: readonly RecordDoubt[] | undefined;
+}
+
 /**
  * Converts a record, and copies the events at once with `snapshot`, which may read a repeated key too. This is the only
- * call of a converter. It may keep state, so no record may come here twice.
+ * call of a converter. It may keep state, so no record may come here twice. Returns the reason if it fails.
  */
 export const callConverter = (
+  convert: Convert,
+  record: LogRecord,
+  place: LogPlace,
+  snapshot: (events: unknown) => unknown,
+): Returned | string => {
+  watchRepeatedKeys();
+  let result: CallResult<Returned>;
+  let reads: readonly RecordDoubt[] | undefined;
+  try {
+    result = callUserFunction(convertAndCopy, convert, record, place, snapshot);
+  } finally {
+    reads = takeRepeatedKeys();
+  }
+  // A function for objects need not expect the empty list of them.
+  if (!result.ok) return Array.isArray(record.value) && record.value.length === 0 ? NOTHING : result.reason;
+  const { returned, doubts } = result.value;
+  return reads === undefined ? result.value : { returned, doubts: [...(doubts ?? []), ...reads] };
+};
+
+const NOTHING: Returned = { returned: undefined, doubts: undefined };
+
+const convertAndCopy = (
   convert: Convert,
   { value, text, isElement }: LogRecord,
   place: LogPlace,
   snapshot: (events: unknown) => unknown,
-): CallResult<unknown> & { readonly doubts?: readonly RecordDoubt[] } => {
-  let doubts: readonly RecordDoubt[] | undefined;
-  let result: CallResult<unknown>;
+): Returned => {
   const record = guardDuplicateKeys(value, text);
-  watchRepeatedKeys();
-  try {
-    result = callUserFunction(() => {
-      const converted = convert(record, place);
-      if (isElement === true) refuseElementAsValue(converted, record);
-      if (!(converted instanceof EventsWithDoubts)) return snapshot(converted);
-      doubts = converted.doubts;
-      return snapshot(converted.events);
-    });
-  } finally {
-    const reads = takeRepeatedKeys();
-    if (reads !== undefined) doubts = [...(doubts ?? []), ...reads];
-  }
-  // A function for objects need not expect the empty list of them.
-  if (!result.ok && Array.isArray(value) && value.length === 0) return { ok: true, value: undefined };
-  return doubts === undefined ? result : { ...result, doubts };
+  const converted = convert(record, place);
+  // `callUserFunction` refuses a promise.
+  if (converted instanceof Promise) return converted as never;
+  if (isElement === true) refuseElementAsValue(converted, record);
+  return converted instanceof EventsWithDoubts
+    ? { returned: snapshot(converted.events), doubts: converted.doubts }
+    : { returned: snapshot(converted), doubts: undefined };
 };
 
 /** Throws if the element of an array is the value of a variable or an argument, for which the array may be meant. */

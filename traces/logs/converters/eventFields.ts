@@ -31,18 +31,21 @@ export interface EventOrigin extends Pick<Problem, "file" | "line"> {
  * constrain nothing, and the trace would pass. Problems: CFG073.
  */
 export const checkEvent = (event: ReturnedEvent, origin: EventOrigin): Result<LogEvent> => {
-  const { callback, file, line } = origin;
   // Only the long numbers of the text matter, and most records have none.
   const text = longNumerals(origin.text ?? "").length === 0 ? "" : (origin.text ?? "");
-  const refuse = (error: FieldError): Result<never> =>
-    failure({ code: "CFG073", file, line, ...error, message: `${callback} returned ${error.message}` });
-  const error = findFieldError(event) ?? findRoundedNumber(event, text);
-  if (error !== undefined) return refuse(error);
+  const error = findFieldError(event) ?? (text === "" ? undefined : findRoundedNumber(event, text));
+  if (error !== undefined) return refuse(error, origin);
   const exact = withExactOrder(withNumericTimes(event, text), text);
-  return exact.order !== undefined && [exact.order].flat().some((part) => isRoundedKey(part, text))
-    ? refuse(ROUNDED_ORDER)
+  return exact.order !== undefined && hasRoundedKey(exact.order, text)
+    ? refuse(ROUNDED_ORDER, origin)
     : success(exact);
 };
+
+const refuse = (error: FieldError, { callback, file, line }: EventOrigin): Result<never> =>
+  failure({ code: "CFG073", file, line, ...error, message: `${callback} returned ${error.message}` });
+
+const hasRoundedKey = (order: NonNullable<LogEvent["order"]>, text: string): boolean =>
+  typeof order === "object" ? order.some((part) => isRoundedKey(part, text)) : isRoundedKey(order, text);
 
 /**
  * Rounding can make two keys equal, and events with equal keys keep the order of their lines. A record may have the key
@@ -141,22 +144,12 @@ const STRUCTURE_FIELDS: ReadonlySet<string> = new Set(["order", "lost", "run", "
 const findFieldError = (event: ReturnedEvent): FieldError | undefined => {
   const { action, args, state, before, step } = event;
   const mayBeStep = (action ?? step ?? (args === undefined ? (state ?? before) : undefined)) !== undefined;
-  for (const name of Object.keys(event)) {
+  for (const name in event) {
     const value: unknown = event[name as keyof ReturnedEvent];
     const rule = RULES_BY_NAME.get(name);
-    if (rule === undefined) {
-      const names = Object.keys(RULES);
-      // A field may also be written out, as in `arguments`.
-      const similar = closeName(name, names) ?? names.find((field) => field.slice(0, 3) === name.slice(0, 3));
-      return {
-        message: `an event with an unknown field ${excerpt(name)}`,
-        repair:
-          similar === undefined
-            ? `If it is an argument or a variable, move ${excerpt(name)} into args or state.`
-            : `Did you mean ${similar}?`,
-      };
-    }
-    const [isValid, expected] = rule;
+    if (rule === undefined && Object.hasOwn(event, name)) return unknownFieldError(name);
+    if (rule === undefined) continue;
+    const { 0: isValid, 1: expected } = rule;
     if (value === undefined || isValid(value) || !(mayBeStep || STRUCTURE_FIELDS.has(name))) continue;
     // `condition && { ... }` and an empty array hold no values that could be lost.
     if (rule === VALUES && (!value || (Array.isArray(value) && value.length === 0))) continue;
@@ -165,6 +158,19 @@ const findFieldError = (event: ReturnedEvent): FieldError | undefined => {
     return { message: `an event whose ${name} is ${describeValue(value)}`, repair: `Return ${expected}.` };
   }
   return undefined;
+};
+
+const unknownFieldError = (name: string): FieldError => {
+  const names = Object.keys(RULES);
+  // A field may also be written out, as in `arguments`.
+  const similar = closeName(name, names) ?? names.find((field) => field.slice(0, 3) === name.slice(0, 3));
+  return {
+    message: `an event with an unknown field ${excerpt(name)}`,
+    repair:
+      similar === undefined
+        ? `If it is an argument or a variable, move ${excerpt(name)} into args or state.`
+        : `Did you mean ${similar}?`,
+  };
 };
 
 /** Returns whether an event has fields in its arguments or state, and all of them are undefined. */
@@ -180,7 +186,6 @@ export const hasOnlyUndefinedValues = ({ args, state, before }: ReturnedEvent): 
 
 /** Finds a number of the record that the event contains in its rounded form, as after `Number(id)`. */
 const findRoundedNumber = (event: ReturnedEvent, text: string): FieldError | undefined => {
-  if (text === "") return undefined;
   const fields = Object.keys(event).filter((name) => !isTimeField(name) && name !== "order");
   const numerals = numeralsIn(fields.map((name) => event[name as keyof ReturnedEvent]));
   // The rounded form of a long integer is long too, unless it has an exponent.

@@ -28,9 +28,8 @@ export const convertRecord = (
 ): Conversion | string => {
   const result = callConverter(fromLog, record, place, snapshot);
   const notes = takeEntryNotes(place.earlier);
-  const conversion = result.ok
-    ? toConversion(record.value, result.value, notes, result.doubts)
-    : result.reason;
+  const conversion =
+    typeof result === "string" ? result : toConversion(record.value, result.returned, notes, result.doubts);
   // A damaged record may be a gap instead.
   return typeof conversion === "string" && record.parseError !== undefined
     ? { events: [], notes: [] }

@@ -4,6 +4,7 @@
 
 import { detached } from "../logEntry.ts";
 import { mayBeOutcome } from "./outcomeWords.ts";
+import { matchesAt } from "./printedValues.ts";
 import { TIMESTAMP } from "../times/timeScanner.ts";
 
 const either = (...sources: readonly string[]): string => `(?:${sources.join("|")})`;
@@ -74,15 +75,34 @@ const HEADER = new RegExp(
   "y",
 );
 
-/** The most common case of `HEADER`, which is faster on its own. */
-const TIME_AND_LEVEL = /^\d{4}[/-]\d\d[/-]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?Z? +(?:(?:INFO|DEBUG) +)?$/;
+/**
+ * The most common start of a header, up to its zone. `HEADER` takes all of it whatever its digits are, so only the text
+ * after it decides where the header ends.
+ */
+const LEADING_TIME = /\d{4}[/-]\d\d[/-]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?=(?:Z|[+-]\d\d:\d\d)? )/y;
+
+/** Most logs have few levels, loggers and threads. */
+const MAX_KNOWN = 1000;
+
+/** By the text after a leading time, the length of its end that is no header. */
+const restLengths = new Map<string, number>();
 
 /** Bounds the work for one line. */
 export const MAX_HEADER_LENGTH = 400;
 
 /** Removes the time, the level, the thread and the logger from the beginning of a line. */
 export const withoutHeader = (text: string): string => {
-  if (text === "" || TIME_AND_LEVEL.test(text)) return "";
+  if (text.length > MAX_HEADER_LENGTH || !matchesAt(LEADING_TIME, text, 0)) return text && removeHeader(text);
+  const key = text.slice(LEADING_TIME.lastIndex);
+  let length = restLengths.get(key);
+  if (length === undefined) {
+    if (restLengths.size === MAX_KNOWN) restLengths.clear();
+    restLengths.set(detached(key), (length = removeHeader(text).length));
+  }
+  return text.slice(text.length - length);
+};
+
+const removeHeader = (text: string): string => {
   HEADER.lastIndex = 0;
   HEADER.test(text.slice(0, MAX_HEADER_LENGTH));
   const end = HEADER.lastIndex;
@@ -94,14 +114,12 @@ const LAST_NAME = /(?<![\w$-])[A-Za-z][\w$-]*(?=(?::\d+)?(?: *[\]|\t]| *:(?!:)| 
 
 const IS_LEVEL = new RegExp(`^${LEVEL}$|^(?:error|fatal)$`);
 
-/** Most logs have few loggers and threads. */
-const MAX_NAMES = 1000;
 const outcomeNames = new Map<string, boolean>();
 
 const isOutcomeName = (name: string): boolean => {
   const known = outcomeNames.get(name);
   if (known !== undefined) return known;
-  if (outcomeNames.size === MAX_NAMES) outcomeNames.clear();
+  if (outcomeNames.size === MAX_KNOWN) outcomeNames.clear();
   const isOutcome = mayBeOutcome(name);
   outcomeNames.set(detached(name), isOutcome);
   return isOutcome;

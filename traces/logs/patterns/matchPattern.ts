@@ -114,7 +114,6 @@ const compile = (pattern: Pattern, options: Options): Matcher => {
   );
   const words = wordsOf(pattern);
   const match = (text: string, extent: Extent, unclearTime?: "short"): TextMatch | undefined => {
-    if (!hasInOrder(text, words)) return undefined;
     const scanner = new ValueScanner(text);
     const attempt: Attempt = {
       scanner,
@@ -134,7 +133,10 @@ const compile = (pattern: Pattern, options: Options): Matcher => {
     for (const remark of remarks) if (remark.kind === "error") throw new LineError(remark.text);
     return { text, start, end, values, starts, remarks };
   };
-  return (text, extent) => match(text, extent);
+  // The longest word is the most likely to tell the rows of a table apart.
+  const longest = words.reduce((best, word) => (word.length > best.length ? word : best), "");
+  return (text, extent) =>
+    text.includes(longest) && hasInOrder(text, words) ? match(text, extent) : undefined;
 };
 
 /** Rules out most lines quickly. */
@@ -201,7 +203,8 @@ const compileSegment = (
   return (attempt, from, { maxStart, isStart, isEnd }) => {
     const { scanner, values, starts, remarks } = attempt;
     const { text } = scanner;
-    const [count, remarkCount] = [values.length, remarks.length];
+    const count = values.length;
+    const remarkCount = remarks.length;
     let endsLeft = maxEnds;
     const firstEnd = findFirstEnd && maxStart > 0 ? findFirstEnd(text, from) : 0;
     for (let position = scanner.skipPlainWords(from, firstEnd); endsLeft > 0;) {

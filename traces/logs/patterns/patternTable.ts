@@ -88,7 +88,10 @@ const parseRow = (
       headers.some(({ match }) => match !== undefined),
     ),
     words,
-    lowercaseWords: /\p{L}/u.test(words.join("")) ? words.map((word) => word.toLowerCase()) : undefined,
+    // The longest word is the most likely to be absent from a line.
+    lowercaseWords: /\p{L}/u.test(words.join(""))
+      ? words.map((word) => word.toLowerCase()).toSorted((left, right) => right.length - left.length)
+      : undefined,
     beginsWithStar: isEmptySegment(segments[0]),
     endsWithStar: isEmptySegment(segments.at(-1)),
   };

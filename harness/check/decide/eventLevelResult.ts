@@ -10,6 +10,7 @@ import {
   planSilentStepsOf,
   withRequiredSteps,
 } from "../matcher/silentSteps.ts";
+import { unnumberedStepsOf } from "../search/runEvents.ts";
 import type { InconclusiveReason, SegmentResult } from "../search/segmentResult.ts";
 
 /** The result for a segment in terms of logged events rather than spec steps. */
@@ -38,22 +39,21 @@ export const toEventLevelResult = (result: SegmentResult, spec: LoadedSpec): Eve
     (result.unmet && explainUnmetObligations(result, result.unmet, spec)) ??
     explanation?.divergence ??
     (outcome === "rejected" ? createUnexplainedDivergence(result) : null);
-  const plan = planSilentStepsOf([trace], spec);
+  const steps = unnumberedStepsOf(trace);
+  const plan = planSilentStepsOf([{ events: steps }], spec);
   // Only the explanation looks beyond a bound that the user specified.
   const boundReached = plan?.isExplicit === true ? explanation?.boundReached === true : hitSilentBound;
   // An event that the search left for after a gap has not been matched.
   const isLeftOut = ({ isOptional, optional }: ExpandedStep): boolean =>
     outcome === "accepted" && isOptional === true && optional?.isAlwaysSkipped === true;
   const counts = {
-    matched: countCompleteEvents(
-      trace.events.slice(0, Math.max(0, matched)).filter((step) => !isLeftOut(step)),
-    ),
+    matched: countCompleteEvents(steps.slice(0, Math.max(0, matched)).filter((step) => !isLeftOut(step))),
     ...(plan && {
       silent: buildSilentReport({ trace, silent, cycles }, divergence !== null && boundReached),
     }),
   };
   // There is no such event if the trace has no valid initial state.
-  const step = trace.events[matched];
+  const step = steps[matched];
   const { file, part, checkedEvent, silentRules } = step ?? {};
   const invoked = step && invocationLineOf(step);
   const locatedDivergence = divergence && {

@@ -7,6 +7,7 @@ import type { TraceSource } from "../assemble/traceSource.ts";
 import type { TraceStats } from "../assemble/traceStats.ts";
 import { findLostModelValues } from "../convert/values/lostModelValues.ts";
 import { countSilentSteps, locateCycles, type LocatedCycle } from "../matcher/silentSteps.ts";
+import { unnumberedStepsOf } from "../search/runEvents.ts";
 import type { SegmentResult, SwappedOperations, InconclusiveReason } from "../search/segmentResult.ts";
 import { createTraceCoverage, type CoverageCounts } from "../coverage/coverage.ts";
 import { takesStep, UNNAMED } from "./takenSteps.ts";
@@ -219,7 +220,7 @@ const countSteps = (
     if (counts === undefined) actions.set(name, (counts = { matched: 0 }));
     counts[counter] = (counts[counter] ?? 0) + times;
   };
-  const prefix = result.trace.events.slice(0, Math.max(0, result.matched));
+  const prefix = unnumberedStepsOf(result.trace).slice(0, Math.max(0, result.matched));
   for (const { event, optional, checkedEvent } of prefix) {
     if (checkedEvent !== undefined) continue;
     const name = event.action ?? UNNAMED;

@@ -188,10 +188,7 @@ export const completeOrder = (
   return order;
 };
 
-/**
- * Returns the steps of the events in the given order. If the segment was only partially ordered, the events
- * are renumbered.
- */
+/** Returns the steps of the events in the given order. They keep their numbers. */
 export const stepsInOrder = (
   segment: Segment,
   events: RunEvents,
@@ -199,29 +196,54 @@ export const stepsInOrder = (
 ): readonly ExpandedStep[] => {
   if (segment.order === undefined && order.every(({ tookEffect }) => tookEffect === undefined))
     return segment.events;
-  let firstSeq = Infinity;
-  for (let index = 0; index < events.length; index++)
-    firstSeq = Math.min(firstSeq, events.firstStep(index).event.seq);
   const steps: ExpandedStep[] = [];
-  order.forEach(({ index, tookEffect }, position) => {
-    for (let offset = events.offsetOf(index); offset < events.offsetOf(index + 1); offset++) {
-      const step = events.stepAt(offset);
-      steps.push(
-        decidedStep(step, segment.order === undefined ? step.event.seq : firstSeq + position, tookEffect),
-      );
-    }
-  });
+  for (const { index, tookEffect } of order)
+    for (let offset = events.offsetOf(index); offset < events.offsetOf(index + 1); offset++)
+      steps.push(decidedStep(events.stepAt(offset), tookEffect));
   return steps;
 };
 
-const decidedStep = (original: ExpandedStep, seq: number, tookEffect: boolean | undefined): ExpandedStep => {
+const decidedStep = (original: ExpandedStep, tookEffect: boolean | undefined): ExpandedStep => {
   const step = original.indeterminate ? { ...original, indeterminate: undefined } : original;
-  if (tookEffect !== false) return seq === step.event.seq ? step : { ...step, event: { ...step.event, seq } };
+  if (tookEffect !== false) return step;
   const optional = { maySkipAfterSilentSteps: true, isAlwaysSkipped: true };
   return {
     ...step,
     optional,
     silentRules: undefined,
-    event: { ...step.event, seq, state: undefined, where: undefined },
+    event: { ...step.event, state: undefined, where: undefined },
   };
+};
+
+/** This is no field of the segment, because a copy with other events must not inherit it. */
+const unnumbered = new WeakMap<Segment, readonly ExpandedStep[]>();
+
+/**
+ * Returns a segment whose steps are in one order. If it was only partially ordered, its events are renumbered on their
+ * first use, because that copies all of them, and most runs that conform are only counted.
+ */
+export const withStepsInOrder = (segment: Segment, steps: readonly ExpandedStep[]): Segment => {
+  if (segment.order === undefined) return { ...segment, events: steps };
+  let numbered: readonly ExpandedStep[] | undefined;
+  const ordered = {
+    ...segment,
+    order: undefined,
+    get events() {
+      return (numbered ??= renumber(steps));
+    },
+  };
+  unnumbered.set(ordered, steps);
+  return ordered;
+};
+
+/** Returns the steps of a segment, to a caller that does not look at their `seq`. */
+export const unnumberedStepsOf = (segment: Segment): readonly ExpandedStep[] =>
+  unnumbered.get(segment) ?? segment.events;
+
+const renumber = (steps: readonly ExpandedStep[]): readonly ExpandedStep[] => {
+  let next = steps.reduce((least, { event }) => Math.min(least, event.seq), Infinity);
+  return steps.map((step) => {
+    const seq = step.hasNextStep === true ? next : next++;
+    return seq === step.event.seq ? step : { ...step, event: { ...step.event, seq } };
+  });
 };

@@ -15,7 +15,13 @@ import { initialStatesFailure, unknownInitialStateReason } from "../matcher/init
 import { parseStep } from "./stepLabels.ts";
 import { toSilentCycle, planSilentSteps } from "../matcher/silentSteps.ts";
 import { withObligations, type ObligationOutput } from "./obligationOutput.ts";
-import { assertValidOrder, completeOrder, stepsInOrder, type RunEvents } from "./runEvents.ts";
+import {
+  assertValidOrder,
+  completeOrder,
+  stepsInOrder,
+  withStepsInOrder,
+  type RunEvents,
+} from "./runEvents.ts";
 import { labelledOccurrences } from "../matcher/actionSteps.ts";
 import type { AnomalyOutput, MergedOutput } from "./mergedRefutation.ts";
 import type { SegmentResult } from "./segmentResult.ts";
@@ -272,11 +278,10 @@ export const pathResult = (
   const plan = planSilentSteps(spec);
   const matched = output.end === "witness" ? steps.length : stepCount(path.length) + next.step;
   const direct = next.isDirect === true ? steps[matched] : undefined;
-  const trace = {
-    ...segment,
-    order: undefined,
-    events: direct ? steps.with(matched, { ...direct, followsStateCheck: true }) : steps,
-  };
+  const trace = withStepsInOrder(
+    segment,
+    direct ? steps.with(matched, { ...direct, followsStateCheck: true }) : steps,
+  );
   // A first event without an action may log the initial state, which is not a step.
   const initialEvent = segment.start === undefined ? path[0] : undefined;
   return {

@@ -1,6 +1,6 @@
 import type { LocatedEvent } from "../format/trace.ts";
 import { TIME_WIDTH } from "../ordering/times.ts";
-import { CellWriter, readCell, type CellPool } from "./cells.ts";
+import { CellWriter, createObject, readCell, type CellPool, type Fields } from "./cells.ts";
 
 /**
  * Consecutive events of a table. It has one column for each field that any of them has, of the event or of its
@@ -16,8 +16,7 @@ export interface Block extends CellPool {
   readonly bytes: number;
 }
 
-type Key = string | symbol;
-type Fields = Record<Key, unknown>;
+type Key = keyof Fields;
 
 interface Field {
   readonly key: Key;
@@ -34,19 +33,24 @@ class Layout {
   readonly fields: readonly Field[];
   /** The number of the last field. */
   readonly last: number;
-  readonly #longer = [new Map<Key, Layout>(), new Map<Key, Layout>()] as const;
+  /** How many of the fields are those of the event. */
+  readonly eventSize: number;
+  /** The layouts with one more field. Most have only one, so a search is faster than a map. */
+  readonly #longer: (Field & { readonly layout: Layout })[] = [];
 
   constructor(fields: readonly Field[]) {
     this.fields = fields;
     this.last = fields.at(-1)?.number ?? 0;
+    this.eventSize = fields.filter(({ isOfEvent }) => isOfEvent).length;
   }
 
   /** Returns the layout that has one more field. */
   with(key: Key, isOfEvent: boolean): Layout {
-    const longer = this.#longer[isOfEvent ? 1 : 0];
-    let layout = longer.get(key);
-    if (layout === undefined)
-      longer.set(key, (layout = new Layout([...this.fields, Layout.#field(key, isOfEvent)])));
+    for (const longer of this.#longer)
+      if (longer.key === key && longer.isOfEvent === isOfEvent) return longer.layout;
+    const field = Layout.#field(key, isOfEvent);
+    const layout = new Layout([...this.fields, field]);
+    this.#longer.push({ ...field, layout });
     return layout;
   }
 
@@ -112,9 +116,10 @@ export class BlockBuilder {
 
 export const readRow = (block: Block, row: number): LocatedEvent => {
   const { cells, columnStarts } = block;
-  const located: Fields = {};
-  const event: Fields = {};
-  for (const { key, isOfEvent, number } of (Layout.all[cells[row] ?? 0] ?? NO_FIELDS).fields) {
+  const { fields, eventSize } = Layout.all[cells[row] ?? 0] ?? NO_FIELDS;
+  const located = createObject(fields.length - eventSize);
+  const event = createObject(eventSize);
+  for (const { key, isOfEvent, number } of fields) {
     const start = columnStarts[number];
     if (start === undefined) located["event"] = event;
     else (isOfEvent ? event : located)[key] = readCell(block, cells[start + row] ?? 0);

@@ -1,6 +1,6 @@
 import type { RunOrder, Trace } from "../../traces/format/trace.ts";
 import { projectOrder } from "../../traces/ordering/editOrder.ts";
-import { withEventObjects } from "../../traces/table/eventTable.ts";
+import { withEventObjects, type ListedTrace } from "../../traces/table/eventTable.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 import type { CheckReport, TraceReport } from "./checkReport.ts";
 import type { Converters } from "./convert/converters.ts";
@@ -51,8 +51,8 @@ export const openRuns = async (
 }> => {
   let spec = loadedSpec;
   const byName = new Map<string, Trace>();
-  const onRead = (trace: Trace, needed: LoadedSpec): void => {
-    byName.set(trace.file, trace);
+  const onRead = (trace: ListedTrace, needed: LoadedSpec): void => {
+    byName.set(trace.file, withEventObjects(trace));
     if (needed !== loadedSpec) spec = needed;
   };
   const store = new RunStore(runs);

@@ -88,12 +88,12 @@ export class RunStore {
     const input = validated && this.#inputsByName.get(inputNameOf(validated));
     if (input === undefined || (validated?.outcome.report.events ?? 0) > maxEvents) return null;
     const runs = this.#kept.streamed.get(input)?.find(name, spec) ?? [input];
-    return (await this.read(runs, spec)).traces.find(({ file }) => file === name) ?? null;
+    return (await this.read(runs, spec, name)).traces[0] ?? null;
   }
 
-  /** Returns all runs of some inputs as they were logged. */
-  async read(inputs: readonly RunInput[], spec: LoadedSpec): ReturnType<typeof readRuns> {
-    return (await import("./assemble/runReader.ts")).readRuns(inputs, spec, this.#kept);
+  /** Returns the runs of some inputs as they were logged: all of them, or only the one with a name. */
+  async read(inputs: readonly RunInput[], spec: LoadedSpec, name?: string): ReturnType<typeof readRuns> {
+    return (await import("./assemble/runReader.ts")).readRuns(inputs, spec, this.#kept, name);
   }
 
   /** Finds the skipped records in the logs of a run whose message has the name of one of the actions. */

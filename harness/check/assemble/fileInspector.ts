@@ -13,7 +13,10 @@ import { timeUseOf } from "./timeStats.ts";
 import { eventHasFraction } from "../convert/values/loggedAtoms.ts";
 import { fromAuthoredEvent } from "../convert/authoredForms.ts";
 
-/** Looks at each event of a trace file while it is read: checks its names, counts it, and finds out how to validate it. */
+/**
+ * Looks at each event of a trace file while it is read: checks its names, counts it, and finds out how to validate it.
+ * For a run that needs a merge, `watch`, `seen` and `stats` are incomplete, because the merged run is examined instead.
+ */
 export class FileInspector {
   readonly order: LineOrder;
   readonly watch: ReadingWatch;
@@ -41,18 +44,19 @@ export class FileInspector {
     const located = fromAuthoredEvent(logged, this.#spec);
     const { order, seen, start } = this;
     const { event } = located;
-    seen.authoredForms ||= located !== logged;
-    seen.fraction ||= eventHasFraction(event);
     order.add(located);
-    if (!order.needsMerge) this.#collector?.addLoggedEvent(logged, this.#spec.declarations);
-    this.watch.add(located, isOrderedByLine(event));
+    if (!order.needsMerge) {
+      seen.authoredForms ||= located !== logged;
+      seen.fraction ||= eventHasFraction(event);
+      this.#collector?.addLoggedEvent(logged, this.#spec.declarations);
+      this.watch.add(located, isOrderedByLine(event));
+    }
     const isStart = event.seq === start.length + 1 && startEvents([located], this.#spec).length > 0;
     if (isStart) start.push(located);
     for (const problem of checkEventNames(this.#trace, isStart ? asFirstEvent(located) : located, this.#spec))
       this.#nameProblems.add(problem);
   }
 
-  /** They are incomplete for a run to merge, whose statistics are collected after the merge. */
   stats(): TraceStats {
     return (this.#collector ?? createStatsCollector()).stats();
   }

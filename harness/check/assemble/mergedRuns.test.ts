@@ -5,6 +5,7 @@ import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts
 import type { FromLog, FromRun } from "../../../traces/logs/logEvent.ts";
 import { toConverter } from "../../../traces/logs/converters/converter.ts";
 import { recordTrace } from "../../../traces/recorder/record.ts";
+import { EventTable } from "../../../traces/table/eventTable.ts";
 import { EMPTY_SPEC } from "../fixtures/emptySpec.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { findRuns, pathsForRun, groupByDirectory } from "./mergedRuns.ts";
@@ -70,6 +71,17 @@ describe("runs with several files", () => {
     ]);
     expect(events?.[0]).toEqual([files[0], 2, 1, "Send"]);
     expect(events).toContainEqual([files[1], 2, expect.any(Number), "Receive"]);
+  });
+
+  it("keeps a merged run as a table, from which later readers get its events", async () => {
+    const files = [writeTrace("z.ndjson", SENDER_EVENTS), writeTrace("a.ndjson", RECEIVER_EVENTS)];
+    const [run, assembled] = [{ files }, new Map()];
+    const first = await readRuns([run], spec, { assembled });
+    expect(assembled.get(run)).toMatchObject({ traces: [{ events: expect.any(EventTable) as unknown }] });
+    for (const file of files) truncateSync(file);
+    expect(await readRuns([run], spec, { assembled })).toEqual(first);
+    expect(await readRuns([run], spec, { assembled }, runName(run))).toEqual(first);
+    expect((await readRuns([run], spec, { assembled }, "another run")).traces).toEqual([]);
   });
 
   it("names a run, and returns the paths that select it on the command line", async () => {

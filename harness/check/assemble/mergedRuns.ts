@@ -300,6 +300,7 @@ const mergeByRunName = (
   spec: LoadedSpec,
 ): Result<readonly ListedTrace[]> => {
   const { skew, silent } = spec.declarations ?? NO_DECLARATIONS;
+  const inputName = runName(run);
   // Every converter counts its records.
   const areConverted = traces.some((trace) => trace.records !== undefined);
   const mergeRun = (
@@ -318,7 +319,7 @@ const mergeByRunName = (
       const file = run.directory ?? run.files[0] ?? "";
       return failure(traceProblem("TRC011", { file }, "expected events, found headers only"));
     }
-    const file = nameInInput(runName(run), name);
+    const file = nameInInput(inputName, name);
     const counts = sumRecordCounts(logTraces.map((trace) => trace.records));
     const logEnd = endOfLogs(logEnds, name);
     const isInOtherLog = (loss: string): boolean => logTraces.every((trace) => trace.unassignedLoss !== loss);

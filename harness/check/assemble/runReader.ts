@@ -51,7 +51,7 @@ export interface ReadOptions {
   /** Selects the runs of this shard. */
   readonly ownsRun?: RunFilter | undefined;
   /** Receives each run that is read into memory, as it was logged, and the spec that it needs. */
-  readonly onRead?: ((trace: Trace, spec: LoadedSpec) => void) | undefined;
+  readonly onRead?: ((trace: ListedTrace, spec: LoadedSpec) => void) | undefined;
 }
 
 export type Entry = readonly [TraceSource, Origin];
@@ -147,7 +147,7 @@ export class RunReader {
       this.errors.push(...problems);
       this.warnings.push(...warnings);
     }
-    for (const { trace } of origins) this.#options.onRead?.(withEventObjects(trace), spec);
+    for (const { trace } of origins) this.#options.onRead?.(trace, spec);
     this.count += origins.length - runs.length;
     return {
       bytes: origins.reduce((sum, { trace }) => sum + trace.events.length * EVENT_BYTES, 0),
@@ -194,16 +194,20 @@ const reopenSource = (kept: KeptFile, spec: LoadedSpec): Result<TraceSource> => 
   return source.ok ? success({ ...source.value, digest: kept.digest }) : source;
 };
 
-/** Returns all runs of a `RunReader` in memory, as they were logged. */
+/** Returns the runs of a `RunReader` in memory, as they were logged: all of them, or only the one with a name. */
 export const readRuns = async (
   runs: readonly RunInput[],
   spec: LoadedSpec,
   kept?: Pick<ReadOptions, "converted" | "assembled">,
+  name?: string,
 ): Promise<{ readonly traces: readonly Trace[]; readonly problems: readonly Problem[] }> => {
   const traces: Trace[] = [];
-  const reader = new RunReader(runs, { ...kept, onRead: (trace) => traces.push(trace) });
+  const onRead = (trace: ListedTrace): void => {
+    if (name === undefined || trace.file === name) traces.push(withEventObjects(trace));
+  };
+  const reader = new RunReader(runs, { ...kept, onRead });
   for await (const [source] of (await reader.readFiles(spec)).entries)
-    if (source.logged === undefined) traces.push(withHeader(toTrace(source), spec));
+    if (source.logged === undefined) onRead(withHeader(toTrace(source), spec));
   await reader.readMerged(spec);
   return { traces, problems: reader.errors };
 };

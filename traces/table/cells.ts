@@ -103,7 +103,7 @@ const constructorsBySize = Array.from({ length: 11 }, () =>
 
 /**
  * Returns `{}` for a known number of fields. V8 gives that literal room for four, and stores further ones separately.
- * It fits the instances of a constructor to their fields, which saves a fifth of the memory of an event.
+ * It fits the instances of a constructor to their fields, which saves a quarter of the memory of an event.
  */
 export const createObject = (size: number): Fields => {
   const Sized = constructorsBySize[size];

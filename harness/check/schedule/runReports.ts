@@ -1,7 +1,7 @@
 import { copyWith } from "../../../traces/copyWith.ts";
 import { traceProblem } from "../../../traces/format/codes.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
-import { withEventObjects, type ListedTrace } from "../../../traces/table/eventTable.ts";
+import { forEachEvent, withEventObjects, type ListedTrace } from "../../../traces/table/eventTable.ts";
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -63,7 +63,7 @@ const listWarnings = async (
   const allFiles = [...new Set(merged.map(({ logs }) => logs))].flatMap(({ files }) => files);
   const comparesTimes = declarations?.skew !== undefined || declarations?.isSkewUnknown === true;
   const ofSeveralFiles = merged
-    .filter(({ logs }) => logs.files.length > 1)
+    .filter(({ trace }) => hasSeveralFiles(trace))
     .map(({ trace: listed, outcome }) => {
       const trace = withEventObjects(listed);
       return {
@@ -84,6 +84,12 @@ const listWarnings = async (
     ...ofSeveralFiles.flatMap(({ rotation }) => rotation),
     ...ofSeveralFiles.flatMap(({ times }) => times),
   ];
+};
+
+const hasSeveralFiles = ({ file: run, events }: ListedTrace): boolean => {
+  const files = new Set<string>();
+  forEachEvent(events, ({ file = run }) => files.add(file));
+  return files.size > 1;
 };
 
 /** Creates a function that returns a run's files and timeline. */

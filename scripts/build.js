@@ -241,20 +241,11 @@ const entryTable = () =>
     .join("\n");
 
 /**
- * Writes a module for each entry point of the bundle. A library uses `require`, so that it shares the bundle with the
- * command that has loaded the user's code, and so that a test runner can load it into its own context.
+ * Writes a module for each entry point of the bundle.
  *
  * @param {typeof import("esbuild").build} build
  */
 const writeEntryPoints = async (build) => {
-  for (const name of Object.keys(PROGRAMS)) {
-    const lines = [
-      ...(name === "cli" ? CLI_PREFIX : []),
-      'import { runEntry } from "./codeCache.js";',
-      `runEntry(process.getBuiltinModule("node:path").join(import.meta.dirname, "${BUNDLE}"), "${name}");`,
-    ];
-    writeFileSync(`dist/${name}.js`, `${lines.join("\n")}\n`, { mode: name === "cli" ? 0o755 : 0o644 });
-  }
   const { metafile } = await build({
     entryPoints: LIBRARIES,
     outdir: "dist",
@@ -262,12 +253,15 @@ const writeEntryPoints = async (build) => {
     write: false,
     metafile: true,
   });
-  for (const [file, { exports }] of Object.entries(metafile.outputs)) {
-    const entry = `createRequire(import.meta.url)("./${BUNDLE}").${path.basename(file, ".js")}()`;
-    writeFileSync(
-      file,
-      `import { createRequire } from "node:module";\nexport const { ${exports.join(", ")} } = ${entry};\n`,
-    );
+  for (const name of Object.keys({ ...PROGRAMS, ...LIBRARIES })) {
+    const file = `dist/${name}.js`;
+    const exports = metafile.outputs[file]?.exports;
+    const lines = [
+      ...(name === "cli" ? CLI_PREFIX : []),
+      'import { runEntry } from "./codeCache.js";',
+      `${exports ? `export const { ${exports.join(", ")} } = ` : ""}runEntry(import.meta.url, "${BUNDLE}", "${name}");`,
+    ];
+    writeFileSync(file, `${lines.join("\n")}\n`, { mode: name === "cli" ? 0o755 : 0o644 });
   }
 };
 

@@ -56,7 +56,7 @@ test.each([rmSync, (file: string) => writeFileSync(file, "{")])(
 );
 
 test("omits the frames of Node, packages and the tool", () => {
-  const files = ["node_modules/a/a.js", path.join(packageRoot(), "dist/chunks/A.js"), "lock.js"];
+  const files = ["node_modules/a/a.js", path.join(packageRoot(), "dist/tool.cjs"), "lock.js"];
   const stack = ["node:fs", ...files.map((file) => path.resolve(file))].map((file) => `  at f (${file}:3:1)`);
   expect(formatUserFrames(stack.join("\n"))).toBe("\nat f (lock.js:3)");
 });

@@ -1,6 +1,6 @@
 import { createRequire, Module } from "node:module";
 import path from "node:path";
-import { Script } from "node:vm";
+import { runInThisContext, Script } from "node:vm";
 import { cacheDirectory, tryOrNull, type Environment } from "../../common/files.ts";
 import { BEFORE_V8_FLAG } from "../../common/heapGrowth.ts";
 
@@ -27,22 +27,26 @@ interface CachedModule {
 }
 
 /**
- * Runs an entry point of the bundle. A thread is ended without notice, so its code is saved at once.
+ * Runs an entry point of the bundle, and returns its exports. `from` is the URL of a file next to the bundle.
  *
  * @public The files that scripts/build.js writes call this.
  */
-export const runEntry = (bundle: string, entry: string): void => {
+export const runEntry = (from: string, bundleName: string, entry: string): unknown => {
+  const require = createRequire(from);
+  const bundle = require.resolve(`./${bundleName}`);
+  const run = (entries: unknown): unknown => (entries as Record<string, () => unknown>)[entry]?.();
+  // The user's code shares the bundle with the command that loads it. A test runner may have a context of its own.
+  if (bundle in require.cache || runInThisContext("globalThis") !== globalThis) return run(require(bundle));
   const isCommand = entry === "cli";
   const { exports, save } = requireWithCodeCache(bundle, isCommand ? commandOf(process.argv) : entry);
-  (exports as Record<string, () => unknown>)[entry]?.();
-  if (!isCommand) {
-    save("start");
-    return;
-  }
-  // A command that diverges runs other code than one that conforms, or that refuses its options.
-  process.on("exit", (code) => save(`exit ${code}`));
-  process.once(BEFORE_V8_FLAG, () => save("tuning"));
-  setTimeout(save, SAVE_AFTER_MS, "running").unref();
+  const entryExports = run(exports);
+  if (isCommand) {
+    // A command that diverges runs other code than one that conforms, or that refuses its options.
+    process.on("exit", (code) => save(`exit ${code}`));
+    process.once(BEFORE_V8_FLAG, () => save("tuning"));
+    setTimeout(save, SAVE_AFTER_MS, "running").unref();
+  } else save("start"); // A thread is ended without notice, and the process of a library is not ours.
+  return entryExports;
 };
 
 const commandOf = ([, , first = "", ...rest]: readonly string[]): string =>

@@ -421,12 +421,17 @@ export class LogReader {
       partTimes,
     );
     const isDamaged = entries.some(isDoubtful) && notes.length === 0;
+    let { run } = this.#ledger;
     if (isDamaged) this.#countDamaged(record.value, entries, place);
     const hasRuns = isDamaged || this.#count(conversion, units, invalidEvents, place);
     if (doubts) this.#ledger.addDoubts(doubts, place);
     // A fragment of a record lacks values, but is a gap.
     if (truncationReason(record) === undefined)
-      for (const event of checkedEvents) this.#ledger.checkUndefined(event, place);
+      for (const event of checkedEvents) {
+        // A batch may have the events of several runs.
+        run = event.run?.toString() ?? run;
+        this.#ledger.checkUndefined(event, { file, line, run });
+      }
     if (this.#options.fromLog.lateEvents !== true && checkedEvents.some(({ late }) => late !== undefined))
       this.#ledger.warn(UNDECLARED_LATE, place);
     const firstStep = checkedEvents.find(isStep);
@@ -561,7 +566,10 @@ export class LogReader {
     for (const entry of pending.value) {
       const place = this.lines.locate({ file: this.#options.file, ...entry.location });
       if (!this.#names.add([entry.event ?? {}], place)) continue;
-      this.#ledger.checkUndefined(entry.event ?? {}, place);
+      this.#ledger.checkUndefined(entry.event ?? {}, {
+        ...place,
+        run: entry.event?.run?.toString() ?? this.#ledger.run,
+      });
       if (this.#wasFlushed && this.#ledger.run !== undefined && entry.event?.run === undefined)
         return failure({
           code: "CFG073",

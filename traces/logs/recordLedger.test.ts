@@ -75,6 +75,22 @@ describe("a part of a batch that gives no event", () => {
     expect(await read([batch("c", "a")], convert, [])).toBe("CFG095 at 1");
   });
 
+  test("is noticed next to a part that gives both the name of a run and a step", async () => {
+    const convert = (record: Batch) => [{ run: "x" }, ...orNothing(record)];
+    expect(await read([batch("a", "b")], convert, [])).toBe("x: A B");
+    expect(await read([batch("a", "tick", "b")], convert, [])).toBe("CFG095 at 1");
+  });
+
+  test("is not assumed for the rest of a step, in a batch that goes on with another run", async () => {
+    const results: Readonly<Record<string, unknown>> = {
+      a: [{ run: "x" }, { step: 1, action: "A" }],
+      rest: { step: 1, action: undefined, state: { n: 1 } },
+      b: [{ run: "y" }, { action: "B" }],
+    };
+    const convert = (record: Batch) => spansOf(record).flatMap(({ name }) => results[name]);
+    expect(await read([batch("a"), batch("rest", "b")], convert, [])).toBe("x: A, y: B");
+  });
+
   test("is noticed if fromLog filters the parts", async () => {
     const filtered = (record: Batch) => orNothing(record).filter(Boolean);
     expect(await read([batch("a", "tick")], filtered, ["tick"])).toBe("CFG095 at 1");
@@ -134,6 +150,11 @@ describe("a record that gives only the name of a run", () => {
       "x: A, y: B",
     ],
     ["starts a run whose events name it too", [startX, startY, stepX, stepY], "x: A, y: A"],
+    [
+      "is skipped if no event follows the name in its result",
+      [[startX, null], { action: "A" }],
+      "CFG095 at 1",
+    ],
     ["is skipped if the run has begun", [stepX, stepY, startX], "CFG095 at 3"],
     ["is skipped if an earlier run begins with a step", [stepX, startY, stepY], "CFG095 at 2"],
     ["is skipped if a later run begins with a step", [startY, stepY, stepX], "CFG095 at 1"],

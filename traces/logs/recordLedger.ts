@@ -95,11 +95,11 @@ export class RecordLedger {
   }
 
   /** Refuses an event in which `undefined` would switch off a check. Every route calls this. */
-  checkUndefined(event: ReturnedEvent, { file, line }: LogLine): void {
+  checkUndefined(event: ReturnedEvent, { file, line, run }: RecordPlace): void {
     const lacking = isStep(event) ? this.#undefinedValues?.check(event, { file, line }) : undefined;
     if (lacking !== undefined) this.counter.refuse(lacking, { file, line, ...lacking });
     if (event.action === undefined ? !isFailedLookup(event) : event.step === undefined) return;
-    const place = { file, line, run: event.run?.toString() ?? this.#run };
+    const place = { file, line, run };
     if (event.action !== undefined) this.#complete(event, place);
     else if (event.step === undefined) this.counter.refuse(FAILED_LOOKUP, place);
     else if (this.#lacksAction(event, place)) this.#failedLookups.set(stepKey(event, place), place);

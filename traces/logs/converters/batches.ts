@@ -26,9 +26,11 @@ export interface Part {
 /** Divides a record for which `fromLog` returned an array. */
 export const splitBatch = (record: unknown, results: Results): readonly Unit[] => {
   const events = results.filter((event) => event !== undefined);
+  if (events.some(namesFollowingEvents))
+    return splitNamedBatch(record, results) ?? splitByResult(record, events);
   // A list that is no batch shows only whether an empty result stands for a part, or for an optional second event.
   const isComplete = events.length === results.length && events.every(isMapped);
-  const lists = events.some(namesFollowingEvents) ? [] : findLists(record, !isComplete);
+  const lists = findLists(record, !isComplete);
   const batches = lists.filter(({ isBatch }) => isBatch);
   const batch = batches[0]?.parts;
   // If a batch has more parts than results, one is missing, whatever the length of a list inside its parts.
@@ -38,6 +40,15 @@ export const splitBatch = (record: unknown, results: Results): readonly Unit[] =
   const aligned = candidates.find(({ parts }) => parts.length === results.length)?.parts;
   if (aligned !== undefined)
     return aligned.map((part, index) => ({ record, part, events: results[index] ? [results[index]] : [] }));
+  // In `[{ run }, undefined]`, the first step of the run was not recognized, so the record is not just its start.
+  if (
+    batch === undefined &&
+    results.length === 2 &&
+    results[1] === undefined &&
+    results[0] &&
+    isOnlyName(results[0])
+  )
+    return [{ record, events: [{ ...results[0], action: undefined }] }];
   if (batch === undefined) return splitByResult(record, events);
   if (!events.some(isMapped)) return batch.map((part) => ({ record, part, events: [] }));
   // `fromLog` has filtered the parts, so nothing says which of them are missing.
@@ -48,21 +59,29 @@ export const splitBatch = (record: unknown, results: Results): readonly Unit[] =
   }));
 };
 
-/** In `[{ run }, { action }]`, the first element is not a part that has no event, unless its action is undefined. */
-const namesFollowingEvents = (
-  event: ReturnedEvent,
-  index: number,
-  all: readonly ReturnedEvent[],
-): boolean => {
-  const next = all[index + 1];
-  return (
-    event.run !== undefined &&
-    !("action" in event) &&
-    !isMapped(event) &&
-    next !== undefined &&
-    !("run" in next) &&
-    isMapped(next)
+/** Divides a batch in which the name of a run and the result after it are from one part. Returns undefined for no batch. */
+const splitNamedBatch = (record: unknown, results: Results): readonly Unit[] | undefined => {
+  const groups: ReturnedEvent[][] = [];
+  let name: ReturnedEvent | undefined;
+  for (const [index, event] of results.entries())
+    if (event && name === undefined && namesFollowingEvents(event, index, results)) name = event;
+    else {
+      groups.push([name, event].filter((item) => item !== undefined));
+      name = undefined;
+    }
+  const batch = findLists(record, false).find(
+    ({ isBatch, parts }) => isBatch && parts.length === groups.length,
   );
+  return batch?.parts.map((part, index) => ({ record, part, events: groups[index] ?? [] }));
+};
+
+const isOnlyName = (event: ReturnedEvent): boolean =>
+  event.run !== undefined && !("action" in event) && !isMapped(event);
+
+/** In `[{ run }, { action }]`, the first element is not a part that has no event, unless its action is undefined. */
+const namesFollowingEvents = (event: ReturnedEvent, index: number, all: Results): boolean => {
+  const next = all[index + 1];
+  return isOnlyName(event) && next !== undefined && !("run" in next) && isMapped(next);
 };
 
 /** Without a list in the record, only the results show parts: those that have a run or arguments, but no action. */

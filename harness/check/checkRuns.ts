@@ -1,4 +1,4 @@
-import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../spec/load/declarations.ts";
 import type { AdviceSession } from "./advice/withAdvice.ts";
 import type { CheckReport } from "./checkReport.ts";
 import type { Converters } from "./convert/converters.ts";
@@ -70,7 +70,7 @@ export interface CheckPlan {
   readonly mustReject?: readonly NegativeRun[] | undefined;
   readonly advice?: Pick<AdviceSession, "findEntry"> | undefined;
   readonly evidence?:
-    { readonly verdictsFor: (restricted: LoadedSpec) => VerdictStore | undefined } | undefined;
+    { readonly verdictsFor: (restricted: DeclaredSpec) => VerdictStore | undefined } | undefined;
   readonly findsAcceptedViolations?: boolean;
   readonly findings?: FindingsByProperty | undefined;
   /** Adds what only the command knows, such as the lines of the code. It must add no doubt. */
@@ -106,7 +106,7 @@ const addAdvice: OptionalStep = async (result, { advice, runs, spec, session }) 
 };
 
 const addEvidence: OptionalStep = async (result, { evidence, runs, spec, session }) => {
-  if (evidence === undefined || spec.declarations?.mustReach === undefined) return result;
+  if (evidence === undefined || spec.declarations.mustReach === undefined) return result;
   const { withEvidence } = await import("./findEvidence.ts");
   return withEvidence(result, runs, spec, { ...session, ...evidence });
 };

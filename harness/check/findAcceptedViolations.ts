@@ -2,6 +2,7 @@ import path from "node:path";
 import { groupBy } from "../../traces/groupBy.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../spec/load/declarations.ts";
 import { joinNames, pluralize } from "../common/text.ts";
 import { ACCEPTED_VIOLATION } from "../common/warnings.ts";
 import {
@@ -30,7 +31,7 @@ interface Violation {
 export const withAcceptedViolations = async (
   result: ValidationResult,
   runs: RunStore,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: RunSession,
 ): Promise<ValidationResult> => {
   const started = performance.now();

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { NO_DECLARATIONS } from "../spec/actions/actionContext.ts";
+import { NO_DECLARATIONS } from "../spec/load/declarations.ts";
 import { createTestSession, loadFixtureSpec, withTempDir } from "./fixtures/validate.ts";
 import { applyDeclarations } from "./assemble/applyDeclarations.ts";
 import { withEvidence } from "./findEvidence.ts";

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { avoiding } from "../spec/properties/avoidance.ts";
-import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../spec/load/declarations.ts";
 import type { TlcSession } from "../tlc/job.ts";
 import type { RequirementReport } from "./checkReport.ts";
 import { decideRuns, type FinalTrace } from "./decide/decide.ts";
@@ -14,7 +14,7 @@ import type { RunStore } from "./runStore.ts";
 
 export interface EvidenceSession extends TlcSession, Pick<RunSession, "search"> {
   /** Returns the cached verdicts for a restricted spec. */
-  readonly verdictsFor?: (spec: LoadedSpec) => VerdictStore | undefined;
+  readonly verdictsFor?: (spec: DeclaredSpec) => VerdictStore | undefined;
 }
 
 /** The number of runs in the first search. Later searches take more, because one piece of evidence is enough. */
@@ -24,7 +24,7 @@ const FIRST_SEARCH_RUNS = 16;
 export const withEvidence = async (
   result: ValidationResult,
   runs: RunStore,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   { verdictsFor, ...session }: EvidenceSession,
 ): Promise<ValidationResult> => {
   if (runs.isLive) return withLoggedEvidence(result, spec);
@@ -58,20 +58,20 @@ export const withEvidence = async (
     }
     return { name, reachedBy: null, ...(undecided !== undefined && { undecided }) };
   };
-  const isComposed = (spec.declarations?.compose.size ?? 0) > 0;
+  const isComposed = spec.declarations.compose.size > 0;
   // Where operations are not counted, only the last event can be indeterminate, since no other may overlap it.
   const maxIndeterminate = ({ outcome }: ValidatedTrace): number =>
     isComposed ? Infinity : (outcome.report.unanswered ?? 1);
   const mustReach: RequirementReport[] = [];
-  for (const name of spec.declarations?.mustReach ?? [])
+  for (const name of spec.declarations.mustReach ?? [])
     mustReach.push(findLoggedAction(name, candidates, maxIndeterminate) ?? (await search(name)));
   return { ...result, report: { ...result.report, mustReach, tlc: { ...result.report.tlc, runs: tlcRuns } } };
 };
 
 /** Like `withEvidence`, for live checking, which keeps too few events to search them again. */
-const withLoggedEvidence = (result: ValidationResult, spec: LoadedSpec): ValidationResult => {
+const withLoggedEvidence = (result: ValidationResult, spec: DeclaredSpec): ValidationResult => {
   const undecided = "--follow recognizes only actions that events name, so check the log again without it";
-  const mustReach = spec.declarations?.mustReach?.map(
+  const mustReach = spec.declarations.mustReach?.map(
     (name) =>
       findLoggedAction(name, candidatesIn(result), () => Infinity) ?? { name, reachedBy: null, undecided },
   );

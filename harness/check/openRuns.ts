@@ -1,7 +1,7 @@
 import type { RunOrder, Trace } from "../../traces/format/trace.ts";
 import { projectOrder } from "../../traces/ordering/editOrder.ts";
 import { withEventObjects, type ListedTrace } from "../../traces/table/eventTable.ts";
-import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../spec/load/declarations.ts";
 import type { CheckReport, TraceReport } from "./checkReport.ts";
 import type { Converters } from "./convert/converters.ts";
 import type { RunInput } from "./read/run.ts";
@@ -41,17 +41,17 @@ export const openRuns = async (
     select,
     addProblems = (result) => Promise.resolve(result),
   }: NamedRuns,
-  loadedSpec: LoadedSpec,
+  loadedSpec: DeclaredSpec,
   session: RunSession,
   scope?: Scope,
 ): Promise<{
-  readonly spec: LoadedSpec;
+  readonly spec: DeclaredSpec;
   readonly report: CheckReport;
   readonly runs: readonly OpenedRun[];
 }> => {
   let spec = loadedSpec;
   const byName = new Map<string, Trace>();
-  const onRead = (trace: ListedTrace, needed: LoadedSpec): void => {
+  const onRead = (trace: ListedTrace, needed: DeclaredSpec): void => {
     byName.set(trace.file, withEventObjects(trace));
     if (needed !== loadedSpec) spec = needed;
   };

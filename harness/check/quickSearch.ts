@@ -1,6 +1,6 @@
 import path from "node:path";
 import { pluralize } from "../common/text.ts";
-import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../spec/load/declarations.ts";
 import { inputsOf } from "./read/run.ts";
 import type { TraceOutcome } from "./decide/traceOutcome.ts";
 import { isDiverging, type ValidationResult } from "./decide/validationResult.ts";
@@ -39,7 +39,7 @@ export const stopAtFailures = (
 export const explainDivergences = async (
   result: ValidationResult,
   runs: RunStore,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: RunSession,
 ): Promise<ValidationResult> => {
   const diverging = result.traces.filter((trace) => isDiverging(trace) && !trace.outcome.expected);

@@ -1,6 +1,6 @@
 import type { Trace } from "../../traces/format/trace.ts";
 import { withEventObjects, type ListedTrace } from "../../traces/table/eventTable.ts";
-import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../spec/load/declarations.ts";
 import type { SkippedStep } from "./checkReport.ts";
 import {
   filesOf,
@@ -34,7 +34,7 @@ export class RunStore {
   readonly reordered = new Map<string, ListedTrace>();
   readonly #source: readonly RunInput[] | GrowingLogs;
   #kept: KeptInputs = { converters: {}, converted: new Map(), streamed: new Map(), assembled: new Map() };
-  #validated: { readonly spec: LoadedSpec; readonly traces: readonly ValidatedTrace[] } | undefined;
+  #validated: { readonly spec: DeclaredSpec; readonly traces: readonly ValidatedTrace[] } | undefined;
   #tracesByName: ReadonlyMap<string, ValidatedTrace> | undefined;
   #inputsByName: ReadonlyMap<string, string | FileGroup> | undefined;
 
@@ -69,7 +69,7 @@ export class RunStore {
   }
 
   /** Validates the inputs that contain some runs, with another spec or other settings. */
-  validateAgain(runs: readonly RunNames[], spec: LoadedSpec, session: RunSession): Promise<ValidatedRuns> {
+  validateAgain(runs: readonly RunNames[], spec: DeclaredSpec, session: RunSession): Promise<ValidatedRuns> {
     return validateTraces(inputsOf(runs, this.inputs), spec, session, this.#kept);
   }
 
@@ -92,7 +92,7 @@ export class RunStore {
   }
 
   /** Returns the runs of some inputs as they were logged: all of them, or only the one with a name. */
-  async read(inputs: readonly RunInput[], spec: LoadedSpec, name?: string): ReturnType<typeof readRuns> {
+  async read(inputs: readonly RunInput[], spec: DeclaredSpec, name?: string): ReturnType<typeof readRuns> {
     return (await import("./assemble/runReader.ts")).readRuns(inputs, spec, this.#kept, name);
   }
 

@@ -4,7 +4,7 @@ import { encodeTrace } from "../../traces/format/encode.ts";
 import { parseJson } from "../../traces/format/parseJson.ts";
 import type { Trace } from "../../traces/format/trace.ts";
 import { makeDirectory } from "../common/files.ts";
-import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../spec/load/declarations.ts";
 import type { CheckReport } from "./checkReport.ts";
 import { withAuthoredNames } from "./convert/authoredNames.ts";
 import { FROM_RUN_PRODUCER } from "./read/fileKind.ts";
@@ -16,10 +16,10 @@ import { validateTraces, type RunSession } from "./validateTraces.ts";
 // Only reading the encoded trace shows which verdict the file will have.
 
 /** Returns the content of the file in which a trace is saved. */
-export const encodeForSaving = (part: ValidatedPart, spec: LoadedSpec): string => {
+export const encodeForSaving = (part: ValidatedPart, spec: DeclaredSpec): string => {
   const { header, leadIn } = part;
   const [start] = withAuthoredNames({ ...part, events: leadIn ? [leadIn.start] : [] }, spec).events;
-  const bypass = spec.declarations?.conversion === "fromRun" && {
+  const bypass = spec.declarations.conversion === "fromRun" && {
     producer: { ...header.producer, name: FROM_RUN_PRODUCER },
   };
   return encodeTrace(
@@ -42,13 +42,13 @@ const withLateFields = (trace: Trace): Trace => {
 /** Returns what `check` will report once `text` has been written to `file`. It writes only to the run directory. */
 export const validateBeforeSaving = async (
   { file, text }: { readonly file: string; readonly text: string },
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: RunSession,
 ): Promise<CheckReport> => {
   const copy = path.join(session.runDir, "unsaved.ndjson");
   await makeDirectory(session.runDir);
   await writeFile(copy, text);
-  const { merge, conversion } = spec.declarations ?? {};
+  const { merge, conversion } = spec.declarations;
   const run = merge === true && conversion !== "fromRun" ? { files: [copy] } : copy;
   const report = decide(await validateTraces([run], spec, { ...session, includeLikelyCauses: false }));
   return parseJson(JSON.stringify(report), (_, value: unknown) =>

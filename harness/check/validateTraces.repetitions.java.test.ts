@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { formatCheckReport } from "../report/text/checkText.ts";
 import { formatDivergence } from "../report/text/divergenceText.ts";
-import type { Declarations } from "../spec/actions/actionContext.ts";
+import type { Declarations } from "../spec/load/declarations.ts";
 import {
   loadFixtureSpec,
   withTempDir,

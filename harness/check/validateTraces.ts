@@ -1,6 +1,6 @@
 import path from "node:path";
 import { withEvaluatorPool } from "../evaluator/pool.ts";
-import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../spec/load/declarations.ts";
 import {
   type FileGroup,
   hasFiles,
@@ -60,7 +60,7 @@ export interface KeptInputs {
  */
 export const validateTraces = (
   input: readonly RunInput[] | LogSource,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   { showProgress = false, ...options }: RunSession,
   kept: KeptInputs = { converters: {}, converted: new Map(), streamed: new Map() },
 ): Promise<ValidatedRuns> =>
@@ -88,7 +88,7 @@ export const validateTraces = (
 /** Adds the runs in the logs of an input to `kept`, or returns their findings if they were streamed. */
 const convertOrStream = async (
   input: string | FileGroup | LogSource,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: RunSession & MeteredSession,
   { converters, converted, streamed }: KeptInputs,
 ): Promise<Findings | undefined> => {

@@ -3,6 +3,7 @@ import type { Trace } from "../../traces/format/trace.ts";
 import type { CounterexampleStep, ModelResult } from "../spec/model/modelReport.ts";
 import { toBehaviour, type DisplayedRun } from "../report/behaviour/behaviour.ts";
 import { loadSpec, type LoadedSpec, type SpecSource } from "../spec/load/loadSpec.ts";
+import { type DeclaredSpec, withoutDeclarations } from "../spec/load/declarations.ts";
 import { fromItf, canonicalText, stateText } from "../spec/values/value.ts";
 import type { TlcSession } from "../tlc/job.ts";
 import { validatedPartOf } from "../check/assemble/leadIn.ts";
@@ -34,7 +35,7 @@ export const addActionArguments = async (
   if (!loadResult.ok) return model;
   // Drop the properties, because the last state violates one of them and would not match.
   const cfg = { ...loadResult.value.cfg, invariants: [], properties: [], specification: null };
-  const spec = { ...loadResult.value, cfg };
+  const spec = withoutDeclarations({ ...loadResult.value, cfg });
   const { header, events } = toBehaviour(counterexample, spec.model.rootModule, "");
   // TLC labels most steps of a Quint spec `step`, and an event with that name would not reveal the action.
   const named = spec.shape.occurrences.filter(({ leaf }) => leaf || spec.modules.notation === undefined);
@@ -63,7 +64,7 @@ export const computeSpecStates = async (
     spec,
     session,
     matched,
-  }: { readonly spec: LoadedSpec; readonly session: TlcSession; readonly matched: number },
+  }: { readonly spec: DeclaredSpec; readonly session: TlcSession; readonly matched: number },
 ): Promise<DisplayedRun | null> => {
   if (matched < 1 || matched > MAX_EVENTS) return null;
   const runDir = path.join(session.runDir, "states");
@@ -86,7 +87,7 @@ export const computeSpecStates = async (
 const findPathTo = (
   position: number,
   trace: Trace,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: TlcSession,
 ): Promise<readonly Match[] | null> => {
   const segment = segmentOf(validatedPartOf(trace, spec), spec, 0, position);

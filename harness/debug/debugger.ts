@@ -14,6 +14,7 @@ import { toEventLevelResult } from "../check/decide/eventLevelResult.ts";
 import { EvaluatorPool, type EvaluatorSession } from "../evaluator/pool.ts";
 import { withEventObjects } from "../../traces/table/eventTable.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../spec/load/declarations.ts";
 import { findMember, signatureOf } from "../spec/actions/specSignature.ts";
 import type {
   DebuggedTrace,
@@ -84,7 +85,7 @@ export class Debugger {
   /** The paths of the files from which the spec was loaded. */
   readonly specFiles: readonly string[];
   readonly #originalTrace: Trace;
-  readonly #spec: LoadedSpec;
+  readonly #spec: DeclaredSpec;
   readonly #system: SystemSettings;
   readonly #linesOf: DebuggerOptions["linesOf"];
   /** The time limit of `check`. */
@@ -101,7 +102,7 @@ export class Debugger {
   #session: QueryContext["session"];
   #runCount = 0;
 
-  constructor(opened: TraceWithReport, spec: LoadedSpec, options: DebuggerOptions) {
+  constructor(opened: TraceWithReport, spec: DeclaredSpec, options: DebuggerOptions) {
     const { session, system, idleMilliseconds = 60_000 } = options;
     this.#originalTrace = opened.trace;
     this.#spec = spec;

@@ -5,6 +5,7 @@ import { firstSeqAfter, splitLeadIn, type ValidatedPart } from "../check/assembl
 import { fromAuthoredTrace } from "../check/convert/authoredForms.ts";
 import { checkTraceNames } from "../check/convert/checkNames.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../spec/load/declarations.ts";
 import { toItf } from "../spec/values/value.ts";
 import type { EventOrStep, TakenStep } from "./protocol.ts";
 import { toNamedValues, parseState } from "./state.ts";
@@ -19,7 +20,7 @@ import { withoutReferences } from "../../traces/ordering/sequentialTrace.ts";
 export const parseDraftTrace = async (
   { file, header, gap, leadIn }: Omit<ValidatedPart, "events">,
   drafts: readonly EventOrStep[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Promise<Result<ValidatedPart>> => {
   const events = allOf(drafts.map((draft) => toEvent(draft, spec)));
   if (!events.ok) return events;
@@ -67,7 +68,7 @@ const toEvent = (draft: EventOrStep, spec: LoadedSpec): Result<object> => {
 export const parseEdit = async (
   run: ValidatedPart,
   drafts: readonly EventOrStep[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Promise<Result<ValidatedPart>> => {
   const { order, gap, leadIn } = run;
   const parsed = await parseDraftTrace(

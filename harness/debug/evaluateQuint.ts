@@ -11,6 +11,7 @@ import { readValue } from "../quint/report/valueTree.ts";
 import { loadSpec } from "../spec/load/loadSpec.ts";
 import { evaluate, findBracketError, MAX_EXPRESSION_LENGTH, rejectExpression } from "./evaluate.ts";
 import type { QueryContext, StateValues } from "./state.ts";
+import { withoutDeclarations } from "../spec/load/declarations.ts";
 
 /** Evaluates a Quint expression in a state, and returns the value as Quint writes it. Problems: USE060. */
 export const evaluateQuint = async (
@@ -90,7 +91,10 @@ const translateAndEvaluate = async (
   // The state is passed by position.
   if (loaded.value.model.variables.length !== spec.model.variables.length)
     return rejectExpression("it reads a variable that the spec does not assign");
-  const value = await evaluate(state, `${definition}[1]`, { ...context, spec: loaded.value });
+  const value = await evaluate(state, `${definition}[1]`, {
+    ...context,
+    spec: withoutDeclarations(loaded.value),
+  });
   const tree = value.ok ? readValue(value.value, 0)?.tree : undefined;
   return tree === undefined ? value : success(printValue(tree, expressionType ? [expressionType] : [], []));
 };

@@ -4,6 +4,7 @@ import type { TraceHeader } from "../../traces/format/traceTypes.ts";
 import type { TraceSession } from "../check/search/traceEvaluator.ts";
 import type { Stop } from "../evaluator/answer.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../spec/load/declarations.ts";
 import { formatEvaluationError } from "../spec/generate/runModule.ts";
 import { canonicalText, createValueDiff, sameValue, toItf, type TlaValue } from "../spec/values/value.ts";
 import { tryParseTlaValue } from "../spec/values/valueParser.ts";
@@ -11,7 +12,7 @@ import { tryParseTlaValue } from "../spec/values/valueParser.ts";
 /** The context that TLC needs for a query about a state. */
 export interface QueryContext {
   readonly header: TraceHeader;
-  readonly spec: LoadedSpec;
+  readonly spec: DeclaredSpec;
   readonly session: Omit<TraceSession, "coverage">;
 }
 

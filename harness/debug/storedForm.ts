@@ -5,7 +5,7 @@ import { failure, success, type Result } from "../../traces/problem.ts";
 import type { CheckReport, TraceReport } from "../check/checkReport.ts";
 import type { ValidatedPart } from "../check/assemble/leadIn.ts";
 import { encodeForSaving } from "../check/storedTrace.ts";
-import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../spec/load/declarations.ts";
 
 export interface TraceWithReport {
   readonly trace: ValidatedPart;
@@ -19,7 +19,7 @@ export interface TraceWithReport {
 /** Returns the first form of a run whose file has the verdict of the run, with the report for that file. */
 export const findStoredForm = async (
   run: TraceWithReport,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   validate: (text: string) => Promise<CheckReport>,
 ): Promise<Result<TraceWithReport & { readonly text: string }>> => {
   let reason = "one file cannot express the orders that its logs allow";
@@ -43,10 +43,10 @@ export const findStoredForm = async (
  */
 const listForms = (
   { trace, report, order, isReordered = false }: TraceWithReport,
-  { declarations }: LoadedSpec,
+  { declarations }: DeclaredSpec,
 ): readonly ValidatedPart[] => {
   if (order === undefined) return [trace];
-  const sequential = toSequentialTrace(trace, declarations?.skew);
+  const sequential = toSequentialTrace(trace, declarations.skew);
   const isInconclusive = report.verdict === "inconclusive";
   if (trace.events.some(({ file = trace.file }) => file !== trace.file))
     return isInconclusive ? [] : [sequential];

@@ -5,7 +5,7 @@ import { startAtCompleteState } from "../check/assemble/midRunStart.ts";
 import type { MatchLimits, MatchList } from "../check/search/matches.ts";
 import type { Answer } from "../evaluator/answer.ts";
 import { containsUnlistedSet } from "../evaluator/values.ts";
-import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../spec/load/declarations.ts";
 import { describeStop, type StateValues } from "./state.ts";
 
 /** The states after an event, with the steps that lead to them. */
@@ -41,7 +41,7 @@ const TOO_MANY_STATES = "the trace is underspecified and may match more states t
 /** Returns the segment with the events between two positions. */
 export const segmentOf = (
   { file, header, events, leadIn }: ValidatedPart,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   from: number,
   to: number,
 ): Segment => ({
@@ -57,14 +57,14 @@ export const segmentOf = (
 /** Computes the states along a trace as they are requested. */
 export class TraceNavigator {
   readonly #trace: Trace;
-  readonly #spec: LoadedSpec;
+  readonly #spec: DeclaredSpec;
   readonly #findStates: StateFinder;
   /** The position at which validation was stuck. Looking past it would repeat that search. */
   readonly #stuckAt: number;
   /** The positions whose states are all known, so that the search can resume there. */
   readonly #checkpoints = new Map<number, readonly StateValues[]>();
 
-  constructor(trace: Trace, spec: LoadedSpec, findStates: StateFinder, stuckAt: number = Infinity) {
+  constructor(trace: Trace, spec: DeclaredSpec, findStates: StateFinder, stuckAt: number = Infinity) {
     this.#stuckAt = stuckAt;
     this.#trace = trace;
     this.#spec = spec;

@@ -13,9 +13,9 @@ import { canonicalText, int } from "../spec/values/value.ts";
 import { evaluateDefinition } from "./evaluate.ts";
 import { withEvaluator } from "./evaluator.ts";
 import { createModelValueNames } from "../spec/generate/moduleText.ts";
-import { loadSpec } from "../spec/load/loadSpec.ts";
 import { canCompileJava, compileJava } from "../tlc/fixtures/compileJava.ts";
 import { readZip } from "../tlc/zip.ts";
+import { loadPlainSpec } from "../check/fixtures/testSpec.ts";
 
 /** The path of CommunityModules-deps.jar. It needs a TLC 1.8 in TLA2TOOLS_JAR. */
 const COMMUNITY_JAR = process.env["COMMUNITY_JAR"] ?? "";
@@ -146,7 +146,7 @@ const valuesOf = (
     writeFileSync(specFile, `---- MODULE Compare ----\n${head}\n${body}\n====\n`);
     writeFileSync(cfgFile, "INIT Init\nNEXT Next\n");
     const session = { ...createUncachedSession(path.join(directory, "run")), memoryMiB: 512 };
-    const spec = await loadSpec({ specFile, cfgFile, libraries: [library], ...session });
+    const spec = await loadPlainSpec({ specFile, cfgFile, libraries: [library], ...session });
     if (!spec.ok) throw new Error(JSON.stringify(spec.problems));
     const settings = { init: "FALSE", properties: [], isPure: true, countsLevels: false };
     const root = { name: "Conf_Test", lines: [], names: createModelValueNames(), ...settings };
@@ -216,7 +216,7 @@ describe.runIf(COMMUNITY_JAR !== "")("the jar of the CommunityModules", () => {
       ];
       const session = { ...createUncachedSession(path.join(directory, "run")), includeLikelyCauses: false };
       const files = { specFile: fixtureFile("Quorums.tla"), cfgFile: fixtureFile("Quorums.cfg") };
-      const spec = await loadSpec({ ...files, libraries: [COMMUNITY_JAR], ...session });
+      const spec = await loadPlainSpec({ ...files, libraries: [COMMUNITY_JAR], ...session });
       if (!spec.ok) throw new Error(JSON.stringify(spec.problems));
       const traces = events.map(([event], index) => ({ name: `${index}`, events: [event] }));
       const { reportFor } = await validateWithSpec(traces, spec.value, { directory, session });

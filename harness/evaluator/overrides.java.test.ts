@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test, vi } from "vitest";
 import { createTestSession, validateWithSpec, withTempDir } from "../check/fixtures/validate.ts";
-import { loadSpec } from "../spec/load/loadSpec.ts";
+import { loadPlainSpec } from "../check/fixtures/testSpec.ts";
 
 const hasCompiler = spawnSync("javac", ["-version"]).status === 0;
 
@@ -46,7 +46,7 @@ test.skipIf(!hasCompiler || process.platform === "win32")(
       const base = createTestSession(file("run"), { timeoutSeconds: 30 });
       execFileSync("javac", ["--release", "25", "-cp", base.toolchain.jar.path, file("Native.java")]);
       const files = { specFile: file("Host.tla"), cfgFile: file("Host.cfg"), libraries: [directory] };
-      const spec = await loadSpec({ ...files, ...base });
+      const spec = await loadPlainSpec({ ...files, ...base });
       if (!spec.ok) throw new Error(JSON.stringify(spec.problems));
       const onLimitedAnswer = vi.fn();
       const validate = async (action: string) => {

@@ -1,7 +1,8 @@
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import { isOperation } from "../../../traces/ordering/times.ts";
-import { NO_DECLARATIONS, splitActionNames } from "../../spec/actions/actionContext.ts";
+import { splitActionNames } from "../../spec/actions/actionContext.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { signatureOf } from "../../spec/actions/specSignature.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { ConfigAdvice } from "../checkReport.ts";
@@ -23,7 +24,10 @@ export interface ConfigChange {
  * Returns the actions that are not silent yet, and that none of the logged action names covers. Read-only actions are
  * left out, because they lead to no other state.
  */
-export const findUnloggedActions = (loggedNames: readonly string[], spec: LoadedSpec): readonly string[] => {
+export const findUnloggedActions = (
+  loggedNames: readonly string[],
+  spec: DeclaredSpec,
+): readonly string[] => {
   const logged = new Set(loggedNames.flatMap((name) => splitActionNames(name)));
   const leaves = spec.shape.occurrences.filter(({ leaf }) => leaf);
   const loggedLeaves = leaves.filter(({ name, path }) => [name, ...path].some((part) => logged.has(part)));
@@ -37,10 +41,10 @@ export const findUnloggedActions = (loggedNames: readonly string[], spec: Loaded
 };
 
 /** Returns what a run could start from instead of an initial state of the spec. */
-export const findStart = ({ events, order }: Trace, spec: LoadedSpec): ConfigChange["startFrom"] => {
+export const findStart = ({ events, order }: Trace, spec: DeclaredSpec): ConfigChange["startFrom"] => {
   const [first] = events;
   // With a single event, nothing would confirm the start.
-  if (first === undefined || events.length < 2 || spec.declarations?.start !== undefined) return undefined;
+  if (first === undefined || events.length < 2 || spec.declarations.start !== undefined) return undefined;
   if (setsInitialState(first, spec)) return "init";
   // Otherwise the event must be the first in every order.
   if (isOperation(first.event) || (order !== undefined && !isTotalOrder(order))) return undefined;
@@ -50,10 +54,10 @@ export const findStart = ({ events, order }: Trace, spec: LoadedSpec): ConfigCha
 /** Returns the keys of the config file, with the names that the author of the spec uses. */
 export const toConfigKeys = (
   { silent, startFrom }: ConfigChange,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): ConfigAdvice["config"] => {
   const actions = signatureOf(spec)?.actions ?? [];
-  const allSilent = [...(spec.declarations?.silent ?? []), ...silent];
+  const allSilent = [...spec.declarations.silent, ...silent];
   return {
     ...(silent.length > 0 && { silent: allSilent.map((name) => authorNameOf(actions, name)) }),
     ...(startFrom !== undefined && { start: "logged" }),
@@ -61,8 +65,8 @@ export const toConfigKeys = (
 };
 
 /** Returns the spec and the run as they are for a user who follows the advice, or undefined if that is an error. */
-export const applyChange = (change: ConfigChange, trace: Trace, spec: LoadedSpec) => {
-  const declarations = { ...(spec.declarations ?? NO_DECLARATIONS), ...toConfigKeys(change, spec) };
+export const applyChange = (change: ConfigChange, trace: Trace, spec: DeclaredSpec) => {
+  const declarations = { ...spec.declarations, ...toConfigKeys(change, spec) };
   const changed = applyDeclarations(spec, declarations, { silentOnCommandLine: false });
   return changed.ok ? { spec: changed.value, trace: withStart(trace, change, spec) } : undefined;
 };

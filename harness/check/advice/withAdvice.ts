@@ -2,8 +2,7 @@ import path from "node:path";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
-import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { ConfigAdvice } from "../checkReport.ts";
 import { toTraceSource } from "../assemble/traceSource.ts";
 import { listCauses } from "../decide/causes.ts";
@@ -55,7 +54,7 @@ const MAX_FURTHER_EVENTS = 2000;
 /** Adds to some diverging runs a change of the config file with which they match. */
 export const withAdvice = async (
   result: ValidationResult,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: AdviceSession,
 ): Promise<ValidationResult> => {
   const { traces, totals = [], report } = result;
@@ -105,14 +104,14 @@ const takePrefix = ({ file, header, events, order }: Trace, length: number): Tra
     ? { file, header, events: events.slice(0, length) }
     : undefined;
 
-const withOpenEnd = (spec: LoadedSpec): LoadedSpec => ({
+const withOpenEnd = (spec: DeclaredSpec): DeclaredSpec => ({
   ...spec,
-  declarations: { ...(spec.declarations ?? NO_DECLARATIONS), complete: false },
+  declarations: { ...spec.declarations, complete: false },
 });
 
 class Adviser {
   tlcRuns = 0;
-  readonly #spec: LoadedSpec;
+  readonly #spec: DeclaredSpec;
   readonly #loggedActions: readonly string[];
   readonly #trialMs: number;
   readonly #deadline: number;
@@ -121,7 +120,7 @@ class Adviser {
   /** Set once a limit has been reached. No more trials are made. */
   #isStopped = false;
 
-  constructor(spec: LoadedSpec, loggedActions: readonly string[], trialMs: number, session: AdviceSession) {
+  constructor(spec: DeclaredSpec, loggedActions: readonly string[], trialMs: number, session: AdviceSession) {
     this.#spec = spec;
     this.#loggedActions = loggedActions;
     this.#trialMs = trialMs;
@@ -181,7 +180,7 @@ class Adviser {
     };
   }
 
-  #createTrial(original: Trace, spec: LoadedSpec): TryChange {
+  #createTrial(original: Trace, spec: DeclaredSpec): TryChange {
     return async (change) => {
       const limitMs = Math.min(this.#trialMs, this.#remainingMs());
       const changed = limitMs === 0 ? undefined : applyChange(change, original, spec);

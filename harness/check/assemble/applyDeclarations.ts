@@ -1,10 +1,11 @@
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
+import { occurrencesOf, splitActionNames } from "../../spec/actions/actionContext.ts";
 import {
-  occurrencesOf,
-  splitActionNames,
   type CompositionStep,
   type Declarations,
-} from "../../spec/actions/actionContext.ts";
+  type DeclaredSpec,
+  withoutDeclarations,
+} from "../../spec/load/declarations.ts";
 import { statePredicatesOf } from "../../spec/properties/avoidance.ts";
 import { argumentsWith, declaredArgumentsOf, loggableArgumentsOf } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -31,10 +32,11 @@ export interface DeclarationSource {
  * (USE013 on the command line) and CFG062 for an unknown parameter.
  */
 export const applyDeclarations = (
-  spec: LoadedSpec,
+  loaded: LoadedSpec,
   declarations: Declarations,
   { file, silentOnCommandLine }: DeclarationSource,
-): Result<LoadedSpec> => {
+): Result<DeclaredSpec> => {
+  const spec = withoutDeclarations(loaded);
   const location = file === undefined ? {} : { file };
   const actions = [...new Set(spec.shape.occurrences.map(({ name }) => name))];
   const isUnknown = (name: string): boolean => !actions.includes(name);
@@ -108,7 +110,7 @@ const checkMustReach = ({ mustReach = [] }: Declarations, spec: LoadedSpec): rea
     };
   });
 
-const checkDeadlines = ({ deadlines = {} }: Declarations, spec: LoadedSpec): readonly Problem[] =>
+const checkDeadlines = ({ deadlines = {} }: Declarations, spec: DeclaredSpec): readonly Problem[] =>
   Object.entries(deadlines).flatMap(([property, { steps, ms }]) => {
     const names = [...new Set(obligationsOf(spec).obligations.map(({ name }) => name))];
     const problem = (message: string, repair: string): Problem => ({ code: "CFG046", message, repair });

@@ -5,7 +5,7 @@ import { LineOrder } from "../../../traces/ordering/lineOrder.ts";
 import { isOrderedByLine } from "../../../traces/ordering/printedTimes.ts";
 import { ReadingWatch } from "../../../traces/ordering/readingWatch.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { createStatsCollector, type TraceStats } from "./traceStats.ts";
 import { checkEventNames } from "../convert/checkNames.ts";
 import { asFirstEvent, startEvents } from "../convert/loggedStart.ts";
@@ -25,12 +25,12 @@ export class FileInspector {
   readonly start: LocatedEvent[] = [];
 
   readonly #trace: { readonly file: string };
-  readonly #spec: LoadedSpec;
+  readonly #spec: DeclaredSpec;
   readonly #nameProblems = createRepeatCounter();
   #collector: ReturnType<typeof createStatsCollector> | undefined;
 
-  constructor(file: string, spec: LoadedSpec) {
-    this.order = new LineOrder(spec.declarations?.skew);
+  constructor(file: string, spec: DeclaredSpec) {
+    this.order = new LineOrder(spec.declarations.skew);
     this.watch = new ReadingWatch(timeUseOf(spec.declarations));
     this.#trace = { file };
     this.#spec = spec;

@@ -1,5 +1,5 @@
 import type { LocatedEvent, LocatedGap, Trace } from "../../../traces/format/trace.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { toTraceSource } from "./traceSource.ts";
 
 /** What precedes the validated events of a log that starts mid-run. */
@@ -14,7 +14,7 @@ export interface ValidatedPart extends Trace {
   readonly leadIn?: LeadIn | undefined;
 }
 
-export const validatedPartOf = (trace: Trace, spec: LoadedSpec): ValidatedPart => {
+export const validatedPartOf = (trace: Trace, spec: DeclaredSpec): ValidatedPart => {
   const source = trace.afterLeadingGap && toTraceSource(trace, spec);
   const midRunStart = source?.ok === true ? source.value.midRunStart : undefined;
   return midRunStart ? splitLeadIn(trace, midRunStart.gap.skipped) : trace;

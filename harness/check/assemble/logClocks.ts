@@ -7,7 +7,7 @@ import { isInitialEvent } from "../../../traces/ordering/processes.ts";
 import { hasTimestamp } from "../../../traces/ordering/times.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { joinNames } from "../../common/text.ts";
-import type { Declarations } from "../../spec/actions/actionContext.ts";
+import type { Declarations } from "../../spec/load/declarations.ts";
 
 /** Returns whether the config file says how the clocks compare. Acknowledging TRC071 says that they do not. */
 export const declaresSkew = ({ skew, isSkewUnknown, acknowledge = [] }: Declarations): boolean =>

@@ -27,9 +27,8 @@ import { groupBy } from "../../../traces/groupBy.ts";
 import type { RunFilter } from "../../common/shard.ts";
 import { isInside } from "../../common/files.ts";
 import { memoize } from "../../common/collections.ts";
-import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { declaredArgumentsOf } from "../../spec/actions/branchPicks.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { withListsAsSets } from "../convert/listsAsSets.ts";
 import { readIfItf, withHeader } from "./traceSource.ts";
 import { mergeWithClocks } from "./nodeClocks.ts";
@@ -156,9 +155,9 @@ const partitionPaths = async (paths: readonly string[]) => {
 export const pathsForRun = async (
   name: string,
   { directory, files }: FileGroup,
-  { declarations }: Pick<LoadedSpec, "declarations">,
+  { declarations }: Pick<DeclaredSpec, "declarations">,
 ): Promise<readonly string[] | undefined> => {
-  const find = declarations?.conversion === "fromRun" ? findRunsForFromRun : findRuns;
+  const find = declarations.conversion === "fromRun" ? findRunsForFromRun : findRuns;
   const directoryRuns = directory === undefined ? undefined : await find([directory]);
   const [rediscovered, ...extraRuns] = directoryRuns?.ok === true ? directoryRuns.value : [];
   const isSameRun =
@@ -172,7 +171,7 @@ export const pathsForRun = async (
 /** Reads the trace files of one input unless they have been read, and merges each of its runs that `ownsRun` selects. */
 export const mergeInput = async (
   run: FileGroup | ReadLogs,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   ownsRun: RunFilter = () => true,
 ) => {
   const names = new Set<string | undefined>();
@@ -216,7 +215,7 @@ const warnNotValidated = (
 };
 
 /** Merges the logs of a run. The result has several traces if the logs name several runs. */
-const mergeLogs = (run: ReadLogs, spec: LoadedSpec, ownsRun: RunFilter): Result<readonly ListedTrace[]> => {
+const mergeLogs = (run: ReadLogs, spec: DeclaredSpec, ownsRun: RunFilter): Result<readonly ListedTrace[]> => {
   const { input, logs: runTraces } = run;
   if (!runTraces.ok) return runTraces;
   // The logs may have been read before SANY reported the module's name.
@@ -231,7 +230,7 @@ const mergeLogs = (run: ReadLogs, spec: LoadedSpec, ownsRun: RunFilter): Result<
   const traces = withoutUnsuccessfulHistories(runTraces.value.traces)
     .filter((trace) => ownsRun(trace.run, input.files[0] ?? ""))
     .map((trace): ListedTrace => {
-      if (spec.declarations?.conversion === "fromRun")
+      if (spec.declarations.conversion === "fromRun")
         return withListsAsSets(withSpecName(withEventObjects(trace)), spec);
       const named = withHeader(trace, spec);
       return signatureOf(spec) === null ? named : fromAuthoredTrace(withEventObjects(named), spec);
@@ -250,7 +249,7 @@ const mergeLogs = (run: ReadLogs, spec: LoadedSpec, ownsRun: RunFilter): Result<
   return mergeByRunName({ ...run, cutLines, logEnds }, { ...runTraces.value, traces }, [...losses], spec);
 };
 
-const withTraceFiles = async (run: FileGroup | ReadLogs, spec: LoadedSpec): Promise<ReadLogs> => {
+const withTraceFiles = async (run: FileGroup | ReadLogs, spec: DeclaredSpec): Promise<ReadLogs> => {
   const read: ReadLogs =
     "logs" in run ? run : { input: run, logs: success({ traces: [] }), otherFiles: run.files };
   const { logs, otherFiles = [] } = read;
@@ -264,10 +263,10 @@ const withTraceFiles = async (run: FileGroup | ReadLogs, spec: LoadedSpec): Prom
 };
 
 export const mergeOptionsFor = (
-  spec: LoadedSpec,
-  clockOwner = spec.declarations?.clockOwner,
+  spec: DeclaredSpec,
+  clockOwner = spec.declarations.clockOwner,
 ): MergeOptions => {
-  const declarations = spec.declarations ?? NO_DECLARATIONS;
+  const declarations = spec.declarations;
   return {
     clockOwner,
     parametersOf: memoize(
@@ -282,9 +281,9 @@ export const mergeOptionsFor = (
  * Adds the happens-before relation to a trace in memory that needs it. Any other such trace, like an interleaving that
  * the search has found, is meant to be validated in the order of its events.
  */
-export const withOrder = (trace: Trace, spec: LoadedSpec, needsOrder = hasLateEvents): Result<Trace> => {
+export const withOrder = (trace: Trace, spec: DeclaredSpec, needsOrder = hasLateEvents): Result<Trace> => {
   if (trace.order !== undefined || !needsOrder(trace.events)) return success(trace);
-  const { skew, silent } = spec.declarations ?? NO_DECLARATIONS;
+  const { skew, silent } = spec.declarations;
   const log = lineOrderOf(trace, skew) === "possible" ? withoutUnloggedPredecessors(trace) : trace;
   return mergeWithClocks([log], spec, (clockOwner) => {
     const merged = mergeTraces([log], skew, silent, mergeOptionsFor(spec, clockOwner));
@@ -297,9 +296,9 @@ const mergeByRunName = (
   { input: run, lossReason, checkRun, cutLines = [], logEnds = [] }: ReadLogs,
   { traces, story: timeline, records }: RunTraces<ListedTrace>,
   losses: readonly string[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Result<readonly ListedTrace[]> => {
-  const { skew, silent } = spec.declarations ?? NO_DECLARATIONS;
+  const { skew, silent } = spec.declarations;
   const inputName = runName(run);
   // Every converter counts its records.
   const areConverted = traces.some((trace) => trace.records !== undefined);
@@ -308,9 +307,7 @@ const mergeByRunName = (
     logTraces: readonly ListedTrace[],
     clockOwner: ClockOwner | undefined,
   ): Result<ListedTrace> => {
-    const refusals = areConverted
-      ? checkLogClocks(logTraces.map(withEventObjects), spec.declarations ?? NO_DECLARATIONS)
-      : [];
+    const refusals = areConverted ? checkLogClocks(logTraces.map(withEventObjects), spec.declarations) : [];
     if (refusals.length > 0) return failure(...refusals);
     const merged = mergeTraces(logTraces, skew, silent, { ...mergeOptionsFor(spec, clockOwner), checkRun });
     if (!merged.ok) return merged;

@@ -1,12 +1,13 @@
 import { expect, test } from "vitest";
 import { decodeTrace } from "../../../traces/format/decode.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { type DeclaredSpec, NO_DECLARATIONS } from "../../spec/load/declarations.ts";
 import { startAtCompleteState } from "./midRunStart.ts";
 
 const spec = {
   model: { variables: [{ name: "x" }, { name: "y" }] },
   modelValues: new Set<string>(),
-} as unknown as LoadedSpec;
+  declarations: NO_DECLARATIONS,
+} as unknown as DeclaredSpec;
 
 const startMidRun = async (...lines: readonly object[]) => {
   const header = {

@@ -3,7 +3,7 @@ import { lineOrderOf } from "../../../traces/ordering/lineOrder.ts";
 import { isFromRecorder } from "../../../traces/histories/operations.ts";
 import { hasUnreadNodes, mayPrecedeEarlierLines } from "../../../traces/ordering/unreadEvents.ts";
 import type { LocatedGap, Trace } from "../../../traces/format/trace.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { fromItf, interpretationsOf, seq, type TlaValue } from "../../spec/values/value.ts";
 
 /** The point at which validation starts in a log that begins mid-run. */
@@ -30,10 +30,10 @@ export interface MidRunStart {
  */
 export const startAtCompleteState = (
   { afterLeadingGap: afterGap, gap, ...trace }: Trace,
-  { model, modelValues, declarations }: Pick<LoadedSpec, "model" | "modelValues" | "declarations">,
+  { model, modelValues, declarations }: Pick<DeclaredSpec, "model" | "modelValues" | "declarations">,
 ): { readonly trace: Trace; readonly midRunStart: MidRunStart } | undefined => {
   if (afterGap === undefined || gap === undefined) return undefined;
-  const skew = declarations?.skew;
+  const skew = declarations.skew;
   // Operations, late events and the steps of other nodes may have taken effect before or after the logged state.
   if (mayPrecedeEarlierLines(gap) || (hasUnreadNodes(gap, skew) && !isFromRecorder(trace))) return undefined;
   if (lineOrderOf({ header: trace.header, events: afterGap.events }, skew) !== "only") return undefined;

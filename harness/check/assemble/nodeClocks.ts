@@ -3,7 +3,7 @@ import type { Trace } from "../../../traces/format/trace.ts";
 import { mayDependOnClockOwner, type ClockOwner } from "../../../traces/ordering/fileClocks.ts";
 import { failure, type Result } from "../../../traces/problem.ts";
 import { withEventObjects, type ListedTrace } from "../../../traces/table/eventTable.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 
 /** This is no field of the run, because a changed copy of the run must not inherit it. */
 const mergesByNode = new WeakMap<ListedTrace, () => Result<ListedTrace>>();
@@ -14,10 +14,10 @@ const mergesByNode = new WeakMap<ListedTrace, () => Result<ListedTrace>>();
  */
 export const mergeWithClocks = <Run extends ListedTrace>(
   logs: readonly ListedTrace[],
-  { declarations }: Pick<LoadedSpec, "declarations">,
+  { declarations }: Pick<DeclaredSpec, "declarations">,
   merge: (clockOwner: ClockOwner | undefined) => Result<Run>,
 ): Result<Run> => {
-  const { clockOwner, skew } = declarations ?? {};
+  const { clockOwner, skew } = declarations;
   const merged = merge(clockOwner);
   if (clockOwner !== undefined || !mayDependOnClockOwner(logs, skew)) return merged;
   if (merged.ok) mergesByNode.set(merged.value, () => merge("node"));

@@ -4,7 +4,7 @@ import { toTrace, type TraceTable } from "../../../traces/table/traceTable.ts";
 import { createYielder } from "../../common/createYielder.ts";
 import { fileSize } from "../../common/files.ts";
 import type { RunFilter } from "../../common/shard.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { type FileGroup, inputOf, isTrace, type ReadLogs, isFile, type RunInput } from "../read/run.ts";
 import {
   EVENT_BYTES,
@@ -51,7 +51,7 @@ export interface ReadOptions {
   /** Selects the runs of this shard. */
   readonly ownsRun?: RunFilter | undefined;
   /** Receives each run that is read into memory, as it was logged, and the spec that it needs. */
-  readonly onRead?: ((trace: ListedTrace, spec: LoadedSpec) => void) | undefined;
+  readonly onRead?: ((trace: ListedTrace, spec: DeclaredSpec) => void) | undefined;
 }
 
 export type Entry = readonly [TraceSource, Origin];
@@ -88,7 +88,7 @@ export class RunReader {
   }
 
   /** Reads the files whose line order is their step order. ITF files need the returned spec. */
-  async readFiles(loadedSpec: LoadedSpec): Promise<Sources & { readonly spec: LoadedSpec }> {
+  async readFiles(loadedSpec: DeclaredSpec): Promise<Sources & { readonly spec: DeclaredSpec }> {
     const { signal, takeScan, ownsRun, onRead, assembled, converted } = this.#options;
     const files = this.#runs.filter(isFile);
     const kinds = new Map(await classifyFiles(files.filter((file) => !converted?.has(file))));
@@ -122,7 +122,7 @@ export class RunReader {
   }
 
   /** Reads all other runs into memory, and orders their events. Returns undefined if there are none. */
-  async readMerged(spec: LoadedSpec): Promise<Sources | undefined> {
+  async readMerged(spec: DeclaredSpec): Promise<Sources | undefined> {
     const runs = this.#runs.filter((run) => !isFile(run) || this.#concurrentFiles.has(run));
     if (runs.length === 0) return undefined;
     // Most checks do not need to merge logs.
@@ -188,7 +188,7 @@ export class RunReader {
 const keepSource = (source: TraceSource): KeptFile =>
   source.logged === undefined ? { source } : { trace: withEventTable(source.logged), digest: source.digest };
 
-const reopenSource = (kept: KeptFile, spec: LoadedSpec): Result<TraceSource> => {
+const reopenSource = (kept: KeptFile, spec: DeclaredSpec): Result<TraceSource> => {
   if ("source" in kept) return success(kept.source);
   const source = toTraceSource(kept.trace, spec);
   return source.ok ? success({ ...source.value, digest: kept.digest }) : source;
@@ -197,7 +197,7 @@ const reopenSource = (kept: KeptFile, spec: LoadedSpec): Result<TraceSource> => 
 /** Returns the runs of a `RunReader` in memory, as they were logged: all of them, or only the one with a name. */
 export const readRuns = async (
   runs: readonly RunInput[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   kept?: Pick<ReadOptions, "converted" | "assembled">,
   name?: string,
 ): Promise<{ readonly traces: readonly Trace[]; readonly problems: readonly Problem[] }> => {

@@ -3,7 +3,7 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import type { LogEvent } from "../../../traces/logs/logEvent.ts";
 import { toConverter } from "../../../traces/logs/converters/converter.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { withTempDir } from "../fixtures/validate.ts";
 import { readLogRuns, splitSettings, type TestSettings } from "../fixtures/testSpec.ts";
 
@@ -18,7 +18,7 @@ const specWith = (declarations: TestSettings) =>
       fromLog: toConverter((record) => record as object, { maySkip: ["*"] }),
       ...declarations,
     }),
-  }) as unknown as LoadedSpec;
+  }) as unknown as DeclaredSpec;
 
 const read = (logs: Readonly<Record<string, readonly LogEvent[]>>, declarations: TestSettings) =>
   withTempDir((directory) => {

@@ -7,6 +7,7 @@ import type { RunSetup } from "../../../traces/logs/grouping/runRecords.ts";
 import { allOf, distinctProblems, failure, success, type Result } from "../../../traces/problem.ts";
 import { occurrencesOf } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { suggestName } from "../../common/text.ts";
 import { findIdSets, toIdConstant } from "../convert/idConstants.ts";
 import { withListsAsSets } from "../convert/listsAsSets.ts";
@@ -18,7 +19,11 @@ type ConfigKey = "constants" | "start";
 type Values = NonNullable<Trace["header"]["constants"]>;
 
 /** Adds the constants and the start that the config file computes. A trace file has no records and is unchanged. */
-export const withRunSetup = (trace: Trace, setup: RunSetup | undefined, spec: LoadedSpec): Result<Trace> => {
+export const withRunSetup = (
+  trace: Trace,
+  setup: RunSetup | undefined,
+  spec: DeclaredSpec,
+): Result<Trace> => {
   if (setup === undefined) return success(trace);
   const context = { file: trace.file, spec };
   const constants = encodeParts("constants", setup.constants, context);

@@ -3,7 +3,7 @@ import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { FIRST_DATE, TimeOffset } from "../../../traces/ordering/printedTimes.ts";
 import { SHORT_DEADLINE, type TimeUse } from "../../../traces/ordering/readingDoubts.ts";
 import { extentOf } from "../../../traces/ordering/times.ts";
-import type { Declarations } from "../../spec/actions/actionContext.ts";
+import type { Declarations } from "../../spec/load/declarations.ts";
 
 /** A summary of the timestamps of one trace, which shows whether they may have been misread. */
 export interface TimeStats {

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { readTrace } from "../../../traces/format/decode.ts";
 import { withEventObjects } from "../../../traces/table/eventTable.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { type DeclaredSpec, NO_DECLARATIONS } from "../../spec/load/declarations.ts";
 import { openFileSource } from "./traceSource.ts";
 
 const directory = directoryForSuite();
@@ -21,7 +21,8 @@ const SPEC = {
     definitions: new Map(),
     exported: new Map(),
   },
-} as unknown as LoadedSpec;
+  declarations: NO_DECLARATIONS,
+} as unknown as DeclaredSpec;
 
 /** Opens a history of 1,500 operations, of which those from `firstOverlap` on overlap. */
 const open = async (firstOverlap: number) => {

@@ -2,8 +2,8 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { packageFile } from "../../common/files.ts";
-import { loadSpec } from "../../spec/load/loadSpec.ts";
 import { withTempDir, SPEC_CACHE, createTestSession, validateRunsToReport } from "../fixtures/validate.ts";
+import { loadPlainSpec } from "../fixtures/testSpec.ts";
 
 const state = (holder: string, ...waiting: readonly string[]) => ({ holder, waiting });
 const actionMetadata = (action: string, client: string) => ({
@@ -97,7 +97,7 @@ describe("ITF traces from Apalache and Quint", () => {
       writeFileSync(specFile ?? "", PURSE_SPEC);
       writeFileSync(cfgFile ?? "", "INIT q_init NEXT q_step");
       const session = createTestSession(path.join(directory, "out"));
-      const spec = await loadSpec({ specFile: specFile ?? "", cfgFile: cfgFile ?? "", ...session });
+      const spec = await loadPlainSpec({ specFile: specFile ?? "", cfgFile: cfgFile ?? "", ...session });
       if (!spec.ok) throw new Error(JSON.stringify(spec.problems));
       const files = Object.entries(CHOICES).map(([name, [, states]]) => {
         const file = path.join(directory, `${name}.itf.json`);
@@ -120,7 +120,7 @@ describe("ITF traces from Apalache and Quint", () => {
         packageFile("docs", "example", name),
       );
       const session = createTestSession(path.join(directory, "out"));
-      const spec = await loadSpec({
+      const spec = await loadPlainSpec({
         specFile: specFile ?? "",
         cfgFile: cfgFile ?? "",
         ...session,

@@ -11,7 +11,8 @@ import {
 import { readTraceTable, toListedTrace, toTrace, type TraceTable } from "../../../traces/table/traceTable.ts";
 import { isFromRecorder } from "../../../traces/histories/operations.ts";
 import { unfoldNamed } from "../../spec/actions/actionNames.ts";
-import { NO_DECLARATIONS, wholeOccurrences } from "../../spec/actions/actionContext.ts";
+import { wholeOccurrences } from "../../spec/actions/actionContext.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { avoiding } from "../../spec/properties/avoidance.ts";
 import { itfConventions } from "../../spec/values/itfConventions.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -80,7 +81,7 @@ export interface OpenOptions {
  */
 export const openFileSource = async (
   file: string,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   { kind, prefetched, signal }: OpenOptions = {},
 ): Promise<Result<TraceSource | ReadLogs>> => {
   const itf = await readIfItf(file, kind ?? (await classifyFile(file)), spec);
@@ -127,14 +128,14 @@ const inspectFile = async (
 const toTableSource = (
   trace: TraceTable,
   inspector: FileInspector,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Result<TraceSource | ReadLogs> => {
   const { order, watch, seen, start } = inspector;
   const { file, header, events, digest } = trace;
   const kind = order.kindOf(trace);
   // A conversion may depend on all values of the run, so it needs all events at once.
   const needsMapping =
-    spec.declarations?.values !== undefined ||
+    spec.declarations.values !== undefined ||
     seen.authoredForms ||
     seen.fraction ||
     hasFraction(header.constants);
@@ -172,7 +173,7 @@ const withUntriedOrders = (table: EventList): EventList => ({
 });
 
 /** Prepares the converted runs of one file. Returns them for merging, unless there is one whose lines are its steps. */
-export const toLogSource = (read: ReadLogs, spec: LoadedSpec): Result<TraceSource | ReadLogs> => {
+export const toLogSource = (read: ReadLogs, spec: DeclaredSpec): Result<TraceSource | ReadLogs> => {
   if (!read.logs.ok) return read.logs;
   const { traces, records } = read.logs.value;
   const [run, ...otherRuns] = traces;
@@ -184,7 +185,7 @@ export const toLogSource = (read: ReadLogs, spec: LoadedSpec): Result<TraceSourc
 };
 
 /** Prepares a file whose events are in memory. Its verdict is not cached if that would lose a warning. */
-const toFileSource = (trace: Trace, digest: string | undefined, spec: LoadedSpec): Result<TraceSource> => {
+const toFileSource = (trace: Trace, digest: string | undefined, spec: DeclaredSpec): Result<TraceSource> => {
   const source = toTraceSource(trace, spec);
   return source.ok && source.value.mapping?.warnings.length === 0
     ? success({ ...source.value, digest })
@@ -195,7 +196,7 @@ const toFileSource = (trace: Trace, digest: string | undefined, spec: LoadedSpec
  * Prepares a run that is searched as a whole. Its events become objects, which the source shares with its segment and
  * with the confirmations of its finding, so a source must not outlive those.
  */
-export const toTraceSource = (run: ListedTrace, spec: LoadedSpec): Result<TraceSource> => {
+export const toTraceSource = (run: ListedTrace, spec: DeclaredSpec): Result<TraceSource> => {
   const loggedTrace = withEventObjects(run);
   const mapped = mapValues(loggedTrace, spec);
   if (!mapped.ok) return mapped;
@@ -231,7 +232,7 @@ export const toTraceSource = (run: ListedTrace, spec: LoadedSpec): Result<TraceS
 /** The approximate size of an event in a file. */
 export const EVENT_BYTES = 150;
 
-type Spec = Pick<LoadedSpec, "behaviour" | "declarations" | "model" | "modelValues" | "modules" | "shape">;
+type Spec = Pick<DeclaredSpec, "behaviour" | "declarations" | "model" | "modelValues" | "modules" | "shape">;
 
 /** Gives a trace without a header the name of its spec, so that it can be merged and written. */
 export const withHeader = <Log extends Pick<Trace, "header">>(
@@ -246,7 +247,7 @@ export const withHeader = <Log extends Pick<Trace, "header">>(
 export const readIfItf = async (
   file: string,
   kind: Result<FileKind>,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Promise<Result<Trace> | undefined> => {
   if (!kind.ok) return kind;
   if (kind.value !== "itf") return undefined;
@@ -258,10 +259,10 @@ export const readIfItf = async (
  * Exposes each action's internal choices as parameters, because Quint logs all choices in ITF. Those of a Quint spec
  * are always exposed.
  */
-export const withItfChoices = (spec: LoadedSpec): LoadedSpec => {
+export const withItfChoices = (spec: DeclaredSpec): DeclaredSpec => {
   if (spec.modules.quint !== undefined) return spec;
   const unfolded = { ...spec, shape: unfoldNamed({ ...spec, actionNames: "inner" }, "innermost") };
-  const { avoids } = spec.declarations ?? NO_DECLARATIONS;
+  const { avoids } = spec.declarations;
   return avoids === undefined ? unfolded : avoiding(avoids, unfolded);
 };
 

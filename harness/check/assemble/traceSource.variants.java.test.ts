@@ -2,8 +2,8 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
-import { loadSpec } from "../../spec/load/loadSpec.ts";
 import { createTestSession, validateRunsToReport, withTempDir } from "../fixtures/validate.ts";
+import { loadPlainSpec } from "../fixtures/testSpec.ts";
 
 const specWith = (variant: string): string => String.raw`---- MODULE Mail ----
 CONSTANT Client
@@ -31,7 +31,7 @@ it.each([String.raw`[x \in {t} |-> v]`, "[tag |-> t, value |-> v]"])(
       const session = { ...createTestSession(path.join(directory, "out")), includeLikelyCauses: false };
       const specFile = write("Mail.tla", specWith(variant));
       const cfgFile = write("Mail.cfg", "INIT Init NEXT Next CONSTANT Client = {c1, c2}");
-      const spec = await loadSpec({ specFile, cfgFile, ...session });
+      const spec = await loadPlainSpec({ specFile, cfgFile, ...session });
       if (!spec.ok) throw new Error(JSON.stringify(spec.problems));
       const files = ["ModelValue_c1", "ModelValue_c3"].map((client) =>
         write(`${client}.itf.json`, JSON.stringify({ states: statesWith(client) })),

@@ -5,7 +5,8 @@ import { canonicalText } from "../../../traces/format/jsonValue.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { RecordCounts } from "../../../traces/logs/logEvent.ts";
 import { isIndeterminate, isOperation } from "../../../traces/ordering/times.ts";
-import { splitActionNames, type Declarations } from "../../spec/actions/actionContext.ts";
+import { splitActionNames } from "../../spec/actions/actionContext.ts";
+import type { Declarations } from "../../spec/load/declarations.ts";
 import { STATE_CHECK, isStateAssertion, withoutRepetitions, stepsAsLogged } from "../convert/composition.ts";
 import { createTimeCollector, type TimeStats } from "./timeStats.ts";
 

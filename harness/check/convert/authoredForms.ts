@@ -6,7 +6,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import { eitherType, findAmbiguity, fromPlainJson, toModuleValue } from "../../quint/plainValues.ts";
 import type { QuintType } from "../../quint/translation.ts";
 import { splitActionNames } from "../../spec/actions/actionContext.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import {
   actionIdentifierOf,
   findMember,
@@ -24,7 +24,7 @@ import {
 // check of names, use `fromAuthoredEvent`. Its result is still a valid event with the same meaning, so it can be
 // converted again, or be written to a file.
 
-export type AuthoredSpec = Pick<LoadedSpec, "modules" | "model" | "shape" | "declarations">;
+export type AuthoredSpec = Pick<DeclaredSpec, "modules" | "model" | "shape" | "declarations">;
 
 type Step = Partial<Pick<TraceEvent, "action" | "args" | "state" | "before" | "where">>;
 
@@ -128,9 +128,7 @@ class EventConverter {
   }
 
   #actionName(action: string): string {
-    return this.#spec.declarations?.compose.has(action) === true
-      ? action
-      : actionIdentifierOf(action, this.#spec);
+    return this.#spec.declarations.compose.has(action) ? action : actionIdentifierOf(action, this.#spec);
   }
 
   /** Returns the arguments that an event may have. Those of a composed event have the names that the config gives them. */
@@ -138,7 +136,7 @@ class EventConverter {
     if (action === undefined) return [];
     const parametersOf = (name: string): readonly Member[] =>
       this.#signature.actions.find((candidate) => candidate.name === name)?.parameters ?? [];
-    const steps = this.#spec.declarations?.compose.get(action);
+    const steps = this.#spec.declarations.compose.get(action);
     if (steps === undefined) return splitActionNames(action).flatMap(parametersOf);
     return steps.flatMap((step) =>
       splitActionNames(step.action)

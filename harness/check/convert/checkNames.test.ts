@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { NO_DECLARATIONS, type DeclaredSpec } from "../../spec/load/declarations.ts";
 import { checkEventNames, checkHeaderNames, checkTraceNames } from "./checkNames.ts";
 
 // This stub has only the fields that the checks read.
@@ -24,7 +23,7 @@ const spec = {
       ["Fetch", [{ action: "Take" }]],
     ]),
   },
-} as unknown as LoadedSpec;
+} as unknown as DeclaredSpec;
 
 const problemCodes = (event: Omit<TraceEvent, "seq">): readonly string[] =>
   checkEventNames({ file: "t.ndjson" }, { line: 3, event: { seq: 2, ...event } }, spec).map(
@@ -47,7 +46,7 @@ test("accepts a trace that names the module that the model extends, as with Tool
     checkHeaderNames({ file: "t", header: { format: "tla-trace", version: 1, spec } }, {
       model,
       modules: {},
-    } as unknown as LoadedSpec).map(({ code }) => code);
+    } as unknown as DeclaredSpec).map(({ code }) => code);
   expect(["MC", "Queue", "Naturals", "Stack"].map(problemCodes)).toEqual([[], [], ["TRC044"], ["TRC044"]]);
 });
 

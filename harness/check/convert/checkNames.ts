@@ -8,7 +8,8 @@ import type { Problem } from "../../../traces/problem.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import { memoize } from "../../common/collections.ts";
-import { splitActionNames, NO_DECLARATIONS, occurrencesOf } from "../../spec/actions/actionContext.ts";
+import { splitActionNames, occurrencesOf } from "../../spec/actions/actionContext.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { INITIAL_NAMES } from "../../spec/actions/aliases.ts";
 import { allPicksOf, exposedPicksOf, loggableArgumentsOf } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -24,7 +25,7 @@ import { jsonText } from "../../../traces/format/jsonValue.ts";
  * (TRC042), constants (TRC043) and the spec itself (TRC044). Without this check, a misspelled name would
  * constrain nothing and the trace would pass. Also reports changes logged by composed events (TRC045).
  */
-export const checkTraceNames = (trace: Trace, spec: LoadedSpec): readonly Problem[] => {
+export const checkTraceNames = (trace: Trace, spec: DeclaredSpec): readonly Problem[] => {
   // A merged run renumbers the first event of each trace file. In a log, an event on that line may be the second.
   const startsFile = ({ line, file }: LocatedEvent, index: number): boolean =>
     line === FIRST_EVENT_LINE && trace.events.findIndex((other) => other.file === file) === index;
@@ -72,7 +73,7 @@ const quintModuleNames = ({ quint }: LoadedSpec["modules"]): readonly string[] =
 export const checkEventNames = (
   trace: Pick<Trace, "file">,
   { event, line, file }: LocatedEvent,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   startsFile = false,
 ): readonly Problem[] => {
   const { first, later } = knownNames(spec);
@@ -103,7 +104,7 @@ export const checkEventNames = (
 /** Returns the names that an event with this action may have in its arguments and its state. */
 export const loggableNamesOf = (
   action: string,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Readonly<Record<"args" | "state", readonly string[]>> => {
   const { first } = knownNames(spec);
   const args = new Set([...(argumentsOf(action, first) ?? []), ...first.choicesOf(action).loggable]);
@@ -111,12 +112,12 @@ export const loggableNamesOf = (
 };
 
 /** A predicate is a test on exactly one step of an action. */
-const checkPredicateStep = ({ action, where }: TraceEvent, spec: LoadedSpec): readonly Problem[] => {
+const checkPredicateStep = ({ action, where }: TraceEvent, spec: DeclaredSpec): readonly Problem[] => {
   if (where === undefined || Object.keys(where).length === 0) return [];
   const repair = "To test the state after or before the event, log the operator in state or before.";
   if (action === undefined || argumentsOf(action, knownNames(spec).later) === undefined)
     return [operatorProblem("an event with where must name an action of the next-state relation", repair)];
-  const steps = spec.declarations?.compose.get(action) ?? [];
+  const steps = spec.declarations.compose.get(action) ?? [];
   return steps.length > 1 || steps[0]?.times?.some((count) => count !== 1) === true
     ? [operatorProblem(`${action} is composed of several steps, but where tests a single step`, repair)]
     : [];
@@ -133,7 +134,7 @@ const MAX_RULE_STEPS = 1000;
 const checkSilentRule = (
   { times: [min, max], ...rule }: NonNullable<TraceEvent["silent"]>[number],
   location: ProblemLocation,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): readonly Problem[] => {
   const { later } = knownNames(spec);
   const event = { seq: 0, ...rule };
@@ -164,7 +165,7 @@ const checkSilentRule = (
 const checkAmbiguousChanges = (
   { action = "", state = {} }: TraceEvent,
   location: ProblemLocation,
-  { declarations = NO_DECLARATIONS }: LoadedSpec,
+  { declarations }: DeclaredSpec,
 ): Problem[] => {
   const steps = declarations.compose.get(action);
   if (steps === undefined || (steps.length === 1 && (steps[0]?.times?.[1] ?? 1) === 1)) return [];
@@ -213,14 +214,14 @@ type NamesByPosition = Readonly<Record<"first" | "later", KnownNames>>;
 /** Caches the names per spec, because a trace may have millions of events. */
 const NAME_CACHE = new WeakMap<LoadedSpec, NamesByPosition>();
 
-const knownNames = (spec: LoadedSpec): NamesByPosition => {
+const knownNames = (spec: DeclaredSpec): NamesByPosition => {
   const names = NAME_CACHE.get(spec) ?? collectNames(spec);
   NAME_CACHE.set(spec, names);
   return names;
 };
 
-const collectNames = (spec: LoadedSpec): NamesByPosition => {
-  const { shape, model, declarations = NO_DECLARATIONS } = spec;
+const collectNames = (spec: DeclaredSpec): NamesByPosition => {
+  const { shape, model, declarations } = spec;
   const actions = new Map<string, Set<string>>();
   for (const occurrence of shape.occurrences) {
     const { name, args } = occurrence;

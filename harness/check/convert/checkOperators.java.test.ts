@@ -1,11 +1,11 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { loadFixtureSpec, withTempDir } from "../fixtures/validate.ts";
 import { checkEventNames } from "./checkNames.ts";
 
 describe("the operators that an event names", () => {
-  let spec: LoadedSpec;
+  let spec: DeclaredSpec;
   beforeAll(async () => {
     spec = await withTempDir((directory) => loadFixtureSpec("Effects", directory));
   });

@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
-import type { CompositionStep } from "../../spec/actions/actionContext.ts";
+import type { CompositionStep } from "../../spec/load/declarations.ts";
 import { EMPTY_SPEC } from "../fixtures/emptySpec.ts";
 import { composedArguments, countCompleteEvents, withoutRepetitions, expandTrace } from "./composition.ts";
 

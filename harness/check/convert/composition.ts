@@ -3,13 +3,8 @@ import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { isIndeterminate } from "../../../traces/ordering/times.ts";
 import type { LocatedEvent, LogTime, Trace } from "../../../traces/format/trace.ts";
 import type { EventPart } from "../checkReport.ts";
-import {
-  NO_DECLARATIONS,
-  occurrencesOf,
-  type CompositionStep,
-  type Declarations,
-  type NextShape,
-} from "../../spec/actions/actionContext.ts";
+import { occurrencesOf, type NextShape } from "../../spec/actions/actionContext.ts";
+import { NO_DECLARATIONS, type CompositionStep, type Declarations } from "../../spec/load/declarations.ts";
 import { signatureOf } from "../../spec/actions/specSignature.ts";
 import type { TlaValue } from "../../spec/values/value.ts";
 import { toModuleEvent, type AuthoredSpec } from "./authoredForms.ts";
@@ -70,7 +65,7 @@ export const expandTrace = (
   trace: Trace,
   spec: AuthoredSpec,
 ): Omit<Trace, "events"> & { readonly events: readonly ExpandedStep[] } =>
-  (spec.declarations?.compose.size ?? 0) === 0 &&
+  spec.declarations.compose.size === 0 &&
   signatureOf(spec) === null &&
   trace.events.every(
     ({ event, isOptional }) =>

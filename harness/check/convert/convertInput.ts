@@ -2,8 +2,7 @@ import { readRunLogs, type RunTraces } from "../../../traces/logs/converters/fro
 import { createRunRecords, type RunRecords } from "../../../traces/logs/grouping/runRecords.ts";
 import { success, type Result } from "../../../traces/problem.ts";
 import { EventTable, type ListedTrace } from "../../../traces/table/eventTable.ts";
-import { needsRunRecords } from "../../spec/actions/actionContext.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { needsRunRecords, type DeclaredSpec } from "../../spec/load/declarations.ts";
 import { areFromRunResults, classifyFiles } from "../read/fileKind.ts";
 import { finishedLogs, type LogSource } from "../read/logSource.ts";
 import { isFile, type FileGroup, type ReadLogs } from "../read/run.ts";
@@ -12,7 +11,7 @@ import { convertLogs, type OpenStream } from "./convertLogs.ts";
 import type { ProgressSession } from "../read/progressMeter.ts";
 
 export interface InputConversion<Outcome> {
-  readonly spec: LoadedSpec;
+  readonly spec: DeclaredSpec;
   readonly converters: Converters;
   readonly signal?: AbortSignal | undefined;
   readonly session?: ProgressSession | undefined;

@@ -6,7 +6,7 @@ import type { LogConverter } from "../../../traces/logs/converters/converter.ts"
 import type { RunRecords } from "../../../traces/logs/grouping/runRecords.ts";
 import { allOf, failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { classifyFile } from "../read/fileKind.ts";
 import { INTERRUPTED, type Delivery, type LogSource, type LogText } from "../read/logSource.ts";
 import { ConvertingLog, type TextSink } from "./convertingLog.ts";
@@ -14,7 +14,7 @@ import { allWithListsAsSets } from "./listsAsSets.ts";
 import { BYTES, ProgressMeter, type ProgressSession } from "../read/progressMeter.ts";
 
 export interface LogConversion {
-  readonly spec: LoadedSpec;
+  readonly spec: DeclaredSpec;
   /** Absent if the source has only trace files. */
   readonly fromLog: LogConverter | undefined;
   readonly records: RunRecords | undefined;
@@ -152,7 +152,7 @@ class LogIntake<Outcome> {
       if (this.stream === undefined) throw new Error(`${file} is not a log`);
       return this.#open.getOrInsert(file, this.stream.addTraceFile(file));
     }
-    const isComplete = spec.declarations?.complete;
+    const isComplete = spec.declarations.complete;
     const log = new ConvertingLog({ file, fromLog, onRecord: records?.addLog(), isComplete, keepsGoing });
     this.#logs.push(log);
     this.stream?.addLog(log);

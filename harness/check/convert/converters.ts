@@ -1,8 +1,7 @@
 import type { LogConverter } from "../../../traces/logs/converters/converter.ts";
 import type { SetupFunctions } from "../../../traces/logs/grouping/runRecords.ts";
 import type { FromRun } from "../../../traces/logs/logEvent.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import type { Declarations } from "../../spec/actions/actionContext.ts";
+import type { Declarations, DeclaredSpec } from "../../spec/load/declarations.ts";
 
 /**
  * The code of a config file that turns logs into runs. It may keep state, so only the convert stage has it, and calls it
@@ -17,7 +16,7 @@ export interface Converters extends SetupFunctions {
 
 /** A spec for validating traces, and the converters of its logs. */
 export interface ConvertibleSpec {
-  readonly spec: LoadedSpec;
+  readonly spec: DeclaredSpec;
   readonly converters: Converters;
 }
 

@@ -3,7 +3,8 @@ import type { ItfValue } from "../../../traces/format/itf.ts";
 import { canonicalText } from "../../../traces/format/jsonValue.ts";
 import type { IdSet, Trace } from "../../../traces/format/trace.ts";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
-import { parametersOf, type Declarations } from "../../spec/actions/actionContext.ts";
+import { parametersOf } from "../../spec/actions/actionContext.ts";
+import type { Declarations, DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { childValues, type TlaValue } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
@@ -33,9 +34,9 @@ export const checkIdConstants = (
 /** Returns the classes of the values in some events. What the cfg says about a set of ids does not count. */
 export const classifyEvents = (
   trace: Pick<Trace, "events"> & Partial<Trace>,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Result<MappingPlan> => {
-  const names = spec.declarations?.idConstants ?? [];
+  const names = spec.declarations.idConstants ?? [];
   const constants = { ...trace.header?.constants, ...Object.fromEntries(names.map((name) => [name, []])) };
   const plan = planMappings({ file: "", ...trace, header: { ...OMITTED_HEADER, constants } }, spec);
   if (plan.ok) for (const name of names) plan.value.classOfName(name)?.facts.item?.facts.elementOf.add(name);
@@ -51,8 +52,8 @@ interface Mention {
  * Returns each set of ids. It has the arguments and choices that the spec takes from the constant, and the other values
  * that the spec compares with its elements. Problems: CFG085.
  */
-export const findIdSets = (trace: Trace, spec: LoadedSpec): Result<readonly IdSet[]> => {
-  const names = spec.declarations?.idConstants ?? [];
+export const findIdSets = (trace: Trace, spec: DeclaredSpec): Result<readonly IdSet[]> => {
+  const names = spec.declarations.idConstants ?? [];
   if (names.length === 0) return success([]);
   const plan = classifyEvents(trace, spec);
   if (!plan.ok) return plan;
@@ -109,7 +110,7 @@ export const findIdSets = (trace: Trace, spec: LoadedSpec): Result<readonly IdSe
   return success(result);
 };
 
-const needsElement = (name: string, { events }: Trace, spec: LoadedSpec): boolean =>
+const needsElement = (name: string, { events }: Trace, spec: DeclaredSpec): boolean =>
   [...new Set(events.map(({ event }) => event.action ?? ""))].some((action) =>
     parametersOf(action, spec).some((parameter) => domainsOf(spec)(action)(parameter) === name),
   );

@@ -1,14 +1,14 @@
 import { memoize, memoizeByIdentity } from "../../common/collections.ts";
 import { occurrencesOf } from "../../spec/actions/actionContext.ts";
 import { hasArgument, splitAtPicks } from "../../spec/actions/branchPicks.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 
 /** For an event and a parameter or choice, returns the constant or `STRING` from which the spec always takes it, or "". */
-export const domainsOf = memoizeByIdentity((spec: LoadedSpec) =>
+export const domainsOf = memoizeByIdentity((spec: DeclaredSpec) =>
   memoize(
     (action: string) =>
       memoize((argument: string): string => {
-        const occurrences = spec.declarations?.compose.has(action) ? [] : occurrencesOf(action, spec.shape);
+        const occurrences = spec.declarations.compose.has(action) ? [] : occurrencesOf(action, spec.shape);
         const branches = occurrences.flatMap((occurrence) =>
           hasArgument(occurrence, argument)
             ? occurrence

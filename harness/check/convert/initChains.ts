@@ -8,6 +8,7 @@ import type { EvaluatorSession } from "../../evaluator/pool.ts";
 import { INIT_CHAINS } from "../../quint/translation.ts";
 import { createModelValueNames } from "../../spec/generate/moduleText.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { childValues, entriesOf, fromItf, int, sameValue, type TlaValue } from "../../spec/values/value.ts";
 import { toModuleEvent } from "./authoredForms.ts";
 
@@ -20,7 +21,7 @@ type ChainState = ReadonlyMap<string, TlaValue>;
 /** The sequences of states that the initializer can pass through, longest first. */
 type Chains = readonly (readonly ChainState[])[];
 
-interface ChainedSpec extends LoadedSpec {
+interface ChainedSpec extends DeclaredSpec {
   readonly findInitChains?: () => Promise<Answer<Chains>>;
 }
 
@@ -31,7 +32,7 @@ export interface ChainedEvent extends LocatedEvent {
 }
 
 /** Lets a spec evaluate its chains, if it has any, when the first ITF file is read. */
-export const withInitChains = (spec: LoadedSpec, session: EvaluatorSession): ChainedSpec =>
+export const withInitChains = (spec: DeclaredSpec, session: EvaluatorSession): ChainedSpec =>
   spec.modules.quint !== undefined && spec.model.exported.has(INIT_CHAINS)
     ? { ...spec, findInitChains: once(() => evaluateChains(spec, session)) }
     : spec;

@@ -2,9 +2,9 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
-import { loadSpec } from "../../spec/load/loadSpec.ts";
 import { createTestSession, withTempDir } from "../fixtures/validate.ts";
 import { eventWithListsAsSets } from "./listsAsSets.ts";
+import { loadPlainSpec } from "../fixtures/testSpec.ts";
 
 const POOL = String.raw`---- MODULE Pool ----
 EXTENDS Integers, Sequences, TLC
@@ -21,7 +21,7 @@ it("reads an array as a set even if the spec prints that set", () =>
     const files = { specFile: path.join(directory, "Pool.tla"), cfgFile: path.join(directory, "Pool.cfg") };
     writeFileSync(files.specFile, POOL);
     writeFileSync(files.cfgFile, "INIT Init NEXT Next");
-    const spec = await loadSpec({ ...files, ...createTestSession(path.join(directory, "out")) });
+    const spec = await loadPlainSpec({ ...files, ...createTestSession(path.join(directory, "out")) });
     if (!spec.ok) throw new Error(JSON.stringify(spec.problems));
     const state = { asserted: [2], printed: [2], described: [2], mixed: [2], queue: [2] };
     const header = { format: "tla-trace", version: 1, spec: "Pool" } as const;

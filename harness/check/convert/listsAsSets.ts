@@ -2,7 +2,7 @@ import { type ItfValue } from "../../../traces/format/itf.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { success, type Result } from "../../../traces/problem.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { replaceAtoms, type AtomVisitor } from "./values/loggedAtoms.ts";
 import { planMappings } from "./values/mappingPlan.ts";
 import type { ValueClass } from "./values/valueClass.ts";
@@ -12,7 +12,7 @@ import { fromAuthoredEvent, fromAuthoredTrace } from "./authoredForms.ts";
  * Converts the arrays that `fromLog` returned to sets wherever the spec has a set, because JSON has none. The
  * result is an ordinary trace. The elements of an array may be partial.
  */
-export const withListsAsSets = (logged: Trace, spec: LoadedSpec): Trace => {
+export const withListsAsSets = (logged: Trace, spec: DeclaredSpec): Trace => {
   const trace = fromAuthoredTrace(logged, spec);
   // The types of a Quint spec say exactly where its sets are.
   if (spec.modules.quint !== undefined) return trace;
@@ -28,7 +28,7 @@ export const withListsAsSets = (logged: Trace, spec: LoadedSpec): Trace => {
 export const eventWithListsAsSets = (
   logged: LocatedEvent,
   header: TraceHeader,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): LocatedEvent => {
   const located = fromAuthoredEvent(logged, spec);
   if (spec.modules.quint !== undefined) return located;
@@ -48,12 +48,12 @@ const TO_SETS: AtomVisitor = {
 
 export const allWithListsAsSets = (
   traces: Result<readonly Trace[]>,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Result<readonly Trace[]> =>
   traces.ok ? success(traces.value.map((trace) => withListsAsSets(trace, spec))) : traces;
 
 /** Returns the place of an array that may only be a sequence because the spec is too large to find all of its sets. */
-export const findUntypedList = (trace: Trace, spec: LoadedSpec): string | undefined => {
+export const findUntypedList = (trace: Trace, spec: DeclaredSpec): string | undefined => {
   if (spec.modules.quint !== undefined) return undefined;
   if (!hasArray(trace.header.constants) && !trace.events.some(({ event }) => hasArray(event)))
     return undefined;

@@ -1,13 +1,14 @@
 import { occurrencesOf, type ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import { allPicksOf, hasArgument, splitAtPicks } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { constrainedPicks } from "./values/mappingPlan.ts";
 
 /** Returns the logged names that are picks of some occurrence of an event's action. */
 export const loggedPicksOfEvent = (
   action: string | undefined,
   logged: readonly string[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): readonly string[] =>
   occurrencesOf(action, spec.shape).flatMap((occurrence) =>
     constrainedPicks(occurrence, { action, logged }, spec),
@@ -42,7 +43,7 @@ export const argumentsOfNamesakes = (
 export const occurrencesWith = (
   action: string | undefined,
   logged: readonly string[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): readonly ActionOccurrence[] =>
   occurrencesOf(action, spec.shape).flatMap((occurrence) => {
     if (argumentsOfNamesakes(occurrence, logged, spec).some(({ own }) => own.length === 0)) return [];

@@ -2,6 +2,7 @@ import { containsChange } from "../../../traces/format/itf.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { checkTraceNames, initialNames } from "./checkNames.ts";
 import { isInitialStep } from "./composition.ts";
 import { fromItf, interpretationsOf, seq, type TlaValue } from "../../spec/values/value.ts";
@@ -15,8 +16,8 @@ const leadingInitialEvents = (events: readonly LocatedEvent[], spec: LoadedSpec)
 };
 
 /** Returns the events whose variables replace those of Init. There are none unless the config file sets `start`. */
-export const startEvents = (events: readonly LocatedEvent[], spec: LoadedSpec): readonly LocatedEvent[] =>
-  spec.declarations?.start === undefined ? [] : leadingInitialEvents(events, spec);
+export const startEvents = (events: readonly LocatedEvent[], spec: DeclaredSpec): readonly LocatedEvent[] =>
+  spec.declarations.start === undefined ? [] : leadingInitialEvents(events, spec);
 
 /** Returns the event in the form in which the check of names lets it set the initial state. */
 export const asFirstEvent = (located: LocatedEvent): LocatedEvent => ({
@@ -25,9 +26,9 @@ export const asFirstEvent = (located: LocatedEvent): LocatedEvent => ({
 });
 
 /** Checks the names and the start of a run. Each log may begin with an Init event, or with several if `start` is set. */
-export const checkRun = (trace: Trace, spec: LoadedSpec): readonly Problem[] => {
+export const checkRun = (trace: Trace, spec: DeclaredSpec): readonly Problem[] => {
   const initial = leadingInitialEvents(trace.events, spec).map((located, index, all) =>
-    spec.declarations?.start !== undefined || located.file !== all[index - 1]?.file
+    spec.declarations.start !== undefined || located.file !== all[index - 1]?.file
       ? asFirstEvent(located)
       : located,
   );
@@ -35,7 +36,7 @@ export const checkRun = (trace: Trace, spec: LoadedSpec): readonly Problem[] => 
   return [...checkTraceNames({ ...trace, events }, spec), ...checkStart(trace, spec)];
 };
 
-export const checkStart = (trace: Pick<Trace, "file" | "events">, spec: LoadedSpec): readonly Problem[] => {
+export const checkStart = (trace: Pick<Trace, "file" | "events">, spec: DeclaredSpec): readonly Problem[] => {
   const values: TlaValue[] = [];
   for (const { file = trace.file, line, event } of startEvents(trace.events, spec))
     for (const [name, value] of Object.entries(event.state ?? {})) {
@@ -66,7 +67,7 @@ export const checkStart = (trace: Pick<Trace, "file" | "events">, spec: LoadedSp
 };
 
 /** Says what a logged start assumes. It names no file, so that the runs of a check share one warning. */
-export const startWarnings = (events: readonly LocatedEvent[], spec: LoadedSpec): readonly Problem[] => {
+export const startWarnings = (events: readonly LocatedEvent[], spec: DeclaredSpec): readonly Problem[] => {
   const logged = new Set(startEvents(events, spec).flatMap(({ event }) => Object.keys(event.state ?? {})));
   const names = spec.model.variables.map(({ name }) => name).filter((name) => logged.has(name));
   if (names.length === 0) return [];

@@ -1,7 +1,6 @@
 import path from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { formatCoverage } from "../../report/text/coverageText.ts";
-import { loadSpec } from "../../spec/load/loadSpec.ts";
 import type { CoveredBranch, CoverageReport } from "./coverageReport.ts";
 import {
   withTempDir,
@@ -11,6 +10,7 @@ import {
   type TestTrace,
   validateRunsToReport,
 } from "../fixtures/validate.ts";
+import { loadPlainSpec } from "../fixtures/testSpec.ts";
 
 const measureCoverage = async (traces: readonly TestTrace[], spec: string): Promise<CoverageReport> => {
   const { report } = await validateFixture(traces, spec, { coverage: true });
@@ -175,7 +175,7 @@ describe("coverage of the example in the docs", () => {
       const example = path.resolve(import.meta.dirname, "..", "..", "..", "docs", "example");
       const file = (name: string): string => path.join(example, name);
       const session = { ...createTestSession(directory), coverage: true };
-      const spec = await loadSpec({ specFile: file("Lock.tla"), cfgFile: file("Lock.cfg"), ...session });
+      const spec = await loadPlainSpec({ specFile: file("Lock.tla"), cfgFile: file("Lock.cfg"), ...session });
       if (!spec.ok) throw new Error(JSON.stringify(spec.problems));
       return validateRunsToReport([file("good.ndjson"), file("stolen.ndjson")], spec.value, session);
     });

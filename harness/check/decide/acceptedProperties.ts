@@ -1,17 +1,18 @@
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { suggestName } from "../../common/text.ts";
 import { ACCEPTED_VIOLATION, type Acknowledgement } from "../../common/warnings.ts";
 
 // A property whose violations the config file accepts is removed before the search, and not excused after it. A pass
 // therefore has a witness for all events and all other properties, and an accepted violation kills no mutant.
 
-export interface RelaxedSpec extends LoadedSpec {
+export interface RelaxedSpec extends DeclaredSpec {
   /** The cfg with the accepted properties, if there are any. */
   readonly fullCfg?: LoadedSpec["cfg"];
 }
 
-export const withAllProperties = (spec: RelaxedSpec): LoadedSpec =>
+export const withAllProperties = (spec: RelaxedSpec): DeclaredSpec =>
   spec.fullCfg === undefined ? spec : { ...spec, cfg: spec.fullCfg };
 
 export const listProperties = ({ cfg }: LoadedSpec): readonly string[] => [
@@ -26,7 +27,10 @@ export const listAcceptedProperties = (spec: RelaxedSpec): readonly string[] =>
 export const authoredName = (property: string, { modules }: LoadedSpec): string =>
   modules.notation?.printer.names(property) ?? property;
 
-export const withOnlyProperties = (spec: LoadedSpec, isEnabled: (name: string) => boolean): LoadedSpec => {
+export const withOnlyProperties = <Spec extends LoadedSpec>(
+  spec: Spec,
+  isEnabled: (name: string) => boolean,
+): Spec => {
   const { invariants, properties, specification } = spec.cfg;
   const cfg = {
     ...spec.cfg,
@@ -39,7 +43,7 @@ export const withOnlyProperties = (spec: LoadedSpec, isEnabled: (name: string) =
 
 /** Removes the properties whose violations are acknowledged. Problems: CFG111. */
 export const withoutAcceptedProperties = (
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   acknowledge: readonly Acknowledgement[],
   file: string | undefined,
 ): Result<RelaxedSpec> => {

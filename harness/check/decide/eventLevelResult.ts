@@ -1,5 +1,5 @@
 import { invocationLineOf } from "../../../traces/histories/operations.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { Divergence, TraceReport } from "../checkReport.ts";
 import { createUnexplainedDivergence } from "../explain/divergence.ts";
 import { explainUnmetObligations } from "../explain/unmetObligations.ts";
@@ -32,7 +32,7 @@ const disregardsBound = ({ frontier, search: { reductions } }: SegmentResult): b
  * events and the silent steps between them. In the converted result, an event counts once, when its last step
  * has matched, and a divergence identifies the file and the step.
  */
-export const toEventLevelResult = (result: SegmentResult, spec: LoadedSpec): EventLevelResult => {
+export const toEventLevelResult = (result: SegmentResult, spec: DeclaredSpec): EventLevelResult => {
   const { trace, matched, outcome, silent, cycles, hitSilentBound, explanation } = result;
   // The search determines the verdict, so a failed explanation does not change it.
   const divergence =

@@ -1,12 +1,8 @@
 import { formatPlace } from "../../../traces/formatPlace.ts";
 import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
 import { isRejectedValue } from "../../../traces/recorder/rejectedValue.ts";
-import {
-  mayBeSilent,
-  NO_DECLARATIONS,
-  occurrencesOf,
-  type ActionOccurrence,
-} from "../../spec/actions/actionContext.ts";
+import { mayBeSilent, occurrencesOf, type ActionOccurrence } from "../../spec/actions/actionContext.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { Segment } from "../convert/composition.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { fromItf, interpretationsOf } from "../../spec/values/value.ts";
@@ -78,7 +74,7 @@ export const reasonFromInitChains = (
 export const describeUntriedCall = (
   { events }: Segment,
   hasUnknownPast: boolean,
-  { shape, declarations: { silent } = NO_DECLARATIONS }: LoadedSpec,
+  { shape, declarations: { silent } }: DeclaredSpec,
 ): string | undefined => {
   const untried = shape.occurrences.filter(({ hasUntriedCalls }) => hasUntriedCalls);
   if (untried.length === 0 && !shape.occurrences.some(({ isGuarded }) => isGuarded)) return undefined;
@@ -141,10 +137,10 @@ export const reasonFromUntypedList = (
   { summary }: Divergence,
   { input }: SegmentResult,
   { stats, start }: Pick<TraceSource, "stats" | "start">,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): InconclusiveReason | undefined => {
   // A part of a streamed run does not say where it comes from.
-  const mayBeConverted = (stats.records ?? start ?? spec.declarations?.conversion) !== undefined;
+  const mayBeConverted = (stats.records ?? start ?? spec.declarations.conversion) !== undefined;
   const place = mayBeConverted ? findUntypedList(input, spec) : undefined;
   if (place === undefined) return undefined;
   const reason = `${summary}; however, the spec is too large to infer whether the array at ${place} is a set. Return a Set, or { "#tup": [...] } for a sequence`;
@@ -168,7 +164,7 @@ export const reasonFromMapping = (
 export const withTypeHint = (
   doubt: InconclusiveReason,
   { trace, matched }: SegmentResult,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): InconclusiveReason => {
   if (doubt.cause !== "evaluation") return doubt;
   const isComparison = /Attempted to (?:check equality|compare)/.test(doubt.reason);

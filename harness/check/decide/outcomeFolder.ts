@@ -1,4 +1,4 @@
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { CheckReport } from "../checkReport.ts";
 import { hasDates } from "../assemble/timeStats.ts";
 import { EMPTY_STATS, mergeStats, type TraceStats } from "../assemble/traceStats.ts";
@@ -33,8 +33,8 @@ export class OutcomeFolder {
   /** By whether the times are dates. */
   readonly #longestSpans = new Map<boolean, number>();
 
-  constructor({ declarations }: Pick<LoadedSpec, "declarations">) {
-    this.unreached = new Set(declarations?.mustReach);
+  constructor({ declarations }: Pick<DeclaredSpec, "declarations">) {
+    this.unreached = new Set(declarations.mustReach);
     this.#timeSettings = timeSettingsOf(declarations);
   }
 

@@ -8,6 +8,7 @@ import {
   type SpecModel,
 } from "../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { warnInitialOnlyProperties } from "../../spec/properties/initialOnly.ts";
 import { monitorsOf, translateRestrictions, uncheckedPartsOf } from "../../spec/properties/monitors.ts";
 import { isEnforced, obligationsOf } from "../../spec/properties/obligations.ts";
@@ -22,7 +23,7 @@ import { withAllProperties } from "./acceptedProperties.ts";
  * Returns warnings about the parts of the cfg that trace validation ignores or cannot check, and about
  * invariants that the cfg does not list.
  */
-export const collectSpecWarnings = (spec: LoadedSpec): readonly Problem[] => [
+export const collectSpecWarnings = (spec: DeclaredSpec): readonly Problem[] => [
   ...spec.warnings,
   ...warnUncheckedSections(spec),
   ...warnInitialOnlyProperties(spec.cfg, spec.model),
@@ -31,7 +32,7 @@ export const collectSpecWarnings = (spec: LoadedSpec): readonly Problem[] => [
   ...warnUnlistedInvariants(withAllProperties(spec)),
 ];
 
-const warnNoInvariants = (spec: LoadedSpec): readonly Problem[] => {
+const warnNoInvariants = (spec: DeclaredSpec): readonly Problem[] => {
   const { cfg, model } = spec;
   if (obligationsOf(spec).obligations.some((obligation) => isEnforced(obligation, spec))) return [];
   const { initial, state, step } = propertiesOf(cfg, model);
@@ -143,7 +144,7 @@ const findConjunctNames = (expression: Expression, model: SpecModel): readonly s
  * Returns warnings for the parts of the cfg that are not checked on traces: CFG040 for sections that only
  * apply to model checking, and CFG041 for parts of properties.
  */
-const warnUncheckedSections = (spec: LoadedSpec): readonly Problem[] => {
+const warnUncheckedSections = (spec: DeclaredSpec): readonly Problem[] => {
   const { cfg, model } = spec;
   const { liveness, unsupported } = uncheckedPartsOf(cfg, model);
   const mayRejectReason = "it could reject a trace that the spec allows";
@@ -169,7 +170,7 @@ const warnUncheckedSections = (spec: LoadedSpec): readonly Problem[] => {
   ];
 };
 
-const warnLiveness = (liveness: readonly UncheckedPart[], spec: LoadedSpec): readonly Problem[] => {
+const warnLiveness = (liveness: readonly UncheckedPart[], spec: DeclaredSpec): readonly Problem[] => {
   const { obligations, unsupported } = obligationsOf(spec);
   const reason = "it is a liveness condition, which a finite trace cannot violate";
   const repair =
@@ -183,7 +184,7 @@ const warnLiveness = (liveness: readonly UncheckedPart[], spec: LoadedSpec): rea
     }));
     // A complete run can violate a liveness condition.
     if (obligation === undefined)
-      return spec.declarations?.complete ? warnUncheckedParts(parts, reason, spec) : hints;
+      return spec.declarations.complete ? warnUncheckedParts(parts, reason, spec) : hints;
     return isEnforced(obligation, spec)
       ? warnUncheckedParts(
           unsupported.filter(isOwn),
@@ -195,12 +196,12 @@ const warnLiveness = (liveness: readonly UncheckedPart[], spec: LoadedSpec): rea
 };
 
 /** The last state of a complete run lasts forever, which the SPECIFICATION itself may not allow. */
-const warnFairness = (spec: LoadedSpec): readonly Problem[] => {
+const warnFairness = (spec: DeclaredSpec): readonly Problem[] => {
   const { cfg, model, declarations } = spec;
   const name = cfg.specification ?? "";
   const isOwn = (part: { readonly name: string }): boolean => part.name === name;
   const { obligations, unsupported } = obligationsOf(spec);
-  const liveness = declarations?.complete ? translateRestrictions(cfg, model).liveness : [];
+  const liveness = declarations.complete ? translateRestrictions(cfg, model).liveness : [];
   const parts = obligations.some(isOwn) ? unsupported.filter(isOwn) : liveness;
   if (parts.length === 0) return [];
   return [

@@ -1,5 +1,5 @@
 import type { Problem } from "../../../traces/problem.ts";
-import type { Declarations } from "../../spec/actions/actionContext.ts";
+import type { Declarations } from "../../spec/load/declarations.ts";
 import { pluralize } from "../../common/text.ts";
 import { durationOf, hasDates, isDateIn, type TimeStats } from "../assemble/timeStats.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { createStatsCollector } from "../assemble/traceStats.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import type { TraceSource } from "../assemble/traceSource.ts";
@@ -13,7 +13,7 @@ const spec = {
   declarations: { silent: ["Lose"], compose: new Map() },
   behaviour: { next: { kind: "apply", operator: { kind: "builtin", name: "FALSE" } }, unsubscripted: [] },
   model: { constants: [] },
-} as unknown as LoadedSpec;
+} as unknown as DeclaredSpec;
 
 const header = { format: "tla-trace", version: 1, spec: "S" } as const;
 const events = [1, 2, 3].map((seq) => ({ line: seq + 1, event: { seq, action: "Go" } }));

@@ -1,7 +1,7 @@
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import { isIndeterminate } from "../../../traces/ordering/times.ts";
 import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { ActionCount, CheckReport, SilentReport, TraceReport } from "../checkReport.ts";
 import type { TraceSource } from "../assemble/traceSource.ts";
 import type { TraceStats } from "../assemble/traceStats.ts";
@@ -125,7 +125,7 @@ const mergeSearchSummaries = (
 
 export const createTraceAccumulator = (
   source: TraceSummary,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   plan?: CoveragePlan,
 ): TraceAccumulator => {
   const [actions, certainSteps] = [new Map<string, ActionCount>(), new Map<string, number>()];
@@ -265,7 +265,7 @@ const toLoggedValues = <Part>({ mapping }: TraceSummary, part: Part): Part =>
 const listReasons = (
   source: TraceSummary,
   { result, eventResult, untriedCall }: LastSegment,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Finding["reasons"] => {
   const { divergence, doubt: ofSilentBound } = eventResult;
   const ofSearch = result.doubt && withTypeHint(result.doubt, result, spec);
@@ -291,7 +291,7 @@ const buildTraceReport = (
   source: TraceSummary,
   lastSegment: LastSegment,
   { matched, stuttering, silent, search, certainSteps }: Totals,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): TraceOutcome["report"] => {
   const {
     header: { expect },
@@ -335,7 +335,7 @@ const buildTraceReport = (
 
 const locateEvaluationError = (
   { evaluationError, trace }: SegmentResult,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Pick<TraceReport, "fault"> => {
   const traceEvent = trace.events[(evaluationError?.event ?? 0) - 1];
   if (evaluationError === undefined || traceEvent === undefined) return {};

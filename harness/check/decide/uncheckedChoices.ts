@@ -10,6 +10,7 @@ import {
 } from "../../spec/actions/branchPicks.ts";
 import { testedNamesIn } from "../../spec/actions/pickSymbols.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { memoizeBySpec } from "../../spec/load/memoizeBySpec.ts";
 import { isUnrelatedPick } from "../convert/values/mappingPlan.ts";
 import type { ValidatedTrace } from "./traceOutcome.ts";
@@ -28,7 +29,7 @@ export interface UncheckedChoice {
   readonly cause?: "tests" | "guard" | "unrelated";
 }
 
-export const findUncheckedChoices = memoizeBySpec((spec: LoadedSpec): readonly UncheckedChoice[] => {
+export const findUncheckedChoices = memoizeBySpec((spec: DeclaredSpec): readonly UncheckedChoice[] => {
   // A helper has many calls with the same choices.
   const occurrences = distinctItems(spec.shape.occurrences, (occurrence) =>
     JSON.stringify([
@@ -58,7 +59,10 @@ const testedChoices = ({ shape: { occurrences } }: LoadedSpec): readonly Uncheck
   });
 
 /** The arguments of an operator that is only an alias have no classes, so they are never taken to be unrelated. */
-const unrelatedChoices = (all: readonly ActionOccurrence[], spec: LoadedSpec): readonly UncheckedChoice[] => {
+const unrelatedChoices = (
+  all: readonly ActionOccurrence[],
+  spec: DeclaredSpec,
+): readonly UncheckedChoice[] => {
   const occurrences = all.filter(({ isAlias }) => isAlias !== true);
   return occurrences.flatMap((occurrence) =>
     [...new Set(allPicksOf(occurrence))].flatMap((name): UncheckedChoice | [] => {
@@ -74,7 +78,7 @@ const unrelatedChoices = (all: readonly ActionOccurrence[], spec: LoadedSpec): r
 const ambiguousChoices = ({
   shape: { occurrences },
   declarations,
-}: LoadedSpec): readonly UncheckedChoice[] => [
+}: DeclaredSpec): readonly UncheckedChoice[] => [
   // An event can give an ambiguous choice only as the parameter of another alternative.
   ...occurrences.flatMap((occurrence) =>
     [...new Set(allPicksOf(occurrence))]
@@ -90,7 +94,7 @@ const ambiguousChoices = ({
       return { action, name, loggedAs: [`${action}.${name}`], cause: "tests" };
     }),
   ),
-  ...[...(declarations?.compose ?? [])].flatMap(([event, steps]) =>
+  ...[...declarations.compose].flatMap(([event, steps]) =>
     steps.flatMap(({ action, omittedPicks = [] }) =>
       omittedPicks.map((name) => ({ event, action, name, loggedAs: [`${event}.${name}`] })),
     ),

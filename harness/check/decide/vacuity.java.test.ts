@@ -2,9 +2,10 @@ import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { CheckReport } from "../checkReport.ts";
 import { createTestSession, type Event, validateRunsToReport } from "../fixtures/validate.ts";
+import { loadPlainSpec } from "../fixtures/testSpec.ts";
 
 /**
  * A checker that only searches for a counterexample would pass these inputs. Each must be rejected or cause a
@@ -91,19 +92,22 @@ beforeAll(async () => {
 });
 afterAll(() => rm(directory, { recursive: true, force: true }));
 
-const load = async (cfg: keyof typeof CFGS): Promise<LoadedSpec> => {
+const load = async (cfg: keyof typeof CFGS): Promise<DeclaredSpec> => {
   const runDir = path.join(directory, "runs", cfg);
   await mkdir(runDir, { recursive: true });
   const module = cfg.replace(/\..*/, ".tla");
   const files = { specFile: path.join(directory, module), cfgFile: path.join(directory, cfg) };
-  const loaded = await loadSpec({ ...files, ...createTestSession(runDir) });
+  const loaded = await loadPlainSpec({ ...files, ...createTestSession(runDir) });
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
   return loaded.value;
 };
 
 let runs = 0;
 /** Validates traces given as file names and contents. Paths in the returned report have no directory. */
-const validate = async (spec: LoadedSpec, texts: Readonly<Record<string, string>>): Promise<CheckReport> => {
+const validate = async (
+  spec: DeclaredSpec,
+  texts: Readonly<Record<string, string>>,
+): Promise<CheckReport> => {
   runs += 1;
   const setDir = path.join(directory, `set-${runs}`);
   await mkdir(setDir);
@@ -120,7 +124,7 @@ const verdicts = ({ traces }: CheckReport): Readonly<Record<string, string>> =>
   Object.fromEntries(traces.map(({ file, verdict, matched }) => [file, `${verdict} ${matched}`]));
 
 describe("vacuous passes", () => {
-  let door: LoadedSpec;
+  let door: DeclaredSpec;
   beforeAll(async () => {
     door = await load("Door.cfg");
   });

@@ -2,6 +2,7 @@ import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import { symbolsUsedBy } from "../../spec/syntax/expression.ts";
 import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import type { CheckReport } from "../checkReport.ts";
 import { loggableOperators } from "../../spec/syntax/loggableOperators.ts";
@@ -75,20 +76,20 @@ export type SpecSummary = WarningSources["spec"] & {
   readonly literals?: readonly string[];
 };
 
-export const summarizeSpec = (spec: LoadedSpec, coverage?: CoveragePlan): SpecSummary => ({
+export const summarizeSpec = (spec: DeclaredSpec, coverage?: CoveragePlan): SpecSummary => ({
   ...analyzeSpec(spec),
-  acknowledge: spec.declarations?.acknowledge,
+  acknowledge: spec.declarations.acknowledge,
   ...(coverage && { coverage: createEmptyCoverage(coverage, spec) }),
 });
 
-const analyzeSpec = memoizeByIdentity((spec: LoadedSpec): SpecSummary => ({
+const analyzeSpec = memoizeByIdentity((spec: DeclaredSpec): SpecSummary => ({
   specFile: spec.specFile,
   warnings: collectSpecWarnings(spec),
   isSilent: planSilentSteps(spec) !== undefined,
   times: timeSettingsOf(spec.declarations),
   uncheckedChoices: findUncheckedChoices(spec),
   literals: [...literalsOf(spec.model)],
-  ...(spec.declarations?.conversion === "fromRun" && { usesFromRun: true }),
+  ...(spec.declarations.conversion === "fromRun" && { usesFromRun: true }),
   shape: summarizeShape(spec),
   model: { variables: summarizeVariables(spec) },
 }));

@@ -3,7 +3,7 @@ import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { encodeFields } from "../../evaluator/fields.ts";
 import { isUsed, type ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import { innerExpression, type Expression } from "../../spec/syntax/expression.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { symbolicSetOf } from "../../spec/syntax/symbolicSet.ts";
 import { fromItf, interpretationsOf, seq } from "../../spec/values/value.ts";
 import { modelValuesAt } from "../matcher/modelValuesAt.ts";
@@ -41,7 +41,11 @@ export const decodeLocation = (word: string): SourceRange => {
   return { module, line, column, endLine, endColumn };
 };
 
-export const actionTargets = (event: TraceEvent, vocabulary: Vocabulary, spec: LoadedSpec): ActionTargets => {
+export const actionTargets = (
+  event: TraceEvent,
+  vocabulary: Vocabulary,
+  spec: DeclaredSpec,
+): ActionTargets => {
   const parameters = vocabulary.parameters[vocabulary.actions.indexOf(event.action ?? "")] ?? [];
   const positionOf = (parameter: string | null): number =>
     parameter === null || event.args?.[parameter] === undefined ? 0 : parameters.indexOf(parameter) + 1;

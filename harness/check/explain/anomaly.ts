@@ -2,6 +2,7 @@ import path from "node:path";
 import { isOperation } from "../../../traces/ordering/times.ts";
 import { itemAt, type ValueReader } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { Anomaly, AnomalyOperation, DivergenceReason } from "../checkReport.ts";
 import { countCompleteEvents, groupSteps, type Segment } from "../convert/composition.ts";
 import type { AnomalyOutput } from "../search/mergedRefutation.ts";
@@ -74,7 +75,7 @@ interface FoundAnomalies {
 /** Finds the conflicting operations of refuted histories. A history may have no result. */
 export const findAnomalies = async (
   results: readonly SegmentResult[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: AnomalySession,
 ): Promise<FoundAnomalies> => {
   // Of the histories that diverge for the same reason, the report explains the shortest.
@@ -103,7 +104,7 @@ export const findAnomalies = async (
 
 const searchScopes = async (
   scopes: readonly Scope[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   { shrinks = false, ...session }: AnomalySession,
 ): Promise<FoundAnomalies & { readonly withoutConflict: readonly Scope[] }> => {
   const anomalies = new Map<Segment, FoundAnomaly>();
@@ -144,7 +145,7 @@ const searchScopes = async (
 export const explainAnomalies = async (
   unmatched: readonly SegmentResult[],
   { explained, runs }: Explanations,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: SearchSession & Pick<ExplainSession, "reasons">,
 ): Promise<Explanations> => {
   const histories = unmatched.filter(isRefutedHistory);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { Divergence, IncompletePart } from "../checkReport.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import { explainDivergence } from "./divergence.ts";
@@ -15,7 +15,7 @@ const spec = {
   model: { exported: new Map(), variables: [{ name: "x" }] },
   modelValues: new Set(),
   shape: { occurrences: [go, rest] },
-} as unknown as LoadedSpec;
+} as unknown as DeclaredSpec;
 
 const int = (value: number) => ({ kind: "int", value }) as const;
 const step = (x: number, ...violated: readonly string[]): Successor => ({

@@ -3,6 +3,7 @@ import { inNumericOrder, sortLeaves, sortNumerically, sortValueText } from "../.
 import { splitActionNames, occurrencesOf } from "../../spec/actions/actionContext.ts";
 import { findAssignments } from "../../spec/actions/assignments.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { canonicalText } from "../../spec/values/value.ts";
 import type {
   Divergence,
@@ -87,7 +88,7 @@ const MAX_FRONTIER = 8;
  */
 export const explainDivergence = (
   { trace, matched, blockingProperties }: Pick<SegmentResult, "trace" | "matched" | "blockingProperties">,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   findings: Findings,
 ): Divergence | null => {
   const traceEvent = trace.events[matched];

@@ -2,6 +2,7 @@ import path from "node:path";
 import { isOperation } from "../../../traces/ordering/times.ts";
 import { itemAt } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import {
   countCompleteEvents,
   groupSteps,
@@ -45,7 +46,7 @@ export interface WithEarlierReasons extends Explained {
  */
 export const addEarlierReasons = async (
   results: readonly SegmentResult[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: TraceSession,
   explain: (rejected: readonly SegmentResult[], session: TraceSession) => Promise<Explained>,
 ): Promise<WithEarlierReasons> => {

@@ -1,4 +1,4 @@
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { TlaValue } from "../../spec/values/value.ts";
 import type { DivergenceReason, IncompletePart } from "../checkReport.ts";
 import type { ExpandedStep } from "../convert/composition.ts";
@@ -74,7 +74,7 @@ export interface DivergenceEvidence extends Findings {
   readonly traceEvent: ExpandedStep;
   readonly blockingProperties: readonly string[];
   readonly shape: StateShape;
-  readonly spec: LoadedSpec;
+  readonly spec: DeclaredSpec;
 }
 
 export const ALL_PARTS: readonly IncompletePart["what"][] = ["states", "guards", "successors", "enabled"];

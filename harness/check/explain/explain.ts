@@ -2,7 +2,7 @@ import { describeFailedSource } from "../../../traces/histories/failedOperations
 import type { Stop } from "../../evaluator/answer.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import { itemAt } from "../../evaluator/values.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { canonicalText } from "../../spec/values/value.ts";
 import type { Divergence, IncompletePart } from "../checkReport.ts";
 import { completeVocabulary } from "../matcher/vocabulary.ts";
@@ -57,14 +57,14 @@ interface Examined {
  */
 export const explainTraces = (
   unmatchedResults: readonly SegmentResult[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: ExplainSession,
 ): Promise<Explanations> =>
   withEvaluatorPool(session, (pooled) => explainWithPool(unmatchedResults, spec, pooled));
 
 const explainWithPool = async (
   unmatchedResults: readonly SegmentResult[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: ExplainSession,
 ): Promise<Explanations> => {
   const isDetailed = (session.reasons ?? "all") === "all";
@@ -126,7 +126,7 @@ const successorLimit = (eventCount: number): number =>
 
 const examineEvents = async (
   results: readonly SegmentResult[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: ExplainSession,
 ) => {
   const { reasons = "all" } = session;
@@ -150,7 +150,7 @@ const examineEvents = async (
 /** Listing the other actions is optional and may never end, so it has a shorter time limit. */
 const ENABLED_STEPS_SECONDS = 60;
 
-const addEnabledSteps = async (events: readonly Examined[], spec: LoadedSpec, session: ExplainSession) => {
+const addEnabledSteps = async (events: readonly Examined[], spec: DeclaredSpec, session: ExplainSession) => {
   const asked = events.filter(({ findings }) => findings !== undefined && findings.states.length > 0);
   const header = asked[0]?.result.trace.header;
   if (header === undefined) return { examined: events, runs: 0 };
@@ -200,7 +200,7 @@ const withOmission = (event: Examined, what: IncompletePart["what"], reason: str
 /** The hints need an analysis of the values in the whole spec, so they are only added if they may be shown. */
 const buildExplanation = (
   { result, findings, stop }: Examined,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   hasHints: boolean,
 ): Explanation => {
   if (findings === undefined) return { divergence: null, boundReached: false, isComplete: true };
@@ -227,7 +227,7 @@ const withMerging = (divergence: Divergence | null, { merged }: SegmentResult): 
 const addLikelyCauses = async (
   { explained: results, earlierOrders }: WithEarlierReasons,
   enumerationFailedFlags: readonly boolean[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: ExplainSession,
 ) => {
   const suffixes = results.map((result, index) => {

@@ -1,6 +1,7 @@
 import type { Trace } from "../../../traces/format/trace.ts";
 import { symbolsUsedBy } from "../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { childValues, toItf } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import type { Divergence, DivergenceReason } from "../checkReport.ts";
@@ -23,7 +24,7 @@ import type { SegmentResult } from "../search/segmentResult.ts";
 export const withLimitingConstants = (
   divergence: Divergence,
   { trace: { file, header, events }, matched }: SegmentResult,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Divergence => {
   // The report has its own hints for the keys of a variable.
   const hasOtherState = divergence.why.some(({ kind }) => kind === "state");
@@ -68,7 +69,7 @@ const constantsOfDomain = (
 };
 
 /** Returns the sets in the cfg from which the spec takes a value at a place where the trace logs another one. */
-const setsLackingValue = (trace: Trace, spec: LoadedSpec): readonly string[] => {
+const setsLackingValue = (trace: Trace, spec: DeclaredSpec): readonly string[] => {
   const sets = spec.cfg.constants.flatMap(({ name, text }) => {
     const value = tryParseTlaValue(text);
     return value?.kind === "set" ? [{ name, elements: childValues(value).map(toItf) }] : [];

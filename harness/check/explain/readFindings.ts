@@ -4,6 +4,7 @@ import { checkedProperties } from "../../evaluator/properties.ts";
 import { containsUnlistedSet, itemAt, type EncodedValue } from "../../evaluator/values.ts";
 import { sortValueText } from "../../common/numericOrder.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { decodeText } from "../../spec/generate/moduleText.ts";
 import {
   formatEvaluationError,
@@ -88,7 +89,7 @@ export interface EncodedFindings {
 
 const STATE_TOO_LARGE = "a state contains a set that is too large to enumerate";
 
-export const readFindings = (answer: EncodedFindings, query: Query, spec: LoadedSpec): Findings => {
+export const readFindings = (answer: EncodedFindings, query: Query, spec: DeclaredSpec): Findings => {
   const reader = new StepReader(answer.values, spec);
   const readState = createStateReader(reader, query, spec);
   const readParts = (parts: readonly EncodedPart[] = []): readonly FalsePart[] =>

@@ -8,6 +8,7 @@ import { itemAt } from "../../evaluator/values.ts";
 import { leafOccurrences, occurrencesOf } from "../../spec/actions/actionContext.ts";
 import { planCoverage } from "../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { operatorParameters } from "../../spec/syntax/loggableOperators.ts";
 import { childValues, quote, type TlaValue } from "../../spec/values/value.ts";
 import { isInitialStep, type ExpandedStep, type Segment } from "../convert/composition.ts";
@@ -42,7 +43,7 @@ export interface WhyNotAnswer {
 /** Asks the evaluator why the first unmatched event of each result cannot be taken. */
 export const whyNot = (
   { results, wantsParts, limit }: WhyNotRequest,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: TraceSession,
 ): Promise<WhyNotAnswer> => {
   const segments = results.flatMap((result) => [eventSegment(result), initialSegment(result, spec)]);
@@ -112,7 +113,7 @@ const NO_STEP = -3;
 const createQuery = (
   result: Unmatched,
   { tables, index, wantsParts }: TraceEvaluator & { readonly index: number; readonly wantsParts: boolean },
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): (Query & { readonly encoded: string }) | null => {
   const states = givenStates(result);
   if (states.length === 0 && !startsInInit(result)) return null;
@@ -156,7 +157,7 @@ const givenStates = ({ trace, matched, frontier }: Unmatched): readonly State[] 
 ];
 
 /** Returns the number of silent steps that may follow the given states before the unmatched step, or -1 for none. */
-const silentBound = (result: Unmatched, spec: LoadedSpec): number => {
+const silentBound = (result: Unmatched, spec: DeclaredSpec): number => {
   const step = unmatchedStep(result);
   const plan = planSilentSteps(spec);
   if (plan === undefined || step.followsStateCheck === true || isInitialStep(step, spec)) return -1;

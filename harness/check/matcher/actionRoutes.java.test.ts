@@ -4,8 +4,9 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { specErrors } from "../../common/acceptableErrors.ts";
-import { leafOccurrences, NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
-import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { leafOccurrences } from "../../spec/actions/actionContext.ts";
+import { NO_DECLARATIONS, type Declarations, type DeclaredSpec } from "../../spec/load/declarations.ts";
+import { loadSpec } from "../../spec/load/loadSpec.ts";
 import { applyDeclarations } from "../assemble/applyDeclarations.ts";
 import { createTestSession, SPEC_CACHE, validateWithSpec, type Event } from "../fixtures/validate.ts";
 
@@ -25,7 +26,7 @@ Next == (Reset \/ V) /\ h' = 1`;
 const NEXT = tla`Next == (A \/ B) /\ H`;
 
 /** `text` defines the next-state relation `Top`. */
-const load = async (text: string, declarations: Partial<Declarations> = {}): Promise<LoadedSpec> => {
+const load = async (text: string, declarations: Partial<Declarations> = {}): Promise<DeclaredSpec> => {
   const directory = directoryForTest();
   const [specFile, cfgFile] = [path.join(directory, "S.tla"), path.join(directory, "S.cfg")];
   writeFileSync(specFile, `---- MODULE S ----\n${BASE}\n${text}\n====\n`);
@@ -37,7 +38,11 @@ const load = async (text: string, declarations: Partial<Declarations> = {}): Pro
 };
 
 /** Validates each event as a run of its own. */
-const verdictsOf = async (spec: LoadedSpec, events: readonly Event[], coverage = false): Promise<string> => {
+const verdictsOf = async (
+  spec: DeclaredSpec,
+  events: readonly Event[],
+  coverage = false,
+): Promise<string> => {
   const directory = directoryForTest();
   const traces = events.map((event, index) => ({ name: String(index), events: [event] }));
   const session = { ...createTestSession(path.join(directory, "run")), coverage };

@@ -9,12 +9,13 @@ import {
 import { splitAtPicksOf } from "../../spec/actions/branchPicks.ts";
 import { disjunctionText } from "../../spec/generate/moduleText.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { planSilentSteps } from "./silentSteps.ts";
 
 // The TLA+ text of the spec's steps in the trace module.
 
 /** The occurrences that the labels of steps refer to: first the silent actions, then all actions. */
-export const labelledOccurrences = (spec: LoadedSpec): readonly ActionOccurrence[] => [
+export const labelledOccurrences = (spec: DeclaredSpec): readonly ActionOccurrence[] => [
   ...(planSilentSteps(spec)?.occurrences ?? []),
   ...spec.shape.occurrences,
 ];
@@ -65,7 +66,7 @@ const coverageOfLeafAround = (alias: ActionOccurrence, spec: LoadedSpec): readon
 
 /** Returns a step that reports its action and arguments on request, because an event may leave them open. */
 export const labelledStep = (
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   occurrence: ActionOccurrence,
   constraints: ArgumentConstraints = { beforeAction: [], afterAction: [] },
 ): string => {
@@ -75,12 +76,12 @@ export const labelledStep = (
     : markedStep(spec, occurrence, { ...constraints, afterAction: [...constraints.afterAction, label] });
 };
 
-const optionalLabel = (spec: LoadedSpec, occurrence: ActionOccurrence): string =>
+const optionalLabel = (spec: DeclaredSpec, occurrence: ActionOccurrence): string =>
   `(IF Conf_IsLabelled THEN ${labelText(occurrence, labelledOccurrences(spec).indexOf(occurrence))} ELSE TRUE)`;
 
 /** Like `labelledStep`, for one branch of an action. The label and the coverage are those of the whole action. */
 export const labelledBranchStep = (
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   action: ActionOccurrence,
   branch: ActionOccurrence,
   constraints: ArgumentConstraints,
@@ -103,7 +104,7 @@ export const labelledBranchStep = (
 };
 
 /** Returns a step of any action. Next itself follows the actions, because some of its steps may belong to none. */
-export const anyStep = (spec: LoadedSpec): string => {
+export const anyStep = (spec: DeclaredSpec): string => {
   const actions = disjunctionText(leafOccurrences(spec).map((occurrence) => labelledStep(spec, occurrence)));
   return `(((IF Conf_IsLabelled THEN TRUE ELSE Conf_HasCoverage) /\\ ${actions}) \\/ (${spec.behaviour.nextText}))`;
 };

@@ -1,7 +1,6 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { loadSpec } from "../../spec/load/loadSpec.ts";
 import {
   withTempDir,
   validateWithSpec,
@@ -10,6 +9,7 @@ import {
   type TestTrace,
 } from "../fixtures/validate.ts";
 import { isNightly } from "../../../traces/fixtures/nightly.ts";
+import { loadPlainSpec } from "../fixtures/testSpec.ts";
 
 // In the initial state, `none` is empty, `timers` is {5000} and `now` is 70000.
 const EMPTY_SETS = String.raw`
@@ -121,7 +121,7 @@ describe("an action under an existential quantifier over a large set", () => {
         specFile: path.join(directory, "Samples.tla"),
         cfgFile: path.join(directory, "Samples.cfg"),
       };
-      const spec = await loadSpec({ ...files, ...session, ...SPEC_CACHE });
+      const spec = await loadPlainSpec({ ...files, ...session, ...SPEC_CACHE });
       if (!spec.ok) throw new Error(JSON.stringify(spec.problems));
       const traces = [
         ...SETS.map(({ set }, index) => trace(set, 70000, { action: `Step${index}` })),

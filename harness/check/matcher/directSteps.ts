@@ -1,5 +1,5 @@
 import type { ActionOccurrence, Binder } from "../../spec/actions/actionContext.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { labelledStep } from "./actionSteps.ts";
 import { argumentConstraints, boundArgumentsOf, rangeOf } from "./binders.ts";
 import { callsOf } from "./stepModule.ts";
@@ -20,7 +20,7 @@ interface DirectSymbol {
  * with parameters in place of the symbols that events give a value. `Conf_Ranges3` has the position and the range of
  * each. Its unused parameter keeps TLC from evaluating it while it loads the module.
  */
-export const directStepLines = (spec: LoadedSpec, vocabulary: Vocabulary): readonly string[] =>
+export const directStepLines = (spec: DeclaredSpec, vocabulary: Vocabulary): readonly string[] =>
   vocabulary.actions.flatMap((action, index) => {
     const logged = vocabulary.parameters[index] ?? [];
     const occurrence = onlyCallOf(action, logged, spec);
@@ -46,7 +46,7 @@ export const directStepLines = (spec: LoadedSpec, vocabulary: Vocabulary): reado
 const onlyCallOf = (
   action: string,
   logged: readonly string[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): ActionOccurrence | undefined => {
   const [call, another] = callsOf(action, logged, spec);
   return call?.occurrence.leaf === true &&

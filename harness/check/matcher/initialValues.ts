@@ -6,6 +6,7 @@ import { checkedProperties } from "../../evaluator/properties.ts";
 import { ifPrintable, rootScope, type Scope } from "../../spec/syntax/scope.ts";
 import { collectReachable, isConjunction, type Expression } from "../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { isEnforced, obligationsOf } from "../../spec/properties/obligations.ts";
 import {
   bodyScope,
@@ -58,7 +59,7 @@ const canBeNarrowed = memoizeByIdentity(({ behaviour, model }: LoadedSpec): bool
  */
 export const encodeInitialValues = (
   { events, order, needsAllInitialStates, hasNextSegment }: Segment,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   encoder: ValueEncoder,
 ): string => {
   const choices = choicesOf(spec);
@@ -101,7 +102,7 @@ export const encodeInitialValues = (
  * Returns whether it makes no difference if the state of a first event without an action is an initial state, or the
  * result of a step from another initial state. Once the event has matched, properties of the initial state are met.
  */
-const dependsOnlyOnState = ({ state = {} }: TraceEvent, spec: LoadedSpec, isMatched = false): boolean =>
+const dependsOnlyOnState = ({ state = {} }: TraceEvent, spec: DeclaredSpec, isMatched = false): boolean =>
   spec.model.variables.every(({ name }) => state[name] !== undefined && isCompleteValue(state[name])) &&
   checkedProperties(spec).every(({ kind }) => kind !== "monitor" && (isMatched || kind !== "initial")) &&
   !obligationsOf(spec).obligations.some((obligation) => isEnforced(obligation, spec));
@@ -111,7 +112,7 @@ const dependsOnlyOnState = ({ state = {} }: TraceEvent, spec: LoadedSpec, isMatc
  * matches an event without an action, the others are omitted, although the event may be a step from one of them.
  * A witness remains valid, but a mismatch must be confirmed with `needsAllInitialStates`.
  */
-export const mayOmitInitialStates = (first: TraceEvent, spec: LoadedSpec, isMatched: boolean): boolean =>
+export const mayOmitInitialStates = (first: TraceEvent, spec: DeclaredSpec, isMatched: boolean): boolean =>
   first.action === undefined &&
   choicesOf(spec).length > 0 &&
   spec.model.variables.every(({ name }) => first.state?.[name] !== undefined) &&

@@ -1,6 +1,6 @@
 import type { LoggedValue } from "../../../traces/format/itf.ts";
 import { memoize, memoizeByIdentity } from "../../common/collections.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { collectReachable } from "../../spec/syntax/expression.ts";
 import { quote, type ModelValues } from "../../spec/values/value.ts";
 import { isPrintedNone } from "../convert/patterns/printedNones.ts";
@@ -21,7 +21,7 @@ export interface Place {
 export const modelValuesAt = (
   { name, action }: Place,
   logged: LoggedValue,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): ModelValues => {
   const { modelValues } = spec;
   if (!hasFurtherStrings(spec)) return modelValues;
@@ -48,17 +48,17 @@ const mayHaveString = ({ valueClass }: Site, text: string): boolean => {
   return uses.has("string") || uses.has("other") || literals.has(text);
 };
 
-const isSurelyNone = ({ valueClass }: Site, name: string, spec: LoadedSpec): boolean =>
+const isSurelyNone = ({ valueClass }: Site, name: string, spec: DeclaredSpec): boolean =>
   valueClass?.facts.modelValues.has(name) === true &&
   !valueClass.facts.literals.has(name) &&
   isPrintedNone(name, spec);
 
-interface SpecWithNames extends LoadedSpec {
+interface SpecWithNames extends DeclaredSpec {
   readonly ignoresFurtherStrings?: true;
 }
 
 /** Returns a spec for which `modelValuesAt` adds no interpretations, or undefined if it never does for this one. */
-export const withoutFurtherStrings = memoizeByIdentity((spec: LoadedSpec): SpecWithNames | undefined =>
+export const withoutFurtherStrings = memoizeByIdentity((spec: DeclaredSpec): SpecWithNames | undefined =>
   hasFurtherStrings(spec) ? { ...spec, ignoresFurtherStrings: true } : undefined,
 );
 

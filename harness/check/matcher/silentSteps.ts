@@ -1,14 +1,11 @@
 import type { ItfValue } from "../../../traces/format/itf.ts";
 import {
-  DEFAULT_MAX_SILENT,
   leavesInside,
   mayBeSilent,
   type NextShape,
-  NO_DECLARATIONS,
-  type Declarations,
   type ActionOccurrence,
 } from "../../spec/actions/actionContext.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { DEFAULT_MAX_SILENT, type Declarations, type DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 import type { Segment, SilentRule } from "../convert/composition.ts";
@@ -54,8 +51,8 @@ export interface SilentCycle {
 /** Returns the silent actions of a spec and their bound, or undefined if none are declared. */
 export const planSilentSteps = ({
   shape,
-  declarations = NO_DECLARATIONS,
-}: Pick<LoadedSpec, "shape" | "declarations">): SilentPlan | undefined => {
+  declarations,
+}: Pick<DeclaredSpec, "shape" | "declarations">): SilentPlan | undefined => {
   const { silent, maxSilent } = declarations;
   if (silent.length === 0) return undefined;
   return {
@@ -68,7 +65,7 @@ export const planSilentSteps = ({
 /** Like `planSilentSteps`, but returns an empty plan if the only silent steps are those of individual events. */
 export const planSilentStepsOf = (
   traces: readonly Pick<Segment, "events">[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): SilentPlan | undefined =>
   planSilentSteps(spec) ??
   (traces.some(({ events }) => events.some(({ silentRules }) => silentRules))

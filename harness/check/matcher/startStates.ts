@@ -1,6 +1,7 @@
 import { isCompleteValue, type ItfValue } from "../../../traces/format/itf.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { fromItf, int, interpretationsOf, seq, type TlaValue } from "../../spec/values/value.ts";
 import { startEvents } from "../convert/loggedStart.ts";
 import { loggedEntries } from "./requiredValue.ts";
@@ -18,7 +19,7 @@ export interface StartPart {
 }
 
 /** Returns the parts that the Init events replace. */
-export const startParts = (events: readonly LocatedEvent[], spec: LoadedSpec): readonly StartPart[] => {
+export const startParts = (events: readonly LocatedEvent[], spec: DeclaredSpec): readonly StartPart[] => {
   const decode = (value: ItfValue): TlaValue => fromItf(value, spec.modelValues);
   const partsOf = (variable: string, keys: readonly TlaValue[], logged: ItfValue): readonly StartPart[] => {
     if (isCompleteValue(logged)) return [{ variable, keys, value: decode(logged) }];

@@ -2,6 +2,7 @@ import { STUTTERING_MARK } from "../../evaluator/branches.ts";
 import { occurrencesOf, type ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import { hasArgument, splitAtPicks } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { argumentsOfNamesakes } from "../convert/loggedPicks.ts";
 import { constrainedPicks } from "../convert/values/mappingPlan.ts";
 import { anyStep, labelledBranchStep, labelledStep } from "./actionSteps.ts";
@@ -20,7 +21,7 @@ const entryText = (index: number): string => `Conf_e[${index + 3}]`;
  * takes a step of the event's action, `Conf_Stutter` takes a stuttering step, and `Conf_Patterns` matches
  * the values that were not assigned.
  */
-export const stepLines = (spec: LoadedSpec, vocabulary: Vocabulary): readonly string[] => [
+export const stepLines = (spec: DeclaredSpec, vocabulary: Vocabulary): readonly string[] => [
   ...stepDefinitions(spec, vocabulary),
   ...(vocabulary.predicates.length === 0 ? [] : [satisfiesDefinition(vocabulary.predicates, spec)]),
   ...patternsDefinition(spec, vocabulary),
@@ -46,7 +47,7 @@ interface Call {
   readonly picks: readonly string[];
 }
 
-export const callsOf = (action: string, logged: readonly string[], spec: LoadedSpec): readonly Call[] =>
+export const callsOf = (action: string, logged: readonly string[], spec: DeclaredSpec): readonly Call[] =>
   occurrencesOf(action, spec.shape).map((occurrence) => ({
     occurrence,
     namesakes: argumentsOfNamesakes(occurrence, logged, spec),
@@ -58,7 +59,7 @@ export const callsOf = (action: string, logged: readonly string[], spec: LoadedS
  * event's arguments.
  */
 const stepDefinitions = (
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   { actions, parameters: parametersByAction }: Vocabulary,
 ): readonly string[] =>
   actions.map((action, index) => {
@@ -79,7 +80,7 @@ const areUnlogged = (selected: readonly string[], parameters: readonly string[])
 
 /** An event that logs picks of branches matches only the branches that make all of these picks. */
 const stepWithArguments = (
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   { occurrence: action, picks }: Call,
   parameters: readonly string[],
 ): string => {
@@ -146,7 +147,7 @@ const variableUnchanged = (
 };
 
 /** Defines `Conf_Step`, which dispatches on the action's number so that no other action is evaluated. */
-const stepCases = (spec: LoadedSpec, { actions, parameters }: Vocabulary): readonly string[] => {
+const stepCases = (spec: DeclaredSpec, { actions, parameters }: Vocabulary): readonly string[] => {
   const cases = actions.map((action, index) => {
     const argumentList = parameters[index]?.length === 0 ? "" : "(Conf_e[2])";
     // An event whose action is not in the spec logs the initial state, or only checks the state.

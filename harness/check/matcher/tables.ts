@@ -6,6 +6,7 @@ import { Column } from "../../evaluator/column.ts";
 import type { Fields } from "../../evaluator/fields.ts";
 import { silentNameOf } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { operatorParameters } from "../../spec/syntax/loggableOperators.ts";
 import { eventOfRule, type Segment, type SilentRule } from "../convert/composition.ts";
 import { encodeInitialValues } from "./initialValues.ts";
@@ -50,7 +51,7 @@ export interface BatchTables extends Vocabulary {
 /** Builds the tables for a batch, preserving the order of the traces. The vocabulary must have all their names. */
 export const buildTables = (
   traces: readonly Segment[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   vocabulary: Vocabulary,
 ): BatchTables => {
   const encoder = new ValueEncoder(spec, traces[0]?.header.constants);

@@ -2,7 +2,7 @@ import { isCompleteValue, type ItfValue, type LoggedValue } from "../../../trace
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { memoizeByIdentity } from "../../common/collections.ts";
 import { LOGGED_VALUES } from "../../evaluator/values.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { valueText } from "../../spec/generate/moduleText.ts";
 import { childValues, interpretationsOf, type ModelValues, type TlaValue } from "../../spec/values/value.ts";
 import { findInfiniteChoices } from "./analysis/infiniteChoices.ts";
@@ -22,7 +22,7 @@ export class ValueEncoder {
   /** The characters that can occur in the spec's sequences, or null if any can. */
   readonly #possibleCharacters: ReadonlySet<string> | null;
 
-  constructor(spec: LoadedSpec, constants: TraceHeader["constants"] = {}) {
+  constructor(spec: DeclaredSpec, constants: TraceHeader["constants"] = {}) {
     const { order, modelValues } = spec;
     this.hasInfiniteChoice = infiniteChoicesOf(spec);
     const patternsFor = memoizeByIdentity(

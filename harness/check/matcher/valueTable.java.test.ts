@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
 import { noStatisticsOption } from "../../tlc/program.ts";
 import type { ItfValue } from "../../../traces/format/itf.ts";
-import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import {
   withTempDir,
   validateWithSpec,
@@ -15,6 +15,7 @@ import {
   type TestTrace,
 } from "../fixtures/validate.ts";
 import { isNightly } from "../../../traces/fixtures/nightly.ts";
+import { loadPlainSpec } from "../fixtures/testSpec.ts";
 
 const set = (...items: readonly ItfValue[]): ItfValue => ({ "#set": items });
 const map = (...entries: readonly (readonly [ItfValue, ItfValue])[]): ItfValue => ({ "#map": entries });
@@ -184,13 +185,13 @@ const traces = [
 
 const withSpec = async <T>(
   init: "Init" | "Some",
-  use: (spec: LoadedSpec, directory: string) => Promise<T>,
+  use: (spec: DeclaredSpec, directory: string) => Promise<T>,
 ): Promise<T> =>
   withTempDir(async (directory) => {
     const file = (name: string): string => path.join(directory, name);
     await writeFile(file("Kinds.tla"), MODULE);
     await writeFile(file("Kinds.cfg"), `INIT ${init}\nNEXT Next\nCONSTANTS Nil = Nil Given = Given\n`);
-    const loadResult = await loadSpec({
+    const loadResult = await loadPlainSpec({
       specFile: file("Kinds.tla"),
       cfgFile: file("Kinds.cfg"),
       ...createTestSession(directory),

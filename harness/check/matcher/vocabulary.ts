@@ -2,6 +2,7 @@ import { leafOccurrences, silentNameOf } from "../../spec/actions/actionContext.
 import { memoize } from "../../common/collections.ts";
 import { argumentsWith } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { eventOfRule, STATE_CHECK, type Segment } from "../convert/composition.ts";
 import { startParts } from "./startStates.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
@@ -25,7 +26,7 @@ export interface Vocabulary {
 }
 
 /** Returns the names that the traces use. */
-export const loggedVocabulary = (traces: readonly Segment[], spec: LoadedSpec): Vocabulary => {
+export const loggedVocabulary = (traces: readonly Segment[], spec: DeclaredSpec): Vocabulary => {
   const argsByAction = new Map<string, Set<string>>();
   const names = new Set<string>();
   const predicates = new Set<string>();
@@ -62,7 +63,7 @@ export const loggedVocabulary = (traces: readonly Segment[], spec: LoadedSpec): 
  */
 export const completeVocabulary = (
   traces: readonly Segment[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   base?: Vocabulary,
 ): Vocabulary => {
   const logged = loggedVocabulary(traces, spec);

@@ -9,7 +9,7 @@ import {
   type EncodedValue,
   type ValueReader,
 } from "../../evaluator/values.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { valueText } from "../../spec/generate/moduleText.ts";
 import { obligationsOf } from "../../spec/properties/obligations.ts";
 import { UNNAMED } from "../decide/takenSteps.ts";
@@ -75,14 +75,14 @@ export class AdvanceClient {
   /** The first occurrence of each cycle of silent actions. */
   readonly cycles = new Map<string, LocatedCycle>();
 
-  readonly #spec: LoadedSpec;
+  readonly #spec: DeclaredSpec;
   readonly #session: MonitorSession;
   readonly #cache: AnswerCache;
   readonly #facts: FactTable;
   readonly #hasObligations: boolean;
   readonly #isTimed: boolean;
 
-  constructor(spec: LoadedSpec, session: MonitorSession, cache: AnswerCache, facts: FactTable) {
+  constructor(spec: DeclaredSpec, session: MonitorSession, cache: AnswerCache, facts: FactTable) {
     this.#spec = spec;
     this.#session = session;
     this.#cache = cache;

@@ -1,7 +1,7 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import { extentOf, hasTimestamp, stepRangeOf } from "../../../traces/ordering/times.ts";
 import { memoizeByIdentity } from "../../common/collections.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { obligationsOf } from "../../spec/properties/obligations.ts";
 import { smallIntOf, type TlaValue } from "../../spec/values/value.ts";
 import { elementsOf } from "../search/states.ts";
@@ -17,12 +17,12 @@ import { slotOf } from "./slots.ts";
 const START = -1;
 
 /** Returns Infinity if no deadline is in milliseconds. */
-export const shortestDeadline: (spec: LoadedSpec) => number = memoizeByIdentity((spec: LoadedSpec) =>
+export const shortestDeadline: (spec: DeclaredSpec) => number = memoizeByIdentity((spec: DeclaredSpec) =>
   Math.min(...obligationsOf(spec).obligations.map(({ deadline }) => deadline?.ms ?? Infinity)),
 );
 
 /** Lists the timers of a state, whose last element has the instances of obligations. */
-export const timersOf = (state: TlaValue, spec: LoadedSpec): readonly Timer[] =>
+export const timersOf = (state: TlaValue, spec: DeclaredSpec): readonly Timer[] =>
   elementsOf(elementsOf(state).at(-1)).flatMap((instance) => {
     const [number, , since] = elementsOf(instance).map(smallIntOf);
     if (number === undefined || since === undefined || since < START) return [];
@@ -38,7 +38,7 @@ export const isInTime = (
   run: RunState,
   located: LocatedEvent,
   earlier: readonly LocatedEvent[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): boolean => {
   const time = triggerTime(located);
   if (time === undefined) return isInitialEvent(located, spec);

@@ -4,7 +4,7 @@ import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceEvent, TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { detached } from "../../../traces/logs/logEntry.ts";
 import { memoizeByIdentity } from "../../common/collections.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { obligationsOf } from "../../spec/properties/obligations.ts";
 import { toItf, type TlaValue } from "../../spec/values/value.ts";
 import type { SilentRule } from "../convert/composition.ts";
@@ -58,7 +58,7 @@ export class IdRenamer {
   /** Increases when a newly logged name changes which values are ids. Earlier placeholders are then invalid. */
   version = 0;
 
-  readonly #spec: LoadedSpec;
+  readonly #spec: DeclaredSpec;
   readonly #header: TraceHeader;
   /** The atoms in the logged constants, which keep their values. */
   readonly #constants = new Set<string>();
@@ -74,7 +74,7 @@ export class IdRenamer {
   #failures = 0;
   #hasMappedConstant = false;
 
-  constructor(spec: LoadedSpec, header: TraceHeader) {
+  constructor(spec: DeclaredSpec, header: TraceHeader) {
     this.#spec = spec;
     this.#header = header;
     this.#analyze();
@@ -82,7 +82,7 @@ export class IdRenamer {
 
   /** Whether the renaming also does all that `values` in the config file asks for. */
   get mapsValues(): boolean {
-    if (this.#spec.declarations?.values === undefined) return true;
+    if (this.#spec.declarations.values === undefined) return true;
     const classes = [...(this.#plan?.mappings.keys() ?? [])];
     return (
       this.#plan !== undefined &&

@@ -3,7 +3,7 @@ import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { isImpure } from "../../spec/syntax/variablesRead.ts";
 import type { HoldReason, PendingObligation } from "../checkReport.ts";
 import type { Segment } from "../convert/composition.ts";
@@ -48,11 +48,11 @@ export class Monitor {
   readonly #groupNumbers = new Map<string, number>();
 
   /** Returns false if the monitor would be unsure about every run. */
-  static supports(spec: LoadedSpec): boolean {
+  static supports(spec: DeclaredSpec): boolean {
     return !isImpure(spec) && mapsValues(spec);
   }
 
-  constructor(spec: LoadedSpec, session: MonitorSession) {
+  constructor(spec: DeclaredSpec, session: MonitorSession) {
     const cache = new AnswerCache(thresholds.answerCacheBytes);
     const facts = new FactTable();
     this.#parts = { spec, session, cache, facts, client: new AdvanceClient(spec, session, cache, facts) };
@@ -144,13 +144,13 @@ export class Monitor {
     if (run.matched === 0) return undefined;
     if (run.isBounded || run.states.timers.length > 0) return null;
     // The search would need the same mapping of values for the states and for the events.
-    if (this.#parts.spec.declarations?.values !== undefined) return null;
+    if (this.#parts.spec.declarations.values !== undefined) return null;
     return (await this.#groups[run.group]?.statesOf(run)) ?? null;
   }
 }
 
-const mapsValues = (spec: LoadedSpec): boolean =>
-  spec.declarations?.values === undefined ||
+const mapsValues = (spec: DeclaredSpec): boolean =>
+  spec.declarations.values === undefined ||
   new IdRenamer(spec, { format: TRACE_FORMAT, version: TRACE_VERSION, spec: spec.model.rootModule })
     .mapsValues;
 

@@ -3,7 +3,7 @@ import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { isIndeterminate } from "../../../traces/ordering/times.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import { itemAt } from "../../evaluator/values.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { obligationsOf } from "../../spec/properties/obligations.ts";
 import { isImpure } from "../../spec/syntax/variablesRead.ts";
 import { expandEvent } from "../convert/composition.ts";
@@ -35,7 +35,7 @@ import type { FactTable } from "./stepCounts.ts";
 
 /** What all runs of a monitor share. */
 export interface MonitorParts {
-  readonly spec: LoadedSpec;
+  readonly spec: DeclaredSpec;
   readonly session: MonitorSession;
   readonly cache: AnswerCache;
   readonly facts: FactTable;
@@ -159,7 +159,7 @@ export class RunGroup {
       states: run.states,
       events: [],
       isEnd: false,
-      isComplete: declarations?.complete === true,
+      isComplete: declarations.complete === true,
     };
     const outcome = itemAt(await this.#ask([question]), 0);
     if (outcome.stop !== undefined || outcome.values === undefined) return null;
@@ -304,7 +304,7 @@ export class RunGroup {
       run.refuse(UNSURE);
       return false;
     }
-    const isComplete = this.#parts.spec.declarations?.complete === true;
+    const isComplete = this.#parts.spec.declarations.complete === true;
     const question = { states: run.states, events: asked, isEnd: false, isComplete, cursors: [cursor] };
     this.#enqueue({ ...question, key: asked.length === 1 ? key : undefined }, cursor);
     return true;

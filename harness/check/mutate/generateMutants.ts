@@ -32,6 +32,7 @@ import { canonicalText, isObject } from "../../../traces/format/jsonValue.ts";
 import { isItfValue } from "../../../traces/format/validateLine.ts";
 import { leafOccurrences, parametersOf } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { tokenizeCfg } from "../../spec/load/cfg.ts";
 import { createNeighborCheck, programOrderPredecessors } from "../../../traces/ordering/runOrder.ts";
 import { memoizeByIdentity } from "../../common/collections.ts";
@@ -116,7 +117,7 @@ export interface OperatorContext extends ChangeContext {
   readonly toDescribed?: (event: TraceEvent) => TraceEvent;
 }
 
-export const createOperatorContext = (traces: readonly Trace[], spec: LoadedSpec): OperatorContext => {
+export const createOperatorContext = (traces: readonly Trace[], spec: DeclaredSpec): OperatorContext => {
   const groups = modelValueGroups(spec);
   // Use only leaf actions. Renaming an event to an operator that merely combines other actions would make the
   // event less specific, but not wrong.

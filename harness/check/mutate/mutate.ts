@@ -11,7 +11,7 @@ import { openRuns, type OpenedRun, type NamedRuns } from "../openRuns.ts";
 import { toOriginal, withOriginalOrder } from "./mutantOrder.ts";
 import { toSequentialTrace } from "../../../traces/ordering/sequentialTrace.ts";
 import { withEventObjects } from "../../../traces/table/eventTable.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { applyEdit, generateMutants, type MutantOptions, createOperatorContext } from "./generateMutants.ts";
 import {
   compareWithOriginals,
@@ -36,7 +36,7 @@ export interface MutateOptions extends MutantOptions {
  * Mutation-tests trace validation: mutates conforming traces and reports how many of the mutants are
  * rejected.
  */
-export const mutate = (input: NamedRuns, spec: LoadedSpec, options: MutateOptions): Promise<MutateReport> =>
+export const mutate = (input: NamedRuns, spec: DeclaredSpec, options: MutateOptions): Promise<MutateReport> =>
   withEvaluatorPool(options.session, (session) => mutateInPool(input, spec, { ...options, session }));
 
 const mutateInPool: typeof mutate = async (input, loadedSpec, options) => {
@@ -114,7 +114,7 @@ const NO_MUTANT: Problem = {
   repair: "Pass longer traces, or more operators in --operators.",
 };
 
-const selectOriginals = (runs: readonly OpenedRun[], spec: LoadedSpec) =>
+const selectOriginals = (runs: readonly OpenedRun[], spec: DeclaredSpec) =>
   partitionResults(
     runs
       .filter(({ report }) => report.verdict === "conforms")
@@ -216,7 +216,7 @@ function* splitIntoChunks(mutants: Iterable<Mutant>): Generator<readonly Mutant[
  */
 export const validateChunk = async (
   mutants: readonly Mutant[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   { session, saveSurvivor }: Pick<MutateOptions, "session" | "saveSurvivor">,
   accumulator: MutationResults,
 ): Promise<void> => {
@@ -233,7 +233,7 @@ export const validateChunk = async (
     const isMerged = (trace.interleaving ?? mutant.original.interleaving) !== undefined;
     const saveResult = await saveSurvivor?.(
       mutant,
-      isMerged ? toSequentialTrace(trace, spec.declarations?.skew) : trace,
+      isMerged ? toSequentialTrace(trace, spec.declarations.skew) : trace,
     );
     if (typeof saveResult === "object") accumulator.problems.push(saveResult);
     accumulator.results.push(createResult(mutant, "survived"));
@@ -270,7 +270,7 @@ const createSurvivorReport = (
  */
 const findSurvivors = async (
   mutants: readonly Mutant[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: RunSession,
   accumulator: MutationResults,
 ): Promise<readonly Survivor[]> => {

@@ -7,7 +7,7 @@ import { fromHistory } from "../../../traces/histories/fromHistory.ts";
 import type { FromLog, LogEvent } from "../../../traces/logs/logEvent.ts";
 import { toConverter } from "../../../traces/logs/converters/converter.ts";
 import { EMPTY_SPEC } from "../fixtures/emptySpec.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import {
   checkRotatedLogs,
   liveMergeWarnings,
@@ -36,7 +36,7 @@ const readDirectory = async (fromLog = passThrough) => {
     model: { rootModule: "Count" },
     ...splitSettings({ fromLog: toConverter(fromLog, { maySkip: ["{}"] }) }),
   };
-  const { traces, problems } = await readLogRuns(runs.ok ? runs.value : [], spec as unknown as LoadedSpec);
+  const { traces, problems } = await readLogRuns(runs.ok ? runs.value : [], spec as unknown as DeclaredSpec);
   const actions = traces.map(({ events }) => events.map(({ event }) => event.action).join(""));
   return { traces, actions, codes: problems.map(({ code }) => code) };
 };

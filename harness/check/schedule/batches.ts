@@ -3,7 +3,7 @@ import { setTimeout } from "node:timers/promises";
 import type { Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import { withEvaluatorPool, type EvaluatorSession } from "../../evaluator/pool.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { limitHeapGrowth } from "../../common/heapGrowth.ts";
 import { pluralize } from "../../common/text.ts";
 import { createBatcher, type Batch, type Batcher, type PendingTrace } from "./batching.ts";
@@ -57,7 +57,7 @@ export interface TraceCounter {
  */
 export const validateBatches = async (
   { sources, bytes, onVerdict }: TraceStream,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: BatchSession & { readonly meter: CostMeter },
 ): Promise<{ readonly problems: readonly Problem[]; readonly warnings: readonly Problem[] }> => {
   const limits = batchLimits(bytes, session);
@@ -204,13 +204,13 @@ interface SingleBatchSession extends BatchSession, Pick<SearchOptions, "isLong">
  */
 export const validateBatch = (
   segments: readonly Segment[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: SingleBatchSession,
 ): Promise<BatchResult> => withEvaluatorPool(session, (pooled) => searchAndExplain(segments, spec, pooled));
 
 const searchAndExplain = async (
   segments: readonly Segment[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   { onAccepted, onWitness, ...options }: SingleBatchSession,
 ): Promise<BatchResult> => {
   const refusals: Problem[] = [];

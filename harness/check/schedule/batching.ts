@@ -110,7 +110,7 @@ const toSegment = (
 ): Segment => {
   const { file, header, order, gap, endTime } = source;
   // Anything may have happened after a gap.
-  const isComplete = spec.declarations?.complete && gap === undefined;
+  const isComplete = spec.declarations.complete && gap === undefined;
   return {
     file,
     header,
@@ -199,7 +199,7 @@ const readSegment = (
       if (maxBytes < Infinity) for (const { event } of own) estimator.add(event);
       const isOversized = estimator.bytes > maxBytes;
       // The Init events of a logged start give one state together.
-      const isStart = spec.declarations?.start !== undefined && own.some((step) => isInitialStep(step, spec));
+      const isStart = spec.declarations.start !== undefined && own.some((step) => isInitialStep(step, spec));
       if (to > from && !isStart && (isOversized || steps.length + own.length > maxSteps))
         return { steps, to, isOversized };
       for (const step of own) steps.push(step);

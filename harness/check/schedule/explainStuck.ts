@@ -1,6 +1,6 @@
 import path from "node:path";
 import { memoizeByIdentity } from "../../common/collections.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { UserInterrupt } from "../../tlc/userInterrupt.ts";
 import { mismatchDistance } from "../explain/blockedEventRank.ts";
 import { explainTraces, type ExplainSession, type Explanations } from "../explain/explain.ts";
@@ -19,7 +19,7 @@ const deadlineAfter = memoizeByIdentity<UserInterrupt, AbortSignal>(() =>
  */
 export const explainStuck = async (
   results: readonly SegmentResult[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: ExplainSession,
 ): Promise<Explanations> => {
   const explained: SegmentResult[] = [];

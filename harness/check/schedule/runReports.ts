@@ -4,7 +4,7 @@ import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import { forEachEvent, withEventObjects, type ListedTrace } from "../../../traces/table/eventTable.ts";
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { TraceReport } from "../checkReport.ts";
 import { pathsForRun } from "../assemble/mergedRuns.ts";
 import { runName, type FileGroup } from "../read/run.ts";
@@ -30,7 +30,7 @@ export interface RunReports {
 /** Adds to the verdicts what depends on how the logs were grouped and merged. It changes no verdict. */
 export const completeRunReports = async (
   searched: readonly DecidedTrace[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: MeteredSession,
 ): Promise<RunReports> => {
   const decided = await withViolatedProperties(searched, spec, session);
@@ -53,7 +53,7 @@ export const completeRunReports = async (
 
 const listWarnings = async (
   decided: readonly DecidedTrace[],
-  { declarations }: LoadedSpec,
+  { declarations }: DeclaredSpec,
   { everyOrder }: MeteredSession,
 ): Promise<readonly Problem[]> => {
   const diverging = decided.filter(isDiverging);
@@ -61,7 +61,7 @@ const listWarnings = async (
     trace && logs ? { trace, logs, outcome } : [],
   );
   const allFiles = [...new Set(merged.map(({ logs }) => logs))].flatMap(({ files }) => files);
-  const comparesTimes = declarations?.skew !== undefined || declarations?.isSkewUnknown === true;
+  const comparesTimes = declarations.skew !== undefined || declarations.isSkewUnknown === true;
   const ofSeveralFiles = merged
     .filter(({ trace }) => hasSeveralFiles(trace))
     .map(({ trace: listed, outcome }) => {
@@ -93,7 +93,7 @@ const hasSeveralFiles = ({ file: run, events }: ListedTrace): boolean => {
 };
 
 /** Creates a function that returns a run's files and timeline. */
-const createRunDescriber = (spec: LoadedSpec) => {
+const createRunDescriber = (spec: DeclaredSpec) => {
   // The named runs of the same logs have the same paths.
   const pathsOfNamed = new Map<FileGroup, readonly string[] | undefined>();
   return async ({ file, story }: ListedTrace, logs: FileGroup): Promise<Partial<TraceReport>> => {

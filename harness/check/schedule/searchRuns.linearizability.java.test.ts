@@ -8,7 +8,7 @@ import {
   validateRunsToReport,
   createTestSession,
 } from "../fixtures/validate.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { mergeTraces } from "../../../traces/ordering/merge.ts";
 import { isNightly } from "../../../traces/fixtures/nightly.ts";
 
@@ -30,7 +30,7 @@ const traceOf = (file: string, history: readonly Operation[]): Trace => {
 
 interface Variant {
   readonly object: string;
-  readonly overrideSpec?: (spec: LoadedSpec) => Partial<LoadedSpec>;
+  readonly overrideSpec?: (spec: DeclaredSpec) => Partial<DeclaredSpec>;
   readonly mapOperation?: (operation: Operation) => Operation;
 }
 

@@ -3,7 +3,7 @@ import type { ListedTrace } from "../../../traces/table/eventTable.ts";
 import { groupBy } from "../../../traces/groupBy.ts";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import { makeDirectory } from "../../common/files.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { inReportOrder, isFile, type RunInput } from "../read/run.ts";
 import { isDiverging, type ValidationResult } from "../decide/validationResult.ts";
 import type { MeteredSession, ValidationSession } from "./session.ts";
@@ -14,7 +14,7 @@ import type { CheckReport } from "../checkReport.ts";
 export interface Findings
   extends Problems, Pick<ValidationResult, "traces" | "totals">, Pick<CheckReport, "cache" | "streaming"> {
   /** The spec as the inputs needed it. */
-  readonly spec: LoadedSpec;
+  readonly spec: DeclaredSpec;
   /** The runs that were validated in an order other than their line order, by name. */
   readonly reordered: ReadonlyMap<string, ListedTrace>;
 }
@@ -26,7 +26,7 @@ export interface Findings
  */
 export const searchRuns = async (
   runs: readonly RunInput[],
-  loadedSpec: LoadedSpec,
+  loadedSpec: DeclaredSpec,
   { endsAt, ...session }: MeteredSession,
 ): Promise<Findings> => {
   await makeDirectory(session.runDir);
@@ -76,7 +76,7 @@ const findCached = async (
 /** The code that reads traces and runs TLC is imported lazily, because cached verdicts do not need it. */
 const readAndSearch = async (
   runs: readonly RunInput[],
-  loadedSpec: LoadedSpec,
+  loadedSpec: DeclaredSpec,
   { hasEnded, ...session }: MeteredSession,
   record: (trace: DecidedTrace) => void,
 ) => {
@@ -96,7 +96,7 @@ const readAndSearch = async (
   const files = runs.filter(isFile);
   const { spec, ...sources } = await reader.readFiles(loadedSpec);
   // A verdict that takes several searches needs all of them.
-  const fileSession = spec.declarations?.idConstants === undefined ? { ...session, hasEnded } : session;
+  const fileSession = spec.declarations.idConstants === undefined ? { ...session, hasEnded } : session;
   const results = files.length === 0 ? [] : [await confirmedSearch(sources, spec, fileSession, record)];
   const merged = hasEnded?.() === true ? undefined : await reader.readMerged(loadedSpec);
   if (merged !== undefined) {
@@ -136,7 +136,7 @@ const inInputOrder = (
 /** Adds what only a merged run has to report, and warns about the grouping of files that diverge. */
 const completeReports = async (
   decided: readonly DecidedTrace[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: MeteredSession,
 ) => {
   const isPlain = decided.every((trace) => trace.trace === undefined && !isDiverging(trace));

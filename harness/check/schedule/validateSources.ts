@@ -1,7 +1,7 @@
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import { planCoverage } from "../../spec/actions/coveragePlan.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { Origin, Sources } from "../assemble/runReader.ts";
 import type { TraceSource } from "../assemble/traceSource.ts";
 import type { TraceOutcome } from "../decide/traceOutcome.ts";
@@ -28,7 +28,7 @@ export interface Problems {
 /** Searches sources while they are being read, and caches the verdicts of files. */
 export const validateSources = async (
   { entries, bytes }: Sources,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   { verdicts, ...options }: MeteredSession,
   onDecided: (trace: DecidedTrace) => void,
 ): Promise<Problems> => {
@@ -63,7 +63,7 @@ export const validateSources = async (
 /** Searches one source, without reporting progress for it. It has no outcome if there are errors. */
 export const validateSource = async (
   source: TraceSource,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: MeteredSession,
 ): Promise<Partial<DecidedTrace> & Problems> => {
   const sources = { entries: [[source, { run: source.file }] as const], bytes: source.bytes };

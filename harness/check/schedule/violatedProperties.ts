@@ -1,7 +1,7 @@
 import path from "node:path";
 import { hasOperations } from "../../../traces/ordering/times.ts";
 import type { ListedTrace } from "../../../traces/table/eventTable.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { PropertyViolation } from "../checkReport.ts";
 import { toTraceSource } from "../assemble/traceSource.ts";
 import { withOnlyProperties } from "../decide/acceptedProperties.ts";
@@ -22,7 +22,7 @@ const EXTRA_SEARCH_SECONDS = 30;
  */
 export const withViolatedProperties = async (
   searched: readonly DecidedTrace[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: MeteredSession,
 ): Promise<readonly DecidedTrace[]> => {
   if (session.everyOrder === true || (session.reasons ?? "all") !== "all") return searched;
@@ -49,7 +49,7 @@ const isRefutedBy = (name: string, outcome: TraceOutcome): boolean =>
 const findViolations = async (
   run: ListedTrace,
   initialOutcome: TraceOutcome,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: MeteredSession,
 ) => {
   const { runDir, timeoutSeconds = Infinity } = session;

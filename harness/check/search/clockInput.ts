@@ -1,7 +1,7 @@
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { encodeFields, type Fields } from "../../evaluator/fields.ts";
 import { stringLiteral } from "../../spec/generate/moduleText.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { clocksOf } from "../matcher/analysis/clocks.ts";
 import { tuple } from "../matcher/tlaText.ts";
 import type { Vocabulary } from "../matcher/vocabulary.ts";
@@ -10,7 +10,7 @@ import type { Vocabulary } from "../matcher/vocabulary.ts";
 export const clockFields = (
   constants: NonNullable<TraceHeader["constants"]>,
   { actions }: Vocabulary,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Fields => {
   const variables = spec.model.variables.map(({ name }) => name);
   const clocks = clocksOf(spec)(constants);

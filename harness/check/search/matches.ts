@@ -2,7 +2,7 @@ import type { Answer } from "../../evaluator/answer.ts";
 import type { EvaluatorSession } from "../../evaluator/pool.ts";
 import { createLoggedValueReader, type EncodedValue } from "../../evaluator/values.ts";
 import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { readEvaluationFailure, type EvaluationFailure } from "../../spec/generate/runModule.ts";
 import type { EnabledAction } from "../checkReport.ts";
 import type { Segment } from "../convert/composition.ts";
@@ -51,7 +51,7 @@ const LISTING_MILLISECONDS = 10_000;
 /** Returns a session in which one loaded module answers requests about these segments, and about the earlier ones. */
 export const withVocabularyOf = <Session extends EvaluatorSession & Pick<TraceSession, "vocabulary">>(
   segments: readonly Segment[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: Session,
 ): Session & TraceSession => ({
   ...session,
@@ -65,14 +65,14 @@ export const withVocabularyOf = <Session extends EvaluatorSession & Pick<TraceSe
 export const findMatchingStates = (
   segment: Segment,
   position: number,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: TraceSession & MatchLimits,
 ): Promise<Answer<MatchList>> => requestMatches({ method: "states", segment, position }, spec, session);
 
 /** Returns the first state of a witness and its state after each event, or null if none is found. */
 export const findPath = async (
   segment: Segment,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: TraceSession,
 ): Promise<readonly Match[] | null> => {
   const answer = await requestMatches({ method: "path", segment, position: 0 }, spec, session);
@@ -87,7 +87,7 @@ interface MatchRequest {
 
 const requestMatches = async (
   request: MatchRequest,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: TraceSession & MatchLimits,
 ): Promise<Answer<MatchList>> => {
   const { segment } = request;
@@ -107,7 +107,7 @@ const requestMatches = async (
 
 const readMatches = (
   { values, matches, isTruncated, failure }: EncodedMatches,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): MatchList => {
   const valueAt = createLoggedValueReader(values);
   const occurrences = labelledOccurrences(spec);

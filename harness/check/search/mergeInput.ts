@@ -2,6 +2,7 @@ import { memoize } from "../../common/collections.ts";
 import { encodeFields, type Fields } from "../../evaluator/fields.ts";
 import { LOGGED_VALUES } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { valueText } from "../../spec/generate/moduleText.ts";
 import { int, seq, string, type TlaValue } from "../../spec/values/value.ts";
 import { hasOperations } from "../../../traces/ordering/times.ts";
@@ -16,7 +17,10 @@ import type { SearchedRun } from "./searchOutput.ts";
 const NO_MERGING: Fields = { merges: false };
 
 /** Returns a function that encodes the plan for merging the values of a run, as MergePlan.java reads it. */
-export const createMergeFields = (tables: BatchTables, spec: LoadedSpec): ((run: SearchedRun) => Fields) => {
+export const createMergeFields = (
+  tables: BatchTables,
+  spec: DeclaredSpec,
+): ((run: SearchedRun) => Fields) => {
   const planFieldsOf = memoize(
     ([actions, { segment }]: readonly [readonly string[], SearchedRun]): Fields => {
       // The analysis finds the classes of parameters, but not those of the picks in a branch.

@@ -1,6 +1,6 @@
 import { isOperation } from "../../../traces/ordering/times.ts";
 import { groupItems } from "../../common/collections.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { StateMultiplier } from "../checkReport.ts";
 import { labelledOccurrences } from "../matcher/actionSteps.ts";
 import { planSilentSteps } from "../matcher/silentSteps.ts";
@@ -21,7 +21,7 @@ const MIN_SHARE = 0.1;
 export const describeMultipliers = (
   { states: total, multipliers }: MultiplierCounts,
   events: RunEvents,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): readonly StateMultiplier[] => {
   const described = multipliers.flatMap(({ kind, source, states }): StateMultiplier | [] => {
     if (kind === "initial") return { kind, states, repair: "Log the initial state in an Init event." };
@@ -51,12 +51,12 @@ const largestActions = (ofKind: readonly StateMultiplier[]): readonly StateMulti
   return actions.filter(({ states }, index) => index === 0 || states >= MIN_SHARE * sumStates(ofKind));
 };
 
-const silentRepair = (action: string, spec: LoadedSpec): string =>
+const silentRepair = (action: string, spec: DeclaredSpec): string =>
   planSilentSteps(spec)?.occurrences.some(({ name }) => name === action) === true
     ? "Log this action, set a lower maxSilent, or allow it only before the events that need it (docs/unlogged-actions.md#allow-silent-steps-for-one-event)."
     : "Log this action, or narrow times, args or where in the silent rules of the events.";
 
-const choiceRepair = (steps: EventSteps, spec: LoadedSpec): string => {
+const choiceRepair = (steps: EventSteps, spec: DeclaredSpec): string => {
   const names = [...new Set(steps.flatMap((step) => unloggedArguments(step, spec)))];
   const args =
     names.length === 0

@@ -1,7 +1,7 @@
 import { groupRotatedFiles } from "../../../traces/files/rotatedLogs.ts";
 import { hasTimestamp, isIndeterminate, stepRangeOf } from "../../../traces/ordering/times.ts";
 import { encodeFields } from "../../evaluator/fields.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { obligationsOf } from "../../spec/properties/obligations.ts";
 import { isInitialStep, type ExpandedStep, type Segment } from "../convert/composition.ts";
 import { isRefutedByCounting } from "../matcher/analysis/sequenceLength.ts";
@@ -9,13 +9,13 @@ import { variablesRead } from "../../spec/syntax/variablesRead.ts";
 import type { RunEvents } from "./runEvents.ts";
 
 /** Returns the definitions that Obligation.java evaluates. */
-export const obligationDefinitions = (spec: LoadedSpec): readonly string[] =>
+export const obligationDefinitions = (spec: DeclaredSpec): readonly string[] =>
   obligationsOf(spec).obligations.flatMap(({ triggered, goal }, index) => [
     `Conf_Triggered${index} == ${triggered}`,
     `Conf_Goal${index} == IF (${goal("Conf_given")}) THEN TRUE ELSE FALSE`,
   ]);
 
-export const serializeObligations = (spec: LoadedSpec): readonly string[] =>
+export const serializeObligations = (spec: DeclaredSpec): readonly string[] =>
   obligationsOf(spec).obligations.map(
     ({ deadline = {}, expression, isRecurring, isPersistent, isMemoryless }) => {
       const variables = variablesRead(expression, spec).map((variable) =>
@@ -35,7 +35,7 @@ export const serializeObligations = (spec: LoadedSpec): readonly string[] =>
 /** Returns the indexes of the obligations whose goal is false at the end of every order of a complete run. */
 export const findUnreachableGoals = (
   { isComplete, order, events }: Segment,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): readonly number[] =>
   obligationsOf(spec).obligations.flatMap(({ isMemoryless, goalExpression }, index) =>
     isComplete && order && isMemoryless && isRefutedByCounting(goalExpression, events, spec) ? index : [],
@@ -44,7 +44,7 @@ export const findUnreachableGoals = (
 /** Returns a function that serializes what deadlines need to know about an event, given its first step. */
 export const createTimingSerializer = (
   segment: Segment,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): ((step: ExpandedStep) => string) => {
   if (obligationsOf(spec).obligations.length === 0) return () => "";
   const skew = clockSkew(segment, spec);
@@ -58,29 +58,33 @@ export const createTimingSerializer = (
 };
 
 /** Returns what deadlines need to know about each event, or nothing if there are no obligations. */
-export const serializeTimes = (segment: Segment, events: RunEvents, spec: LoadedSpec): readonly string[] => {
+export const serializeTimes = (
+  segment: Segment,
+  events: RunEvents,
+  spec: DeclaredSpec,
+): readonly string[] => {
   if (obligationsOf(spec).obligations.length === 0) return [];
   const serialize = createTimingSerializer(segment, spec);
   return Array.from({ length: events.length }, (_, index) => serialize(events.firstStep(index)));
 };
 
 /** The time at which the logs end (logEnd.ts) counts only if it can be compared with the time of every event. */
-export const serializeEndTime = (segment: Segment, spec: LoadedSpec): string =>
+export const serializeEndTime = (segment: Segment, spec: DeclaredSpec): string =>
   `"${segment.endTime && missingTimesReason(segment, spec) === undefined ? segment.endTime.at : -Infinity}"`;
 
 const hasRealTime = ({ hasInferredTime, isUntimed, event, checkedEvent = event }: ExpandedStep): boolean =>
   !hasInferredTime && !isUntimed && hasTimestamp(checkedEvent);
 
 /** Without a declared skew, the clocks of different logs may differ by any amount. With `"unknown"`, so may those of nodes. */
-const clockSkew = ({ events }: Segment, { declarations }: LoadedSpec): number => {
+const clockSkew = ({ events }: Segment, { declarations }: DeclaredSpec): number => {
   const files = new Set(events.flatMap(({ file, log = file }) => log ?? []));
-  const nodes = new Set(declarations?.isSkewUnknown ? events.flatMap(({ event }) => event.node ?? []) : []);
+  const nodes = new Set(declarations.isSkewUnknown ? events.flatMap(({ event }) => event.node ?? []) : []);
   const hasSeveralClocks = nodes.size > 1 || groupRotatedFiles([...files]).logs.length > 1;
-  return declarations?.skew ?? (hasSeveralClocks ? Infinity : 0);
+  return declarations.skew ?? (hasSeveralClocks ? Infinity : 0);
 };
 
 /** Returns the reason why a deadline in milliseconds cannot be verified, if there is one. */
-export const missingTimesReason = (segment: Segment, spec: LoadedSpec): string | undefined => {
+export const missingTimesReason = (segment: Segment, spec: DeclaredSpec): string | undefined => {
   const timed = obligationsOf(spec).obligations.find(({ deadline }) => deadline?.ms !== undefined);
   if (timed === undefined) return undefined;
   const prefix = `the deadline of ${timed.name} is in milliseconds, but`;

@@ -1,5 +1,5 @@
 import type { ValueReader } from "../../evaluator/values.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { isEnforced, obligationsOf } from "../../spec/properties/obligations.ts";
 import { smallIntOf, canonicalText, int, seq, string, type TlaValue } from "../../spec/values/value.ts";
 import { toOneLineMessage } from "../../tlc/outcome.ts";
@@ -26,7 +26,7 @@ export const withObligations = (
   result: SegmentResult,
   output: ObligationOutput,
   valueAt: ValueReader,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): SegmentResult => {
   const { obligations } = obligationsOf(spec);
   const read = createInstanceReader(result, valueAt);
@@ -63,7 +63,7 @@ const causeOf = (
 /** Converts instances whose events have been replaced by `locationValue`, and sorts them by age. */
 export const toPendingObligations = (
   instances: readonly (readonly TlaValue[])[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): readonly PendingObligation[] =>
   instances
     .flatMap((instance) => toPendingObligation(instance, spec) ?? [])
@@ -106,7 +106,7 @@ const createInstanceReader = (
 
 const toPendingObligation = (
   [index, instance, since]: readonly TlaValue[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): PendingObligation | undefined => {
   const obligation = obligationsOf(spec).obligations[smallIntOf(index) ?? -1];
   if (obligation === undefined) return undefined;

@@ -2,7 +2,7 @@ import path from "node:path";
 import { isLate } from "../../../traces/ordering/lateEvents.ts";
 import { isTotalOrder, sortTopologically } from "../../../traces/ordering/runOrder.ts";
 import { isOperation } from "../../../traces/ordering/times.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { groupSteps, type Segment } from "../convert/composition.ts";
 import { planSilentSteps } from "../matcher/silentSteps.ts";
 import type { SearchSession } from "./runSearch.ts";
@@ -18,7 +18,7 @@ const [MAX_RUNS, MAX_STEPS, TIMEOUT_SECONDS] = [3, 10_000, 2];
 /** Marks accepted runs whose logs also allow an interleaving that does not match. It changes no verdict. */
 export const markOrderDependence = async (
   batch: BatchResult,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: SearchSession,
 ): Promise<BatchResult> => {
   // `--every-order` is not available with silent actions.

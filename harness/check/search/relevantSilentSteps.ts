@@ -2,6 +2,7 @@ import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { stringLiteral, tupleText } from "../../spec/generate/moduleText.ts";
 import { distinctItems, memoize, memoizeByIdentity } from "../../common/collections.ts";
 import {
@@ -23,7 +24,7 @@ import { tuple } from "../matcher/tlaText.ts";
 export const relevantSilentSteps = (
   events: readonly TraceEvent[],
   plan: SilentPlan,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): string => {
   const rowOf = rowCache.get(spec) ?? createRowBuilder(plan, spec);
   rowCache.set(spec, rowOf);
@@ -53,7 +54,7 @@ const keyAccesses = (footprint: Footprint): readonly KeyedAccess[] => footprint.
 /** Returns the accesses of a silent step with the given arguments. */
 type SilentStepAccesses = (constraints: ArgumentConstraints) => readonly KeyedAccess[];
 
-const createRowBuilder = ({ occurrences }: SilentPlan, spec: LoadedSpec) => {
+const createRowBuilder = ({ occurrences }: SilentPlan, spec: DeclaredSpec) => {
   const footprintOf = footprintsOf(spec);
   const steps = occurrences.map((occurrence) =>
     memoize(

@@ -3,7 +3,7 @@ import { thresholds } from "../../../traces/thresholds.ts";
 import type { Stop } from "../../evaluator/answer.ts";
 import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
 import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { joinNames } from "../../common/text.ts";
 import { throttleProgress } from "../../common/throttleProgress.ts";
 import type { Segment } from "../convert/composition.ts";
@@ -60,7 +60,7 @@ interface SearchRun {
 /** Asks the evaluator to search the segments. */
 export const runSearch = (
   segments: readonly Segment[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: SearchSession,
   stallPolicy: StallPolicy = NEVER_STALLS,
 ): Promise<SearchRun> => {

@@ -1,5 +1,5 @@
 import path from "node:path";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { isSingleProcess, type Segment } from "../convert/composition.ts";
 import { mayOmitInitialStates } from "../matcher/initialValues.ts";
 import { withoutFurtherStrings } from "../matcher/modelValuesAt.ts";
@@ -13,7 +13,7 @@ import { findThreadOrderDoubt, THREAD_ORDER_CAUSES, type ThreadOrderCause } from
 /** Searches a batch of segments. Some results are only reported after a second search has confirmed them. */
 export const searchAndConfirm = async (
   segments: readonly Segment[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: SearchSession,
 ): Promise<BatchResult> => {
   const search = async (batch: readonly Segment[], current: SearchSession): Promise<BatchResult> =>
@@ -91,7 +91,7 @@ const undecided = (result: SegmentResult, doubt: InconclusiveReason | undefined)
 });
 
 /** Returns the search that confirms a rejection if the first event may be a step from an omitted initial state. */
-const confirmFromAllInitialStates = (result: SegmentResult, spec: LoadedSpec): Confirmation | undefined => {
+const confirmFromAllInitialStates = (result: SegmentResult, spec: DeclaredSpec): Confirmation | undefined => {
   const { input, outcome } = result;
   const [first] = input.events;
   if (outcome !== "rejected" || input.start !== undefined || !isSingleProcess(input)) return undefined;
@@ -110,7 +110,7 @@ const confirmFromAllInitialStates = (result: SegmentResult, spec: LoadedSpec): C
  * TLC may fail on a choice from STRING if a logged name may also be a string. A witness in which each such name is the
  * model value is still valid, but its end states are not all from which another segment may start.
  */
-const retryWithModelValues = (result: SegmentResult, spec: LoadedSpec): Confirmation | undefined => {
+const retryWithModelValues = (result: SegmentResult, spec: DeclaredSpec): Confirmation | undefined => {
   const { input, outcome, doubt } = result;
   const hasFailed = outcome === "unknown" && doubt?.cause === "evaluation" && input.hasNextSegment !== true;
   return hasFailed && withoutFurtherStrings(spec) !== undefined

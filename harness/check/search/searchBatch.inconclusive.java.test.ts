@@ -1,6 +1,6 @@
 // @module-tag nightly
 import { describe, expect, test } from "vitest";
-import type { CompositionStep } from "../../spec/actions/actionContext.ts";
+import type { CompositionStep } from "../../spec/load/declarations.ts";
 import { checkRuns, event, log, operation, padLogs, wrongVerdicts, type Log } from "../fixtures/runs.ts";
 
 const inconclusive = (cause: string): object => ({

@@ -14,7 +14,7 @@ import {
 } from "../fixtures/runs.ts";
 import { withTempDir } from "../fixtures/validate.ts";
 import { applyDeclarations } from "../assemble/applyDeclarations.ts";
-import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
+import { NO_DECLARATIONS } from "../../spec/load/declarations.ts";
 
 const NIGHTLY = { tags: "nightly" };
 

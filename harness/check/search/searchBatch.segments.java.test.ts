@@ -12,7 +12,7 @@ import {
   type TestSession,
 } from "../fixtures/validate.ts";
 import { change, drop } from "../fixtures/mutate.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { SegmentResult } from "./segmentResult.ts";
 import { validateBatch } from "../schedule/batches.ts";
 import type { Segment } from "../convert/composition.ts";
@@ -49,7 +49,7 @@ const traces: readonly TestTrace[] = [
  * of those states is known.
  */
 const validateWithFailingTrace = async (
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   runDir: string,
 ): Promise<readonly SegmentResult[]> => {
   const header = { format: "tla-trace", version: 1, spec: "Hidden" } as const;

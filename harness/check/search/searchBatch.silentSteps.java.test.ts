@@ -1,7 +1,6 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
-import type { Declarations } from "../../spec/actions/actionContext.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { Declarations, DeclaredSpec } from "../../spec/load/declarations.ts";
 import {
   loadFixtureSpec,
   withTempDir,
@@ -17,7 +16,7 @@ import { validateBatch } from "../schedule/batches.ts";
 import type { Segment } from "../convert/composition.ts";
 import { applyDeclarations } from "../assemble/applyDeclarations.ts";
 
-const withDeclarations = (spec: LoadedSpec, overrides: Partial<Declarations>): LoadedSpec => {
+const withDeclarations = (spec: DeclaredSpec, overrides: Partial<Declarations>): DeclaredSpec => {
   const declarations = { silent: [], compose: new Map(), ...overrides };
   const result = applyDeclarations(spec, declarations, { silentOnCommandLine: false });
   if (!result.ok) throw new Error(JSON.stringify(result.problems));
@@ -49,7 +48,7 @@ const stableResult = ({ reportFor }: FixtureReport, { name }: TestTrace) => {
  * lost.
  */
 const validateInSegments = async (
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: TlcSession,
 ): Promise<readonly SegmentResult[]> => {
   const header = { format: "tla-trace", version: 1, spec: "Lossy" } as const;

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import type { CompositionStep } from "../../spec/actions/actionContext.ts";
+import type { CompositionStep } from "../../spec/load/declarations.ts";
 import { withTempDir } from "../fixtures/validate.ts";
 import {
   checkRuns,

@@ -2,7 +2,7 @@ import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import type { Stop } from "../../evaluator/answer.ts";
 import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { formatEvaluationError } from "../../spec/generate/runModule.ts";
 import { outOfMemoryText, outOfTimeText } from "../../tlc/outcome.ts";
 import type { Segment } from "../convert/composition.ts";
@@ -35,7 +35,7 @@ const MAX_REFUSALS = 30;
  */
 export const searchBatch = async (
   segments: readonly Segment[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: SearchSession,
 ): Promise<BatchResult> => {
   const results = new Map<Segment, SegmentResult>();

@@ -5,7 +5,7 @@ import { encodePlan } from "../../evaluator/branches.ts";
 import { Column } from "../../evaluator/column.ts";
 import { encodeFields, encodeList, type Fields } from "../../evaluator/fields.ts";
 import type { CoveragePlan } from "../../spec/actions/coveragePlan.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { LIKELY_CAUSE_WINDOW } from "../likelyCauseWindow.ts";
 import { isInitialStep, type ExpandedStep } from "../convert/composition.ts";
 import {
@@ -48,7 +48,7 @@ const LOOK_BACK = 2 * LIKELY_CAUSE_WINDOW;
 const EVENT_FLAGS = { indeterminate: 1, detached: 2, readOnly: 4, initial: 8, late: 16 } as const;
 const STEP_FLAGS = { optional: 1, optionalAfterSilent: 2, leftOut: 4, direct: 8, unnamed: 16 } as const;
 
-export const searchFields = (request: SearchRequest, spec: LoadedSpec): Fields => {
+export const searchFields = (request: SearchRequest, spec: DeclaredSpec): Fields => {
   const { tables } = request;
   const columns = new EventColumns(tables, spec);
   const initialValueNumbers = new Map(
@@ -82,7 +82,7 @@ export const searchFields = (request: SearchRequest, spec: LoadedSpec): Fields =
 export const settingsFields = (
   { coverage, wantsStates, firstPassBudget }: Omit<SearchRequest, "runs" | "tables">,
   footprints: readonly Footprint[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Fields => {
   const variables = spec.model.variables.map(({ name }) => name);
   // Footprint.java expects `read` to be the first mode.
@@ -126,7 +126,7 @@ class EventColumns {
   readonly footprints = createNumbering(footprintKey);
 
   readonly #tables: BatchTables;
-  readonly #spec: LoadedSpec;
+  readonly #spec: DeclaredSpec;
   readonly #columns = {
     eventFlags: new Column(),
     processNumbers: new Column(),
@@ -149,7 +149,7 @@ class EventColumns {
     isInitialStep({ event: { seq: 0, action } }, this.#spec),
   );
 
-  constructor(tables: BatchTables, spec: LoadedSpec) {
+  constructor(tables: BatchTables, spec: DeclaredSpec) {
     this.#tables = tables;
     this.#spec = spec;
     this.#footprintNumbers = new Int32Array(tables.representativeEvents.length);

@@ -3,7 +3,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { mutate, type MutateReport } from "../mutate/mutate.ts";
-import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import {
   withTempDir,
   validateWithSpec,
@@ -11,6 +11,7 @@ import {
   writeTraces,
   type FixtureReport,
 } from "../fixtures/validate.ts";
+import { loadPlainSpec } from "../fixtures/testSpec.ts";
 
 const letters = (first: string): readonly string[] =>
   Array.from({ length: 26 }, (_, index) => String.fromCharCode(first.charCodeAt(0) + index));
@@ -54,12 +55,12 @@ const TRACES = [
   { name: "value", events: [grow(1, 2), turn] },
 ];
 
-const writeAndLoadSpec = async (directory: string): Promise<LoadedSpec> => {
+const writeAndLoadSpec = async (directory: string): Promise<DeclaredSpec> => {
   const [specFile, cfgFile] = [path.join(directory, "Short.tla"), path.join(directory, "Short.cfg")];
   await mkdir(directory, { recursive: true });
   await writeFile(specFile, SPEC);
   await writeFile(cfgFile, CFG);
-  const loadResult = await loadSpec({
+  const loadResult = await loadPlainSpec({
     specFile,
     cfgFile,
     ...createTestSession(path.join(directory, "load")),

@@ -3,6 +3,7 @@ import { memoizeByIdentity } from "../../common/collections.ts";
 import { checkedProperties } from "../../evaluator/properties.ts";
 import { createLoggedValueReader, type EncodedValue, type ValueReader } from "../../evaluator/values.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import {
   readEvaluationFailure,
   formatEvaluationError,
@@ -167,14 +168,18 @@ export const valueReaderOf: (output: SearchOutput) => ValueReader = memoizeByIde
 /**
  * Converts the output of the search to a result. If a resource limit was reached, the caller adds the cause.
  */
-export const toSegmentResult = (output: SearchOutput, run: SearchedRun, spec: LoadedSpec): SegmentResult => {
+export const toSegmentResult = (
+  output: SearchOutput,
+  run: SearchedRun,
+  spec: DeclaredSpec,
+): SegmentResult => {
   const result = toMatchResult(output, run, spec);
   return output.obligations === undefined
     ? result
     : withObligations(result, output.obligations, valueReaderOf(output), spec);
 };
 
-const toMatchResult = (output: SearchOutput, run: SearchedRun, spec: LoadedSpec): SegmentResult => {
+const toMatchResult = (output: SearchOutput, run: SearchedRun, spec: DeclaredSpec): SegmentResult => {
   const { end, order, failure, mismatch } = output;
   assertValidOrder(run.events, order ?? [], end === "witness");
   // Prefer an event that only a property rules out, and then the event that was due earliest.
@@ -229,7 +234,7 @@ const unreachedResult = (
   output: SearchOutput,
   event: number,
   run: SearchedRun,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): SegmentResult => {
   const { order = [], branches } = output;
   const position = order.indexOf(event);
@@ -257,7 +262,7 @@ const PLAIN_NAME = /^[ !#-[\]-_a-~]{1,1000}$/;
 export const pathResult = (
   output: SearchOutput,
   { segment, events, mode }: SearchedRun,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   next: { readonly event: number | undefined; readonly step: number; readonly isDirect?: boolean },
 ): Omit<SegmentResult, "blockingProperties"> => {
   const {
@@ -319,7 +324,7 @@ export const pathResult = (
 const silentStepsOf = (
   output: SearchOutput,
   stepCount: (events: number) => number,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): SegmentResult["silent"] => {
   const occurrences = labelledOccurrences(spec);
   return (output.silent ?? []).flatMap(([count, step, label, times]) => {

@@ -2,7 +2,7 @@ import { isCompleteValue } from "../../../traces/format/itf.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { parametersOf } from "../../spec/actions/actionContext.ts";
 import type { ValueReader } from "../../evaluator/values.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { canonicalText, type TlaValue } from "../../spec/values/value.ts";
 import { groupSteps, type ExpandedStep, type Segment } from "../convert/composition.ts";
 import { elementsOf } from "./states.ts";
@@ -38,7 +38,7 @@ export const slowSearchWarning = (
   stateCounts: StateCounts,
   valueAt: ValueReader,
   trace: Segment,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Problem | undefined => {
   const { counts } = stateCounts;
   const [total, events] = [counts.reduce((sum, count) => sum + count, 0), counts.length - 1];
@@ -106,11 +106,11 @@ const countGroups = (texts: readonly (readonly string[])[], indexes: readonly nu
  */
 export const unloggedArguments = (
   { event: { action, args = {} }, part }: ExpandedStep,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): readonly string[] => {
   const unloggedParameters =
     action === undefined ? [] : parametersOf(action, spec).filter((name) => !Object.hasOwn(args, name));
   if (part === undefined) return unloggedParameters;
-  const { args: sources = {} } = spec.declarations?.compose.get(part.event)?.[part.step - 1] ?? {};
+  const { args: sources = {} } = spec.declarations.compose.get(part.event)?.[part.step - 1] ?? {};
   return unloggedParameters.flatMap((name) => sources[name] ?? []);
 };

@@ -12,6 +12,7 @@ import type { EncodedValue } from "../../evaluator/values.ts";
 import { leafOccurrences, type ActionOccurrence } from "../../spec/actions/actionContext.ts";
 import type { EvaluationError } from "../../spec/generate/evaluationError.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { valueText } from "../../spec/generate/moduleText.ts";
 import { readEvaluationFailure, type EvaluationFailure } from "../../spec/generate/runModule.ts";
 import { model, printValue, quote, seq, type TlaValue, type ValueStyle } from "../../spec/values/value.ts";
@@ -78,7 +79,7 @@ interface EncodedSteps {
 /** Lists steps with the same step function as the search. `runs` is the number of TLC runs that this took. */
 export const listSteps = (
   { header, queries, limit }: StepRequest,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: TraceSession,
 ): Promise<Answer<readonly StepList[]> & { readonly runs: number }> =>
   withTraceEvaluator(
@@ -127,10 +128,10 @@ export const readOmissions = (
 /** Decodes the parts of steps from the table of an answer. */
 export class StepReader {
   readonly #valueAt: (index: number) => TlaValue;
-  readonly #spec: LoadedSpec;
+  readonly #spec: DeclaredSpec;
   readonly #occurrences: readonly ActionOccurrence[];
 
-  constructor(values: readonly EncodedValue[], spec: LoadedSpec) {
+  constructor(values: readonly EncodedValue[], spec: DeclaredSpec) {
     this.#valueAt = createLoggedValueReader(values);
     this.#spec = spec;
     this.#occurrences = labelledOccurrences(spec);
@@ -152,7 +153,7 @@ export class StepReader {
   }
 }
 
-const readStepLists = ({ values, answers }: EncodedSteps, spec: LoadedSpec): readonly StepList[] => {
+const readStepLists = ({ values, answers }: EncodedSteps, spec: DeclaredSpec): readonly StepList[] => {
   const reader = new StepReader(values, spec);
   return answers.map(({ steps, ...omissions }) => ({
     ...readOmissions(omissions, spec),

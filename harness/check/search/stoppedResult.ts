@@ -1,5 +1,5 @@
 import { createLoggedValueReader } from "../../evaluator/values.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { BlockedEvent } from "../checkReport.ts";
 import type { FurthestPoint } from "./furthestPoint.ts";
 import { describeMultipliers } from "./multipliers.ts";
@@ -22,7 +22,7 @@ export const toStoppedResult = (
   lastOutput: SearchOutput,
   point: FurthestPoint | undefined,
   run: SearchedRun,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): SegmentResult => {
   const output = { ...point?.path(), ...lastOutput };
   const result = toSegmentResult(output, run, spec);

@@ -3,7 +3,7 @@ import type { RefusedCall } from "../../evaluator/answer.ts";
 import { withEvaluator, type Evaluator } from "../../evaluator/evaluator.ts";
 import type { Fields } from "../../evaluator/fields.ts";
 import type { EvaluatorSession } from "../../evaluator/pool.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { tupleText } from "../../spec/generate/moduleText.ts";
 import type { SearchReport } from "../checkReport.ts";
 import type { Segment } from "../convert/composition.ts";
@@ -45,7 +45,7 @@ const MAX_RELEVANT_SILENT_STEPS = 10;
 /** All segments must have the same constants. */
 export const withTraceEvaluator = <Result>(
   segments: readonly Segment[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: TraceSession,
   use: (traceEvaluator: TraceEvaluator) => Promise<Result>,
 ): Promise<Result> => {

@@ -13,7 +13,7 @@ import { decide } from "../decide/decide.ts";
 import type { RunInput } from "../read/run.ts";
 import { validateTraces, type RunSession } from "../validateTraces.ts";
 import type { CheckReport, Divergence, DivergenceReason } from "../checkReport.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { decodeTrace } from "../../../traces/format/decode.ts";
 import { encodeTrace } from "../../../traces/format/encode.ts";
 import { isTraceEvent } from "../../../traces/format/validateLine.ts";
@@ -50,7 +50,7 @@ export interface ShrinkSession extends RunSession {
 export const validateInDirectory = async (
   directory: string,
   runs: readonly RunInput[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   { total, ...session }: ShrinkSession,
 ): Promise<CheckReport> => {
   const runDir = path.join(session.runDir, directory);
@@ -75,7 +75,7 @@ const MAX_FRONTIER_STATES = 8;
 /** Creates a validator that runs the checker once per round. `target` is the divergence to preserve. */
 export const createCandidateValidator = (
   target: Divergence,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: ShrinkSession,
   leadIn?: LeadIn,
 ): CandidateValidator => {

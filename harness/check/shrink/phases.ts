@@ -1,5 +1,5 @@
 import path from "node:path";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
 import {
   toCandidate,
@@ -24,7 +24,7 @@ import type { CheckReport, Divergence } from "../checkReport.ts";
 export interface ShrinkContext {
   readonly best: BestTrace;
   readonly validate: CandidateValidator;
-  readonly spec: LoadedSpec;
+  readonly spec: DeclaredSpec;
   readonly session: ShrinkSession;
 }
 
@@ -172,7 +172,7 @@ const MAX_SIZE_PER_EVENT = 20;
  */
 export const loopCandidates = async (
   { trace }: DivergingTrace,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: ShrinkSession,
 ): Promise<readonly Candidate[]> => {
   // The states are computed from Init.

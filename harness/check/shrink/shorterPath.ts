@@ -8,6 +8,7 @@ import {
 import { leafOccurrences } from "../../spec/actions/actionContext.ts";
 import { tryOrNull } from "../../common/files.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { parseTlaValue } from "../../spec/values/valueParser.ts";
 import { toItf } from "../../spec/values/value.ts";
 import type { Segment } from "../convert/composition.ts";
@@ -39,7 +40,7 @@ interface EncodedPath {
  */
 export const findShorterPath = async (
   { trace, divergence }: DivergingTrace,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: ShrinkSession,
 ): Promise<Candidate | "none" | "unknown"> => {
   // The frontier has the logged values, which may differ from those that the spec sees.
@@ -73,7 +74,7 @@ export const findShorterPath = async (
 const requestPath = (
   segment: Segment,
   maxLength: number,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: ShrinkSession,
 ): Promise<EncodedPath | null> => {
   const timeoutSeconds = Math.min(SEARCH_TIMEOUT_SECONDS, session.timeoutSeconds ?? Infinity);

@@ -8,7 +8,7 @@ import { expandTrace } from "../convert/composition.ts";
 import { completeVocabulary, loggedVocabulary, type Vocabulary } from "../matcher/vocabulary.ts";
 import { createCostMeter } from "../decide/validationResult.ts";
 import type { RunSession } from "../validateTraces.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import {
   validateInDirectory,
   createCandidateValidator,
@@ -42,7 +42,7 @@ export interface ShrinkOptions {
 }
 
 /** Searches for the shortest trace that diverges for the same reason as the first diverging run of the input. */
-export const shrink = (input: NamedRuns, spec: LoadedSpec, options: ShrinkOptions): Promise<ShrinkReport> =>
+export const shrink = (input: NamedRuns, spec: DeclaredSpec, options: ShrinkOptions): Promise<ShrinkReport> =>
   withEvaluatorPool(options.session, (session) => shrinkInPool(input, spec, { ...options, session }));
 
 const shrinkInPool: typeof shrink = async (input, loadedSpec, options) => {
@@ -92,7 +92,7 @@ const shrinkInPool: typeof shrink = async (input, loadedSpec, options) => {
 };
 
 /** The events of a shorter path log all variables. */
-const allVariables = (spec: LoadedSpec): Vocabulary => ({
+const allVariables = (spec: DeclaredSpec): Vocabulary => ({
   ...loggedVocabulary([], spec),
   variables: spec.model.variables.map(({ name }) => name),
 });
@@ -132,7 +132,7 @@ interface Shrunk {
 /** Writes a trace if its file diverges for the same reason. After an interruption, it is written unconfirmed. */
 const saveShrunk = async (
   { source, trace, claims, divergence: expected }: Shrunk,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: ShrinkContext["session"],
   { file, write }: ShrinkOptions["output"],
 ): Promise<ShrinkResult> => {
@@ -162,7 +162,7 @@ const saveShrunk = async (
 
 /** Fixes the order with the longest matching prefix. Otherwise removing an event would change how far others can move. */
 const shrinkInterleaving: typeof shrinkDiverging = async (original, spec, session, output) => {
-  const trace = toSequentialTrace(original.trace, spec.declarations?.skew);
+  const trace = toSequentialTrace(original.trace, spec.declarations.skew);
   const { traces, errors } = await validateInDirectory("order", [trace], spec, session);
   const divergence = traces[0]?.divergence;
   if (divergence !== undefined) return shrinkDiverging({ trace, divergence }, spec, session, output);
@@ -171,7 +171,7 @@ const shrinkInterleaving: typeof shrinkDiverging = async (original, spec, sessio
 
 const shrinkDiverging = async (
   original: DivergingTrace,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: ShrinkContext["session"],
   output: ShrinkOptions["output"],
 ): Promise<ShrinkResult> => {

@@ -2,7 +2,7 @@ import type { Trace } from "../../../traces/format/trace.ts";
 import { isHistoryOperation } from "../../../traces/histories/failedOperations.ts";
 import { HISTORY_PRODUCER } from "../../../traces/ordering/fileClocks.ts";
 import { hasOperations } from "../../../traces/ordering/times.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { findAnomalies, isRefutedHistory } from "../explain/anomaly.ts";
 import { expandTrace } from "../convert/composition.ts";
 import { latestFiles } from "../../../traces/files/rotatedLogs.ts";
@@ -12,10 +12,10 @@ import { searchBatch } from "../search/searchBatch.ts";
 import type { ShrinkSession } from "./candidates.ts";
 
 /** Returns whether a run has operations, and only their times order them, which would mean the same in a single file. */
-export const isShrunkAsHistory = ({ file: run, events }: Trace, { declarations }: LoadedSpec): boolean =>
+export const isShrunkAsHistory = ({ file: run, events }: Trace, { declarations }: DeclaredSpec): boolean =>
   hasOperations(events) &&
   events.every(({ event }) => (event.after ?? event.received) === undefined) &&
-  (declarations?.skew === 0 || latestFiles([...new Set(events.map(({ file = run }) => file))]).length === 1);
+  (declarations.skew === 0 || latestFiles([...new Set(events.map(({ file = run }) => file))]).length === 1);
 
 /** Ids and clocks are omitted, because they would refer to operations that have been removed. */
 const KEPT_FIELDS = new Set([
@@ -37,7 +37,7 @@ const KEPT_FIELDS = new Set([
  */
 export const shrinkHistory = async (
   original: Trace,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   options: ShrinkSession,
 ): Promise<Trace | null> => {
   const history = withNodeClocks(original);
@@ -63,7 +63,7 @@ export const shrinkHistory = async (
     }));
   const { expect: _, ...header } = history.header;
   // The new file must still show that its times come from one clock.
-  const origin = (spec.declarations?.skew ?? 0) > 0 &&
+  const origin = (spec.declarations.skew ?? 0) > 0 &&
     history.events.some(isHistoryOperation) && { producer: { name: HISTORY_PRODUCER } };
   return { file: history.file, header: { ...header, ...origin }, events };
 };

@@ -1,4 +1,4 @@
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { splitActionNames } from "../../spec/actions/actionContext.ts";
 import { createStatsCollector, type TraceStats } from "../assemble/traceStats.ts";
 import type { MonitoredRuns } from "./monitoredRuns.ts";
@@ -14,7 +14,7 @@ import { thresholds } from "../../../traces/thresholds.ts";
 export const statsOfConforming = (
   runs: readonly StreamRun[],
   { table, monitored }: { readonly table: RunTable; readonly monitored: MonitoredRuns },
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): TraceStats => {
   const all = { ...monitored.stats.stats(), traces: runs.length };
   if (runs.length === table.runs.filter((run) => run.monitored !== undefined).length) return all;

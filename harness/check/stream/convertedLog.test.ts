@@ -10,13 +10,13 @@ import { toConverter } from "../../../traces/logs/converters/converter.ts";
 import { readLog } from "../../../traces/logs/fixtures/readLog.ts";
 import { mergeTraces } from "../../../traces/ordering/merge.ts";
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { Payload } from "./journal.ts";
 import { hasTrace, type LogRun, type RunListener } from "./splitLog.ts";
 import { EMPTY_SPEC } from "../fixtures/emptySpec.ts";
 import { openSplitLog } from "./fixtures/splitLog.ts";
 
-const spec = { ...EMPTY_SPEC, model: { rootModule: "Spec" } } as LoadedSpec;
+const spec = { ...EMPTY_SPEC, model: { rootModule: "Spec" } } as DeclaredSpec;
 
 /** Shows in each event what it was told about the record's place. */
 const fromLog: FromLog = (record, { line, isLast, earlier }) =>

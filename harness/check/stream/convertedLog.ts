@@ -9,7 +9,7 @@ import type { LogFacts } from "../../../traces/logs/grouping/runAssigner.ts";
 import { RunSplitter, type SplitListener } from "../../../traces/logs/grouping/runSplitter.ts";
 import { success, type Problem, type Result } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { allWithListsAsSets, eventWithListsAsSets } from "../convert/listsAsSets.ts";
 import { timeUseOf } from "../assemble/timeStats.ts";
 import type { Payload } from "./journal.ts";
@@ -18,7 +18,7 @@ import { hasTrace, type Continuation, type LogRun, type RunListener, type SplitL
 import type { RecordSummary } from "./windowOrder.ts";
 
 export interface Conversion {
-  readonly spec: LoadedSpec;
+  readonly spec: DeclaredSpec;
   /** Whether invalid records are reported at once. Otherwise they are counted up to the end of the log. */
   readonly isLive: boolean;
   /** If set, it receives the errors of single records, and the log is read on. */

@@ -1,7 +1,7 @@
 import path from "node:path";
 import type { Trace } from "../../../traces/format/trace.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { pluralize } from "../../common/text.ts";
 import { mapKeepingDigits } from "../convert/values/mapValues.ts";
 import { shortestDeadline, triggerTime } from "../monitor/deadlines.ts";
@@ -53,7 +53,7 @@ export interface LiveOptions {
 export class LiveVerdicts {
   readonly #stages: Stages;
   readonly #final: FinalVerdicts;
-  readonly #spec: LoadedSpec;
+  readonly #spec: DeclaredSpec;
   readonly #session: MeteredSession & LiveOptions;
   /** The runs outside the monitor that have changed since their last search. */
   readonly #changed = new Set<StreamRun>();
@@ -69,7 +69,12 @@ export class LiveVerdicts {
   #reported = { matched: 0, time: -Infinity };
 
   /** In `spec`, no log is complete. */
-  constructor(stages: Stages, final: FinalVerdicts, spec: LoadedSpec, session: MeteredSession & LiveOptions) {
+  constructor(
+    stages: Stages,
+    final: FinalVerdicts,
+    spec: DeclaredSpec,
+    session: MeteredSession & LiveOptions,
+  ) {
     this.#stages = stages;
     this.#final = final;
     this.#spec = spec;

@@ -1,7 +1,7 @@
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import { EventTable } from "../../../traces/table/eventTable.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { startWarnings } from "../convert/loggedStart.ts";
 import { EVENT_BYTES, type TraceSource } from "../assemble/traceSource.ts";
 import { createStatsCollector } from "../assemble/traceStats.ts";
@@ -44,10 +44,10 @@ export const sourceAtRejection = async (
 export const sourceFromJournal = (
   { file, part, header }: LongRun,
   table: RunTable,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): TraceSource | undefined => {
   const { log, split } = part;
-  const needsMapping = spec.declarations?.values !== undefined || hasFraction(header.constants);
+  const needsMapping = spec.declarations.values !== undefined || hasFraction(header.constants);
   if (needsMapping || table.journal.start > 0 || split.lossBefore !== undefined) return undefined;
   const collector = createStatsCollector(header.constants);
   const events = new EventTable();

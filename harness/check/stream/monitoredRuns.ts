@@ -2,7 +2,7 @@ import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { limitHeapGrowth, setV8Flag } from "../../common/heapGrowth.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { checkEventNames, checkHeaderNames } from "../convert/checkNames.ts";
 import { withListsAsSets } from "../convert/listsAsSets.ts";
 import { checkStart, startWarnings } from "../convert/loggedStart.ts";
@@ -32,7 +32,7 @@ export class MonitoredRuns {
   waitingSteps = 0;
   /** The longest time from the first step of a run to another. It is only measured for deadlines. */
   longestRun = 0;
-  readonly #spec: LoadedSpec;
+  readonly #spec: DeclaredSpec;
   readonly #hasDeadlines: boolean;
   /** The header for the monitor, or null if it is invalid. */
   readonly #headers = new WeakMap<TraceHeader, TraceHeader | null>();
@@ -41,9 +41,9 @@ export class MonitoredRuns {
   /** The runs that have advanced since the last call of `advance`, if its caller wants to know them. */
   #advanced: Set<StreamRun> | undefined;
 
-  constructor(spec: LoadedSpec, session: MonitorSession) {
+  constructor(spec: DeclaredSpec, session: MonitorSession) {
     this.#spec = spec;
-    this.#hasDeadlines = spec.declarations?.deadlines !== undefined;
+    this.#hasDeadlines = spec.declarations.deadlines !== undefined;
     this.monitor = new Monitor(spec, session);
   }
 
@@ -127,7 +127,7 @@ export class MonitoredRuns {
   #start(part: RunPart, first: LocatedEvent): StreamRun["monitored"] {
     const header = this.headerOf(part);
     if (header === null) return undefined;
-    if (this.#spec.declarations?.start !== undefined) {
+    if (this.#spec.declarations.start !== undefined) {
       if (checkStart({ file: part.log.file, events: [first] }, this.#spec).length > 0) return undefined;
       for (const warning of startWarnings([first], this.#spec))
         this.assumptions.set(warning.message, warning);

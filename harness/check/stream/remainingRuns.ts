@@ -1,7 +1,7 @@
 import path from "node:path";
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { runName } from "../read/run.ts";
 import type { TraceSource } from "../assemble/traceSource.ts";
 import { literalsOf } from "../decide/causeKey.ts";
@@ -48,7 +48,7 @@ export class FinalVerdicts {
    */
   async decide(
     runs: readonly StreamRun[],
-    spec: LoadedSpec,
+    spec: DeclaredSpec,
     onDecision: (decision: Decision) => void,
   ): Promise<readonly StreamRun[]> {
     const { whole } = this.#stages;
@@ -73,7 +73,7 @@ export class FinalVerdicts {
   /** Among many runs, the first search finds only the reasons for each mismatch, and the second explains examples. */
   async #searchAndExplain(
     runs: readonly StreamRun[],
-    spec: LoadedSpec,
+    spec: DeclaredSpec,
     onDecision: (decision: Decision) => void,
   ): Promise<void> {
     const causes = (this.#examples ??= new CauseExamples(literalsOf(spec.model)));
@@ -101,7 +101,7 @@ export class FinalVerdicts {
   /** Of the runs that share a rejection, searches only one, unless that search does not confirm the rejection. */
   async #searchBriefly(
     runs: readonly StreamRun[],
-    spec: LoadedSpec,
+    spec: DeclaredSpec,
     causes: CauseExamples,
     onDecision: (decision: Decision) => void,
   ): Promise<void> {
@@ -142,7 +142,7 @@ export class FinalVerdicts {
 
   async #searchWhole(
     runs: readonly StreamRun[],
-    spec: LoadedSpec,
+    spec: DeclaredSpec,
     session: MeteredSession,
     onDecision: (decision: Decision) => unknown,
   ): Promise<void> {
@@ -158,7 +158,7 @@ export class FinalVerdicts {
     }
   }
 
-  async #searchLongRun(run: StreamRun, spec: LoadedSpec): Promise<Omit<Decision, "run"> | undefined> {
+  async #searchLongRun(run: StreamRun, spec: DeclaredSpec): Promise<Omit<Decision, "run"> | undefined> {
     const { context, monitored, whole } = this.#stages;
     const [part] = run.parts;
     const header = part && monitored.headerOf(part);
@@ -179,7 +179,7 @@ export class FinalVerdicts {
     return outcome && { file, outcome };
   }
 
-  async #search(source: TraceSource, spec: LoadedSpec): Promise<TraceOutcome | undefined> {
+  async #search(source: TraceSource, spec: DeclaredSpec): Promise<TraceOutcome | undefined> {
     const result = await validateSource(source, spec, this.#nextSession());
     this.#addProblems(result);
     return result.outcome;

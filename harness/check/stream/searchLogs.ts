@@ -2,7 +2,7 @@ import path from "node:path";
 import type { Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
 import { planCoverage } from "../../spec/actions/coveragePlan.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { isImpure } from "../../spec/syntax/variablesRead.ts";
 import type { HoldReason } from "../checkReport.ts";
 import type { FileGroup } from "../read/run.ts";
@@ -50,7 +50,7 @@ const MAX_ANNOUNCED_GAPS = 10;
 export const searchLogsAgain = async (
   run: string | FileGroup,
   logs: SplitLogs,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: StreamSession & MeteredSession,
 ): Promise<Findings> => {
   const search = new LogSearch({ run, records: logs.records, checkRun: logs.checkRun }, spec, session, []);
@@ -74,9 +74,9 @@ interface Pass extends Stages {
 export class LogSearch implements LogStream<Findings> {
   readonly #input: StreamInput;
   readonly #isLive: boolean;
-  readonly #spec: LoadedSpec;
+  readonly #spec: DeclaredSpec;
   /** The spec for logs that have not ended, and are therefore not complete. */
-  readonly #openSpec: LoadedSpec;
+  readonly #openSpec: DeclaredSpec;
   readonly #session: StreamSession & MeteredSession;
   readonly #logs = new Map<string, SplitLog>();
   readonly #problems: Problem[];
@@ -88,7 +88,7 @@ export class LogSearch implements LogStream<Findings> {
 
   constructor(
     input: StreamInput,
-    spec: LoadedSpec,
+    spec: DeclaredSpec,
     session: StreamSession & MeteredSession,
     problems: Problem[],
   ) {
@@ -97,7 +97,7 @@ export class LogSearch implements LogStream<Findings> {
     this.#problems = problems;
     this.#isLive = input.source?.isLive === true;
     this.#spec = spec;
-    this.#openSpec = declarations?.complete
+    this.#openSpec = declarations.complete
       ? { ...spec, declarations: { ...declarations, complete: false } }
       : spec;
     this.#session = session;
@@ -230,7 +230,7 @@ export class LogSearch implements LogStream<Findings> {
   async #searchOpenRuns(isEnded: boolean): Promise<void> {
     const { context, monitored, results, final, live, whole } = this.#pass;
     const spec = isEnded ? this.#spec : this.#openSpec;
-    const isComplete = spec.declarations?.complete === true;
+    const isComplete = spec.declarations.complete === true;
     const openRuns = context.table.runs.filter((run) => results.reportOf(run) === undefined && !run.hasError);
     const isSmall = context.table.records <= thresholds.smallLogRecords && context.table.journal.start === 0;
     results.isSmall = isSmall;
@@ -299,7 +299,7 @@ export class LogSearch implements LogStream<Findings> {
     const { onWitness, search } = this.#session;
     if (this.#input.records !== undefined) return "setup";
     if (onWitness !== undefined || search === "exhaustive") return "search";
-    if (this.#spec.declarations?.values === undefined || Monitor.supports(this.#spec)) return undefined;
+    if (this.#spec.declarations.values === undefined || Monitor.supports(this.#spec)) return undefined;
     return isImpure(this.#spec) ? "impure" : "values";
   }
 

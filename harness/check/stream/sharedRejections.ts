@@ -1,6 +1,6 @@
 import { groupBy } from "../../../traces/groupBy.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { classifyFinding } from "../decide/traceVerdict.ts";
 import { NO_STATS } from "../decide/outcomeFolder.ts";
 import type { TraceOutcome } from "../decide/traceOutcome.ts";
@@ -23,17 +23,17 @@ interface Sources {
 export const groupByRejection = (
   runs: readonly StreamRun[],
   { context, whole }: Sources,
-  { declarations }: LoadedSpec,
+  { declarations }: DeclaredSpec,
 ): Map<StreamRun, readonly StreamRun[]> => {
   const groups = new Map<StreamRun, readonly StreamRun[]>();
   // A mapping of values, a lost record or a pending operation may excuse a mismatch, which only the search can tell.
-  if (declarations?.values !== undefined) return groups;
+  if (declarations.values !== undefined) return groups;
   const isPlain = (run: StreamRun): boolean =>
     run.hold === undefined &&
     run.monitored?.stop === "rejected" &&
     run.name !== undefined &&
     run.steps?.[0] !== undefined &&
-    !declarations?.compose.has(run.steps[0].event.action ?? "") &&
+    !declarations.compose.has(run.steps[0].event.action ?? "") &&
     !whole.omitted.has(run) &&
     context.lossReason(run) === undefined &&
     run.parts.every((part) => part.doubts({ seq: matchedOf(run) + 1, isAtStep: true }).length === 0) &&

@@ -5,7 +5,7 @@ import { groupBy } from "../../../traces/groupBy.ts";
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
 import { distinctProblems, success, type Problem } from "../../../traces/problem.ts";
 import { itemAt } from "../../evaluator/values.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { HoldReason, StreamingReport } from "../checkReport.ts";
 import { describeHeldRuns, sumStreaming } from "../assemble/heldRuns.ts";
 import { nameInInput, runName } from "../read/run.ts";
@@ -62,7 +62,7 @@ export class StreamResults {
   /** Whether the logs were so small that all runs went to the search. */
   isSmall = false;
   readonly #sources: Sources;
-  readonly #spec: LoadedSpec;
+  readonly #spec: DeclaredSpec;
   readonly #folder: OutcomeFolder;
   readonly #outcomes = new Map<StreamRun, TraceOutcome>();
   readonly #reordered = new Map<string, ListedTrace>();
@@ -71,7 +71,7 @@ export class StreamResults {
   /** The single run of a file that is not merged is named after the file, unless it had to be ordered. */
   #singleName: string | undefined;
 
-  constructor(sources: Sources, spec: LoadedSpec) {
+  constructor(sources: Sources, spec: DeclaredSpec) {
     this.#sources = sources;
     this.#spec = spec;
     this.#folder = new OutcomeFolder(spec);
@@ -129,7 +129,7 @@ export class StreamResults {
   /** Adds a run that has not changed since the search found a witness for it. */
   addWitnessed(run: StreamRun): void {
     const { matched } = run;
-    const about = this.#spec.declarations?.idConstants;
+    const about = this.#spec.declarations.idConstants;
     const doubts = [...(run.doubts ?? []), ...(about ? [{ ...UNTRIED_IDS, about }] : [])];
     const outcome = toOutcome(run, { ...WITNESSED, events: matched, matched, ...run.limits });
     this.#outcomes.set(run, this.#folder.share(doubts.reduce(addDoubt, outcome)));

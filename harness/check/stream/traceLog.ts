@@ -21,7 +21,7 @@ import { ReadingWatch } from "../../../traces/ordering/readingWatch.ts";
 import { isOperation } from "../../../traces/ordering/times.ts";
 import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
 import { isTraceStart } from "../../../traces/files/fileStart.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { fromAuthoredEvent } from "../convert/authoredForms.ts";
 import { timeUseOf } from "../assemble/timeStats.ts";
 import { withHeader } from "../assemble/traceSource.ts";
@@ -32,7 +32,7 @@ import { hasTrace, type Continuation, type LogRun, type RunListener, type SplitL
 
 const createReader = (
   problems: ReturnType<typeof createProblemList>,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   { onEvent, onEventAfterLeadingGap, ...options }: EventOptions,
 ): TraceReader =>
   new TraceReader(problems, {
@@ -61,9 +61,9 @@ class Incarnation implements LogRun {
   latest: LocatedEvent | undefined;
   headerRecord: string | undefined;
 
-  constructor(index: number, file: string, spec: LoadedSpec) {
+  constructor(index: number, file: string, spec: DeclaredSpec) {
     this.index = index;
-    this.lineOrder = new LineOrder(spec.declarations?.skew);
+    this.lineOrder = new LineOrder(spec.declarations.skew);
     this.watch = new ReadingWatch(timeUseOf(spec.declarations));
     this.reader = createReader(createProblemList(file), spec, {
       maxEvents: Infinity,
@@ -80,13 +80,13 @@ export class TraceLog implements SplitLog, TextSink {
   readonly cutLines = [];
   readonly warnings = [];
   readonly lines: LineMap;
-  readonly #spec: LoadedSpec;
+  readonly #spec: DeclaredSpec;
   readonly #splitter = createLineSplitter(MAX_LINE_BYTES);
   readonly #incarnations: Incarnation[] = [];
   readonly #refusals: Problem[] = [];
   #listener: RunListener;
 
-  constructor(file: string, spec: LoadedSpec, listener: RunListener) {
+  constructor(file: string, spec: DeclaredSpec, listener: RunListener) {
     this.file = file;
     this.lines = new LineMap(file);
     this.#spec = spec;

@@ -5,7 +5,7 @@ import { endOfLogs } from "../../../traces/logs/logEnd.ts";
 import type { RunRecords } from "../../../traces/logs/grouping/runRecords.ts";
 import { allOf, success, type Result } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { nameInInput, runName, type FileGroup, isTrace, type ReadLogs } from "../read/run.ts";
 import { withRunSetup } from "../assemble/runSetup.ts";
 import { prepareSingleLog } from "../assemble/singleLog.ts";
@@ -60,7 +60,7 @@ export class SplitLogs {
   }
 
   /** Builds the run that has this name in reports. The result is empty if the journal cannot give it. */
-  find(name: string, spec: LoadedSpec): readonly (ReadLogs | Trace)[] {
+  find(name: string, spec: DeclaredSpec): readonly (ReadLogs | Trace)[] {
     const { table } = this;
     const inputName = runName(this.input());
     const run =
@@ -122,7 +122,7 @@ export class WholeRuns {
 
   async *validate(
     runs: readonly StreamRun[],
-    spec: LoadedSpec,
+    spec: DeclaredSpec,
     session: MeteredSession,
   ): AsyncGenerator<GroupResult> {
     const input = this.#context.input();
@@ -155,7 +155,7 @@ export class WholeRuns {
     }
   }
 
-  toInput(run: StreamRun, input: FileGroup, spec: LoadedSpec): readonly (ReadLogs | Trace)[] {
+  toInput(run: StreamRun, input: FileGroup, spec: DeclaredSpec): readonly (ReadLogs | Trace)[] {
     const { table, records, checkRun } = this.#context;
     const traces = this.#build(run);
     if (traces.ok && traces.value.every(({ events, gap }) => events.length === 0 && !gap)) return [];

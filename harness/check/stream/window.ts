@@ -6,7 +6,6 @@ import { REPEATED_LINE, UNCOMPARED_CLOCKS } from "../../../traces/ordering/readi
 import { ReadingWatch } from "../../../traces/ordering/readingWatch.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import { thresholds } from "../../../traces/thresholds.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { countCompleteEvents } from "../convert/composition.ts";
 import { checkRun, setsInitialState, startEvents, startWarnings } from "../convert/loggedStart.ts";
 import { timeUseOf } from "../assemble/timeStats.ts";
@@ -25,7 +24,7 @@ import { mismatchOf } from "../schedule/confirm/confirmReading.ts";
 import { addRecent, OrderSummary } from "./windowOrder.ts";
 import { validateWindowSegment, type WindowSegment } from "./windowSegment.ts";
 import { checkLogClocks, CausalLinks } from "../assemble/logClocks.ts";
-import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { ReadLogs } from "../read/run.ts";
 
 /** The number of events beyond which the window is not searched again for an event that must come earlier. */
@@ -55,7 +54,7 @@ interface MatchedSegment extends WindowSegment {
  * such extension, another order of older events may still match, so the caller validates the whole run.
  */
 export class RunWindow {
-  readonly #spec: LoadedSpec;
+  readonly #spec: DeclaredSpec;
   readonly #checkLogs: ReadLogs["checkRun"];
   readonly #segments: MatchedSegment[] = [];
   readonly #headers = new Map<string, TraceHeader>();
@@ -70,11 +69,11 @@ export class RunWindow {
   readonly #latestChunks = new Map<string, Trace>();
   readonly #links = new CausalLinks();
 
-  constructor(spec: LoadedSpec, checkLogs?: ReadLogs["checkRun"]) {
+  constructor(spec: DeclaredSpec, checkLogs?: ReadLogs["checkRun"]) {
     this.#spec = spec;
     this.#checkLogs = checkLogs;
-    this.#matched = new OrderSummary(spec.declarations?.skew);
-    this.#evicted = new OrderSummary(spec.declarations?.skew);
+    this.#matched = new OrderSummary(spec.declarations.skew);
+    this.#evicted = new OrderSummary(spec.declarations.skew);
     this.#watch = new ReadingWatch(timeUseOf(spec.declarations));
     const header = { format: "tla-trace", version: 1, spec: spec.model.rootModule } as const;
     this.#summary = { file: "", header, events: 0, stats: this.#stats.stats() };
@@ -129,7 +128,7 @@ export class RunWindow {
     this.#summary.stats = this.#stats.stats();
     const searched = this.#accumulator.outcome();
     const hasSeveralLogs = this.#headers.size > 1;
-    const comparesLogs = !hasSeveralLogs || this.#spec.declarations?.skew !== undefined;
+    const comparesLogs = !hasSeveralLogs || this.#spec.declarations.skew !== undefined;
     const outcome = this.#watch
       .doubts(mismatchOf(searched))
       .map((doubt) =>
@@ -148,7 +147,7 @@ export class RunWindow {
   #findObstacle(chunks: readonly Trace[]): string | undefined {
     for (const chunk of chunks) if (chunk.events.length > 0) this.#latestChunks.set(chunk.file, chunk);
     this.#links.addTraces(chunks);
-    const { declarations = NO_DECLARATIONS } = this.#spec;
+    const { declarations } = this.#spec;
     const [refusal] = checkLogClocks([...this.#latestChunks.values()], declarations, this.#links);
     if (refusal !== undefined) return refusal.message;
     for (const chunk of chunks) {

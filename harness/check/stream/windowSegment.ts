@@ -5,7 +5,7 @@ import { idsOf, keepReferences } from "../../../traces/ordering/unloggedPredeces
 import { success, type Problem, type Result } from "../../../traces/problem.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { expandTrace, type Segment } from "../convert/composition.ts";
 import { mergeOptionsFor } from "../assemble/mergedRuns.ts";
 import type { CostMeter } from "../decide/validationResult.ts";
@@ -48,7 +48,7 @@ interface WindowSegmentResult {
 export const validateWindowSegment = async (
   windowSegment: WindowSegment,
   context: SegmentContext,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: BatchSession & { readonly meter: CostMeter },
 ): Promise<WindowSegmentResult> => {
   const merged = mergeChunks(windowSegment, context, spec);
@@ -57,8 +57,7 @@ export const validateWindowSegment = async (
   if (gap !== undefined) return { segmentResult: undefined, problems: [], gap };
   const { declarations } = spec;
   // A segment may have events of one log only, but its deadlines compare them with the clocks of the others.
-  const hasUnrelatedClocks =
-    context.headers.size > 1 && declarations !== undefined && declarations.skew === undefined;
+  const hasUnrelatedClocks = context.headers.size > 1 && declarations.skew === undefined;
   const searchSpec = hasUnrelatedClocks
     ? { ...spec, declarations: { ...declarations, skew: Infinity } }
     : spec;
@@ -83,7 +82,7 @@ export const validateWindowSegment = async (
 const mergeChunks = (
   { chunks, eventOffset }: WindowSegment,
   { headers, ids, checkRun }: SegmentContext,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Result<Trace> => {
   const allEvents = chunks.flatMap((chunk) => chunk.events);
   const localIds = new Set(allEvents.flatMap(({ event }) => idsOf(event)));
@@ -96,7 +95,7 @@ const mergeChunks = (
     const events = logChunks.flatMap((chunk) => chunk.events).map(dropOldReferences);
     return logChunks.length === 0 ? [] : { file, header, events };
   });
-  const merged = mergeTraces(logs, spec.declarations?.skew, undefined, {
+  const merged = mergeTraces(logs, spec.declarations.skew, undefined, {
     ...mergeOptionsFor(spec),
     checkRun,
   });

@@ -1,5 +1,5 @@
 import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { printExpression } from "../../spec/syntax/printExpression.ts";
 import { quote } from "../../spec/values/value.ts";
 import { groupItems } from "../../common/collections.ts";
@@ -9,7 +9,7 @@ import type { WitnessNames } from "./names.ts";
 import type { SetSizes } from "./setSizes.ts";
 
 interface Context {
-  readonly spec: LoadedSpec;
+  readonly spec: DeclaredSpec;
   readonly names: WitnessNames;
   readonly sizes: SetSizes;
 }

@@ -2,6 +2,7 @@ import { isCompleteValue, type LoggedValue } from "../../../traces/format/itf.ts
 import { occurrencesOf } from "../../spec/actions/actionContext.ts";
 import { argumentsWith } from "../../spec/actions/branchPicks.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { fromItf, childValues, sameValue, type TlaValue } from "../../spec/values/value.ts";
 import { STATE_CHECK } from "../convert/composition.ts";
 import type { Witness, WitnessStep } from "../search/witness.ts";
@@ -30,7 +31,7 @@ export interface WitnessEntry {
   readonly state: Fields;
 }
 
-export const toWitnessEntries = ({ file, steps }: Witness, spec: LoadedSpec): readonly WitnessEntry[] =>
+export const toWitnessEntries = ({ file, steps }: Witness, spec: DeclaredSpec): readonly WitnessEntry[] =>
   steps.map((step, index) => {
     const action = actionOf(step, steps[index - 1], spec);
     const event = step.event?.event;
@@ -68,7 +69,7 @@ const actionOf = (step: WitnessStep, previous: WitnessStep | undefined, { shape 
 
 const completeValues = (
   logged: readonly (readonly [string, LoggedValue])[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   action?: string,
 ): Fields =>
   logged

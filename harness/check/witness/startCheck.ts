@@ -1,5 +1,5 @@
 import { initialAction } from "../../spec/actions/behaviour.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { entriesOf, interpretationsOf, sameValue, type TlaValue } from "../../spec/values/value.ts";
 import { initialChoices } from "../matcher/initialValues.ts";
 import { startParts } from "../matcher/startStates.ts";
@@ -16,7 +16,7 @@ export interface StartCheck {
 }
 
 /** Returns the check that a witness starts in an initial state, except for the parts that a logged start replaces. */
-export const buildStartCheck = ({ steps }: Witness, spec: LoadedSpec, names: WitnessNames): StartCheck => {
+export const buildStartCheck = ({ steps }: Witness, spec: DeclaredSpec, names: WitnessNames): StartCheck => {
   const parts = startParts(
     steps.flatMap(({ event }) => event ?? []),
     spec,

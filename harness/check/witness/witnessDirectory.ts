@@ -7,6 +7,7 @@ import type { Problem } from "../../../traces/problem.ts";
 import { errorCode, readFileStart, type NewFile } from "../../common/files.ts";
 import { writeOutputs } from "../../common/outputFiles.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { toItf, type TlaValue } from "../../spec/values/value.ts";
 import { quoteCommand, errorToString } from "../../common/text.ts";
 import { sha256 } from "../../tlc/cache/store.ts";
@@ -35,7 +36,7 @@ export interface WitnessTarget {
   readonly directory: string;
   /** The project. Several projects may validate the same runs and share the directory. */
   readonly project: { readonly name: string; readonly libraries: readonly string[] };
-  readonly spec: LoadedSpec;
+  readonly spec: DeclaredSpec;
   readonly toolchain: Toolchain;
 }
 

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { assignmentText } from "../../spec/load/cfg.ts";
 import { isConjunction, isDisjunction, type Expression } from "../../spec/syntax/expression.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { hasEncodedText } from "../../spec/generate/moduleText.ts";
 import { uncheckedPartsOf } from "../../spec/properties/monitors.ts";
 import { propertiesOf, restrictionsOf } from "../../spec/properties/properties.ts";
@@ -67,7 +67,7 @@ interface Checks {
 interface Context {
   readonly witness: Witness;
   readonly entries: readonly WitnessEntry[];
-  readonly spec: LoadedSpec;
+  readonly spec: DeclaredSpec;
   readonly names: WitnessNames;
 }
 
@@ -78,7 +78,7 @@ interface Context {
 export const generateWitnessModules = (
   witness: Witness,
   entries: readonly WitnessEntry[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): WitnessModules | null => {
   const names = createWitnessNames(spec);
   const context = { witness, entries, spec, names };

@@ -18,7 +18,7 @@ import { errorToString } from "../../common/text.ts";
 import { exitCode, strictVerdicts } from "../../common/verdict.ts";
 import { applyAcknowledgements } from "../../common/warnings.ts";
 import { defineCommand, failOn, orFail } from "../session/command.ts";
-import { openProject, type OpenedProject } from "../session/openProject.ts";
+import { openModel, type OpenedModel } from "../session/openProject.ts";
 import { usageProblem, type CommandContext, type CommandResult } from "../session/options.ts";
 import { DOT_GRAPH } from "../session/outputKinds.ts";
 import { emitGraph, graphToJson, type EmitInput } from "./replay/emit.ts";
@@ -36,7 +36,7 @@ interface GraphOptions extends Limits, RandomOptions {
 /** Runs `tla-conformance graph [--out FILE] [--strict] [--no-branches]`. */
 export const graph = defineCommand("graph", async (options: GraphOptions, context: CommandContext) => {
   const { out } = options;
-  const openedProject = await openProject("graph", options, context, {
+  const openedProject = await openModel("graph", options, context, {
     purpose: "graph",
     resolveInput: async () =>
       failOn(validateDepthOption(options) ?? (out === undefined ? null : await validateGraphPath(out))),
@@ -49,7 +49,7 @@ export const graph = defineCommand("graph", async (options: GraphOptions, contex
 });
 
 const exploreGraph = async (
-  { project, spec: loadedSpec, session }: OpenedProject<void>,
+  { project, spec: loadedSpec, session }: OpenedModel<void>,
   options: GraphOptions,
 ): Promise<CommandResult> => {
   const { out, strict = false, branches = true } = options;
@@ -95,7 +95,7 @@ const PICKS_NOTE =
 
 /** Runs `tla-conformance graph --simulate N`, which reports statistics on random behaviours. */
 const simulateGraph = async (
-  { spec, session }: OpenedProject<void>,
+  { spec, session }: OpenedModel<void>,
   options: GraphOptions,
 ): Promise<CommandResult> => {
   const startTime = performance.now();

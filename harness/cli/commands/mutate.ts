@@ -14,7 +14,7 @@ import { NEW_FILE } from "../session/outputKinds.ts";
 import { writeText } from "../session/userFiles.ts";
 import { splitLeadIn } from "../../check/assemble/leadIn.ts";
 import { encodeForSaving } from "../../check/storedTrace.ts";
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { toDisplayed } from "../../report/display.ts";
 
 export interface MutateCommandOptions extends InputOptions {
@@ -111,7 +111,7 @@ const requireEmptyDirectory = async (directory: string | undefined): Promise<Res
  * exists, because two traces may have the same name.
  */
 const createSurvivorWriter =
-  (directory: string, spec: LoadedSpec) =>
+  (directory: string, spec: DeclaredSpec) =>
   async ({ name, edit: { change } }: Mutant, trace: Trace): Promise<string | Problem> => {
     const base = path
       .basename(name)

@@ -45,7 +45,6 @@ export const shrinkSchedule = async (
 ): Promise<CommandResult<ScheduleShrinkReport>> => {
   const { force, mutant, timeLimit = "15m" } = options;
   const opened = await openProject("shrink", options, context, {
-    purpose: "traces",
     resolveInput: (project) => {
       checkMutant(project, mutant);
       return readClusterSchedule(file, project);

@@ -6,7 +6,7 @@ import { findOutputConflicts } from "../../common/outputFiles.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { specNames } from "../../spec/types/specNames.ts";
 import { defineCommand, failOn } from "../session/command.ts";
-import { openProject } from "../session/openProject.ts";
+import { openModel } from "../session/openProject.ts";
 import type { CommandContext, CommonOptions } from "../session/options.ts";
 import { TYPES } from "../session/outputKinds.ts";
 import { writeText } from "../session/userFiles.ts";
@@ -19,7 +19,7 @@ interface TypesOptions extends CommonOptions {
 /** Runs `tla-conformance types`, which generates types for a spec and writes them to a file or to stdout. */
 export const types = defineCommand("types", async (options: TypesOptions, context: CommandContext) => {
   const language = LANGUAGES.find(({ name }) => name === options.language);
-  const { spec, input: file } = await openProject("types", options, context, {
+  const { spec, input: file } = await openModel("types", options, context, {
     purpose: "names",
     resolveInput: async (project) => {
       const isOtherLanguage = language !== undefined && language !== inferLanguage(project.types);

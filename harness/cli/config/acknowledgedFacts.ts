@@ -1,5 +1,5 @@
 import type { Acknowledgement } from "../../common/warnings.ts";
-import type { Declarations } from "../../spec/actions/actionContext.ts";
+import type { Declarations } from "../../spec/load/declarations.ts";
 
 /** Returns the declarations that follow from acknowledgements, because some of them state a fact about the system. */
 export const acknowledgedFacts = (

@@ -2,7 +2,7 @@ import type { DeclarationSource } from "../../check/assemble/applyDeclarations.t
 import type { NegativeRun } from "../../check/decide/negativeRuns.ts";
 import type { ModelCheckRequest } from "../../spec/model/checkModels.ts";
 import type { DriverCommand } from "../../replay/driverFile/commandDriver.ts";
-import type { Declarations } from "../../spec/actions/actionContext.ts";
+import type { Declarations } from "../../spec/load/declarations.ts";
 import type { Acknowledgement } from "../../common/warnings.ts";
 import type { RecordFunction } from "./defineConfig.ts";
 import type { ActionNames } from "../../spec/actions/actionNames.ts";

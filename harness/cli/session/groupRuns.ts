@@ -1,7 +1,7 @@
 import { unreadFileWarnings } from "../../../traces/files/unreadFiles.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { FileGroup } from "../../check/read/run.ts";
-import type { Declarations } from "../../spec/actions/actionContext.ts";
+import type { Declarations } from "../../spec/load/declarations.ts";
 import type { Project } from "../config/project.ts";
 import { failOn } from "./command.ts";
 import { expandGlobs } from "./userFiles.ts";

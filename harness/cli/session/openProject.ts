@@ -3,7 +3,7 @@ import path from "node:path";
 import { allOf, failure, success, type Result } from "../../../traces/problem.ts";
 import { MAX_SILENT_STEPS } from "../../check/matcher/silentSteps.ts";
 import type { Prefetcher } from "../../check/schedule/prefetch.ts";
-import { NO_DECLARATIONS } from "../../spec/actions/actionContext.ts";
+import { NO_DECLARATIONS } from "../../spec/load/declarations.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { packageFile } from "../../common/files.ts";
 import { allOrFail, catchProblems, commandError, usageError, orFail } from "./command.ts";
@@ -21,69 +21,92 @@ import type { ConvertibleSpec } from "../../check/convert/converters.ts";
 
 interface OpenOptions<Input> {
   /**
-   * What the command needs the spec for: validating traces, building a state graph, or only listing its
-   * names.
-   */
-  readonly purpose: "traces" | "graph" | "names";
-  /**
    * Parses the command's own options and finds its files. It runs first, so that errors are reported before
    * anything starts.
    */
   readonly resolveInput?: (project: Project) => Input | Promise<Input>;
-  /** The spec and cfg to use unless the command line selects a model. */
-  readonly model?: ModelFiles;
+}
+
+interface TraceOptions<Input> extends OpenOptions<Input> {
   /** Set if another command converts the logs of the system. */
   readonly convertsNoLogs?: boolean;
   /** Returns a reader that prefetches the input while SANY parses the spec. */
   readonly prefetch?: (input: Input) => Pick<Prefetcher, "start" | "stop"> | undefined;
 }
 
-export interface OpenedProject<Input> extends ConvertibleSpec {
+interface ModelOptions<Input> extends OpenOptions<Input> {
+  /** What the command needs the spec for: building a state graph, or only listing its names. */
+  readonly purpose: "graph" | "names";
+  /** The spec and cfg to use unless the command line selects a model. */
+  readonly model?: ModelFiles;
+}
+
+interface StartedCommand<Input> {
   readonly project: Project;
   readonly input: Input;
   readonly session: Session;
 }
 
+export interface OpenedProject<Input> extends StartedCommand<Input>, ConvertibleSpec {}
+
+export interface OpenedModel<Input> extends StartedCommand<Input> {
+  readonly spec: LoadedSpec;
+}
+
 /**
- * Performs the common setup of a command: selects the system, locates Java and TLC, and loads the spec,
- * usually from the cache.
+ * Performs the common setup of a command that validates traces: selects the system, locates Java and TLC, and loads the
+ * spec, usually from the cache.
  */
 export const openProject = async <Input = undefined>(
   command: string,
   options: CommonOptions,
   context: CommandContext,
-  { purpose, resolveInput, model, convertsNoLogs, prefetch }: OpenOptions<Input>,
+  { resolveInput, convertsNoLogs, prefetch }: TraceOptions<Input> = {},
 ): Promise<OpenedProject<Input>> => {
   const selected = await selectProject(options);
-  const convertsLogs = purpose === "traces" && convertsNoLogs !== true;
-  const configuredProject = convertsLogs ? await claimFunctions(selected, options) : selected;
-  const usesDefaultGraph = purpose === "graph" && !selectsModel(options);
-  const replayModel = usesDefaultGraph ? configuredProject.models.find(({ replay }) => replay) : undefined;
-  const project = {
-    ...configuredProject,
-    cfgFile: replayModel?.cfgFile ?? configuredProject.cfgFile,
-    ...(replayModel?.quint && filesOf(replayModel)),
-    ...(usesDefaultGraph && model && filesOf(model)),
-  };
-  const { input } = allOrFail({
-    limits: await catchProblems(() => parseLimits(options)),
-    input: await catchProblems(() => resolveInput?.(project) as Input),
-  });
+  const project = convertsNoLogs === true ? selected : await claimFunctions(selected, options);
+  const input = await checkArguments(project, options, resolveInput);
   const session = await openSession(command, options, context);
-  if (usesDefaultGraph && !isQuintFile(project.specFile))
-    session.progress(`cfg: ${path.relative(process.cwd(), project.cfgFile)}`);
   const reader = prefetch?.(input);
-  const loadSession = { ...session, whileParsing: reader?.start };
-  const opened =
-    purpose === "traces"
-      ? await openSpecForTraces(project, loadSession)
-      : withoutConverters(await openSpec(project, purpose === "graph" ? project : purpose, loadSession));
+  const opened = await openSpecForTraces(project, { ...session, whileParsing: reader?.start });
   reader?.stop();
   return { project, input, session, ...orFail(opened) };
 };
 
-const withoutConverters = (spec: Result<LoadedSpec>): Result<ConvertibleSpec> =>
-  spec.ok ? success({ spec: spec.value, converters: {} }) : spec;
+/** Like `openProject`, for a command that reads no traces. */
+export const openModel = async <Input = undefined>(
+  command: string,
+  options: CommonOptions,
+  context: CommandContext,
+  { purpose, resolveInput, model }: ModelOptions<Input>,
+): Promise<OpenedModel<Input>> => {
+  const selected = await selectProject(options);
+  const usesDefaultGraph = purpose === "graph" && !selectsModel(options);
+  const replayModel = usesDefaultGraph ? selected.models.find(({ replay }) => replay) : undefined;
+  const project = {
+    ...selected,
+    cfgFile: replayModel?.cfgFile ?? selected.cfgFile,
+    ...(replayModel?.quint && filesOf(replayModel)),
+    ...(usesDefaultGraph && model && filesOf(model)),
+  };
+  const input = await checkArguments(project, options, resolveInput);
+  const session = await openSession(command, options, context);
+  if (usesDefaultGraph && !isQuintFile(project.specFile))
+    session.progress(`cfg: ${path.relative(process.cwd(), project.cfgFile)}`);
+  const spec = await openSpec(project, purpose === "graph" ? project : purpose, session);
+  return { project, input, session, spec: orFail(spec) };
+};
+
+/** Reports the problems of the limits and of the input together. */
+const checkArguments = async <Input>(
+  project: Project,
+  options: CommonOptions,
+  resolveInput: OpenOptions<Input>["resolveInput"],
+): Promise<Input> =>
+  allOrFail({
+    limits: await catchProblems(() => parseLimits(options)),
+    input: await catchProblems(() => resolveInput?.(project) as Input),
+  }).input;
 
 const filesOf = ({ specFile, cfgFile, quint }: ModelFiles): ModelFiles => ({ specFile, cfgFile, quint });
 

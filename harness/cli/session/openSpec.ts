@@ -8,6 +8,7 @@ import { specErrors } from "../../common/acceptableErrors.ts";
 import type { ConfigDefinitions } from "../../spec/load/configDefinitions.ts";
 import type { SpecFiles } from "../../spec/load/loadModel.ts";
 import { countUnknownNames, loadSpec, type LoadedSpec, type SpecSource } from "../../spec/load/loadSpec.ts";
+import { type DeclaredSpec, withoutDeclarations } from "../../spec/load/declarations.ts";
 import type { Project } from "../config/project.ts";
 import type { Session } from "./session.ts";
 import { quoteLines } from "./quoteLines.ts";
@@ -89,16 +90,20 @@ export const withSpecFiles = <Model extends ModelFiles>(
 ): Promise<readonly (Model & SpecFiles)[]> =>
   Promise.all(models.map(async (model) => ({ ...model, ...(await specFilesFor(project, model, session)) })));
 
-const withDeclarations = (spec: LoadedSpec, project: Project, session: Session): Result<LoadedSpec> => {
+const withDeclarations = (spec: LoadedSpec, project: Project, session: Session): Result<DeclaredSpec> => {
   const { declarations, declaredIn, acknowledge, findings = {} } = project;
   const problems = unknownFindingProblems(Object.keys(findings), spec, declaredIn.file);
   if (problems.length > 0) return failure(...problems);
-  const declared = applyDeclarations(withInitChains(spec, session), declarations, declaredIn);
+  const declared = applyDeclarations(
+    withInitChains(withoutDeclarations(spec), session),
+    declarations,
+    declaredIn,
+  );
   return declared.ok ? withoutAcceptedProperties(declared.value, acknowledge, declaredIn.file) : declared;
 };
 
 const withConverters = async (
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   { converters, declaredIn: { file } }: Project,
 ): Promise<Result<ConvertibleSpec>> => {
   if (converters.fromLog === undefined) return success({ spec, converters });

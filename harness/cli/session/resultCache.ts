@@ -8,6 +8,7 @@ import type { GraphCacheEntry } from "../../replay/graph/graph.ts";
 import { openGraphStore } from "../../replay/graph/graphStore.ts";
 import { NO_LIMITS, type GraphLimits } from "../../replay/graph/stateGraph.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import { type DeclaredSpec, NO_DECLARATIONS } from "../../spec/load/declarations.ts";
 import { contextKey, toolKey, type VerdictOptions, createModelCache } from "../../spec/load/modelCache.ts";
 import { createParseCache } from "../../tlc/cache/parseCache.ts";
 import { digestOf, sha256, openStore, type Store, type StoreLimits } from "../../tlc/cache/store.ts";
@@ -68,9 +69,13 @@ export const openResultCache = async (
    * Returns the cache key for a spec loaded by `loadModel`, or undefined if the spec reads anything other
    * than its modules.
    */
-  const contextKeyFor = (spec: LoadedSpec, request: VerdictOptions): string | undefined => {
+  const contextKeyFor = (
+    spec: LoadedSpec,
+    request: VerdictOptions,
+    declarations = NO_DECLARATIONS,
+  ): string | undefined => {
     const version = modelCache.versionOf(spec.modules);
-    return version && contextKey(toolCacheKey, { spec, version }, request);
+    return version && contextKey(toolCacheKey, { spec, declarations, version }, request);
   };
   const isRepeatable = (spec: LoadedSpec): boolean => modelCache.versionOf(spec.modules) !== undefined;
   return {
@@ -78,8 +83,8 @@ export const openResultCache = async (
     forgetModules: modelCache.forget,
     translationCache: createParseCache(specs, digestOf("translation", codeDigest)),
     /** Returns the store of cached verdicts for the traces of a spec. */
-    verdicts: (spec: LoadedSpec, request: VerdictOptions): VerdictStore | undefined => {
-      const context = contextKeyFor(spec, { ...request, search });
+    verdicts: (spec: DeclaredSpec, request: VerdictOptions): VerdictStore | undefined => {
+      const context = contextKeyFor(spec, { ...request, search }, spec.declarations);
       if (context === undefined) return undefined;
       const { find, save } = createVerdictStore(verdicts, { context, isUnchanged: isSameJar });
       return {
@@ -88,8 +93,8 @@ export const openResultCache = async (
       };
     },
     /** Accesses a result that depends only on a spec and on `keyParts`, unless the spec reads anything else. */
-    result: <T>(spec: LoadedSpec, ...keyParts: readonly unknown[]) => {
-      const context = contextKeyFor(spec, { coverage: false, search });
+    result: <T>(spec: DeclaredSpec, ...keyParts: readonly unknown[]) => {
+      const context = contextKeyFor(spec, { coverage: false, search }, spec.declarations);
       const maySave = (): boolean => savesVerdicts && isRepeatable(spec) && isSameJar();
       return context === undefined
         ? undefined

@@ -3,7 +3,7 @@ import path from "node:path";
 import { expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { shardOfKey } from "../../common/shard.ts";
-import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
+import { NO_DECLARATIONS, type Declarations } from "../../spec/load/declarations.ts";
 import type { Project } from "../config/project.ts";
 import type { Runs } from "./groupRuns.ts";
 import { KEY_DIGEST, planShard, type ShardPlan } from "./shardPlan.ts";

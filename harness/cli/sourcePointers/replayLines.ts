@@ -20,6 +20,7 @@ import { canonicalText, toItf } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import type { Session } from "../session/session.ts";
 import { assignmentLines, conditionLines, definitionLines } from "./specLines.ts";
+import { withoutDeclarations } from "../../spec/load/declarations.ts";
 
 // A state graph has neither the branch that an edge takes nor the reason why a step is disabled. For these, the
 // performed step is given to the evaluator like an unmatched event of a trace.
@@ -35,7 +36,7 @@ export const findReplayLines = async (
 ): Promise<readonly (readonly SourceLine[])[]> => {
   // Properties do not disable the steps of a test.
   const cfg = { ...modelSpec.cfg, invariants: [], properties: [] };
-  const spec = { ...modelSpec, cfg, declarations: undefined };
+  const spec = withoutDeclarations({ ...modelSpec, cfg });
   const queries = failures.map((failure) =>
     needsEvaluation(failure, spec) ? toQuery(failure, spec) : undefined,
   );

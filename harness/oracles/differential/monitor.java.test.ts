@@ -7,9 +7,8 @@ import type { TraceEvent, TraceHeader } from "../../../traces/format/traceTypes.
 import { MINIMUM_THRESHOLDS, withoutCostly, withThresholds } from "../../../traces/fixtures/thresholds.ts";
 import { type Thresholds } from "../../../traces/thresholds.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
-import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
+import { NO_DECLARATIONS, type Declarations, type DeclaredSpec } from "../../spec/load/declarations.ts";
 import { planCoverage } from "../../spec/actions/coveragePlan.ts";
-import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { int, set } from "../../spec/values/value.ts";
 import { createTestSession, SPEC_CACHE, withTempDir } from "../../check/fixtures/validate.ts";
 import { countCompleteEvents, expandTrace, type Segment } from "../../check/convert/composition.ts";
@@ -27,6 +26,7 @@ import { ID_CFG, ID_EVENTS, ID_SPEC } from "./fixtures/idRuns.ts";
 import { createRandom, itemAt } from "./fixtures/random.ts";
 import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
 import { isNightly } from "../../../traces/fixtures/nightly.ts";
+import { loadPlainSpec } from "../../check/fixtures/testSpec.ts";
 
 /** The ways in which the monitor is run, with the number of events that it gets from a run at once. */
 const VARIANTS = {
@@ -40,7 +40,7 @@ const VARIANTS = {
 
 const runMonitor = async (
   traces: readonly Trace[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: MonitorSession,
   window: number,
 ) => {
@@ -54,17 +54,17 @@ const runMonitor = async (
     });
     await monitor.advance(work);
   }
-  await monitor.end(runs, spec.declarations?.complete === true);
+  await monitor.end(runs, spec.declarations.complete === true);
   return { monitor, runs };
 };
 
-const search = async (segments: readonly Segment[], spec: LoadedSpec, session: MonitorSession) =>
+const search = async (segments: readonly Segment[], spec: DeclaredSpec, session: MonitorSession) =>
   (await searchBatch(segments, spec, { ...session, search: "exhaustive" })).results;
 
-const toSegment = (trace: Trace, spec: LoadedSpec): Segment => {
+const toSegment = (trace: Trace, spec: DeclaredSpec): Segment => {
   const mapped = mapValues(trace, spec);
   if (!mapped.ok) throw new Error(JSON.stringify(mapped.problems));
-  return { ...expandTrace(mapped.value.trace, spec), isComplete: spec.declarations?.complete };
+  return { ...expandTrace(mapped.value.trace, spec), isComplete: spec.declarations.complete };
 };
 
 const expectSameResult = (
@@ -94,7 +94,7 @@ interface Comparison {
 /** Compares each variant with the exhaustive search, wherever the monitor is sure. Returns the default variant. */
 const compare = async (
   traces: readonly Trace[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: MonitorSession,
 ): Promise<Comparison> => {
   const segments = traces.map((trace) => toSegment(trace, spec));
@@ -137,12 +137,12 @@ const compareGenerated = (seed: number, count: number, isCached: boolean): Promi
 
 const withIdSpec = (
   declarations: Partial<Declarations>,
-  use: (spec: LoadedSpec, session: MonitorSession) => Promise<void>,
+  use: (spec: DeclaredSpec, session: MonitorSession) => Promise<void>,
 ): Promise<void> =>
   withTempDir(async (directory) => {
     const [specFile = "", cfgFile = ""] = writeFiles(directory, { "Ids.tla": ID_SPEC, "Ids.cfg": ID_CFG });
     const session = { ...createTestSession(path.join(directory, "tlc")), meter: createCostMeter() };
-    const loaded = await loadSpec({ specFile, cfgFile, ...session, ...SPEC_CACHE });
+    const loaded = await loadPlainSpec({ specFile, cfgFile, ...session, ...SPEC_CACHE });
     if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
     const spec = { ...loaded.value, declarations: { ...NO_DECLARATIONS, ...declarations } };
     await withEvaluatorPool(session, (pooled) => use(spec, pooled));

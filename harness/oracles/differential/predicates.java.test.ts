@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { NO_DECLARATIONS, type Declarations } from "../../spec/actions/actionContext.ts";
+import { NO_DECLARATIONS, type Declarations } from "../../spec/load/declarations.ts";
 import { loadSpec } from "../../spec/load/loadSpec.ts";
 import { linearizations, randomHistories, type Operation } from "../../check/fixtures/linearizations.ts";
 import {

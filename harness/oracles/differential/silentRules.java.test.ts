@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { Declarations } from "../../spec/actions/actionContext.ts";
+import type { Declarations } from "../../spec/load/declarations.ts";
 import { linearizations, randomHistories, type Operation } from "../../check/fixtures/linearizations.ts";
 import { checkRuns, event, log, SEARCHES, wrongVerdicts } from "../../check/fixtures/runs.ts";
 

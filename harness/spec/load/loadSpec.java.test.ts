@@ -12,6 +12,7 @@ import {
   createUncachedSession,
 } from "../../check/fixtures/validate.ts";
 import { loadSpec, type LoadedSpec } from "./loadSpec.ts";
+import { withoutDeclarations } from "./declarations.ts";
 
 /**
  * Formats each action as in `Work(k) in Next/Daily`. A leading `-` marks an operator that only combines other
@@ -285,7 +286,7 @@ describe("a PlusCal translation whose checksums do not match its algorithm", () 
   test("is not parsed again in TLC runs", async () => {
     const { spec } = await loadStaleSpec("calls");
     const session = createUncachedSession(path.join(directory, "calls", "run"));
-    await validateWithSpec([{ name: "call", events: [{ action: "m1" }] }], spec, {
+    await validateWithSpec([{ name: "call", events: [{ action: "m1" }] }], withoutDeclarations(spec), {
       directory,
       session,
     });

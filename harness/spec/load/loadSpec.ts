@@ -19,12 +19,7 @@ import {
 import type { SourceRange } from "../../tlc/messages.ts";
 import { suggestName } from "../../common/text.ts";
 import { RESERVED_PREFIX } from "../generate/moduleText.ts";
-import {
-  type Declarations,
-  FIRST_REGISTER,
-  findImpureCalls,
-  type NextShape,
-} from "../actions/actionContext.ts";
+import { FIRST_REGISTER, findImpureCalls, type NextShape } from "../actions/actionContext.ts";
 import { createSourceReader, nameOrder, readModules, textOfModule, type SpecModules } from "./modules.ts";
 import { translateAlgorithms } from "./plusCal.ts";
 import { type InputKind, readTlaSource } from "./readInput.ts";
@@ -61,8 +56,6 @@ export interface LoadedSpec extends Pick<SpecFiles, "specFile" | "cfgFile" | "qu
    * (SPC022).
    */
   readonly warnings: readonly Problem[];
-  /** How the events of a trace correspond to steps, if the user declared it (check/assemble/applyDeclarations.ts). */
-  readonly declarations?: Declarations;
 }
 
 export interface SpecSource extends SpecFiles, ParseOptions {

@@ -12,9 +12,11 @@ const withoutCode = (fields: object): unknown =>
  * Memoizes a static analysis, also for a later spec that is equal apart from its functions.
  * Under `--watch`, an unchanged spec keeps its `shape` from run to run.
  */
-export const memoizeBySpec = <Value>(analyze: (spec: LoadedSpec) => Value): ((spec: LoadedSpec) => Value) => {
+export const memoizeBySpec = <Spec extends LoadedSpec, Value>(
+  analyze: (spec: Spec) => Value,
+): ((spec: Spec) => Value) => {
   const latestByShape = new WeakMap<object, { readonly inputs: unknown; readonly value: Value }>();
-  return memoizeByIdentity((spec: LoadedSpec) => {
+  return memoizeByIdentity((spec: Spec) => {
     const inputs = withoutCode(spec);
     const latest = latestByShape.get(spec.shape);
     if (latest !== undefined && isDeepStrictEqual(latest.inputs, inputs)) return latest.value;

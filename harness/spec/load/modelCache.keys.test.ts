@@ -3,8 +3,7 @@ import { FAKE_SUPPORT_JAR } from "../../tlc/fixtures/fakes.ts";
 import os from "node:os";
 import path from "node:path";
 import { expect, test } from "vitest";
-import type { Declarations } from "../actions/actionContext.ts";
-import type { LoadedSpec } from "./loadSpec.ts";
+import { type Declarations, type DeclaredSpec, NO_DECLARATIONS } from "./declarations.ts";
 import { parseCfg } from "./cfg.ts";
 import { contextKey, specDigests, toolKey, type VerdictOptions, type SpecVersion } from "./modelCache.ts";
 import { toolDigest } from "../../tlc/cache/toolDigest.ts";
@@ -44,7 +43,7 @@ const declarations = (overrides: Partial<Declarations>): Declarations => ({
 
 interface Overrides {
   readonly tool?: string;
-  readonly spec?: object;
+  readonly spec?: Partial<DeclaredSpec>;
   readonly version?: Partial<SpecVersion>;
   readonly options?: Partial<VerdictOptions>;
 }
@@ -53,7 +52,8 @@ const context = (overrides: Overrides = {}): string =>
   contextKey(
     overrides.tool ?? "tool",
     {
-      spec: { cfg: cfg("INIT I\nNEXT N"), ...overrides.spec } as LoadedSpec,
+      spec: { cfg: cfg("INIT I\nNEXT N"), ...overrides.spec } as DeclaredSpec,
+      declarations: overrides.spec?.declarations ?? NO_DECLARATIONS,
       version: { ...version, ...overrides.version },
     },
     { coverage: false, ...overrides.options },
@@ -123,7 +123,7 @@ test("the digest that shards compare ignores the picks that a composed event omi
     specDigests({
       modules: { root: "M", byName: new Map() },
       declarations: declarations({ compose: new Map([["Both", [{ action: "Take", args: {}, ...step }]]]) }),
-    } as unknown as LoadedSpec);
+    } as unknown as DeclaredSpec);
   expect(digestsOf({ omittedPicks: ["m"] })).toEqual(digestsOf({}));
   expect(digestsOf({ args: { m: "m" } })).not.toEqual(digestsOf({}));
 });

@@ -6,11 +6,11 @@ import { RESERVED_PREFIX } from "../generate/moduleText.ts";
 import { effectOf } from "../../tlc/sideEffects.ts";
 import { createParseCache } from "../../tlc/cache/parseCache.ts";
 import { digestOf, sha256, type Store } from "../../tlc/cache/store.ts";
-import { type Declarations, NO_DECLARATIONS } from "../actions/actionContext.ts";
-import type { LoadedSpec } from "./loadSpec.ts";
+import { type Declarations, NO_DECLARATIONS, type DeclaredSpec } from "./declarations.ts";
 import type { Environment } from "../../common/files.ts";
 import { addsModuleDirectory, javaOptions } from "../../tlc/java.ts";
 import type { Toolchain } from "../../tlc/toolchain.ts";
+import type { LoadedSpec } from "./loadSpec.ts";
 
 /** A cache of the semantic models that SANY produced, keyed by all of their inputs. */
 export interface ModelCache {
@@ -122,31 +122,26 @@ export const toolKey = (buildDigest: string, { java, jar }: Toolchain, env: Envi
  */
 export const contextKey = (
   toolId: string,
-  { spec, version: { root, files } }: { readonly spec: LoadedSpec; readonly version: SpecVersion },
+  {
+    spec,
+    declarations,
+    version: { root, files },
+  }: { readonly spec: LoadedSpec; readonly declarations: Declarations; readonly version: SpecVersion },
   options: VerdictOptions,
 ): string => {
   // Only the parsed content of the cfg matters, not its file name or its comments.
   const cfg = { ...spec.cfg, file: null, text: null };
-  return digestOf(
-    toolId,
-    root,
-    files,
-    cfg,
-    serializeDeclarations(spec.declarations ?? NO_DECLARATIONS),
-    options,
-  );
+  return digestOf(toolId, root, files, cfg, serializeDeclarations(declarations), options);
 };
 
 /**
  * Returns digests of a spec's modules, independent of their location, and of its declarations. Machines with
  * different versions of this tool compare the digests, so they depend only on what the user wrote.
  */
-export const specDigests = (spec: LoadedSpec): Readonly<Record<"modules" | "declarations", string>> => {
+export const specDigests = (spec: DeclaredSpec): Readonly<Record<"modules" | "declarations", string>> => {
   const files = [...spec.modules.byName].map(([name, { bytes }]) => `${name} ${sha256(bytes)}`);
   const defaults = serializeDeclarations(NO_DECLARATIONS);
-  const nonDefaults = serializeDeclarations(spec.declarations ?? NO_DECLARATIONS).filter(
-    (line) => !defaults.includes(line),
-  );
+  const nonDefaults = serializeDeclarations(spec.declarations).filter((line) => !defaults.includes(line));
   return { modules: digestOf(spec.modules.root, files.toSorted()), declarations: digestOf(nonDefaults) };
 };
 

@@ -1,10 +1,6 @@
 import { memoizeByIdentity } from "../../common/collections.ts";
-import {
-  leafOccurrences,
-  NO_DECLARATIONS,
-  occurrenceText,
-  type ActionOccurrence,
-} from "../actions/actionContext.ts";
+import { leafOccurrences, occurrenceText, type ActionOccurrence } from "../actions/actionContext.ts";
+import type { DeclaredSpec } from "../load/declarations.ts";
 import { findCalls, type ActionCall } from "../actions/calls.ts";
 import { rootContext } from "../actions/enterFormula.ts";
 import { stepsAround } from "../actions/stepsAround.ts";
@@ -29,10 +25,10 @@ export const statePredicatesOf = ({ model }: LoadedSpec): ReadonlyMap<string, De
   );
 
 /** Restricts a spec to the behaviours that never take an action, or never satisfy a state predicate. */
-export const avoiding = (name: string, spec: LoadedSpec): LoadedSpec => {
+export const avoiding = (name: string, spec: DeclaredSpec): DeclaredSpec => {
   const identifier = identifierOf(name, spec);
   const predicate = statePredicatesOf(spec).get(identifier);
-  const declarations = { ...(spec.declarations ?? NO_DECLARATIONS), avoids: name };
+  const declarations = { ...spec.declarations, avoids: name };
   return {
     ...(predicate ? withInvariantAgainst(predicate, spec) : withoutAction(identifier, spec)),
     declarations,

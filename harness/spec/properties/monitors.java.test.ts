@@ -4,7 +4,7 @@ import { loadFixtureSpec, withTempDir } from "../../check/fixtures/validate.ts";
 import { collectSpecWarnings } from "../../check/decide/specWarnings.ts";
 import { symbolsUsedBy } from "../syntax/expression.ts";
 import { runPrinting } from "../fixtures/runPrinting.ts";
-import type { LoadedSpec } from "../load/loadSpec.ts";
+import type { DeclaredSpec } from "../load/declarations.ts";
 import { createModelValueNames } from "../generate/moduleText.ts";
 import { monitorsOf } from "./monitors.ts";
 import { propertiesOf } from "./properties.ts";
@@ -165,7 +165,7 @@ describe("monitors of every form agree on longer behaviours", { tags: "nightly" 
 });
 
 describe("a cfg with temporal properties", () => {
-  let spec: LoadedSpec;
+  let spec: DeclaredSpec;
   beforeAll(async () => {
     spec = await withTempDir((directory) => loadFixtureSpec("Temporal", directory));
   });

@@ -13,7 +13,7 @@ import {
   type Expression,
   type SpecModel,
 } from "../syntax/expression.ts";
-import type { LoadedSpec } from "../load/loadSpec.ts";
+import type { DeclaredSpec } from "../load/declarations.ts";
 import { bindSymbols, printInPart } from "./monitors.ts";
 import {
   decomposeFormula,
@@ -59,7 +59,7 @@ interface Obligations {
   readonly unsupported: readonly UncheckedPart[];
 }
 
-export const obligationsOf = memoizeByIdentity((spec: LoadedSpec): Obligations => {
+export const obligationsOf = memoizeByIdentity((spec: DeclaredSpec): Obligations => {
   const formulas = [...propertyFormulas(spec.cfg, spec.model), ...enforcedSpecification(spec)];
   const parts = formulas.flatMap(([name, expression]) =>
     collect(
@@ -74,19 +74,19 @@ export const obligationsOf = memoizeByIdentity((spec: LoadedSpec): Obligations =
 });
 
 /** The last state of a complete run lasts forever, which the fairness of the SPECIFICATION may not allow. */
-const enforcedSpecification = (spec: LoadedSpec): ReturnType<typeof specificationFormulas> =>
+const enforcedSpecification = (spec: DeclaredSpec): ReturnType<typeof specificationFormulas> =>
   specificationFormulas(spec.cfg, spec.model).filter(([name]) => checksFairness(name, spec));
 
 /** A deadline gives fairness no meaning. */
-const checksFairness = (name: string, { declarations }: LoadedSpec): boolean =>
-  declarations?.complete === true && !Object.hasOwn(declarations.deadlines ?? {}, name);
+const checksFairness = (name: string, { declarations }: DeclaredSpec): boolean =>
+  declarations.complete === true && !Object.hasOwn(declarations.deadlines ?? {}, name);
 
 /** Returns whether the user's declarations make an unmet obligation a divergence. */
-export const isEnforced = ({ deadline }: Obligation, { declarations }: LoadedSpec): boolean =>
-  deadline !== undefined || declarations?.complete === true;
+export const isEnforced = ({ deadline }: Obligation, { declarations }: DeclaredSpec): boolean =>
+  deadline !== undefined || declarations.complete === true;
 
 interface Context extends Pick<Obligation, "name" | "expression" | "parameters"> {
-  readonly spec: LoadedSpec;
+  readonly spec: DeclaredSpec;
   /** The generated names of `parameters`. */
   readonly symbols: readonly string[];
   /** Whether an enclosing condition or domain depends on the state. */
@@ -287,7 +287,7 @@ const collectGoal = (
       goal: (instance) => `${bindings(instance)}(${text})`,
       isRecurring: part.always || isMemoryless,
       isPersistent: isPersistent && !isMemoryless,
-      deadline: Object.entries(spec.declarations?.deadlines ?? {}).find(([key]) => key === name)?.[1],
+      deadline: Object.entries(spec.declarations.deadlines ?? {}).find(([key]) => key === name)?.[1],
     },
   ];
 };

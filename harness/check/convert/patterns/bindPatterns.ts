@@ -17,6 +17,7 @@ import {
 } from "../../../../traces/problem.ts";
 import { memoizeByIdentity } from "../../../common/collections.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import type { Converters, ConvertibleSpec } from "../converters.ts";
 import { classifyEvents } from "../idConstants.ts";
 import { domainsOf } from "../idDomains.ts";
@@ -109,7 +110,7 @@ const findUnusedNames = (
 };
 
 const createContext = (plan: MappingPlan, spec: SpecWithNones, { constantsOf }: Converters): BuildContext => {
-  const { idConstants = [] } = spec.declarations ?? {};
+  const { idConstants = [] } = spec.declarations;
   const nameSets = modelValueSets(spec).filter(
     (name) => constantsOf !== undefined || idConstants.includes(name),
   );
@@ -144,7 +145,7 @@ const listActions = ({ shape }: LoadedSpec): string =>
 
 const resolve = (
   row: PatternRow,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   lacksHeader: boolean,
 ): Result<ResolvedRow | undefined> => {
   const subject = `the row ${jsonText(row.pattern)} of patterns`;

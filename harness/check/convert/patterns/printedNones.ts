@@ -1,4 +1,4 @@
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import { isNoneName } from "../values/valueClass.ts";
 
 // An event has the same text for the string "None" and for the model value None, and where the spec chooses from STRING,
@@ -6,7 +6,7 @@ import { isNoneName } from "../values/valueClass.ts";
 // if some line has the name in quotes, which may mean either.
 
 /** A spec whose logs `patterns` read. */
-export interface SpecWithNones extends LoadedSpec {
+export interface SpecWithNones extends DeclaredSpec {
   /** What the lines so far have shown. */
   readonly nones?: { hasQuoted: boolean };
 }

@@ -6,7 +6,7 @@ import { DAY, LEAP_YEAR, placeNear, YEAR, type LoggedTime } from "../../../../tr
 import { TimeZone, type Period } from "../../../../traces/logs/times/timeZone.ts";
 import type { TimeWidth } from "../../../../traces/ordering/times.ts";
 import type { Problem } from "../../../../traces/problem.ts";
-import type { Declarations } from "../../../spec/actions/actionContext.ts";
+import type { Declarations } from "../../../spec/load/declarations.ts";
 
 const FIRST_OF_MARCH = Date.UTC(LEAP_YEAR, 2, 1);
 

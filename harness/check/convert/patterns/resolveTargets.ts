@@ -5,6 +5,7 @@ import { allOf, failure, success, type Result } from "../../../../traces/problem
 import { wholeOccurrences } from "../../../spec/actions/actionContext.ts";
 import { stateMembersOf } from "../../../spec/actions/specSignature.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import { joinNames } from "../../../common/text.ts";
 import { fromAuthoredEvent } from "../authoredForms.ts";
 import { authorNameOf } from "../authoredNames.ts";
@@ -40,10 +41,15 @@ const TARGET = /^(?:@(args|state|before)\.)?([\w:!]+)((?:\[@?[\w.]+\]|\.\w+)*)$/
 const refuse = (message: string, repair?: string): Result<never> =>
   failure({ code: "CFG120", message, repair });
 
-const toModule = (fields: Partial<TraceEvent>, spec: LoadedSpec) =>
+const toModule = (fields: Partial<TraceEvent>, spec: DeclaredSpec) =>
   fromAuthoredEvent({ line: 1, event: { seq: 1, ...fields } }, spec);
 
-const moduleNameOf = (authored: string, section: Section, action: string | null, spec: LoadedSpec): string =>
+const moduleNameOf = (
+  authored: string,
+  section: Section,
+  action: string | null,
+  spec: DeclaredSpec,
+): string =>
   Object.keys(
     toModule({ action: action ?? undefined, [section]: { [authored]: 0 } }, spec).event[section] ?? {},
   )[0] ?? "";
@@ -51,7 +57,7 @@ const moduleNameOf = (authored: string, section: Section, action: string | null,
 /** Returns the targets of a row without an action that name variables, but are not asserted. */
 export const findUnreadVariables = (
   { action, placeholders }: PatternRow,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): readonly string[] =>
   (action === null ? placeholders : [])
     .flatMap(({ targets }) => targets)
@@ -64,8 +70,11 @@ export const findUnreadVariables = (
     });
 
 /** Returns the labels of a `null` row that are parameters whose values make up a set of ids. */
-export const findUnreadIds = ({ action, placeholders }: PatternRow, spec: LoadedSpec): readonly string[] => {
-  const { idConstants = [] } = spec.declarations ?? {};
+export const findUnreadIds = (
+  { action, placeholders }: PatternRow,
+  spec: DeclaredSpec,
+): readonly string[] => {
+  const { idConstants = [] } = spec.declarations;
   return (action === null && idConstants.length > 0 ? placeholders : [])
     .flatMap(({ targets }) => targets)
     .filter((label) =>
@@ -77,7 +86,7 @@ export const findUnreadIds = ({ action, placeholders }: PatternRow, spec: Loaded
 const listTargets = (
   { action, placeholders }: Pick<PatternRow, "action" | "placeholders">,
   known: ReturnType<typeof loggableNamesOf>,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): readonly Pick<Target, "text" | "source">[] => {
   /** A plain name of the header must be a parameter of this action, a variable or a key. */
   const isUsable = (text: string): boolean =>
@@ -101,7 +110,7 @@ const listTargets = (
 };
 
 /** Looks up the names of a row in the spec. Problems: CFG120. */
-export const resolveRow = ({ action, placeholders }: PatternRow, spec: LoadedSpec): Result<ResolvedRow> => {
+export const resolveRow = ({ action, placeholders }: PatternRow, spec: DeclaredSpec): Result<ResolvedRow> => {
   const event = toModule({ action: action ?? undefined }, spec);
   const [problem] = action === null ? [] : checkEventNames({ file: "" }, event, spec);
   if (problem !== undefined) return refuse(problem.message, problem.repair);

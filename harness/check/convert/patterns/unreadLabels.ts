@@ -1,11 +1,11 @@
 import { jsonText } from "../../../../traces/format/jsonValue.ts";
 import type { PatternRow } from "../../../../traces/logs/patterns/patternTypes.ts";
 import type { Problem } from "../../../../traces/problem.ts";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import { findUnreadIds, findUnreadVariables } from "./resolveTargets.ts";
 
 /** Returns CFG124 if a `null` row names a variable or an id, which looks as if the row read it. */
-export const findLabelProblem = (row: PatternRow, spec: LoadedSpec): Problem | undefined => {
+export const findLabelProblem = (row: PatternRow, spec: DeclaredSpec): Problem | undefined => {
   const [variables, ids] = [findUnreadVariables(row, spec), findUnreadIds(row, spec)];
   const subject = `the pattern ${jsonText(row.pattern)} has no action, so its value for`;
   if (variables.length > 0)

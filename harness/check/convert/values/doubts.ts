@@ -2,6 +2,7 @@ import type { Trace } from "../../../../traces/format/trace.ts";
 import { formatModulePlace } from "../../../common/definitionsPlace.ts";
 import { authoredRange } from "../../../spec/load/authoredSource.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import type { SourceRange } from "../../../tlc/messages.ts";
 import type { Divergence } from "../../checkReport.ts";
 import { findEvaluated } from "./evaluated.ts";
@@ -25,11 +26,11 @@ interface Verdict {
   /** The events that the verdict depends on. */
   readonly prefix: Trace;
   readonly plan: MappingPlan;
-  readonly spec: LoadedSpec;
+  readonly spec: DeclaredSpec;
 }
 
 export const createDoubt =
-  (classes: readonly MappedClass[], trace: Trace, plan: MappingPlan, spec: LoadedSpec): FindDoubt =>
+  (classes: readonly MappedClass[], trace: Trace, plan: MappingPlan, spec: DeclaredSpec): FindDoubt =>
   (divergence) => {
     // Later events cannot cause a mismatch, unless they may have happened earlier.
     const isOrdered = trace.order === undefined && trace.afterLeadingGap === undefined;

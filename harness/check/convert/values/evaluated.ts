@@ -2,9 +2,9 @@ import { isCompleteValue } from "../../../../traces/format/itf.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { isIndeterminate } from "../../../../traces/ordering/times.ts";
 import { memoize, memoizeByIdentity } from "../../../common/collections.ts";
-import { NO_DECLARATIONS, occurrencesOf, splitActionNames } from "../../../spec/actions/actionContext.ts";
+import { occurrencesOf, splitActionNames } from "../../../spec/actions/actionContext.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import { collectReachable, type Expression } from "../../../spec/syntax/expression.ts";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { SourceRange } from "../../../tlc/messages.ts";
 import type { Choice, ValueFlow } from "./valueFlow.ts";
 
@@ -21,12 +21,12 @@ export const findEvaluated = <Item extends Located>(
   items: readonly Item[],
   trace: Trace,
   flow: Formulas,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): readonly (Item & { readonly isTested: boolean })[] => {
   if (items.length === 0) return [];
   const { inInit, inNext, inTests, outsideActions, inAction } = reachOf(spec)(flow);
   const events = [...trace.events, ...(trace.afterLeadingGap?.events ?? [])].map(({ event }) => event);
-  const { silent, compose } = spec.declarations ?? NO_DECLARATIONS;
+  const { silent, compose } = spec.declarations;
   const isMadeUnlogged = ({ at, variable }: Located): boolean => {
     const reaches = (action: string | undefined): boolean => action === undefined || inAction(action).has(at);
     return (
@@ -53,7 +53,7 @@ export const findEvaluated = <Item extends Located>(
 };
 
 /** Returns the expressions that each part of the spec can evaluate. */
-const reachOf = memoizeByIdentity(({ model, behaviour, shape, declarations }: LoadedSpec) =>
+const reachOf = memoizeByIdentity(({ model, behaviour, shape, declarations }: DeclaredSpec) =>
   memoizeByIdentity(({ formulas }: Formulas) => {
     const reach = (roots: readonly Expression[], within = model): ReadonlySet<SourceRange> =>
       new Set(collectReachable(roots, within).expressions.map(({ at }) => at));
@@ -72,7 +72,7 @@ const reachOf = memoizeByIdentity(({ model, behaviour, shape, declarations }: Lo
     const inAction = (action: string): ReadonlySet<SourceRange> =>
       reach(
         splitActionNames(action)
-          .flatMap((name) => declarations?.compose.get(name)?.map((step) => step.action) ?? name)
+          .flatMap((name) => declarations.compose.get(name)?.map((step) => step.action) ?? name)
           .flatMap((name) => occurrencesOf(name, shape))
           // If an action's choices are arguments, the body of its occurrence lacks their sets and the guards around them.
           // The step of an alias includes other parts of the actions that call it.

@@ -2,7 +2,8 @@ import { isCompleteValue } from "../../../../traces/format/itf.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
 import { isIndeterminate } from "../../../../traces/ordering/times.ts";
-import { NO_DECLARATIONS, occurrencesOf } from "../../../spec/actions/actionContext.ts";
+import { occurrencesOf } from "../../../spec/actions/actionContext.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import {
   collectReachable,
   isConjunction,
@@ -11,7 +12,6 @@ import {
   type Expression,
   type SpecModel,
 } from "../../../spec/syntax/expression.ts";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { SourceRange } from "../../../tlc/messages.ts";
 import type { Divergence, DivergenceReason } from "../../checkReport.ts";
 
@@ -29,7 +29,7 @@ export const mayDependOn = (
   isUnreliable: (reachable: Reachable) => boolean,
   { why }: Pick<Divergence, "why">,
   prefix: Trace,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): boolean => {
   const conjuncts = conjunctsOfRun(prefix, spec);
   if (conjuncts === undefined) return true;
@@ -70,8 +70,13 @@ interface Conjunct {
 }
 
 /** Returns the conjuncts of Init and of the run's actions, or undefined if the run may have several behaviours. */
-const conjunctsOfRun = (trace: Trace, spec: LoadedSpec): readonly Conjunct[] | undefined => {
-  const { behaviour, model, shape, declarations: { silent, compose } = NO_DECLARATIONS } = spec;
+const conjunctsOfRun = (trace: Trace, spec: DeclaredSpec): readonly Conjunct[] | undefined => {
+  const {
+    behaviour,
+    model,
+    shape,
+    declarations: { silent, compose },
+  } = spec;
   if (trace.order !== undefined || trace.afterLeadingGap !== undefined || silent.length > 0) return undefined;
   const namesOneStep = (event: TraceEvent): boolean => {
     const occurrences = occurrencesOf(event.action, shape);

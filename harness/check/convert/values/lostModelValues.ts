@@ -3,6 +3,7 @@ import { excerpt } from "../../../../traces/format/jsonValue.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { modelValuesOf, parseCfg } from "../../../spec/load/cfg.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import { childValues, fromItf } from "../../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../../spec/values/valueParser.ts";
 import { planMappings } from "./mappingPlan.ts";
@@ -27,7 +28,7 @@ export interface LostModelValues {
   readonly meetsOnlyIntegers: boolean;
 }
 
-export const findLostModelValues = (trace: Trace, spec: LoadedSpec): LostModelValues | undefined => {
+export const findLostModelValues = (trace: Trace, spec: DeclaredSpec): LostModelValues | undefined => {
   for (const name of modelValueSets(spec)) {
     const strings = stringsIn(trace.header.constants?.[name], spec);
     const plan = strings.length === 0 ? undefined : planMappings(trace, spec);

@@ -10,8 +10,7 @@ import { fromHistory } from "../../../../traces/histories/fromHistory.ts";
 import type { FromLog } from "../../../../traces/logs/logEvent.ts";
 import { toConverter } from "../../../../traces/logs/converters/converter.ts";
 import type { Result } from "../../../../traces/problem.ts";
-import { NO_DECLARATIONS } from "../../../spec/actions/actionContext.ts";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { NO_DECLARATIONS, type DeclaredSpec } from "../../../spec/load/declarations.ts";
 import {
   createTestSession,
   loadFixtureSpec,
@@ -34,8 +33,8 @@ const orFail = <T>(result: Result<T>): T => {
 };
 
 type Values = Readonly<Record<string, string>>;
-let loaded: LoadedSpec;
-const specWith = (values?: Values, fromLog?: FromLog): LoadedSpec => ({
+let loaded: DeclaredSpec;
+const specWith = (values?: Values, fromLog?: FromLog): DeclaredSpec => ({
   ...loaded,
   ...splitSettings({ values, fromLog: fromLog && toConverter(fromLog) }),
 });

@@ -4,6 +4,7 @@ import type { Trace } from "../../../../traces/format/trace.ts";
 import type { ItfValue } from "../../../../traces/format/itf.ts";
 import { failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import { checkAssumptions } from "./assumptions.ts";
 import { convert, createInventor } from "./conversions.ts";
 import { createDoubt, type FindDoubt } from "./doubts.ts";
@@ -37,9 +38,13 @@ export interface MappedTrace {
  * Applies `values` in the config file to a whole run. An entry applies to every logged value that can meet the one
  * that it names. Problems: CFG064, CFG065, TRC046.
  */
-export const mapValues = (authored: Trace, spec: LoadedSpec, prefersStrings = false): Result<MappedTrace> => {
+export const mapValues = (
+  authored: Trace,
+  spec: DeclaredSpec,
+  prefersStrings = false,
+): Result<MappedTrace> => {
   const trace = fromAuthoredTrace(authored, spec);
-  if (spec.declarations?.values === undefined) return success({ trace, warnings: [] });
+  if (spec.declarations.values === undefined) return success({ trace, warnings: [] });
   const planned = planMappings(trace, spec);
   if (!planned.ok) return planned;
   const plan = planned.value;
@@ -102,7 +107,7 @@ const ROUNDED = "is rounded down to a whole unit, so a violation by less than on
  * Like `mapValues`, for a command that shows or stores the converted values. It therefore only accepts a conversion
  * between a number and its digits. `feature` names the command in the problem.
  */
-export const mapKeepingDigits = (trace: Trace, spec: LoadedSpec, feature: string): Result<Trace> => {
+export const mapKeepingDigits = (trace: Trace, spec: DeclaredSpec, feature: string): Result<Trace> => {
   const mapped = mapValues(trace, spec, true);
   if (!mapped.ok) return mapped;
   const problems = checkFractions(mapped.value.trace, spec);

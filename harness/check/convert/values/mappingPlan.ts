@@ -3,11 +3,11 @@ import { failure, success, type Problem, type Result } from "../../../../traces/
 import { memoize, memoizeByIdentity } from "../../../common/collections.ts";
 import type { QuintType } from "../../../quint/translation.ts";
 import {
-  NO_DECLARATIONS,
   occurrencesOf,
   splitActionNames,
   type ActionOccurrence,
 } from "../../../spec/actions/actionContext.ts";
+import { withoutDeclarations, type DeclaredSpec } from "../../../spec/load/declarations.ts";
 import {
   hasArgument,
   loggedPicksOf,
@@ -52,7 +52,7 @@ export interface MappingPlan extends LoggedClasses {
 /** Resolves `values` for the names that a trace uses. Problems: CFG064. */
 export const planMappings = (
   { header, events, afterLeadingGap }: Trace,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Result<MappingPlan> => {
   const [names, actions, predicates] = [new Set<string>(), new Set<string>(), new Set<string>()];
   let hasPicks = false;
@@ -84,9 +84,9 @@ export const planMappings = (
  */
 const classifiedOccurrences = (
   events: readonly string[],
-  { shape, declarations }: LoadedSpec,
+  { shape, declarations }: DeclaredSpec,
 ): readonly ActionOccurrence[] => {
-  const composed = [...(declarations?.compose.values() ?? [])].flat().map(({ action }) => action);
+  const composed = [...declarations.compose.values()].flat().map(({ action }) => action);
   const names = new Set([
     ...shape.occurrences.flatMap(({ name, isAlias }) => (isAlias ? [] : name)),
     ...[...events, ...composed].flatMap(splitActionNames),
@@ -95,7 +95,7 @@ const classifiedOccurrences = (
 };
 
 /** Returns whether the name of an event's action has classes only in the plans of the traces that use it. */
-const needsOwnClasses = memoizeByIdentity((spec: LoadedSpec) => {
+const needsOwnClasses = memoizeByIdentity((spec: DeclaredSpec) => {
   const usual = new Set(classifiedOccurrences([], spec).map(({ name }) => name));
   return memoize(
     (action: string): boolean => !usual.has(action) && occurrencesOf(action, spec.shape).length > 0,
@@ -104,12 +104,12 @@ const needsOwnClasses = memoizeByIdentity((spec: LoadedSpec) => {
 });
 
 /** Returns whether an argument of an event is a value that a TLA+ action chooses in its own body. */
-const loggedPickTest = memoizeByIdentity((spec: LoadedSpec) =>
+const loggedPickTest = memoizeByIdentity((spec: DeclaredSpec) =>
   memoize(
     (event: string) =>
       memoize(
         (name: string): boolean =>
-          (spec.declarations?.compose.get(event) ?? [{ action: event }]).some(({ action, args }) =>
+          (spec.declarations.compose.get(event) ?? [{ action: event }]).some(({ action, args }) =>
             occurrencesOf(action, spec.shape).some(
               (occurrence) =>
                 !occurrence.exposesPicks &&
@@ -127,7 +127,7 @@ const loggedPickTest = memoizeByIdentity((spec: LoadedSpec) =>
 export const constrainedPicks = (
   occurrence: ActionOccurrence,
   { action, logged }: { readonly action: string | undefined; readonly logged: readonly string[] },
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): readonly string[] =>
   loggedPicksOf(occurrence, logged).filter(
     (name) =>
@@ -139,7 +139,7 @@ export const isUnrelatedPick = (
   occurrence: ActionOccurrence,
   name: string,
   other: ActionOccurrence,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): boolean => {
   if (occurrence.exposesPicks || !hasArgument(other, name)) return false;
   const plan = planOfSeparateActions(spec);
@@ -150,15 +150,15 @@ export const isUnrelatedPick = (
 };
 
 /** A composed event would join the classes of its steps. */
-const planOfSeparateActions = memoizeBySpec((spec: LoadedSpec) =>
+const planOfSeparateActions = memoizeBySpec((spec: DeclaredSpec) =>
   createPlan(
     { constants: [], names: [], actions: [], predicates: [], hasPicks: true },
-    { ...spec, declarations: NO_DECLARATIONS },
+    withoutDeclarations(spec),
   ),
 );
 
 /** Returns the classes of all variables and arguments, with the constants of the cfg. `actions` may add aliases. */
-export const classifyValues = (spec: LoadedSpec, actions: readonly string[] = []): Result<MappingPlan> => {
+export const classifyValues = (spec: DeclaredSpec, actions: readonly string[] = []): Result<MappingPlan> => {
   const names = spec.model.variables.map(({ name }) => name);
   const plan = createPlan({ constants: [], names, actions, predicates: [], hasPicks: false }, spec);
   // Only the whole spec shows whether a constant that the cfg lacks is a set.
@@ -172,11 +172,11 @@ type LoggedNames = Readonly<Record<"constants" | "names" | "actions" | "predicat
   readonly hasPicks: boolean;
 };
 
-const plannerFor = memoizeBySpec((spec: LoadedSpec) =>
+const plannerFor = memoizeBySpec((spec: DeclaredSpec) =>
   memoize((logged: LoggedNames) => createPlan(logged, spec)),
 );
 
-const createPlan = (logged: LoggedNames, spec: LoadedSpec): Result<MappingPlan> => {
+const createPlan = (logged: LoggedNames, spec: DeclaredSpec): Result<MappingPlan> => {
   const parameters = classifiedOccurrences(logged.actions, spec)
     .flatMap(logged.hasPicks ? splitAtPicks : splitAtExposedPicks)
     .flatMap((step) => parameterUids(step, spec));
@@ -196,7 +196,7 @@ const createPlan = (logged: LoggedNames, spec: LoadedSpec): Result<MappingPlan> 
   for (const { name, parameters: members } of [...(signatureOf(spec)?.actions ?? []), ...predicatesOf(spec)])
     for (const member of members) joinListElements(args.get(`${name}.${member.name}`), member.type);
   const entries: (readonly [ValueClass, Mapping])[] = [];
-  for (const [places, rule] of Object.entries(spec.declarations?.values ?? {})) {
+  for (const [places, rule] of Object.entries(spec.declarations.values ?? {})) {
     const classes: ValueClass[] = [];
     for (const place of places.split(",").map((text) => text.trim())) {
       const resolved = resolvePlace(withIdentifier(place, args, spec), args, flow);
@@ -228,7 +228,7 @@ const createPlan = (logged: LoggedNames, spec: LoadedSpec): Result<MappingPlan> 
 };
 
 /** Returns the aliases to which an entry of `values` may refer, although this trace does not name them. */
-const aliasesWith = (place: string, { actions }: LoggedNames, spec: LoadedSpec): readonly string[] => {
+const aliasesWith = (place: string, { actions }: LoggedNames, spec: DeclaredSpec): readonly string[] => {
   const [first = ""] = place.split(/[.[]/);
   return spec.shape.occurrences
     .filter((alias) => alias.name === identifierOf(first, spec) || hasArgument(alias, first))
@@ -269,10 +269,10 @@ export const completeFlow = (flow: ValueFlow, points: readonly ValueClass[]): vo
 };
 
 /** An entry such as `Sent.id` must also be valid for a run in which no event names the predicate. */
-const isMappedPredicate = ({ name, parameters }: Definition, spec: LoadedSpec): boolean =>
+const isMappedPredicate = ({ name, parameters }: Definition, spec: DeclaredSpec): boolean =>
   occurrencesOf(name, spec.shape).every(({ isAlias }) => isAlias) &&
-  spec.declarations?.compose.has(name) !== true &&
-  Object.keys(spec.declarations?.values ?? {})
+  !spec.declarations.compose.has(name) &&
+  Object.keys(spec.declarations.values ?? {})
     .flatMap((places) => places.split(",").map((place) => place.trim().split(/[.[]/)))
     .some(
       ([operator = "", field]) =>
@@ -301,9 +301,9 @@ type Arguments = ReadonlyMap<string, ValueClass>;
 const classifyArguments = (
   { actions: alternatives, hasPicks }: LoggedNames,
   flow: ValueFlow,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Arguments => {
-  const { compose } = spec.declarations ?? NO_DECLARATIONS;
+  const { compose } = spec.declarations;
   const classes = new Map<string, ValueClass>();
   for (const event of new Set([
     ...classifiedOccurrences(alternatives, spec).map(({ name }) => name),

@@ -2,6 +2,7 @@ import { traceProblem } from "../../../../traces/format/codes.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import type { Problem } from "../../../../traces/problem.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import { authored, authoredLocation } from "../../../spec/load/authoredSource.ts";
 import type { Integer } from "../../../spec/values/value.ts";
 import type { SourceRange } from "../../../tlc/messages.ts";
@@ -23,7 +24,7 @@ import { numbersOf, type ValueClass } from "./valueClass.ts";
 const MAX_PROBLEMS = 10;
 
 /** Reports fractions (TRC031), once per class, with the line to add to the config file. */
-export const checkFractions = (trace: Trace, spec: LoadedSpec): readonly Problem[] => {
+export const checkFractions = (trace: Trace, spec: DeclaredSpec): readonly Problem[] => {
   const events = [...trace.events, ...(trace.afterLeadingGap?.events ?? [])];
   if (!hasFraction(trace.header.constants) && !events.some(({ event }) => eventHasFraction(event))) return [];
   const plan = planMappings(trace, spec);
@@ -40,7 +41,7 @@ export const checkFractions = (trace: Trace, spec: LoadedSpec): readonly Problem
     .map(({ place, valueClass }) => describeMapping({ place, rule: suggestRule(valueClass) }))
     .join(", ");
   const repair =
-    spec.declarations?.values === undefined
+    spec.declarations.values === undefined
       ? `Add this line to the config file (see docs/reference/values.md): "values": { ${entries} }`
       : `Add this to values in the config file (see docs/reference/values.md): ${entries}`;
   return [...firsts.values()].map(({ file, line, place, text }) => ({

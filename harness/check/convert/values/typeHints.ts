@@ -1,6 +1,6 @@
 import { excerpt } from "../../../../traces/format/jsonValue.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import { atomText, replaceAtoms, type Atom, type Site } from "./loggedAtoms.ts";
 import { describeMapping, planMappings, type MappingPlan } from "./mappingPlan.ts";
 import { suggestRule } from "./mappingProblems.ts";
@@ -31,7 +31,7 @@ interface LoggedAtom {
 export const findTypeMismatches = (
   { file, header, events }: Trace,
   index: number,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): readonly TypeMismatch[] => {
   const plan = planMappings({ file, header, events }, spec);
   if (!plan.ok) return [];

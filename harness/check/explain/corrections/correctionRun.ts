@@ -3,6 +3,7 @@ import { encodeFields, encodeList, type Fields } from "../../../evaluator/fields
 import { createLoggedValueReader, itemAt, type EncodedValue } from "../../../evaluator/values.ts";
 import { leafOccurrences } from "../../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import { seq, type TlaValue } from "../../../spec/values/value.ts";
 import { isInitialStep, type ExpandedStep, type Segment } from "../../convert/composition.ts";
 import type { BatchTables } from "../../matcher/tables.ts";
@@ -47,7 +48,7 @@ interface EncodedCorrections {
 /** Searches the variants of traces with equal constants. */
 export const runCorrections = (
   tasks: readonly CorrectionTask[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: TraceSession,
 ): Promise<CorrectionRun> => {
   const actions = [...new Set(leafOccurrences(spec).map(({ name }) => name))];

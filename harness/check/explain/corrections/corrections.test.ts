@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { type DeclaredSpec, NO_DECLARATIONS } from "../../../spec/load/declarations.ts";
 import { int, seq, string } from "../../../spec/values/value.ts";
 import type { SegmentResult } from "../../search/segmentResult.ts";
 import { rankLikelyCauses } from "./corrections.ts";
@@ -16,7 +16,8 @@ const spec = {
   model: { variables: [{ name: "n" }, { name: "who" }] },
   modelValues: new Set<string>(),
   shape: { occurrences: [occurrence("Take", ["id"]), occurrence("Put", ["item"]), occurrence("Clear", [])] },
-} as unknown as LoadedSpec;
+  declarations: NO_DECLARATIONS,
+} as unknown as DeclaredSpec;
 
 const event = (action: string, args: TraceEvent["args"], n: number): TraceEvent => ({
   seq: 0,

@@ -1,7 +1,7 @@
 import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
 import path from "node:path";
 import type { Trace } from "../../../../traces/format/trace.ts";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import { canonicalText, fromItf } from "../../../spec/values/value.ts";
 import type { LikelyCause, EnabledAction } from "../../checkReport.ts";
 import type { SegmentResult } from "../../search/segmentResult.ts";
@@ -40,7 +40,7 @@ interface CorrectionOutcome {
  */
 export const findLikelyCauses = async (
   traces: readonly DivergingTrace[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: TraceSession,
 ): Promise<{ readonly outcomes: ReadonlyMap<Trace, CorrectionOutcome>; readonly runs: number }> => {
   const outcomes = new Map<Trace, CorrectionOutcome>();
@@ -107,7 +107,7 @@ const MAX_ALTERNATIVES = 20;
 export const rankLikelyCauses = (
   { trace, matched, explanation }: SegmentResult,
   corrections: readonly Correction[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): readonly LikelyCause[] => {
   const maxReached = Math.max(...corrections.map(({ reachedIndex }) => reachedIndex));
   const hasComplete = corrections.some(({ isComplete }) => isComplete);
@@ -198,7 +198,7 @@ const interleaveKinds = (causes: readonly RankedCause[]): readonly RankedCause[]
 };
 
 interface CauseContext extends Pick<SegmentResult, "trace" | "matched"> {
-  readonly spec: LoadedSpec;
+  readonly spec: DeclaredSpec;
   /** Whether some action has too many possible arguments to try them. */
   readonly hasUntriedArguments: boolean | undefined;
   /** The causes that blame a single field of an event. They are found first. */

@@ -1,7 +1,7 @@
 // @module-tag nightly
 import path from "node:path";
 import { expect, test } from "vitest";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import {
   loadFixtureSpec,
   withTempDir,
@@ -55,7 +55,7 @@ test("reports SANY's first message if it rejects a generated module", () =>
     const [first, ...rest] = spec.shape.occurrences.filter(({ leaf }) => leaf);
     if (first === undefined) throw new Error("the spec has no action");
     const occurrences = [{ ...first, call: "Nonsense" }, ...rest];
-    const brokenSpec: LoadedSpec = { ...spec, shape: { ...spec.shape, occurrences } };
+    const brokenSpec: DeclaredSpec = { ...spec, shape: { ...spec.shape, occurrences } };
     const events = [push, wait].map((event, index) => ({
       line: index + 2,
       event: { seq: index + 1, ...event },

@@ -1,6 +1,5 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import { NO_DECLARATIONS } from "../../../spec/actions/actionContext.ts";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { NO_DECLARATIONS, type DeclaredSpec } from "../../../spec/load/declarations.ts";
 import { loadTestSpec } from "../../fixtures/runs.ts";
 import { withTempDir } from "../../fixtures/validate.ts";
 import { clocksOf, TREND } from "./clocks.ts";
@@ -93,7 +92,7 @@ Next == Tick \/ ${CASES.map(({ action }) => action).join(" \\/ ")}
 `;
 
 describe("the analysis of clocks", () => {
-  let spec: LoadedSpec;
+  let spec: DeclaredSpec;
   beforeAll(async () => {
     const cfg = "CONSTANTS Step = 2 Steps = {1, 5} Back <- Minus";
     const module = `${MODULE}Minus == -1`;

@@ -1,6 +1,6 @@
 import { memoize, memoizeByIdentity } from "../../../common/collections.ts";
 import { occurrencesOf, type ActionOccurrence } from "../../../spec/actions/actionContext.ts";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import type { Expression } from "../../../spec/syntax/expression.ts";
 import {
   AnalysisError,
@@ -65,7 +65,7 @@ const MAX_PATH = 3;
  * A variable without a clock is proven to keep its value in every silent step. Returns undefined, which proves nothing,
  * if the user has set the bound on silent steps, because that bound counts every step.
  */
-export const clocksOf = memoizeByIdentity((spec: LoadedSpec) =>
+export const clocksOf = memoizeByIdentity((spec: DeclaredSpec) =>
   memoize((constants: Premises["constants"]): readonly Clock[] | undefined => {
     const plan = planSilentSteps(spec);
     if (plan === undefined) return [];

@@ -20,8 +20,6 @@ import { foldCases } from "./foldCases.ts";
  */
 export const hasFixedDomain = (variable: string, domain: string, facts: SpecFacts): boolean => {
   const { initConjuncts, next, unsubscripted } = facts.spec.behaviour;
-  // A logged start need not satisfy Init.
-  if (facts.spec.declarations?.start !== undefined) return false;
   // A stuttering step may change a variable that is not in the subscript of [Next]_vars.
   if (unsubscripted.includes(variable)) return false;
   const isVariable = (term: Term): boolean => variableOf(term) === variable;

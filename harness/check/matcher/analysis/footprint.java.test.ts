@@ -5,6 +5,7 @@ import { occurrencesOf, occurrenceText } from "../../../spec/actions/actionConte
 import { makeCall } from "../../../spec/syntax/expression.ts";
 import { runPrinting } from "../../../spec/fixtures/runPrinting.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import { createModelValueNames } from "../../../spec/generate/moduleText.ts";
 import { loadFixtureSpec, withTempDir } from "../../fixtures/validate.ts";
 import { STATE_CHECK } from "../../convert/composition.ts";
@@ -122,7 +123,7 @@ const exploreWithTlc = async (
 };
 
 describe("footprints, compared with the transitions that TLC computes", () => {
-  let spec: LoadedSpec;
+  let spec: DeclaredSpec;
   let transitions: Transitions;
   let steps: readonly (Step & { readonly footprint: Footprint; readonly index: number })[];
   beforeAll(() =>

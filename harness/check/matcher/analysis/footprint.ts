@@ -4,6 +4,7 @@ import { distinctItems, memoizeByIdentity, memoize } from "../../../common/colle
 import { occurrencesOf, type ActionOccurrence } from "../../../spec/actions/actionContext.ts";
 import { makeCall, collectReachable } from "../../../spec/syntax/expression.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import { memoizeBySpec } from "../../../spec/load/memoizeBySpec.ts";
 import { globalDefinition } from "../../../spec/syntax/specModel.ts";
 import { STATE_CHECK } from "../../convert/composition.ts";
@@ -104,7 +105,7 @@ const distinctAccesses = (accesses: Footprint): Footprint =>
  * Returns a function that computes the footprint of an action with its logged arguments. The analysis only copies a
  * scalar that is not among its `selectors`, so one analysis with a placeholder serves all values of such an argument.
  */
-const createActionFootprints = (spec: LoadedSpec, writesAll: Footprint) => {
+const createActionFootprints = (spec: DeclaredSpec, writesAll: Footprint) => {
   type Call = readonly [action: string | undefined, args: Arguments];
   const context = createContext(spec);
   const analyze = memoize(([action, args]: Call): StepAnalysis => {
@@ -177,7 +178,7 @@ class Trie<Value> {
  * Returns a function that computes the footprint of an event. A step that cannot be analyzed is assumed to
  * write every variable.
  */
-export const createFootprints = (spec: LoadedSpec): ((event: TraceEvent) => Footprint) => {
+export const createFootprints = (spec: DeclaredSpec): ((event: TraceEvent) => Footprint) => {
   const variables = spec.model.variables.map(({ name }) => name);
   const writesAll: Footprint = variables.map((variable) => ({ variable, part: null, mode: "write" }));
   if (!canAnalyzeSteps(spec)) return () => writesAll;
@@ -235,11 +236,13 @@ interface Context extends Pick<AccessCollector, "variables" | "hasFixedDomain"> 
   readonly hasStateOverrides: boolean;
 }
 
-const createContext = (spec: LoadedSpec): Context => {
+const createContext = (spec: DeclaredSpec): Context => {
   const { cfg, model } = spec;
   const facts = createSpecFacts(spec);
-  const cachedHasFixedDomain = memoize(([variable, domain]: readonly [string, string]) =>
-    hasFixedDomain(variable, domain, facts),
+  const cachedHasFixedDomain = memoize(
+    ([variable, domain]: readonly [string, string]) =>
+      // A logged start need not satisfy Init.
+      spec.declarations.start === undefined && hasFixedDomain(variable, domain, facts),
   );
   return {
     facts,

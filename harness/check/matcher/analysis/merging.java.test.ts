@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import {
   HEADER_CONSTANTS,
   MERGING_SPEC,
@@ -10,7 +10,7 @@ import { withTempDir } from "../../fixtures/validate.ts";
 import { planMerging } from "./merging.ts";
 
 /** Describes the plan for some actions as `Probe.expected` does. The first action has the argument `v`. */
-const describePlan = (actions: readonly [string, ...string[]], spec: LoadedSpec): string => {
+const describePlan = (actions: readonly [string, ...string[]], spec: DeclaredSpec): string => {
   const plan = planMerging(actions, spec, HEADER_CONSTANTS);
   if (plan === undefined) return "refused";
   const v = plan.actions.get(actions[0])?.get("v");
@@ -25,7 +25,7 @@ const describePlan = (actions: readonly [string, ...string[]], spec: LoadedSpec)
 };
 
 describe("the static check for value merging", () => {
-  let spec: LoadedSpec;
+  let spec: DeclaredSpec;
   beforeAll(async () => {
     spec = await withTempDir((directory) => loadTestSpec(directory, MERGING_SPEC));
   });

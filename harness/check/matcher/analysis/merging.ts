@@ -2,6 +2,7 @@ import type { TraceHeader } from "../../../../traces/format/traceTypes.ts";
 import { memoizeByIdentity } from "../../../common/collections.ts";
 import { occurrencesOf } from "../../../spec/actions/actionContext.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import type { ValueClass } from "../../convert/values/valueClass.ts";
 import { canAnalyzeSteps, footprintsOf, onlyReads } from "./footprint.ts";
 import { RenamingCheck, type ConstantTest } from "./renamingCheck.ts";
@@ -38,7 +39,7 @@ const withParts = (classes: readonly ValueClass[]): ReadonlySet<ValueClass> => {
  */
 export const planMerging = (
   actions: readonly string[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   constants: TraceHeader["constants"] = {},
 ): MergePlan | undefined => {
   const facts = factsOf(spec);

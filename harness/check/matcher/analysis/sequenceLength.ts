@@ -1,7 +1,7 @@
 import { memoize } from "../../../common/collections.ts";
 import { occurrencesOf } from "../../../spec/actions/actionContext.ts";
 import type { Expression } from "../../../spec/syntax/expression.ts";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import type { ExpandedStep } from "../../convert/composition.ts";
 import { flattenTuple } from "./fixedDomain.ts";
 import { foldCases } from "./foldCases.ts";
@@ -28,14 +28,14 @@ import {
 export const isRefutedByCounting = (
   condition: Expression,
   steps: readonly ExpandedStep[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): boolean => {
   if (!canAnalyzeSteps(spec)) return false;
   const facts = createSpecFacts(spec);
   try {
     return conjunctsOf({ expression: condition, scope: emptyScope(facts) })
       .flatMap((conjunct) => emptySequenceIn(conjunct) ?? [])
-      .some((variable) => leastGrowth(variable, steps, facts) > 0);
+      .some((variable) => leastGrowth(variable, steps, facts, spec) > 0);
   } catch (error) {
     if (error instanceof AnalysisError) return false;
     throw error;
@@ -53,8 +53,12 @@ const emptySequenceIn = (conjunct: Term): string | undefined => {
     : undefined;
 };
 
-const leastGrowth = (variable: string, steps: readonly ExpandedStep[], facts: SpecFacts): number => {
-  const { shape, declarations } = facts.spec;
+const leastGrowth = (
+  variable: string,
+  steps: readonly ExpandedStep[],
+  facts: SpecFacts,
+  { shape, declarations }: DeclaredSpec,
+): number => {
   const growthOfAction = memoize((action: string): number => {
     const bounds = occurrencesOf(action, shape).map(({ definition }) =>
       facts.mayBeOverridden(definition)
@@ -65,8 +69,7 @@ const leastGrowth = (variable: string, steps: readonly ExpandedStep[], facts: Sp
     return bounds.length === 0 ? 0 : Math.min(...bounds);
   });
   const ownSilent = steps.flatMap(({ silentRules = [] }) => silentRules.map(({ action }) => action));
-  if ([...(declarations?.silent ?? []), ...ownSilent].some((action) => growthOfAction(action) < 0))
-    return -Infinity;
+  if ([...declarations.silent, ...ownSilent].some((action) => growthOfAction(action) < 0)) return -Infinity;
   return steps.reduce((sum, { event: { action }, optional, indeterminate }) => {
     const growth = action === undefined ? -Infinity : growthOfAction(action);
     return sum + (optional || indeterminate ? Math.min(0, growth) : growth);

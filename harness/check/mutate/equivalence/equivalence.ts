@@ -1,5 +1,5 @@
 import path from "node:path";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { constantsKey, type Mutant } from "../mutant.ts";
 import type { TraceSession } from "../../search/traceEvaluator.ts";
@@ -37,7 +37,7 @@ export interface Survivor {
 /** Determines which survivors are equivalent to their originals, by comparing the states that both allow. */
 export const compareWithOriginals = async (
   survivors: readonly Survivor[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: TraceSession,
 ): Promise<{ readonly comparisons: ReadonlyMap<Mutant, Comparison>; readonly runs: number }> => {
   const comparisons = new Map<Mutant, Comparison>();

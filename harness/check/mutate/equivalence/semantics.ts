@@ -2,6 +2,7 @@ import type { Trace } from "../../../../traces/format/trace.ts";
 import { encodeFields, encodeList, type Fields } from "../../../evaluator/fields.ts";
 import { itemAt } from "../../../evaluator/values.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import { expandTrace, groupSteps, isInitialStep, type ExpandedStep } from "../../convert/composition.ts";
 import { withTraceEvaluator, type TraceSession } from "../../search/traceEvaluator.ts";
 
@@ -44,7 +45,7 @@ interface EncodedSemantics {
  */
 export const computeSemantics = async (
   allTasks: readonly SemanticsTask[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: TraceSession,
 ): Promise<{ readonly semanticsByTrace: SemanticsByTrace; readonly runs: number }> => {
   const semanticsByTrace = new Map<Trace, TraceSemantics>();

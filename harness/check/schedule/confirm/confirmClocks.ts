@@ -7,7 +7,7 @@ import { assumesFileClocks, withNodeClocks } from "../../assemble/nodeClocks.ts"
 import { addDoubt, toInconclusive } from "../../decide/traceOutcome.ts";
 import { searchAgain, type Confirmation, type Search } from "./confirmation.ts";
 import type { DecidedTrace } from "../validateSources.ts";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import type { MeteredSession } from "../session.ts";
 
 /**
@@ -15,7 +15,7 @@ import type { MeteredSession } from "../session.ts";
  * than were searched. A verdict about all orders therefore needs a second search: a divergence, or a pass with
  * `--every-order`. That search never turns a divergence into a pass.
  */
-export const confirmClocks = (search: Search, spec: LoadedSpec, session: MeteredSession): Confirmation => {
+export const confirmClocks = (search: Search, spec: DeclaredSpec, session: MeteredSession): Confirmation => {
   const aboutAllOrders = session.everyOrder === true ? "conforms" : "diverges";
   const unconfirmed = new Map<ListedTrace, DecidedTrace>();
   const review: Confirmation["review"] = (decided) => {

@@ -7,7 +7,7 @@ import {
 } from "../../../../traces/ordering/secondReadings.ts";
 import type { Mismatch } from "../../../../traces/ordering/readingWatch.ts";
 import type { Problem } from "../../../../traces/problem.ts";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import { timeUseOf } from "../../assemble/timeStats.ts";
 import { isTrace } from "../../read/run.ts";
 import { addDoubt, type TraceOutcome } from "../../decide/traceOutcome.ts";
@@ -36,7 +36,7 @@ const readingsOf = (
   run: Trace,
   first: FirstResult,
   outcome: TraceOutcome,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): readonly SecondReading[] => {
   // The record that shows a missed deadline precedes the cut line of its log.
   const isPassed = outcome.report.divergence?.unmet?.passedAt !== undefined;
@@ -57,14 +57,14 @@ const readingsOf = (
  * If the records of a run contradict the reading on which its verdict rests, the run is validated
  * again as they suggest (secondReadings.ts). Another result is a doubt, and never replaces the verdict.
  */
-export const confirmReadings = (spec: LoadedSpec, session: MeteredSession): Confirmation => {
+export const confirmReadings = (spec: DeclaredSpec, session: MeteredSession): Confirmation => {
   const waiting: { readonly decided: DecidedTrace; readonly readings: readonly SecondReading[] }[] = [];
   const review: Confirmation["review"] = (decided) => {
     // A trace in memory has been rearranged on purpose, as a mutant is.
     const run = isTrace(decided.run) && session.isLogged !== true ? undefined : decided.logged;
     const first = run && firstResultOf(decided);
     const readings = (run && first ? readingsOf(run, first, decided.outcome, spec) : []).filter(
-      ({ doubt }) => doubt.code !== "TRC071" || spec.declarations?.isSkewUnknown !== true,
+      ({ doubt }) => doubt.code !== "TRC071" || spec.declarations.isSkewUnknown !== true,
     );
     if (readings.length === 0) return decided;
     waiting.push({ decided, readings });

@@ -2,7 +2,7 @@ import path from "node:path";
 import type { Trace } from "../../../../traces/format/trace.ts";
 import { withEventObjects, type ListedTrace } from "../../../../traces/table/eventTable.ts";
 import type { Problem } from "../../../../traces/problem.ts";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import type { Origin } from "../../assemble/runReader.ts";
 import { EVENT_BYTES, toTraceSource, type TraceSource } from "../../assemble/traceSource.ts";
 import type { TraceOutcome } from "../../decide/traceOutcome.ts";
@@ -27,7 +27,7 @@ export interface Confirmation {
 
 interface SecondSearch {
   readonly search: Search;
-  readonly spec: LoadedSpec;
+  readonly spec: DeclaredSpec;
   /** It needs a run directory of its own. */
   readonly session: MeteredSession;
   /** Returns the variant of a run to search. It is called as late as possible, because it may take much memory. */

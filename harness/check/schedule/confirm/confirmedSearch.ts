@@ -1,4 +1,4 @@
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import type { Confirmation, Search } from "./confirmation.ts";
 import { confirmClocks } from "./confirmClocks.ts";
 import { confirmReadings } from "./confirmReading.ts";
@@ -7,7 +7,7 @@ import { validateSources, type DecidedTrace } from "../validateSources.ts";
 
 /** Returns undefined if no run needs the confirmation. */
 type CreateConfirmation = (
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: MeteredSession,
 ) => Promise<Confirmation | undefined> | Confirmation | undefined;
 
@@ -39,7 +39,7 @@ const confirmedBy =
 // A search that only asks whether runs conform is itself a trial, whose findings are not reported.
 
 const ids: CreateConfirmation = async (spec, session) =>
-  spec.declarations?.idConstants === undefined || session.reasons === "conforms"
+  spec.declarations.idConstants === undefined || session.reasons === "conforms"
     ? undefined
     : (await import("./ids/confirmIds.ts")).confirmIds(spec, session);
 

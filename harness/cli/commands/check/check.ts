@@ -22,7 +22,7 @@ import { refuseUnconvertedLogs } from "./unconvertedLogs.ts";
 import { withInputWarnings, type ValidationResult } from "../../../check/decide/validationResult.ts";
 import { findDefaultGroup, refuseUncheckedSystems } from "./uncheckedSystems.ts";
 import type { LogScan } from "./repeatCheck.ts";
-import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
+import { needsRunRecords } from "../../../spec/load/declarations.ts";
 import { parseQuintOptions, quintFlags } from "../../session/quintOptions.ts";
 import { quoteReport } from "../../session/quoteLines.ts";
 import { withQuotes } from "../../../check/decide/storedQuotes.ts";
@@ -90,7 +90,6 @@ const checkSystem: CheckCommand = async (paths, options, context) => {
   const coverage = wantsCoverage(options);
   const blobRequest = await prepareBlob("check", paths, { ...options, ...(coverage && { coverage }) });
   const opened = await openProject("check", options, context, {
-    purpose: "traces",
     resolveInput: (project) => findInput(paths, project, options, context.previouslyFailed),
     prefetch: ({ prefetcher, runPrefetcher }) => prefetcher ?? runPrefetcher,
   });
@@ -217,7 +216,6 @@ const checkGrowingLogs: CheckCommand = async (paths, options, context) => {
   const systemOptions = system === undefined ? options : { ...options, project: system };
   const isRepeated = system !== undefined || (await selectProject(options)).converters.fromRun !== undefined;
   const opened = await openProject("check", systemOptions, context, {
-    purpose: "traces",
     convertsNoLogs: isRepeated,
     resolveInput: (project) => (paths.length > 0 ? paths : findConfiguredTraces(project)),
   });

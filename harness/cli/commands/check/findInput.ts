@@ -27,7 +27,7 @@ import type { CommandContext, CommonOptions } from "../../session/options.ts";
 import { expandGlobs } from "../../session/userFiles.ts";
 import { withInputWarnings, type ValidationResult } from "../../../check/decide/validationResult.ts";
 import { refuseUnconvertedLogs } from "./unconvertedLogs.ts";
-import { needsRunRecords } from "../../../spec/actions/actionContext.ts";
+import { needsRunRecords } from "../../../spec/load/declarations.ts";
 import type { NamedRuns } from "../../../check/openRuns.ts";
 import type { CheckReport } from "../../../check/checkReport.ts";
 import { countRuns } from "../../../check/decide/causes.ts";
@@ -116,7 +116,6 @@ export const openInput = async (
 ): Promise<OpenedProject<NamedRuns>> => {
   const copies = await copyStreams(paths, options, context);
   const opened = await openProject(command, { ...options, copyDirectory: copies?.copyDirectory }, context, {
-    purpose: "traces",
     resolveInput: (project) => findInput(copies?.paths ?? paths, project, options),
   });
   const { input, project, converters } = opened;

@@ -54,7 +54,7 @@ export const followLogs = async (
   const directory = files.find((file) => tryOrNull(() => statSync(file).isDirectory()));
   failOn(directory === undefined ? null : directoryProblem(directory));
   const warnings = [
-    ...liveMergeWarnings(files, merge ?? spec.declarations?.merge),
+    ...liveMergeWarnings(files, merge ?? spec.declarations.merge),
     ...(await requireWholeLogs([{ files }])),
     ...(await similarNameWarnings(files)),
     ...(await unreadRotationWarnings(files)),

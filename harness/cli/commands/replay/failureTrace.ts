@@ -8,9 +8,9 @@ import { toBehaviour } from "../../../report/behaviour/behaviour.ts";
 import { formatPathOutcome } from "../../../report/text/pathText.ts";
 import { ACCEPTABLE_ERRORS } from "../../../common/acceptableErrors.ts";
 import { acknowledgeCodes } from "../../../common/warnings.ts";
-import { NO_DECLARATIONS } from "../../../spec/actions/actionContext.ts";
+import { NO_DECLARATIONS } from "../../../spec/load/declarations.ts";
 import { orFail } from "../../session/command.ts";
-import { openProject } from "../../session/openProject.ts";
+import { openModel } from "../../session/openProject.ts";
 import { openSpecForTraces } from "../../session/openSpec.ts";
 import type { CommandContext } from "../../session/options.ts";
 import type { ReplayCommandOptions } from "./replayJob.ts";
@@ -30,7 +30,7 @@ export const traceFailingPath = async (givenOptions: ReplayCommandOptions, conte
     .map((step, index, { length }) => (index === length - 1 ? (performedStep ?? step) : step));
   const { saved, options } = await openSavedPath(givenOptions);
   const quietContext = { ...context, progress: () => undefined };
-  const { project, session } = await openProject("debug", options, quietContext, {
+  const { project, session } = await openModel("debug", options, quietContext, {
     purpose: "graph",
     model: saved,
   });

@@ -19,7 +19,7 @@ import { exitCode, EXIT_CODES } from "../../../common/verdict.ts";
 import { prepareBlob } from "../../session/blob.ts";
 import { defineCommand, orFail } from "../../session/command.ts";
 import type { DriverReference, Project } from "../../config/project.ts";
-import { openProject } from "../../session/openProject.ts";
+import { openModel } from "../../session/openProject.ts";
 import {
   failedResult,
   pickFlags,
@@ -58,7 +58,7 @@ export const replay = defineCommand(
     const blobRequest = await prepareBlob("replay", [], options);
     // With `--parallel`, `--timeout` limits the search for races, and TLC keeps its default limit.
     const tlcOptions = options.parallel === true ? { ...options, timeout: undefined } : options;
-    const openedProject = await openProject("replay", tlcOptions, context, {
+    const openedProject = await openModel("replay", tlcOptions, context, {
       purpose: "graph",
       model: saved,
       resolveInput: (project) => orFail(validateReplayOptions(project, options)),

@@ -2,7 +2,7 @@ import type { Problem } from "../../../../traces/problem.ts";
 import type { PathFile } from "../../../replay/simulation/pathFile.ts";
 import { commandLine, type Flags } from "../../../common/text.ts";
 import type { DriverReference } from "../../config/project.ts";
-import type { OpenedProject } from "../../session/openProject.ts";
+import type { OpenedModel } from "../../session/openProject.ts";
 import { pickFlags, usageProblem, type BlobRequest } from "../../session/options.ts";
 import type { GraphOptions } from "../../session/session.ts";
 import type { DriverUnderTest } from "../../session/testDriver.ts";
@@ -54,7 +54,7 @@ export const formatReplayCommand = (options: ReplayCommandOptions, extraFlags: F
   });
 
 /** Everything that a replay needs: the opened project, its driver and the options. */
-export interface ReplayJob extends OpenedProject<DriverReference>, DriverUnderTest {
+export interface ReplayJob extends OpenedModel<DriverReference>, DriverUnderTest {
   readonly options: ReplayCommandOptions;
   readonly blobRequest: BlobRequest | undefined;
   /** The file that `--path` names. */

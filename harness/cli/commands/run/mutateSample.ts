@@ -2,7 +2,7 @@ import type { Trace } from "../../../../traces/format/trace.ts";
 import type { TraceReport } from "../../../check/checkReport.ts";
 import { OPERATORS } from "../../../check/mutate/mutant.ts";
 import { mutate, type MutateReport, type Tally } from "../../../check/mutate/mutate.ts";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import type { Session } from "../../session/session.ts";
 import { inSubdirectory, isAborted } from "./projectSession.ts";
 
@@ -17,7 +17,7 @@ const MAX_EVENTS = 200;
 export const mutateSample = async (
   traces: readonly TraceReport[],
   read: (run: string) => Promise<Trace | null>,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: Session,
 ): Promise<Tally | null> => {
   if (isAborted(session)) return null;
@@ -52,7 +52,7 @@ const contentOf = (trace: Trace): unknown => {
 
 const tallyMutations = async (
   traces: readonly Trace[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   session: Session,
 ): Promise<Tally> => {
   const cached = session.cache?.result<Tally>(spec, "mutations", MUTATIONS, traces.map(contentOf));

@@ -10,7 +10,7 @@ import { readRuns } from "../../../check/assemble/runReader.ts";
 import type { ClusterOptions } from "../../../cluster/options.ts";
 import { isInside, tryOrNull } from "../../../common/files.ts";
 import type { ProjectReport } from "../../../report/report.ts";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import { quoteCommand } from "../../../common/text.ts";
 import type { TlcSession } from "../../../tlc/job.ts";
 import type { RecordRequest } from "../../config/defineConfig.ts";
@@ -53,7 +53,7 @@ export interface RecordingHooks {
 export const recordRuns = async (
   project: Project,
   request: RecordRequest,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   { onFailure, whileReading }: RecordingHooks = {},
 ): Promise<Recording> => {
   const recording = await new Promise<Result<Recording>>((resolve, reject) => {
@@ -82,7 +82,7 @@ export const recordRuns = async (
 const joinIncarnations = async (
   file: string,
   directory: string,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Promise<Result<string>> => {
   const earlierFiles = await findEarlierIncarnations(file);
   if (earlierFiles.length === 0) return success(file);

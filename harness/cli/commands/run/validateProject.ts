@@ -15,7 +15,7 @@ import { describeExpectation } from "../../../report/text/checkText.ts";
 import type { RunSession } from "../../../check/validateTraces.ts";
 import type { CoveragePart } from "../../../report/projectCoverage.ts";
 import type { ProjectReport, SelfTestReport } from "../../../report/report.ts";
-import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import { pluralize } from "../../../common/text.ts";
 import type { Project } from "../../config/project.ts";
 import { openSpecForTraces } from "../../session/openSpec.ts";
@@ -76,7 +76,7 @@ export const VERDICTS_ONLY = { reasons: "none", includeLikelyCauses: false } as 
 /** Recorded traces have new paths, but often the same content as in an earlier run. */
 export const withCachedVerdicts = (
   session: Session,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   { coverage = false } = {},
 ): RunSession => {
   const options = { ...VERDICTS_ONLY, coverage };
@@ -207,7 +207,7 @@ const tallyNegativeTraces = (traces: readonly TraceReport[]): SelfTestReport["ba
 /** Finds the stored traces and records new ones. */
 const collectTraceFiles = async (
   project: Project,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
   { all, seed, recorderProgress, bail, whileReading }: ValidationSettings,
   session: Session,
 ) => {
@@ -240,7 +240,7 @@ const collectTraceFiles = async (
 const findNegativeLogs = async (
   { mustReject = [] }: Project,
   stored: readonly string[],
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ) => {
   const files = new Set<string>();
   const problems = [...missingLogProblems(mustReject)];
@@ -258,10 +258,10 @@ const findNegativeLogs = async (
 
 const findOtherLogs = async (
   file: string,
-  { declarations }: LoadedSpec,
+  { declarations }: DeclaredSpec,
 ): Promise<Result<readonly string[]>> => {
   if (mergesLogs(declarations)) return findTraces([path.dirname(file)]);
-  const parts = declarations?.merge === false ? [] : await listRotatedFiles(file);
+  const parts = declarations.merge === false ? [] : await listRotatedFiles(file);
   return parts === undefined
     ? failure(unlistedRotationProblem(file))
     : success(parts.map((part) => part.file));

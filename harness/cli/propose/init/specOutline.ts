@@ -7,6 +7,7 @@ import { wholeOccurrences } from "../../../spec/actions/actionContext.ts";
 import { signatureOf, type Member } from "../../../spec/actions/specSignature.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { orFail } from "../../session/command.ts";
+import { withoutDeclarations } from "../../../spec/load/declarations.ts";
 
 /** A parameter or a variable, with the name that an event uses. */
 export interface Target {
@@ -54,7 +55,9 @@ export const outlineSpec = (spec: LoadedSpec): SpecOutline => {
     wholeOccurrences(spec).filter(({ name, leaf }) => leaf || name !== next),
     ({ name }) => name,
   );
-  const { classOfName, classOfArgument } = orFail(classifyValues(spec, [...occurrences.keys()]));
+  const { classOfName, classOfArgument } = orFail(
+    classifyValues(withoutDeclarations(spec), [...occurrences.keys()]),
+  );
   const signature = signatureOf(spec);
   const toTarget = (name: string, value: ValueClass | undefined) => {
     const facts = value?.facts;

@@ -4,6 +4,7 @@ import { evaluateDefinition } from "../../../../evaluator/evaluate.ts";
 import { withEvaluator } from "../../../../evaluator/evaluator.ts";
 import { createModelValueNames } from "../../../../spec/generate/moduleText.ts";
 import type { LoadedSpec } from "../../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../../spec/load/declarations.ts";
 import { int, type TlaValue } from "../../../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../../../spec/values/valueParser.ts";
 import type { MeteredSession } from "../../session.ts";
@@ -14,10 +15,10 @@ export type CfgMembers = ReadonlyMap<string, readonly TlaValue[]>;
 /** A set that TLC could not list is tried again, because the attempt may have been interrupted. */
 const knownMembers = memoizeByIdentity<LoadedSpec, Map<string, readonly TlaValue[]>>(() => new Map());
 
-export const findCfgMembers = async (spec: LoadedSpec, session: MeteredSession): Promise<CfgMembers> => {
+export const findCfgMembers = async (spec: DeclaredSpec, session: MeteredSession): Promise<CfgMembers> => {
   const members = knownMembers(spec);
   for (const { name, kind, text } of spec.cfg.constants) {
-    if (members.has(name) || spec.declarations?.idConstants?.includes(name) !== true) continue;
+    if (members.has(name) || spec.declarations.idConstants?.includes(name) !== true) continue;
     const value = kind === "value" ? tryParseTlaValue(text) : await evaluateConstant(name, spec, session);
     if (value?.kind === "set") members.set(name, value.elements);
   }

@@ -5,7 +5,7 @@ import { validateSources, type DecidedTrace } from "../../validateSources.ts";
 import { findCfgMembers } from "./cfgMembers.ts";
 import { reviewIdSets, type IdTrial } from "./idDoubts.ts";
 import { largestSizes, type SetSizes } from "./idleMembers.ts";
-import type { LoadedSpec } from "../../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../../spec/load/declarations.ts";
 import type { MeteredSession } from "../../session.ts";
 import { fromItf, canonicalText } from "../../../../spec/values/value.ts";
 import { collectReachable, symbolsUsedBy, type BoundGroup } from "../../../../spec/syntax/expression.ts";
@@ -15,7 +15,7 @@ import { boundArgumentsOf } from "../../../matcher/binders.ts";
 import type { TraceOutcome } from "../../../decide/traceOutcome.ts";
 
 /** Finds out whether the findings depend on `"ids"`. */
-export const confirmIds = async (spec: LoadedSpec, session: MeteredSession): Promise<Confirmation> => {
+export const confirmIds = async (spec: DeclaredSpec, session: MeteredSession): Promise<Confirmation> => {
   const members = await findCfgMembers(spec, session);
   const waiting: {
     readonly decided: DecidedTrace;
@@ -69,7 +69,7 @@ export const confirmIds = async (spec: LoadedSpec, session: MeteredSession): Pro
 // A set of `"ids"` lacks the members that no event names, so a step that does not log its member may find none left.
 
 /** Adds the sets of ids from which the disabled action of a divergence chooses a member that the event does not log. */
-const withUnloggedIds = (outcome: TraceOutcome, { idSets = [] }: Trace, spec: LoadedSpec): TraceOutcome => {
+const withUnloggedIds = (outcome: TraceOutcome, { idSets = [] }: Trace, spec: DeclaredSpec): TraceOutcome => {
   const { divergence } = outcome.report;
   const kind = divergence?.why[0]?.kind;
   if (divergence === undefined || (kind !== "guard" && kind !== "disabled")) return outcome;
@@ -92,7 +92,7 @@ const CHOICES: ReadonlySet<string> = new Set(["$BoundedExists", "$BoundedChoose"
 /** Lists the symbols that are chosen around or inside the event's action, unless the event logs them. */
 const listUnloggedChoices = (
   { action, args }: Divergence,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): readonly (Pick<BoundGroup, "domain"> & { readonly name: string })[] => {
   const nameOf = (uid: string): string => spec.model.parameters.get(uid)?.name ?? uid;
   return occurrencesWith(action ?? undefined, Object.keys(args), spec)

@@ -1,6 +1,6 @@
 import type { ItfValue } from "../../../../../traces/format/itf.ts";
 import type { IdSet, Trace } from "../../../../../traces/format/trace.ts";
-import type { LoadedSpec } from "../../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../../spec/load/declarations.ts";
 import { joinNames, pluralize } from "../../../../common/text.ts";
 import { toIdConstant } from "../../../convert/idConstants.ts";
 import { atomText } from "../../../convert/values/loggedAtoms.ts";
@@ -33,7 +33,7 @@ export const reviewIdSets = (
   trace: Trace,
   searched: TraceOutcome,
   known: KnownMembers,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): { readonly outcome: TraceOutcome; readonly trials: readonly IdTrial[] } => {
   const { idSets: sets = [] } = trace;
   const stale = sets.flatMap(

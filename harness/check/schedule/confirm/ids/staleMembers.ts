@@ -2,6 +2,7 @@ import type { IdSet, Trace } from "../../../../../traces/format/trace.ts";
 import type { Problem } from "../../../../../traces/problem.ts";
 import { memoizeByIdentity } from "../../../../common/collections.ts";
 import type { LoadedSpec } from "../../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../../spec/load/declarations.ts";
 import { collectReachable, locationKey, type Expression } from "../../../../spec/syntax/expression.ts";
 import { childValues, type TlaValue } from "../../../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../../../spec/values/valueParser.ts";
@@ -28,7 +29,7 @@ export const findStaleMembers = (
   { name, ids, reserved }: IdSet,
   inCfg: readonly TlaValue[],
   { trace, outcome }: { readonly trace: Trace; readonly outcome: TraceOutcome },
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): StaleMembers | undefined => {
   const logged = ids.map(atomText);
   // If the cfg lacks the set, any model value that meets the ids may stand for one.
@@ -66,7 +67,7 @@ const listEvaluatedValues = (
   name: string,
   trace: Trace,
   { report, violated = [] }: TraceOutcome,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Readonly<Record<"evaluated" | "inMismatch", readonly string[]>> => {
   const plan = classifyEvents(trace, spec);
   if (!plan.ok) throw new Error(`the events of ${trace.file} have ids, but cannot be classified`);

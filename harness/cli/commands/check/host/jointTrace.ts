@@ -7,6 +7,7 @@ import type { TraceEvent } from "../../../../../traces/format/traceTypes.ts";
 import { isTraceEvent } from "../../../../../traces/format/validateLine.ts";
 import { setsInitialState } from "../../../../check/convert/loggedStart.ts";
 import type { LoadedSpec } from "../../../../spec/load/loadSpec.ts";
+import type { DeclaredSpec } from "../../../../spec/load/declarations.ts";
 import { recordedAt, type TestTrace } from "./testTrace.ts";
 
 // A joint trace is one file with the events of several nodes, which `check` and `debug` read like any other trace.
@@ -46,7 +47,7 @@ export interface JointTrace {
 export const writeJointTrace = async (
   first: Trace,
   { events, gap }: Lines,
-  spec: LoadedSpec,
+  spec: DeclaredSpec,
 ): Promise<JointTrace> => {
   const file = path.join(path.dirname(first.file), `nodes-${randomUUID().slice(0, 8)}.trace`);
   const { producer } = first.header;
@@ -65,7 +66,7 @@ export const writeJointTrace = async (
 };
 
 /** Returns a function that must be called for each of the events, in order. */
-const createConverter = (events: readonly LocatedEvent[], spec: LoadedSpec) => {
+const createConverter = (events: readonly LocatedEvent[], spec: DeclaredSpec) => {
   const files = [...new Set(events.map(({ file }) => file))];
   let isAtStart = true;
   return (located: LocatedEvent, index: number): readonly TraceEvent[] => {
@@ -80,7 +81,7 @@ const createConverter = (events: readonly LocatedEvent[], spec: LoadedSpec) => {
     if (isAtStart) delete event.at;
     // An Init in the middle of a node's trace stays, to be rejected as in any other trace.
     if (!isInitial || (!isAtStart && located.line > 2)) return [event];
-    if (isAtStart && (index === 0 || spec.declarations?.start !== undefined)) return [event];
+    if (isAtStart && (index === 0 || spec.declarations.start !== undefined)) return [event];
     // A trace has one Init. That of another node asserts the state, and that of a restarted node is a step to it.
     delete event.action;
     delete event.args;

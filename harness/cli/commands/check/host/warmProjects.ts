@@ -68,7 +68,7 @@ export class WarmProjects {
       const options = { ...given, project };
       const outDir = given.outDir ?? (await mkdtemp(path.join(this.#scratch, "project-")));
       try {
-        const open = () => openProject("check", { ...options, outDir }, this.#context, { purpose: "traces" });
+        const open = () => openProject("check", { ...options, outDir }, this.#context);
         const opened = await open();
         const warnings = await refuseUncheckedSystems(opened.project, given, "test");
         projects.push(new WarmProject(opened, open, options, warnings));

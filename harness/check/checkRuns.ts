@@ -31,7 +31,7 @@ export const checkRuns = async (runs: RunStore, spec: RelaxedSpec, plan: CheckPl
   // Explain the refutations, unless the search has done so.
   if (plan.explainsLater === true) result = await explainDivergences(result, runs, spec, plan.session);
 
-  // Add the doubts about the choice of files. After that, all doubts are known.
+  // Add the problems of the choice of files, some of which are doubts. After that, all doubts are known.
   result = await plan.addProblems(result);
   if (plan.addWitnesses) result = await plan.addWitnesses(result);
 

@@ -8,6 +8,7 @@ import { DeferredResult } from "./converters/deferredResults.ts";
 import { readRunLogs } from "./converters/fromRun.ts";
 import type { FromLog } from "./logEvent.ts";
 import { readLog } from "./fixtures/readLog.ts";
+import { success } from "../problem.ts";
 
 const directory = directoryForSuite();
 
@@ -27,7 +28,8 @@ const asJson = (value: unknown): Piece => ({ text: JSON.stringify(value), record
 const asText = (text: string): Piece => ({ text, records: [text] });
 
 const PIECE: fc.Arbitrary<Piece> = fc.oneof(
-  fc.oneof(SCALAR, OBJECT, fc.array(fc.oneof(SCALAR, fc.array(OBJECT)))).map(asJson),
+  fc.oneof(SCALAR, OBJECT, fc.array(fc.oneof(SCALAR, fc.array(OBJECT)), { minLength: 1 })).map(asJson),
+  fc.constant({ text: "[]", records: [] }),
   fc.tuple(SCALAR, OBJECT).map(asJson),
   OBJECTS.map((records) => ({ text: JSON.stringify(records), records })),
   OBJECT.map((record) => ({ text: JSON.stringify(record, null, 1), records: [record] })),
@@ -74,4 +76,42 @@ test("fromLog gets each record once and in order, whatever it does with the reco
       },
     ),
     { numRuns: 300 },
+  ));
+
+type Form = "object" | "text" | "objects" | "texts" | "rows" | "empty";
+
+const formOf = (value: unknown): Form => {
+  if (!Array.isArray(value)) return typeof value === "string" ? "text" : "object";
+  if (value.length === 0) return "empty";
+  return Array.isArray(value[0]) ? "rows" : typeof value[0] === "string" ? "texts" : "objects";
+};
+
+const TEXTS = fc.array(fc.constantFrom("a", "b"), { minLength: 1, maxLength: 2 });
+const LINE = fc.oneof(OBJECT, OBJECTS, TEXTS, fc.array(TEXTS, { maxLength: 2 }));
+
+test("fromLog gets an array or its elements, whichever it makes steps of, and never both", () =>
+  fc.assert(
+    fc.property(
+      fc.array(LINE, { minLength: 1, maxLength: 4 }),
+      fc.subarray<Form>(["object", "text", "objects", "texts", "rows", "empty"]),
+      async (lines, understood) => {
+        const file = path.join(directory, "b.log");
+        writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
+        const isStep = (record: unknown): boolean => understood.includes(formOf(record));
+        const calls: unknown[] = [];
+        const copy: FromLog = (record) => isStep(record) && { action: "A" };
+        const convert: FromLog = (record, place) => (calls.push([record, place.isLast]), copy(record, place));
+        const loadCopy = () => Promise.resolve(success(copy));
+        await readLog(file, { spec: "Spec", fromLog: toConverter(convert, { maySkip: ["*"], loadCopy }) });
+        let hasLists = false;
+        const records = lines.flatMap((line: unknown): readonly unknown[] => {
+          if (!Array.isArray(line) || isStep(line)) return [line];
+          const isList = line.length === 0 ? hasLists : formOf(line) === "objects" || line.some(isStep);
+          hasLists ||= isList;
+          return isList ? line : [line];
+        });
+        expect(calls).toEqual(records.map((record, index) => [record, index === records.length - 1]));
+      },
+    ),
+    { numRuns: 200 },
   ));

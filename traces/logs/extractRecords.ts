@@ -8,7 +8,7 @@ import { failure, success, type Problem, type Result } from "../problem.ts";
 import { splitBatch, type Unit } from "./converters/batches.ts";
 import { callUserFunction } from "./converters/callUserFunction.ts";
 import { damageOf } from "./damagedRecords.ts";
-import { arrayFixFor, UnusedArrays } from "./arrayLines.ts";
+import { ArrayLines } from "./arrayLines.ts";
 import { withDeferredResult } from "./converters/deferredResults.ts";
 import { describeValue, hasFields } from "./converters/eventFields.ts";
 import { hasOnlyTime, isMapped, isStep, type Results } from "./converters/fromLog.ts";
@@ -73,14 +73,16 @@ export class RecordExtractor {
     const logName = log.at(-1) ?? "";
     this.#repeats = new RepeatFinder();
     const seams = new SeamCheck(logName, (problem, place) => this.ledger.warn(problem, place));
-    const arrays = new UnusedArrays(this.#fromLog);
+    const arrays = new ArrayLines(this.#fromLog, logName, true);
     let hasJson = false;
     const times: RecordTime[] | undefined = this.#fromLog.hasDeadlines === true ? [] : undefined;
     if (times !== undefined) this.times.push(times);
     const parts = await readLogRecords(log, { allowsLine: this.ledger.counter.allowsLine });
     if (!parts.ok) return parts;
-    for (const { file, records, hasNextFile } of parts.value) {
-      for (const record of records) {
+    for (const { file, records: parsed, hasNextFile } of parts.value) {
+      const records = await arrays.toRecords(parsed);
+      if (!records.ok) return records;
+      for (const record of records.value) {
         const { line, value } = record;
         onRecord?.(record, []);
         this.ledger.counter.beginRecord(file, record);
@@ -91,9 +93,8 @@ export class RecordExtractor {
         const extraction = pending instanceof Promise ? await pending : pending;
         if (typeof extraction === "string") return failure(this.#problemAt(file, record, extraction));
         const { objects, doubts } = extraction;
-        if (record.isElement === true) this.ledger.noteList();
+        if (record.list !== undefined) this.ledger.noteList();
         const notes = takeEntryNotes(earlier);
-        arrays.add(file, record, notes.length > 0 || objects.length > 0);
         if (notes.length > 0) this.ledger.counter.addEntries(notes, { file, line });
         else this.#keep(extraction, { file, line });
         if (doubts) this.ledger.addDoubts(doubts, { file, line });
@@ -110,7 +111,6 @@ export class RecordExtractor {
       }
       if (hasNextFile) seams.endFile(file);
     }
-    if (arrays.problem !== undefined) return failure(arrays.problem);
     if (hasJson) this.damaged.push(...gaps.slice(0, 1));
     const pending = callUserFunction(takePendingOperations, earlier);
     if (!pending.ok) return failure(converterProblem("fromLog", pending.reason, { file: logName }));
@@ -162,9 +162,7 @@ export class RecordExtractor {
 
   #problemAt(file: string, record: LogRecord, reason: string): Problem {
     const problem = converterProblem("fromLog", reason, { file, line: record.line });
-    return this.ledger.counter.withSource(
-      withCutLineAdvice({ ...problem, repair: arrayFixFor(record) }, record),
-    );
+    return this.ledger.counter.withSource(withCutLineAdvice(problem, record));
   }
 
   #noteSharedLine(record: LogRecord, extraction: Extraction, key: string): void {

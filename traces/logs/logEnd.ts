@@ -48,8 +48,8 @@ export class LogEndWatch {
   readonly #endedRuns = new Map<string | undefined, LogEnd>();
   #isStopped = false;
 
-  constructor(forms: LogBatch["forms"], mayBeLate: () => boolean | undefined, hasNodeClocks = false) {
-    this.#byNode = hasNodeClocks ? new Map() : undefined;
+  constructor(forms: LogBatch["forms"], mayBeLate: () => boolean | undefined, declaresSkew = false) {
+    this.#byNode = declaresSkew ? new Map() : undefined;
     this.#forms = forms;
     this.#mayBeLate = mayBeLate;
   }

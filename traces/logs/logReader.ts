@@ -16,7 +16,7 @@ import { failure, success, type Problem, type Result } from "../problem.ts";
 import { splitBatch, type Unit } from "./converters/batches.ts";
 import { callUserFunction } from "./converters/callUserFunction.ts";
 import { entriesOfRecord, truncationReason } from "./damagedRecords.ts";
-import { arrayFixFor, UnusedArrays } from "./arrayLines.ts";
+import { ArrayLines } from "./arrayLines.ts";
 import { withDeferredResult } from "./converters/deferredResults.ts";
 import { checkEvent, hasOnlyUndefinedValues } from "./converters/eventFields.ts";
 import {
@@ -129,7 +129,7 @@ export class LogReader {
   readonly #seams: SeamCheck;
   readonly #partClock = new PartClock();
   readonly #repeats = new RepeatFinder();
-  readonly #arrays: UnusedArrays;
+  readonly #arrays: ArrayLines;
   /** The conditions under which the log has a step. Undefined stands for a step without a condition. */
   readonly #stepConditions = new Set<Condition | undefined>();
   #invalidEvents = createRepeatCounter();
@@ -158,13 +158,13 @@ export class LogReader {
     this.#seams = new SeamCheck(file, (problem, place) => this.#ledger.warn(problem, place));
     this.endWatch =
       fromLog.hasDeadlines === true
-        ? new LogEndWatch(this.#forms, this.mayBeLate, fromLog.hasNodeClocks)
+        ? new LogEndWatch(this.#forms, this.mayBeLate, fromLog.declaresSkew)
         : undefined;
     this.#records = new RecordStream(file, {
       allowsLine: this.counter.allowsLine,
       hasPatterns: fromLog.patterns !== undefined,
     });
-    this.#arrays = new UnusedArrays(fromLog);
+    this.#arrays = new ArrayLines(fromLog, file);
     this.lines = this.#records.lines;
     this.#file = file;
     this.#keepsEarlier = fromLog.keepsEarlier;
@@ -224,7 +224,6 @@ export class LogReader {
     );
     this.#checkDirection();
     this.#ledger.end();
-    if (this.#arrays.problem !== undefined) this.#invalidEvents.add(this.#arrays.problem);
     if (!pending.ok) return failure(...this.#invalidEvents.problems(), ...pending.problems);
     const problems = this.#options.keepsGoing === true ? [] : this.problems();
     if (problems.length > 0) return failure(...problems);
@@ -306,7 +305,8 @@ export class LogReader {
   async #read(parts: Result<readonly FileRecords[]>): Promise<Result<void>> {
     if (!parts.ok) return parts;
     for (const part of parts.value) {
-      const converted = await this.#convert(part);
+      const records = await this.#arrays.toRecords(part.records);
+      const converted = records.ok ? await this.#convert({ ...part, records: records.value }) : records;
       if (!converted.ok) return converted;
     }
     return success(undefined);
@@ -346,7 +346,7 @@ export class LogReader {
         const result = pending instanceof Promise ? await pending : pending;
         const conversion = typeof result === "string" ? result : result.conversion;
         if (typeof conversion === "string") {
-          const problem = this.#atRecord(this.#recordProblem({ file, line }, conversion, record), record);
+          const problem = this.#atRecord(this.#recordProblem({ file, line }, conversion), record);
           // A program that has ended, and a history whose operations cannot be paired, give no further events.
           const isFinal = typeof result === "string" || tracksPendingOperations(this.#earlier);
           if (isFinal || this.#options.keepsGoing !== true)
@@ -393,10 +393,7 @@ export class LogReader {
     const { line, text } = record;
     const { events, notes, doubts } = conversion;
     const place = { file, line };
-    if (record.isElement === true) {
-      this.#ledger.noteList();
-      this.#arrays.add(file, record, notes.length > 0 || events.some(isMapped));
-    }
+    if (record.list !== undefined) this.#ledger.noteList();
     const units = unitsOf(record.value, conversion);
     const partTimes = this.#timesOfParts(record, units);
     const repeatedParts = partTimes && this.#findRepeatedParts(record, units, partTimes);
@@ -585,10 +582,10 @@ export class LogReader {
     return success(undefined);
   }
 
-  #recordProblem(location: Pick<Problem, "file" | "line">, reason: string, record?: LogRecord): Problem {
+  #recordProblem(location: Pick<Problem, "file" | "line">, reason: string): Problem {
     const repair = this.#options.fromLog.patterns
       ? "Correct the pattern, or add a row for this kind of line above it."
-      : ((record && arrayFixFor(record)) ?? "If this record is not a step, make fromLog return null for it.");
+      : "If this record is not a step, make fromLog return null for it.";
     return {
       code: "CFG073",
       ...location,

@@ -13,8 +13,8 @@ export interface LogRecord {
   readonly value: unknown;
   /** The record's source text. */
   readonly text: string;
-  /** Set for an element of an array that is on one line. */
-  readonly isElement?: true;
+  /** For an element of an array that is on one line, the record of that line. */
+  readonly list?: LogRecord;
   /** Set for a line of text that begins with a complete JSON object. */
   readonly startsWithJson?: true;
   /** The parse error, if the record starts like JSON but is incomplete. */
@@ -42,8 +42,7 @@ export const isCutRecord = ({ flaw }: LogRecord): RecordFacts["isCut"] =>
  * Splits a log into records. The format may change from line to line. JSON values may be one per line, several per
  * line, spread over several lines, in an array or in a JSON text sequence. Any other line is a text record. An EDN history entry is one text
  * record, however many lines it spans. The records do not depend on how the lines are divided among the calls.
- *
- * The text alone decides what a record is. A converter may keep state, so it is never tried on another reading.
+ * A line with an array of objects gives its elements, unless `ArrayLines` joins them again.
  */
 export class RecordParser {
   /** The lines that are not parsed yet, because the record that they start may continue. */
@@ -107,13 +106,10 @@ export class RecordParser {
         return list.map((value: unknown) => ({ line, value, text: "" }));
       }
     }
-    const content = this.#start === "other" ? "" : text.trimEnd();
-    if (content !== "") {
-      const isInArray =
-        this.#start === "objectArray" || /^\s*\[\s*\{/.test(content.slice(content.lastIndexOf("\n") + 1));
-      this.#unclosedLine =
-        isInArray && !content.endsWith("]") ? this.#line + countNewlines(content) : undefined;
-    }
+    if (this.#start === "arrayLines" && UNCLOSED_ARRAY_LINE.test(text)) this.#start = "objectArray";
+    const content = this.#start === "objectArray" ? text.trimEnd() : "";
+    if (content !== "")
+      this.#unclosedLine = content.endsWith("]") ? undefined : this.#line + countNewlines(content);
     return this.#parseLines(text, continuation);
   }
 
@@ -174,6 +170,9 @@ const lineContent = (text: string, start: number, end: number): string => {
   return text.slice(text[start] === "\ufeff" ? start + 1 : start, last);
 };
 
+/** Matches a line that begins an array of objects, and does not end it. */
+const UNCLOSED_ARRAY_LINE = /^[ \t]*\[[ \t]*\{(?!.*\][ \t]*$)/m;
+
 /** In a JSON text sequence (RFC 7464), this character precedes each value. */
 const RECORD_SEPARATOR = "\u001e";
 
@@ -228,15 +227,16 @@ const parseWholeLine = (text: string, line: number): LogRecord | undefined => {
 };
 
 /** Returns the elements of the array on a line, each with its own text. */
-const elementsOf = (list: readonly unknown[], { line, text: original }: LogRecord): readonly LogRecord[] => {
+export const elementsOf = (values: readonly unknown[], list: LogRecord): readonly LogRecord[] => {
+  const { line, text: original } = list;
   const text = /NaN|Infinity/.test(original) ? withoutNonFinite(original) : original;
   let start = text.indexOf("[") + 1;
-  return list.map((value) => {
+  return values.map((value) => {
     const end = endOfValue(text, start);
     if (typeof end !== "number") throw new Error(`expected an element of a parsed array: ${end.message}`);
     const json = text.slice(start, end).trimStart();
     start = text.indexOf(",", end) + 1;
-    return { line, value, text: json, isElement: true };
+    return { line, value, text: json, list };
   });
 };
 

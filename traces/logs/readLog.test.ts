@@ -8,6 +8,7 @@ import { toConverter } from "./converters/converter.ts";
 import { failure, success } from "../problem.ts";
 import { readLog } from "./fixtures/readLog.ts";
 import { isTraceStart } from "../files/fileStart.ts";
+import { statelessConverter } from "./fixtures/statelessConverter.ts";
 
 const directory = directoryForSuite();
 
@@ -16,7 +17,7 @@ const readFirstRun = async (text: string | Buffer, fromLog: FromLog, lateEvents?
   writeFileSync(file, text);
   const runs = await readLog(file, {
     spec: "Lock",
-    fromLog: toConverter(fromLog, { lateEvents, maySkip: ["*"] }),
+    fromLog: statelessConverter(fromLog, { lateEvents, maySkip: ["*"] }),
   });
   const [firstRun] = runs.ok ? runs.value : [];
   return firstRun === undefined ? failure(...(runs.ok ? [] : runs.problems)) : success(firstRun);
@@ -344,21 +345,35 @@ describe("an array on one line", () => {
     expect(await actionsIn('[{"did":"A","n":NaN}, {"did":"B","did":"C"}]', fromLog)).toMatch(/twice/);
   });
 
-  type List = readonly Line[];
-  const WRAP = /jq -c/;
-  it.each<readonly [string, string, (record: never) => unknown, RegExp]>([
-    ["maps it", '[{"did":"A"}]', (list: List) => list.map(({ did }) => ({ action: did })), WRAP],
-    ["takes it as a value", '[{"n":1}]', (shelf: List) => ({ state: { shelf } }), WRAP],
+  it.each<readonly [string, string, (record: never) => unknown, string]>([
     [
-      "skips all else",
-      'B\n[{"did":"A"}]',
-      (record: unknown) => (Array.isArray(record) ? { action: "A" } : record === "B" && { action: "B" }),
-      WRAP,
+      "maps it",
+      '[{"did":"A"},{"did":"B"}]',
+      (list: Line[]) => list.map(({ did }) => ({ action: did })),
+      "AB",
     ],
-    ["expects its strings", '["A","B"]', (line: string) => ({ action: line.trim() }), /\.flat\(\)\.map/],
-  ])("is refused if the function %s", async (...[, text, fromLog, fix]) => {
+    [
+      "takes an object or a list",
+      "{}\n[{},{}]",
+      (record: unknown) => ({ action: Array.isArray(record) ? "B" : "A" }),
+      "AB",
+    ],
+    ["expects its strings", '["A","B"]', (line: string) => ({ action: line.trim() }), "AB"],
+    [
+      "expects its rows",
+      '["A"]\n[["B"],["A"]]',
+      ([did]: unknown[]) => typeof did === "string" && { action: did },
+      "ABA",
+    ],
+  ])("is read if the function %s", async (...[, text, fromLog, actions]) => {
     const trace = await readFirstRun(text, fromLog as never);
-    expect(trace.ok || trace.problems[0]?.repair).toMatch(fix);
+    expect(trace.ok && trace.value.events.map(({ event }) => event.action).join("")).toBe(actions);
+  });
+
+  it("has a gap if a later array is not closed", async () => {
+    const text = '[{"did":"A"}]\n[{"did":"B"},\n{"did":"A"},\n';
+    const fromLog: FromLog = (record) => ({ action: (record as Line).did });
+    expect(await readFirstRun(text, fromLog)).toMatchObject({ value: { gap: {} } });
   });
 });
 

@@ -4,8 +4,9 @@ import { describe, expect, test } from "vitest";
 import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { LogReader } from "./logReader.ts";
 import { readLog } from "./fixtures/readLog.ts";
-import { toConverter, type LogConverter } from "./converters/converter.ts";
+import type { LogConverter } from "./converters/converter.ts";
 import { atKey, withFields } from "./partialValues.ts";
+import { statelessConverter } from "./fixtures/statelessConverter.ts";
 
 const file = path.join(directoryForSuite(), "app.log");
 
@@ -20,7 +21,7 @@ const read = async (
     file,
     lines.map((line) => `${typeof line === "string" ? line : JSON.stringify(line)}\n`).join(""),
   );
-  const fromLog = toConverter((record) => convert(record as never) as never, declared);
+  const fromLog = statelessConverter((record) => convert(record as never) as never, declared);
   return readLog(file, { spec: "S", fromLog });
 };
 
@@ -213,7 +214,7 @@ test.for([
   writeFileSync(file, "start\ntook k1");
   const traces = await readLog(file, {
     spec: "S",
-    fromLog: toConverter((line) =>
+    fromLog: statelessConverter((line) =>
       line === "start" ? { ...(event as object), action: "B", state: { x: 1 } } : (event as object),
     ),
   });
@@ -230,13 +231,15 @@ test.for<readonly [number, boolean]>([
   writeFileSync(file, [...lines, "noise"].join("\n"));
   const cut = await readLog(file, {
     spec: "S",
-    fromLog: toConverter((record) => (record === "noise" ? null : record) as never, { maySkip: ["noise"] }),
+    fromLog: statelessConverter((record) => (record === "noise" ? null : record) as never, {
+      maySkip: ["noise"],
+    }),
   });
   expect(cut.ok && cut.value[0]?.records?.warnings?.[0]?.code).toBe(isLate ? "CFG128" : undefined);
 });
 
 test("a log with the newest line first is doubted before it ends", async () => {
-  const reader = new LogReader({ file, fromLog: toConverter(same as never) });
+  const reader = new LogReader({ file, fromLog: statelessConverter(same as never) });
   const text = [6, 6, 5, 5].map((at) => `{"action":"A","run":${at},"at":${at}}\n`).join("");
   await reader.push({ file, lineOffset: 0, text });
   await reader.flush();

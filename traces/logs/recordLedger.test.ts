@@ -6,10 +6,11 @@ import type { Trace } from "../format/trace.ts";
 import type { Result } from "../problem.ts";
 import { readRunLogs } from "./converters/fromRun.ts";
 import type { FromRun } from "./logEvent.ts";
-import { toConverter, type LogConverter } from "./converters/converter.ts";
+import type { LogConverter } from "./converters/converter.ts";
 import { LogReader } from "./logReader.ts";
 import { readLog } from "./fixtures/readLog.ts";
 import { RecordCounter } from "./recordCounts.ts";
+import { statelessConverter } from "./fixtures/statelessConverter.ts";
 
 const directory = directoryForSuite();
 
@@ -17,7 +18,7 @@ type Converter = (record: never) => unknown;
 type MaySkip = LogConverter["maySkip"];
 
 const converterOf = (convert: Converter, maySkip: MaySkip = ["*"]) =>
-  toConverter((record) => convert(record as never) as never, { maySkip });
+  statelessConverter((record) => convert(record as never) as never, { maySkip });
 
 const toLines = (records: readonly unknown[]): string =>
   records.map((record) => `${typeof record === "string" ? record : JSON.stringify(record)}\n`).join("");
@@ -122,6 +123,11 @@ describe("a part of a batch that gives no event", () => {
       ({ steps }: { steps: string[] }) => orNothing(batch(...steps)),
     ],
     ["a line of text", "a;c", (line: string) => line.split(";").map((name) => ({ action: ACTIONS[name] }))],
+    [
+      "an array",
+      [{ k: "a" }, { k: "c" }],
+      (list: { k: string }[]) => list.flatMap(({ k }) => (k in ACTIONS ? { action: "A" } : [])),
+    ],
   ])("is found in %s", async (_, record, convert) => {
     expect(await read([record], convert, [])).toBe("CFG095 at 1");
   });

@@ -4,11 +4,11 @@ import type { FromRun } from "../../../traces/logs/logEvent.ts";
 import type { Declarations, DeclaredSpec } from "../../spec/load/declarations.ts";
 
 /**
- * The code of a config file that turns logs into runs. It may keep state, so only the convert stage has it, and calls it
+ * The code of a config file that turns logs into runs. It may keep state, so only the convert stage calls it, and only
  * once for each record.
  */
 export interface Converters extends SetupFunctions {
-  /** Converts the records of a log that is not in the trace format. */
+  /** Converts the records of a log that is not in the trace format. It is made from `fromLog` or from `patterns`. */
   readonly fromLog?: LogConverter | undefined;
   /** Builds the events of a run from the records that `fromLog` returned for all its logs. */
   readonly fromRun?: FromRun | undefined;

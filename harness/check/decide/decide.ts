@@ -29,7 +29,7 @@ import type { ValidationResult } from "./validationResult.ts";
 
 declare const IS_FINAL: unique symbol;
 
-/** A run whose verdict no doubt can withdraw any more. Only this file creates one, and outputs accept no other. */
+/** A run whose verdict no doubt can withdraw any more. Only this file creates one, and reports are built from no other. */
 export type FinalTrace = ValidatedTrace & { readonly [IS_FINAL]: true };
 
 export type FinalResult = Readonly<Record<"traces" | "totals", readonly FinalTrace[]>>;

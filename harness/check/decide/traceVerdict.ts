@@ -15,7 +15,7 @@ export interface Finding {
 /** The monitor does not count its moves. */
 export const NO_SEARCH: Finding["search"] = { mode: "default", reductions: [], moves: 0 };
 
-export type Decided = Pick<
+export type Classification = Pick<
   TraceReport,
   "verdict" | "divergence" | "mismatch" | "search" | "cause" | "reason"
 >;
@@ -34,16 +34,16 @@ const SHOWS_MISMATCH: ReadonlySet<InconclusiveCause | undefined> = new Set([
  * Classifies the finding of one search. `conforms` needs a witness, `diverges` needs a refutation, and any of the
  * reasons makes either of them `inconclusive`. `decide` makes the verdict, which a doubt may still withhold.
  */
-export const classifyFinding = ({ hasWitness, divergence, reasons, search }: Finding): Decided => {
-  const doubt = reasons.find((candidate) => candidate !== undefined);
-  if (doubt === undefined && hasWitness)
+export const classifyFinding = ({ hasWitness, divergence, reasons, search }: Finding): Classification => {
+  const reason = reasons.find((candidate) => candidate !== undefined);
+  if (reason === undefined && hasWitness)
     return { verdict: "conforms", search: { ...search, decidedBy: "witness" } };
-  if (doubt === undefined && divergence !== undefined)
+  if (reason === undefined && divergence !== undefined)
     return { verdict: "diverges", divergence, search: { ...search, decidedBy: "refutation" } };
   return {
     verdict: "inconclusive",
-    ...(divergence && SHOWS_MISMATCH.has(doubt?.cause) && { mismatch: divergence }),
+    ...(divergence && SHOWS_MISMATCH.has(reason?.cause) && { mismatch: divergence }),
     search: { ...search, decidedBy: null },
-    ...doubt,
+    ...reason,
   };
 };

@@ -19,7 +19,7 @@ import {
 } from "./runWarnings.ts";
 import type { MeteredSession } from "./session.ts";
 import { withViolatedProperties } from "./violatedProperties.ts";
-import type { DecidedTrace } from "./validateSources.ts";
+import type { RunFinding } from "./validateSources.ts";
 
 export interface RunReports {
   readonly traces: readonly ValidatedTrace[];
@@ -29,7 +29,7 @@ export interface RunReports {
 
 /** Adds to the verdicts what depends on how the logs were grouped and merged. It changes no verdict. */
 export const completeRunReports = async (
-  searched: readonly DecidedTrace[],
+  searched: readonly RunFinding[],
   spec: DeclaredSpec,
   session: MeteredSession,
 ): Promise<RunReports> => {
@@ -52,7 +52,7 @@ export const completeRunReports = async (
 };
 
 const listWarnings = async (
-  decided: readonly DecidedTrace[],
+  decided: readonly RunFinding[],
   { declarations }: DeclaredSpec,
   { everyOrder }: MeteredSession,
 ): Promise<readonly Problem[]> => {

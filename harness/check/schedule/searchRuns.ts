@@ -7,7 +7,7 @@ import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { inReportOrder, isFile, type RunInput } from "../read/run.ts";
 import { isDiverging, type ValidationResult } from "../decide/validationResult.ts";
 import type { MeteredSession, ValidationSession } from "./session.ts";
-import type { DecidedTrace, Problems } from "./validateSources.ts";
+import type { RunFinding, Problems } from "./validateSources.ts";
 import type { CheckReport } from "../checkReport.ts";
 
 /** What a search has found for some inputs. */
@@ -30,10 +30,10 @@ export const searchRuns = async (
   { endsAt, ...session }: MeteredSession,
 ): Promise<Findings> => {
   await makeDirectory(session.runDir);
-  const decided: DecidedTrace[] = [];
+  const decided: RunFinding[] = [];
   let isEnded = false;
   const hasEnded = (): boolean => isEnded;
-  const record = (trace: DecidedTrace): void => {
+  const record = (trace: RunFinding): void => {
     isEnded ||= endsAt?.(trace.outcome) === true;
     decided.push(trace);
     if (session.counter !== undefined) session.counter.validated += 1;
@@ -63,7 +63,7 @@ export const searchRuns = async (
 const findCached = async (
   files: readonly string[],
   { verdicts, converted, signal }: ValidationSession,
-  record: (trace: DecidedTrace) => void,
+  record: (trace: RunFinding) => void,
 ): Promise<void> => {
   for (const file of files) {
     if (signal?.aborted === true) return;
@@ -78,7 +78,7 @@ const readAndSearch = async (
   runs: readonly RunInput[],
   loadedSpec: DeclaredSpec,
   { hasEnded, ...session }: MeteredSession,
-  record: (trace: DecidedTrace) => void,
+  record: (trace: RunFinding) => void,
 ) => {
   const [{ RunReader }, { confirmedSearch }] = await Promise.all([
     import("../assemble/runReader.ts"),
@@ -123,10 +123,7 @@ const interruptedProblem = (unreadCount: number, total: number): Problem => ({
   repair: "Run it again: the verdicts found so far are cached.",
 });
 
-const inInputOrder = (
-  traces: readonly DecidedTrace[],
-  runs: readonly RunInput[],
-): readonly DecidedTrace[] => {
+const inInputOrder = (traces: readonly RunFinding[], runs: readonly RunInput[]): readonly RunFinding[] => {
   const byRun = groupBy(traces, ({ run }) => run);
   return inReportOrder([...new Set(runs)]).flatMap((run) =>
     (byRun.get(run) ?? []).toSorted((left, right) => (left.position ?? 0) - (right.position ?? 0)),
@@ -135,7 +132,7 @@ const inInputOrder = (
 
 /** Adds what only a merged run has to report, and warns about the grouping of files that diverge. */
 const completeReports = async (
-  decided: readonly DecidedTrace[],
+  decided: readonly RunFinding[],
   spec: DeclaredSpec,
   session: MeteredSession,
 ) => {

@@ -11,7 +11,7 @@ import type { MeteredSession } from "./session.ts";
 import type { Trace } from "../../../traces/format/trace.ts";
 
 /** A trace with its name in reports, its origin and its outcome. */
-export interface DecidedTrace extends Origin {
+export interface RunFinding extends Origin {
   readonly file: string;
   readonly outcome: TraceOutcome;
   /** The events of a source in memory. They are only kept until the finding is confirmed. */
@@ -30,7 +30,7 @@ export const validateSources = async (
   { entries, bytes }: Sources,
   spec: DeclaredSpec,
   { verdicts, ...options }: MeteredSession,
-  onDecided: (trace: DecidedTrace) => void,
+  onDecided: (trace: RunFinding) => void,
 ): Promise<Problems> => {
   // A source holds a whole parsed file, so it must not outlive its search.
   const origins = new WeakMap<TraceSource, Origin>();
@@ -65,9 +65,9 @@ export const validateSource = async (
   source: TraceSource,
   spec: DeclaredSpec,
   session: MeteredSession,
-): Promise<Partial<DecidedTrace> & Problems> => {
+): Promise<Partial<RunFinding> & Problems> => {
   const sources = { entries: [[source, { run: source.file }] as const], bytes: source.bytes };
-  let decided: DecidedTrace | undefined;
+  let decided: RunFinding | undefined;
   const problems = await validateSources(sources, spec, { ...session, counter: undefined }, (trace) => {
     decided = trace;
   });

@@ -8,7 +8,7 @@ import { withOnlyProperties } from "../decide/acceptedProperties.ts";
 import { blamedProperties } from "../decide/propertyViolations.ts";
 import type { TraceOutcome } from "../decide/traceOutcome.ts";
 import type { MeteredSession } from "./session.ts";
-import { validateSource, type DecidedTrace } from "./validateSources.ts";
+import { validateSource, type RunFinding } from "./validateSources.ts";
 
 /**
  * The time limit for each extra search. These searches only add detail to a report whose verdict is already
@@ -21,12 +21,12 @@ const EXTRA_SEARCH_SECONDS = 30;
  * disallows a later event even without the properties, the report explains that event.
  */
 export const withViolatedProperties = async (
-  searched: readonly DecidedTrace[],
+  searched: readonly RunFinding[],
   spec: DeclaredSpec,
   session: MeteredSession,
-): Promise<readonly DecidedTrace[]> => {
+): Promise<readonly RunFinding[]> => {
   if (session.everyOrder === true || (session.reasons ?? "all") !== "all") return searched;
-  const traces: DecidedTrace[] = [];
+  const traces: RunFinding[] = [];
   for (const [index, decided] of searched.entries()) {
     const { trace, outcome, order } = decided;
     const runDir = path.join(session.runDir, `properties-${index + 1}`);
@@ -57,7 +57,7 @@ const findViolations = async (
   const validateWith = async (
     isEnabled: (name: string) => boolean,
     reasons: "all" | "conforms",
-  ): Promise<Partial<DecidedTrace>> => {
+  ): Promise<Partial<RunFinding>> => {
     const reducedSpec = withOnlyProperties(spec, isEnabled);
     const source = toTraceSource(run, reducedSpec);
     if (!source.ok) return {};

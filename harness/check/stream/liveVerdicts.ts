@@ -8,7 +8,7 @@ import { shortestDeadline, triggerTime } from "../monitor/deadlines.ts";
 import type { TraceOutcome } from "../decide/traceOutcome.ts";
 import { awaitsDeadline } from "../schedule/confirm/confirmReading.ts";
 import type { MeteredSession } from "../schedule/session.ts";
-import type { FinalVerdicts, Stages } from "./remainingRuns.ts";
+import type { RemainingRuns, Stages } from "./remainingRuns.ts";
 import type { Position } from "./journal.ts";
 import type { Delivery } from "../read/logSource.ts";
 import type { RunPart, StreamRun } from "./runTable.ts";
@@ -52,7 +52,7 @@ export interface LiveOptions {
 /** Keeps a provisional verdict for each run of growing logs, and makes a failure final once it has persisted. */
 export class LiveVerdicts {
   readonly #stages: Stages;
-  readonly #final: FinalVerdicts;
+  readonly #remaining: RemainingRuns;
   readonly #spec: DeclaredSpec;
   readonly #session: MeteredSession & LiveOptions;
   /** The runs outside the monitor that have changed since their last search. */
@@ -71,12 +71,12 @@ export class LiveVerdicts {
   /** In `spec`, no log is complete. */
   constructor(
     stages: Stages,
-    final: FinalVerdicts,
+    remaining: RemainingRuns,
     spec: DeclaredSpec,
     session: MeteredSession & LiveOptions,
   ) {
     this.#stages = stages;
-    this.#final = final;
+    this.#remaining = remaining;
     this.#spec = spec;
     this.#session = session;
   }
@@ -297,7 +297,7 @@ export class LiveVerdicts {
       this.#setMatched(decision.run, decision.outcome.report.matched);
       if (!mayStillConform(decision.outcome)) results.add(decision);
     };
-    for (const run of await this.#final.decide(runs, this.#spec, onDecision))
+    for (const run of await this.#remaining.search(runs, this.#spec, onDecision))
       await this.finishWithoutJournal(run);
     for (const run of runs) {
       const report = results.reportOf(run);

@@ -31,7 +31,7 @@ export interface Stages {
 }
 
 /** Gives runs to the search, for a verdict with an explanation. */
-export class FinalVerdicts {
+export class RemainingRuns {
   readonly #stages: Stages;
   readonly #session: MeteredSession;
   #examples: CauseExamples | undefined;
@@ -46,7 +46,7 @@ export class FinalVerdicts {
    * Passes on the outcome of each run, and adds errors and warnings to the results. Returns the runs that cannot be
    * searched, because they are too long or the journal has dropped their beginning.
    */
-  async decide(
+  async search(
     runs: readonly StreamRun[],
     spec: DeclaredSpec,
     onDecision: (decision: Decision) => void,

@@ -11,7 +11,7 @@ import { Monitor } from "../monitor/monitor.ts";
 import type { MeteredSession, ValidationSession } from "../schedule/session.ts";
 import type { Findings } from "../schedule/searchRuns.ts";
 import { ConvertedLog } from "./convertedLog.ts";
-import { FinalVerdicts, type Stages } from "./remainingRuns.ts";
+import { RemainingRuns, type Stages } from "./remainingRuns.ts";
 import { Journal, type Payload } from "./journal.ts";
 import { LiveVerdicts } from "./liveVerdicts.ts";
 import { INTERRUPTED, type Delivery, type LogSource } from "../read/logSource.ts";
@@ -63,7 +63,7 @@ export const searchLogsAgain = async (
 
 /** The stages after splitting. They are replaced if the logs must be split again. */
 interface Pass extends Stages {
-  readonly final: FinalVerdicts;
+  readonly remaining: RemainingRuns;
   readonly live: LiveVerdicts | undefined;
 }
 
@@ -228,7 +228,7 @@ export class LogSearch implements LogStream<Findings> {
   }
 
   async #searchOpenRuns(isEnded: boolean): Promise<void> {
-    const { context, monitored, results, final, live, whole } = this.#pass;
+    const { context, monitored, results, remaining, live, whole } = this.#pass;
     const spec = isEnded ? this.#spec : this.#openSpec;
     const isComplete = spec.declarations.complete === true;
     const openRuns = context.table.runs.filter((run) => results.reportOf(run) === undefined && !run.hasError);
@@ -247,7 +247,7 @@ export class LogSearch implements LogStream<Findings> {
     const otherRuns = openRuns.filter((run) => !acceptedSet.has(run));
     const searched =
       live === undefined || isSmall ? otherRuns : await live.finishWindows(otherRuns, isComplete);
-    const unavailable = await final.decide(searched, spec, (decision) =>
+    const unavailable = await remaining.search(searched, spec, (decision) =>
       whole.omitted.has(decision.run) && decision.outcome.report.verdict === "diverges"
         ? results.addUndecided(decision.run, "the check was stopped while some events did not match yet")
         : results.add(decision),
@@ -289,10 +289,10 @@ export class LogSearch implements LogStream<Findings> {
       whole,
       results: new StreamResults({ context, monitored, whole }, spec),
     };
-    const final = new FinalVerdicts(stages, session);
+    const remaining = new RemainingRuns(stages, session);
     const liveSession = { ...session, keepGoing: session.keepGoing === true };
-    const live = this.#isLive ? new LiveVerdicts(stages, final, this.#openSpec, liveSession) : undefined;
-    return { ...stages, final, live };
+    const live = this.#isLive ? new LiveVerdicts(stages, remaining, this.#openSpec, liveSession) : undefined;
+    return { ...stages, remaining, live };
   }
 
   #reasonToHoldAll(): HoldReason | undefined {

@@ -24,6 +24,8 @@ import { registerConfigFile } from "./configFiles.ts";
 import { jsonSyntaxProblem, MINIMAL_CONFIG, schemaProblem } from "./configProblems.ts";
 import type { FromLog } from "../../../traces/logs/logEvent.ts";
 import { declarationsOf, type Converters } from "../../check/convert/converters.ts";
+import { READS_HISTORY } from "../../../traces/histories/entryNotes.ts";
+import { once } from "../../common/collections.ts";
 
 /** A decoded config file. It either defines systems, or only adds settings for a spec given on the command line. */
 export interface ConfigFile {
@@ -238,19 +240,19 @@ const toConverters = (file: string, system: PartialSystem): Converters => {
   const converter =
     typeof fromLog === "object"
       ? registerLogProgram({ ...fromLog, directory: path.dirname(path.resolve(file)) }, system.name)
-      : fromLog && toConverter(fromLog as FromLog);
+      : fromLog && toFunctionConverter(fromLog as FromLog, file, system.name);
   const skips = maySkip as LogConverter["maySkip"];
   const hasSkew = typeof system.skew === "number";
-  const hasNodeClocks = system.skew !== undefined;
+  const declaresSkew = system.skew !== undefined;
   return {
     fromLog: patterns
-      ? { ...unboundConverter(patterns, system.header, skips), hasSkew, hasNodeClocks }
+      ? { ...unboundConverter(patterns, system.header, skips), hasSkew, declaresSkew }
       : converter && {
           ...converter,
           maySkip: skips ?? converter.maySkip,
           lateEvents,
           hasSkew,
-          hasNodeClocks,
+          declaresSkew,
         },
     fromRun,
     constantsOf: typeof constants === "function" ? constants : undefined,
@@ -258,12 +260,30 @@ const toConverters = (file: string, system: PartialSystem): Converters => {
   };
 };
 
+const toFunctionConverter = (fromLog: FromLog, file: string, name: string | undefined): LogConverter => {
+  const loadCopy = async (): Promise<Result<Convert>> => {
+    const copy = await executeAgain(
+      file,
+      "an array in a log is tried on another execution of the config file",
+    );
+    if (!copy.ok) return copy;
+    const system =
+      copy.value.projects.find((project) => project.name === name) ?? copy.value.projectFor(file);
+    const convert = system?.converters.fromLog?.convert;
+    return convert
+      ? success(convert)
+      : invalid(file, "the config file lacks fromLog when it is executed again");
+  };
+  return toConverter(fromLog, READS_HISTORY in fromLog ? {} : { loadCopy: once(loadCopy) });
+};
+
 const logPrograms = new WeakMap<Convert, SpawnOptions>();
 
 const registerLogProgram = (program: SpawnOptions, system: string | undefined): LogConverter => {
   const fromLog = createProgramFromLog(program, system);
   logPrograms.set(fromLog, program);
-  return toConverter(fromLog);
+  const copy = success(createProgramFromLog(program, `copy of ${system}`));
+  return toConverter(fromLog, { loadCopy: () => Promise.resolve(copy) });
 };
 
 /** Returns the external program that implements `fromLog`, if there is one. */
@@ -295,11 +315,14 @@ export const claimConfig = async (file: string): Promise<Result<ConfigFile>> => 
     claimedConfigs.add(path.resolve(file));
     return readConfig(file);
   }
-  const repair =
-    "Start servers in `record`, and load ES modules with import. Or check one system at a time, with --project.";
+  return executeAgain(file, "each system needs its own execution of the config file");
+};
+
+const executeAgain = async (file: string, reason: string): Promise<Result<ConfigFile>> => {
+  const repair = "Start servers in `record`, and load ES modules with import.";
   const content = await loadModule(file, { code: "CFG060", repair, isCopy: true });
   if (content.ok) return decodeConfig(file, content.value);
-  const prefix = "each system needs its own execution of the config file, but the second time";
+  const prefix = `${reason}, but the second time`;
   return failure(
     ...content.problems.map((problem) => ({ ...problem, message: `${prefix} ${problem.message}` })),
   );

@@ -104,7 +104,7 @@ const splitByResult = (record: unknown, events: readonly ReturnedEvent[]): reado
 interface List {
   readonly path: string;
   readonly parts: Part[];
-  /** Whether each item has a message and nothing that contains the list has one. */
+  /** Whether the list is the record, or else each item has a message and nothing that contains the list has one. */
   isBatch: boolean;
 }
 
@@ -140,7 +140,8 @@ const findLists = (record: unknown, looksInMessages: boolean): readonly List[] =
     const inner = below(position, "[]", (item) => [item]);
     for (const item of items) {
       list.parts.push({ value: item, alone: () => (items === record ? item : inner.rebuild(item)) });
-      list.isBatch &&= isObject(item) && hasMessage(item);
+      // The elements of a record that is an array are records.
+      list.isBatch &&= isObject(item) && (items === record || hasMessage(item));
       visit(item, inner);
     }
   };

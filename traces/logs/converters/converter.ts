@@ -1,5 +1,4 @@
-import type { Problem } from "../../problem.ts";
-import { excerpt, isObject } from "../../format/jsonValue.ts";
+import type { Problem, Result } from "../../problem.ts";
 import type { LogRecord } from "../logRecords.ts";
 import { guardDuplicateKeys } from "./duplicateKeys.ts";
 import type { FromLog, LogLine, LogPlace } from "../logEvent.ts";
@@ -13,6 +12,8 @@ import { READS_HISTORY } from "../../histories/entryNotes.ts";
 /** Converts the records of logs. It is made from the `fromLog` of a config file, or from its `patterns`. */
 export interface LogConverter {
   readonly convert: Convert;
+  /** Returns the same function with a state of its own, for `ArrayLines`. Absent if `convert` takes no array of objects. */
+  readonly loadCopy?: (() => Promise<Result<Convert>>) | undefined;
   /** Whether `convert` needs the earlier records of the log, which take memory. */
   readonly keepsEarlier: boolean;
   /** Patterns for the kinds of records that may give no event, or a predicate. If absent, only the entries of a history may. */
@@ -21,10 +22,10 @@ export interface LogConverter {
   readonly patterns?: PatternTable | undefined;
   /** Whether it can mark an event as `late`, as it might have done for a record that is lost. */
   readonly lateEvents?: boolean | undefined;
-  /** Whether the config file sets `skew`, so that the lines order only the events of each node. */
+  /** Whether `skew` is a number, so that the lines order only the events of each node. */
   readonly hasSkew?: boolean;
   /** Whether it sets `skew` at all, also to `"unknown"`, so that one node's time is not that of another. */
-  readonly hasNodeClocks?: boolean;
+  readonly declaresSkew?: boolean;
   /** Whether a deadline is in milliseconds, so that the times of all records matter. */
   readonly hasDeadlines?: boolean;
   /** Returns the reasons why the logs that it has converted cannot be merged into one run. */
@@ -79,39 +80,23 @@ export const callConverter = (
   } finally {
     reads = takeRepeatedKeys();
   }
-  // A function for objects need not expect the empty list of them.
-  if (!result.ok) return Array.isArray(record.value) && record.value.length === 0 ? NOTHING : result.reason;
+  if (!result.ok) return result.reason;
   const { returned, doubts } = result.value;
   return reads === undefined ? result.value : { returned, doubts: [...(doubts ?? []), ...reads] };
 };
 
-const NOTHING: Returned = { returned: undefined, doubts: undefined };
-
 const convertAndCopy = (
   convert: Convert,
-  { value, text, isElement }: LogRecord,
+  { value, text }: LogRecord,
   place: LogPlace,
   snapshot: (events: unknown) => unknown,
 ): Returned => {
-  const record = guardDuplicateKeys(value, text);
-  const converted = convert(record, place);
+  const converted = convert(guardDuplicateKeys(value, text), place);
   // `callUserFunction` refuses a promise.
   if (converted instanceof Promise) return converted as never;
-  if (isElement === true) refuseElementAsValue(converted, record);
   return converted instanceof EventsWithDoubts
     ? { returned: snapshot(converted.events), doubts: converted.doubts }
     : { returned: snapshot(converted), doubts: undefined };
-};
-
-/** Throws if the element of an array is the value of a variable or an argument, for which the array may be meant. */
-const refuseElementAsValue = (returned: unknown, element: unknown): void => {
-  for (const event of [returned].flat().filter(isObject))
-    for (const values of [event["args"], event["state"], event["before"]].filter(isObject))
-      for (const name of Object.keys(values))
-        if (values[name] === element)
-          throw new Error(
-            `${excerpt(name)} is one element of this line's array; if that is meant, write { ...record }`,
-          );
 };
 
 /**

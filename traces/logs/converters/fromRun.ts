@@ -111,10 +111,10 @@ interface RunContext extends Omit<RunConverters, "fromRun"> {
 const toEntries = (
   events: RunResult["events"],
   { facts, sharedLines, ledger }: RecordExtractor,
-  { hasNodeClocks, hasSkew }: LogConverter,
+  { declaresSkew, hasSkew }: LogConverter,
 ): Result<readonly LogEntry[]> => {
   const entries: LogEntry[] = [];
-  const isSkewUnknown = hasNodeClocks === true && hasSkew !== true;
+  const isSkewUnknown = declaresSkew === true && hasSkew !== true;
   const comparesNodes = !isSkewUnknown && events.some(({ node }) => node !== events[0]?.node);
   const timesByLine = new Map(
     [...sharedLines].map(([key, times]) => [

@@ -6,7 +6,7 @@ import type { TraceReport } from "../../checkReport.ts";
 import { assumesFileClocks, withNodeClocks } from "../../assemble/nodeClocks.ts";
 import { addDoubt, toInconclusive } from "../../decide/traceOutcome.ts";
 import { searchAgain, type Confirmation, type Search } from "./confirmation.ts";
-import type { DecidedTrace } from "../validateSources.ts";
+import type { RunFinding } from "../validateSources.ts";
 import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import type { MeteredSession } from "../session.ts";
 
@@ -17,7 +17,7 @@ import type { MeteredSession } from "../session.ts";
  */
 export const confirmClocks = (search: Search, spec: DeclaredSpec, session: MeteredSession): Confirmation => {
   const aboutAllOrders = session.everyOrder === true ? "conforms" : "diverges";
-  const unconfirmed = new Map<ListedTrace, DecidedTrace>();
+  const unconfirmed = new Map<ListedTrace, RunFinding>();
   const review: Confirmation["review"] = (decided) => {
     const { trace, outcome } = decided;
     if (!trace || outcome.report.verdict !== aboutAllOrders || !assumesFileClocks(trace)) return decided;
@@ -53,15 +53,15 @@ const SHARED_CLOCK: Problem = {
   ),
 };
 
-const withSharedClockDoubt = ({ outcome, ...decided }: DecidedTrace): DecidedTrace => ({
+const withSharedClockDoubt = ({ outcome, ...decided }: RunFinding): RunFinding => ({
   ...decided,
   outcome: addDoubt(outcome, SHARED_CLOCK),
 });
 
 const withoutRefutation = (
-  decided: DecidedTrace,
+  decided: RunFinding,
   second: Pick<TraceReport, "verdict" | "reason"> | undefined,
-): DecidedTrace => {
+): RunFinding => {
   const otherwise =
     second?.verdict === "conforms"
       ? "conforms"

@@ -12,13 +12,13 @@ import { timeUseOf } from "../../assemble/timeStats.ts";
 import { isTrace } from "../../read/run.ts";
 import { addDoubt, type TraceOutcome } from "../../decide/traceOutcome.ts";
 import { describeTrial, searchAgain, toTrialSession, type Confirmation } from "./confirmation.ts";
-import { validateSources, type DecidedTrace } from "../validateSources.ts";
+import { validateSources, type RunFinding } from "../validateSources.ts";
 import type { MeteredSession } from "../session.ts";
 
 export const mismatchOf = ({ report: { divergence, matched } }: TraceOutcome): Mismatch | undefined =>
   divergence && { seq: matched + 1, isAtStep: divergence.unmet === undefined };
 
-const firstResultOf = ({ outcome, order }: DecidedTrace): FirstResult | undefined =>
+const firstResultOf = ({ outcome, order }: RunFinding): FirstResult | undefined =>
   outcome.report.verdict === "conforms"
     ? { witness: order?.flatMap(({ index, tookEffect }) => (tookEffect === false ? [] : index)) ?? [] }
     : mismatchOf(outcome);
@@ -58,7 +58,7 @@ const readingsOf = (
  * again as they suggest (secondReadings.ts). Another result is a doubt, and never replaces the verdict.
  */
 export const confirmReadings = (spec: DeclaredSpec, session: MeteredSession): Confirmation => {
-  const waiting: { readonly decided: DecidedTrace; readonly readings: readonly SecondReading[] }[] = [];
+  const waiting: { readonly decided: RunFinding; readonly readings: readonly SecondReading[] }[] = [];
   const review: Confirmation["review"] = (decided) => {
     // A trace in memory has been rearranged on purpose, as a mutant is.
     const run = isTrace(decided.run) && session.isLogged !== true ? undefined : decided.logged;

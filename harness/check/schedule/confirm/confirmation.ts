@@ -7,7 +7,7 @@ import type { Origin } from "../../assemble/runReader.ts";
 import { EVENT_BYTES, toTraceSource, type TraceSource } from "../../assemble/traceSource.ts";
 import type { TraceOutcome } from "../../decide/traceOutcome.ts";
 import type { MeteredSession } from "../session.ts";
-import type { DecidedTrace, validateSources } from "../validateSources.ts";
+import type { RunFinding, validateSources } from "../validateSources.ts";
 
 export type Search = typeof validateSources;
 
@@ -17,10 +17,10 @@ export type Search = typeof validateSources;
  */
 export interface Confirmation {
   /** Returns the finding if it needs no further search, and otherwise keeps it. */
-  readonly review: (decided: DecidedTrace) => DecidedTrace | undefined;
+  readonly review: (decided: RunFinding) => RunFinding | undefined;
   /** Searches the variants, and returns the findings that were kept. */
   readonly finish: () => Promise<{
-    readonly confirmed: readonly DecidedTrace[];
+    readonly confirmed: readonly RunFinding[];
     readonly errors?: readonly Problem[];
   }>;
 }
@@ -39,7 +39,7 @@ export const searchAgain = async (
   runs: readonly ListedTrace[],
   { search, spec, session, vary = withEventObjects }: SecondSearch,
 ): Promise<{
-  readonly results: ReadonlyMap<ListedTrace, DecidedTrace>;
+  readonly results: ReadonlyMap<ListedTrace, RunFinding>;
   readonly errors: readonly Problem[];
 }> => {
   const originals = new Map<Origin["run"], ListedTrace>();
@@ -51,7 +51,7 @@ export const searchAgain = async (
       if (source.ok) yield [source.value, { run: trace, trace }];
     }
   }
-  const results = new Map<ListedTrace, DecidedTrace>();
+  const results = new Map<ListedTrace, RunFinding>();
   if (runs.length === 0) return { results, errors: [] };
   const bytes = runs.reduce((sum, { events }) => sum + events.length * EVENT_BYTES, 0);
   const { errors } = await search(

@@ -3,7 +3,7 @@ import type { Confirmation, Search } from "./confirmation.ts";
 import { confirmClocks } from "./confirmClocks.ts";
 import { confirmReadings } from "./confirmReading.ts";
 import type { MeteredSession } from "../session.ts";
-import { validateSources, type DecidedTrace } from "../validateSources.ts";
+import { validateSources, type RunFinding } from "../validateSources.ts";
 
 /** Returns undefined if no run needs the confirmation. */
 type CreateConfirmation = (
@@ -20,7 +20,7 @@ const confirmedBy =
       const confirmation = await create(spec, session);
       if (confirmation !== undefined) confirmations.push(confirmation);
     }
-    const pass = (decided: DecidedTrace | undefined, index = 0): void => {
+    const pass = (decided: RunFinding | undefined, index = 0): void => {
       if (decided === undefined) return;
       const confirmation = confirmations[index];
       if (confirmation === undefined) onDecided({ ...decided, logged: undefined });

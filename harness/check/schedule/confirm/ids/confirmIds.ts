@@ -1,7 +1,7 @@
 import type { Trace } from "../../../../../traces/format/trace.ts";
 import { groupBy } from "../../../../../traces/groupBy.ts";
 import { searchAgain, toTrialSession, type Confirmation } from "../confirmation.ts";
-import { validateSources, type DecidedTrace } from "../../validateSources.ts";
+import { validateSources, type RunFinding } from "../../validateSources.ts";
 import { findCfgMembers } from "./cfgMembers.ts";
 import { reviewIdSets, type IdTrial } from "./idDoubts.ts";
 import { largestSizes, type SetSizes } from "./idleMembers.ts";
@@ -18,11 +18,11 @@ import type { TraceOutcome } from "../../../decide/traceOutcome.ts";
 export const confirmIds = async (spec: DeclaredSpec, session: MeteredSession): Promise<Confirmation> => {
   const members = await findCfgMembers(spec, session);
   const waiting: {
-    readonly decided: DecidedTrace;
+    readonly decided: RunFinding;
     readonly original: Trace;
     readonly trials: readonly IdTrial[];
   }[] = [];
-  const reviewRun = (decided: DecidedTrace, trace: Trace, sizes?: SetSizes): DecidedTrace | undefined => {
+  const reviewRun = (decided: RunFinding, trace: Trace, sizes?: SetSizes): RunFinding | undefined => {
     if (decided.outcome.report.verdict === "inconclusive") return decided;
     const { outcome, trials } = reviewIdSets(trace, decided.outcome, { members, sizes }, spec);
     if (trials.length === 0) return { ...decided, outcome: withUnloggedIds(outcome, trace, spec) };
@@ -30,7 +30,7 @@ export const confirmIds = async (spec: DeclaredSpec, session: MeteredSession): P
     return undefined;
   };
   // The other runs of the same logs may show that a set is larger than in the cfg.
-  const named: (readonly [DecidedTrace, Trace])[] = [];
+  const named: (readonly [RunFinding, Trace])[] = [];
   const review: Confirmation["review"] = (decided) => {
     const { logged, position } = decided;
     if (logged?.idSets === undefined) return decided;

@@ -151,7 +151,7 @@ module.exports = {
       severity: "error",
       from: {
         pathNot:
-          "^(harness/tlc/|harness/cli/(program/watch|mcp/workers|drift/git|session/runShellCommand)\\.ts|traces/recorder/openFiles\\.ts|harness/replay/driverFile/spawnGuarded\\.ts|harness/cluster/(gateway|fixtures/namespaces)\\.ts|languages/java/buildDriver\\.ts|languages/(go|python)/existingClient\\.ts|impl/systems/fixtures/|harness/cli/api/fixtures/|harness/oracles/(metamorphic/fixtures/roundTrip/readers|truth/fixtures/follow)\\.ts|scripts/(compareBuilds\\.ts|bench/bugs/search\\.ts|bench/mutants/workspace\\.ts|build\\.js|executable\\.js|testSetup/build\\.ts|ownJar\\.ts|(e2e|windows)/fixtures/|conformance/cli\\.ts|compatibility/workspace\\.ts)|.*\\.test\\.ts)",
+          "^(harness/tlc/|harness/cli/(program/watch|mcp/workers|drift/git|session/runShellCommand)\\.ts|traces/recorder/openFiles\\.ts|harness/replay/driverFile/spawnGuarded\\.ts|harness/cluster/(gateway|fixtures/namespaces)\\.ts|languages/java/buildDriver\\.ts|languages/(go|python)/existingClient\\.ts|impl/systems/fixtures/|harness/cli/api/fixtures/|harness/oracles/(metamorphic/fixtures/roundTrip/readers|truth/fixtures/follow)\\.ts|scripts/(bench/bugs/search\\.ts|bench/mutants/workspace\\.ts|build\\.js|executable\\.js|testSetup/build\\.ts|ownJar\\.ts|(e2e|windows)/fixtures/|conformance/cli\\.ts|compatibility/workspace\\.ts)|.*\\.test\\.ts)",
       },
       to: { path: "(^|/)execa|^(node:)?child_process$", dependencyTypesNot: ["type-only"] },
     },

@@ -104,7 +104,7 @@ const createRunDescriber = (spec: DeclaredSpec) => {
   };
 };
 
-/** Returns the run with its events renumbered in the order that the search found. They are derived on demand. */
+/** Returns the run with its events renumbered in the order that the search found. They are derived on demand, and each slice reads all of them. */
 const reorderTrace = (
   { file, header, gap, events, order: of }: ListedTrace,
   order: readonly OrderedEvent[],

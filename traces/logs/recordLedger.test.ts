@@ -80,6 +80,8 @@ describe("a part of a batch that gives no event", () => {
     const convert = (record: Batch) => [{ run: "x" }, ...orNothing(record)];
     expect(await read([batch("a", "b")], convert, [])).toBe("x: A B");
     expect(await read([batch("a", "tick", "b")], convert, [])).toBe("CFG095 at 1");
+    const filtered = (record: Batch) => convert(record).filter(Boolean);
+    expect(await read([batch("a", "tick", "b")], filtered, [])).toBe("CFG095 at 1");
   });
 
   test("is not assumed for the rest of a step, in a batch that goes on with another run", async () => {
@@ -161,6 +163,7 @@ describe("a record that gives only the name of a run", () => {
       [[startX, null], { action: "A" }],
       "CFG095 at 1",
     ],
+    ["is skipped if an empty event follows the name", [[startX, {}], { action: "A" }], "CFG095 at 1"],
     ["is skipped if the run has begun", [stepX, stepY, startX], "CFG095 at 3"],
     ["is skipped if an earlier run begins with a step", [stepX, startY, stepY], "CFG095 at 2"],
     ["is skipped if a later run begins with a step", [startY, stepY, stepX], "CFG095 at 1"],

@@ -40,24 +40,26 @@ export const splitBatch = (record: unknown, results: Results): readonly Unit[] =
   const aligned = candidates.find(({ parts }) => parts.length === results.length)?.parts;
   if (aligned !== undefined)
     return aligned.map((part, index) => ({ record, part, events: results[index] ? [results[index]] : [] }));
-  // In `[{ run }, undefined]`, the first step of the run was not recognized, so the record is not just its start.
-  if (
-    batch === undefined &&
-    results.length === 2 &&
-    results[1] === undefined &&
-    results[0] &&
-    isOnlyName(results[0])
-  )
-    return [{ record, events: [{ ...results[0], action: undefined }] }];
+  // In `[{ run }, undefined]` or `[{ run }, {}]`, the first step of the run was not recognized, so the record is no start.
+  const [first, ...rest] = results;
+  if (batch === undefined && first && isOnlyName(first) && rest.length > 0 && !events.some(isMapped))
+    return [{ record, events: [{ ...first, action: undefined }, ...events.slice(1)] }];
   if (batch === undefined) return splitByResult(record, events);
   if (!events.some(isMapped)) return batch.map((part) => ({ record, part, events: [] }));
-  // `fromLog` has filtered the parts, so nothing says which of them are missing.
-  return Array.from({ length: Math.max(batch.length, events.length) }, (_, index) => ({
+  return filteredUnits(
+    record,
+    batch.length,
+    events.map((event) => [event]),
+  );
+};
+
+/** `fromLog` has filtered the parts, so nothing says which of them are missing. */
+const filteredUnits = (record: unknown, parts: number, groups: readonly Unit["events"][]): readonly Unit[] =>
+  Array.from({ length: Math.max(parts, groups.length) }, (_, index) => ({
     record,
     isUnknownPart: true,
-    events: events.slice(index, index + 1),
+    events: groups[index] ?? [],
   }));
-};
 
 /** Divides a batch in which the name of a run and the result after it are from one part. Returns undefined for no batch. */
 const splitNamedBatch = (record: unknown, results: Results): readonly Unit[] | undefined => {
@@ -69,9 +71,10 @@ const splitNamedBatch = (record: unknown, results: Results): readonly Unit[] | u
       groups.push([name, event].filter((item) => item !== undefined));
       name = undefined;
     }
-  const batch = findLists(record, false).find(
-    ({ isBatch, parts }) => isBatch && parts.length === groups.length,
-  );
+  const batches = findLists(record, false).filter(({ isBatch }) => isBatch);
+  const size = batches[0]?.parts.length ?? 0;
+  if (size > groups.length) return filteredUnits(record, size, groups);
+  const batch = batches.find(({ parts }) => parts.length === groups.length);
   return batch?.parts.map((part, index) => ({ record, part, events: groups[index] ?? [] }));
 };
 

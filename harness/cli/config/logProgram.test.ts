@@ -116,12 +116,13 @@ it("sends each record to a slow program only once", async () => {
   const log = path.join(root, "slow.log");
   writeFileSync(log, '[{"a":1},{"a":2}]\n[1,2]\n');
   const handlerSource = `const args = { n: (globalThis.asked = (globalThis.asked ?? 0) + 1) };
-    setTimeout(() => console.log(JSON.stringify({ action: "A", args })), 120);`;
+    setTimeout(() => console.log(JSON.stringify(Array.isArray(record) ? null : { action: "A", args })), 120);`;
   const traces = await readWithProgram(log, writeProgram("slow.cjs", handlerSource));
   expect(traces.ok && traces.value[0]?.events.map(({ event }) => event.args)).toEqual([
     { n: 1 },
     { n: 2 },
     { n: 3 },
+    { n: 4 },
   ]);
 });
 

@@ -9,6 +9,9 @@ import { readRunLogs } from "./converters/fromRun.ts";
 import type { FromLog } from "./logEvent.ts";
 import { readLog } from "./fixtures/readLog.ts";
 import { success } from "../problem.ts";
+import { ArrayLines } from "./arrayLines.ts";
+import { parseLogRecords } from "./logRecords.ts";
+import { statelessConverter } from "./fixtures/statelessConverter.ts";
 
 const directory = directoryForSuite();
 
@@ -115,3 +118,59 @@ test("fromLog gets an array or its elements, whichever it makes steps of, and ne
     ),
     { numRuns: 200 },
   ));
+
+test("a function whose state decides about an array gets the steps that it would make of it", () =>
+  fc.assert(
+    fc.property(
+      fc.record({
+        lines: fc.array(fc.oneof(OBJECT, OBJECTS, TEXTS), { minLength: 1, maxLength: 6 }),
+        understood: fc.array(fc.subarray<Form>(["object", "text", "objects", "texts"]), { minLength: 2 }),
+        keepsStateInEarlier: fc.boolean(),
+        partLength: fc.integer({ min: 1, max: 6 }),
+      }),
+      async ({ lines, understood, keepsStateInEarlier, partLength }) => {
+        // The forms that give steps change with each object.
+        const isStep = (record: unknown, earlier: readonly unknown[]): boolean => {
+          const objects = earlier.filter((value) => formOf(value) === "object").length;
+          return understood[objects % understood.length]?.includes(formOf(record)) === true;
+        };
+        const seen: unknown[] = [];
+        const copy: FromLog = (record, { earlier }) => {
+          const result = isStep(record, keepsStateInEarlier ? earlier : seen) && { action: "A" };
+          seen.push(record);
+          return result;
+        };
+        const arrays = new ArrayLines(statelessConverter(copy), "c.log");
+        const actual: unknown[] = [];
+        for (let start = 0; start < lines.length; start += partLength) {
+          const part = lines.slice(start, start + partLength).map((line) => `${JSON.stringify(line)}\n`);
+          const records = await arrays.toRecords(parseLogRecords(part.join("")), "c.log");
+          actual.push(...(records.ok ? records.value.map(({ value }) => value) : records.problems));
+        }
+        const expected: unknown[] = [];
+        for (const line of lines) {
+          const isList =
+            Array.isArray(line) &&
+            !isStep(line, expected) &&
+            (formOf(line) === "objects" || isStep(line[0], expected));
+          expected.push(...(isList ? line : [line]));
+        }
+        expect(actual).toEqual(expected);
+      },
+    ),
+    { numRuns: 300 },
+  ));
+
+test("an array is not divided if the copy cannot get the records before it", async () => {
+  const arrays = new ArrayLines(
+    statelessConverter(() => null),
+    "d.log",
+  );
+  await arrays.toRecords(parseLogRecords("text\n".repeat(100_001)), "d.log");
+  expect(await arrays.toRecords(parseLogRecords("[1]\n"), "d.log")).toMatchObject({
+    value: [{ value: [1] }],
+  });
+  expect(await arrays.toRecords(parseLogRecords('[{"a":1}]\n'), "d.log")).toMatchObject({
+    problems: [{ code: "CFG073", file: "d.log", line: 1 }],
+  });
+});

@@ -80,7 +80,7 @@ export class RecordExtractor {
     const parts = await readLogRecords(log, { allowsLine: this.ledger.counter.allowsLine });
     if (!parts.ok) return parts;
     for (const { file, records: parsed, hasNextFile } of parts.value) {
-      const records = await arrays.toRecords(parsed);
+      const records = await arrays.toRecords(parsed, file);
       if (!records.ok) return records;
       for (const record of records.value) {
         const { line, value } = record;

@@ -305,7 +305,7 @@ export class LogReader {
   async #read(parts: Result<readonly FileRecords[]>): Promise<Result<void>> {
     if (!parts.ok) return parts;
     for (const part of parts.value) {
-      const records = await this.#arrays.toRecords(part.records);
+      const records = await this.#arrays.toRecords(part.records, part.file);
       const converted = records.ok ? await this.#convert({ ...part, records: records.value }) : records;
       if (!converted.ok) return converted;
     }

@@ -64,7 +64,7 @@ interface Returned {
 
 /**
  * Converts a record, and copies the events at once with `snapshot`, which may read a repeated key too. This is the only
- * call of a converter. It may keep state, so no record may come here twice. Returns the reason if it fails.
+ * call of a converter. It may keep state, so it must get no record twice; trials go to a copy. Returns the reason if it fails.
  */
 export const callConverter = (
   convert: Convert,

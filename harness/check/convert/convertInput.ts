@@ -1,7 +1,7 @@
 import { readRunLogs, type RunTraces } from "../../../traces/logs/converters/fromRun.ts";
 import { createRunRecords, type RunRecords } from "../../../traces/logs/grouping/runRecords.ts";
 import { success, type Result } from "../../../traces/problem.ts";
-import { EventTable, type ListedTrace } from "../../../traces/table/eventTable.ts";
+import { withEventTable, type ListedTrace } from "../../../traces/table/eventTable.ts";
 import { needsRunRecords, type DeclaredSpec } from "../../spec/load/declarations.ts";
 import { areFromRunResults, classifyFiles } from "../read/fileKind.ts";
 import { finishedLogs, type LogSource } from "../read/logSource.ts";
@@ -63,7 +63,7 @@ const toTables = (logs: Result<RunTraces>): Result<RunTraces<ListedTrace>> => {
   if (!logs.ok) return logs;
   const { traces, records, story } = logs.value;
   return success({
-    traces: traces.map((trace) => ({ ...trace, events: EventTable.of(trace.events) })),
+    traces: traces.map(withEventTable),
     records: records && keepSetups(new Map(traces.map(({ run }) => [run, records.setupOf(run)]))),
     story,
   });

@@ -113,14 +113,14 @@ export const checkOpened = async (
   const { everyOrder, skipsTrials = false, isPartOfSuite = false, witness: directory } = options;
   const coverage = wantsCoverage(options);
   const { prefetcher, runPrefetcher, store, plan: shardPlan, traces, files } = input;
-  const plan = planCheck(store, { project: shardPlan.withOwnNegativeRuns(project), spec, session });
+  const ownProject = shardPlan.withOwnNegativeRuns(project);
+  const plan = planCheck(store, { project: ownProject, spec, converters, session });
   const target =
     directory === undefined ? undefined : { directory, project, spec, toolchain: session.toolchain };
   const witnesses = target && (await import("./witnesses.ts")).planWitnesses(target, session);
   const shard = blobRequest?.shard ?? SINGLE_SHARD;
   const checked = await checkRuns(store, spec, {
     ...plan,
-    converters,
     search: {
       everyOrder,
       coverage,

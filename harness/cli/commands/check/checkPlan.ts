@@ -9,7 +9,12 @@ import { addTraceSides } from "../../sourcePointers/addSides.ts";
 /** Returns the steps of a check that the config file asks for, with their caches. */
 export const planCheck = (
   runs: RunStore,
-  { project, spec, session }: Pick<OpenedProject<unknown>, "project" | "spec" | "session">,
+  {
+    project,
+    spec,
+    converters,
+    session,
+  }: Pick<OpenedProject<unknown>, "project" | "spec" | "converters" | "session">,
 ) => {
   // As with verdicts, only trace files are cached, because a key cannot cover `fromLog`.
   const findEntry: AdviceSession["findEntry"] = async ({ file, outcome }, unlogged) =>
@@ -18,6 +23,7 @@ export const planCheck = (
       : undefined;
   return {
     session,
+    converters,
     mustReject: project.mustReject,
     advice: session.advice === false ? undefined : { findEntry },
     evidence: {

@@ -76,8 +76,7 @@ export const followLogs = async (
   // The remaining events are validated even after Ctrl-C, so the session has no signal.
   const { report } = await withoutInterrupts(() =>
     checkRuns(runs, spec, {
-      ...planCheck(runs, { project, spec, session }),
-      converters,
+      ...planCheck(runs, { project, spec, converters, session }),
       search: { keepGoing, ownsRun },
       addProblems,
       advice: undefined,

@@ -151,8 +151,7 @@ const validateFiles = async (
     return isFailure(outcome);
   };
   const checked = await checkRuns(runs, spec, {
-    ...planCheck(runs, { project, spec, session }),
-    converters,
+    ...planCheck(runs, { project, spec, converters, session }),
     search: { ...withCachedVerdicts(session, spec, { coverage: true }), showProgress: true, endsAt },
     isFailure,
     explainsLater: true,

@@ -6,7 +6,7 @@ import { directoryForSuite } from "../fixtures/temporaryDirectory.ts";
 import { toConverter } from "./converters/converter.ts";
 import { DeferredResult } from "./converters/deferredResults.ts";
 import { readRunLogs } from "./converters/fromRun.ts";
-import type { FromLog } from "./logEvent.ts";
+import type { FromLog, ReturnedEvent } from "./logEvent.ts";
 import { readLog } from "./fixtures/readLog.ts";
 import { success } from "../problem.ts";
 import { ArrayLines } from "./arrayLines.ts";
@@ -160,6 +160,97 @@ test("a function whose state decides about an array gets the steps that it would
     ),
     { numRuns: 300 },
   ));
+
+interface Item {
+  readonly msg?: string;
+  readonly n?: number;
+}
+
+type ItemConverter = (item: Item) => ReturnedEvent | null;
+
+/** Each returns a function for one item, with a state of its own. */
+const ITEM_CONVERTERS = {
+  sessions: () => {
+    let session = 0;
+    return ({ msg, n = 0 }) => {
+      if (msg === "session") session += n;
+      if (msg === "step") return { action: "A", args: { session } };
+      return msg === "dropped" ? { lost: true } : msg === "boot" ? { run: n } : null;
+    };
+  },
+  "default state":
+    () =>
+    ({ msg, n }) =>
+      msg === "tick" ? null : { state: { n: n ?? 0 } },
+  "default action":
+    () =>
+    ({ msg, ...rest }) =>
+      msg === "tick" ? null : { action: msg ?? "Other", args: { n: rest.n ?? 0 } },
+} satisfies Record<string, () => ItemConverter>;
+
+/** The ways to write `fromLog` with a function for one item. */
+const STYLES = {
+  elements: (one) => (record) => one(record as Item),
+  "elements in a list": (one) => (record) => [one(record as Item)],
+  "elements, ignoring arrays": (one) => (record) => (Array.isArray(record) ? null : one(record as Item)),
+  arrays: (one) => (record) => (record as Item[]).map(one),
+  "cloned arrays": (one) => (record) => structuredClone(record as Item[]).map(one),
+  "arrays, ignoring objects": (one) => (record) => (Array.isArray(record) ? record.map(one) : null),
+  "filtered arrays": (one) => (record) => (Array.isArray(record) ? record.map(one).filter(Boolean) : null),
+  both: (one) => (record) => (Array.isArray(record) ? record.map(one) : one(record as Item)),
+} satisfies Record<string, (one: ItemConverter) => (record: unknown) => unknown>;
+
+const ITEM = fc.record({
+  msg: fc.constantFrom("step", "session", "tick", "dropped", "boot"),
+  n: fc.integer({ min: 1, max: 9 }),
+});
+
+const keysOf = <Key extends string>(object: Record<Key, unknown>): fc.Arbitrary<Key> =>
+  fc.constantFrom(...(Object.keys(object) as Key[]));
+
+/** Returns the results of a function for the records that it gets of these lines. */
+const resultsFor = async (lines: readonly unknown[], create: () => FromLog, isForRun = false) => {
+  const arrays = new ArrayLines(statelessConverter(create()), "e.log", isForRun);
+  const text = lines.map((line) => `${JSON.stringify(line)}\n`).join("");
+  const records = await arrays.toRecords(parseLogRecords(text), "e.log");
+  const fromLog = create();
+  const place = { file: "e.log", line: 1, earlier: [], isLast: false };
+  return records.ok && records.value.flatMap(({ value }) => fromLog(value, place)).filter(Boolean);
+};
+
+test("each item of an array is converted once, however the function is written", () =>
+  fc.assert(
+    fc.property(
+      fc.record({
+        lines: fc.array(fc.array(ITEM, { minLength: 1, maxLength: 3 }), { minLength: 1, maxLength: 4 }),
+        converter: keysOf(ITEM_CONVERTERS),
+        style: keysOf(STYLES),
+        isProgram: fc.boolean(),
+        isForRun: fc.boolean(),
+      }),
+      async ({ lines, converter, style, isProgram, isForRun }) => {
+        // Nothing shows that a program has taken an array for an object whose fields are missing.
+        fc.pre(!isProgram || converter === "sessions");
+        const create = (): FromLog => {
+          const fromLog = STYLES[style](ITEM_CONVERTERS[converter]()) as FromLog;
+          return isProgram ? (record, place) => fromLog(JSON.parse(JSON.stringify(record)), place) : fromLog;
+        };
+        const expected = lines.flat().map<ReturnedEvent | null>(ITEM_CONVERTERS[converter]()).filter(Boolean);
+        expect(await resultsFor(lines, create, isForRun)).toEqual(expected);
+      },
+    ),
+    { numRuns: 600 },
+  ));
+
+test.each<readonly [string, (record: never) => unknown, unknown]>([
+  ["its length", (record: Item & Item[]) => ({ action: record.msg ?? `B${record.length}` }), "B2"],
+  ["its type", (record: Item) => ({ action: record.msg ?? (Array.isArray(record) ? "B" : "C") }), "B"],
+  ["its value", (record: Item) => ({ action: record.msg ?? "B", args: { record } }), "B"],
+])("a function that looks for a field still takes an array by %s", async (_, fromLog, action) => {
+  expect(
+    await resultsFor([[{ msg: "A" }, { msg: "A" }]], () => (record) => fromLog(record as never) as never),
+  ).toMatchObject([{ action }]);
+});
 
 test("an array is not divided if the copy cannot get the records before it", async () => {
   const arrays = new ArrayLines(

@@ -31,7 +31,9 @@ import { snapshotRecords } from "./converters/snapshot.ts";
 interface Extraction {
   readonly value: unknown;
   readonly objects: readonly object[];
-  /** If it returned an array, a placeholder for each object in it. */
+  /** A placeholder for each object. */
+  readonly events: readonly ReturnedEvent[];
+  /** If it returned an array, the placeholders at the positions of their objects. */
   readonly results: Results | undefined;
   readonly doubts: readonly RecordDoubt[] | undefined;
 }
@@ -56,6 +58,8 @@ export class RecordExtractor {
   readonly times: RecordTime[][] = [];
   readonly #fromLog: LogConverter;
   readonly #kept: (Extraction & LogLine)[] = [];
+  /** The placeholders of the objects that share a line, until `fromRun` reads their `line`. */
+  readonly #unread = new Set<ReturnedEvent>();
 
   constructor(fromLog: LogConverter) {
     this.#fromLog = fromLog;
@@ -82,7 +86,7 @@ export class RecordExtractor {
     for (const { file, records: parsed, hasNextFile } of parts.value) {
       const records = await arrays.toRecords(parsed, file);
       if (!records.ok) return records;
-      for (const record of records.value) {
+      for (const [index, record] of records.value.entries()) {
         const { line, value } = record;
         onRecord?.(record, []);
         this.ledger.counter.beginRecord(file, record);
@@ -104,7 +108,8 @@ export class RecordExtractor {
         if (followsLostStart(record)) this.damaged.push(gapAt({ file, line }, record.parseError));
         else if (reason !== undefined) gaps.push(gapAt({ file, line }, reason));
         times?.push(recordTimeOf(record, file, objects));
-        for (const object of objects) extracted.push(withPlace(object, { file, line }));
+        const sharesLine = records.value[index - 1]?.line === line || records.value[index + 1]?.line === line;
+        for (const object of this.#locate(extraction, { file, line }, sharesLine)) extracted.push(object);
         this.#noteSharedLine(record, extraction, lineKey({ file, line }));
         if (reason === undefined) this.#noteFacts(record, objects, { file, line }, logName);
         if (this.#fromLog.keepsEarlier) earlier.push(value);
@@ -139,7 +144,15 @@ export class RecordExtractor {
     );
     for (const [key, kept] of groupBy(this.#kept, lineKey)) {
       const cited = citations.get(key) ?? [];
-      for (const [index, unit] of kept.flatMap(unitsOf).toSorted(keptFirst).entries()) {
+      const units = kept.flatMap(unitsOf);
+      // The events of a line cannot stand for an object whose line was not read, if that of another was.
+      const isRead = ({ events: placeholders }: Unit): boolean =>
+        placeholders.some((item) => !this.#unread.has(item));
+      const citable =
+        isLocated && units.some(isRead)
+          ? units.map((unit) => (isRead(unit) ? unit : { ...unit, events: [] }))
+          : units;
+      for (const [index, unit] of citable.toSorted(keptFirst).entries()) {
         const isUsed = unit.events.length > 0 && (!isLocated || index < cited.length);
         // Nothing says which parts of a batch the events stand for.
         const isUnknown = unit.events.length > 0 && cited.length > 0 && unit.part !== undefined;
@@ -158,6 +171,29 @@ export class RecordExtractor {
       ...this.ledger.counter.takeProblems(),
       ...(mayHideSkips ? [unlocatedProblem(this.#kept[0])] : []),
     ];
+  }
+
+  #locate({ objects, events }: Extraction, place: LogLine, sharesLine: boolean): readonly LogLine[] {
+    return objects.map((object, index) => {
+      const placeholder = sharesLine || objects.length > 1 ? events[index] : undefined;
+      return withPlace(object, placeholder ? this.#watchLine(placeholder, place) : place);
+    });
+  }
+
+  /** Returns the place of an object that shares its line, which notes whether `fromRun` reads it. */
+  #watchLine(placeholder: ReturnedEvent, { file, line }: LogLine): LogLine {
+    const unread = this.#unread.add(placeholder);
+    return {
+      file,
+      get line(): number {
+        unread.delete(placeholder);
+        return line;
+      },
+      set line(value: number) {
+        unread.delete(placeholder);
+        Object.defineProperty(this, "line", { value, writable: true });
+      },
+    };
   }
 
   #problemAt(file: string, record: LogRecord, reason: string): Problem {
@@ -212,8 +248,8 @@ const gapAt = (place: LogLine, reason = ""): LocatedGap => ({
 
 const lineKey = ({ file, line }: LogLine): string => `${file}:${line}`;
 
-const unitsOf = ({ value: record, objects, results }: Extraction): readonly Unit[] =>
-  results === undefined ? [{ record, events: objects.map(() => KEPT) }] : splitBatch(record, results);
+const unitsOf = ({ value: record, events, results }: Extraction): readonly Unit[] =>
+  results === undefined ? [{ record, events }] : splitBatch(record, results);
 
 const keptFirst = (left: Unit, right: Unit): number =>
   Math.sign(right.events.length) - Math.sign(left.events.length);
@@ -226,10 +262,11 @@ const extractFrom = (record: LogRecord, fromLog: Convert, place: LogPlace): Extr
   const objects = items.filter((item) => typeof item === "object" && item !== null);
   const invalid = objects.find((object) => !hasFields(object) && !Array.isArray(object));
   if (invalid !== undefined) return `it returned ${describeValue(invalid)}, not a plain object`;
-  const results = items.map((item) => (typeof item === "object" && item !== null ? KEPT : undefined));
+  const results = items.map((item) => (typeof item === "object" && item !== null ? { ...KEPT } : undefined));
   return {
     value: record.value,
     objects,
+    events: results.filter((placeholder) => placeholder !== undefined),
     doubts: result.doubts,
     results: Array.isArray(result.returned) ? results : undefined,
   };

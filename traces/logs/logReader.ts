@@ -354,7 +354,7 @@ export class LogReader {
           this.#invalidEvents.add(problem);
           this.#ledger.addInvalid({ file, line });
           this.#addGapFor([], { file, line });
-        } else this.#addRecord(record, conversion);
+        } else this.#addRecord(record, conversion, place.isLast);
       } catch (error) {
         return failure(overflowProblem(error, { file, line }));
       }
@@ -388,13 +388,13 @@ export class LogReader {
     return (record, place) => convert(record, Object.defineProperty({ ...place }, "isLast", { get }));
   }
 
-  #addRecord(record: LogRecord, conversion: Conversion): void {
+  #addRecord(record: LogRecord, conversion: Conversion, isLast: boolean): void {
     const file = this.#file;
     const { line, text } = record;
     const { events, notes, doubts } = conversion;
     const place = { file, line };
     if (record.list !== undefined) this.#ledger.noteList();
-    const units = unitsOf(record.value, conversion);
+    const units = unitsOf(record.value, conversion, isLast);
     const partTimes = this.#timesOfParts(record, units);
     const repeatedParts = partTimes && this.#findRepeatedParts(record, units, partTimes);
     const checked = events.map((event) => {
@@ -602,7 +602,11 @@ const unchanged = (events: unknown): unknown => events;
 const isDoubtful = ({ gapReason, relevantIf }: LogEntry): boolean => (gapReason ?? relevantIf) !== undefined;
 
 /** The events of a history are checked one by one, but its reader counts the entries. */
-const unitsOf = (record: unknown, { events, results, notes }: Conversion): readonly Unit[] => {
+const unitsOf = (
+  record: unknown,
+  { events, results, notes }: Conversion,
+  isLast: boolean,
+): readonly Unit[] => {
   if (notes.length > 0) return events.map((event) => ({ record, events: [event] }));
-  return results === undefined ? [{ record, events }] : splitBatch(record, results);
+  return results === undefined ? [{ record, events }] : splitBatch(record, results, isLast);
 };

@@ -316,7 +316,8 @@ const checkSkipped = (
   const kind = kindOf(message);
   const isNarrow = matchesKind(message, kind) && (hasOwnWord(kind) || !kind.includes("*"));
   const entry = isNarrow ? jsonText(kind) : "its kind";
-  const fix = `If it is not a step, ${isFunction ? "return true for it from" : `add ${entry} to`} maySkip in the config file.`;
+  const suspect = skipped.isUnknownPart && part && isNarrow ? `${entry} is never` : "it is not";
+  const fix = `If ${suspect} a step, ${isFunction ? "return true for it from" : `add ${entry} to`} maySkip in the config file.`;
   const subject = skipped.isUnknownPart ? "a part of this record" : "this record";
   return {
     code: "CFG095",

@@ -26,6 +26,7 @@ const PROGRAMS = {
   logHost: "harness/cli/config/logHost.ts",
   proxyHost: "harness/cluster/proxyHost.ts",
   quintHost: "harness/quint/quintHost.ts",
+  stateFunctionHost: "harness/replay/stateFunctions/stateFunctionHost.ts",
 };
 
 /** The entry points that package.json exports. */

@@ -2,7 +2,8 @@ import { Worker, type WorkerOptions } from "node:worker_threads";
 import { packageFile } from "./files.ts";
 
 /** The modules that run in worker threads. Each is an entry point in scripts/build.js. */
-export type HostName = "driverHost" | "commandHost" | "logHost" | "proxyHost" | "quintHost";
+export type HostName =
+  "driverHost" | "commandHost" | "logHost" | "proxyHost" | "quintHost" | "stateFunctionHost";
 
 /** In this repository's scripts, these modules are also TypeScript. The tests use the build, which loads faster. */
 const IS_SOURCE = import.meta.filename.endsWith(".ts") && process.env["VITEST"] === undefined;

@@ -49,7 +49,7 @@ describe("evaluate", () => {
     [{ definition }, "expected the field state, but found the end of the request"],
     [{ state, definition }, "expected the field definition, but found the field state"],
     [{ definition, states: state }, "expected the field state, but found the field states"],
-    [{ definition, state, depth: 3 }, "expected the end of the request, but found the field depth"],
+    [{ definition, state, given: 0, depth: 3 }, "expected the end of the request, but found the field depth"],
     [{ definition: "", state }, "expected a number, a word or a value, but found the field state"],
   ])("refuses the fields %j, with a stack trace that has lines", async (fields, message) => {
     const { answer, output } = await ask((evaluator) => evaluator.request("evaluate", fields));

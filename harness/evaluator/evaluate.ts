@@ -13,7 +13,7 @@ export const evaluateDefinition = async (
   const answer = await evaluator.request<{
     readonly value: number;
     readonly values: readonly EncodedValue[];
-  }>("evaluate", { definition, state: valueText(seq(state), LOGGED_VALUES) });
+  }>("evaluate", { definition, state: valueText(seq(state), LOGGED_VALUES), given: 0 });
   if (!answer.ok) return answer;
   return { ok: true, value: createLoggedValueReader(answer.value.values)(answer.value.value) };
 };

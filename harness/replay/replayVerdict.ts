@@ -1,6 +1,8 @@
 import { pluralize } from "../common/text.ts";
 import type { Problem } from "../../traces/problem.ts";
 import type { Verdict } from "../common/verdict.ts";
+import type { LoadedSpec } from "../spec/load/loadSpec.ts";
+import type { LoadedDriver } from "./driverFile/loadDriver.ts";
 import type { ReplayReport } from "./replayReport.ts";
 import { IN_CFG } from "../../traces/specTerms.ts";
 
@@ -134,12 +136,14 @@ const unobservedWarning = ({ unobserved, edgesCovered, ...graph }: ReplayOutcome
   };
 };
 
-/** Warns about the variables that a driver does not report. */
+/** Warns about the variables that a driver reports neither directly nor through a state function. */
 export const uncomparedWarnings = (
   compared: readonly string[],
-  variables: readonly string[] = [],
+  { model }: Pick<LoadedSpec, "model">,
+  { variablesOf }: Pick<LoadedDriver, "variablesOf">,
 ): readonly Problem[] => {
-  const missing = variables.filter((name) => !compared.includes(name));
+  const covered = new Set(compared.flatMap((name) => [name, ...(variablesOf?.(name) ?? [])]));
+  const missing = model.variables.map(({ name }) => name).filter((name) => !covered.has(name));
   if (compared.length === 0 || missing.length === 0) return [];
   const [are, them] = [compared.length === 1 ? "is" : "are", missing.length === 1 ? "it" : "them"];
   const message = `only ${compared.join(", ")} ${are} compared: the driver does not report ${missing.join(", ")}, so the verdict does not cover ${them}`;

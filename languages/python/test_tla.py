@@ -522,7 +522,7 @@ class UnknownVariable(Counter):
         (Fails, "Add > Add\n    failed: KeyError: 'x'"),
         (
             UnknownVariable,
-            "initial state 1\n    led to an unexpected state\n    m: expected no such variable",
+            "initial state 1\n    led to an unexpected state\n    m: no such variable (only",
         ),
     ],
 )

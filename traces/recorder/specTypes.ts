@@ -11,10 +11,17 @@ export interface SpecTypes {
 
 export type ActionOf<Spec extends SpecTypes> = keyof Spec["actions"] & string;
 
-/** The values of some variables, in any form that a program may provide. */
+/**
+ * The values of some variables and state functions, in any form that a program may provide. The generated types do not
+ * list the functions with parameters, which are given as partial values.
+ */
 export type ObservedState<Spec extends SpecTypes> = string extends keyof Spec["variables"]
   ? Readonly<Record<string, unknown>>
-  : { readonly [Name in keyof Spec["variables"]]?: Loggable<Spec["variables"][Name]> | undefined };
+  : | ({
+        readonly [Name in keyof Spec["variables"]]?:
+          Loggable<Spec["variables"][Name]> | PartialValue<Spec["variables"][Name]> | undefined;
+      } & { readonly [Name in NonNullable<Spec["definitions"]>]?: unknown })
+    | Readonly<Record<string, PartialValue<unknown> | undefined>>;
 
 /** A value in either its native JavaScript form or the trace encoding. */
 export type Loggable<Value> = unknown extends Value

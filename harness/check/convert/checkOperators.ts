@@ -132,7 +132,7 @@ export const ioProblem = (name: string, operator: string): Problem =>
   );
 
 /** The search caches and reorders steps, which requires that an operator always gives the same result. */
-const impurityProblem = (name: string, { model }: LoadedSpec): Problem | null => {
+export const impurityProblem = (name: string, { model }: LoadedSpec): Problem | null => {
   const roots = [model.exported.get(name)?.body ?? []].flat();
   const impure = collectReachable(roots, model)
     .expressions.flatMap((part) => ("operator" in part && model.definitions.get(part.operator.uid)) || [])

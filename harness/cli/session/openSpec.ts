@@ -57,7 +57,7 @@ export const openSpecForTraces = async (
  * they are written for traces: they may declare constants that the model's cfg lacks, or not suit the model's module.
  */
 const specFilesFor = async (project: Project, use: SpecUse, session: LoadSession): Promise<SpecFiles> => {
-  const { libraries, declarations, declaredIn } = project;
+  const { libraries } = project;
   const { specFile, cfgFile, quint } = typeof use === "string" ? project : use;
   const files = {
     specFile,
@@ -66,11 +66,28 @@ const specFilesFor = async (project: Project, use: SpecUse, session: LoadSession
     libraries,
     ...(use === "traces" && { needsAllDefinitions: true }),
   };
-  const text = declarations.definitions;
-  if (text === undefined) return files;
-  const definitions = { text, file: declaredIn.file ?? "definitions" };
+  const definitions = definitionsOf(project);
+  if (definitions === undefined) return files;
   const isNeeded = typeof use === "string" || (await needsDefinitions({ ...files, ...session }, definitions));
   return isNeeded ? { ...files, definitions } : files;
+};
+
+const definitionsOf = ({
+  declarations: { definitions: text },
+  declaredIn,
+}: Project): ConfigDefinitions | undefined =>
+  text === undefined ? undefined : { text, file: declaredIn.file ?? "definitions" };
+
+/**
+ * Returns the variants of a model in which to look for a state function that a driver reports: the model as it was
+ * loaded, and then with the project's `definitions`.
+ */
+export const stateFunctionSources = (project: Project, spec: LoadedSpec): readonly SpecFiles[] => {
+  const { specFile, cfgFile, quint, modules } = spec;
+  const files = { specFile, cfgFile, quint, libraries: project.libraries, needsAllDefinitions: true };
+  const definitions = definitionsOf(project);
+  if (definitions === undefined) return [files];
+  return [...(modules.extension === undefined ? [files] : []), { ...files, definitions }];
 };
 
 const needsDefinitions = async (source: SpecSource, definitions: ConfigDefinitions): Promise<boolean> => {

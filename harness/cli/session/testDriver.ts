@@ -1,9 +1,34 @@
-import { failure, type Problem, type Result } from "../../../traces/problem.ts";
+import { failure, success, type Problem, type Result } from "../../../traces/problem.ts";
+import { openDriver } from "../../replay/driverFile/commandDriver.ts";
 import { driverProblem } from "../../replay/driverFile/driverContext.ts";
-import { driveWith, type LoadedDriver } from "../../replay/driverFile/loadDriver.ts";
+import { driverSpecInfo, driveWith, type LoadedDriver } from "../../replay/driverFile/loadDriver.ts";
 import { withOpenPicks } from "../../replay/model/instances.ts";
+import { openStateFunctions } from "../../replay/stateFunctions/stateFunctions.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
+import type { DriverReference, Project } from "../config/project.ts";
 import { catchProblems } from "./command.ts";
+import { stateFunctionSources } from "./openSpec.ts";
+import type { Session } from "./session.ts";
+
+export type DrivenProject = Project & { readonly driver: DriverReference };
+
+/** Starts a system's driver for one of its models. */
+export const openSpecDriver = async (
+  project: DrivenProject,
+  spec: LoadedSpec,
+  session: Session,
+  mutant?: string,
+): Promise<Result<LoadedDriver>> => {
+  const stateFunctions = openStateFunctions(spec, stateFunctionSources(project, spec), session);
+  const opened = await openDriver(
+    project.driver,
+    { ...driverSpecInfo(spec), stateFunctions },
+    { ...session, mutant },
+  );
+  if (!opened.ok) return opened;
+  const stop = (): Promise<void> => opened.value.stop().finally(stateFunctions.close);
+  return success({ ...opened.value, stop, variablesOf: stateFunctions.variablesOf });
+};
 
 /** A started driver, and the spec with the arguments that it chooses itself left open. */
 export interface DriverUnderTest {

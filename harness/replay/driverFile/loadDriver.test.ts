@@ -279,7 +279,7 @@ describe("an invalid driver", () => {
     const withProjection = (text: string): string =>
       IMMUTABLE(CORRECT_PERFORM).replace("({ n, last }),\n  \n};", `${text}};`);
     expect(await replaySource(withProjection("({ n, m: 1 })"))).toMatch(
-      /^DRV004 project returned m, which is not a variable of the spec$/,
+      /^DRV004 project returned m, which is not a variable of the spec, and a stored graph has no values of state functions$/,
     );
     expect(await replaySource(withProjection("({})"))).toBe("DRV004 project returned no variables");
     expect(await replaySource(withProjection("[n]"))).toContain("DRV004 project must return an object");

@@ -56,6 +56,8 @@ export interface LoadedDriver {
    * Returns whether calls are subject to a timeout. Otherwise the driver can block this process indefinitely.
    */
   readonly hasTimeout: () => boolean;
+  /** Returns the variables on which a state function depends that the driver has reported. */
+  readonly variablesOf?: ((name: string) => readonly string[]) | undefined;
 }
 
 export interface DriverOptions {
@@ -164,7 +166,13 @@ export const driverFromExport = async (
 };
 
 /** Returns the argument for a driver's factory function. */
-const plainSpec = ({ modelValues, ...spec }: DriverSpecInfo) => ({ ...spec, modelValues: [...modelValues] });
+const plainSpec = ({ actions, variables, modelValues, signature, mutant }: DriverSpecInfo) => ({
+  actions,
+  variables,
+  modelValues: [...modelValues],
+  ...(signature && { signature }),
+  ...(mutant !== undefined && { mutant }),
+});
 
 /** The defaults for a synchronous driver that has nothing to stop. */
 const SYNC_DEFAULTS = {

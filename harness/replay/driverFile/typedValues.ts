@@ -1,12 +1,14 @@
-import type { ItfRecord, ItfValue } from "../../../traces/format/itf.ts";
+import type { ItfValue } from "../../../traces/format/itf.ts";
 import { memoizeByIdentity } from "../../common/collections.ts";
 import { findAmbiguity, toModuleValue, toPlainJson } from "../../quint/plainValues.ts";
 import { publicName, type Member, type SpecSignature } from "../../spec/actions/specSignature.ts";
 import { entriesOf, fromItf, toItf, type TlaValue } from "../../spec/values/value.ts";
+import { isPartial } from "../compare.ts";
 import type { SpecAction, SpecState, SpecStep } from "../driver.ts";
 import { choicesOf, withoutFurtherChoices } from "../furtherChoices.ts";
 import {
   deepFreeze,
+  fromPartialPlain,
   nativeArgs,
   nativeState,
   plainArgs,
@@ -93,14 +95,12 @@ export const fromTypedValue = (value: TlaValue, member: Member | undefined): Tla
   return JSON.stringify(converted) === JSON.stringify(logged) ? value : fromItf(converted, NO_MODEL_VALUES);
 };
 
-type Entry = readonly [TlaValue, TlaValue];
+/** Like `fromTypedValue`, for a partial value. */
+export const fromTypedPartial = (value: TlaValue, member: Member): TlaValue =>
+  fromPartialPlain(readAs(member, toPartialItf(value)), NO_MODEL_VALUES, member.authorName);
 
-/** Like `fromTypedValue`, for the entries of a partial value. */
-export const fromTypedEntries = (entries: readonly Entry[], member: Member | undefined): readonly Entry[] => {
-  if (member === undefined) return entries;
-  const converted = readAs(member, { "#at": entries.map((entry) => entry.map(toItf)) }) as ItfRecord;
-  return entriesOf(fromItf({ "#map": converted["#at"] ?? [] }, NO_MODEL_VALUES));
-};
+const toPartialItf = (value: TlaValue): ItfValue =>
+  isPartial(value) ? { "#at": entriesOf(value).map((entry) => entry.map(toPartialItf)) } : toItf(value);
 
 const readAs = (member: Member, value: ItfValue): ItfValue => {
   const ambiguity = findAmbiguity(value, member.type);

@@ -1,4 +1,4 @@
-import { isSameAction, matchesState } from "../compare.ts";
+import { isSameAction, isUnchanged, matchesState } from "../compare.ts";
 import { withoutFurtherChoices } from "../furtherChoices.ts";
 import type { SpecStep, SystemResponse } from "../driver.ts";
 import {
@@ -190,7 +190,7 @@ export const reproducesSequentially = (
     return { group: failedGroup, state: lastState(graph, failedGroup), outcome: first, runs: 1 };
   if (outcome.kind === "crashed") return false;
   return outcomes.some(({ outcome: sequential }) => {
-    if (sequential.kind === "crashed" || !matchesState(sequential.observed, outcome.observed)) return false;
+    if (sequential.kind === "crashed" || !isUnchanged(sequential.observed, outcome.observed)) return false;
     const responses = sequential.prefixResponses.slice(group.edges.length);
     return order.every((index, position) => isSameResponse(outcome.responses[index], responses[position]));
   });

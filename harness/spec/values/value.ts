@@ -89,10 +89,6 @@ const sortUnique = <Item>(items: readonly Item[], keyOf: (item: Item) => string)
   return sorted;
 };
 
-/** Restricts a function, record or sequence to the given keys. */
-export const restrictToKeys = (value: TlaValue, keys: readonly TlaValue[]): TlaValue =>
-  fn(entriesOf(value).filter(([key]) => keys.some((wantedKey) => sameValue(key, wantedKey))));
-
 /** Returns the entries of a function, record or sequence, and no entries for any other value. */
 export const entriesOf = (value: TlaValue): readonly (readonly [TlaValue, TlaValue])[] => {
   if (value.kind === "record") return value.fields.map(([name, field]) => [string(name), field]);

@@ -760,7 +760,8 @@ TEST_F(GraphTest, FindsSeededBugs) {
   EXPECT_EQ(failures("mutates on reject"), Failures{"Add > Add > Add\n  the step was rejected, but changed the "
                                           "state:\n  count: expected 2, actual 1"});
   EXPECT_EQ(failures("unknown variable"),
-            Failures{"initial state 1\n  the driver failed: the spec has no variable \"cnt\""});
+            Failures{"initial state 1\n  the driver failed: cnt: no such variable "
+                     "(only `tla-conformance replay` evaluates state functions)"});
   EXPECT_EQ(failures("empty state"), Failures{"initial state 1\n  the driver failed: state() returned no variables"});
 }
 

@@ -1,6 +1,8 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { encodeTrace } from "../../../../traces/format/encode.ts";
+import { isCompleteValue } from "../../../../traces/format/itf.ts";
+import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
 import { initialEventName } from "../../../check/assemble/runSetup.ts";
 import { withOnlyProperties } from "../../../check/decide/acceptedProperties.ts";
 import { DISABLED_MARK, type PathReport } from "../../../replay/pathText.ts";
@@ -9,6 +11,9 @@ import { formatPathOutcome } from "../../../report/text/pathText.ts";
 import { ACCEPTABLE_ERRORS } from "../../../common/acceptableErrors.ts";
 import { acknowledgeCodes } from "../../../common/warnings.ts";
 import { NO_DECLARATIONS } from "../../../spec/load/declarations.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { operatorParameters } from "../../../spec/syntax/loggableOperators.ts";
+import { entriesOf, fromItf, toItf } from "../../../spec/values/value.ts";
 import { orFail } from "../../session/command.ts";
 import { openModel } from "../../session/openProject.ts";
 import { openSpecForTraces } from "../../session/openSpec.ts";
@@ -59,7 +64,7 @@ export const traceFailingPath = async (givenOptions: ReplayCommandOptions, conte
   // Without an action, the first event could also be a step.
   const named = events.map(({ line, event }) => ({
     line,
-    event: { action: initialEventName(spec.shape), ...event },
+    event: { action: initialEventName(spec.shape), ...event, state: withApplications(event.state, spec) },
   }));
   await writeFile(file, encodeTrace({ header, events: named }));
   // The debugger shows the states on request.
@@ -70,3 +75,16 @@ export const traceFailingPath = async (givenOptions: ReplayCommandOptions, conte
     trace: { file, project: model, session: { ...session, cache: undefined }, spec },
   };
 };
+
+/** A trace gives the values of a state function with parameters as a partial function. */
+const withApplications = (
+  state: TraceEvent["state"] = {},
+  { model, modelValues }: LoadedSpec,
+): TraceEvent["state"] =>
+  Object.fromEntries(
+    Object.entries(state).map(([name, value]) => {
+      if (operatorParameters(name, model).length === 0 || !isCompleteValue(value)) return [name, value];
+      const entries = entriesOf(fromItf(value, modelValues));
+      return [name, { "#at": entries.map(([key, image]) => [toItf(key), toItf(image)] as const) }];
+    }),
+  );

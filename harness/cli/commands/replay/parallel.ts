@@ -44,8 +44,7 @@ export const replayParallel = async (
     races.propertyRuns.length > 0 || races.kinds.some(({ example }) => example.outcome.kind === "crashed");
   if (!races.canOverlap && races.runs > 0 && !hasFailed)
     throw cannotOverlapError("its perform function is synchronous");
-  const variables = spec.model.variables.map(({ name }) => name);
-  const uncompared = uncomparedWarnings(races.compared, variables);
+  const uncompared = uncomparedWarnings(races.compared, spec, driver);
   const limits = pickFlags(options, "maxStates", "maxDepth");
   const parallelFlags = { ...limits, "--timeout": options.timeout, "--parallel": true } as const;
   const result = parallelReport(graph, races, {

@@ -1,6 +1,5 @@
 import { failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
-import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
-import { driverSpecInfo, type LoadedDriver } from "../../../replay/driverFile/loadDriver.ts";
+import type { LoadedDriver } from "../../../replay/driverFile/loadDriver.ts";
 import { createDriveRequest } from "../../../replay/driveRequest.ts";
 import { buildGraph, openGraph, type BuiltGraph } from "../../../replay/graph/graph.ts";
 import { graphDigest } from "../../../replay/graph/stateDigest.ts";
@@ -44,7 +43,7 @@ import { formatSimulateCommand, replaySimulated } from "./simulate.ts";
 import { replayTypedPath } from "./typedPath.ts";
 import { createGraphRequest, type Session } from "../../session/session.ts";
 import { specForDriver } from "../../session/specForDriver.ts";
-import { testDriver, type TestedDriver } from "../../session/testDriver.ts";
+import { openSpecDriver, testDriver, type TestedDriver } from "../../session/testDriver.ts";
 import { runInSlices } from "../../../replay/pausableTask.ts";
 
 /**
@@ -64,9 +63,9 @@ export const replay = defineCommand(
       resolveInput: (project) => orFail(validateReplayOptions(project, options)),
     });
     const { mutant } = options;
-    const { project, input } = openedProject;
+    const { project, input, session } = openedProject;
     const spec = orFail(specForDriver(openedProject.spec, project));
-    const driver = await openDriver(input, driverSpecInfo(spec), { ...context, mutant });
+    const driver = await openSpecDriver({ ...project, driver: input }, spec, session, mutant);
     return toCommandResult(
       await testDriver(spec, driver, (subject) =>
         runReplay({ ...openedProject, ...subject, options, blobRequest, saved }),
@@ -231,7 +230,7 @@ const replayFullGraph = async (job: ReplayJob): Promise<CommandResult> => {
   };
 };
 
-type GraphDriver = Pick<LoadedDriver, "use" | "isImmutable" | "hasTimeout">;
+type GraphDriver = Pick<LoadedDriver, "use" | "isImmutable" | "hasTimeout" | "variablesOf">;
 
 /**
  * Drives an implementation through a whole graph and returns the report. It is shared by the `replay` and
@@ -249,11 +248,10 @@ export const replayBuiltGraph = async (
       ? replayUntilStopped({ ...request, signal }, activeDriver, isSliced ? runInSlices : undefined)
       : replayWith({ ...request, signal }, activeDriver),
   );
-  const variables = spec.model.variables.map(({ name }) => name);
   return {
     ...report,
     spec: { file: spec.specFile, cfg: spec.cfgFile },
-    warnings: [...report.warnings, ...uncomparedWarnings(report.compared, variables)],
+    warnings: [...report.warnings, ...uncomparedWarnings(report.compared, spec, driver)],
   };
 };
 

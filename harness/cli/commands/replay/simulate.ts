@@ -69,10 +69,9 @@ export const simulateDriver = async (
     }),
   );
   const simulation = orFail(outcome);
-  const variables = spec.model.variables.map(({ name }) => name);
   return {
     ...simulation,
-    warnings: uncomparedWarnings(simulation.compared, variables),
+    warnings: uncomparedWarnings(simulation.compared, spec, driver),
     acknowledge,
     spec: { file: spec.specFile, cfg: spec.cfgFile },
     runDir: session.runDir,

@@ -1,16 +1,20 @@
 import path from "node:path";
 import pLimit from "p-limit";
 import { failure } from "../../../../traces/problem.ts";
-import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
-import { driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { commandLine, type Flags } from "../../../common/text.ts";
 import type { TlcSession } from "../../../tlc/job.ts";
-import { findConfig, type DriverReference, type Project } from "../../config/project.ts";
+import { findConfig, type Project } from "../../config/project.ts";
 import { INTERRUPTED, isInterrupted } from "../../session/command.ts";
 import { modelFlags } from "../../session/quintOptions.ts";
 import type { Session } from "../../session/session.ts";
-import { testDriver, type DriverUnderTest, type TestedDriver } from "../../session/testDriver.ts";
+import {
+  openSpecDriver,
+  testDriver,
+  type DrivenProject,
+  type DriverUnderTest,
+  type TestedDriver,
+} from "../../session/testDriver.ts";
 import type { Schedule } from "./schedule.ts";
 
 /** The options that every part of `run` receives. */
@@ -40,7 +44,7 @@ export const runExclusively = pLimit(1);
 
 /** Starts a driver and tests it. The start is exclusive too, because the program may overwrite a recorder's log. */
 export const testDriverExclusively = <R>(
-  driver: DriverReference,
+  project: DrivenProject,
   spec: LoadedSpec,
   session: Session,
   run: (subject: DriverUnderTest) => Promise<R>,
@@ -49,7 +53,7 @@ export const testDriverExclusively = <R>(
     // The run may have been stopped while this test waited for its turn.
     const opened = (await isInterrupted(session.signal))
       ? failure(INTERRUPTED)
-      : await openDriver(driver, driverSpecInfo(spec), session);
+      : await openSpecDriver(project, spec, session);
     return { ...(await testDriver(spec, opened, run)), wasOpened: opened.ok };
   });
 

@@ -128,7 +128,7 @@ const replayGraph = async (project: Project, given: ModelGraph, session: Session
     return addReplaySides(report, { spec, session: modelSession, project });
   };
   const { result, errors, warnings, wasOpened } = await testDriverExclusively(
-    reference,
+    { ...project, driver: reference },
     given.spec,
     modelSession,
     run,

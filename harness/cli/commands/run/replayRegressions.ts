@@ -10,12 +10,12 @@ import { resolvePathFile, type ResolvedPath } from "../../../replay/simulation/r
 import { createTally } from "../../../replay/simulation/statistics.ts";
 import type { CoveragePart } from "../../../report/projectCoverage.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
-import type { DriverReference, Project } from "../../config/project.ts";
+import type { Project } from "../../config/project.ts";
 import { catchProblems, orFail } from "../../session/command.ts";
 import { openSpec } from "../../session/openSpec.ts";
 import type { Session } from "../../session/session.ts";
 import { specForDriver } from "../../session/specForDriver.ts";
-import type { DriverUnderTest } from "../../session/testDriver.ts";
+import type { DrivenProject, DriverUnderTest } from "../../session/testDriver.ts";
 import { addReplaySides } from "../../sourcePointers/addSides.ts";
 import { coverageOfBehaviours } from "./coverageParts.ts";
 import { commandForProject, inSubdirectory, isAborted, testDriverExclusively } from "./projectSession.ts";
@@ -62,7 +62,7 @@ const withCoverage = (report: PathFileReport, { model, behaviour }: ResolvedPath
 
 const replayPaths = async (
   paths: readonly [PathFile, ...PathFile[]],
-  project: Project & { readonly driver: DriverReference },
+  project: DrivenProject,
   session: Session,
 ): Promise<readonly Result<ReplayedPath>[]> => {
   const [model] = paths;
@@ -97,6 +97,6 @@ const replayPaths = async (
     }
     return reports;
   };
-  const { result, errors } = await testDriverExclusively(project.driver, loaded, session, run);
+  const { result, errors } = await testDriverExclusively(project, loaded, session, run);
   return [...orFail(result), ...errors.map((problem) => failure(problem))];
 };

@@ -1,7 +1,6 @@
 import { failure, success, type Problem, type Result } from "../../../../traces/problem.ts";
 import { createModelDriveRequest } from "../../../replay/driveRequest.ts";
-import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
-import { driveAndStop, driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
+import { driveAndStop } from "../../../replay/driverFile/loadDriver.ts";
 import { writePathFile } from "../../../replay/simulation/pathFile.ts";
 import { replaySimulation } from "../../../replay/simulation/replaySimulation.ts";
 import { withSimulator, type SimulationRequest } from "../../../replay/simulation/simulate.ts";
@@ -10,11 +9,11 @@ import type { CoveragePart } from "../../../report/projectCoverage.ts";
 import type { NamedSimulation } from "../../../report/report.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import { applyAcknowledgements } from "../../../common/warnings.ts";
-import type { DriverReference, Project, ProjectModel } from "../../config/project.ts";
+import type { ProjectModel } from "../../config/project.ts";
 import { openSpec } from "../../session/openSpec.ts";
 import type { Session } from "../../session/session.ts";
 import { specForDriver } from "../../session/specForDriver.ts";
-import type { DriverUnderTest } from "../../session/testDriver.ts";
+import { openSpecDriver, type DrivenProject, type DriverUnderTest } from "../../session/testDriver.ts";
 import { addReplaySides } from "../../sourcePointers/addSides.ts";
 import { createSimulationRequest, simulateDriver } from "../replay/simulate.ts";
 import { coverageOfBehaviours } from "./coverageParts.ts";
@@ -30,7 +29,7 @@ export interface SimulatedModel {
 
 /** Tests a system's driver with the random behaviours that a model asks for. */
 export const simulateModel = async (
-  project: Project & { readonly driver: DriverReference },
+  project: DrivenProject,
   model: ProjectModel,
   endsAtFailure: boolean,
   session: Session,
@@ -61,7 +60,7 @@ export const simulateModel = async (
     };
     return { spec, request, report, coverage: coverageOfBehaviours(spec, result.tally, "simulation") };
   };
-  const { result, errors, warnings } = await testDriverExclusively(project.driver, named.value, session, run);
+  const { result, errors, warnings } = await testDriverExclusively(project, named.value, session, run);
   if (!result.ok) return { problems: [...errors, ...result.problems] };
   const { report } = result.value;
   const allWarnings = [...report.warnings, ...applyAcknowledgements(warnings, project.acknowledge)];
@@ -73,13 +72,13 @@ export const simulateModel = async (
 
 /** Returns the number of the first behaviour that a mutant fails, if any, and whether it reached an initial state. */
 export const simulateMutant = async (
-  reference: DriverReference,
+  project: DrivenProject,
   mutant: string,
   { spec, request }: SimulatedModel,
   session: Session,
 ): Promise<{ readonly result: Result<number | undefined>; readonly hasStarted: boolean }> => {
   let hasStarted = false;
-  const opened = await openDriver(reference, driverSpecInfo(spec), { ...session, mutant });
+  const opened = await openSpecDriver(project, spec, session, mutant);
   if (!opened.ok) return { result: opened, hasStarted };
   const simulate = () =>
     withSimulator(spec, session, request, (generator) =>

@@ -7,8 +7,7 @@ import { withInputWarnings } from "../../../check/decide/validationResult.ts";
 import { readFileStart } from "../../../common/files.ts";
 import type { ReplayDriver } from "../../../replay/driver.ts";
 import { createDriveRequest } from "../../../replay/driveRequest.ts";
-import { openDriver } from "../../../replay/driverFile/commandDriver.ts";
-import { driveAndStop, driverSpecInfo } from "../../../replay/driverFile/loadDriver.ts";
+import { driveAndStop } from "../../../replay/driverFile/loadDriver.ts";
 import { walkStepsFromEnvironment } from "../../../replay/random/walkSteps.ts";
 import { firstDifference, type DifferenceSearch } from "../../../replay/firstDifference.ts";
 import { runInSlices, runToCompletion } from "../../../replay/pausableTask.ts";
@@ -21,6 +20,7 @@ import type { Session } from "../../session/session.ts";
 import { inSubdirectory, isAborted, runExclusively, type RunSettings } from "./projectSession.ts";
 import { groupIntoRuns, mergesLogs } from "../../session/groupRuns.ts";
 import { defaultRecordRequest, recordRuns } from "./recordRuns.ts";
+import { openSpecDriver } from "../../session/testDriver.ts";
 import type { ModelGraph } from "./replayModels.ts";
 import { simulateMutant, type SimulatedModel } from "./simulateModel.ts";
 import { withCachedVerdicts } from "./validateProject.ts";
@@ -151,10 +151,11 @@ const attributeTo = (mutant: string, problems: readonly Problem[]): readonly Pro
 const CRASH_CODES: ReadonlySet<string> = new Set(["DRV003", "DRV006", "DRV007", "DRV008"]);
 
 const killByReplay = async (
-  { driver }: Project,
+  project: Project,
   { graphs, session, survivors, killed, startupErrors, problems }: MutantProgress,
   search: DifferenceSearch = {},
 ): Promise<void> => {
+  const { driver } = project;
   if (driver === null) return;
   for (const { name, spec, builtGraph, isFallback } of graphs) {
     const { graph } = builtGraph;
@@ -164,7 +165,7 @@ const killByReplay = async (
     ) =>
       // Opening a driver may switch its mutant on in a module that another system shares.
       runExclusively(async () => {
-        const loaded = await openDriver(driver, driverSpecInfo(spec), { ...session, mutant });
+        const loaded = await openSpecDriver({ ...project, driver }, spec, session, mutant);
         if (!loaded.ok) return loaded;
         const isSliced = session.sharesThread === true && loaded.value.isImmutable === true;
         return driveAndStop(loaded.value, () =>
@@ -217,7 +218,7 @@ const killBySimulation = async (project: Project, progress: MutantProgress): Pro
       session.progress(`simulating ${name} against mutant ${mutant}`);
       const mutantSession = inSubdirectory(session, path.join("simulation", name, mutant));
       const { result, hasStarted } = await runExclusively(() =>
-        simulateMutant(driver, mutant, simulation, mutantSession),
+        simulateMutant({ ...project, driver }, mutant, simulation, mutantSession),
       );
       const kill = (where: string) =>
         killed.set(mutant, { caughtBy: "simulation", where: `${name}: ${where}` });

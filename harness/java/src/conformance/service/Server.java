@@ -36,6 +36,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import tlc2.value.impl.TupleValue;
+import tlc2.value.impl.Value;
 
 /** Reads requests and writes replies to stdout. harness/evaluator/README.md describes the protocol. */
 public final class Server {
@@ -124,8 +125,9 @@ public final class Server {
   private Object evaluate(Input in) {
     String definition = in.word("definition");
     SpecState state = model.spec.stateOf(((TupleValue) in.value("state")).elems, 0);
+    Value value = model.spec.value(definition, state, null, in.value("given"));
     ValueTable table = new ValueTable();
-    return Json.object("value", table.index(model.spec.value(definition, state, null, null)), "values", table.entries);
+    return Json.object("value", table.index(value), "values", table.entries);
   }
 
   private void submit(Request request, ExecutorService workers) {

@@ -220,6 +220,8 @@ export interface StuckReport {
   readonly states: number;
   /** What accounts for a large share of these states, largest first. */
   readonly multipliers: readonly StateMultiplier[];
+  /** The variables in which a sample of the states there differs, those with the most values first. */
+  readonly variables?: readonly string[];
 }
 
 /** Something that the logs leave open, so that the search has to try alternatives. */
@@ -428,6 +430,8 @@ export interface Divergence extends EventLocation {
    * and `looksLike` then describe that order.
    */
   readonly earlier?: EarlierReasons;
+  /** Why no silent steps lead to a state in which the event matches. Absent if nothing was found. */
+  readonly silentObstacles?: readonly SilentObstacle[] | undefined;
   /** The steps that were enabled instead, excluding those that would violate a property in the cfg. */
   readonly enabled: readonly EnabledAction[];
   /** The steps that the spec allows but that would violate a property. Absent if there are none. */
@@ -553,6 +557,22 @@ export interface OperatorCall {
 /** Why the diverging event is not allowed either if it precedes a matched event of another process. */
 export interface EarlierReasons extends Pick<Divergence, "why"> {
   readonly precedes: Omit<BlockedEvent, "why" | "after">;
+}
+
+/** Silent steps that the spec or the config file does not allow before a diverging event. */
+export interface SilentObstacle extends Pick<Divergence, "modelValues" | "why"> {
+  /**
+   * - `condition`: the event would match after the steps, if the conditions in `why` were true.
+   * - `bound`: the event would match after the steps, but they exceed `maxSilent` or `times`.
+   * - `disabled`: the step changes what the event depends on, but is not enabled. It might not suffice.
+   */
+  readonly kind: "condition" | "bound" | "disabled";
+  /** They may omit arguments. */
+  readonly steps: readonly EnabledAction[];
+  /** The last event that took the step, or that follows it if it was silent. */
+  readonly lastTaken?: { readonly file: string; readonly line: number; readonly isSilent: boolean };
+  /** Why no other silent steps enable the first of these steps. */
+  readonly silentObstacles?: readonly SilentObstacle[] | undefined;
 }
 
 /** A reason for a divergence. Reasons are listed nearest miss first. */

@@ -14,11 +14,12 @@ import { toWaitingEvent } from "../search/waitingEvent.ts";
 import { rankBlockedEvents } from "./blockedEventRank.ts";
 import { findLikelyCauses } from "./corrections/corrections.ts";
 import { describeStop } from "./tlcFailure.ts";
-import { explainDivergence } from "./divergence.ts";
+import { createUnexplainedDivergence, explainDivergence } from "./divergence.ts";
 import { addEarlierReasons, type WithEarlierReasons } from "./earlierReasons.ts";
 import { noFindings, type Findings } from "./evidence.ts";
 import { withLimitingConstants } from "./limitingConstants.ts";
 import { describeOmissions } from "./readFindings.ts";
+import { findSilentObstacles, silentRulesBefore } from "./silent/silentObstacles.ts";
 import { eventSegment, whyNot } from "./whyNot.ts";
 
 export interface Explanations {
@@ -102,18 +103,22 @@ const explainWithPool = async (
       explanation: { ...buildExplanation(event, spec, session.reasons !== "none"), waiting },
     };
   });
-  const runs = events.runs + closest.runs;
-  if (session.includeLikelyCauses === false) return { explained, runs };
-  const reachedLimits = closest.examined.map(
-    ({ stop }) => stop?.cause === "timeout" || stop?.cause === "memory",
-  );
-  const withEarlier = isDetailed
+  const triesEarlier = isDetailed && session.includeLikelyCauses !== false;
+  const withEarlier = triesEarlier
     ? await addEarlierReasons(explained, spec, session, (trials, trialSession) =>
         explainWithPool(trials, spec, { ...trialSession, reasons: "eventOnly", includeLikelyCauses: false }),
       )
     : { explained, earlierOrders: [], runs: 0 };
-  const withCauses = await addLikelyCauses(withEarlier, reachedLimits, spec, session);
-  return { explained: withCauses.explained, runs: runs + withEarlier.runs + withCauses.runs };
+  const withObstacles = isDetailed
+    ? await addSilentObstacles(withEarlier, closest.examined, spec, session)
+    : withEarlier;
+  const runs = events.runs + closest.runs + withObstacles.runs;
+  if (session.includeLikelyCauses === false) return { explained: withObstacles.explained, runs };
+  const reachedLimits = closest.examined.map(
+    ({ stop }) => stop?.cause === "timeout" || stop?.cause === "memory",
+  );
+  const withCauses = await addLikelyCauses(withObstacles, reachedLimits, spec, session);
+  return { explained: withCauses.explained, runs: runs + withCauses.runs };
 };
 
 const NOT_REACHED = "the history was refuted without finding an order of the operations before this one";
@@ -210,6 +215,37 @@ const buildExplanation = (
     boundReached: findings.boundReached,
     isComplete: stop === undefined && !findings.hasFailed,
   };
+};
+
+/** The obstacles are those in the order whose reasons the report gives first. */
+const addSilentObstacles = async (
+  { explained: results, earlierOrders, runs }: WithEarlierReasons,
+  examined: readonly Examined[],
+  spec: DeclaredSpec,
+  session: ExplainSession,
+): Promise<WithEarlierReasons> => {
+  const reordered = earlierOrders
+    .filter((order) => order !== undefined)
+    .filter((order) => silentRulesBefore(order, spec).length > 0);
+  const earlier = await examineEvents(reordered, spec, { ...session, reasons: "none" });
+  const events = results.map((result, index) => {
+    const order = earlierOrders[index] ?? result;
+    const { findings } = earlier.examined[reordered.indexOf(order)] ?? itemAt(examined, index);
+    return { result: order, states: findings?.states ?? [] };
+  });
+  const found = await findSilentObstacles(events, spec, session);
+  const explained = results.map((result, index): SegmentResult => {
+    const [silentObstacles = [], { explanation }] = [found.obstacles[index], result];
+    if (explanation === undefined) return result;
+    // The state may match, so that only the required steps are missing.
+    const divergence =
+      silentObstacles.length === 0
+        ? explanation.divergence
+        : { ...(explanation.divergence ?? createUnexplainedDivergence(result)), silentObstacles };
+    const isComplete = explanation.isComplete && found.isComplete;
+    return { ...result, explanation: { ...explanation, divergence, isComplete } };
+  });
+  return { explained, earlierOrders, runs: runs + earlier.runs + found.runs };
 };
 
 const withMerging = (divergence: Divergence | null, { merged }: SegmentResult): Divergence | null => {

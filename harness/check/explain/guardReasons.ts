@@ -64,22 +64,45 @@ export const explainProperty = (name: string, parts: readonly FalsePart[]): read
 
 /** Returns a reason for each quantifier domain that is empty or does not contain the event's argument. */
 export const explainDomains = (evidence: DivergenceEvidence): readonly DivergenceReason[] =>
-  deduplicate(evidence.missingArguments.map((missing) => explainDomain(missing, evidence)));
+  groupItems(evidence.missingArguments, ({ domain, symbol }) => JSON.stringify([domain.at, symbol])).flatMap(
+    (ofDomain) =>
+      explainPartialArgument(ofDomain, evidence) ??
+      deduplicate(ofDomain.map((missing) => explainDomain(missing, evidence))),
+  );
+
+/** Returns one reason for the values of a domain in all states, or null unless the event logs a part of the argument. */
+const explainPartialArgument = (
+  ofDomain: readonly MissingArgument[],
+  evidence: DivergenceEvidence,
+): DivergenceReason | null => {
+  const missing = ofDomain.find(({ isEmpty }) => !isEmpty);
+  const logged = missing && evidence.traceEvent.event.args?.[missing.parameter];
+  if (missing === undefined || logged === undefined || isCompleteValue(logged)) return null;
+  const sets = ofDomain.map(({ set }) => set);
+  const closest = describeClosestMatch(missing.parameter, logged, sets, evidence.shape.modelValues);
+  if (closest === null) return null;
+  const message = `no element of ${truncateText(missing.domain.conjunct)} matches ${variableOf(missing)}: ${closest}`;
+  return { ...explainDomain(missing, evidence), message };
+};
+
+const variableOf = ({ symbol, parameter }: MissingArgument): string =>
+  symbol === parameter ? symbol : `${parameter} (bound as ${symbol})`;
 
 /** The maximum length of a set's text in the report. A domain can be as large as a power set. */
 const MAX_SET_LENGTH = 5_000;
 
 const explainDomain = (
-  { symbol, parameter, isEmpty, domain, set: value }: MissingArgument,
+  missing: MissingArgument,
   { traceEvent, shape }: DivergenceEvidence,
-): DivergenceReason => {
+): Extract<DivergenceReason, { kind: "disabled" }> => {
+  const { parameter, isEmpty, domain, set: value } = missing;
   const { args, at, conjunct } = domain;
   const values = { ...(conjunct !== value && { [conjunct]: value }), ...domain.values };
   const otherValues = Object.entries({ ...values, ...args }).filter(([text]) => text !== conjunct);
   const equations = otherValues.map(([name, text]) => `${name} = ${truncateText(text)}`);
   const whereClause = equations.length === 0 ? "" : `, where ${equations.join(" and ")}`;
   const loggedValue = traceEvent.event.args?.[parameter];
-  const variable = symbol === parameter ? symbol : `${parameter} (bound as ${symbol})`;
+  const variable = variableOf(missing);
   const missingValue = isEmpty ? undefined : loggedValue;
   const setText = conjunct === value ? value : `${conjunct} = ${truncateText(value)}`;
   const isPartial = missingValue !== undefined && !isCompleteValue(missingValue);
@@ -87,9 +110,6 @@ const explainDomain = (
     missingValue === undefined || isPartial
       ? null
       : findNearestIfLarge(fromItf(missingValue, shape.modelValues), value);
-  const closestMatch = isPartial
-    ? describeClosestMatch(parameter, missingValue, value, shape.modelValues)
-    : null;
   const domainText =
     nearest === null
       ? setText
@@ -97,9 +117,7 @@ const explainDomain = (
   const message =
     missingValue === undefined
       ? `${variable} ranges over ${setText}${whereClause}`
-      : closestMatch !== null
-        ? `no element of ${truncateText(conjunct)} matches ${variable}: ${closestMatch}`
-        : `${truncateText(showLoggedValue(missingValue, shape.modelValues))} is not in ${domainText}, which ${variable} ranges over${whereClause}`;
+      : `${truncateText(showLoggedValue(missingValue, shape.modelValues))} is not in ${domainText}, which ${variable} ranges over${whereClause}`;
   const truncatedValues = Object.entries(values).map(
     ([text, fullText]) => [text, truncateText(fullText, MAX_SET_LENGTH)] as const,
   );

@@ -63,7 +63,7 @@ it("names the field in which the closest message differs from a partial value", 
           ["n", 3],
         ],
       },
-      set,
+      [set],
       new Set(),
     ),
   ).toBe('the closest is [n |-> 2, to |-> "bob"], where m.n is 2 (the trace has 3)');

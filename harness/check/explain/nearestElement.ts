@@ -1,3 +1,4 @@
+import { distinctItems } from "../../common/collections.ts";
 import { sortValueText } from "../../common/numericOrder.ts";
 import type { LoggedValue } from "../../../traces/format/itf.ts";
 import { canonicalText, type TlaValue } from "../../spec/values/value.ts";
@@ -58,27 +59,38 @@ const flatten = (value: TlaValue, path = ""): readonly string[] => {
 const MAX_DIFFERENCES = 4;
 
 /**
- * Names the element of a set that differs from a partial value in the fewest logged fields, and those fields.
- * Returns null if the set is empty or is not given by its elements.
+ * Names the element of some sets that differs from a partial value in the fewest logged fields, and those fields. A
+ * record without one of these fields is of another kind, and is not named. Returns null if no element is known.
  */
 export const describeClosestMatch = (
   name: string,
   logged: LoggedValue,
-  setText: string,
+  setTexts: readonly string[],
   modelValues: ReadonlySet<string>,
 ): string | null => {
-  const set = setText.length > MAX_TEXT_LENGTH ? null : tryParseTlaValue(setText);
+  let remaining = MAX_TEXT_LENGTH;
+  const elements = setTexts.flatMap((text) => {
+    const set = (remaining -= text.length) < 0 ? null : tryParseTlaValue(text);
+    return set?.kind === "set" ? set.elements : [];
+  });
   // Names such as the type and the receiver identify a message better than its numbers do.
   const countNames = (differences: readonly { readonly expected: string }[]): number =>
     differences.filter(({ expected }) => !/^(?:-?\d+|TRUE|FALSE)$/u.test(expected)).length;
-  const [best] = (set?.kind === "set" ? set.elements : [])
-    .map((element) => ({ element, differences: partialDifferences(name, logged, element, modelValues) }))
+  const [best] = distinctItems(elements, canonicalText)
+    .map((element) => {
+      const differences = partialDifferences(name, logged, element, modelValues);
+      const absent = differences.filter(({ expected }) => expected === "absent").map(({ path }) => path);
+      return { element, differences, absent };
+    })
     .toSorted(
       (left, right) =>
+        left.absent.length - right.absent.length ||
         left.differences.length - right.differences.length ||
         countNames(left.differences) - countNames(right.differences),
     );
   if (best === undefined) return null;
+  if (best.absent.length > 0)
+    return `none has all of the logged fields; the most similar lacks ${joinNames(best.absent, MAX_DIFFERENCES)}`;
   const texts = best.differences.map(
     (leaf) => `${leaf.path} is ${truncateText(leaf.expected)} (the trace has ${truncateText(leaf.logged)})`,
   );

@@ -53,5 +53,10 @@ const describeClosestInstance = (evidence: DivergenceEvidence): string | null =>
     const fields = Object.entries(instance).map(([name, value]) => `${name} |-> ${value}`);
     return `[${fields.join(", ")}]`;
   });
-  return describeClosestMatch("args", { "#at": args }, `{${records.join(", ")}}`, evidence.shape.modelValues);
+  return describeClosestMatch(
+    "args",
+    { "#at": args },
+    [`{${records.join(", ")}}`],
+    evidence.shape.modelValues,
+  );
 };

@@ -38,7 +38,7 @@ export interface Query {
 type Texts = Readonly<Record<string, string>>;
 
 /** The output of FalsePart.java. The keys of `values` are locations. */
-interface EncodedPart extends Omit<FalsePart, "condition"> {
+export interface EncodedPart extends Omit<FalsePart, "condition"> {
   readonly at: string;
   readonly calls: readonly string[];
   readonly args: Texts;
@@ -92,8 +92,7 @@ const STATE_TOO_LARGE = "a state contains a set that is too large to enumerate";
 export const readFindings = (answer: EncodedFindings, query: Query, spec: DeclaredSpec): Findings => {
   const reader = new StepReader(answer.values, spec);
   const readState = createStateReader(reader, query, spec);
-  const readParts = (parts: readonly EncodedPart[] = []): readonly FalsePart[] =>
-    preferAuthored(parts, spec).map((part) => readPart(part, spec));
+  const readParts = (parts: readonly EncodedPart[] = []) => readFalseParts(parts, spec);
   const states = answer.states.map(readState);
   const readSuccessor = ({ violated, predicate = -1, ...step }: EncodedStep): Successor => ({
     ...reader.step(step.label, violated),
@@ -193,6 +192,9 @@ const incompleteParts = (
   ] as const;
   return reasons.flatMap(([what, reason]) => (reason == null ? [] : { what, reason }));
 };
+
+export const readFalseParts = (parts: readonly EncodedPart[], spec: LoadedSpec): readonly FalsePart[] =>
+  preferAuthored(parts, spec).map((part) => readPart(part, spec));
 
 /** A translation has conditions of its own, such as the tests of a `match`. They are shown only as a last resort. */
 const preferAuthored = (parts: readonly EncodedPart[], spec: LoadedSpec): readonly EncodedPart[] => {

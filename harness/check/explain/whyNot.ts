@@ -61,7 +61,7 @@ export const whyNot = (
       limit,
       actionCount: leafOccurrences(spec).length,
       coverage: encodePlan(wantsParts ? planCoverage(spec) : undefined),
-      modules: [...spec.modules.byName.keys()].filter((name) => /^\w+$/.test(name)),
+      modules: quotableModules(spec),
       root: quote(spec.cfg.specification ?? spec.cfg.next ?? ""),
       propertyNames: `<<${checkedProperties(spec)
         .map(({ name }) => quote(name))
@@ -80,6 +80,10 @@ export const whyNot = (
     return { findings, stop: answer.ok ? undefined : answer.stop, runs: evaluator.runs };
   });
 };
+
+/** Returns the modules whose source text a reason can quote. */
+export const quotableModules = ({ modules }: LoadedSpec): readonly string[] =>
+  [...modules.byName.keys()].filter((name) => /^\w+$/.test(name));
 
 const unmatchedStep = ({ trace, matched }: Unmatched): ExpandedStep => {
   const step = trace.events[matched];

@@ -70,6 +70,23 @@ describe("a stopped search names the next line of each log", () => {
     expect(nextLines(report)?.toSorted()).toEqual(lines);
   });
 
+  test("and says what multiplies its states while it is still running", async () => {
+    const controller = new AbortController();
+    const lines: string[] = [];
+    const progress = (text: string): void => {
+      if (lines.length > 0 || text.includes("is slow")) lines.push(text);
+      if (text.includes("differ in")) controller.abort();
+    };
+    await check(logs, { ...SILENT, memoryMiB: 2048, signal: controller.signal, progress });
+    expect(lines.slice(0, 5)).toEqual([
+      expect.stringMatching(/is slow: 2 of 5 events matched so far; .*0\.ndjson:3/),
+      expect.stringContaining("what multiplied its"),
+      expect.stringContaining("silent steps of Note"),
+      expect.stringContaining('silent: [{ action: "Note", args: { v: ... }, times: [0, 1] }]'),
+      "  the states at that point differ in notes",
+    ]);
+  });
+
   test("if an evaluation never returns", async () => {
     const report = await check([log("Pass", "Hang"), log("Open")], { timeoutSeconds: 5 });
     expect(nextLines(report)).toEqual(["0.ndjson:3 unexplained"]);

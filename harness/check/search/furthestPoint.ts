@@ -1,5 +1,11 @@
 import type { EncodedValue } from "../../evaluator/values.ts";
-import type { MultiplierCounts } from "./multipliers.ts";
+import type { StateMultiplier } from "../checkReport.ts";
+
+/** The output of Multipliers.java. `source` is the occurrence number of a silent action, or else an event. */
+export interface MultiplierCounts {
+  readonly states: number;
+  readonly multipliers: readonly (Pick<StateMultiplier, "kind" | "states"> & { readonly source: number })[];
+}
 
 /** What a progress message says about the furthest point, as far as that has changed. See FurthestPoint.java. */
 export interface FurthestPointUpdate {

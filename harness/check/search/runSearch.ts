@@ -8,10 +8,12 @@ import { joinNames } from "../../common/text.ts";
 import { throttleProgress } from "../../common/throttleProgress.ts";
 import type { Segment } from "../convert/composition.ts";
 import { FurthestPoint } from "./furthestPoint.ts";
+import { describeMultipliers } from "./multipliers.ts";
+import { formatMultipliers } from "./multiplierText.ts";
 import { RunEvents } from "./runEvents.ts";
 import { searchFields } from "./searchInput.ts";
 import type { AnomalyRequest, SearchProgress, SearchedRun, SearchOutput } from "./searchOutput.ts";
-import type { SlowChoice } from "./slowChoice.ts";
+import { slowChoiceAdvice, type SlowChoice } from "./slowChoice.ts";
 import { NEVER_STALLS, StallTimer, type StallPolicy } from "./stallTimer.ts";
 import { withTraceEvaluator, type TraceSession } from "./traceEvaluator.ts";
 
@@ -86,8 +88,11 @@ export const runSearch = (
       ...batchFields,
       ...searchFields({ runs, tables, firstPassBudget, coverage, wantsStates }, spec),
     };
-    const timer = new StallTimer(stallPolicy, () => evaluator.cancel());
-    const reader = new OutputReader(runs, session.progress, timer);
+    const timer = new StallTimer(stallPolicy, () => {
+      reader.advise();
+      evaluator.cancel();
+    });
+    const reader = new OutputReader(runs, spec, session, timer);
     const answer = await evaluator
       .request("search", fields, {
         onPart: (part) => reader.addOutput(part as SearchOutput),
@@ -116,6 +121,11 @@ export const runSearch = (
 /** After this time without an advance, the progress line calls a search stuck. */
 const STUCK_MS = 3000;
 const MAX_LINES = 3;
+/** After this time, the progress says why the search of a run is slow. */
+const SLOW_MS = 4000;
+
+/** A stalled search is repeated, but its advice is not. */
+const advisedSegments = new WeakSet<Segment>();
 
 /** Collects the outputs of a search, and passes its progress to the user and to the stall timer. */
 class OutputReader {
@@ -123,14 +133,21 @@ class OutputReader {
   latest: SearchProgress | undefined;
   point = new FurthestPoint();
 
+  #startTime = 0;
   #lastAdvanceTime = 0;
+  /** The counts that have already been examined for advice. */
+  #examinedCounts: FurthestPoint["counts"];
   readonly #runs: readonly SearchedRun[];
+  readonly #spec: DeclaredSpec;
+  readonly #session: SearchSession;
   readonly #report: (text: () => string) => void;
   readonly #timer: StallTimer;
 
-  constructor(runs: readonly SearchedRun[], report: SearchSession["progress"], timer: StallTimer) {
+  constructor(runs: readonly SearchedRun[], spec: DeclaredSpec, session: SearchSession, timer: StallTimer) {
     this.#runs = runs;
-    this.#report = throttleProgress(report);
+    this.#spec = spec;
+    this.#session = session;
+    this.#report = throttleProgress(session.progress);
     this.#timer = timer;
   }
 
@@ -141,24 +158,43 @@ class OutputReader {
 
   addProgress(progress: SearchProgress): void {
     const isNewRun = progress.run !== this.latest?.run;
-    if (isNewRun) this.point = new FurthestPoint();
+    if (isNewRun) [this.point, this.#startTime] = [new FurthestPoint(), performance.now()];
     if (isNewRun || progress.advances !== this.latest?.advances) this.#lastAdvanceTime = performance.now();
     this.point.update(progress);
     this.latest = progress;
     this.#timer.update(progress);
     const run = this.#runs[progress.run];
     if (run === undefined) return;
-    this.#report(
-      () =>
-        `searching ${run.segment.file}: ${progress.matched} of ${run.events.length} events matched so far${this.#describePlace(run)}`,
-    );
+    this.#report(() => `searching ${run.segment.file}: ${this.#describePlace(run)}`);
+    // The sample follows its counts in a message of its own.
+    if (performance.now() - this.#startTime > SLOW_MS && progress.counts === undefined) this.advise();
+  }
+
+  /** Says why the current search is slow, as soon as that is known, and once for each run. */
+  advise(): void {
+    const { latest, point } = this;
+    const run = latest && this.#runs[latest.run];
+    if (run === undefined || advisedSegments.has(run.segment)) return;
+    const { file } = run.segment;
+    const choice = latest?.slowChoice && slowChoiceAdvice(latest.slowChoice, this.#spec, this.#session);
+    const causes =
+      point.counts === this.#examinedCounts ? undefined : describeMultipliers(point, run, this.#spec);
+    this.#examinedCounts = point.counts;
+    const multipliers = causes?.multipliers.length ? formatMultipliers(causes, file) : [];
+    if (choice === undefined && multipliers.length === 0) return;
+    advisedSegments.add(run.segment);
+    const heading = `the search of ${file} is slow: ${this.#describePlace(run)}`;
+    for (const line of [heading, ...(choice === undefined ? [] : [`  ${choice}`]), ...multipliers])
+      this.#session.progress(line);
   }
 
   #describePlace({ segment, events }: SearchedRun): string {
     const lines = this.point.next
       .map((index) => events.firstStep(index))
       .map(({ file = segment.file, line }) => `${file}:${line}`);
-    const isStuck = performance.now() - this.#lastAdvanceTime > STUCK_MS;
-    return lines.length === 0 ? "" : `; ${isStuck ? "stuck at" : "next is"} ${joinNames(lines, MAX_LINES)}`;
+    const isStuck = this.#timer.isStalled || performance.now() - this.#lastAdvanceTime > STUCK_MS;
+    const place =
+      lines.length === 0 ? "" : `; ${isStuck ? "stuck at" : "next is"} ${joinNames(lines, MAX_LINES)}`;
+    return `${this.latest?.matched ?? 0} of ${events.length} events matched so far${place}`;
   }
 }

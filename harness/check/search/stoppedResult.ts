@@ -27,15 +27,14 @@ export const toStoppedResult = (
   const output = { ...point?.path(), ...lastOutput };
   const result = toSegmentResult(output, run, spec);
   if (point === undefined || output.order === undefined) return result;
-  const { sample, counts = { states: 0, multipliers: [] } } = point;
+  const { sample } = point;
   // With obligations, the output has a path through all events.
   const next = output.obligations === undefined ? point.next : [];
   const ready = next.map((index) => toWaitingEvent(run.events.firstStep(index), { reasons: [] }, spec));
   const waiting = findWaitingEvents({ ...output, blocked: next.map((event) => ({ event })) }, run, spec);
   const stuck = {
     next: [...ready, ...firstOfOtherLogs(waiting, ready)],
-    states: counts.states,
-    multipliers: describeMultipliers(counts, run.events, spec),
+    ...describeMultipliers(point, run, spec),
   };
   // This warning advises to log more values, which helps only if they have multiplied the states.
   const lacksValues = stuck.multipliers.some(({ kind }) => kind === "choice" || kind === "initial");

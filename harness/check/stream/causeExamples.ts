@@ -114,5 +114,6 @@ const abridgeDivergence = (divergence: Divergence): Divergence => ({
   frontier: NONE,
   enabled: NONE,
   forbidden: undefined,
+  silentObstacles: undefined,
   incomplete: divergence.why.length === 0 ? OMITTED_WITH_GUARDS : OMITTED_PARTS,
 });

@@ -16,18 +16,21 @@ import type {
 } from "../../check/checkReport.ts";
 import { formatActionCall } from "../../check/explain/corrections/correctionText.ts";
 import {
+  describeSilentObstacle,
   formatSilentBound,
   formatCalls,
   formatCause,
   formatEarlierOrder,
   formatEvidence,
+  formatLastTaken,
   formatEventPart,
   formatEventStep,
   formatObjection,
   hasEnabledActions,
   type FalseCondition,
 } from "../../report/text/divergenceText.ts";
-import { describeMultiplier, describeNextEvent, PROVISIONAL_NOTE } from "../../report/text/stuckText.ts";
+import { describeMultiplier, describeVariables } from "../../check/search/multiplierText.ts";
+import { describeNextEvent, PROVISIONAL_NOTE } from "../../report/text/stuckText.ts";
 import { shownPathOf, unusedDeviationOf } from "../../report/failedStep.ts";
 import { findClosestStep } from "../../report/html/closestStep.ts";
 import { leadingReasons } from "../../check/explain/leadingReasons.ts";
@@ -175,6 +178,7 @@ const DivergenceDetails = ({
       <p key={line}>Searched {line.trim()}.</p>
     ))}
     <ReasonList reasons={leadingReasons(divergence)} />
+    <SilentObstacles obstacles={divergence.silentObstacles} isNested={false} />
     {divergence.earlier && (
       <details>
         <summary>{formatEarlierOrder(divergence.earlier)}</summary>
@@ -203,9 +207,32 @@ const DivergenceDetails = ({
   </>
 );
 
+const SilentObstacles = ({
+  obstacles = [],
+  isNested,
+}: {
+  readonly obstacles: Divergence["silentObstacles"];
+  readonly isNested: boolean;
+}) => (
+  <>
+    {obstacles.map((obstacle, index) => (
+      <div key={index}>
+        <p>{describeSilentObstacle(obstacle, isNested).replace(/^t/u, "T")}</p>
+        <ReasonList reasons={obstacle.why} />
+        {formatLastTaken(obstacle).map((line) => (
+          <p key={line} class="note">
+            {line}
+          </p>
+        ))}
+        <SilentObstacles obstacles={obstacle.silentObstacles} isNested />
+      </div>
+    ))}
+  </>
+);
+
 const StuckDetails = ({
   trace: { file, matched, reason },
-  stuck: { next, states, multipliers },
+  stuck: { next, states, multipliers, variables },
 }: {
   readonly trace: TraceReport;
   readonly stuck: StuckReport;
@@ -233,6 +260,7 @@ const StuckDetails = ({
         </ul>
       </>
     )}
+    {variables && <p>{describeVariables(variables).replace(/^t/u, "T")}.</p>}
   </>
 );
 

@@ -8,6 +8,7 @@ import type {
   LikelyCause,
   BlockedEvent,
   DivergenceReason,
+  SilentObstacle,
 } from "../../check/checkReport.ts";
 import { formatAnomaly, isExplainedByAnomaly } from "./anomalyText.ts";
 import { formatObligations } from "./obligationText.ts";
@@ -161,6 +162,7 @@ export const formatReasons = (
 ): readonly string[] => [
   ...formatSilentBound(divergence),
   ...formatReasonGroups(leadingReasons(divergence), divergence, detail.verbose).map((line) => `    ${line}`),
+  ...formatSilentObstacles(divergence, detail.verbose).map((line) => `    ${line}`),
   ...formatLaterReasons(divergence, detail, traceFile),
   ...(divergence.typeHint === undefined
     ? formatEncodingHints(leadingReasons(divergence), "traceHint")
@@ -170,6 +172,48 @@ export const formatReasons = (
   ...formatDivergenceSides(divergence),
   ...formatLikelyCauses(divergence.looksLike ?? [], detail, traceFile),
 ];
+
+const formatSilentObstacles = (
+  { silentObstacles = [] }: Pick<Divergence, "silentObstacles">,
+  verbose: boolean,
+  isNested = false,
+): readonly string[] =>
+  silentObstacles.flatMap((obstacle) => [
+    describeSilentObstacle(obstacle, isNested),
+    ...[
+      ...formatReasonGroups(obstacle.why, { action: null, args: {} }, verbose),
+      ...formatLastTaken(obstacle),
+      ...formatSilentObstacles(obstacle, verbose, true),
+    ].map((line) => `  ${line}`),
+  ]);
+
+export const formatLastTaken = ({ lastTaken }: SilentObstacle): readonly string[] =>
+  lastTaken === undefined
+    ? []
+    : [
+        `such a step was last taken ${lastTaken.isSilent ? "silently before" : "at"} ${formatPlace(lastTaken)}`,
+      ];
+
+/** Returns the sentence that precedes the reasons of an obstacle. A nested one is about the step of the outer one. */
+export const describeSilentObstacle = (
+  { kind, steps, modelValues }: SilentObstacle,
+  isNested: boolean,
+): string => {
+  const calls = groupItems(
+    steps.map((step) => formatEventStep({ ...step, modelValues })),
+    String,
+  )
+    .map(([call, ...repetitions]) =>
+      repetitions.length === 0 ? call : `${call} (${repetitions.length + 1} times)`,
+    )
+    .join(", ");
+  if (kind === "disabled")
+    return `the silent step ${calls} is not possible before ${isNested ? "that step" : "the event"}:`;
+  const subject = isNested ? "that step would be possible" : "the event would match";
+  return kind === "bound"
+    ? `${subject} after ${pluralize(steps.length, "more silent step")}, which the bound does not allow: ${calls}`
+    : `${subject} after the silent ${steps.length === 1 ? "step" : "steps"} ${calls}, but:`;
+};
 
 /** Formats the reasons after the longest order, if those of an earlier order come first. */
 const formatLaterReasons = (

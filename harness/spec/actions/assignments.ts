@@ -54,6 +54,23 @@ export const findAssignments = (
   });
 };
 
+/** Returns whether an action has an assignment that may change a variable. It is true if the action is not understood. */
+export const mayChange = (action: string | undefined, variable: string, spec: LoadedSpec): boolean => {
+  const search = { variable, isInitial: false, skipped: new Set<string>(), spec };
+  const scope = emptyScope(factsOf(spec));
+  try {
+    return (
+      action === undefined ||
+      occurrencesOf(action, spec.shape)
+        .flatMap(({ definition }) => inFormula({ expression: definition.body, scope }, search))
+        .some((assignment) => assignment?.unchanged === false)
+    );
+  } catch (error) {
+    if (error instanceof AnalysisError) return true;
+    throw error;
+  }
+};
+
 const factsOf = memoizeByIdentity(createSpecFacts);
 
 const rangeKey = ({ at }: Expression): string => `${locationKey(at)}-${at.endLine}:${at.endColumn}`;

@@ -23,6 +23,7 @@ import conformance.search.Matches;
 import conformance.search.ShortestPath;
 import conformance.search.Steps;
 import conformance.search.Transitions;
+import conformance.search.WhatIf;
 import conformance.search.WhyNot;
 import conformance.simulation.BehaviourWriter;
 import conformance.simulation.StateSpace;
@@ -88,6 +89,8 @@ public final class Server {
         return new Advance(new Batch(model, request), request.in).answer();
       case "steps":
         return Steps.answer(new Batch(model, request), request.in);
+      case "whatIf":
+        return WhatIf.answer(new Batch(model, request), request);
       case "whyNot":
         return WhyNot.answer(new Batch(model, request), request);
       case "states":

@@ -38,6 +38,15 @@ import util.UniqueString;
  */
 public class ToolCopy extends Tool {
 
+  /** An observed copy that implements this decides the guards of an action itself, and an error only ends its path. */
+  public interface Hypothesis {
+    /** Returns the truth value of a guard, or null for any other formula. */
+    Boolean decide(OpApplNode node, Context context, TLCState from, TLCState to, CostModel costs);
+
+    /** May throw, to end the evaluation. */
+    void onError(RuntimeException error);
+  }
+
   public interface Enumerator {
     /** Calls `take` for the values of the bound symbols. If it returns false, TLC enumerates them all. */
     boolean enumerate(Exists exists);
@@ -275,12 +284,38 @@ public class ToolCopy extends Tool {
       int pending = 0;
       for (ActionItemList item = rest; !item.isEmpty(); item = item.cdr()) pending++;
       enter(node, context, pending, out);
-      TLCState result = successors(action, node, rest, context, from, to, out, costs);
+      TLCState result =
+        this instanceof Hypothesis hypothesis
+          ? successorsUnder(hypothesis, action, node, rest, context, from, to, out, costs)
+          : successors(action, node, rest, context, from, to, out, costs);
       restAfterLeft = rest;
       leave(from, to);
       return result;
     } finally {
       depth = outer;
+    }
+  }
+
+  private TLCState successorsUnder(
+    Hypothesis hypothesis,
+    Action action,
+    OpApplNode node,
+    ActionItemList rest,
+    Context context,
+    TLCState from,
+    TLCState to,
+    INextStateFunctor out,
+    CostModel costs
+  ) {
+    // An error leaves the assignments of its path in `to`.
+    TLCState assigned = to.copy();
+    try {
+      Boolean holds = hypothesis.decide(node, context, from, to, costs);
+      if (holds == null) return successors(action, node, rest, context, from, to, out, costs);
+      return holds ? getNextStatesApplImpl(action, guards.end, rest, context, from, to, out, costs) : to;
+    } catch (RuntimeException error) {
+      hypothesis.onError(error);
+      return assigned;
     }
   }
 

@@ -1,0 +1,239 @@
+import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
+import { groupItems } from "../../../common/collections.ts";
+import { inNumericOrder } from "../../../common/numericOrder.ts";
+import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
+import type { EnabledAction, SilentObstacle } from "../../checkReport.ts";
+import { isInitialStep, STATE_CHECK, type Segment, type SilentRule } from "../../convert/composition.ts";
+import { planSilentSteps } from "../../matcher/silentSteps.ts";
+import { searchBatch } from "../../search/searchBatch.ts";
+import type { SegmentResult } from "../../search/segmentResult.ts";
+import { listedStates, takeStates } from "../../search/states.ts";
+import type { TraceSession } from "../../search/traceEvaluator.ts";
+import { explainDivergence } from "../divergence.ts";
+import { explainGuards } from "../guardReasons.ts";
+import { whyNot } from "../whyNot.ts";
+import { candidatesOf } from "./candidates.ts";
+import { describeObstacle, identifyingArguments, withEmptyDomain } from "./describeObstacle.ts";
+import { whatIf, type Goal, type WhatIfAnswer } from "./whatIf.ts";
+
+// Finds out why no silent steps lead to an unmatched event. It first asks for steps after which the event would match
+// if one or two of their conditions had the other value. Without such steps, it explains why the silent actions that
+// change what the event depends on are disabled, as if they were events. Each step found is examined in the same way.
+
+/** The limits on the obstacles of one goal, and on their nesting. */
+const MAX_OBSTACLES = 3;
+const MAX_DEPTH = 3;
+const MAX_SUCCESSORS = 500;
+const TIMEOUT_SECONDS = 20;
+/** The limits of a search for the states before an event. */
+const MAX_START_CHARACTERS = 200_000;
+const MAX_EARLIER_STATES = 500;
+const SEARCH_SECONDS = 5;
+
+/** Returns the steps from the last point at which silent steps were allowed, up to the unmatched step. */
+const goalSteps = ({ trace: { events }, matched }: SegmentResult): Goal["steps"] => {
+  const [previous, step] = [events[matched - 1], events[matched]];
+  const followsCheck =
+    step?.followsStateCheck && previous?.hasNextStep && previous.event.action === STATE_CHECK;
+  return events.slice(followsCheck ? matched - 1 : matched, matched + 1);
+};
+
+/** Returns the unmatched event's own rules, or else one rule for each silent action. */
+export const silentRulesBefore = (result: SegmentResult, spec: DeclaredSpec): readonly SilentRule[] => {
+  const [first] = goalSteps(result);
+  if (first === undefined || first.followsStateCheck === true || isInitialStep(first, spec)) return [];
+  const { occurrences = [], max = 0 } = planSilentSteps(spec) ?? {};
+  const actions = new Set(max === 0 ? [] : occurrences.map(({ name }) => name));
+  return first.silentRules ?? [...actions].map((action) => ({ action, times: [0, max] }));
+};
+
+/** Returns the obstacles of each result. `states` are those in which its unmatched step was tried. */
+export const findSilentObstacles = async (
+  events: readonly Pick<Goal, "result" | "states">[],
+  spec: DeclaredSpec,
+  session: TraceSession,
+) => {
+  const timeoutSeconds = Math.min(session.timeoutSeconds ?? Infinity, TIMEOUT_SECONDS);
+  const finder = new ObstacleFinder(spec, { ...session, timeoutSeconds });
+  const goals: Goal[] = [];
+  for (const { result, states } of events) {
+    const isViolation = result.explanation?.divergence?.why[0]?.kind === "law";
+    const rules = isViolation || states.length === 0 ? [] : silentRulesBefore(result, spec);
+    goals.push(await finder.withEarlierStates({ result, states, rules, steps: goalSteps(result) }));
+  }
+  const obstacles = await finder.find(goals, 1);
+  return { obstacles, runs: finder.runs, isComplete: finder.isComplete };
+};
+
+class ObstacleFinder {
+  runs = 0;
+  isComplete = true;
+
+  readonly #spec: DeclaredSpec;
+  readonly #session: TraceSession;
+
+  constructor(spec: DeclaredSpec, session: TraceSession) {
+    this.#spec = spec;
+    this.#session = session;
+  }
+
+  /**
+   * If the event requires silent steps or logs the state after them, its states may all have taken one. They do not show
+   * what that step could have done instead, so the states before the event are added.
+   */
+  async withEarlierStates(goal: Goal): Promise<Goal> {
+    const {
+      result,
+      rules,
+      steps: [check, step],
+    } = goal;
+    const isFiltered = check?.event.state !== undefined || rules.some(({ times: [min] }) => min > 0);
+    const hasUsedRule = result.silent.some(({ before }) => before === result.matched);
+    if (step === undefined || rules.length === 0 || !isFiltered || !hasUsedRule) return goal;
+    // The step with an event's own rules follows one that only opens the event.
+    const prefix = prefixOf(result, result.matched - (check?.silentRules === undefined ? 1 : 2));
+    const timeoutSeconds = Math.min(this.#session.timeoutSeconds ?? Infinity, SEARCH_SECONDS);
+    const session = { ...this.#session, timeoutSeconds, progress: () => undefined };
+    const { results, runs } = await searchBatch([prefix], this.#spec, session);
+    this.runs += runs;
+    const earlier = results[0]?.finalStates ?? [];
+    if (earlier.length > 0)
+      return { ...goal, states: [...earlier.slice(0, MAX_EARLIER_STATES), ...goal.states] };
+    this.isComplete &&= results[0]?.doubt?.cause !== "timeout";
+    return { ...goal, rules: [] };
+  }
+
+  async find(goals: readonly Goal[], depth: number): Promise<readonly (readonly SilentObstacle[])[]> {
+    const asked = goals.filter(({ rules }) => rules.length > 0);
+    if (asked.length === 0 || depth > MAX_DEPTH) return [];
+    const { answers, runs } = await whatIf(asked, this.#spec, this.#session);
+    this.runs += runs;
+    this.isComplete &&= answers.length === asked.length;
+    const examined = goals.map((goal) => {
+      const answer = answers[asked.indexOf(goal)];
+      const forced = obstaclesOfPaths(answer?.paths ?? [], goal, depth === 1);
+      const candidates =
+        answer?.paths.length === 0 ? candidatesOf(goal, answer, depth === 1, this.#spec) : [];
+      return { goal, forced, candidates };
+    });
+    const disabled = await this.#explainDisabled(
+      examined.flatMap(({ goal, candidates }) =>
+        candidates.flatMap(({ event, instances }) =>
+          [event, ...instances].map((step) => ({ goal, event: step })),
+        ),
+      ),
+    );
+    const found = examined.map(({ goal, forced, candidates }) => {
+      const others = candidates.flatMap(
+        ({ event, instances }) =>
+          disabled.get(event) ?? instances.flatMap((step) => disabled.get(step) ?? []),
+      );
+      return [...forced, ...others].slice(0, MAX_OBSTACLES).map((obstacle) => ({ goal, obstacle }));
+    });
+    const all = found.flat();
+    const nested = await this.find(
+      all.map(({ goal, obstacle }) => goalOf(obstacle, goal)),
+      depth + 1,
+    );
+    return found.map((ofGoal) =>
+      ofGoal.map((entry) =>
+        describeObstacle(
+          { ...entry.obstacle, silentObstacles: nested[all.indexOf(entry)] },
+          entry.goal.result,
+          this.#spec,
+        ),
+      ),
+    );
+  }
+
+  /** Returns an obstacle for each of the steps that matches in none of the states of its goal. */
+  async #explainDisabled(steps: readonly { readonly goal: Goal; readonly event: TraceEvent }[]) {
+    const obstacles = new Map<TraceEvent, SilentObstacle>();
+    if (steps.length === 0) return obstacles;
+    const results = steps.map(({ goal: { result, states }, event }) => {
+      const { file, header } = result.trace;
+      const trace = {
+        file,
+        header,
+        start: states,
+        events: [{ line: 0, event, followsStateCheck: true as const }],
+      };
+      const frontier = result.frontier && { ...result.frontier, count: 0, states: [] };
+      return {
+        event,
+        input: trace,
+        trace,
+        matched: 0,
+        frontier,
+        hitSilentBound: false,
+        blockingProperties: [],
+      };
+    });
+    const answer = await whyNot(
+      { results, wantsParts: true, limit: MAX_SUCCESSORS },
+      this.#spec,
+      this.#session,
+    );
+    this.runs += answer.runs;
+    this.isComplete &&= answer.stop === undefined;
+    for (const [index, result] of results.entries()) {
+      const findings = answer.findings[index];
+      if (findings === undefined || findings.incomplete.some(({ what }) => what === "successors")) continue;
+      const { action = "", args = {} } = result.event;
+      const reasons = explainDivergence(result, this.#spec, findings)?.why;
+      const why = reasons && withEmptyDomain(reasons, action, this.#spec);
+      if (why !== undefined)
+        obstacles.set(result.event, { kind: "disabled", steps: [{ action, args }], why });
+    }
+    return obstacles;
+  }
+}
+
+/** Returns the first steps of a result as a segment whose final states are wanted. */
+const prefixOf = (
+  { trace: { file, header, start, events }, prefixStates }: SegmentResult,
+  end: number,
+): Segment => {
+  const { matched = 0, states = [] } = prefixStates && prefixStates.matched <= end ? prefixStates : {};
+  const known = listedStates(takeStates(states, MAX_START_CHARACTERS)) ?? [];
+  const part =
+    known.length === 0
+      ? { start, events: events.slice(0, end) }
+      : { start: known, events: events.slice(matched, end) };
+  return { file, header, ...part, hasNextSegment: true };
+};
+
+const keyOf = (steps: readonly EnabledAction[]): string =>
+  JSON.stringify(steps.map(({ action, args }) => [action, identifyingArguments(args)]));
+
+const obstaclesOfPaths = (paths: WhatIfAnswer["paths"], { result, rules }: Goal, isEvent: boolean) => {
+  // A path without a forced condition exceeds a bound, unless something else kept the search from taking it.
+  const showsBound =
+    isEvent && (result.violated ?? []).length === 0 && rules.every(({ times: [min] }) => min === 0);
+  const sequences = inNumericOrder(
+    paths.map((path) => ({ path, steps: path.map(({ step }) => step) })),
+    ({ steps }) => keyOf(steps),
+  );
+  // Steps that commute yield a path for each of their orders.
+  return groupItems(sequences, ({ steps }) =>
+    steps
+      .map((step) => keyOf([step]))
+      .toSorted()
+      .join(),
+  ).flatMap((group): SilentObstacle | [] => {
+    const [{ steps }] = group;
+    const why = groupItems(
+      group.flatMap(({ path }) => path),
+      ({ step }) => step.action,
+    ).flatMap((forced) => explainGuards([forced.flatMap(({ parts }) => parts)], forced[0].step.action));
+    if (why.length > 0) return { kind: "condition", steps, why };
+    return showsBound ? { kind: "bound", steps, why } : [];
+  });
+};
+
+/** Returns the goal of enabling the first step of an obstacle by the other silent actions. */
+const goalOf = ({ kind, steps: [step] }: SilentObstacle, goal: Goal): Goal => ({
+  ...goal,
+  rules: kind === "bound" ? [] : goal.rules.filter(({ action }) => action !== step?.action),
+  steps: [{ line: 0, event: { seq: 0, ...step } }],
+});

@@ -9,7 +9,12 @@ export type Stop =
   /** TLC has rejected the spec or its constants, or the evaluator has refused one event. */
   | { readonly cause: "input"; readonly problems: readonly Problem[]; readonly isRefusal?: true }
   | { readonly cause: "evaluation"; readonly error: EvaluationError }
-  | { readonly cause: "timeout" | "memory" | "interrupted" | "tool-failure"; readonly reason: string };
+  | {
+      readonly cause: "timeout" | "memory" | "interrupted" | "tool-failure";
+      readonly reason: string;
+      /** For a timeout: what to do in place of raising the limit. */
+      readonly advice?: string | undefined;
+    };
 
 /** The operator `name` of an event of this kind has called the I/O operator `operator`. See EventGuard.java. */
 export interface RefusedCall extends Readonly<Record<"name" | "operator", string>> {

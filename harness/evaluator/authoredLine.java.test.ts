@@ -25,16 +25,20 @@ describe("a timeout", () => {
     );
     expect(run?.cause).toBe("timeout");
     expect(run?.reason).toMatch(new RegExp(`while evaluating .*Own\\.tla:${line}\\b`, "u"));
+    expect(run?.reason).toMatch(
+      action === "Up" ? /; the invariant Slow takes [^;]*$/u : /; set a longer --timeout$/u,
+    );
   });
 
   test.each([
     ["a constant definition", "Sum == Fib(60)\nSmall == x < Sum", /Sum \(.*Own\.tla:12\)/u],
     ["an assumption", "Small == x < 9\nASSUME Fib(60) > 0", /an ASSUME \(.*Own\.tla:13\)/u],
-  ])("names %s that keeps TLC from loading the spec", async (_, lines, formula) => {
+  ])("names %s that keeps TLC from loading the spec", async (kind, lines, formula) => {
     const { run } = await checkRuns(
       { run: [log("Up")] },
       { module: `${MODULE}\n${lines}`, cfg: "INVARIANT Small", timeoutSeconds: 8 },
     );
     expect(run).toMatchObject({ cause: "timeout", reason: expect.stringMatching(formula) as string });
+    expect(run?.reason?.includes("the invariant Small takes")).toBe(kind === "a constant definition");
   });
 });

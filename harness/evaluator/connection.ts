@@ -18,6 +18,13 @@ export interface Reply {
   readonly json: string;
 }
 
+/** Where the open requests spend their time (BusyExpressions.java). */
+export interface BusyLocation {
+  readonly ranges: readonly SourceRange[];
+  /** The index of the property that takes nearly all of it, or -1. */
+  readonly definition: number;
+}
+
 export interface Message {
   readonly method: string;
   readonly args: string;
@@ -58,7 +65,7 @@ export class Connection {
   readonly #unsentLines: string[] = [];
   #write: (line: string) => void = (line) => this.#unsentLines.push(line);
   #onReady: () => void = () => undefined;
-  #onLocation: (ranges: readonly SourceRange[]) => void = () => undefined;
+  #onLocation: (location: BusyLocation) => void = () => undefined;
   #lastId = 0;
   #isOpen = true;
   #isRejected = false;
@@ -117,7 +124,7 @@ export class Connection {
   }
 
   /** Asks which expressions the open requests are evaluating. The reply comes before any effect of `cancel`. */
-  locate(onLocation: (ranges: readonly SourceRange[]) => void): void {
+  locate(onLocation: (location: BusyLocation) => void): void {
     this.#onLocation = onLocation;
     if (this.#pending.size > 0) this.#send("0 locate", false);
   }
@@ -154,7 +161,7 @@ export class Connection {
     const reply = { kind: kind as Reply["kind"], json: line.slice(id.length + kind.length + 2) };
     this.#wasOutOfMemory ||= reply.kind === "part" && line.includes("OutOfMemoryError");
     if (reply.kind === "ready") this.#checkLoad();
-    if (reply.kind === "location") this.#onLocation(parseExactJson(reply.json) as SourceRange[]);
+    if (reply.kind === "location") this.#onLocation(parseExactJson(reply.json) as BusyLocation);
     const request = this.#pending.get(Number(id));
     if (request === undefined || this.#isRejected) return false;
     try {

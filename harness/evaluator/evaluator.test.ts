@@ -21,7 +21,7 @@ const isCached = async (
   const connection = { request, cancel: () => undefined };
   const loaded = { connection, connect: () => connection, cacheKey: () => "key" } as unknown as LoadedModule;
   const session = { toolchain: { outputCache, onLimitedAnswer } } as unknown as EvaluatorSession;
-  const evaluator = new Evaluator(loaded, {} as LoadedSpec, session, true);
+  const evaluator = new Evaluator(loaded, {} as LoadedSpec, session, { isNew: true, properties: [] });
   await evaluator.request("search", {});
   await evaluator.release();
   return cache.size > 0;

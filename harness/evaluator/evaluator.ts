@@ -12,6 +12,7 @@ import { encodeFields, type Fields } from "./fields.ts";
 import type { LoadedModule } from "./loadedModule.ts";
 import type { EvaluatorModule } from "./module.ts";
 import { withEvaluatorPool, type EvaluatorSession } from "./pool.ts";
+import { propertyNeeding, slowPropertyAdvice } from "./slowProperty.ts";
 
 export interface RequestOptions {
   /** Receives the parts of the answer as they arrive. They stay valid even if the request is stopped. */
@@ -31,23 +32,36 @@ type ErrorReply =
 /** How long a cancelled request may take to end. An evaluation may never terminate, so TLC is then killed. */
 const GRACE_MILLISECONDS = 3000;
 
+const FIRST_WATCH_MILLISECONDS = 6000;
+
 /** Asks questions about a spec, within the time limit of a session. README.md lists the methods. */
 export class Evaluator {
   /** The number of TLC runs that this use accounts for: 0 if the module was already loaded. */
   readonly runs: number;
   /** The part of the spec that was being evaluated at the time limit, with its file and line. */
   timeoutLocation: string | undefined;
+  /** Set if a property took nearly all of the time at the limit. */
+  timeoutAdvice: string | undefined;
 
   readonly #loaded: LoadedModule;
   readonly #spec: LoadedSpec;
   readonly #session: EvaluatorSession;
+  readonly #properties: EvaluatorModule["properties"];
   readonly #startTime = performance.now();
   readonly #open = new Set<Promise<unknown>>();
   readonly #timeLimit: NodeJS.Timeout;
   #grace: NodeJS.Timeout | undefined;
+  #watch: NodeJS.Timeout | undefined;
   #isCancelled = false;
 
-  constructor(loaded: LoadedModule, spec: LoadedSpec, session: EvaluatorSession, isNew: boolean) {
+  constructor(
+    loaded: LoadedModule,
+    spec: LoadedSpec,
+    session: EvaluatorSession,
+    { isNew, properties }: Pick<EvaluatorModule, "properties"> & { readonly isNew: boolean },
+  ) {
+    this.#properties = properties;
+    if (properties.length > 0) this.#watchProperties(FIRST_WATCH_MILLISECONDS);
     this.runs = Number(isNew);
     this.#loaded = loaded;
     this.#spec = spec;
@@ -121,18 +135,43 @@ export class Evaluator {
     this.#isCancelled = true;
     clearTimeout(this.#timeLimit);
     clearTimeout(this.#grace);
+    clearTimeout(this.#watch);
     this.#session.signal?.removeEventListener("abort", this.#interrupt);
   }
 
   readonly #interrupt = (): void => this.#loaded.connection?.kill();
 
   readonly #timeOut = (): void => {
-    const { connection } = this.#loaded;
-    this.timeoutLocation = this.#describe(connection?.loadingFormula);
-    if (this.timeoutLocation === undefined)
-      connection?.locate((ranges) => (this.timeoutLocation = firstAuthoredLine(ranges, this.#spec)));
+    clearTimeout(this.#watch);
+    this.#locate((line, advice) => ([this.timeoutLocation, this.timeoutAdvice] = [line, advice]));
     this.cancel();
   };
+
+  /** Looks for a slow property at growing intervals, and reports the first one long before the time limit. */
+  #watchProperties(milliseconds: number): void {
+    this.#watch = setTimeout(() => {
+      this.#watchProperties(Math.min(2 * milliseconds, MAX_TIMER_MILLISECONDS));
+      this.#locate((_, advice) => {
+        if (advice === undefined) return;
+        clearTimeout(this.#watch);
+        this.#session.progress(`${advice}\n`);
+      });
+    }, milliseconds);
+  }
+
+  /** Finds the line that TLC is busy with, and the advice if it is busy with a property. */
+  #locate(onLocation: (line: string | undefined, advice: string | undefined) => void): void {
+    const [{ connection }, spec] = [this.#loaded, this.#spec];
+    const report = (line: string | undefined, property: string | undefined): void =>
+      onLocation(line, property && slowPropertyAdvice(property, spec));
+    const formula = connection?.loadingFormula;
+    if (formula !== undefined)
+      report(this.#describe(formula), propertyNeeding(formula, this.#properties, spec));
+    else
+      connection?.locate(({ ranges, definition }) =>
+        report(firstAuthoredLine(ranges, spec), this.#properties[definition]?.name),
+      );
+  }
 
   #describe(formula: LoadingFormula | undefined): string | undefined {
     return formula && formatLoadingFormula(formula, firstAuthoredLine([formula.at], this.#spec));
@@ -153,7 +192,11 @@ export class Evaluator {
     const elapsed = performance.now() - this.#startTime;
     return this.#session.signal?.aborted === true
       ? { cause: "interrupted", reason: interruptedText(elapsed) }
-      : { cause: "timeout", reason: outOfTimeText(elapsed, this.timeoutLocation) };
+      : {
+          cause: "timeout",
+          reason: outOfTimeText(elapsed, this.timeoutLocation),
+          advice: this.timeoutAdvice,
+        };
   }
 
   /** To the connection, a kill at the time limit looks like an interrupt. */
@@ -196,7 +239,7 @@ export const withEvaluator = <Result>(
   return limiter(() =>
     withEvaluatorPool(session, async ({ evaluators }) => {
       const { entry, isNew } = await evaluators.take(module, spec, session);
-      const evaluator = new Evaluator(entry.loaded, spec, session, isNew);
+      const evaluator = new Evaluator(entry.loaded, spec, session, { isNew, properties: module.properties });
       try {
         return await use(evaluator);
       } finally {

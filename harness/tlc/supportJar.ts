@@ -24,6 +24,7 @@ import {
   NO_PORTS_PATCH,
   PATCHES,
   SYMMETRY_PATCHES,
+  UNION_PATCHES,
   WHOLE_CFG_PATCH,
 } from "./patches/patches.ts";
 import { bundledJarPath } from "./program.ts";
@@ -66,6 +67,7 @@ const OTHER_PATCHES = [
   CONTROL_CHARACTERS_PATCH,
   ...SYMMETRY_PATCHES,
   ...COVERAGE_PATCHES,
+  ...UNION_PATCHES,
 ];
 
 /**

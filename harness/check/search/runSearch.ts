@@ -51,6 +51,8 @@ interface SearchRun {
   readonly point: FurthestPoint;
   /** The line of the spec that was being evaluated at the time limit. */
   readonly timeoutLocation: string | undefined;
+  /** Set if a property took nearly all of the time there. */
+  readonly timeoutAdvice: string | undefined;
   /** The definition that has exhausted the memory. */
   readonly memoryLocation: string | undefined;
   /** Whether the search was stopped because it had stalled. */
@@ -110,6 +112,7 @@ export const runSearch = (
       slowChoice: reader.latest?.slowChoice,
       point: reader.point,
       timeoutLocation: evaluator.timeoutLocation,
+      timeoutAdvice: evaluator.timeoutAdvice,
       memoryLocation: evaluator.memoryLocation,
       isStalled,
       assumptionError: evaluator.assumptionError,

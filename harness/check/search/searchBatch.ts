@@ -64,7 +64,8 @@ export const searchBatch = async (
     const stop = limitOutput ? limitReason(limitOutput, elapsed, search, session) : stopReason(search.stop);
     const isLimit = isStalled || stop.cause === "timeout" || stop.cause === "memory";
     const limitIndex = limitOutput?.run ?? (isLimit ? progress?.run : undefined);
-    const advice = search.slowChoice && slowChoiceAdvice(search.slowChoice, spec, session);
+    const advice =
+      search.timeoutAdvice ?? (search.slowChoice && slowChoiceAdvice(search.slowChoice, spec, session));
     for (const [index, searchedRun] of search.runs.entries()) {
       const output = outputs[index];
       const { segment } = searchedRun;
@@ -142,16 +143,16 @@ const stopReason = (stop: Exclude<Stop, { cause: "input" }> | undefined): Inconc
 const withStop = (
   result: SegmentResult,
   { cause, reason }: InconclusiveReason,
-  choiceAdvice?: string,
+  slowAdvice?: string,
 ): SegmentResult => {
   if (cause !== "timeout" && cause !== "memory") return { ...result, doubt: { cause, reason } };
   const hasMultipliers = (result.stuck?.multipliers.length ?? 0) > 0;
   const advice =
-    choiceAdvice ?? (cause === "timeout" && !hasMultipliers ? "set a longer --timeout" : undefined);
+    slowAdvice ?? (cause === "timeout" && !hasMultipliers ? "set a longer --timeout" : undefined);
   return {
     ...result,
     doubt: { cause, reason: advice === undefined ? reason : `${reason}; ${advice}` },
-    // An explanation would evaluate the slow choice again.
-    ...(choiceAdvice !== undefined && { alternatives: undefined }),
+    // An explanation would evaluate the slow choice or property again.
+    ...(slowAdvice !== undefined && { alternatives: undefined }),
   };
 };

@@ -12,6 +12,8 @@ import { tempVariable } from "../../common/files.ts";
 export const problemsOfStop = (stop: Stop, spec: LoadedSpec, runDir: string): readonly Problem[] => {
   if (stop.cause === "input") return stop.problems;
   if (stop.cause === "evaluation") return [evaluationProblem(stop.error, spec)];
+  if (stop.advice !== undefined)
+    return [unfinishedProblem(stop.reason, runDir, `${stop.advice.replace(/^t/, "T")}.`)];
   const isOutOfResources = stop.cause === "timeout" || stop.cause === "memory";
   const advice = isOutOfResources ? FIX_RESOURCES : isDiskFull(stop.reason) ? FIX_DISK_SPACE : FIX_RERUN;
   return [unfinishedProblem(stop.reason, runDir, advice)];

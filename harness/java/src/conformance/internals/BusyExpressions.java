@@ -38,8 +38,11 @@ public final class BusyExpressions {
 
   private BusyExpressions() {}
 
-  /** Returns source ranges. The innermost expression that takes nearly all of the time is first, then others by share. */
-  public static List<Object> sample() throws InterruptedException {
+  /**
+   * Returns source ranges: the innermost expression that takes nearly all of the time is first, then others by share.
+   * Also returns the index of one of the definitions if that takes nearly all of the time, or else -1.
+   */
+  public static Map<String, Object> sample(List<String> definitions) throws InterruptedException {
     Map<OpApplNode, Sighting> sightings = new IdentityHashMap<>();
     int busySamples = 0;
     for (int sample = 0; sample < SAMPLES; sample++) {
@@ -55,12 +58,17 @@ public final class BusyExpressions {
       if (!seen.isEmpty()) busySamples++;
       Thread.sleep(INTERVAL_MILLISECONDS);
     }
+    int slowest = -1;
+    for (int index = 0; index < definitions.size(); index++) {
+      Sighting sighting = sightings.get(Spec.definitionOf(definitions.get(index)).getBody());
+      if (sighting != null && sighting.count >= 0.9 * SAMPLES) slowest = index;
+    }
     List<Sighting> ranked = new ArrayList<>(sightings.values());
     for (Sighting sighting : ranked) if (sighting.count >= 0.9 * busySamples) sighting.count = SAMPLES;
     Collections.sort(ranked);
     List<Object> ranges = new ArrayList<>();
     for (Sighting sighting : ranked) ranges.add(rangeOf(sighting.node));
-    return ranges;
+    return Map.of("ranges", ranges, "definition", slowest);
   }
 
   /** Returns the fields of a `SourceRange` (messages.ts). */

@@ -46,6 +46,7 @@ final class PickTool extends ToolCopy {
 
   PickTool(Spec spec) {
     super(spec.tool, spec.isPure, false);
+    defersUnions = false;
   }
 
   /** In the initial predicate, `from` has the variables that are assigned so far, and `to` is null. */

@@ -15,6 +15,7 @@ import tlc2.tool.impl.Tool;
 import tlc2.util.Context;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.Conf_BigRange;
+import tlc2.value.impl.Conf_UnionParts;
 import tlc2.value.impl.Enumerable;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.IntervalValue;
@@ -36,7 +37,7 @@ import tlc2.value.impl.Value;
 import tlc2.value.impl.ValueEnumeration;
 
 /** Questions about the sets that TLC keeps in symbolic form, such as SUBSET S, which do not enumerate them. */
-final class Sets {
+public final class Sets {
 
   /** The size that is assumed for a set of an unknown kind. */
   private static final double UNKNOWN_SIZE = 1_000;
@@ -44,7 +45,7 @@ final class Sets {
   private Sets() {}
 
   /** Estimates the size. It is infinite only if TLC cannot enumerate the set. */
-  static double sizeOf(Value set) {
+  public static double sizeOf(Value set) {
     if (set instanceof SetEnumValue) return ((SetEnumValue) set).elems.size();
     if (set instanceof IntervalValue) {
       return Math.max(0, (double) ((IntervalValue) set).high - ((IntervalValue) set).low + 1);
@@ -81,7 +82,7 @@ final class Sets {
   static Value[] unitedSetsOf(Value set) {
     if (set instanceof SetCupValue) return new Value[] { ((SetCupValue) set).set1, ((SetCupValue) set).set2 };
     Value sets = set instanceof UnionValue ? ((UnionValue) set).set : null;
-    return sets instanceof SetEnumValue ? ((SetEnumValue) sets).elems.toArray() : null;
+    return sets instanceof Conf_UnionParts parts ? parts.allParts() : null;
   }
 
   /** Returns the least and the greatest element of a range, or null for another set. Every range prints as a..b. */
@@ -137,8 +138,12 @@ final class Sets {
   static boolean contains(Value set, Value value) {
     Type type = Equality.typeOf(value);
     if (set instanceof SetEnumValue) return isListedIn((SetEnumValue) set, value);
-    if (unitedSetsOf(set) != null) {
-      for (Value part : unitedSetsOf(set)) if (contains(part, value)) return true;
+    Value[] united =
+      set instanceof UnionValue union && union.set instanceof Conf_UnionParts parts
+        ? parts.partsFor(value)
+        : unitedSetsOf(set);
+    if (united != null) {
+      for (Value part : united) if (contains(part, value)) return true;
       return false;
     }
     if (set instanceof SetCapValue) {

@@ -13,6 +13,7 @@ import conformance.internals.SpecState;
 import conformance.protocol.Input;
 import conformance.protocol.Json;
 import conformance.protocol.Model;
+import conformance.protocol.Property;
 import conformance.protocol.Replies;
 import conformance.protocol.Request;
 import conformance.protocol.ValueTable;
@@ -31,6 +32,8 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -62,7 +65,7 @@ public final class Server {
         String method = in.word();
         if (method.equals("close")) break;
         if (method.equals("cancel")) cancel(id);
-        else if (method.equals("locate")) replies.send(0, "location", BusyExpressions.sample());
+        else if (method.equals("locate")) replies.send(0, "location", locate());
         else if (method.equals("load")) {
           int threads = in.number("threads");
           workers = Executors.newFixedThreadPool(threads);
@@ -118,6 +121,12 @@ public final class Server {
       default:
         throw new IllegalArgumentException("unknown method " + request.method);
     }
+  }
+
+  private Object locate() throws InterruptedException {
+    List<String> definitions = new ArrayList<>();
+    for (Property property : model.properties) definitions.add(property.definition);
+    return BusyExpressions.sample(definitions);
   }
 
   private synchronized StateSpace space() {

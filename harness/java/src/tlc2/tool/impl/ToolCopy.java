@@ -1,5 +1,6 @@
 package tlc2.tool.impl;
 
+import conformance.internals.PartialFunctions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -118,6 +119,8 @@ public class ToolCopy extends Tool {
   public final Guards guards;
   /** Whether sets are evaluated exactly as TLC does. */
   public boolean listsIntervals;
+  /** Whether a union of sets of functions may evaluate its parts after it has been returned. */
+  protected boolean defersUnions = true;
   /** May be null. */
   public Enumerator enumerator;
   /** Whether a failed Assert that is a conjunct of an action only ends its own branch, like a false guard. */
@@ -404,6 +407,9 @@ public class ToolCopy extends Tool {
   protected Value evalAppl(OpApplNode node, Context context, TLCState from, TLCState to, int control, CostModel costs) {
     int outer = push(node);
     try {
+      if (defersUnions && PartialFunctions.applies(this, node, context, from, to, control, costs)) {
+        return PartialFunctions.evaluate(this, node, context, from, to, control, costs);
+      }
       if (listsIntervals) return evalApplImpl(node, context, from, to, control, costs);
       UniqueString operator = node.getOperator().getName();
       if (isSetOperation(operator) || isSymbolic || operator == symbolic) {

@@ -111,7 +111,7 @@ public final class Conf_SharedValues {
     return !LAZY_EXPRESSIONS.isEmpty() && LAZY_EXPRESSIONS.contains(expression);
   }
 
-  private static void share(Object root) {
+  static void share(Object root) {
     try {
       prepare(root, Collections.newSetFromMap(new IdentityHashMap<>()));
     } catch (ReflectiveOperationException error) {
@@ -126,6 +126,7 @@ public final class Conf_SharedValues {
     for (Object part : partsOf(object)) prepare(part, visited);
     if (object instanceof SetPredValue) LAZY_EXPRESSIONS.add(((SetPredValue) object).pred);
     if (object instanceof FcnLambdaValue) LAZY_EXPRESSIONS.add(((FcnLambdaValue) object).body);
+    if (object instanceof Conf_UnionParts parts) parts.isShared = true;
     if (object instanceof LazyValue) preventCaching((LazyValue) object);
     else if (object instanceof Value && !(object instanceof OpValue)) sort((Value) object);
   }
@@ -138,6 +139,7 @@ public final class Conf_SharedValues {
       object instanceof ValueExcept ||
       object instanceof FcnParams ||
       object instanceof UserObj ||
+      object instanceof Conf_UnionParts.Source ||
       object instanceof Context ||
       object instanceof Vect ||
       object instanceof LiveExprNode

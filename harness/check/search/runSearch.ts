@@ -169,8 +169,9 @@ class OutputReader {
     const run = this.#runs[progress.run];
     if (run === undefined) return;
     this.#report(() => `searching ${run.segment.file}: ${this.#describePlace(run)}`);
-    // The sample follows its counts in a message of its own.
-    if (performance.now() - this.#startTime > SLOW_MS && progress.counts === undefined) this.advise();
+    // The advice names variables if it has a sample of the states, so it waits a little for one.
+    const delayMs = this.point.sample === undefined ? 1.5 * SLOW_MS : SLOW_MS;
+    if (performance.now() - this.#startTime > delayMs) this.advise();
   }
 
   /** Says why the current search is slow, as soon as that is known, and once for each run. */

@@ -1,4 +1,5 @@
 import type { TraceEvent } from "../../../../traces/format/traceTypes.ts";
+import { distinctItems } from "../../../common/collections.ts";
 import { inNumericOrder } from "../../../common/numericOrder.ts";
 import { mayChange } from "../../../spec/actions/assignments.ts";
 import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
@@ -22,10 +23,18 @@ interface Candidate {
 /** Returns the silent steps that produce instances of the goal's action, or else those that may affect the event. */
 export const candidatesOf = (
   goal: Goal,
-  { producers }: WhatIfAnswer,
+  { paths, producers }: WhatIfAnswer,
   isEvent: boolean,
   spec: DeclaredSpec,
 ): readonly Candidate[] => {
+  // The spec has these steps, so a property may rule them out.
+  if (paths.length > 0)
+    return distinctItems(
+      paths.flatMap((path) => path.slice(0, 1)),
+      ({ step }) => JSON.stringify(step),
+    )
+      .slice(0, MAX_INSTANCES)
+      .map(({ step }) => ({ event: { seq: 0, ...step }, instances: [] }));
   const { result, rules, steps } = goal;
   const step = steps.at(-1)?.event ?? { seq: 0 };
   const reasons = result.explanation?.divergence?.why ?? [];
@@ -56,8 +65,7 @@ const mayAffect = (
   reasons: readonly DivergenceReason[],
   spec: DeclaredSpec,
 ): boolean => {
-  const words = new Set(reasons.flatMap(expressionsOf).flatMap((text) => text.split(/\W+/u)));
-  const shown = spec.model.variables.map(({ name }) => name).filter((name) => words.has(name));
+  const shown = variablesIn(reasons, spec);
   const footprintOf = footprintsOf(spec);
   const accesses = footprintOf(event).filter(
     ({ variable }) => shown.length === 0 || shown.includes(variable),
@@ -68,6 +76,15 @@ const mayAffect = (
       mayChange(rule.action, change.variable, spec) &&
       accesses.some((access) => mayOverlap(change, access)),
   );
+};
+
+/** Returns the variables whose values some reasons show. */
+export const variablesIn = (
+  reasons: readonly DivergenceReason[],
+  { model }: DeclaredSpec,
+): readonly string[] => {
+  const words = new Set(reasons.flatMap(expressionsOf).flatMap((text) => text.split(/\W+/u)));
+  return model.variables.map(({ name }) => name).filter((name) => words.has(name));
 };
 
 const expressionsOf = (reason: DivergenceReason): readonly string[] =>

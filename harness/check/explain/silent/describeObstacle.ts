@@ -8,6 +8,7 @@ import type { DivergenceReason, EnabledAction, SilentObstacle } from "../../chec
 import type { SegmentResult } from "../../search/segmentResult.ts";
 import { modelValuesIn } from "../../search/waitingEvent.ts";
 import { groupReasons, limitReasons } from "../reasonGroups.ts";
+import { variablesIn } from "./candidates.ts";
 
 const MAX_CONDITIONS = 3;
 
@@ -47,21 +48,28 @@ const withoutRecords = (reason: DivergenceReason): DivergenceReason => {
   return { ...reason, args: Object.fromEntries(args) };
 };
 
-/** If the arguments of an action come from a set such as the messages, names that set in place of its other elements. */
+/**
+ * If an action takes its arguments from a set such as the messages, and no element fits, names that set. The reasons
+ * would only describe its other elements, for example by a condition on their type.
+ */
 export const withEmptyDomain = (
   reasons: readonly DivergenceReason[],
   action: string,
   spec: DeclaredSpec,
 ): readonly DivergenceReason[] => {
-  const [first, ...others] = reasons;
-  const binder = occurrencesOf(action, spec.shape)[0]?.binders.find(({ constant }) => !constant);
-  if (binder?.group.domain == null || first?.kind !== "disabled" || first.at !== undefined) return reasons;
-  const {
-    text,
-    at: { module, line, column },
-  } = authored(spec, binder.group.domain.at);
-  const message = `${truncateText(text.replaceAll(/\s+/gu, " "))} has no element from which the step gets these arguments`;
-  return [{ kind: "disabled", action, message, at: { module, line, column } }, ...others];
+  const domain = occurrencesOf(action, spec.shape)[0]?.binders.find(({ constant }) => !constant)?.group
+    .domain;
+  const conditions = reasons.filter((reason) => reason.kind !== "disabled" || reason.at !== undefined);
+  const isAboutElement = (reason: DivergenceReason): boolean =>
+    reason.kind === "guard" && variablesIn([reason], spec).length === 0;
+  if (domain == null || (conditions.length === reasons.length && !reasons.every(isAboutElement)))
+    return reasons;
+  const { text, at } = authored(spec, domain.at);
+  const message = `${truncateText(text.replaceAll(/\s+/gu, " "))} has no element that enables the step with these arguments`;
+  return [
+    { kind: "disabled", action, message, at: { module: at.module, line: at.line, column: at.column } },
+    ...conditions,
+  ];
 };
 
 /** Returns the last event that took a step with these arguments, or before which the search took one silently. */

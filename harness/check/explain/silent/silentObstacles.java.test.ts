@@ -27,11 +27,13 @@ const module = `EXTENDS Naturals, Sequences
   Inc == n < 3 /\\ n' = n + 1 /\\ UNCHANGED <<election, outbox, inbox, noise>>
   Show == UNCHANGED <<election, others>>
   Beep == n > 9 /\\ noise' = ~noise /\\ UNCHANGED <<election, outbox, inbox, n>>
+  Shout == noise' = TRUE /\\ UNCHANGED <<election, outbox, inbox, n>>
+  Quiet == ~noise
   Next == \\/ \\E c, v \\in Node : Ask(c, v) \\/ Raise(v)
           \\/ \\E m \\in mail : \\/ m.type = "ask" /\\ Vote(m.to, m.from, m)
                              \\/ m.type = "vote" /\\ Count(m.to, m.from, m)
           \\/ \\E k \\in 1..2 : Post(k) \\/ Read(k)
-          \\/ Carry \\/ Inc \\/ Show \\/ Beep`;
+          \\/ Carry \\/ Inc \\/ Show \\/ Beep \\/ Shout`;
 
 const rule = (action: string, max: number, args?: Line): Line => ({ action, args, times: [0, max] });
 const ask = (c: string, v: string): Line => ({ action: "Ask", args: { c, v } });
@@ -84,7 +86,7 @@ const CASES: Readonly<Record<string, readonly [log: Log, lines: readonly string[
     [ask("a", "c"), count("a", "b")],
     [
       'the silent step Vote(v = "b", c = "a") is not possible before the event:',
-      "  mail has no element from which the step gets these arguments",
+      "  mail has no element that enables the step with these arguments",
     ],
   ],
   "the request was already answered": [
@@ -113,6 +115,10 @@ const CASES: Readonly<Record<string, readonly [log: Log, lines: readonly string[
       "  this condition is false: n < 3, where n = 3 or 4",
     ],
   ],
+  "a property rules the step out": [
+    [{ action: "Show", state: { noise: true }, silent: [rule("Shout", 1)] }],
+    ["the silent step Shout is not possible before the event:", "  the step would violate Quiet"],
+  ],
   "no silent step is related": [
     [{ action: "Show", state: { votes: { "#set": [["a", "b"]] } }, silent: [rule("Beep", 1)] }],
     [],
@@ -129,9 +135,12 @@ describe.for(["an event's own rules", "the config file"])("with the silent steps
     );
     reports = await checkRuns(Object.fromEntries(runs), {
       module,
+      cfg: "INVARIANT Quiet",
       reasons: "all",
       includeLikelyCauses: false,
-      declarations: isGlobal ? { silent: ["Vote", "Post", "Carry", "Inc", "Beep"], maxSilent: 2 } : {},
+      declarations: isGlobal
+        ? { silent: ["Vote", "Post", "Carry", "Inc", "Beep", "Shout"], maxSilent: 2 }
+        : {},
     });
   });
 

@@ -113,7 +113,9 @@ class ObstacleFinder {
       const answer = answers[asked.indexOf(goal)];
       const forced = obstaclesOfPaths(answer?.paths ?? [], goal, depth === 1);
       const candidates =
-        answer?.paths.length === 0 ? candidatesOf(goal, answer, depth === 1, this.#spec) : [];
+        answer !== undefined && forced.every(({ kind }) => kind === "bound")
+          ? candidatesOf(goal, answer, depth === 1, this.#spec)
+          : [];
       return { goal, forced, candidates };
     });
     const disabled = await this.#explainDisabled(
@@ -128,7 +130,9 @@ class ObstacleFinder {
         ({ event, instances }) =>
           disabled.get(event) ?? instances.flatMap((step) => disabled.get(step) ?? []),
       );
-      return [...forced, ...others].slice(0, MAX_OBSTACLES).map((obstacle) => ({ goal, obstacle }));
+      return (others.length > 0 ? others : forced)
+        .slice(0, MAX_OBSTACLES)
+        .map((obstacle) => ({ goal, obstacle }));
     });
     const all = found.flat();
     const nested = await this.find(
@@ -206,10 +210,9 @@ const prefixOf = (
 const keyOf = (steps: readonly EnabledAction[]): string =>
   JSON.stringify(steps.map(({ action, args }) => [action, identifyingArguments(args)]));
 
-const obstaclesOfPaths = (paths: WhatIfAnswer["paths"], { result, rules }: Goal, isEvent: boolean) => {
-  // A path without a forced condition exceeds a bound, unless something else kept the search from taking it.
-  const showsBound =
-    isEvent && (result.violated ?? []).length === 0 && rules.every(({ times: [min] }) => min === 0);
+const obstaclesOfPaths = (paths: WhatIfAnswer["paths"], { rules }: Goal, isEvent: boolean) => {
+  // A path without a forced condition exceeds a bound, unless it lacks required steps or violates a property.
+  const showsBound = isEvent && rules.every(({ times: [min] }) => min === 0);
   const sequences = inNumericOrder(
     paths.map((path) => ({ path, steps: path.map(({ step }) => step) })),
     ({ steps }) => keyOf(steps),

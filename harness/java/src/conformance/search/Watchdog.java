@@ -25,6 +25,9 @@ final class Watchdog extends Thread {
   /** After a sample of states, the search runs for this many times as long as the sample took. */
   private static final int SAMPLE_PAUSE = 20;
 
+  /** A search that keeps advancing is also sampled after this many intervals, for the advice in its progress. */
+  private static final int SLOW_INTERVALS = 16;
+
   private final Request request;
   private final Spec spec;
   /** How often the run was inspected, how often it was then busy with a choice, and the latest such choice. */
@@ -41,6 +44,7 @@ final class Watchdog extends Thread {
   /** Asks the search for a sample. The pauses double while it stays at the same node. */
   volatile boolean wantsSample;
   private int intervalsAtNode, intervalsForSample;
+  private boolean hasSlowSample;
   private long earliestSample = System.nanoTime();
   /** How often any search of the run, or of a part of it, has matched more than it had before. */
   private volatile long advances;
@@ -78,7 +82,7 @@ final class Watchdog extends Thread {
     advances = moves = inspections = slowInspections = 0;
     searched = next;
     furthest = sent = null;
-    wantsSample = false;
+    wantsSample = hasSlowSample = false;
     sendProgress(Map.of());
   }
 
@@ -128,13 +132,15 @@ final class Watchdog extends Thread {
       // The report does without the sample, which must not end a search that may still succeed.
     }
     wantsSample = false;
+    hasSlowSample = inspections >= SLOW_INTERVALS;
     intervalsForSample = 2 * intervalsAtNode;
     earliestSample = start + SAMPLE_PAUSE * (System.nanoTime() - start);
   }
 
   private synchronized void inspect() {
     boolean isDue = furthest != null && furthest == sent && ++intervalsAtNode > intervalsForSample;
-    wantsSample = isDue && System.nanoTime() - earliestSample > 0;
+    wantsSample =
+      (isDue || (inspections >= SLOW_INTERVALS && !hasSlowSample)) && System.nanoTime() - earliestSample > 0;
     SlowChoice current = spec.slowChoice();
     inspections++;
     if (current == null) return;

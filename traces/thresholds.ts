@@ -97,8 +97,8 @@ export const THRESHOLD_TABLE = {
   silentCombinations: [200, 0],
   /** Of the ticks that follow a logged clock, about one in this many keeps its state. */
   leapTicks: [64, 1],
-  /** The moves without progress after which the search asks whether silent steps can influence the next event. */
-  projectionMoves: [1000, 1],
+  /** The moves without progress after which the search looks ahead. */
+  lookaheadMoves: [1000, 1],
   /** The moves of each ordering heuristic, before the next one has its turn. */
   trialMoves: [20_000, 1],
   /** The successors of a step that are computed at first. The others are computed if the search backtracks to it. */

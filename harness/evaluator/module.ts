@@ -58,7 +58,7 @@ const PROPERTY_KINDS: readonly CheckedProperty["kind"][] = ["initial", "state", 
 /** In the order in which Thresholds.java reads them. */
 const JAVA_THRESHOLDS = [
   "leapTicks",
-  "projectionMoves",
+  "lookaheadMoves",
   "trialMoves",
   "firstSuccessors",
   "cachedSearchStates",

@@ -108,7 +108,7 @@ Next == Pick \/ Lead \/ Idle \/ \E k \in STRING, n \in 0..1 : Add(n, k)`;
         header,
         cfg: "CONSTANT Given = {}",
         declarations: { silent },
-        projectionMoves: 1,
+        lookaheadMoves: 1,
       };
       expect(wrongVerdicts(await checkRuns(runs, options))).toEqual([]);
     }

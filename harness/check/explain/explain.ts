@@ -123,7 +123,14 @@ const explainWithPool = async (
 
 const NOT_REACHED = "the history was refuted without finding an order of the operations before this one";
 const NOT_ALL_ORDERS = "the history was refuted without trying every order";
+const NOT_ALL_STATES = "they were ruled out without being listed";
 const SKIPPED = "this analysis was skipped";
+
+/** Returns why the search may not have visited all states that match the events before the mismatch. */
+const unlistedStatesReason = ({ merged, search }: SegmentResult): string | undefined => {
+  if (merged !== undefined) return NOT_ALL_ORDERS;
+  return search.reductions.includes("projection") ? NOT_ALL_STATES : undefined;
+};
 
 /** Returns the number of successors to examine for each event: 6,000 for up to 50 events, and fewer for more. */
 const successorLimit = (eventCount: number): number =>
@@ -144,7 +151,7 @@ const examineEvents = async (
   const examined = results.map((result): Examined => {
     if (result.merged?.isReached === false) return { result, findings: noFindings(NOT_REACHED) };
     const found = { result, findings: answers.get(result) };
-    const event = withOmission(found, "states", result.merged && NOT_ALL_ORDERS);
+    const event = withOmission(found, "states", unlistedStatesReason(result));
     if (answers.has(result) && event.findings === undefined && answer?.stop !== undefined)
       return { result, findings: noFindings(describeStop(answer.stop).reason), stop: answer.stop };
     return wantsParts ? event : withOmission(event, "guards", SKIPPED);

@@ -46,7 +46,8 @@ describe("a silent clock without a bound", () => {
         "diverges: backwards": [log(step("Count", { now: 30 }), step("Count", { now: 29 }))],
         "diverges: too early for a later reading": [log("Lease", "Lease", step("Count", { now: 29 }))],
         "conforms: never logged": [log("Lease", "Lease", "Use")],
-        "silent-bound: a value that depends on the unlogged clock": [log(step("Lease", { until: 5 }))],
+        "diverges: a value that needs the unlogged clock to go back": [log(step("Lease", { until: 5 }))],
+        "silent-bound: a value that depends on the unlogged clock": [log(step("Lease", { until: 4000 }))],
       },
       { cfg: "INVARIANT Lucky", reasons: "eventOnly", coverage: true, includeLikelyCauses: false },
     );
@@ -137,7 +138,7 @@ describe("a silent clock without a bound", () => {
       await check(
         ["Tick"],
         { [`${verdict}: direct`]: [log("Count", direct)] },
-        { segmentEvents, projectionMoves: 1 },
+        { segmentEvents, lookaheadMoves: 1 },
       );
     },
   );

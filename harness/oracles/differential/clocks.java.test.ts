@@ -19,9 +19,9 @@ const SEED = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
 
 const VARIANTS: Readonly<Record<string, Options>> = {
   default: {},
-  "early projection": { projectionMoves: 1, firstPassBudget: 1, leapTicks: 3 },
+  "early projection": { lookaheadMoves: 1, firstPassBudget: 1, leapTicks: 3 },
   "short segments": { segmentEvents: 1 },
-  "short segments with early projection": { segmentEvents: 1, projectionMoves: 1 },
+  "short segments with early projection": { segmentEvents: 1, lookaheadMoves: 1 },
   exhaustive: { search: "exhaustive" },
 };
 

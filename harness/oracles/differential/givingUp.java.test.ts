@@ -61,16 +61,16 @@ const CLOCK_VARIANTS: readonly (readonly [ClockSettings, Options])[] = [
   [{ silent: ["Tick"] }, {}],
   [
     { silent: ["Tick", "Expire"], invariant: "Paced" },
-    { projectionMoves: 1, firstPassBudget: 1 },
+    { lookaheadMoves: 1, firstPassBudget: 1 },
   ],
   [{ silent: ["Wait"], invariant: "Unlucky" }, { segmentEvents: 1 }],
-  [{ silent: ["Local"] }, { projectionMoves: 1 }],
+  [{ silent: ["Local"] }, { lookaheadMoves: 1 }],
 ];
 
 describe("no verdict turns into its opposite if the analyses give up", () => {
   test("on a few runs with a silent clock", async () => {
     const settings: ClockSettings = { silent: ["Wait"], invariant: "Unlucky" };
-    const options = { seed: 1, count: 20, projectionMoves: 1 };
+    const options = { seed: 1, count: 20, lookaheadMoves: 1 };
     expectNoOpposite(await compareClockRuns(SHARED_MODULE, settings, options), SHARED_MODULE);
   });
 

@@ -56,8 +56,8 @@ final class ChoiceHook extends OpRcdValue {
   /** Inside a marked constant, this symbol is bound to the constant's node, or to itself if no choice is allowed. */
   private static final OpDefNode IN_CONSTANT = new OpDefNode(UniqueString.uniqueStringOf("Conf_InConstant"));
 
-  private final Kind kind;
-  private final transient OpApplNode original;
+  final Kind kind;
+  final transient OpApplNode original;
   private final transient ChoiceSites sites;
   private final transient Choices choices;
   /** The result of the FoldAnalysis, if it is the same for every call. */

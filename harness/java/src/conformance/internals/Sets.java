@@ -105,6 +105,15 @@ public final class Sets {
     }
   }
 
+  /** Whether a value is Nat, Int, STRING, Seq(S) or another set that TLC cannot enumerate. */
+  static boolean isInfinite(Value value) {
+    return definitionOf(value) != null;
+  }
+
+  static boolean isNat(Value set) {
+    return definitionOf(set) instanceof Naturals;
+  }
+
   private static UserObj definitionOf(Value set) {
     return set instanceof UserValue ? ((UserValue) set).userObj : null;
   }

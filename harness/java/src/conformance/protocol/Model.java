@@ -32,7 +32,7 @@ public final class Model {
 
   public Model(Input in) {
     Thresholds.leapTicks = in.number("leapTicks");
-    Thresholds.projectionMoves = in.number("projectionMoves");
+    Thresholds.lookaheadMoves = in.number("lookaheadMoves");
     Thresholds.trialMoves = in.number("trialMoves");
     Thresholds.firstSuccessors = in.number("firstSuccessors");
     Thresholds.cachedSearchStates = in.number("cachedSearchStates");

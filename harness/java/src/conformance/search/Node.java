@@ -45,6 +45,8 @@ final class Node implements Comparable<Node> {
   int times = 1;
   /** Whether the silent step has brought a clock closer to a reading. */
   boolean approaches;
+  /** Whether each of the latest silent steps has reduced the `SilentDistance`. */
+  boolean isOnTheWay;
   /** Set if the node only stands for a part of a path that the search has forgotten: the result of `eventsSince`. */
   int[] forgotten;
 
@@ -68,6 +70,8 @@ final class Node implements Comparable<Node> {
   /** The accumulated penalties of the unlikely moves since this path last became the furthest one. */
   int debt;
   long priority;
+  /** Null until the search looks ahead. */
+  Lookahead.Prospect prospect;
 
   /** For `Multipliers`: what the node counts for, the weight of all candidates, and the event of its first child. */
   Multipliers.Counter multiplier;

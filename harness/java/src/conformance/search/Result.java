@@ -55,7 +55,7 @@ final class Result {
     if (isWitness && decisive.run.continues && !decisive.postponement.nodes.isEmpty()) {
       result.fields.put("hasPostponed", true);
     }
-    if (!decisive.isProjectionEmpty && decisive.postponement.mayLoseWitness()) {
+    if (!decisive.lookahead.hasRefuted && decisive.postponement.mayLoseWitness()) {
       result.fields.put("needsEarlySteps", true);
     }
     result.addPath(shown, mismatch == null ? deepest(shown) : mismatch.node);

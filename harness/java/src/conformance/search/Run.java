@@ -46,6 +46,8 @@ final class Run {
   /** Null unless values may be merged. `whole` is this run, or the one of which it is a partition. */
   MergePlan mergePlan;
   Run whole = this;
+  /** Null until a search of the run looks ahead. */
+  Approximation approximation;
   /** Set if this run is an abstraction that has been refuted. */
   Merging merging;
 

@@ -3,6 +3,7 @@ package conformance.search;
 import conformance.internals.Thresholds;
 import conformance.search.Evaluator.State;
 import conformance.search.Evaluator.Successors;
+import conformance.search.Lookahead.Outlook;
 import conformance.search.Timetable.Effect;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -56,7 +57,8 @@ final class Search {
   private static final int DETACHED_IF_STUCK = 3,
     DETACHED_OTHERWISE = 8,
     NEEDLESS_SILENT = 6,
-    LAST_RESORT = 1 << 28;
+    LAST_RESORT = 1 << 28,
+    WAITING = 1 << 30;
   static final int MOVES_PER_STEP = 50;
   /** The most spare ticks of a cut. No user can set a higher bound either. */
   private static final int SPARE_TICKS = 1_000;
@@ -77,11 +79,11 @@ final class Search {
   /** Nodes whose silent steps were not all taken, because of the bound. */
   private final List<Node> bounded = new ArrayList<>();
   final Postponement postponement;
-  private final Projection projection;
-  /** Whether the projection has ruled out the event after the best node. */
-  boolean isProjectionEmpty;
-  /** The moves since the best node was found, or since the latest leap from there. */
-  private int movesAtBest;
+  final Lookahead lookahead;
+  /** Null if there are no silent actions. */
+  private final SilentDistance silentDistance;
+  /** Whether a step of an event has had several successors. */
+  boolean hasBranched;
   /** Null if there are no clocks to follow. */
   final Timetable timetable;
   /** Whether the ticks that no next event depends on are also exempt from the bound. */
@@ -126,7 +128,8 @@ final class Search {
     batch = evaluator.batch;
     successorOrder = new SuccessorOrder(evaluator, run.reduces);
     postponement = new Postponement(this);
-    projection = new Projection(this);
+    lookahead = new Lookahead(this);
+    silentDistance = batch.hasSilent ? new SilentDistance(this) : null;
     timetable = Timetable.of(run, batch.clocks);
   }
 
@@ -144,7 +147,8 @@ final class Search {
       ) forget();
       if (hasLostMoves && queue.isEmpty()) restart();
       Node node = queue.poll();
-      if (isRefutedByProjection(node == null)) return (status = Status.EXHAUSTED);
+      if (lookahead.refutes(node == null)) return (status = Status.EXHAUSTED);
+      if (node != null && !isPromising(node)) continue;
       if (node == null && resumePostponed()) continue;
       if (!mismatches.isEmpty() && (node == null || ++movesAfterMismatch > Thresholds.trialMoves)) status =
         Status.EXHAUSTED;
@@ -194,11 +198,18 @@ final class Search {
     start(initial);
   }
 
-  /** The search first spends some moves on the furthest event, so that its explanation has the states that matter. */
-  private boolean isRefutedByProjection(boolean isExhausted) {
-    boolean isDue = isExhausted ? ends.isEmpty() && wasBounded() : ++movesAtBest == Thresholds.projectionMoves;
-    isProjectionEmpty = isDue && best != null && projection.rulesOut(best.cut.events);
-    return isProjectionEmpty && candidates.applied(Candidates.PROJECTION);
+  /** If this is false, the node has been dropped, or is back in the queue with another priority. */
+  private boolean isPromising(Node node) {
+    Outlook outlook = lookahead.outlookOf(node);
+    if (outlook == Outlook.PROMISING && silentDistance != null && silentDistance.reranks(node, lookahead.idleMoves)) {
+      enqueue(node);
+      return false;
+    }
+    if (outlook == Outlook.WAITS) {
+      node.priority = ((long) (node.prospect.bound - WAITING) << 32) + node.depth();
+      queue.add(node);
+    }
+    return outlook == Outlook.PROMISING;
   }
 
   /** Ends the postponement of silent steps if the search proves nothing with it. Returns whether there are new moves. */
@@ -394,12 +405,12 @@ final class Search {
   }
 
   /**
-   * With the same score, the latest node tries its events first (depth-first), and the earliest its other moves. A
-   * clock is also followed depth-first.
+   * With the same score, the latest node tries its events first (depth-first), and the earliest its other moves. Silent
+   * steps that lead toward a reading or an event are also followed depth-first.
    */
   private void enqueue(Node node) {
     ticks = (ticks + 1) & Integer.MAX_VALUE;
-    int order = node.stage == EVENTS || node.approaches ? ticks : -ticks;
+    int order = node.stage == EVENTS || node.approaches || node.isOnTheWay ? ticks : -ticks;
     node.priority = ((long) (node.depth() - node.debt - penalty(node)) << 32) + order;
     queue.add(node);
   }
@@ -411,6 +422,7 @@ final class Search {
     if (node.ruleCounts != null && !event.rules.areSatisfied(node.ruleCounts)) return;
     if (mayTake(node, event, step)) {
       List<State> states = successorOrder.sort(successors(node, event, step), node.state, event, step);
+      hasBranched |= states.size() > 1;
       for (int i = 0; i < states.size(); i++) {
         State state = states.get(i);
         Node child = child(node, state, event, step + 1);
@@ -442,6 +454,7 @@ final class Search {
       for (State state : successorOrder.firstOfMany(node.state, event, step))
         children.add(child(node, state, event, step + 1));
     }
+    hasBranched |= children.size() > 1;
     return (node.hasTakenFirstSteps = !children.isEmpty());
   }
 
@@ -562,7 +575,7 @@ final class Search {
       Leap.extend(child, successors, kinds, this);
       if (child.times == 1) return;
       stalled = Math.max(0, stalled - Leap.MOVES);
-      if (child.cut == best.cut) movesAtBest = 0;
+      if (child.cut == best.cut) lookahead.idleMoves = 0;
     }
   }
 
@@ -688,7 +701,7 @@ final class Search {
     }
     if (best == null || node.cut.events > best.cut.events) {
       best = node;
-      movesAtBest = 0;
+      lookahead.idleMoves = 0;
       violations.clear();
     }
     if (node.cut.events < run.required) return true;
@@ -738,8 +751,9 @@ final class Search {
    * unbounded search would. Postponed steps and those that overshoot a clock hide no witness.
    */
   boolean wasBounded() {
-    if (isProjectionEmpty) return false;
+    if (lookahead.hasRefuted) return false;
     for (Node node : bounded) {
+      if (lookahead.isHopeless(node)) continue;
       batch.watch(this);
       for (State state : note(node, null, silentSteps(node, postponement.isActive ? relevantKinds(node) : null))) {
         Effect effect = effectOf(node, state);

@@ -32,6 +32,12 @@ final class SilentRules {
     return triples[3 * rule + 1];
   }
 
+  long mostSteps() {
+    long sum = 0;
+    for (int rule = 0; rule < size(); rule++) sum += triples[3 * rule + 2];
+    return sum;
+  }
+
   boolean allowsMore(int rule, int[] counts) {
     return counts[rule] < triples[3 * rule + 2];
   }

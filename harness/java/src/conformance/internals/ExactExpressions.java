@@ -38,8 +38,8 @@ final class ExactExpressions {
   }
 
   Shape eval(OpApplNode node, ShapeScope scope, boolean isPrimed) {
-    // The values of the symbols would be wrong under a prime.
-    if (node.getLevel() > LevelConstants.VariableLevel) return ANY;
+    // The values of the symbols would be wrong under a prime, and shapes do not know the length of the behaviour.
+    if (node.getLevel() > LevelConstants.VariableLevel || spec.countsLevels) return ANY;
     Shape.work += WORK;
     Context context = contextOf(scope, node, isPrimed);
     TLCState state = TLCState.Empty.createEmpty();

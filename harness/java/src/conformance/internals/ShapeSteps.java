@@ -24,6 +24,8 @@ public final class ShapeSteps {
 
   /** Beyond this work, a step may lead to any state. */
   private static final long MOST_WORK = 5_000_000;
+  /** A guard that may hold in more ways narrows nothing, because the ways of several guards multiply. */
+  private static final int MOST_WITNESSES = 3;
 
   private final Spec spec;
   private final ValueShapes values = new ValueShapes();
@@ -204,7 +206,14 @@ public final class ShapeSteps {
 
   private List<StepShape> takeFromEach(SemanticNode node, ShapeScope scope, List<StepShape> steps) {
     List<StepShape> taken = new ArrayList<>();
-    for (StepShape step : steps) take(node, scope, step, taken);
+    for (StepShape step : steps) {
+      int before = taken.size();
+      take(node, scope, step, taken);
+      List<StepShape> added = taken.subList(before, taken.size());
+      if (added.size() <= MOST_WITNESSES || added.stream().anyMatch(other -> other.to() != step.to())) continue;
+      added.clear();
+      taken.add(step);
+    }
     return taken;
   }
 

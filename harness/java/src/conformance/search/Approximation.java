@@ -18,8 +18,8 @@ final class Approximation {
   private static final List<Repetition> REPETITIONS = List.of(
     new Repetition(32, 8),
     new Repetition(32, 64),
-    new Repetition(256, 8),
-    new Repetition(256, 64),
+    new Repetition(Sweep.KEPT_LEVELS, 8),
+    new Repetition(Sweep.KEPT_LEVELS, 64),
     new Repetition(Integer.MAX_VALUE, 8),
     new Repetition(Integer.MAX_VALUE, 64)
   );

@@ -16,13 +16,16 @@ import java.util.function.Supplier;
  */
 final class Sweep {
 
+  /** The most events that can be repeated, except from the start. */
+  static final int KEPT_LEVELS = 256;
+
   private final Approximation approximation;
   private final Run run;
   private final Batch batch;
   private final ShapeStates states;
   /** Computes the first level with the current precision. */
   private final Supplier<Map<Cut, List<Shape[]>>> start;
-  /** The states of each cut, by the number of events since the start. The last level has `matched` events. */
+  /** The states of each cut, at the start and for the latest numbers of events. The last level has `matched` events. */
   private final List<Map<Cut, List<Shape[]>>> levels = new ArrayList<>();
   /** The precision of the approximation when the sweep began. */
   private int precision = -1;
@@ -93,6 +96,7 @@ final class Sweep {
     if ((hasEnded = next.isEmpty())) return;
     next.replaceAll((cut, after) -> states.reduce(after));
     levels.add(next);
+    if (levels.size() > KEPT_LEVELS + 2) levels.remove(1);
     matched++;
   }
 

@@ -4,7 +4,7 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import { directoryForTest } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { specErrors } from "../../common/acceptableErrors.ts";
-import { leafOccurrences } from "../../spec/actions/actionContext.ts";
+import { leafOccurrences, silentNameOf } from "../../spec/actions/actionContext.ts";
 import { NO_DECLARATIONS, type Declarations, type DeclaredSpec } from "../../spec/load/declarations.ts";
 import { loadSpec } from "../../spec/load/loadSpec.ts";
 import { applyDeclarations } from "../assemble/applyDeclarations.ts";
@@ -105,6 +105,16 @@ test.each([
 ])("a second call of A in %s (%s)", async (disjunct, definitions, verdicts) => {
   const spec = await load(tla`${definitions}  Top == (${disjunct}) \/ (A /\ h' = 0)`);
   expect(await verdictsOf(spec, withEachH("A"))).toBe(verdicts);
+});
+
+test.each([
+  [tla`Keep /\ h' = 1`, ""],
+  ["Refuse", tla`Refuse == IF x = 1 THEN A /\ H ELSE H /\ Keep`],
+  ["Refuse", tla`Same == Keep /\ x' = x  Refuse == Same /\ H`],
+])("an action that is only UNCHANGED is called next to a change in %s (%s)", async (disjunct, text) => {
+  const spec = await load(tla`Keep == UNCHANGED x  ${text}  Top == (${disjunct}) \/ (Keep /\ UNCHANGED h)`);
+  expect(await verdictsOf(spec, withEachH("Keep"))).toBe(LISTED);
+  expect(silentNameOf("Keep", spec.shape)).toBe("Keep (silent)");
 });
 
 test.each([

@@ -133,7 +133,7 @@ const innerPositions = ({ body, context, place }: Position): readonly Position[]
   );
 };
 
-/** An operator that only leaves variables unchanged is not an action where it accompanies a change. */
+/** An operator that only leaves variables unchanged is merely a part of a change next to it, even directly in Next. */
 const conjunctPositions = (
   conjunction: Application,
   context: ActionContext,
@@ -144,13 +144,12 @@ const conjunctPositions = (
   const isPart = place.isPart || (changes.length > 1 && !place.isInNext);
   return conjunctsOf(conjunction, context)
     .filter(({ formula }) => takesAction(formula, scope))
-    .filter(({ formula }) => changes.length === 0 || changes.includes(formula))
     .map((conjunct) => ({
       body: conjunct.formula,
       context: enterConjunct(conjunct, context),
       place: {
         ...place,
-        isPart,
+        isPart: isPart || (changes.length > 0 && !changes.includes(conjunct.formula)),
         neighbors: [...place.neighbors, ...changes.filter((part) => part !== conjunct.formula)],
       },
     }));

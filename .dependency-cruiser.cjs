@@ -55,7 +55,9 @@ module.exports = {
       name: "only-readers-migrate",
       comment: "Only the reader of a format may know its earlier versions.",
       severity: "error",
-      from: { pathNot: "^harness/migrations/|/(blob|merge|loadSpec|readSuite|pathText)\\.ts$" },
+      from: {
+        pathNot: "^harness/migrations/|/(blob|merge|loadSpec|readSuite|pathText|resolvePathFile)\\.ts$",
+      },
       to: { path: "^harness/migrations/" },
     },
     {

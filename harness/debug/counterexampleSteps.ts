@@ -2,6 +2,8 @@ import path from "node:path";
 import type { Trace } from "../../traces/format/trace.ts";
 import type { CounterexampleStep, ModelResult } from "../spec/model/modelReport.ts";
 import { toBehaviour, type DisplayedRun } from "../report/behaviour/behaviour.ts";
+import { leafOccurrences } from "../spec/actions/actionContext.ts";
+import { withActionNames, type ActionNames } from "../spec/actions/actionNames.ts";
 import { loadSpec, type LoadedSpec, type SpecSource } from "../spec/load/loadSpec.ts";
 import { type DeclaredSpec, withoutDeclarations } from "../spec/load/declarations.ts";
 import { fromItf, canonicalText, stateText } from "../spec/values/value.ts";
@@ -27,6 +29,7 @@ export const addActionArguments = async (
   model: ModelResult,
   { libraries, quint, definitions }: Pick<SpecFiles, "libraries" | "quint" | "definitions">,
   session: TlcSession & Pick<SpecSource, "loadModel">,
+  actionNames: ActionNames = "inner",
 ): Promise<ModelResult> => {
   const { counterexample, spec: specFile, cfg: cfgFile, name } = model;
   if (counterexample.length < 2 || counterexample.length > MAX_STEPS) return model;
@@ -35,11 +38,10 @@ export const addActionArguments = async (
   if (!loadResult.ok) return model;
   // Drop the properties, because the last state violates one of them and would not match.
   const cfg = { ...loadResult.value.cfg, invariants: [], properties: [], specification: null };
-  const spec = withoutDeclarations({ ...loadResult.value, cfg });
+  const spec = withoutDeclarations({ ...withActionNames(loadResult.value, actionNames), cfg });
   const { header, events } = toBehaviour(counterexample, spec.model.rootModule, "");
-  // TLC labels most steps of a Quint spec `step`, and an event with that name would not reveal the action.
-  const named = spec.shape.occurrences.filter(({ leaf }) => leaf || spec.modules.notation === undefined);
-  const names = new Set(named.map((occurrence) => occurrence.name));
+  // TLC has its own labels, such as `Next` for all steps of a conjunction, which would not reveal the action.
+  const names = new Set(leafOccurrences(spec).map((occurrence) => occurrence.name));
   const traceEvents = events.map(({ line, event: { action = "", ...event } }) => ({
     line,
     event: names.has(action) ? { ...event, action } : event,

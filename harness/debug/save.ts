@@ -7,7 +7,8 @@ import { formatActionCall } from "../check/explain/corrections/correctionText.ts
 import { errorCode } from "../common/files.ts";
 import { writeOutputs } from "../common/outputFiles.ts";
 import { relativeImport } from "../replay/emit/writeSuite.ts";
-import { parametersOf } from "../spec/actions/actionContext.ts";
+import { parametersOf, type ActionArgument } from "../spec/actions/actionContext.ts";
+import { leavesForDrivers } from "../spec/actions/actionNames.ts";
 import type { LoadedSpec } from "../spec/load/loadSpec.ts";
 
 interface SaveRequest {
@@ -144,7 +145,8 @@ const toStep = ({ action, args = {} }: TraceEvent, spec: LoadedSpec): EnabledAct
  * Returns whether a step can be an edge label of the state graph. Labels have no state-dependent arguments,
  * such as a message.
  */
-const isEdgeLabel = ({ action }: EnabledAction, { shape }: LoadedSpec): boolean => {
-  const steps = shape.occurrences.filter(({ name, leaf }) => leaf && name === action);
-  return steps.length > 0 && steps.every(({ args }) => args.every(({ constant }) => constant));
+const isEdgeLabel = ({ action, args: values }: EnabledAction, spec: LoadedSpec): boolean => {
+  const steps = leavesForDrivers(spec).filter(({ name }) => name === action);
+  const isGiven = ({ parameter, constant }: ActionArgument): boolean => constant && parameter in values;
+  return steps.length > 0 && steps.every(({ args }) => args.every(isGiven));
 };

@@ -1,7 +1,7 @@
 import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import { isOperation } from "../../../traces/ordering/times.ts";
-import { splitActionNames } from "../../spec/actions/actionContext.ts";
+import { namesOfCall, splitActionNames } from "../../spec/actions/actionContext.ts";
 import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { signatureOf } from "../../spec/actions/specSignature.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
@@ -30,7 +30,7 @@ export const findUnloggedActions = (
 ): readonly string[] => {
   const logged = new Set(loggedNames.flatMap((name) => splitActionNames(name)));
   const leaves = spec.shape.occurrences.filter(({ leaf }) => leaf);
-  const loggedLeaves = leaves.filter(({ name, path }) => [name, ...path].some((part) => logged.has(part)));
+  const loggedLeaves = leaves.filter((leaf) => namesOfCall(leaf).some((name) => logged.has(name)));
   // An event without an action may be a step of any action.
   if (loggedLeaves.length === 0) return [];
   const known = new Set(

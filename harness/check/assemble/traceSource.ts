@@ -261,7 +261,7 @@ export const readIfItf = async (
  */
 export const withItfChoices = (spec: DeclaredSpec): DeclaredSpec => {
   if (spec.modules.quint !== undefined) return spec;
-  const unfolded = { ...spec, shape: unfoldNamed({ ...spec, actionNames: "inner" }, "innermost") };
+  const unfolded = { ...spec, shape: unfoldNamed(spec, "innermost") };
   const { avoids } = spec.declarations;
   return avoids === undefined ? unfolded : avoiding(avoids, unfolded);
 };

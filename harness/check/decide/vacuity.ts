@@ -126,6 +126,8 @@ interface VariableShape {
 }
 
 type ActionShape = Pick<ActionOccurrence, "name" | "path" | "leaf"> & {
+  /** The name of a leaf under the outer naming, if that differs. */
+  readonly outerName?: string | undefined;
   readonly args: readonly Pick<ActionArgument, "parameter">[];
   /** The groups of parameters that the action compares with the state (see checkedArguments.ts). */
   readonly checkedArguments?: readonly (readonly string[])[];
@@ -263,7 +265,7 @@ const warnUnmatchedActions = (input: VacuityInput, spec: SpecShape): readonly Pr
       "Log each event's action, using the name of the operator in the spec.",
     );
   // A trace cannot name a step that is unnamed in the spec (`Next@12`).
-  const actionNames = listLeafActions(spec).filter((name) => !name.includes("@"));
+  const actionNames = listLeafActions(input, spec).filter((name) => !name.includes("@"));
   const unmatchedActions = actionNames.filter((name) => !mayHaveMatched(name, input, spec));
   if (unmatchedActions.length === 0) return [];
   const hasUnnamedEvents = actionCounts === undefined && stats.withoutAction > 0;
@@ -282,9 +284,17 @@ const warnUnmatchedActions = (input: VacuityInput, spec: SpecShape): readonly Pr
   );
 };
 
-const listLeafActions = ({ shape }: SpecShape): readonly string[] => [
-  ...new Set(shape.occurrences.filter(({ leaf }) => leaf).map(({ name }) => name)),
-];
+/** If the events tell the wrappers of an action apart, as `Slow` and `Stop` around `Set`, each wrapper must be matched. */
+const listLeafActions = ({ stats, silentActions }: VacuityInput, { shape }: SpecShape): readonly string[] => {
+  const isLogged = (action = ""): boolean => (stats.actions[action] ?? 0) > 0;
+  const leaves = shape.occurrences.filter(({ leaf }) => leaf);
+  const usesOuterNames = (action: string): boolean =>
+    stats.withoutAction === 0 &&
+    !isLogged(action) &&
+    silentActions?.has(action) !== true &&
+    leaves.some(({ name, outerName }) => name === action && isLogged(outerName));
+  return [...new Set(leaves.map(({ name, outerName = name }) => (usesOuterNames(name) ? outerName : name)))];
+};
 
 /**
  * Returns whether some event may have matched an action. An event that names an operator combining several
@@ -296,7 +306,8 @@ const mayHaveMatched = (
   { shape }: SpecShape,
 ): boolean => {
   if (silentActions?.has(name) === true) return true;
-  if (actionCounts !== undefined) return (actionCounts.get(name) ?? 0) > 0;
+  const isCounted = shape.occurrences.some((occurrence) => occurrence.leaf && occurrence.name === name);
+  if (actionCounts !== undefined && isCounted) return (actionCounts.get(name) ?? 0) > 0;
   const isLogged = (action: string): boolean => (stats.actions[action] ?? 0) > 0;
   return shape.occurrences.some((occurrence) =>
     occurrence.name === name

@@ -1,6 +1,7 @@
 import { distinctProblems, type Problem } from "../../../traces/problem.ts";
 import { symbolsUsedBy } from "../../spec/syntax/expression.ts";
 import type { ActionOccurrence } from "../../spec/actions/actionContext.ts";
+import { wrappersOfLeaves } from "../../spec/actions/actionNames.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import type { TlcSession } from "../../tlc/job.ts";
@@ -94,7 +95,9 @@ const analyzeSpec = memoizeByIdentity((spec: DeclaredSpec): SpecSummary => ({
   model: { variables: summarizeVariables(spec) },
 }));
 
-const summarizeShape = ({ shape, model }: LoadedSpec): SpecSummary["shape"] => {
+const summarizeShape = (spec: LoadedSpec): SpecSummary["shape"] => {
+  const { shape, model } = spec;
+  const wrappers = wrappersOfLeaves(spec);
   const describeArguments = (occurrence: ActionOccurrence) => ({
     checkedArguments: findCheckedArguments(occurrence, model),
     storedArguments: findStoredArguments(occurrence, model),
@@ -108,6 +111,7 @@ const summarizeShape = ({ shape, model }: LoadedSpec): SpecSummary["shape"] => {
       name: occurrence.name,
       path: occurrence.isAlias && listed.has(occurrence.name) ? [] : occurrence.path,
       leaf: occurrence.leaf,
+      ...(wrappers.has(occurrence) && { outerName: wrappers.get(occurrence)?.name }),
       args: occurrence.args.map(({ parameter }) => ({ parameter })),
       ...(occurrence.isAlias ? ofAlias : describeArguments)(occurrence),
     })),

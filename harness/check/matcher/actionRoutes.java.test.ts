@@ -54,9 +54,15 @@ const withEachH = (action: string): readonly Event[] => [0, 1, 2].map((h) => ({ 
 
 test.each([
   ["P", "Next R", tla`Next == \E i \in 1..2 : P(i) /\ H  Top == Next \/ R`],
-  ["A", "Next R", tla`${NEXT}  MCNext == Next  Top == MCNext \/ R`],
+  ["A", "A B R", tla`${NEXT}  MCNext == Next  Top == MCNext \/ R`],
+  ["A", "A B", tla`${NEXT}  Top == Next /\ x' < 9`],
+  ["A", "A B R", tla`${NEXT}  Small == Next /\ x' < 9  Top == Small \/ R`],
+  ["A", "A B Small", tla`${NEXT}  Small == Next /\ x' < 9  Top == Next \/ Small`],
+  ["A", "A B R", tla`Step == (A \/ B) /\ H  Spec == Init /\ [][Step]_<<x, h>>  Top == Step \/ R`],
+  ["A", "Step R", tla`Step == (A \/ B) /\ H  Always == [][Step]_<<x, h>>  Top == Step \/ R`],
   ["A", "Core R", tla`Core == (A \/ B) /\ H  Next == Core  Top == Next \/ R`],
-  ["I!V", "I!Next R", tla`I == INSTANCE M  Top == I!Next \/ R`],
+  ["I!V", "Reset I!V R", tla`I == INSTANCE M  Top == I!Next \/ R`],
+  ["I!V", "Use R", tla`I == INSTANCE M  Use == x = 0 /\ I!Next  Top == Use \/ R`],
   ["A", "H R", tla`Top == (x = 0 /\ A /\ H) \/ R`],
 ])("events can name %s, while the leaves are %s: %s", async (action, leaves, text) => {
   const spec = await load(text);
@@ -233,8 +239,9 @@ const ANY_RESET = tla`\E n \in 0..2 : Reset(n)`;
 const LET_RESET = tla`(LET Reset(k) == x' = k /\ H IN Reset(7))`;
 
 test.each([
-  [tla`INSTANCE M  ${RESET}  Top == Next \/ ${ANY_RESET}`, "diverges"],
-  [tla`Next == ${LET_RESET} \/ R  ${RESET}  Top == Next \/ ${ANY_RESET}`, "diverges"],
+  [tla`INSTANCE M  ${RESET}  Top == Next \/ ${ANY_RESET}`, "conforms"],
+  [tla`INSTANCE M  ${RESET}  Work(j) == j = 1 /\ Next /\ h' = j  Top == Work(1) \/ ${ANY_RESET}`, "diverges"],
+  [tla`Work == ${LET_RESET} \/ R  ${RESET}  Top == Work \/ ${ANY_RESET}`, "diverges"],
   [tla`Top == ${LET_RESET} \/ (LET ${RESET} IN ${ANY_RESET})`, "conforms"],
   [tla`Top == ${LET_RESET} \/ (LET Reset == \E i \in 0..2 : x = i /\ R IN Reset)`, "conforms"],
 ])("an argument is not ignored by another action with the same name: %s", async (text, ofHidden) => {

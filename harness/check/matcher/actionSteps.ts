@@ -52,9 +52,9 @@ export const markedStep = (
     : `((Conf_HasCoverage /\\ ${disjunctionText(partTexts)}) \\/ (${step}))`;
 };
 
-/** The step of an alias is a step of the leaf that contains the call. Testing that leaf afterwards counts its branch. */
+/** The step of an alias or a wrapped call is a step of the leaf around it. Testing that leaf afterwards counts its branch. */
 const coverageOfLeafAround = (alias: ActionOccurrence, spec: LoadedSpec): readonly string[] => {
-  const leaf = (alias.isAlias ? leafOccurrences(spec) : []).find(
+  const leaf = ((alias.isAlias ?? alias.isWrapped) ? leafOccurrences(spec) : []).find(
     ({ route, binders }) =>
       route.every((at, index) => at === alias.route[index]) &&
       binders.every(({ text }, index) => text === alias.binders[index]?.text),

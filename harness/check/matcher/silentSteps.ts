@@ -2,6 +2,7 @@ import type { ItfValue } from "../../../traces/format/itf.ts";
 import {
   leavesInside,
   mayBeSilent,
+  namesOfCall,
   type NextShape,
   type ActionOccurrence,
 } from "../../spec/actions/actionContext.ts";
@@ -81,8 +82,9 @@ const isSilent = (
   shape: NextShape,
   silent: Declarations["silent"],
 ): boolean => {
-  const { name, leaf, path } = occurrence;
-  if (leaf) return silent.includes(name) || path.some((ancestor) => silent.includes(ancestor));
+  const { name, leaf, isWrapped } = occurrence;
+  if (leaf) return namesOfCall(occurrence).some((operator) => silent.includes(operator));
+  if (isWrapped) return false;
   return (
     silent.includes(name) && mayBeSilent(occurrence, shape) && leavesInside(occurrence, shape).length === 0
   );

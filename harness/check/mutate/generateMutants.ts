@@ -30,7 +30,8 @@ import {
 } from "./valueChanges.ts";
 import { canonicalText, isObject } from "../../../traces/format/jsonValue.ts";
 import { isItfValue } from "../../../traces/format/validateLine.ts";
-import { leafOccurrences, parametersOf } from "../../spec/actions/actionContext.ts";
+import { leafOccurrences, parametersOf, splitActionNames } from "../../spec/actions/actionContext.ts";
+import { withNamesOf } from "../../spec/actions/actionNames.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { tokenizeCfg } from "../../spec/load/cfg.ts";
@@ -120,8 +121,9 @@ export interface OperatorContext extends ChangeContext {
 export const createOperatorContext = (traces: readonly Trace[], spec: DeclaredSpec): OperatorContext => {
   const groups = modelValueGroups(spec);
   // Use only leaf actions. Renaming an event to an operator that merely combines other actions would make the
-  // event less specific, but not wrong.
-  const leafActions = leafOccurrences(spec);
+  // event less specific, but not wrong. Nor would its name under the other naming be wrong.
+  const logged = new Set(traces.flatMap(({ events }) => events.flatMap(({ event }) => event.action ?? [])));
+  const leafActions = leafOccurrences(withNamesOf(spec, [...logged].flatMap(splitActionNames)));
   const parameters = (name: string) => parametersOf(name, { shape: { occurrences: leafActions } });
   const constants = traces.flatMap(({ header }) => Object.values(header.constants ?? {}));
   return {

@@ -15,7 +15,7 @@ import { warningLines } from "../../common/warningText.ts";
 import type { Project } from "../config/project.ts";
 import { changesSince, type Changes } from "../drift/git.ts";
 import type { FileLink, SourceScan } from "../drift/scanSources.ts";
-import { directoryOf, listActionNames, listCodeFiles, scanCode } from "../drift/projectCode.ts";
+import { directoryOf, linkNameOf, listActionNames, listCodeFiles, scanCode } from "../drift/projectCode.ts";
 import { selectProjects } from "../session/openProject.ts";
 import { openSpec } from "../session/openSpec.ts";
 import type { CommandContext, CommonOptions } from "../session/options.ts";
@@ -77,7 +77,10 @@ export const findDrift = async (
   session.cache?.close();
   // A composed event represents several steps and has its own name.
   const composedEvents = projects.flatMap(({ declarations }) => [...declarations.compose.keys()]);
-  const known = [...actionNames, ...composedEvents];
+  const called = specs.flatMap(({ spec }) =>
+    spec.shape.occurrences.map(({ name }) => linkNameOf(name, spec)),
+  );
+  const known = [...new Set([...actionNames, ...composedEvents, ...called])];
   if (links.some((link) => unknownActionWarnings(link, known).length > 0))
     known.push(...(await listOtherActionNames(projects, session)));
   const actions = actionNames.map((name) => {

@@ -13,7 +13,7 @@ import { simulateReport } from "../../replay/simulation/simulationReport.ts";
 import type { StateGraph } from "../../replay/graph/stateGraph.ts";
 import { formatGraphReport } from "../../report/text/graphText.ts";
 import { formatSimulationReport } from "../../report/text/simulationText.ts";
-import { withActionNames, withNamesOf } from "../../spec/actions/actionNames.ts";
+import { withNamesOf } from "../../spec/actions/actionNames.ts";
 import { errorToString } from "../../common/text.ts";
 import { exitCode, strictVerdicts } from "../../common/verdict.ts";
 import { applyAcknowledgements } from "../../common/warnings.ts";
@@ -55,10 +55,7 @@ const exploreGraph = async (
   const { out, strict = false, branches = true } = options;
   // A regenerated graph file keeps its naming, because a driver depends on it.
   const previous = out?.endsWith(".json") === true ? await readGraphHeader(out) : null;
-  const spec =
-    project.actionNames === undefined
-      ? withNamesOf(loadedSpec, previous?.actions ?? [])
-      : withActionNames(loadedSpec, project.actionNames);
+  const spec = withNamesOf(loadedSpec, previous?.actions ?? [], project.actionNames);
   const request = createGraphRequest(spec, session, options);
   const { graph, report: buildReport } = orFail(await buildGraph(spec, session, request));
   const input = { spec, project, graph };

@@ -10,8 +10,8 @@ import { suiteSources } from "../../replay/emit/writeSuite.ts";
 import { buildGraph } from "../../replay/graph/graph.ts";
 import { graphWarnings } from "../../replay/graph/graphProblems.ts";
 import { parseSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { leafOccurrences, parametersOf } from "../../spec/actions/actionContext.ts";
-import { withActionNames } from "../../spec/actions/actionNames.ts";
+import { parametersOf } from "../../spec/actions/actionContext.ts";
+import { leavesForDrivers, withActionNames } from "../../spec/actions/actionNames.ts";
 import { findConfig, type Project } from "../config/project.ts";
 import {
   catchProblems,
@@ -322,7 +322,7 @@ const specForExistingProject = (spec: LoadedSpec, project: Project | null): Load
  */
 const specForNewDriver = (spec: LoadedSpec): LoadedSpec => {
   const outer = withActionNames(spec, "outer");
-  const isTyped = leafOccurrences(outer).every(
+  const isTyped = leavesForDrivers(outer).every(
     ({ name, args }) => args.length <= parametersOf(name, spec).length,
   );
   return isTyped ? outer : { ...spec, actionNames: "inner" };

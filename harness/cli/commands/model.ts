@@ -54,7 +54,9 @@ export const model = defineCommand("model", async (options: ModelOptions, contex
       const isExpected = statistics.verdict === "conforms" && !selectsModel(options);
       const plain = await withoutAlias(statistics, source, session);
       if (plain === undefined) return statistics;
-      const explained = isExpected ? plain : await addActionArguments(plain, source ?? {}, session);
+      const explained = isExpected
+        ? plain
+        : await addActionArguments(plain, source ?? {}, session, project.actionNames);
       const saved = await saveCounterexample(explained, source?.quint, session.runDir, {
         ...pickFlags(options, "project", "config", "library"),
         ...(options.spec !== undefined && pickFlags(options, "spec", "cfg")),
@@ -62,7 +64,9 @@ export const model = defineCommand("model", async (options: ModelOptions, contex
       });
       if (plain === statistics) return saved;
       // The arguments can still be found if the alias shows variables as they are.
-      const shown = isExpected ? statistics : await addActionArguments(statistics, source ?? {}, session);
+      const shown = isExpected
+        ? statistics
+        : await addActionArguments(statistics, source ?? {}, session, project.actionNames);
       return { ...shown, replay: saved.replay };
     }),
   );

@@ -319,7 +319,7 @@ const DRIVER_KEYS = {
   ),
   actionNames: optional(
     Schema.Literals(["inner", "outer"]),
-    "Whether the driver implements `Close` (outer) or `Set` (inner), given `Close == Set(...)` (docs/reference/drivers.md). Required if the two differ.",
+    "Whether reports, coverage, graphs and the driver call a step `Close` (outer) or `Set` (inner), given `Close == Set(...)` (docs/reference/specs.md#actions-that-call-another-action). A driver requires it if the two differ.",
   ),
 };
 

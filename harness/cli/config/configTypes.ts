@@ -256,8 +256,8 @@ export interface SystemConfig<Spec extends SpecTypes = SpecTypes> {
         readonly timeout?: number;
       };
   /**
-   * Whether the driver implements `Close` (outer) or `Set` (inner), given `Close == Set(...)`
-   * (docs/reference/drivers.md). Required if the two differ.
+   * Whether reports, coverage, graphs and the driver call a step `Close` (outer) or `Set` (inner), given `Close ==
+   * Set(...)` (docs/reference/specs.md#actions-that-call-another-action). A driver requires it if the two differ.
    */
   readonly actionNames?: "inner" | "outer";
   /**

@@ -11,7 +11,6 @@ import {
 import type { Language, DriverProgram, Scaffold, StringRecord } from "../../../languages/language.ts";
 import { packageFile } from "../../common/files.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { withActionNames } from "../../spec/actions/actionNames.ts";
 import { actionsOfSpec, specNames } from "../../spec/types/specNames.ts";
 import { quoteCommand } from "../../common/text.ts";
 import type { ModelFiles } from "./chooseSpec.ts";
@@ -149,7 +148,7 @@ const renderLanguageFiles = (project: NewProject): readonly NewFile[] => {
       .map((line) => `\n${line}`)
       .join(""),
     variables: spec.model.variables.map(({ name }) => name).join(", "),
-    types: generateSpecTypes(withActionNames(spec, "inner"), null, language).trimEnd(),
+    types: generateSpecTypes(spec, null, language).trimEnd(),
     ...scaffold.values,
   };
   const actions = [...actionsOfSpec(spec)].map(([name, parameters], index) => ({

@@ -5,6 +5,7 @@ import { withoutAcceptedProperties } from "../../check/decide/acceptedProperties
 import { unknownFindingProblems } from "../../check/decide/knownFindings.ts";
 import { collectSpecWarnings } from "../../check/decide/specWarnings.ts";
 import { specErrors } from "../../common/acceptableErrors.ts";
+import { withActionNames } from "../../spec/actions/actionNames.ts";
 import type { ConfigDefinitions } from "../../spec/load/configDefinitions.ts";
 import type { SpecFiles } from "../../spec/load/loadModel.ts";
 import { countUnknownNames, loadSpec, type LoadedSpec, type SpecSource } from "../../spec/load/loadSpec.ts";
@@ -31,7 +32,7 @@ export const openSpec = async (
   use: Exclude<SpecUse, "traces">,
   session: LoadSession,
 ): Promise<Result<LoadedSpec>> => {
-  const spec = await loadSpec({ ...(await specFilesFor(project, use, session)), ...session });
+  const spec = await loadNamedSpec(project, use, session);
   if (!spec.ok || use === "names") return spec;
   const errors = specErrors(spec.value.warnings, project.acknowledge);
   if (errors.length > 0) return failure(...(await quoteLines(errors, session.startedAt)));
@@ -44,12 +45,21 @@ export const openSpecForTraces = async (
   project: Project,
   session: LoadSession,
 ): Promise<Result<ConvertibleSpec>> => {
-  const spec = await loadSpec({ ...(await specFilesFor(project, "traces", session)), ...session });
+  const spec = await loadNamedSpec(project, "traces", session);
   const declared = spec.ok ? withDeclarations(spec.value, project, session) : spec;
   const opened = declared.ok ? await withConverters(declared.value, project) : declared;
   if (!opened.ok) return opened;
   const errors = specErrors(collectSpecWarnings(opened.value.spec), project.acknowledge);
   return errors.length > 0 ? failure(...(await quoteLines(errors, session.startedAt))) : opened;
+};
+
+const loadNamedSpec = async (
+  project: Project,
+  use: SpecUse,
+  session: LoadSession,
+): Promise<Result<LoadedSpec>> => {
+  const spec = await loadSpec({ ...(await specFilesFor(project, use, session)), ...session });
+  return spec.ok ? success(withActionNames(spec.value, project.actionNames ?? "inner")) : spec;
 };
 
 /**

@@ -153,7 +153,7 @@ const graphEntry = (
   { context, spec, limits, maySave }: GraphKey,
 ): GraphCacheEntry => {
   const keyFor = (bounds: GraphLimits): string =>
-    digestOf("graph", context, spec.actionNames ?? "inner", bounds, ...(spec.openActions ?? []));
+    digestOf("graph", context, bounds, ...(spec.openActions ?? []));
   const [key, completeKey] = [keyFor(limits), keyFor(NO_LIMITS)];
   return {
     get: async () => {

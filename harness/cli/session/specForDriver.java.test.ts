@@ -3,6 +3,7 @@ import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { directoryForSuite } from "../../../traces/fixtures/temporaryDirectory.ts";
 import { readGraphHeader } from "../../replay/emit/graphHeader.ts";
+import { check } from "../commands/check/check.ts";
 import { graph } from "../commands/graph.ts";
 import { replay } from "../commands/replay/replay.ts";
 import { run } from "../commands/run/run.ts";
@@ -80,6 +81,23 @@ describe("a spec with wrappers", () => {
     expect((await replay({ ...options, driver, path: step }, context)).exitCode).toBe(1);
   });
 
+  it.each([
+    ["outer", { action: "Turn" }, ["Reset"], "Turn 1, Reset 0"],
+    ["outer", { action: "Set", args: { from: 0 } }, ["Reset"], "Turn 1, Reset 0"],
+    ["inner", { action: "Turn" }, ["Reset"], "Set 1"],
+    ["inner", { action: "Set" }, [], "Set 1"],
+  ])("with %s names, %j leaves %j unmatched", { tags: "nightly" }, async (naming, event, about, counts) => {
+    const trace = write("trace.ndjson", `${JSON.stringify({ ...event, state: { x: 1 } })}\n`);
+    const { json } = await check([trace], { ...LIMITS, config: configFor(naming), coverage: true }, context);
+    const actions = counts.split(", ").map((count) => count.split(" "));
+    expect(json).toMatchObject({
+      coverage: { actions: actions.map(([action, taken]) => ({ action, taken: Number(taken) })) },
+    });
+    expect(json.warnings.flatMap((warning) => (warning.code === "VAC003" ? warning.about : []))).toEqual(
+      about,
+    );
+  });
+
   it("has the driver's names in `run` and its mutants", { tags: "nightly" }, async () => {
     const steps = [{ action: "Turn", args: { n: "1" } }];
     const saved = { format: "tla-path", version: 1, ...FILES, initial: { x: "0" }, steps };
@@ -106,5 +124,50 @@ describe("a spec with wrappers", () => {
       expect(json).toMatchObject({ edges: 4, checks: { branches: { verdict: "known" } } });
       expect((await readGraphHeader(out))?.actions.join()).toBe(actions);
     }
+  });
+});
+
+describe("files in which a Next inside TraceNext is one action", { tags: "nightly" }, () => {
+  const files = {
+    spec: write(
+      "Door.tla",
+      String.raw`---- MODULE Door ----
+VARIABLES x, last
+Init == x = 0 /\ last = 0
+Unlock == x = 0 /\ x' = 1
+Open == x = 1 /\ x' = 2
+Next == (Unlock \/ Open) /\ last' = x
+Slam == x = 2 /\ x' = 0 /\ last' = 0
+TraceNext == Next \/ Slam
+====`,
+    ),
+    cfg: write("Door.cfg", "INIT Init NEXT TraceNext"),
+    ...LIMITS,
+  };
+
+  it.each([
+    ["set(0, 1)", 0],
+    ["(x = 1, true)", 1],
+  ])("a path is replayed against a driver that unlocks with %s", async (unlock, exitCode) => {
+    const steps = [{ x: "1" }, { x: "2", last: "1" }].map((changes) => ({ action: "Next", changes }));
+    const saved = { initial: { x: "0", last: "0" }, steps, disabled: { action: "Next" } };
+    const header = { format: "tla-path", version: 1, spec: files.spec, cfg: files.cfg };
+    const file = write("Door.path.json", JSON.stringify({ ...header, ...saved }));
+    const driver = writeDriver(
+      `if (action === "Unlock") return ${unlock}; if (action === "Open") return set(1, 2);`,
+    );
+    expect((await replay({ ...files, driver, path: file }, context)).exitCode).toBe(exitCode);
+  });
+
+  it("a graph keeps its names", async () => {
+    const out = path.join(root, "Door.graph.json");
+    const regenerate = async () => {
+      expect((await graph({ ...files, out }, context)).json).toMatchObject({ edges: 3 });
+      return (await readGraphHeader(out))?.actions;
+    };
+    expect(await regenerate()).toEqual(["Open", "Slam", "Unlock"]);
+    const stored = { format: "tla-graph", version: 1, command: "", sources: [], actions: ["Next", "Slam"] };
+    writeFileSync(out, JSON.stringify(stored));
+    expect(await regenerate()).toEqual(stored.actions);
   });
 });

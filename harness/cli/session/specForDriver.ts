@@ -9,19 +9,19 @@ import { failure, success, type Problem, type Result } from "../../../traces/pro
 import { joinNames } from "../../common/text.ts";
 
 /**
- * Returns the spec as a driver is tested against it: with the violations that the config file declares, and under the
- * naming that the driver implements. Fails with DRV011 if the spec has two namings, and the config file selects none.
+ * Returns the spec as a driver is tested against it: with the violations that the config file declares.
+ * Fails with DRV011 if the spec has two namings, and the config file selects none.
  */
 export const specForDriver = (
   loadedSpec: LoadedSpec,
   project: Pick<Project, "actionNames" | "models" | "acknowledge" | "declaredIn">,
 ): Result<LoadedSpec> => {
   const spec = withAcceptedProperties(loadedSpec, declaredViolations(loadedSpec, project));
-  if (project.actionNames !== undefined) return success(withActionNames(spec, project.actionNames));
-  const [inner, outer] = [withActionNames(spec, "inner"), withActionNames(spec, "outer")];
-  return namesOnlyIn(outer, inner).length === 0
-    ? success(inner)
-    : failure(missingNamingProblem(inner, outer, project.declaredIn.file));
+  if (project.actionNames !== undefined) return success(spec);
+  const outer = withActionNames(spec, "outer");
+  return namesOnlyIn(outer, spec).length === 0
+    ? success(spec)
+    : failure(missingNamingProblem(spec, outer, project.declaredIn.file));
 };
 
 const missingNamingProblem = (inner: LoadedSpec, outer: LoadedSpec, file: string | undefined): Problem => {

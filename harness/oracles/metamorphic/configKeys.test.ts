@@ -10,7 +10,8 @@ import { generateConfig, generatePlan } from "./fixtures/project.ts";
 const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   "selects the system, its modules or its traces": ["name", "slow", "libraries", "traces", "record", "quint"],
   "is only displayed": ["description", "findings", "code"],
-  "belongs to model checking or model-based testing": ["models", "driver", "types", "actionNames", "mutants"],
+  "belongs to model checking or model-based testing": ["models", "driver", "types", "mutants"],
+  "only names the steps (rearranged.java.test.ts)": ["actionNames"],
   "decides about the command, once each run has its verdict": ["witnesses", "mustReach", "mustReject"],
   "hides warnings, or removes properties from the cfg (knownWeaknesses.java.test.ts)": ["acknowledge"],
   "has a generator of its own (patterns.java.test.ts)": ["patterns"],

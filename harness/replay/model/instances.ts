@@ -1,12 +1,7 @@
 import { isPicked, pickText, withPickLog } from "../../evaluator/pickLog.ts";
 import { containsUnlistedSet, createValueReader, type EncodedValue } from "../../evaluator/values.ts";
-import {
-  isUsed,
-  leafOccurrences,
-  type ActionArgument,
-  type ActionOccurrence,
-} from "../../spec/actions/actionContext.ts";
-import { unfoldLeaves } from "../../spec/actions/actionNames.ts";
+import { isUsed, type ActionArgument, type ActionOccurrence } from "../../spec/actions/actionContext.ts";
+import { leavesForDrivers, unfoldLeaves } from "../../spec/actions/actionNames.ts";
 import {
   commonPicksOf,
   hasArgument,
@@ -51,8 +46,8 @@ export const coveredAction = ({ call, occurrence, extended }: Disjunct): ActionO
 export const disjunctsOf = (spec: LoadedSpec): readonly Disjunct[] => {
   if (spec.modules.quint !== undefined) return quintDisjuncts(spec);
   // Unfolding into the actions also exposes their internal choices.
-  const unfolded = leafOccurrences({ shape: unfoldLeaves(spec, "innermost") });
-  return leafOccurrences(spec).map((call, index) => {
+  const unfolded = leavesForDrivers({ ...spec, shape: unfoldLeaves(spec, "innermost") });
+  return leavesForDrivers(spec).map((call, index) => {
     const candidate = unfolded[index];
     const hasChoices = candidate?.name === call.name && candidate.args.length > call.args.length;
     const occurrence = hasChoices ? candidate : call;
@@ -92,8 +87,8 @@ export const stepBindings = (
 
 /** The picks of a Quint action are arguments. Only those of an open action, or of a branch, are internal choices. */
 const quintDisjuncts = (spec: LoadedSpec): readonly Disjunct[] => {
-  const withoutPicks = spec.openActions && leafOccurrences({ shape: unfoldLeaves(spec, "none") });
-  return leafOccurrences(spec).flatMap((leaf, index) => {
+  const withoutPicks = spec.openActions && leavesForDrivers({ ...spec, shape: unfoldLeaves(spec, "none") });
+  return leavesForDrivers(spec).flatMap((leaf, index) => {
     const call = (spec.openActions?.includes(leaf.name) === true ? withoutPicks?.[index] : undefined) ?? leaf;
     return splitAtPicks(leaf).map((branch) => ({
       call: withoutUnusedPicks(call),

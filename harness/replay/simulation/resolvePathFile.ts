@@ -1,9 +1,10 @@
 import { failure, success, type Result } from "../../../traces/problem.ts";
+import { splitActionsOf } from "../../migrations/wholeRelations.ts";
 import { sameValue } from "../../spec/values/value.ts";
 import { actionText, type StateGraph } from "../graph/stateGraph.ts";
 import { evaluationProblem } from "../model/stopProblems.ts";
 import type { TestPath } from "../testPath.ts";
-import { stateAt, type Behaviour, type Step } from "./behaviour.ts";
+import { stateAt, type Behaviour, type RequestedStep, type Step } from "./behaviour.ts";
 import { behaviourPath } from "./behaviourGraph.ts";
 import type { BehaviourGenerator } from "./generator.ts";
 import { parseSamples, parseValues, type PathFile, type SavedPath } from "./pathFile.ts";
@@ -31,29 +32,22 @@ export const resolvePathFile = async (
 ): Promise<Result<ResolvedPath>> => {
   const { model, follow } = generator;
   const isCounterexample = saved.violates !== undefined;
-  const unknown = isCounterexample ? undefined : findUnknownStep(saved, model);
+  const splitActions = splitActionsOf(model.spec);
+  const isNamed = ({ action }: SavedStep): boolean => !isCounterexample && !splitActions.has(action);
+  const unknown = saved.steps
+    .concat(saved.disabled ?? [])
+    .find((step) => isNamed(step) && findDisjunct(step, model) < 0);
   if (unknown !== undefined) return outdated(saved, `the spec has no action ${stepText(unknown)}`);
   const from = parseValues(saved.initial);
-  const current = new Map(from);
-  const steps = saved.steps.map((step) => {
-    const [args, changes] = [parseValues(step.args), parseValues(step.changes)];
-    const suggested = likelySamples([...args.values()], current, changes);
-    for (const [name, value] of changes) current.set(name, value);
-    return {
-      ...(!isCounterexample && { action: step.action, args: Object.fromEntries(args) }),
-      changes,
-      samples: parseSamples(step.samples),
-      suggested,
-    };
-  });
+  const steps = toRequestedSteps(saved, isNamed);
   const initialSamples = parseSamples(saved.initialSamples);
   const behaviour = await follow({ from, initialSamples, steps, listsRanges, openActions: model.actions });
   const { length } = behaviour.transitions;
   const [blocked, { outgoing, isExpanded }] = [saved.steps[length], stateAt(behaviour)];
   if (behaviour.error && !isExpanded && (blocked ?? saved.disabled))
     return failure(evaluationProblem(behaviour.error, model.spec));
-  const isSampled = ({ action }: SavedStep): boolean =>
-    isCounterexample ? hasSampledStep(behaviour) : isSampledIn(stateAt(behaviour), action);
+  const isSampled = (step: SavedStep): boolean =>
+    isNamed(step) ? isSampledIn(stateAt(behaviour), step.action) : hasSampledStep(behaviour);
   // A path without samples may come from a search that has enumerated the ranges.
   const lastStep = blocked ?? saved.disabled;
   const needsAllValues = lastStep
@@ -67,8 +61,12 @@ export const resolvePathFile = async (
       `step ${length + 1}, ${stepText(blocked)}, is not possible with its saved values, and the other values of its large sets cannot all be tried`,
     );
   if (blocked) return outdated(saved, `the spec does not allow step ${length + 1}, ${stepText(blocked)}`);
-  const disabledStep = saved.disabled && toStep(saved.disabled, model);
-  if (disabledStep && outgoing.some(({ step }) => step.key === disabledStep.key))
+  const isEnabled = ({ key }: Step): boolean => outgoing.some(({ step }) => step.key === key);
+  const rejected = saved.disabled ? stepsOf(saved.disabled, model, splitActions) : [];
+  const disabledStep = rejected.find((step) => !isEnabled(step)) ?? rejected[0];
+  if (saved.disabled && disabledStep === undefined)
+    return outdated(saved, `the spec has no action ${stepText(saved.disabled)}`);
+  if (disabledStep && isEnabled(disabledStep))
     return outdated(saved, `the spec now enables ${disabledStep.key}, which the path expects to be rejected`);
   if (saved.disabled && isSampled(saved.disabled))
     return outdated(
@@ -85,6 +83,25 @@ export const resolvePathFile = async (
 
 type SavedStep = SavedPath["steps"][number];
 
+/** A step that is not requested by its name is identified by its changes alone. */
+const toRequestedSteps = (
+  saved: SavedPath,
+  isNamed: (step: SavedStep) => boolean,
+): readonly RequestedStep[] => {
+  const current = new Map(parseValues(saved.initial));
+  return saved.steps.map((step) => {
+    const [args, changes] = [parseValues(step.args), parseValues(step.changes)];
+    const suggested = likelySamples([...args.values()], current, changes);
+    for (const [name, value] of changes) current.set(name, value);
+    return {
+      ...(isNamed(step) && { action: step.action, args: Object.fromEntries(args) }),
+      changes,
+      samples: parseSamples(step.samples),
+      suggested,
+    };
+  });
+};
+
 const stepText = ({ action, args }: SavedStep): string =>
   actionText({ action, args: Object.fromEntries(parseValues(args)) });
 
@@ -97,13 +114,17 @@ const findDisjunct = ({ action, args = {} }: SavedStep, { disjuncts }: NumberedM
       parameters.every((name) => name in args || label.own?.includes(name)),
   );
 
-const findUnknownStep = ({ steps, disabled }: SavedPath, model: NumberedModel): SavedStep | undefined =>
-  steps.concat(disabled ?? []).find((step) => findDisjunct(step, model) < 0);
-
-const toStep = (step: SavedStep, model: NumberedModel): Step | undefined => {
+/** Returns the step of the model that a saved step means, or all steps with constant arguments if its action is split. */
+const stepsOf = (
+  step: SavedStep,
+  model: NumberedModel,
+  splitActions: ReturnType<typeof splitActionsOf>,
+): readonly Step[] => {
+  const parts = splitActions.get(step.action);
+  if (parts !== undefined) return model.constantSteps.filter(({ named }) => parts.includes(named.action));
   const [disjunct, args] = [findDisjunct(step, model), parseValues(step.args)];
   const values = model.disjuncts[disjunct]?.parameters.flatMap((name) => args.get(name) ?? []);
-  return values && model.createStep(disjunct, values);
+  return values ? [model.createStep(disjunct, values)] : [];
 };
 
 const hasSampledStep = (behaviour: Behaviour): boolean =>

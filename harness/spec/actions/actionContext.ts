@@ -65,6 +65,8 @@ export interface UnfoldOptions {
   readonly liftsChoicesOf?: "none" | "innermost" | "all";
   /** Returns the location after which an anonymous action is named. */
   readonly locate?: (range: SourceRange) => SourceRange;
+  /** The UIDs of the operators that are split like Next wherever they are called. Default: those of relations.ts. */
+  readonly relations?: ReadonlySet<string>;
 }
 
 /** Everything that the unfolding of Next tracks about the position of an expression. */
@@ -167,6 +169,12 @@ export interface ActionOccurrence extends StepEnvironment {
   readonly leaf: boolean;
   /** Set for a call that the decomposition into leaves does not reach (aliases.ts). */
   readonly isAlias?: true;
+  /** For a wrapper that is a leaf under the outer naming, the leaf that it has under the inner naming. */
+  readonly wrapped?: ActionOccurrence;
+  /** Set for the calls inside such a wrapper, down to that leaf. */
+  readonly isWrapped?: true;
+  /** Set for an operator that is split only because it is a next-state relation (relations.ts). */
+  readonly isRelation?: true;
   /** Set if another action conjoins this call with a further change of the state, as it does with a helper. */
   readonly isPart?: true;
   /** Set if another action conjoins this call with a condition, as in `Unlock == ~expired /\ Release`. */
@@ -204,6 +212,12 @@ export interface NextShape {
 /** Returns the occurrences that are neither disjunctions of other actions nor aliases. */
 export const leafOccurrences = ({ shape }: { readonly shape: NextShape }): readonly ActionOccurrence[] =>
   shape.occurrences.filter(({ leaf }) => leaf);
+
+/** Returns the operators that take every step of a call. They are the same under both namings. */
+export const namesOfCall = (call: ActionOccurrence): readonly string[] => {
+  const { path, name } = call.wrapped ?? call;
+  return [...path, name];
+};
 
 /** Returns the occurrences that are not merely parts of other actions. Only these are proposed to users. */
 export const wholeOccurrences = ({ shape }: { readonly shape: NextShape }): readonly ActionOccurrence[] =>

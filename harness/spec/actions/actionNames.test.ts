@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { leafOccurrences } from "./actionContext.ts";
-import { withActionNames, withNamesOf } from "./actionNames.ts";
+import { leavesForDrivers, withActionNames, withNamesOf } from "./actionNames.ts";
 import { unfoldNext } from "./actions.ts";
 import type { Expression } from "../syntax/expression.ts";
 import {
@@ -49,7 +49,7 @@ test.each([
 ])("the outer names of %s", (_, body, expected) => {
   const spec = specWith(body);
   const outer = withActionNames(spec, "outer");
-  const signatures = leafOccurrences(outer).map(
+  const signatures = leavesForDrivers(outer).map(
     ({ name, args }) => `${name}(${args.map((argument) => argument.parameter).join()})`,
   );
   expect(signatures.join(" ")).toBe(expected);
@@ -64,4 +64,28 @@ test.each([
   [[], "Set"],
 ])("the stored actions %j select %s", (actions, name) => {
   expect(leafOccurrences(withNamesOf(specWith(call(close)), actions))).toMatchObject([{ name }]);
+});
+
+const open = define("Open", and(primedEquals("x", number(1)), unchanged("z")));
+const history = primedEquals("y", number(1));
+
+const extending = (body: Expression) => {
+  const relation = define("Next", body);
+  const top = define("TraceNext", or(call(relation), call(open)));
+  const exported = [set, close, move, open, relation, top];
+  const [next, model] = [call(top), modelOf({ exported, variables: ["x", "y", "z"] })];
+  return { model, behaviour: { next }, shape: unfoldNext(next, model) };
+};
+
+const withHistory = and(or(call(close), call(move, number(1))), history);
+
+test.each([
+  ["a conjunction", withHistory, [], "Set Set Open"],
+  ["a single action with a helper", and(call(close), history), [], "Next Open"],
+  ["anonymous actions", or(history, primedEquals("y", number(2))), [], "Next Open"],
+  ["a stored conjunction", withHistory, ["Next", "Open"], "Next Open"],
+  ["a conjunction with stored outer names", withHistory, ["Close", "Open"], "Close Move Open"],
+])("the leaves of an extended Next that is %s", (_, body, stored, expected) => {
+  const leaves = leafOccurrences(withNamesOf(extending(body), stored));
+  expect(leaves.map(({ name }) => name).join(" ")).toBe(expected);
 });

@@ -13,6 +13,9 @@ import type { SpecModel } from "../syntax/expression.ts";
 import { unqualifiedName } from "../syntax/scope.ts";
 import type { SpecFormula } from "./behaviour.ts";
 
+// Decides the one name under which a step is counted, shown and requested from a driver: that of its leaf occurrence.
+// Events may use further names (aliases.ts).
+
 /**
  * How to name the steps of a wrapper, which is an operator that only calls one other action. For
  * `Close == Set("open", "closed")`, the outer name is `Close` and the inner name is `Set`. Both namings label
@@ -26,21 +29,38 @@ interface NamedSpec {
   readonly modules?: Pick<SpecModules, "notation" | "quint">;
   readonly shape: NextShape;
   readonly actionNames?: ActionNames;
+  readonly hasWholeRelations?: true;
 }
 
 /** Returns the spec with its leaf occurrences under a naming. A spec without wrappers is returned as it is. */
 export const withActionNames = <Spec extends NamedSpec>(spec: Spec, actionNames: ActionNames): Spec => {
   if (actionNames === (spec.actionNames ?? "inner")) return spec;
   const shape = unfoldNamed({ ...spec, actionNames });
-  const isSame = shape.occurrences.every(({ name }, index) => name === spec.shape.occurrences[index]?.name);
+  const isSame = shape.occurrences.every(({ leaf }, index) => leaf === spec.shape.occurrences[index]?.leaf);
   return isSame ? spec : { ...spec, actionNames, shape };
 };
 
-/** Returns the spec under the naming that a stored list of actions uses. The default is the inner naming. */
-export const withNamesOf = <Spec extends NamedSpec>(spec: Spec, actions: readonly string[]): Spec => {
-  const [inner, outer] = [withActionNames(spec, "inner"), withActionNames(spec, "outer")];
+/** Returns the spec with the leaves of 1.4.0, which split a next-state relation inside another like any operator. */
+export const withWholeRelations = <Spec extends NamedSpec>(spec: Spec): Spec => {
+  if (!spec.shape.occurrences.some(({ isRelation }) => isRelation)) return spec;
+  const whole = { ...spec, hasWholeRelations: true as const };
+  return { ...whole, shape: unfoldNamed(whole) };
+};
+
+/** Returns the spec under the naming that a list of actions evidently uses. `actionNames` overrules the list. */
+export const withNamesOf = <Spec extends NamedSpec>(
+  spec: Spec,
+  actions: readonly string[],
+  actionNames?: ActionNames,
+): Spec => {
   const isUsed = (name: string): boolean => actions.includes(name);
-  return namesOnlyIn(outer, inner).some(isUsed) && !namesOnlyIn(inner, outer).some(isUsed) ? outer : inner;
+  const select = (usual: Spec, other: Spec): Spec =>
+    namesOnlyIn(other, usual).some(isUsed) && !namesOnlyIn(usual, other).some(isUsed) ? other : usual;
+  const named = (base: Spec): Spec =>
+    actionNames === undefined
+      ? select(base, withActionNames(base, base.actionNames === "outer" ? "inner" : "outer"))
+      : withActionNames(base, actionNames);
+  return select(named(spec), named(withWholeRelations(spec)));
 };
 
 /** Returns the actions of one naming that the other naming lacks. */
@@ -64,17 +84,30 @@ export const unfoldLeaves = (spec: Omit<NamedSpec, "shape">, liftsChoicesOf: Lif
   const { occurrences } = unfoldNext(spec.behaviour.next, spec.model, {
     liftsChoicesOf,
     locate: (range) => authoredRange(spec, range),
+    ...(spec.hasWholeRelations && { relations: new Set() }),
   });
   if (spec.actionNames !== "outer") return { occurrences };
+  const wrappers = wrappersOfLeaves({ ...spec, shape: { occurrences } });
   const renamed = new Map<ActionOccurrence, ActionOccurrence>();
-  // An operator precedes the operators that it calls, so the outermost wrapper of a chain comes first.
-  for (const wrapper of occurrences) {
-    if (!canNameSteps(wrapper, spec)) continue;
-    const [action, ...others] = leavesInside(wrapper, { occurrences });
-    if (action !== undefined && others.length === 0 && !action.isAnonymous && !renamed.has(action))
-      renamed.set(action, nameAfterWrapper(action, wrapper, spec.model));
+  for (const [wrapped, wrapper] of wrappers) {
+    renamed.set(wrapper, { ...wrapper, leaf: true, wrapped });
+    for (const inner of occurrences.slice(occurrences.indexOf(wrapper) + 1, occurrences.indexOf(wrapped) + 1))
+      renamed.set(inner, { ...inner, leaf: false, isWrapped: true });
   }
   return { occurrences: occurrences.map((occurrence) => renamed.get(occurrence) ?? occurrence) };
+};
+
+/** Maps each leaf that has a wrapper to the outermost one. */
+export const wrappersOfLeaves = (spec: NamedSpec): ReadonlyMap<ActionOccurrence, ActionOccurrence> => {
+  const wrappers = new Map<ActionOccurrence, ActionOccurrence>();
+  // An operator precedes the operators that it calls, so the outermost wrapper of a chain comes first.
+  for (const wrapper of spec.shape.occurrences) {
+    if (wrapper.isAlias || !canNameSteps(wrapper, spec)) continue;
+    const [action, ...others] = leavesInside(wrapper, spec.shape);
+    if (action !== undefined && others.length === 0 && !action.isAnonymous && !wrappers.has(action))
+      wrappers.set(action, wrapper);
+  }
+  return wrappers;
 };
 
 /** Excludes next-state relations, and operators that take an operator or action, as in `Logged(Send(m))`. */
@@ -88,16 +121,16 @@ const canNameSteps = (
   args.length >= (model.definitions.get(definition.uid) ?? definition).parameters.length;
 
 /**
- * Gives an action the name and arguments of its wrapper. Values that are chosen inside the wrapper, as in
+ * Returns the leaves as a driver receives them. Values that are chosen inside a wrapper, as in
  * `Close == \E d \in Desks : Set(d)`, become further arguments, so that no negative test is lost.
  */
-const nameAfterWrapper = (
-  action: ActionOccurrence,
-  wrapper: ActionOccurrence,
-  model: SpecModel,
-): ActionOccurrence => {
+export const leavesForDrivers = (spec: Pick<NamedSpec, "model" | "shape">): readonly ActionOccurrence[] =>
+  leafOccurrences(spec).map((leaf) => withWrappedChoices(leaf, spec.model));
+
+const withWrappedChoices = (wrapper: ActionOccurrence, model: SpecModel): ActionOccurrence => {
+  const { wrapped: action = wrapper } = wrapper;
   const binders = action.binders.slice(wrapper.binders.length);
-  if (binders.length === 0) return { ...wrapper, leaf: true };
+  if (binders.length === 0) return wrapper;
   const { name, path, definition } = wrapper;
   const [args, parameters] = [[...wrapper.args], [...definition.parameters]];
   for (const { group, names, constant } of binders)

@@ -46,9 +46,9 @@ import { isStandardModule, definingModule } from "../syntax/specModel.ts";
  *
  * An operator is unfolded as long as it only combines other named operators. Any other operator is an action,
  * and the named operators inside it name some of its steps but are not counted separately. An anonymous action in Next is
- * named after its location.
+ * named after its location. A next-state relation that another one extends keeps the actions that it has on its own.
  *
- * Drivers, graph files and stored coverage depend on the leaves, so these rules must not change between releases. They
+ * Drivers, graph files and path files have the names of the leaves, so a change of these rules needs a migration. They
  * only decide under which name a step is counted: calls.ts finds the calls that events and `silent` may name.
  */
 export const unfoldNext = (next: Expression, model: SpecModel, options?: UnfoldOptions): NextShape => {
@@ -58,7 +58,7 @@ export const unfoldNext = (next: Expression, model: SpecModel, options?: UnfoldO
 
 /** Returns the occurrence of an operator that is called inside a leaf. */
 export const occurrenceOfCall = (call: Application, context: Context): ActionOccurrence | undefined =>
-  unfoldNamedAction(call, { ...context, isInNext: false, isEntireNext: false }).occurrences[0];
+  unfoldCall(call, { ...context, isInNext: false, isEntireNext: false }).occurrences[0];
 
 /**
  * The action occurrences in an expression. `isComplete` is true if they cover every step that the expression
@@ -177,13 +177,31 @@ const mayBeAction = (operand: Expression, context: Context): boolean => {
   );
 };
 
+/** A next-state relation is split as if it were all of Next, if that tells more actions apart and one has a name. */
 const unfoldNamedAction = (expression: Application, context: Context): Unfolding => {
+  const asAction = unfoldCall(expression, context);
+  const [operator] = asAction.occurrences;
+  if (operator === undefined || (context.isEntireNext && context.path.length === 0)) return asAction;
+  if (!context.options.relations.has(expression.operator.uid)) return asAction;
+  const asRelation = unfoldCall(expression, { ...context, isEntireNext: true }, true);
+  const actions = asRelation.occurrences.slice(1);
+  return countLeaves(asRelation) > countLeaves(asAction) &&
+    actions.some(({ leaf, isAnonymous }) => leaf && !isAnonymous)
+    ? { occurrences: [{ ...operator, leaf: false, isRelation: true }, ...actions], isComplete: true }
+    : asAction;
+};
+
+const unfoldCall = (
+  expression: Application,
+  context: Context,
+  isRelation = context.path.length === 0,
+): Unfolding => {
   const call = resolveCall(expression, context.scope);
   if (call === undefined) return NOT_UNFOLDED;
   const { definition, argumentTexts } = call;
   const operands = operandsOfCall(call, expression);
   const bodyContext = isUnfoldedCall(call, context) ? enterCall(call, expression, context) : null;
-  const children = bodyContext === null ? NOT_UNFOLDED : unfoldBody(definition.body, bodyContext);
+  const children = bodyContext === null ? NOT_UNFOLDED : unfoldBody(definition.body, bodyContext, isRelation);
   const actionArgument = bodyContext === null ? null : findActionArgument(definition, operands, bodyContext);
   const callContext = {
     ...context,
@@ -350,11 +368,9 @@ const findParameterConjunct = (
   return null;
 };
 
-/** Unfolds the body of an operator. A conjunction is an action, whatever it calls, except in Next itself. */
-const unfoldBody = (body: Expression, context: Context): Unfolding =>
-  body.kind === "apply" && isConjunction(body) && context.path.length > 1
-    ? NOT_UNFOLDED
-    : unfold(body, context);
+/** Unfolds the body of an operator. A conjunction is an action, whatever it calls, except in a next-state relation. */
+const unfoldBody = (body: Expression, context: Context, isRelation: boolean): Unfolding =>
+  body.kind === "apply" && isConjunction(body) && !isRelation ? NOT_UNFOLDED : unfold(body, context);
 
 /** The actions that a LET outside Next defines belong to the enclosing operator. */
 export const isUnfoldedLet = ({ definitions }: Let, { scope, isInNext }: Context): boolean =>

@@ -11,7 +11,7 @@ import {
   type SpecModel,
 } from "../syntax/expression.ts";
 import { resolveCall } from "../syntax/printExpression.ts";
-import { ifPrintable, unqualifiedName, type Scope, type ScopedExpression } from "../syntax/scope.ts";
+import { ifPrintable, type Scope, type ScopedExpression } from "../syntax/scope.ts";
 import { definingModule, isStandardModule } from "../syntax/specModel.ts";
 import { actionArgumentsUsedBy, isActionIn } from "./actionArguments.ts";
 import { conditionalBranches, type ActionContext } from "./actionContext.ts";
@@ -164,9 +164,7 @@ const bodyPositions = (
   if (resolved === undefined || isRepeatedCall(resolved, call, context)) return null;
   const { name, body, parameters } = resolved.definition;
   if (body.kind === "opaque") return null;
-  // In `TraceNext == Next \/ Restart`, a `Next == (A \/ B) /\ history' = ...` has the same form as an action with helpers.
-  // Only its name shows that `A` is not merely a part of it.
-  const isEntireNext = context.isEntireNext || unqualifiedName(name) === "Next";
+  const isEntireNext = context.isEntireNext || context.options.relations.has(resolved.definition.uid);
   const inner = enterCall(resolved, call, { ...context, isEntireNext });
   const ofArguments = new Map([...place.ofArguments, ...parameters.map(({ uid }) => [uid, place] as const)]);
   const { isInNext } = inner;

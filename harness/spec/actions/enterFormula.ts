@@ -40,12 +40,17 @@ import {
   type ExpressionInContext,
   type UnfoldOptions,
 } from "./actionContext.ts";
+import { relationsIn } from "./relations.ts";
 
 /** Returns the context of the next-state relation. */
 export const rootContext = (
   next: Expression,
   model: SpecModel,
-  { liftsChoicesOf = "none", locate = (range) => range }: UnfoldOptions = {},
+  {
+    liftsChoicesOf = "none",
+    locate = (range) => range,
+    relations = relationsIn(model)(next),
+  }: UnfoldOptions = {},
 ): ActionContext => ({
   scope: rootScope(model),
   path: [],
@@ -57,7 +62,7 @@ export const rootContext = (
   stateDependent: stateDependentConstants(model),
   isInNext: true,
   isEntireNext: true,
-  options: { liftsChoicesOf, locate },
+  options: { liftsChoicesOf, locate, relations },
   disjunct: next.at,
   enclosing: [],
 });

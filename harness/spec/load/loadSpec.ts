@@ -41,6 +41,8 @@ export interface LoadedSpec extends Pick<SpecFiles, "specFile" | "cfgFile" | "qu
   readonly shape: NextShape;
   /** The naming of the leaf occurrences in `shape` (default: inner). Change it with `withActionNames`. */
   readonly actionNames?: ActionNames;
+  /** Set if `shape` has the leaves of a stored file. Change it with `withWholeRelations`. */
+  readonly hasWholeRelations?: true;
   /** The Quint actions whose picks the implementation makes. Change it with `withOpenPicks`. */
   readonly openActions?: readonly string[];
   readonly modelValues: ReadonlySet<string>;

@@ -131,7 +131,8 @@ export const contextKey = (
 ): string => {
   // Only the parsed content of the cfg matters, not its file name or its comments.
   const cfg = { ...spec.cfg, file: null, text: null };
-  return digestOf(toolId, root, files, cfg, serializeDeclarations(declarations), options);
+  const naming = [spec.actionNames ?? "inner", spec.hasWholeRelations === true];
+  return digestOf(toolId, root, files, cfg, naming, serializeDeclarations(declarations), options);
 };
 
 /**

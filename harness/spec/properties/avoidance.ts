@@ -1,5 +1,10 @@
 import { memoizeByIdentity } from "../../common/collections.ts";
-import { leafOccurrences, occurrenceText, type ActionOccurrence } from "../actions/actionContext.ts";
+import {
+  leafOccurrences,
+  namesOfCall,
+  occurrenceText,
+  type ActionOccurrence,
+} from "../actions/actionContext.ts";
 import type { DeclaredSpec } from "../load/declarations.ts";
 import { findCalls, type ActionCall } from "../actions/calls.ts";
 import { rootContext } from "../actions/enterFormula.ts";
@@ -60,7 +65,7 @@ const callsOf = memoizeByIdentity(
  */
 const withoutAction = (action: string, spec: LoadedSpec): LoadedSpec => {
   const { shape, behaviour } = spec;
-  const isDisabled = ({ name, path }: ActionOccurrence): boolean => name === action || path.includes(action);
+  const isDisabled = (call: ActionOccurrence): boolean => namesOfCall(call).includes(action);
   const stepsWithoutAction = stepsAround(
     shape.occurrences.filter(({ name }) => name === action),
     callsOf(spec),

@@ -1,6 +1,7 @@
 import path from "node:path";
 import { isConjunction, type Expression } from "../syntax/expression.ts";
-import { leafOccurrences, wholeOccurrences } from "../actions/actionContext.ts";
+import { wholeOccurrences } from "../actions/actionContext.ts";
+import { leavesForDrivers } from "../actions/actionNames.ts";
 import type { LoadedSpec } from "../load/loadSpec.ts";
 import { globalDefinition, stateDefinitions } from "../syntax/specModel.ts";
 import { isIdentifier } from "../values/value.ts";
@@ -83,18 +84,20 @@ const isLoggable = (name: string, { model, cfg }: LoadedSpec): boolean => {
 
 /** Returns the actions that a driver must implement, each with its parameters. */
 export const actionsOfSpec = (spec: LoadedSpec): ReadonlyMap<string, readonly string[]> => {
-  const leafNames = new Set(leafOccurrences(spec).map(({ name }) => name));
-  const types = parameterTypes(spec, createTypeContext(spec));
-  const actions = [...types].filter(([name]) => leafNames.has(name));
-  return new Map(actions.map(([name, parameters]) => [name, [...parameters.keys()]]));
+  const types = parameterTypes(spec, createTypeContext(spec), leavesForDrivers(spec));
+  return new Map([...types].map(([name, parameters]) => [name, [...parameters.keys()]]));
 };
 
-const parameterTypes = (spec: LoadedSpec, context: TypeContext): SpecNames["actions"] => {
+const parameterTypes = (
+  spec: LoadedSpec,
+  context: TypeContext,
+  occurrences = wholeOccurrences(spec),
+): SpecNames["actions"] => {
   const { next } = spec.behaviour;
   const actions = new Map<string, Map<string, ValueType>>();
   const nextName = next.kind === "apply" ? next.operator.name : null;
-  for (const { name, args, binders, leaf } of wholeOccurrences(spec)) {
-    if (name === nextName && !leaf) continue;
+  for (const { name, args, binders, leaf, isRelation } of occurrences) {
+    if (isRelation || (name === nextName && !leaf)) continue;
     const parameters = actions.get(name) ?? new Map<string, ValueType>();
     actions.set(name, parameters);
     for (const { parameter, text } of args) {

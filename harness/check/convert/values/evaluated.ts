@@ -76,8 +76,10 @@ const reachOf = memoizeByIdentity(({ model, behaviour, shape, declarations }: De
           .flatMap((name) => occurrencesOf(name, shape))
           // If an action's choices are arguments, the body of its occurrence lacks their sets and the guards around them.
           // The step of an alias includes other parts of the actions that call it.
-          .map(({ definition, isAlias }) =>
-            isAlias ? behaviour.next : (model.definitions.get(definition.uid) ?? definition).body,
+          .map(({ definition, isAlias, isWrapped }) =>
+            (isAlias ?? isWrapped)
+              ? behaviour.next
+              : (model.definitions.get(definition.uid) ?? definition).body,
           ),
       );
     return {

@@ -13,12 +13,11 @@ import {
   type CoveragePart,
   type Technique,
 } from "../../../report/projectCoverage.ts";
-import { withActionNames } from "../../../spec/actions/actionNames.ts";
 import { planCoverage } from "../../../spec/actions/coveragePlan.ts";
 import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
 import type { Session } from "../../session/session.ts";
 
-// Converts the coverage of each kind of check to one form. Actions have their inner names, as in trace validation.
+// Converts the coverage of each kind of check to one form.
 
 interface Evidence {
   readonly technique: Technique;
@@ -27,10 +26,7 @@ interface Evidence {
   readonly tookBranch: (branch: CoveredBranch, action: CoveredAction) => boolean | null;
 }
 
-const listActions = (spec: LoadedSpec) => {
-  const inner = withActionNames(spec, "inner");
-  return createEmptyCoverage(planCoverage(inner), inner);
-};
+const listActions = (spec: LoadedSpec) => createEmptyCoverage(planCoverage(spec), spec);
 
 const toPart = (
   spec: LoadedSpec,
@@ -73,38 +69,21 @@ export const coverageOfTraces = (spec: LoadedSpec, { traces, totals }: FinalResu
   return toPart(spec, evidence, sumCoverage(listActions(spec), counts));
 };
 
-/** Returns a function that lists the names under which a driver receives the steps of an action. */
-const createNameLookup = (spec: LoadedSpec): ((action: CoveredAction) => readonly string[]) => {
-  const [inner, named] = [withActionNames(spec, "inner").shape.occurrences, spec.shape.occurrences];
-  return ({ action }) =>
-    named.flatMap(({ name, leaf }, index) => (leaf && inner[index]?.name === action ? name : []));
-};
-
 /** Counts the behaviours that a driver has executed. */
 export const coverageOfBehaviours = (
   spec: LoadedSpec,
   { counts }: Tally,
   technique: Technique,
 ): CoveragePart => {
-  const namesOf = createNameLookup(spec);
   const branches = createEmptyCoverage(modelPartsOf(spec).coverage, spec)
     .actions.flatMap(({ action, branches }) => branches.map((branch) => ({ action, key: branchKey(branch) })))
     .map((branch, index) => ({ ...branch, isTaken: countOf(counts.branches, index + 1) > 0 }));
-  const takenNames = (action: CoveredAction) =>
-    namesOf(action).filter((name) => countOf(counts.taken, name) > 0);
   return toPart(spec, {
     technique,
-    tookAction: (action) => takenNames(action).length > 0,
-    tookBranch: (branch, action) => {
-      const [key, names] = [branchKey(branch), takenNames(action)];
-      // Under a wrapper's name, the call sites of a branch begin with those in the wrapper.
-      const same = branches.filter(
-        (other) =>
-          names.includes(other.action) &&
-          (other.action === action.action ? other.key === key : other.key.endsWith(` ${key}`)),
-      );
-      const isKnown = names.every((name) => same.some((other) => other.action === name));
-      return same.some(({ isTaken }) => isTaken) || (isKnown ? false : null);
+    tookAction: ({ action }) => countOf(counts.taken, action) > 0,
+    tookBranch: (branch, { action }) => {
+      const same = branches.filter((other) => other.action === action && other.key === branchKey(branch));
+      return same.length === 0 ? null : same.some(({ isTaken }) => isTaken);
     },
   });
 };
@@ -125,11 +104,9 @@ export const coverageOfReplay = async (
   earlier: readonly CoveragePart[],
   session: Session,
 ): Promise<CoveragePart> => {
-  const namesOf = createNameLookup(spec);
-  const countsOf = (action: CoveredAction) => namesOf(action).flatMap((name) => report.actions[name] ?? []);
   const evidence: Evidence = {
     technique: "replay",
-    tookAction: (action) => countsOf(action).some(({ covered }) => covered > 0),
+    tookAction: ({ action }) => (report.actions[action]?.covered ?? 0) > 0,
     tookBranch: () => null,
   };
   const withoutBranches = toPart(spec, evidence);
@@ -137,17 +114,13 @@ export const coverageOfReplay = async (
     ({ takenBy, branches }) => takenBy.includes("replay") && branches.some(({ taken }) => taken === null),
   );
   if (mayAddBranches !== true || report.verdict !== "conforms" || !isPureModel(spec)) return withoutBranches;
-  const { verdict, dead, outside, notes } = await checkBranches(
-    graph,
-    withActionNames(spec, "inner"),
-    session,
-  );
+  const { verdict, dead, outside, notes } = await checkBranches(graph, spec, session);
   if (verdict !== "known") return { ...withoutBranches, notes };
   const untaken = new Set([...dead, ...outside].map((branch) => `${branch.action} ${branchKey(branch)}`));
   return toPart(spec, {
     ...evidence,
-    tookBranch: (branch, action) =>
-      !untaken.has(`${action.action} ${branchKey(branch)}`) &&
-      (countsOf(action).every(({ edges, covered }) => covered === edges) || null),
+    tookBranch: (branch, { action }) =>
+      !untaken.has(`${action} ${branchKey(branch)}`) &&
+      (report.actions[action]?.covered === report.actions[action]?.edges || null),
   });
 };

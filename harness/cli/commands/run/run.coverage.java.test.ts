@@ -359,8 +359,8 @@ describe("what run compares with the code, in detail", { tags: "nightly" }, () =
   });
 
   it.each([
-    [SMALL, "Fill [replay] true,false"],
-    [LARGE, "Fill [simulation] true,true"],
+    [SMALL, "Pour [replay] true,false"],
+    [LARGE, "Pour [simulation] true,true"],
   ])("counts an action that the driver knows by its wrapper's name: %j", async (models, expected) => {
     const spec = SPEC.replace("Next == Fill", "Pour == Fill\nNext == Pour");
     const { run } = project({ ...TANK, models, actionNames: "outer" }, { "Tank.tla": spec });

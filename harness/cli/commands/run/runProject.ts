@@ -274,7 +274,7 @@ const checkAndExplainModels = async (
     report.models.map(async (model, index) =>
       model.verdict === "conforms" || isAborted(session)
         ? model
-        : addActionArguments(model, requests[index] ?? {}, session),
+        : addActionArguments(model, requests[index] ?? {}, session, project.actionNames),
     ),
   );
   return { ...report, ...models[0], verdict: report.verdict, models };

@@ -22,6 +22,30 @@ export const checkSameDivision = (blobs: readonly ShardBlob[]): Problem | null =
   };
 };
 
+/** Coverage is stored by the number of each action, and 1.4.0 divided some specs into other actions. */
+export const checkSameActions = (blobs: readonly ShardBlob[]): Problem | null => {
+  const actionsOf = ({ part: { found } }: ShardBlob): readonly (readonly [string, string])[] =>
+    (found.kind === "checks"
+      ? found.systems
+      : found.kind === "check"
+        ? [{ name: "", ...found }]
+        : []
+    ).flatMap(({ name, part: { spec } }) =>
+      spec.coverage ? [[name, spec.coverage.actions.map(({ action }) => action).join()] as const] : [],
+    );
+  const expected = new Map(blobs.toReversed().flatMap(actionsOf));
+  const other = blobs.find((blob) =>
+    actionsOf(blob).some(([name, actions]) => actions !== expected.get(name)),
+  );
+  if (other === undefined) return null;
+  return {
+    code: "MRG009",
+    file: other.file,
+    message: `shard ${formatShard(other.part.shard)} counted the coverage of other actions than the shards before it`,
+    repair: "Run all shards with the same version of tla-conformance and the same actionNames.",
+  };
+};
+
 /**
  * Returns whether two blobs have the same spec even though their digests differ. Earlier releases stored a
  * version-specific digest of the parsed spec as `spec`, so the spec files embedded in the blobs are compared

@@ -17,6 +17,7 @@ import { toCheckResult } from "./check/check.ts";
 import { checkGroup } from "./check/checkGroup.ts";
 import { writeReports } from "../program/reporters.ts";
 import { toInterruptedResult } from "../program/program.ts";
+import { computeCoverageTotals } from "../../check/coverage/coverage.ts";
 import { merge } from "./merge.ts";
 import type { CommandResult } from "../session/options.ts";
 import { prepareBlob } from "../session/blob.ts";
@@ -231,10 +232,13 @@ describe("merging check shards", () => {
     readonly input?: Readonly<Record<string, string>>;
     /** The variables of the parsed spec, which can differ between tool versions. */
     readonly variables?: readonly string[];
+    /** The actions whose coverage is counted. */
+    readonly actions?: readonly string[];
   }
 
   /** Builds the result that `check` would return for a shard with the given verdicts, without running TLC. */
-  const checkShard = async ({ shard, traces, input = {}, variables = [] }: ShardFixture, system?: string) => {
+  const checkShard = async (fixture: ShardFixture, system?: string) => {
+    const { shard, traces, input = {}, variables = [], actions } = fixture;
     const blobRequest = await prepareBlob("check", [], {
       shard,
       outDir: root,
@@ -254,8 +258,19 @@ describe("merging check shards", () => {
       },
     }));
     const shape = { shape: { occurrences: [] }, model: { variables: variables.map((name) => ({ name })) } };
+    const at = { module: "Spec", line: 1, column: 1 };
+    const covered = actions?.map((action) => ({ action, at, endLine: 1, taken: 0, branches: [] }));
+    const coverage = covered && { ...computeCoverageTotals(covered), unattributed: 0, notes: [] };
     const part = {
-      spec: { specFile: spec, warnings: [], isSilent: false, times: {}, uncheckedChoices: [], ...shape },
+      spec: {
+        specFile: spec,
+        warnings: [],
+        isSilent: false,
+        times: {},
+        uncheckedChoices: [],
+        ...shape,
+        ...(coverage && { coverage }),
+      },
       traces: traceResults,
       report: {
         durationMs: 1,
@@ -311,6 +326,18 @@ describe("merging check shards", () => {
     const [firstBlob = ""] = readdirSync(directory);
     expect(await mergeErrors(path.join(directory, firstBlob))).toEqual([
       "MRG007 2 shards are missing: 2/3, 3/3",
+    ]);
+  });
+
+  it("rejects shards that count the coverage of different actions", async () => {
+    for (const [index, actions] of [["Next"], ["A", "B"]].entries()) {
+      const shard = { index: index + 1, of: 2 };
+      await writeReports(await checkShard({ shard, traces: { good: "conforms" }, actions }), {
+        reporter: [],
+      });
+    }
+    expect(await mergeErrors()).toEqual([
+      "MRG009 shard 2/2 counted the coverage of other actions than the shards before it",
     ]);
   });
 

@@ -20,7 +20,7 @@ import { toReplayResult } from "./replay/replay.ts";
 import { toSimulationResult } from "./replay/simulate.ts";
 import { missingEvidenceProblems, summarizeRun, toRunResult } from "./run/run.ts";
 import { unitName } from "./run/workUnits.ts";
-import { checkSameDivision, hasSameSpec } from "../../migrations/mixedShards.ts";
+import { checkSameActions, checkSameDivision, hasSameSpec } from "../../migrations/mixedShards.ts";
 
 /**
  * Runs `tla-conformance merge-shards DIR|FILE ...`, which combines shard results into the report that a single
@@ -38,6 +38,7 @@ export const merge = defineCommand(
     failOn(checkSameCommand(blobs));
     failOn(checkSameDivision(blobs));
     failOn(...checkSameInput(blobs), ...checkNoDuplicates(blobs), checkNoneMissing(blobs));
+    failOn(checkSameActions(blobs));
     const findings = blobs.map(({ part: shardResult }) => shardResult.found);
     const read = (file: string): Buffer | null => {
       for (const blob of blobs) {

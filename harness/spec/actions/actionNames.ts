@@ -1,6 +1,7 @@
 import {
   leafOccurrences,
   leavesInside,
+  namesOfCall,
   type ActionOccurrence,
   type NextShape,
   type UnfoldOptions,
@@ -92,7 +93,8 @@ export const unfoldLeaves = (spec: Omit<NamedSpec, "shape">, liftsChoicesOf: Lif
   for (const [wrapped, wrapper] of wrappers) {
     renamed.set(wrapper, { ...wrapper, leaf: true, wrapped });
     for (const inner of occurrences.slice(occurrences.indexOf(wrapper) + 1, occurrences.indexOf(wrapped) + 1))
-      renamed.set(inner, { ...inner, leaf: false, isWrapped: true });
+      if (namesOfCall(wrapped).includes(inner.name))
+        renamed.set(inner, { ...inner, leaf: false, isWrapped: true });
   }
   return { occurrences: occurrences.map((occurrence) => renamed.get(occurrence) ?? occurrence) };
 };

@@ -103,6 +103,8 @@ export const THRESHOLD_TABLE = {
   trialMoves: [20_000, 1],
   /** The successors of a step that are computed at first. The others are computed if the search backtracks to it. */
   firstSuccessors: [32, 1],
+  /** From this number of nodes in a cut on, states are compared up to a permutation of interchangeable names. */
+  symmetryNodes: [64, 1],
   /** The states and steps that stay cached from one run to the next, in the search and in the monitor. */
   cachedSearchStates: [200_000, 0],
   cachedMonitorStates: [5000, 0],

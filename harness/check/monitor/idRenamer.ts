@@ -29,7 +29,7 @@ import {
   describeIdPlaces,
   type ConvertedClass,
   type MonitoredClass,
-} from "./idClasses.ts";
+} from "../convert/values/idClasses.ts";
 import {
   allocateSlot,
   MAX_SLOTS,

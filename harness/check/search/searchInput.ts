@@ -27,6 +27,7 @@ import {
 import { findFirstUses } from "./firstUses.ts";
 import type { RunEvents } from "./runEvents.ts";
 import type { SearchedRun } from "./searchOutput.ts";
+import { symmetryFields } from "./symmetryInput.ts";
 
 // Builds the fields that Batch.java and RunReader.java read.
 
@@ -75,7 +76,12 @@ export const searchFields = (request: SearchRequest, spec: DeclaredSpec): Fields
       ...mergeFields(run),
     });
   });
-  return { ...settingsFields(request, columns.footprints.items, spec), ...columns.fields(), runs };
+  return {
+    ...settingsFields(request, columns.footprints.items, spec),
+    ...columns.fields(),
+    ...symmetryFields(request.runs, tables, spec),
+    runs,
+  };
 };
 
 /** Returns the fields that `readSettings` in Batch.java reads. */

@@ -20,7 +20,7 @@ import tlc2.value.impl.Value;
 /** The cells of a value, as stepAccesses.ts defines them: the elements of a set, or the entries of a function. */
 public final class Cells {
 
-  final boolean isSet;
+  public final boolean isSet;
   /** An element of a set is both a key and its value. */
   public final Value[] keys, values;
 

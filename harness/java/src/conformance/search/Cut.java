@@ -40,6 +40,9 @@ final class Cut {
   Node nodes;
   /** The most recent node with each state, by the id of the state. Null while there are few nodes. */
   private LongMap<Node> byState;
+  int nodeCount;
+  /** The states of the nodes by their canonical fingerprint. Null until `Symmetry` needs them. */
+  LongMap<List<Evaluator.State>> orbits;
 
   Cut(int[] positions) {
     this.positions = positions;
@@ -83,13 +86,12 @@ final class Cut {
   void add(Node node) {
     node.sibling = nodes;
     nodes = node;
+    nodeCount++;
     if (byState != null) {
       byState.put(node.state.id, node);
       return;
     }
-    int count = 0;
-    for (Node other = nodes; other != null; other = other.sibling) count++;
-    if (count <= MOST_LISTED) return;
+    if (nodeCount <= MOST_LISTED) return;
     byState = new LongMap<>();
     for (Node other = nodes; other != null; other = other.sibling) {
       if (byState.get(other.state.id) == null) byState.put(other.state.id, other);
@@ -101,6 +103,7 @@ final class Cut {
     while (nodes != null) nodes = nodes.forget();
     positions = null;
     byState = null;
+    orbits = null;
     candidates = null;
     persistentSets = null;
     observed = null;

@@ -42,6 +42,8 @@ final class Run {
   int[] unreachableGoals;
   /** The obligations that a witness has to meet. Null while the search ignores them. */
   Obligations enforced;
+  /** Null unless states are compared up to a permutation of names. */
+  Symmetry symmetry;
   Orderings orderings = Orderings.NONE;
   /** Null unless values may be merged. `whole` is this run, or the one of which it is a partition. */
   MergePlan mergePlan;

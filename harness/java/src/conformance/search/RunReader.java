@@ -22,6 +22,8 @@ final class RunReader {
   /** The shape of a plain event is its kind. The other shapes are numbered after the kinds. */
   private final int kindCount;
   private final Map<String, Integer> shapes = new HashMap<>();
+  /** Null if no names are interchangeable. */
+  private final CanonicalForm canonicalForm;
 
   RunReader(Batch batch) {
     in = batch.request.in;
@@ -38,6 +40,7 @@ final class RunReader {
     predecessors = in.column("predecessors");
     footprintNumbers = in.column("footprintNumbers");
     firstUses = in.column("firstUses");
+    canonicalForm = in.flag("isSymmetric") ? new CanonicalForm(in) : null;
   }
 
   Run read() {
@@ -71,6 +74,7 @@ final class RunReader {
     run.shrinks = in.flag("shrinks");
     run.isPartition = in.flag("isPartition");
     run.mergePlan = MergePlan.read(in);
+    if (canonicalForm != null && run.reduces && !run.continues) run.symmetry = new Symmetry(canonicalForm);
     return run;
   }
 

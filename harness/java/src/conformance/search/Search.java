@@ -720,12 +720,19 @@ final class Search {
     return run.enforced == null || run.enforced.advance(this, node);
   }
 
+  /** `twins` are the nodes of the same cut and state. Those with a symmetric state may also cover a node. */
+  private boolean isCovered(Node node, Node twins) {
+    if (isCoveredBy(node, twins)) return true;
+    if (run.symmetry == null || run.enforced != null || candidates.eagerEvents != null) return false;
+    return run.symmetry.covers(node, others -> isCoveredBy(node, others)) && candidates.applied(Candidates.SYMMETRY);
+  }
+
   /**
    * Whether an earlier node can make every move that this one can. It has the same cut and state, has taken no more
    * silent steps, and has used the same indeterminate operations or, with subsumption, only some of them: the others
    * need not take effect.
    */
-  private boolean isCovered(Node node, Node twins) {
+  private boolean isCoveredBy(Node node, Node twins) {
     for (Node twin = twins; twin != null; twin = twin.twin) {
       boolean isSameStep = node.isInsideEvent()
         ? twin.event == node.event && twin.done == node.done

@@ -1,14 +1,7 @@
-import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { unitOf } from "../convert/values/conversions.ts";
-import type { MappingPlan } from "../convert/values/mappingPlan.ts";
-import {
-  contains,
-  isSmall,
-  numbersOf,
-  typesOf,
-  type Use,
-  type ValueClass,
-} from "../convert/values/valueClass.ts";
+import type { LoadedSpec } from "../../../spec/load/loadSpec.ts";
+import { unitOf } from "./conversions.ts";
+import type { MappingPlan } from "./mappingPlan.ts";
+import { contains, isSmall, numbersOf, typesOf, type Use, type ValueClass } from "./valueClass.ts";
 
 /** A class of values that the spec only copies and tests for equality. docs/maintainers/search.md has the argument. */
 export interface IdClass {

@@ -110,7 +110,7 @@ describe("a silent clock without a bound", () => {
   test("may have other steps and directions, or wait for another silent action", NIGHTLY, async () => {
     const at = (now: number) => [log(step("Count", { now }))];
     await check(["Jump"], { "conforms: even": at(1000), "diverges: odd": at(1001) });
-    await check(["Down"], { "conforms: down": at(-1000), "silent-bound: up": at(1) });
+    await check(["Down"], { "conforms: down": at(-1000), "diverges: up": at(1) });
     await check(["Wait", "Renew"], {
       "conforms: renewed": [log(step("Count", { now: 101, until: 102 }))],
       "diverges: not renewed": [log(step("Count", { now: 101, until: 100 }))],

@@ -19,15 +19,15 @@ import type { LogSource } from "../read/logSource.ts";
 import type { TestSettings } from "../fixtures/testSpec.ts";
 
 /**
- * Client 1 may close any lease, so not all ids are alike. A stalled lease exceeds every bound on silent steps, and the
- * guards read its clock, so that more steps might matter.
+ * Client 1 may close any lease, so not all ids are alike. A stalled lease exceeds every bound on silent steps, and an
+ * overdue one may do anything, so that more steps might matter.
  */
 const LEASE = String.raw`
 EXTENDS Naturals
 VARIABLES phase, owner, ticks
 Init == phase = "new" /\ owner = 0 /\ ticks = 0
 IsOverdue == ticks > 5000
-Move(from, to) == (phase = from \/ IsOverdue) /\ phase' = to /\ ticks' = 0
+Move(from, to) == (phase = from \/ IsOverdue) /\ phase' = to /\ ticks' = IF IsOverdue THEN ticks ELSE 0
 Open(c) == Move("new", "open") /\ owner' = c
 Use(c) == Move("open", "open") /\ owner = c /\ UNCHANGED owner
 Close(c) == Move("open", "closed") /\ (owner = c \/ c = 1 \/ IsOverdue) /\ UNCHANGED owner

@@ -21,7 +21,7 @@ const isRefutedEarly = (report: TraceReport | undefined): boolean =>
 const compare = async (seed: number, count: number) => {
   const random = createRandom(seed);
   const settings = SETTINGS[seed % SETTINGS.length];
-  const options = { module: generateExpressionSpec(random), ...settings };
+  const options = { module: generateExpressionSpec(random, seed % 2 === 1), ...settings };
   const isSilent = settings?.declarations !== undefined;
   const runs = Object.fromEntries(
     Array.from({ length: count }, (_, index) => [

@@ -18,7 +18,7 @@ import tlc2.value.impl.Value;
 
 /**
  * Lets TLC evaluate an expression for which shapes have no rule. Only the exact variables and symbols get a value. The
- * result is ANY if TLC reads another one, makes an open choice, or fails.
+ * result is ANY if TLC reads another one, meets a prime, makes an open choice, or fails.
  */
 final class ExactExpressions {
 
@@ -38,10 +38,10 @@ final class ExactExpressions {
   }
 
   Shape eval(OpApplNode node, ShapeScope scope, boolean isPrimed) {
-    // The values of the symbols would be wrong under a prime, and shapes do not know the length of the behaviour.
+    // Shapes do not know the length of the behaviour.
     if (node.getLevel() > LevelConstants.VariableLevel || spec.countsLevels) return ANY;
     Shape.work += WORK;
-    Context context = contextOf(scope, node, isPrimed);
+    Context context = contextOf(scope, scope.instance(), node, isPrimed);
     TLCState state = TLCState.Empty.createEmpty();
     Shape[] variables = evaluator.state(isPrimed);
     for (int i = 0; i < spec.variables.length; i++) {
@@ -56,7 +56,7 @@ final class ExactExpressions {
     PickTool tool = spec.pickTool();
     Choices.Policy policy = new Choices.Policy(Mode.FIRST);
     choices.begin(null, policy);
-    choices.results.isSuspended = tool.isAssuming = true;
+    choices.results.isSuspended = tool.isAssuming = tool.forbidsPrimes = true;
     // The expression may be one that an event names, which must not do I/O.
     EventGuard.enter();
     try {
@@ -65,19 +65,24 @@ final class ExactExpressions {
       boolean isOpen = policy.hasOmittedChoices || choices.results.lastingGap != null;
       return value == null || isOpen ? ANY : ValueShapes.shapeOf(value);
     } finally {
-      choices.results.isSuspended = tool.isAssuming = Conf_SideEffects.isInEvent = false;
+      choices.results.isSuspended = tool.isAssuming = tool.forbidsPrimes = Conf_SideEffects.isInEvent = false;
       choices.end();
     }
   }
 
-  private Context contextOf(ShapeScope scope, OpApplNode node, boolean isPrimed) {
+  private Context contextOf(ShapeScope scope, ShapeScope instance, OpApplNode node, boolean isPrimed) {
     if (scope.outer == null) return Context.Empty;
-    Context outer = contextOf(scope.outer, node, isPrimed);
+    Context outer = contextOf(scope.outer, instance, node, isPrimed);
     // TLC finds the definitions of a LET by itself.
     if (!(scope.symbol instanceof SymbolNode symbol) || symbol instanceof OpDefNode) return outer;
     Object meaning = scope.meaning;
     if (meaning instanceof Closure closure) {
-      if (!closure.isLocalValue()) return outer.cons(symbol, closure.definition);
+      if (!closure.isLocalValue()) {
+        // TLC would evaluate the operator with the substitutions that apply here.
+        boolean isSame =
+          closure.scope.instance() == instance || closure.definition.getLevel() == LevelConstants.ConstantLevel;
+        return outer.cons(symbol, isSame ? closure.definition : UNKNOWN);
+      }
       boolean mayBeUsed =
         closure.body == null ||
         symbol.getKind() == ASTConstants.VariableDeclKind ||

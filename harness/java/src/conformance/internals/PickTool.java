@@ -1,5 +1,6 @@
 package conformance.internals;
 
+import java.util.Set;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDeclNode;
@@ -33,12 +34,15 @@ final class PickTool extends ToolCopy {
   }
 
   static final int MOST_ELEMENTS = 100_000;
+  private static final Set<String> PRIMING = Set.of("'", "UNCHANGED", "$SquareAct", "$AngleAct");
   private static final OpenCell OPEN_CELL = new OpenCell();
 
   private final Definitions definitions = new Definitions(this, true);
   private boolean isInitial;
   /** Set while a state is only assumed or partly known, so that no argument may remember a value that depends on it. */
   boolean isAssuming;
+  /** Set while symbols are bound to their values in one state, which a prime would not change. */
+  boolean forbidsPrimes;
   /** The number of arguments that the current evaluation has computed without remembering them. */
   private int arguments;
   /** Some Java operators hide exceptions, so the reads are also counted. */
@@ -124,6 +128,10 @@ final class PickTool extends ToolCopy {
     String operator = node.getOperator().getName().toString();
     // ENABLED would take a variable without a value for one that it may assign.
     if (isAssuming && (operator.equals("ENABLED") || (meaning instanceof OpDeclNode && isUnknown(meaning, from)))) {
+      openReads++;
+      throw OPEN_CELL;
+    }
+    if (forbidsPrimes && PRIMING.contains(operator)) {
       openReads++;
       throw OPEN_CELL;
     }

@@ -146,14 +146,17 @@ final class ShapeScope {
     return definition.getBody() == null ? "" : new Closure(definition.getBody(), definition, scope);
   }
 
+  /** Returns the scope of the innermost substitution, or else the outermost scope. */
+  ShapeScope instance() {
+    ShapeScope scope = this;
+    while (scope.outer != null && !(scope.symbol instanceof OpDeclNode)) scope = scope.outer;
+    return scope;
+  }
+
   /** Returns the scope of the body of an operator that is called here. */
   ShapeScope enter(Closure callee, OpApplNode call) {
-    ShapeScope scope = callee.scope;
-    if (scope == null) {
-      // As in TLC, the definitions of an instance see its substitutions through their caller.
-      scope = this;
-      while (scope.outer != null && !(scope.symbol instanceof OpDeclNode)) scope = scope.outer;
-    }
+    // As in TLC, the definitions of an instance see its substitutions through their caller.
+    ShapeScope scope = callee.scope == null ? instance() : callee.scope;
     for (int i = 0; i < call.getArgs().length; i++) {
       FormalParamNode parameter = callee.definition.getParams()[i];
       scope = scope.with(parameter, argument(call.getArgs()[i]));

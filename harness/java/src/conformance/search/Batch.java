@@ -70,6 +70,7 @@ public final class Batch {
   int largestOrder;
   /** Whether a search of the current run has tried successors in another order than TLC's. */
   boolean hasReordered;
+  boolean trustsShapes = true;
 
   /** The constraints on the initial state, by index, whose logged start is an initial state of the spec. */
   final Set<Integer> initialStarts = new HashSet<>();
@@ -194,7 +195,7 @@ public final class Batch {
       multipliers = new Multipliers();
       watchdog.begin(number, run);
       try {
-        Result result = run.blocked == null ? decideWithObligations(evaluator) : Anomaly.find(run, evaluator);
+        Result result = answer(evaluator);
         watchdog.end(result.withInitialStart(initialStarts.contains(run.first)));
       } catch (Request.Cancelled | OutOfMemoryError limit) {
         if (furthest != null) watchdog.sendSample(furthest, multipliers);
@@ -205,6 +206,17 @@ public final class Batch {
       }
     }
     return true;
+  }
+
+  /** If the lookahead turns out to be wrong about the spec, the rest of the batch is searched without it. */
+  private Result answer(Evaluator evaluator) {
+    try {
+      return run.blocked == null ? decideWithObligations(evaluator) : Anomaly.find(run, evaluator);
+    } catch (Lookahead.Contradiction contradiction) {
+      trustsShapes = false;
+      reductions.clear();
+      return answer(evaluator);
+    }
   }
 
   /** Obligations make the search more expensive, so they are only enforced if the first witness does not meet them. */

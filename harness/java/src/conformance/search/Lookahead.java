@@ -17,6 +17,16 @@ final class Lookahead {
     HOPELESS,
   }
 
+  /** TLC has taken steps that a sweep has ruled out, so nothing that the search has dropped can be trusted. */
+  static final class Contradiction extends IllegalStateException {
+
+    private static final long serialVersionUID = 1;
+
+    Contradiction() {
+      super("the lookahead has ruled out steps that TLC has taken");
+    }
+  }
+
   /** What is known of a node. */
   static final class Prospect {
 
@@ -82,7 +92,9 @@ final class Lookahead {
   private boolean applies() {
     Batch batch = search.evaluator.batch;
     if (search.best == null || search.best.cut.events >= run.required || search.initial.failure != null) return false;
-    if (!run.reduces || !batch.isPure || run.enforced != null || !run.detached.isEmpty()) return false;
+    if (
+      !batch.trustsShapes || !run.reduces || !batch.isPure || run.enforced != null || !run.detached.isEmpty()
+    ) return false;
     return batch.hasSilent || run.hasRules || run.hasOneOrder() || search.hasBranched;
   }
 
@@ -94,7 +106,7 @@ final class Lookahead {
 
   /** A mistake in the approximation must not become a verdict. */
   private static void check(int events, int bound) {
-    if (events > bound) throw new IllegalStateException("the lookahead has ruled out steps that TLC has taken");
+    if (events > bound) throw new Contradiction();
   }
 
   /** Decides about the node that comes next in the queue. */

@@ -93,11 +93,7 @@ final class ShapeEvaluator {
       if (meaning instanceof String name) return builtIn(name, call, scope, isPrimed);
       if (meaning instanceof Shape shape) return call.getArgs().length == 0 ? shape : ANY;
       if (meaning instanceof Closure callee) return callOf(callee, call, scope, isPrimed);
-      if (meaning instanceof ChoiceHook hook) {
-        return hook.kind == ChoiceHook.Kind.CHOOSE
-          ? choose(hook.original, call, scope, isPrimed)
-          : exact.eval(call, scope, isPrimed);
-      }
+      if (meaning instanceof ChoiceHook hook) return hooked(hook, call, scope, isPrimed);
       isRead[(Integer) meaning] = true;
       Shape value = state(isPrimed)[(Integer) meaning];
       return value == null ? ANY : value;
@@ -193,6 +189,14 @@ final class ShapeEvaluator {
       if (truth != not(decisive)) result = ANY;
     }
     return result;
+  }
+
+  private Shape hooked(ChoiceHook hook, OpApplNode call, ShapeScope scope, boolean isPrimed) {
+    if (hook.kind == ChoiceHook.Kind.CHOOSE) return choose(hook.original, call, scope, isPrimed);
+    // TLC prints `1..3` and `{1, 2, 3}` differently, but they have one shape.
+    boolean printsTable =
+      hook.kind == ChoiceHook.Kind.TO_STRING && eval(call.getArgs()[0], scope, isPrimed) instanceof ShapeTable;
+    return printsTable ? ANY : exact.eval(call, scope, isPrimed);
   }
 
   /** `call` is the node in the spec, which may have a hook in place of the CHOOSE. */

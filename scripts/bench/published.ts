@@ -118,7 +118,7 @@ const measure = async ({ request, verdicts }: Checker, limit: number, bench: Ben
   return { verdict, seconds: usage?.cpuSeconds ?? NaN };
 };
 
-const GOALS = { seconds: 10, undecided: 2, worstRatio: { most: 1.2 }, totalRatio: { most: 0.5 } } as const;
+const GOALS = { seconds: 10, undecided: 0, worstRatio: { most: 1.2 }, totalRatio: { most: 0.5 } } as const;
 
 const formatMeasurement = ({ verdict = "no verdict", seconds }: Measurement): string =>
   `${verdict.padEnd(10)} ${seconds.toFixed(1).padStart(5)} s`;

@@ -3,7 +3,7 @@ import type { Trace } from "../../../traces/format/trace.ts";
 import { isTotalOrder } from "../../../traces/ordering/runOrder.ts";
 import { withEvaluatorPool } from "../../evaluator/pool.ts";
 import type { DeclaredSpec } from "../../spec/load/declarations.ts";
-import type { ConfigAdvice } from "../checkReport.ts";
+import type { ConfigAdvice, TraceReport } from "../checkReport.ts";
 import { toTraceSource } from "../assemble/traceSource.ts";
 import { listCauses } from "../decide/causes.ts";
 import { STOP_CAUSES } from "../decide/inconclusiveReasons.ts";
@@ -14,6 +14,7 @@ import { validateTraces, type RunSession } from "../validateTraces.ts";
 import { applyChange, findStart, findUnloggedActions, toConfigKeys } from "./configChanges.ts";
 import { findAdvice, hasMismatch, type TryChange } from "./findAdvice.ts";
 import type { RunStore } from "../runStore.ts";
+import { thresholds } from "../../../traces/thresholds.ts";
 
 // Advice is added to finished results, and changes no verdict. Whereas a correction (explain/corrections) edits a few
 // events near the divergence, advice changes the generated module, so each trial validates the whole run again.
@@ -90,13 +91,22 @@ export const withAdvice = async (
 const selectRuns = ({ traces, spec }: ValidationResult): readonly ValidatedTrace[] => {
   const failures = traces.filter(
     ({ outcome }) =>
-      !outcome.expected && hasMismatch(outcome.report) && !hasOnlyPropertyViolations(outcome.report),
+      !outcome.expected &&
+      hasMismatch(outcome.report) &&
+      !hasOnlyPropertyViolations(outcome.report) &&
+      !hasTooManyStates(outcome.report),
   );
   const byName = new Map(failures.map((trace) => [trace.file, trace]));
   return listCauses(traces, spec.literals)
     .flatMap(({ example }) => byName.get(example) ?? [])
     .slice(0, MAX_RUNS);
 };
+
+/** Whether the search has stalled on its states and has not listed them. More silent actions would only add states. */
+const hasTooManyStates = ({ search }: Pick<TraceReport, "search">): boolean =>
+  search !== undefined &&
+  search.reductions.includes("projection") &&
+  search.moves > thresholds.lookaheadMoves;
 
 /** Returns the first events of a longer run, unless they may have happened in several orders. */
 const takePrefix = ({ file, header, events, order }: Trace, length: number): Trace | undefined =>

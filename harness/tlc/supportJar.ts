@@ -24,6 +24,7 @@ import {
   NO_PORTS_PATCH,
   PATCHES,
   SYMMETRY_PATCHES,
+  KEY_PATCH,
   UNION_PATCHES,
   WHOLE_CFG_PATCH,
 } from "./patches/patches.ts";
@@ -68,6 +69,7 @@ const OTHER_PATCHES = [
   ...SYMMETRY_PATCHES,
   ...COVERAGE_PATCHES,
   ...UNION_PATCHES,
+  KEY_PATCH,
 ];
 
 /**

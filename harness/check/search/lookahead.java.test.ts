@@ -44,3 +44,26 @@ test("unlogged choices and silent steps do not multiply the moves", async () => 
   for (const [name, { search }] of Object.entries(reports)) expect(search?.moves, name).toBeLessThan(20_000);
   expect(reports["conforms: many silent steps of one kind"]?.search?.moves).toBeLessThan(500);
 });
+
+test(
+  "a step that TLC takes although shapes rule it out only ends the lookahead",
+  { tags: "nightly" },
+  async () => {
+    // TLC equates the empty sequence with the empty string, which shapes know only at the top of a value.
+    const module = String.raw`EXTENDS Integers
+VARIABLES s, words
+Init == s = 0 /\ words = {""}
+Listed == <<>> \in words /\ UNCHANGED <<s, words>>
+Nested == <<<<>>>> = <<"">> /\ UNCHANGED <<s, words>>
+Pick == s' \in 1..2000 /\ UNCHANGED words
+Reveal(h) == s = h + 1 /\ UNCHANGED <<s, words>>
+Next == Listed \/ Nested \/ Pick \/ \E h \in Nat : Reveal(h)`;
+    const late = log("Pick", { action: "Reveal", args: { h: 1999 } });
+    const reports = await checkRuns(
+      { "conforms: listed": [log(late, "Listed")], "conforms: nested": [log("Nested", late)] },
+      { module },
+    );
+    expect(wrongVerdicts(reports)).toEqual([]);
+    expect(Object.values(reports).map(({ search }) => search?.reductions)).toEqual([["projection"], []]);
+  },
+);

@@ -41,6 +41,8 @@ public final class Sets {
 
   /** The size that is assumed for a set of an unknown kind. */
   private static final double UNKNOWN_SIZE = 1_000;
+  /** The parts of a larger union are not computed for its size. */
+  private static final int MOST_COUNTED_PARTS = 10_000;
 
   private Sets() {}
 
@@ -70,6 +72,13 @@ public final class Sets {
     }
     if (set instanceof SetOfRcdsValue) return productOf(((SetOfRcdsValue) set).values);
     if (set instanceof SetOfTuplesValue) return productOf(((SetOfTuplesValue) set).sets);
+    if (
+      set instanceof UnionValue union &&
+      union.set instanceof Conf_UnionParts parts &&
+      parts.partCount() > MOST_COUNTED_PARTS
+    ) {
+      return parts.partCount() * UNKNOWN_SIZE;
+    }
     return unitedSetsOf(set) == null ? UNKNOWN_SIZE : sumOf(unitedSetsOf(set));
   }
 

@@ -133,7 +133,15 @@ final class ShapeOperators {
     }
     if (set instanceof LargeSet large && element.isExact) return Shape.of(Sets.contains(large.set, element.toValue()));
     ShapeTable table = setIn(set);
-    return table.surelyHas(element) ? TRUE : table.overlapping(element).isEmpty() ? FALSE : ANY;
+    if (table.surelyHas(element)) return TRUE;
+    return table.overlapping(element).isEmpty() && !mayBeListedAsString(element, table) ? FALSE : ANY;
+  }
+
+  /** TLC may equate a sequence with a string. */
+  private static boolean mayBeListedAsString(Shape element, ShapeTable set) {
+    if (element.family != Family.FUNCTION || ShapeSequence.ofSure(element) == null) return false;
+    for (Entry entry : set.entries) if (entry.key().mayBeString()) return true;
+    return false;
   }
 
   private static Shape isEmpty(ShapeTable set) {

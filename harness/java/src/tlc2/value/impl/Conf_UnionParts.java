@@ -97,6 +97,11 @@ public final class Conf_UnionParts extends EnumerableValue {
     return size > MOST_PRINTED;
   }
 
+  /** Returns an estimate, without computing the parts. */
+  public double partCount() {
+    return parts == null ? source.partCount() : parts.length;
+  }
+
   /** Returns some parts, among them all that contain a value. */
   public Value[] partsFor(Value element) {
     return parts == null ? source.partsFor(element) : parts;

@@ -80,6 +80,7 @@ function* replayTask<World>(
   const { graph, cover, seed = 1, negative, commandFor = () => null, onShardResult, signal } = request;
   const started = performance.now();
   const engine = { graph, driver };
+  driver.expectStates?.(graph);
   const sample = createSample(graph, negative, seed);
   const groups = createFailureGroups(graph);
   const { coverResult, negativeTester, endReason } = yield* runAllTests(engine, request, sample, groups);

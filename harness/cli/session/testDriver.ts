@@ -27,7 +27,10 @@ export const openSpecDriver = async (
   );
   if (!opened.ok) return opened;
   const stop = (): Promise<void> => opened.value.stop().finally(stateFunctions.close);
-  return success({ ...opened.value, stop, variablesOf: stateFunctions.variablesOf });
+  const { expectStates, variablesOf } = stateFunctions;
+  const use: LoadedDriver["use"] = (request, test) =>
+    opened.value.use(request, (driver) => test({ ...driver, expectStates }));
+  return success({ ...opened.value, use, stop, variablesOf });
 };
 
 /** A started driver, and the spec with the arguments that it chooses itself left open. */

@@ -190,6 +190,7 @@ const runPart = <World>(
   const { driver, observer, generator } = test;
   const mayChoose = openActionsOf(driver, generator.model).length > 0;
   const { graph, source, transitionOf, disabledStepOf } = planPart(part, test);
+  driver.expectStates?.({ states: part.transitions.length + 1, stateOf: graph.stateOf });
   let point = from && { state: 0, trail: 0 as Trail, before: part.start.values, world: from.world };
   const steps = runPath({ graph, driver }, point ?? 0, source, {
     mayDivert: (edge, { kind }) => kind === "unobserved" && transitionOf(edge)?.isOutside !== true,

@@ -4,7 +4,7 @@ import { workerData } from "node:worker_threads";
 import { failure, success, type Result } from "../../../traces/problem.ts";
 import { errorToString } from "../../common/text.ts";
 import { withEvaluator, type Evaluator } from "../../evaluator/evaluator.ts";
-import { createValueReader, type EncodedValue } from "../../evaluator/values.ts";
+import { createValueReader, itemAt, type EncodedValue } from "../../evaluator/values.ts";
 import type { SpecFiles } from "../../spec/load/loadModel.ts";
 import { loadSpec, type LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { TlaValue } from "../../spec/values/value.ts";
@@ -26,21 +26,39 @@ export interface HostSettings extends Pick<TlcSession, "toolchain" | "runDir" | 
   readonly sources: readonly SpecFiles[];
 }
 
-/** The values are encoded. Each element of `operands` is a tuple. */
+/** The values are encoded, and `operands` is a tuple. */
 interface Evaluation {
   readonly name: string;
   readonly state: ReadonlyMap<string, string>;
-  readonly operands: readonly string[];
+  readonly operands: string;
+}
+
+/** Each point has the encoded values of `variables`, which the function reads, and then the tuple of operands. */
+interface Tabulation {
+  readonly name: string;
+  readonly variables: readonly string[];
+  readonly points: readonly (readonly string[])[];
+}
+
+/** For each point, an index into `values`, or -1 if the function has no value there. */
+export interface Table {
+  readonly indexes: readonly number[];
+  readonly values: readonly EncodedValue[];
 }
 
 /** Null ends the thread. */
-export type HostRequest = { readonly find: string } | Evaluation | null;
+export type HostRequest = { readonly find: string } | Evaluation | Tabulation | null;
 
 export type HostReply =
   | Result<StateFunction>
-  | readonly Result<TlaValue>[]
+  | Result<TlaValue>
+  /** A failure has no problems, because it may be due to a point that the driver never reports. */
+  | Result<Table>
   /** An internal error. */
   | string;
+
+/** A function that needs longer for a batch gains nothing from batches. */
+const BATCH_MILLISECONDS = 5000;
 
 const { port, posted, sources, ...settings } = workerData as HostSettings & Channel;
 const stopper = new AbortController();
@@ -49,6 +67,7 @@ const requests = on(port, "message");
 const unusedSources = [...sources];
 const names: string[] = [];
 let spec: LoadedSpec | undefined;
+let loads = 0;
 
 const nextRequest = async (): Promise<HostRequest> => ((await requests.next()).value as [HostRequest])[0];
 
@@ -72,8 +91,7 @@ const find = async (name: string): Promise<Result<StateFunction>> => {
 const evaluate = async (
   evaluator: Evaluator,
   loaded: LoadedSpec,
-  { name, state }: Evaluation,
-  operands: string,
+  { name, state, operands }: Evaluation,
 ): Promise<Result<TlaValue>> => {
   const values = loaded.model.variables.map((variable) => state.get(variable.name));
   const answer = await evaluator.request<{
@@ -89,22 +107,45 @@ const evaluate = async (
     : failure(...problemsOfStop(answer.stop, loaded, session.runDir));
 };
 
-/** Answers evaluations with a module for the names that are known so far. Returns the first other request. */
-const serveEvaluations = (first: Evaluation, loaded: LoadedSpec): Promise<HostRequest> => {
-  const runDir = path.join(session.runDir, String(names.length));
+const tabulate = async (
+  evaluator: Evaluator,
+  { model }: LoadedSpec,
+  { name, variables, points }: Tabulation,
+): Promise<Result<Table>> => {
+  const columns = model.variables.map((variable) => variables.indexOf(variable.name));
+  const encode = (point: readonly string[]): string =>
+    `<<${columns.map((column) => (column < 0 ? "0" : point[column])).join(", ")}>> ${itemAt(point, variables.length)}`;
+  if ((await evaluator.load()) !== undefined) return failure();
+  let hasTimedOut = false as boolean;
+  const timer = setTimeout(() => {
+    hasTimedOut = true;
+    evaluator.cancel();
+  }, BATCH_MILLISECONDS);
+  const fields = { definition: definitionFor(names.indexOf(name)), points: points.map(encode) };
+  const answer = await evaluator.request<Table>("tabulate", fields, { isTransient: true });
+  clearTimeout(timer);
+  return answer.ok && !hasTimedOut ? success(answer.value) : failure();
+};
+
+/**
+ * Answers requests with a module for the names that are known so far, up to a lookup or a failed batch, after which
+ * the evaluator may be unusable. Returns the next request.
+ */
+const serveEvaluations = (first: Evaluation | Tabulation, loaded: LoadedSpec): Promise<HostRequest> => {
+  loads += 1;
+  const runDir = path.join(session.runDir, String(loads));
   return withEvaluator(
     createFunctionModule(names, loaded),
     loaded,
     { ...session, runDir },
     async (evaluator) => {
       let request: HostRequest = first;
-      for (; request !== null && "state" in request; request = await nextRequest()) {
-        const evaluation = request;
-        reply(
-          await Promise.all(
-            evaluation.operands.map((operands) => evaluate(evaluator, loaded, evaluation, operands)),
-          ),
-        );
+      for (; request !== null && "name" in request; request = await nextRequest()) {
+        const result = await ("points" in request
+          ? tabulate(evaluator, loaded, request)
+          : evaluate(evaluator, loaded, request));
+        reply(result);
+        if ("points" in request && !result.ok) return nextRequest();
       }
       return request;
     },

@@ -1,30 +1,19 @@
 import { once } from "node:events";
 import path from "node:path";
-import type { Problem, Result } from "../../../traces/problem.ts";
-import { memoizeByIdentity } from "../../common/collections.ts";
-import { truncateText } from "../../common/text.ts";
-import { encodeSpecValue, itemAt } from "../../evaluator/values.ts";
+import type { Result } from "../../../traces/problem.ts";
+import { itemAt } from "../../evaluator/values.ts";
 import type { SpecFiles } from "../../spec/load/loadModel.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { canonicalText, entriesOf, fn, seq, type TlaValue } from "../../spec/values/value.ts";
+import { entriesOf, fn, seq, type TlaValue } from "../../spec/values/value.ts";
 import type { TlcSession } from "../../tlc/job.ts";
 import { MIN_PARSE_SECONDS } from "../../tlc/parseLimits.ts";
 import type { StateFunctionValue } from "../compare.ts";
-import type { SpecState } from "../driver.ts";
 import { DriverError, type StateFunctions } from "../driverFile/driverContext.ts";
 import { watchInterrupts } from "../driverFile/interrupts.ts";
 import { startThread } from "../driverFile/thread.ts";
 import type { StateFunction } from "./functionModule.ts";
+import { createFunctionValues } from "./functionValues.ts";
 import type { HostReply, HostRequest, HostSettings } from "./stateFunctionHost.ts";
-
-/** The total length of the keys of the cached values. A simulation meets new states without end. */
-const MAX_CACHED_LENGTH = 32_000_000;
-
-/** The drivers of a spec's mutants share the values. */
-const cacheOf = memoizeByIdentity((_spec: LoadedSpec) => ({
-  values: new Map<string, TlaValue>(),
-  length: 0,
-}));
 
 /** Returns synchronous access to the state functions of a spec. TLC starts only if a driver reports one. */
 export const openStateFunctions = (
@@ -35,37 +24,14 @@ export const openStateFunctions = (
   const host = connectHost(sources, session);
   const lookups = new Map<string, Result<StateFunction>>();
   const functions = new Map<string, StateFunction>();
-  const cache = cacheOf(spec);
+  const variablesOf = (name: string): readonly string[] => functions.get(name)?.variables ?? [];
+  const { apply, expectStates } = createFunctionValues(spec, host.ask, variablesOf);
 
   const find = (reported: string): Result<StateFunction> => {
     const result = lookups.get(reported) ?? (host.ask({ find: reported }, reported) as Result<StateFunction>);
     lookups.set(reported, result);
     if (result.ok) functions.set(result.value.name, result.value);
     return result;
-  };
-
-  /** Applies a function to each tuple of operands. A pure function depends only on these and on its variables. */
-  const apply = (
-    name: string,
-    state: SpecState,
-    tuples: readonly TlaValue[],
-  ): readonly TlaValue[] | Error => {
-    const encoded = new Map([...state].map(([variable, value]) => [variable, encodeSpecValue(value)]));
-    const prefix = [name, ...(functions.get(name)?.variables ?? []).map((read) => encoded.get(read))].join(
-      " ",
-    );
-    const keyOf = (tuple: TlaValue): string => `${prefix} ${encodeSpecValue(tuple)}`;
-    if (cache.length > MAX_CACHED_LENGTH) Object.assign(cache, { values: new Map(), length: 0 });
-    const missing = tuples.filter((tuple) => !cache.values.has(keyOf(tuple)));
-    const request = { name, state: encoded, operands: missing.map(encodeSpecValue) };
-    const results = missing.length === 0 ? [] : (host.ask(request, name) as readonly Result<TlaValue>[]);
-    for (const [index, result] of results.entries()) {
-      const tuple = missing[index] ?? NO_OPERANDS;
-      if (!result.ok) return new DriverError(evaluationProblem(name, tuple, state, result.problems));
-      cache.values.set(keyOf(tuple), result.value);
-      cache.length += keyOf(tuple).length;
-    }
-    return tuples.flatMap((tuple) => cache.values.get(keyOf(tuple)) ?? []);
   };
 
   const valueIn: StateFunctionValue = (name, state, reported) => {
@@ -77,30 +43,16 @@ export const openStateFunctions = (
     return arity === 0 ? imageAt(0) : fn(keys.map((key, index) => [key, imageAt(index)]));
   };
 
-  return { find, valueIn, variablesOf: (name) => functions.get(name)?.variables ?? [], close: host.close };
+  return {
+    find,
+    valueIn,
+    expectStates,
+    variablesOf,
+    close: host.close,
+  };
 };
 
 const NO_OPERANDS = seq([]);
-
-const evaluationProblem = (
-  name: string,
-  tuple: TlaValue,
-  state: SpecState,
-  [problem]: readonly Problem[],
-): Problem => {
-  const operands = entriesOf(tuple).map(([, operand]) => canonicalText(operand));
-  const call = operands.length === 0 ? name : `${name}(${operands.join(", ")})`;
-  const values = [...state].map(([variable, value]) => `${variable} = ${truncateText(canonicalText(value))}`);
-  return {
-    code: "INC050",
-    ...problem,
-    message: `the driver reports ${call}, which TLC cannot evaluate in the state ${values.join(", ")}: ${problem?.message ?? ""}`,
-    ...(problem?.line !== undefined &&
-      problem.code === "INC050" && {
-        repair: `Give ${name} a value in every state in which the driver reports it.`,
-      }),
-  };
-};
 
 /** Starts the thread at the first request. */
 const connectHost = (sources: readonly SpecFiles[], session: TlcSession) => {

@@ -26,6 +26,7 @@ Front(l) == Head(waiting[l])
 Status == [l \\in Lane |-> [length |-> Length(l), isEmpty |-> waiting[l] = <<>>]]
 IsIdle == isOpen /\\ \\A l \\in Lane : waiting[l] = <<>>
 Lucky == RandomElement(Lane)
+IsSettled == IsIdle \\/ \\A i, j, k \\in 1..100000 : i + j + k > 0
 ====`;
 
 const ALL_FORMS = `{
@@ -99,6 +100,20 @@ describe("a driver that reports state functions", () => {
     const { json } = await createProject(ALL_FORMS).run();
     expect(json).toMatchObject({ verdict: "conforms", warnings: [] });
   });
+
+  test("conforms although a function has no value in states in which it is not reported", async () => {
+    const state = `{ isOpen: true, Front: { "#at": lanes.a.length > 0 ? [["a", lanes.a[0]]] : [] } }`;
+    expect((await createProject(state).run()).exitCode).toBe(0);
+  });
+
+  test(
+    "conforms although an evaluation never ends in states in which it is not reported",
+    NIGHTLY,
+    async () => {
+      const state = `{ isOpen: true, ...(lanes.a.length + lanes.b.length === 0 && { IsSettled: true }) }`;
+      expect((await createProject(state, "immutable").run()).exitCode).toBe(0);
+    },
+  );
 
   test("diverges at a wrong value", async () => {
     const { text, exitCode } = await createProject(WRONG_LEAD, "immutable").run();

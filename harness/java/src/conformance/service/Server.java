@@ -107,6 +107,8 @@ public final class Server {
         return new ShortestPath(new Batch(model, request)).answer(request.in);
       case "evaluate":
         return evaluate(request.in);
+      case "tabulate":
+        return Tabulation.answer(model.spec, request.in);
       case "instances":
         return Instances.answer(model, request.in);
       case "explore":

@@ -7,8 +7,10 @@ import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
 import type { DivergenceReason, EnabledAction, SilentObstacle } from "../../checkReport.ts";
 import type { SegmentResult } from "../../search/segmentResult.ts";
 import { modelValuesIn } from "../../search/waitingEvent.ts";
+import { showLoggedValue } from "../differenceText.ts";
 import { groupReasons, limitReasons } from "../reasonGroups.ts";
 import { variablesIn } from "./candidates.ts";
+import type { NeededField } from "./otherElements.ts";
 
 const MAX_CONDITIONS = 3;
 
@@ -57,19 +59,41 @@ export const withEmptyDomain = (
   action: string,
   spec: DeclaredSpec,
 ): readonly DivergenceReason[] => {
+  const conditions = reasons.filter((reason) => reason.kind !== "disabled" || reason.at !== undefined);
+  if (conditions.length === reasons.length && !reasons.every((reason) => isAboutElement(reason, spec)))
+    return reasons;
+  const empty = noElementReason(action, "that enables the step with these arguments", spec);
+  return empty === undefined ? reasons : [empty, ...conditions];
+};
+
+/** Returns the reasons why a step is disabled for the elements with a field, unless its action chooses no element. */
+export const withoutNeededElement = (
+  reasons: readonly DivergenceReason[],
+  action: string,
+  { parameter, field, value }: NeededField,
+  spec: DeclaredSpec,
+): readonly DivergenceReason[] | undefined => {
+  const text = showLoggedValue(value, spec.modelValues);
+  const empty = noElementReason(action, `with ${parameter}.${field} = ${text} that enables the step`, spec);
+  return (
+    empty && [empty, ...reasons.filter((reason) => reason.kind === "guard" && !isAboutElement(reason, spec))]
+  );
+};
+
+const isAboutElement = (reason: DivergenceReason, spec: DeclaredSpec): boolean =>
+  reason.kind === "guard" && variablesIn([reason], spec).length === 0;
+
+const noElementReason = (
+  action: string,
+  clause: string,
+  spec: DeclaredSpec,
+): DivergenceReason | undefined => {
   const domain = occurrencesOf(action, spec.shape)[0]?.binders.find(({ constant }) => !constant)?.group
     .domain;
-  const conditions = reasons.filter((reason) => reason.kind !== "disabled" || reason.at !== undefined);
-  const isAboutElement = (reason: DivergenceReason): boolean =>
-    reason.kind === "guard" && variablesIn([reason], spec).length === 0;
-  if (domain == null || (conditions.length === reasons.length && !reasons.every(isAboutElement)))
-    return reasons;
+  if (domain == null) return undefined;
   const { text, at } = authored(spec, domain.at);
-  const message = `${truncateText(text.replaceAll(/\s+/gu, " "))} has no element that enables the step with these arguments`;
-  return [
-    { kind: "disabled", action, message, at: { module: at.module, line: at.line, column: at.column } },
-    ...conditions,
-  ];
+  const message = `${truncateText(text.replaceAll(/\s+/gu, " "))} has no element ${clause}`;
+  return { kind: "disabled", action, message, at: { module: at.module, line: at.line, column: at.column } };
 };
 
 /** Returns the last event that took a step with these arguments, or before which the search took one silently. */

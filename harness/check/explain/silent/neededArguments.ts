@@ -37,10 +37,10 @@ export const neededArguments = (producers: readonly Producer[], logged: Argument
   ]);
 };
 
-const nameOf = (path: string): string | undefined => path.split(".").at(-1);
+export const nameOf = (path: string): string | undefined => path.split(".").at(-1);
 
 /** Returns the names and numbers among the arguments and their fields, by paths such as `m.term`. */
-const scalarsOf = (args: Arguments): ReadonlyMap<string, string | number> =>
+export const scalarsOf = (args: Arguments): ReadonlyMap<string, string | number> =>
   new Map(
     Object.entries(args)
       .flatMap(([name, value]) => [

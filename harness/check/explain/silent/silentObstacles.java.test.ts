@@ -208,3 +208,31 @@ test("the condition of a silent step is named wherever it stands", async () => {
   );
   expect(named).toEqual(cases.map(({ condition }) => [["condition", condition]]));
 });
+
+test("an older request does not explain the response to a request that is gone", async () => {
+  const election = `EXTENDS Naturals
+    VARIABLES mail, term
+    Init == mail = {} /\\ term = 1
+    Ask(v) == mail' = mail \\cup {[type |-> "ask", to |-> v, term |-> term]} /\\ UNCHANGED term
+    Raise == term' = term + 1 /\\ UNCHANGED mail
+    Reply(m, ok) == /\\ mail' = (mail \\ {m}) \\cup {[type |-> "vote", term |-> term, ok |-> ok]}
+                    /\\ UNCHANGED term
+    Vote(v, m) == m.term < 9 /\\ \\E ok \\in BOOLEAN : (ok => m.term = term) /\\ Reply(m, ok)
+    Lose(m) == m.term = term /\\ mail' = mail \\ {m} /\\ UNCHANGED term
+    Count(m) == m.ok /\\ mail' = mail \\ {m} /\\ UNCHANGED term
+    Next == \\/ Ask("b") \\/ Raise
+            \\/ \\E m \\in mail : \\/ m.type = "ask" /\\ (Vote(m.to, m) \\/ Lose(m))
+                               \\/ m.type = "vote" /\\ Count(m)`;
+  const counted = { action: "Count", args: { m: { "#at": [["term", 2]] } }, silent: [rule("Vote", 1)] };
+  const log = [...["Ask", "Raise", "Ask", "Lose"].map((action) => ({ action })), counted];
+  const { run } = await checkRuns(
+    { run: [log] },
+    { module: election, reasons: "all", includeLikelyCauses: false },
+  );
+  expect(run?.divergence?.silentObstacles).toMatchObject([
+    {
+      steps: [{ action: "Vote", args: { v: "b" } }],
+      why: [{ message: "mail has no element with m.term = 2 that enables the step" }],
+    },
+  ]);
+});

@@ -13,8 +13,14 @@ import { explainDivergence } from "../divergence.ts";
 import { explainGuards } from "../guardReasons.ts";
 import { whyNot } from "../whyNot.ts";
 import { candidatesOf } from "./candidates.ts";
-import { describeObstacle, identifyingArguments, withEmptyDomain } from "./describeObstacle.ts";
-import { whatIf, type Goal, type WhatIfAnswer } from "./whatIf.ts";
+import {
+  describeObstacle,
+  identifyingArguments,
+  withEmptyDomain,
+  withoutNeededElement,
+} from "./describeObstacle.ts";
+import { findNeededField, withNeededField, type NeededField } from "./otherElements.ts";
+import { whatIf, type ForcedStep, type Goal, type WhatIfAnswer } from "./whatIf.ts";
 
 // Finds out why no silent steps lead to an unmatched event. It first asks for steps after which the event would match
 // if one or two of their conditions had the other value. Without such steps, it explains why the silent actions that
@@ -119,10 +125,11 @@ class ObstacleFinder {
       return { goal, forced, candidates };
     });
     const disabled = await this.#explainDisabled(
-      examined.flatMap(({ goal, candidates }) =>
-        candidates.flatMap(({ event, instances }) =>
-          [event, ...instances].map((step) => ({ goal, event: step })),
-        ),
+      examined.flatMap(({ goal, forced, candidates }) =>
+        [
+          ...candidates.flatMap(({ event, instances }) => [event, ...instances]),
+          ...forced.slice(0, MAX_OBSTACLES).flatMap(({ needed }) => needed?.event ?? []),
+        ].map((event) => ({ goal, event })),
       ),
     );
     const found = examined.map(({ goal, forced, candidates }) => {
@@ -130,7 +137,12 @@ class ObstacleFinder {
         ({ event, instances }) =>
           disabled.get(event) ?? instances.flatMap((step) => disabled.get(step) ?? []),
       );
-      return (others.length > 0 ? others : forced)
+      const conditions = forced.map(({ needed, ...obstacle }) => {
+        const reasons = needed && disabled.get(needed.event)?.why;
+        const why = reasons && withoutNeededElement(reasons, needed.event.action ?? "", needed, this.#spec);
+        return { ...obstacle, why: why ?? obstacle.why };
+      });
+      return (others.length > 0 ? others : conditions)
         .slice(0, MAX_OBSTACLES)
         .map((obstacle) => ({ goal, obstacle }));
     });
@@ -210,7 +222,20 @@ const prefixOf = (
 const keyOf = (steps: readonly EnabledAction[]): string =>
   JSON.stringify(steps.map(({ action, args }) => [action, identifyingArguments(args)]));
 
-const obstaclesOfPaths = (paths: WhatIfAnswer["paths"], { rules }: Goal, isEvent: boolean) => {
+interface ForcedObstacle extends SilentObstacle {
+  /** Set if the conditions concern another element than the goal needs. `event` is the step for the needed ones. */
+  readonly needed?: (NeededField & { readonly event: TraceEvent }) | undefined;
+}
+
+const obstaclesOfPaths = (allPaths: WhatIfAnswer["paths"], goal: Goal, isEvent: boolean) => {
+  const { rules } = goal;
+  const neededFor = ([first]: readonly ForcedStep[]): ForcedObstacle["needed"] => {
+    const field = first && findNeededField(first, goal.steps.at(-1)?.event.args ?? {});
+    const step = first && { ...first.step, args: identifyingArguments(first.step.args) };
+    return field && step && { ...field, event: withNeededField(step, field) };
+  };
+  const relevant = allPaths.filter((path) => neededFor(path) === undefined);
+  const paths = relevant.length > 0 ? relevant : allPaths;
   // A path without a forced condition exceeds a bound, unless it lacks required steps or violates a property.
   const showsBound = isEvent && rules.every(({ times: [min] }) => min === 0);
   const sequences = inNumericOrder(
@@ -223,13 +248,13 @@ const obstaclesOfPaths = (paths: WhatIfAnswer["paths"], { rules }: Goal, isEvent
       .map((step) => keyOf([step]))
       .toSorted()
       .join(),
-  ).flatMap((group): SilentObstacle | [] => {
-    const [{ steps }] = group;
+  ).flatMap((group): ForcedObstacle | [] => {
+    const [{ steps, path: firstPath }] = group;
     const why = groupItems(
       group.flatMap(({ path }) => path),
       ({ step }) => step.action,
     ).flatMap((forced) => explainGuards([forced.flatMap(({ parts }) => parts)], forced[0].step.action));
-    if (why.length > 0) return { kind: "condition", steps, why };
+    if (why.length > 0) return { kind: "condition", steps, why, needed: neededFor(firstPath) };
     return showsBound ? { kind: "bound", steps, why } : [];
   });
 };

@@ -56,7 +56,7 @@ module.exports = {
       comment: "Only the reader of a format may know its earlier versions.",
       severity: "error",
       from: {
-        pathNot: "^harness/migrations/|/(blob|merge|loadSpec|readSuite|pathText|resolvePathFile)\\.ts$",
+        pathNot: "^harness/migrations/|/(blob|merge|loadSpec|readSuite|pathText)\\.ts$",
       },
       to: { path: "^harness/migrations/" },
     },

@@ -9,7 +9,7 @@ import {
 } from "./checkStep.ts";
 import type { SystemRequest } from "./driver.ts";
 import { checkEdge, type DiversionRule } from "./edge.ts";
-import { atEdge } from "./graph/stateGraph.ts";
+import { atEdge, labelOf } from "./graph/stateGraph.ts";
 import { alternativesAfter, type Exchange } from "./hiddenChoices.ts";
 import { plannedRequests } from "./predictRequests.ts";
 import type { Finding, Move, PathSource } from "./testPath.ts";
@@ -123,6 +123,7 @@ export const testDisabledStep = <World>(
   const { state, trail } = from;
   const { outcomes, exchange } = checkDisabledStep(engine, from, disabledStep);
   const reasons = outcomes.filter((outcome) => outcome.kind === "forbidden").map(({ why }) => why);
+  if (reasons.length > 0) engine.driver.onVerdict?.(labelOf(engine.graph, disabledStep).action, "mismatched");
   const next = (): ReplayPoint<World> => ({ ...from, trail: { previous: trail, rejected: disabledStep } });
   return {
     kind: "disabled",
@@ -145,6 +146,8 @@ const takeEdge = <World>(
   mayDivert: DiversionRule | undefined,
 ): CheckedStep<World> => {
   const { edge, after, outcome: matched, exchange } = checkEdge(engine, from, requested, mayDivert);
+  if (matched.kind !== "unobserved" && matched.kind !== "undecided")
+    engine.driver.onVerdict?.(exchange.request.action, matched.kind === "same" ? "matched" : "mismatched");
   const violations = matched.kind === "same" ? edgeViolations(engine.graph, edge) : [];
   const outcome: EdgeOutcome<World> =
     violations.length > 0 ? { kind: "different", reasons: violations } : matched;

@@ -127,7 +127,7 @@ describe("a spec with wrappers", () => {
   });
 });
 
-describe("files in which a Next inside TraceNext is one action", { tags: "nightly" }, () => {
+describe("files and drivers in which a Next inside TraceNext is one action", { tags: "nightly" }, () => {
   const files = {
     spec: write(
       "Door.tla",
@@ -157,6 +157,45 @@ TraceNext == Next \/ Slam
       `if (action === "Unlock") return ${unlock}; if (action === "Open") return set(1, 2);`,
     );
     expect((await replay({ ...files, driver, path: file }, context)).exitCode).toBe(exitCode);
+  });
+
+  const NEXT = "x < 2 ? set(x, x + 1) : 'no'";
+  const slamOr = (rest: string): string => `if (action === "Slam") return set(2, 0); ${rest}`;
+  const CAUSE = "extends Next, so a driver receives Unlock, Open and never Next";
+
+  it.each([
+    ["rejects other actions", `return action === "Next" ? ${NEXT} : "unknown";`],
+    ["throws at other actions", `if (action === "Next") return ${NEXT}; throw new Error("unknown");`],
+    ["ignores other actions", `return action === "Next" ? ${NEXT} : true;`],
+    ["takes any action for Next", `return ${NEXT};`],
+    ["reports Next", 'return { action: "Next" };'],
+  ])("a driver for Next that %s is told the cause", async (_, rest) => {
+    const { exitCode, text } = await replay({ ...files, driver: writeDriver(slamOr(rest)) }, context);
+    expect([exitCode > 0, text]).toEqual([true, expect.stringContaining(CAUSE)]);
+  });
+
+  it("a driver that declares Next is told the cause", async () => {
+    const driver = writeDriver("", '{ ...driver, chooses: ["Next"] }');
+    const { exitCode, text } = await replay({ ...files, driver }, context);
+    expect([exitCode, text]).toEqual([65, expect.stringContaining(CAUSE)]);
+  });
+
+  it("a driver for Next fails a simulation, and a run whose models are all slow", async () => {
+    const driver = writeDriver(slamOr('throw new Error("unknown");'));
+    const { spec, cfg } = files;
+    const models = { [write("Big.cfg", "INIT Init NEXT TraceNext")]: { replay: true, slow: true } };
+    const config = write("Door.json", JSON.stringify({ spec, cfg, driver, models }));
+    for (const { exitCode, text } of [
+      await replay({ ...files, driver, simulate: 2 }, context),
+      await run({ ...LIMITS, config }, context),
+    ])
+      expect([exitCode, text]).toEqual([1, expect.stringContaining(CAUSE)]);
+  });
+
+  it("a driver with a bug in one of the actions is not told about Next", async () => {
+    const driver = writeDriver(slamOr('return action === "Unlock" ? set(0, 1) : set(1, 0);'));
+    const { exitCode, text } = await replay({ ...files, driver }, context);
+    expect([exitCode, text.includes(CAUSE)]).toEqual([1, false]);
   });
 
   it("a graph keeps its names", async () => {

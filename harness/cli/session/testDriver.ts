@@ -2,8 +2,10 @@ import { failure, success, type Problem, type Result } from "../../../traces/pro
 import { openDriver } from "../../replay/driverFile/commandDriver.ts";
 import { driverProblem } from "../../replay/driverFile/driverContext.ts";
 import { driverSpecInfo, driveWith, type LoadedDriver } from "../../replay/driverFile/loadDriver.ts";
+import { watchSplitRelations } from "../../replay/driverFile/splitRelations.ts";
 import { withOpenPicks } from "../../replay/model/instances.ts";
 import { openStateFunctions } from "../../replay/stateFunctions/stateFunctions.ts";
+import { splitActionsOf } from "../../spec/actions/actionNames.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import type { DriverReference, Project } from "../config/project.ts";
 import { catchProblems } from "./command.ts";
@@ -20,17 +22,27 @@ export const openSpecDriver = async (
   mutant?: string,
 ): Promise<Result<LoadedDriver>> => {
   const stateFunctions = openStateFunctions(spec, stateFunctionSources(project, spec), session);
+  const splitRelations = splitActionsOf(spec);
   const opened = await openDriver(
     project.driver,
-    { ...driverSpecInfo(spec), stateFunctions },
+    { ...driverSpecInfo(spec), splitRelations, stateFunctions },
     { ...session, mutant },
   );
   if (!opened.ok) return opened;
   const stop = (): Promise<void> => opened.value.stop().finally(stateFunctions.close);
   const { expectStates, variablesOf } = stateFunctions;
+  const { onVerdict, warnings } = watchSplitRelations(splitRelations);
   const use: LoadedDriver["use"] = (request, test) =>
-    opened.value.use(request, (driver) => test({ ...driver, expectStates }));
-  return success({ ...opened.value, use, stop, variablesOf });
+    opened.value.use(request, (driver) => test({ ...driver, expectStates, onVerdict }));
+  return success({
+    ...opened.value,
+    use,
+    stop,
+    variablesOf,
+    get warnings() {
+      return [...(opened.value.warnings ?? []), ...(mutant === undefined ? warnings() : [])];
+    },
+  });
 };
 
 /** A started driver, and the spec with the arguments that it chooses itself left open. */

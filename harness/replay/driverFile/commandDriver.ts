@@ -18,6 +18,7 @@ import { choicesField, encodingFor, type DriverEncoding } from "./typedValues.ts
 import { selectCrash, selectOutputLines } from "./driverOutput.ts";
 import { RequestPipeline } from "./requestPipeline.ts";
 import { resolveCommand } from "./resolveCommand.ts";
+import { unknownActionProblem } from "./splitRelations.ts";
 import { DEFAULT_TIMEOUT } from "./thread.ts";
 import {
   formatRequestedStep,
@@ -125,8 +126,7 @@ const warnUnknownActions = (
       .map((action) => ({
         code: "DRV002",
         file,
-        message: `${field} names ${action}, which is not an action of the spec`,
-        repair: `The actions are ${spec.actions.join(", ")}.`,
+        ...unknownActionProblem(`${field} names ${action}`, action, spec),
       })),
   );
 

@@ -1,5 +1,5 @@
 import { failure, success, type Result } from "../../../traces/problem.ts";
-import { splitActionsOf } from "../../migrations/wholeRelations.ts";
+import { splitActionsOf } from "../../spec/actions/actionNames.ts";
 import { sameValue } from "../../spec/values/value.ts";
 import { actionText, type StateGraph } from "../graph/stateGraph.ts";
 import { evaluationProblem } from "../model/stopProblems.ts";

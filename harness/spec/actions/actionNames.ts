@@ -48,6 +48,20 @@ export const withWholeRelations = <Spec extends NamedSpec>(spec: Spec): Spec => 
   return { ...whole, shape: unfoldNamed(whole) };
 };
 
+/**
+ * Maps each action of `withWholeRelations` that is split to the actions that have its steps. With
+ * `TraceNext == Next \/ Extra` and `Next == (A \/ B) /\ history' = ...`, it maps `Next` to `A` and `B`.
+ */
+export const splitActionsOf = (spec: NamedSpec): ReadonlyMap<string, readonly string[]> => {
+  const leaves = leafOccurrences(spec);
+  return new Map(
+    namesOnlyIn(withWholeRelations(spec), spec).map((whole) => [
+      whole,
+      [...new Set(leaves.flatMap(({ name, path }) => (path.includes(whole) ? name : [])))],
+    ]),
+  );
+};
+
 /** Returns the spec under the naming that a list of actions evidently uses. `actionNames` overrules the list. */
 export const withNamesOf = <Spec extends NamedSpec>(
   spec: Spec,

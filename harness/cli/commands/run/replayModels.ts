@@ -1,5 +1,6 @@
 import pLimit from "p-limit";
 import { partitionResults, type Problem } from "../../../../traces/problem.ts";
+import { isSplitRelationWarning } from "../../../replay/driverFile/splitRelations.ts";
 import { buildGraph, type BuiltGraph } from "../../../replay/graph/graph.ts";
 import { unfinishedProblem } from "../../../replay/model/stopProblems.ts";
 import type { DifferenceReason } from "../../../replay/replayReport.ts";
@@ -92,7 +93,8 @@ export const replayModel = async (
   const [replayed] = result.replayed ?? [];
   const reasons = replayed?.report.failures.flatMap(({ why }) => why) ?? [];
   const hasPassed = replayed?.report.verdict === "conforms" && result.problems.length === 0;
-  if (hasPassed || reasons.some(isMismatch)) return result;
+  const lacksActions = replayed?.report.warnings.some(isSplitRelationWarning) === true;
+  if (hasPassed || lacksActions || reasons.some(isMismatch)) return result;
   const [reason = "the test did not finish"] = reasons.flatMap((why) => ("reason" in why ? why.reason : []));
   const [message = ""] = (result.problems[0]?.message ?? reason).split("\n");
   return { problems: [], obstacle: { message } };

@@ -38,7 +38,7 @@ export const createFunctionValues = (
   const prefetch = (name: string, current: SpecState, tuples: readonly TlaValue[]): void => {
     const points = new Map<string, readonly string[]>();
     for (const tuple of tuples)
-      for (const state of [current, ...lookahead.take(callKey(name, tuple))]) {
+      for (const state of [current, ...lookahead.take(callKey(name, tuple), tuples.length)]) {
         const point = pointOf(name, state, tuple);
         const key = pointKey(name, point);
         if (!cache.values.has(key)) points.set(key, point);

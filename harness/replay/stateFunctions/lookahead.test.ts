@@ -24,6 +24,13 @@ test("a call that is used once gets few states, whatever other calls have earned
   expect(lookahead.take("Has 7")).toEqual([]);
 });
 
+test("many calls share one batch", () => {
+  const lookahead = new Lookahead();
+  lookahead.expect(listOf(5000));
+  lookahead.countUse("Has 7");
+  expect(lookahead.take("Has 7", 1000)).toHaveLength(2);
+});
+
 test("new states are taken from their start", () => {
   const lookahead = new Lookahead();
   lookahead.countUse("Size");

@@ -3,7 +3,7 @@ import type { SpecState, StateList } from "../driver.ts";
 /** A request to the evaluator takes about as long as this many evaluations in a batch. */
 const STATES_PER_USE = 64;
 
-const MAX_BATCH_STATES = 2048;
+const MAX_BATCH_POINTS = 2048;
 
 /** A simulation may meet new operands without end. */
 const MAX_CALLS = 100_000;
@@ -39,12 +39,12 @@ export class Lookahead {
     else progress.credit += STATES_PER_USE;
   }
 
-  /** Returns the next expected states for a call, and each of them only once. */
-  take(call: string): readonly SpecState[] {
+  /** Returns the next expected states for a call, and each of them only once. `calls` share the batch. */
+  take(call: string, calls = 1): readonly SpecState[] {
     const [progress, list] = [this.#calls.get(call), this.#list];
     if (progress === undefined || list === undefined) return [];
     const first = progress.generation === this.#generation ? progress.next : 0;
-    const length = Math.min(progress.credit, MAX_BATCH_STATES, list.states - first);
+    const length = Math.min(progress.credit, Math.floor(MAX_BATCH_POINTS / calls), list.states - first);
     this.#calls.set(call, {
       credit: progress.credit - length,
       generation: this.#generation,

@@ -7,7 +7,7 @@ import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { canonicalText, entriesOf, type TlaValue } from "../../spec/values/value.ts";
 import type { SpecState, StateList } from "../driver.ts";
 import { DriverError } from "../driverFile/driverContext.ts";
-import { Lookahead } from "./lookahead.ts";
+import { ExpectedStates } from "./expectedStates.ts";
 import type { HostReply, HostRequest, Table } from "./stateFunctionHost.ts";
 
 /** The limit on the cached values and their parts. A simulation meets new states without end. */
@@ -26,7 +26,7 @@ export const createFunctionValues = (
   variablesOf: (name: string) => readonly string[],
 ) => {
   const cache = cacheOf(spec);
-  const lookahead = new Lookahead();
+  const expected = new ExpectedStates();
   /** The functions for which a batch has run out of time or memory. */
   const unbatched = new Set<string>();
 
@@ -38,7 +38,7 @@ export const createFunctionValues = (
   const prefetch = (name: string, current: SpecState, tuples: readonly TlaValue[]): void => {
     const points = new Map<string, readonly string[]>();
     for (const tuple of tuples)
-      for (const state of [current, ...lookahead.take(callKey(name, tuple), tuples.length)]) {
+      for (const state of [current, ...expected.take(callKey(name, tuple), tuples.length)]) {
         const point = pointOf(name, state, tuple);
         const key = pointKey(name, point);
         if (!cache.values.has(key)) points.set(key, point);
@@ -62,7 +62,7 @@ export const createFunctionValues = (
     tuples: readonly TlaValue[],
   ): readonly TlaValue[] | Error => {
     if (cache.size > MAX_CACHE_SIZE) Object.assign(cache, { values: new Map(), size: 0 });
-    for (const tuple of tuples) lookahead.countUse(callKey(name, tuple));
+    for (const tuple of tuples) expected.countUse(callKey(name, tuple));
     const calls = tuples.map((tuple) => ({ tuple, key: pointKey(name, pointOf(name, state, tuple)) }));
     const missing = calls.filter(({ key }) => !cache.values.has(key)).map(({ tuple }) => tuple);
     if (missing.length > 0 && !unbatched.has(name)) prefetch(name, state, missing);
@@ -78,7 +78,7 @@ export const createFunctionValues = (
     return calls.flatMap(({ key }) => cache.values.get(key) ?? []);
   };
 
-  return { apply, expectStates: (states: StateList): void => lookahead.expect(states) };
+  return { apply, expectStates: (states: StateList): void => expected.expect(states) };
 };
 
 const callKey = (name: string, tuple: TlaValue): string => `${name} ${encodeSpecValue(tuple)}`;

@@ -21,7 +21,7 @@ interface Progress {
  * Selects the states in which to evaluate a call, such as `Load(n1)`, before the driver reports it there. Each use of a
  * call pays for some states, so a call that the driver rarely reports is not evaluated in a whole graph.
  */
-export class Lookahead {
+export class ExpectedStates {
   readonly #calls = new Map<string, Progress>();
   #list: StateList | undefined;
   #generation = 0;

@@ -184,7 +184,9 @@ TraceNext == Next \/ Slam
     const driver = writeDriver(slamOr('throw new Error("unknown");'));
     const { spec, cfg } = files;
     const models = { [write("Big.cfg", "INIT Init NEXT TraceNext")]: { replay: true, slow: true } };
-    const config = write("Door.json", JSON.stringify({ spec, cfg, driver, models }));
+    // A config file in the root would also replay the regressions of Dial.
+    mkdirSync(path.join(root, "door"));
+    const config = write("door/Door.json", JSON.stringify({ spec, cfg, driver, models }));
     for (const { exitCode, text } of [
       await replay({ ...files, driver, simulate: 2 }, context),
       await run({ ...LIMITS, config }, context),

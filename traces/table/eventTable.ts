@@ -98,6 +98,15 @@ export const withEventTable = (trace: Trace): ListedTrace => ({
   events: EventTable.of(trace.events),
 });
 
+const originals = new WeakMap<ListedTrace, ListedTrace>();
+
 /** Returns a trace with all its events as objects. */
-export const withEventObjects = (trace: ListedTrace): Trace =>
-  Array.isArray(trace.events) ? (trace as Trace) : { ...trace, events: trace.events.slice() };
+export const withEventObjects = (trace: ListedTrace): Trace => {
+  if (Array.isArray(trace.events)) return trace as Trace;
+  const copy = { ...trace, events: trace.events.slice() };
+  originals.set(copy, trace);
+  return copy;
+};
+
+/** Returns the same object for a run and for its result of `withEventObjects`, but not for a changed copy. */
+export const identityOf = (trace: ListedTrace): ListedTrace => originals.get(trace) ?? trace;

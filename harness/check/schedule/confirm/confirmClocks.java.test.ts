@@ -86,6 +86,11 @@ test("a history in one file diverges only if no skew between its nodes explains 
   expect(traces.find(({ file }) => file === "later.ndjson")?.divergence?.line).toBe(3);
 });
 
+test("no skew between its nodes explains a shrunk history", async () => {
+  const report = await execute("", { "long.ndjson": [...NEAR, readAt(300)] }, "shrink");
+  expect(report).toMatchObject({ verdict: "diverges", shrunk: { events: 2 } });
+});
+
 describe("the clocks of the nodes in one file", { tags: "nightly" }, () => {
   test.each([
     [declaring("TRC080"), "conforms"],
@@ -125,11 +130,6 @@ describe("the clocks of the nodes in one file", { tags: "nightly" }, () => {
     );
     const config = `fromLog: fromHistory(${handlers}), ${declaring("TRC080")}`;
     const report = await execute(config, { "history.jsonl": entries }, "shrink");
-    expect(report).toMatchObject({ verdict: "diverges", shrunk: { events: 2 } });
-  });
-
-  test("do not explain the shrunk history", async () => {
-    const report = await execute("", { "long.ndjson": [...NEAR, readAt(300)] }, "shrink");
     expect(report).toMatchObject({ verdict: "diverges", shrunk: { events: 2 } });
   });
 

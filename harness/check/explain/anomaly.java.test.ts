@@ -2,7 +2,15 @@ import { describe, expect, test } from "vitest";
 import { formatTrace } from "../../report/text/checkText.ts";
 import type { TraceReport } from "../checkReport.ts";
 import { linearizations, randomHistories, type Operation } from "../fixtures/linearizations.ts";
-import { checkRuns, log, operation, sequential, type Options, type Reports } from "../fixtures/runs.ts";
+import {
+  NO_LOOKAHEAD,
+  checkRuns,
+  log,
+  operation,
+  sequential,
+  type Options,
+  type Reports,
+} from "../fixtures/runs.ts";
 
 const NIGHTLY = { tags: "nightly" };
 const EXPLAIN: Options = { reasons: "all", includeLikelyCauses: false };
@@ -114,7 +122,7 @@ describe("the anomaly of a history", () => {
             ),
           ],
         },
-        { ...EXPLAIN, module },
+        { ...EXPLAIN, ...NO_LOOKAHEAD, module },
       );
       expect(linesOf(run)).toBe("(62) 64");
       expect(run && formatTrace(run, { verbose: false }).join("\n")).toContain(
@@ -137,7 +145,7 @@ describe("the anomaly of a history", () => {
     async () => {
       const { run } = await checkRuns(
         { run: [sequential(1, ...repeat(100, (index) => `Put ${index + 1}`), "Take 2")] },
-        EXPLAIN,
+        { ...EXPLAIN, ...NO_LOOKAHEAD },
       );
       expect(linesOf(run)).toBe("(2) (3) 102");
       expect(run?.divergence?.anomaly?.assumed).toBeGreaterThan(0);

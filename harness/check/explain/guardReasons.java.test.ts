@@ -1,7 +1,7 @@
 // @module-tag nightly
 import { describe, expect, test } from "vitest";
 import { formatTrace } from "../../report/text/checkText.ts";
-import { checkRuns, type Line, type Options } from "../fixtures/runs.ts";
+import { NO_LOOKAHEAD, checkRuns, type Line, type Options } from "../fixtures/runs.ts";
 
 const module = String.raw`EXTENDS Naturals
 VARIABLES mail, clock
@@ -29,7 +29,7 @@ describe("the reason for a mismatch", () => {
   });
 
   test("is shown if the bound on silent steps makes the verdict inconclusive", async () => {
-    const text = await explain({ action: "Ring" }, { declarations: { silent: ["Tick"] } });
+    const text = await explain({ action: "Ring" }, { ...NO_LOOKAHEAD, declarations: { silent: ["Tick"] } });
     expect(text).toMatch(/^inconclusive[^]*this condition is false: clock \* clock = 2/);
   });
 });

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { NO_LOOKAHEAD } from "../fixtures/runs.ts";
 import { validateFixture } from "../fixtures/validate.ts";
 
 const claimTrace = (n: number, ...extraActions: readonly string[]) => ({
@@ -13,7 +14,7 @@ const claimTrace = (n: number, ...extraActions: readonly string[]) => ({
 describe("a trace that matches many states", () => {
   test("conforms whichever state leads to the witness, with a warning about the many states", async () => {
     const traces = [1, 50, 6000].map((ticket) => claimTrace(ticket));
-    const { report } = await validateFixture(traces, "Lottery", { lookaheadMoves: 100_000 });
+    const { report } = await validateFixture(traces, "Lottery", NO_LOOKAHEAD);
     expect(report.traces).toMatchObject(traces.map(() => ({ verdict: "conforms", matched: 10 })));
     // Each wrong ticket costs eight `Wait` steps and the claim.
     expect(report.traces.map(({ search }) => search?.moves)).toEqual([10, 451, 54_001]);

@@ -1,5 +1,6 @@
 // @module-tag nightly
 import { expect, test } from "vitest";
+import { NO_LOOKAHEAD } from "../fixtures/runs.ts";
 import { validateFixture, type Event, type TestTrace } from "../fixtures/validate.ts";
 
 /** Builds fully logged draws, optionally with extra cards in the last state. */
@@ -24,6 +25,7 @@ test("easy traces get their verdicts long before a hard trace times out", async 
     save: () => verdictTimes.push(performance.now()),
   };
   const { report, reportFor } = await validateFixture(traces, "Draws", {
+    ...NO_LOOKAHEAD,
     timeoutSeconds: TIMEOUT,
     includeLikelyCauses: false,
     verdicts,

@@ -1,5 +1,6 @@
 // @module-tag nightly
 import { expect, test } from "vitest";
+import { NO_LOOKAHEAD } from "../fixtures/runs.ts";
 import { applyDeclarations } from "../assemble/applyDeclarations.ts";
 import {
   loadFixtureSpec,
@@ -34,7 +35,7 @@ const IMPOSSIBLE: Event = { action: "Open", state: { count: 9 } };
 
 test("a slow search suggests what to log, and logging it makes the search fast", async () => {
   const looseTrace = { name: "loose", events: [...lendingEvents(() => ({})), IMPOSSIBLE] };
-  const { report } = await validateFixture([looseTrace], "Loose");
+  const { report } = await validateFixture([looseTrace], "Loose", NO_LOOKAHEAD);
   expect(report.verdict).toBe("diverges");
   const [warning, ...others] = report.warnings.filter(({ code }) => code === "INC071");
   expect(others).toEqual([]);
@@ -46,7 +47,7 @@ test("a slow search suggests what to log, and logging it makes the search fast",
     name: "logged",
     events: [...lendingEvents((lent) => ({ lent: { "#set": lent } })), IMPOSSIBLE],
   };
-  const secondResult = await validateFixture([fullyLoggedTrace], "Loose");
+  const secondResult = await validateFixture([fullyLoggedTrace], "Loose", NO_LOOKAHEAD);
   expect(secondResult.report.warnings.filter(({ code }) => code === "INC071")).toEqual([]);
 });
 
@@ -65,7 +66,7 @@ test("the warning counts and names composed events as they are logged", async ()
       { silentOnCommandLine: false },
     );
     if (!spec.ok) throw new Error(JSON.stringify(spec.problems));
-    const session = createTestSession(`${directory}/run`);
+    const session = { ...createTestSession(`${directory}/run`), ...NO_LOOKAHEAD };
     return (await validateWithSpec([{ name: "composed", events }], spec.value, { directory, session }))
       .report;
   });

@@ -79,6 +79,8 @@ test("reports SANY's first message if it rejects a generated module", () =>
       frontier: { count: 1, states: [() => [int(0)]] },
       outcome: "rejected",
       blockingProperties: [],
+      search: { ...result.search, reductions: [] },
+      silent: [],
     } as const;
     const session = {
       ...createTestSession(path.join(directory, "explain")),

@@ -1,8 +1,8 @@
-import { realpathSync } from "node:fs";
+import { realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import { excerpt } from "../../../traces/format/jsonValue.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import { isRegularFile, tryOrNull } from "../../common/files.ts";
+import { tryOrNull } from "../../common/files.ts";
 import { joinNames } from "../../common/text.ts";
 import type { TraceReport } from "../checkReport.ts";
 import { inputNameOf, nameInInput, runName, type FileGroup } from "../read/run.ts";
@@ -62,7 +62,19 @@ export const withNegativeRuns = (
 };
 
 export const missingLogProblems = (entries: readonly NegativeRun[]): readonly Problem[] =>
-  entries.flatMap((entry) => (isRegularFile(entry.file) ? [] : entryProblem(entry, "there is no such file")));
+  entries.flatMap((entry) => {
+    const stats = tryOrNull(() => statSync(entry.file));
+    if (stats === null) return entryProblem(entry, "there is no such file");
+    if (stats.isDirectory()) return directoryProblem(entry);
+    return stats.isFile() ? [] : entryProblem(entry, "it is not a regular file");
+  });
+
+const directoryProblem = ({ file, line }: NegativeRun): Problem => ({
+  code: "CFG096",
+  file: path.relative("", file),
+  message: `mustReject names a directory, so it does not say which log has line ${line}`,
+  repair: "In `file`, name the log that has the line. If the logs are merged, it stands for their whole run.",
+});
 
 const entryProblem = ({ file }: NegativeRun, reason: string): Problem => ({
   code: "CFG096",

@@ -79,6 +79,11 @@ describe("mustReach and mustReject", () => {
       expect(execute({ ...keys, mustReject: unknown }, "run")).toMatch(
         /^exit 65.*no such file.*several runs/s,
       );
+      for (const command of ["run", "check good", "run --shard 1/1"]) {
+        const refused = execute({ ...keys, mustReject: [{ file: "bad", line: 2 }] }, command);
+        expect(refused).toMatch(/^exit 65.*names a directory.*name the log that has the line/s);
+        expect(new Set(refused.match(/error [A-Z]+\d+/g))).toEqual(new Set(["error CFG096"]));
+      }
       return Promise.resolve();
     }));
 });

@@ -1,4 +1,3 @@
-import { existsSync } from "node:fs";
 import path from "node:path";
 import { listClusterLogs } from "../../../../traces/files/clusterRun.ts";
 import { findTraces } from "../../../../traces/files/findTraces.ts";
@@ -16,6 +15,7 @@ import type { RunSession } from "../../../check/validateTraces.ts";
 import type { CoveragePart } from "../../../report/projectCoverage.ts";
 import type { ProjectReport, SelfTestReport } from "../../../report/report.ts";
 import type { DeclaredSpec } from "../../../spec/load/declarations.ts";
+import { isRegularFile } from "../../../common/files.ts";
 import { pluralize } from "../../../common/text.ts";
 import type { Project } from "../../config/project.ts";
 import { openSpecForTraces } from "../../session/openSpec.ts";
@@ -244,7 +244,7 @@ const findNegativeLogs = async (
   const files = new Set<string>();
   const problems = [...missingLogProblems(mustReject)];
   for (const { file } of mustReject.filter(
-    (entry) => existsSync(entry.file) && !stored.includes(entry.file),
+    (entry) => isRegularFile(entry.file) && !stored.includes(entry.file),
   )) {
     const others = await findOtherLogs(file, spec);
     // A part of a run could diverge only because the rest is missing.

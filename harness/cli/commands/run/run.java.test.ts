@@ -368,6 +368,16 @@ writeFileSync("lamp", String(presses));
     expect(run.status).toBe(status);
   });
 
+  it("stops before any check if the generated types are out of date", async () => {
+    const config = CONFIG.replace(" MORE }", ' }, types: "lampTypes.ts"');
+    const directory = project("typed", { "conformance.config.ts": config });
+    const stale = await conformance(directory, "run");
+    expect([stale.status, stale.stdout]).toEqual([65, expect.stringMatching(/CFG075.*lampTypes/s)]);
+    expect(stale.stderr).not.toContain("started");
+    await conformance(directory, "types");
+    expect((await conformance(directory, "run", "--no-mutation")).status).toBe(0);
+  });
+
   it("exits with 65 from every command if a file is missing", async () => {
     const directory = project("missing");
     const nowhere = ["--spec", "DoesNotExist.tla", "--cfg", "nope.cfg"];

@@ -11,13 +11,14 @@ import { exitCode, overallVerdict, type Verdict } from "../../../common/verdict.
 import type { Project } from "../../config/project.ts";
 import { compareWithBase, findBase } from "../../drift/baseline.ts";
 import { prepareBlob } from "../../session/blob.ts";
-import { catchProblems, defineCommand, INTERRUPTED, isInterrupted } from "../../session/command.ts";
+import { catchProblems, defineCommand, failOn, INTERRUPTED, isInterrupted } from "../../session/command.ts";
 import { claimFunctions, selectProjects } from "../../session/openProject.ts";
 import type { CommandContext, CommandResult, CommonOptions } from "../../session/options.ts";
 import { openSession, type Session } from "../../session/session.ts";
 import { findDrift, hasLinks } from "../drift.ts";
 import { Bail } from "./bail.ts";
 import { findOutdatedGraphs } from "./outdatedGraphs.ts";
+import { findOutdatedTypes } from "./outdatedTypes.ts";
 import { RunProgress } from "./runProgress.ts";
 import { runProject } from "./runProject.ts";
 import { createSchedule, runBoth } from "./schedule.ts";
@@ -48,17 +49,17 @@ const runProjects = defineCommand("run", async (options: RunOptions, context: Co
   const bail = new Bail(options.bail === true, projects, context.signal);
   const schedule = createSchedule(await openSession("run", options, context), projects.length, options);
   const { session } = schedule;
-  const { seed, runDir, toolchain } = session;
+  failOn(...(await findOutdatedTypes(projects, session)));
   const shard = blobRequest?.shard ?? SINGLE_SHARD;
   const units = listWorkUnits(projects, { all, mutation });
   const shardUnits = new Set(selectShardItems(units, shard).map(({ name }) => name));
   const isInShard = (unit: string): boolean => shardUnits.has(unit);
   const stepCount = projects.flatMap((project) => listSteps(project, all, isInShard)).length;
   const progress = new RunProgress(session, stepCount, verbose);
-  const settings = { all, mutation, seed, bail, isInShard, progress, schedule };
+  const settings = { all, mutation, seed: session.seed, bail, isInShard, progress, schedule };
   const [doctorChecks, checked] = await runBoth(
     schedule,
-    () => describeSetup(toolchain, context.env),
+    () => describeSetup(session.toolchain, context.env),
     () => pLimit(schedule.systems).map(projects, (project) => runProject(project, settings)),
   );
   // The self-tests test the checks, and must not delay a verdict on the user's code.
@@ -78,14 +79,14 @@ const runProjects = defineCommand("run", async (options: RunOptions, context: Co
     verdict,
     all,
     mutation,
-    seed,
+    seed: session.seed,
     targets: projectReports,
     slowProjects: selected.filter((project) => !included.includes(project)).map(({ name }) => name),
     errors: await quoteLines(errors, session.startedAt),
-    runDir,
+    runDir: session.runDir,
     durationMs: Math.round(performance.now() - startTime),
     warnings: [...warnings, ...(session.cache?.close() ?? [])],
-    tlc: { version: toolchain.jar.version ?? "unknown" },
+    tlc: { version: session.toolchain.jar.version ?? "unknown" },
     doctor: doctorChecks,
   };
   const isComplete = shardName === undefined && !bail.hasStopped && !interrupted;

@@ -1,4 +1,3 @@
-import { readFile } from "node:fs/promises";
 import path from "node:path";
 import type { Problem } from "../../../../traces/problem.ts";
 import { once } from "../../../common/collections.ts";
@@ -11,7 +10,6 @@ import type { ModelReport } from "../../../spec/model/modelReport.ts";
 import { isModelChecked, type Project, type ProjectModel } from "../../config/project.ts";
 import { openSpec, withSpecFiles } from "../../session/openSpec.ts";
 import type { Session } from "../../session/session.ts";
-import { hasCurrentTypes } from "../types.ts";
 import { createAnnouncer } from "./announce.ts";
 import type { Bail } from "./bail.ts";
 import { coverageOfReplay, emptyCoverage } from "./coverageParts.ts";
@@ -54,7 +52,7 @@ export const runProject = async (
   options: ProjectOptions,
 ): Promise<{ readonly runSelfTests: () => Promise<ProjectResult> }> => {
   const context = createContext(project, options);
-  const { sessionFor, runTask, bail, schedule } = context;
+  const { sessionFor, bail, schedule } = context;
   const models = selectModels(project, options.all);
   const [model, [tests, validation]] = await runBoth(
     schedule,
@@ -62,8 +60,6 @@ export const runProject = async (
     () => checkCode(project, models, context),
   );
   const coverage = await measureCoverage(project, validation, tests, sessionFor("coverage"));
-  const checkTypes = () => checkGeneratedTypes(project, sessionFor("types"));
-  const typeProblems = (await runTask("types", checkTypes, ({ length }) => length > 0)) ?? [];
   const { check, badTraces, failures } = validation;
   const mustReach = validation.mustReach ?? listUnreached(project, options);
   const hasSelfTests =
@@ -71,7 +67,6 @@ export const runProject = async (
   const isFinished = !bail.hasStopped && !hasSelfTests;
   const earlierProblems = [
     model.errors,
-    typeProblems,
     tests.problems,
     validation.problems,
     unreadLogProblems(project),
@@ -316,21 +311,6 @@ const listUnsetKeys = ({ traces, record, driver, mutants }: Project): ProjectRep
   ...(driver === null ? (["driver"] as const) : []),
   ...(Object.keys(mutants).length === 0 ? (["mutants"] as const) : []),
 ];
-
-/** Reports CFG075 if the file that the `types` command generated no longer matches the spec. */
-const checkGeneratedTypes = async (project: Project, session: Session): Promise<readonly Problem[]> => {
-  const { types } = project;
-  if (types === null || isAborted(session)) return [];
-  const spec = await openSpec(project, "names", session);
-  // A spec that cannot be loaded has already been reported.
-  if (!spec.ok || hasCurrentTypes(await readFile(types, "utf8").catch(() => ""), spec.value, types))
-    return [];
-  const command = `npx tla-conformance types --project ${project.name}`;
-  const file = path.relative(process.cwd(), types);
-  return [
-    { code: "CFG075", file, message: "the generated types are out of date", repair: `Run ${command}.` },
-  ];
-};
 
 /** Returns an error if the config file says how to read a system's logs, but gives `run` nothing to compare. */
 const unreadLogProblems = ({

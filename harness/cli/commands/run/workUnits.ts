@@ -6,7 +6,7 @@ import { listRegressionFiles } from "./replayRegressions.ts";
 import { modelName } from "../../../spec/load/loadModel.ts";
 
 /** The work for one system that is not done for each model. */
-export type ProjectTask = "traces" | "mutants" | "types" | "regressions";
+export type ProjectTask = "traces" | "mutants" | "regressions";
 
 /** Names the units of work that can be assigned to a shard. Shard results store these names. */
 export const unitName = {
@@ -25,7 +25,7 @@ export const listWorkUnits = (
   { all, mutation }: Pick<RunSettings, "all" | "mutation">,
 ): readonly WorkItem[] => {
   const units = projects.flatMap((project) => {
-    const { name, mutants, types } = project;
+    const { name, mutants } = project;
     const models = selectModels(project, all);
     const taskUnit = (task: ProjectTask, size: number): WorkItem => ({
       name: unitName.task(name, task),
@@ -46,7 +46,6 @@ export const listWorkUnits = (
       ...(hasRunsToValidate(project) ? [taskUnit("traces", 30)] : []),
       ...(!mutation || Object.keys(mutants).length === 0 ? [] : [taskUnit("mutants", 30)]),
       ...(listRegressionFiles(project).length === 0 ? [] : [taskUnit("regressions", 5)]),
-      ...(types === null ? [] : [taskUnit("types", 5)]),
     ];
   });
   // Cfg files in different directories can have the same name. They then form one unit.

@@ -25,9 +25,9 @@ export const declarationsOf = (
   converters: Converters,
 ): Pick<Declarations, "conversion" | "computesSetup"> => {
   const { fromLog, fromRun, constantsOf, startOf } = converters;
-  if (fromLog === undefined) return {};
+  if ((fromLog ?? fromRun) === undefined) return {};
   return {
-    conversion: fromRun ? "fromRun" : fromLog.patterns ? "patterns" : "fromLog",
+    conversion: fromRun ? "fromRun" : fromLog?.patterns ? "patterns" : "fromLog",
     computesSetup: (constantsOf ?? startOf) !== undefined,
   };
 };

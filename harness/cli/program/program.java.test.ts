@@ -40,6 +40,9 @@ const write = async (name: string, text: string): Promise<string> => {
   return file;
 };
 
+const TICKER =
+  "---- MODULE Ticker ----\nEXTENDS Naturals\nVARIABLE x\nInit == x = 0\nTick == x < 5 /\\ x' = x + 1\nNext == Tick\n====\n";
+
 const expectNoStackTrace = ({ out, err }: ProcessResult): void => {
   expect(out + err).not.toMatch(/\n\s+at .*:\d+/);
 };
@@ -90,10 +93,7 @@ test("reports bad input, with the file name, for a spec that does not parse", as
 });
 
 test("warns about a cfg that assigns an undeclared constant", async () => {
-  const spec = await write(
-    "Ticker.tla",
-    "---- MODULE Ticker ----\nEXTENDS Naturals\nVARIABLE x\nInit == x = 0\nTick == x < 5 /\\ x' = x + 1\nNext == Tick\n====\n",
-  );
+  const spec = await write("Ticker.tla", TICKER);
   const cfg = await write("Ticker.cfg", "INIT Init\nNEXT Next\nCONSTANT Ghost = 3\n");
   const trace = await write(
     "ticker.ndjson",
@@ -155,6 +155,7 @@ test.skipIf(process.platform === "win32")(
   "fails when the output cannot be written",
   { tags: "nightly" },
   async () => {
+    await write("Ticker.tla", TICKER);
     await write("Ticker2.cfg", "INIT Init\nNEXT Next\n");
     const good = await write(
       "tick.ndjson",

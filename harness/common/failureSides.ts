@@ -28,4 +28,10 @@ export interface Assignment {
   readonly unchanged: boolean;
   /** The calls that lead from the action to the formula, outermost first. */
   readonly calls: readonly { readonly operator: string; readonly at: Position }[];
+  /** The operators, or the expressions of record fields, that compute the differing part of the value. */
+  readonly origins?: readonly {
+    readonly field?: string | undefined;
+    readonly operator?: string | undefined;
+    readonly at: Position;
+  }[];
 }

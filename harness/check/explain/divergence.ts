@@ -173,8 +173,13 @@ const describeAssignments = (
   spec: LoadedSpec,
 ): Pick<Divergence, "assignments"> => {
   if (step?.occurrence === undefined || step.branches === undefined) return {};
-  const names = variablesOfPaths(sortLeaves(step.differences).map(({ path }) => path));
-  const assignments = findAssignments(names, { action: step.occurrence.name, branches: step.branches }, spec);
+  const differences = sortLeaves(step.differences);
+  const names = variablesOfPaths(differences.map(({ path }) => path));
+  const assignments = findAssignments(
+    names,
+    { action: step.occurrence.name, branches: step.branches, differences },
+    spec,
+  );
   return assignments.length === 0 ? {} : { assignments };
 };
 

@@ -134,6 +134,45 @@ describe("the sides of a failure", () => {
     });
   });
 
+  it("include the operator that computes the differing value", async () => {
+    const spec = String.raw`---- MODULE Inbox ----
+EXTENDS Naturals, Sequences
+VARIABLES term, queue, sent
+Yes == "yes"
+WouldVote(t) == t > term
+Raised == term + 2
+Answer(t, vote) == [kind |-> Yes, term |-> t,
+                    vote |-> vote]
+Send(m) == queue' = Append(queue, m) /\ sent' = sent \cup {m}
+Init == term = 0 /\ queue = << >> /\ sent = {}
+Reply(t) == LET answer == Answer(
+                term + 1, WouldVote(t))
+            IN Send(answer) /\ UNCHANGED term
+Raise == term' = Raised /\ UNCHANGED <<queue, sent>>
+Next == Raise \/ \E t \in 0..1 : Reply(t)
+====`;
+    const answer = { kind: "yes", term: 1, vote: true };
+    const reply = (state: object) => trace({ action: "Reply", args: { t: 1 }, state });
+    const files = {
+      "field.ndjson": reply({ queue: [{ ...answer, vote: false }] }),
+      "element.ndjson": reply({ sent: { "#set": [{ ...answer, vote: false }] } }),
+      "argument.ndjson": reply({ queue: [{ ...answer, term: 5 }] }),
+      "whole.ndjson": trace({ action: "Raise", state: { term: 1 } }),
+    };
+    const { run } = project({ "Inbox.tla": spec, ...files });
+    const { stdout } = await run("check", ...Object.keys(files), "--json", "--no-advice");
+    const origins = (JSON.parse(stdout) as CheckReport).traces.map(({ file, divergence }) => [
+      path.parse(file).name,
+      texts(divergence?.sides?.spec)?.filter((text) => text.includes("computes")),
+    ]);
+    expect(Object.fromEntries(origins)).toEqual({
+      field: ["Inbox.tla:5 WouldVote computes the field vote of queue"],
+      element: ["Inbox.tla:5 WouldVote computes the field vote of sent"],
+      argument: ["Inbox.tla:12 computes the field term of queue"],
+      whole: ["Inbox.tla:6 Raised computes term"],
+    });
+  });
+
   it(
     "are the assignment whose value the spec expects, in generated actions",
     { tags: "nightly" },

@@ -15,6 +15,7 @@ import {
 import type { ReplayFailure } from "../../replay/replayReport.ts";
 import { occurrencesOf, parametersOf } from "../../spec/actions/actionContext.ts";
 import { findAssignments } from "../../spec/actions/assignments.ts";
+import type { Difference } from "../../spec/actions/valueOrigins.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { canonicalText, toItf } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
@@ -66,12 +67,17 @@ export const findReplayLines = async (
   });
 };
 
-const differingVariables = ({ why }: ReplayFailure): readonly string[] =>
-  variablesOfPaths(
-    why.flatMap((reason) =>
-      reason.kind === "state" ? reason.path : reason.kind === "forbidden" ? reason.paths : [],
-    ),
+const differencesOf = ({ why }: ReplayFailure): readonly Difference[] =>
+  why.flatMap((reason): Difference | readonly Difference[] =>
+    reason.kind === "state"
+      ? reason
+      : reason.kind === "forbidden"
+        ? reason.paths.map((leaf) => ({ path: leaf }))
+        : [],
   );
+
+const differingVariables = (failure: ReplayFailure): readonly string[] =>
+  variablesOfPaths(differencesOf(failure).map((difference) => difference.path));
 
 const mayBeDisabled = ({ why }: ReplayFailure): boolean =>
   why.some(({ kind }) => kind === "forbidden" || kind === "action");
@@ -93,7 +99,8 @@ const assignmentsOf = (failure: ReplayFailure, findings: Findings | undefined, s
       ),
   );
   const branches = steps?.flatMap((step) => step.branches ?? []);
-  return findAssignments(differingVariables(failure), { action: performedAction(failure), branches }, spec);
+  const step = { action: performedAction(failure), branches, differences: differencesOf(failure) };
+  return findAssignments(differingVariables(failure), step, spec);
 };
 
 /** Returns the performed step as an event after the spec's last state, or undefined if it cannot be expressed. */

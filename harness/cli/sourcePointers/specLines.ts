@@ -31,11 +31,37 @@ export const definitionLines = (name: string | null, spec: LoadedSpec): readonly
   return location === undefined ? [] : [{ ...location, file: toDisplayPath(location.file), note }];
 };
 
-/** Starts in the action itself, because an operator that assigns a variable may be shared by all actions. */
+/** The text report shows three lines, which must include the first origin of the value. */
+const LINES_BEFORE_ORIGINS = 2;
+
+/** Returns the lines that assign the variables, and those that compute their differing values. */
 export const assignmentLines = (
   assignments: readonly Assignment[],
   spec: LoadedSpec,
 ): readonly SourceLine[] => {
+  const assigning = assigningLines(assignments, spec);
+  const keyOf = ({ file, line }: SourceLine): string => `${file}:${line}`;
+  const shown = new Set(assigning.map(keyOf));
+  const origins = distinctItems(
+    assignments.flatMap((assignment) => originLines(assignment, spec)),
+    keyOf,
+  );
+  return assigning.toSpliced(LINES_BEFORE_ORIGINS, 0, ...origins.filter((line) => !shown.has(keyOf(line))));
+};
+
+const originLines = ({ variable, origins = [] }: Assignment, spec: LoadedSpec): readonly SourceLine[] =>
+  origins.flatMap(({ field, operator, at }) => {
+    const name = displayName(variable, spec);
+    const target = field === undefined ? name : `the field ${field} of ${name}`;
+    return toLines(
+      at,
+      operator === undefined ? `computes ${target}` : `${displayName(operator, spec)} computes ${target}`,
+      spec,
+    );
+  });
+
+/** Starts in the action itself, because an operator that assigns a variable may be shared by all actions. */
+const assigningLines = (assignments: readonly Assignment[], spec: LoadedSpec): readonly SourceLine[] => {
   const places = assignments.flatMap(({ variable, unchanged, calls, at }) =>
     [...calls, { operator: undefined, at }].map((place) => ({ ...place, variable, unchanged })),
   );
@@ -82,11 +108,12 @@ export const divergenceLines = (divergence: Divergence, spec: LoadedSpec): reado
       definitionLines(name, spec),
     );
   const isInitial = divergence.initial === true || divergence.event === 0;
-  const names = variablesOfPaths(why.flatMap((reason) => (reason.kind === "state" ? reason.path : [])));
+  const differences = why.filter((reason) => reason.kind === "state");
+  const names = variablesOfPaths(differences.map(({ path }) => path));
   const isAssigned = isInitial || (action !== null && before !== true);
   const differing =
     assignments?.filter(({ variable }) => names.includes(variable)) ??
-    (isAssigned ? findAssignments(names, { action: isInitial ? null : action }, spec) : []);
+    (isAssigned ? findAssignments(names, { action: isInitial ? null : action, differences }, spec) : []);
   const lines = [
     ...assignmentLines(differing, spec),
     ...conditionLines(why, spec),

@@ -1,4 +1,4 @@
-import { memoizeByIdentity } from "../../common/collections.ts";
+import { distinctItems, memoizeByIdentity } from "../../common/collections.ts";
 import type { Assignment } from "../../common/failureSides.ts";
 import { authoredRange } from "../load/authoredSource.ts";
 import type { LoadedSpec } from "../load/loadSpec.ts";
@@ -19,24 +19,31 @@ import {
 import { occurrencesOf } from "./actionContext.ts";
 import type { Formula } from "./actionStructure.ts";
 import { planCoverage } from "./coveragePlan.ts";
+import { differingFields, findValueOrigins, type Difference } from "./valueOrigins.ts";
 
 export interface AssigningStep {
   /** Null for the initial state. */
   readonly action: string | null;
   /** The numbers of the branches that the step takes, if they are known. */
   readonly branches?: readonly number[] | undefined;
+  /** Where the values after the step are not the expected ones. */
+  readonly differences: readonly Difference[];
 }
+
+/** The number of origins that an assignment lists. */
+const MAX_ORIGINS = 3;
 
 /** Finds the assignment of each variable. Omits a variable unless exactly one formula can have assigned it. */
 export const findAssignments = (
   variables: readonly string[],
-  { action, branches = [] }: AssigningStep,
+  { action, branches = [], differences }: AssigningStep,
   spec: LoadedSpec,
 ): readonly Assignment[] => {
   const bodies = new Set(
     occurrencesOf(action ?? undefined, spec.shape).map(({ definition }) => definition.body),
   );
   const skipped = branches.length === 0 ? new Set<string>() : untakenArms(branches, spec);
+  const fields = differingFields(differences);
   return variables.flatMap((variable) => {
     const search = { variable, isInitial: action === null, skipped, spec };
     const scope = emptyScope(factsOf(spec));
@@ -46,7 +53,8 @@ export const findAssignments = (
         action === null
           ? inConjuncts(spec.behaviour.initConjuncts.map(toTerm), search)
           : [...bodies].flatMap((body) => inFormula(toTerm(body), search));
-      return new Set(all.map((assignment) => JSON.stringify(assignment))).size === 1 ? (all[0] ?? []) : [];
+      const keys = new Set(all.map((found) => JSON.stringify([found?.at, found?.calls])));
+      return keys.size === 1 && all[0] ? withOrigins(all[0], fields, search) : [];
     } catch (error) {
       if (error instanceof AnalysisError) return [];
       throw error;
@@ -69,6 +77,19 @@ export const mayChange = (action: string | undefined, variable: string, spec: Lo
     if (error instanceof AnalysisError) return true;
     throw error;
   }
+};
+
+const withOrigins = (
+  { value, ...assignment }: Found,
+  fields: ReadonlySet<string>,
+  search: Search,
+): Assignment => {
+  // A translation computes values with operators that the author has not written.
+  if (value === undefined || search.spec.modules.notation !== undefined) return assignment;
+  const origins = distinctItems(findValueOrigins(value, fields), ({ node }) => node)
+    .slice(0, MAX_ORIGINS)
+    .map(({ node, ...origin }) => ({ ...origin, at: positionOf(node, search) }));
+  return origins.length === 0 ? assignment : { ...assignment, origins };
 };
 
 const factsOf = memoizeByIdentity(createSpecFacts);
@@ -99,8 +120,11 @@ interface Search {
   readonly spec: LoadedSpec;
 }
 
+/** An assignment, with its right side if it has one. */
+type Found = Assignment & { readonly value: Term | undefined };
+
 /** Has an element for each way through a formula, which is null if no assignment was found on that way. */
-type Candidates = readonly (Assignment | null)[];
+type Candidates = readonly (Found | null)[];
 
 const inFormula = (term: Term, search: Search): Candidates => {
   const { expression } = term;
@@ -122,7 +146,7 @@ const inFormula = (term: Term, search: Search): Candidates => {
 
 /** As in TLC, the first conjunct assigns the variable, and later ones only test it. */
 const inConjuncts = (conjuncts: readonly Term[], search: Search): Candidates => {
-  const assignments: Assignment[] = [];
+  const assignments: Found[] = [];
   for (const conjunct of conjuncts) {
     const candidates = inFormula(conjunct, search);
     assignments.push(...candidates.filter((candidate) => candidate !== null));
@@ -131,7 +155,7 @@ const inConjuncts = (conjuncts: readonly Term[], search: Search): Candidates => 
   return [...assignments, null];
 };
 
-const asAssignment = (term: Term, search: Search): Assignment | null => {
+const asAssignment = (term: Term, search: Search): Found | null => {
   const { variable, isInitial } = search;
   const contains = (part: Term): boolean =>
     variableOf(part) === variable || operandsOf(resolveTerm(part), "$Tuple").some(contains);
@@ -140,10 +164,16 @@ const asAssignment = (term: Term, search: Search): Assignment | null => {
   const isAssigned = target !== undefined && variableOf(target) === variable;
   if (!isAssigned && !operandsOf(term, "UNCHANGED").some(contains)) return null;
   const unchanged = right === undefined || (operatorOf(term) === "=" && variableOf(right) === variable);
-  return { variable, at: positionOf(term.expression, search), unchanged, calls: [] };
+  return {
+    variable,
+    at: positionOf(term.expression, search),
+    unchanged,
+    calls: [],
+    value: unchanged ? undefined : right,
+  };
 };
 
-const positionOf = ({ at }: Expression, { spec }: Search): Assignment["at"] => {
+const positionOf = ({ at }: Pick<Expression, "at">, { spec }: Search): Assignment["at"] => {
   const { module, line, column } = authoredRange(spec, at);
   return { module, line, column };
 };

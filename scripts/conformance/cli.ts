@@ -51,10 +51,12 @@ export interface Job {
 /** Runs `tla-conformance run`, and shows only its progress. */
 export const runJob = (args: readonly string[]): Promise<Job> =>
   withTemporaryDirectory(async (directory) => {
-    const file = path.join(directory, "report.txt");
-    const { exitCode, output } = await runNode([CLI, "run", "--json", `--reporter=text=${file}`, ...args], {
-      capturesOutput: true,
-    });
+    const [file, annotations] = [path.join(directory, "report.txt"), path.join(directory, "github.txt")];
+    // Without a file, the annotations would be mixed with the JSON.
+    const github = process.env["GITHUB_ACTIONS"] === "true" ? [`--reporter=github=${annotations}`] : [];
+    const flags = ["--json", `--reporter=text=${file}`, ...github, ...args];
+    const { exitCode, output } = await runNode([CLI, "run", ...flags], { capturesOutput: true });
+    if (existsSync(annotations)) process.stdout.write(readFileSync(annotations, "utf8"));
     if (!existsSync(file) || output === "") return { exitCode, report: undefined, text: "" };
     const json = JSON.parse(output) as Partial<RunReport>;
     const page = json.runDir === undefined ? "" : path.join(json.runDir, "report.html");

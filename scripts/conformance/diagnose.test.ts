@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { packageFile } from "../../harness/common/files.ts";
 import type { RunReport } from "../../harness/report/report.ts";
-import { failsOnlyOnStoredResults, formatRepeatCommands } from "./diagnose.ts";
+import { diagnose, failsOnlyOnStoredResults, formatRerunCommands } from "./diagnose.ts";
 
 const diverges = { verdict: "diverges" };
 const checkOf = (...traces: readonly object[]): object => ({ ...diverges, traces });
@@ -20,18 +20,36 @@ const reportWith = (fields: object, errors: readonly object[] = []): RunReport =
   return { errors, targets: [{ ...project, ...fields }] } as unknown as RunReport;
 };
 
-it("excuses state counts and stored traces, but no error", () => {
+it("excuses state counts and stored traces, but no other error", () => {
   expect(failsOnlyOnStoredResults(reportWith({}))).toBe(true);
   expect(failsOnlyOnStoredResults(reportWith({}, [{ code: "INC062" }]))).toBe(false);
+  expect(failsOnlyOnStoredResults(reportWith({}, [{ code: "TRC001", file: storedTrace.file }]))).toBe(true);
 });
 
-it("gives a command for a project that has an error or misses a state, but not for a divergence", () => {
-  const commandsFor = (fields: object): string =>
-    formatRepeatCommands({ ...reportWith(fields), seed: 7 }, false);
-  const command = "Repeat election with: npm run conformance -- --project election --seed 7\n";
-  expect(commandsFor({ hasErrors: true })).toBe(command);
-  expect(commandsFor({ mustReach: [{ name: "Lead", reachedBy: null }] })).toBe(command);
-  expect(commandsFor({})).toBe("");
+it("gives a command for each project that has failed in any way, and else for the whole job", () => {
+  const passing = {
+    model: { models: [] },
+    check: { verdict: "conforms", traces: [] },
+    selfTest: { badTraces: null },
+  };
+  const commandsFor = (fields: object): readonly string[] =>
+    formatRerunCommands({ ...reportWith({ ...passing, ...fields }), seed: 7 }, false).slice(1);
+  const failures = [
+    { hasErrors: true },
+    { mustReach: [{ name: "Lead", reachedBy: null }] },
+    { check: checkOf(diverges) },
+    { replays: [diverges] },
+    { failures: ["no timer is armed"] },
+  ];
+  for (const fields of failures)
+    expect(commandsFor(fields)).toEqual(["  npm run conformance -- --project election --seed 7"]);
+  expect(commandsFor({})).toEqual(["  npm run conformance -- --seed 7"]);
+});
+
+it("does not suggest an update of outdated results if something else fails too", async () => {
+  const { lines } = await diagnose(reportWith({ replays: [diverges] }), false);
+  expect(lines.join()).toMatch(/--project election/u);
+  expect(lines.join()).not.toContain("conformance:update");
 });
 
 it.each(

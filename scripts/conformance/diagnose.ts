@@ -1,44 +1,49 @@
 import path from "node:path";
 import { isInside, packageFile } from "../../harness/common/files.ts";
 import type { ProjectReport, RunReport } from "../../harness/report/report.ts";
-import { listCheckOutcomes, listUnreached } from "../../harness/report/summary/checkOutcomes.ts";
+import { listCheckOutcomes } from "../../harness/report/summary/checkOutcomes.ts";
 import type { ModelResult } from "../../harness/spec/model/modelReport.ts";
 import { errorToString, joinNames } from "../../harness/common/text.ts";
 import { findChangedTraces, recordValidTraces, TRACE_DIRECTORIES } from "./storedTraces.ts";
 
-/**
- * Explains a failed job. It is called outdated only if nothing but stored results fail, and new recordings of the
- * stored traces pass in their place. `update` is the command that rewrites them.
- */
-export const diagnose = async (report: RunReport, text: string, update: string): Promise<string> => {
-  if (report.errors.some(({ file }) => file !== undefined && isStored(file)))
-    return `${text}If the stored traces are outdated, run: ${update}\n`;
-  if (!failsOnlyOnStoredResults(report))
-    return outdatedModels(report).length === 0
-      ? text
-      : `${text}Fix the other failures first. Then rewrite the outdated results with: ${update}\n`;
+interface Diagnosis {
+  /** Set if nothing but stored results fail, and new recordings of the stored traces pass in their place. */
+  readonly isOutdated?: true;
+  readonly lines: readonly string[];
+}
+
+/** Says what to do about a failed job. `all` is whether it ran with `--all`. */
+export const diagnose = async (report: RunReport, all: boolean): Promise<Diagnosis> => {
+  const update = `npm run conformance:update${all ? " -- --all" : ""}`;
+  const rerun = formatRerunCommands(report, all);
+  if (!failsOnlyOnStoredResults(report)) return { lines: rerun };
   try {
     const changes = formatChanges(outdatedModels(report), findChangedTraces(await recordValidTraces()));
-    if (changes.length === 0) return text;
-    return [
+    if (changes.length === 0) return { lines: rerun };
+    const lines = [
       "outdated: the specs and the code agree in the checks that ran, but these stored results no longer match:",
       ...changes,
-      `If the change is intended, run \`${update}\` and review the diff.\n`,
-    ].join("\n");
+      `If the change is intended, run \`${update}\` and review the diff.`,
+    ];
+    return { isOutdated: true, lines };
   } catch (error) {
-    return `${text}\n${formatRecordingError(error)}\nThen run: ${update}\n`;
+    return { lines: [formatRecordingError(error), ...rerun] };
   }
 };
 
-/** Returns a command for each project whose error or unreached state has no command of its own. */
-export const formatRepeatCommands = ({ targets, seed }: RunReport, all: boolean): string =>
-  targets
-    .filter((project) => project.hasErrors === true || listUnreached(project).length > 0)
-    .map(
-      ({ name }) =>
-        `Repeat ${name} with: npm run conformance -- --project ${name} --seed ${seed}${all ? " --all" : ""}\n`,
-    )
-    .join("");
+/** The commands in the report only validate a recorded trace again, whereas these also run the code. */
+export const formatRerunCommands = ({ targets, seed }: RunReport, all: boolean): readonly string[] => {
+  const hasFailed = (project: ProjectReport): boolean =>
+    project.hasErrors === true ||
+    listCheckOutcomes(project, false).some(({ verdict }) => verdict !== "conforms");
+  const selections = targets.filter(hasFailed).map(({ name }) => `--project ${name} `);
+  return [
+    "After a fix, build and run the code again with:",
+    ...(selections.length === 0 ? [""] : selections).map(
+      (selection) => `  npm run conformance -- ${selection}--seed ${seed}${all ? " --all" : ""}`,
+    ),
+  ];
+};
 
 export const ADVICE = "If you changed a rule on purpose, see spec/README.md#if-a-rule-contradicts-a-test";
 
@@ -48,9 +53,9 @@ export const formatRecordingError = (error: unknown): string =>
 export const outdatedModels = ({ targets }: RunReport): readonly ModelResult[] =>
   targets.flatMap(({ model }) => model.models.filter(({ outdated }) => outdated));
 
-/** Excuses the stored traces, and the state counts of models whose properties hold. */
+/** Excuses the stored traces and their errors, and the state counts of models whose properties hold. */
 export const failsOnlyOnStoredResults = ({ errors, targets }: RunReport): boolean =>
-  errors.length === 0 && targets.every(passesOtherwise);
+  errors.every(({ file }) => file !== undefined && isStored(file)) && targets.every(passesOtherwise);
 
 const isStored = (file: string): boolean =>
   Object.keys(TRACE_DIRECTORIES).some((directory) => isInside(packageFile(directory), path.resolve(file)));

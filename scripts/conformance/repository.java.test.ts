@@ -122,7 +122,11 @@ it("a new rule is accepted only if both specs and the code have it", { timeout: 
     );
   const before = stored();
   edit(SPEC_RULE);
-  expect((await runJob()).stdout).toMatch(/^diverges in/mu);
+  const { stdout } = await runJob();
+  expect(stdout).toMatch(
+    /WouldVote computes the field mvote[^]*^diverges in[^]*-- --project election --seed/mu,
+  );
+  expect(stdout).not.toContain("conformance:update");
   edit(CODE_RULE);
   expect((await start("scripts/conformance/update.ts")).stdout).toContain("Nothing was rewritten");
   expect(stored()).toEqual(before);

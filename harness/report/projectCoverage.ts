@@ -42,7 +42,7 @@ export const combineCoverage = (parts: readonly CoveragePart[]): ProjectCoverage
   if (first === undefined) return undefined;
   const actions = groupItems(
     parts.flatMap((part) => part.actions),
-    ({ action, at }) => `${action} ${locationKey(at)}`,
+    actionKey,
   ).map(combineAction);
   const branches = actions.flatMap((action) => action.branches);
   return {
@@ -80,6 +80,8 @@ const combineAction = (versions: readonly [ComparedAction, ...ComparedAction[]])
 const isUncertain = ({ branches }: ComparedAction): boolean => branches.some(({ taken }) => taken === null);
 
 const locationKey = ({ module, line, column }: BranchLocation): string => `${module}:${line}:${column}`;
+
+export const actionKey = ({ action, at }: ComparedAction): string => `${action} ${locationKey(at)}`;
 
 /** Identifies a branch within its action. */
 export const branchKey = ({ at, calls = [] }: Pick<CoveredBranch, "at" | "calls">): string =>

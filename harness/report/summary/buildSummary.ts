@@ -1,30 +1,56 @@
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
 import { joinNames, pluralize } from "../../common/text.ts";
 import { overallVerdict } from "../../common/verdict.ts";
+import { toDisplayPath } from "../cases/displayPath.ts";
 import { displaying } from "../display.ts";
 import { describeHangs } from "../hangs.ts";
 import { flattenLines, type Lines } from "../lines.ts";
-import { untakenActionNames } from "../projectCoverage.ts";
+import { actionKey, untakenActionNames, type ProjectCoverage } from "../projectCoverage.ts";
 import { declaresNoTraces, type ProjectReport, type RunReport } from "../report.ts";
 import { describeMissingChecks } from "../text/modelText.ts";
 import { describeUnusedPatterns } from "../text/recordsText.ts";
 import { isOnlyOutdated, listCheckOutcomes, listUnreached, type CheckOutcome } from "./checkOutcomes.ts";
-import type { SummaryLine, SummaryRow, SummaryTable } from "./summaryTable.ts";
+import { groupBySpec, type SpecGroup } from "./specGroups.ts";
+import type { SummaryLine, SummaryRow, SummarySpec, SummaryTable } from "./summaryTable.ts";
 
 /** Summarizes a run, with a row for each system that says what was compared with its code, or which checks failed. */
-export const buildSummary = displaying((report: RunReport): SummaryTable => ({
-  rows: report.targets.map((project) => {
-    const row = buildRow(project, report);
-    return { ...row, lines: [...line(undefined, describeHangs(project.check?.traces ?? [])), ...row.lines] };
-  }),
-  notes: [
-    // The evidence for a pass would only distract from a failure.
-    ...(report.verdict === "conforms" ? [...modelNote(report), ...selfTestNote(report)] : []),
-    ...slowChecksNote(report),
-  ],
-}));
+export const buildSummary = displaying((report: RunReport): SummaryTable => {
+  // The evidence for a pass would only distract from a failure.
+  const hasPassed = report.verdict === "conforms";
+  const groups = hasPassed && report.shard === undefined ? groupBySpec(report.targets) : [];
+  return {
+    specs: groups.map((group) => describeSpec(group, report.targets.length === 1)),
+    rows: report.targets.map((project) => {
+      const row = buildRow(
+        project,
+        report,
+        groups.find(({ projects }) => projects.includes(project)),
+      );
+      return {
+        ...row,
+        lines: [...line(undefined, describeHangs(project.check?.traces ?? [])), ...row.lines],
+      };
+    }),
+    notes: [...(hasPassed ? [...modelNote(report), ...selfTestNote(report)] : []), ...slowChecksNote(report)],
+  };
+});
 
-const buildRow = (project: ProjectReport, report: RunReport): SummaryRow => {
+const describeSpec = (
+  { module, file, projects, coverage }: SpecGroup,
+  isOnlySystem: boolean,
+): SummarySpec => {
+  const share = `${coverage.actionsTaken} of ${pluralize(coverage.actionsTotal, "action")}`;
+  const source = projects.length === 1 ? "" : `, by these ${projects.length} projects together`;
+  return {
+    name: `${module} (${toDisplayPath(file)})`,
+    coverage: `${share} of the spec compared with the code${source}`,
+    projects: projects.flatMap(({ name, description }) =>
+      description === undefined ? (isOnlySystem ? [] : name) : `${name}: ${description}`,
+    ),
+  };
+};
+
+const buildRow = (project: ProjectReport, report: RunReport, group: SpecGroup | undefined): SummaryRow => {
   const { name, stopped } = project;
   const isShard = report.shard !== undefined;
   const outcomes = listCheckOutcomes(project, isShard);
@@ -45,21 +71,37 @@ const buildRow = (project: ProjectReport, report: RunReport): SummaryRow => {
   const compared = listCompared(project);
   if (compared.length === 0)
     return { name, result, actions, lines: line(undefined, explainNothing(project, isShard)) };
-  const untaken = line(
-    coverage?.unattributed === 0 ? "not compared" : "not known to be compared",
-    coverage && untakenActionNames(coverage),
-  );
   return {
     name,
     result,
     actions,
     lines: [
       { items: compared },
-      ...untaken.map((names) => ({ ...names, mayAbridge: true })),
+      ...(coverage ? listUntaken(coverage, group?.coverage ?? coverage) : []),
       ...line("not reached in this shard", listUnreached(project)),
       ...listLimits(project).map((text) => ({ items: [text] })),
     ],
   };
+};
+
+/** Tells the actions that no system has compared from those that another system of the same spec has. */
+const listUntaken = (own: ProjectCoverage, shared: ProjectCoverage): readonly SummaryLine[] => {
+  const taken = new Set(shared.actions.filter(({ takenBy }) => takenBy.length > 0).map(actionKey));
+  const untaken = own.actions.filter(({ takenBy }) => takenBy.length === 0);
+  const { true: elsewhere = [], false: nowhere = [] } = Object.groupBy(
+    untaken,
+    (action) => `${taken.has(actionKey(action))}`,
+  );
+  return [
+    ...line(
+      own.unattributed === 0 ? "actions not compared" : "actions not known to be compared",
+      untakenActionNames({ ...own, actions: nowhere }),
+    ),
+    ...line(
+      "actions left to other projects",
+      elsewhere.map(({ action }) => action),
+    ),
+  ].map((names) => ({ ...names, mayAbridge: true }));
 };
 
 const decideResult = (
@@ -116,12 +158,11 @@ const modelNote = ({ targets }: RunReport): readonly SummaryLine[] => {
   const explored = unviolated.filter(({ checked }) => checked && describeMissingChecks(checked));
   const bounded = unviolated.filter(({ maxSteps }) => maxSteps !== undefined);
   const passedCount = unviolated.length - explored.length;
-  const reason = passedCount === 0 ? " (no invariant or property is set)" : "";
   return line(
     "model checking",
     count(passedCount, "model").map((text) => `${text} passed`),
     count(models.length - unviolated.length, "intended counterexample").map((text) => `${text} found`),
-    count(explored.length, "model").map((text) => `${text} only explored${reason}`),
+    count(explored.length, "model").map((text) => `${text} only explored (no invariant or property is set)`),
     bounded.map(({ name, maxSteps = 0 }) => `${name} only up to step ${maxSteps}`),
   );
 };

@@ -2,9 +2,22 @@ import type { Verdict } from "../../common/verdict.ts";
 
 /** The summary of `run`, which the terminal and the first page of the HTML report both show. */
 export interface SummaryTable {
+  /** Empty unless the whole run has passed. */
+  readonly specs: readonly SummarySpec[];
   readonly rows: readonly SummaryRow[];
   /** What applies to all systems together. */
   readonly notes: readonly SummaryLine[];
+}
+
+export const SPECS_HEADING = "Checked with TLC:";
+
+export interface SummarySpec {
+  /** The module and its file. */
+  readonly name: string;
+  /** How many of its actions all its systems together have compared with the code. */
+  readonly coverage: string;
+  /** The names of its systems, with their descriptions. */
+  readonly projects: readonly string[];
 }
 
 export const SUMMARY_HEADINGS = ["project", "result", "actions", "compared with the code"] as const;

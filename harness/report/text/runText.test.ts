@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { RunReport } from "../report.ts";
 import { formatRunReport } from "./runText.ts";
 import { buildSummary } from "../summary/buildSummary.ts";
-import { formatSummaryRows } from "./summaryText.ts";
+import { formatSummaryRows, formatSummarySpecs } from "./summaryText.ts";
 
 const TRACE = { verdict: "conforms", matched: 5, events: 5 };
 const REPLAY = {
@@ -34,12 +34,26 @@ const runOf = (project: object, run: object = {}): RunReport => {
   return { verdict: "conforms", targets: [{ ...SHOP, ...project }], ...rest, ...run } as unknown as RunReport;
 };
 
-const coverageWithout = (names: readonly string[], unattributed = 0) => ({
-  actions: names.map((action) => ({ action, takenBy: [], branches: [] })),
-  actionsTaken: 2,
-  actionsTotal: 2 + names.length,
-  unattributed,
+const actionOf = (action: string, isTaken: boolean, module = "Shop") => ({
+  action,
+  at: { module, line: 1, column: 1 },
+  takenBy: isTaken ? ["traces"] : [],
+  branches: [],
 });
+
+const coverageOf = (file: string, actions: readonly ReturnType<typeof actionOf>[], unattributed = 0) => ({
+  spec: { file },
+  actions,
+  actionsTaken: actions.filter(({ takenBy }) => takenBy.length > 0).length,
+  actionsTotal: actions.length,
+  unattributed,
+  notes: [],
+});
+
+const SALE = [actionOf("Order", true), actionOf("Pay", true)];
+
+const coverageWithout = (names: readonly string[], unattributed = 0) =>
+  coverageOf("Shop.tla", [...SALE, ...names.map((name) => actionOf(name, false))], unattributed);
 
 const withTrace = (fields: object) => ({ check: { ...SHOP.check, traces: [{ ...TRACE, ...fields }] } });
 
@@ -51,15 +65,41 @@ test("a pass says what was compared and what was not", () => {
   const selfTest = { ...SELF_TEST, mistakes, mutants: [{ caughtBy: "trace" }], untried: 4 };
   const project = { replays: [REPLAY], coverage: coverageWithout(["Refund"]), leftOut: 2, selfTest };
   expect(formatRunReport(runOf(project, { slowProjects: ["bank"] }), false).split("\n")).toEqual([
+    "Checked with TLC:",
+    "  Shop (Shop.tla)",
+    "    2 of 3 actions of the spec compared with the code",
+    "",
     "project  result    actions  compared with the code",
     "shop     conforms  2 of 3   1 trace (5 events), 9 transitions",
-    "                            not compared: Refund",
+    "                            actions not compared: Refund",
     "",
     "model checking: 1 model passed",
     "self-test: 1 of 1 seeded bug detected",
     "not run without --all: bank, 2 slow models, 4 more seeded bugs",
     "conforms in 1.0 s (seed 1, runs/1); --verbose adds details",
   ]);
+});
+
+test("the projects of a spec and of its extensions count together, but not those of another file", () => {
+  const extension = [actionOf("Order", false), actionOf("Pay", false), actionOf("Refund", true)];
+  const targets = [
+    { name: "web", coverage: coverageOf("a/Web.tla", [...extension, actionOf("Click", false, "Web")]) },
+    { name: "theirs", coverage: coverageOf("b/Shop.tla", [...SALE, actionOf("Refund", false)]) },
+    { description: "our till", coverage: coverageOf("a/Shop.tla", [...SALE, actionOf("Refund", false)]) },
+  ].map((project) => ({ ...SHOP, ...project }));
+  const report = runOf({}, { targets });
+  expect(formatSummarySpecs(buildSummary(report)).slice(1)).toEqual([
+    "  Shop (a/Shop.tla)",
+    "    web",
+    "    shop: our till",
+    "    3 of 4 actions of the spec compared with the code, by these 2 projects together",
+    "  Shop (b/Shop.tla)",
+    "    theirs",
+    "    2 of 3 actions of the spec compared with the code",
+  ]);
+  expect(rowsOf(report)).toMatch(
+    /^web .* actions not compared: Click actions left to other projects: Order, Pay theirs .* actions not compared: Refund shop .* actions left to other projects: Refund$/u,
+  );
 });
 
 test.for<readonly [string, object]>([
@@ -140,7 +180,7 @@ test("a shard speaks only for its own work", () => {
 test("counts the actions that do not fit, and wraps other lists", () => {
   const names = Array.from({ length: 30 }, (_, index) => `Name${index}`);
   const text = formatRunReport(runOf({ coverage: coverageWithout(names) }, { slowProjects: names }), false);
-  expect(text).toMatch(/Name7 and 22 more\n[^]*Name29\n/);
+  expect(text).toMatch(/Name6 and 23 more\n[^]*Name29\n/);
   expect(text).not.toMatch(/.{111}/);
 });
 

@@ -13,7 +13,7 @@ import { describeUncheckedCode } from "../uncheckedCode.ts";
 import { formatRunDetails } from "./runDetailsText.ts";
 import { formatRunErrors } from "./runErrorText.ts";
 import { formatRunFailures } from "./runFailureText.ts";
-import { formatSummaryNotes, formatSummaryRows } from "./summaryText.ts";
+import { formatSummaryNotes, formatSummaryRows, formatSummarySpecs } from "./summaryText.ts";
 
 /** Formats the text report of `run`: first the failures and warnings, then a row for each system, and last the verdict. */
 export const formatRunReport = displaying((report: RunReport, verbose: boolean): string => {
@@ -25,6 +25,7 @@ export const formatRunReport = displaying((report: RunReport, verbose: boolean):
     verbose ? formatErrors(errors) : formatRunErrors(errors, projects.some(hasDivergence)),
     ...(verbose ? formatRunDetails(report).map((paragraph) => [paragraph]) : []),
     formatWarnings(report, verbose),
+    formatSummarySpecs(summary),
     formatSummaryRows(summary),
     since,
     flattenLines(

@@ -1,6 +1,7 @@
 import { formatTable, joinNames } from "../../common/text.ts";
 import {
   formatSummaryLine,
+  SPECS_HEADING,
   SUMMARY_HEADINGS,
   type SummaryLine,
   type SummaryTable,
@@ -10,6 +11,13 @@ const WIDTH = 110;
 
 /** The last column keeps this width even if the names of the systems are very long. */
 const MIN_COLUMN_WIDTH = 50;
+
+export const formatSummarySpecs = ({ specs }: SummaryTable): readonly string[] =>
+  specs.flatMap(({ name, coverage, projects }, index) => [
+    ...(index === 0 ? [SPECS_HEADING] : []),
+    `  ${name}`,
+    ...[...projects, coverage].map((text) => `    ${text}`),
+  ]);
 
 export const formatSummaryRows = ({ rows }: SummaryTable): readonly string[] => {
   const [heading = "", ...starts] = formatTable([

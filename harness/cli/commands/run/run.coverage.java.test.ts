@@ -84,7 +84,9 @@ describe("what run compares with the code", () => {
     const config = { ...TANK, models: { ...SMALL, ...LARGE }, traces: ["short.ndjson"], acknowledge };
     const { cwd, run } = project({ ...config, mutants: { harmless: "would survive" } });
     const { status, stdout, target, taken } = await run("run", "--no-mutation", "--reporter=html=run.html");
-    expect(stdout).toMatch(/conforms +2 of 3 +1 trace .*, 8 simulated behaviours\n +not compared: Burst$/m);
+    expect(stdout).toMatch(
+      /conforms +2 of 3 +1 trace .*, 8 simulated behaviours\n +actions not compared: Burst$/m,
+    );
     expect(stdout).toContain("mutation testing was skipped");
     expect(taken).toEqual([
       "Fill [traces,replay,simulation] true,true",
@@ -354,7 +356,7 @@ describe("what run compares with the code, in detail", { tags: "nightly" }, () =
     const files = { "short.ndjson": trace(...FILLS, ["Fill", 6]) };
     const { run } = project({ ...config, traces: ["short.ndjson"], silent: ["Drain"] }, files);
     expect((await run("run", "--no-mutation")).stdout).toMatch(
-      /1 of 3 .*\n +not compared: Drain \(only silent\), Burst/,
+      /1 of 3 .*\n +actions not compared: Drain \(only silent\), Burst/,
     );
   });
 

@@ -55,7 +55,7 @@ const runProjects = defineCommand("run", async (options: RunOptions, context: Co
   const shardUnits = new Set(selectShardItems(units, shard).map(({ name }) => name));
   const isInShard = (unit: string): boolean => shardUnits.has(unit);
   const stepCount = projects.flatMap((project) => listSteps(project, all, isInShard)).length;
-  const progress = new RunProgress(session, stepCount, verbose);
+  const progress = new RunProgress(session, { stepCount, systemCount: projects.length }, verbose);
   const settings = { all, mutation, seed: session.seed, bail, isInShard, progress, schedule };
   const [doctorChecks, checked] = await runBoth(
     schedule,

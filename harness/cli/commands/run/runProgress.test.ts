@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { RunProgress } from "./runProgress.ts";
 
-const createProgress = ({ isTerminal = false, verbose = false } = {}) => {
+const createProgress = ({ isTerminal = false, verbose = false, systemCount = 2 } = {}) => {
   const lines: string[] = [];
   const display = {
     progress: (text: string): void => void lines.push(text),
@@ -9,7 +9,7 @@ const createProgress = ({ isTerminal = false, verbose = false } = {}) => {
       ? (fraction: number, text: string): void => void lines.push(`${fraction} ${text}`)
       : undefined,
   };
-  return { lines, progress: new RunProgress(display, 2, verbose) };
+  return { lines, progress: new RunProgress(display, { stepCount: 2, systemCount }, verbose) };
 };
 
 const runTwoSteps = (progress: RunProgress): void => {
@@ -27,6 +27,20 @@ test("prints one line for each system, and the steps and details only if it is v
   const verbose = createProgress({ verbose: true });
   runTwoSteps(verbose.progress);
   expect(verbose.lines).toHaveLength(4);
+});
+
+test("counts the systems that have finished each stage, unless there is only one", () => {
+  const { lines, progress } = createProgress();
+  progress.finish("bank", "checks");
+  progress.finish("shop", "checks");
+  progress.finish("bank", "self-tests");
+  const single = createProgress({ systemCount: 1 });
+  single.progress.finish("lamp", "checks");
+  expect([...lines, ...single.lines]).toEqual([
+    "bank: checks finished (1 of 2 projects)\n",
+    "shop: checks finished (2 of 2 projects)\n",
+    "bank: self-tests finished (1 of 2 projects)\n",
+  ]);
 });
 
 test("shows everything next to the bar on a terminal, except for a message that must stay", () => {

@@ -2,24 +2,33 @@ import type { TlcSession } from "../../../tlc/job.ts";
 
 type Display = Pick<TlcSession, "progress" | "progressBar">;
 
+export type Stage = "checks" | "self-tests";
+
 /** Some CI services cancel a job that prints nothing, so a step or a detail is shown after this much silence. */
 const MAX_SILENCE_MS = 60_000;
 
 /**
  * Shows the progress of `run`, whose systems are checked concurrently. A terminal has one line with a bar and
- * the latest detail. Any other output receives one line for each system, and the steps and details only with `--verbose`.
+ * the latest detail. Any other output receives the start and the end of each system, and the steps and details only with `--verbose`.
  */
 export class RunProgress {
   readonly #display: Display;
   readonly #stepCount: number;
+  readonly #systemCount: number;
   readonly #verbose: boolean;
   readonly #startedSystems = new Set<string>();
+  readonly #finishedCounts: Record<Stage, number> = { checks: 0, "self-tests": 0 };
   #startedSteps = 0;
   #shownTime = 0;
 
-  constructor(display: Display, stepCount: number, verbose: boolean) {
+  constructor(
+    display: Display,
+    { stepCount, systemCount }: Record<"stepCount" | "systemCount", number>,
+    verbose: boolean,
+  ) {
     this.#display = display;
     this.#stepCount = stepCount;
+    this.#systemCount = systemCount;
     this.#verbose = verbose;
   }
 
@@ -29,6 +38,12 @@ export class RunProgress {
     if (!this.#showsEverything && !this.#startedSystems.has(system)) this.message(system, "started", time);
     else if (this.#isDue(time)) this.#show(`${system}: ${step}`, position, time);
     this.#startedSystems.add(system);
+  }
+
+  /** Says that a stage of one of several systems has ended. With a single system, the next line or the report does. */
+  finish(system: string, stage: Stage, time = performance.now()): void {
+    const position = `${++this.#finishedCounts[stage]} of ${this.#systemCount} projects`;
+    if (this.#systemCount > 1) this.message(system, `${stage} finished (${position})\n`, time);
   }
 
   /** Shows what a step is doing. A message that ends with a newline is meant to stay, and is always shown. */

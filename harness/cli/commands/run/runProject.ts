@@ -15,7 +15,7 @@ import type { Bail } from "./bail.ts";
 import { coverageOfReplay, emptyCoverage } from "./coverageParts.ts";
 import { inSubdirectory, isAborted, type RunSettings } from "./projectSession.ts";
 import { describeRecording } from "./recordRuns.ts";
-import type { RunProgress } from "./runProgress.ts";
+import type { RunProgress, Stage } from "./runProgress.ts";
 import { runBoth } from "./schedule.ts";
 import { undecidedMutantWarnings } from "./untestedDriver.ts";
 import { testModels } from "./testModels.ts";
@@ -71,6 +71,7 @@ export const runProject = async (
     validation.problems,
     unreadLogProblems(project),
   ].flat();
+  context.finish("checks");
   const runSelfTests = async (): Promise<ProjectResult> => {
     const { problems: selfTestProblems, ...selfTest } = await testChecks(project, tests, validation, context);
     const skipped = countSkippedModels(project, models);
@@ -96,6 +97,7 @@ export const runProject = async (
       hasErrors: problems.length > 0 || undefined,
     };
     if (survivingMutants(report).length + undecidedMutants.length > 0) bail.reportFailure(project.name);
+    context.finish("self-tests");
     return { report, traceOf: validation.traceOf, problems };
   };
   return { runSelfTests };
@@ -290,6 +292,9 @@ const trackProgress = (
     }),
     begin: (step: Step): void => {
       if (steps.includes(step) && !isAborted(session)) progress.beginStep(project.name, step);
+    },
+    finish: (stage: Stage): void => {
+      if (!isAborted(session)) progress.finish(project.name, stage);
     },
     sessionFor: (stage: string): Session => ({
       ...inSubdirectory(session, path.join(project.name, stage)),

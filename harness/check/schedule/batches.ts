@@ -38,6 +38,8 @@ export interface BatchSession
   readonly includeLikelyCauses?: boolean;
   /** How thoroughly to explain divergences. Defaults to `all`. */
   readonly reasons?: ExplanationDetail;
+  /** Selects the mismatches to explain. Defaults to all. */
+  readonly explains?: (result: SegmentResult) => boolean;
   /** If present, counts and mismatches are reported as progress. See `showProgress` in validateTraces.ts. */
   readonly counter?: TraceCounter | undefined;
   /** Once this returns true, no further batch begins, and the remaining traces get no verdict. */
@@ -222,9 +224,11 @@ const searchAndExplain = async (
   const searchResult = await searchAndConfirm(segments, spec, session);
   const { results } = searchResult;
   for (const result of results) if (result.outcome === "accepted") onAccepted?.(result);
-  const unmatched = results.filter(
-    ({ outcome, unmet }) => session.reasons !== "conforms" && unmet === undefined && outcome === "rejected",
-  );
+  const unmatched = results
+    .filter(
+      ({ outcome, unmet }) => session.reasons !== "conforms" && unmet === undefined && outcome === "rejected",
+    )
+    .filter(session.explains ?? (() => true));
   // Explaining takes about as long as the search, so report the verdict first.
   if (session.counter !== undefined && (session.reasons ?? "all") === "all")
     for (const result of unmatched.filter(isUnexpectedMismatch).slice(0, MAX_EARLY_MISMATCH_REPORTS))

@@ -24,7 +24,7 @@ export interface DivergingTrace {
   readonly divergence: Divergence;
 }
 
-export type CandidateResult = DivergingTrace | "notReproduced" | "unknown";
+export type CandidateResult = DivergingTrace | "notReproduced" | "ambiguous" | "unknown";
 
 export interface Candidate {
   readonly header: TraceHeader;
@@ -33,8 +33,8 @@ export interface Candidate {
 
 /**
  * Validates a batch of candidates. Each result is the diverging trace if the candidate diverges for the same
- * reason, `notReproduced` if it does not, or `unknown` if there was no verdict within the limits, which
- * default to those of the session.
+ * reason, `notReproduced` if it does not, `ambiguous` if too many states match before its last event, or `unknown` if
+ * there was no verdict within the limits, which default to those of the session.
  */
 export type CandidateValidator = (
   candidates: readonly Candidate[],
@@ -72,6 +72,9 @@ export type ShrinkLimits = Pick<RunSession, "timeoutSeconds" | "signal">;
  */
 const MAX_FRONTIER_STATES = 8;
 
+/** Up to this number of states, a candidate that has too many is still explained, to tell whether it loses the reason. */
+const MAX_EXPLAINED_STATES = 50;
+
 /** Creates a validator that runs the checker once per round. `target` is the divergence to preserve. */
 export const createCandidateValidator = (
   target: Divergence,
@@ -81,6 +84,7 @@ export const createCandidateValidator = (
 ): CandidateValidator => {
   let rounds = 0;
   const maxStates = Math.max(MAX_FRONTIER_STATES, target.frontierStates);
+  const isExplained = (states: number): boolean => states <= Math.max(MAX_EXPLAINED_STATES, maxStates);
   return async (candidates, limits) => {
     const traces = await Promise.all(
       candidates.map((candidate, index) => toTrace(`candidate-${index + 1}`, candidate, leadIn)),
@@ -92,6 +96,10 @@ export const createCandidateValidator = (
       ...session,
       ...limits,
       reasons: "eventOnly",
+      // The reason matters only for a candidate that diverges at its last event.
+      explains: ({ trace, matched, frontier }) =>
+        trace.events[Math.max(0, matched)]?.line === trace.events.at(-1)?.line &&
+        isExplained(frontier?.count ?? 0),
     });
     const reports = new Map(report.traces.map((traceReport) => [traceReport.file, traceReport]));
     return traces.map((trace): CandidateResult => {
@@ -100,14 +108,18 @@ export const createCandidateValidator = (
       // A trace that starts mid-run is inconclusive even if all its events match.
       if (leadIn !== undefined && matched === trace.events.length) return "notReproduced";
       if (divergence === undefined) return verdict === "inconclusive" ? "unknown" : "notReproduced";
-      const isLast = lengthUpTo({ trace, divergence }) === trace.events.length;
-      const hasTooManyStates = divergence.frontierStates > maxStates;
-      return isLast && !hasTooManyStates && hasSameReason(divergence, target)
-        ? { trace, divergence }
-        : "notReproduced";
+      if (lengthUpTo({ trace, divergence }) !== trace.events.length) return "notReproduced";
+      const { frontierStates } = divergence;
+      if (isExplained(frontierStates) && !hasSameReason(divergence, target)) return "notReproduced";
+      const isAmbiguous =
+        frontierStates > maxStates || (hasUnlistedStates(divergence) && !hasUnlistedStates(target));
+      return isAmbiguous ? "ambiguous" : { trace, divergence };
     });
   };
 };
+
+export const hasUnlistedStates = ({ incomplete = [] }: Divergence): boolean =>
+  incomplete.some(({ what }) => what === "states");
 
 /**
  * Returns whether two traces diverge for the same reason. The events must have the same action, and their

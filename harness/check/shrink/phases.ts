@@ -11,7 +11,9 @@ import {
   type ShrinkLimits,
   type ShrinkSession,
 } from "./candidates.ts";
-import { findShorterPath } from "./shorterPath.ts";
+import { applyRemovals, minimize, type Removal } from "./minimize.ts";
+import { findShorterPaths, type ShorterPaths } from "./shorterPath.ts";
+import { itemAt } from "../../evaluator/values.ts";
 import { computeSemantics } from "../mutate/equivalence/semantics.ts";
 import { statesAfterPrefix } from "../mutate/equivalence/equivalence.ts";
 import { isPartialFunction, type ItfRecord, type ItfValue } from "../../../traces/format/itf.ts";
@@ -26,6 +28,8 @@ export interface ShrinkContext {
   readonly validate: CandidateValidator;
   readonly spec: DeclaredSpec;
   readonly session: ShrinkSession;
+  /** The total number of events in the candidates after which a phase gives up. By default, there is no limit. */
+  readonly eventBudget?: number | undefined;
 }
 
 /** Removes nodes one at a time until no more can be removed. */
@@ -69,23 +73,48 @@ export const dropEvents = (context: ShrinkContext): Promise<boolean> => {
   return dropItems(context, events.slice(0, -1), { step: "events", eventsOf });
 };
 
-/**
- * Replaces the events before the last with a shorter behaviour of the spec. Returns whether such a behaviour
- * exists.
- */
-export const tryShorterPath = async (
-  context: ShrinkContext,
-  minimalEvents: boolean,
-): Promise<"found" | "none" | "unknown"> => {
+export interface PathResult {
+  /** Whether the best trace is a path from the search, or has as few events as one. */
+  readonly isShortened: boolean;
+  /** Whether the search has ended within its limits. */
+  readonly isExhausted: boolean;
+  /** Whether no shorter behaviour leads to the states before the last event of the trace that was given. */
+  readonly isShortest: boolean;
+}
+
+/** Replaces the events before the last with a shorter behaviour of the spec. */
+export const tryShorterPath = async (context: ShrinkContext): Promise<PathResult> => {
   const { best, spec, session } = context;
   const { length } = best.get().trace.events;
-  // If the only preceding event cannot be removed, no shorter path exists.
-  if (minimalEvents && length <= 2) return "none";
-  if (isAborted(session)) return "unknown";
-  const runDir = path.join(session.runDir, `shorter-${length}`);
-  const shorter = await findShorterPath(best.get(), spec, { ...session, runDir });
-  if (typeof shorter === "string") return shorter;
-  return (await tryCandidates(context, [shorter], "shorter")) ? "found" : "unknown";
+  if (length === 1) return { isShortened: false, isExhausted: true, isShortest: true };
+  let isShortened = false;
+  for (const goal of ["sameFailure", "sameState"] as const) {
+    if (isAborted(session)) break;
+    const runDir = path.join(session.runDir, `shorter-${length}-${goal}`);
+    const found = await findShorterPaths(best.get(), goal, spec, { ...session, runDir });
+    const confirmed = await confirmFirstPath(context, found.paths);
+    isShortened ||= confirmed >= 0;
+    // A path that only seemed to fail alike may have hidden one to the same state.
+    if (found.paths.length > 0 && confirmed !== 0) continue;
+    const isShortest = found.isConclusive && best.get().trace.events.length === length;
+    return { isShortened, isExhausted: found.isExhausted, isShortest };
+  }
+  return { isShortened, isExhausted: false, isShortest: false };
+};
+
+/** Offers the first candidate that diverges for the same reason. Returns the index of its path, or -1. */
+const confirmFirstPath = async (
+  { best, validate, session }: ShrinkContext,
+  paths: ShorterPaths["paths"],
+): Promise<number> => {
+  for (const [index, candidates] of paths.entries()) {
+    if (isAborted(session)) break;
+    const result = (await validate(candidates)).find((other) => typeof other === "object");
+    if (result === undefined) continue;
+    best.offer(result, result.trace.events.length < best.get().trace.events.length ? "shorter" : "facts");
+    return index;
+  }
+  return -1;
 };
 
 /**
@@ -100,32 +129,32 @@ const FACTS_TOTAL_TIMEOUT_SECONDS = 90;
  * Removes logged state and arguments. Returns whether the result is minimal. Action names are kept, because
  * an event without one shows a state but no longer what happened.
  */
-export const dropFacts = (context: ShrinkContext): Promise<boolean> => {
+export const dropFacts = async (context: ShrinkContext): Promise<boolean> => {
   const { timeoutSeconds = Infinity, signal } = context.session;
   const deadline = AbortSignal.timeout(FACTS_TOTAL_TIMEOUT_SECONDS * 1000);
   const limits = {
     timeoutSeconds: Math.min(FACTS_ROUND_TIMEOUT_SECONDS, timeoutSeconds),
     signal: signal === undefined ? deadline : AbortSignal.any([deadline, signal]),
   };
-  const { events } = toCandidate(context.best.get());
-  const facts = factsOf(events);
-  const actionFacts = facts.filter(({ field }) => field === "action");
-  // Facts are removed in contiguous chunks, so order them: state facts first, since they are the most
-  // numerous, then arguments.
-  const stateFacts = facts.filter(({ field }) => field === "state");
-  const removableFacts = [...stateFacts, ...facts.filter(({ field }) => field === "args")];
-  return dropItems(context, removableFacts, {
-    step: "facts",
-    eventsOf: (remaining) => keepFacts(events, [...actionFacts, ...remaining]),
-    limits,
-    // If some events name no action, remove facts one at a time: without its state, such an event could match
-    // any step.
-    oneByOne: events.some(({ action }) => action === undefined),
-  });
+  const drop = (fields: readonly Fact["field"][], oneByOne: boolean): Promise<boolean> => {
+    const { events } = toCandidate(context.best.get());
+    const facts = factsOf(events);
+    const keptFacts = facts.filter(({ field }) => !fields.includes(field));
+    const removableFacts = fields.flatMap((name) => facts.filter(({ field }) => field === name));
+    const eventsOf = (remaining: readonly Fact[]) => keepFacts(events, [...keptFacts, ...remaining]);
+    return dropItems(context, removableFacts, { step: "facts", eventsOf, limits, oneByOne });
+  };
+  // Each argument that is removed multiplies the states, and so does the state of an event that names no action.
+  if (context.best.get().trace.events.every(({ event }) => event.action !== undefined))
+    await drop(["state"], false);
+  return drop(["state", "args"], true);
 };
 
 /** The maximum total number of events or facts in the candidates of one round. */
 const MAX_ITEMS_PER_ROUND = 40_000;
+
+/** A phase with a budget checks it about this often. */
+const ROUNDS_PER_BUDGET = 4;
 
 interface DropItemsOptions<T> {
   readonly step: ShrinkStep["step"];
@@ -140,20 +169,37 @@ interface DropItemsOptions<T> {
  * Removes as many items from the best trace as possible. Returns whether every remaining item is necessary.
  */
 const dropItems = async <T>(
-  { best, validate, session }: ShrinkContext,
+  { best, validate, session, eventBudget = Infinity }: ShrinkContext,
   items: readonly T[],
   { step, eventsOf, limits = session, oneByOne = false }: DropItemsOptions<T>,
 ): Promise<boolean> => {
-  const { header } = best.get().trace;
-  const { isMinimal } = await minimize(items, {
-    maxItems: MAX_ITEMS_PER_ROUND,
+  const { header, events } = best.get().trace;
+  const eventsPerRound = eventBudget / ROUNDS_PER_BUDGET;
+  // Only a few arbitrary items would be removed.
+  if (oneByOne && items.length * events.length > eventsPerRound) return false;
+  const reproduced = new Map<string, CandidateResult>();
+  let validatedEvents = 0;
+  const { isMinimal } = await minimize([...items.keys()], {
+    maxItems: Math.min(MAX_ITEMS_PER_ROUND, (eventsPerRound / events.length) * Math.max(1, items.length)),
     oneByOne,
-    shouldStop: () => isAborted(limits),
-    test: async (itemLists) => {
-      const candidates = itemLists.map((remaining) => ({ header, events: eventsOf(remaining) }));
-      const results = await validate(candidates, limits);
-      for (const result of results) best.offer(result, step);
-      return results.map((result) => (result === "unknown" ? null : result !== "notReproduced"));
+    shouldStop: () => isAborted(limits) || validatedEvents > eventBudget,
+    // Another successful candidate may be smaller, but the claim of minimality would not be about that one.
+    onReduced: (indexes) => {
+      best.offer(reproduced.get(indexes.join()) ?? "unknown", step);
+      reproduced.clear();
+    },
+    test: async (lists) => {
+      const candidates = lists.map((list) => ({
+        header,
+        events: eventsOf(list.map((index) => itemAt(items, index))),
+      }));
+      validatedEvents += candidates.reduce((sum, candidate) => sum + candidate.events.length, 0);
+      return (await validate(candidates, limits)).map((result, index) => {
+        if (typeof result === "object") reproduced.set(itemAt(lists, index).join(), result);
+        // The claim about facts excludes removals that leave too many states, but that about events does not.
+        const isUnknown = result === "unknown" || (result === "ambiguous" && step !== "facts");
+        return isUnknown ? null : typeof result === "object";
+      });
     },
   });
   return isMinimal;
@@ -269,111 +315,6 @@ const imagesWithout = (pairs: Pairs, node: string): Pairs =>
 
 const fieldsWithout = (fields: ItfRecord, node: string): ItfRecord =>
   Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, valueWithout(value, node)]));
-
-/** Specifies how candidates are tested, and how many at a time. */
-interface MinimizeOptions<T> {
-  /** Tests a batch of candidates. Returns whether each still has the property, or null if that is unknown. */
-  readonly test: (candidates: readonly (readonly T[])[]) => Promise<readonly (boolean | null)[]>;
-  /** The maximum total number of items in one batch. A batch always contains at least one candidate. */
-  readonly maxItems: number;
-  /**
-   * Whether to remove only single items and to test combined removals one at a time, because each test may be
-   * expensive.
-   */
-  readonly oneByOne: boolean;
-  /** Called between tests. If it returns true, the current result is returned. */
-  readonly shouldStop: () => boolean;
-}
-
-/**
- * Minimizes a list by delta debugging. Each round tries to remove contiguous chunks, largest first, and then
- * tries to combine the removals that succeed individually. The result is 1-minimal: removing any single item
- * loses the property. `isMinimal` is false if a test was skipped or inconclusive.
- */
-export const minimize = async <T>(
-  items: readonly T[],
-  options: MinimizeOptions<T>,
-): Promise<{ readonly items: readonly T[]; readonly isMinimal: boolean }> => {
-  let current = items;
-  let maxChunkSize = options.oneByOne ? 1 : items.length;
-  for (;;) {
-    const { successfulRemovals, isMinimal } = await findRemovals(current, maxChunkSize, options);
-    if (successfulRemovals.length === 0) return { items: current, isMinimal };
-    maxChunkSize = Math.max(...successfulRemovals.map(({ start, end }) => end - start));
-    current = applyRemovals(current, await combineRemovals(current, successfulRemovals, options));
-  }
-};
-
-/** A half-open range of items to remove. */
-interface Removal {
-  readonly start: number;
-  readonly end: number;
-}
-
-/** Returns the first non-overlapping removals found that each succeed individually. */
-const findRemovals = async <T>(
-  items: readonly T[],
-  maxChunkSize: number,
-  { test, maxItems, shouldStop }: MinimizeOptions<T>,
-): Promise<{ readonly successfulRemovals: readonly Removal[]; readonly isMinimal: boolean }> => {
-  let isMinimal = true;
-  const batchSize = Math.max(1, Math.floor(maxItems / Math.max(1, items.length)));
-  const removals = chunkRemovals(items.length, maxChunkSize);
-  for (let from = 0; from < removals.length; from += batchSize) {
-    if (shouldStop()) return { successfulRemovals: [], isMinimal: false };
-    const batch = removals.slice(from, from + batchSize);
-    const verdicts = await test(batch.map((removal) => applyRemovals(items, [removal])));
-    const successfulRemovals = batch.filter((_, index) => verdicts[index] === true);
-    if (successfulRemovals.length > 0)
-      return { successfulRemovals: selectDisjoint(successfulRemovals), isMinimal };
-    isMinimal &&= !verdicts.includes(null);
-  }
-  return { successfulRemovals: [], isMinimal: isMinimal && !shouldStop() };
-};
-
-const chunkRemovals = (length: number, maxChunkSize: number): readonly Removal[] => {
-  const removals: Removal[] = [];
-  for (let size = Math.min(maxChunkSize, length); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2))
-    for (let start = 0; start < length; start += size)
-      removals.push({ start, end: Math.min(length, start + size) });
-  return removals;
-};
-
-const selectDisjoint = (removals: readonly Removal[]): readonly Removal[] => {
-  const selected: Removal[] = [];
-  for (const removal of removals)
-    if (selected.every(({ start, end }) => removal.end <= start || end <= removal.start))
-      selected.push(removal);
-  return selected;
-};
-
-/**
- * Returns the most removals that succeed together, trying all of them, then the first half, and so on. The
- * first removal is known to succeed.
- */
-const combineRemovals = async <T>(
-  items: readonly T[],
-  removals: readonly Removal[],
-  { test, shouldStop, oneByOne }: MinimizeOptions<T>,
-): Promise<readonly Removal[]> => {
-  if (removals.length === 1) return removals;
-  const choices: (readonly Removal[])[] = [];
-  for (let count = removals.length; count > 1; count = count >> 1) choices.push(removals.slice(0, count));
-  const rounds = oneByOne ? choices.map((choice) => [choice]) : [choices];
-  for (const round of rounds) {
-    if (shouldStop()) break;
-    const verdicts = await test(round.map((choice) => applyRemovals(items, choice)));
-    const largestChoice = round.find((_, index) => verdicts[index] === true);
-    if (largestChoice !== undefined) return largestChoice;
-  }
-  return removals.slice(0, 1);
-};
-
-const applyRemovals = <T>(items: readonly T[], removals: readonly Removal[]): readonly T[] => {
-  const isRemoved = new Uint8Array(items.length);
-  for (const { start, end } of removals) isRemoved.fill(1, start, end);
-  return items.filter((_, index) => isRemoved[index] === 0);
-};
 
 /** Tracks the smallest diverging trace found so far. */
 export interface BestTrace {
@@ -493,7 +434,7 @@ export interface ShrunkTraceSummary extends TraceSummary {
   readonly checkedAgain: boolean;
   /** Whether removing any single event other than the last loses the divergence or changes its reason. */
   readonly minimalEvents: boolean;
-  /** Whether the same holds for removing any single fact. */
+  /** Whether the same holds for removing any single fact, or else too many states would match before the last event. */
   readonly minimalFacts: boolean;
   /**
    * Whether no shorter behaviour of the spec leads to the state before the last event, or null if that is

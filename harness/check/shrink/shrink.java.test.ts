@@ -89,6 +89,15 @@ describe("shrink", () => {
     ]);
   });
 
+  test("takes a shorter path before it removes events, and repeats the wrong change on that path", async () => {
+    const turns = Array.from({ length: 101 }, (_, index) => turn(index % 2 === 0));
+    const { report, lines } = await shrinkEvents([...turns, fill(3, 3), fill(2, 5), fill(2, 5)]);
+    expect(report.steps[0]).toMatchObject({ step: "shorter", events: 2 });
+    expect(report.shrunk).toMatchObject({ checkedAgain: true, minimalEvents: true, shortestWay: true });
+    // The original event leaves the level unchanged.
+    expect(JSON.parse(lines[1] ?? "")).toMatchObject({ action: "Fill", state: { level: 0 } });
+  });
+
   test("does not shrink a conforming trace, and reports an interruption", async () => {
     const conforming = await shrinkEvents([turn(true)]);
     expect(conforming.report).toMatchObject({ verdict: "conforms", shrunk: null, errors: [] });
@@ -96,7 +105,7 @@ describe("shrink", () => {
     expect(abortedAtStart.report).toMatchObject({ shrunk: null, interrupted: true });
     const controller = new AbortController();
     const progress = (text: string): void => {
-      if (text.startsWith("events:")) controller.abort();
+      if (text.includes("reduced to")) controller.abort();
     };
     const events = [turn(true), turn(false), note("a", ["a"]), fill(3, 3)];
     const { report, lines } = await shrinkEvents(events, { signal: controller.signal, progress });

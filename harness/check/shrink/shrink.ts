@@ -91,7 +91,7 @@ const shrinkInPool: typeof shrink = async (input, loadedSpec, options) => {
   };
 };
 
-/** The events of a shorter path log all variables. */
+/** The events of a shorter path may log all variables. */
 const allVariables = (spec: DeclaredSpec): Vocabulary => ({
   ...loggedVocabulary([], spec),
   variables: spec.model.variables.map(({ name }) => name),
@@ -190,31 +190,49 @@ const shrinkDiverging = async (
 };
 
 /**
+ * The search for a shorter path removes steps far more cheaply than candidates can. After it, the other phases mostly
+ * confirm minimality, which takes quadratic time.
+ */
+const EVENT_BUDGET_AFTER_PATH = 12_000;
+
+/**
  * Runs the shrinking phases until they reach a fixed point. Events with fewer facts allow more paths, so
  * other events may become unnecessary and shorter paths may appear. The loop terminates because each
- * iteration removes events.
+ * iteration makes the trace smaller.
  */
-const shrinkToFixedPoint = async (context: ShrinkContext): Promise<Minimality> => {
-  const { best, session } = context;
+const shrinkToFixedPoint = async (unlimited: ShrinkContext): Promise<Minimality> => {
+  const { best } = unlimited;
+  let searched = best.get();
+  let search = await tryShorterPath(unlimited);
+  const context = { ...unlimited, eventBudget: search.isShortened ? EVENT_BUDGET_AFTER_PATH : undefined };
   for (;;) {
-    await dropLoops(context);
-    let minimalEvents = await dropEvents(context);
-    let shorterPath = await tryShorterPath(context, minimalEvents);
-    if (shorterPath === "found") continue;
-    const previousBest = best.get();
-    const minimalFacts = await dropFacts(context);
-    if (best.get() !== previousBest) {
-      minimalEvents = await dropEvents(context);
-      if (haveDifferentFrontiers(previousBest, best.get()))
-        shorterPath = await tryShorterPath(context, minimalEvents);
-    }
-    const isDone =
-      shorterPath !== "found" && best.get().trace.events.length === previousBest.trace.events.length;
-    if (isDone || isAborted(session))
-      return { minimalEvents, minimalFacts, shortestWay: shorterPath === "none" ? true : null };
+    const { length } = best.get().trace.events;
+    const claims = await dropEventsAndFacts(context);
+    const reduced = best.get();
+    const isChanged = haveDifferentEnds(searched, reduced);
+    // A search that has reached its limits would do so again, unless the trace has become much shorter.
+    if (isChanged && (search.isExhausted || 2 * reduced.trace.events.length <= length))
+      [searched, search] = [reduced, await tryShorterPath(context)];
+    // After an interruption, the next iteration changes nothing and claims nothing.
+    if (best.get() === reduced)
+      return { ...claims, shortestWay: (search.isShortest && !haveDifferentEnds(searched, reduced)) || null };
   }
 };
 
-const haveDifferentFrontiers = (left: DivergingTrace, right: DivergingTrace): boolean =>
+const dropEventsAndFacts = async (context: ShrinkContext): Promise<Omit<Minimality, "shortestWay">> => {
+  const { best } = context;
+  await dropLoops(context);
+  let minimalEvents = await dropEvents(context);
+  for (;;) {
+    const withFacts = best.get();
+    const minimalFacts = await dropFacts(context);
+    const withEvents = best.get();
+    if (withEvents !== withFacts) minimalEvents = await dropEvents(context);
+    if (best.get() === withEvents) return { minimalEvents, minimalFacts };
+  }
+};
+
+const haveDifferentEnds = (left: DivergingTrace, right: DivergingTrace): boolean =>
+  left.trace.events.length !== right.trace.events.length ||
   left.divergence.frontierStates !== right.divergence.frontierStates ||
   JSON.stringify(left.divergence.frontier) !== JSON.stringify(right.divergence.frontier);

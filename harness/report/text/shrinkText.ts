@@ -50,9 +50,11 @@ const formatMinimality = (shrunk: ShrunkTraceSummary): readonly string[] => [
   `  ${[
     shrunk.checkedAgain ? "the saved file diverges for the same reason" : "not validated again",
     shrunk.minimalEvents ? "no single event can be removed" : "not all event removals were tried",
-    shrunk.minimalFacts ? "no logged value can be removed" : "not all value removals were tried",
+    shrunk.minimalFacts
+      ? "no logged value can be removed without changing the reason or allowing too many states"
+      : "not all value removals were tried",
     shrunk.shortestWay === true
-      ? "no shorter behaviour of the spec reaches the divergence"
+      ? "no shorter behaviour of the spec reaches the state before the last event"
       : "a shorter behaviour may reach the divergence",
   ].join("; ")}`,
 ];

@@ -104,7 +104,7 @@ public final class Server {
       case "transitions":
         return new Transitions(new Batch(model, request)).answer(request);
       case "shortest":
-        return new ShortestPath(new Batch(model, request)).answer(request.in);
+        return new ShortestPath(new Batch(model, request), request).answer();
       case "evaluate":
         return evaluate(request.in);
       case "tabulate":

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { minimize } from "./phases.ts";
+import { minimize } from "./minimize.ts";
 
 type Predicate = (items: readonly number[]) => boolean;
 
@@ -69,6 +69,23 @@ test("tests the combination of removals that succeeded individually", async () =
   const containsEither: Predicate = (candidate) => candidate.includes(1) || candidate.includes(2);
   const { items } = await minimizeWith([1, 2], containsEither);
   expect(items).toHaveLength(1);
+});
+
+test("one by one, combines ever more removals, and stops at the first failure", async () => {
+  const sizes: number[] = [];
+  const reduced: number[] = [];
+  const items = Array.from({ length: 16 }, (_, index) => index);
+  await minimize(items, {
+    maxItems: 1000,
+    oneByOne: true,
+    shouldStop: () => false,
+    onReduced: ({ length }) => reduced.push(length),
+    test: (candidates) => {
+      sizes.push(...candidates.map(({ length }) => length));
+      return Promise.resolve(candidates.map(({ length }) => length >= 14));
+    },
+  });
+  expect([Math.min(...sizes), reduced]).toEqual([12, [14]]);
 });
 
 test("does not report a result as minimal if verdicts are unknown", async () => {

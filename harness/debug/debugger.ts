@@ -29,11 +29,14 @@ import type {
   EnabledSteps,
   SpecNames,
   State,
+  TraceEdit,
 } from "./protocol.ts";
+import { createResponseCache } from "./responseCache.ts";
 import { evaluate, listSpecNames } from "./evaluate.ts";
 import { computeEnabledSteps } from "./enabledSteps.ts";
 import { segmentOf, TraceNavigator } from "./traceNavigator.ts";
 import { formatTestPath, saveTrace, type SystemSettings } from "./save.ts";
+import { expandSavePath } from "./savePath.ts";
 import { diffStates, formatState, parseState, type QueryContext, type StateValues } from "./state.ts";
 import { projectOrder, sequentialOrder, withFixedPrefix } from "../../traces/ordering/editOrder.ts";
 import { findStoredForm, type TraceWithReport } from "./storedForm.ts";
@@ -45,6 +48,7 @@ import { toInconclusive, type TraceOutcome } from "../check/decide/traceOutcome.
 import { toDisplayed } from "../report/display.ts";
 
 interface LoadedTrace extends TraceWithReport {
+  readonly debugged: DebuggedTrace;
   /** Computes the states along the trace. */
   readonly navigator: TraceNavigator;
 }
@@ -123,6 +127,11 @@ export class Debugger {
     this.specNames = { names: listSpecNames(spec), modelValues: [...spec.modelValues] };
     const sources = spec.modules.notation?.files ?? [...spec.modules.byName.values()];
     this.specFiles = [spec.cfgFile, ...sources.map(({ file }) => file)];
+  }
+
+  /** The opened trace and all validated edits, indexed by number. */
+  get traces(): readonly DebuggedTrace[] {
+    return this.#traces.map(({ debugged }) => debugged);
   }
 
   /** Returns a response, or a part of one, in the notation of the spec. The copy cannot be used in requests. */
@@ -278,6 +287,17 @@ export class Debugger {
     return this.validate([...fixed, ...rest], { ...at, position: fixed.length }, { isReordered: true });
   }
 
+  /** Applies an edit, and validates the result as a new trace. */
+  async edit({ at, prefix, dropsRest = false }: TraceEdit): Promise<Result<DebuggedTrace>> {
+    const loaded = this.#traceAt(at);
+    if (!loaded.ok) return loaded;
+    const rest = loaded.value.trace.events.slice(at.position).map(({ event }) => event);
+    const from = { ...at, position: prefix.length };
+    return dropsRest
+      ? this.validate(prefix, from, { endsEarly: rest.length > 0 })
+      : this.validate([...prefix, ...rest], from);
+  }
+
   /**
    * Validates an edit of the trace `from.trace`, and assigns it a new number. If that is a merged run, the first
    * `from.position` events keep their order, and the others may take any order that the logs allow.
@@ -291,8 +311,9 @@ export class Debugger {
     if (!source.ok) return source;
     // In a merged run, the gap may precede any of the events.
     const gap = endsEarly && source.value.order === undefined ? undefined : source.value.trace.gap;
+    const logEnd = endsEarly ? undefined : source.value.trace.logEnd;
     const draft = await parseEdit(
-      { ...source.value.trace, gap, order: source.value.order },
+      { ...source.value.trace, gap, logEnd, order: source.value.order },
       events,
       this.#spec,
     );
@@ -329,7 +350,10 @@ export class Debugger {
    * Saves a trace (`NAME.ndjson`), or a test and its trace (`NAME.test.ts`), and returns the new files. Never
    * overwrites a file.
    */
-  async save(number: number, file: string): Promise<Result<readonly string[]>> {
+  async save(number: number, typedPath: string): Promise<Result<readonly string[]>> {
+    const expanded = expandSavePath(typedPath);
+    if (!expanded.ok) return expanded;
+    const file = expanded.value;
     const loadedTrace = this.#traceAt({ trace: number, position: 0 });
     if (!loadedTrace.ok) return loadedTrace;
     const stored = await findStoredForm(loadedTrace.value, this.#spec, (text) =>
@@ -388,15 +412,16 @@ export class Debugger {
     const { trace, report, order } = added;
     this.#session = withVocabularyOf([segmentOf(trace, this.#spec, 0, Infinity)], this.#spec, this.#session);
     const navigator = this.#navigate(trace, report.stuck && report.matched);
-    const number = this.#traces.push({ ...added, navigator }) - 1;
-    return {
-      number,
+    const debugged = {
+      number: this.#traces.length,
       file: trace.file,
       header: trace.header,
       events: trace.events,
       report,
       isMerged: (order?.processes.length ?? 1) > 1,
     };
+    this.#traces.push({ ...added, debugged, navigator });
+    return debugged;
   }
 
   /** Returns the trace of a position. Fails with USE062 if the trace or the position does not exist. */
@@ -479,25 +504,3 @@ const toNextState = (before: StateValues, { state, steps }: Match, spec: LoadedS
   steps: steps.map((step) => ({ ...step, text: formatActionCall(step, spec.modelValues) })),
   changes: diffStates(before, state, spec),
 });
-
-/** The maximum number of cached responses. Each may contain a few hundred states. */
-const MAX_CACHED_RESPONSES = 300;
-
-/** Creates a bounded cache of responses by request. Failed and incomplete responses are recomputed. */
-const createResponseCache = <T extends { readonly incompleteReason?: string | undefined }>() => {
-  const responses = new Map<string, Promise<Result<T>>>();
-  return {
-    getOrCompute: async (request: unknown, compute: () => Promise<Result<T>>): Promise<Result<T>> => {
-      const key = JSON.stringify(request);
-      const cachedResult = await responses.get(key);
-      if (cachedResult?.ok === true && cachedResult.value.incompleteReason === undefined) return cachedResult;
-      const promise = compute();
-      responses.delete(key);
-      responses.set(key, promise);
-      promise.catch(() => responses.delete(key));
-      const [oldestKey = ""] = responses.keys();
-      if (responses.size > MAX_CACHED_RESPONSES) responses.delete(oldestKey);
-      return promise;
-    },
-  };
-};

@@ -11,6 +11,7 @@ import type { EventOrStep, TakenStep } from "./protocol.ts";
 import { toNamedValues, parseState } from "./state.ts";
 import { mapKeepingDigits } from "../check/convert/values/mapValues.ts";
 import { projectOrder } from "../../traces/ordering/editOrder.ts";
+import { TIME_FIELDS } from "../../traces/ordering/exactTimes.ts";
 import { withoutReferences } from "../../traces/ordering/sequentialTrace.ts";
 
 /**
@@ -63,14 +64,15 @@ const toEvent = (draft: EventOrStep, spec: LoadedSpec): Result<object> => {
 
 /**
  * Like `parseDraftTrace`, for an edit of a run. A draft with the `seq` of one of the run's events keeps what is known
- * about lost events before it. In a merged run, it also keeps its log line and its place in the happens-before relation.
+ * about its times and about lost events before it. In a merged run, it also keeps its log line and its place in the
+ * happens-before relation.
  */
 export const parseEdit = async (
   run: ValidatedPart,
   drafts: readonly EventOrStep[],
   spec: DeclaredSpec,
 ): Promise<Result<ValidatedPart>> => {
-  const { order, gap, leadIn } = run;
+  const { order, gap, leadIn, logEnd } = run;
   const parsed = await parseDraftTrace(
     run,
     drafts.map((draft) => (order === undefined || isTakenStep(draft) ? draft : withoutReferences(draft))),
@@ -83,11 +85,20 @@ export const parseEdit = async (
   const events = parsed.value.events.map((located, index) => {
     const source = run.events[sources[index] ?? -1];
     if (source === undefined) return located;
+    const event = withTimeFactsOf(source.event, located.event);
+    const { missingPredecessor, hasInferredTime, isUntimed } = source;
     return order === undefined
-      ? { ...located, missingPredecessor: source.missingPredecessor }
-      : { ...source, tookEffect: undefined, event: { ...idFieldsOf(source.event), ...located.event } };
+      ? { ...located, missingPredecessor, hasInferredTime, isUntimed, event }
+      : { ...source, tookEffect: undefined, event: { ...idFieldsOf(source.event), ...event } };
   });
-  return success({ ...parsed.value, events, gap, order: order && projectOrder(order, sources) });
+  return success({ ...parsed.value, events, gap, logEnd, order: order && projectOrder(order, sources) });
+};
+
+/** JSON omits the symbols that hold the exact digits and the ranges of times. They stay valid while the times do. */
+const withTimeFactsOf = (source: TraceEvent, edited: TraceEvent): TraceEvent => {
+  if (TIME_FIELDS.some((field) => source[field] !== edited[field])) return edited;
+  const facts = Object.getOwnPropertySymbols(source).map((key) => [key, Reflect.get(source, key)] as const);
+  return { ...edited, ...Object.fromEntries(facts) };
 };
 
 /** A saved history needs these references. Unlike counters, they keep their meaning if events are moved or removed. */

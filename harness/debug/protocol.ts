@@ -114,26 +114,58 @@ export interface EnabledSteps {
 export type EventOrStep = EventDraft | TakenStep;
 export type TakenStep = Pick<EnabledStep, "action" | "args" | "after">;
 
+/** Replaces the events before a position. In a merged run, the new events keep their order. */
+export interface TraceEdit {
+  readonly at: Position;
+  readonly prefix: readonly EventOrStep[];
+  /** Whether the trace ends after `prefix`. By default, the later events stay. */
+  readonly dropsRest?: boolean | undefined;
+}
+
+/** The number and the verdict of a trace. */
+export interface TraceSummary {
+  readonly number: number;
+  readonly verdict: TraceReport["verdict"];
+}
+
+/** All traces, and the content of the requested one if it is an edit. The page contains the opened trace. */
+export interface TraceList {
+  readonly traces: readonly TraceSummary[];
+  readonly edit?: DebuggedTrace | undefined;
+}
+
 const StateText = Schema.Struct({
   variables: Schema.Record(Schema.String, Schema.String),
   history: Schema.NullOr(Schema.Array(Schema.String)),
 });
 const Count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0));
 const PositionSchema = Schema.Struct({ trace: Count, position: Count });
-/** Events are not validated here, because the debugger decodes them like the lines of a trace. */
-const Event = Schema.Record(Schema.String, Schema.Unknown);
+/** Values are not validated here, because the debugger decodes them like the lines of a trace. */
+const Args = Schema.Record(Schema.String, Schema.Any);
+
+/** What the user has changed at one position of a trace. The fields apply in this order. */
+const EventChange = Schema.Struct({
+  position: Count,
+  /** The steps of the spec to insert. */
+  steps: Schema.optional(
+    Schema.Array(Schema.Struct({ action: Schema.String, args: Args, after: StateText })),
+  ),
+  /** The JSON text of an event to insert. */
+  inserted: Schema.optional(Schema.String),
+  dropsRest: Schema.optional(Schema.Boolean),
+  isSkipped: Schema.optional(Schema.Boolean),
+  /** The JSON text that replaces the event. */
+  edited: Schema.optional(Schema.String),
+});
+export type EventChange = typeof EventChange.Type;
 
 /** A request from the browser page. */
 export const DebugRequest = Schema.Union([
   Schema.Struct({ kind: Schema.Literal("states"), at: PositionSchema }),
   Schema.Struct({ kind: Schema.Literal("steps"), state: StateText }),
   Schema.Struct({ kind: Schema.Literal("evaluate"), state: StateText, expression: Schema.String }),
-  Schema.Struct({
-    kind: Schema.Literal("validate"),
-    events: Schema.Array(Event),
-    at: Schema.optional(PositionSchema),
-    endsEarly: Schema.optional(Schema.Boolean),
-  }),
+  Schema.Struct({ kind: Schema.Literal("traces"), trace: Count }),
+  Schema.Struct({ kind: Schema.Literal("validate"), trace: Count, changes: Schema.Array(EventChange) }),
   Schema.Struct({ kind: Schema.Literal("logs"), at: PositionSchema, state: StateText }),
   Schema.Struct({ kind: Schema.Literal("first"), at: PositionSchema, index: Count }),
   Schema.Struct({ kind: Schema.Literal("save"), trace: Count, file: Schema.String }),

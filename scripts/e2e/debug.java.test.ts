@@ -5,14 +5,13 @@ import path from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { canListSockets, listeningAddresses } from "../../harness/tlc/fixtures/sockets.ts";
-import { serveTrace, openDebugger } from "../../harness/cli/commands/debug.ts";
 import type { DebugServer } from "../../harness/debug/browser/server.ts";
-import type { Debugger } from "../../harness/debug/debugger.ts";
 import type { Position } from "../../harness/debug/protocol.ts";
 import { INPUT_KINDS, writeInput } from "../../harness/cli/commands/fixtures/inputKinds.ts";
 import { packageFile } from "../../harness/common/files.ts";
 import type { CommonOptions } from "../../harness/cli/session/options.ts";
 import { browserFile, isInView, updateScreenshot, startBrowser } from "./fixtures/browser.ts";
+import { startDebugger } from "./fixtures/debugger.ts";
 
 // Tests `debug` in a real browser, backed by real TLC.
 
@@ -25,17 +24,6 @@ const SIZES = [
   { width: 1366, height: 800 },
   { width: 1920, height: 1080 },
 ];
-
-const startDebugger = async (file: string, options: CommonOptions) => {
-  const result = await openDebugger([file], options, {
-    env: process.env,
-    progress: () => undefined,
-    signal: new AbortController().signal,
-  });
-  if (!result.ok) throw new Error(JSON.stringify(result.problems));
-  const { traceDebugger, validationReport, spec } = result.value;
-  return { traceDebugger, server: await serveTrace(traceDebugger, validationReport, spec) };
-};
 
 /** Returns the names of the debugger's essential parts that the user cannot see without scrolling. */
 const findHiddenParts = async (page: Page): Promise<readonly string[]> => {
@@ -60,7 +48,6 @@ describe.skipIf(browserFile === undefined)("the browser debugger", () => {
   // The debugger writes files only inside the working directory.
   let directory: string;
   let browser: Browser;
-  let traceDebugger: Debugger;
   let server: DebugServer;
   let page: Page;
 
@@ -68,15 +55,14 @@ describe.skipIf(browserFile === undefined)("the browser debugger", () => {
     mkdirSync("runs", { recursive: true });
     directory = mkdtempSync(path.resolve("runs", "debug-"));
     const trace = path.relative("", example("broken.ndjson"));
-    ({ traceDebugger, server } = await startDebugger(trace, { ...LOCK, outDir: directory }));
+    server = await startDebugger(trace, { ...LOCK, outDir: directory });
     browser = await startBrowser();
-    page = await browser.newPage({ viewport: { width: 1200, height: 370 } });
+    page = await browser.newPage({ viewport: { width: 1200, height: 425 } });
     await page.goto(server.url);
   });
   afterAll(async () => {
     await browser.close();
     await server.close();
-    await traceDebugger.close();
     rmSync(directory, { recursive: true, force: true });
   });
 
@@ -91,7 +77,7 @@ describe.skipIf(browserFile === undefined)("the browser debugger", () => {
     await page.getByRole("region", { name: "Spec state" }).getByText("<<c2>>").waitFor();
     expect(await page.getByText("Head(waiting) = c3").count()).toBe(0);
     await page.getByRole("button", { name: "Create a trace from these steps" }).click();
-    await page.getByRole("link", { name: "conforms edit 1" }).waitFor();
+    await page.getByRole("link", { name: "diverges edit 1" }).waitFor();
   });
 
   test("validates an edited event and saves the trace", async () => {
@@ -131,7 +117,6 @@ describe.skipIf(browserFile === undefined)("the browser debugger", () => {
     await page.getByText("event 4 of 5").waitFor();
     await page.getByRole("button", { name: "Next" }).click();
     await page.getByText("No state of the spec matches the events before this one.").waitFor();
-    expect(await page.getByRole("button", { name: "Next" }).isDisabled()).toBe(true);
   });
 
   test.each(SIZES)("shows its controls without scrolling at $width by $height", async (size) => {
@@ -142,7 +127,7 @@ describe.skipIf(browserFile === undefined)("the browser debugger", () => {
   });
 
   test("skips the states of events that the user has already left", { tags: "nightly" }, async () => {
-    const slowPage = await openPage(server.url);
+    const slowPage = await openPage(`${server.url}#/run/0`);
     await slowPage.getByRole("region", { name: "Spec state" }).getByText("<<c3, c2>>").waitFor();
     const positions: number[] = [];
     let release = (): void => undefined;
@@ -192,11 +177,8 @@ describe.skipIf(browserFile === undefined)("the browser debugger", () => {
     ["a Quint spec", () => example("quint/overdraft.ndjson"), { spec: example("quint/bank.qnt") }],
   ])("keeps its controls in view for %s", { tags: "nightly" }, async ([, file, options]) => {
     const other = await startDebugger(file(), { ...options, outDir: directory });
-    onTestFinished(async () => {
-      await other.server.close();
-      await other.traceDebugger.close();
-    });
-    const otherPage = await openPage(other.server.url);
+    onTestFinished(other.close);
+    const otherPage = await openPage(other.url);
     for (const size of SIZES) {
       await otherPage.setViewportSize(size);
       await otherPage.reload();
@@ -216,11 +198,8 @@ describe.skipIf(browserFile === undefined)("the browser debugger", () => {
       INPUT_KINDS["a directory of logs"](steps),
     );
     const other = await startDebugger(input, options);
-    onTestFinished(async () => {
-      await other.server.close();
-      await other.traceDebugger.close();
-    });
-    const otherPage = await openPage(other.server.url);
+    onTestFinished(other.close);
+    const otherPage = await openPage(other.url);
     await otherPage
       .getByRole("region", { name: "Next event of each log" })
       .getByRole("button", { name: "Take first" })

@@ -3,7 +3,7 @@ import { cp, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises"
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { packageFile } from "../../common/files.ts";
+import { cacheDirectory, packageFile } from "../../common/files.ts";
 
 /**
  * Reads the example session in docs/debugging.md, and splits it into the user's input and the command's
@@ -24,9 +24,10 @@ describe("tla-conformance debug", () => {
   });
   afterAll(() => rm(directory, { recursive: true, force: true }));
 
-  const debug = (args: readonly string[], input: string) =>
+  const debug = (args: readonly string[], input: string, env = {}) =>
     spawnSync(process.execPath, [packageFile("dist", "cli.js"), "debug", ...args], {
       cwd: directory,
+      env: { ...process.env, ...env },
       input,
       encoding: "utf8",
       timeout: 100_000,
@@ -40,6 +41,16 @@ describe("tla-conformance debug", () => {
     expect(result.status).toBe(0);
     expect(await readdir(directory)).toEqual(expect.arrayContaining(["lock.ndjson", "lock.test.ts"]));
     expect((await readFile(path.join(directory, "lock.ndjson"), "utf8")).split("\n")).toHaveLength(6);
+  });
+
+  test("saves to the home directory, and says which work a trace lacks", async () => {
+    const home = path.join(directory, "home");
+    const input = "steps\ntake 1\ngoto 1\nback\nsave ~/t.ndjson\n";
+    const env = { HOME: home, USERPROFILE: home, XDG_CACHE_HOME: path.dirname(cacheDirectory(process.env)) };
+    const { stdout } = debug(["broken.ndjson"], input, env);
+    expect(stdout).toMatch(/type back and validate\n[^]*to keep the 2 later events, type validate/);
+    expect(await readFile(path.join(home, "t.ndjson"), "utf8")).toMatch(/"seq":4,.*"holder":"c3".*\n$/);
+    expect(await readdir(directory)).not.toContain("~");
   });
 
   test("takes a step by its number in the last list, and validate goes to the new divergence", async () => {

@@ -4,10 +4,12 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { AddressInfo } from "node:net";
 import * as Schema from "@effect/schema/Schema";
 import type { Debugger } from "../debugger.ts";
-import { failure, type Result } from "../../../traces/problem.ts";
+import { failure, success, type Result } from "../../../traces/problem.ts";
 import { isInside } from "../../common/files.ts";
 import { errorToString } from "../../common/text.ts";
-import { DebugRequest } from "../protocol.ts";
+import { toTraceEdit } from "../changes.ts";
+import { DebugRequest, type DebuggedTrace, type TraceList, type TraceSummary } from "../protocol.ts";
+import { expandSavePath } from "../savePath.ts";
 
 export interface DebugServer {
   /** The page's URL. It contains a token that other users of the machine cannot guess. */
@@ -15,7 +17,7 @@ export interface DebugServer {
   readonly close: () => Promise<void>;
 }
 
-/** The maximum size of a request, which may contain a whole trace. */
+/** The maximum size of a request, which may contain many large states. */
 const MAX_REQUEST_BYTES = 64 * 1024 * 1024;
 
 /** Serves the debugger's page and handles its requests, on the loopback interface only. */
@@ -97,20 +99,37 @@ const executeRequest = async (text: string, debuggerSession: Debugger): Promise<
       return debuggerSession.steps(request.state);
     case "evaluate":
       return debuggerSession.evaluate(request.state, request.expression);
-    case "validate":
-      return debuggerSession.validate(request.events, request.at, { endsEarly: request.endsEarly });
+    case "traces": {
+      const { traces } = debuggerSession;
+      const edit = request.trace === 0 ? undefined : traces[request.trace];
+      return success({ traces: traces.map(summarize), edit } satisfies TraceList);
+    }
+    case "validate": {
+      // The debugger rejects the edit of a trace that does not exist.
+      const { events = [] } = debuggerSession.traces[request.trace] ?? {};
+      const edit = toTraceEdit({ number: request.trace, events }, request.changes);
+      return edit.ok ? toSummary(await debuggerSession.edit(edit.value)) : edit;
+    }
     case "logs":
       return debuggerSession.nextEvents(request.state, request.at);
     case "first":
-      return debuggerSession.takeFirst(request.at, request.index);
-    case "save":
+      return toSummary(await debuggerSession.takeFirst(request.at, request.index));
+    case "save": {
+      const file = expandSavePath(request.file);
+      if (!file.ok) return file;
       // The page may only write inside the working directory.
-      return isInside(process.cwd(), request.file)
-        ? debuggerSession.save(request.trace, request.file)
+      return isInside(process.cwd(), file.value)
+        ? debuggerSession.save(request.trace, file.value)
         : failure({
             code: "USE063",
-            message: `${JSON.stringify(request.file)} is outside the working directory`,
+            message: `${JSON.stringify(file.value)} is outside the working directory`,
             repair: "Use a path inside the working directory, such as traces/mine.ndjson.",
           });
+    }
   }
 };
+
+const summarize = ({ number, report: { verdict } }: DebuggedTrace): TraceSummary => ({ number, verdict });
+
+const toSummary = (trace: Result<DebuggedTrace>): Result<TraceSummary> =>
+  trace.ok ? success(summarize(trace.value)) : trace;

@@ -45,7 +45,7 @@ export const formatSteps = ({ steps, incompleteReason }: EnabledSteps, action: s
     ),
     ...(incompleteReason === undefined ? [] : [`     ${incompleteReason}`]),
     ...(listed.length === 0 && incompleteReason === undefined
-      ? ["  no such step is enabled in this state"]
+      ? [`  no ${action === "" ? "" : "such "}step is enabled in this state`]
       : []),
   ];
 };

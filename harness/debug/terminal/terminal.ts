@@ -16,6 +16,7 @@ import type {
   EnabledStep,
   SpecNames,
   State,
+  TraceEdit,
 } from "../protocol.ts";
 import type { Debugger } from "../debugger.ts";
 import { formatEventList, formatLogLine, formatMismatch, formatNextEvents, formatStep } from "./eventText.ts";
@@ -156,14 +157,21 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map(
     goto: {
       syntax: ["N", NUMBER],
       description: "go to event N of the trace",
-      run: (cursor, traceDebugger, number) => {
+      run: async (cursor, traceDebugger, number) => {
         const { firstSeq } = traceDebugger;
         if (firstSeq > 1 && Number(number) < firstSeq)
           return [`the log starts mid-run, and is validated from event ${firstSeq}`];
         const length = firstSeq - 1 + cursor.trace.events.length;
-        return Number(number) > length
-          ? [`the trace has only ${pluralize(length, "event")}`]
-          : goTo(cursor, Number(number) - firstSeq, traceDebugger);
+        if (Number(number) > length) return [`the trace has only ${pluralize(length, "event")}`];
+        const moved = await goTo(cursor, Number(number) - firstSeq, traceDebugger);
+        if (cursor.customEvents === null || moved.cursor === cursor) return moved;
+        return {
+          cursor: { ...moved.cursor, previous: cursor },
+          lines: [
+            ...moved.lines,
+            "your steps and skips are not in this trace; to keep them, type back and validate",
+          ],
+        };
       },
     },
     events: {
@@ -178,9 +186,9 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map(
       syntax: ["N", NUMBER],
       description: "take event N of another log first, and validate the trace again",
       run: async (cursor, traceDebugger, number) => {
-        const at = { trace: cursor.trace.number, position: cursor.position };
+        const { at, prefix } = editOf(cursor);
         return switchTo(
-          await traceDebugger.takeFirst(at, Number(number) - traceDebugger.firstSeq, eventsBefore(cursor)),
+          await traceDebugger.takeFirst(at, Number(number) - traceDebugger.firstSeq, prefix),
           cursor,
           traceDebugger,
         );
@@ -241,7 +249,7 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map(
       syntax: ["NAME = VALUE", /^([\w:]+)\s*=(?!=)\s*(.*)$/s],
       description: "change the current event's action, argument or variable, and validate the trace again",
       run: async (cursor, traceDebugger, name = "", value = "") => {
-        const [event, ...laterEvents] = eventsAfter(cursor);
+        const event = cursor.trace.events[cursor.position]?.event;
         if (event === undefined) return describeEvent(cursor, traceDebugger);
         const change = {
           name: traceDebugger.identifierOf(name, event.action),
@@ -249,9 +257,12 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map(
         };
         const editedEvent = editEvent(event, change, traceDebugger.specNames);
         if (editedEvent === null) return [traceDebugger.display({ text: VALUE_USAGE }).text];
-        const fixed = [...eventsBefore(cursor), editedEvent];
+        const { at, prefix } = editOf(cursor);
         return switchTo(
-          await validateEvents(cursor, fixed, laterEvents, traceDebugger),
+          await traceDebugger.edit({
+            at: { ...at, position: at.position + 1 },
+            prefix: [...prefix, editedEvent],
+          }),
           cursor,
           traceDebugger,
         );
@@ -260,12 +271,7 @@ const COMMANDS: ReadonlyMap<string, Command> = new Map(
     validate: {
       description: "validate the steps taken so far and the rest of the trace, and go to the divergence",
       run: async (cursor, traceDebugger) =>
-        switchTo(
-          await validateEvents(cursor, eventsBefore(cursor), eventsAfter(cursor), traceDebugger),
-          cursor,
-          traceDebugger,
-          "divergence",
-        ),
+        switchTo(await traceDebugger.edit(editOf(cursor)), cursor, traceDebugger, "divergence"),
     },
     print: {
       syntax: ["EXPRESSION", TEXT],
@@ -380,15 +386,6 @@ const applyStep = (cursor: Cursor, step: EnabledStep, traceDebugger: Debugger): 
   return { cursor: { ...cursor, customEvents, states: [after], stateIndex: 0, previous: cursor }, lines };
 };
 
-/** Validates the events as a new trace. */
-const validateEvents = (
-  cursor: Cursor,
-  fixed: readonly EventOrStep[],
-  rest: readonly EventOrStep[],
-  traceDebugger: Debugger,
-): Promise<Result<DebuggedTrace>> =>
-  traceDebugger.validate([...fixed, ...rest], { trace: cursor.trace.number, position: fixed.length });
-
 /** Makes a new trace the current one. An edit keeps the position, because the event may need further edits. */
 const switchTo = async (
   result: Result<DebuggedTrace>,
@@ -418,19 +415,21 @@ const switchTo = async (
   };
 };
 
+/** After `take` or `skip`, saves the path to the cursor. */
 const save = async (cursor: Cursor, traceDebugger: Debugger, file = ""): Promise<readonly string[]> => {
+  const { trace, position, customEvents } = cursor;
   const result =
-    cursor.customEvents === null
-      ? success(cursor.trace)
-      : await traceDebugger.validate(
-          cursor.customEvents,
-          { trace: cursor.trace.number, position: Infinity },
-          { endsEarly: eventsAfter(cursor).length > 0 },
-        );
+    customEvents === null ? success(trace) : await traceDebugger.edit({ ...editOf(cursor), dropsRest: true });
   const saveResult = result.ok ? await traceDebugger.save(result.value.number, file) : result;
-  return saveResult.ok
-    ? saveResult.value.map((name) => `wrote ${name}`)
-    : formatProblems(saveResult.problems);
+  if (!saveResult.ok) return formatProblems(saveResult.problems);
+  const lines = saveResult.value.map((name) => `wrote ${name}`);
+  const omitted = trace.events.length - position;
+  return customEvents === null || omitted === 0
+    ? lines
+    : [
+        ...lines,
+        `the saved trace ends here; to keep the ${pluralize(omitted, "later event")}, type validate before save`,
+      ];
 };
 
 type Step = Pick<EventDraft, "action" | "args">;
@@ -484,9 +483,11 @@ const currentState = ({ states, stateIndex }: Cursor): State =>
 const eventsBefore = ({ customEvents, trace, position }: Cursor): readonly EventOrStep[] =>
   customEvents ?? trace.events.slice(0, position).map(({ event }) => event);
 
-/** Returns the trace's events after the cursor. */
-const eventsAfter = ({ trace, position }: Cursor): readonly TraceEvent[] =>
-  trace.events.slice(position).map(({ event }) => event);
+/** Returns the edit that puts the path to the cursor in place of the trace's events before it. */
+const editOf = (cursor: Cursor): TraceEdit => ({
+  at: { trace: cursor.trace.number, position: cursor.position },
+  prefix: eventsBefore(cursor),
+});
 
 /** Moves to the unmatched event, or to the first event if the trace conforms. */
 const goToStart = async (trace: DebuggedTrace, traceDebugger: Debugger): Promise<Navigation> => {

@@ -1,80 +1,83 @@
 import { useMemo, useState } from "preact/hooks";
-import type { DebuggedTrace, EnabledStep, EnabledSteps, State, MatchingStates } from "../protocol.ts";
-import type { PageRun } from "../../report/html/pageData.ts";
-import { truncateText } from "../../common/text.ts";
+import type { EnabledStep, EnabledSteps, State, MatchingStates } from "../protocol.ts";
+import { pluralize, truncateText } from "../../common/text.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import { Text, VariableValue } from "./value.tsx";
-import { parseExactJson, toItfNumber } from "../../../traces/format/exactJson.ts";
 import type { Printer } from "../../common/notation.ts";
 import { displayWith, originalOf } from "../../report/display.ts";
+import { Editing, seqAt, validateAndOpen, type PositionProps } from "./editing.tsx";
 import { NextEventList } from "./nextEvents.tsx";
 import { ActionForm, sendRequest, useResponse } from "./requests.tsx";
+import { linkTo, replaceRoute } from "./route.ts";
 import { printerOf } from "./runModel.ts";
+import { changeAt, changesOf, updateChange, updateWork, useWork, type ShownStep } from "./work.ts";
 
-interface ExplorerProps {
-  readonly run: PageRun;
-  readonly trace: number;
-  /** The index of the selected event. The explorer starts in the state before it. */
-  readonly index: number;
-  readonly onSelect: (index: number) => void;
+interface ExplorerProps extends PositionProps {
   readonly textOf: (index: number) => string;
-  /** Opens a new trace, at an event or else at its failure. */
-  readonly onValidated: (trace: DebuggedTrace, event?: number) => void;
 }
 
 /** The debugger's controls: steps through the events, and explores the spec's state before the selected one. */
 export const Explorer = (props: ExplorerProps) => {
-  const { run, index, onSelect } = props;
-  // The expression outlives the selection, so that the user can evaluate it at one event after another.
-  const [expression, setExpression] = useState("");
+  const { run, trace, position } = props;
+  const { length } = run.events;
+  const moveTo = (target: number): void => replaceRoute(linkTo("run", trace, seqAt(run, target)));
+  const lastSeq = seqAt(run, length) - 1;
   return (
-    <section class="explorer" aria-label="Explore">
+    <section class="explorer" aria-label="Explore" onClickCapture={ignoreSecondClick}>
       <p class="tools stepper">
-        <button type="button" disabled={index === 0} onClick={() => onSelect(index - 1)}>
+        <button type="button" disabled={position === 0} onClick={() => moveTo(position - 1)}>
           Previous
         </button>
-        <button type="button" disabled={index >= run.events.length - 1} onClick={() => onSelect(index + 1)}>
+        <button type="button" disabled={position === length} onClick={() => moveTo(position + 1)}>
           Next
         </button>
         <span class="note">
-          event {(run.events[index] ?? run.events.at(-1))?.event.seq ?? 0} of{" "}
-          {run.events.at(-1)?.event.seq ?? 0}
+          {position < length
+            ? `event ${seqAt(run, position)} of ${lastSeq}`
+            : `end, after ${pluralize(lastSeq, "event")}`}
         </span>
       </p>
-      <StateExplorer key={index} {...props} expression={expression} onExpressionInput={setExpression} />
+      <StateExplorer key={position} {...props} />
+      <Editing {...props} />
     </section>
   );
 };
 
-interface ExpressionProps {
-  readonly expression: string;
-  readonly onExpressionInput: (expression: string) => void;
-}
+let clickedButton: HTMLButtonElement | undefined;
 
-/** Lets the user choose a state before the event, take steps of the spec from there, and try edits to the event. */
-const StateExplorer = (props: ExplorerProps & ExpressionProps) => {
-  const { run, trace, index } = props;
-  const matching = useMatchingStates(trace, index);
+/** The first click of a double click may have finished its request, or put another button under the pointer. */
+const ignoreSecondClick = (event: MouseEvent): void => {
+  const { target, detail } = event;
+  if (!(target instanceof HTMLButtonElement)) return;
+  if (detail < 2) clickedButton = target;
+  else if (target.type === "submit" || target !== clickedButton) {
+    event.preventDefault();
+    event.stopPropagation();
+  }
+};
+
+/** Lets the user choose a state at the position, and take steps of the spec from there. */
+const StateExplorer = (props: ExplorerProps) => {
+  const { run, trace, position } = props;
+  const matching = useMatchingStates(trace, position);
   const [stateIndex, setStateIndex] = useState(0);
-  const [path, setPath] = useState<readonly EnabledStep[]>([]);
+  const work = useWork();
+  const path = changeAt(work, trace, position).steps ?? [];
   const states = matching?.states ?? [];
   const state = path.at(-1)?.after ?? states[stateIndex];
   const printer = printerOf(run);
-  const selectState = (newIndex: number): void => {
-    setStateIndex(newIndex);
-    setPath([]);
-  };
+  const place = position < run.events.length ? "before this event" : "after the last event";
   return (
     <>
-      <ExpressionEvaluator {...props} state={state} printer={printer} />
+      <ExpressionEvaluator state={state} printer={printer} />
       <section class="spec-state" aria-label="Spec state" tabIndex={0}>
         <h3>
-          Spec state {path.length === 0 ? "before this event" : "after your steps"}{" "}
-          {states.length > 1 && (
+          Spec state {path.length === 0 ? place : "after your steps"}{" "}
+          {states.length > 1 && path.length === 0 && (
             <select
               aria-label="Matching state"
               value={stateIndex}
-              onChange={({ currentTarget }) => selectState(Number(currentTarget.value))}
+              onChange={({ currentTarget }) => setStateIndex(Number(currentTarget.value))}
             >
               {states.map((_, index) => (
                 <option key={index} value={index}>
@@ -86,17 +89,16 @@ const StateExplorer = (props: ExplorerProps & ExpressionProps) => {
         </h3>
         {state && <Variables state={state} printer={printer} />}
         <p class="note">{describeMissingStates(matching)}</p>
-      </section>
-      <div class="path">
-        {state && <PathExplorer {...props} state={state} path={path} onPathChange={setPath} />}
-        {state && path.length === 0 && run.events.some(({ file }) => file !== undefined) && (
-          <NextEventList key={stateIndex} {...props} state={state} at={{ trace, position: index }} />
+        {changesOf(work, trace).some((change) => change.position < position) && (
+          <p class="note">Your changes to earlier events take effect here once you validate them.</p>
         )}
-      </div>
-      <div class="editing">
-        <EventEditor {...props} />
-        <SaveTrace trace={trace} />
-      </div>
+      </section>
+      <fieldset class="path" disabled={work.isBusy}>
+        {state && <PathExplorer {...props} state={state} path={path} />}
+        {state && path.length === 0 && run.events.some(({ file }) => file !== undefined) && (
+          <NextEventList key={stateIndex} {...props} state={state} at={{ trace, position }} />
+        )}
+      </fieldset>
     </>
   );
 };
@@ -144,36 +146,28 @@ const Variables = ({ state, printer }: VariablesProps) => {
   return <dl class="state">{rows}</dl>;
 };
 
-interface PathExplorerProps extends ExplorerProps {
+interface PathExplorerProps extends PositionProps {
   /** The state at the end of the path. */
   readonly state: State;
-  readonly path: readonly EnabledStep[];
-  readonly onPathChange: (path: readonly EnabledStep[]) => void;
+  readonly path: readonly ShownStep[];
 }
 
-/** Lets the user take steps of the spec, one after another. */
-const PathExplorer = ({ state, path, run, trace, index, onPathChange, onValidated }: PathExplorerProps) => {
+/** Lets the user take steps of the spec, one after another. They are inserted before the event. */
+const PathExplorer = (props: PathExplorerProps) => {
+  const { state, path, run, trace, position } = props;
   const [loaded, setLoaded] = useState<{ readonly state: State; readonly steps: EnabledSteps } | null>(null);
-  const printer = printerOf(run);
-  const validate = async (): Promise<void> => {
-    const earlierEvents = run.events.slice(0, index).map(({ event }) => event);
-    const takenSteps = path.map(({ action, args, after }) => ({ action, args, after }));
-    const events = [...earlierEvents, ...takenSteps];
-    onValidated(
-      await sendRequest({
-        kind: "validate",
-        events,
-        at: { trace, position: events.length },
-        endsEarly: events.length < run.events.length,
-      }),
-    );
+  const setPath = (steps: readonly ShownStep[]): void =>
+    updateChange(trace, { position, steps: steps.length === 0 ? undefined : steps });
+  const take = (displayed: EnabledStep): void => {
+    const { action, args, after } = originalOf(displayed);
+    setPath([...path, { action, args, after, text: displayed.text }]);
   };
   return (
     <>
       {path.length > 0 && (
         <>
           <ol class="way">
-            {displayWith(path, printer).map(({ text }, index) => (
+            {path.map(({ text }, index) => (
               <li key={index}>
                 <code>{text}</code>
               </li>
@@ -182,9 +176,9 @@ const PathExplorer = ({ state, path, run, trace, index, onPathChange, onValidate
           <ActionForm
             label="Create a trace from these steps"
             pendingText="Validating the trace"
-            action={validate}
+            action={() => validateAndOpen(props)}
           >
-            <button type="button" onClick={() => onPathChange(path.slice(0, -1))}>
+            <button type="button" onClick={() => setPath(path.slice(0, -1))}>
               Back
             </button>
           </ActionForm>
@@ -196,10 +190,7 @@ const PathExplorer = ({ state, path, run, trace, index, onPathChange, onValidate
         action={async () => setLoaded({ state, steps: await sendRequest({ kind: "steps", state }) })}
       />
       {loaded?.state === state && (
-        <StepList
-          enabledSteps={displayWith(loaded.steps, printer)}
-          onTake={(step) => onPathChange([...path, originalOf(step)])}
-        />
+        <StepList enabledSteps={displayWith(loaded.steps, printerOf(run))} onTake={take} />
       )}
     </>
   );
@@ -224,26 +215,11 @@ const StepList = ({ enabledSteps: { steps, incompleteReason }, onTake }: StepLis
         </small>
       </li>
     ))}
-    {incompleteReason === undefined ? null : <li class="note">{incompleteReason}</li>}
+    {(steps.length === 0 || incompleteReason !== undefined) && (
+      <li class="note">{incompleteReason ?? "No step is enabled in this state."}</li>
+    )}
   </ul>
 );
-
-const SaveTrace = ({ trace }: { readonly trace: number }) => {
-  const [savedFiles, setSavedFiles] = useState<readonly string[]>([]);
-  return (
-    <details>
-      <summary>Save this trace</summary>
-      <ActionForm
-        label="Save"
-        pendingText="Saving"
-        action={async (file) => setSavedFiles(await sendRequest({ kind: "save", trace, file }))}
-      >
-        <input name="text" aria-label="File name" placeholder="traces/mine.ndjson, or tests/mine.test.ts" />
-      </ActionForm>
-      {savedFiles.length > 0 && <p>Wrote {savedFiles.join(" and ")}.</p>}
-    </details>
-  );
-};
 
 interface Evaluation {
   readonly state: State;
@@ -251,14 +227,16 @@ interface Evaluation {
   readonly value: string;
 }
 
-interface ExpressionEvaluatorProps extends ExpressionProps {
+interface ExpressionEvaluatorProps {
   /** Undefined while the state is being computed, or if there is none. */
   readonly state: State | undefined;
   readonly printer: Printer | undefined;
 }
 
 /** Evaluates expressions, and lists the values that they have in the current state. */
-const ExpressionEvaluator = ({ state, printer, expression, onExpressionInput }: ExpressionEvaluatorProps) => {
+const ExpressionEvaluator = ({ state, printer }: ExpressionEvaluatorProps) => {
+  // The expression outlives the selection, so that the user can evaluate it at one event after another.
+  const { expression } = useWork();
   const [evaluations, setEvaluations] = useState<readonly Evaluation[]>([]);
   const label = printer === undefined ? "TLA+ expression" : "Quint expression";
   const evaluate = async (text: string): Promise<void> => {
@@ -274,7 +252,7 @@ const ExpressionEvaluator = ({ state, printer, expression, onExpressionInput }: 
           aria-label={label}
           placeholder={label}
           value={expression}
-          onInput={({ currentTarget }) => onExpressionInput(currentTarget.value)}
+          onInput={({ currentTarget }) => updateWork({ expression: currentTarget.value })}
         />
       </ActionForm>
       {evaluations
@@ -285,25 +263,5 @@ const ExpressionEvaluator = ({ state, printer, expression, onExpressionInput }: 
           </p>
         ))}
     </div>
-  );
-};
-
-/** Lets the user edit the event as JSON and validate the result. */
-const EventEditor = ({ run, trace, index, onValidated }: ExplorerProps) => {
-  const events: readonly Readonly<Record<string, unknown>>[] = run.events.map(({ event }) => event);
-  // Omit `seq`, because the debugger renumbers the events.
-  const eventJson = JSON.stringify({ ...events[index], seq: undefined }, null, 1);
-  const validate = async (text: string): Promise<void> => {
-    const editedEvent = parseExactJson(text, toItfNumber) as (typeof events)[number];
-    const edited = events.with(index, { ...editedEvent, seq: run.events[index]?.event.seq });
-    onValidated(await sendRequest({ kind: "validate", events: edited, at: { trace, position: index + 1 } }));
-  };
-  return (
-    <details>
-      <summary>Edit this event</summary>
-      <ActionForm label="Validate the edited trace" pendingText="Validating the trace" action={validate}>
-        <textarea name="text" rows={10} aria-label="Event as JSON" defaultValue={eventJson} />
-      </ActionForm>
-    </details>
   );
 };

@@ -6,17 +6,15 @@ import { Overview } from "./overview.tsx";
 import { linkTo, useRoute, replaceRoute } from "./route.ts";
 import { Sides } from "./sides.tsx";
 import { SpecView } from "./specView.tsx";
-import type { DebuggedTrace } from "../protocol.ts";
 import { Badge, ChangeTable, CopyButton, resultOf, VariableValue, type ChangedLeaf } from "./value.tsx";
-import { Explorer } from "./explorer.tsx";
+import { DebugView, ResumeDebugging, type DebuggedRun } from "./debugView.tsx";
 import { Failure } from "./failure.tsx";
 import { HistoryDiagram, TimelineList } from "./historyDiagram.tsx";
 import { EventDiagram } from "./eventDiagram.tsx";
-import { createRunModel, createDiagram, printerOf, type RunModel } from "./runModel.ts";
+import { createRunModel, createDiagram, type RunModel } from "./runModel.ts";
 import { diffValues } from "../../spec/values/value.ts";
 import { formatPending } from "../../report/text/obligationText.ts";
 import { CompareView } from "./compare.tsx";
-import { displayWith } from "../../report/display.ts";
 import { truncateText } from "../../common/text.ts";
 
 const Page = ({ data }: { readonly data: PageData }) => (
@@ -41,10 +39,16 @@ const Content = ({ data }: { readonly data: PageData }) => {
   switch (route.page) {
     case "overview":
       if (data.debug === undefined) return <Overview data={data} />;
-      return <DebugView data={data} number={0} event={null} />;
+      return <ResumeDebugging />;
     case "run": {
-      const View = data.debug === undefined ? RunView : DebugView;
-      return <View data={data} number={route.entry} event={route.event} />;
+      const selection = { data, number: route.entry, event: route.event };
+      if (data.debug === undefined) return <RunView {...selection} />;
+      return (
+        <DebugView
+          {...selection}
+          renderRun={(run) => <RunDetails key={route.entry} {...selection} {...run} />}
+        />
+      );
     }
     case "compare":
       return <CompareView key={`${route.entry} ${route.other}`} data={data} {...route} />;
@@ -70,6 +74,7 @@ const start = async (): Promise<void> => {
   );
   if (
     location.hash === "" &&
+    data.debug === undefined &&
     data.summary === undefined &&
     failure?.part != null &&
     otherFailures.length + data.errors.length === 0
@@ -88,87 +93,6 @@ interface RunSelection {
   /** The `seq` of the event that the URL selects. */
   readonly event: number | null;
 }
-
-interface OpenTrace extends PageEntry {
-  readonly number: number;
-  readonly run: PageRun;
-}
-
-/** The debugger's view: the opened trace and the edited traces derived from it. */
-const DebugView = (selection: RunSelection) => {
-  const { data, number } = selection;
-  const [entry] = data.entries;
-  const run = usePart<PageRun>(entry?.part ?? null);
-  const [editedTraces, setEditedTraces] = useState<readonly OpenTrace[]>([]);
-  if (entry === undefined || run === null) return <p class="note">Loading…</p>;
-  const originalTrace = { ...entry, number: 0, run };
-  const currentTrace = editedTraces.find((trace) => trace.number === number) ?? originalTrace;
-  const addTrace = (trace: DebuggedTrace, event?: number): void => {
-    setEditedTraces((previousTraces) => [...previousTraces, toEditedTrace(trace, originalTrace)]);
-    location.hash = event === undefined ? linkTo("run", trace.number) : linkTo("run", trace.number, event);
-  };
-  return (
-    <div class="debugger">
-      <nav class="modules" aria-label="Traces">
-        {[originalTrace, ...editedTraces].map((trace) => (
-          <a
-            key={trace.number}
-            href={linkTo("run", trace.number)}
-            aria-current={trace === currentTrace ? "page" : undefined}
-          >
-            <Badge verdict={trace.verdict} /> {trace.name}
-          </a>
-        ))}
-      </nav>
-      <RunDetails
-        key={number}
-        {...selection}
-        entry={currentTrace}
-        run={currentTrace.run}
-        explorer={(index, onSelect, textOf) => (
-          <Explorer
-            run={currentTrace.run}
-            trace={currentTrace.number}
-            index={index}
-            onSelect={onSelect}
-            textOf={textOf}
-            onValidated={addTrace}
-          />
-        )}
-      />
-    </div>
-  );
-};
-
-const toEditedTrace = (trace: DebuggedTrace, { run, ...entry }: OpenTrace): OpenTrace => {
-  const { logNames, modelValues, vocabulary, subject } = run;
-  const report = displayWith(trace.report, printerOf(run));
-  const { number, header, events } = trace;
-  const logLines = new Map(
-    run.events.map(({ file, line }, index) => [`${line} ${file ?? ""}`, run.logLines?.[index]]),
-  );
-  return {
-    ...entry,
-    number,
-    name: `edit ${number}`,
-    verdict: report.verdict,
-    run: {
-      header,
-      events,
-      logLines: events.map(({ file, line }) =>
-        file === undefined ? null : (logLines.get(`${line} ${file}`) ?? null),
-      ),
-      logNames,
-      modelValues,
-      vocabulary,
-      omittedBefore: 0,
-      omittedAfter: 0,
-      command: null,
-      details: [report.divergence?.summary ?? report.reason ?? report.verdict],
-      subject: subject?.kind === "trace" ? { ...subject, trace: report, command: null } : null,
-    },
-  };
-};
 
 const MAX_MESSAGE_LENGTH = 400;
 
@@ -242,12 +166,7 @@ const CompareSelect = ({ data, number }: { readonly data: PageData; readonly num
 interface RunDetailsProps extends RunSelection {
   readonly entry: PageEntry;
   readonly run: PageRun;
-  /** Renders the debugger's controls for an event. */
-  readonly explorer?: (
-    index: number,
-    onSelect: (index: number) => void,
-    textOf: RunModel["textOf"],
-  ) => ComponentChildren;
+  readonly explorer?: DebuggedRun["explorer"];
 }
 
 /** Shows the diagram of a run, with the details of the selected event next to it. */
@@ -301,7 +220,7 @@ const RunDetails = ({ data, number, entry, run, event, explorer }: RunDetailsPro
           <OmissionNotes run={run} />
         </div>
       </div>
-      {explorer?.(selected, select, model.textOf)}
+      {explorer?.(selected, model.textOf)}
     </>
   );
 };

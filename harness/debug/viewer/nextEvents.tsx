@@ -2,16 +2,18 @@ import type { PageRun } from "../../report/html/pageData.ts";
 import { displayWith } from "../../report/display.ts";
 import { formatReasons } from "../../report/text/divergenceText.ts";
 import { pluralize } from "../../common/text.ts";
-import type { DebuggedTrace, NextEvent, NextStates, Position, State } from "../protocol.ts";
+import type { NextEvent, NextStates, Position, State } from "../protocol.ts";
+import { seqAt } from "./editing.tsx";
 import { ActionForm, sendRequest, useResponse } from "./requests.tsx";
+import { linkTo } from "./route.ts";
 import { printerOf } from "./runModel.ts";
+import { changesOf, useWork, whileBusy } from "./work.ts";
 
 interface NextEventsProps {
   readonly run: PageRun;
   readonly at: Position;
   readonly state: State;
   readonly textOf: (index: number) => string;
-  readonly onValidated: (trace: DebuggedTrace, event: number) => void;
 }
 
 /** Shows the next event of each log in a state, and lets the user take one of them first. */
@@ -33,22 +35,17 @@ export const NextEventList = (props: NextEventsProps) => {
   );
 };
 
-const NextEventItem = ({
-  run,
-  at,
-  textOf,
-  onValidated,
-  index,
-  waitsFor,
-  next,
-}: NextEventsProps & NextEvent) => {
+const NextEventItem = ({ run, at, textOf, index, waitsFor, next }: NextEventsProps & NextEvent) => {
   const placeOf = (eventIndex: number): string => {
     const { file, line } = run.events[eventIndex] ?? {};
-    return `event ${eventIndex + 1}${file === undefined ? "" : `, ${file}:${line ?? ""}`}`;
+    return `event ${seqAt(run, eventIndex)}${file === undefined ? "" : `, ${file}:${line ?? ""}`}`;
   };
   const isPossible = next?.states[0] !== undefined;
-  const takeFirst = async (): Promise<void> =>
-    onValidated(await sendRequest({ kind: "first", at, index }), at.position + 1);
+  const hasChanges = changesOf(useWork(), at.trace).length > 0;
+  const takeFirst = async (): Promise<void> => {
+    const { number } = await sendRequest({ kind: "first", at, index });
+    location.hash = linkTo("run", number, seqAt(run, at.position));
+  };
   const status =
     next === undefined
       ? `must wait for ${placeOf(waitsFor ?? 0)}`
@@ -62,7 +59,14 @@ const NextEventItem = ({
         {logLine === null ? null : <pre class="logged">{logLine}</pre>}
       </details>
       {isPossible && index > at.position && (
-        <ActionForm label="Take first" pendingText="Validating this order" action={takeFirst} />
+        <ActionForm
+          label="Take first"
+          pendingText="Validating this order"
+          action={() => whileBusy(takeFirst)}
+          disabled={hasChanges}
+        >
+          {hasChanges && <small>Validate your changes first.</small>}
+        </ActionForm>
       )}
     </li>
   );

@@ -1,6 +1,13 @@
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import type { ComponentChildren } from "preact";
-import type { DebuggedTrace, EnabledSteps, MatchingStates, NextEvents, DebugRequest } from "../protocol.ts";
+import type {
+  EnabledSteps,
+  MatchingStates,
+  NextEvents,
+  DebugRequest,
+  TraceList,
+  TraceSummary,
+} from "../protocol.ts";
 import { errorToString } from "../../common/text.ts";
 import type { Result } from "../../../traces/problem.ts";
 
@@ -15,21 +22,26 @@ interface ActionFormProps {
   readonly children?: ComponentChildren;
 }
 
-/** A form with a button for an action that takes a second or more and may fail. */
+/** A form with a button for an action that takes a second or more and may fail. It runs once at a time. */
 export const ActionForm = ({ label, pendingText, action, disabled, children }: ActionFormProps) => {
   const [note, setNote] = useState<ComponentChildren>(null);
+  const isRunning = useRef(false);
   const start = (form: HTMLFormElement): void => {
+    if (isRunning.current) return;
+    isRunning.current = true;
     setNote(<p class="note">{pendingText}…</p>);
     const text = new FormData(form).get("text");
-    action(typeof text === "string" ? text : "").then(
-      () => setNote(null),
-      (error: unknown) =>
-        setNote(
-          <p class="wrong" role="alert">
-            {errorToString(error)}
-          </p>,
-        ),
-    );
+    action(typeof text === "string" ? text : "")
+      .finally(() => (isRunning.current = false))
+      .then(
+        () => setNote(null),
+        (error: unknown) =>
+          setNote(
+            <p class="wrong" role="alert">
+              {errorToString(error)}
+            </p>,
+          ),
+      );
   };
   return (
     <form
@@ -53,9 +65,10 @@ interface Responses {
   readonly states: MatchingStates;
   readonly steps: EnabledSteps;
   readonly evaluate: string;
-  readonly validate: DebuggedTrace;
+  readonly traces: TraceList;
+  readonly validate: TraceSummary;
   readonly logs: NextEvents;
-  readonly first: DebuggedTrace;
+  readonly first: TraceSummary;
   readonly save: readonly string[];
 }
 

@@ -64,7 +64,7 @@ export const logsBenchmark: Benchmark<"events" | "keys" | "only"> = {
         ? `${usage.cpuSeconds.toFixed(1)} CPU seconds, ${speed} events per CPU second, ${usage.peakMiB.toFixed(0)} MiB`
         : "CPU time and memory not measured";
       bench.print(`  ${index + 1}. ${workload.title}: ${figures}`);
-      const summary = workload.hasFaults ? " for 3 reasons" : ` ${events} of ${events} events matched`;
+      const summary = workload.hasFaults ? " in 3 groups" : ` ${events} of ${events} events matched`;
       const isExpected = output.replaceAll(",", "").includes(summary);
       bench.expect(isExpected, `${workload.title}: the report says${summary}\n${output.slice(-2000)}`);
     }

@@ -228,7 +228,8 @@ const summarize = async (
   for (const { file, files: [first = file] = [], verdict } of report.traces)
     if (verdict !== "conforms" || namesConforming) tests.set(file, await readTestName(first));
   const lines = formatCheckReport(report, false).split("\n");
-  printLines(lines.map((line) => substituteTestNames(line, tests)));
+  const listed = new Set(report.causes.flatMap(({ others }) => others));
+  printLines(lines.map((line) => withTestName(substituteTestNames(line, tests), listed, tests)));
   if (options.isPartOfSuite && (await requiresStates(options)))
     printLines(["mustReach was not checked, because only some of the tests have run"]);
   if (report.errors.some(({ code }) => code === "INC066")) failAsInconclusive();
@@ -253,6 +254,16 @@ const substituteTestNames = (line: string, tests: ReadonlyMap<string, string>): 
       ),
     line,
   );
+
+/** The line of a run that is only listed starts with its location, and has no other name. */
+const withTestName = (
+  line: string,
+  listed: ReadonlySet<string>,
+  tests: ReadonlyMap<string, string>,
+): string => {
+  const [, file = ""] = /^ {2}(\S.*?):\d+: /.exec(line) ?? [];
+  return listed.has(file) ? `${line} (${tests.get(file) ?? file})` : line;
+};
 
 const hasPassed = ({ verdict, errors }: CheckReport): boolean =>
   verdict === "conforms" && errors.length === 0;

@@ -74,3 +74,57 @@ test.for<readonly [readonly TraceReport["verdict"][], string | undefined]>([
   expect(/^conforming.*/m.exec(formatCheckReport(report, false))?.[0]).toBe(line);
   expect(formatCheckReport(report, true)).not.toContain("conforming");
 });
+
+describe("several diverging runs", () => {
+  const LONG = `<<${"1, ".repeat(1000)}`;
+  const diverging = (index: number): TraceReport => ({
+    ...traceOf("diverges", {}),
+    file: `run${index}.ndjson`,
+    divergence: {
+      line: index + 2,
+      event: index + 1,
+      action: "Add",
+      args: { n: index },
+      frontier: Array.from({ length: 8 }, (_, state) => ({ same: `${LONG}1>>`, log: `${LONG}${state}>>` })),
+      frontierStates: 8,
+      enabled: [],
+      why: [{ kind: "state", path: "sum", expected: "1", logged: `${index + 2}` }],
+      summary: "",
+    },
+  });
+  const format = (count: number, verbose: boolean): string => {
+    const traces = Array.from({ length: count }, (_, index) => diverging(index));
+    const [example, ...others] = traces.map(({ file }) => file);
+    const causes = [{ verdict: "diverges", summary: "", count, example, others }];
+    const report = { traces, causes, actions: {}, errors: [], warnings: [], tlc: { runs: 1 }, durationMs: 0 };
+    return formatCheckReport(report as unknown as CheckReport, verbose);
+  };
+  const countPlaces = (text: string): number | undefined =>
+    text.match(/^ {2}run\d+.ndjson:\d+: event/gm)?.length;
+
+  test("each have a line with their own place and values", () => {
+    expect(countPlaces(format(9, false))).toBe(9);
+    expect(format(9, false)).toContain(
+      "\n  run8.ndjson:10: event 9, Add(n = 8): sum: the spec expects 1, the trace has 10\n",
+    );
+  });
+
+  test("are all listed only by --verbose if they are many, which explains one of them", () => {
+    expect(countPlaces(format(10_000, false))).toBe(11);
+    expect(format(10_000, false)).toContain("and 9989 more (use --verbose to list them)");
+    expect(countPlaces(format(10_000, true))).toBe(10_000);
+    expect(format(10_000, true).match(/state:/g)).toHaveLength(1);
+  });
+
+  test("have abridged states with --verbose", () => {
+    const text = format(9, true);
+    expect(text.match(/7 other states differ in log$/gm)).toHaveLength(9);
+    expect(text.length).toBeLessThan(10_000);
+  });
+
+  test("unlike a single one, whose other states show what differs", () => {
+    const text = format(1, true);
+    expect(text.match(/same = .*1>>$/gm)).toHaveLength(1);
+    expect(text).toMatch(/or the same state, except:\n {4}log = \.\.\..{0,200}7>>/);
+  });
+});

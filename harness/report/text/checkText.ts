@@ -8,6 +8,7 @@ import type {
   TraceReport,
 } from "../../check/checkReport.ts";
 import { hasOnlyPropertyViolations } from "../../check/decide/propertyViolations.ts";
+import { FEW_FAILURES } from "../../check/decide/causes.ts";
 import { MANY_RUNS } from "../../check/decide/shownRuns.ts";
 import { describeHangs } from "../hangs.ts";
 import type { MultiSpecReport } from "../report.ts";
@@ -21,10 +22,11 @@ import {
   formatReasons,
   formatEventStep,
   formatBlockedEvents,
+  type DetailOptions,
 } from "./divergenceText.ts";
 import { strictWarnings } from "../../common/verdict.ts";
 import { toDisplayPath } from "../cases/displayPath.ts";
-import { pluralize, joinNames, formatSeconds, quoteCommand } from "../../common/text.ts";
+import { pluralize, joinNames, formatSeconds, quoteCommand, truncateText } from "../../common/text.ts";
 import { isAcceptedViolation } from "../../common/warnings.ts";
 import { warningLines } from "../../common/warningText.ts";
 import {
@@ -41,6 +43,7 @@ import { isExplainedByAnomaly } from "./anomalyText.ts";
 import { formatHeldRuns } from "./heldRunsText.ts";
 import { formatPending } from "./obligationText.ts";
 import { formatPatternCounts, formatRecordCounts } from "./recordsText.ts";
+import { describeOtherRuns, formatRunList } from "./runListText.ts";
 import { formatStuck } from "./stuckText.ts";
 import { formatWitnesses } from "./witnessText.ts";
 import { sortNumerically } from "../../common/numericOrder.ts";
@@ -53,16 +56,14 @@ import { GUESS } from "../../common/doubts.ts";
  * frontier states.
  */
 export const formatCheckReport = displaying((report: CheckReport, verbose: boolean): string => {
-  const { errors, warnings, coverage, explain: explainCommand } = report;
+  const { errors, warnings, coverage } = report;
   // The summary has the counts of a single log.
   const traces = report.traces.map((trace) =>
     withoutDoubtText(report.traces.length > 1 ? trace : { ...trace, records: undefined }, warnings),
   );
   return joinLines(
     traces.flatMap((trace) => (trace.story?.length ? [trace.file, ...formatTimeline(trace), ""] : [])),
-    verbose
-      ? traces.flatMap((trace) => formatTrace(trace, { verbose }))
-      : formatGroupedTraces(traces, report.causes, explainCommand),
+    formatTraces({ ...report, traces }, verbose),
     formatWitnesses(traces, verbose),
     formatErrors(errors),
     warningLines(warnings, verbose),
@@ -154,35 +155,62 @@ const formatSpecResult = (
 const MANY_CAUSES = 50;
 const FREQUENT_CAUSES = 20;
 
+/** If more than `MANY_FAILURES` runs do not conform, only `--verbose` lists more than a few of each cause. */
+const MANY_FAILURES = 200;
+const LISTED_PER_CAUSE = 10;
+
+const formatTraces = (report: CheckReport, verbose: boolean): readonly string[] => {
+  const failures = report.traces.filter(({ verdict }) => verdict !== "conforms");
+  const detail = verbose ? { verbose, isBrief: failures.length > 1 } : { verbose, explain: report.explain };
+  const limit = verbose || failures.length <= MANY_FAILURES ? Infinity : LISTED_PER_CAUSE;
+  return flattenLines(
+    verbose && failures.length <= FEW_FAILURES
+      ? report.traces.flatMap((trace) => formatTrace(trace, detail))
+      : formatGroupedTraces(report, detail, limit),
+    detail.isBrief === true &&
+      failures.some(({ divergence }) => divergence?.frontier.length) &&
+      "the states are abridged; to see more, check one run alone, or use --json",
+  );
+};
+
 /**
- * Formats each cause once, using its example. Conforming traces appear only in the summary, except for the first few
- * with pending obligations.
+ * Explains the example of each cause, and lists its other runs. Without `verbose`, conforming traces appear only in
+ * the summary, except for the first few with pending obligations.
  */
 const formatGroupedTraces = (
-  traces: readonly TraceReport[],
-  causes: readonly CauseReport[],
-  explainCommand: CheckReport["explain"],
+  { traces, causes }: CheckReport,
+  detail: TraceFormatOptions,
+  limit: number,
 ): readonly string[] => {
-  const negative = new Set(traces.flatMap(({ file, expected }) => (expected ? file : [])));
-  const positive = causes.filter(({ example }) => !negative.has(example));
+  const byName = new Map(traces.map((trace) => [trace.file, trace]));
+  const list = (names: readonly string[]): readonly string[] =>
+    formatRunList(
+      names.flatMap((name) => byName.get(name) ?? []),
+      limit,
+    );
+  const positive = causes.filter(({ example }) => byName.get(example)?.expected === undefined);
   const omitted = positive.length > MANY_CAUSES ? positive.slice(FREQUENT_CAUSES) : [];
   const byExample = new Map(causes.map((cause) => [cause.example, cause]));
   for (const { example } of omitted) byExample.delete(example);
-  const pending = new Set(
-    traces.filter((trace) => trace.verdict === "conforms" && trace.pending).slice(0, MAX_FILES),
+  const conforming = traces.filter(({ verdict }) => verdict === "conforms");
+  const shown = new Set(
+    detail.verbose ? conforming : conforming.filter(({ pending }) => pending).slice(0, MAX_FILES),
   );
-  const abridged = abridgedFiles(traces);
-  const listed = traces.filter((trace) => byExample.has(trace.file) || pending.has(trace));
-  const omittedRuns = omitted.reduce((sum, { count }) => sum + count, 0);
+  const omittedRuns = omitted.flatMap(({ example, others }) => [example, ...others]);
   return flattenLines(
-    listed.flatMap((trace) =>
-      flattenLines(
-        formatTrace(trace, { verbose: false, explain: explainCommand }),
-        formatOtherRuns(byExample.get(trace.file), abridged),
-      ),
-    ),
-    omitted.length > 0 &&
-      `and ${omitted.length} more causes in ${pluralize(omittedRuns, "trace")} (use --verbose or --json to list them)`,
+    traces.flatMap((trace) => {
+      const cause = byExample.get(trace.file);
+      if (cause === undefined) return shown.has(trace) ? formatTrace(trace, detail) : [];
+      const { others } = cause;
+      return flattenLines(
+        formatTrace(trace, detail),
+        others.length > 0 && `${describeOtherRuns(cause)}:`,
+        list(others),
+      );
+    }),
+    omitted.length > 0 && `${pluralize(omittedRuns.length, "other trace")} in ${omitted.length} more groups:`,
+    list(omittedRuns),
+    traces.some(({ abridged }) => abridged) && `to explain a run that is only listed, ${CHECK_ALONE}`,
   );
 };
 
@@ -201,14 +229,11 @@ export const formatOtherRuns = (
   abridged: ReadonlySet<string>,
 ): string | undefined => {
   if (cause === undefined || cause.others.length === 0) return undefined;
-  const { verdict, others } = cause;
-  const [singular, plural] =
-    verdict === "diverges" ? ["diverges", "diverge"] : ["is inconclusive", "are inconclusive"];
-  const subject = others.length === 1 ? `1 more trace ${singular}` : `${others.length} more traces ${plural}`;
+  const { others } = cause;
   const hint = others.some((file) => abridged.has(file))
     ? `use --verbose to list them; to explain one, ${CHECK_ALONE}`
     : "use --verbose for details";
-  return `  ${subject} for the same reason: ${joinNames(others, MAX_FILES)} (${hint})`;
+  return `  ${describeOtherRuns(cause)}: ${joinNames(others, MAX_FILES)} (${hint})`;
 };
 
 /** Returns the command that explains a trace, or null if it is abridged or was not validated by a command. */
@@ -221,14 +246,12 @@ export const buildExplainCommand = (
   return `${explainCommand} ${quoteCommand(paths.map((name) => toDisplayPath(name).replace(/^-/, "./-")))}`;
 };
 
-interface TraceFormatOptions extends Pick<CheckReport, "explain"> {
-  readonly verbose: boolean;
-}
+type TraceFormatOptions = Pick<CheckReport, "explain"> & Pick<DetailOptions, "verbose" | "isBrief">;
 
 /** Formats the result of one trace. */
 export const formatTrace = (
   trace: TraceReport,
-  { verbose, explain: explainCommand }: TraceFormatOptions,
+  { verbose, isBrief, explain: explainCommand }: TraceFormatOptions,
 ): readonly string[] => {
   const { file, verdict, events, matched, expected, divergence, waiting: blockedEvents = [] } = trace;
   // Value merging can refute a history long before the search has ordered the events up to the conflict.
@@ -247,11 +270,11 @@ export const formatTrace = (
     heading,
     formatInconclusiveReason(trace),
     formatStuck(trace, verbose),
-    trace.mismatch && formatReasons(trace.mismatch, { verbose, command }, file),
+    trace.mismatch && formatReasons(trace.mismatch, { verbose, isBrief, command }, file),
     pending,
     divergence &&
       !hasOnlyPropertyViolations(trace) &&
-      formatDivergence(file, divergence, { verbose, command }),
+      formatDivergence(file, divergence, { verbose, isBrief, command }),
     !hasOnlyPropertyViolations(trace) &&
       (verbose || !isExplainedByAnomaly(divergence)) &&
       formatBlockedEvents(file, blockedEvents),
@@ -306,7 +329,7 @@ const formatSummary = (report: CheckReport, verbose: boolean): readonly string[]
     traces.reduce((total, trace) => total + (trace[key] ?? 0), 0);
   const pendingCount = traces.filter(({ pending }) => pending?.obligations.length).length;
   const causeCount = report.causes.filter(({ verdict }) => verdict === "diverges").length;
-  const causeText = causeCount < count("diverges") ? ` for ${pluralize(causeCount, "reason")}` : "";
+  const causeText = causeCount < count("diverges") ? ` in ${pluralize(causeCount, "group")}` : "";
   const cacheText = `; ${cache.hits} of ${pluralize(cache.hits + cache.misses, "verdict")} from the cache`;
   const actionCounts = Object.entries(actions).flatMap(([name, { matched, optional = 0 }]) =>
     matched + optional === 0 ? [] : `${name} ${matched}${optional === 0 ? "" : ` to ${matched + optional}`}`,
@@ -382,7 +405,7 @@ const formatSilentSteps = ({ silent }: TraceReport): readonly string[] => {
 
 const formatSilentStep = ({ action, args, before, line, file }: SilentReport["taken"][number]): string => {
   const values = Object.entries(args).map(
-    ([name, value]) => `${name} = ${showLoggedValue(value, new Set())}`,
+    ([name, value]) => `${name} = ${truncateText(showLoggedValue(value, new Set()))}`,
   );
   const location = formatPlace({ file, line });
   return `${action}${values.length === 0 ? "" : `(${values.join(", ")})`} before event ${before} (${location})`;

@@ -26,6 +26,7 @@ import { leadingReasons } from "../../check/explain/leadingReasons.ts";
 import { groupReasons } from "../../check/explain/reasonGroups.ts";
 import { formatFalseCondition, formatFalseConditions } from "./conditionText.ts";
 import { formatSides } from "./sidesText.ts";
+import { formatStates } from "./stateText.ts";
 import { formatEncodingHints } from "../encodingHints.ts";
 import { originalOf } from "../display.ts";
 
@@ -37,9 +38,13 @@ const MAX_ENABLED = 12;
 export interface DetailOptions {
   /** Whether to print everything, including the frontier states. */
   readonly verbose: boolean;
+  /** Whether a verbose report has several failures, so that it shows fewer states and values of each. */
+  readonly isBrief?: boolean | undefined;
   /** The command that prints the verbose report, or null if there is none. */
   readonly command?: string | null;
 }
+
+const showsAllValues = ({ verbose, isBrief }: DetailOptions): boolean => verbose && isBrief !== true;
 
 /** Formats where and why a trace diverges. */
 export const formatDivergence = (
@@ -89,7 +94,7 @@ export const formatDivergence = (
     listsActions && formatEnabledActions(divergence),
     formatIncompleteParts(incomplete),
     formatFrontierSize(listsActions ? divergence : { ...divergence, enabled: [] }),
-    detail.verbose && frontier.flatMap(formatState),
+    detail.verbose && formatStates(frontier, detail.isBrief === true),
   );
 };
 
@@ -161,8 +166,10 @@ export const formatReasons = (
   traceFile?: string,
 ): readonly string[] => [
   ...formatSilentBound(divergence),
-  ...formatReasonGroups(leadingReasons(divergence), divergence, detail.verbose).map((line) => `    ${line}`),
-  ...formatSilentObstacles(divergence, detail.verbose).map((line) => `    ${line}`),
+  ...formatReasonGroups(leadingReasons(divergence), divergence, showsAllValues(detail)).map(
+    (line) => `    ${line}`,
+  ),
+  ...formatSilentObstacles(divergence, showsAllValues(detail)).map((line) => `    ${line}`),
   ...formatLaterReasons(divergence, detail, traceFile),
   ...(divergence.typeHint === undefined
     ? formatEncodingHints(leadingReasons(divergence), "traceHint")
@@ -218,14 +225,16 @@ export const describeSilentObstacle = (
 /** Formats the reasons after the longest order, if those of an earlier order come first. */
 const formatLaterReasons = (
   divergence: Divergence,
-  { verbose }: DetailOptions,
+  detail: DetailOptions,
   traceFile?: string,
 ): readonly string[] =>
   divergence.earlier === undefined
     ? []
     : [
         `    ${formatEarlierOrder(divergence.earlier, traceFile)}:`,
-        ...formatReasonGroups(divergence.why, divergence, verbose).map((line) => `      ${line}`),
+        ...formatReasonGroups(divergence.why, divergence, showsAllValues(detail)).map(
+          (line) => `      ${line}`,
+        ),
       ];
 
 export const formatEarlierOrder = ({ precedes }: EarlierReasons, traceFile?: string): string =>
@@ -456,8 +465,3 @@ const formatActions = (
         ? instances.map((step) => truncateText(formatAction(step, modelValues)))
         : `${instances[0].action} (${instances.length} instances), such as ${truncateText(formatAction(instances[0], modelValues))}`,
     );
-
-const formatState = (state: Readonly<Record<string, string>>): readonly string[] => [
-  "  state:",
-  ...Object.entries(state).map(([name, value]) => `    ${name} = ${value}`),
-];

@@ -60,16 +60,15 @@ describe("the reports for a large log with many runs", () => {
     const explained = report.traces.filter(({ divergence, abridged }) => divergence && !abridged);
     expect(explained.map(({ file }) => file)).toEqual([1, 2, 3].map((kind) => `${log} (order-${kind}-0)`));
     expect(explained[0]?.divergence?.enabled).toMatchObject([{ action: "Refund" }]);
-    expect(result.text).toMatch(/59 more traces diverge[^]*4 more traces are inconclusive[^]*for 3 reasons/);
-    expect(result.text.split("\n").length).toBeLessThan(100);
+    expect(result.text).toMatch(/59 more traces diverge[^]*4 more traces are inconclusive[^]*in 3 groups/);
+    expect(result.text.split("\n").length).toBeLessThan(100 + 96);
   });
 
-  it("promise details from --verbose only for runs that are not abridged", () => {
-    expect(result.text).toMatch(
-      /59 more traces .*\(use --verbose to list them; to explain one, check a file/,
-    );
-    expect(result.text).toMatch(/4 more traces .*\(use --verbose for details\)/);
-    expect(formatCheckReport(report, true).match(/to explain this run in full/g)).toHaveLength(59 + 29);
+  it("give every diverging run a line with its place, and say how to explain an abridged one", () => {
+    for (const text of [result.text, formatCheckReport(report, true)]) {
+      expect(text.match(/^ {2}\S+:\d+: event \d of run order-\d-\d+, /gm)).toHaveLength(59 + 29);
+      expect(text).toContain("to explain a run that is only listed, check a file with only its lines");
+    }
   });
 
   it("locate the event of each run that shares its rejection with many others", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Divergence, DivergenceReason } from "../checkReport.ts";
-import { pathPattern, hasSameReason } from "./candidates.ts";
+import { findObjection, pathPattern, hasSameReason } from "./candidates.ts";
 
 const divergenceWith = (reason: DivergenceReason, action: string | null = "Go"): Divergence => ({
   line: 2,
@@ -54,4 +54,20 @@ test.each([
   ["f[(1 :> [a |-> 2])].y", "f[].y"],
 ])("pathPattern(%s)", (path, pattern) => {
   expect(pathPattern(path)).toBe(pattern);
+});
+
+test("a candidate with too many states is ambiguous, and one whose states were not counted is undecided", () => {
+  const target = divergenceWith(guard(3));
+  const changes: readonly Partial<Divergence>[] = [
+    { frontierStates: 8 },
+    { frontierStates: 9 },
+    { frontierStates: 9, action: "Stop" },
+    { incomplete: [{ what: "states", reason: "they were ruled out without being listed" }] },
+  ];
+  expect(changes.map((change) => findObjection({ ...target, ...change }, target))).toEqual([
+    null,
+    "ambiguous",
+    "notReproduced",
+    "unknown",
+  ]);
 });

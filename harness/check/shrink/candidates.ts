@@ -83,8 +83,6 @@ export const createCandidateValidator = (
   leadIn?: LeadIn,
 ): CandidateValidator => {
   let rounds = 0;
-  const maxStates = Math.max(MAX_FRONTIER_STATES, target.frontierStates);
-  const isExplained = (states: number): boolean => states <= Math.max(MAX_EXPLAINED_STATES, maxStates);
   return async (candidates, limits) => {
     const traces = await Promise.all(
       candidates.map((candidate, index) => toTrace(`candidate-${index + 1}`, candidate, leadIn)),
@@ -99,7 +97,7 @@ export const createCandidateValidator = (
       // The reason matters only for a candidate that diverges at its last event.
       explains: ({ trace, matched, frontier }) =>
         trace.events[Math.max(0, matched)]?.line === trace.events.at(-1)?.line &&
-        isExplained(frontier?.count ?? 0),
+        isExplained(frontier?.count ?? 0, target),
     });
     const reports = new Map(report.traces.map((traceReport) => [traceReport.file, traceReport]));
     return traces.map((trace): CandidateResult => {
@@ -109,13 +107,23 @@ export const createCandidateValidator = (
       if (leadIn !== undefined && matched === trace.events.length) return "notReproduced";
       if (divergence === undefined) return verdict === "inconclusive" ? "unknown" : "notReproduced";
       if (lengthUpTo({ trace, divergence }) !== trace.events.length) return "notReproduced";
-      const { frontierStates } = divergence;
-      if (isExplained(frontierStates) && !hasSameReason(divergence, target)) return "notReproduced";
-      const isAmbiguous =
-        frontierStates > maxStates || (hasUnlistedStates(divergence) && !hasUnlistedStates(target));
-      return isAmbiguous ? "ambiguous" : { trace, divergence };
+      return findObjection(divergence, target) ?? { trace, divergence };
     });
   };
+};
+
+const isExplained = (states: number, target: Divergence): boolean =>
+  states <= Math.max(MAX_EXPLAINED_STATES, target.frontierStates);
+
+/** Returns why a candidate that diverges at its last event cannot replace the original, or null if it can. */
+export const findObjection = (
+  divergence: Divergence,
+  target: Divergence,
+): Exclude<CandidateResult, DivergingTrace> | null => {
+  const { frontierStates } = divergence;
+  if (isExplained(frontierStates, target) && !hasSameReason(divergence, target)) return "notReproduced";
+  if (frontierStates > Math.max(MAX_FRONTIER_STATES, target.frontierStates)) return "ambiguous";
+  return hasUnlistedStates(divergence) && !hasUnlistedStates(target) ? "unknown" : null;
 };
 
 export const hasUnlistedStates = ({ incomplete = [] }: Divergence): boolean =>

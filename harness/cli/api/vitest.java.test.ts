@@ -159,6 +159,7 @@ export default { test: { projects: [${configs.join()}] } };`,
     expect(stderr).toContain("the trace diverges from Lock at Acquire(c = c2)");
     expect(stderr).toContain("a step could belong to any of the concurrent tests");
     expect(stdout).toContain("3 traces: 1 conform, 2 diverge");
+    for (const name of ["teardown", "wrong"]) expect(stdout).toContain(`mixed.test.js > ${name}`);
     expect(stdout).toMatch(/conforming: (?!.*ndjson)/);
   });
 });

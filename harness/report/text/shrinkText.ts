@@ -49,10 +49,10 @@ const formatTraceSummary = (name: string, summary: TraceSummary, verbose: boolea
 const formatMinimality = (shrunk: ShrunkTraceSummary): readonly string[] => [
   `  ${[
     shrunk.checkedAgain ? "the saved file diverges for the same reason" : "not validated again",
-    shrunk.minimalEvents ? "no single event can be removed" : "not all event removals were tried",
+    shrunk.minimalEvents ? "no single event can be removed" : "some events may be unnecessary",
     shrunk.minimalFacts
       ? "no logged value can be removed without changing the reason or allowing too many states"
-      : "not all value removals were tried",
+      : "some logged values may be unnecessary",
     shrunk.shortestWay === true
       ? "no shorter behaviour of the spec reaches the state before the last event"
       : "a shorter behaviour may reach the divergence",

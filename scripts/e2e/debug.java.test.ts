@@ -80,24 +80,6 @@ describe.skipIf(browserFile === undefined)("the browser debugger", () => {
     await page.getByRole("link", { name: "diverges edit 1" }).waitFor();
   });
 
-  test("validates an edited event and saves the trace", async () => {
-    await page.goto(`${server.url}#/run/0/4`);
-    await page.getByText("Edit this event").click();
-    const event = page.getByLabel("Event as JSON");
-    await event.fill((await event.inputValue()).replace('"c2"', '"c3"'));
-    await page.getByRole("button", { name: "Validate the edited trace" }).click();
-    await page.getByRole("link", { name: "diverges edit 2" }).waitFor();
-    await page.getByText("Save this trace").click();
-    const file = path.join(directory, "changed.ndjson");
-    await page.getByLabel("File name").fill(file);
-    await page.getByRole("button", { name: "Save", exact: true }).click();
-    await page.getByText("Wrote ").waitFor();
-    expect(readFileSync(file, "utf8")).toContain('"holder":"c3"');
-    await page.getByLabel("File name").fill("/tmp/elsewhere.ndjson");
-    await page.getByRole("button", { name: "Save", exact: true }).click();
-    expect(await page.getByRole("alert").textContent()).toContain("is outside the working directory");
-  });
-
   /** Opens a page that is closed after the test. */
   const openPage = async (url: string, viewport = SIZES[1]): Promise<Page> => {
     const newPage = await browser.newPage({ viewport });

@@ -16,7 +16,7 @@ import {
 import { packageFile } from "../../harness/common/files.ts";
 import type { DebugServer } from "../../harness/debug/browser/server.ts";
 import type { TraceEvent } from "../../traces/format/traceTypes.ts";
-import { browserFile, startBrowser } from "./fixtures/browser.ts";
+import { browserFile, isInView, startBrowser } from "./fixtures/browser.ts";
 import { startDebugger } from "./fixtures/debugger.ts";
 
 // Tests that the debugger's page keeps the user's work. The tests share one debugger, and each has a new tab.
@@ -150,18 +150,22 @@ describe.skipIf(browserFile === undefined)("editing a trace in the browser", () 
     await page.getByText("Wrote").waitFor({ state: "detached" });
   });
 
-  test("saves nothing while an edit is invalid, and keeps the edit if the name is", async () => {
-    await typeEdit('{"action": ');
-    const file = await typeFileName();
-    await button("Save").click();
-    await page.getByRole("alert").getByText("event 2: the line is not valid JSON").waitFor();
-    expect([existsSync(file), await editor().inputValue()]).toEqual([false, '{"action": ']);
-    await editor().fill(READ_1);
-    await page.getByLabel("File name").fill(`${file}.txt`);
-    await button("Save").click();
-    await waitForEdit("conforms");
-    await page.getByRole("alert").getByText("is not a valid file name").waitFor();
-  });
+  test(
+    "saves nothing while an edit is invalid, and keeps the edit if the name is",
+    { tags: "nightly" },
+    async () => {
+      await typeEdit('{"action": ');
+      const file = await typeFileName();
+      await button("Save").click();
+      await page.getByRole("alert").getByText("event 2: the line is not valid JSON").waitFor();
+      expect([existsSync(file), await editor().inputValue()]).toEqual([false, '{"action": ']);
+      await editor().fill(READ_1);
+      await page.getByLabel("File name").fill(`${file}.txt`);
+      await button("Save").click();
+      await waitForEdit("conforms");
+      await page.getByRole("alert").getByText("is not a valid file name").waitFor();
+    },
+  );
 
   test("keeps the later events after a step, and shows the final state, in which no step is enabled", async () => {
     await takeStep("Fill");
@@ -205,6 +209,14 @@ describe.skipIf(browserFile === undefined)("editing a trace in the browser", () 
     await clickAgain("Back");
     expect([requests, await page.getByRole("alert").count()]).toEqual([1, 0]);
     expect(await page.locator(".way").count()).toBe(1);
+  });
+
+  test("shows the state and an open editor in a narrow window", { tags: "nightly" }, async () => {
+    await page.setViewportSize({ width: 400, height: 800 });
+    await typeEdit(READ_1);
+    const variable = page.getByRole("region", { name: "Spec state" }).locator("dd").last();
+    await editor().scrollIntoViewIfNeeded();
+    expect([await isInView(variable), await isInView(editor())]).toEqual([true, true]);
   });
 
   test("takes ~ for the home directory, and writes there only inside the working directory", async () => {

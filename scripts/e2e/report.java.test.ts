@@ -1,12 +1,18 @@
-import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { spawnSync } from "node:child_process";
+import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import type { Browser } from "playwright-core";
+import type { Browser, Locator } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { packageFile, packageRoot } from "../../harness/common/files.ts";
-import { browserFile, openReport, updateScreenshot, startBrowser } from "./fixtures/browser.ts";
-import { syntheticReport, type SyntheticResult } from "./fixtures/syntheticReport.ts";
+import { packageRoot } from "../../harness/common/files.ts";
+import {
+  browserFile,
+  findCutOffTexts,
+  isInView,
+  openReport,
+  updateScreenshot,
+  startBrowser,
+} from "./fixtures/browser.ts";
+import { syntheticReport, syntheticRun, type SyntheticResult } from "./fixtures/syntheticReport.ts";
 import { callCommand } from "../../harness/cli/fixtures/callCommand.ts";
 
 // Opens the HTML report from disk in a real browser, as users do. SCREENSHOTS=1 regenerates the screenshots
@@ -70,22 +76,96 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
       expect(await page.getByRole("listbox").count()).toBe(2);
       expect(problems).toEqual([]);
     });
+
+    test("draws each arrow of the action flow from a node to a node", async () => {
+      const { page } = await openReport(browser, file("real.html"), "#/spec/0");
+      await page.getByText("Action flow per node").click();
+      expect(await page.locator(".edge").allTextContents()).toContainEqual(
+        expect.stringMatching(/^(\w+), then \1:/u),
+      );
+      expect(await page.evaluate(STRAY_ARROWS)).toEqual([]);
+    });
+
+    test("cuts off no text in a narrow window", async () => {
+      const { page } = await openReport(browser, file("real.html"), "#/");
+      await page.setViewportSize(NARROW);
+      const views = { "": ".results", "run/0": "mark", "compare/0/1": ".even", "spec/0": ".modules" };
+      for (const [route, selector] of Object.entries(views)) {
+        await page.goto(`file://${file("real.html")}#/${route}`);
+        await page.locator(selector).first().waitFor();
+        expect(await findCutOffTexts(page), route).toEqual([]);
+      }
+    });
+  });
+
+  const NARROW = { width: 400, height: 700 };
+
+  /** Opens the report of a diverging log in docs/example. Each log is checked only once. */
+  const openExample = async (log: string): ReturnType<typeof openReport> => {
+    const [example = ""] = log.split("/");
+    const report = file(`${example}.html`);
+    if (!existsSync(report)) {
+      const input = [`docs/example/${log}`, "--config", `docs/example/${example}/conformance.config.mjs`];
+      const result = await callCommand(["check", ...input, "--reporter", `html=${report}`], packageRoot());
+      expect(result.status).toBe(1);
+    }
+    return openReport(browser, report);
+  };
+
+  test("brings the details of a clicked operation and the focus into view", async () => {
+    const { page } = await openExample("register/wrong.edn");
+    const operations = page.getByRole("region", { name: "Operations" });
+    await operations.waitFor();
+    expect(await page.locator(":focus").count()).toBe(0);
+    for (const size of [{ width: 1280, height: 800 }, NARROW]) {
+      await page.setViewportSize(size);
+      // The second click on the failing operation does not change the URL.
+      for (const [name, heading] of [
+        ["Swap(old = 1", "Swap(old = 1"],
+        ["Read(v = 2)", "Event 9: "],
+        ["Read(v = 2)", "Event 9: "],
+      ] as const) {
+        await operations.getByRole("link", { name }).click();
+        await expectSelected(page, name);
+        await expectInView(page.locator(".panel").getByRole("heading", { name: heading }));
+        await expectInView(page.locator(":focus .selected div"));
+        await expectInView(page.locator(":focus .heads"));
+      }
+    }
+  });
+
+  test("has the advice of the terminal, and draws only the order that the logs give", async () => {
+    const { page } = await openExample("jobs/wrong");
+    const advice = page.getByRole("region", { name: "Advice" });
+    await expectInView(advice);
+    expect(await advice.innerText()).toMatch(
+      /with silent: \["Crash"\] in the config.*may just as well be a real bug/su,
+    );
+    // The events are Submit(2) of the customer, and Eva's two Take.
+    const [submit, first, second] = await page.locator(".bar").evaluateAll(toLinks);
+    expect(await findDrawnOrder(page)).toEqual([[first, second]]);
+    expect(await page.locator(".anomaly tr").first().innerText()).toMatch(/Submit.*concurrent with/su);
+    await page.getByRole("button", { name: "Show the surrounding operations" }).click();
+    await page.locator(`.bar.overlaps[href="${submit}"]`).waitFor();
+    expect(await findDrawnOrder(page)).toEqual([[first, second]]);
+    expect(await page.locator(".bar.overlaps").count()).toBe(9);
+    await page.getByRole("button", { name: "Show only the conflict" }).click();
+    await page.setViewportSize(NARROW);
+    expect(await findCutOffTexts(page)).toEqual([]);
+  });
+
+  test("explains a stale read with one value, unless the user asks for another order", async () => {
+    const { page } = await openExample("etcd-cluster/stale.ndjson");
+    await page.locator(".failure").waitFor();
+    const values = async () =>
+      new Set((await page.locator("main").innerText()).match(/(?<=value\s*= )[1-9]\d*/gu));
+    expect(await values()).toEqual(new Set(["29"]));
+    await page.getByText("after the longest valid order").click();
+    expect(await values()).toContain("31");
   });
 
   test("opens on the conflict of a real history", async () => {
-    const register = path.join("docs", "example", "register");
-    const args = [
-      path.join(register, "wrong.edn"),
-      "--config",
-      path.join(register, "conformance.config.mjs"),
-    ];
-    const result = spawnSync(
-      process.execPath,
-      [packageFile("dist", "cli.js"), "check", ...args, "--reporter", `html=${file("register.html")}`],
-      { cwd: packageRoot() },
-    );
-    expect(result.status).toBe(1);
-    const { page, problems } = await openReport(browser, file("register.html"));
+    const { page, problems } = await openExample("register/wrong.edn");
     const diagram = page.getByRole("region", { name: "Operations" });
     await diagram.waitFor();
     expect(await diagram.locator(".bar.failed").count()).toBe(2);
@@ -96,6 +176,103 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
     expect(await overlapping.allTextContents()).toEqual(["7 Write(v = 3) …"]);
     expect(await diagram.locator(".before").innerText()).toMatch(/value\s*= 3/);
     expect(problems).toEqual([]);
+  });
+
+  test("says which variables only one of two compared runs logs", async () => {
+    const toResult = (
+      name: string,
+      ...states: readonly Readonly<Record<string, number>>[]
+    ): SyntheticResult => ({
+      name,
+      events: states.map((state) => ({ action: "Go", state })),
+    });
+    const results = [toResult("few", {}, { x: 1 }, {}), toResult("many", {}, { x: 1, y: 2 }, { x: 1 })];
+    writeFileSync(file("compare.html"), await syntheticReport(results));
+    const { page } = await openReport(browser, file("compare.html"), "#/compare/0/1");
+    const onlyY = "Up to event 2, only many logs y: 2";
+    for (const [route, text] of [
+      ["0/1", onlyY],
+      ["1/0", onlyY],
+      ["0/1/3", "At event 3, only many logs x: 1 (the other run last logged it at event 2)"],
+      ["0/1/1", "Up to event 1, neither run logs a variable."],
+    ] as const) {
+      await page.goto(`file://${file("compare.html")}#/compare/${route}`);
+      const difference = page.getByRole("region", { name: "Difference" });
+      await difference.getByText(text).waitFor();
+      expect(await difference.innerText()).not.toContain("is the same");
+    }
+  });
+
+  describe("of several projects", () => {
+    beforeAll(async () => {
+      const traces = (prefix: string): readonly SyntheticResult[] =>
+        Array.from({ length: 60 }, (_, index) => ({ name: `${prefix}${index}`, events: [{ action: "Go" }] }));
+      const model = {
+        name: "small",
+        spec: "Made.tla",
+        cfg: "small.cfg",
+        verdict: "conforms",
+        violated: null,
+      };
+      const projects = { "big/queue": traces("a"), queue: traces("b"), store: traces("c") };
+      const models = [{ ...model, distinct: 2, counterexample: [] }];
+      writeFileSync(file("projects.html"), await syntheticRun(projects, { models }));
+    });
+
+    const expectSuites = (page: Page, ...projects: readonly string[]): Promise<void> =>
+      expect
+        .poll(() => page.locator(".results details[open] summary").allTextContents(), POLLING)
+        .toEqual(projects.flatMap((name) => [`${name}: models: 1 conform`, `${name}: traces: 60 conform`]));
+
+    test("shows the models and traces of a project that the user clicks or types", async () => {
+      const { page } = await openReport(browser, file("projects.html"));
+      await page.getByRole("link", { name: "queue", exact: true }).click();
+      await expectSuites(page, "queue");
+      await expectInView(page.getByRole("link", { name: "b20" }));
+      await page.reload();
+      await expectSuites(page, "queue");
+      await page.getByRole("searchbox").fill("Queue");
+      await expectSuites(page, "big/queue", "queue");
+    });
+
+    test.for([
+      ["the browser's history", "", (page: Page) => page.goBack()],
+      [
+        "the link to the overview",
+        "store",
+        (page: Page) => page.getByRole("link", { name: "Overview" }).click(),
+      ],
+    ] as const)("returns from a trace to the same place with %s", async ([, filter, goBack]) => {
+      const { page } = await openReport(browser, file("projects.html"));
+      if (filter === "") await page.getByText("store: traces").click();
+      else await page.getByRole("searchbox").fill(filter);
+      const link = page.getByRole("link", { name: "c50" });
+      await link.scrollIntoViewIfNeeded();
+      const box = await link.boundingBox();
+      await link.click();
+      await expectSelected(page, "1 Go");
+      await goBack(page);
+      await expect.poll(() => link.boundingBox(), POLLING).toEqual(box);
+      expect(await page.locator(":focus").textContent()).toBe("c50");
+      expect(await page.getByRole("searchbox").inputValue()).toBe(filter);
+    });
+  });
+
+  test("opens the fold that hides the selected event", async () => {
+    const events = Array.from({ length: 200 }, () => ({ action: "Go" }));
+    const failed = { event: 100, action: "Go", conjunct: "ready" };
+    writeFileSync(file("folded.html"), await syntheticReport([{ name: "folded", events, failed }]));
+    const { page } = await openReport(browser, file("folded.html"));
+    for (const [key, text] of [
+      ["Home", "1 Go"],
+      ["End", "200 Go"],
+    ] as const) {
+      await page.getByRole("listbox").press(key);
+      await expectSelected(page, text);
+      await expectInView(page.locator(".row.selected div"));
+    }
+    const linked = await openReport(browser, file("folded.html"), "#/run/0/7");
+    await expectSelected(linked.page, "7 Go");
   });
 
   test("links from a timeline entry to its log line", async () => {
@@ -133,7 +310,7 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
     };
     writeFileSync(
       file("run.html"),
-      await syntheticReport([result], [], [{ ...model, distinct: 2, counterexample: [] }]),
+      await syntheticRun({ made: [result] }, { models: [{ ...model, distinct: 2, counterexample: [] }] }),
     );
     const { page, problems } = await openReport(browser, file("run.html"));
     expect(await page.getByRole("cell").allTextContents()).toEqual([
@@ -184,7 +361,7 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
       links: [{ from: "a", to: "b", connections: 1, bytes: 20, datagrams: 7, lostDatagrams: 2 }],
     };
     const result = { name: "history.ndjson", events: [{ action: "Go" }] };
-    writeFileSync(file("cluster.html"), await syntheticReport([result], [run]));
+    writeFileSync(file("cluster.html"), await syntheticRun({ made: [result] }, { clusterRuns: [run] }));
     const { page, problems } = await openReport(browser, file("cluster.html"), "#/");
     const section = page.locator(".cluster-runs");
     expect(await section.getByRole("listitem").allInnerTexts()).toEqual([
@@ -354,11 +531,37 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
 
 type Page = Awaited<ReturnType<typeof openReport>>["page"];
 
+const POLLING = { timeout: 20_000 };
+
+const expectInView = (element: Locator): Promise<void> =>
+  expect.poll(() => isInView(element), POLLING).toBe(true);
+
+const toLinks = (bars: readonly { readonly getAttribute: (name: string) => string }[]): readonly string[] =>
+  bars.map((bar) => bar.getAttribute("href"));
+
+/** Returns the links of each two bars of which the first is left of the second. */
+const findDrawnOrder = (page: Page): Promise<unknown> =>
+  page.evaluate(`[...document.querySelectorAll(".bar")].flatMap((left, _, bars) =>
+    bars
+      .filter((right) => left.getBoundingClientRect().right <= right.getBoundingClientRect().left)
+      .map((right) => [left.hash, right.hash]))`);
+
+/** Runs in the page. Lists the arrows that do not start and end at the border of their nodes, or leave the picture. */
+const STRAY_ARROWS = `[...document.querySelectorAll(".edge")].filter((edge) => {
+  const contains = (box, { x, y }) => x > box.x - 1 && x < box.x + box.width + 1 && y > box.y - 1 && y < box.y + box.height + 1;
+  const nodes = [...document.querySelectorAll(".flow a")];
+  const [from, to] = edge.textContent.split(/, then |:/).map((name) => nodes.find((node) => node.textContent === name)?.getBBox());
+  const { x, y, width, height } = edge.getBBox();
+  return !(
+    contains(from, edge.getPointAtLength(0)) &&
+    contains(to, edge.getPointAtLength(edge.getTotalLength())) &&
+    [{ x, y }, { x: x + width, y: y + height }].every((corner) => contains(edge.ownerSVGElement.viewBox.baseVal, corner))
+  );
+}).map((edge) => edge.textContent)`;
+
 const expectSelected = async (page: Page, text: string): Promise<void> => {
   await expect
-    .poll(() => page.getByRole("listbox").getByRole("option", { selected: true }).textContent(), {
-      timeout: 20_000,
-    })
+    .poll(() => page.getByRole("listbox").getByRole("option", { selected: true }).textContent(), POLLING)
     .toContain(text);
 };
 

@@ -30,7 +30,9 @@ const ClusterRun = ({ directory, isRandom, faults, links }: RunEvidence) => {
       {links.length === 0 ? (
         <p class="note">No traffic between the nodes was forwarded.</p>
       ) : (
-        <Links links={links} />
+        <div class="scrolling">
+          <Links links={links} />
+        </div>
       )}
     </details>
   );

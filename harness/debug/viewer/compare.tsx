@@ -6,7 +6,7 @@ import { usePart } from "./data.ts";
 import { EventDiagram } from "./eventDiagram.tsx";
 import { createRunModel, createDiagram, type RunModel } from "./runModel.ts";
 import { linkTo, replaceRoute } from "./route.ts";
-import { ChangeTable } from "./value.tsx";
+import { ChangeTable, VariableValue } from "./value.tsx";
 
 interface CompareViewProps {
   readonly data: PageData;
@@ -48,7 +48,7 @@ export const CompareView = ({ data, entry, other, event }: CompareViewProps) => 
           </div>
         ))}
       </div>
-      <StateDifference runs={diagrams} index={selectedIndex} />
+      <StateDifference runs={diagrams} names={names} index={selectedIndex} />
     </>
   );
 };
@@ -85,23 +85,65 @@ const findFirstDifference = (left: readonly LocatedEvent[], right: readonly Loca
   return longerEvents.findIndex((_, index) => eventKey(left[index]) !== eventKey(right[index]));
 };
 
-const StateDifference = ({ runs, index }: { readonly runs: readonly RunModel[]; readonly index: number }) => {
+interface StateDifferenceProps {
+  readonly runs: readonly RunModel[];
+  readonly names: readonly string[];
+  readonly index: number;
+}
+
+const StateDifference = ({ runs, names, index }: StateDifferenceProps) => {
   const [left, right] = runs.map(({ stateAt }) => stateAt(index));
   const leaves = [...(left ?? [])].flatMap(([name, { value }]) => {
     const rightValue = right?.get(name)?.value;
     return rightValue === undefined ? [] : diffValues(name, value, rightValue);
   });
+  const unshared = runs.flatMap((run, side) =>
+    findUnsharedVariables(run, runs[1 - side] ?? run, index).map((variable) => ({ ...variable, side })),
+  );
   const steps = runs.map(({ events, textOf }) => (index < events.length ? textOf(index) : "no event"));
+  const event = nameEvent(index, runs);
+  const printer = runs[0]?.printer;
+  const isPartial = [...(left ?? []), ...(right ?? [])].some(([, { isComplete }]) => !isComplete);
   return (
     <section class="panel" aria-label="Difference">
       <h2>
         {steps[0]} {steps[0] === steps[1] ? "in both runs" : `vs. ${steps[1] ?? ""}`}
       </h2>
-      {leaves.length === 0 ? (
-        <p class="note">After {nameEvent(index, runs)} the logged state is the same in both runs.</p>
-      ) : (
-        <ChangeTable changes={leaves} printer={runs[0]?.printer} />
+      {unshared.map(({ side, name, value, otherSeq }) => (
+        <div key={name} class="unshared">
+          {otherSeq === undefined ? "Up to" : "At"} {event}, only {names[side]} logs{" "}
+          <code>{printer?.name(name) ?? name}</code>:{" "}
+          <VariableValue name={name} value={value} printer={printer} />
+          {otherSeq !== undefined && <small> (the other run last logged it at event {otherSeq})</small>}
+        </div>
+      ))}
+      {leaves.length > 0 && (
+        <>
+          <p class="note">
+            {names.join(" → ")}
+            {isPartial && ". A dash may mark a part that only the other run logs."}
+          </p>
+          <ChangeTable changes={leaves} printer={printer} />
+        </>
+      )}
+      {leaves.length + unshared.length === 0 && (
+        <p class="note">
+          {left?.size === 0
+            ? `Up to ${event}, neither run logs a variable.`
+            : `After ${event} the logged state is the same in both runs.`}
+        </p>
       )}
     </section>
   );
+};
+
+/** Returns the variables that a run has logged up to an event and the other has not, or that only it logs at the event. */
+const findUnsharedVariables = (run: RunModel, other: RunModel, index: number) => {
+  const otherState = other.stateAt(index);
+  return [...run.stateAt(index)].flatMap(([name, { value, lastLoggedSeq }]) => {
+    const otherSeq = otherState.get(name)?.lastLoggedSeq;
+    const isOnlyLoggedHere =
+      lastLoggedSeq === run.events[index]?.seq && otherSeq !== other.events[index]?.seq;
+    return otherSeq === undefined || isOnlyLoggedHere ? { name, value, otherSeq } : [];
+  });
 };

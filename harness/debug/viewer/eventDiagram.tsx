@@ -25,7 +25,7 @@ const OVERSCAN_ROWS = 12;
  * rendered.
  */
 export const EventDiagram = (props: EventDiagramProps) => {
-  const { diagram, selected, label } = props;
+  const { diagram, selected, label, onOpen } = props;
   const { events, rows, rowOf, nodeAssignment } = diagram;
   const [container, viewport] = useViewport();
   const row = rowOf[selected] ?? 0;
@@ -33,10 +33,12 @@ export const EventDiagram = (props: EventDiagramProps) => {
   const { columnWidth, headHeight, isVertical } = layOutColumns(nodeAssignment.nodes, viewport.width);
   useLayoutEffect(() => scrollToRow(container.current, row, headHeight), [row, headHeight]);
   useLayoutEffect(() => scrollToColumn(container.current, column, columnWidth), [column, columnWidth]);
-  // Take the focus so that the arrow keys work immediately.
-  useEffect(() => {
-    if (document.activeElement === document.body) container.current?.focus({ preventScroll: true });
-  }, []);
+  // A key or a link may select an event that a fold hides.
+  useLayoutEffect(() => {
+    const selectedRow = rows[row];
+    if (selectedRow?.kind === "fold") onOpen?.(selectedRow.from);
+  }, [selected]);
+  useEffect(() => focusIfInView(container.current, headHeight), []);
   const first = Math.max(0, Math.floor(viewport.top / ROW_HEIGHT) - OVERSCAN_ROWS);
   const last = Math.min(
     rows.length,
@@ -96,6 +98,13 @@ const useViewport = () => {
     return () => observer.disconnect();
   }, []);
   return [container, viewport] as const;
+};
+
+/** Takes the focus so that the arrow keys work immediately, unless the user would see no row. */
+const focusIfInView = (container: HTMLDivElement | null, headHeight: number): void => {
+  if (container === null || document.activeElement !== document.body) return;
+  if (container.getBoundingClientRect().top + headHeight < innerHeight)
+    container.focus({ preventScroll: true });
 };
 
 /** Scrolls a row into view. A nearby row is scrolled as little as possible, and a distant row is centered. */
@@ -160,6 +169,7 @@ const DiagramRow = ({ row, style, diagram, selected, onSelect, onOpen }: RowProp
       aria-posinset={row.index + 1}
       aria-setsize={diagram.events.length}
       aria-label={`${seq}, ${diagram.nodeOf(row.index) ?? "no node"}: ${text}${isFailed ? ", not allowed by the spec" : ""}`}
+      title={text}
       onClick={() => onSelect(row.index)}
     >
       <div>

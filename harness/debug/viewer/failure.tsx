@@ -2,6 +2,7 @@ import { createContext, type ComponentChildren } from "preact";
 import { useContext } from "preact/hooks";
 import type { PageExcerpt, PageModules, PageRun } from "../../report/html/pageData.ts";
 import { CopyButton, LongList, Text } from "./value.tsx";
+import { findConflictReason } from "./anomalyView.tsx";
 import { usePart } from "./data.ts";
 import type { DifferenceReason, ReplayFailure } from "../../replay/replayReport.ts";
 import type { ModelResult } from "../../spec/model/modelReport.ts";
@@ -168,9 +169,34 @@ const DivergenceDetails = ({
 }: {
   readonly trace: TraceReport;
   readonly divergence: Divergence;
-}) => (
+}) => {
+  const conflict = findConflictReason(divergence);
+  const explanation = <DivergenceExplanation divergence={divergence} />;
+  return (
+    <>
+      <h2>{formatHeadline(divergence)}</h2>
+      {conflict === undefined ? (
+        explanation
+      ) : (
+        <>
+          <p>If it comes directly after {conflict.after}:</p>
+          <ReasonList reasons={[conflict.why]} />
+          <details class="other-order">
+            <summary>
+              It is not allowed after the longest valid order either, where the values may differ
+            </summary>
+            {explanation}
+          </details>
+        </>
+      )}
+      {trace.expected === undefined ? null : <p class="note">Expected error: {trace.expected.mistake}</p>}
+    </>
+  );
+};
+
+/** Explains a divergence in the states after the events that match. */
+const DivergenceExplanation = ({ divergence }: { readonly divergence: Divergence }) => (
   <>
-    <h2>{formatHeadline(divergence)}</h2>
     {divergence.part === undefined ? null : (
       <p>Part of a composed event: {formatEventPart(divergence).replace(/,? $/, "")}.</p>
     )}
@@ -203,7 +229,6 @@ const DivergenceDetails = ({
       />
     </div>
     <EnabledActions divergence={divergence} />
-    {trace.expected === undefined ? null : <p class="note">Expected error: {trace.expected.mistake}</p>}
   </>
 );
 

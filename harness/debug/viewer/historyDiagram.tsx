@@ -10,6 +10,7 @@ import {
   type Timeline,
 } from "./historyLayout.ts";
 import { ValueList } from "./failure.tsx";
+import { afterNavigation } from "./route.ts";
 import type { RunModel } from "./runModel.ts";
 
 interface HistoryDiagramProps {
@@ -18,13 +19,29 @@ interface HistoryDiagramProps {
   readonly failedIndex: number;
   readonly selected: number;
   readonly linkTo: (index: number) => string;
+  /** Called when the user has followed the link of an operation. */
+  readonly onFollow: () => void;
 }
+
+/** Shows the operations around the event at which validation stopped, and the timeline of the run. */
+export const History = (props: Omit<HistoryDiagramProps, "failedIndex">) => {
+  const { stopIndex, trace, run } = props.model;
+  const { timeline = [] } = run.header;
+  return (
+    <div class="history">
+      {stopIndex !== null && !trace?.divergence?.unmet && (
+        <HistoryDiagram {...props} failedIndex={stopIndex} />
+      )}
+      {timeline.length > 0 && <TimelineList timeline={timeline} />}
+    </div>
+  );
+};
 
 /**
  * Draws a concurrent history, with one row per client and a bar for each operation from its invocation to its
  * response.
  */
-export const HistoryDiagram = (props: HistoryDiagramProps) => {
+const HistoryDiagram = (props: HistoryDiagramProps) => {
   const { model, failedIndex } = props;
   // An inconclusive history may still have a linearization that the search did not reach.
   const isDiverging = model.trace?.verdict === "diverges";
@@ -32,10 +49,10 @@ export const HistoryDiagram = (props: HistoryDiagramProps) => {
   const { timeline } = model.run.header;
   const [showsAll, setShowsAll] = useState(false);
   const layout = useMemo(
-    () => (model.trace ? layOutHistory(model.run.events, failedIndex, timeline) : null),
+    () => (model.trace ? layOutHistory(model.run, failedIndex, timeline) : null),
     [model, failedIndex],
   );
-  const anomalyLayout = useMemo(() => anomaly && layOutAnomaly(model.run.events, anomaly, timeline), [model]);
+  const anomalyLayout = useMemo(() => anomaly && layOutAnomaly(model.run, anomaly, timeline), [model]);
   if (layout === null) return null;
   const toggle = anomalyLayout && (
     <button type="button" onClick={() => setShowsAll(!showsAll)}>
@@ -49,7 +66,7 @@ export const HistoryDiagram = (props: HistoryDiagramProps) => {
         <Bars {...props} layout={anomalyLayout} />
         <AnomalyTable anomaly={anomaly} />
         <p class="note">
-          {LEGEND} All other operations are hidden. {toggle}
+          {describeAxis(anomalyLayout)} All other operations are hidden. {toggle}
         </p>
       </section>
     );
@@ -59,21 +76,27 @@ export const HistoryDiagram = (props: HistoryDiagramProps) => {
       <Bars {...props} layout={layout} />
       <p class="note">
         {layout.rows.some((client) => client !== "") && "Each row is a client. "}
-        {LEGEND} Numbers show the linearization order, and dashed operations were not linearized. Operations
-        that touch the shaded band are concurrent with {describeFocus(isDiverging)}.
+        {describeAxis(layout)} Numbers show the linearization order, and dashed operations were not
+        linearized. Operations that touch the shaded band are concurrent with {describeFocus(isDiverging)}.
         {describeOmissions(layout.omittedEarlier, layout.omittedConcurrent)} {toggle}
       </p>
     </section>
   );
 };
 
-const LEGEND =
-  "Each bar is an operation, from its invocation to its response (… marks an indeterminate operation). The horizontal axis shows order, not duration.";
+const describeAxis = ({ isTimed, isOrderComplete }: HistoryLayout): string =>
+  [
+    isTimed
+      ? "Each bar is an operation, from its invocation to its response (… marks an indeterminate operation). The horizontal axis shows order, not duration."
+      : "Each bar is an event (… marks an indeterminate operation). It is left of another only if the logs show that it happened first.",
+    ...(isOrderComplete ? [] : ["The logs also order some bars that overlap."]),
+  ].join(" ");
 
 const Bars = ({
   model,
   selected,
   linkTo,
+  onFollow,
   layout,
 }: HistoryDiagramProps & { readonly layout: HistoryLayout }) => {
   const isDiverging = model.trace?.verdict === "diverges";
@@ -86,7 +109,9 @@ const Bars = ({
     <div
       class="clients"
       ref={container}
-      style={{ gridTemplateColumns: `max-content repeat(${columns}, minmax(max-content, 1fr))` }}
+      style={{
+        gridTemplateColumns: `max-content repeat(${columns}, minmax(var(--min-column, max-content), 1fr))`,
+      }}
     >
       {marks.length > 0 && <Marks marks={marks} rowCount={rows.length + 1} />}
       {rows.map((client, row) => (
@@ -109,6 +134,7 @@ const Bars = ({
             class={`bar ${bar.kind}${bar.overlaps ? " overlaps" : ""}${bar.isIndeterminate ? " open" : ""}`}
             style={{ ...gridColumnStyle(bar), gridRow: firstRow + bar.row }}
             href={linkTo(bar.index)}
+            onClick={afterNavigation(onFollow)}
             aria-current={bar.index === selected ? "true" : undefined}
             title={`${truncateText(model.textOf(bar.index))}: ${describeBar(bar, seq, isDiverging)}`}
           >
@@ -142,7 +168,7 @@ const Marks = ({ marks, rowCount }: Pick<HistoryLayout, "marks"> & { readonly ro
 );
 
 /** Lists the whole timeline of a trace's header, of which the diagram shows only a part. */
-export const TimelineList = ({ timeline }: { readonly timeline: Timeline }) => {
+const TimelineList = ({ timeline }: { readonly timeline: Timeline }) => {
   const entries = timeline.toSorted((left, right) => left.at - right.at);
   return (
     <details class="timeline-list">
@@ -226,7 +252,7 @@ const Explanation = ({ model, failedIndex }: Pick<HistoryDiagramProps, "model" |
   return (
     <>
       <h2>Not linearizable: no valid order includes {truncateText(model.textOf(failedIndex))}</h2>
-      {reason && <p>{formatReason(reason)}</p>}
+      {reason && <p>After the numbered operations, {formatReason(reason)}</p>}
       {state && (
         <div class="before">
           <span class="note">State before the operation{stateCountText}:</span>

@@ -1,9 +1,21 @@
 import { groupBy } from "../../../traces/groupBy.ts";
-import type { LocatedEvent } from "../../../traces/format/trace.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
-import { compare, isIndeterminate, isOperation, rangeOf } from "../../../traces/ordering/times.ts";
+import { compare, isIndeterminate, isOperation } from "../../../traces/ordering/times.ts";
 import type { Anomaly } from "../../check/checkReport.ts";
 import { sortNumerically } from "../../common/numericOrder.ts";
+import type { PageRun } from "../../report/html/pageData.ts";
+import {
+  compareEndpoints,
+  createHappensBefore,
+  showsOnlyOrder,
+  showsWholeOrder,
+  spansByOrder,
+  spansByTime,
+  type Endpoint,
+  type HappensBefore,
+  type Interval,
+  type Span,
+} from "./historySpans.ts";
 
 /** An operation, drawn as a bar from its invocation to its response. */
 export interface OperationBar {
@@ -37,6 +49,10 @@ export interface HistoryLayout {
    */
   readonly rows: readonly string[];
   readonly columns: number;
+  /** Whether the bars are placed by their timestamps. Otherwise they show only the happens-before relation. */
+  readonly isTimed: boolean;
+  /** Whether every two ordered operations are drawn one after the other. */
+  readonly isOrderComplete: boolean;
   /** The number of omitted operations that were linearized earlier, and of omitted concurrent operations. */
   readonly omittedEarlier: number;
   readonly omittedConcurrent: number;
@@ -52,27 +68,31 @@ const MAX_MARKS = 12;
  * matched. Returns null if there are no operations.
  */
 export const layOutHistory = (
-  events: readonly LocatedEvent[],
+  { events, predecessors }: Pick<PageRun, "events" | "predecessors">,
   failedIndex: number,
   timeline: Timeline = [],
 ): HistoryLayout | null => {
-  const spans = computeSpans(events);
+  const spans = spansByTime(events);
   const failedSpan = spans[failedIndex];
   if (failedSpan === undefined) return null;
   const linearizedSpans = spans.slice(0, failedIndex);
-  const concurrentSpans = spans.slice(failedIndex + 1).filter((span) => spansOverlap(span, failedSpan));
+  const happensBefore = createHappensBefore(spans, predecessors, failedIndex - MAX_LINEARIZED, failedIndex);
+  const isConcurrent = (span: Span): boolean =>
+    span.index !== failedIndex && !happensBefore(span, failedSpan) && !happensBefore(failedSpan, span);
+  const concurrentSpans = spans.slice(failedIndex + 1).filter(isConcurrent);
   const visibleSpans = [
     ...linearizedSpans.slice(-MAX_LINEARIZED),
     failedSpan,
     ...concurrentSpans.slice(0, MAX_CONCURRENT),
   ];
   if (!visibleSpans.some(({ event }) => isOperation(event))) return null;
-  const { rowLabels, rowBySpan } = assignRows(visibleSpans);
+  const axis = chooseAxis(visibleSpans, happensBefore, failedSpan, timeline);
+  const { rowLabels, rowBySpan } = assignRows(axis.spans);
   return {
-    ...placeBars(visibleSpans, timeline, (span) => ({
+    ...placeBars(axis, (span) => ({
       row: rowBySpan.get(span) ?? 0,
-      kind: span === failedSpan ? "failed" : span.index < failedIndex ? "taken" : "other",
-      overlaps: span !== failedSpan && spansOverlap(span, failedSpan),
+      kind: span.index === failedIndex ? "failed" : span.index < failedIndex ? "taken" : "other",
+      overlaps: isConcurrent(span),
     })),
     rows: rowLabels,
     omittedEarlier: Math.max(0, linearizedSpans.length - MAX_LINEARIZED),
@@ -82,18 +102,22 @@ export const layOutHistory = (
 
 /** Lays out only the operations of an anomaly, each in a row that is labelled with its line and its client. */
 export const layOutAnomaly = (
-  events: readonly LocatedEvent[],
+  { events }: Pick<PageRun, "events">,
   { operations }: Anomaly,
   timeline: Timeline = [],
 ): HistoryLayout | null => {
-  const spans = computeSpans(events);
+  const spans = spansByTime(events);
   const visibleSpans = operations.flatMap(
     ({ event }) => spans.find((span) => span.event.seq === event) ?? [],
   );
-  if (visibleSpans.length < operations.length) return null;
+  const focus = visibleSpans[operations.findLastIndex(({ conflicts }) => conflicts)];
+  if (visibleSpans.length < operations.length || focus === undefined) return null;
+  // The table below the diagram describes the same relation.
+  const happensBefore: HappensBefore = (earlier, later) =>
+    operations.some(({ event, after }) => event === later.event.seq && after.includes(earlier.event.seq));
   const clientOf = createClientNamer(visibleSpans);
   return {
-    ...placeBars(visibleSpans, timeline, (_, row) => ({
+    ...placeBars(chooseAxis(visibleSpans, happensBefore, focus, timeline), (_, row) => ({
       row,
       kind: operations[row]?.conflicts ? "failed" : "related",
       overlaps: false,
@@ -106,11 +130,32 @@ export const layOutAnomaly = (
   };
 };
 
-const placeBars = (
-  spans: readonly Span[],
+interface Axis extends Pick<HistoryLayout, "isTimed" | "isOrderComplete"> {
+  readonly spans: readonly Span[];
+  readonly timeline: Timeline;
+}
+
+/**
+ * Timestamps may suggest an order that the logs do not give, because clocks differ and steps may have no time. They are
+ * used if they show exactly the relation, or a part of it next to a timeline, which only they can place.
+ */
+const chooseAxis = (
+  timed: readonly Span[],
+  happensBefore: HappensBefore,
+  focus: Span,
   timeline: Timeline,
+): Axis => {
+  const isTimed =
+    showsOnlyOrder(timed, happensBefore) && (timeline.length > 0 || showsWholeOrder(timed, happensBefore));
+  const spans = isTimed ? timed : spansByOrder(timed, happensBefore, focus);
+  const isOrderComplete = showsWholeOrder(spans, happensBefore);
+  return { spans, timeline: isTimed ? timeline : [], isTimed, isOrderComplete };
+};
+
+const placeBars = (
+  { spans, timeline, ...axis }: Axis,
   describe: (span: Span, position: number) => Pick<OperationBar, "row" | "kind" | "overlaps">,
-): Pick<HistoryLayout, "bars" | "marks" | "columns"> => {
+): Pick<HistoryLayout, "bars" | "marks" | "columns" | "isTimed" | "isOrderComplete"> => {
   const marks = selectMarks(timeline, spans);
   const endpoints = collectEndpoints([...spans, ...marks]);
   const columnsOf = ({ from, to }: Interval): Pick<OperationBar, "from" | "to"> => ({
@@ -118,6 +163,7 @@ const placeBars = (
     to: endpoints.findIndex((endpoint) => compareEndpoints(endpoint, to) === 0),
   });
   return {
+    ...axis,
     bars: spans.map((span, position) => ({
       index: span.index,
       ...columnsOf(span),
@@ -147,43 +193,6 @@ const selectMarks = (
 const createClientNamer = (spans: readonly Span[]): ((span: Span) => string) => {
   const files = new Set(spans.map(({ file }) => file));
   return ({ event, file = "" }) => event.node ?? (files.size > 1 ? (file.split(/[\\/]/).at(-1) ?? "") : "");
-};
-
-/** A point in time. At equal times, `rank` orders timeline entries, invocations, instantaneous steps and responses. */
-interface Endpoint {
-  readonly time: number;
-  readonly rank: number;
-}
-
-interface Interval {
-  readonly from: Endpoint;
-  readonly to: Endpoint;
-}
-
-interface Span extends Interval, Pick<LocatedEvent, "event" | "file"> {
-  readonly index: number;
-}
-
-const compareEndpoints = (left: Endpoint, right: Endpoint): number =>
-  compare(left.time, right.time) || compare(left.rank, right.rank);
-
-const spansOverlap = (left: Span, right: Span): boolean =>
-  compareEndpoints(left.from, right.to) < 0 && compareEndpoints(right.from, left.to) < 0;
-
-/**
- * Returns the time span of each event. An event without timestamps is placed after the events matched before
- * it.
- */
-const computeSpans = (events: readonly LocatedEvent[]): readonly Span[] => {
-  let now = -Infinity;
-  return events.map(({ event, file }, index) => {
-    const { earliest, latest } = rangeOf(event);
-    now = Math.max(now, earliest);
-    if (isOperation(event))
-      return { event, file, index, from: { time: earliest, rank: -1 }, to: { time: latest, rank: Infinity } };
-    const time = event.at ?? now;
-    return { event, file, index, from: { time, rank: index }, to: { time, rank: index + 0.5 } };
-  });
 };
 
 /**

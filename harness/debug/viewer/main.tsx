@@ -1,15 +1,19 @@
 import { render, type ComponentChildren } from "preact";
-import { useState, useMemo } from "preact/hooks";
+import { useState, useMemo, useRef } from "preact/hooks";
 import type { PageData, PageRun, PageEntry } from "../../report/html/pageData.ts";
 import { loadPart, usePart } from "./data.ts";
+import { Advice } from "./advice.tsx";
+import { KeptView } from "./keptView.tsx";
+import { useReveal } from "./reveal.ts";
+import { findConflictReason } from "./anomalyView.tsx";
 import { Overview } from "./overview.tsx";
-import { linkTo, useRoute, replaceRoute } from "./route.ts";
-import { Sides } from "./sides.tsx";
+import { afterNavigation, linkTo, useRoute, replaceRoute } from "./route.ts";
+import { Sides, withoutSpecNotes } from "./sides.tsx";
 import { SpecView } from "./specView.tsx";
 import { Badge, ChangeTable, CopyButton, resultOf, VariableValue, type ChangedLeaf } from "./value.tsx";
 import { DebugView, ResumeDebugging, type DebuggedRun } from "./debugView.tsx";
 import { Failure } from "./failure.tsx";
-import { HistoryDiagram, TimelineList } from "./historyDiagram.tsx";
+import { History } from "./historyDiagram.tsx";
 import { EventDiagram } from "./eventDiagram.tsx";
 import { createRunModel, createDiagram, type RunModel } from "./runModel.ts";
 import { diffValues } from "../../spec/values/value.ts";
@@ -20,7 +24,7 @@ import { truncateText } from "../../common/text.ts";
 const Page = ({ data }: { readonly data: PageData }) => (
   <>
     <header>
-      <a href={linkTo()}>{data.debug === undefined ? "Overview" : "Trace"}</a>
+      {data.debug === undefined ? <OverviewLink /> : <a href={linkTo()}>Trace</a>}
       {data.specs.length > 1 && <span class="note">Specs:</span>}
       {data.specs.map(({ title }, number) => (
         <a key={number} href={linkTo("spec", number)}>
@@ -34,12 +38,25 @@ const Page = ({ data }: { readonly data: PageData }) => (
   </>
 );
 
+/** Returns from another view to the overview with its last filter. */
+const OverviewLink = () => {
+  const route = useRoute();
+  const lastFilter = useRef<string | undefined>(undefined);
+  if (route.page === "overview") lastFilter.current = route.filter;
+  const filter = route.page === "overview" ? undefined : lastFilter.current;
+  return <a href={filter === undefined ? linkTo() : linkTo("results", filter)}>Overview</a>;
+};
+
 const Content = ({ data }: { readonly data: PageData }) => {
   const route = useRoute();
   switch (route.page) {
     case "overview":
-      if (data.debug === undefined) return <Overview data={data} />;
-      return <ResumeDebugging />;
+      if (data.debug !== undefined) return <ResumeDebugging />;
+      return (
+        <KeptView>
+          <Overview data={data} filter={route.filter} />
+        </KeptView>
+      );
     case "run": {
       const selection = { data, number: route.entry, event: route.event };
       if (data.debug === undefined) return <RunView {...selection} />;
@@ -112,7 +129,10 @@ const RunView = (selection: RunSelection) => {
           {[entry.suite, summary].filter((text) => text !== "").join(", ")}
           {run?.header.purpose === undefined ? "" : `. ${run.header.purpose}`}
         </p>
-        {run?.sides && <p class="reason">{truncateText(message, MAX_MESSAGE_LENGTH)}</p>}
+        {run?.sides && !hasOtherConflictReason(run) && (
+          <p class="reason">{truncateText(message, MAX_MESSAGE_LENGTH)}</p>
+        )}
+        <Advice lines={run?.advice ?? []} />
         <p class="tools">
           {run && (
             <CopyButton text={() => toClipboardText([name, message, ...run.details])} label="Copy as text" />
@@ -135,6 +155,10 @@ const RunView = (selection: RunSelection) => {
     </>
   );
 };
+
+/** Returns whether the values of the longest valid order would seem to contradict the table of the conflict. */
+const hasOtherConflictReason = ({ subject }: PageRun): boolean =>
+  subject?.kind === "trace" && findConflictReason(subject.trace.divergence) !== undefined;
 
 const toClipboardText = (lines: readonly string[]): string =>
   [...lines, location.href].filter((line) => line !== "").join("\n");
@@ -181,34 +205,35 @@ const RunDetails = ({ data, number, entry, run, event, explorer }: RunDetailsPro
   const selected = linkedIndex >= 0 ? linkedIndex : (diagram.stopIndex ?? 0);
   const linkOf = (index: number): string => linkTo("run", number, model.events[index]?.seq ?? 1);
   const select = (index: number): void => replaceRoute(linkOf(index));
+  const [split, reveal] = useReveal(linkedIndex >= 0);
+  const selectAndReveal = (index: number): void => {
+    select(index);
+    reveal();
+  };
   const spec = entry.spec === null ? undefined : data.specs[entry.spec];
-  const { failedIndex, stopIndex } = diagram;
+  const { failedIndex } = diagram;
   // A failure may not belong to any event, in which case it is always shown.
   const showsFailure = failedIndex === null ? entry.verdict !== "conforms" : selected === failedIndex;
-  const { timeline = [] } = model.run.header;
   // The panes of the debugger leave no room for excerpts.
   const sides = explorer ? undefined : run.sides;
   return (
     <>
-      <div class="history">
-        {stopIndex !== null && !model.trace?.divergence?.unmet && (
-          <HistoryDiagram model={model} failedIndex={stopIndex} selected={selected} linkTo={linkOf} />
-        )}
-        {timeline.length > 0 && <TimelineList timeline={timeline} />}
-      </div>
-      {sides && <Sides {...sides} />}
-      <div class={entry.isExpectedViolation ? "split expected" : "split"}>
+      <History model={model} selected={selected} linkTo={linkOf} onFollow={reveal} />
+      {sides && <Sides {...(hasOtherConflictReason(run) ? withoutSpecNotes(sides) : sides)} />}
+      <div class={entry.isExpectedViolation ? "split expected" : "split"} ref={split}>
         <EventDiagram
           label={`Events of ${entry.name}`}
           diagram={diagram}
           selected={selected}
-          onSelect={select}
+          onSelect={selectAndReveal}
           onOpen={(fold) => setOpenFolds(new Set([...openFolds, fold]))}
         />
         <div class="panel">
           {failedIndex === null || selected === failedIndex ? null : (
             <p>
-              <a href={linkOf(failedIndex)}>Go to the failing event</a>
+              <a href={linkOf(failedIndex)} onClick={afterNavigation(reveal)}>
+                Go to the failing event
+              </a>
             </p>
           )}
           {showsFailure && explorer && <FailedLine model={model} index={selected} />}

@@ -1,21 +1,28 @@
-import { useState } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import { groupBy } from "../../../traces/groupBy.ts";
 import type { Problem } from "../../../traces/problem.ts";
-import type { PageData, PageEntry } from "../../report/html/pageData.ts";
+import type { PageData } from "../../report/html/pageData.ts";
 import { pluralize, formatSeconds } from "../../common/text.ts";
 import type { Verdict } from "../../common/verdict.ts";
 import { ClusterRuns } from "./clusterRuns.tsx";
 import { ComparedActions } from "./comparedActions.tsx";
-import { Badge, LongList, resultOf } from "./value.tsx";
+import { EntryList, Results, revealResults, type NumberedEntry } from "./results.tsx";
+import { Badge } from "./value.tsx";
 import { Summary } from "./summary.tsx";
 import { isOnlyCounted } from "../../common/warnings.ts";
 import { linkTo } from "./route.ts";
 
-/** An entry with its index in the report, which links use to identify it. */
-type NumberedEntry = PageEntry & { readonly number: number };
-
 /** Shows the overall verdict, the causes of failures, and all results. */
-export const Overview = ({ data }: { readonly data: PageData }) => {
+export const Overview = ({
+  data,
+  filter = "",
+}: {
+  readonly data: PageData;
+  readonly filter?: string | undefined;
+}) => {
+  useLayoutEffect(() => {
+    if (filter !== "") revealResults();
+  }, []);
   const entries = data.entries.map((entry, number) => ({ ...entry, number }));
   const failures = entries.filter(({ verdict }) => verdict !== "conforms");
   const byCause = groupBy(failures, ({ duplicateOf }) => duplicateOf);
@@ -39,7 +46,7 @@ export const Overview = ({ data }: { readonly data: PageData }) => {
         {new Date(data.created).toLocaleString()}, {formatSeconds(data.durationMs)}, tla-conformance{" "}
         {data.version}
       </p>
-      <Summary summary={data.summary} systems={data.systems} />
+      <Summary summary={data.summary} systems={data.systems} entries={entries} />
       <ul class="causes">
         {causes.map((entry) => (
           <Cause key={entry.number} entry={entry} duplicates={byCause.get(entry.number) ?? []} />
@@ -56,7 +63,7 @@ export const Overview = ({ data }: { readonly data: PageData }) => {
         />
       ))}
       <ComparedActions systems={data.coverage ?? []} />
-      <Suites entries={entries} unlisted={data.unlisted} />
+      <Results entries={entries} filter={filter} unlisted={data.unlisted} />
       <ClusterRuns runs={data.clusterRuns ?? []} />
       {acknowledged.length > 0 && (
         <details class="acknowledged">
@@ -158,76 +165,3 @@ const Problems = ({ label, problems }: { readonly label?: string; readonly probl
       </ul>
     </>
   );
-
-interface SuitesProps extends Pick<PageData, "unlisted"> {
-  readonly entries: readonly NumberedEntry[];
-}
-
-const Suites = ({ entries, unlisted = {} }: SuitesProps) => {
-  const [filter, setFilter] = useState("");
-  const names = [...new Set(entries.map(({ suite }) => suite))];
-  const visibleEntries = entries.filter(({ name }) => name.toLowerCase().includes(filter.toLowerCase()));
-  return (
-    <>
-      <h2>All results</h2>
-      <p>
-        <input
-          type="search"
-          placeholder="Filter by name"
-          aria-label="Filter by name"
-          value={filter}
-          onInput={({ currentTarget }) => setFilter(currentTarget.value)}
-        />
-      </p>
-      {names.map((name) => {
-        const suiteEntries = visibleEntries.filter(({ suite }) => suite === name);
-        return suiteEntries.length === 0 ? null : (
-          <details key={name} open={filter !== "" || suiteEntries.length <= 12}>
-            <summary>
-              {name}: {formatVerdictCounts(suiteEntries, filter === "" ? unlisted[name] : {})}
-            </summary>
-            {unlisted[name] && (
-              <p class="note">This page lists a selection. The JSON and JUnit reports have every trace.</p>
-            )}
-            <EntryList entries={suiteEntries} />
-          </details>
-        );
-      })}
-    </>
-  );
-};
-
-const formatVerdictCounts = (
-  entries: readonly NumberedEntry[],
-  unlisted: Partial<Record<string, number>> = {},
-): string => {
-  const words = {
-    diverges: "diverge",
-    inconclusive: "inconclusive",
-    conforms: "conform",
-    "expected violation": "with an expected violation",
-  };
-  return Object.entries(words)
-    .map(([verdict, word]) => [
-      entries.filter((entry) => resultOf(entry) === verdict).length + (unlisted[verdict] ?? 0),
-      word,
-    ])
-    .filter(([count]) => count !== 0)
-    .map((counts) => counts.join(" "))
-    .join(", ");
-};
-
-/** The number of entries shown initially. */
-const INITIAL_ENTRIES = 200;
-
-const EntryList = ({ entries }: { readonly entries: readonly NumberedEntry[] }) => (
-  <LongList class="entries" items={entries} initialCount={INITIAL_ENTRIES}>
-    {(entry) => (
-      <li key={entry.number}>
-        <Badge verdict={resultOf(entry)} />{" "}
-        {entry.part === null ? entry.name : <a href={linkTo("run", entry.number)}>{entry.name}</a>}{" "}
-        <small>{entry.missingReason ?? entry.summary}</small>
-      </li>
-    )}
-  </LongList>
-);

@@ -18,6 +18,11 @@ export const Sides = ({ action, spec, code }: PageSides) => (
   </div>
 );
 
+export const withoutSpecNotes = (sides: PageSides): PageSides => ({
+  ...sides,
+  spec: sides.spec.map((excerpt) => ({ ...excerpt, note: "" })),
+});
+
 const Side = ({
   heading,
   excerpts,

@@ -1,12 +1,11 @@
-import { useEffect, useMemo } from "preact/hooks";
-import { Graph, layout, type EdgeLabel, type GraphLabel, type NodeLabel, type Point } from "@dagrejs/dagre";
+import { useEffect } from "preact/hooks";
 import { groupBy } from "../../../traces/groupBy.ts";
 import { moduleFileName } from "../../common/notation.ts";
 import { countLines } from "../../report/lineCounts.ts";
 import type { PageModules, PageSpec } from "../../report/html/pageData.ts";
 import { linkTo } from "./route.ts";
 import { usePart } from "./data.ts";
-import { ArrowHead } from "./eventDiagram.tsx";
+import { FlowGraph } from "./flowGraph.tsx";
 
 interface SpecViewProps {
   readonly spec: PageSpec;
@@ -145,74 +144,3 @@ const Source = ({ source, coverage, selectedLine }: SourceProps) => (
     })}
   </pre>
 );
-
-const FlowGraph = ({
-  spec,
-  linkOf,
-}: {
-  readonly spec: PageSpec;
-  readonly linkOf: (action: string) => string;
-}) => {
-  const graphLayout = useMemo(() => layOutFlow(spec), [spec]);
-  if (graphLayout === null) return null;
-  const { width, height, nodes, edges } = graphLayout;
-  return (
-    <details>
-      <summary>Action flow per node</summary>
-      <svg
-        class="flow"
-        viewBox={`0 0 ${width} ${height}`}
-        style={{ maxWidth: `${width}px` }}
-        role="img"
-        aria-label="Graph of consecutive actions on the same node"
-      >
-        <defs>
-          <ArrowHead id="flow" refX="7" markerWidth="7" markerHeight="7" />
-        </defs>
-        {edges.map(({ path, weight, title }) => (
-          <path key={title} class="edge" d={path} stroke-width={weight} marker-end="url(#flow)">
-            <title>{title}</title>
-          </path>
-        ))}
-        {nodes.map(({ name, x, y, width: nodeWidth }) => (
-          <a key={name} href={linkOf(name)}>
-            <rect x={x - nodeWidth / 2} y={y - 13} width={nodeWidth} height={26} rx={6} />
-            <text x={x} y={y + 4} text-anchor="middle">
-              {name}
-            </text>
-          </a>
-        ))}
-      </svg>
-    </details>
-  );
-};
-
-/** The maximum number of edges, beyond which the graph is unreadable. The most frequent edges are drawn. */
-const MAX_EDGES = 80;
-
-/** Lays out the action flow graph. Returns null if it has no edges. */
-const layOutFlow = ({ flow }: Pick<PageSpec, "flow">) => {
-  if (flow.length === 0) return null;
-  const graph = new Graph<GraphLabel, NodeLabel, EdgeLabel>();
-  graph.setGraph({ rankdir: "TB", nodesep: 24, ranksep: 36, marginx: 8, marginy: 8 });
-  graph.setDefaultEdgeLabel(() => ({}));
-  const visibleEdges = flow.toSorted((left, right) => right[2] - left[2]).slice(0, MAX_EDGES);
-  const names = [...new Set(visibleEdges.flatMap(([from, to]) => [from, to]))];
-  for (const name of names) graph.setNode(name, { width: 16 + 7 * name.length, height: 26 });
-  for (const [from, to] of visibleEdges) graph.setEdge(from, to);
-  layout(graph);
-  const { width = 0, height = 0 } = graph.graph();
-  return {
-    width,
-    height,
-    nodes: names.map((name) => ({ name, x: 0, y: 0, ...graph.node(name) })),
-    edges: visibleEdges.map(([from, to, count]) => ({
-      path: toSvgPath(graph.edge(from, to).points ?? []),
-      weight: 1 + Math.log10(count),
-      title: `${from}, then ${to}: ${count} times`,
-    })),
-  };
-};
-
-const toSvgPath = (points: readonly Point[]): string =>
-  points.map(({ x, y }, index) => `${index === 0 ? "M" : "L"}${x} ${y}`).join("");

@@ -1,6 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { TraceEvent } from "../../../traces/format/traceTypes.ts";
+import { pastOf } from "../../../traces/ordering/runOrder.ts";
 import { canonicalText } from "../../spec/values/value.ts";
 import { layOutHistory, type Timeline } from "./historyLayout.ts";
 import { findTextEnd } from "./failure.tsx";
@@ -41,7 +42,7 @@ describe("the history diagram", () => {
     timeline: Timeline = [],
   ) =>
     layOutHistory(
-      events.map((event, index) => ({ line: index + 2, event: { seq: index + 1, ...event } })),
+      { events: events.map((event, index) => ({ line: index + 2, event: { seq: index + 1, ...event } })) },
       failed,
       timeline,
     );
@@ -122,6 +123,35 @@ describe("the history diagram", () => {
     const timeline = Array.from({ length: 2000 }, (_, at) => ({ at, text: String(at) }));
     const marks = layOut([{ began: 10 }, { began: 99, ended: 100 }], 1, timeline)?.marks ?? [];
     expect([marks.length, marks[0]?.text, marks.at(-1)?.text]).toEqual([12, "90", "101"]);
+  });
+
+  it("draws an order only if the logs give it, and always that of the failing operation", async () => {
+    const operation = fc.record({
+      began: fc.nat(20),
+      length: fc.nat(5),
+      edges: fc.uniqueArray(fc.nat(8), { maxLength: 3 }),
+    });
+    await fc.assert(
+      fc.property(fc.array(operation, { minLength: 2, maxLength: 9 }), fc.nat(), (operations, choice) => {
+        const events = operations.map(({ began, length }, index) => ({
+          line: index + 2,
+          event: { seq: index + 1, began, ended: began + length },
+        }));
+        const predecessors = operations.map(({ edges }, index) => edges.filter((earlier) => earlier < index));
+        const failed = choice % events.length;
+        const { bars = [], isOrderComplete } = layOutHistory({ events, predecessors }, failed) ?? {};
+        const pairs = bars.flatMap((left) =>
+          bars.map((right) => ({
+            isDrawn: left.to <= right.from,
+            isOrdered: left !== right && pastOf([right.index], predecessors).has(left.index),
+            hasFailed: left.index === failed || right.index === failed,
+          })),
+        );
+        const wrong = pairs.filter(({ isDrawn, isOrdered }) => isDrawn !== isOrdered);
+        expect(wrong.filter(({ isDrawn, hasFailed }) => isDrawn || hasFailed)).toEqual([]);
+        expect(isOrderComplete).toBe(wrong.length === 0);
+      }),
+    );
   });
 
   it("omits distant operations and counts them", () => {

@@ -1,6 +1,6 @@
 import { type ItfValue, isCompleteValue, TRACE_FORMAT, TRACE_VERSION } from "../../../traces/format/itf.ts";
 import type { TraceEvent, TraceHeader } from "../../../traces/format/traceTypes.ts";
-import type { LocatedEvent } from "../../../traces/format/trace.ts";
+import type { LocatedEvent, Trace } from "../../../traces/format/trace.ts";
 import type { CounterexampleStep } from "../../spec/model/modelReport.ts";
 import { toItf, collectModelValueNames, type TlaValue } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
@@ -12,7 +12,7 @@ import type { Printer } from "../../common/notation.ts";
  * A sequence of events in the form that reports display, whether it was recorded from an implementation or
  * produced by TLC.
  */
-export interface DisplayedRun {
+export interface DisplayedRun extends Pick<Trace, "interleaving"> {
   readonly header: TraceHeader;
   readonly events: readonly LocatedEvent[];
   /** The strings in the events that are model values of the spec. */

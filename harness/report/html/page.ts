@@ -5,7 +5,7 @@ import path from "node:path";
 import { ownModuleFile } from "../../spec/load/toolbox.ts";
 import { selectCases, type CaseSelection } from "./caseSelection.ts";
 import type { PageData, PageEntry, PageRun, PageSpec, PageTimelineEntry } from "./pageData.ts";
-import type { CheckReport } from "../../check/checkReport.ts";
+import type { CheckReport, TraceReport } from "../../check/checkReport.ts";
 import { memoize } from "../../common/collections.ts";
 import { packageFile, packageVersion } from "../../common/files.ts";
 import { pluralize } from "../../common/text.ts";
@@ -15,6 +15,8 @@ import { toDisplayPath } from "../cases/displayPath.ts";
 import { findSpecFiles, notationOfCase, type Case, type CaseSubject } from "../cases/case.ts";
 import type { DisplayedRun } from "../behaviour/behaviour.ts";
 import { formatProjectCoverage, summarizeProjectCoverage } from "../text/coverageText.ts";
+import { formatAdvice } from "../text/adviceText.ts";
+import { flattenLines } from "../lines.ts";
 import { toDisplayed } from "../display.ts";
 import { formatStepNumber, shownPathOf, unusedDeviationOf } from "../failedStep.ts";
 import { checkReportsIn, type Report } from "../report.ts";
@@ -23,6 +25,9 @@ import { nameLogs } from "../behaviour/logNames.ts";
 import { assignNodes } from "../behaviour/nodeAssignment.ts";
 import type { TimelineEntry } from "../../../traces/logs/logEvent.ts";
 import type { LocatedEvent } from "../../../traces/format/trace.ts";
+import { projectOrder } from "../../../traces/ordering/editOrder.ts";
+import { allPredecessors } from "../../../traces/ordering/runOrder.ts";
+import { hasOperations } from "../../../traces/ordering/times.ts";
 import { isTraceStart } from "../../../traces/files/fileStart.ts";
 import { notationOf } from "../../common/notation.ts";
 import { findImports } from "../../tlc/imports.ts";
@@ -241,11 +246,11 @@ const EVENTS_AFTER_FAILURE = 10_000;
 
 /** Builds the page data for a case. A case without events may still have details. */
 const buildPageRun = (
-  { subject, details, name }: Case,
+  { subject, details, name, verdict }: Case,
   behaviour: DisplayedRun | null,
   includeAllEvents: boolean,
 ): PageRun => {
-  const { header = { spec: name }, events = [], modelValues = [], gap } = behaviour ?? {};
+  const { header = { spec: name }, events = [], modelValues = [], gap, interleaving } = behaviour ?? {};
   const failedIndex = subject?.kind === "trace" ? subject.trace.matched : events.length;
   const limit = includeAllEvents ? events.length : MAX_EVENTS;
   const end = Math.min(events.length, Math.max(failedIndex + EVENTS_AFTER_FAILURE, limit));
@@ -253,6 +258,10 @@ const buildPageRun = (
   return {
     header,
     events: events.slice(omittedBefore, end),
+    predecessors:
+      interleaving && verdict !== "conforms" && hasOperations(events)
+        ? allPredecessors(projectOrder(interleaving.of, interleaving.indexes.slice(omittedBefore, end)))
+        : undefined,
     logNames: nameLogs(events),
     omittedBefore,
     omittedAfter: events.length - end,
@@ -260,10 +269,16 @@ const buildPageRun = (
     vocabulary: subject && notationOfCase(subject)?.vocabulary,
     gap: gap?.reason,
     details,
+    advice: subject?.kind === "trace" ? listAdvice(subject.trace, details) : undefined,
     subject: subject ?? null,
     command: findReproduceCommand(subject),
   };
 };
+
+const listAdvice = (trace: TraceReport, details: readonly string[]): readonly string[] => [
+  ...details.filter((line) => /^ +try: /u.test(line)),
+  ...flattenLines(formatAdvice(trace)),
+];
 
 const findReproduceCommand = (subject: CaseSubject | undefined): string | null => {
   if (subject?.kind === "trace") return subject.command;

@@ -1,7 +1,7 @@
 import type { Verdict } from "../../common/verdict.ts";
 import type { Case, CaseSubject } from "../cases/case.ts";
 import type { TimelineEntry } from "../../../traces/logs/logEvent.ts";
-import type { LocatedEvent } from "../../../traces/format/trace.ts";
+import type { LocatedEvent, RunOrder } from "../../../traces/format/trace.ts";
 import type { Problem } from "../../../traces/problem.ts";
 import type { TraceHeader } from "../../../traces/format/traceTypes.ts";
 import type { RunEvidence } from "../../cluster/evidence.ts";
@@ -82,6 +82,8 @@ export interface PageTimelineEntry extends Pick<TimelineEntry, "text" | "isWrong
 export interface PageRun {
   readonly header: Pick<TraceHeader, "spec" | "nodes" | "purpose" | "producer" | "timeline">;
   readonly events: readonly LocatedEvent[];
+  /** For each event of a history that does not conform, the indexes of its direct happens-before predecessors. */
+  readonly predecessors?: RunOrder["predecessors"] | undefined;
   /** For each event, the log line that it was converted from, or null if the line is the event itself. */
   readonly logLines?: readonly (string | null)[];
   readonly logNames?: LogNames | undefined;
@@ -94,6 +96,8 @@ export interface PageRun {
   readonly gap?: string;
   /** The lines of the text report. */
   readonly details: readonly string[];
+  /** Those of the lines that suggest a change. */
+  readonly advice?: readonly string[] | undefined;
   readonly subject: CaseSubject | null;
   /** The command that reproduces the result, or null if there is none. */
   readonly command: string | null;

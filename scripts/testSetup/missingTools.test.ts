@@ -17,6 +17,7 @@ test.skipIf(process.platform === "win32")("a run names only the tools that are n
   const output = reasonsToSkip(false).join("\n");
   expect(output).toMatch(/need python3.*need cargo.*need pytest.*nightly tests/su);
   expect(output).not.toMatch(/need (?:go|Chromium)/u);
+  expect(reasonsToSkip(true).join("\n")).toContain("needs Firefox");
 });
 
 test("the tests that need Java and TLC fail without them", async () => {

@@ -1,5 +1,6 @@
 import { hasNamespaces } from "../../harness/cluster/fixtures/namespaces.ts";
 import { findChromium, findProgram, succeeds } from "../../harness/tlc/fixtures/installedPrograms.ts";
+import { findFirefox } from "../e2e/fixtures/findFirefox.ts";
 import { LANGUAGE_SETUPS } from "../e2e/fixtures/languageSetups.ts";
 import { hasZooKeeperServer, ZOOKEEPER_DIR } from "../e2e/fixtures/zookeeper.ts";
 import { missingForMongodb } from "../e2e/fixtures/mongodbSetup.ts";
@@ -26,6 +27,7 @@ const quickReasons = (): readonly string[] => [
 
 const nightlyReasons = (): readonly string[] => [
   ...missingPrograms("gradle"),
+  ...unless(findFirefox() !== undefined, "the test that needs Firefox, which is not on the PATH"),
   ...missingForMongodb().map((missing) => `the MongoDB example, which needs ${missing}`),
   ...LANGUAGE_SETUPS.flatMap(({ name, example }) =>
     example === undefined

@@ -1098,6 +1098,20 @@ IsSettled(i, j) ==
 NobodyWaitsInVain ==
     \A i, j \in Server : IsSettled(i, j) => node[i].fsm /= "FOL_HEALING"
 
+\* The followers of i that are connected to it, and have nothing left to read or to deliver.
+IdleFollowers(i) ==
+    {j \in Server \ {i} :
+        /\ node[j].leader = i
+        /\ node[j].term = node[i].term
+        /\ Reaches(i, j) /\ messages[<<i, j>>] = << >>
+        /\ Reaches(j, i) /\ messages[<<j, i>>] = << >>}
+
+\* A leader has healed once it has exchanged all messages with a quorum. Otherwise nobody serves clients, and without a
+\* further fault or a further follower only the watchdog can change that.
+ConnectedQuorumHeals ==
+    \A i \in Server :
+        node[i].fsm \in Leading /\ Cardinality(IdleFollowers(i)) + 1 >= LedgerQuorum(node[i]) => node[i].fsm = "LDR_HEALED"
+
 HealedKnowsAll ==
     \A i, j \in Server :
         IsSettled(i, j) /\ node[i].fsm = "FOL_HEALED" => node[j].memory.queues \subseteq node[i].memory.queues
@@ -1146,6 +1160,18 @@ FaultsSpareTwo ==
            \A pair \in Channels : 2 \in {pair[1], pair[2]} =>
                /\ links'[pair] = links[pair]
                /\ pair[2] \in connected[pair[1]] => pair[2] \in connected'[pair[1]]
+
+\* An action constraint for InitUnequal that fixes the order of the faults. Server 1 is elected, and all servers heal. Then
+\* a connection fails, a client removes a queue, and server 1 crashes for good. From the first fault on, messages can be
+\* delivered in any order.
+GapThenLeaderCrash ==
+    LET spends(budget) == left'[budget] < left[budget]
+    IN  /\ left.failures = MaxLinkFailures => InOrder
+        /\ spends("elections") => IF left = Budgets THEN node'[1].leader = 1 ELSE left.crashes = 0
+        /\ spends("failures") => node[1].fsm = "LDR_HEALED" /\ IdleFollowers(1) = Server \ {1}
+        /\ spends("removals") => left.failures = 0
+        /\ spends("crashes") => left.removals = 0
+        /\ left'.crashes = 0 => node'[1].fsm = "CRASHED"
 
 \* The guarantees with all fixes enabled, for trace validation. With a quorum of 1, the election can still produce two
 \* leaders in the same term; one of them then terminates, and nothing is lost.

@@ -21,6 +21,15 @@ export const ledgerModels = modelsIn("spec/ledger", {
     "three-servers": holds(21910, 8518, 31),
     "s1-switch-unnoticed": violates("StateFitsLeader", "SetQuorum", "Lead", "Follow"),
     "s2-gap-loses-queue": violates("NothingLost", "AssignQueue", "ApplyUpdate", "Follow", "Crash", "Lead"),
+    "s2-gap-stalls-majority": violates(
+      "ConnectedQuorumHeals",
+      "ApplyNodeUnavailable",
+      "UnassignQueue",
+      "ApplyUpdate",
+      "Crash",
+      "Lead",
+      "ApplySnapshot",
+    ),
     "s2-pause-loses-queue": {
       ...violates("NothingLost", "HeartbeatTimeout", "AssignQueue", "Follow", "Crash", "Lead"),
       spec: "Pauses",
@@ -51,6 +60,7 @@ export const ledgerModels = modelsIn("spec/ledger", {
     "s1-never-served": { ...violates("EventuallyServed", "SetQuorum", "Lead", "Follow"), spec: "Liveness" },
     "repaired-connections": holds(1967, 1443, 32),
     "repaired-crashes": holds(6053, 2730, 30),
+    "repaired-gap": holds(350392, 90854, 79),
     "repaired-operators": holds(3063, 1637, 24),
     "repaired-pauses": { ...holds(17464, 6372, 36), spec: "Pauses" },
     "repaired-three-servers": holds(3883, 1556, 20),

@@ -7,6 +7,7 @@ import type { LedgerState } from "../../ledger/types.ts";
 
 export interface Weakness {
   readonly node: NodeId;
+  readonly kind: "twoLeaders" | "passive" | "olderLeases" | "otherQueues";
   /** Says what the node does, and names the finding. */
   readonly description: string;
   /** Whether the protocol does not recover by itself, so that an operator must restart the node. */
@@ -17,29 +18,35 @@ export interface Weakness {
 export const findWeaknesses = (states: readonly BrokerState[], repaired: boolean): readonly Weakness[] =>
   states.flatMap((state) => {
     const { elector, ledger } = state;
-    const weakness = (description: string, isDeadlock = true): Weakness => ({
+    const weakness = (kind: Weakness["kind"], description: string): Weakness => ({
       node: ledger.self,
+      kind,
       description,
-      isDeadlock,
+      isDeadlock: kind !== "otherQueues",
     });
     const rival = states.find(
       (other) => other !== state && other.elector.role === "Leader" && other.elector.term === elector.term,
     );
     if (elector.role === "Leader" && rival !== undefined)
-      return weakness(`leads the same term as ${rival.ledger.self}, and neither will step down (E1)`);
+      return weakness(
+        "twoLeaders",
+        `leads the same term as ${rival.ledger.self}, and neither will step down (E1)`,
+      );
     if (repaired) return [];
     if (ledger.status === "PASSIVE" && ledger.fsm.endsWith("_HEALED"))
       return weakness(
+        "passive",
         "has not noticed that one leader has directly replaced another, and stays passive (S1)",
       );
     const leader = states.find((other) => other.ledger.self === ledger.leader);
     if (leader === undefined) return [];
     if (hasNewerLeases(ledger, leader.ledger))
       return weakness(
-        "rejects its leader's snapshots, whose leases are older than its own (probably S4 or S12)",
+        "olderLeases",
+        "rejects its leader's snapshots, whose leases are older than its own (S2, or probably S4 or S12)",
       );
     return hasOtherQueues(state, leader)
-      ? weakness("has its leader's last record, but other queues (S2, S11 or a late commit)", false)
+      ? weakness("otherQueues", "has its leader's last record, but other queues (S2, S11 or a late commit)")
       : [];
   });
 

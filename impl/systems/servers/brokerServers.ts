@@ -20,6 +20,7 @@ import { withAdmissionMonitor } from "./admissionMonitor.ts";
 import { DecoderMonitor } from "./decoderMonitor.ts";
 import type { Dimensions, History } from "./dimensions.ts";
 import { type LedgerHost, LedgerMonitor } from "./ledgerMonitor.ts";
+import { Operator } from "./operator.ts";
 import { WaitingNodes } from "./waitingNodes.ts";
 
 /** The specs know only 50 terms of a run. A cluster that never recovers has more, and its trace ends there. */
@@ -32,6 +33,7 @@ export class BrokerServers implements VirtualProgram<Broker> {
   /** The disks of nodes that have never run. */
   readonly disks: Readonly<Record<NodeId, BrokerDisk>>;
   readonly waiting = new WaitingNodes();
+  readonly operator: Operator;
   /** Whether the steps are recorded, and checked by the monitors of cores. Both take long if the states are large. */
   recordsSteps = true;
   /** Each returns its events. Most runs are only monitored, and never need them. */
@@ -57,6 +59,7 @@ export class BrokerServers implements VirtualProgram<Broker> {
       const disk = createBrokerDisk(dimensions, initialWaits[node]);
       return { ...disk, config: configFor(nodes.length, { ...disk.config, ...elector }), timeouts, limits };
     });
+    this.operator = new Operator(dimensions);
     this.#open = open;
     this.cluster = new VirtualCluster<Broker>(nodes, seed, this, serverLimits);
     const monitorOf = (node: NodeId): LedgerMonitor =>
@@ -193,6 +196,7 @@ export class BrokerServers implements VirtualProgram<Broker> {
     if (step.tasks.cancelledTimers.length > 0 && last)
       this.cluster.network.situations.add(`${before.ledger.fsm}: ${last.action.name} to ${last.state.fsm}`);
     this.waiting.noteStep(node, step, this.cluster.scheduler.now);
+    this.operator.noteStep(node, step);
     const { votedIn = 0 } = this.dimensions.histories[node] ?? {};
     if ((transition?.state.elector.term ?? 0) > votedIn + MAX_RECORDED_TERMS) this.recordsSteps = false;
     const core = this.#monitoredCores.get(node);

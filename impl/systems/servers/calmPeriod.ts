@@ -4,7 +4,6 @@ import { quorumControl, requestCommand } from "../../broker/simulate.ts";
 import type { NodeId } from "../../cluster/core.ts";
 import type { VirtualCluster } from "../../cluster/virtual/cluster.ts";
 import type { ClusterState } from "../../ledger/types.ts";
-import { findWeaknesses } from "../ledger/knownWeaknesses.ts";
 import type { BrokerServers } from "./brokerServers.ts";
 
 /** The queue that a leader must commit in a calm period, unless it has no room for another. */
@@ -27,7 +26,7 @@ interface Request {
  * or reports a violation.
  */
 export const runCalmPeriod = async (servers: BrokerServers): Promise<NodeId | undefined> => {
-  const { cluster, dimensions, waiting } = servers;
+  const { cluster, operator, waiting } = servers;
   if (cluster.violations.length > 0) return undefined;
   waiting.reset();
   cluster.recover();
@@ -40,11 +39,7 @@ export const runCalmPeriod = async (servers: BrokerServers): Promise<NodeId | un
     if (cluster.violations.length > 0) return undefined;
     if (leader && request && haveCaughtUp(servers, leader.ledger.self, request)) return leader.ledger.self;
     if (cluster.scheduler.now > start + USUAL_CALM_MS) waiting.sample(cluster);
-    for (const { node, isDeadlock } of findWeaknesses(statesOf(cluster), dimensions.repaired))
-      if (isDeadlock) {
-        cluster.kill(node);
-        cluster.recover();
-      }
+    operator.restartStuckNodes(cluster, statesOf(cluster));
   }
   waiting.sample(cluster);
   const headline = `the faults ended at ${start} ms, but by ${cluster.scheduler.now} ms no leader has committed a request that reached every node`;

@@ -1,4 +1,4 @@
 import { parentPort, workerData } from "node:worker_threads";
-import { findFailedSchedule } from "./monitoredSchedules.ts";
+import { runMonitoredSchedules } from "./monitoredSchedules.ts";
 
-parentPort?.postMessage(await findFailedSchedule(workerData as Int32Array));
+parentPort?.postMessage(await runMonitoredSchedules(workerData as Int32Array));

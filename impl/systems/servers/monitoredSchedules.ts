@@ -1,6 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { CORPUS } from "./corpus.ts";
 import { drawDimensions } from "./dimensions.ts";
+import type { Restart } from "./operator.ts";
 import { simulateServers } from "./simulateServers.ts";
 
 export interface FailedSchedule {
@@ -8,20 +9,28 @@ export interface FailedSchedule {
   readonly violation: string;
 }
 
+export interface MonitoredSchedules {
+  readonly failed?: FailedSchedule;
+  readonly restarts: readonly Restart[];
+}
+
 /**
  * Runs the monitored schedules of the corpus up to the first that fails. Several threads share the work through `next`,
  * the index of the next schedule. The smallest seed among their results is the same in every run.
  */
-export const findFailedSchedule = async (
+export const runMonitoredSchedules = async (
   next: Int32Array,
   signal?: AbortSignal,
-): Promise<FailedSchedule | undefined> => {
+): Promise<MonitoredSchedules> => {
+  const restarts: Restart[] = [];
   for (;;) {
     await setImmediate(undefined, { signal });
     const seed = CORPUS.monitored[Atomics.add(next, 0, 1)];
-    if (seed === undefined) return undefined;
-    const [violation] = (await simulateServers(drawDimensions(seed))).cluster.violations;
-    if (violation !== undefined) return { seed, violation };
+    if (seed === undefined) return { restarts };
+    const { cluster, operator } = await simulateServers(drawDimensions(seed));
+    const [violation] = cluster.violations;
+    if (violation !== undefined) return { failed: { seed, violation }, restarts };
+    restarts.push(...operator.restarts);
   }
 };
 

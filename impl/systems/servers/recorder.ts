@@ -8,28 +8,40 @@ import { CALM_QUEUE } from "./calmPeriod.ts";
 import { CORPUS } from "./corpus.ts";
 import { APPS, BOUNDARIES, type Dimensions, drawDimensions, QUEUES } from "./dimensions.ts";
 import { FULL_SIZE, JOB_SIZE, simulateFullSize } from "./fullSize.ts";
-import { type FailedSchedule, findFailedSchedule, repeatEarliest } from "./monitoredSchedules.ts";
+import { type MonitoredSchedules, repeatEarliest, runMonitoredSchedules } from "./monitoredSchedules.ts";
+import { describeRestarts, type Restart } from "./operator.ts";
 import { simulateServers } from "./simulateServers.ts";
 
 type Spec = keyof Events;
 
 interface Recording {
   readonly failures: readonly string[];
+  readonly notes?: readonly string[];
+}
+
+/** What the monitors have found in some schedules, and where the operator had to help. */
+interface Results {
+  readonly failures: readonly string[];
+  readonly restarts: readonly Restart[];
 }
 
 /** The numbers of schedules that `--all`, or else a seed other than 1, adds to the corpus. */
 const SEEDED_SCHEDULES = { all: 112, otherSeed: 8 };
 
-/** Records the ledgers of simulated servers, and reports what the monitors have found. */
+/** Records the ledgers of simulated servers. Reports what the monitors have found, and counts the operator's restarts. */
 export const recordLedgers = async (request: RecordRequest): Promise<Recording> => {
-  const record = (seeds: readonly number[]): Promise<readonly string[]> =>
-    recordSchedules("ledger", seeds, request);
+  const { failures, restarts } = await runSchedules(request);
+  return { failures, notes: describeRestarts(restarts) };
+};
+
+const runSchedules = async (request: RecordRequest): Promise<Results> => {
+  const record = (seeds: readonly number[]): Promise<Results> => recordSchedules("ledger", seeds, request);
   const seeds = listValidatedSeeds(request);
-  if (request.args.length > 0) return { failures: await record(seeds) };
+  if (request.args.length > 0) return record(seeds);
   // The job's thread runs all drivers and recorders, and so decides how long the job takes.
   const next = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   const worker = new Worker(new URL("monitorWorker.js", import.meta.url), { workerData: next });
-  const inWorker = new Promise<FailedSchedule | undefined>((resolve, reject) => {
+  const inWorker = new Promise<MonitoredSchedules>((resolve, reject) => {
     worker.once("message", resolve).once("error", reject);
     worker.once("exit", () =>
       reject(new Error("the thread of the monitored schedules has ended without a result")),
@@ -38,15 +50,23 @@ export const recordLedgers = async (request: RecordRequest): Promise<Recording> 
   });
   inWorker.catch(() => undefined);
   try {
-    const failures = await record(seeds);
-    if (failures.length > 0) return { failures };
-    const largeFailures = await checkFullSize(request);
+    const recorded = await record(seeds);
+    if (recorded.failures.length > 0) return recorded;
+    const large = await checkFullSize(request);
+    const monitored = [await runMonitoredSchedules(next, request.signal), await inWorker];
     const monitoredFailures = await repeatEarliest(
-      [await findFailedSchedule(next, request.signal), await inWorker],
-      (seed) => record([seed]),
+      monitored.map(({ failed }) => failed),
+      async (seed) => (await record([seed])).failures,
       (failure) => withCommand([failure], "record --project ledger/servers"),
     );
-    return { failures: [...monitoredFailures, ...largeFailures] };
+    // A monitored schedule may also be among the recorded seeds.
+    const unrecorded = monitored
+      .flatMap(({ restarts }) => restarts)
+      .filter(({ seed }) => !seeds.includes(seed));
+    return {
+      failures: [...monitoredFailures, ...large.failures],
+      restarts: [...recorded.restarts, ...large.restarts, ...unrecorded],
+    };
   } finally {
     await worker.terminate();
   }
@@ -54,7 +74,7 @@ export const recordLedgers = async (request: RecordRequest): Promise<Recording> 
 
 /** Records the electors of the same runs. */
 export const recordElectors = async (request: RecordRequest): Promise<Recording> => ({
-  failures: await recordSchedules("election", listValidatedSeeds(request), request),
+  failures: (await recordSchedules("election", listValidatedSeeds(request), request)).failures,
 });
 
 const listValidatedSeeds = ({ args, seed, all }: RecordRequest): readonly number[] => {
@@ -70,12 +90,13 @@ const recordSchedules = async (
   spec: Spec,
   seeds: readonly number[],
   { folder, signal }: RecordRequest,
-): Promise<readonly string[]> => {
+): Promise<Results> => {
+  const restarts: Restart[] = [];
   for (const seed of seeds) {
     // Other projects share this thread.
     await setImmediate(undefined, { signal });
     const servers = await simulateOnce(seed);
-    const { dimensions, cluster } = servers;
+    const { dimensions, cluster, operator } = servers;
     const name = `servers-${dimensions.nodes.length}-${seed}`;
     writeRun(folder, {
       ...headerOf(dimensions, spec),
@@ -84,21 +105,23 @@ const recordSchedules = async (
       seed,
       events: servers.events()[spec],
     });
-    if (cluster.violations.length > 0)
-      return withCommand(
-        firstViolation(name, cluster.violations),
-        `record --project ${spec}/servers --random --seed ${seed}`,
-      );
+    restarts.push(...operator.restarts);
+    const failures = withCommand(
+      firstViolation(name, cluster.violations),
+      `record --project ${spec}/servers --random --seed ${seed}`,
+    );
+    if (failures.length > 0) return { failures, restarts };
   }
-  return [];
+  return { failures: [], restarts };
 };
 
-const checkFullSize = async ({ all, seed, signal }: RecordRequest): Promise<readonly string[]> => {
+const checkFullSize = async ({ all, seed, signal }: RecordRequest): Promise<Results> => {
   await setImmediate(undefined, { signal });
   const size = all ? FULL_SIZE : JOB_SIZE;
-  const { violations } = (await simulateFullSize(seed, size)).cluster;
+  const { cluster, operator } = await simulateFullSize(seed, size);
   const command = `${all ? "run --all" : "record"} --project ledger/servers --seed ${seed}`;
-  return withCommand(firstViolation(`${size.nodes} servers with ${size.queues} queues`, violations), command);
+  const failures = firstViolation(`${size.nodes} servers with ${size.queues} queues`, cluster.violations);
+  return { failures: withCommand(failures, command), restarts: operator.restarts };
 };
 
 /** The runs that only one of the two projects has recorded yet. */

@@ -44,6 +44,12 @@ export const ledgerModels = modelsIn("spec/ledger", {
     "s11-removed-queue-returns": violates("HealedKnowsNoMore", "UnassignQueue", "Lead", "ApplyCommit"),
     "late-commit-undoes-newer": violates("MemoryFitsLog", "AssignQueue", "UnassignQueue", "ApplyAck"),
     "late-acknowledgement-ends-process": violates("NoUnexpectedCommit", "WatchdogTimeout", "ApplyAck"),
+    "lowered-quorum-stalls-leader": violates(
+      "ConnectedQuorumHeals",
+      "Lead",
+      "SetQuorum",
+      "ApplyRegistrationRequest",
+    ),
     "power-failure-loses-queue": violates("NothingLost", "AssignQueue", "PowerFailure", "Lead"),
     "older-three-servers": { ...holds(30328, 10348, 32), spec: "OlderProtocol" },
     "older-follower-waits": {

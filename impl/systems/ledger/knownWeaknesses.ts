@@ -7,10 +7,10 @@ import type { LedgerState } from "../../ledger/types.ts";
 
 export interface Weakness {
   readonly node: NodeId;
-  readonly kind: "twoLeaders" | "passive" | "olderLeases" | "otherQueues";
+  readonly kind: "twoLeaders" | "loweredQuorum" | "passive" | "olderLeases" | "otherQueues";
   /** Says what the node does, and names the finding. */
   readonly description: string;
-  /** Whether the protocol does not recover by itself, so that an operator must restart the node. */
+  /** Whether the node stays stuck until an operator restarts it, or at least until its watchdog fires. */
   readonly isDeadlock: boolean;
 }
 
@@ -32,6 +32,11 @@ export const findWeaknesses = (states: readonly BrokerState[], repaired: boolean
         "twoLeaders",
         `leads the same term as ${rival.ledger.self}, and neither will step down (E1)`,
       );
+    if (waitsWithAllLsns(ledger))
+      return weakness(
+        "loweredQuorum",
+        "has every LSN, but does not count them again after its quorum was lowered",
+      );
     if (repaired) return [];
     if (ledger.status === "PASSIVE" && ledger.fsm.endsWith("_HEALED"))
       return weakness(
@@ -49,6 +54,12 @@ export const findWeaknesses = (states: readonly BrokerState[], repaired: boolean
       ? weakness("otherQueues", "has its leader's last record, but other queues (S2, S11 or a late commit)")
       : [];
   });
+
+const waitsWithAllLsns = ({ fsm, nodes, peers, lsns, quorum }: LedgerState): boolean =>
+  fsm === "LDR_HEALING_STG1" &&
+  quorum <= nodes.length &&
+  peers.length === nodes.length - 1 &&
+  nodes.every((node) => node in lsns);
 
 const hasNewerLeases = (follower: LedgerState, leader: LedgerState): boolean =>
   follower !== leader &&

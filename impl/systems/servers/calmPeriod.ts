@@ -9,10 +9,12 @@ import type { BrokerServers } from "./brokerServers.ts";
 /** The queue that a leader must commit in a calm period, unless it has no room for another. */
 export const CALM_QUEUE = "calm";
 
-/** Time for the watchdog to fire twice, and for the election after it. */
+/** Time for the watchdog to fire twice, and for the election after it, so that a failure can say how a stall ends. */
 const CALM_MS = 700_000;
 /** A working cluster rarely needs longer. */
 const USUAL_CALM_MS = 30_000;
+/** A later recovery is a stall too. This is too early for BlazingMQ's watchdog to have ended one. */
+const MAX_RECOVERY_MS = 120_000;
 const MAX_CALM_STEPS = 20_000;
 const CHECK_INTERVAL_MS = 500;
 
@@ -23,7 +25,7 @@ interface Request {
 
 /**
  * Ends all faults, and runs until a leader has committed a request and every node has caught up. Returns that leader,
- * or reports a violation.
+ * or reports a violation. The operator restarts the nodes that a known weakness has left stuck.
  */
 export const runCalmPeriod = async (servers: BrokerServers): Promise<NodeId | undefined> => {
   const { cluster, operator, waiting } = servers;
@@ -32,18 +34,25 @@ export const runCalmPeriod = async (servers: BrokerServers): Promise<NodeId | un
   cluster.recover();
   cluster.execute(quorumControl.set(0));
   const [start, maxSteps] = [cluster.scheduler.now, cluster.counts.steps + MAX_CALM_STEPS];
+  const fail = (problem: string): void => {
+    const headline = `the faults ended at ${start} ms, but ${problem}`;
+    cluster.violations.push([headline, ...waiting.describe()].join("\n  "));
+  };
   while (cluster.scheduler.now < start + CALM_MS && cluster.counts.steps < maxSteps) {
     const leader = findCommonLeader(cluster);
     const request = leader && sendRequest(servers, leader);
     await cluster.runFor(CHECK_INTERVAL_MS, Math.min(maxSteps, cluster.counts.steps + 300));
     if (cluster.violations.length > 0) return undefined;
-    if (leader && request && haveCaughtUp(servers, leader.ledger.self, request)) return leader.ledger.self;
+    if (leader && request && haveCaughtUp(servers, leader.ledger.self, request)) {
+      if (cluster.scheduler.now <= start + MAX_RECOVERY_MS) return leader.ledger.self;
+      fail(`the cluster stalled until ${cluster.scheduler.now} ms`);
+      return undefined;
+    }
     if (cluster.scheduler.now > start + USUAL_CALM_MS) waiting.sample(cluster);
     operator.restartStuckNodes(cluster, statesOf(cluster));
   }
   waiting.sample(cluster);
-  const headline = `the faults ended at ${start} ms, but by ${cluster.scheduler.now} ms no leader has committed a request that reached every node`;
-  cluster.violations.push([headline, ...waiting.describe()].join("\n  "));
+  fail(`by ${cluster.scheduler.now} ms no leader has committed a request that reached every node`);
   return undefined;
 };
 

@@ -28,8 +28,8 @@ const runUntil = async (
   }
 };
 
-/** Plays the faults of gap-older-lease.scenario, up to the step in which S2 sends its snapshot to S3. */
-const electLeaderWithGap = async (repaired: boolean): Promise<BrokerServers> => {
+/** S2 is the first to scout. */
+const createServers = (repaired: boolean): BrokerServers => {
   const dimensions = {
     ...drawDimensions(1),
     nodes: serverNames(3),
@@ -41,7 +41,12 @@ const electLeaderWithGap = async (repaired: boolean): Promise<BrokerServers> => 
     timeouts: LEDGER_TIMEOUTS_MS,
     elector: {},
   };
-  const servers = new BrokerServers(dimensions, openBroker, { S1: 2000, S2: 1000 });
+  return new BrokerServers(dimensions, openBroker, { S1: 2000, S2: 1000 });
+};
+
+/** Plays the faults of gap-older-lease.scenario, up to the step in which S2 sends its snapshot to S3. */
+const electLeaderWithGap = async (repaired: boolean): Promise<BrokerServers> => {
+  const servers = createServers(repaired);
   const { cluster } = servers;
   await runCalmPeriod(servers);
   // S1 leads the next term, and S2 stays the primary.
@@ -92,6 +97,24 @@ test.each([
     await runCalmPeriod(servers);
     expect(servers.cluster.violations).toEqual([]);
     expect(servers.operator.restarts.map(({ node }) => node)).toEqual(restarted);
+  },
+);
+
+test.each([false, true])(
+  "a leader that missed a lowered quorum is restarted (repaired: %s)",
+  async (repaired) => {
+    const servers = createServers(repaired);
+    const { cluster } = servers;
+    cluster.recover();
+    await runUntil(servers, "S2", ({ fsm }) => fsm === "LDR_HEALING_STG1");
+    cluster.execute(quorumControl.set(4, "S2"));
+    await cluster.runFor(5000, Infinity);
+    expect(restartStuckNodes(servers)).toEqual([]);
+    await runCalmPeriod(servers);
+    expect(cluster.violations).toEqual([]);
+    expect(servers.operator.restarts).toEqual([
+      { seed: 1, node: "S2", kind: "loweredQuorum", isOutage: true },
+    ]);
   },
 );
 

@@ -51,6 +51,7 @@ export class Operator {
 
 const STUCK_NODES: Readonly<Record<Exclude<Weakness["kind"], "otherQueues">, string>> = {
   olderLeases: "followers that had rejected a snapshot",
+  loweredQuorum: "leaders that waited for LSNs after their quorum was lowered",
   passive: "nodes that stayed passive",
   twoLeaders: "leaders of the same term",
 };

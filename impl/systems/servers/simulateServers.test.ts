@@ -196,6 +196,19 @@ test("a calm period that fails says what each node waits for, and what it has re
   expect(violation).toMatch(/waits for a snapshot from S\d\n +it has last rejected \{"kind":"Snapshot"/u);
 });
 
+test("a stall is reported, also if the watchdog ends it", async () => {
+  const step = createLedgerStep({
+    ...rules,
+    isNewRecord: (state, from, lsn) =>
+      (state.retries > 0 || state.fsm === "FOL_HEALED") && rules.isNewRecord(state, from, lsn),
+  });
+  const { cluster } = await simulateServers(
+    { ...drawDimensions(1), nodes: serverNames(2), histories: {}, faultsMs: 0, timeouts: LEDGER_TIMEOUTS_MS },
+    inProgram(() => ({ core: createBrokerCore(step) })),
+  );
+  expect(cluster.violations[0]).toMatch(/the cluster stalled until 3\d{5} ms.*waits for a snapshot from/su);
+});
+
 test("the trace of a cluster that holds elections forever ends within the terms that the specs know", async () => {
   const step = createLedgerStep({ ...rules, isNewRecord: () => false });
   const servers = await simulateServers(

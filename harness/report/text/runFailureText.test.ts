@@ -38,6 +38,27 @@ test("lists fewer failed recordings after an explained failure, and counts the o
   expect(format({ failures }, true)).toMatch(/run 4$/);
 });
 
+test("gives each diverging trace of an action a line with its place and values", () => {
+  const traces = [1, 2].map((total) => ({
+    file: `${total}.ndjson`,
+    verdict: "diverges",
+    events: 9,
+    matched: total,
+    divergence: {
+      line: total + 2,
+      event: total + 1,
+      action: "Pay",
+      args: {},
+      why: [{ kind: "state", path: "total", expected: "0", logged: `${total}` }],
+      enabled: [],
+      frontier: [],
+      frontierStates: 1,
+    },
+  }));
+  const text = format({ check: { verdict: "diverges", traces, causes: [], errors: [] } });
+  expect(text).toMatch(/^ {2}1\.ndjson:3: event 2, Pay.* has 1\n {2}2\.ndjson:4: event 3, Pay.* has 2$/mu);
+});
+
 test("prints the coverage of an inconclusive check only with --verbose", () => {
   const trace = { file: "run.ndjson", verdict: "inconclusive", events: 3, matched: 2, cause: "timeout" };
   const coverage = {

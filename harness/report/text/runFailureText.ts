@@ -9,6 +9,7 @@ import { formatCheckReport } from "./checkText.ts";
 import { formatModelReport } from "./modelText.ts";
 import { formatPathReport } from "./pathText.ts";
 import { formatReplayFailure, formatReplayReport } from "./replayText.ts";
+import { formatRunList } from "./runListText.ts";
 import { formatSimulatedReplayReport } from "./simulationText.ts";
 
 /** Formats the failures of `run`. With `verbose`, each failed check has its own report, and nothing is grouped. */
@@ -53,14 +54,21 @@ const formatProjectFailures = (
   );
 };
 
+/** The group of an action explains only one of its traces, although they may show different bugs. */
+const MAX_LISTED_TRACES = 10;
+
 /** The warnings of a check appear in the summary instead. */
 const formatTraces = ({ name, check }: ProjectReport, verbose: boolean): readonly string[] => {
   if (check === null || check.verdict === "conforms") return [];
   if (verbose) return linesOfReport(formatCheckReport({ ...check, warnings: [] }, false));
   if (check.verdict !== "diverges")
     return linesOfReport(formatCheckReport({ ...check, warnings: [], coverage: undefined }, false));
-  return selectDistinctFailures(toComparisonCases({ name, check })).flatMap(({ verdict, details }) =>
-    verdict === "inconclusive" ? details : [],
+  const diverging = check.traces.filter(({ verdict, divergence }) => verdict === "diverges" && divergence);
+  return flattenLines(
+    diverging.length > 1 && [`${name}: diverging traces:`, ...formatRunList(diverging, MAX_LISTED_TRACES)],
+    selectDistinctFailures(toComparisonCases({ name, check })).flatMap(({ verdict, details }) =>
+      verdict === "inconclusive" ? details : [],
+    ),
   );
 };
 

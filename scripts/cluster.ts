@@ -11,8 +11,8 @@ import type { Broker } from "../impl/broker/core.ts";
 import { CAN_CUT_LINKS, type LiveCluster } from "../impl/systems/coreCluster.ts";
 import { serverNames } from "../impl/cluster/world.ts";
 
-// `npm run cluster` starts three nodes on this machine with an interactive prompt. On exit, their traces are
-// validated against both specs.
+// `npm run cluster` starts three nodes on this machine with an interactive prompt. On exit, they must recover,
+// and their traces are validated against both specs.
 
 /** Fast enough not to keep the user waiting, and slow enough to watch. */
 const SPEEDUP = 4;
@@ -76,6 +76,7 @@ const operate = async (cluster: LiveCluster<Broker>): Promise<void> => {
     prompt();
   }
   lines.close();
+  printLine("\nending all faults, and waiting until the nodes are connected and agree ...");
 };
 
 /** Nodes that do nothing violate no safety property. A new leader's first commit is that of its snapshot. */
@@ -89,7 +90,12 @@ const requireProgress = ({ actions }: CheckReport): void => {
 
 const directory = path.resolve("runs", `cluster-${new Date().toISOString().replace(/[-:]|\..*/gu, "")}`);
 try {
-  const { directory: processes, inconclusive } = await runProcesses({
+  const {
+    directory: processes,
+    failures,
+    inconclusive,
+    notes,
+  } = await runProcesses({
     nodes: serverNames(3),
     seed: Date.now() % 100_000,
     folder: directory,
@@ -100,7 +106,10 @@ try {
     progress: () => undefined,
   });
   if (inconclusive.length > 0) throw new Error(inconclusive.join("\n"));
-  printLine("\nvalidating the session against both specs ...");
+  for (const line of [...notes, ...failures]) printLine(line);
+  if (failures.length > 0) process.exitCode = EXIT_CODES.diverges;
+  else printLine("all nodes are connected and agree");
+  printLine("validating the session against both specs ...");
   const context = { env: process.env, signal: interruptSignal, progress: () => undefined };
   for (const project of ["election", "ledger"]) {
     const traces = path.join(processes, project);

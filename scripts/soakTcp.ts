@@ -3,6 +3,7 @@ import path from "node:path";
 import { parseArgs } from "node:util";
 import { check } from "../harness/cli/commands/check/check.ts";
 import type { CommandContext } from "../harness/cli/session/options.ts";
+import { EXIT_CODES } from "../harness/common/verdict.ts";
 import { APPS, QUEUES } from "../impl/broker/simulate.ts";
 import type { NodeId } from "../impl/cluster/core.ts";
 import { drawInteger, drawOne, createPrng } from "../impl/cluster/prng.ts";
@@ -46,15 +47,21 @@ process.once("SIGINT", () => controller.abort());
 /** Runs processes, and returns the directory with their traces. */
 type Soak = (seed: number, folder: string) => Promise<string>;
 
+const reportFailures = (seed: number, failures: readonly string[]): void => {
+  for (const failure of failures) console.log(`seed ${seed}: ${failure}`);
+  if (failures.length > 0) process.exitCode = EXIT_CODES.diverges;
+};
+
 const soakElectors: Soak = async (seed, folder) => {
   // In every fourth run, nodes do not persist their terms.
   const memory = seed % 4 === 0 ? "volatile" : "durable";
   const nodes = seed % 5 === 0 ? 5 : 3;
-  const { traces, inconclusive } = await runElectors(
+  const { traces, failures, inconclusive } = await runElectors(
     { kind: "random", nodes, seed, ms, steps: 20_000, faults: true, memory },
     { folder, signal, progress: () => undefined },
   );
   if (traces[0] === undefined || inconclusive.length > 0) throw new Error(inconclusive.join("\n"));
+  reportFailures(seed, failures);
   return traces[0];
 };
 
@@ -83,7 +90,7 @@ const soakBrokers: Soak = async (seed, folder) => {
   const nodes = serverNames(seed % 5 === 0 ? 5 : 3);
   const requests = [(node: NodeId): string => `rollover ${node}`];
   const faults = randomSteps(nodes, { seed, ms, requests, cutsLinks: CAN_CUT_LINKS });
-  const { directory, inconclusive } = await runProcesses({
+  const { directory, failures, inconclusive } = await runProcesses({
     nodes,
     seed,
     folder,
@@ -98,6 +105,7 @@ const soakBrokers: Soak = async (seed, folder) => {
     progress: () => undefined,
   });
   if (inconclusive.length > 0) throw new Error(inconclusive.join("\n"));
+  reportFailures(seed, failures);
   return directory;
 };
 

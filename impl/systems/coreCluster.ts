@@ -5,8 +5,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { cluster, type ClusterNode, type ClusterRecorder, type RecordRequest } from "tla-conformance";
 import type { CoreTypes, NodeId } from "../cluster/core.ts";
+import { isDialer } from "../cluster/tcp/handshake.ts";
 import type { NodeRequest } from "../cluster/tcp/node.ts";
-import { NodeFiles, type NodeStatus } from "../cluster/tcp/nodeFiles.ts";
+import { NodeFiles } from "../cluster/tcp/nodeFiles.ts";
+import { awaitRecovery, CUT_SHORT, type LiveNode, POLL_INTERVAL_MS, type RecoveryRules } from "./recovery.ts";
+import { RestartMonitor } from "./restartMonitor.ts";
 
 /** Only on Linux can `cluster()` cut and delay links. */
 export const CAN_CUT_LINKS = process.platform === "linux";
@@ -24,10 +27,13 @@ export interface CoreCluster<T extends CoreTypes> {
   readonly requests?: Readonly<Record<string, (args: readonly string[]) => T["request"]>>;
   /** Whether the schedule cuts or delays links. If not, the nodes connect directly. */
   readonly usesProxies: boolean;
-  /** A function's steps end early once all processes together have recorded this many events. */
+  /** The steps end early once all processes together have recorded this many events. */
   readonly maxEvents?: number;
-  /** A function, or a value for `--schedule`. */
-  readonly schedule: string | ((live: LiveCluster<T>) => Promise<void>);
+  readonly schedule: (live: LiveCluster<T>) => Promise<void>;
+  /** The number of runs. Default: 1. */
+  readonly runs?: number;
+  /** If given, the nodes must recover at the end of each run. */
+  readonly recovery?: RecoveryRules<T>;
 }
 
 export type RunContext = Pick<RecordRequest, "folder" | "seed" | "signal" | "progress">;
@@ -36,6 +42,8 @@ export interface CoreRun extends Pick<Awaited<ReturnType<ClusterRecorder>>, "clu
   /** The directories to which the nodes wrote their traces, one for each run. */
   readonly traces: readonly string[];
   readonly notes: readonly string[];
+  /** What the nodes have done wrong that their traces do not show. */
+  readonly failures: readonly string[];
   /** The reasons why the runs cannot pass. */
   readonly inconclusive: readonly string[];
 }
@@ -45,7 +53,9 @@ export const runCoreCluster = async <T extends CoreTypes>(
   options: CoreCluster<T>,
   context: RunContext,
 ): Promise<CoreRun> => {
-  const { program, configOf, usesProxies, maxEvents = Infinity, schedule } = options;
+  const { program, configOf, usesProxies, maxEvents = Infinity, schedule, runs = 1, recovery } = options;
+  const { folder, seed, signal, progress } = context;
+  const findings: Findings = { restarts: new RestartMonitor(), failures: [], notes: [] };
   const token = randomBytes(32).toString("hex");
   const requests: Readonly<Record<string, (args: readonly string[]) => NodeRequest<T>>> = {
     stop: () => ({ kind: "stop" }),
@@ -56,7 +66,9 @@ export const runCoreCluster = async <T extends CoreTypes>(
     nodes: options.nodes,
     ports: ["peer"],
     command: (node, nodes) => {
-      new NodeFiles(node.dir).reset(configOf(node.name));
+      const files = new NodeFiles(node.dir);
+      findings.restarts.noteStart(node.name, files.readStatus(), performance.now());
+      files.reset(configOf(node.name));
       return [
         ...program,
         `--name=${node.name}`,
@@ -77,31 +89,44 @@ export const runCoreCluster = async <T extends CoreTypes>(
           new NodeFiles<T>(dir).addRequest(toRequest(args)),
       ]),
     ),
-    schedules:
-      typeof schedule === "string"
-        ? {}
-        : {
-            run: (step, nodes) =>
-              new LiveCluster<T>(step, nodes, { maxEvents, signal: context.signal }).supervise(schedule),
-          },
+    schedules: {
+      run: (step, nodes) =>
+        new LiveCluster<T>(step, nodes, { maxEvents, signal, recovery, findings }).supervise(schedule),
+    },
   });
-  const args = typeof schedule === "string" ? ["--schedule", schedule] : [];
-  const { folder, seed, signal, progress } = context;
-  const result = await record({ folder, seed, signal, progress, args, all: false });
+  const args = ["--schedule", "run", "--runs", String(runs)];
+  return toCoreRun(await record({ folder, seed, signal, progress, args, all: false }), findings);
+};
+
+const toCoreRun = (
+  result: Awaited<ReturnType<ClusterRecorder>>,
+  { restarts, failures, notes }: Findings,
+): CoreRun => {
+  const { tracePaths: traces = [], clusterRuns = [], inconclusive = [] } = result;
+  // After a doubt, `cluster()` executes no more steps, so the faults may not have ended.
+  const hasHealed = inconclusive.length === 0;
   return {
-    traces: result.tracePaths ?? [],
-    notes: result.notes ?? [],
-    clusterRuns: result.clusterRuns ?? [],
-    inconclusive: result.inconclusive ?? [],
+    traces,
+    notes: [...(result.notes ?? []), ...notes],
+    clusterRuns,
+    failures: [...restarts.violations, ...(hasHealed ? failures : [])],
+    inconclusive,
   };
 };
 
-const POLL_INTERVAL_MS = 50;
 const START_TIMEOUT_MS = 30_000;
 
-interface Limits {
+/** What all runs have found. */
+interface Findings {
+  readonly restarts: RestartMonitor;
+  readonly failures: string[];
+  readonly notes: string[];
+}
+
+interface LiveOptions<T extends CoreTypes> extends Pick<CoreCluster<T>, "recovery"> {
   readonly maxEvents: number;
   readonly signal: AbortSignal;
+  readonly findings: Findings;
 }
 
 /** Observes and controls a running cluster. */
@@ -110,19 +135,26 @@ export class LiveCluster<T extends CoreTypes> {
   onExit: ((node: NodeId, state: T["state"]) => void) | undefined;
   readonly #execute: (text: string) => Promise<void>;
   readonly #nodes: readonly ClusterNode[];
-  readonly #limits: Limits;
+  readonly #options: LiveOptions<T>;
   /** The number of events that each process has reported, by process id. */
   readonly #events = new Map<number, number>();
   #lastStep: Promise<unknown> = Promise.resolve();
   #isOver = false;
 
-  constructor(execute: (text: string) => Promise<void>, nodes: readonly ClusterNode[], limits: Limits) {
+  constructor(
+    execute: (text: string) => Promise<void>,
+    nodes: readonly ClusterNode[],
+    options: LiveOptions<T>,
+  ) {
     this.#execute = execute;
     this.#nodes = nodes;
-    this.#limits = limits;
+    this.#options = options;
   }
 
-  /** Runs a schedule, and meanwhile restarts each process whose core has exited, as a supervisor would. */
+  /**
+   * Runs a schedule, and then requires recovery. Meanwhile it restarts each process whose core has exited, as a supervisor
+   * would.
+   */
   async supervise(schedule: (live: LiveCluster<T>) => Promise<void>): Promise<void> {
     const restartExited = async (): Promise<void> => {
       // The directories are deleted if the run fails before the schedule has ended.
@@ -135,19 +167,44 @@ export class LiveCluster<T extends CoreTypes> {
         await sleep(POLL_INTERVAL_MS);
       }
     };
-    const tasks = [schedule(this), restartExited()];
+    const tasks = [schedule(this).then(() => this.#requireRecovery()), restartExited()];
     await Promise.all(tasks.map((task) => task.finally(() => (this.#isOver = true))));
   }
 
-  /** Returns the latest status of each node, which is undefined if the node has no process. */
-  states(): readonly {
-    readonly node: NodeId;
-    readonly status: NodeStatus<T> | undefined;
-    readonly state: T["state"] | undefined;
-  }[] {
+  /** Ends all faults, and waits until all nodes are connected and agree. */
+  async #requireRecovery(): Promise<void> {
+    const { recovery, findings } = this.#options;
+    if (recovery === undefined) return;
+    if (this.#shouldStop) {
+      findings.notes.push(CUT_SHORT);
+      return;
+    }
+    const poll = async (): Promise<boolean> => sleep(POLL_INTERVAL_MS).then(() => !this.#shouldStop);
+    const cluster = { states: () => this.states(), step: (text: string) => this.step(text), poll };
+    const { failure, notes } = await awaitRecovery(cluster, recovery);
+    findings.notes.push(...notes);
+    if (failure !== undefined) findings.failures.push(failure);
+  }
+
+  /**
+   * Restarts the node that only dials and the node that only accepts. The nodes between them must be running first, so
+   * that each new process has to connect to an older one.
+   */
+  async restartDialerAndAcceptor(): Promise<void> {
+    const nodes = this.states().toSorted((left, right) => (isDialer(left.node, right.node) ? -1 : 1));
+    const others = nodes.slice(1, -1);
+    await this.play(others.flatMap(({ node, status }) => (status === undefined ? `restart ${node}` : [])));
+    for (const { node } of nodes.filter((view) => !others.includes(view))) await this.step(`restart ${node}`);
+  }
+
+  /** Returns the latest status of each node. */
+  states(): readonly LiveNode<T>[] {
     return this.#nodes.map(({ name, dir }) => {
       const last = new NodeFiles<T>(dir).readStatus();
-      if (last !== undefined) this.#events.set(last.pid, last.events);
+      if (last !== undefined) {
+        this.#events.set(last.pid, last.events);
+        this.#options.findings.restarts.noteStatus(name, last, performance.now());
+      }
       const status = last !== undefined && isRunning(last.pid) ? last : undefined;
       return { node: name, status, state: status?.state };
     });
@@ -180,7 +237,7 @@ export class LiveCluster<T extends CoreTypes> {
 
   get #shouldStop(): boolean {
     const events = [...this.#events.values()].reduce((sum, count) => sum + count, 0);
-    return this.#isOver || this.#limits.signal.aborted || events >= this.#limits.maxEvents;
+    return this.#isOver || this.#options.signal.aborted || events >= this.#options.maxEvents;
   }
 }
 

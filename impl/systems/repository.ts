@@ -1,4 +1,4 @@
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
 
@@ -9,6 +9,13 @@ const ROOT = path.dirname(createRequire(import.meta.url).resolve("tla-conformanc
  * cannot be used.
  */
 export const repositoryFile = (...segments: readonly string[]): string => path.join(ROOT, ...segments);
+
+/** Returns `FILE:LINE` for the first line of a source file that contains `text`, or only the file if there is none. */
+export const locate = (file: string, text: string): string => {
+  const lines = readFileSync(repositoryFile(file), "utf8").split("\n");
+  const index = lines.findIndex((line) => line.includes(text));
+  return index < 0 ? file : `${file}:${index + 1}`;
+};
 
 /** Returns the paths of the scenario files in a directory of this repository. */
 export const listScenarios = (...segments: readonly string[]): readonly string[] => {

@@ -33,6 +33,8 @@ export interface TcpNode<T extends CoreTypes> {
   readonly state: () => T["state"];
   /** Returns the number of recorded steps. */
   readonly events: () => number;
+  /** Returns the connected peers, sorted. */
+  readonly connected: () => readonly NodeId[];
   readonly rejections: () => RejectionCounts;
   readonly hasEnded: () => boolean;
 }
@@ -75,6 +77,7 @@ export const createTcpNode = <T extends CoreTypes>(
     },
     state: () => core.summary?.(stepper.state()) ?? stepper.state(),
     events: stepper.events,
+    connected: connections.peers,
     rejections: rejections.counts,
     hasEnded: stepper.hasEnded,
   };

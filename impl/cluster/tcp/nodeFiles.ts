@@ -1,5 +1,5 @@
 import path from "node:path";
-import type { CoreTypes } from "../core.ts";
+import type { CoreTypes, NodeId } from "../core.ts";
 import type { RejectionCounts } from "./channel.ts";
 import { readOrEmpty, temporaryName } from "./durableFiles.ts";
 import type { NodeRequest } from "./node.ts";
@@ -7,9 +7,12 @@ import { type FileSystem, realPlatform } from "./platform.ts";
 
 export interface NodeStatus<T extends CoreTypes> {
   readonly pid: number;
+  readonly incarnation: number;
   /** The number of steps that this process has recorded. */
   readonly events: number;
   readonly state: T["state"];
+  /** The connected peers, sorted. */
+  readonly connected: readonly NodeId[];
   readonly rejections: RejectionCounts;
   /** The number of requests that wait until the core has room. */
   readonly waitingRequests: number;

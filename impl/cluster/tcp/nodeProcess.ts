@@ -27,7 +27,7 @@ const USAGE = "usage: CLUSTER_TOKEN=SECRET NODE --name NAME --port PORT [--max-e
 export const serveNode = async <T extends CoreTypes>(
   open: (context: ProcessContext) => NodeProgram<T>,
 ): Promise<void> => {
-  const options = readCommandLine();
+  const options = readCommandLine(process.env);
   const { incarnation, minAgeMs } = countIncarnation(realPlatform.files, options.limits);
   await sleep(Math.max(0, minAgeMs - performance.now()));
   const files = new NodeFiles<T>(".");
@@ -42,8 +42,10 @@ export const serveNode = async <T extends CoreTypes>(
   }
 };
 
-const readCommandLine = (): Omit<ServerOptions, "platform"> => {
+/** `args` defaults to the arguments of this process. */
+export const readCommandLine = (env: NodeJS.ProcessEnv, args?: string[]): Omit<ServerOptions, "platform"> => {
   const { values, positionals } = parseArgs({
+    args,
     options: { name: { type: "string" }, port: { type: "string" }, "max-events": { type: "string" } },
     allowPositionals: true,
   });
@@ -51,7 +53,7 @@ const readCommandLine = (): Omit<ServerOptions, "platform"> => {
     positionals.map((word) => word.split("=")).map(([name = "", port]) => [name, Number(port)]),
   );
   const { name: self = "" } = values;
-  const { CLUSTER_TOKEN: token = "", CONFORMANCE_SEED: seed = "1" } = process.env;
+  const { CLUSTER_TOKEN: token = "", CONFORMANCE_SEED: seed = "1" } = env;
   const port = Number(values.port);
   if (token === "" || ![port, ports[self], ...Object.values(ports)].every(Number.isInteger))
     throw new Error(USAGE);

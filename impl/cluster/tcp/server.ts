@@ -43,18 +43,18 @@ export const POLL_INTERVAL_MS = 50;
 /** The file in which a node counts its processes. */
 export const INCARNATIONS_FILE = "incarnations";
 
-/**
- * Counts a new process. It must have the age `minAgeMs` before its first step, so that every welcome of its predecessor
- * has expired.
- */
+/** The age at which a restarted process takes its first step, so that every welcome of its predecessor has expired. */
+export const restartDelayMs = ({ welcomeTimeoutMs }: ServerLimits): number => 2 * welcomeTimeoutMs;
+
+/** Counts a new process. It must have the age `minAgeMs` before its first step. */
 export const countIncarnation = (
   files: FileSystem,
-  { welcomeTimeoutMs }: ServerLimits,
+  limits: ServerLimits,
 ): { readonly incarnation: number; readonly minAgeMs: number } => {
   const starts = new DurableMaximum(INCARNATIONS_FILE, files);
   const incarnation = starts.value + 1;
   starts.raiseTo(incarnation);
-  return { incarnation, minAgeMs: incarnation > 1 ? 2 * welcomeTimeoutMs : 0 };
+  return { incarnation, minAgeMs: incarnation > 1 ? restartDelayMs(limits) : 0 };
 };
 
 /** Binds the port of one process, on a real or a virtual platform. */
@@ -71,12 +71,16 @@ export const openServer = async <T extends CoreTypes>(
   return {
     port: listening.port,
     begin: () => node.begin(ports),
-    poll: createPoller(node, new NodeFiles<T>(".", platform.files)),
+    poll: createPoller(node, new NodeFiles<T>(".", platform.files), incarnation),
     hasEnded: node.hasEnded,
   };
 };
 
-const createPoller = <T extends CoreTypes>(node: TcpNode<T>, files: NodeFiles<T>): Server<T>["poll"] => {
+const createPoller = <T extends CoreTypes>(
+  node: TcpNode<T>,
+  files: NodeFiles<T>,
+  incarnation: number,
+): Server<T>["poll"] => {
   const waiting: NodeRequest<T>[] = [];
   let refusals: NodeStatus<T>["refusals"] = { count: 0 };
   /** Returns false if the request must wait. */
@@ -98,8 +102,10 @@ const createPoller = <T extends CoreTypes>(node: TcpNode<T>, files: NodeFiles<T>
       else waiting.push(request);
     }
     return {
+      incarnation,
       events: node.events(),
       state: node.state(),
+      connected: node.connected(),
       rejections: node.rejections(),
       waitingRequests: waiting.length,
       refusals,

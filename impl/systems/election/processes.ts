@@ -1,8 +1,9 @@
 import path from "node:path";
 import { parseArgs } from "node:util";
 import type { RecordRequest } from "tla-conformance";
+import type { Election } from "../../election/core.ts";
 import { readScenario, parseIntegerOption } from "../arguments.ts";
-import { CAN_CUT_LINKS, type CoreRun } from "../coreCluster.ts";
+import { CAN_CUT_LINKS, type CoreRun, type LiveCluster } from "../coreCluster.ts";
 import { MAX_NODES, MAX_STEPS, parseChoiceOption, seedOverride } from "./requests.ts";
 import { type ProcessesRequest, runProcesses } from "./runProcesses.ts";
 
@@ -34,6 +35,7 @@ export const recordRuns = async ({
   return {
     tracePaths: runs.flatMap(({ traces }) => traces),
     notes: runs.flatMap(({ notes }) => notes),
+    failures: runs.flatMap(({ failures }) => failures),
     clusterRuns: runs.flatMap(({ clusterRuns = [] }, index) =>
       clusterRuns.map((run) => ({ ...run, isRandom: requests[index]?.kind === "random" })),
     ),
@@ -49,12 +51,17 @@ const LEADER_FAULTS = [
   "await elected; quorum S1 2; run 100",
   `${CAN_CUT_LINKS ? "isolate" : "pause"} leader; await elected; heal`,
   ...(CAN_CUT_LINKS ? ["delay leader 20..120"] : []),
-  "run 300; crash leader; await elected; heal; run 1200",
+  "run 300; crash leader; await elected",
 ].join("; ");
+
+const disturbLeaders = async (live: LiveCluster<Election>): Promise<void> => {
+  await live.step(LEADER_FAULTS);
+  await live.restartDialerAndAcceptor();
+};
 
 /** Returns one run with faults that aim at the leader and, with `all`, random runs of four seconds. */
 const defaultRequests = (all: boolean, seed: number): readonly ProcessesRequest[] => [
-  { kind: "schedule", nodes: 3, seed, schedule: LEADER_FAULTS, memory: "durable" },
+  { kind: "schedule", nodes: 3, seed, schedule: disturbLeaders, memory: "durable" },
   ...(all ? [3, 3, 3, 5, 5] : []).map((nodes, index): ProcessesRequest => ({
     kind: "random",
     nodes,

@@ -33,7 +33,7 @@ const random: ProcessesRequest = {
 /** Runs the processes, and returns their traces by file name. Each trace starts with its header. */
 const record = async (request: ProcessesRequest) => {
   const run = await runProcesses(request, context());
-  expect(run.inconclusive).toEqual([]);
+  expect([...run.inconclusive, ...run.failures]).toEqual([]);
   const [directory = ""] = run.traces;
   const names = readdirSync(directory).filter((name) => name.includes(".ndjson"));
   const traces = new Map(
@@ -76,7 +76,8 @@ describe("three processes", () => {
         ].join("\n"),
       ),
     );
-    expect(actions.filter((action) => action === "Start")).toHaveLength(5);
+    // The end of the run restarts S1.
+    expect(actions.filter((action) => action === "Start")).toHaveLength(6);
     // With durable memory, the new process starts with the highest term of the old process.
     const [before, after] = [traces.get("S2.ndjson.1"), traces.get("S2.ndjson")].map(
       ([, ...steps] = []) => steps,

@@ -1,5 +1,7 @@
+import { readFileSync } from "node:fs";
 import path from "node:path";
 import type { TraceOptions } from "tla-conformance/record";
+import { isParseError, readStatements } from "../../../traces/scenario/syntax.ts";
 import type { NodeId } from "../../cluster/core.ts";
 import type { Instruction, Scenario } from "../../cluster/scenario/language.ts";
 import { parseScenario } from "../../cluster/scenario/parse.ts";
@@ -20,6 +22,7 @@ import {
 } from "../coreCluster.ts";
 import { randomSteps } from "../randomSteps.ts";
 import { memoryConstant, unwrapParsed } from "./record.ts";
+import { electorRecovery } from "./recoveryRules.ts";
 import type { ElectorProcessConfig } from "./tcpNode.ts";
 
 /**
@@ -50,12 +53,12 @@ export type ProcessesRequest =
       readonly kind: "schedule";
       readonly nodes: number;
       readonly seed: number;
-      /** The steps, or the path of a file. */
-      readonly schedule: string;
+      /** The steps, the path of a file, or a function. */
+      readonly schedule: string | CoreCluster<Election>["schedule"];
       readonly memory: "durable" | "volatile";
     };
 
-/** Runs one process for each node over TCP on 127.0.0.1, and resolves when all have exited. */
+/** Runs one process for each node over TCP on 127.0.0.1, which must recover in the end. Resolves when all have exited. */
 export const runProcesses = async (
   request: ProcessesRequest,
   context: Omit<RunContext, "seed">,
@@ -71,6 +74,7 @@ export const runProcesses = async (
         header: headerOf(plan),
       }),
       requests: { quorum: quorumRequest },
+      recovery: electorRecovery,
     },
     { ...context, seed: plan.seed },
   );
@@ -94,7 +98,10 @@ const headerOf = ({ nodes, memory, quorum, purpose }: Plan): TraceOptions => ({
   purpose,
 });
 
-interface Plan extends Pick<CoreCluster<Election>, "nodes" | "schedule" | "usesProxies" | "maxEvents"> {
+interface Plan extends Pick<
+  CoreCluster<Election>,
+  "nodes" | "schedule" | "runs" | "usesProxies" | "maxEvents"
+> {
   readonly purpose: string;
   readonly seed: number;
   readonly memory: TermPersistence;
@@ -124,7 +131,7 @@ const plainPlan = (request: Request<"random" | "schedule">): Plan => {
     notes: [],
     usesProxies: hasFaults && CAN_CUT_LINKS,
   };
-  if (request.kind === "schedule") return { ...plan, schedule: request.schedule };
+  if (request.kind === "schedule") return { ...plan, ...readSchedule(request.schedule) };
   const { ms, steps: maxEvents } = request;
   if (!hasFaults) return { ...plan, maxEvents, schedule: (live) => live.wait(ms) };
   // No quorum is below a majority, because two leaders of one term would answer each other forever.
@@ -139,6 +146,17 @@ const plainPlan = (request: Request<"random" | "schedule">): Plan => {
       await live.play(randomSteps(nodes, { seed, ms, requests, cutsLinks: CAN_CUT_LINKS }));
     },
   };
+};
+
+const readSchedule = (source: Request<"schedule">["schedule"]): Pick<Plan, "schedule" | "runs"> => {
+  if (typeof source === "function") return { schedule: source };
+  const text = source.endsWith(".scenario") ? readFileSync(source, "utf8") : source;
+  const statements = readStatements(text);
+  // `cluster()` reports an invalid schedule, but repeats only the schedules that it runs by itself.
+  const repeat = isParseError(statements)
+    ? undefined
+    : statements.findLast(({ words }) => words[0] === "repeat");
+  return { schedule: (live) => live.step(text), runs: Number(repeat?.words[1] ?? 1) };
 };
 
 const scenarioPlan = ({ file, text, steps: maxEvents, seed }: Request<"scenario">): Plan => {

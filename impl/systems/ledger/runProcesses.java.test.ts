@@ -51,8 +51,9 @@ const runFailover = async (nodeCount: number, queueCount: number) => {
 };
 
 test("seven processes keep 10,000 queues through a failover", { timeout: 4 * STAGE_MS }, async () => {
-  const { counts, inconclusive } = await runFailover(7, 10_000);
-  expect({ counts, inconclusive }).toEqual({ counts: Array(7).fill(10_000), inconclusive: [] });
+  const { counts, inconclusive, failures } = await runFailover(7, 10_000);
+  expect(counts).toEqual(Array(7).fill(10_000));
+  expect([...inconclusive, ...failures]).toEqual([]);
 });
 
 test("the traces conform before and after processes log only the number of queues", async () => {

@@ -13,6 +13,7 @@ import {
 } from "../coreCluster.ts";
 import { quorumRequest, scaleTimers } from "../election/runProcesses.ts";
 import { traceHeaders } from "./record.ts";
+import { brokerRecovery } from "./recoveryRules.ts";
 import type { BrokerProcessConfig } from "./tcpNode.ts";
 
 export interface ProcessesOptions
@@ -32,7 +33,7 @@ const REQUESTS: CoreCluster<Broker>["requests"] = {
 };
 
 /**
- * Runs brokers as processes over TCP on 127.0.0.1. Returns the directory with the broker logs (in `brokers`) and
+ * Runs brokers as processes over TCP on 127.0.0.1, which must recover in the end. Returns the directory with the broker logs (in `brokers`) and
  * the traces for each spec (in `ledger` and `election`).
  */
 export const runProcesses = async (
@@ -51,7 +52,7 @@ export const runProcesses = async (
   const config: BrokerProcessConfig = { disk, purpose: `broker processes over TCP, seed ${seed}` };
   const program = nodeProgram(import.meta.url, "tcpNode");
   const { traces, ...remarks } = await runCoreCluster<Broker>(
-    { ...options, program, configOf: () => config, requests: REQUESTS },
+    { ...options, program, configOf: () => config, requests: REQUESTS, recovery: brokerRecovery(repaired) },
     options,
   );
   const [directory] = traces;

@@ -11,10 +11,10 @@ const armed = (isRecurring = false) => {
 
 test("a timer must fire within its range, or later after a pause", () => {
   expect([900, 1000, 2000, 2100].map((now) => armed().step(now, "T"))).toEqual([
-    "its T timer fires too early",
+    "its T timer fires too early: 900 ms have passed, expected 1000 to 2000 ms",
     "",
     "",
-    "its T timer did not fire in time",
+    "its T timer did not fire in time: 2100 ms have passed, expected 1000 to 2000 ms",
   ]);
   const { monitor, step } = armed();
   monitor.notePause();

@@ -39,6 +39,17 @@ describe("the monitor in a simulated cluster", () => {
     expect(findViolations(correctStep, 8)).toEqual([]);
   });
 
+  it("names a step that arms the initial wait in place of the random wait", () => {
+    const mutantStep: StepFunction = (state, input) => {
+      const result = correctStep(state, input);
+      const isTimeout = result.action?.name === "HeartbeatTimeout";
+      return isTimeout ? { ...result, output: { ...result.output, timer: "INITIAL_WAIT" } } : result;
+    };
+    expect(findViolations(mutantStep, 0)[0]).toMatch(
+      /HeartbeatTimeout: S\d: arms INITIAL_WAIT \(8000 ms\), expected RANDOM_WAIT \(0 to 3000 ms\) .*actions\.ts:\d+\)$/,
+    );
+  });
+
   it("detects a bug that small state graphs miss: a follower that does not monitor its new leader", () => {
     const mutantStep: StepFunction = (state, input) => {
       const result = correctStep(state, input);

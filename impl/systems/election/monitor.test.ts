@@ -75,12 +75,13 @@ const EXPECTED_VIOLATIONS: Readonly<Record<string, RegExp>> = {
   "never-tries-again":
     /: S\d: a Follower has no INITIAL_WAIT or RANDOM_WAIT timer running \(protocol 1\.5\)$/,
   "gives-up-at-first-check":
-    /: S\d: times out on S\d before the inactivity interval has elapsed \(protocol 1\.6\)$/,
-  "waits-for-ever": /: S\d: does not time out on S\d after the inactivity interval \(protocol 1\.6\)$/,
-  "waits-twice-as-long": /: S\d: does not time out on S\d after the inactivity interval \(protocol 1\.6\)$/,
+    /: S\d: the leader timeout is 0 ms, expected 20000 ms \(protocol 1\.6, see .*step\.ts:\d+\)$/,
+  "waits-for-ever": /: S\d: the leader timeout never expires, expected 20000 ms /,
+  "waits-twice-as-long": /: S\d: the leader timeout is 40000 ms, expected 20000 ms /,
   "loses-leader-quietly":
     /: S\d: last reported Follower with leader S\d in term \d+ to its listeners, but is .* Nil/,
-  "forgets-to-stamp": /^ApplyLeaderHeartbeatEvent: S\d: times out on S\d before the inactivity interval/,
+  "forgets-to-stamp":
+    /^ApplyLeaderHeartbeatEvent: S\d: the leader timeout is 19\d+ ms, .* see lastLeaderHeartbeat/,
 };
 
 describe("the monitor for properties that the spec cannot express", () => {

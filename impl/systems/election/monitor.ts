@@ -1,6 +1,17 @@
 import { isCrashed, stateOf } from "../../cluster/world.ts";
 import { type EventOutcome, isRecurring, type Outcome, type World } from "../../election/core.ts";
-import type { ElectorState, NodeId, Reason, Role, StepFunction, TimerKind } from "../../elector/types.ts";
+import type {
+  ElectorState,
+  ElectorStep,
+  NodeId,
+  Reason,
+  Role,
+  StepFunction,
+  TimerKind,
+} from "../../elector/types.ts";
+import { locate } from "../repository.ts";
+import { expectedTimer, formatDelay } from "../timeouts/durations.ts";
+import { checkLeaderTimeout } from "../timeouts/leaderTimeout.ts";
 
 // Checks the protocol requirements that the spec cannot express because it has no clock: the elector's
 // timers, how long its leader may be silent, and the notifications to its listeners. Model-based tests run
@@ -214,6 +225,19 @@ const requiredTimers = (elector: ElectorState, reason: Reason): readonly TimerKi
   }
 };
 
+/** Checks that a step arms the timer of its new state. Only a start arms the longer of the two waits. */
+export const armingViolations = ({ action, state, output: { timer } }: ElectorStep): readonly string[] => {
+  if (action === null || timer === null) return [];
+  const required = action.name === "Start" ? WAIT_TIMERS.slice(0, 1) : requiredTimers(state, "NONE");
+  const expected = required.at(-1);
+  if (expected === undefined || expected === timer) return [];
+  const describe = (kind: TimerKind): string => `${kind} (${formatDelay(expectedTimer(kind).delay)})`;
+  const place = locate("impl/elector/actions.ts", `const ${action.name}`);
+  return [
+    `${state.self}: arms ${describe(timer)}, expected ${describe(expected)} (protocol 1.5, see ${place})`,
+  ];
+};
+
 export const timerViolations = (
   elector: ElectorState,
   { runningTimers, reason, mayKeepCheck }: Pick<NodeMonitor, "runningTimers" | "reason" | "mayKeepCheck">,
@@ -246,17 +270,15 @@ const timeoutViolations = (
 ): readonly string[] => {
   if (elector.role !== "Follower" || !hasLeader(elector)) return [];
   const event = { kind: "timer", timer: "HEARTBEAT_CHECK" } as const;
-  const deadline = lastContact + elector.leaderInactivityInterval;
-  const timesOut = (now: number): boolean => step(elector, { event, now }).action !== null;
-  const leader = elector.leaderId ?? elector.tentativeLeaderId ?? "";
-  return [
-    ...(timesOut(deadline - 1)
-      ? [`times out on ${leader} before the inactivity interval has elapsed (protocol 1.6)`]
-      : []),
-    ...(timesOut(deadline)
-      ? []
-      : [`does not time out on ${leader} after the inactivity interval (protocol 1.6)`]),
-  ];
+  const timesOutAfter = (ms: number): boolean =>
+    step(elector, { event, now: lastContact + ms }).action !== null;
+  const violation = checkLeaderTimeout(timesOutAfter, elector.leaderInactivityInterval);
+  if (violation === undefined) return [];
+  const place =
+    elector.lastLeaderHeartbeat === lastContact
+      ? locate("impl/elector/step.ts", "const isLeaderSilent")
+      : "lastLeaderHeartbeat in impl/elector/actions.ts and state.ts";
+  return [`the leader timeout ${violation} (protocol 1.6, see ${place})`];
 };
 
 /**

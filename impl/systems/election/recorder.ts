@@ -1,6 +1,7 @@
 import type { RecordRequest } from "tla-conformance";
 import { step as correctStep } from "../../elector/step.ts";
 import { catchingErrors, firstViolation, RequestError, withCommand, writeRun } from "../runs.ts";
+import { orWrongTimeouts } from "../timeouts/findWrongTimeouts.ts";
 import { monitoredStep } from "./monitoredStep.ts";
 import { electionRun, runSimulation, recordMutant, selectElectorStep, unwrapParsed } from "./record.ts";
 import {
@@ -39,5 +40,5 @@ export const recordRuns = ({ args, mutant, folder: directory, seed, all }: Recor
   const failures = [...scheduleRequests(all, seed), ...scenarioRequests()].flatMap((request) =>
     withCommand(tryRecord(request), `record --project election ${formatSimulationRequest(request)}`),
   );
-  return { failures };
+  return { failures: orWrongTimeouts("election", failures) };
 };

@@ -71,7 +71,10 @@ test.each<[string, Fault]>([
   ["in the wrong order", inTasks(({ messages }) => ({ messages: messages.toReversed() }))],
   ["does not exit in the state STOPPED", inTasks(() => ({ exits: false }))],
   ['is decoded as "malformed"', () => ({ decode: () => "malformed" })],
-  ["is not as configured", (core) => ({ timer: (_, disk) => core.timer("REQUEST", disk) })],
+  [
+    "INITIAL_WAIT timer fires after 10000 ms, expected",
+    (core) => ({ timer: (_, disk) => core.timer("REQUEST", disk) }),
+  ],
   [
     "starts in term 5",
     (core) => ({ create: (node, disk) => core.create(node, { ...disk, repaired: { votedIn: 5 } }) }),

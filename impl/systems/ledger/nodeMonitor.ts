@@ -2,10 +2,10 @@ import { isDeepStrictEqual } from "node:util";
 import { type Broker, type BrokerDisk, type BrokerState, LEDGER_TIMEOUTS_MS } from "../../broker/core.ts";
 import { BROKER_LIMITS, type BrokerLimits } from "../../broker/limits.ts";
 import type { Core, CoreEvent, CoreStep, NodeId, Tasks } from "../../cluster/core.ts";
-import { election } from "../../election/core.ts";
 import { TIMER_KINDS } from "../../elector/types.ts";
 import type { LedgerRequest, LedgerState } from "../../ledger/types.ts";
 import { timerViolations } from "../election/monitor.ts";
+import { checkTimer, expectedLeaderTimeout } from "../timeouts/durations.ts";
 import { wireViolations } from "../wire.ts";
 import { LEDGER_TIMERS, ledgerTimerViolations, runningAfter } from "./timers.ts";
 
@@ -73,20 +73,13 @@ function* newProcessViolations(
   const { config, log, repaired, timeouts = LEDGER_TIMEOUTS_MS } = disk;
   const term = repaired === undefined ? log.lsn[0] : Math.max(log.lsn[0], highestTerm);
   if (elector.term !== term) yield `starts in term ${elector.term}, expected ${term} (protocol 1.9)`;
-  if (elector.leaderInactivityInterval !== config.heartbeatMissCount * config.heartbeatBroadcastPeriodMs)
-    yield "does not wait for the configured number of missed heartbeats (protocol 1.6)";
-  const configured = [
-    ...TIMER_KINDS.map(
-      (timer) => [timer, election.timer(timer, { config, term, memory: "ledger" })] as const,
-    ),
-    ...LEDGER_TIMERS.map(
-      (timer) =>
-        [timer, { delay: { min: timeouts[timer], max: timeouts[timer] }, isRecurring: false }] as const,
-    ),
-  ];
-  for (const [timer, expected] of configured)
-    if (!isDeepStrictEqual(core.timer(timer, disk), expected))
-      yield `its ${timer} timer is not as configured`;
+  const [settings, actualMs] = [{ ...config, ...timeouts }, elector.leaderInactivityInterval];
+  if (actualMs !== expectedLeaderTimeout(settings))
+    yield `the leader timeout is ${actualMs} ms, expected ${expectedLeaderTimeout(settings)} ms (protocol 1.6)`;
+  for (const timer of [...TIMER_KINDS, ...LEDGER_TIMERS]) {
+    const violation = checkTimer(timer, core.timer(timer, disk), settings);
+    if (violation !== undefined) yield violation;
+  }
 }
 
 function* stepViolations(

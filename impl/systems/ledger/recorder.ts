@@ -7,6 +7,7 @@ import { readScenario, parseIntegerOption } from "../arguments.ts";
 import { findDifference, unwrapParsed, writeEarliestDifferences } from "../election/record.ts";
 import { listScenarios } from "../repository.ts";
 import { catchingErrors, eventTexts, scenarioArguments, withCommand, writeRun } from "../runs.ts";
+import { orWrongTimeouts } from "../timeouts/findWrongTimeouts.ts";
 import { recordBrokers, recordScenario } from "./record.ts";
 
 /**
@@ -31,7 +32,7 @@ export const recordRuns = ({ args, mutant, folder: directory, seed }: RecordRequ
   const failures = readScenarios().flatMap((source) =>
     withCommand(tryRecord(source), `record --project ledger ${scenarioArguments(source.file)}`),
   );
-  return { failures };
+  return { failures: orWrongTimeouts("ledger", failures) };
 };
 
 const readScenarios = (): readonly ScenarioSource[] =>

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:f
 import os from "node:os";
 import path from "node:path";
 import type { Browser, Locator } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { packageRoot } from "../../harness/common/files.ts";
 import {
   browserFile,
@@ -26,6 +26,9 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
   beforeAll(async () => {
     browser = await startBrowser();
   });
+  afterEach(() =>
+    Promise.all(browser.contexts().flatMap((context) => context.pages().map((page) => page.close()))),
+  );
   afterAll(async () => {
     await browser.close();
     rmSync(directory, { recursive: true, force: true });
@@ -86,7 +89,7 @@ describe.skipIf(browserFile === undefined)("the HTML report", () => {
       expect(await page.evaluate(STRAY_ARROWS)).toEqual([]);
     });
 
-    test("cuts off no text in a narrow window", async () => {
+    test("cuts off no text in a narrow window", { tags: "nightly" }, async () => {
       const { page } = await openReport(browser, file("real.html"), "#/");
       await page.setViewportSize(NARROW);
       const views = { "": ".results", "run/0": "mark", "compare/0/1": ".even", "spec/0": ".modules" };

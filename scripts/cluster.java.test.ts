@@ -29,6 +29,7 @@ test("an interactive session of npm run cluster conforms to both specs", async (
   expect(output).toMatch(/parcels \(ship\)/);
   expect(output).toMatch(/S1 +no process/);
   expect(output).toMatch(/unknown command "fly"/);
+  expect(output).toContain("all nodes are connected and agree");
   expect(output).toMatch(/election: all \d+ events conform[\s\S]*ledger: all \d+ events conform/);
   expect(status).toBe(0);
 }, 120_000);

@@ -45,3 +45,36 @@ test.runIf(CAN_CUT_LINKS)(
     expect(run.inconclusive).toEqual([]);
   },
 );
+
+test.skipIf(process.platform === "win32")(
+  "a run fails if the nodes do not agree after a dialer and an acceptor have restarted",
+  { tags: "nightly", timeout: 300_000 },
+  async () => {
+    const run = await runCoreCluster<Counter>(
+      {
+        nodes: serverNames(3),
+        program: nodeProgram(import.meta.url, "../cluster/fixtures/counterNode"),
+        configOf: () => ({}),
+        usesProxies: false,
+        schedule: (live) => live.restartDialerAndAcceptor(),
+        recovery: {
+          findDisagreement: () => "they never agree",
+          findWeaknesses: () => [],
+          undoRequests: () => [],
+          describe: ({ value }) => `value ${value}`,
+        },
+      },
+      {
+        folder: path.join(folder, "stuck"),
+        seed: 1,
+        signal: new AbortController().signal,
+        progress: () => undefined,
+      },
+    );
+    expect(run.failures).toEqual([
+      expect.stringMatching(
+        /they never agree\n {2}S1: incarnation 2, .*\n {2}S2: incarnation 1, .*\n {2}S3: incarnation 2, /u,
+      ),
+    ]);
+  },
+);

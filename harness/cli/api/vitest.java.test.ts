@@ -292,6 +292,15 @@ it("responds", () => { call.hadNoEffect(); c1.take(); });`);
       expect(status).toBe(1);
     });
 
+    test("validates the traces of a project that inherits the plugin", () => {
+      const projects = [{ extends: true, test: { name: "heir" } }];
+      const { status, output } = run('it("takes twice", () => { c1.take(); c1.take(); });', {
+        options: { [version === "3.1.1" ? "workspace" : "projects"]: projects },
+      });
+      expect(output).toContain("1 of 2 events matched");
+      expect(status).toBe(1);
+    });
+
     test("doubts a project that does not inherit the plugin", () => {
       const bare = { extends: false, test: { name: "bare", globals: true } };
       const heir = { extends: true, test: { name: "heir" } };

@@ -23,7 +23,7 @@ import { finishRecording, RECORDING, removeRecordings } from "./vitestRecordings
 import { isPartialRun } from "./vitestSelection.ts";
 
 interface VitestConfig {
-  readonly env?: Readonly<Record<string, string | undefined>>;
+  env?: Readonly<Record<string, string | undefined>>;
   readonly setupFiles?: string[];
   readonly sequence?: { setupFiles?: string };
 }
@@ -68,6 +68,11 @@ export const conformance = (options: CheckOptions = {}): ConformancePlugin => {
     },
     config: () => ({ test: { setupFiles: [setup, setupEnd], globalSetup, env } }),
     configureVitest: ({ vitest, project }) => {
+      // A project that shares the root's Vite server inherits the plugin, but not the result of its `config`.
+      if (project?.config.setupFiles?.every((file) => path.relative(file, setup) !== "") === true) {
+        project.config.setupFiles.push(setup, setupEnd);
+        project.config.env = { ...project.config.env, ...env };
+      }
       // Before vitest 5, the root config has the `sequence` of all projects.
       for (const config of [vitest.config, project?.config]) orderSetupFiles(setup, setupEnd, config);
       const { reporters } = vitest.config;

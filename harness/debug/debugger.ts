@@ -83,6 +83,8 @@ interface DebuggerOptions {
 export class Debugger {
   /** The trace that was opened. Its number is 0. */
   readonly openedTrace: DebuggedTrace;
+  /** How the opened trace orders the events of a merged run. */
+  readonly interleaving: Trace["interleaving"];
   /** The number of the event at position 0. It is above 1 if the log starts mid-run. */
   readonly firstSeq: number;
   readonly specNames: SpecNames;
@@ -122,6 +124,7 @@ export class Debugger {
       timeoutSeconds: Math.min(session.timeoutSeconds ?? Infinity, TIMEOUT_SECONDS),
     });
     const trace = validatedPartOf(opened.trace, spec);
+    this.interleaving = trace.leadIn === undefined ? trace.interleaving : undefined;
     this.firstSeq = firstSeqAfter(trace.leadIn);
     this.openedTrace = this.#addTrace({ ...opened, trace });
     this.specNames = { names: listSpecNames(spec), modelValues: [...spec.modelValues] };

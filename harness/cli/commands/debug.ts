@@ -215,7 +215,8 @@ export const serveTrace = async (
   { modelValues }: Pick<LoadedSpec, "modelValues">,
 ): Promise<DebugServer> => {
   const { file, header, events } = traceDebugger.openedTrace;
-  const baseSources = createReportSources(readReportFile, () => Promise.resolve({ file, header, events }));
+  const trace = { file, header, events, interleaving: traceDebugger.interleaving };
+  const baseSources = createReportSources(readReportFile, () => Promise.resolve(trace));
   const sources = { ...baseSources, modelValuesOf: () => modelValues };
   return serveDebugger(
     traceDebugger,

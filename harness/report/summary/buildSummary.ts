@@ -1,5 +1,5 @@
 import { sumRecordCounts } from "../../../traces/logs/recordCounts.ts";
-import { joinNames, pluralize } from "../../common/text.ts";
+import { firstLine, joinNames, pluralize } from "../../common/text.ts";
 import { overallVerdict } from "../../common/verdict.ts";
 import { toDisplayPath } from "../cases/displayPath.ts";
 import { displaying } from "../display.ts";
@@ -142,15 +142,25 @@ const listCompared = ({ check, replays, simulations = [], regressions = [] }: Pr
 };
 
 /** Lists what else a pass of the system does not show. */
-const listLimits = ({ check, replays }: ProjectReport): readonly string[] => {
+const listLimits = ({ check, replays, recording }: ProjectReport): readonly string[] => {
   const traces = check?.traces ?? [];
   const pendingCount = traces.filter(({ pending }) => pending?.obligations.length).length;
   return flattenLines(
     count(sum(replays, "outside"), "transition").map((text) => `not tested: ${text} outside the model`),
     count(pendingCount, "trace").map((text) => `${text} with pending obligations`),
     describeUnusedPatterns(sumRecordCounts(traces.map(({ records }) => records)), 3),
+    // The notes of a cluster only describe each of its runs.
+    recording?.clusterRuns === undefined && listNotes(recording?.notes ?? []),
   );
 };
+
+const MAX_NOTES = 3;
+
+const listNotes = (notes: readonly string[]): readonly string[] =>
+  flattenLines(
+    notes.slice(0, MAX_NOTES).map(firstLine),
+    count(Math.max(0, notes.length - MAX_NOTES), "more note").map((text) => `and ${text} (see --verbose)`),
+  );
 
 const modelNote = ({ targets }: RunReport): readonly SummaryLine[] => {
   const models = targets.flatMap(({ model }) => model.models);

@@ -106,6 +106,8 @@ test.for<readonly [string, object]>([
   ["nothing: the config file sets no traces, record or driver", NO_CODE],
   ["from 5 of 8 log records", withTrace({ records: { read: 8, mapped: 5, skipped: 3, skippedKinds: [] } })],
   ["1 trace with pending obligations", withTrace({ pending: { obligations: [{}] } })],
+  ["3 restarts", { recording: { notes: ["3 restarts"], shrink: [] } }],
+  ["and 2 more notes", { recording: { notes: ["a", "b", "c", "d", "e"], shrink: [] } }],
   ["7 of 9 transitions", { replays: [{ ...REPLAY, edgesCovered: 7 }] }],
   ["not tested: 2 transitions outside the model", { replays: [{ ...REPLAY, outside: 2 }] }],
   ["with 1 known deviation", { replays: [{ ...REPLAY, deviations: [{ id: "a" }] }] }],

@@ -138,7 +138,7 @@ export default defineConfig({
     },
     {
       name: "election/servers",
-      description: "the electors of the same servers",
+      description: "the electors of our complete nodes, as servers with simulated sockets and disks",
       spec: "spec/election/SimulatedElection.tla",
       cfg: "spec/election/servers.cfg",
       code: ["impl/elector", ...SERVERS],

@@ -13,6 +13,7 @@ import { decide } from "../decide/decide.ts";
 import type { RunInput } from "../read/run.ts";
 import { validateTraces, type RunSession } from "../validateTraces.ts";
 import type { CheckReport, Divergence, DivergenceReason } from "../checkReport.ts";
+import { variablesOfPaths } from "../matcher/requiredValue.ts";
 import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { decodeTrace } from "../../../traces/format/decode.ts";
 import { encodeTrace } from "../../../traces/format/encode.ts";
@@ -132,10 +133,22 @@ export const hasUnlistedStates = ({ incomplete = [] }: Divergence): boolean =>
 /**
  * Returns whether two traces diverge for the same reason. The events must have the same action, and their
  * first reasons must be the same conjunct, the same part of the state (ignoring indexes), the same property,
- * or the same kind of failure.
+ * or the same kind of failure. A variable must differ at the same assignment, if both are known.
  */
 export const hasSameReason = (left: Divergence, right: Divergence): boolean =>
-  left.action === right.action && reasonKey(left.why[0]) === reasonKey(right.why[0]);
+  left.action === right.action &&
+  reasonKey(left.why[0]) === reasonKey(right.why[0]) &&
+  haveSameAssignment(left, right);
+
+const haveSameAssignment = (...divergences: readonly Divergence[]): boolean => {
+  const keys = divergences.flatMap(({ why: [reason], assignments = [] }) => {
+    const names = reason?.kind === "state" ? variablesOfPaths([reason.path]) : [];
+    return assignments
+      .filter(({ variable }) => names.includes(variable))
+      .map(({ at, calls }) => JSON.stringify([at, calls]));
+  });
+  return new Set(keys).size <= 1;
+};
 
 /** Returns a key that is equal for equal reasons. */
 const reasonKey = (reason: DivergenceReason | undefined): string => {

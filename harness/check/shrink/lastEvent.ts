@@ -71,8 +71,8 @@ export const applyChange = (before: TlaValue, after: TlaValue, base: TlaValue): 
   if (sameValue(before, after)) return base;
   if (before.kind === "int" && after.kind === "int" && base.kind === "int") {
     const sum = BigInt(base.value) + BigInt(after.value) - BigInt(before.value);
-    // A decrease that would give a counter a negative value is more likely a reset.
-    return sum < 0 && after.value >= 0 ? after : int(sum);
+    // A change to zero that would give a counter a negative value is more likely a reset.
+    return sum < 0 && after.value === 0 ? after : int(sum);
   }
   if (before.kind === "set" && after.kind === "set" && base.kind === "set") {
     const removed = without(before.elements, after.elements);

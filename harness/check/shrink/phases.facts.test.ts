@@ -42,3 +42,10 @@ test("removing a fact keeps the others, except that arguments are removed with t
   const actionsOnly = facts.filter(({ field }) => field === "action");
   expect(keepFacts(events, actionsOnly)).toEqual([{ seq: 1, node: "S1", action: "Go" }, { seq: 2 }]);
 });
+
+test("the state before an event has facts too", () => {
+  const asserting: readonly TraceEvent[] = [{ seq: 1, before: { open: true, log: [] } }];
+  const facts = factsOf(asserting);
+  expect(keepFacts(asserting, facts)).toEqual(asserting);
+  expect(keepFacts(asserting, facts.slice(1))).toEqual([{ seq: 1, before: { log: [] } }]);
+});

@@ -146,8 +146,8 @@ export const dropFacts = async (context: ShrinkContext): Promise<boolean> => {
   };
   // Each argument that is removed multiplies the states, and so does the state of an event that names no action.
   if (context.best.get().trace.events.every(({ event }) => event.action !== undefined))
-    await drop(["state"], false);
-  return drop(["state", "args"], true);
+    await drop(["before", "state"], false);
+  return drop(["before", "state", "args"], true);
 };
 
 /** The maximum total number of events or facts in the candidates of one round. */
@@ -357,43 +357,51 @@ export const sizeOfTrace = ({ trace }: Pick<DivergingTrace, "trace">) => ({
 /** One piece of information logged by the event at index `event`. */
 interface Fact {
   readonly event: number;
-  readonly field: "action" | "args" | "state";
+  readonly field: "action" | "args" | "before" | "state";
   /** The name of the argument or variable. */
   readonly name: string;
   /** The index of the logged function entry, or 0 for a complete value. */
   readonly point: number;
 }
 
+type LoggedState = NonNullable<TraceEvent["state"]>;
+
 /** Returns all facts that the events log. */
 export const factsOf = (events: readonly TraceEvent[]): readonly Fact[] =>
-  events.flatMap(({ action, args = {}, state = {} }, event) => {
+  events.flatMap(({ action, args = {}, before = {}, state = {} }, event) => {
     const fact = (field: Fact["field"], name = "", point = 0): Fact => ({ event, field, name, point });
+    const valueFacts = (field: Fact["field"], values: LoggedState): readonly Fact[] =>
+      Object.entries(values).flatMap(([name, logged]) =>
+        (isPartialFunction(logged) ? logged["#at"] : [logged]).map((_, point) => fact(field, name, point)),
+      );
     return [
       ...(action === undefined ? [] : [fact("action")]),
       ...Object.keys(args).map((name) => fact("args", name)),
-      ...Object.entries(state).flatMap(([name, logged]) =>
-        (isPartialFunction(logged) ? logged["#at"] : [logged]).map((_, point) => fact("state", name, point)),
-      ),
+      ...valueFacts("before", before),
+      ...valueFacts("state", state),
     ];
   });
 
 /** Reduces the events to the given facts. An event that loses its action also loses its arguments. */
 export const keepFacts = (events: readonly TraceEvent[], facts: readonly Fact[]): readonly TraceEvent[] => {
   const factKeys = new Set(facts.map(keyOf));
-  return events.map(({ action, args = {}, state = {}, ...rest }, event) => {
+  return events.map(({ action, args = {}, before = {}, state = {}, ...rest }, event) => {
     const has = (field: Fact["field"], name = "", point = 0): boolean =>
       factKeys.has(keyOf({ event, field, name, point }));
     const isNamed = action !== undefined && has("action");
     const remainingArgs = Object.entries(args).filter(([name]) => isNamed && has("args", name));
-    const remainingState = Object.entries(state).flatMap(([name, value]) => {
-      if (!isPartialFunction(value)) return has("state", name) ? [[name, value] as const] : [];
-      const points = value["#at"].filter((_, point) => has("state", name, point));
-      return points.length === 0 ? [] : [[name, { "#at": points }] as const];
-    });
+    const keepValues = (field: Fact["field"], values: LoggedState) =>
+      Object.entries(values).flatMap(([name, value]) => {
+        if (!isPartialFunction(value)) return has(field, name) ? [[name, value] as const] : [];
+        const points = value["#at"].filter((_, point) => has(field, name, point));
+        return points.length === 0 ? [] : [[name, { "#at": points }] as const];
+      });
+    const [remainingBefore, remainingState] = [keepValues("before", before), keepValues("state", state)];
     return {
       ...rest,
       ...(isNamed && { action }),
       ...(remainingArgs.length > 0 && { args: Object.fromEntries(remainingArgs) }),
+      ...(remainingBefore.length > 0 && { before: Object.fromEntries(remainingBefore) }),
       ...(remainingState.length > 0 && { state: Object.fromEntries(remainingState) }),
     };
   });

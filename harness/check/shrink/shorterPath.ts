@@ -195,8 +195,8 @@ const readPath = (path: EncodedPath, question: Question, spec: DeclaredSpec): re
   const states = { from: named(itemAt(targets, 0)), to: named(path.end.map(valueAt)) };
   const lastEvents = focus
     ? [
-        ...(focus.variable.state ? [moveEvent(focus.variable, states, spec.modelValues)] : []),
-        focus.entry,
+        // The logged value itself would be wrong after almost any path, whatever the bug is.
+        focus.variable.state ? moveEvent(focus.variable, states, spec.modelValues) : focus.entry,
         ...(path.violating ? [{ ...focus.entry, state: logged(path.violating) }] : []),
       ]
     : events.slice(-1);

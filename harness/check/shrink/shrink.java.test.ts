@@ -2,6 +2,8 @@ import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { encodeTrace } from "../../../traces/format/encode.ts";
+import { writeFiles } from "../../../traces/fixtures/writeFiles.ts";
+import { callCommand } from "../../cli/fixtures/callCommand.ts";
 import { withTempDir, createTestSession } from "../fixtures/validate.ts";
 import { fill, note, makeTrace, turn, type DraftEvent } from "../mutate/fixtures/traces.ts";
 import { loadValve } from "../mutate/fixtures/valve.ts";
@@ -114,3 +116,24 @@ describe("shrink", () => {
     expect(lines.length).toBeLessThan(events.length);
   });
 });
+
+test.for([2, 3, 5])("keeps the branch of a bug that needs %i earlier steps", { tags: "nightly" }, (size) =>
+  withTempDir(async (directory) => {
+    // The full buffer fails to evict its first element.
+    const items = Array.from({ length: size + 1 }, (_, index) => index + 1);
+    const events = items.map((v) => ({ action: "Put", args: { v }, state: { buffer: items.slice(0, v) } }));
+    const spec = String.raw`---- MODULE Ring ----
+EXTENDS Naturals, Sequences
+VARIABLE buffer
+Init == buffer = << >>
+Put(v) == IF Len(buffer) < ${size} THEN buffer' = Append(buffer, v)
+          ELSE buffer' = Append(Tail(buffer), v)
+Next == \E v \in 1..6 : Put(v)
+====`;
+    const trace = events.map((event) => `${JSON.stringify(event)}\n`).join("");
+    writeFiles({ "Ring.tla": spec, "Ring.cfg": "INIT Init NEXT Next", "ring.ndjson": trace }, directory);
+    const args = "shrink ring.ndjson --spec Ring.tla --cfg Ring.cfg --json".split(" ");
+    const { shrunk } = JSON.parse((await callCommand(args, directory)).stdout) as ShrinkReport;
+    expect(shrunk).toMatchObject({ events: size + 1, divergence: { assignments: [{ at: { line: 6 } }] } });
+  }),
+);

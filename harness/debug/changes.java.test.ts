@@ -1,13 +1,16 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
+import type { CheckReport } from "../check/checkReport.ts";
 import { withTempDir } from "../check/fixtures/validate.ts";
 import type { InputOptions } from "../cli/commands/check/findInput.ts";
 import { openDebugger } from "../cli/commands/debug.ts";
 import { INPUT_KINDS, writeInput } from "../cli/commands/fixtures/inputKinds.ts";
+import { callCommand } from "../cli/fixtures/callCommand.ts";
 import { orFail } from "../cli/session/command.ts";
 import { packageFile } from "../common/files.ts";
 import { toTraceEdit } from "./changes.ts";
+import type { EventChange } from "./protocol.ts";
 
 const context = { env: process.env, progress: () => undefined, signal: new AbortController().signal };
 const NIGHTLY = { tags: "nightly", timeout: 300_000 };
@@ -70,6 +73,79 @@ test.each([
     expect(await verdictAfterRoundTrip(path.join(directory, "door.log"), options)).toBe(verdict);
   }),
 );
+
+const CELL = String.raw`---- MODULE Cell ----
+EXTENDS Naturals
+VARIABLE x
+Init == x = 0
+Write(v) == x' = v
+Read(v) == v = x /\ UNCHANGED x
+Next == \E v \in 0..2 : Write(v) \/ Read(v)
+====`;
+
+const HISTORY = [
+  { node: "a", action: "Write", args: { v: 1 }, began: 1, id: "pending" },
+  { node: "b", action: "Write", args: { v: 2 }, began: 10, ended: 20 },
+  { node: "b", action: "Read", args: { v: 2 }, began: 30, ended: 40 },
+  { node: "c", action: "Read", args: { v: 2 }, began: 35, ended: 60 },
+];
+
+test("an edit of a history has the verdict of its file, or is refused if it changes the order", () =>
+  withTempDir(async (outDir) => {
+    const write = (name: string, events: readonly object[]): string => {
+      writeFileSync(path.join(outDir, name), events.map((event) => `${JSON.stringify(event)}\n`).join(""));
+      return path.join(outDir, name);
+    };
+    const spec = path.join(outDir, "Cell.tla");
+    writeFileSync(spec, CELL);
+    writeFileSync(path.join(outDir, "Cell.cfg"), "INIT Init NEXT Next");
+    const options = { spec, cfg: path.join(outDir, "Cell.cfg"), outDir };
+    const { traceDebugger } = orFail(await openDebugger([write("h.ndjson", HISTORY)], options, context));
+    const { openedTrace } = traceDebugger;
+    const apply = (change: EventChange) => traceDebugger.edit(orFail(toTraceEdit(openedTrace, [change])));
+    try {
+      const verdicts = new Map<string, string>();
+      for (const [position, { event }] of openedTrace.events.entries()) {
+        const changed = [0, 1, 2].map((v) => ({ ...event, args: { v } }));
+        for (const [index, edited] of [...changed, undefined].entries()) {
+          const events = openedTrace.events.flatMap((other) =>
+            other.event === event ? (edited ?? []) : other.event,
+          );
+          const lines = events
+            .map(({ seq: _seq, ...line }) => line)
+            .toSorted((a, b) => Number(a.began) - Number(b.began));
+          const change = edited ? { edited: JSON.stringify(edited) } : { isSkipped: true };
+          verdicts.set(
+            write(`${position}-${index}.ndjson`, lines),
+            orFail(await apply({ position, ...change })).report.verdict,
+          );
+        }
+      }
+      const args = [
+        "check",
+        ...verdicts.keys(),
+        "--spec",
+        spec,
+        "--cfg",
+        options.cfg,
+        "--json",
+        "--no-advice",
+      ];
+      const { traces } = JSON.parse((await callCommand(args, outDir)).stdout) as CheckReport;
+      expect(traces.map(({ verdict }) => verdict)).toEqual([...verdicts.values()]);
+      expect(new Set(verdicts.values())).toEqual(new Set(["conforms", "diverges"]));
+      const first = openedTrace.events[0]?.event;
+      for (const fields of [{ began: 0 }, { node: "z" }, { after: ["pending"] }])
+        expect(await apply({ position: 0, edited: JSON.stringify({ ...first, ...fields }) })).toMatchObject({
+          problems: [
+            { message: expect.stringContaining(`cannot set ${Object.keys(fields).join()},`) as string },
+          ],
+        });
+      expect(await apply({ position: 1, inserted: JSON.stringify(HISTORY[1]) })).toMatchObject({ ok: false });
+    } finally {
+      await traceDebugger.close();
+    }
+  }));
 
 const stepsEndingWith = (n: number) => [
   { node: "b", action: "Add", args: { n: 1 } },

@@ -1,11 +1,11 @@
 import path from "node:path";
 import { failure, success, type Result } from "../../traces/problem.ts";
-import type { LocatedEvent, Trace } from "../../traces/format/trace.ts";
+import type { LocatedEvent, RunOrder, Trace } from "../../traces/format/trace.ts";
 import type { Divergence, TraceReport } from "../check/checkReport.ts";
 import { formatActionCall } from "../check/explain/corrections/correctionText.ts";
 import type { Segment } from "../check/convert/composition.ts";
 import { fromAuthoredEvent } from "../check/convert/authoredForms.ts";
-import { firstSeqAfter, joinLeadIn, validatedPartOf } from "../check/assemble/leadIn.ts";
+import { firstSeqAfter, joinLeadIn, validatedPartOf, type ValidatedPart } from "../check/assemble/leadIn.ts";
 import { validateBeforeSaving } from "../check/storedTrace.ts";
 import { findMatchingStates, findPath, withVocabularyOf, type Match } from "../check/search/matches.ts";
 import { validateBatch } from "../check/schedule/batches.ts";
@@ -303,7 +303,7 @@ export class Debugger {
 
   /**
    * Validates an edit of the trace `from.trace`, and assigns it a new number. If that is a merged run, the first
-   * `from.position` events keep their order, and the others may take any order that the logs allow.
+   * `from.position` events keep their order if they can match in it, or if the user has placed an event.
    */
   async validate(
     events: readonly EventOrStep[],
@@ -319,19 +319,22 @@ export class Debugger {
       { ...source.value.trace, gap, logEnd, order: source.value.order },
       events,
       this.#spec,
+      isReordered,
     );
     if (!draft.ok) return draft;
     const { order, ...edited } = draft.value;
     const fixedCount = Math.min(from.position, edited.events.length);
-    const runs = [{ ...joinLeadIn(edited), order: order && withFixedPrefix(order, fixedCount) }];
-    const result = await this.#run(({ session }) => validateTraces(runs, this.#spec, session));
-    const [validatedTrace] = decideRuns(result).traces;
-    if (validatedTrace === undefined) return failure(...result.report.errors);
-    const report = {
-      file: validatedTrace.file,
-      ...withDoubtOf(this.openedTrace.report, validatedTrace).report,
-    };
-    const trace = withEventObjects(result.reordered.get(edited.file) ?? edited);
+    const isOrderFixed =
+      (isReordered ?? source.value.isOrderFixed) === true || events.some((event) => !("seq" in event));
+    let result = await this.#search(edited, order && withFixedPrefix(order, fixedCount));
+    if (result.ok && order && !isOrderFixed && result.value.report.verdict !== "conforms") {
+      const { verdict, matched } = result.value.report;
+      const free = await this.#search(edited, order);
+      if (!free.ok || free.value.report.verdict !== verdict || free.value.report.matched > matched)
+        result = free;
+    }
+    if (!result.ok) return result;
+    const { trace, report } = result.value;
     const indexes = trace.interleaving?.indexes;
     return success(
       this.#addTrace({
@@ -339,8 +342,21 @@ export class Debugger {
         report,
         order: order && indexes && projectOrder(order, indexes),
         isReordered: isReordered ?? source.value.isReordered,
+        isOrderFixed,
       }),
     );
+  }
+
+  /** Validates the events of an edit in the orders that a relation allows. */
+  async #search(edited: ValidatedPart, order: RunOrder | undefined): Promise<Result<TraceWithReport>> {
+    const runs = [{ ...joinLeadIn(edited), order }];
+    const result = await this.#run(({ session }) => validateTraces(runs, this.#spec, session));
+    const [validated] = decideRuns(result).traces;
+    if (validated === undefined) return failure(...result.report.errors);
+    return success({
+      trace: withEventObjects(result.reordered.get(edited.file) ?? edited),
+      report: { file: validated.file, ...withDoubtOf(this.openedTrace.report, validated).report },
+    });
   }
 
   /** Returns the line from which an event was converted. An edit of a single log has its own line numbers. */
@@ -415,13 +431,15 @@ export class Debugger {
     const { trace, report, order } = added;
     this.#session = withVocabularyOf([segmentOf(trace, this.#spec, 0, Infinity)], this.#spec, this.#session);
     const navigator = this.#navigate(trace, report.stuck && report.matched);
+    const isMerged = (order?.processes.length ?? 1) > 1;
     const debugged = {
       number: this.#traces.length,
       file: trace.file,
       header: trace.header,
       events: trace.events,
       report,
-      isMerged: (order?.processes.length ?? 1) > 1,
+      isMerged,
+      isOrderFixed: isMerged && added.isOrderFixed === true,
     };
     this.#traces.push({ ...added, debugged, navigator });
     return debugged;

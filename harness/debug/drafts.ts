@@ -1,5 +1,6 @@
+import { isDeepStrictEqual } from "node:util";
 import { decodeTrace } from "../../traces/format/decode.ts";
-import { allOf, failure, success, type Result } from "../../traces/problem.ts";
+import { allOf, failure, success, type Problem, type Result } from "../../traces/problem.ts";
 import type { TraceEvent } from "../../traces/format/traceTypes.ts";
 import { firstSeqAfter, splitLeadIn, type ValidatedPart } from "../check/assemble/leadIn.ts";
 import { fromAuthoredTrace } from "../check/convert/authoredForms.ts";
@@ -12,7 +13,9 @@ import { toNamedValues, parseState } from "./state.ts";
 import { mapKeepingDigits } from "../check/convert/values/mapValues.ts";
 import { projectOrder } from "../../traces/ordering/editOrder.ts";
 import { TIME_FIELDS } from "../../traces/ordering/exactTimes.ts";
-import { withoutReferences } from "../../traces/ordering/sequentialTrace.ts";
+import { REFERENCES, withoutReferences } from "../../traces/ordering/sequentialTrace.ts";
+import { isOperation } from "../../traces/ordering/times.ts";
+import { joinNames } from "../common/text.ts";
 
 /**
  * Builds a trace from untrusted events and renumbers them. Fails with the problems that a file with these
@@ -65,12 +68,13 @@ const toEvent = (draft: EventOrStep, spec: LoadedSpec): Result<object> => {
 /**
  * Like `parseDraftTrace`, for an edit of a run. A draft with the `seq` of one of the run's events keeps what is known
  * about its times and about lost events before it. In a merged run, it also keeps its log line and its place in the
- * happens-before relation.
+ * happens-before relation, so it must not change the fields that gave it that place, unless `isReordered`.
  */
 export const parseEdit = async (
   run: ValidatedPart,
   drafts: readonly EventOrStep[],
   spec: DeclaredSpec,
+  isReordered = false,
 ): Promise<Result<ValidatedPart>> => {
   const { order, gap, leadIn, logEnd } = run;
   const parsed = await parseDraftTrace(
@@ -82,6 +86,12 @@ export const parseEdit = async (
   const sources = drafts.map((draft) =>
     "seq" in draft && typeof draft.seq === "number" ? draft.seq - firstSeqAfter(leadIn) : undefined,
   );
+  const refusals = parsed.value.events.flatMap(({ event }, index) => {
+    const draft = drafts[index] ?? {};
+    if (isReordered || isTakenStep(draft) || (order === undefined && !isOperation(event))) return [];
+    return checkOrderFields({ ...draft, ...event }, run.events[sources[index] ?? -1]?.event);
+  });
+  if (refusals.length > 0) return failure(...refusals);
   const events = parsed.value.events.map((located, index) => {
     const source = run.events[sources[index] ?? -1];
     if (source === undefined) return located;
@@ -92,6 +102,16 @@ export const parseEdit = async (
       : { ...source, tookEffect: undefined, event: { ...idFieldsOf(source.event), ...event } };
   });
   return success({ ...parsed.value, events, gap, logEnd, order: order && projectOrder(order, sources) });
+};
+
+/** Refuses a change that would have given the run another order. A new event has its place from its position. */
+const checkOrderFields = (edited: TraceEvent, source: TraceEvent | undefined): readonly Problem[] => {
+  const fields = [...TIME_FIELDS, ...REFERENCES, ...(source ? ["node"] : [])].filter(
+    (field) => !isDeepStrictEqual(Reflect.get(edited, field), source && Reflect.get(source, field)),
+  );
+  if (fields.length === 0) return [];
+  const message = `event ${edited.seq}: the debugger cannot set ${joinNames(fields)}, because the order of the run was computed when it was opened`;
+  return [{ code: "USE062", message, repair: "Make this change in the log, and open it again." }];
 };
 
 /** JSON omits the symbols that hold the exact digits and the ranges of times. They stay valid while the times do. */

@@ -33,6 +33,8 @@ export interface DebuggedTrace {
   readonly report: TraceReport;
   /** Whether the events come from several processes, and a search has ordered them. */
   readonly isMerged: boolean;
+  /** Whether the verdict is only about the orders in which the events up to the edit keep their places. */
+  readonly isOrderFixed: boolean;
 }
 
 /** The names that expressions and events may use. */

@@ -14,6 +14,8 @@ export interface TraceWithReport {
   readonly order?: RunOrder | undefined;
   /** Set if the user has chosen an order. The times of an operation may then differ from the logged ones. */
   readonly isReordered?: boolean | undefined;
+  /** Set if the user has chosen an order or placed an event, so that the verdict is only about such orders. */
+  readonly isOrderFixed?: boolean | undefined;
 }
 
 /** Returns the first form of a run whose file has the verdict of the run, with the report for that file. */

@@ -2,7 +2,15 @@ import type { Trace } from "../format/trace.ts";
 import { lineOrderOf } from "./lineOrder.ts";
 
 /** The fields that relate an event to others. They become invalid when events are moved or removed. */
-const REFERENCES = new Set(["nodeSeq", "clock", "id", "after", "sent", "received", "late"]);
+export const REFERENCES: ReadonlySet<string> = new Set([
+  "nodeSeq",
+  "clock",
+  "id",
+  "after",
+  "sent",
+  "received",
+  "late",
+]);
 
 /** Returns an event without them, for a run whose happens-before relation has been computed. */
 export const withoutReferences = <Event extends object>(event: Event): Event =>

@@ -59,7 +59,7 @@ test.each<[keyof typeof LOGS, string, string, RegExp]>([
   ["message", "validate", "diverges", /"received":"m"/u],
   ["overlap", "where", "conforms", /began/u],
   ["overlap", "goto 1; first 2", "diverges", /Add.*See/su],
-  ["overlap", "goto 1; set n = 1", "diverges", /See.*Add/su],
+  ["overlap", "goto 1; set n = 1", "conforms", /began/u],
   ["indeterminate", "goto 2; first 2; validate", "conforms", /^(?!.*ended)/su],
   ["late", "where", "inconclusive", /"late":0/u],
   ["late", "validate", "inconclusive", /"late":0/u],

@@ -141,7 +141,7 @@ test("the debugger shows the next event of each log, and takes another one first
          3  run/a.log:2  Add(n = 2)
       >  4  run/a.log:3  See(n = 8)
          5  run/b.log:2  See(n = 9)
-      diverges, 4 of 5 events matched, with the order up to here fixed
+      diverges, 4 of 5 events matched
       event 4 of 5, a, run/a.log, line 3: See(n = 2)
         no state change
         log: {"node":"a","action":"See","args":{"n":8}}

@@ -600,7 +600,7 @@ const formatVerdict = (trace: DebuggedTrace, traceDebugger: Debugger): string =>
   const report = traceDebugger.display(trace.report);
   return (
     `${report.verdict}, ${report.matched} of ${pluralize(report.events, "event")} matched` +
-    (trace.isMerged && trace.number > 0 ? ", with the order up to here fixed" : "") +
+    (trace.isOrderFixed ? ", with the order up to here fixed" : "") +
     (report.divergence?.unmet ? `; ${report.divergence.summary}` : "") +
     (report.reason === undefined ? "" : `; ${report.reason}`)
   );

@@ -71,7 +71,7 @@ export const DebugView = ({ data, number, event, renderRun }: DebugViewProps) =>
         {traces.slice(1).map((trace) => (
           <TraceLink key={trace.number} {...trace} name={`edit ${trace.number}`} shown={number} />
         ))}
-        {edit?.number === number && edit.isMerged && (
+        {edit?.number === number && edit.isOrderFixed && (
           <span class="note">with the order fixed up to the last change</span>
         )}
       </nav>

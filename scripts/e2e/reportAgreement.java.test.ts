@@ -106,8 +106,15 @@ const replayDimmer = (
   kind: keyof typeof DIMMERS,
   bug: string,
   ...args: readonly string[]
-): Promise<Reports> =>
-  expectAgreement(["replay", ...DIMMERS[kind], "--driver", "driver.mjs", ...args], createDimmer(bug));
+): Promise<Reports> => {
+  const directory = createDimmer(bug);
+  writeFileSync(path.join(directory, "names.json"), JSON.stringify({ actionNames: "outer" }));
+  const names = kind === "instance" ? ["--config", "names.json"] : [];
+  return expectAgreement(
+    ["replay", ...DIMMERS[kind], ...names, "--driver", "driver.mjs", ...args],
+    directory,
+  );
+};
 
 describe("the reports of a check", { timeout: 600_000 }, () => {
   test("agree on traces/invalid", async () => {
@@ -153,7 +160,7 @@ describe("the reports of a replay", { timeout: 600_000 }, () => {
     ["plain", "start", [], "Dimmer.tla:5:1: initial state: level: "],
     ["plain", "throws", [], "Dimmer.tla:15:3: step 1: "],
     ["plain", "accepts", [], "Dimmer.tla:12:1: step 2: "],
-    ["plain", "memory", ["--negative", "none", "--simulate", "50"], "Dimmer.tla:12:1: step 2: level: "],
+    ["plain", "memory", ["--simulate", "50"], "Dimmer.tla:12:1: step 1: level: "],
     ["plain", "stuck", ["--path", "Up > Down > Up > Up"], "Dimmer.tla:12:1: step 4: level: "],
     ["plain", "start", ["--path", "Up"], "Dimmer.tla:5:1: initial state: level: "],
     ["plain", "stuck", ["--simulate", "20"], "Dimmer.tla:12:1: step 2: level: "],

@@ -101,9 +101,9 @@ describe("run in a user's project", () => {
   it("gives the same report when it is split into three shards", { tags: "nightly" }, async () => {
     const directory = project("shared");
     for (const shard of ["1/3", "2/3", "3/3"])
-      expect((await inOwnProcess(directory, "run", "--shard", shard)).status).toBe(0);
+      expect((await inOwnProcess(directory, "run", "--shard", shard, "--no-cache")).status).toBe(0);
     const merged = await inOwnProcess(directory, "merge-shards", "runs/shards", "--json");
-    const unsharded = await inOwnProcess(directory, "--json");
+    const unsharded = await inOwnProcess(directory, "--json", "--no-cache");
     expect([merged.status, unsharded.status]).toEqual([0, 0]);
     // Ignore durations, directory names and the amount of free memory.
     const comparable = ({ stdout }: { readonly stdout: string }): object => ({

@@ -102,14 +102,20 @@ const checkDimmer = (kind: keyof typeof DIMMERS): Promise<Reports> => {
   return expectAgreement(["check", "good.ndjson", "wrong.ndjson", ...DIMMERS[kind]], directory);
 };
 
+/** Returns the options that a driver needs if the spec has two namings. */
+const selectOuterNames = (directory: string): readonly string[] => {
+  const config = path.join(directory, "names.json");
+  writeFileSync(config, JSON.stringify({ actionNames: "outer" }));
+  return ["--config", config];
+};
+
 const replayDimmer = (
   kind: keyof typeof DIMMERS,
   bug: string,
   ...args: readonly string[]
 ): Promise<Reports> => {
   const directory = createDimmer(bug);
-  writeFileSync(path.join(directory, "names.json"), JSON.stringify({ actionNames: "outer" }));
-  const names = kind === "instance" ? ["--config", "names.json"] : [];
+  const names = kind === "instance" ? selectOuterNames(directory) : [];
   return expectAgreement(
     ["replay", ...DIMMERS[kind], ...names, "--driver", "driver.mjs", ...args],
     directory,
@@ -251,7 +257,9 @@ describe("the reports on the corpus", { timeout: 600_000 }, () => {
   test.each(selected)("locate the actions of %s", async (name) => {
     const driver = path.join(root, "rejecting.mjs");
     writeFileSync(driver, REJECTING_DRIVER);
-    expectDefinitions(await expectAgreement(["replay", ...filesOf(name), "--driver", driver]));
+    expectDefinitions(
+      await expectAgreement(["replay", ...filesOf(name), ...selectOuterNames(root), "--driver", driver]),
+    );
   });
 });
 

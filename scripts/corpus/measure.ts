@@ -29,6 +29,7 @@ const options = (): BuildOptions & { write: false } => ({
   bundle: true,
   write: false,
   format: "cjs",
+  define: { "import.meta.url": JSON.stringify(import.meta.url) },
   platform: "node",
   packages: "external",
   outdir: "unused",

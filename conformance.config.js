@@ -179,7 +179,6 @@ export default defineConfig({
       models: {},
       record: async (request) => (await import("./dist/systems/ledger/processes.js")).recordRuns(request),
       merge: true,
-      silent: ["Crash"],
       mustReach: ["Lead", "AssignQueue", "QueueSurvivesFailover"],
       acknowledge: [
         {

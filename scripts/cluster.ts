@@ -113,7 +113,9 @@ try {
   const context = { env: process.env, signal: interruptSignal, progress: () => undefined };
   for (const project of ["election", "ledger"]) {
     const traces = path.join(processes, project);
-    const result = await check([traces], { project, merge: true, silent: "Crash" }, context);
+    // Only the traces of the ledger record the end of each process.
+    const options = { project, merge: true, ...(project === "election" && { silent: "Crash" }) };
+    const result = await check([traces], options, context);
     const { matched = 0 } = (result.json as CheckReport).traces[0] ?? {};
     printLine(result.exitCode === 0 ? `${project}: all ${matched} events conform (${traces})` : result.text);
     process.exitCode = Math.max(Number(process.exitCode ?? 0), result.exitCode);

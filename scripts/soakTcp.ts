@@ -131,7 +131,12 @@ const context: CommandContext = { env: process.env, progress, signal };
 
 for (const project of usesBrokers ? ["ledger", "election"] : ["election"]) {
   const traces = directories.map((directory) => (usesBrokers ? path.join(directory, project) : directory));
-  const options = { project, merge: true, silent: "Crash", outDir: path.join(values.out, "check") };
+  const options = {
+    project,
+    merge: true,
+    ...(project === "election" && { silent: "Crash" }),
+    outDir: path.join(values.out, "check"),
+  };
   const verdict = await check(traces, options, context);
   console.log(verdict.text);
   process.exitCode = Math.max(Number(process.exitCode ?? 0), verdict.exitCode);

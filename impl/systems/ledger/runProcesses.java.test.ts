@@ -64,7 +64,6 @@ test("the traces conform before and after processes log only the number of queue
     "--project",
     "ledger",
     "--merge",
-    "--silent=Crash",
   );
   expect(code, out + err).toBe(0);
 });

@@ -59,27 +59,33 @@ export const runProcesses = async (
   if (directory === undefined) throw new Error(remarks.inconclusive.join("\n"));
   // A node that cannot start writes no trace.
   mkdirSync(path.join(directory, "ledger"), { recursive: true });
-  updateHeaderConstants(path.join(directory, "ledger"), options);
+  completeTraces(path.join(directory, "ledger"), options);
   return { directory, ...remarks };
 };
 
 /**
- * Rewrites the trace headers to list all queues, since an operator may assign queues after the traces were
- * started.
+ * Adds what a process cannot record: the queues that an operator has assigned since its header was written, and its own
+ * end. With `Crash` as a silent action instead, a refutation would try it before every event.
  */
-const updateHeaderConstants = (directory: string, options: ProcessesOptions): void => {
+const completeTraces = (directory: string, options: ProcessesOptions): void => {
   const traces = readdirSync(directory).map((name) => {
     const file = path.join(directory, name);
-    const [header = "", ...steps] = readFileSync(file, "utf8").split("\n");
-    return { file, header, steps };
+    // The last line is either empty or was truncated when the process was killed, before any peer saw that step.
+    const [header, ...steps] = readFileSync(file, "utf8").split("\n").slice(0, -1);
+    return { file, header, steps, events: steps.map((step) => JSON.parse(step) as LogEvent) };
   });
-  // The last line is either empty or was truncated when the process was killed.
-  const events = traces.flatMap(({ steps }) =>
-    steps.slice(0, -1).map((step) => JSON.parse(step) as LogEvent),
-  );
+  const events = traces.flatMap((trace) => trace.events);
   const { constants } = traceHeaders(options, events).ledger;
-  for (const { file, header, steps } of traces) {
+  for (const {
+    file,
+    header,
+    steps,
+    events: [start],
+  } of traces) {
+    if (header === undefined || start === undefined) continue;
     const updatedHeader = JSON.stringify({ ...(JSON.parse(header) as object), constants });
-    writeFileSync(file, [updatedHeader, ...steps].join("\n"));
+    const seq = steps.length + 1;
+    const crash = JSON.stringify({ seq, node: start.node, nodeSeq: seq, action: "Crash", args: start.args });
+    writeFileSync(file, [updatedHeader, ...steps, crash, ""].join("\n"));
   }
 };

@@ -75,6 +75,9 @@ export interface TimerConfig {
   readonly isRecurring: boolean;
 }
 
+export const formatDelay = ({ min, max }: Range): string =>
+  min === max ? `${min} ms` : `${min} to ${max} ms`;
+
 /** The reason why a message from the network cannot be decoded. */
 export type DecodeError = "malformed" | "unknownKind" | "badValue";
 

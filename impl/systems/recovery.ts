@@ -1,10 +1,15 @@
 import type { CoreTypes, NodeId } from "../cluster/core.ts";
 import type { NodeStatus } from "../cluster/tcp/nodeFiles.ts";
-import type { Weakness } from "./ledger/knownWeaknesses.ts";
 
 // A trace in which a node stays cut off violates no safety property, so a run of real processes must also recover.
 
-export type KnownWeakness = Pick<Weakness, "node" | "description" | "isDeadlock">;
+export interface KnownWeakness {
+  readonly node: NodeId;
+  /** Says what the node does, and names the finding. */
+  readonly description: string;
+  /** Whether the node stays stuck until an operator restarts it, or at least until its watchdog fires. */
+  readonly isDeadlock: boolean;
+}
 
 /** What recovery means for one core. `states` has the state of every node. */
 export interface RecoveryRules<T extends CoreTypes> {

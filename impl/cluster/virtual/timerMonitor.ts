@@ -1,5 +1,5 @@
 import type { Range } from "../../../traces/scenario/faults.ts";
-import type { CoreTypes, Tasks, TimerConfig } from "../core.ts";
+import { type CoreTypes, formatDelay, type Tasks, type TimerConfig } from "../core.ts";
 
 /** Allows for the rounding of skewed clocks. */
 const TOLERANCE_MS = 20;
@@ -45,8 +45,7 @@ export class TimerMonitor<T extends CoreTypes> {
   }
 
   #compare(timer: T["timer"], elapsedMs: number): string {
-    const { min, max } = this.#configOf(timer).delay;
-    return `${elapsedMs} ms have passed, expected ${min === max ? min : `${min} to ${max}`} ms`;
+    return `${elapsedMs} ms have passed, expected ${formatDelay(this.#configOf(timer).delay)}`;
   }
 
   #arm(timer: T["timer"], now: number): void {

@@ -1,3 +1,4 @@
+import { formatDelay } from "../../cluster/core.ts";
 import { isCrashed, stateOf } from "../../cluster/world.ts";
 import { type EventOutcome, isRecurring, type Outcome, type World } from "../../election/core.ts";
 import type {
@@ -10,7 +11,7 @@ import type {
   TimerKind,
 } from "../../elector/types.ts";
 import { locate } from "../repository.ts";
-import { expectedTimer, formatDelay } from "../timeouts/durations.ts";
+import { expectedTimer } from "../timeouts/durations.ts";
 import { checkLeaderTimeout } from "../timeouts/leaderTimeout.ts";
 
 // Checks the protocol requirements that the spec cannot express because it has no clock: the elector's

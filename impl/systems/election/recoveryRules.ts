@@ -21,7 +21,7 @@ export const electorRecovery: RecoveryRules<Election> = {
     `${role}${role === "Follower" ? ` of ${leaderId ?? "no node"}` : ""} in term ${term}`,
 };
 
-const findRivalry = (
+export const findRivalry = (
   { self, role, term }: ElectorState,
   states: readonly ElectorState[],
 ): KnownWeakness | undefined => {

@@ -1,17 +1,13 @@
 import type { BrokerState } from "../../broker/core.ts";
-import type { NodeId } from "../../cluster/core.ts";
 import type { LedgerState } from "../../ledger/types.ts";
+import { findRivalry } from "../election/recoveryRules.ts";
+import type { KnownWeakness } from "../recovery.ts";
 
 // Recognises the weaknesses of BlazingMQ's protocol that docs/blazingmq/findings.md lists. Trace validation still decides
 // whether a node was allowed to get there.
 
-export interface Weakness {
-  readonly node: NodeId;
+export interface Weakness extends KnownWeakness {
   readonly kind: "twoLeaders" | "loweredQuorum" | "passive" | "olderLeases" | "otherQueues";
-  /** Says what the node does, and names the finding. */
-  readonly description: string;
-  /** Whether the node stays stuck until an operator restarts it, or at least until its watchdog fires. */
-  readonly isDeadlock: boolean;
 }
 
 /** `states` are those of all running nodes. */
@@ -24,14 +20,11 @@ export const findWeaknesses = (states: readonly BrokerState[], repaired: boolean
       description,
       isDeadlock: kind !== "otherQueues",
     });
-    const rival = states.find(
-      (other) => other !== state && other.elector.role === "Leader" && other.elector.term === elector.term,
+    const rivalry = findRivalry(
+      elector,
+      states.map((other) => other.elector),
     );
-    if (elector.role === "Leader" && rival !== undefined)
-      return weakness(
-        "twoLeaders",
-        `leads the same term as ${rival.ledger.self}, and neither will step down (E1)`,
-      );
+    if (rivalry !== undefined) return weakness("twoLeaders", rivalry.description);
     if (waitsWithAllLsns(ledger))
       return weakness(
         "loweredQuorum",

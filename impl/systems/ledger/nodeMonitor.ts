@@ -5,7 +5,7 @@ import type { Core, CoreEvent, CoreStep, NodeId, Tasks } from "../../cluster/cor
 import { TIMER_KINDS } from "../../elector/types.ts";
 import type { LedgerRequest, LedgerState } from "../../ledger/types.ts";
 import { timerViolations } from "../election/monitor.ts";
-import { checkTimer, expectedLeaderTimeout } from "../timeouts/durations.ts";
+import { checkTimer, compareLeaderTimeout } from "../timeouts/durations.ts";
 import { wireViolations } from "../wire.ts";
 import { LEDGER_TIMERS, ledgerTimerViolations, runningAfter } from "./timers.ts";
 
@@ -73,9 +73,9 @@ function* newProcessViolations(
   const { config, log, repaired, timeouts = LEDGER_TIMEOUTS_MS } = disk;
   const term = repaired === undefined ? log.lsn[0] : Math.max(log.lsn[0], highestTerm);
   if (elector.term !== term) yield `starts in term ${elector.term}, expected ${term} (protocol 1.9)`;
-  const [settings, actualMs] = [{ ...config, ...timeouts }, elector.leaderInactivityInterval];
-  if (actualMs !== expectedLeaderTimeout(settings))
-    yield `the leader timeout is ${actualMs} ms, expected ${expectedLeaderTimeout(settings)} ms (protocol 1.6)`;
+  const settings = { ...config, ...timeouts };
+  const wrongTimeout = compareLeaderTimeout(elector.leaderInactivityInterval, settings);
+  if (wrongTimeout !== undefined) yield `${wrongTimeout} (protocol 1.6)`;
   for (const timer of [...TIMER_KINDS, ...LEDGER_TIMERS]) {
     const violation = checkTimer(timer, core.timer(timer, disk), settings);
     if (violation !== undefined) yield violation;

@@ -1,6 +1,5 @@
-import type { Range } from "../../../traces/scenario/faults.ts";
 import type { Broker } from "../../broker/core.ts";
-import type { TimerConfig } from "../../cluster/core.ts";
+import { formatDelay, type TimerConfig } from "../../cluster/core.ts";
 import type { ElectorConfig } from "../../elector/create.ts";
 import type { LedgerTimer } from "../../ledger/types.ts";
 
@@ -45,8 +44,12 @@ export const expectedTimer = (timer: Timer, settings: Settings = PROTOCOL_SETTIN
 export const expectedLeaderTimeout = (settings: Settings): number =>
   settings.heartbeatMissCount * settings.heartbeatBroadcastPeriodMs;
 
-export const formatDelay = ({ min, max }: Range): string =>
-  min === max ? `${min} ms` : `${min} to ${max} ms`;
+export const compareLeaderTimeout = (actualMs: number, settings: Settings): string | undefined => {
+  const expectedMs = expectedLeaderTimeout(settings);
+  return actualMs === expectedMs
+    ? undefined
+    : `the leader timeout is ${actualMs} ms, expected ${expectedMs} ms`;
+};
 
 /** Compares a timer with the settings that it must follow. */
 export const checkTimer = (timer: Timer, actual: TimerConfig, settings: Settings): string | undefined => {

@@ -1,5 +1,5 @@
 import { broker, type Broker, type BrokerDisk, LEDGER_TIMEOUTS_MS } from "../../broker/core.ts";
-import type { Core, CoreEvent, CoreTypes } from "../../cluster/core.ts";
+import { type Core, type CoreEvent, type CoreTypes, formatDelay } from "../../cluster/core.ts";
 import { SERVER_LIMITS } from "../../cluster/tcp/limits.ts";
 import { createTcpNode } from "../../cluster/tcp/node.ts";
 import { realPlatform } from "../../cluster/tcp/platform.ts";
@@ -11,9 +11,9 @@ import { LEDGER_TIMERS } from "../ledger/timers.ts";
 import { locate } from "../repository.ts";
 import {
   checkTimer,
+  compareLeaderTimeout,
   expectedLeaderTimeout,
   expectedTimer,
-  formatDelay,
   PROTOCOL_SETTINGS,
   type Setting,
   SETTING_OF,
@@ -81,7 +81,7 @@ const checkSetting = (setting: Setting, actual: number, expected: Settings): str
   const changed = { ...expected, [setting]: actual };
   const timer = [...TIMER_KINDS, ...LEDGER_TIMERS].find((name) => SETTING_OF[name] === setting);
   return timer === undefined
-    ? `the leader timeout is ${expectedLeaderTimeout(changed)} ms, expected ${expectedLeaderTimeout(expected)} ms`
+    ? compareLeaderTimeout(expectedLeaderTimeout(changed), expected)
     : checkTimer(timer, expectedTimer(timer, changed), expected);
 };
 

@@ -14,7 +14,7 @@ import type {
 } from "../checkReport.ts";
 import type { SegmentResult } from "../search/segmentResult.ts";
 import { modelValuesIn } from "../search/waitingEvent.ts";
-import { argumentsMatch, stateDifferences, variablesOfPaths } from "../matcher/requiredValue.ts";
+import { argumentsMatch, stateDifferences } from "../matcher/requiredValue.ts";
 import { countDifferences, toDifference, type ValueDifference } from "../matcher/valueDifference.ts";
 import { formatDifferences } from "./differenceText.ts";
 import { describeOtherInstances } from "./otherInstances.ts";
@@ -174,9 +174,7 @@ const describeAssignments = (
 ): Pick<Divergence, "assignments"> => {
   if (step?.occurrence === undefined || step.branches === undefined) return {};
   const differences = sortLeaves(step.differences);
-  const names = variablesOfPaths(differences.map(({ path }) => path));
   const assignments = findAssignments(
-    names,
     { action: step.occurrence.name, branches: step.branches, differences },
     spec,
   );

@@ -302,11 +302,6 @@ export const stateDifferences = (
       : loggedDifferences(name, logged, { after, before: before[index], modelValues });
   });
 
-/** Returns the distinct names at which the paths of differences start, including those of `unpairedDifferences`. */
-export const variablesOfPaths = (paths: readonly string[]): readonly string[] => [
-  ...new Set(paths.flatMap((path) => /^(?:\(.* (?:added to|removed from) )?([\w!]+)/s.exec(path)?.[1] ?? [])),
-];
-
 /**
  * Returns the differences for one logged value. Individually logged entries are compared one by one, so that
  * a key that is missing in the spec's value is reported by name.

@@ -13,11 +13,11 @@ import { decide } from "../decide/decide.ts";
 import type { RunInput } from "../read/run.ts";
 import { validateTraces, type RunSession } from "../validateTraces.ts";
 import type { CheckReport, Divergence, DivergenceReason } from "../checkReport.ts";
-import { variablesOfPaths } from "../matcher/requiredValue.ts";
 import type { DeclaredSpec } from "../../spec/load/declarations.ts";
 import { decodeTrace } from "../../../traces/format/decode.ts";
 import { encodeTrace } from "../../../traces/format/encode.ts";
 import { isTraceEvent } from "../../../traces/format/validateLine.ts";
+import { variablesOfPaths } from "../../spec/values/value.ts";
 
 /** A trace that diverges at its last event for the same reason as the original. */
 export interface DivergingTrace {

@@ -12,9 +12,9 @@ import {
   toItf,
   type ModelValues,
   type TlaValue,
+  variablesOfPaths,
 } from "../../spec/values/value.ts";
 import type { Divergence } from "../checkReport.ts";
-import { variablesOfPaths } from "../matcher/requiredValue.ts";
 
 // The last event of a trace describes the state after a long history, so most of it would be wrong after another path.
 

@@ -3,7 +3,6 @@ import { TRACE_FORMAT, TRACE_VERSION } from "../../../traces/format/itf.ts";
 import { explainDivergence } from "../../check/explain/divergence.ts";
 import type { Findings } from "../../check/explain/evidence.ts";
 import { whyNot, type Unmatched } from "../../check/explain/whyNot.ts";
-import { variablesOfPaths } from "../../check/matcher/requiredValue.ts";
 import { parseState } from "../../debug/state.ts";
 import type { SourceLine } from "../../common/failureSides.ts";
 import {
@@ -15,9 +14,9 @@ import {
 import type { ReplayFailure } from "../../replay/replayReport.ts";
 import { occurrencesOf, parametersOf } from "../../spec/actions/actionContext.ts";
 import { findAssignments } from "../../spec/actions/assignments.ts";
-import type { Difference } from "../../spec/actions/valueOrigins.ts";
+import type { DifferingLeaf } from "../../spec/actions/valueOrigins.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
-import { canonicalText, toItf } from "../../spec/values/value.ts";
+import { canonicalText, toItf, variablesOfPaths } from "../../spec/values/value.ts";
 import { tryParseTlaValue } from "../../spec/values/valueParser.ts";
 import type { Session } from "../session/session.ts";
 import { assignmentLines, conditionLines, definitionLines } from "./specLines.ts";
@@ -67,8 +66,8 @@ export const findReplayLines = async (
   });
 };
 
-const differencesOf = ({ why }: ReplayFailure): readonly Difference[] =>
-  why.flatMap((reason): Difference | readonly Difference[] =>
+const differencesOf = ({ why }: ReplayFailure): readonly DifferingLeaf[] =>
+  why.flatMap((reason): DifferingLeaf | readonly DifferingLeaf[] =>
     reason.kind === "state"
       ? reason
       : reason.kind === "forbidden"
@@ -100,7 +99,7 @@ const assignmentsOf = (failure: ReplayFailure, findings: Findings | undefined, s
   );
   const branches = steps?.flatMap((step) => step.branches ?? []);
   const step = { action: performedAction(failure), branches, differences: differencesOf(failure) };
-  return findAssignments(differingVariables(failure), step, spec);
+  return findAssignments(step, spec);
 };
 
 /** Returns the performed step as an event after the spec's last state, or undefined if it cannot be expressed. */

@@ -1,6 +1,5 @@
 import { leadingReasons } from "../../check/explain/leadingReasons.ts";
 import type { Divergence, DivergenceReason } from "../../check/checkReport.ts";
-import { variablesOfPaths } from "../../check/matcher/requiredValue.ts";
 import { distinctItems, groupItems } from "../../common/collections.ts";
 import type { Assignment, SourceLine } from "../../common/failureSides.ts";
 import { createActionLocator } from "../../replay/model/actionLocations.ts";
@@ -13,6 +12,7 @@ import { findAssignments } from "../../spec/actions/assignments.ts";
 import { fileLocation } from "../../spec/load/authoredSource.ts";
 import type { LoadedSpec } from "../../spec/load/loadSpec.ts";
 import { truncateText } from "../../common/text.ts";
+import { variablesOfPaths } from "../../spec/values/value.ts";
 
 // Finds the lines of the spec that a failure points to. Their notes are in the author's notation.
 
@@ -113,7 +113,7 @@ export const divergenceLines = (divergence: Divergence, spec: LoadedSpec): reado
   const isAssigned = isInitial || (action !== null && before !== true);
   const differing =
     assignments?.filter(({ variable }) => names.includes(variable)) ??
-    (isAssigned ? findAssignments(names, { action: isInitial ? null : action, differences }, spec) : []);
+    (isAssigned ? findAssignments({ action: isInitial ? null : action, differences }, spec) : []);
   const lines = [
     ...assignmentLines(differing, spec),
     ...conditionLines(why, spec),

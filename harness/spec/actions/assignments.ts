@@ -16,10 +16,11 @@ import {
   variableOf,
   type Term,
 } from "../syntax/terms.ts";
+import { variablesOfPaths } from "../values/value.ts";
 import { occurrencesOf } from "./actionContext.ts";
 import type { Formula } from "./actionStructure.ts";
 import { planCoverage } from "./coveragePlan.ts";
-import { differingFields, findValueOrigins, type Difference } from "./valueOrigins.ts";
+import { differingFields, findValueOrigins, type DifferingLeaf } from "./valueOrigins.ts";
 
 export interface AssigningStep {
   /** Null for the initial state. */
@@ -27,15 +28,14 @@ export interface AssigningStep {
   /** The numbers of the branches that the step takes, if they are known. */
   readonly branches?: readonly number[] | undefined;
   /** Where the values after the step are not the expected ones. */
-  readonly differences: readonly Difference[];
+  readonly differences: readonly DifferingLeaf[];
 }
 
 /** The number of origins that an assignment lists. */
 const MAX_ORIGINS = 3;
 
-/** Finds the assignment of each variable. Omits a variable unless exactly one formula can have assigned it. */
+/** Finds the assignment of each variable that differs. Omits a variable unless exactly one formula can have assigned it. */
 export const findAssignments = (
-  variables: readonly string[],
   { action, branches = [], differences }: AssigningStep,
   spec: LoadedSpec,
 ): readonly Assignment[] => {
@@ -43,8 +43,7 @@ export const findAssignments = (
     occurrencesOf(action ?? undefined, spec.shape).map(({ definition }) => definition.body),
   );
   const skipped = branches.length === 0 ? new Set<string>() : untakenArms(branches, spec);
-  const fields = differingFields(differences);
-  return variables.flatMap((variable) => {
+  return variablesOfPaths(differences.map(({ path }) => path)).flatMap((variable) => {
     const search = { variable, isInitial: action === null, skipped, spec };
     const scope = emptyScope(factsOf(spec));
     const toTerm = (expression: Expression): Term => ({ expression, scope });
@@ -54,7 +53,7 @@ export const findAssignments = (
           ? inConjuncts(spec.behaviour.initConjuncts.map(toTerm), search)
           : [...bodies].flatMap((body) => inFormula(toTerm(body), search));
       const keys = new Set(all.map((found) => JSON.stringify([found?.at, found?.calls])));
-      return keys.size === 1 && all[0] ? withOrigins(all[0], fields, search) : [];
+      return keys.size === 1 && all[0] ? withOrigins(all[0], differences, search) : [];
     } catch (error) {
       if (error instanceof AnalysisError) return [];
       throw error;
@@ -81,12 +80,12 @@ export const mayChange = (action: string | undefined, variable: string, spec: Lo
 
 const withOrigins = (
   { value, ...assignment }: Found,
-  fields: ReadonlySet<string>,
+  differences: readonly DifferingLeaf[],
   search: Search,
 ): Assignment => {
   // A translation computes values with operators that the author has not written.
   if (value === undefined || search.spec.modules.notation !== undefined) return assignment;
-  const origins = distinctItems(findValueOrigins(value, fields), ({ node }) => node)
+  const origins = distinctItems(findValueOrigins(value, differingFields(differences)), ({ node }) => node)
     .slice(0, MAX_ORIGINS)
     .map(({ node, ...origin }) => ({ ...origin, at: positionOf(node, search) }));
   return origins.length === 0 ? assignment : { ...assignment, origins };

@@ -23,7 +23,8 @@ export interface ValueOrigin {
   readonly node: Definition | Expression;
 }
 
-export type Difference = Pick<LeafDifference, "path"> & Partial<Pick<LeafDifference, "expected" | "logged">>;
+export type DifferingLeaf = Pick<LeafDifference, "path"> &
+  Partial<Pick<LeafDifference, "expected" | "logged">>;
 
 /**
  * Returns the operators that compute one of `fields` in a value, or else the expressions of those fields, or else the
@@ -38,7 +39,7 @@ export const findValueOrigins = (value: Term, fields: ReadonlySet<string>): read
 };
 
 /** Returns the field at which each path ends, or else the fields in which the records of its two values differ. */
-export const differingFields = (differences: readonly Difference[]): ReadonlySet<string> =>
+export const differingFields = (differences: readonly DifferingLeaf[]): ReadonlySet<string> =>
   new Set(
     differences.flatMap(({ path, expected = "", logged = "" }) => {
       const [left, right] = [countFieldValues(expected), countFieldValues(logged)];

@@ -499,3 +499,8 @@ export const classifyModelValues = (names: ReadonlySet<string>, modules: readonl
 
 /** Matches the field name in `[name |-> 1]`, `[name : Nat]` and `m.name`. */
 const FIELD = /(\w+)\s*(?:\|->|:(?![:=>]))|[\w\])]\.(\w+)/g;
+
+/** Returns the distinct names at which the paths of differences start, including those of `unpairedDifferences`. */
+export const variablesOfPaths = (paths: readonly string[]): readonly string[] => [
+  ...new Set(paths.flatMap((path) => /^(?:\(.* (?:added to|removed from) )?([\w!]+)/s.exec(path)?.[1] ?? [])),
+];

@@ -41,9 +41,9 @@ export class RunProgress {
   }
 
   /** Says that a stage of one of several systems has ended. With a single system, the next line or the report does. */
-  finish(system: string, stage: Stage, time = performance.now()): void {
+  finish(system: string, stage: Stage): void {
     const position = `${++this.#finishedCounts[stage]} of ${this.#systemCount} projects`;
-    if (this.#systemCount > 1) this.message(system, `${stage} finished (${position})\n`, time);
+    if (this.#systemCount > 1) this.message(system, `${stage} finished (${position})\n`);
   }
 
   /** Shows what a step is doing. A message that ends with a newline is meant to stay, and is always shown. */

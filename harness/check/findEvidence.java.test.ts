@@ -68,7 +68,7 @@ describe("withEvidence", () => {
   });
 
   test("rejects a name that is neither an action nor a predicate without parameters", async () => {
-    for (const name of ["Tow", "Above", "n"]) expect(await findEvidence(name, [])).toEqual(["CFG097"]);
+    for (const name of ["Tow", "Above", "n"]) expect(await findEvidence(name, [])).toEqual(["CFG061"]);
   });
 
   test.for<[string, string, readonly Logs[], readonly string[], number | null]>([

@@ -88,7 +88,7 @@ describe("composed events", () => {
         problems: [
           { code: "CFG061", file: "conf.json", repair: "Did you mean Grow?" },
           { code: "CFG061", file: "conf.json", repair: "Did you mean Reply?" },
-          { code: "CFG062", file: "conf.json", repair: expect.stringMatching(/ with i\.$/) as string },
+          { code: "CFG061", file: "conf.json", repair: expect.stringMatching(/ with i\.$/) as string },
         ],
       });
     });

@@ -26,13 +26,13 @@ describe("parseSchedule", () => {
   test.for<readonly [string, string, object?]>([
     ["explode a", "SCN001"],
     ["skew a 2", "SCN001"],
-    ["crash follower3", "SCN002"],
-    ["crash leader", "SCN002", { events: {} }],
+    ["crash follower3", "SCN001"],
+    ["crash leader", "SCN001", { events: {} }],
     ["run 1s", "SCN003"],
     ["cut a b noticed in 1..2", "SCN006"],
     ["repeat 0", "SCN006"],
     ["await elected within", "SCN006"],
-    ["await elceted", "SCN010"],
+    ["await elceted", "SCN001"],
     ["isolate a", "SCN012", { faults: ["crash"] }],
     ["isolate a", "SCN012", { nodes: ["a"] }],
   ])("rejects %s with %s", ([text, code, options]) => {

@@ -73,7 +73,7 @@ export const leaderRoles = (settings: Settings): readonly string[] =>
     ? settings.nodes.map((_, index) => (index === 0 ? "leader" : `follower${index}`))
     : [];
 
-/** Parses a schedule. Problems: SCN001 to SCN006, SCN012 and SCN013. */
+/** Parses a schedule. Problems: SCN001, SCN003, SCN006, SCN011 and SCN012. */
 export const parseSchedule = ({ text, file }: ScenarioSource, settings: Settings): Result<Schedule> => {
   const statements = readStatements(text);
   if (isParseError(statements)) return failure(toProblem(file, 1, statements));
@@ -216,7 +216,7 @@ const awaitVerb = (events: readonly string[]): CommandVerb<Action> => {
         return usageError(usage);
       if (!events.includes(event))
         return parseError(
-          "SCN010",
+          "SCN001",
           `there is no event "${event}"`,
           `declare it in events or clientEvents (declared: ${events.join(", ") || "none"})`,
         );

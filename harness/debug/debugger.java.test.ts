@@ -70,7 +70,7 @@ describe("the debugger on an underspecified trace", () => {
     expect(states[0]).toEqual(stateOf({ shown: "0", secret: "3" }));
     expect(valueOf(await statesAt(3)).states).toEqual([stateOf({ shown: "13", secret: "3" })]);
     expect(valueOf(await statesAt(4)).states).toEqual([]);
-    expect(await statesAt(5)).toMatchObject({ ok: false, problems: [{ code: "USE062" }] });
+    expect(await statesAt(5)).toMatchObject({ ok: false, problems: [{ code: "USE064" }] });
   });
 
   test("returns the successor states of an event, or the reason why there are none", async () => {
@@ -194,7 +194,7 @@ describe("the debugger on a spec whose steps can violate a property", { tags: "n
       { ...state, history: ["{"] },
     ];
     for (const invalidState of invalidStates)
-      expect(await debug.steps(invalidState)).toMatchObject({ ok: false, problems: [{ code: "USE061" }] });
+      expect(await debug.steps(invalidState)).toMatchObject({ ok: false, problems: [{ code: "USE064" }] });
   });
 
   test("cancels pending requests on close", async () => {

@@ -279,7 +279,7 @@ export class Debugger {
       )
     )
       return failure({
-        code: "USE062",
+        code: "USE064",
         message: `the logs do not allow event ${index + this.firstSeq} at this position`,
       });
     const events = loaded.value.trace.events.map(
@@ -445,14 +445,14 @@ export class Debugger {
     return debugged;
   }
 
-  /** Returns the trace of a position. Fails with USE062 if the trace or the position does not exist. */
+  /** Returns the trace of a position. Fails with USE064 if the trace or the position does not exist. */
   #traceAt({ trace, position }: Position): Result<LoadedTrace> {
     const loadedTrace = this.#traces[trace];
     const isValidPosition = Number.isInteger(position) && position >= 0;
     return loadedTrace !== undefined && isValidPosition && position <= loadedTrace.trace.events.length
       ? success(loadedTrace)
       : failure({
-          code: "USE062",
+          code: "USE064",
           message: `there is no position ${position} in trace ${trace}`,
           repair: "Trace 0 is the trace that was opened. Positions range from 0 to the number of events.",
         });

@@ -111,7 +111,7 @@ const checkOrderFields = (edited: TraceEvent, source: TraceEvent | undefined): r
   );
   if (fields.length === 0) return [];
   const message = `event ${edited.seq}: the debugger cannot set ${joinNames(fields)}, because the order of the run was computed when it was opened`;
-  return [{ code: "USE062", message, repair: "Make this change in the log, and open it again." }];
+  return [{ code: "USE064", message, repair: "Make this change in the log, and open it again." }];
 };
 
 /** JSON omits the symbols that hold the exact digits and the ranges of times. They stay valid while the times do. */

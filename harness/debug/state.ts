@@ -36,7 +36,7 @@ export const formatState = (values: StateValues, spec: LoadedSpec): State => ({
   history: values.slice(spec.model.variables.length).map(canonicalText),
 });
 
-/** Parses an untrusted state. Fails with USE061 if it is invalid. */
+/** Parses an untrusted state. Fails with USE064 if it is invalid. */
 export const parseState = (
   { variables, history }: State,
   { model }: Pick<LoadedSpec, "model">,
@@ -61,7 +61,7 @@ export const parseState = (
 };
 
 const invalidStateProblem = (reason: string): Problem => ({
-  code: "USE061",
+  code: "USE064",
   message: `invalid state: ${reason}`,
   repair: "Pass a state exactly as the debugger returned it.",
 });

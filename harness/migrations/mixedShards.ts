@@ -14,7 +14,7 @@ export const checkSameDivision = (blobs: readonly ShardBlob[]): Problem | null =
   const [byKey, byFile] = [blobs.find(splitsByKey), blobs.find((blob) => !splitsByKey(blob))];
   if (byKey === undefined || byFile === undefined) return null;
   return {
-    code: "MRG009",
+    code: "MRG005",
     file: byFile.file,
     message: `shard ${formatShard(byKey.part.shard)} divided the runs of a log by key, but shard ${formatShard(byFile.part.shard)} divided only the files`,
     repair:
@@ -39,7 +39,7 @@ export const checkSameActions = (blobs: readonly ShardBlob[]): Problem | null =>
   );
   if (other === undefined) return null;
   return {
-    code: "MRG009",
+    code: "MRG005",
     file: other.file,
     message: `shard ${formatShard(other.part.shard)} counted the coverage of other actions than the shards before it`,
     repair: "Run all shards with the same version of tla-conformance and the same actionNames.",

@@ -55,13 +55,13 @@ const PROBLEM_MAPPINGS: readonly ProblemMapping[] = [
     repair: "Fix the assignment or substitution of this constant.",
   },
   {
-    code: "CFG035",
+    code: "CFG011",
     messageCodes: [2228, 2229, 2234, 2235],
     repair:
       "Check the spelling: the name must refer to an operator without parameters that the spec defines.",
   },
   {
-    code: "CFG036",
+    code: "CFG010",
     messageCodes: [2227, 2231, 2232],
     repair: "Specify either SPECIFICATION, or INIT and NEXT.",
   },

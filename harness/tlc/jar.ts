@@ -35,7 +35,7 @@ export const readJarEntry = async (jar: string, entry: string): Promise<Buffer |
 
 const SET_PATH_FIX = "Set TLA2TOOLS_JAR (or --tla2tools) to the path of a tla2tools.jar";
 
-/** Opens a jar. Fails with JAR002 (unreadable file), JAR003 (not a complete jar) or JAR004 (no TLC in it). */
+/** Opens a jar. Fails with JAR002 if the file is unreadable, is not a complete jar or has no TLC in it. */
 export const openJarAt = async (jarPath: string, source: Jar["source"]): Promise<Result<Jar>> => {
   const file = path.resolve(jarPath);
   const reject = (code: string, message: string, repair: string): Result<Jar> =>
@@ -44,10 +44,10 @@ export const openJarAt = async (jarPath: string, source: Jar["source"]): Promise
     const entries = await zipEntries(file);
     if (entries === undefined) {
       const message = "this file is not a jar, or it is truncated (it has no zip central directory)";
-      return reject("JAR003", message, `${SET_PATH_FIX} that was downloaded completely.`);
+      return reject("JAR002", message, `${SET_PATH_FIX} that was downloaded completely.`);
     }
     if (!entries.has(TLC_CLASS))
-      return reject("JAR004", `this jar does not contain TLC (${TLC_CLASS} is missing)`, `${SET_PATH_FIX}.`);
+      return reject("JAR002", `this jar does not contain TLC (${TLC_CLASS} is missing)`, `${SET_PATH_FIX}.`);
     const realFile = await realpath(file);
     return success({
       path: realFile,

@@ -50,7 +50,7 @@ it("javaIdentity is undefined for a script, a launcher without a JDK's files, an
 it("findJava uses a valid cached version instead of running java, unless the cache is ignored", async () => {
   const env = { JAVA_HOME: tempPath("jdk"), PATH: "" };
   const result = await findJava(env, { directory: tempPath("cache"), ignoreCache: false });
-  expect(result.ok ? "" : result.problems[0]?.code).toBe("JAV003");
+  expect(result.ok ? "" : result.problems[0]?.message).toContain("did not print a version");
   expect(readdirSync(root)).not.toContain("cache");
   const id = (await javaIdentity(tempPath("jdk/bin/java"), env)) ?? "";
   const cacheFile = tempPath(`cache/java-${id}.json`);

@@ -35,7 +35,7 @@ const INSTALL_FIX = "Download a JRE into the cache: npx tla-conformance doctor -
  * version of an installation is cached while its files are unchanged, because starting a JVM takes longer
  * than the rest of a fully cached check.
  *
- * Fails with JAV001 (not found), JAV002 (too old) or JAV003 (prints no version). If several installations are
+ * Fails with JAV001 if Java is missing, is too old or prints no version. If several installations are
  * unusable, the first is reported, because that is the one the user intended.
  */
 export const findJava = async (env: Environment, cache: JavaVersionCache): Promise<Result<Java>> => {
@@ -162,14 +162,14 @@ const queryVersion = async (file: string, env: Environment): Promise<Result<Java
 };
 
 const tooOldProblem = (file: string, { version }: JavaVersion): Problem => ({
-  code: "JAV002",
+  code: "JAV001",
   message: `found Java ${version}, but version ${MIN_JAVA_VERSION} or newer is required`,
   file,
   repair: INSTALL_FIX,
 });
 
 const noVersionProblem = (file: string, output: string): Problem => ({
-  code: "JAV003",
+  code: "JAV001",
   message: `\`java -version\` did not print a version; it printed: ${output.trim().slice(0, 300) || "nothing"}`,
   file,
   repair: INSTALL_FIX,

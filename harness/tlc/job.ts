@@ -108,7 +108,7 @@ export const checkInputFile = async (
   if (path.extname(file) !== extension) {
     const message = `TLC reads only files that end in ${extension}`;
     return [
-      { code: isModule ? "SPC031" : "CFG031", message, file, repair: `Rename it to end in ${extension}.` },
+      { code: isModule ? "SPC036" : "CFG031", message, file, repair: `Rename it to end in ${extension}.` },
     ];
   }
   const isReadable = await access(file, constants.R_OK).then(

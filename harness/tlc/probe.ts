@@ -55,7 +55,7 @@ const RELEASE_CAPABILITIES: Capabilities = {
 
 /**
  * Builds the support jar for a jar, and tests the two together. The result is cached in `directory`, and is
- * known for the pinned releases. Fails with JAR005 if TLC does not start, with JAR008 if it has a known bug
+ * known for the pinned releases. Fails with JAR002 if TLC does not start, with JAR008 if it has a known bug
  * despite the patches, and with JAR009 if our classes cannot be linked with it. A build with which
  * large integers do not work gets a support jar that refuses them.
  */
@@ -196,7 +196,7 @@ const incompatibleProblem = (jar: Jar, missing: readonly string[]): Problem => (
 });
 
 const startFailedProblem = (jar: Jar, reason: string): Problem => ({
-  code: "JAR005",
+  code: "JAR002",
   message: `TLC does not start from this jar; ${reason.slice(0, 400)}`,
   file: jar.path,
   repair: "Set TLA2TOOLS_JAR (or --tla2tools) to the path of a complete tla2tools.jar.",

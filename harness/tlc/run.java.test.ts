@@ -110,7 +110,7 @@ describe("runTlc", () => {
       module: "a.cfg",
     });
     expect(classifyRun(await runTlc(wrongExtensions))).toMatchObject({
-      problems: [{ code: "SPC031" }, { code: "CFG031" }],
+      problems: [{ code: "SPC036" }, { code: "CFG031" }],
     });
   });
 

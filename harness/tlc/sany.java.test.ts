@@ -95,7 +95,7 @@ describe("exportXml", () => {
       problems: [{ code: "SPC001" }],
     });
     expect(await exportXml(request(path.join(root, "x.cfg")))).toMatchObject({
-      problems: [{ code: "SPC031" }],
+      problems: [{ code: "SPC036" }],
     });
   });
 

@@ -127,7 +127,7 @@ export const scratchProblem = async (): Promise<Problem | undefined> => {
     return undefined;
   } catch (error) {
     return {
-      code: "TLC004",
+      code: "TLC003",
       file: os.tmpdir(),
       message: `the temporary directory cannot be used: ${errorToString(error)}`,
       repair: `Set ${tempVariable()} to an existing, writable directory.`,

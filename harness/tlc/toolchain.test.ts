@@ -46,6 +46,13 @@ const problemCodes = async (request: ToolchainRequest): Promise<readonly string[
   return result.ok ? [] : result.problems.map(({ code }) => code);
 };
 
+const expectProblem = async (request: ToolchainRequest, code: string, text: string): Promise<void> => {
+  expect(await findToolchain(request)).toMatchObject({
+    ok: false,
+    problems: [{ code, message: expect.stringContaining(text) as string }],
+  });
+};
+
 describe("Java", () => {
   it("prefers JAVA_HOME to the PATH", async () => {
     await fakeJava(path.join(root, "bin"), 'openjdk version "26.0.2"');
@@ -68,15 +75,15 @@ describe("Java", () => {
     }
   });
 
-  it("rejects a Java that is missing, is too old, prints no version or fails, with the matching code", async () => {
+  it("rejects a Java that is missing, is too old, prints no version or fails, and says which", async () => {
     const jar = await writeTempFile("t.jar", TLC_JAR);
-    expect(await problemCodes(fakeMachine({ tla2tools: jar }))).toEqual(["JAV001"]);
+    await expectProblem(fakeMachine({ tla2tools: jar }), "JAV001", "was not found");
     await fakeJava(path.join(root, "bin"), 'java version "1.8.0_202"');
-    expect(await problemCodes(fakeMachine({ tla2tools: jar }))).toEqual(["JAV002"]);
+    await expectProblem(fakeMachine({ tla2tools: jar }), "JAV001", "or newer is required");
     await fakeJava(path.join(root, "bin"), "What is this?");
-    expect(await problemCodes(fakeMachine({ tla2tools: jar }))).toEqual(["JAV003"]);
+    await expectProblem(fakeMachine({ tla2tools: jar }), "JAV001", "did not print a version");
     await fakeJava(path.join(root, "bin"), NEW_JAVA, 1);
-    expect(await problemCodes(fakeMachine({ tla2tools: jar }))).toEqual(["JAV003"]);
+    await expectProblem(fakeMachine({ tla2tools: jar }), "JAV001", "did not print a version");
   });
 
   it("does not mistake a directory named java for the executable", async () => {
@@ -107,18 +114,21 @@ describe("a jar specified by path", () => {
     });
   });
 
-  it("rejects a file that is not a TLC jar with the matching code, and never falls back to another jar", async () => {
+  it("rejects a file that is not a TLC jar, says why, and never falls back to another jar", async () => {
     const invalidJars: readonly (readonly [string, string])[] = [
-      [path.join(root, "absent.jar"), "JAR002"],
-      [root, "JAR002"],
-      [await writeTempFile("text.jar", "not a jar at all"), "JAR003"],
-      [await writeTempFile("empty.jar", ""), "JAR003"],
-      [await writeTempFile("cut.jar", TLC_JAR.subarray(0, TLC_JAR.length - 30)), "JAR003"],
-      [await writeTempFile("other.jar", buildZip(["org/example/Main.class", "tlc2/TLC.classes"])), "JAR004"],
+      [path.join(root, "absent.jar"), "cannot be read"],
+      [root, "cannot be read"],
+      [await writeTempFile("text.jar", "not a jar at all"), "not a jar"],
+      [await writeTempFile("empty.jar", ""), "not a jar"],
+      [await writeTempFile("cut.jar", TLC_JAR.subarray(0, TLC_JAR.length - 30)), "not a jar"],
+      [
+        await writeTempFile("other.jar", buildZip(["org/example/Main.class", "tlc2/TLC.classes"])),
+        "does not contain TLC",
+      ],
     ];
-    for (const [jar, code] of invalidJars) {
-      expect([jar, ...(await problemCodes(fakeMachine({ tla2tools: jar })))]).toEqual([jar, code]);
-      expect(await problemCodes(fakeMachine({}, { TLA2TOOLS_JAR: jar }))).toEqual([code]);
+    for (const [jar, reason] of invalidJars) {
+      await expectProblem(fakeMachine({ tla2tools: jar }), "JAR002", reason);
+      await expectProblem(fakeMachine({}, { TLA2TOOLS_JAR: jar }), "JAR002", reason);
     }
   });
 
@@ -128,13 +138,13 @@ describe("a jar specified by path", () => {
       "echo 'Error: Invalid or corrupt jarfile' >&2; exit 1",
     ]);
     const result = await findToolchain(fakeMachine({ tla2tools: await writeTempFile("t.jar", TLC_JAR) }));
-    expect(result).toMatchObject({ ok: false, problems: [{ code: "JAR005" }] });
+    expect(result).toMatchObject({ ok: false, problems: [{ code: "JAR002" }] });
     expect(result.ok ? "" : result.problems[0]?.message).toContain("corrupt jarfile");
   });
 
   it.each([
     ["JAR008", `echo '<<"bug", 1145>>'`],
-    ["JAR005", "exit 75"],
+    ["JAR002", "exit 75"],
   ])("rejects a jar whose probe fails with %s", async (code, lastLine) => {
     await appendFile(path.join(root, "bin", "java"), lastLine);
     expect(await problemCodes(fakeMachine({ tla2tools: await writeTempFile("t.jar", TLC_JAR) }))).toEqual([

@@ -52,7 +52,7 @@ export interface ToolchainRequest {
 
 /**
  * Locates and verifies Java (JAV codes) and TLC (JAR codes). It reports the problems with both at once,
- * unless there is no temporary directory in which to run them (TLC004). On a machine without a jar, the first
+ * unless there is no temporary directory in which to run them (TLC003). On a machine without a jar, the first
  * call downloads 2 to 3 MB, and later calls only verify the checksum.
  */
 export const findToolchain = async (request: ToolchainRequest): Promise<Result<Toolchain>> => {

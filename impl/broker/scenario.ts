@@ -89,7 +89,7 @@ const parseExpectation = (words: readonly string[], cluster: NodeScope): ParseRe
   for (let index = 0; index < rest.length; index += 2) {
     const property = PROPERTIES.find((candidate) => candidate === rest[index]);
     if (property === undefined)
-      return parseError("SCN010", `"${rest[index]}" is not a property of a node`, `usage: ${expectUsage}`);
+      return parseError("SCN001", `"${rest[index]}" is not a property of a node`, `usage: ${expectUsage}`);
     expectedValues.push([property, rest[index + 1]]);
   }
   return ({ world }) => {

@@ -144,19 +144,19 @@ describe("an invalid scenario", () => {
     ["SCN001", "jump S1"],
     ["SCN001", "at 5 jump S1"],
     ["SCN001", "at 5 run 7"],
-    ["SCN002", "pause S4"],
-    ["SCN002", "wait S0 5"],
-    ["SCN002", "delay S1>S9 1..2"],
-    ["SCN002", "cut S1 S4"],
-    ["SCN002", "cut S1 | S2 S4"],
-    ["SCN002", "heal S4>S1"],
-    ["SCN002", "crash S4"],
-    ["SCN002", "quorum S4 1"],
-    ["SCN002", "quorum none 1"],
-    ["SCN002", "skew S0 1"],
-    ["SCN002", "expect S1 supporters S1,S4"],
-    ["SCN002", "expect leader S4"],
-    ["SCN002", "expect S1 leader S4"],
+    ["SCN001", "pause S4"],
+    ["SCN001", "wait S0 5"],
+    ["SCN001", "delay S1>S9 1..2"],
+    ["SCN001", "cut S1 S4"],
+    ["SCN001", "cut S1 | S2 S4"],
+    ["SCN001", "heal S4>S1"],
+    ["SCN001", "crash S4"],
+    ["SCN001", "quorum S4 1"],
+    ["SCN001", "quorum none 1"],
+    ["SCN001", "skew S0 1"],
+    ["SCN001", "expect S1 supporters S1,S4"],
+    ["SCN001", "expect leader S4"],
+    ["SCN001", "expect S1 leader S4"],
     ["SCN003", "run soon"],
     ["SCN003", "run 1.5"],
     ["SCN003", "run 1e3"],
@@ -171,18 +171,18 @@ describe("an invalid scenario", () => {
     ["SCN003", "skew S1 1e1"],
     ["SCN003", "skew S1 0"],
     ["SCN003", "skew S1 11"],
-    ["SCN004", "skew S1 -2"],
-    ["SCN004", "quorum S1 -1"],
-    ["SCN004", "crash S1 term -1"],
-    ["SCN004", "cut S1 S2 noticed in -5..5"],
-    ["SCN004", "run -1"],
-    ["SCN004", "at -5 resume S1"],
-    ["SCN004", "pause S1 for -3"],
-    ["SCN004", "delay -1..4"],
-    ["SCN005", "delay 5..1"],
-    ["SCN005", "delay 5"],
-    ["SCN005", "delay 1..2..3"],
-    ["SCN005", "crash S1 noticed in 5"],
+    ["SCN003", "skew S1 -2"],
+    ["SCN003", "quorum S1 -1"],
+    ["SCN003", "crash S1 term -1"],
+    ["SCN003", "cut S1 S2 noticed in -5..5"],
+    ["SCN003", "run -1"],
+    ["SCN003", "at -5 resume S1"],
+    ["SCN003", "pause S1 for -3"],
+    ["SCN003", "delay -1..4"],
+    ["SCN003", "delay 5..1"],
+    ["SCN003", "delay 5"],
+    ["SCN003", "delay 1..2..3"],
+    ["SCN003", "crash S1 noticed in 5"],
     ["SCN006", "cut"],
     ["SCN006", "cut S1"],
     ["SCN006", "cut S1 S2 S3"],
@@ -225,9 +225,9 @@ describe("an invalid scenario", () => {
     ["SCN006", "expect leader S1 term"],
     ["SCN006", "expect leader none term 1"],
     ["SCN007", "nodes 3"],
-    ["SCN010", "expect S1 mood Follower"],
-    ["SCN010", "expect S1 role Boss"],
-    ["SCN010", "expect happened S1 Magic"],
+    ["SCN001", "expect S1 mood Follower"],
+    ["SCN001", "expect S1 role Boss"],
+    ["SCN001", "expect happened S1 Magic"],
   ])("is rejected with %s for the statement %s", (code, statement) => {
     const result = parse(`nodes 3\n\n${statement}\n${validEnding}`);
     expect(result).toMatchObject({ ok: false, problems: [{ code, file: "x.scenario", line: 3 }] });
@@ -246,9 +246,9 @@ describe("an invalid scenario", () => {
     ["SCN007", `nodes 3\n${validEnding}wait S1 1\n`, 4],
     ["SCN007", `nodes 3\n${validEnding}memory ledger\n`, 4],
     ["SCN007", `nodes 3\n${validEnding}quorum 2\n`, 4],
-    ["SCN008", "nodes 3\nrun 100\nat 99 pause S1\nexpect leader none\n", 3],
-    ["SCN009", "nodes 3\nexpect leader none\n", 1],
-    ["SCN009", "nodes 3\nrun 5\n", 1],
+    ["SCN007", "nodes 3\nrun 100\nat 99 pause S1\nexpect leader none\n", 3],
+    ["SCN007", "nodes 3\nexpect leader none\n", 1],
+    ["SCN007", "nodes 3\nrun 5\n", 1],
   ])("is rejected with %s for the file %j", (code, text, line) => {
     expect(parse(text)).toMatchObject({ ok: false, problems: [{ code, line }] });
   });
@@ -258,7 +258,7 @@ describe("an invalid scenario", () => {
     expect(result.ok ? [] : result.problems.map(({ code, line }) => [code, line])).toEqual([
       ["SCN001", 2],
       ["SCN003", 3],
-      ["SCN002", 4],
+      ["SCN001", 4],
     ]);
   });
 
@@ -327,7 +327,7 @@ describe("an oversized scenario file", () => {
 
   test("is rejected before it is parsed", () => {
     expect(codes(longScenario(10))).toEqual([]);
-    expect(codes(longScenario(5000))).toEqual(["SCN013"]);
-    expect(codes(`${longScenario(10)}# ${"x".repeat(1_000_000)}`)).toEqual(["SCN013"]);
+    expect(codes(longScenario(5000))).toEqual(["SCN011"]);
+    expect(codes(`${longScenario(10)}# ${"x".repeat(1_000_000)}`)).toEqual(["SCN011"]);
   });
 });

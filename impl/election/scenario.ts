@@ -244,7 +244,7 @@ const parseProperty = (key: string, value: string, cluster: NodeScope): ParseRes
     case "supporters":
       return toProperty("supporters", value === "none" ? "" : parseSupporters(value, cluster));
     default:
-      return parseError("SCN010", `"${key}" is not a property of a node`, `usage: ${expectUsage}`);
+      return parseError("SCN001", `"${key}" is not a property of a node`, `usage: ${expectUsage}`);
   }
 };
 
@@ -263,7 +263,7 @@ const parseTerm = (word: string): ParseResult<number> => parseNumber(word, Numbe
 const parseOneOf = <T extends string>(word: string, choices: readonly T[]): ParseResult<T> =>
   choices.find((name) => name === word) ??
   parseError(
-    "SCN010",
+    "SCN001",
     `"${word}" is not a valid value for this expectation`,
     `use one of ${choices.join(", ")}`,
   );

@@ -40,32 +40,18 @@ export interface ScenarioProblem {
 }
 
 type ScenarioCode =
-  /** Unknown verb. */
+  /** An unknown verb, node, event, property or value. */
   | "SCN001"
-  /** Unknown node. */
-  | "SCN002"
-  /** A value that is not a number, not an integer, or out of range. */
+  /** An invalid number or range. */
   | "SCN003"
-  /** Negative time or number. */
-  | "SCN004"
-  /** Malformed or empty range. */
-  | "SCN005"
   /** Missing or extra arguments. */
   | "SCN006"
-  /** A setting that is too late, repeated or missing. */
+  /** A statement that is too late, repeated or missing. Without `run` and `expect`, a scenario could never fail. */
   | "SCN007"
-  /** A time in the past. */
-  | "SCN008"
-  /** A scenario without a `run` or an `expect` statement, which could never fail. */
-  | "SCN009"
-  /** An unknown property or value in an expectation. */
-  | "SCN010"
-  /** A scenario that exceeds the limit on the number of inputs. */
+  /** A scenario that exceeds the limit on its size or on the number of inputs. */
   | "SCN011"
   /** A command that cannot be executed at its scheduled time. */
-  | "SCN012"
-  /** A scenario that exceeds the size limit. */
-  | "SCN013";
+  | "SCN012";
 
 /** A parsed value, or all problems that were found. */
 export type Parsed<T> =
@@ -104,7 +90,7 @@ export const parseNumber = (word: string, max: number): ParseResult<number> => {
   if (!/^-?\d+$/.test(word))
     return parseError("SCN003", `"${word}" is not a whole number`, "use digits only, without a unit");
   const value = Number(word);
-  if (value < 0) return parseError("SCN004", `${word} is negative`, "write 0 or more");
+  if (value < 0) return parseError("SCN003", `${word} is negative`, "write 0 or more");
   return value <= max ? value : parseError("SCN003", `${word} is too large`, `write at most ${max}`);
 };
 
@@ -116,7 +102,7 @@ export const parseFactor = (word: string): ParseResult<number> => {
   if (!/^-?\d+(\.\d+)?$/.test(word))
     return parseError("SCN003", `"${word}" is not a number`, "write a factor such as 0.5 or 2");
   const value = Number(word);
-  if (value < 0) return parseError("SCN004", `${word} is negative`, "write a factor from 0.1 to 10");
+  if (value < 0) return parseError("SCN003", `${word} is negative`, "write a factor from 0.1 to 10");
   const isInRange = value >= 0.1 && value <= 10;
   return isInRange
     ? value
@@ -126,19 +112,19 @@ export const parseFactor = (word: string): ParseResult<number> => {
 export const parseNode = (word: string, { nodes }: NodeScope): ParseResult<string> =>
   nodes.includes(word)
     ? word
-    : parseError("SCN002", `there is no node "${word}"`, `use one of ${nodes.join(", ")}`);
+    : parseError("SCN001", `there is no node "${word}"`, `use one of ${nodes.join(", ")}`);
 
 /** Parses an inclusive range, such as "1..5". */
 export const parseRange = (word: string): ParseResult<Range> => {
   const [low, high, ...extra] = word.split("..");
   if (low === undefined || high === undefined || extra.length > 0)
-    return parseError("SCN005", `"${word}" is not a range`, "write MIN..MAX, as in 1..5");
+    return parseError("SCN003", `"${word}" is not a range`, "write MIN..MAX, as in 1..5");
   const [min, max] = [parseMs(low), parseMs(high)];
   if (isParseError(min)) return min;
   if (isParseError(max)) return max;
   return min <= max
     ? { min, max }
-    : parseError("SCN005", `the range ${word} is empty`, `write ${max}..${min}`);
+    : parseError("SCN003", `the range ${word} is empty`, `write ${max}..${min}`);
 };
 
 /** Parses a directed link, such as "S1>S2". */
@@ -226,7 +212,7 @@ const MAX_CHARACTERS = 1_000_000;
 const MAX_STATEMENTS = 5000;
 
 const tooLongError = parseError(
-  "SCN013",
+  "SCN011",
   `the scenario is longer than ${MAX_STATEMENTS} statements or ${MAX_CHARACTERS} characters`,
   "split it, or use random schedules",
 );

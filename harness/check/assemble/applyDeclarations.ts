@@ -28,8 +28,8 @@ export interface DeclarationSource {
 }
 
 /**
- * Validates the declarations and returns the spec with them attached. Reports CFG061 for an unknown action
- * (USE013 on the command line) and CFG062 for an unknown parameter.
+ * Validates the declarations and returns the spec with them attached. Reports CFG061 for an unknown action,
+ * parameter or predicate, and USE020 for an unknown action on the command line.
  */
 export const applyDeclarations = (
   loaded: LoadedSpec,
@@ -53,14 +53,14 @@ export const applyDeclarations = (
     return Object.keys(args)
       .filter((name) => !parameters.includes(name))
       .map((name) => ({
-        code: "CFG062",
+        code: "CFG061",
         ...location,
         repair: suggestName(name, parameters),
         message: `${event} passes an argument to ${action}, which has no parameter ${name}`,
       }));
   };
   const silent = declarations.silent.map((name) => actionIdentifierOf(name, spec));
-  const origin = silentOnCommandLine ? { code: "USE013" } : { code: "CFG061", ...location };
+  const origin = silentOnCommandLine ? { code: "USE020" } : { code: "CFG061", ...location };
   const problems: Problem[] = silent
     .flatMap((name) => checkSilent(name, actions, spec))
     .map((wording) => ({ ...origin, ...wording }));
@@ -99,7 +99,7 @@ const checkMustReach = ({ mustReach = [] }: Declarations, spec: LoadedSpec): rea
     ]);
     if (names.has(identifierOf(name, spec))) return [];
     return {
-      code: "CFG097",
+      code: "CFG061",
       message: `mustReach names ${name}, which is neither an action in the next-state relation nor a state predicate without parameters`,
       repair: spec.model.exported.has(identifierOf(name, spec))
         ? "Define a state predicate without parameters in `definitions`, and name that instead."

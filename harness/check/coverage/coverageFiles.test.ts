@@ -71,14 +71,14 @@ describe("readCoverage", () => {
     ["deep nesting", `${"[".repeat(100_000)}${"]".repeat(100_000)}`],
   ])("rejects a file with %s", async (_name, text) => {
     const result = await readCoverage(write("c.json", text));
-    expect(codes(result)).toEqual(["COV003"]);
+    expect(codes(result)).toEqual(["COV001"]);
     expect(JSON.stringify(result)).not.toMatch(/\\u001b|\\n/);
   });
 
   test("rejects a missing file, a directory and an oversized file", async () => {
     expect(codes(await readCoverage(path.join(directory, "none")))).toEqual(["COV001"]);
     expect(codes(await readCoverage(directory))).toEqual(["COV001"]);
-    expect(codes(await readCoverage(write("c.json", serializeCoverage(document)), 10))).toEqual(["COV002"]);
+    expect(codes(await readCoverage(write("c.json", serializeCoverage(document)), 10))).toEqual(["COV001"]);
   });
 });
 
@@ -102,7 +102,7 @@ describe("merging coverage files", () => {
     const unrelated = write("wrong.json", "my notes");
     const before = [otherVersion, unrelated].map((file) => readFileSync(file, "utf8"));
     expect((await mergeIntoCoverageFile(otherVersion, document)).map(({ code }) => code)).toEqual(["COV004"]);
-    expect((await mergeIntoCoverageFile(unrelated, document)).map(({ code }) => code)).toEqual(["COV003"]);
+    expect((await mergeIntoCoverageFile(unrelated, document)).map(({ code }) => code)).toEqual(["COV001"]);
     expect([otherVersion, unrelated].map((file) => readFileSync(file, "utf8"))).toEqual(before);
     expect(
       (await mergeIntoCoverageFile(path.join(directory, "none", "c.json"), document)).map(({ code }) => code),

@@ -21,17 +21,14 @@ export const COVERAGE_FILE = "coverage.json";
 /** The maximum size of a coverage file. The largest spec in this repository needs 20 KB. */
 const MAX_BYTES = 64 * 1024 * 1024;
 
-/**
- * Reads a coverage file. Fails with COV001 if it is unreadable, COV002 if it is too large, and COV003 if it
- * is malformed.
- */
+/** Reads a coverage file. Fails with COV001 if it is unreadable, too large or malformed. */
 export const readCoverage = async (file: string, maxBytes = MAX_BYTES): Promise<Result<CoverageDocument>> => {
   const stats = await stat(file).catch(describeError);
   if (typeof stats === "string") return unreadableFailure(file, stats);
   if (!stats.isFile()) return unreadableFailure(file, "not a regular file");
   if (stats.size > maxBytes)
     return failure(
-      createProblem("COV002", file, [
+      createProblem("COV001", file, [
         `the coverage file is too large: ${stats.size} bytes (the limit is ${maxBytes})`,
         SUGGESTED_FIX,
       ]),
@@ -47,7 +44,7 @@ const unreadableFailure = (file: string, reason: string): Result<never> =>
 
 const parseCoverage = (file: string, text: string): Result<CoverageDocument> => {
   const malformed = (message: string): Result<never> =>
-    failure(createProblem("COV003", file, [message, SUGGESTED_FIX]));
+    failure(createProblem("COV001", file, [message, SUGGESTED_FIX]));
   let json: unknown;
   try {
     json = JSON.parse(text);

@@ -168,7 +168,7 @@ describe("the witness of a lock", () => {
     writeFileSync(path.join(witnessDirectory, "Copy.tla"), readFileSync(module));
     writeFileSync(module, "mine");
     expect((await write()).problem).toMatchObject({
-      code: "USE080",
+      code: "USE002",
       message: expect.stringContaining("Witness.tla already exists") as string,
     });
     await removeWitness("run.ndjson", target);

@@ -96,7 +96,7 @@ const notWritten = (error: unknown, directory: string): WrittenWitness => {
     const fix = "Check disk space and permissions, or pass another directory to --witness.";
     return { report: { reason }, problem: { code: "TLC003", file: directory, message, repair: fix } };
   }
-  return { report: { reason }, problem: { code: "USE080", file: directory, message, repair } };
+  return { report: { reason }, problem: { code: "USE002", file: directory, message, repair } };
 };
 
 const writeNewFiles = async (files: readonly NewFile[]): Promise<void> => {

@@ -278,7 +278,7 @@ describe("a Quint spec", () => {
         }).toEqual({
           reached: "conforms",
           unreached: "INC062",
-          otherAction: "CFG097",
+          otherAction: "CFG061",
           silent: "CFG061",
           composed: "conforms",
           otherComposed: "CFG061",

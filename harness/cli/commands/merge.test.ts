@@ -98,12 +98,12 @@ describe("merge", () => {
   it("rejects missing shards, duplicate shards and mismatched shard counts", async () => {
     const secondBlob = await writeReplayShard(2, 4);
     await writeReplayShard(4, 4);
-    expect(await mergeErrors()).toEqual(["MRG007 2 shards are missing: 1/4, 3/4"]);
+    expect(await mergeErrors()).toEqual(["MRG001 2 shards are missing: 1/4, 3/4"]);
     const copy = path.join(directory, "copy.blob");
     writeFileSync(copy, readFileSync(secondBlob));
     expect(await mergeErrors(copy, secondBlob, path.join(directory))).toEqual([
-      expect.stringMatching(/^MRG006 shard 2\/4 appears twice; the other copy is .*\.blob$/),
-      expect.stringMatching(/^MRG007/),
+      expect.stringMatching(/^MRG004 shard 2\/4 appears twice; the other copy is .*\.blob$/),
+      expect.stringMatching(/^MRG001/),
     ]);
     rmSync(copy);
     await writeReplayShard(1, 2);
@@ -138,7 +138,7 @@ describe("merge", () => {
     };
     await writeReports({ ...result, shardResult }, { reporter: [] });
     expect(await mergeErrors()).toEqual([
-      "MRG009 shard 2/2 divided the runs of a log by key, but shard 1/2 divided only the files",
+      "MRG005 shard 2/2 divided the runs of a log by key, but shard 1/2 divided only the files",
     ]);
   });
 
@@ -325,7 +325,7 @@ describe("merging check shards", () => {
     );
     const [firstBlob = ""] = readdirSync(directory);
     expect(await mergeErrors(path.join(directory, firstBlob))).toEqual([
-      "MRG007 2 shards are missing: 2/3, 3/3",
+      "MRG001 2 shards are missing: 2/3, 3/3",
     ]);
   });
 
@@ -337,7 +337,7 @@ describe("merging check shards", () => {
       });
     }
     expect(await mergeErrors()).toEqual([
-      "MRG009 shard 2/2 counted the coverage of other actions than the shards before it",
+      "MRG005 shard 2/2 counted the coverage of other actions than the shards before it",
     ]);
   });
 

@@ -284,7 +284,7 @@ const checkNoDuplicates = (blobs: readonly ShardBlob[]): readonly Problem[] =>
       .find((candidate) => candidate.part.shard.index === shardResult.shard.index);
     if (duplicate === undefined) return [];
     return {
-      code: "MRG006",
+      code: "MRG004",
       file,
       message: `shard ${formatShard(shardResult.shard)} appears twice; the other copy is ${duplicate.file}`,
       repair: "Delete the older file, and give each machine a different shard number.",
@@ -300,7 +300,7 @@ const checkNoneMissing = (blobs: readonly ShardBlob[]): Problem | null => {
   if (missingShards.length === 0) return null;
   const names = missingShards.map((index) => formatShard({ index, of: shardCount })).join(", ");
   return {
-    code: "MRG007",
+    code: "MRG001",
     message: `${missingShards.length === 1 ? "a shard is" : `${missingShards.length} shards are`} missing: ${names}`,
     repair:
       "Check the output of the missing shards: a shard that failed to start or was interrupted writes no result. In CI, also upload the results of failed jobs.",

@@ -128,7 +128,7 @@ const serverAddress = async ({ distributed }: ModelOptions, models: readonly Pro
   if (distributed === undefined) return undefined;
   if (models.length !== 1)
     throw usageError(
-      "USE052",
+      "USE025",
       `--distributed requires exactly one model, found ${models.length}`,
       "Select one with --cfg.",
     );

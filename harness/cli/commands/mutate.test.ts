@@ -11,13 +11,13 @@ const errorCodes = (json: unknown): readonly string[] =>
   (json as { readonly errors: readonly { readonly code: string }[] }).errors.map(({ code }) => code);
 
 test.each<[string, MutateCommandOptions, readonly string[]]>([
-  ["an unknown operator", { operators: "delete,guess" }, ["USE030"]],
+  ["an unknown operator", { operators: "delete,guess" }, ["USE020"]],
   ["a score above 100", { minScore: "101" }, ["USE001"]],
   ["a limit of zero", { limit: "0" }, ["USE001"]],
   [
     "several invalid options together",
     { operators: "x", minScore: "a", seed: "-1" },
-    ["USE001", "USE030", "USE001"],
+    ["USE001", "USE020", "USE001"],
   ],
 ])("mutate rejects %s before it starts", async (_, options, codes) => {
   const { json, exitCode, text } = await mutate(["nowhere"], { ...spec, ...options }, context);

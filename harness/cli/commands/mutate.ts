@@ -79,7 +79,7 @@ const parseOperators = (text: string | undefined): Result<readonly OperatorName[
   const unknownNames = names.filter((name) => !OPERATORS.some((operator) => operator === name));
   if (unknownNames.length === 0) return success(OPERATORS.filter((operator) => names.includes(operator)));
   const repair = `Operators: ${OPERATORS.join(", ")}.`;
-  return failure(usageProblem("USE030", `unknown mutation operator ${unknownNames.join(", ")}`, repair));
+  return failure(usageProblem("USE020", `unknown mutation operator ${unknownNames.join(", ")}`, repair));
 };
 
 const parseMinScore = (text: string | undefined): Result<number | null> => {

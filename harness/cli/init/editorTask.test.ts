@@ -76,7 +76,7 @@ it.each([
   "  Lock.tla:22 in Acquire: holder = Nobody",
   "acknowledged TRC019 logs/a.log:7: truncated. Reason: known",
   "warning VAC001: Lock.tla:1:2: is never true",
-  "error CFG035 Lock.cfg: as in Lock.tla:3: no line of this file",
+  "error CFG011 Lock.cfg: as in Lock.tla:3: no line of this file",
 ])("ignores %s", (lines) => expect(locationsIn(lines)).toEqual([]));
 
 it("finds each module in its own directory", () => {

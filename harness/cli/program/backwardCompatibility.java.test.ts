@@ -58,7 +58,7 @@ describe("a later version", () => {
     expect(runSuite(data)).toEqual({ status: 0, stdout: "10 tests\n", stderr: "" });
     const modifiedResult = runSuite(data.replace("Release.c1 ", "Release.c2 "));
     expect(modifiedResult.status).toBe(1);
-    expect(modifiedResult.stderr).toMatch(/RPL00[45]/);
+    expect(modifiedResult.stderr).toMatch(/RPL001/);
   });
 
   it("validates existing traces, and combines with an existing coverage file", () => {

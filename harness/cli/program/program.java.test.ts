@@ -141,7 +141,7 @@ test("reports a tool failure when Java is missing", async () => {
 test("does not report a missing temporary directory as missing Java", async () => {
   // Node's compile cache would create the directory, unless its parent is a file.
   const result = await runCli(["doctor"], { TMPDIR: path.join(import.meta.filename, "nowhere") });
-  expect([result.code, result.out]).toEqual([70, expect.stringMatching(/TLC004.*nowhere/)]);
+  expect([result.code, result.out]).toEqual([70, expect.stringMatching(/TLC003.*nowhere/)]);
   expect(result.out).not.toContain("JAV0");
 });
 

@@ -261,7 +261,7 @@ const withOptions = (project: Project, options: CommonOptions): Result<Project> 
   const names = silent?.split(",").map((name) => name.trim());
   if (names?.includes("") === true)
     return failure(
-      usageProblem("USE013", `--silent expects comma-separated action names, found "${silent ?? ""}"`),
+      usageProblem("USE020", `--silent expects comma-separated action names, found "${silent ?? ""}"`),
     );
   const quint = parseQuintOptions(options);
   const quintProblem = requireQuintSpec(project.specFile, options);

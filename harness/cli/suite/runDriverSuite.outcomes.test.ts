@@ -190,6 +190,6 @@ describe("a generated suite", () => {
     writeFileSync(corruptFile, readFileSync(new URL(data), "utf8").replace("  Up ", "  Down "));
     const outcomes = await runTests(createDriver(correctNext), pathToFileURL(corruptFile));
     expect(Object.keys(outcomes)).toEqual(["has readable suite data"]);
-    expect(outcomes["has readable suite data"]).toMatch(/RPL005 .*damaged\.suite\.txt:\d+/);
+    expect(outcomes["has readable suite data"]).toMatch(/RPL001 .*damaged\.suite\.txt:\d+.*is corrupt/);
   });
 });

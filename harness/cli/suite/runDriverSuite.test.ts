@@ -156,7 +156,7 @@ describe("runDriverSuite", () => {
     const file = path.join(tempDir, "truncated.suite.txt");
     writeFileSync(file, "tla-conformance suite 2\nname x\n");
     const [failure = "", ...otherFailures] = await failures(pathToFileURL(file), counter(4));
-    expect(failure).toContain("has readable suite data: error RPL003");
+    expect(failure).toMatch(/has readable suite data: error RPL001 .*is truncated/);
     expect(otherFailures).toEqual([]);
   });
 });

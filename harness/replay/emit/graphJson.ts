@@ -47,14 +47,14 @@ export const inDeclarationOrder = (
   return { ...graph, stateOf };
 };
 
-/** Returns the content of a graph file that is to be stored in a directory. Problems: RPL006, RPL007. */
+/** Returns the content of a graph file that is to be stored in a directory. Problems: RPL006. */
 export const graphContent = (suite: Suite, directory: string): Result<string> => {
   const content = joinSuiteLines(suite, graphJsonLines(suite, directory, true), directory);
   // The optional key must not make a graph too large to write.
   return content.ok ? content : joinSuiteLines(suite, graphJsonLines(suite, directory, false), directory);
 };
 
-/** Writes a graph file. Problems: RPL006 to RPL009. */
+/** Writes a graph file. Problems: RPL006 or RPL009. */
 export const writeGraphJson = async (suite: Suite, file: string): Promise<Result<WrittenSuite>> => {
   const directory = path.dirname(file);
   const content = graphContent(suite, directory);

@@ -19,10 +19,7 @@ import { parseTlaValue, ValueSyntaxError } from "../../spec/values/valueParser.t
 import type { SpecSignature } from "../../spec/actions/specSignature.ts";
 import { isObsoleteBlock, SUITE_FORMAT_1, upgradeCommand } from "../../migrations/suiteFormat1.ts";
 
-/**
- * Reads a suite file. Problems, with a line number: RPL001 (unreadable), RPL002 (not a suite), RPL003
- * (truncated), RPL004 (modified), RPL005 (corrupt).
- */
+/** Reads a suite file. Fails with RPL001 if it is unreadable, not a suite, truncated, modified or corrupt. */
 export const readSuite = (file: string): Result<Suite> => {
   const text = readText(file);
   return text.ok ? parseSuite(file, text.value) : text;
@@ -36,13 +33,13 @@ export const parseSuite = (file: string, text: string): Result<Suite> => {
   if (first !== SUITE_FORMAT && first !== SUITE_FORMAT_1) {
     const excerpt = JSON.stringify(first.slice(0, 80));
     const message = `not a suite file in a supported format: the first line is ${excerpt} instead of "${SUITE_FORMAT}"`;
-    return failure({ code: "RPL002", file, line: 1, message, repair: FIX_REGENERATE });
+    return failure({ code: "RPL001", file, line: 1, message, repair: FIX_REGENERATE });
   }
   const last = lines.length - 2;
   const endDigest = lines.at(-1) === "" ? /^end ([0-9a-f]{64})$/.exec(lines[last] ?? "")?.[1] : undefined;
   if (endDigest === undefined)
     return failure({
-      code: "RPL003",
+      code: "RPL001",
       file,
       line: lines.at(-1) === "" ? last + 1 : lines.length,
       message: "the suite is truncated: its end marker is missing",
@@ -52,7 +49,7 @@ export const parseSuite = (file: string, text: string): Result<Suite> => {
     const suite = buildSuite(readDraft(lines, last), last + 1);
     if (sha256(`${lines.slice(0, last).join("\n")}\n`) === endDigest) return success(suite);
     return failure({
-      code: "RPL004",
+      code: "RPL001",
       file,
       line: last + 1,
       message: "the suite was changed after it was written: its digest does not match",
@@ -61,7 +58,7 @@ export const parseSuite = (file: string, text: string): Result<Suite> => {
   } catch (error) {
     if (!(error instanceof SuiteSyntaxError)) throw error;
     const message = `the suite is corrupt: ${error.message}`;
-    return failure({ code: "RPL005", file, line: error.line, message, repair: FIX_REGENERATE });
+    return failure({ code: "RPL001", file, line: error.line, message, repair: FIX_REGENERATE });
   }
 };
 

@@ -158,7 +158,7 @@ describe("a suite file", () => {
         const result = parseSuite("small.suite.txt", corruptText);
         expect(result.ok).toBe(false);
         if (result.ok) return;
-        expect(result.problems[0]?.code).toMatch(/^RPL00[2-5]$/);
+        expect(result.problems[0]?.code).toBe("RPL001");
         expect(result.problems[0]?.line).toBeGreaterThan(0);
       }),
       { numRuns: 250 },

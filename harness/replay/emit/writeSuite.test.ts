@@ -65,7 +65,7 @@ describe("writeSuite", () => {
   it("writes neither file if an existing file is not part of a suite", async () => {
     mkdirSync(directory);
     writeFileSync(path.join(directory, "small.test.ts"), "// mine\n");
-    expect(codes(await write())).toEqual(["RPL008"]);
+    expect(codes(await write())).toEqual(["RPL009"]);
     expect(readdirSync(directory)).toEqual(["small.test.ts"]);
     expect(readFileSync(path.join(directory, "small.test.ts"), "utf8")).toBe("// mine\n");
   });
@@ -92,12 +92,12 @@ describe("readSuite", () => {
     mkdirSync(directory);
     expect(problemsOf(path.join(directory, "none"))).toEqual([["RPL001", undefined]]);
     expect(problemsOf(directory)).toEqual([["RPL001", undefined]]);
-    expect(problemsOf(packageFile("package.json"))).toEqual([["RPL002", 1]]);
+    expect(problemsOf(packageFile("package.json"))).toEqual([["RPL001", 1]]);
     const file = path.join(directory, "new.suite.txt");
     writeFileSync(file, "tla-conformance suite 3\n");
-    expect(problemsOf(file)).toEqual([["RPL002", 1]]);
+    expect(problemsOf(file)).toEqual([["RPL001", 1]]);
     writeFileSync(file, "");
-    expect(problemsOf(file)).toEqual([["RPL002", 1]]);
+    expect(problemsOf(file)).toEqual([["RPL001", 1]]);
   });
 });
 

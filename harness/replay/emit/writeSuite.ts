@@ -50,8 +50,8 @@ interface SuiteFile {
 
 /**
  * Writes a suite file and its runner, whose source is `runner`, to a directory. Either both are written or
- * neither. Problems: RPL006 (incomplete graph), RPL007 (too large), RPL008 (unrelated file with the same
- * name), RPL009 (I/O error, such as a full disk).
+ * neither. Problems: RPL006 (the graph is incomplete or too large), RPL009 (an unrelated file with the same
+ * name, or an I/O error such as a full disk).
  */
 export const writeSuite = async (
   suite: Suite,
@@ -70,7 +70,7 @@ export const writeSuite = async (
   ]);
 };
 
-/** Writes all of the files or none. Problems: RPL008, RPL009. */
+/** Writes all of the files or none. Problems: RPL009. */
 export const writeFiles = async (
   directory: string,
   files: readonly SuiteFile[],
@@ -86,7 +86,7 @@ export const writeFiles = async (
     if (conflict !== null)
       return failure({
         ...conflict,
-        code: "RPL008",
+        code: "RPL009",
         repair: "Choose another directory with --out, or remove the file.",
       });
   } catch (error) {
@@ -104,10 +104,7 @@ export const writeFiles = async (
   });
 };
 
-/**
- * Joins the lines of a serialized graph, which must be complete and within the size limit. Problems: RPL006,
- * RPL007.
- */
+/** Joins the lines of a serialized graph, which must be complete and within the size limit (RPL006). */
 export const joinSuiteLines = (
   { graph }: Suite,
   lines: Iterable<string>,
@@ -126,7 +123,7 @@ export const joinSuiteLines = (
     bytes += Buffer.byteLength(line) + 1;
     if (bytes > MAX_SUITE_BYTES)
       return failure({
-        code: "RPL007",
+        code: "RPL006",
         file: directory,
         message: `the suite for a graph of ${graph.states} states and ${graph.edges} edges would exceed ${MAX_SUITE_BYTES / 2 ** 20} MiB`,
         repair: "Use smaller constants, or run tla-conformance replay directly, which needs no suite.",

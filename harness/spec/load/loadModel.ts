@@ -138,7 +138,7 @@ export const CFG_COPY: string = `${RESERVED_PREFIX}Model.cfg`;
 
 /**
  * Maps the locations in problems from TLC or SANY back from the copies to the user's files. An error in a
- * generated module is always a bug in this tool (BUG002). An error in a generated cfg is attributed to the
+ * generated module is always a bug in this tool (BUG001). An error in a generated cfg is attributed to the
  * user's cfg, because it contains the user's constants.
  */
 export const mapToUserFiles = (
@@ -161,7 +161,7 @@ export const mapToUserFiles = (
   });
 
 const generatedModuleProblem = ({ message, line }: Problem, file: string): Problem => ({
-  code: "BUG002",
+  code: "BUG001",
   file,
   line,
   message: `a generated module is invalid, which is a bug in tla-conformance and not in the spec: ${message}`,

@@ -152,7 +152,7 @@ NoInit == [][N]_x
     await writeFile(specFile, "---- MODULE Bags ----\nVARIABLE x\nI == x = 1\nN == x' = 1\n====\n");
     await writeFile(cfgFile, "INIT I NEXT N");
     const result = await loadSpec({ specFile, cfgFile, ...createTestSession(path.join(directory, "run")) });
-    expect(result).toMatchObject({ ok: false, problems: [{ code: "SPC023", file: specFile }] });
+    expect(result).toMatchObject({ ok: false, problems: [{ code: "SPC020", file: specFile }] });
   });
 
   test("rejects names that are reserved for tla-conformance", async () => {
@@ -190,7 +190,7 @@ describe("rejects a spec that would get a wrong verdict or no verdict", () => {
     },
     {
       name: "a variable that TLC mistakes for an operator",
-      code: "SPC021",
+      code: "SPC020",
       line: 2,
       cfg: "INIT I NEXT N",
       text: "---- MODULE Odd ----\nVARIABLE Head\nI == Head = 1\nN == Head' = 1\n====\n",

@@ -209,7 +209,7 @@ const CFG_FILE: InputKind = {
 const moduleNameProblems = ({ specFile, model: { rootModule } }: ParsedSpec): readonly Problem[] => {
   if (!isStandardModule(rootModule)) return [];
   const message = `the spec's module is named ${rootModule}, which is the name of a standard module of TLC`;
-  return [{ code: "SPC023", file: specFile, message, repair: "Rename the module and its file." }];
+  return [{ code: "SPC020", file: specFile, message, repair: "Rename the module and its file." }];
 };
 
 const reservedNameProblems = ({
@@ -301,7 +301,7 @@ const variableNameProblems = ({ modules, model }: ParsedSpec): readonly Problem[
   model.variables
     .filter(({ name }) => TLC_OPERATORS.has(name))
     .map(({ name, at }) => ({
-      code: "SPC021",
+      code: "SPC020",
       ...authoredLocation(modules, at),
       message: `the variable ${name} has the same name as a built-in operator of TLC, so TLC would confuse the two`,
       repair: "Rename the variable.",

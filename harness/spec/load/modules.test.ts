@@ -129,7 +129,7 @@ test("mapToUserFiles maps problems to the user's files, and reports a problem in
     cfgFile: "/s/Spec.cfg",
   });
   expect(userModule).toEqual(problem("/s/a-b.tla"));
-  expect(generated).toMatchObject({ code: "BUG002", file: "/r/Conf_Check.tla", line: 6 });
+  expect(generated).toMatchObject({ code: "BUG001", file: "/r/Conf_Check.tla", line: 6 });
   expect(generated?.repair).toContain("directory /r,");
   expect(cfg).toEqual({ code: "SPC034", file: "/s/Spec.cfg", message: "unknown operator" });
   expect(other).toEqual(problem("/tmp/Naturals.tla"));

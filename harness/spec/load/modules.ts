@@ -54,7 +54,7 @@ const SPEC_FILE = {
 /**
  * Reads a spec and every module that it may use, which is any available module whose name occurs as a word in
  * a module that has already been read. This overapproximates the dependencies but needs no parser. Modules
- * next to the spec take precedence, followed by the user's libraries in order and the other modules in the spec's file. Fails with SPC001, SPC031 or
+ * next to the spec take precedence, followed by the user's libraries in order and the other modules in the spec's file. Fails with SPC001, SPC036 or
  * SPC040.
  *
  * `tlcJars` are the jars from which TLC loads modules by itself. Those modules may need one of the user's.
@@ -317,7 +317,7 @@ const HEADER = /-{4,}[ \t]*MODULE\s+(\w+)/;
 const extractWords = (bytes: Buffer): ReadonlySet<string> => new Set(bytes.toString("latin1").match(/\w+/g));
 
 const wrongExtensionProblem = (file: string): Problem => ({
-  code: "SPC031",
+  code: "SPC036",
   message: "TLC reads only files that end in .tla",
   file,
   repair: "Rename it to end in .tla.",

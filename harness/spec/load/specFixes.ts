@@ -105,7 +105,7 @@ const fixMissingModule: FindFix = ({ message, file = "" }, lines) => {
 /** Locates a name of the cfg that plain TLC has not found in the spec, and suggests a similar one. */
 export const withCfgNameFix = (problem: Problem, cfg: Cfg, { byName, quint }: SpecModules): Problem => {
   const name = / (\w+) specified in the configuration file is not defined/.exec(problem.message)?.[1];
-  if (problem.code !== "CFG035" || name === undefined || quint !== undefined) return problem;
+  if (problem.code !== "CFG011" || name === undefined || quint !== undefined) return problem;
   const lines = [...byName.values()].map(({ bytes }) => moduleCode(bytes.toString()));
   const similar = closeName(
     name,

@@ -68,12 +68,12 @@ const findMissingStatements = <T extends CoreTypes>(
     return [parseError("SCN007", "the scenario has no nodes statement", "begin with: nodes COUNT")];
   const has = (kind: string) => instructions.some((instruction) => instruction.kind === kind);
   return [
-    ...(has("run") ? [] : [parseError("SCN009", "the scenario has no run statement", "add: run MS")]),
+    ...(has("run") ? [] : [parseError("SCN007", "the scenario has no run statement", "add: run MS")]),
     ...(has("expect")
       ? []
       : [
           parseError(
-            "SCN009",
+            "SCN007",
             "the scenario has no expect statement",
             `add: ${expect.usage.split(" | ")[0] ?? ""}`,
           ),
@@ -159,7 +159,7 @@ const atVerb = <T extends CoreTypes>(commands: Commands<T>): Verb<T> => {
       if (verb === undefined) return unknownVerb(name, commands.keys());
       if (ms < scenario.elapsed)
         return parseError(
-          "SCN008",
+          "SCN007",
           `time ${ms} is in the past: the preceding run statements end at ${scenario.elapsed}`,
           "move the statement further up",
         );

@@ -52,7 +52,7 @@ describe("the example in docs/unlogged-actions.md", () => {
   it("rejects an unknown silent action and a --max-silent above the limit", async () => {
     const paths = mailFiles("home.ndjson", "office.ndjson");
     const unknownAction = await runCheck(paths, { merge: true, config: CONFIG, silent: "Loose" });
-    expect(unknownAction.text).toMatch(/USE013: Loose is declared silent.*\n.*Did you mean Lose\?/);
+    expect(unknownAction.text).toMatch(/USE020: Loose is declared silent.*\n.*Did you mean Lose\?/);
     expect(unknownAction.exitCode).toBe(64);
     const excessiveBound = await runCheck(paths, { config: CONFIG, maxSilent: "1001" });
     expect(excessiveBound).toMatchObject({ exitCode: 64, json: { errors: [{ code: "USE001" }] } });

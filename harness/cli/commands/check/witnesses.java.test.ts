@@ -87,7 +87,7 @@ describe("check --witness", () => {
     expect([exitCode, json.verdict, json.errors.map(({ code }) => code)]).toEqual([
       64,
       "conforms",
-      ["USE080"],
+      ["USE002"],
     ]);
   });
 });

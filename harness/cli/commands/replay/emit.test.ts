@@ -6,10 +6,10 @@ it("requires --emit and --out together, and a JavaScript driver for a vitest sui
   expect(validateEmitOptions(driver, {})).toBeNull();
   expect(validateEmitOptions(driver, { emit: "vitest", out: "suites" })).toBeNull();
   for (const incompleteOptions of [{ emit: "vitest" }, { out: "suites" }])
-    expect(validateEmitOptions(driver, incompleteOptions)).toMatchObject({ code: "USE050" });
+    expect(validateEmitOptions(driver, incompleteOptions)).toMatchObject({ code: "USE025" });
   const commandDriver = { command: ["./model"], directory: "." };
   expect(validateEmitOptions(commandDriver, { emit: "vitest", out: "suites" })).toMatchObject({
-    code: "USE050",
+    code: "USE025",
   });
   expect(validateEmitOptions(commandDriver, { emit: "json", out: "suites" })).toBeNull();
 });

@@ -31,18 +31,18 @@ import { quintSignatureOf } from "../../../spec/actions/specSignature.ts";
 type EmitOptions = Pick<ReplayCommandOptions, "emit" | "out">;
 
 /**
- * Validates `--emit` and `--out`. Returns USE050 if only one is given, or if vitest cannot load the driver.
+ * Validates `--emit` and `--out`. Returns USE025 if only one is given, or if vitest cannot load the driver.
  */
 export const validateEmitOptions = (driver: DriverReference, { emit, out }: EmitOptions): Problem | null => {
   if ((emit === undefined) !== (out === undefined))
     return usageProblem(
-      "USE050",
+      "USE025",
       "--emit and --out must be used together",
       "Example: --emit vitest --out suites",
     );
   if (emit !== "vitest" || typeof driver === "string") return null;
   const repair = "Use --emit json instead. See languages/README.md.";
-  return usageProblem("USE050", "vitest cannot test a program in another language", repair);
+  return usageProblem("USE025", "vitest cannot test a program in another language", repair);
 };
 
 /** The input for generating a test suite. */
@@ -55,7 +55,7 @@ export interface EmitInput {
 
 /**
  * Writes the test suite for a graph into a directory, either for vitest or as JSON for any other test runner.
- * Fails with RPL006 to RPL009.
+ * Fails with RPL006 or RPL009.
  */
 export const emitSuite = async (
   driver: DriverReference,

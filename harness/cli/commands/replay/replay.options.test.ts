@@ -34,8 +34,8 @@ describe("replay options", () => {
       expect.stringMatching(/^USE001/),
     ]);
     expect(problemsOf(projectWithDriver, { depth: 5, emit: "vitest" })).toEqual([
-      expect.stringMatching(/^USE050/),
-      expect.stringMatching(/^USE090/),
+      expect.stringMatching(/^USE025/),
+      expect.stringMatching(/^USE025/),
     ]);
   });
 

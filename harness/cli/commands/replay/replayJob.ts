@@ -19,10 +19,10 @@ export interface RandomOptions {
 /** The default length of a random behaviour. */
 export const DEFAULT_RANDOM_DEPTH = 100;
 
-/** Returns USE090 if `--depth` is given without `--simulate`. */
+/** Returns USE025 if `--depth` is given without `--simulate`. */
 export const validateDepthOption = ({ simulate, depth }: RandomOptions): Problem | null =>
   depth !== undefined && simulate === undefined
-    ? usageProblem("USE090", "--depth sets the length of random behaviours, so it needs --simulate")
+    ? usageProblem("USE025", "--depth sets the length of random behaviours, so it needs --simulate")
     : null;
 
 /** The command-line options of `tla-conformance replay`. */

@@ -8,7 +8,9 @@ fail() { printf 'ci: %s\n' "$*" >&2; exit 70; }
 is_full() { [ "${CONFORMANCE_FULL:-0}" != 0 ]; }
 
 all_parts=(checks conformance compatibility tests e2e oracles metamorphic)
-if is_full; then all_parts+=(thresholds simulation windows); fi
+if is_full; then all_parts+=(thresholds simulation); fi
+# These need servers, browsers and package managers that change independently of this repository.
+if is_full && [ "${is_gate:-}" != true ]; then all_parts+=(external windows); fi
 for part in "$@"; do
   [[ " ${all_parts[*]} " == *" $part "* ]] || fail "unknown part '$part'; the parts are: ${all_parts[*]}"
 done

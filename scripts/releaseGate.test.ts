@@ -27,17 +27,40 @@ const createRepository = (name: string) => {
   return run;
 };
 
+test.runIf(process.platform === "linux")("a client is linted unless it is as in the checked commit", () => {
+  const run = createRepository("clients");
+  const lint = (change: string) =>
+    run(`${change} && source .ci/parts.sh && source .ci/changes.sh && lint_client ./lint client`).ran;
+  run(`mkdir client && touch client/old && echo 'echo ran lint' > lint && chmod +x lint && ${COMMIT}`);
+  const reset = "git reset -q --hard $(cat .ci/checked) && git clean -qf && git rev-parse HEAD > .ci/checked";
+  const quick = `export CONFORMANCE_FULL=0 && ${reset}`;
+
+  // This repository lacks the commit that the copied file names.
+  expect(lint("export CONFORMANCE_FULL=0")).toEqual(["lint"]);
+  run("git rev-parse HEAD > .ci/checked");
+  expect(lint(`${quick} && touch other client/README.md`)).toEqual([]);
+  expect(lint(`${reset} && export CONFORMANCE_FULL=1`)).toEqual(["lint"]);
+  for (const change of ["touch client/new", "rm client/old", `echo >> lint && ${COMMIT} && ${COMMIT}`])
+    expect(lint(`${quick} && ${change}`), change).toEqual(["lint"]);
+});
+
 describe.runIf(process.platform === "linux")("the release gate", () => {
-  test("resumes with the parts that have not passed on this commit", () => {
+  test("resumes with the parts that have not passed on the same files", () => {
     const run = createRepository("resumes");
     expect(run(".ci/release checks")).toEqual({ exitCode: 0, ran: ["checks"], isWhole: false });
     expect(run(".ci/release", '[ "$1" != e2e ]')).toMatchObject({
       exitCode: 1,
-      ran: { length: 9 },
+      ran: { length: 8 },
       isWhole: false,
     });
     expect(run(".ci/release")).toEqual({ exitCode: 0, ran: ["e2e"], isWhole: true });
-    expect(run(`${COMMIT} && .ci/release checks`)).toEqual({ exitCode: 0, ran: ["checks"], isWhole: false });
+    expect(run(`${COMMIT} && .ci/release`)).toEqual({ exitCode: 0, ran: [], isWhole: true });
+    const afterEditing = (file: string) =>
+      run(`mkdir -p docs/agents && echo text > ${file} && ${COMMIT} && .ci/release checks e2e oracles`).ran;
+    expect(afterEditing("CHANGELOG.md")).toEqual(["checks"]);
+    expect(afterEditing("README.md")).toEqual(["checks", "e2e"]);
+    expect(afterEditing("docs/agents/SKILL.md")).toEqual(["checks", "e2e", "oracles"]);
+    expect(afterEditing("code.ts")).toEqual(["checks", "e2e", "oracles"]);
   });
 
   test("records no pass for files that differ from the commit, or for an interrupted part", () => {

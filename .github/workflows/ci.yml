@@ -17,11 +17,15 @@ permissions:
 jobs:
   ci:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        parts: [checks, conformance compatibility, tests, e2e oracles metamorphic]
     steps:
       - uses: actions/checkout@v7
-        # Also fetch the base of a pull request, so that the report can show what is new.
-        with: { fetch-depth: 2 }
+        # The linters need the commit in .ci/checked, and the report needs the base of a pull request to show what is new.
+        with: { fetch-depth: 0 }
       - uses: actions/setup-node@v7
         with:
           node-version: 26
@@ -39,22 +43,22 @@ jobs:
       - uses: actions/cache/restore@v6
         with:
           path: ~/.cache/tla-conformance
-          key: tla-conformance-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: tla-conformance-
+          key: tla-conformance-${{ strategy.job-index }}-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: tla-conformance-${{ strategy.job-index }}-
       # Restore the results for the base commit. Pull requests never save this cache, or they would restore their own.
       - uses: actions/cache/restore@v6
         with:
           path: ~/.cache/tla-conformance/bases
           key: tla-base-${{ github.event.pull_request.base.sha || github.sha }}
           restore-keys: tla-base-
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.parts }}
       # Save the cache even if a test failed.
       - if: ${{ !cancelled() }}
         uses: actions/cache/save@v6
         with:
           path: ~/.cache/tla-conformance
-          key: tla-conformance-${{ github.run_id }}-${{ github.run_attempt }}
-      - if: ${{ !cancelled() && github.event_name != 'pull_request' }}
+          key: tla-conformance-${{ strategy.job-index }}-${{ github.run_id }}-${{ github.run_attempt }}
+      - if: ${{ !cancelled() && github.event_name != 'pull_request' && contains(matrix.parts, 'conformance') }}
         uses: actions/cache/save@v6
         with:
           path: ~/.cache/tla-conformance/bases
@@ -62,7 +66,7 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: runs
+          name: runs-${{ matrix.parts }}
           path: runs
 
   platforms:

@@ -1,7 +1,7 @@
 name: nightly
 
-# Runs all tests with an empty cache, every night and before a release (release.yml). Only a scheduled run draws
-# new seeds. They derive from the run's number, so a job that is run again keeps its seeds.
+# Runs all tests with an empty cache every night, and those of the gate before a release (release.yml). Only a scheduled
+# run draws new seeds. They derive from the run's number, so a job that is run again keeps its seeds.
 on:
   schedule:
     - cron: "17 2 * * *"
@@ -24,7 +24,18 @@ jobs:
       fail-fast: false
       matrix:
         parts:
-          [checks conformance compatibility, tests, e2e, oracles, metamorphic, thresholds simulation, windows]
+          - checks conformance compatibility
+          - tests
+          - e2e
+          - oracles
+          - metamorphic
+          - thresholds simulation
+          - external
+          - windows
+        # The gate does not have these two parts.
+        exclude:
+          - parts: ${{ inputs.release && 'external' || 'none' }}
+          - parts: ${{ inputs.release && 'windows' || 'none' }}
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -41,7 +52,7 @@ jobs:
           python-version-file: .python-version
       - run: pip install pytest mypy ruff
       # The examples of docs/postgresql.md and docs/clusters.md start their own servers.
-      - if: matrix.parts == 'e2e'
+      - if: matrix.parts == 'external'
         run: sudo apt-get update && sudo apt-get install -y postgresql etcd-server valkey-server zookeeper
       - if: matrix.parts == 'windows'
         run: sudo apt-get update && sudo apt-get install -y --no-install-recommends wine wine64
@@ -49,12 +60,14 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
       # The job `metamorphic` draws the new seeds of that part.
       - id: gate
-        if: github.event_name != 'schedule' || matrix.parts == 'metamorphic'
+        if: inputs.release || matrix.parts == 'metamorphic'
         run: .ci/release ${{ matrix.parts }}
       - if: steps.gate.outcome == 'skipped'
-        run: .ci/run ${{ matrix.parts }}
+        run: |
+          if [ "$GITHUB_EVENT_NAME" = schedule ]; then export TEST_SEED="${GITHUB_RUN_NUMBER}000"; fi
+          echo "TEST_SEED=${TEST_SEED:-}"
+          .ci/run ${{ matrix.parts }}
         env:
-          TEST_SEED: ${{ github.run_number }}000
           CONFORMANCE_FULL: 1
           # The test of the Kafka recipe downloads a broker with Maven. Fail if it cannot, instead of skipping it.
           CONFORMANCE_REQUIRE_KAFKA: 1

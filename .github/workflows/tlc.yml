@@ -37,6 +37,8 @@ jobs:
       # Git selects the files, because vitest does not apply --exclude to projects.
       - run: |
           mapfile -t files < <(git ls-files '*.java.test.ts' ':!scripts/e2e/'{install,postgres,clusterExamples}.java.test.ts)
+          if [ "$GITHUB_EVENT_NAME" = schedule ]; then export TEST_SEED="${GITHUB_RUN_NUMBER}000"; fi
+          echo "TEST_SEED=${TEST_SEED:-}"
           node dist/cli.js doctor
           npx vitest run "${files[@]}"
         env:

@@ -22,7 +22,7 @@ export interface Case {
   readonly needs?: Requirement | undefined;
   /** Such cases compile into one directory for all projects, so they run one at a time. */
   readonly sharesBuild?: boolean;
-  /** `--quick` skips such cases. */
+  /** `--quick` skips such cases of the manual. */
   readonly isSlow?: boolean;
   /** The exit code. The default is 0. */
   readonly exit?: number;

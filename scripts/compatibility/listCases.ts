@@ -45,11 +45,56 @@ export const listCases = (releases: readonly string[], manual: Cases): readonly 
   ),
 ];
 
-/** Selects the latest release, and the last one whose cases include the hand-written files and all languages. */
-export const selectQuickReleases = (releases: readonly string[]): readonly string[] => [
-  "dc8a0cc",
-  ...releases
+/** The cases of `--quick` in the sample project: the main commands, and what the package exports. */
+const QUICK_SAMPLE_CASES = [
+  "help",
+  "check: json",
+  "check: divergence",
+  "check: fromLog",
+  "check: merge in the project file",
+  "model",
+  "replay",
+  "replay: JSON lines",
+  "run: everything",
+  "package: functions",
+  "package: recorder",
+  "package: files to copy",
+];
+
+/** The cases of `--quick` in the first release, whose formats differ most from the current ones. */
+const QUICK_FIRST_CASES = [
+  "recorded traces",
+  "a written suite",
+  "a saved test",
+  "shards of a check",
+  "shards of a replay",
+  "kept coverage",
+].map((name) => `10ec786: ${name}`);
+
+/** The cases of `--quick` in the latest release, for the kinds of file that the first release did not write. */
+const QUICK_LATEST_CASES = [
+  "calls and races in Python",
+  "recorded calls",
+  "a saved failure",
+  "a lock file",
+  "large integers in traces and a shard",
+  "choices in a suite",
+  "choices in a graph file and a path file",
+  "a proposed table of patterns",
+  "a shard of a run with a simulation",
+  "shards with doubts",
+];
+
+/** Returns the names of the cases that `--quick` runs. None of them may need the files of a case that is left out. */
+export const listQuickCases = (releases: readonly string[], manual: Cases): readonly string[] => {
+  const latest = releases
     .filter((name) => name.includes("."))
     .toSorted((left, right) => left.localeCompare(right, "en", { numeric: true }))
-    .slice(-1),
-];
+    .at(-1);
+  return [
+    ...QUICK_SAMPLE_CASES,
+    ...Object.entries(manual).flatMap(([name, { isSlow }]) => (isSlow === true ? [] : [`manual: ${name}`])),
+    ...QUICK_FIRST_CASES,
+    ...QUICK_LATEST_CASES.map((name) => `${latest}: ${name}`),
+  ];
+};

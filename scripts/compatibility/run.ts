@@ -6,7 +6,7 @@ import pLimit from "p-limit";
 import { packageFile, tryOrNull } from "../../harness/common/files.ts";
 import { COMPILERS, type NamedCase } from "./case.ts";
 import { findMismatches } from "./findMismatches.ts";
-import { listCases, selectQuickReleases } from "./listCases.ts";
+import { listCases, listQuickCases } from "./listCases.ts";
 import { extractManualCases } from "./manualCases.ts";
 import { extractStoredProjects } from "./storedProjects.ts";
 import { applyUpgrade, listUpgradeSteps } from "./upgrades.ts";
@@ -22,12 +22,12 @@ const workspace = await createWorkspace();
 const releases = await extractStoredProjects(path.join(workspace.directory, "stored"));
 const manual = await extractManualCases(workspace.directory);
 const steps = listUpgradeSteps(readFileSync(packageFile("CHANGELOG.md"), "utf8"));
-const projects = listCases(values.quick === true ? selectQuickReleases(releases) : releases, manual).map(
-  (cases) =>
-    cases
-      .flatMap((testCase) => applyUpgrade(testCase, steps))
-      .filter(({ isSlow }) => values.quick !== true || isSlow !== true)
-      .filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word))),
+const quickCases = listQuickCases(releases, manual);
+const projects = listCases(releases, manual).map((cases) =>
+  cases
+    .filter(({ name }) => values.quick !== true || quickCases.includes(name))
+    .flatMap((testCase) => applyUpgrade(testCase, steps))
+    .filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word))),
 );
 const selected = projects.flat();
 if (selected.length === 0) throw new Error(`no case has ${words.join(" or ")} in its name`);

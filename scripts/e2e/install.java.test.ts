@@ -39,6 +39,17 @@ const PNPM = {
   addVitest: 'pnpm add --save-dev --store-dir "$PWD.store" vitest@5',
 };
 
+/** `.ci/run external` tests all of them. */
+const MANAGERS = (
+  [
+    ["npm", 12, NPM],
+    ["npm", 11, NPM],
+    ["npm", 10, NPM],
+    ["pnpm", 12, PNPM],
+    ["pnpm", 10, PNPM],
+  ] as const
+).slice(0, process.env["PACKAGE_MANAGERS"] === "all" ? undefined : 1);
+
 describe("installation", { timeout: TIMEOUT_MS }, () => {
   let root = "";
   let repository = "";
@@ -69,13 +80,7 @@ describe("installation", { timeout: TIMEOUT_MS }, () => {
   });
   afterAll(() => rmSync(root, { recursive: true, force: true }));
 
-  describe.each([
-    ["npm", 10, NPM],
-    ["npm", 11, NPM],
-    ["npm", 12, NPM],
-    ["pnpm", 10, PNPM],
-    ["pnpm", 12, PNPM],
-  ])("with %s %i", (name, major, commands) => {
+  describe.each(MANAGERS)("with %s %i", (name, major, commands) => {
     const manager = `${name}${major}`;
     beforeAll(async () => {
       await shell(`npm install --prefix ${manager} ${name}@${major}`, root);

@@ -6,7 +6,7 @@ import {
   type ComparisonOptions,
 } from "./fixtures/compare.ts";
 import { reproductionCommand, reportFailures } from "./fixtures/failures.ts";
-import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
+import { readIntegerEnv, scaledCount, TEST_SEED } from "./fixtures/seeds.ts";
 import { RUN_FEATURES } from "./fixtures/generateRuns.ts";
 
 const REDUCTIONS = ["read-only", "symmetry", "subsumption", "partial-order", "partitioning", "relaxation"];
@@ -130,7 +130,7 @@ describe("the searches agree with a brute-force oracle", () => {
       summaryOf: formatSummary,
     } = createSuite();
     const RUNS_PER_SPEC = 400;
-    const total = readIntegerEnv("DIFFERENTIAL_RUNS") ?? 100_000;
+    const total = readIntegerEnv("DIFFERENTIAL_RUNS") ?? scaledCount(100_000);
     const firstSeed = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
     const specs = Array.from({ length: Math.ceil(total / RUNS_PER_SPEC) }, (_, index) => ({
       seed: firstSeed + index,

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { withThresholds } from "../../../traces/fixtures/thresholds.ts";
 import { checkRuns, type Line, type Options } from "../../check/fixtures/runs.ts";
 import { createRandom, itemAt, type Random } from "./fixtures/random.ts";
-import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
+import { readIntegerEnv, scaledCount, TEST_SEED } from "./fixtures/seeds.ts";
 import {
   describeChange,
   drawChoice,
@@ -62,7 +62,7 @@ test("choices that are narrowed by a logged change agree with the exhaustive sea
 
 const first = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
 
-test.each(Array.from({ length: 30 }, (_, index) => first + index))(
+test.each(Array.from({ length: scaledCount(30) }, (_, index) => first + index))(
   "so do those of seed %i",
   { tags: "nightly" },
   (seed) => compare(seed, 60),

@@ -3,7 +3,7 @@ import type { TraceReport } from "../../check/checkReport.ts";
 import { checkRuns, type Options } from "../../check/fixtures/runs.ts";
 import { generateExpressionLog, generateExpressionSpec } from "./fixtures/expressionSpec.ts";
 import { createRandom } from "./fixtures/random.ts";
-import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
+import { readIntegerEnv, scaledCount, TEST_SEED } from "./fixtures/seeds.ts";
 
 const SETTINGS: readonly Options[] = [
   {},
@@ -65,7 +65,10 @@ describe("with the lookahead before each move, the search finds the longest path
   });
 
   const first = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
-  const seeds = Array.from({ length: readIntegerEnv("LOOKAHEAD_SPECS") ?? 50 }, (_, index) => first + index);
+  const seeds = Array.from(
+    { length: readIntegerEnv("LOOKAHEAD_SPECS") ?? scaledCount(50) },
+    (_, index) => first + index,
+  );
   test.for(seeds)("on the spec of seed %i", { tags: "nightly", timeout: 300_000 }, async (seed) => {
     expect((await compare(seed, 200)).refuted).toBeGreaterThan(0);
   });

@@ -24,7 +24,7 @@ import { loadGeneratedSpec, withSettings, writeFiles } from "./fixtures/compare.
 import { generateRuns } from "./fixtures/generateRuns.ts";
 import { ID_CFG, ID_EVENTS, ID_SPEC } from "./fixtures/idRuns.ts";
 import { createRandom, itemAt } from "./fixtures/random.ts";
-import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
+import { readIntegerEnv, scaledCount, TEST_SEED } from "./fixtures/seeds.ts";
 import { isNightly } from "../../../traces/fixtures/nightly.ts";
 import { loadPlainSpec } from "../../check/fixtures/testSpec.ts";
 
@@ -205,7 +205,7 @@ describe("the monitor agrees with the exhaustive search", () => {
 
   const firstSeed = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
   const seeds = Array.from(
-    { length: readIntegerEnv("DIFFERENTIAL_SPECS") ?? 30 },
+    { length: readIntegerEnv("DIFFERENTIAL_SPECS") ?? scaledCount(30) },
     (_, index) => firstSeed + index,
   );
   test.each(seeds)("on the spec of seed %i", { tags: "nightly" }, async (seed) => {

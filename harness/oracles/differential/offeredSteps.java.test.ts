@@ -10,7 +10,7 @@ import { loadGeneratedSpec, withSettings } from "./fixtures/compare.ts";
 import { generateSpec, MODULE_NAME } from "./fixtures/generateSpec.ts";
 import { initialNodes, takeEdge, type Model, type Settings } from "./fixtures/oracle.ts";
 import { createRandom, itemAt, type Random } from "./fixtures/random.ts";
-import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
+import { readIntegerEnv, scaledCount, TEST_SEED } from "./fixtures/seeds.ts";
 
 // After a prefix of a trace, a step is offered if and only if the prefix with that step as its next event conforms.
 
@@ -188,7 +188,7 @@ describe("explain and debug offer exactly the steps that the search can take", (
   describe("on many specs", { tags: "nightly" }, () => {
     const firstSeed = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
     const seeds = Array.from(
-      { length: readIntegerEnv("DIFFERENTIAL_SPECS") ?? 200 },
+      { length: readIntegerEnv("DIFFERENTIAL_SPECS") ?? scaledCount(200) },
       (_, index) => firstSeed + index,
     ).filter((seed) => generateSpec(seed).properties.length > 0);
     const labels = new Set<string>();

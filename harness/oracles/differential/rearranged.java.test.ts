@@ -10,7 +10,7 @@ import { compareSpec, loadGeneratedSpec, type Rewrite } from "./fixtures/compare
 import { generateSpec, MODULE_NAME, type GeneratedSpec } from "./fixtures/generateSpec.ts";
 import { createRandom } from "./fixtures/random.ts";
 import { NEXT_FORMS, rearrange, REWRITES, type NextForm } from "./fixtures/rearrange.ts";
-import { readIntegerEnv, TEST_SEED } from "./fixtures/seeds.ts";
+import { readIntegerEnv, scaledCount, TEST_SEED } from "./fixtures/seeds.ts";
 
 const MODULE = `${MODULE_NAME}.tla`;
 
@@ -101,7 +101,7 @@ describe("a spec that is rewritten without changing its meaning", () => {
   test("keeps its verdicts", () => expectSameVerdicts(QUICK_SEED, 40, true));
 
   const first = readIntegerEnv("DIFFERENTIAL_SEED") ?? TEST_SEED;
-  const length = Math.ceil((readIntegerEnv("DIFFERENTIAL_RUNS") ?? 3000) / 100);
+  const length = Math.ceil((readIntegerEnv("DIFFERENTIAL_RUNS") ?? scaledCount(3000)) / 100);
   const seeds = Array.from({ length }, (_, index) => first + index);
 
   describe("with many seeds", { tags: "nightly" }, () => {

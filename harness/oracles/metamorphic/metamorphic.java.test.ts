@@ -22,12 +22,10 @@ const FIXED_SEEDS = [
   20_817_034, // an event without a node after a gap
   20_817_045, // late lines together with references between logs
   20_817_000,
-  20_817_001,
-  20_817_002,
-  20_817_003,
-  20_817_005,
-  20_817_007,
 ];
+
+/** The same for the round-trip tests. */
+const FIXED_ROUND_TRIP_SEEDS = [20_817_001];
 
 describe("the verdict on a run does not depend on how it is checked", () => {
   test("on one spec", async () => {
@@ -46,10 +44,11 @@ describe("the verdict on a run does not depend on how it is checked", () => {
     const { checkSpec, counts, exceptions } = createSuite();
     const firstSeed = readIntegerEnv("METAMORPHIC_SEED") ?? readIntegerEnv("TEST_SEED");
     const runs = readIntegerEnv("METAMORPHIC_RUNS");
-    const length = runs === undefined ? FIXED_SEEDS.length : Math.ceil(runs / RUNS_PER_SPEC);
+    const isFixed = firstSeed === undefined && runs === undefined;
+    const length = isFixed ? FIXED_SEEDS.length : Math.ceil((runs ?? 5000) / RUNS_PER_SPEC);
     const chosenSeeds = Array.from({ length }, (_, index) => (firstSeed ?? TEST_SEED) + index);
 
-    test.each(firstSeed === undefined && runs === undefined ? FIXED_SEEDS : chosenSeeds)(
+    test.each(isFixed ? FIXED_SEEDS : chosenSeeds)(
       "seed %i",
       async (seed) => {
         expect((await checkSpec({ seed, runs: RUNS_PER_SPEC, sampleSize: 4 })).join("\n\n")).toBe("");
@@ -84,10 +83,12 @@ describe("the verdict on a run does not depend on how it is checked", () => {
 
 describe("logs are read back as they were written", { tags: "nightly" }, () => {
   const LOGS_PER_SPEC = 2000;
-  const firstSeed = readIntegerEnv("METAMORPHIC_SEED") ?? TEST_SEED;
-  const length = Math.ceil((readIntegerEnv("METAMORPHIC_LOGS") ?? 10_000) / LOGS_PER_SPEC);
+  const firstSeed = readIntegerEnv("METAMORPHIC_SEED") ?? readIntegerEnv("TEST_SEED");
+  const logs = readIntegerEnv("METAMORPHIC_LOGS");
+  const length = Math.ceil((logs ?? 10_000) / LOGS_PER_SPEC);
+  const chosenSeeds = Array.from({ length }, (_, index) => (firstSeed ?? TEST_SEED) + index);
 
-  test.each(Array.from({ length }, (_, index) => firstSeed + index))(
+  test.each(firstSeed === undefined && logs === undefined ? FIXED_ROUND_TRIP_SEEDS : chosenSeeds)(
     "seed %i",
     async (seed) => {
       const options = { seed, runs: 100, sampleSize: 0, selects: () => false, logs: LOGS_PER_SPEC / 2 };

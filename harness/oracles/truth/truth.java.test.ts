@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readIntegerEnv, TEST_SEED } from "../differential/fixtures/seeds.ts";
+import { readIntegerEnv, scaledCount, TEST_SEED } from "../differential/fixtures/seeds.ts";
 import { OCCASIONS } from "./fixtures/calendar.ts";
 import { FORMATS } from "./fixtures/formats.ts";
 import { DISTURBANCES } from "./fixtures/generateBatch.ts";
@@ -40,7 +40,7 @@ test("quick: logs get the verdicts of the executions that wrote them", () =>
   expectTruth({ seed: 57, runs: 175, size: 12, liveChecks: 0 }, QUICK_FEATURES));
 
 const seed = readIntegerEnv("TRUTH_SEED") ?? TEST_SEED;
-const runs = readIntegerEnv("TRUTH_RUNS") ?? 20_000;
+const runs = readIntegerEnv("TRUTH_RUNS") ?? scaledCount(20_000);
 const only = process.env["TRUTH_CHECK"]?.split(",").map(Number);
 if (only?.some((index) => !Number.isInteger(index) || index < 1))
   throw new Error("TRUTH_CHECK must list the numbers of checks, as in 7,29");

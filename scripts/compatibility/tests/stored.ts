@@ -235,13 +235,7 @@ const STORED_SINCE_1_1_0: Cases = {
 };
 
 const STORED_SINCE_1_2_0: Cases = {
-  // The sample project has quick cases for the current clients, and for the protocol that the copied ones use.
-  ...Object.fromEntries(
-    Object.entries(validatingTests("../new", "host")).map(([name, test]) => [
-      name,
-      { ...test, isSlow: true },
-    ]),
-  ),
+  ...validatingTests("../new", "host"),
   "a proposed table of patterns": {
     cwd: "proposed-rows",
     run: "sed 2d sample.log > wrong.log && tla check sample.log --json && tla check wrong.log --no-advice --json",

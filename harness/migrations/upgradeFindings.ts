@@ -37,7 +37,7 @@ const upgradeReport = (report: Partial<CheckReport> & Pick<CheckReport, "traces"
   traces: report.traces.map((trace) => ({ ...trace, ...filesInName(trace.file, trace, report) })),
 });
 
-/** The files of a merged run used to be listed only in its name. */
+/** Blobs of earlier versions list the files of a merged run only in its name. */
 const filesInName = (
   name: string,
   { files }: ValidatedTrace["outcome"]["report"],

@@ -5,7 +5,8 @@ import { memoize } from "../common/collections.ts";
 import { tryOrNull } from "../common/files.ts";
 
 // On Windows, java.exe reads its command line in the system code page, and loses all other characters (JDK-8368853).
-// Its working directory and its standard input are not affected.
+// Its working directory and its standard input are not affected. The command that a report prints for a witness has
+// the long names, so it can fail on such a path.
 
 export const isAscii = (text: string): boolean => !/\P{ASCII}/u.test(text);
 

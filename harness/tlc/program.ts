@@ -70,8 +70,8 @@ interface JavaRelease {
 }
 
 /**
- * Allows our classes to write final fields of TLC's objects, which Java 26 warns about (JEP 500). Earlier versions
- * reject that option, and a launcher may select such a version in another directory.
+ * Allows our classes to write final fields of TLC's objects, which Java 26 warns about (JEP 500). Java 25
+ * rejects that option, and a launcher may select it in another directory.
  */
 export const finalFieldOptions = ({ major }: JavaRelease): readonly string[] =>
   major < 26 ? [] : ["-XX:+IgnoreUnrecognizedVMOptions", "--enable-final-field-mutation=ALL-UNNAMED"];

@@ -47,7 +47,7 @@ export const go: Language = {
         driverFile: `${driver}/main.go`,
         graphDirectory: driver,
         command: ["go", "run", `./${driver}`],
-        // With a client from an earlier release, the test cache does not track a spec outside the module.
+        // The project's own copy of the client may not make the test cache track a spec outside the module.
         testCommand: "go test -count=1 ./...",
         workflowStep: `uses: actions/setup-go@v6\n        with: { ${goVersion() < MIN_TOOLCHAIN_VERSION ? "go-version: stable" : 'go-version-file: "{{pathInRepository}}go.mod"'} }`,
       },

@@ -71,7 +71,7 @@ const MAX_CACHED_LENGTH = 16_000_000;
 
 const FIELDS = ["error", "refused", "state", "instead", "deviates"];
 
-/** Removes `args` if it is null or `[]`, which is how PHP, Lua and older Go clients write an empty map. */
+/** Removes `args` if it is null or `[]`, which is how Go, PHP and Lua can write an empty map. */
 const omitEmptyArgs = (step: unknown): unknown => {
   if (typeof step !== "object" || step === null || !("args" in step)) return step;
   const { args, ...rest } = step;

@@ -60,8 +60,8 @@ const findCallSite = (
 const GENERATED = ["**/node_modules", "target", "build"];
 
 /**
- * Rust names a file relative to its workspace, and Java relative to a source root. The name is kept if it matches no
- * file or several.
+ * Rust names a file relative to its workspace, Java relative to a source root, and Go with `-trimpath` by the path of
+ * its module. The name is kept if it matches no file or several.
  */
 const findSourceFile = (name: string, directory: string): string => {
   if (path.isAbsolute(name)) return name;

@@ -77,6 +77,11 @@ const search = ({ spec, cfg }: InitOptions) => {
   return { modules, models: findModels(modules, [...cfgFiles]) };
 };
 
+/**
+ * Takes the only module with a cfg of its name next to it, or else the only Quint root, or else the only module with a
+ * cfg elsewhere. Vendored specs, hand-written trace specs and Toolbox models count only if there is no other. The
+ * Toolbox's `.launch` files are not read.
+ */
 const chooseBoth = (
   models: readonly FoundModel[],
   depth: number,

@@ -41,7 +41,10 @@ export const withActionNames = <Spec extends NamedSpec>(spec: Spec, actionNames:
   return isSame ? spec : { ...spec, actionNames, shape };
 };
 
-/** Returns the spec with the leaves of 1.4.0, which split a next-state relation inside another like any operator. */
+/**
+ * Returns the spec with the leaves that graph and path files stored by 1.4.0 name. In those files, a next-state
+ * relation inside another is split like any operator, so a conjunction is one action.
+ */
 export const withWholeRelations = <Spec extends NamedSpec>(spec: Spec): Spec => {
   if (!spec.shape.occurrences.some(({ isRelation }) => isRelation)) return spec;
   const whole = { ...spec, hasWholeRelations: true as const };

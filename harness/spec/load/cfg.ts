@@ -100,6 +100,7 @@ export const parseCfg = (file: string, text: string): Result<Cfg> => {
 
 /**
  * Returns the text that TLC gets in place of a cfg: our tokens on their original lines, separated by plain spaces.
+ * Plain TLC silently stops reading at other white space, such as the no-break spaces of a cfg pasted from a web page.
  * TLC must read every token, or its run fails (`WHOLE_CFG_PATCH`), so both have read the same entries.
  */
 export const textForTlc = ({ text }: Cfg): string => {

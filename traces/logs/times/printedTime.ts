@@ -1,4 +1,5 @@
-// The time that a logger has printed on a record, whether or not the config file reads it.
+// The time that a logger has printed on a record, whether or not the config file reads it. If a container or syslog has
+// wrapped a program's line, the program's own time counts.
 
 import { DAY, YEAR } from "./parseTime.ts";
 

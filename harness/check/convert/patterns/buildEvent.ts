@@ -128,6 +128,7 @@ const createValueBuilders = (row: PatternRow, context: BuildContext) => {
     const needsNameCheck = (value: unknown): value is string =>
       typeof value === "string" && !isSpecName(value, place) && !NUMBERED_NAME.test(value);
     const read = (text: string, line: Line): unknown => {
+      // `NULL` and `-` mean none, until a line of the log has used the word as an argument that may be any name.
       const names = isAmbiguousNone(text, place) ? namesLikeNone(line.place.earlier) : undefined;
       if (isFreeName) names?.add(text);
       const list = isFreeName ? undefined : reader.readBareList(text, place);

@@ -20,6 +20,11 @@ test("a step counts only under Upgrading", () => {
   );
 });
 
+test("a step may be a row of a table in a subsection", () => {
+  const changelog = "### Upgrading\n\n#### Logs\n\n| **Logs need `merge`.** Text. | CFG133 |\n";
+  expect([...listUpgradeSteps(changelog)]).toEqual(["Logs need `merge`"]);
+});
+
 test("a missing declaration is refused first, and is then part of both scripts", () => {
   const lacks = [{ step: "Doubts count", code: "CFG133", script: "declare" }];
   expect(applyUpgrade({ ...CASE, lacks, upgrade: UPGRADE }, STEPS)).toMatchObject([

@@ -1,12 +1,12 @@
 import type { Case, NamedCase } from "./case.ts";
 
-/** Returns the titles of the upgrade steps in a changelog: the bold text that begins each item under "Upgrading". */
+/** Returns the titles of the upgrade steps in a changelog: the bold text that begins each item or row under "Upgrading". */
 export const listUpgradeSteps = (changelog: string): ReadonlySet<string> =>
   new Set(
     changelog
-      .split(/^#+ /mu)
+      .split(/^#{1,3} /mu)
       .filter((section) => section.startsWith("Upgrading\n"))
-      .flatMap((section) => section.match(/(?<=^- \*\*).+?(?=[.,:]?\*\*)/gmu) ?? []),
+      .flatMap((section) => section.match(/(?<=^[-|] \*\*).+?(?=[.,:]?\*\*)/gmu) ?? []),
   );
 
 /**

@@ -34,7 +34,7 @@ export interface Case {
   readonly files?: Readonly<Record<string, RegExp>>;
   /** Set if this program has been broken on purpose. */
   readonly upgrade?: Upgrade;
-  /** The declarations that its logs now need, in the order in which they are asked for. They precede `upgrade`. */
+  /** The declarations that its logs need, in the order in which they are asked for. They precede `upgrade`. */
   readonly lacks?: readonly Declaration[];
 }
 

@@ -22,12 +22,12 @@ test("every code in the sources has a title, and every title has a code in the s
   expect(unused, "remove the titles of these codes").toEqual([]);
 });
 
-test("the titles are ordered by code and distinct, and the advice is in sentences", () => {
+test("the entries are ordered by code, distinct, and in sentences", () => {
   const codes = Object.keys(CODE_TITLES);
   expect(codes).toEqual(codes.toSorted());
-  const titles = CODE_ROWS.map(({ title }) => title);
-  expect(titles.filter((title, index) => title === "" || titles.indexOf(title) < index)).toEqual([]);
-  expect(CODE_ROWS.filter(({ advice }) => !/^[A-Z].*\.$/u.test(advice))).toEqual([]);
+  const texts = CODE_ROWS.map(({ text }) => text);
+  expect(texts.filter((text, index) => texts.indexOf(text) < index)).toEqual([]);
+  expect(texts.filter((text) => !/^[A-Z`].*\.$/u.test(text))).toEqual([]);
 });
 
 test("docs/reference/codes.md lists every code and is up to date (regenerate it with -u)", async () => {

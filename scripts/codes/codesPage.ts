@@ -24,15 +24,14 @@ const TABLES = {
 
 interface Row {
   readonly code: string;
-  readonly title: string;
-  readonly advice: string;
+  readonly text: string;
 }
 
 export const CODE_ROWS: readonly Row[] = [
   ...Object.entries(TRACE_CODES)
-    .map(([code, { title, meaning, repair }]) => ({ code, title: `${title}: ${meaning}`, advice: repair }))
+    .map(([code, { meaning }]) => ({ code, text: meaning }))
     .toSorted((left, right) => left.code.localeCompare(right.code)),
-  ...Object.entries(CODE_TITLES).map(([code, [title, advice]]) => ({ code, title, advice })),
+  ...Object.entries(CODE_TITLES).map(([code, sentences]) => ({ code, text: sentences.join(" ") })),
 ];
 
 const doubtLink = (code: string): string =>
@@ -42,11 +41,9 @@ const doubtLink = (code: string): string =>
 export const codesPage = (): string => {
   const tables = Object.entries(TABLES).map(([prefix, heading]) => {
     const rows = CODE_ROWS.filter(({ code }) => code.startsWith(prefix)).map(
-      ({ code, title, advice }) =>
-        `| ${code} | ${escapeCell(title)} | ${escapeCell(advice)}${doubtLink(code)} |`,
+      ({ code, text }) => `| ${code} | ${escapeCell(text)}${doubtLink(code)} |`,
     );
-    const head = [`## ${prefix}: ${heading}`, "", "| code | problem | what to do |", "| --- | --- | --- |"];
-    return [...head, ...rows].join("\n");
+    return [`## ${prefix}: ${heading}`, "", "| code | meaning |", "| --- | --- |", ...rows].join("\n");
   });
   return `${[INTRODUCTION, ...tables].join("\n\n")}\n`;
 };
@@ -56,20 +53,18 @@ const INTRODUCTION = `# Problem codes
 <!-- Generated from scripts/codes/codeTitles.ts and traces/format/codes.ts. After changing either, run:
 npx vitest run --project unit scripts/codes/codes.test.ts -u -->
 
-Every error and warning has a code. Codes are stable, but message texts may change. A message says what is wrong, shows your own line after \`|\`, and suggests one fix after \`try:\`. This page lists the other remedies. In JSON, the three parts are \`message\`, \`source\` and \`repair\`.
+Every error and warning has a code. Scripts should rely on the code, because the text may change. A message says what is wrong, shows your own line after \`|\`, and suggests a fix after \`try:\`. In JSON, these parts are \`message\`, \`source\` and \`repair\`. It never shows a line of code, or the values of a config file. This page adds a remedy only where the message does not give it.
 
-The line is omitted if its file has changed or is a pipe that \`--follow\` reads, or if finding it would take more than 32 MiB or a million lines of text, or more than 50 files. Lines of code are never shown, and a line of a config file has \`...\` in place of its values.
-
-| prefix | exit code |
+| prefix | exit code of an error |
 | --- | --- |
 | \`TRC\`, \`SPC\`, \`CFG\`, \`DRV\`, \`COV\`, \`RPL\`, \`MRG\`, \`SCN\` | 65: invalid input |
 | \`USE\` | 64: usage error |
 | \`JAV\`, \`JAR\`, \`TLC\`, \`BUG\` | 70: the tool failed |
-| \`INC\` | 2: inconclusive ([what to do](results.md#inconclusive)) |
+| \`INC\` | 2: [inconclusive](results.md#inconclusive) |
 | \`VAC\` | none: a warning about a [vacuous pass](results.md#vacuity) |
-| \`CAC\` | none: a cache problem costs time but never changes a verdict |
+| \`CAC\` | none: a cache problem never changes a verdict |
 
-A warning does not stop a command. With \`--strict\`, a warning causes exit code 1, unless it is acknowledged, marked \`advisory\` or about the cache.`;
+A warning does not stop a command. With \`--strict\`, it causes exit code 1, unless it is [acknowledged](config.md#acknowledging-warnings), marked \`advisory\` or about the cache. [Some errors](doubts.md#errors-that-you-can-acknowledge) can be acknowledged too.`;
 
 /** Escapes the text of a table cell. A backslash before "<" would be visible in a code span. */
 const escapeCell = (text: string): string =>

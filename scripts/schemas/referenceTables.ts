@@ -64,13 +64,12 @@ const optionTable = (options: readonly Option[]): string =>
 const withoutColon = (heading = ""): string => heading.replace(/:$/u, "");
 
 const commandSection = (
-  { name, description, argument, commonFlags, options }: CommandDefinition,
+  { name, description, argument, options }: CommandDefinition,
   sharedOptions: ReadonlySet<Option>,
 ): string => {
   const argumentName = `${argument?.name() ?? ""}${argument?.variadic === true ? "..." : ""}`;
   const term = code(argument?.required === true ? `<${argumentName}>` : `[${argumentName}]`);
   const own = options.filter((option) => !sharedOptions.has(option));
-  const sharedFlags = options.flatMap((option) => (sharedOptions.has(option) ? code(option.long ?? "") : []));
   const meaning = argument?.description
     ? `: ${withLinks(argument.description.replaceAll(/\*\S+/gu, code))}`
     : "";
@@ -78,9 +77,7 @@ const commandSection = (
     `### ${code(name)}`,
     helpToMarkdown(description),
     ...(argument === undefined ? [] : [`Takes ${term}${meaning}.`]),
-    `Common options: ${commonFlags.map(code).join(", ")}.`,
     ...(own.length === 0 ? [] : [optionTable(own)]),
-    `[Shared options](#shared-options): ${sharedFlags.join(", ")}.`,
   ].join("\n\n");
 };
 
@@ -88,16 +85,13 @@ export const commandSections = (): Sections => {
   const commands = Object.values(COMMAND_GROUPS).flat();
   const uses = commands.flatMap(({ options }) => options);
   const sharedOptions = new Set(uses.filter((option, index) => uses.lastIndexOf(option) > index));
-  const overview = Object.entries(COMMAND_GROUPS).flatMap(([heading, definitions]) =>
-    definitions.map(({ name, summary }, index) => [
-      index === 0 ? withoutColon(heading) : "",
-      `[${code(name)}](#${name})`,
-      helpToMarkdown(summary),
-    ]),
-  );
+  const overview = Object.entries(COMMAND_GROUPS).map(([heading, definitions]) => [
+    withoutColon(heading),
+    definitions.map(({ name }) => `[${code(name)}](#${name})`).join(", "),
+  ]);
   return {
     commands: [
-      table(["group", "command", "purpose"], overview),
+      table(["group", "commands"], overview),
       ...commands.map((command) => commandSection(command, sharedOptions)),
     ].join("\n\n"),
     "shared options": groupItems(sortByGroup([...sharedOptions]), ({ helpGroupHeading }) =>

@@ -14,9 +14,9 @@ test("the example in README.md is a valid trace", async () => {
   ]);
 });
 
-test("every code has a unique title, a description, and a suggested fix that is a sentence", () => {
+test("every code has a unique meaning, and a suggested fix that is a sentence", () => {
   const entries = Object.values(TRACE_CODES);
-  expect(new Set(entries.map(({ title }) => title)).size).toBe(entries.length);
+  expect(new Set(entries.map(({ meaning }) => meaning)).size).toBe(entries.length);
   for (const { meaning, repair } of entries) {
     expect(meaning).not.toBe("");
     expect(repair).toMatch(/^[A-Z].*\.$/u);

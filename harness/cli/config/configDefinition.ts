@@ -124,7 +124,7 @@ const AcknowledgedWarning = Schema.Struct({
     Schema.String.check(Schema.isPattern(/^[A-Z]{3}\d{3}$/u)).annotate({
       "x-expected": "a warning code such as VAC002",
     }),
-    "The code of the warning, such as VAC002.",
+    "The code of the warning.",
   ),
   about: optional(
     Names.check(Schema.isMinLength(1)),
@@ -167,39 +167,33 @@ const ProjectName = Schema.String.check(Schema.isPattern(/^[\w-]+(?:\/[\w-]+)?$/
 
 const SPEC_KEYS = {
   spec: required(Name, "The path of the TLA+ module or the Quint file."),
-  cfg: optional(
-    Name,
-    "The path of the TLC cfg file that is used for trace validation. Required for a TLA+ spec.",
-  ),
+  cfg: optional(Name, "The path of the TLC cfg file for trace validation. Required for a TLA+ spec."),
   quint: optional(
     Quint,
     "For a Quint spec, in place of `cfg`: `main`, `init`, `step` and `invariants` (docs/quint.md).",
   ),
   name: optional(ProjectName, "The name that `--project` selects. Default: the name of the spec's module."),
-  description: optional(
-    Name,
-    "What the system is, in a few words. `run --verbose` and the HTML report show it next to the name.",
-  ),
-  libraries: optional(Names, "Directories and jar files that contain additional TLA+ modules."),
+  description: optional(Name, "What the system is, in a few words, for reports."),
+  libraries: optional(Names, "Directories and jar files with additional TLA+ modules."),
   models: optional(
     Schema.Record(Schema.String, Model),
     'The cfg files to model-check, each with its expected result (docs/reference/config.md#models). Default: `cfg`, with the result `"holds"`.',
   ),
   types: optional(
     Name,
-    "The source file that the `types` command generates from the names in the spec. `run` reports when it is out of date.",
+    "The source file that the `types` command generates. `run` reports when it is out of date.",
   ),
   slow: optional(Schema.Boolean, "Skip this system unless `run --all` is used or `--project` selects it."),
   acknowledge: optional(
     Schema.Array(AcknowledgedWarning),
-    "Warnings that you have reviewed and accept. They are counted instead of printed, and do not fail `--strict` (docs/reference/config.md#acknowledging-warnings).",
+    "Warnings that you have reviewed and accept (docs/reference/config.md#acknowledging-warnings).",
   ),
 };
 
 const TRACE_KEYS = {
   traces: optional(
     Names,
-    "The traces to validate: files, directories, or glob patterns such as `traces/*.ndjson`. A trace with `expect` in its header is a negative trace, and must be rejected at that line.",
+    "The traces and logs to validate: files, directories or glob patterns. A trace with `expect` in its header must be rejected at that line.",
   ),
   record: optional(
     Schema.Union([Name, functionOf("RecordFunction")]).annotate({ "x-expected": "a function or a command" }),
@@ -207,7 +201,7 @@ const TRACE_KEYS = {
   ),
   merge: optional(
     Schema.Boolean,
-    "Treat the files in each directory as the logs of one run of several processes, and merge them (docs/distributed-logs.md). If false, each file is a run. Required for several logs, but not for trace files.",
+    "Whether the files in each directory form one run, or each is a run of its own (docs/distributed-logs.md). Required for several logs, but not for trace files.",
   ),
   skew: optional(
     Schema.Union([Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0)), Schema.Literal("unknown")]).annotate(
@@ -227,19 +221,19 @@ const TRACE_KEYS = {
   ),
   compose: optional(
     Schema.Record(Schema.String, Schema.Array(Step).check(Schema.isMinLength(1))),
-    "Maps an event name to the steps that it represents: several steps, or one action with a different name (docs/reference/config.md#composed-events).",
+    "Maps an event name to the step or steps that it represents (docs/reference/config.md#composed-events).",
   ),
   values: optional(
     Schema.Record(Schema.String, ValueMapping),
-    'Converts logged values such as dates, UUIDs and fractions to the type that the spec has: `{ "Take.t": "offset" }`. A key names arguments, variables or constants (docs/reference/values.md).',
+    'Converts logged values such as dates, UUIDs and fractions to the types of the spec, as in `{ "Take.t": "offset" }` (docs/reference/values.md).',
   ),
   definitions: optional(
     Schema.String,
-    "TLA+ definitions that are added to the spec for trace validation, such as the predicates that events name in `where` (docs/reference/trace-specs.md).",
+    "TLA+ definitions that are added to the spec for trace validation (docs/reference/trace-specs.md).",
   ),
   complete: optional(
     Schema.Boolean,
-    "Declares that nothing happens after the last event of a run. A run then diverges if a liveness property of the cfg is still pending at its end (docs/obligations.md).",
+    "Declares that nothing happens after the last event of a run, so that a pending liveness property is a divergence (docs/obligations.md).",
   ),
   deadlines: optional(
     Schema.Record(
@@ -249,30 +243,30 @@ const TRACE_KEYS = {
         ms: Schema.optionalKey(Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0))),
       }).annotate({ "x-expected": '{ "steps": 10 } or { "ms": 500 }' }),
     ),
-    "Maps the name of a liveness property to the number of `steps` or `ms` for which it may be pending (docs/obligations.md).",
+    "Maps a liveness property to the number of `steps` or `ms` for which it may be pending (docs/obligations.md).",
   ),
   findings: optional(
     Schema.Record(Schema.String, Names.check(Schema.isMinLength(1))),
-    "Maps the name of a property to the known bugs that its violation may indicate. Reports name them (docs/reference/config.md#known-weaknesses).",
+    "Maps a property to the known bugs that its violation may indicate (docs/reference/config.md#known-weaknesses).",
   ),
 };
 
 const LOG_KEYS = {
   patterns: optional(
     Schema.Record(Schema.String, Schema.NullOr(Name).annotate({ "x-expected": "an action or null" })),
-    'Converts the lines of a text log to events: `{ "{s} became leader at term {term[s]}": "BecomeLeader" }`. The first row that matches the whole message wins, and `null` marks lines that are not steps (docs/reference/patterns.md).',
+    'Converts the lines of a text log to events: `{ "{s} became leader at term {term[s]}": "BecomeLeader" }` (docs/reference/patterns.md).',
   ),
   header: optional(
     Schema.Union([Schema.String, Schema.Array(Schema.String).check(Schema.isMinLength(1))]).annotate({
       "x-expected": 'a pattern such as "{@time} {_}", or a list of patterns',
     }),
-    "The pattern for the text before the message of a line, or a list of them. Its values, such as `{@time}` and `{@node}`, apply to all rows of `patterns` (docs/reference/patterns.md#headers). Default: the usual layouts of loggers, whose values are not read.",
+    "The pattern for the text before the message of a line, or a list of them. Its values apply to all rows of `patterns` (docs/reference/patterns.md#headers). Default: the usual layouts of loggers, whose values are not read.",
   ),
   fromLog: optional(
     Schema.Union([functionOf("LogFunction<Spec>"), Schema.Struct({ command: Command })]).annotate({
       "x-expected": 'a function or { "command": ["python3", "events.py"] }',
     }),
-    "Converts the records of an existing log to events: a function, or a program in any language (docs/existing-logs.md). Applies to files in `traces` or on the command line that are not in the trace format.",
+    "A function or a program that converts the records of a log to events (docs/existing-logs.md). It is not applied to trace files.",
   ),
   maySkip: optional(
     Schema.Union([Schema.Array(Schema.String), functionOf("SkipFunction")]).annotate({
@@ -282,15 +276,15 @@ const LOG_KEYS = {
   ),
   timeZone: optional(
     Schema.String,
-    'The zone of the times that `{@time}` reads without one: `"UTC"`, a name such as `"Europe/Berlin"`, or an offset such as `"+05:30"`. Required if `skew` or a deadline in milliseconds uses such a time (docs/reference/patterns.md#time-zones).',
+    'The zone of the times that `{@time}` reads without one: `"UTC"`, `"Europe/Berlin"` or `"+05:30"`, for example. Required if `skew` or a deadline in milliseconds uses such a time (docs/reference/patterns.md#time-zones).',
   ),
   lateEvents: optional(
     Schema.Boolean,
-    "Whether the converter may set `late`, which makes a divergence before a gap inconclusive (docs/reference/event-order.md#gaps). The default is false.",
+    "Whether the converter may set `late`, which makes a divergence before a gap inconclusive (docs/reference/event-order.md#gaps). Default: false.",
   ),
   fromRun: optional(
     functionOf("RunFunction<Spec>"),
-    "For logs that must be interpreted together. Receives the records that `fromLog` kept from all logs of a run, and returns the run's events, and optionally its `constants` and a timeline for readers who do not know the spec (docs/reference/logs.md).",
+    "Converts the records that `fromLog` kept from all logs of a run to its events (docs/reference/logs.md).",
   ),
   constants: optional(
     Schema.Union([
@@ -299,13 +293,13 @@ const LOG_KEYS = {
     ]).annotate({
       "x-expected": '{ "Server": "ids" } or a function',
     }),
-    'Constants that come from the logs of a run, and override the cfg. With `{ "Server": "ids" }`, the constant is the set of ids in the events. A function computes constants from all records (docs/existing-logs.md).',
+    'Constants that override the cfg. `{ "Server": "ids" }` takes the set of ids in the events of a run, and a function computes constants from its records (docs/existing-logs.md).',
   ),
   start: optional(
     Schema.Union([Schema.Literal("logged"), functionOf("RecordsFunction")]).annotate({
       "x-expected": '"logged" or a function',
     }),
-    'For a program that does not start in an initial state of the spec. With `"logged"`, the variables of the Init events replace those of Init. A function computes these variables from the records of all logs of a run (docs/existing-logs.md).',
+    'Variables that replace those of Init. `"logged"` takes them from the Init events, and a function computes them from the records of a run (docs/existing-logs.md).',
   ),
 };
 
@@ -315,11 +309,11 @@ const DRIVER_KEYS = {
       Name,
       Schema.Struct({ command: Command, timeout: Schema.optionalKey(Schema.Int) }),
     ]).annotate({ "x-expected": 'a file or { "command": ["go", "run", "./model"] }' }),
-    'The driver for model-based testing: the path of a module (docs/reference/drivers.md), or a program in any language, such as `{ command: ["go", "run", "./model"] }` (docs/reference/driver-protocol.md).',
+    'The path of a driver module (docs/reference/drivers.md), or a program such as `{ command: ["go", "run", "./model"] }` (docs/reference/driver-protocol.md).',
   ),
   actionNames: optional(
     Schema.Literals(["inner", "outer"]),
-    "Whether reports, coverage, graphs and the driver call a step `Close` (outer) or `Set` (inner), given `Close == Set(...)` (docs/reference/specs.md#actions-that-call-another-action). A driver requires it if the two differ.",
+    "Whether a step of `Close == Set(...)` is named `Close` (outer) or `Set` (inner) (docs/reference/specs.md#actions-that-call-another-action). A driver requires it if the two differ.",
   ),
 };
 
@@ -334,11 +328,11 @@ const ASSESSMENT_KEYS = {
   ),
   code: optional(
     Schema.Array(Schema.String),
-    "The source files of the implementation: files, directories or glob patterns. Failures and `drift` search them for the code of each action (default: the config file's directory). An empty list says that the code is not available.",
+    "The files, directories or glob patterns in which failures and `drift` look for the code of an action, or `[]` for none. Default: the config file's directory.",
   ),
   mutants: optional(
     Schema.Record(Schema.String, Schema.String),
-    "The implementation's mutants (seeded bugs) that the checks must catch, as a map from name to description (docs/reference/config.md#mutants).",
+    "Maps the name of each seeded bug to its description (docs/reference/config.md#mutants).",
   ),
   witnesses: optional(
     Schema.Int.check(Schema.isGreaterThanOrEqualTo(0)),

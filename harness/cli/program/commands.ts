@@ -158,7 +158,7 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
       shared.DRIVER,
       general(
         "--path <steps|file>",
-        "run only this test path, as printed with a failure or saved in a .path.json file, and show every step",
+        "run only this test path, from a failure or a .path.json file, and show every step",
       ).conflicts(["simulate", "emit", "shard"]),
       shared.MUTANT,
       shared.WATCH,
@@ -199,7 +199,7 @@ const MAIN_COMMANDS: readonly CommandDefinition[] = [
   },
 ];
 
-const RUN_PATHS = 'traces, logs or directories as for check, or one run as "LOG (RUN)"';
+const RUN_PATHS = 'paths as for check, or one run as "LOG (RUN)"';
 
 const TRACE_OPTIONS = [...shared.SPEC_OPTIONS, ...shared.VALIDATION_OPTIONS, ...shared.RUN_OPTIONS];
 
@@ -207,14 +207,13 @@ const FAILURE_COMMANDS: readonly CommandDefinition[] = [
   {
     name: "debug",
     summary: "step through a trace",
-    description:
-      "step through a trace: inspect states, list enabled steps, evaluate expressions and try out edits (see docs/debugging.md)",
+    description: "step through a trace, evaluate expressions and try out edits (see docs/debugging.md)",
     argument: new Argument("[paths...]", RUN_PATHS),
     commonFlags: ["--spec", "--cfg", "--config", "--merge", "--terminal", "--path"],
     options: [
       shared.MERGE,
       shared.NO_MERGE,
-      general("--terminal", "use a prompt in this terminal instead of the browser"),
+      general("--terminal", "use this terminal instead of the browser"),
       general(
         "--path <steps|file>",
         "instead of a trace, run this test path as replay does, and open its first failure",
@@ -289,7 +288,7 @@ const SPEC_COMMANDS: readonly CommandDefinition[] = [
     name: "graph",
     summary: "build the state graph, and find dead actions",
     description:
-      "build the spec's state graph, report its size and the test paths that cover it, and warn about actions and branches that are never taken (see docs/reference/model-checking.md)",
+      "build the state graph, report its size and test paths, and find actions and branches that are never taken (see docs/reference/model-checking.md)",
     commonFlags: ["--spec", "--cfg", "--out", "--max-states"],
     options: [
       general(
@@ -318,7 +317,7 @@ const SPEC_COMMANDS: readonly CommandDefinition[] = [
   {
     name: "types",
     summary: "generate types for the spec's actions and variables",
-    description: "generate types for the spec's actions and variables, in TypeScript or another language",
+    description: "generate types for the spec's actions and variables",
     commonFlags: ["--out", "--language"],
     options: [
       general("--out <file>", "the output file"),
@@ -359,10 +358,7 @@ const TEST_QUALITY_COMMANDS: readonly CommandDefinition[] = [
       general("--operators <names>", "comma-separated mutation operators to apply (default: all ten)"),
       general("--limit <n>", "maximum number of mutants per trace and operator (default: 10)"),
       general("--min-score <percent>", "exit with code 1 if the mutation score is below this percentage"),
-      general(
-        "--out <dir>",
-        "write the surviving mutants that are not equivalent to their originals to this directory",
-      ),
+      general("--out <dir>", "write the surviving, non-equivalent mutants to this directory"),
       ...TRACE_OPTIONS,
       shared.VERBOSE,
       shared.SEED,
@@ -391,8 +387,7 @@ const OTHER_COMMANDS: readonly CommandDefinition[] = [
   {
     name: "record",
     summary: "run the config file's recorder to produce traces",
-    description:
-      "run the project's recorder, which runs the implementation and writes traces (see docs/reference/config.md)",
+    description: "run the config file's recorder to produce traces (see docs/reference/config.md)",
     argument: new Argument("[args...]", "unrecognized options and arguments are passed on to the recorder"),
     allowsUnknownOptions: true,
     commonFlags: ["--out", "--force", "--project", "--seed"],
@@ -420,8 +415,7 @@ const OTHER_COMMANDS: readonly CommandDefinition[] = [
   {
     name: "mcp",
     summary: "start the MCP server for coding agents",
-    description:
-      "start a Model Context Protocol server that lets coding agents validate traces, inspect states and run tests (see docs/reference/agents.md)",
+    description: "start a Model Context Protocol server for coding agents (see docs/reference/agents.md)",
     commonFlags: ["--config", "--project"],
     options: shared.TLC_OPTIONS,
     load: async () => (await import("../mcp/mcp.ts")).mcp,

@@ -16,16 +16,13 @@ const { general, validation, coverage, graph, random, spec, quint, output, execu
 export const STRICT = general("--strict", "exit with code 1 on any warning (see docs/reference/results.md)");
 export const MERGE = general(
   "--merge",
-  "merge the named files (such as one log per node) into one run; each directory is a separate run",
+  "merge the named files into one run; each directory is a separate run",
 );
 export const NO_MERGE = general("--no-merge", "validate each file as a run of its own");
 export const WATCH = general("--watch", "rerun whenever a spec, trace, log or program changes").conflicts(
   "json",
 );
-export const DRIVER = general(
-  "--driver <file>",
-  "the driver for your implementation: a .mjs, .js or .ts module, or a command",
-);
+export const DRIVER = general("--driver <file>", "the driver: a .mjs, .js or .ts module, or a command");
 export const MUTANT = general(
   "--mutant <name>",
   "enable a mutant (seeded bug) that the config file declares",
@@ -41,7 +38,7 @@ export const EVERY_ORDER = validation(
 export const VALIDATION_OPTIONS = [
   validation(
     "--silent <names>",
-    "comma-separated silent actions: actions of the spec that are never logged (see docs/unlogged-actions.md)",
+    "comma-separated actions of the spec that are never logged (see docs/unlogged-actions.md)",
   ),
   validation(
     "--max-silent <n>",
@@ -85,7 +82,7 @@ export const PROJECT = spec(
 );
 export const LIBRARY = spec(
   "--library <path>",
-  "a directory or jar with modules, such as CommunityModules-deps.jar, in addition to the config file's; TLC may run its classes (repeatable)",
+  "an additional directory or jar with modules; TLC may run its classes (repeatable)",
 ).argParser((path: string, previous?: readonly string[]) => [...(previous ?? []), path]);
 
 export const JSON_OUTPUT = output("--json", "print only a JSON document on stdout");
@@ -102,17 +99,17 @@ export const REPORTER = output(
 export const VERBOSE = output("--verbose", "print more detail");
 export const OUT_DIR = output(
   "--out-dir <dir>",
-  "where to create the run directory, <time>-<command>, which holds the output files (default: runs)",
+  "where to create the run directory, <time>-<command> (default: runs)",
 );
 
 export const NO_ADVICE = execution(
   "--no-advice",
-  "after a mismatch, do not try whether silent or start in the config file would help, which can take 30 seconds",
+  "after a mismatch, skip trying whether silent or start would help (up to 30 seconds)",
 );
 export const SEED = execution("--seed <n>", "the seed for all random choices (default: 1)");
 export const SHARD = execution(
   "--shard <n/of>",
-  "run only one shard of the work, such as 2/5; merge-shards combines the results (see docs/ci.md)",
+  "run one shard of the work, such as 2/5, for merge-shards (see docs/ci.md)",
 )
   .argParser(parseShard)
   .conflicts("watch");
@@ -141,18 +138,14 @@ export const QUINT_OPTIONS = [
 
 /** The options that select the spec. */
 export const SPEC_OPTIONS = [
-  spec(
-    "--spec <file>",
-    "the TLA+ module or Quint file to use; no config file applies, unless --config names one",
-  ),
+  spec("--spec <file>", "the TLA+ module or Quint file; no config file applies, unless --config names one"),
   spec("--cfg <file>", "the TLC cfg file; a bare name refers to a cfg next to the project's spec"),
   CONFIG,
   PROJECT,
   LIBRARY,
-  spec(
-    "--acknowledge <code>",
-    "accept the warnings or doubts with this code, like acknowledge in a config file (repeatable)",
-  ).argParser(parseProblemCode),
+  spec("--acknowledge <code>", "accept the warnings or doubts with this code (repeatable)").argParser(
+    parseProblemCode,
+  ),
   ...QUINT_OPTIONS,
 ];
 

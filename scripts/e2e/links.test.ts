@@ -80,7 +80,10 @@ test("every page of the guide has a tested command", () => {
   const [, guide = ""] = /^## Guide$(.*?)^## /msu.exec(read("docs/README.md")) ?? [];
   const guidePages = [...guide.matchAll(/^\|.*\]\((\S+\.md)\)/gmu)].map(([, page = ""]) => `docs/${page}`);
   expect(guidePages.length).toBeGreaterThan(10);
-  expect(guidePages.filter((page) => pageCommands(read(page)).length === 0)).toEqual([]);
+  // Its logs are not in the repository, so clusterLogs.java.test.ts tests that page.
+  expect(guidePages.filter((page) => pageCommands(read(page)).length === 0)).toEqual([
+    "docs/cluster-logs.md",
+  ]);
 });
 
 test("every quotation matches its file", () => {

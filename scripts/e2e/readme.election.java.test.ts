@@ -19,9 +19,10 @@ const read = (page: string): string => readFileSync(packageFile(page), "utf8");
 const linesAfter = (page: string, command: RegExp): readonly string[] => {
   const blocks = parseBlocks(read(page));
   const output = blocks.find(
-    (_, index) => blocks[index - 1]?.lines.some((line) => command.test(line)) === true,
+    ({ language }, index) =>
+      language === "text" && blocks[index - 1]?.lines.some((line) => command.test(line)) === true,
   );
-  if (output?.language !== "text") throw new Error(`${page} shows no output for ${command.source}`);
+  if (output === undefined) throw new Error(`${page} shows no output for ${command.source}`);
   return output.lines.filter((line) => line !== "...");
 };
 
